@@ -8,15 +8,13 @@
 
 namespace sluice::broker {
 
-using kafka::Operation;
-
 template <class... Operations>
 constexpr std::int32_t operation_bits(Operations... operations) {
   return (... | (std::int32_t{1} << static_cast<std::int32_t>(operations)));
 }
 
 /// The operations that the served APIs require on this kind of resource.
-constexpr std::int32_t operations_on(kafka::Resource resource) {
+constexpr std::int32_t operations_on(Resource resource) {
   std::int32_t bits = 0;
   for (const kafka::ApiInfo& api : kafka::kApis)
     if (api.resource == resource) bits |= operation_bits(api.operation);
@@ -26,8 +24,8 @@ constexpr std::int32_t operations_on(kafka::Resource resource) {
 inline constexpr std::int32_t kClusterOperations =
     operation_bits(Operation::create, Operation::alter, Operation::describe, Operation::cluster_action,
                    Operation::describe_configs, Operation::alter_configs, Operation::idempotent_write);
-inline constexpr std::int32_t kTopicOperations = operations_on(kafka::Resource::topic);
-inline constexpr std::int32_t kGroupOperations = operations_on(kafka::Resource::group);
+inline constexpr std::int32_t kTopicOperations = operations_on(Resource::topic);
+inline constexpr std::int32_t kGroupOperations = operations_on(Resource::group);
 /// For the broker's own topics.
 inline constexpr std::int32_t kInternalTopicOperations =
     operation_bits(Operation::read, Operation::describe, Operation::describe_configs);

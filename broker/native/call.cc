@@ -2,7 +2,7 @@
 
 #include <fmt/core.h>
 
-#include "broker/native/session.h"
+#include "protocol/base/check.h"
 #include "protocol/native/session.pb.h"
 
 namespace sluice::broker {
@@ -11,12 +11,6 @@ using native::FrameKind;
 
 void NativeSink::offload(CallerPtr, native::Frame, ConnectionMemory::Charge) {
   CHECK(false, "long questions are answered here");
-}
-
-std::shared_ptr<NativeSession> NativeCall::session() const {
-  const auto sink = sink_.lock();
-  NativeSession* const session = sink ? sink->session() : nullptr;
-  return session ? std::shared_ptr<NativeSession>(sink, session) : nullptr;
 }
 
 bool NativeCall::offloaded() {

@@ -26,7 +26,6 @@
 namespace sluice::broker {
 
 class LongQuestions;
-class NativeSession;
 
 /// The data that the connections of one shard share.
 struct NativeContext {
@@ -65,8 +64,8 @@ class NativeSink {
   /// The question would take long, so it is passed to another thread
   /// (long_questions.h). Called only if the call's context has `long_questions`.
   virtual void offload(CallerPtr caller, native::Frame frame, ConnectionMemory::Charge charge);
-  /// The connection itself; nullptr: it belongs to another thread.
-  virtual NativeSession* session() { return nullptr; }
+  /// Whether the client takes its output, and there is memory for one more answer of any size.
+  virtual bool takes_answer() { return true; }
 };
 
 /// The longest header of a question that is parsed here before anybody knows whether the question is long.
@@ -86,8 +85,8 @@ class NativeCall {
   const CallerPtr& caller() const { return caller_; }
   NativeContext& context() const { return *context_; }
   const native::Frame& frame() const { return frame_; }
-  /// nullptr if the connection is gone, or belongs to another thread.
-  std::shared_ptr<NativeSession> session() const;
+  /// Keeps the connection and its parts alive. nullptr: it is gone.
+  std::shared_ptr<NativeSink> connection() const { return sink_.lock(); }
   Millis timeout(std::uint32_t timeout_ms) const {
     return native::to_timeout(timeout_ms, context_->settings.usual_timeout, context_->settings.most_timeout);
   }

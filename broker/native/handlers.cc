@@ -2,49 +2,96 @@
 
 #include <array>
 
+#include "broker/native/session.h"
+
 namespace sluice::broker {
 namespace {
 
 using native::FrameKind;
 
-constexpr std::array kRules = {
-    NativeRule{.kind = FrameKind::layout, .handler = handle_layout, .may_be_long = true, .large_answer = true},
-    NativeRule{.kind = FrameKind::watch_layout, .handler = handle_watch_layout},
-    NativeRule{
-        .kind = FrameKind::publish, .handler = handle_publish, .memory = FrameMemory::as_sent, .may_be_long = true},
-    NativeRule{.kind = FrameKind::init_producer, .handler = handle_init_producer},
-    NativeRule{.kind = FrameKind::end_producer, .handler = handle_end_producer},
-    NativeRule{.kind = FrameKind::subscribe, .handler = handle_subscribe, .large_answer = true},
-    NativeRule{.kind = FrameKind::credit, .is_question = false},
-    NativeRule{.kind = FrameKind::seek, .large_answer = true},
-    NativeRule{.kind = FrameKind::pause, .is_question = false},
-    NativeRule{.kind = FrameKind::resume, .is_question = false},
-    NativeRule{.kind = FrameKind::unsubscribe, .is_question = false},
-    NativeRule{.kind = FrameKind::claim, .is_question = false},
-    NativeRule{.kind = FrameKind::serve, .handler = handle_serve},
-    NativeRule{.kind = FrameKind::reply, .memory = FrameMemory::header_grows, .is_question = false},
-    NativeRule{.kind = FrameKind::unserve, .is_question = false},
-    NativeRule{.kind = FrameKind::request, .handler = handle_request, .memory = FrameMemory::header_grows},
-    NativeRule{.kind = FrameKind::ping, .is_question = false},
-    NativeRule{.kind = FrameKind::pong, .is_question = false},
-    NativeRule{.kind = FrameKind::offsets, .handler = handle_offsets, .may_be_long = true},
-    NativeRule{.kind = FrameKind::create_topic, .handler = handle_create_topic, .may_be_long = true},
-    NativeRule{.kind = FrameKind::delete_topic, .handler = handle_delete_topic},
-    NativeRule{.kind = FrameKind::alter_topic, .handler = handle_alter_topic, .may_be_long = true},
-    NativeRule{.kind = FrameKind::grow_topic, .handler = handle_grow_topic},
-    NativeRule{
-        .kind = FrameKind::describe_topic, .handler = handle_describe_topic, .may_be_long = true, .large_answer = true},
-    NativeRule{.kind = FrameKind::delete_records, .handler = handle_delete_records, .may_be_long = true},
-    NativeRule{.kind = FrameKind::topic_usage, .handler = handle_topic_usage},
-    NativeRule{.kind = FrameKind::status, .handler = handle_status},
-    NativeRule{.kind = FrameKind::group_beat, .handler = handle_group_beat},
-    NativeRule{.kind = FrameKind::group_commit, .handler = handle_group_commit, .may_be_long = true},
-    NativeRule{
-        .kind = FrameKind::list_groups, .handler = handle_list_groups, .may_be_long = true, .large_answer = true},
-    NativeRule{
-        .kind = FrameKind::describe_group, .handler = handle_describe_group, .may_be_long = true, .large_answer = true},
-    NativeRule{.kind = FrameKind::delete_group, .handler = handle_delete_group},
-};
+// These templates pass a frame to a method of the part of the session that `Part` returns.
+template <auto Part, auto Method>
+void ask(NativeSession& session, NativeCallPtr call) {
+  ((session.*Part)().*Method)(std::move(call));
+}
+template <auto Part, auto Method>
+Result<void> tell(NativeSession& session, const native::Frame& frame) {
+  return ((session.*Part)().*Method)(frame);
+}
+constexpr auto kSubscriptions = &NativeSession::subscriptions;
+constexpr auto kServices = &NativeSession::services;
+
+Result<void> take_ping(NativeSession& session, const native::Frame& frame) {
+  session.answer_ping(frame);
+  return {};
+}
+Result<void> take_pong(NativeSession&, const native::Frame&) { return {}; }
+
+constexpr Right on_topic(Operation operation) { return {Resource::topic, operation}; }
+constexpr Right on_group(Operation operation) { return {Resource::group, operation}; }
+constexpr Right on_service(Operation operation) { return {Resource::service, operation}; }
+constexpr Right on_cluster(Operation operation) { return {Resource::cluster, operation}; }
+/// For frames that only continue or end something that the connection was allowed to begin.
+constexpr Right kNoRight = on_cluster(Operation::none);
+
+// clang-format off
+constexpr auto kRules = std::to_array<NativeRule>({
+    {.kind = FrameKind::ping, .right = kNoRight, .order = take_ping},
+    {.kind = FrameKind::pong, .right = kNoRight, .order = take_pong},
+    {.kind = FrameKind::layout, .right = on_topic(Operation::describe), .handler = handle_layout,
+     .may_be_long = true, .large_answer = true},
+    {.kind = FrameKind::watch_layout, .right = on_topic(Operation::describe), .session_handler = handle_watch_layout},
+
+    {.kind = FrameKind::publish, .right = on_topic(Operation::write), .handler = handle_publish,
+     .memory = FrameMemory::as_sent, .may_be_long = true},
+    {.kind = FrameKind::init_producer, .right = on_cluster(Operation::idempotent_write),
+     .handler = handle_init_producer},
+    {.kind = FrameKind::end_producer, .right = on_cluster(Operation::idempotent_write), .handler = handle_end_producer},
+
+    {.kind = FrameKind::subscribe, .right = on_topic(Operation::read),
+     .session_handler = ask<kSubscriptions, &NativeSubscriptions::subscribe>, .large_answer = true},
+    {.kind = FrameKind::seek, .right = kNoRight, .order = tell<kSubscriptions, &NativeSubscriptions::seek>,
+     .large_answer = true},
+    {.kind = FrameKind::credit, .right = kNoRight, .order = tell<kSubscriptions, &NativeSubscriptions::credit>},
+    {.kind = FrameKind::pause, .right = kNoRight, .order = tell<kSubscriptions, &NativeSubscriptions::pause>},
+    {.kind = FrameKind::resume, .right = kNoRight, .order = tell<kSubscriptions, &NativeSubscriptions::resume>},
+    {.kind = FrameKind::claim, .right = kNoRight, .order = tell<kSubscriptions, &NativeSubscriptions::claim>},
+    {.kind = FrameKind::unsubscribe, .right = kNoRight,
+     .order = tell<kSubscriptions, &NativeSubscriptions::unsubscribe>},
+
+    {.kind = FrameKind::serve, .right = on_service(Operation::serve),
+     .session_handler = ask<kServices, &NativeServices::serve>},
+    {.kind = FrameKind::reply, .right = kNoRight, .order = tell<kServices, &NativeServices::reply>,
+     .memory = FrameMemory::header_grows},
+    {.kind = FrameKind::unserve, .right = kNoRight, .order = tell<kServices, &NativeServices::unserve>},
+    {.kind = FrameKind::request, .right = on_service(Operation::call), .handler = handle_request,
+     .memory = FrameMemory::header_grows},
+
+    {.kind = FrameKind::offsets, .right = on_topic(Operation::describe), .handler = handle_offsets,
+     .may_be_long = true},
+    {.kind = FrameKind::create_topic, .right = on_topic(Operation::create), .handler = handle_create_topic,
+     .may_be_long = true},
+    {.kind = FrameKind::delete_topic, .right = on_topic(Operation::remove), .handler = handle_delete_topic},
+    {.kind = FrameKind::alter_topic, .right = on_topic(Operation::alter_configs), .handler = handle_alter_topic,
+     .may_be_long = true},
+    {.kind = FrameKind::grow_topic, .right = on_topic(Operation::alter), .handler = handle_grow_topic},
+    {.kind = FrameKind::describe_topic, .right = on_topic(Operation::describe), .handler = handle_describe_topic,
+     .may_be_long = true, .large_answer = true},
+    {.kind = FrameKind::delete_records, .right = on_topic(Operation::remove), .handler = handle_delete_records,
+     .may_be_long = true},
+    {.kind = FrameKind::topic_usage, .right = on_topic(Operation::describe), .handler = handle_topic_usage},
+    {.kind = FrameKind::status, .right = on_cluster(Operation::describe), .handler = handle_status},
+
+    {.kind = FrameKind::group_beat, .right = on_group(Operation::read), .handler = handle_group_beat},
+    {.kind = FrameKind::group_commit, .right = on_group(Operation::read), .handler = handle_group_commit,
+     .may_be_long = true},
+    {.kind = FrameKind::list_groups, .right = on_group(Operation::describe), .handler = handle_list_groups,
+     .may_be_long = true, .large_answer = true},
+    {.kind = FrameKind::describe_group, .right = on_group(Operation::describe), .handler = handle_describe_group,
+     .may_be_long = true, .large_answer = true},
+    {.kind = FrameKind::delete_group, .right = on_group(Operation::remove), .handler = handle_delete_group},
+});
+// clang-format on
 
 constexpr bool every_kind_has_a_rule() {
   for (const native::KindInfo& kind : native::kKinds) {

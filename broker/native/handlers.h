@@ -3,12 +3,20 @@
 #pragma once
 
 #include "broker/native/call.h"
+#include "protocol/base/right.h"
 #include "protocol/native/layout.pb.h"
 #include "protocol/native/session.pb.h"
 
 namespace sluice::broker {
 
+class NativeSession;
+
+/// Answers a question on any thread.
 using NativeHandler = void (*)(NativeCallPtr call);
+/// Answers a question that changes its connection, for example SUBSCRIBE.
+using SessionHandler = void (*)(NativeSession& session, NativeCallPtr call);
+/// Takes a frame that is not a question, for example CREDIT. After an error the connection can't go on.
+using OrderHandler = Result<void> (*)(NativeSession& session, const native::Frame& frame);
 
 /// The memory that a decoded frame takes.
 enum class FrameMemory : std::uint8_t {
@@ -16,25 +24,28 @@ enum class FrameMemory : std::uint8_t {
   header_grows,  ///< the payload stays in the frame, too, but the header grows
   grows,         ///< the frame consists of lists of names and numbers
 };
-/// How a session treats frames of one kind that clients send.
+/// How a session treats frames of one kind that clients send. A kind that is served has one of the three handlers.
 struct NativeRule {
   native::FrameKind kind{};
-  NativeHandler handler = nullptr;  ///< nullptr: the session handles it itself, or it is not served
+  Right right;  ///< the first right that it requires. It has no default, so that no row can forget it
+  NativeHandler handler = nullptr;
+  SessionHandler session_handler = nullptr;
+  OrderHandler order = nullptr;
   FrameMemory memory = FrameMemory::grows;
-  bool is_question = true;    ///< it counts as under way until it is answered
   bool may_be_long = false;   ///< it may go to the thread that answers long questions
   bool large_answer = false;  ///< room for its answer is reserved before it starts
+
+  /// A question counts as under way until it is answered. An order with a large answer counts, too.
+  constexpr bool is_question() const { return order == nullptr || large_answer; }
 };
 /// The rule of that kind. An unknown kind has a rule without a handler.
 const NativeRule& rule_of(native::FrameKind kind);
 
 void handle_layout(NativeCallPtr call);
-void handle_watch_layout(NativeCallPtr call);
+void handle_watch_layout(NativeSession& session, NativeCallPtr call);
 void handle_publish(NativeCallPtr call);
 void handle_init_producer(NativeCallPtr call);
 void handle_end_producer(NativeCallPtr call);
-void handle_subscribe(NativeCallPtr call);
-void handle_serve(NativeCallPtr call);
 void handle_request(NativeCallPtr call);
 void handle_offsets(NativeCallPtr call);
 void handle_create_topic(NativeCallPtr call);

@@ -57,10 +57,10 @@ Result<RequestCall> read_call(const native::Frame& frame, native::pb::Request& a
 }
 
 void answer(NativeCall& call, Result<RequestReply> result) {
-  const auto session = call.session();
-  if (!session) return;
+  const auto connection = call.connection();
+  if (!connection) return;
   if (!result) return call.fail(result.error());
-  if (!session->takes_answer()) {
+  if (!connection->takes_answer()) {
     return call.fail(Errc::busy, "the reply is dropped: what you and others have not taken fills the node's memory");
   }
   native::pb::Response& response = call.context().response;
@@ -98,9 +98,8 @@ void NativeServices::serve(NativeCallPtr call) {
   const std::uint64_t serial = next_serial_++;
   services_.emplace(id, serial);
   responder_->serve(id, std::move(*asked->mutable_subject()), asked->max_in_flight(),
-                    [call = std::move(call), serial](const Result<void>& result) mutable {
-                      if (const auto session = call->session())
-                        session->services().serving(std::move(call), serial, result);
+                    [this, call = std::move(call), serial](const Result<void>& result) mutable {
+                      if (const auto alive = call->connection()) serving(std::move(call), serial, result);
                     });
 }
 
@@ -112,9 +111,10 @@ void NativeServices::serving(NativeCallPtr call, std::uint64_t serial, const Res
   call->fail(result.error());
 }
 
-void NativeServices::unserve(std::uint32_t id) {
-  if (services_.erase(id) > 0) responder_->unserve(id);
-  session_.send(FrameKind::unserved, id, native::pb::Unserved());
+Result<void> NativeServices::unserve(const native::Frame& frame) {
+  if (services_.erase(frame.id) > 0) responder_->unserve(frame.id);
+  session_.send(FrameKind::unserved, frame.id, native::pb::Unserved());
+  return {};
 }
 
 Result<void> NativeServices::reply(const native::Frame& frame) {
@@ -158,10 +158,6 @@ void NativeServices::invoke(Invocation invocation) {
 void NativeServices::end() {
   services_.clear();
   const auto responder = std::move(responder_);
-}
-
-void handle_serve(NativeCallPtr call) {
-  if (const auto session = call->session()) session->services().serve(std::move(call));
 }
 
 void handle_request(NativeCallPtr call) {

@@ -13,12 +13,14 @@
 
 namespace sluice::broker {
 
+class NativeSession;
+
 class NativeServices final : public ResponderSink {
  public:
   explicit NativeServices(NativeSession& session) : session_(session) {}
 
   void serve(NativeCallPtr call);
-  void unserve(std::uint32_t id);
+  Result<void> unserve(const native::Frame& frame);
   /// Errors: malformed; the connection can't go on then.
   Result<void> reply(const native::Frame& frame);
   void end();

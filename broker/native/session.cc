@@ -63,7 +63,7 @@ bool NativeSession::may_start(const SharedBytes& frame) {
   const FrameKind kind = kind_of(frame);
   const NativeRule& rule = rule_of(kind);
   const UnderWay& under_way = kind == FrameKind::request ? requests_ : questions_;
-  if (under_way.count > 0 && rule.is_question) {
+  if (under_way.count > 0 && rule.is_question()) {
     if (under_way.count >= settings.max_requests_in_flight) return false;
     if (under_way.bytes + frame.size() > settings.most_publish_window_bytes) return false;
     if (memory().full()) return false;
@@ -88,8 +88,7 @@ void NativeSession::start_frame(SharedBytes bytes) {
     return give_up(0, ErrorCode::protocol_violation,
                    fmt::format("{} needs an id other than 0", native::kind_name(frame->kind)));
   }
-  if (frame->kind == FrameKind::pong) return;
-  start_question(std::move(*frame));
+  dispatch(std::move(*frame));
 }
 
 void NativeSession::greet(const native::Frame& frame) {
@@ -140,31 +139,36 @@ void NativeSession::greet(const native::Frame& frame) {
   send(FrameKind::welcome, frame.id, welcome);
 }
 
-void NativeSession::start_question(native::Frame frame) {
-  if (frame.kind == FrameKind::ping) {
-    native::pb::Ping ping;
-    const auto parsed = native::parse_header(frame, ping);
-    if (parsed && frame.payload.size() <= kMostPingBytes) {
-      const SharedBytes payload = frame.share(frame.payload);
-      return send(FrameKind::pong, frame.id, native::pb::Pong(), std::span(&payload, 1));
-    }
-    return give_up(frame.id, ErrorCode::malformed,
-                   parsed ? fmt::format("a PING carries at most {} bytes", kMostPingBytes) : parsed.error().message);
-  }
-  if (take_order(frame)) return;
-  const std::size_t bytes = frame.bytes.size();
+void NativeSession::answer_ping(const native::Frame& frame) {
+  native::pb::Ping ping;
+  if (const auto parsed = native::parse_header(frame, ping); !parsed)
+    return give_up(frame.id, ErrorCode::malformed, parsed.error().message);
+  if (frame.payload.size() > kMostPingBytes)
+    return give_up(frame.id, ErrorCode::malformed, fmt::format("a PING carries at most {} bytes", kMostPingBytes));
+  const SharedBytes payload = frame.share(frame.payload);
+  send(FrameKind::pong, frame.id, native::pb::Pong(), std::span(&payload, 1));
+}
+
+void NativeSession::dispatch(native::Frame frame) {
   const NativeRule& rule = rule_of(frame.kind);
-  if (!rule.handler) {
+  if (rule.order != nullptr) {
+    if (const auto taken = rule.order(*this, frame); !taken)
+      give_up(frame.id, native::to_native(taken.error().code), taken.error().message);
+    return;
+  }
+  if (rule.handler == nullptr && rule.session_handler == nullptr) {
     native::pb::Error told;
     native::fill_error(told, ErrorCode::unsupported,
                        fmt::format("{} ({}) is not offered by this node", native::kind_name(frame.kind),
                                    static_cast<std::uint16_t>(frame.kind)));
     return send(FrameKind::error, frame.id, told);
   }
-  question_began(frame.kind, bytes);
+  question_began(frame.kind, frame.bytes.size());
   auto charge = memory().charge(*this, cost_of(rule.memory, frame.bytes));
   const auto self = std::static_pointer_cast<NativeSession>(shared_from_this());
-  rule.handler(std::make_unique<NativeCall>(self, context_, caller_, std::move(frame), std::move(charge)));
+  auto call = std::make_unique<NativeCall>(self, context_, caller_, std::move(frame), std::move(charge));
+  if (rule.handler != nullptr) return rule.handler(std::move(call));
+  rule.session_handler(*this, std::move(call));
 }
 
 bool NativeSession::waits_for_long_question(FrameKind kind) const {
@@ -208,23 +212,6 @@ void NativeSession::take_long_answer(FrameKind kind, std::size_t bytes, LongQues
   out_.add_whole(std::move(outcome.frames));
   produced(size);
   question_over(kind, bytes);
-}
-
-bool NativeSession::take_order(const native::Frame& frame) {
-  Result<void> taken;
-  switch (frame.kind) {
-    case FrameKind::credit: taken = subscriptions_.credit(frame); break;
-    case FrameKind::pause: taken = subscriptions_.pause(frame); break;
-    case FrameKind::resume: taken = subscriptions_.resume(frame); break;
-    case FrameKind::seek: taken = subscriptions_.seek(frame); break;
-    case FrameKind::reply: taken = services_.reply(frame); break;
-    case FrameKind::unserve: services_.unserve(frame.id); break;
-    case FrameKind::unsubscribe: taken = subscriptions_.unsubscribe(frame); break;
-    case FrameKind::claim: taken = subscriptions_.claim(frame); break;
-    default: return false;
-  }
-  if (!taken) give_up(frame.id, native::to_native(taken.error().code), taken.error().message);
-  return true;
 }
 
 std::size_t NativeSession::delivery_room() {

@@ -58,13 +58,13 @@ class NativeSession final : public Connection, public NativeSink {
   /// A question of `bytes` is over. Its answer, if any, was added before.
   void question_over(native::FrameKind kind, std::size_t bytes) override;
   void offload(CallerPtr caller, native::Frame frame, ConnectionMemory::Charge charge) override;
-  NativeSession* session() override { return this; }
+  void answer_ping(const native::Frame& frame);
   NativeSubscriptions& subscriptions() { return subscriptions_; }
   NativeServices& services() { return services_; }
   /// The bytes that subscriptions may add now; 0: room_grew() tells them when to try again.
   std::size_t delivery_room();
   /// Whether one more request or reply of other clients may be added: the client takes its output, and there is memory.
-  bool takes_answer();
+  bool takes_answer() override;
   NativeContext& context() { return *context_; }
   /// The largest frame that the client takes.
   std::size_t max_frame_bytes() const override { return peer_max_frame_bytes_; }
@@ -104,13 +104,10 @@ class NativeSession final : public Connection, public NativeSink {
   void draining() override;
 
   void greet(const native::Frame& frame);
-  void start_question(native::Frame frame);
+  void dispatch(native::Frame frame);
   bool waits_for_long_question(native::FrameKind kind) const;
   void pass_on(LongQuestion question);
   void take_long_answer(native::FrameKind kind, std::size_t bytes, LongQuestionOutcome outcome);
-
-  /// Handles messages about subscriptions and services that are not questions.
-  bool take_order(const native::Frame& frame);
 
   const std::shared_ptr<NativeContext> context_;
   native::FrameWriter out_;

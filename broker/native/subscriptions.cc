@@ -285,9 +285,8 @@ void NativeSubscriptions::subscribe(NativeCallPtr call) {
   BrokerApi& broker = call->broker();
   const CallerPtr caller = call->caller();
   broker.subscribe(caller, std::move(*request),
-                   [call = std::move(call), entry](Result<SubscribeResult> result) mutable {
-                     if (const auto session = call->session())
-                       session->subscriptions().subscribed(std::move(call), entry, std::move(result));
+                   [this, call = std::move(call), entry](Result<SubscribeResult> result) mutable {
+                     if (const auto alive = call->connection()) subscribed(std::move(call), entry, std::move(result));
                    });
 }
 
@@ -403,10 +402,6 @@ void NativeSubscriptions::room_grew() {
 void NativeSubscriptions::end() {
   auto entries = std::exchange(entries_, {});
   for (const auto& [id, entry] : entries) entry->end();
-}
-
-void handle_subscribe(NativeCallPtr call) {
-  if (const auto session = call->session()) session->subscriptions().subscribe(std::move(call));
 }
 
 }  // namespace sluice::broker

@@ -13,6 +13,8 @@
 
 namespace sluice::broker {
 
+class NativeSession;
+
 class NativeSubscriptions {
  public:
   explicit NativeSubscriptions(NativeSession& session);

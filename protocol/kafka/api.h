@@ -9,6 +9,8 @@
 #include <cstdint>
 #include <string_view>
 
+#include "protocol/base/right.h"
+
 // The columns:
 //  - name: that of the ApiKey; the handler of row `fetch` is handle_fetch() (broker/kafka/handlers.h);
 //  - key: the API's number in the protocol;
@@ -99,22 +101,6 @@ enum class ErrorFamily : std::uint8_t {
   producer_id,
   controller,  ///< changes of topics and settings
   other,
-};
-
-enum class Resource : std::uint8_t { cluster, topic, group };
-/// The operations of access rules, with Kafka's numbers.
-enum class Operation : std::int32_t {
-  none = 0,
-  read = 3,
-  write = 4,
-  create = 5,
-  remove = 6,
-  alter = 7,
-  describe = 8,
-  cluster_action = 9,
-  describe_configs = 10,
-  alter_configs = 11,
-  idempotent_write = 12,
 };
 
 struct ApiInfo {

@@ -145,10 +145,10 @@ void handle_layout(NativeCallPtr call) {
                        });
 }
 
-void handle_watch_layout(NativeCallPtr call) {
+void handle_watch_layout(NativeSession& session, NativeCallPtr call) {
   const auto asked = call->parse<native::pb::WatchLayout>();
   if (!asked) return;
-  if (const auto session = call->session()) session->watch_layout(call->frame().id, asked->known_revision());
+  session.watch_layout(call->frame().id, asked->known_revision());
   call->context().layout_watched();
   call->finish();
 }
