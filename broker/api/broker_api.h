@@ -244,8 +244,8 @@ class BrokerApi {
 
   virtual GroupApi& groups() = 0;
 
-  /// This shard's view of the cluster. It changes only between turns of the loop.
-  virtual const ClusterView& cluster() const = 0;
+  /// This shard's view of the cluster, for this caller. It changes only between turns of the loop.
+  virtual const ClusterView& cluster(const CallerPtr& caller) const = 0;
   virtual const std::string& cluster_id() const = 0;
   virtual NodeId self() const = 0;
   virtual bool auto_create_allowed() const = 0;

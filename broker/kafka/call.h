@@ -72,7 +72,8 @@ class KafkaCall {
         charge_(std::move(charge)),
         standing_(standing) {}
 
-  BrokerApi& broker() { return context_->broker; }
+  BrokerApi& broker() const { return context_->broker; }
+  const ClusterView& cluster() const { return context_->broker.cluster(caller_); }
   const CallerPtr& caller() const { return caller_; }
   const KafkaSettings& settings() const { return context_->settings; }
   /// The budget of a fetch, which bounds what it may bring back, however much the client asks for.

@@ -4,12 +4,12 @@
 
 namespace sluice::broker {
 
-kafka::LeaderIdAndEpoch known_leader(const BrokerApi& broker, const TopicInfo& topic, PartitionIndex partition) {
+kafka::LeaderIdAndEpoch known_leader(const KafkaCall& call, const TopicInfo& topic, PartitionIndex partition) {
   const auto index = static_cast<std::size_t>(partition.value);
   if (partition.value < 0 || index >= topic.partitions.size()) return {};
-  const ClusterView& cluster = broker.cluster();
+  const ClusterView& cluster = call.cluster();
   const NodeId leader = cluster.leadership(topic.partitions[index].group).leader;
-  const std::optional<LeaderEpoch> epoch = broker.leader_epoch(topic, partition);
+  const std::optional<LeaderEpoch> epoch = call.broker().leader_epoch(topic, partition);
   if (leader.value <= 0 || !epoch || !cluster.nodes().contains(leader)) return {};
   return {leader, *epoch};
 }
@@ -20,10 +20,10 @@ bool sends_elsewhere(kafka::ErrorCode code) {
 
 kafka::LeaderIdAndEpoch LeaderHints::hint(const TopicRef& ref, PartitionIndex partition, kafka::ErrorCode code) {
   if (!sends_elsewhere(code)) return {};
-  const ClusterView& cluster = broker_.cluster();
+  const ClusterView& cluster = call_.cluster();
   const TopicInfo* topic = ref.name.empty() ? cluster.find(ref.id) : cluster.find(ref.name);
   if (!topic) return {};
-  const kafka::LeaderIdAndEpoch leader = known_leader(broker_, *topic, partition);
+  const kafka::LeaderIdAndEpoch leader = known_leader(call_, *topic, partition);
   if (leader.leader_id.value < 0) return {};
   const bool listed = std::any_of(endpoints_.begin(), endpoints_.end(),
                                   [&](const auto& endpoint) { return endpoint.node_id == leader.leader_id; });

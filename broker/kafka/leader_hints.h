@@ -4,13 +4,13 @@
 
 #include <vector>
 
-#include "broker/api/broker_api.h"
+#include "broker/kafka/call.h"
 #include "protocol/kafka/shared_parts.h"
 
 namespace sluice::broker {
 
 /// The partition's leader and leader epoch; -1 and -1 unless both are known, and the leader's address, too.
-kafka::LeaderIdAndEpoch known_leader(const BrokerApi& broker, const TopicInfo& topic, PartitionIndex partition);
+kafka::LeaderIdAndEpoch known_leader(const KafkaCall& call, const TopicInfo& topic, PartitionIndex partition);
 
 /// Whether an error tells the client to look for another leader.
 bool sends_elsewhere(kafka::ErrorCode code);
@@ -18,14 +18,14 @@ bool sends_elsewhere(kafka::ErrorCode code);
 /// Collects hints for one reply.
 class LeaderHints {
  public:
-  explicit LeaderHints(const BrokerApi& broker) : broker_(broker) {}
+  explicit LeaderHints(const KafkaCall& call) : call_(call) {}
   /// Returns the leader of the partition, and adds its address to
   /// the endpoints. Returns the default if there is nothing to tell.
   kafka::LeaderIdAndEpoch hint(const TopicRef& topic, PartitionIndex partition, kafka::ErrorCode code);
   std::vector<kafka::NodeEndpoint> take_endpoints() { return std::move(endpoints_); }
 
  private:
-  const BrokerApi& broker_;
+  const KafkaCall& call_;
   std::vector<kafka::NodeEndpoint> endpoints_;
 };
 

@@ -149,9 +149,10 @@ void KafkaSession::pass_on(LongRequest request) {
   // The whole reply is there before the client takes any of it. Room
   // is reserved for it; otherwise many replies would be made at once.
   const kafka::ReplySize reply = info_of(request.frame).reply;
-  expect_output(request.frame.size() + (reply == kafka::ReplySize::cluster
-                                            ? context_->broker.cluster().partition_count() * kPartitionInReply
-                                            : 0));
+  expect_output(request.frame.size() +
+                (reply == kafka::ReplySize::cluster
+                     ? context_->broker.cluster(request.caller).partition_count() * kPartitionInReply
+                     : 0));
   // A fetch counts as waiting for as long as that thread has it.
   // A fetch that does not wait is there only for a short time.
   if (reply == kafka::ReplySize::records) context_->memory->park(*this, request.charge.bytes(), clock().steady());

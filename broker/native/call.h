@@ -82,6 +82,7 @@ class NativeCall {
         charge_(std::move(charge)) {}
 
   BrokerApi& broker() const { return context_->broker; }
+  const ClusterView& cluster() const { return context_->broker.cluster(caller_); }
   const CallerPtr& caller() const { return caller_; }
   NativeContext& context() const { return *context_; }
   const native::Frame& frame() const { return frame_; }

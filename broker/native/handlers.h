@@ -65,7 +65,7 @@ void handle_delete_group(NativeCallPtr call);
 /// Adds the nodes whose native listeners are known.
 void fill_nodes(const ClusterView& cluster, proto::Repeated<native::pb::Node>& nodes);
 /// Fills in a topic for a LAYOUT_REPLY.
-void fill_topic(const BrokerApi& broker, const TopicInfo& topic, bool with_settings, native::pb::TopicLayout& into);
+void fill_topic(const NativeCall& call, const TopicInfo& topic, bool with_settings, native::pb::TopicLayout& into);
 /// Converts a topic's name or id in a message for the service.
 Result<TopicRef> topic_ref(const std::string& name, const std::string& id);
 

@@ -127,7 +127,7 @@ void NativeSession::greet(const native::Frame& frame) {
   welcome.set_version(native::kProtocolVersion);
   welcome.set_cluster_id(broker.cluster_id());
   welcome.set_node_id(broker.self().value);
-  fill_nodes(broker.cluster(), *welcome.mutable_nodes());
+  fill_nodes(broker.cluster(caller_), *welcome.mutable_nodes());
   welcome.set_max_frame_bytes(static_cast<std::uint32_t>(settings.max_frame_bytes));
   welcome.set_max_header_bytes(static_cast<std::uint32_t>(settings.max_header_bytes));
   welcome.set_max_requests_in_flight(static_cast<std::uint32_t>(settings.max_requests_in_flight));
@@ -190,7 +190,7 @@ void NativeSession::offload(CallerPtr caller, native::Frame frame, ConnectionMem
 void NativeSession::pass_on(LongQuestion question) {
   const std::size_t bytes = question.frame.bytes.size();
   const FrameKind kind = question.frame.kind;
-  expect_output(rule_of(kind).large_answer ? context_->broker.cluster().partition_count() * kPartitionInAnswer
+  expect_output(rule_of(kind).large_answer ? context_->broker.cluster(caller_).partition_count() * kPartitionInAnswer
                                            : question.frame.header.size());
   context_->long_questions->ask(
       std::move(question.caller), std::move(question.frame), max_frame_bytes(),

@@ -63,7 +63,7 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
   }
   GroupApi& groups() override { return groups_; }
   GroupService& group_service() { return groups_; }
-  const ClusterView& cluster() const override { return context_.view; }
+  const ClusterView& cluster(const CallerPtr&) const override { return context_.view; }
   const std::string& cluster_id() const override { return context_.options.cluster_id; }
   NodeId self() const override { return context_.options.node; }
   bool auto_create_allowed() const override { return context_.options.auto_create_topics; }
@@ -98,6 +98,8 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
   void leadership_changed(RaftGroupId group, const GroupLeadership& leadership) override;
   std::string text_of(const PartitionId& partition) const override;
 
+  /// For the node itself, which is no caller.
+  const ClusterView& cluster() const { return context_.view; }
   TableClient& tables() { return tables_; }
   const SubscriptionService& subscriptions() const { return subscriptions_; }
   // Takes a change that another shard has applied.

@@ -22,7 +22,7 @@ void handle_list_config_resources(CallPtr call) {
   if (!request) return;
   kafka::ListConfigResourcesResponse response;
   if (call->version() == 0) return call->reply(response);  // version 0 asks only for clients' metrics
-  const ClusterView& cluster = call->broker().cluster();
+  const ClusterView& cluster = call->cluster();
   if (call->offloaded(cluster.topics().size())) return;
   const auto& types = request->resource_types;
   const auto wanted = [&](std::int8_t type) { return types.empty() || std::ranges::find(types, type) != types.end(); };

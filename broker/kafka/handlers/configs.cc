@@ -92,9 +92,9 @@ class Describer {
   const kafka::DescribeConfigsRequest& request_;
 };
 
-Refusal describe_topic(const BrokerApi& broker, const Describer& describer,
+Refusal describe_topic(const KafkaCall& call, const Describer& describer,
                        const kafka::DescribeConfigsResource& resource, std::vector<kafka::DescribedConfig>& configs) {
-  const TopicInfo* const topic = broker.cluster().find(resource.resource_name);
+  const TopicInfo* const topic = call.cluster().find(resource.resource_name);
   if (topic == nullptr || topic->phase == TopicPhase::deleting) {
     if (auto legal = check_topic_name(resource.resource_name); !legal)
       return {ErrorCode::invalid_topic, legal.error().message};
@@ -109,23 +109,23 @@ Refusal describe_topic(const BrokerApi& broker, const Describer& describer,
   return {};
 }
 
-Refusal describe_node(const BrokerApi& broker, const Describer& describer,
-                      const kafka::DescribeConfigsResource& resource, std::vector<kafka::DescribedConfig>& configs) {
+Refusal describe_node(const KafkaCall& call, const Describer& describer, const kafka::DescribeConfigsResource& resource,
+                      std::vector<kafka::DescribedConfig>& configs) {
   // The empty name means settings for all brokers that can change while they run. There are none.
   if (resource.resource_name.empty()) return {};
   // Only one spelling is accepted. Replies are far larger than requests, and a resource that is named twice is refused.
-  const std::string self = std::to_string(broker.self().value);
+  const std::string self = std::to_string(call.broker().self().value);
   if (resource.resource_name != self)
     return {ErrorCode::invalid_request, "a broker describes its own settings: this is broker " + self};
-  for (const NodeSetting& setting : broker.node_settings()) {
+  for (const NodeSetting& setting : call.broker().node_settings()) {
     if (!describer.wanted(resource, setting.name)) continue;
     configs.push_back(describer.describe({setting.name, setting.value, setting.default_value, setting.help,
                                           setting.type, setting.is_default, setting.also_named},
                                          ConfigSource::static_broker, true));
   }
   // The node's address is known only after it listens.
-  const auto node = broker.cluster().nodes().find(broker.self());
-  if (node == broker.cluster().nodes().end()) return {};
+  const auto node = call.cluster().nodes().find(call.broker().self());
+  if (node == call.cluster().nodes().end()) return {};
   const std::string address = "PLAINTEXT://" + host_port_text(node->second.kafka_host, node->second.kafka_port);
   for (const std::string_view name : {"advertised.listeners", "listeners"})
     if (describer.wanted(resource, name))
@@ -250,7 +250,6 @@ void handle_describe_configs(CallPtr call) {
   if (!request) return;
   if (request->resources.size() > kMostResources) return call->refuse("it names too many resources");
   if (call->offloaded(kSettingsCount * request->resources.size())) return;
-  const BrokerApi& broker = call->broker();
   const Describer describer(*request);
   const ResourceCounts counts = count_resources(request->resources);
   kafka::DescribeConfigsResponse response;
@@ -260,8 +259,8 @@ void handle_describe_configs(CallPtr call) {
     entry.resource_name = resource.resource_name;
     const Refusal refusal =
         is_repeated(counts, resource)                      ? repeated()
-        : resource.resource_type == ConfigResource::topic  ? describe_topic(broker, describer, resource, entry.configs)
-        : resource.resource_type == ConfigResource::broker ? describe_node(broker, describer, resource, entry.configs)
+        : resource.resource_type == ConfigResource::topic  ? describe_topic(*call, describer, resource, entry.configs)
+        : resource.resource_type == ConfigResource::broker ? describe_node(*call, describer, resource, entry.configs)
                                                            : unknown_type();
     entry.error_code = refusal.code;
     if (refusal.code != ErrorCode::none) entry.error_message = refusal.message;

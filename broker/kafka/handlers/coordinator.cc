@@ -56,7 +56,7 @@ void handle_find_coordinator(CallPtr call) {
       caller, keys, kMostWait, [call = std::move(call), keys](const std::vector<Result<void>>& results) {
         std::vector<kafka::Coordinator> found;
         const BrokerApi& broker = call->broker();
-        const auto self = broker.cluster().nodes().find(broker.self());
+        const auto self = call->cluster().nodes().find(broker.self());
         for (std::size_t nth = 0; nth < keys.size(); ++nth) {
           kafka::Coordinator& answer = found.emplace_back();
           answer.key = keys[nth];
@@ -64,7 +64,7 @@ void handle_find_coordinator(CallPtr call) {
             answer.error_code = results[nth].error().code == Errc::invalid_group ? kafka::ErrorCode::invalid_group_id
                                                                                  : call->code(results[nth].error());
             answer.error_message = results[nth].error().message;
-          } else if (self == broker.cluster().nodes().end()) {
+          } else if (self == call->cluster().nodes().end()) {
             answer.error_code = kafka::ErrorCode::coordinator_not_available;
             answer.error_message = "the node is starting";
           } else {

@@ -64,7 +64,7 @@ kafka::FetchResponse to_reply(const FetchPlan& plan, Isolation isolation, std::v
   FetchSessions::Reply reply = call.fetch_sessions()->reply(plan, call.now());
   response.error_code = reply.error();
   response.session_id = reply.session_id();
-  LeaderHints hints(call.broker());
+  LeaderHints hints(call);
   const TopicRef* last_topic = nullptr;
   for (std::size_t nth = 0; nth < results.size(); ++nth) {
     const FetchPlan::Part& part = plan.parts[nth];

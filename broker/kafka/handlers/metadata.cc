@@ -29,14 +29,14 @@ std::vector<kafka::MetadataRequestTopic> without_repeats(std::vector<kafka::Meta
   return topics;
 }
 
-kafka::MetadataResponsePartition describe_partition(const BrokerApi& broker, const TopicInfo& topic,
+kafka::MetadataResponsePartition describe_partition(const KafkaCall& call, const TopicInfo& topic,
                                                     PartitionIndex index) {
   kafka::MetadataResponsePartition entry;
   entry.partition_index = index;
-  const kafka::LeaderIdAndEpoch leader = known_leader(broker, topic, index);
+  const kafka::LeaderIdAndEpoch leader = known_leader(call, topic, index);
   if (leader.leader_id.value < 0) {
     entry.error_code = ErrorCode::leader_not_available;
-    entry.replica_nodes = {broker.self()};
+    entry.replica_nodes = {call.broker().self()};
     return entry;
   }
   entry.leader_id = leader.leader_id;
@@ -46,7 +46,7 @@ kafka::MetadataResponsePartition describe_partition(const BrokerApi& broker, con
   return entry;
 }
 
-kafka::MetadataResponseTopic describe_topic(const BrokerApi& broker, const TopicInfo& topic) {
+kafka::MetadataResponseTopic describe_topic(const KafkaCall& call, const TopicInfo& topic) {
   kafka::MetadataResponseTopic entry;
   entry.name = topic.name;
   entry.topic_id = topic.id;
@@ -56,7 +56,7 @@ kafka::MetadataResponseTopic describe_topic(const BrokerApi& broker, const Topic
     return entry;
   }
   for (std::size_t i = 0; i < topic.partitions.size(); ++i) {
-    entry.partitions.push_back(describe_partition(broker, topic, PartitionIndex(static_cast<std::int32_t>(i))));
+    entry.partitions.push_back(describe_partition(call, topic, PartitionIndex(static_cast<std::int32_t>(i))));
   }
   return entry;
 }
@@ -82,14 +82,14 @@ bool is_there(const TopicInfo* topic) { return topic && topic->phase != TopicPha
 
 /// `failure` is the reason why the topic could not be created, if that was tried.
 kafka::MetadataResponseTopic answer_one(const kafka::MetadataRequestTopic& asked, const std::optional<Error>& failure,
-                                        const KafkaCall& call, const BrokerApi& broker) {
-  const ClusterView& cluster = broker.cluster();
+                                        const KafkaCall& call) {
+  const ClusterView& cluster = call.cluster();
   if (!asked.topic_id.is_zero() || !asked.name) {
     if (call.version() < kFirstTopicIdLookUp) return missing(asked, ErrorCode::invalid_request);
     const TopicInfo* topic = cluster.find(asked.topic_id);
-    return is_there(topic) ? describe_topic(broker, *topic) : missing(asked, ErrorCode::unknown_topic_id);
+    return is_there(topic) ? describe_topic(call, *topic) : missing(asked, ErrorCode::unknown_topic_id);
   }
-  if (const TopicInfo* topic = cluster.find(*asked.name); is_there(topic)) return describe_topic(broker, *topic);
+  if (const TopicInfo* topic = cluster.find(*asked.name); is_there(topic)) return describe_topic(call, *topic);
   if (!check_topic_name(*asked.name)) return missing(asked, ErrorCode::invalid_topic);
   if (!failure) return missing(asked, ErrorCode::unknown_topic_or_partition);
   // The topic exists by now, or will soon: the client asks again.
@@ -100,20 +100,20 @@ kafka::MetadataResponseTopic answer_one(const kafka::MetadataRequestTopic& asked
 /// The topics that were created for this request, by name. Each has the error of its creation, if any.
 using Created = std::map<std::string, std::optional<Error>, std::less<>>;
 
-kafka::MetadataResponse make_reply(const kafka::MetadataRequest& request, const Created& created, const KafkaCall& call,
-                                   const BrokerApi& broker) {
+kafka::MetadataResponse make_reply(const kafka::MetadataRequest& request, const Created& created,
+                                   const KafkaCall& call) {
   kafka::MetadataResponse response;
-  const ClusterView& cluster = broker.cluster();
+  const ClusterView& cluster = call.cluster();
   for (const auto& [id, node] : cluster.nodes()) {
     response.brokers.push_back({id, node.kafka_host, node.kafka_port, std::nullopt});
   }
-  response.cluster_id = broker.cluster_id();
-  response.controller_id = broker.self();  // any node passes on requests for the controller
+  response.cluster_id = call.broker().cluster_id();
+  response.controller_id = call.broker().self();  // any node passes on requests for the controller
   if (request.asks_for_all(call.version())) {
     // A reply names internal topics only if the request does. Otherwise
     // a subscription by pattern would read the broker's own tables, too.
     for (const auto& [name, topic] : cluster.topics()) {
-      if (is_there(&topic) && !topic.internal) response.topics.push_back(describe_topic(broker, topic));
+      if (is_there(&topic) && !topic.internal) response.topics.push_back(describe_topic(call, topic));
     }
     tell_operations(request, response);
     return response;
@@ -125,19 +125,18 @@ kafka::MetadataResponse make_reply(const kafka::MetadataRequest& request, const 
       const auto found = created.find(*asked.name);
       if (found != created.end()) failure = found->second.value_or(Error{Errc::not_ready, "being created"});
     }
-    response.topics.push_back(answer_one(asked, failure, call, broker));
+    response.topics.push_back(answer_one(asked, failure, call));
   }
   tell_operations(request, response);
   return response;
 }
 
-std::vector<CreateTopicRequest> topics_to_create(const kafka::MetadataRequest& request, const KafkaCall& call,
-                                                 const BrokerApi& broker) {
+std::vector<CreateTopicRequest> topics_to_create(const kafka::MetadataRequest& request, const KafkaCall& call) {
   std::vector<CreateTopicRequest> wanted;
-  if (!request.allow_auto_topic_creation || !broker.auto_create_allowed()) return wanted;
+  if (!request.allow_auto_topic_creation || !call.broker().auto_create_allowed()) return wanted;
   if (request.asks_for_all(call.version())) return wanted;
   for (const kafka::MetadataRequestTopic& asked : *request.topics) {
-    if (!asked.name || !asked.topic_id.is_zero() || broker.cluster().find(*asked.name)) continue;
+    if (!asked.name || !asked.topic_id.is_zero() || call.cluster().find(*asked.name)) continue;
     if (!check_topic_name(*asked.name)) continue;
     wanted.emplace_back().name = *asked.name;
   }
@@ -152,9 +151,9 @@ void handle_metadata(CallPtr call) {
   if (request->topics) request->topics = without_repeats(std::move(*request->topics));
   BrokerApi& broker = call->broker();
   const CallerPtr caller = call->caller();
-  if (call->offloaded(broker.cluster().partition_count())) return;
-  std::vector<CreateTopicRequest> wanted = topics_to_create(*request, *call, broker);
-  if (wanted.empty()) return call->reply(make_reply(*request, {}, *call, broker));
+  if (call->offloaded(call->cluster().partition_count())) return;
+  std::vector<CreateTopicRequest> wanted = topics_to_create(*request, *call);
+  if (wanted.empty()) return call->reply(make_reply(*request, {}, *call));
 
   std::vector<std::string> names;
   for (const CreateTopicRequest& topic : wanted) names.push_back(topic.name);
@@ -168,7 +167,7 @@ void handle_metadata(CallPtr call) {
                          Created outcome;
                          for (std::size_t i = 0; i < names.size(); ++i)
                            outcome[names[i]] = i < results.size() ? results[i].error : std::nullopt;
-                         call->reply(make_reply(request, outcome, *call, call->broker()));
+                         call->reply(make_reply(request, outcome, *call));
                        });
 }
 

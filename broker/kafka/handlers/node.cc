@@ -77,7 +77,7 @@ void handle_describe_cluster(CallPtr call) {
   }
   response.cluster_id = broker.cluster_id();
   response.controller_id = broker.self();  // any node passes on requests for the controller
-  for (const auto& [id, node] : broker.cluster().nodes())
+  for (const auto& [id, node] : call->cluster().nodes())
     response.brokers.push_back({id, node.kafka_host, node.kafka_port, std::nullopt, false});
   if (request->include_cluster_authorized_operations) response.cluster_authorized_operations = kClusterOperations;
   call->reply(response);
@@ -88,10 +88,10 @@ void handle_describe_log_dirs(CallPtr call) {
   if (!request) return;
   BrokerApi& broker = call->broker();
   const CallerPtr caller = call->caller();
-  if (call->offloaded(broker.cluster().partition_count())) return;
+  if (call->offloaded(call->cluster().partition_count())) return;
   broker.describe_log_directory(caller, [call = std::move(call), wanted = wanted_by(*request)](LogDirectory directory) {
     kafka::DescribeLogDirsResponse response;
-    response.results.push_back(describe(directory, wanted, call->broker().cluster()));
+    response.results.push_back(describe(directory, wanted, call->cluster()));
     call->reply(response);
   });
 }

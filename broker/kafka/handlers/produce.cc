@@ -73,7 +73,7 @@ ProducePlan make_plan(const kafka::ProduceRequest& request, const KafkaCall& cal
 }
 
 void fill_in(kafka::ProduceResponse& response, const std::vector<ProducePartResult>& results, KafkaCall& call) {
-  LeaderHints hints(call.broker());
+  LeaderHints hints(call);
   std::size_t next = 0;
   for (kafka::ProduceTopicResponse& topic : response.responses) {
     for (kafka::ProducePartitionResponse& entry : topic.partition_responses) {

@@ -12,19 +12,19 @@ namespace {
 
 using kafka::ErrorCode;
 
-bool is_there(const BrokerApi& broker, std::string_view topic, PartitionIndex partition) {
-  const TopicInfo* const info = broker.cluster().find(topic);
+bool is_there(const KafkaCall& call, std::string_view topic, PartitionIndex partition) {
+  const TopicInfo* const info = call.cluster().find(topic);
   return info != nullptr && info->phase != TopicPhase::deleting && partition.value >= 0 &&
          static_cast<std::size_t>(partition.value) < info->partitions.size();
 }
 Refusal unknown_partition() { return {ErrorCode::unknown_topic_or_partition, "there is no such partition"}; }
 
-Refusal reassign(const BrokerApi& broker, std::string_view topic, const kafka::ReassignablePartition& partition) {
-  if (!is_there(broker, topic, partition.partition_index)) return unknown_partition();
+Refusal reassign(const KafkaCall& call, std::string_view topic, const kafka::ReassignablePartition& partition) {
+  if (!is_there(call, topic, partition.partition_index)) return unknown_partition();
   if (!partition.replicas) return {ErrorCode::no_reassignment_in_progress, "its replicas are not being moved"};
-  if (*partition.replicas == std::vector{broker.self()}) return {};
+  if (*partition.replicas == std::vector{call.broker().self()}) return {};
   return {ErrorCode::invalid_replica_assignment,
-          fmt::format("a partition has one replica here, on node {}", broker.self().value)};
+          fmt::format("a partition has one replica here, on node {}", call.broker().self().value)};
 }
 
 }  // namespace
@@ -39,7 +39,7 @@ void handle_elect_leaders(CallPtr call) {
     kafka::ElectLeadersResult& to = response.replica_election_results.emplace_back();
     to.topic = topic.topic;
     for (const PartitionIndex partition : topic.partitions) {
-      const Refusal refusal = is_there(call->broker(), topic.topic, partition)
+      const Refusal refusal = is_there(*call, topic.topic, partition)
                                   ? Refusal{ErrorCode::election_not_needed, "its only replica leads"}
                                   : unknown_partition();
       to.partition_result.push_back({partition, refusal.code, refusal.message});
@@ -56,7 +56,7 @@ void handle_alter_partition_reassignments(CallPtr call) {
     kafka::ReassignedTopic& to = response.responses.emplace_back();
     to.name = topic.name;
     for (const kafka::ReassignablePartition& partition : topic.partitions) {
-      const Refusal refusal = reassign(call->broker(), topic.name, partition);
+      const Refusal refusal = reassign(*call, topic.name, partition);
       kafka::ReassignedPartition& entry = to.partitions.emplace_back();
       entry.partition_index = partition.partition_index;
       entry.error_code = refusal.code;

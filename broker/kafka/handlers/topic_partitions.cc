@@ -27,27 +27,27 @@ std::set<std::string_view> wanted_topics(const kafka::DescribeTopicPartitionsReq
   return names;
 }
 
-kafka::TopicPartitionDescription describe(const BrokerApi& broker, const TopicInfo& topic, PartitionIndex partition) {
+kafka::TopicPartitionDescription describe(const KafkaCall& call, const TopicInfo& topic, PartitionIndex partition) {
   kafka::TopicPartitionDescription entry;
   entry.partition_index = partition;
   entry.eligible_leader_replicas.emplace();  // Java's client does not expect null
   entry.last_known_elr.emplace();
-  const kafka::LeaderIdAndEpoch leader = known_leader(broker, topic, partition);
+  const kafka::LeaderIdAndEpoch leader = known_leader(call, topic, partition);
   const bool is_led = leader.leader_id.value >= 0;
   if (!is_led) entry.error_code = ErrorCode::leader_not_available;
   entry.leader_id = leader.leader_id;
   entry.leader_epoch = leader.leader_epoch;
-  entry.replica_nodes = {is_led ? leader.leader_id : broker.self()};
+  entry.replica_nodes = {is_led ? leader.leader_id : call.broker().self()};
   if (is_led) entry.isr_nodes = entry.replica_nodes;
   return entry;
 }
 
 /// Adds at most `room` partitions of the topic, from `first` on. Returns the first one that is left; nullopt: none is.
-std::optional<std::int32_t> add_topic(const BrokerApi& broker, std::string_view name, std::int32_t first,
+std::optional<std::int32_t> add_topic(const KafkaCall& call, std::string_view name, std::int32_t first,
                                       std::size_t room, kafka::DescribeTopicPartitionsResponse& response) {
   kafka::TopicDescription& entry = response.topics.emplace_back();
   entry.name = name;
-  const TopicInfo* const topic = broker.cluster().find(name);
+  const TopicInfo* const topic = call.cluster().find(name);
   if (topic == nullptr || topic->phase != TopicPhase::live) {
     const bool coming = topic != nullptr && topic->phase == TopicPhase::creating;
     entry.error_code = coming                    ? ErrorCode::leader_not_available
@@ -61,7 +61,7 @@ std::optional<std::int32_t> add_topic(const BrokerApi& broker, std::string_view 
   const auto count = static_cast<std::int32_t>(topic->partitions.size());
   const auto end = static_cast<std::int32_t>(
       std::min<std::size_t>(static_cast<std::size_t>(count), static_cast<std::size_t>(first) + room));
-  for (std::int32_t i = first; i < end; ++i) entry.partitions.push_back(describe(broker, *topic, PartitionIndex(i)));
+  for (std::int32_t i = first; i < end; ++i) entry.partitions.push_back(describe(call, *topic, PartitionIndex(i)));
   return end < count ? std::optional(end) : std::nullopt;
 }
 
@@ -70,18 +70,17 @@ std::optional<std::int32_t> add_topic(const BrokerApi& broker, std::string_view 
 void handle_describe_topic_partitions(CallPtr call) {
   const auto request = call->decode<kafka::DescribeTopicPartitionsRequest>();
   if (!request) return;
-  const BrokerApi& broker = call->broker();
-  if (call->offloaded(broker.cluster().partition_count())) return;
+  if (call->offloaded(call->cluster().partition_count())) return;
   auto room = static_cast<std::size_t>(std::clamp(request->response_partition_limit, 1, kMostPartitions));
   kafka::DescribeTopicPartitionsResponse response;
-  for (const std::string_view name : wanted_topics(*request, broker.cluster())) {
+  for (const std::string_view name : wanted_topics(*request, call->cluster())) {
     if (room == 0) {
       response.next_cursor = kafka::TopicPartitionsCursor{std::string(name), PartitionIndex(0)};
       break;
     }
     const bool goes_on = request->cursor && request->cursor->topic_name == name;
     const std::int32_t first = goes_on ? std::max(request->cursor->partition_index.value, 0) : 0;
-    const auto left = add_topic(broker, name, first, room, response);
+    const auto left = add_topic(*call, name, first, room, response);
     room -= response.topics.back().partitions.size();
     if (left) {
       response.next_cursor = kafka::TopicPartitionsCursor{std::string(name), PartitionIndex(*left)};

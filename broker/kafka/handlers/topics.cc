@@ -164,7 +164,7 @@ void handle_delete_topics(CallPtr call) {
   kafka::DeleteTopicsResponse response;
   std::vector<TopicRef> work;
   std::vector<TopicRef> topics = topics_to_delete(*request);
-  std::vector<std::optional<Refusal>> refusals = refusals_of(topics, broker.cluster());
+  std::vector<std::optional<Refusal>> refusals = refusals_of(topics, call->cluster());
   for (std::size_t i = 0; i < topics.size(); ++i) {
     if (!refusals[i]) continue;
     kafka::DeletableTopicResult& entry = response.responses.emplace_back();

@@ -23,7 +23,7 @@ constexpr Millis kCoordinatorWait{5'000};
 template <class Go>
 void with_coordinator(NativeCallPtr call, std::string group, Go go) {
   if (group.empty()) return call->fail(Errc::invalid_group, "the group has no name");
-  if (call->broker().cluster().find(kGroupsTopic) != nullptr) return go(std::move(call));
+  if (call->cluster().find(kGroupsTopic) != nullptr) return go(std::move(call));
   GroupApi& groups = call->broker().groups();
   const CallerPtr caller = call->caller();
   groups.find_coordinators(
@@ -101,7 +101,7 @@ void answer_beat(NativeCallPtr call, const std::string& group, const ConsumerBea
   reply.set_established(told.established);
   if (!told.assignment || told.assignment->empty()) return call->reply(FrameKind::group_beaten, reply);
   for (const PartitionId& partition : *told.assignment) {
-    const TopicInfo* const topic = call->broker().cluster().find(partition.topic);
+    const TopicInfo* const topic = call->cluster().find(partition.topic);
     if (topic == nullptr) continue;  // it was deleted a moment ago
     auto& entry = *reply.add_partitions();
     entry.set_topic(topic->name);
@@ -251,7 +251,7 @@ void handle_group_beat(NativeCallPtr call) {
     const CallerPtr caller = on->caller();
     std::uint64_t revision = 0;
     if (beat.epoch == kJoins)
-      for (const auto& [name, topic] : on->broker().cluster().topics()) revision = std::max(revision, topic.revision);
+      for (const auto& [name, topic] : on->cluster().topics()) revision = std::max(revision, topic.revision);
     groups.beat(caller, group, std::move(beat),
                 [call = std::move(on), group, revision](const ConsumerBeatReply& told) mutable {
                   if (told.error) return call->fail(*told.error);
@@ -313,7 +313,7 @@ void handle_list_groups(NativeCallPtr call) {
 void handle_describe_group(NativeCallPtr call) {
   const auto asked = call->parse<pb::DescribeGroup>();
   if (!asked || call->offloaded()) return;
-  if (call->broker().cluster().find(kGroupsTopic) == nullptr)
+  if (call->cluster().find(kGroupsTopic) == nullptr)
     return call->fail(Errc::unknown_group, fmt::format("group '{}' not found", asked->name()));
   GroupApi& groups = call->broker().groups();
   const CallerPtr caller = call->caller();
@@ -344,7 +344,7 @@ void handle_describe_group(NativeCallPtr call) {
 void handle_delete_group(NativeCallPtr call) {
   const auto asked = call->parse<pb::DeleteGroup>();
   if (!asked) return;
-  if (call->broker().cluster().find(kGroupsTopic) == nullptr)
+  if (call->cluster().find(kGroupsTopic) == nullptr)
     return call->fail(Errc::unknown_group, fmt::format("group '{}' not found", asked->name()));
   GroupApi& groups = call->broker().groups();
   const CallerPtr caller = call->caller();

@@ -16,11 +16,12 @@ using native::FrameKind;
 
 constexpr Millis kCreateTimeout{10'000};
 
-void fill_partition(const BrokerApi& broker, const TopicInfo& topic, std::size_t index,
+void fill_partition(const NativeCall& call, const TopicInfo& topic, std::size_t index,
                     native::pb::PartitionLayout& into) {
-  const std::optional<LeaderEpoch> epoch = broker.leader_epoch(topic, PartitionIndex(static_cast<std::int32_t>(index)));
+  const std::optional<LeaderEpoch> epoch =
+      call.broker().leader_epoch(topic, PartitionIndex(static_cast<std::int32_t>(index)));
   into.set_leader_epoch(epoch ? epoch->value : -1);
-  if (epoch) into.set_leader_node(broker.cluster().leadership(topic.partitions[index].group).leader.value);
+  if (epoch) into.set_leader_node(call.cluster().leadership(topic.partitions[index].group).leader.value);
 }
 
 /// The reason why a topic that was asked for by name is not in the answer.
@@ -60,11 +61,11 @@ void answer_layout(NativeCall& call, const native::pb::Layout& asked, const Crea
   }
   native::pb::LayoutReply reply;
   reply.set_revision(broker.layout_revision());
-  fill_nodes(broker.cluster(), *reply.mutable_nodes());
+  fill_nodes(call.cluster(), *reply.mutable_nodes());
   std::set<std::string_view> told;  // a small question could otherwise name a large topic a hundred thousand times
   for (const std::string& name : asked.names()) {
     if (!told.insert(name).second) continue;
-    const TopicInfo* const topic = broker.cluster().find(name);
+    const TopicInfo* const topic = call.cluster().find(name);
     if (auto missing = absence(topic, name)) {
       // This call or another one has just made the topic, and this shard has
       // not heard of it yet. Clients that watch the layout will be told.
@@ -76,24 +77,24 @@ void answer_layout(NativeCall& call, const native::pb::Layout& asked, const Crea
       call.fill(error, *missing);
       error.set_topic(name);
     } else if (!found_by_pattern(*topic, patterns, asked.all())) {
-      fill_topic(broker, *topic, asked.with_settings(), *reply.add_topics());
+      fill_topic(call, *topic, asked.with_settings(), *reply.add_topics());
     }
   }
   if (asked.all() || !patterns.empty()) {
-    for (const auto& [name, topic] : broker.cluster().topics()) {
+    for (const auto& [name, topic] : call.cluster().topics()) {
       if (found_by_pattern(topic, patterns, asked.all()))
-        fill_topic(broker, topic, asked.with_settings(), *reply.add_topics());
+        fill_topic(call, topic, asked.with_settings(), *reply.add_topics());
     }
   }
   call.reply(FrameKind::layout_reply, reply);
 }
 
 /// The topics to create before the answer.
-std::vector<CreateTopicRequest> to_create(const BrokerApi& broker, const native::pb::Layout& asked) {
+std::vector<CreateTopicRequest> to_create(const NativeCall& call, const native::pb::Layout& asked) {
   std::vector<CreateTopicRequest> topics;
-  if (!asked.create_missing() || !broker.auto_create_allowed()) return topics;
+  if (!asked.create_missing() || !call.broker().auto_create_allowed()) return topics;
   for (const std::string& name : asked.names()) {
-    const TopicInfo* const topic = broker.cluster().find(name);
+    const TopicInfo* const topic = call.cluster().find(name);
     if (topic == nullptr && check_topic_name(name)) topics.push_back({.name = name, .assignments = {}, .settings = {}});
   }
   return topics;
@@ -111,13 +112,13 @@ void fill_nodes(const ClusterView& cluster, proto::Repeated<native::pb::Node>& n
   }
 }
 
-void fill_topic(const BrokerApi& broker, const TopicInfo& topic, bool with_settings, native::pb::TopicLayout& into) {
+void fill_topic(const NativeCall& call, const TopicInfo& topic, bool with_settings, native::pb::TopicLayout& into) {
   into.set_name(topic.name);
   into.set_topic_id(std::string(native::topic_id_bytes(topic.id)));
   into.set_storage(topic.settings.storage == TopicStorage::memory ? native::pb::STORAGE_MEMORY
                                                                   : native::pb::STORAGE_LOG);
   for (std::size_t index = 0; index < topic.partitions.size(); ++index)
-    fill_partition(broker, topic, index, *into.add_partitions());
+    fill_partition(call, topic, index, *into.add_partitions());
   if (!with_settings) return;
   for (const TopicSettingText& setting : describe_topic_settings(topic.settings)) {
     if (setting.is_default) continue;
@@ -129,8 +130,8 @@ void fill_topic(const BrokerApi& broker, const TopicInfo& topic, bool with_setti
 
 void handle_layout(NativeCallPtr call) {
   auto asked = call->parse_short<native::pb::Layout>();
-  if (!asked || call->offloaded(partitions_told(call->broker().cluster(), *asked))) return;
-  std::vector<CreateTopicRequest> missing = to_create(call->broker(), *asked);
+  if (!asked || call->offloaded(partitions_told(call->cluster(), *asked))) return;
+  std::vector<CreateTopicRequest> missing = to_create(*call, *asked);
   if (missing.empty()) return answer_layout(*call, *asked);
   std::vector<std::string> names;
   for (const CreateTopicRequest& topic : missing) names.push_back(topic.name);

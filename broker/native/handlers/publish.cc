@@ -39,7 +39,7 @@ struct Target {
 
 void fill_part(const NativeCall& call, const Target& target, const ProducePartResult& result,
                native::pb::PublishedPart& to) {
-  const ClusterView& cluster = call.broker().cluster();
+  const ClusterView& cluster = call.cluster();
   const TopicInfo* const topic =
       target.topic.name.empty() ? cluster.find(target.topic.id) : cluster.find(target.topic.name);
   if (result.error) {

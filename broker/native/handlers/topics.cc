@@ -26,7 +26,7 @@ void reply_done(NativeCall& call, const Result<void>& outcome, std::string_view 
 
 void describe(NativeCall& call, const TopicInfo& topic, const std::vector<PartitionDescription>& partitions) {
   native::pb::TopicDescription reply;
-  fill_topic(call.broker(), topic, true, *reply.mutable_topic());
+  fill_topic(call, topic, true, *reply.mutable_topic());
   reply.set_replication_factor(static_cast<std::uint32_t>(topic.replication_factor));
   for (const TopicSettingText& setting : describe_topic_settings(topic.settings)) {
     auto& to = *reply.add_settings();
@@ -80,7 +80,7 @@ void handle_create_topic(NativeCallPtr call) {
                          const CreateTopicResult result = only(std::move(results));
                          if (result.error) return call->fail(*result.error, result.topic.name);
                          native::pb::TopicCreated reply;
-                         fill_topic(call->broker(), result.topic, true, *reply.mutable_topic());
+                         fill_topic(*call, result.topic, true, *reply.mutable_topic());
                          call->reply(FrameKind::topic_created, reply);
                        });
 }
@@ -147,7 +147,7 @@ void handle_describe_topic(NativeCallPtr call) {
   if (!asked) return;
   const auto ref = topic_ref(asked->name(), asked->topic_id());
   if (!ref) return call->fail(ref.error());
-  const ClusterView& cluster = call->broker().cluster();
+  const ClusterView& cluster = call->cluster();
   const TopicInfo* const topic = ref->name.empty() ? cluster.find(ref->id) : cluster.find(ref->name);
   if (topic == nullptr || topic->phase != TopicPhase::live) {
     if (ref->name.empty()) return call->fail(Errc::unknown_topic_id, "there is no topic with id " + ref->id.hex());

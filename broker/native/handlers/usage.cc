@@ -106,11 +106,11 @@ void answer(NativeCall& call, const Page& page, const std::vector<PartitionDescr
 
 void handle_topic_usage(NativeCallPtr call) {
   const auto asked = call->parse_short<native::pb::TopicUsage>();
-  if (!asked || call->offloaded(call->broker().cluster().partition_count())) return;
+  if (!asked || call->offloaded(call->cluster().partition_count())) return;
   const Result<Wanted> wanted = Wanted::parse(asked->topics());
   if (!wanted) return call->fail(wanted.error());
   std::vector<DescribePartitionPart> parts;
-  Page page = page_of(call->broker().cluster(), *wanted, asked->after(), parts);
+  Page page = page_of(call->cluster(), *wanted, asked->after(), parts);
   BrokerApi& broker = call->broker();
   const CallerPtr caller = call->caller();
   const Millis timeout = call->context().settings.usual_timeout;

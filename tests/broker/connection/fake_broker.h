@@ -191,7 +191,7 @@ class FakeBroker final : public BrokerApi {
     offsets.push_back({{std::move(parts), isolation}, std::move(done)});
   }
   GroupApi& groups() override { return fake_groups; }
-  const ClusterView& cluster() const override { return view; }
+  const ClusterView& cluster(const CallerPtr&) const override { return view; }
   const std::string& cluster_id() const override { return cluster_id_; }
   NodeId self() const override { return node; }
   bool auto_create_allowed() const override { return allow_auto_create; }
