@@ -60,6 +60,9 @@ class Replica final : private GroupLog::Events {
   Result<void> start();
 
   // ---- Requests; leader only, answered with not_leader otherwise ----
+  /// A producer's batch. It is refused while the disk is full, unless its topic is in memory.
+  void produce(AppendRequest request);
+  /// A batch of the broker itself, such as a group's positions. The disk's reserve is there for these.
   void append(AppendRequest request);
   /// Answers with an error that passes, and sees to it that no later batch of the producer takes this one's place.
   void refuse(AppendRequest request, const Error& why) { appends_.refuse(std::move(request), why); }

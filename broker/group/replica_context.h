@@ -50,6 +50,8 @@ struct ReplicaContext {
   UniqueFunction<void()> wake;
   /// The disk refused a write for lack of space. It is tried again.
   UniqueFunction<void(const Error&)> no_space;
+  /// Whether so little space is left that producers are refused.
+  UniqueFunction<bool()> disk_full = {};
   /// Takes a message of a group to another node, or loses it; must not call back. None where all groups have one voter.
   UniqueFunction<void(RaftGroupId, RaftMessage)> send = {};
   ShardCounters counters = {};
@@ -63,6 +65,11 @@ struct ReplicaContext {
   /// Whether somebody waits for the journal, or will in a moment: then what others write is to leave the device to it.
   bool journal_is_shared() const;
 };
+
+/// The answer to producers while the disk is full.
+inline Error disk_full_error() {
+  return {Errc::no_space, "the broker's disk is full; producing goes on once there is room"};
+}
 
 /// Before a write that found the disk full is tried again.
 inline constexpr Nanos kPauseWhenDiskIsFull = std::chrono::seconds(1);

@@ -8,6 +8,14 @@
 
 namespace sluice::broker {
 
+void Replica::produce(AppendRequest request) {
+  if (context_.disk_full()) {
+    const Partition* const partition = find(request.partition);
+    if (partition == nullptr || partition->log) return refuse(std::move(request), disk_full_error());
+  }
+  append(std::move(request));
+}
+
 void Replica::append(AppendRequest request) {
   if (group_.stopped || log_.leader() != context_.self || !log_.leads())
     return request.done(fail(Errc::not_leader, fmt::format("group {} is not led here", group_.id.value)));

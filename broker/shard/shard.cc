@@ -79,6 +79,7 @@ Shard::Shard(ShardOptions options, ShardSeams seams)
                           SpaceLimits{.journal_bytes = options_.journal.capacity_bytes * options_.shards}, nullptr);
   context_.wake = [this] { seams_.wake(); };
   context_.no_space = [this](const Error& error) { space_.write_refused(error.message); };
+  context_.disk_full = [this] { return disk_full(); };
   context_.failed = [this](RaftGroupId group, const Error& error, bool is_fatal) {
     if (is_fatal) fatal({error.code, fmt::format("group {}: {}", group.value, error.message)});
   };

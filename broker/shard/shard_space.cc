@@ -36,9 +36,7 @@ void Shard::try_again() {
     full_since_ = now;
   // Waiting producers get an error then. The write may still succeed later; their retries find it.
   if (full_since_ && now - *full_since_ >= kProducersWait)
-    for (auto& replica : replicas_)
-      replica->answer_unwritten({Errc::no_space, "the broker's disk is full; producing goes on once there is room"},
-                                journal_->waits_for_space());
+    for (auto& replica : replicas_) replica->answer_unwritten(disk_full_error(), journal_->waits_for_space());
   journal_->waits_for_space() ? journal_->retry() : journal_->maintain();
   if (checkpoint_refused_) checkpoint(*checkpoint_refused_);
 }

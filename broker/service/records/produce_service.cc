@@ -74,10 +74,6 @@ void ProduceService::append_local(std::vector<Item> items, UniqueFunction<void(s
   collector->answers.reserve(items.size());
   collector->done = std::move(done);
   Shard& shard = *context_.shard;
-  const auto on_disk = [](Replica& replica, const PartitionId& id) {
-    const Partition* const partition = replica.find(id);
-    return partition == nullptr || partition->log;
-  };
   for (Item& item : items) {
     Replica* const replica = shard.replica(item.group);
     if (replica == nullptr) {
@@ -87,11 +83,7 @@ void ProduceService::append_local(std::vector<Item> items, UniqueFunction<void(s
     item.append.done = [collector, nth = item.nth](Result<AppendResult> result) {
       collector->take(nth, std::move(result));
     };
-    if (shard.disk_full() && on_disk(*replica, item.append.partition))
-      replica->refuse(std::move(item.append),
-                      {Errc::no_space, "the broker's disk is full; producing goes on once there is room"});
-    else
-      replica->append(std::move(item.append));
+    replica->produce(std::move(item.append));
   }
 }
 
