@@ -47,7 +47,7 @@ void journal_append(benchmark::State& state) {
     }
     std::ranges::copy(payload, reserved->bytes.begin());
     index = LogIndex(index.value + 1);
-    const auto appended = journal.append_entry({RaftGroupId(0), index, Term(1), 0}, reserved->slice);
+    const auto appended = journal.append_entry({RaftGroupId(0), index, Term(1), 0}, reserved->slice, reserved->id);
     if (!appended) return state.SkipWithError(appended.error().message.c_str());
     journal.flush();
     while (durable.upto < appended->sequence) disk.poll();

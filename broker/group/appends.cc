@@ -92,8 +92,7 @@ bool Appends::submit_appends() {
   pack(writer, entry, time_ms);
   if (writer.count() == 0) return true;  // all were answered; the reservation is forgotten
   const std::size_t used = writer.finish(time_ms);
-  const SharedBytes payload = group_.context.journal.shrink(*reserved, used);
-  auto index = group_.log.submit(payload);
+  auto index = group_.log.submit(reserved->slice.slice(0, used), reserved->id);
   if (!index) {
     // The log was ready and had room a moment ago. Speculation can't be taken back piece by piece, so the group stops.
     for (PendingAppend& append : entry.appends) append.answer(fail(Errc::leadership_lost, index.error().message));

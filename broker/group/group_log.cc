@@ -154,6 +154,13 @@ void GroupLog::tick() {
 
 // ---- Journal ----
 
+Result<LogIndex> GroupLog::submit(const SharedBytes& payload, storage::ReservationId reserved) {
+  submitting_ = reserved;  // Raft calls persist_entries() with this entry first
+  auto index = raft_.submit(std::span(&payload, 1), now());
+  submitting_ = 0;
+  return index;
+}
+
 void GroupLog::persist_hard_state(const HardState& state) {
   to_journal_.push_back({true, {}, {}, state});
   write_waiting();
@@ -167,8 +174,11 @@ void GroupLog::persist_entries(LogIndex first, std::span<const Entry> entries) {
   for (std::size_t i = 0; i < entries.size(); ++i) {
     const Entry& entry = entries[i];
     entries_.push_back({entry.term, entry.type, entry.payload});
-    to_journal_.push_back(
-        {false, {group_, first.plus(i), entry.term, static_cast<std::uint8_t>(entry.type)}, entry.payload, {}});
+    to_journal_.push_back({false,
+                           {group_, first.plus(i), entry.term, static_cast<std::uint8_t>(entry.type)},
+                           entry.payload,
+                           {},
+                           std::exchange(submitting_, 0)});
   }
   write_waiting();
   context_.wake();
@@ -188,7 +198,7 @@ bool GroupLog::write_waiting() {
       if (!sequence) return refused(sequence.error());
       in_journal_.push_back({*sequence, true, {}, {}, next.vote});
     } else {
-      auto appended = context_.journal.append_entry(next.entry, next.payload);
+      auto appended = context_.journal.append_entry(next.entry, next.payload, next.reserved);
       if (!appended) return refused(appended.error());
       in_journal_.push_back({appended->sequence, false, next.entry.index, next.entry.term, {}});
       // From now on the flush buffer's slice is the entry, also for the tail cache.

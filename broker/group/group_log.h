@@ -66,8 +66,8 @@ class GroupLog final : private RaftOutput {
   bool takes(std::size_t bytes) const { return to_journal_.empty() && raft_.can_submit(bytes); }
   /// The journal has no room for earlier entries.
   bool waits_for_journal() const { return !to_journal_.empty(); }
-  /// Appends a command. Errors: as RaftGroup::submit().
-  Result<LogIndex> submit(const SharedBytes& payload) { return raft_.submit(std::span(&payload, 1), now()); }
+  /// Appends a command. `reserved` names the journal's reservation that holds it. Errors: as RaftGroup::submit().
+  Result<LogIndex> submit(const SharedBytes& payload, storage::ReservationId reserved = 0);
 
   // ---- Applying ----
   LogIndex applied_index() const { return applied_; }
@@ -121,6 +121,7 @@ class GroupLog final : private RaftOutput {
     storage::JournalEntry entry;
     SharedBytes payload;
     HardState vote;
+    storage::ReservationId reserved = 0;
   };
   /// A record that is in the journal and not yet durable.
   struct InJournal {
@@ -164,10 +165,11 @@ class GroupLog final : private RaftOutput {
   Term applied_term_;
   std::deque<ToJournal> to_journal_;
   std::deque<InJournal> in_journal_;
-  LogIndex recovered_to_;       ///< up to here entries may be in the journal alone
-  LogIndex read_to_;            ///< up to here they were asked for
-  std::size_t read_bytes_ = 0;  ///< of those asked for and not applied
-  std::size_t outgoing_ = 0;    ///< messages whose entries are being read back
+  storage::ReservationId submitting_ = 0;  ///< of the entry that is inside submit()
+  LogIndex recovered_to_;                  ///< up to here entries may be in the journal alone
+  LogIndex read_to_;                       ///< up to here they were asked for
+  std::size_t read_bytes_ = 0;             ///< of those asked for and not applied
+  std::size_t outgoing_ = 0;               ///< messages whose entries are being read back
   bool starved_ = false;
   bool stopped_ = false;
   std::shared_ptr<int> alive_ = std::make_shared<int>(0);  ///< callbacks hold it weakly

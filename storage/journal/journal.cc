@@ -81,11 +81,9 @@ Result<void> Journal::recover(JournalVisitor& visitor, std::span<const JournalPr
 Result<void> Journal::start(std::span<const JournalVote> votes) { return impl_->start(votes); }
 Result<Journal::Reservation> Journal::reserve(std::size_t size) { return impl_->writer_.reserve(size); }
 Result<Journal::Reservation> Journal::borrow(std::size_t least) { return impl_->writer_.borrow(least); }
-SharedBytes Journal::shrink(const Reservation& reservation, std::size_t used) {
-  return impl_->writer_.shrink(reservation, used);
-}
-Result<Journal::Appended> Journal::append_entry(const JournalEntry& entry, const SharedBytes& payload) {
-  return impl_->writer_.append_entry(entry, payload);
+Result<Journal::Appended> Journal::append_entry(const JournalEntry& entry, const SharedBytes& payload,
+                                                ReservationId reserved) {
+  return impl_->writer_.append_entry(entry, payload, reserved);
 }
 Result<std::uint64_t> Journal::append_vote(const JournalVote& vote) { return impl_->writer_.append_vote(vote); }
 void Journal::flush() { impl_->writer_.flush(); }

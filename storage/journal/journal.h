@@ -75,6 +75,9 @@ struct JournalEntry {
   std::uint8_t type = 0;
 };
 
+/// Names a reservation in a flush buffer. 0 names none.
+using ReservationId = std::uint64_t;
+
 /// A group's term and vote. In journal order, terms never go back, and a vote that was given in a term stays.
 struct JournalVote {
   RaftGroupId group;
@@ -141,9 +144,9 @@ class Journal {
   /// which may be called before start() too. Call forget() for groups that this shard no longer has.
   Result<void> start(std::span<const JournalVote> votes);
 
-  /// Reserves `size` bytes of payload, for the next entry, in the flush buffer that is being filled. The
-  /// payload is then written in place, once: fill the bytes and pass the same slice to append_entry(). Call
-  /// nothing else of this class in between, except reserve(), which drops the previous reservation. Errors:
+  /// Reserves `size` bytes of payload, for the next entry, in the flush buffer that is being filled. The payload is then
+  /// written in place, once: fill the bytes, and pass them to append_entry() with the reservation's id. Any other
+  /// reservation or append in between drops this one. Errors:
   ///  - too_large;
   ///  - no_space: the disk is full, see waits_for_space();
   ///  - busy: the journal's capacity is in use (release() frees some), or writes in flight
@@ -153,23 +156,23 @@ class Journal {
   struct Reservation {
     MutableByteSpan bytes;
     SharedBytes slice;  ///< the same bytes; keeps the flush buffer alive, for tail caches
+    ReservationId id = 0;
   };
   Result<Reservation> reserve(std::size_t size);
-  /// Gives back the end of a reservation. Only its first `used` bytes will be appended.
-  SharedBytes shrink(const Reservation& reservation, std::size_t used);
 
   /// Returns a whole flush buffer of at least `least` bytes for the caller to fill, in whole
   /// blocks. It is memory for data that is written past the journal. Errors: busy, as reserve().
   Result<Reservation> borrow(std::size_t least);
 
-  /// Appends an entry. A payload that is not the current reservation is copied. Returns the record's
-  /// sequence: sequences ascend by one for each record. An index may leave a gap only above what was
-  /// released, so call release() up to an installed checkpoint first. Errors: as reserve().
+  /// Appends an entry. If `reserved` names the current reservation, the payload is its first bytes and stays in place.
+  /// Any other payload is copied. Returns the record's sequence: sequences ascend by one for each record. An index may
+  /// leave a gap only above what was released, so call release() up to an installed checkpoint first. Errors: as
+  /// reserve().
   struct Appended {
     std::uint64_t sequence = 0;
     SharedBytes payload;  ///< the slice in the flush buffer
   };
-  Result<Appended> append_entry(const JournalEntry& entry, const SharedBytes& payload);
+  Result<Appended> append_entry(const JournalEntry& entry, const SharedBytes& payload, ReservationId reserved = 0);
   Result<std::uint64_t> append_vote(const JournalVote& vote);
   /// Starts to write the appended records if fewer than `flushes_in_flight` writes are in flight.
   void flush();

@@ -33,7 +33,7 @@ void JournalWriter::begin(std::uint64_t sequence) {
 
 Result<void> JournalWriter::make_room(std::size_t payload_bytes) {
   CHECK(files_.started(), "start() comes before append");
-  reserved_ = nullptr;
+  reserved_ = 0;
   if (broken_) return fail(Errc::io_error, "the journal has failed");
   if (payload_bytes > options_.max_entry_bytes) {
     return fail(Errc::too_large,
@@ -50,7 +50,7 @@ Result<void> JournalWriter::make_room(std::size_t payload_bytes) {
 /// Drops a flush that was opened for a reservation that was then dropped.
 void JournalWriter::forget_empty() {
   if (!filling_ || filling_->records > 0) return;
-  reserved_ = nullptr;
+  reserved_ = 0;
   buffers_.abandon();
   filling_ = nullptr;
 }
@@ -81,13 +81,10 @@ Result<void> JournalWriter::open_flush(std::size_t least) {
 Result<Journal::Reservation> JournalWriter::reserve(std::size_t size) {
   if (auto room = make_room(size); !room) return fail(std::move(room.error()));
   std::byte* data = filling_->region.data + filling_->used + kRecordHeaderBytes;
-  reserved_ = data;
+  reserved_ = ++last_reservation_;
   reserved_bytes_ = size;
-  return Journal::Reservation{{data, size}, SharedBytes(filling_->region.owner, {data, size}, filling_->region.charge)};
-}
-
-SharedBytes JournalWriter::shrink(const Journal::Reservation& reservation, std::size_t used) {
-  return reservation.slice.slice(0, used);
+  return Journal::Reservation{
+      {data, size}, SharedBytes(filling_->region.owner, {data, size}, filling_->region.charge), reserved_};
 }
 
 Result<Journal::Reservation> JournalWriter::borrow(std::size_t least) {
@@ -110,12 +107,14 @@ std::byte* JournalWriter::append_record(const JournalRecord& record) {
   return at + kRecordHeaderBytes;
 }
 
-Result<Journal::Appended> JournalWriter::append_entry(const JournalEntry& entry, const SharedBytes& payload) {
+Result<Journal::Appended> JournalWriter::append_entry(const JournalEntry& entry, const SharedBytes& payload,
+                                                      ReservationId reserved) {
   CHECK(entry.index.value > 0 && index_.follows(entry.group, entry.index), "an entry behind a gap");
-  const bool in_place = reserved_ != nullptr && !payload.empty() && payload.data() == reserved_;
+  const bool in_place = reserved != 0 && reserved == reserved_;
   if (in_place) {
     CHECK(payload.size() <= reserved_bytes_);
-    reserved_ = nullptr;
+    CHECK(payload.empty() || payload.data() == filling_->region.data + filling_->used + kRecordHeaderBytes);
+    reserved_ = 0;
     if (broken_) return fail(Errc::io_error, "the journal has failed");
   } else if (auto room = make_room(payload.size()); !room) {
     return fail(std::move(room.error()));
@@ -155,11 +154,11 @@ void JournalWriter::seal() {
   JournalFile& file = *flush->file;
   CHECK(flush->records > 0 && flush->offset == file.end);
   const std::size_t span = span_of(*flush);
-  if (reserved_ != nullptr) {
+  if (reserved_ != 0) {
     // Somebody may still write to the reservation. So the memory
     // behind it is not used again, and the reservation is dropped.
     buffers_.abandon();
-    reserved_ = nullptr;
+    reserved_ = 0;
   } else {
     buffers_.use(span);
   }

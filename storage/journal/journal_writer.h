@@ -38,9 +38,8 @@ class JournalWriter {
   void begin(std::uint64_t sequence);
 
   Result<Journal::Reservation> reserve(std::size_t size);
-  SharedBytes shrink(const Journal::Reservation& reservation, std::size_t used);
   Result<Journal::Reservation> borrow(std::size_t least);
-  Result<Journal::Appended> append_entry(const JournalEntry& entry, const SharedBytes& payload);
+  Result<Journal::Appended> append_entry(const JournalEntry& entry, const SharedBytes& payload, ReservationId reserved);
   Result<std::uint64_t> append_vote(const JournalVote& vote);
   void flush();
   void mark_idle();
@@ -137,7 +136,8 @@ class JournalWriter {
   std::string space_error_;        ///< the system's message for them; cleared when a write succeeds
   std::map<std::pair<std::uint64_t, std::uint64_t>, Known> known_;  ///< by file and offset
   std::size_t prune_at_ = 64;
-  const std::byte* reserved_ = nullptr;  ///< payload of the current reservation, located behind filling_->used
+  ReservationId reserved_ = 0;  ///< the current reservation; its payload lies behind filling_->used
+  ReservationId last_reservation_ = 0;
   std::size_t reserved_bytes_ = 0;
   std::size_t recent_flush_bytes_ = 0;  ///< see Journal
   std::uint64_t last_sequence_ = 0;     ///< of the last sealed flush

@@ -116,7 +116,7 @@ class Model {
       auto reserved = world_.journal->reserve(size + random_.below(50));
       if (!reserved) return check_refusal(reserved.error());
       std::memcpy(reserved->bytes.data(), entry.payload.data(), size);
-      appended = world_.journal->append_entry(header, world_.journal->shrink(*reserved, size));
+      appended = world_.journal->append_entry(header, reserved->slice.slice(0, size), reserved->id);
     } else {
       appended = world_.journal->append_entry(header, SharedBytes::copy_of(as_bytes(entry.payload)));
     }

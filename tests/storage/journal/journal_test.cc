@@ -122,8 +122,8 @@ TEST_F(JournalTest, AReservationIsWrittenInPlace) {
   auto reserved = journal->reserve(100);
   ASSERT_TRUE(reserved);
   std::memcpy(reserved->bytes.data(), "in place", 8);
-  const SharedBytes slice = journal->shrink(*reserved, 8);
-  auto appended = journal->append_entry({RaftGroupId(1), LogIndex(1), Term(1), 1}, slice);
+  const SharedBytes slice = reserved->slice.slice(0, 8);
+  auto appended = journal->append_entry({RaftGroupId(1), LogIndex(1), Term(1), 1}, slice, reserved->id);
   ASSERT_TRUE(appended);
   EXPECT_EQ(appended->payload.data(), reserved->bytes.data());
   must_append(1, 2, "behind");
@@ -131,6 +131,18 @@ TEST_F(JournalTest, AReservationIsWrittenInPlace) {
   restart();
   EXPECT_EQ(payload_of(1, 1), "in place");
   EXPECT_EQ(payload_of(1, 2), "behind");
+}
+
+TEST_F(JournalTest, ThePayloadOfADroppedReservationIsCopied) {
+  boot();
+  const auto dropped = journal->reserve(100);
+  ASSERT_TRUE(dropped);
+  ASSERT_TRUE(journal->reserve(100));
+  ASSERT_TRUE(journal->append_entry({RaftGroupId(1), LogIndex(1), Term(1), 1}, SharedBytes::copy_of(as_bytes("own")),
+                                    dropped->id));
+  flush_and_run();
+  restart();
+  EXPECT_EQ(payload_of(1, 1), "own");
 }
 
 TEST_F(JournalTest, AForgottenReservationLeavesNothing) {
