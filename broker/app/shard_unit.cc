@@ -45,9 +45,9 @@ ShardOptions shard_options(const Settings& settings, const NodeIdentity& identit
   options.max_open_files = settings.log_max_open_files;
   options.log.direct_run_bytes = settings.log_direct_bytes;
   options.log.run_segment_bytes = settings.log_run_segment_bytes;
-  options.runs = {.least_bytes = settings.log_run_bytes,
-                  .most_bytes = settings.log_run_most_bytes,
-                  .least_batch_bytes = settings.log_run_batch_bytes};
+  options.direct_writes = {.least_bytes = settings.log_run_bytes,
+                           .most_bytes = settings.log_run_most_bytes,
+                           .least_batch_bytes = settings.log_run_batch_bytes};
   const MemoryPlan memory = memory_of(settings, identity);
   options.journal.buffer_bytes = memory.flush_buffer_bytes;
   options.max_tail_bytes = memory.tail_bytes;

@@ -20,11 +20,11 @@ constexpr std::size_t kLeastBuffers = 4;
 
 /// How many runs may hold memory.
 std::size_t DirectWrites::buffers() const {
-  return group_.context.journal.options().buffer_bytes / kShareOfBuffers / group_.context.runs.most_bytes;
+  return group_.context.journal.options().buffer_bytes / kShareOfBuffers / group_.context.direct_writes.most_bytes;
 }
 
 bool DirectWrites::worth_it(const Partition& partition) const {
-  const RunOptions& options = group_.context.runs;
+  const DirectWriteOptions& options = group_.context.direct_writes;
   return options.least_bytes > 0 && partition.pending_bytes >= options.least_bytes &&
          partition.pending_bytes / partition.pending_batches >= options.least_batch_bytes && !group_.context.send &&
          !partition.table_feed && !partition.latest && buffers() >= kLeastBuffers && group_.ready() &&
@@ -38,7 +38,7 @@ void DirectWrites::begin(Partition& partition) {
   queue->waiting = appends_.take(id);
   for (const AppendRequest& request : queue->waiting) queue->waiting_bytes += request.batch.size();
   queues_[id] = std::move(queue);
-  partition.runs = true;
+  partition.direct = true;
 }
 
 void DirectWrites::add(AppendRequest request) {
@@ -52,7 +52,7 @@ void DirectWrites::add(AppendRequest request) {
 void DirectWrites::end(const PartitionId& id) {
   const auto queue = std::move(queues_.extract(id).mapped());
   Partition& partition = *group_.find(id);
-  partition.runs = false;
+  partition.direct = false;
   partition.log->end_runs();
   spill_.count(partition);
   for (AppendRequest& request : queue->waiting) appends_.push(std::move(request));
@@ -70,7 +70,7 @@ void DirectWrites::end_quiet() {
 
 void DirectWrites::refuse(const PartitionId& id, const Error& why) {
   const auto queue = std::move(queues_.extract(id).mapped());
-  if (Partition* const partition = group_.find(id)) partition->runs = false;
+  if (Partition* const partition = group_.find(id)) partition->direct = false;
   group_.queued_bytes -= queue->waiting_bytes;
   for (const auto& run : queue->runs)
     for (PendingAppend& append : run->entry.appends) append.answer(fail(why));
@@ -137,7 +137,8 @@ bool DirectWrites::advance(Queue& queue, Partition& partition) {
   const std::size_t begun = queue.begun() ? queue.runs.back()->bytes : 0;
   if (begun + queue.waiting_bytes == 0) return false;
   const bool alone = begun > 0 && queue.runs.size() == 1;
-  if (alone || begun + queue.waiting_bytes >= group_.context.runs.least_bytes / 4) return start_run(queue, partition);
+  if (alone || begun + queue.waiting_bytes >= group_.context.direct_writes.least_bytes / 4)
+    return start_run(queue, partition);
   if (!applied) return false;  // what comes when it is applied may be more
   end(queue.partition);
   return true;
@@ -153,7 +154,7 @@ void DirectWrites::settle(Queue& queue, Partition& partition) {
 
 void DirectWrites::settled(const PartitionId& id, const Result<void>& result) {
   Partition* const partition = group_.find(id);
-  if (partition == nullptr || !partition->runs) return;
+  if (partition == nullptr || !partition->direct) return;
   spill_.count(*partition);
   if (result) {
     Queue& queue = *queues_.at(id);
@@ -170,10 +171,13 @@ void DirectWrites::settled(const PartitionId& id, const Result<void>& result) {
 /// The size of the next run at most; 0: there is to be none now.
 std::size_t DirectWrites::most_run_bytes(const Queue& queue) const {
   if (group_.context.journal_is_shared())
-    return group_.context.runs_writing == 0 ? std::min(group_.context.runs.most_bytes, kMostSharedRunBytes) : 0;
+    return group_.context.direct_writes_under_way == 0
+               ? std::min(group_.context.direct_writes.most_bytes, kMostSharedRunBytes)
+               : 0;
   const std::size_t under_way = queue.runs.size() - (queue.begun() ? 1 : 0);
-  return under_way < kRunsOfAPartition && group_.context.runs_writing < kRunsOfAShard ? group_.context.runs.most_bytes
-                                                                                      : 0;
+  return under_way < kRunsOfAPartition && group_.context.direct_writes_under_way < kRunsOfAShard
+             ? group_.context.direct_writes.most_bytes
+             : 0;
 }
 
 /// Gives what waits its offsets and its place, and begins to write it. Returns whether something changed.
@@ -202,7 +206,7 @@ bool DirectWrites::start_run(Queue& queue, Partition& partition) {
     queue.runs.pop_back();
     return true;
   }
-  if (most == group_.context.runs.most_bytes) begin_next_run(queue, partition);
+  if (most == group_.context.direct_writes.most_bytes) begin_next_run(queue, partition);
   write_run(queue, nth, partition);
   return true;
 }
@@ -210,7 +214,7 @@ bool DirectWrites::start_run(Queue& queue, Partition& partition) {
 /// An empty run at `place`. False: there is no memory for it; that others are applied brings the next turn, or that the
 /// shard frees tails.
 bool DirectWrites::add_run(Queue& queue, const storage::RunPlace& place, std::size_t bytes) {
-  if (group_.context.runs_held >= buffers()) return false;
+  if (group_.context.direct_buffers_held >= buffers()) return false;
   auto memory = group_.context.journal.borrow(bytes + 2 * storage::kDiskBlock);
   if (!memory) {
     group_.log.starve();
@@ -219,9 +223,9 @@ bool DirectWrites::add_run(Queue& queue, const storage::RunPlace& place, std::si
   const auto run = std::make_shared<Queue::Run>();
   run->place = place;
   run->memory = std::move(*memory);
-  ++group_.context.runs_held;
-  run->held =
-      std::shared_ptr<const void>(run.get(), [context = &group_.context](const void*) { --context->runs_held; });
+  ++group_.context.direct_buffers_held;
+  run->held = std::shared_ptr<const void>(run.get(),
+                                          [context = &group_.context](const void*) { --context->direct_buffers_held; });
   queue.runs.push_back(run);
   return true;
 }
@@ -271,14 +275,14 @@ void DirectWrites::fill_run(Queue& queue, std::size_t most) {
 void DirectWrites::write_run(Queue& queue, std::size_t nth, Partition& partition) {
   const std::shared_ptr<Queue::Run>& run = queue.runs[nth];
   run->stage = Queue::Run::Stage::writing;
-  ++group_.context.runs_writing;
+  ++group_.context.direct_writes_under_way;
   const ByteSpan following = nth + 1 < queue.runs.size() ? queue.runs[nth + 1]->content() : ByteSpan();
   // A run that nobody waits for any more, of a deleted partition, is gone when its write ends.
   partition.log->write_run(
       run->place, run->memory.bytes, run->bytes, following, run->memory.slice,
       [this, alive = std::weak_ptr(alive_), waits = std::weak_ptr(run)](const Result<void>& result) {
         if (alive.expired()) return;
-        --group_.context.runs_writing;
+        --group_.context.direct_writes_under_way;
         group_.context.wake();
         if (const auto written = waits.lock()) run_written(*written, result);
       });

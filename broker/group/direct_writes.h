@@ -1,5 +1,6 @@
-// Appends that go past the journal. A partition that has much to write is served by runs. A run is written to the
-// partition's segment, once and durably; then one small entry, an append_run, says where it lies. With it the batches
+// Direct writes: the appends of a partition that has much to write go past the journal. A *run* is the consecutive
+// batches of one such write; the stored format, the settings and the metrics use this word. A run is written to the
+// partition's segment, once and durably. Then one small entry, an append_run, says where it lies. With it the batches
 // are submitted, committed and applied like any others. So every byte is written once, and a replay that meets the
 // entry knows that the bytes are there.
 //
@@ -71,7 +72,7 @@ class DirectWrites {
       std::size_t bytes = 0;
       storage::RunPlace place;
       storage::Journal::Reservation memory;
-      std::shared_ptr<const void> held;  ///< counts it in ReplicaContext::runs_held
+      std::shared_ptr<const void> held;  ///< counts it in ReplicaContext::direct_buffers_held
     };
     PartitionId partition;
     Stage stage = Stage::unsettled;

@@ -66,7 +66,7 @@ struct Partition {
   std::shared_ptr<LatestRecords> latest;       ///< of a coordinators' topic; else nullptr
   bool failed = false;                         ///< a read error: this replica of it stopped serving
   bool table_feed = false;                     ///< its batches are those of a table's writes
-  bool runs = false;                           ///< its appends wait in the replica's RunQueue of it
+  bool direct = false;                         ///< its appends wait in DirectWrites
   bool settling = false;                       ///< it is spilled so that a run can be applied
   std::size_t pending_bytes = 0;               ///< of appends that wait, or are submitted and not applied
   std::size_t pending_batches = 0;

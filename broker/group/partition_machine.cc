@@ -144,7 +144,7 @@ void PartitionMachine::delete_partition(const PartitionId& id) {
   if (group_.capture) group_.capture->before_delete(partition);
   if (partition.failed) --group_.context.counters.stopped_partitions;
   if (auto producers = partition.state.take_producers()) to_let_go_.push_back(std::move(producers));
-  if (partition.runs) direct_.refuse(id, {Errc::unknown_topic, "partition " + id.text() + " was deleted"});
+  if (partition.direct) direct_.refuse(id, {Errc::unknown_topic, "partition " + id.text() + " was deleted"});
   if (partition.memory) {
     memory_.end_life(partition, {Errc::unknown_topic, "partition " + id.text() + " was deleted"});
   } else {

@@ -107,7 +107,7 @@ class Replica final : private GroupLog::Events {
   /// journal. Returns whether it did something.
   bool submit_pending(std::size_t append_entries);
   /// Begins to write what goes past the journal. Returns whether it did something.
-  bool write_runs() { return direct_.write(); }
+  bool write_direct() { return direct_.write(); }
   bool apply_committed();
   /// Everything appended to the journal up to `sequence` is durable.
   void journal_durable(std::uint64_t sequence) { log_.journal_durable(sequence); }
@@ -134,7 +134,7 @@ class Replica final : private GroupLog::Events {
   void expire_memory() { memory_.expire(); }
   /// Once a second: a partition whose producers fell silent is served by runs no longer. Until then its active segment
   /// keeps the room that was allocated ahead, and can't be deleted.
-  void end_quiet_runs() { direct_.end_quiet(); }
+  void end_quiet_direct_writes() { direct_.end_quiet(); }
   /// Lets go of producers that have expired, or whose partition was deleted, a few at a time. Returns whether it did
   /// something.
   bool forget_producers() { return partitions_.forget_producers(); }

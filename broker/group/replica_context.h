@@ -20,8 +20,8 @@ namespace sluice::broker {
 class Capture;
 class GroupLog;
 
-/// When a partition's appends go to its segment directly, as runs, and not through the journal: see direct_writes.h.
-struct RunOptions {
+/// When a partition's appends go to its segment directly, and not through the journal (direct_writes.h).
+struct DirectWriteOptions {
   std::size_t least_bytes = 1U << 20;                             ///< of appends that wait or are under way; 0: never
   std::size_t most_bytes = (2U << 20) - 2 * storage::kDiskBlock;  ///< of one run, but for one larger batch
   std::size_t least_batch_bytes = 4096;  ///< on average: the journal keeps every batch's header
@@ -43,7 +43,7 @@ struct ReplicaContext {
   RaftOptions raft_options;
   std::size_t max_entry_bytes = 1U << 20;
   std::size_t max_unspilled_bytes = 64U << 20;  ///< applying waits for the spill beyond this
-  RunOptions runs = {};
+  DirectWriteOptions direct_writes = {};
   /// An error after which this replica (or, with `fatal`, the process) can't go on.
   UniqueFunction<void(RaftGroupId, const Error&, bool fatal)> failed;
   /// Something waits for the next turn.
@@ -55,10 +55,10 @@ struct ReplicaContext {
   /// Takes a message of a group to another node, or loses it; must not call back. None where all groups have one voter.
   UniqueFunction<void(RaftGroupId, RaftMessage)> send = {};
   ShardCounters counters = {};
-  std::size_t runs_held = 0;          ///< of all the shard's replicas: their buffers, until they are applied
-  std::size_t runs_writing = 0;       ///< of all the shard's replicas
-  std::size_t unspilled_batches = 0;  ///< of all the shard's replicas
-  SteadyTime journal_shared{0};       ///< when an entry last took its batches through the journal
+  std::size_t direct_buffers_held = 0;      ///< of all the shard's replicas: their buffers, until they are applied
+  std::size_t direct_writes_under_way = 0;  ///< of all the shard's replicas
+  std::size_t unspilled_batches = 0;        ///< of all the shard's replicas
+  SteadyTime journal_shared{0};             ///< when an entry last took its batches through the journal
 
   /// Small batches take memory beside their bytes. This is true if that is as much as the bytes of a group may take.
   bool many_unspilled() const { return unspilled_batches * storage::kTailBatchBytes > max_unspilled_bytes; }

@@ -28,9 +28,9 @@ void Replica::append(AppendRequest request) {
   if (partition != nullptr) {
     partition->pending_bytes += request.batch.size();
     ++partition->pending_batches;
-    if (!partition->runs && direct_.worth_it(*partition)) direct_.begin(*partition);
+    if (!partition->direct && direct_.worth_it(*partition)) direct_.begin(*partition);
   }
-  if (partition != nullptr && partition->runs)
+  if (partition != nullptr && partition->direct)
     direct_.add(std::move(request));
   else
     appends_.push(std::move(request));

@@ -63,7 +63,7 @@ Shard::Shard(ShardOptions options, ShardSeams seams)
                .max_entry_bytes = std::min<std::size_t>(options_.journal.flush_bytes - storage::kDiskBlock,
                                                         options_.journal.max_entry_bytes),
                .max_unspilled_bytes = options_.max_unspilled_bytes,
-               .runs = options_.runs,
+               .direct_writes = options_.direct_writes,
                .failed = {},
                .wake = {},
                .no_space = {},
@@ -163,7 +163,7 @@ bool Shard::turn() {
   // Behind the journal's write, which says where the last runs lie: a device may serve one after the other.
   if (runs_allowed_)
     for (auto& replica : replicas_)
-      if (!dead_) worked |= replica->write_runs();
+      if (!dead_) worked |= replica->write_direct();
   worked |= apply_committed();
   for (auto& replica : replicas_)
     if (!dead_ && replica->forget_producers()) {
@@ -406,7 +406,7 @@ void Shard::housekeep() {
   look_at_clocks();
   for (auto& replica : replicas_) {
     replica->expire_memory();
-    replica->end_quiet_runs();
+    replica->end_quiet_direct_writes();
   }
   if (now >= retention_due_) {
     retention_due_ = now + options_.retention_check;
@@ -473,7 +473,7 @@ void Shard::continue_drain() {
     if (replica->entries_since_checkpoint() > 0 && !space_.full() && checkpoint(replica->group())) return;
   for (auto& replica : replicas_)
     if (replica->spilling()) return;
-  if (context_.runs_writing > 0) return;
+  if (context_.direct_writes_under_way > 0) return;
   for (auto& replica : replicas_) replica->stop_requests({Errc::leadership_lost, "the node shuts down"});
   dead_ = true;
   std::exchange(drained_, nullptr)();

@@ -37,7 +37,7 @@ struct ShardOptions {
   storage::JournalOptions journal;
   storage::LogOptions log;
   RaftOptions raft;
-  RunOptions runs;
+  DirectWriteOptions direct_writes;
   std::size_t max_open_files = 1024;
   std::size_t max_tail_bytes = 32U << 20;          ///< spilled data that logs keep for readers
   std::size_t max_memory_topic_bytes = 64U << 20;  ///< what memory topics hold

@@ -57,7 +57,7 @@ class ShardMachine : public ApplyObserver {
     options.checkpoint_logs_at_once = 1;
     options.max_memory_topic_bytes = kMemoryTopicBytes;
     options.min_free_bytes = 256U << 10;
-    options.runs = runs;
+    options.direct_writes = direct_writes;
     options.log.run_segment_bytes = run_segment_bytes;
     options.log.tail_bytes = tail_bytes;
     options.reserve_bytes = 64U << 10;
@@ -212,7 +212,7 @@ class ShardMachine : public ApplyObserver {
   std::string journal_directory = "data/shard-0/journal";
   std::uint64_t journal_bytes = 2U << 20;
   std::uint32_t start_files = 0;
-  RunOptions runs{.least_bytes = 0};  ///< none, unless a test asks
+  DirectWriteOptions direct_writes{.least_bytes = 0};  ///< none, unless a test asks
   std::uint64_t run_segment_bytes = 64U << 10;
   std::size_t tail_bytes = 1U << 20;
   Millis wall_skew{0};

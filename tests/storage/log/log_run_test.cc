@@ -1,4 +1,4 @@
-// Runs: batches that are durable in their segment before they are appended. tests/broker/shard/shard_runs_test.cc tests
+// Runs: batches that are durable in their segment before they are appended. shard_direct_writes_test.cc tests
 // their promises in combination with a shard's journal.
 #include <gtest/gtest.h>
 

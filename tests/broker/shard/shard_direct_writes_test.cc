@@ -10,7 +10,9 @@
 namespace sluice::broker {
 namespace {
 
-RunOptions small_runs() { return {.least_bytes = 8U << 10, .most_bytes = 24U << 10, .least_batch_bytes = 1}; }
+DirectWriteOptions small_direct_writes() {
+  return {.least_bytes = 8U << 10, .most_bytes = 24U << 10, .least_batch_bytes = 1};
+}
 
 /// Values of some kilobytes that tell their number.
 std::string value_of(int number, std::size_t bytes) {
@@ -24,7 +26,7 @@ std::uint64_t run_bytes(ShardMachine& m) { return m.shard().report().logs.run_by
 
 TEST(ShardRuns, WhatIsMuchIsWrittenOnceAndSurvives) {
   ShardMachine m;
-  m.runs = small_runs();
+  m.direct_writes = small_direct_writes();
   ASSERT_TRUE(m.start());
   m.create();
   std::vector<ShardMachine::Answer> answers;
@@ -47,7 +49,7 @@ TEST(ShardRuns, WhatIsMuchIsWrittenOnceAndSurvives) {
 
 TEST(ShardRuns, ReadersAtTheTailFindTheLastOnesInMemory) {
   ShardMachine m;
-  m.runs = small_runs();
+  m.direct_writes = small_direct_writes();
   m.tail_bytes = 1000;
   ASSERT_TRUE(m.start());
   m.create();
@@ -68,8 +70,8 @@ TEST(ShardRuns, ReadersAtTheTailFindTheLastOnesInMemory) {
 
 TEST(ShardRuns, SmallBatchesAndLittleDataGoThroughTheJournal) {
   ShardMachine m;
-  m.runs = small_runs();
-  m.runs.least_batch_bytes = 1000;
+  m.direct_writes = small_direct_writes();
+  m.direct_writes.least_batch_bytes = 1000;
   ASSERT_TRUE(m.start());
   m.create();
   std::vector<ShardMachine::Answer> answers;
@@ -81,7 +83,7 @@ TEST(ShardRuns, SmallBatchesAndLittleDataGoThroughTheJournal) {
 
 TEST(ShardRuns, WhatComesInTheMeantimeKeepsItsOrder) {
   ShardMachine m;
-  m.runs = small_runs();
+  m.direct_writes = small_direct_writes();
   ASSERT_TRUE(m.start());
   m.create();
   m.create({}, 1);
@@ -100,7 +102,7 @@ TEST(ShardRuns, WhatComesInTheMeantimeKeepsItsOrder) {
 
 TEST(ShardRuns, ARetryOfWhatIsBeingWrittenSharesItsFate) {
   ShardMachine m;
-  m.runs = small_runs();
+  m.direct_writes = small_direct_writes();
   ASSERT_TRUE(m.start());
   m.create();
   m.store.stall("group-1/", std::chrono::seconds(1));
@@ -117,7 +119,7 @@ TEST(ShardRuns, ARetryOfWhatIsBeingWrittenSharesItsFate) {
 
 TEST(ShardRuns, ADeletedPartitionAnswersWhatWaited) {
   ShardMachine m;
-  m.runs = small_runs();
+  m.direct_writes = small_direct_writes();
   ASSERT_TRUE(m.start());
   m.create();
   m.store.stall("group-1/", std::chrono::milliseconds(20));
@@ -136,7 +138,7 @@ TEST(ShardRuns, ADeletedPartitionAnswersWhatWaited) {
 
 TEST(ShardRuns, AFullDiskHoldsThemUpAndLosesNothing) {
   ShardMachine m;
-  m.runs = small_runs();
+  m.direct_writes = small_direct_writes();
   ASSERT_TRUE(m.start());
   m.create();
   m.store.inject({.op = sim::SimOp::write, .path_contains = "group-1/", .error = Errc::no_space, .times = 3});
@@ -157,9 +159,9 @@ void run_history(std::uint64_t seed) {
   SCOPED_TRACE("seed " + std::to_string(seed));
   ShardMachine m(seed);
   SeededRandom random(seed * 31 + 7);
-  m.runs = small_runs();
-  m.runs.least_bytes = 1 + random.below(30'000);
-  m.runs.most_bytes = 1 + random.below(60'000);
+  m.direct_writes = small_direct_writes();
+  m.direct_writes.least_bytes = 1 + random.below(30'000);
+  m.direct_writes.most_bytes = 1 + random.below(60'000);
   m.run_segment_bytes = random.below(100'000);
   ASSERT_TRUE(m.start());
   TopicSettings settings;
