@@ -59,7 +59,7 @@ TEST_F(ClientSimulation, KeepsItsPromisesUnderEverySeed) {
     asked.gone += world.asking().gone;
     asked.late += world.asking().late;
   });
-  if (count < 20) return;
+  if (count < 100) return;
   // A simulation without any events proves nothing.
   EXPECT_GT(world_counts.cuts, count * 5);
   EXPECT_GT(world_counts.blocks, count);

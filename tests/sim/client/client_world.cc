@@ -13,6 +13,7 @@ constexpr std::string_view kHost = "node-1";
 constexpr int kPort = 4150;
 constexpr std::uint64_t kMiB = 1U << 20;
 constexpr Nanos kStep = 1ms;
+constexpr int kStepsBetweenLooks = 20;
 constexpr Nanos kReadyLimit = 20s;
 /// Long enough to detect a silently dead connection, which takes
 /// twenty seconds, and for the short pause before the next attempt.
@@ -233,7 +234,9 @@ void ClientWorld::cut_member_off() {
 void ClientWorld::calm_down() {
   if (blocked_) unblock();
   if (one_in(8)) cut_member_off();
-  const auto settled = [this] {
+  // A look goes through all records, so it is not taken after every step.
+  const auto settled = [this, steps = 0]() mutable {
+    if (steps++ % kStepsBetweenLooks != 0) return false;
     return flow_->settled() && asking_->settled() && jobs_->settled() && billing_->settled();
   };
   if (!step_until(settled, false, kCalmLimit) && promises_.kept())

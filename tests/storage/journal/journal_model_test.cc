@@ -2,7 +2,7 @@
 // files, disk errors, kills, and flipped bits. Crashes tear writes and lose unsynced data, and some happen during
 // recovery. After each crash, everything that was reported durable must exist, and the log must be a prefix of the
 // appended entries. Only after flipped bits may recovery refuse instead. SLUICE_SIM_SEEDS is the number of seeds (200);
-// SLUICE_SIM_SEED selects a single one.
+// SLUICE_SIM_FIRST_SEED is the first one.
 #include <cstdlib>
 
 #include "tests/storage/journal/journal_world.h"
@@ -327,18 +327,18 @@ class Model {
 };
 
 TEST(JournalModel, NothingDurableIsEverLost) {
-  const char* one = std::getenv("SLUICE_SIM_SEED");
+  const char* from = std::getenv("SLUICE_SIM_FIRST_SEED");
   const char* many = std::getenv("SLUICE_SIM_SEEDS");
-  const std::uint64_t first = one ? std::strtoull(one, nullptr, 10) : 1;
-  const std::uint64_t seeds = one ? 1 : many ? std::strtoull(many, nullptr, 10) : 200;
+  const std::uint64_t first = from ? std::strtoull(from, nullptr, 10) : 1;
+  const std::uint64_t seeds = many ? std::strtoull(many, nullptr, 10) : 200;
   int refused = 0;
   for (std::uint64_t seed = first; seed < first + seeds; ++seed) {
-    SCOPED_TRACE("SLUICE_SIM_SEED=" + std::to_string(seed));
+    SCOPED_TRACE("SLUICE_SIM_SEEDS=1 SLUICE_SIM_FIRST_SEED=" + std::to_string(seed));
     Model model(seed);
     model.run();
     refused += model.refused_;
     if (HasFailure()) {
-      FAIL() << "failed with SLUICE_SIM_SEED=" << seed;
+      FAIL() << "failed with seed " << seed;
     }
   }
   if (seeds >= 100) {

@@ -1,5 +1,5 @@
 // Random histories of a log on a simulated disk, compared with the list of appended batches. SLUICE_SIM_SEEDS is the
-// number of seeds (200); SLUICE_SIM_SEED selects a single one. A failure prints its seed.
+// number of seeds (200); SLUICE_SIM_FIRST_SEED is the first one. A failure prints its seed.
 #include <gtest/gtest.h>
 
 #include <cstdlib>
@@ -171,12 +171,12 @@ class History {
 };
 
 TEST(LogModel, RandomHistories) {
-  const char* one = std::getenv("SLUICE_SIM_SEED");
+  const char* from = std::getenv("SLUICE_SIM_FIRST_SEED");
   const char* count = std::getenv("SLUICE_SIM_SEEDS");
-  const std::uint64_t first = one ? std::strtoull(one, nullptr, 10) : 1;
-  const std::uint64_t seeds = one ? 1 : count ? std::strtoull(count, nullptr, 10) : 200;
+  const std::uint64_t first = from ? std::strtoull(from, nullptr, 10) : 1;
+  const std::uint64_t seeds = count ? std::strtoull(count, nullptr, 10) : 200;
   for (std::uint64_t seed = first; seed < first + seeds; ++seed) {
-    SCOPED_TRACE("SLUICE_SIM_SEED=" + std::to_string(seed));
+    SCOPED_TRACE("SLUICE_SIM_SEEDS=1 SLUICE_SIM_FIRST_SEED=" + std::to_string(seed));
     History(seed).run(150);
     if (testing::Test::HasFailure()) return;
   }
