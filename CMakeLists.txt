@@ -10,7 +10,7 @@ option(SLUICE_FUZZ "Build the libFuzzer targets (clang only)" OFF)
 option(SLUICE_BENCH "Build the benchmarks" ${PROJECT_IS_TOP_LEVEL})
 option(SLUICE_INSTALL "Have install rules and packages" ${PROJECT_IS_TOP_LEVEL})
 option(SLUICE_WERROR "Treat warnings as errors; CI sets this variable in its environment" $ENV{SLUICE_WERROR})
-option(SLUICE_UNITY "Compile the files of a folder as one, which halves the time from scratch" $ENV{SLUICE_UNITY})
+option(SLUICE_UNITY "Compile the files of a folder as one, which halves the time from scratch" OFF)
 set(SLUICE_SANITIZE "" CACHE STRING "Sanitizers to build with, for example address,undefined")
 
 set(CMAKE_CXX_STANDARD 20)
