@@ -109,10 +109,13 @@ void Billing::told(const SubscriptionNotice& notice) {
 void Billing::poll(Member& member) {
   if (member.held.size() >= kMostHeldEntries || std::exchange(member.polling, true)) return;
   member.subscriber.next(std::chrono::milliseconds(1 + below(100)))
-      .then([this, &member, weak = std::weak_ptr(alive_)](Result<Batch> batch) {
+      .then([this, &member, leaves = member.leaves, weak = std::weak_ptr(alive_)](Result<Batch> batch) {
         if (weak.expired()) return;
         member.polling = false;
-        if (batch)
+        // A waiting call keeps its subscriber alive after the member has left. That subscriber commits nothing more.
+        if (batch && leaves != member.leaves)
+          batch->redeliver();
+        else if (batch)
           take(member, std::move(*batch));
         else if (batch.error().code != ErrorCode::closed)
           promises_.broken("a member ended: " + batch.error().text());
@@ -121,7 +124,6 @@ void Billing::poll(Member& member) {
 
 void Billing::take(Member& member, Batch batch) {
   if (batch.empty()) return;
-  if (!member.joined) return batch.redeliver();  // it came while the member left
   const std::int32_t partition = batch.records().front().partition;
   std::vector<int>& processed = processed_[partition];
   if (random_.one_in(100)) {
@@ -153,6 +155,7 @@ void Billing::let_go(Member& member) {
 /// Commits first, to know whether the next reader begins behind what was processed here.
 void Billing::leave(Member& member) {
   ++counts_.left;
+  ++member.leaves;
   member.joined = false;
   member.leaving = true;
   member.held.clear();

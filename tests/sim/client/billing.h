@@ -42,6 +42,7 @@ class Billing {
     Process* process = nullptr;
     Subscriber subscriber;
     bool joined = false, joining = false, polling = false, leaving = false;
+    std::uint64_t leaves = 0;
     SteadyTime back_at{0};
     std::vector<std::pair<SteadyTime, Batch>> held;
   };

@@ -244,7 +244,11 @@ bool NodeWorld::start_once(bool quiet) {
 /// Handles a refused start. Only a flipped bit may be the reason. That bit is then flipped back.
 void NodeWorld::refused(const Error& error) {
   ++counts_.refused;
-  if (!flip_ || (error.code != Errc::corrupt && error.code != Errc::malformed && error.code != Errc::unsupported))
+  // A start from the checkpoint before a damaged one may miss segments that were removed since.
+  const bool segment_is_gone =
+      flip_ && flip_->path.find("/checkpoint-") != std::string::npos && error.code == Errc::not_found;
+  const bool damage = error.code == Errc::corrupt || error.code == Errc::malformed || error.code == Errc::unsupported;
+  if (!flip_ || (!damage && !segment_is_gone))
     return history_.violate(fmt::format("the node refuses to start: {}: {}", errc_name(error.code), error.message));
   restore_flip();
 }
@@ -333,7 +337,8 @@ std::optional<std::pair<std::string, std::uint64_t>> NodeWorld::journal_target()
     if (path.find(shard) == std::string::npos || !path.ends_with(".wal")) continue;
     const auto bytes = store_.read_view(path);
     auto header = storage::decode_file_header(*bytes);
-    if (!header) continue;
+    // A recycled file may still have its old content. A power loss can give it its old name back.
+    if (!header || storage::journal_file_number(path.substr(path.rfind('/') + 1)) != header->number) continue;
     bool first = true;
     for (std::uint64_t at = header->header_bytes; at + storage::kJournalBlock <= bytes->size();) {
       const auto flush = storage::decode_flush_header(ByteSpan(*bytes).subspan(at), header->number, header->salt);

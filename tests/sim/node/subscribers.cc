@@ -36,6 +36,8 @@ class Subscribers::Subscriber final : public SubscriptionSink {
   std::map<std::uint32_t, Place> places;     ///< by handle
   std::map<PartitionId, Offset> remembered;  ///< positions that are kept over the lives of the node
   std::set<PartitionId> lost;                ///< partitions that failed in this life
+  /// Positions that were beyond the end when they were sought. The end may have passed them before the reset arrives.
+  std::set<std::pair<PartitionId, std::int64_t>> sought_ahead;
 
   void begin(SubscribeResult result) {
     for (const SubscribedPartition& partition : result.partitions) join(partition);
@@ -119,7 +121,7 @@ class Subscribers::Subscriber final : public SubscriptionSink {
       // A reset may go forwards past deleted records. It may go
       // back only from an offset beyond every end that was seen.
       const std::int64_t start = all_.life_->start_now(place->id);
-      if (to > from ? to.value > start : from.value <= model.end)
+      if (to > from ? to.value > start : from.value <= model.end && !sought_ahead.contains({place->id, from.value}))
         violate(fmt::format("a position of {} was moved from {} to {}; it starts at {} and had an end of {}",
                             place->id.text(), from.value, to.value, start, model.end));
     } else if (why || from.value >= 0) {
@@ -177,6 +179,7 @@ class Subscribers::Subscriber final : public SubscriptionSink {
       StartPosition to{static_cast<StartAt>(random.below(3)), 0};
       if (to.at == StartAt::offset)
         to.value = static_cast<std::int64_t>(random.below(static_cast<std::uint64_t>(model->end) + 3));
+      if (to.value > model->end) sought_ahead.emplace(place.id, to.value);
       seek(now, handle, place, to);
     }
   }
