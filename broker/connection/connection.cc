@@ -46,18 +46,19 @@ Connection::Connection(std::string_view what, Seams seams, FrameReader frames, c
 Connection::~Connection() { stream_->close(); }
 
 void Connection::drain() {
-  if (closed_ || std::exchange(draining_, true)) return;
+  if (phase_ != Phase::open) return;
+  phase_ = Phase::draining;
   draining();
   advance();
 }
 
 void Connection::close_when_written() {
-  closing_ = true;
+  phase_ = std::max(phase_, Phase::closing);
   if (!advancing_) advance();
 }
 
 void Connection::close() {
-  if (std::exchange(closed_, true)) return;
+  if (std::exchange(phase_, Phase::closed) == Phase::closed) return;
   stream_->close();
   if (linger_timer_ != 0) clock_.cancel(linger_timer_);
   memory_->leave(*this);
@@ -70,14 +71,14 @@ void Connection::close() {
 }
 
 void Connection::refuse(const std::string& reason) {
-  if (closed_) return;
+  if (is_closed()) return;
   ++stats_.connections_failed;
   log_failure(LogLevel::warn, reason);
   close();
 }
 
 void Connection::hang_up(const std::string& reason) {
-  if (closed_) return;
+  if (is_closed()) return;
   ++stats_.connections_failed;
   log_failure(LogLevel::info, reason);
   close();
@@ -91,7 +92,7 @@ void Connection::log_failure(LogLevel level, const std::string& reason) {
 }
 
 void Connection::check_deadlines() {
-  if (closed_) return;
+  if (is_closed()) return;
   const SteadyTime now = clock_.steady();
   if (frame_since_ && now - *frame_since_ > limits_.frame_timeout + grace(frames_.pending())) {
     return refuse(fmt::format("a frame is incomplete after {} s, {} bytes of it have come",
@@ -143,7 +144,7 @@ void Connection::own_output() {
 }
 
 void Connection::output_changed() {
-  if (advancing_ || closed_) return;
+  if (advancing_ || is_closed()) return;
   const auto self = shared_from_this();
   write();
   advance();
@@ -156,26 +157,26 @@ void Connection::memory_freed() {
 }
 
 void Connection::advance() {
-  if (advancing_ || closed_) return;
+  if (advancing_ || is_closed()) return;
   advancing_ = true;
   bool started = false, again = true;
   while (std::exchange(again, false)) {
-    while (!closed_ && !closing_ && next_to_start() && may_start(*waiting_)) {
+    while (phase_ < Phase::closing && next_to_start() && may_start(*waiting_)) {
       start_frame(*std::exchange(waiting_, std::nullopt));
       started = again = true;
-      if (!closed_) memory_->frame_over(*this);
+      if (!is_closed()) memory_->frame_over(*this);
     }
     write();
     again = again && waiting_;  // written answers may have made room for this frame
   }
   advancing_ = false;
-  if (closed_) return;
+  if (is_closed()) return;
   if (started && !reading_ && memory_->tight()) frames_.leave_large_buffer();
   account();
-  if (closing_) {
+  if (phase_ == Phase::closing) {
     frame_since_.reset();
     if (!writing_) linger();
-  } else if (draining_) {
+  } else if (phase_ == Phase::draining) {
     frame_since_.reset();
     if (!writing_ && !has_work_under_way()) {
       close();
@@ -191,9 +192,9 @@ void Connection::advance() {
 
 /// While the connection drains, it drops frames that end no work: the client was told that the broker ends.
 bool Connection::next_to_start() {
-  if (draining_ && !waits_for_client()) return false;
+  if (phase_ == Phase::draining && !waits_for_client()) return false;
   while (next_frame()) {
-    if (!draining_ || ends_work(*waiting_)) return true;
+    if (phase_ != Phase::draining || ends_work(*waiting_)) return true;
     waiting_.reset();
   }
   return false;
@@ -229,14 +230,14 @@ bool Connection::next_of_large_frame() {
 
 /// Tells ConnectionMemory what this connection holds, without its requests under way.
 void Connection::account() {
-  if (closed_) return;
+  if (is_closed()) return;
   const std::size_t waiting = waiting_ ? waiting_->size() : 0;
   const std::size_t buffer = frames_.capacity() - std::min(frames_.capacity(), ConnectionMemory::kLeastBuffer);
   memory_->holds(*this, {.request_bytes = buffer + waiting, .reply_bytes = output_bytes_ + expected_bytes_});
 }
 
 void Connection::write() {
-  if (writing_ || closed_) return;
+  if (writing_ || is_closed()) return;
   std::vector<SharedBytes> pieces = take_output();
   if (pieces.empty()) return;
   writing_bytes_ = 0;
@@ -309,7 +310,7 @@ void Connection::on_read(Result<std::size_t> size) {
   }
   last_activity_ = clock_.steady();
   stats_.received_bytes += *size;
-  if (closing_) return advance();
+  if (phase_ == Phase::closing) return advance();
   frames_.commit(*size);
   advance();
 }

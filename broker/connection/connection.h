@@ -125,10 +125,9 @@ class Connection : public ConnectionMemory::Account, public std::enable_shared_f
   void refuse(const std::string& reason);
   void hang_up(const std::string& reason);
 
-  bool is_closed() const { return closed_; }
+  bool is_closed() const { return phase_ == Phase::closed; }
   /// Asks the system how the client takes its output.
   ConnectionMemory::Standing standing();
-  bool is_draining() const { return draining_; }
   Clock& clock() const { return clock_; }
   ConnectionMemory& memory() const { return *memory_; }
   /// Whether a large answer may be started. If not, the connection is told when it may try again.
@@ -168,9 +167,8 @@ class Connection : public ConnectionMemory::Account, public std::enable_shared_f
   bool reading_ = false;
   bool writing_ = false;
   bool advancing_ = false;
-  bool draining_ = false;
-  bool closing_ = false;
-  bool closed_ = false;
+  /// The phase only moves forward. A draining connection finishes its work; a closing one only writes its output.
+  enum class Phase : std::uint8_t { open, draining, closing, closed } phase_ = Phase::open;
   std::vector<std::byte> dropped_;  // receives bytes to drop while the connection lingers
   Clock::TimerId linger_timer_ = 0;
   SteadyTime last_activity_{0};
