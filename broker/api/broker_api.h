@@ -14,6 +14,7 @@
 #include "broker/api/group_api.h"
 #include "broker/api/request_api.h"
 #include "broker/api/subscription_api.h"
+#include "broker/api/table_api.h"
 #include "broker/core/cluster_view.h"
 #include "broker/core/producer_table.h"
 #include "protocol/base/bytes.h"
@@ -243,6 +244,7 @@ class BrokerApi {
   virtual std::unique_ptr<Responder> connect_responder(const CallerPtr& caller, ResponderSink& sink) = 0;
 
   virtual GroupApi& groups() = 0;
+  virtual TableApi& rows() = 0;
 
   /// This shard's view of the cluster, for this caller. It changes only between turns of the loop.
   virtual const ClusterView& cluster(const CallerPtr& caller) const = 0;

@@ -42,6 +42,8 @@ struct NodeStatus {
   std::optional<Connections> connections;
   std::uint64_t max_connections = 0, max_partitions = 0;
   std::uint64_t memory_bytes = 0, memory_budget_bytes = 0;
+  std::string environment = {};
+  std::string http_address = {};      ///< empty: HTTP is not served
   std::vector<NodeProblem> problems;  ///< errors first
 };
 

@@ -42,7 +42,7 @@ Result<std::optional<NodeIdentity>> read_file_of(storage::Disk& disk, const std:
   if (json.contains("needs") && json["needs"].is_array())
     for (const auto& need : json["needs"]) {
       const std::string name = need.is_string() ? need.get<std::string>() : need.dump();
-      if (name != kNeedsGroups)
+      if (name != kNeedsGroups && name != kNeedsPlatform)
         return fail(
             Errc::unsupported,
             fmt::format("{}: the directory holds '{}', which this sluiced does not know; upgrade it", path, name));
@@ -84,6 +84,37 @@ std::string make_durable(const std::string& directory) {
   }
   return {};
 }
+
+/// Replaces node.json durably, without blocking.
+void rewrite_identity(storage::Disk& disk, const std::string& directory, const NodeIdentity& identity,
+                      UniqueFunction<void(Result<void>)> done) {
+  struct Writing {
+    std::unique_ptr<storage::File> file;
+    std::string text;
+    UniqueFunction<void(Result<void>)> done;
+  };
+  const auto writing = std::make_shared<Writing>(nullptr, text_of(identity), std::move(done));
+  const std::string temporary = node_file(directory) + ".new";
+  const auto failed = [&disk, directory, writing](const Error& why) {
+    // The answer comes with the next completion, and never inside this call.
+    disk.sync_dir(directory, [writing, why](const Result<void>&) { writing->done(fail(why)); });
+  };
+  auto file = disk.open(temporary, {.create = true, .exclusive = false, .writable = true, .direct = false});
+  if (!file) return failed(file.error());
+  writing->file = std::move(*file);
+  if (auto cut = writing->file->truncate(0); !cut) return failed(cut.error());
+  writing->file->write(0, as_bytes(writing->text), storage::WriteSync::none,
+                       [&disk, directory, temporary, writing](const Result<void>& written) {
+                         if (!written) return writing->done(written);
+                         writing->file->sync([&disk, directory, temporary, writing](const Result<void>& synced) {
+                           if (!synced) return writing->done(synced);
+                           if (auto renamed = disk.rename(temporary, node_file(directory)); !renamed)
+                             return writing->done(renamed);
+                           disk.sync_dir(directory, [writing](const Result<void>& durable) { writing->done(durable); });
+                         });
+                       });
+}
+
 }  // namespace
 
 Result<DirectoryLock> DirectoryLock::take(const std::string& directory) {
@@ -133,34 +164,20 @@ Result<void> write_unfinished_identity(storage::Disk& disk, const std::string& d
   return storage::replace_file(disk, unfinished_file(directory), as_bytes(text_of(identity)));
 }
 
-void add_need(storage::Disk& disk, const std::string& directory, NodeIdentity identity, std::string_view need,
-              UniqueFunction<void(Result<void>)> done) {
-  if (std::ranges::find(identity.needs, need) == identity.needs.end()) identity.needs.emplace_back(need);
-  struct Writing {
-    std::unique_ptr<storage::File> file;
-    std::string text;
-    UniqueFunction<void(Result<void>)> done;
-  };
-  const auto writing = std::make_shared<Writing>(nullptr, text_of(identity), std::move(done));
-  const std::string temporary = node_file(directory) + ".new";
-  const auto failed = [&disk, directory, writing](const Error& why) {
-    // The answer comes with the next completion, and never inside add_need().
-    disk.sync_dir(directory, [writing, why](const Result<void>&) { writing->done(fail(why)); });
-  };
-  auto file = disk.open(temporary, {.create = true, .exclusive = false, .writable = true, .direct = false});
-  if (!file) return failed(file.error());
-  writing->file = std::move(*file);
-  if (auto cut = writing->file->truncate(0); !cut) return failed(cut.error());
-  writing->file->write(0, as_bytes(writing->text), storage::WriteSync::none,
-                       [&disk, directory, temporary, writing](const Result<void>& written) {
-                         if (!written) return writing->done(written);
-                         writing->file->sync([&disk, directory, temporary, writing](const Result<void>& synced) {
-                           if (!synced) return writing->done(synced);
-                           if (auto renamed = disk.rename(temporary, node_file(directory)); !renamed)
-                             return writing->done(renamed);
-                           disk.sync_dir(directory, [writing](const Result<void>& durable) { writing->done(durable); });
-                         });
-                       });
+void DirectoryNeeds::add(std::string_view need, UniqueFunction<void(Result<void>)> done) {
+  waiting_.emplace_back(need, std::move(done));
+  if (waiting_.size() == 1) write_first();
+}
+
+void DirectoryNeeds::write_first() {
+  const std::string& need = waiting_.front().first;
+  if (std::ranges::find(identity_.needs, need) == identity_.needs.end()) identity_.needs.push_back(need);
+  rewrite_identity(disk_, directory_, identity_, [this](Result<void> written) {
+    auto done = std::move(waiting_.front().second);
+    waiting_.pop_front();
+    if (!waiting_.empty()) write_first();
+    done(std::move(written));
+  });
 }
 
 Result<void> finish_identity(storage::Disk& disk, const std::string& directory) {

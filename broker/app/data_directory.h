@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -20,8 +21,8 @@ namespace sluice::broker {
 
 inline constexpr std::uint32_t kMostShards = 256;
 
-/// A program needs to know this kind of stored data: the partitions of consumer groups.
-inline constexpr std::string_view kNeedsGroups = "groups";
+/// The kinds of stored data that a program needs to know: the partitions of consumer groups, and the platform's tables.
+inline constexpr std::string_view kNeedsGroups = "groups", kNeedsPlatform = "platform";
 
 /// node.json: {"format": 1, "cluster_id": "...", "node_id": 1, "shards": 2}
 /// Format 2 also has "needs": ["groups"]. Programs that don't know one of these refuse the directory. It keeps
@@ -62,10 +63,22 @@ struct FoundIdentity {
 Result<std::optional<FoundIdentity>> read_identity(storage::Disk& disk, const std::string& directory);
 /// Writes node.json.unfinished durably, before anything else is made.
 Result<void> write_unfinished_identity(storage::Disk& disk, const std::string& directory, const NodeIdentity& identity);
-/// Adds a need to the node.json of a directory that is in use. `done` is called when that is durable; never inside
-/// this call. One at a time.
-void add_need(storage::Disk& disk, const std::string& directory, NodeIdentity identity, std::string_view need,
-              UniqueFunction<void(Result<void>)> done);
+/// Adds needs to the node.json of a directory that is in use, one after the other. Thread safety: the disk's thread.
+class DirectoryNeeds {
+ public:
+  DirectoryNeeds(storage::Disk& disk, std::string directory, NodeIdentity identity)
+      : disk_(disk), directory_(std::move(directory)), identity_(std::move(identity)) {}
+  /// `done` is called when the need is durable; never inside this call.
+  void add(std::string_view need, UniqueFunction<void(Result<void>)> done);
+
+ private:
+  void write_first();
+
+  storage::Disk& disk_;
+  const std::string directory_;
+  NodeIdentity identity_;  ///< with every need that the file may have
+  std::deque<std::pair<std::string, UniqueFunction<void(Result<void>)>>> waiting_;
+};
 /// Renames node.json.unfinished to node.json. Everything else has been made durably by then.
 Result<void> finish_identity(storage::Disk& disk, const std::string& directory);
 NodeIdentity new_identity(Random& random, std::uint32_t shards);

@@ -26,9 +26,9 @@ class LongRequestUnit {
         requests_(services_, clock, random, settings),
         questions_(services_, clock, native_settings) {}
 
-  /// `peers` are the services of all shards, then its own. `mailboxes` lead to each of them.
-  void connect(std::vector<ShardServices*> peers, std::vector<Mailbox*> mailboxes) {
-    services_.connect(nullptr, std::move(peers), std::move(mailboxes));
+  /// `peers` are the services of all threads. `mailboxes` lead to each of them.
+  void connect(const std::vector<ShardServices*>& peers, std::vector<Mailbox*> mailboxes, ShardId platform) {
+    services_.connect(nullptr, peers, std::move(mailboxes), platform);
     services_.start();
   }
   ShardId id() const { return id_; }

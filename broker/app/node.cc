@@ -13,21 +13,13 @@
 #include <future>
 #include <mutex>
 #include <thread>
-#include <tuple>
 
 #include "broker/app/control_group.h"
 #include "broker/app/journal_directory.h"
 #include "broker/app/log_writer.h"
 #include "broker/app/memory_plan.h"
+#include "broker/app/node_thread.h"
 #include "broker/app/open_files.h"
-#include "broker/app/shard_unit.h"
-#include "broker/http/metrics_page.h"
-#include "broker/http/operator_server.h"
-#include "broker/net/address.h"
-#include "broker/net/event_loop.h"
-#include "broker/net/resolve.h"
-#include "broker/net/tcp.h"
-#include "broker/shard/thread_mailbox.h"
 #include "protocol/base/log.h"
 #include "protocol/base/start_thread.h"
 
@@ -37,14 +29,8 @@ extern "C" void mi_collect(bool force) __attribute__((weak));
 namespace sluice::broker {
 namespace {
 
-constexpr int kMetricsBacklog = 64;
-constexpr std::size_t kMessagesATurn = 1024;
-
-/// Adds advice if the error has a likely remedy.
-tl::unexpected<Error> cannot_listen(std::string_view setting, std::string_view flag, Error error) {
-  if (error.code == Errc::in_use) error.message += fmt::format("; choose another with {}, or stop who has it", flag);
-  return fail(setting, std::move(error));
-}
+constexpr std::uint64_t kLeastHttpConnections = 24;
+constexpr Nanos kHttpDrainLimit = std::chrono::seconds(5);
 
 /// The number of cores that this process can keep busy. It may
 /// be pinned to a few, and its container may limit CPU time.
@@ -91,35 +77,6 @@ void step_behind_others() {
 }
 
 }  // namespace
-
-/// The thread of one shard, and everything that lives on it. `unit` and `disk` are made and destroyed on that thread.
-struct Node::Thread {
-  explicit Thread(ShardId shard_id, EventLoopOptions options) : id(shard_id), loop(options) {}
-
-  ShardId id;
-  EventLoop loop;
-  SeededRandom random{os_seed()};
-  std::unique_ptr<storage::Disk> disk;
-  std::unique_ptr<ShardUnit> unit;
-  std::unique_ptr<LongRequestUnit> long_requests;        ///< instead of `unit`, on the thread of long requests
-  std::vector<std::unique_ptr<ThreadMailbox>> outgoing;  ///< by receiver
-  std::vector<ThreadMailbox*> incoming;                  ///< by sender
-  std::unique_ptr<Listener> listener;
-  std::unique_ptr<Listener> native_listener;
-  std::unique_ptr<MetricsPage> metrics;       ///< on the first shard, once it serves
-  std::unique_ptr<OperatorServer> operators;  ///< on the thread of long requests, with `metrics.listen`
-  std::function<void()> when_ready;
-  std::thread thread;
-
-  bool turn() {
-    bool worked = false;
-    for (ThreadMailbox* mailbox : incoming) worked |= mailbox->drain(kMessagesATurn) > 0;
-    if (unit) worked |= unit->turn();
-    for (auto& mailbox : outgoing) worked |= mailbox->deliver();
-    if (when_ready && unit && unit->ready()) std::exchange(when_ready, nullptr)();
-    return worked;
-  }
-};
 
 Node::Node(Settings settings, Pause pause) : settings_(std::move(settings)), pause_(std::move(pause)) {}
 Node::~Node() { stop(); }
@@ -195,8 +152,10 @@ Result<void> Node::take_journals(storage::Disk& disk, bool finished) {
 void Node::fit_settings() {
   const std::uint32_t shards = identity_.shards;
   const OpenFiles wanted{settings_.kafka_max_connections, settings_.log_max_open_files};
-  const std::uint64_t limit = raise_open_files(wanted.needed(shards));
-  widen_descriptor_table(std::min(limit, wanted.needed(shards)));
+  const std::uint64_t for_http = settings_.http_listen.empty() ? 0 : HttpServer::most_open(platform_http_settings());
+  const std::uint64_t limit = raise_open_files(wanted.needed(shards) + for_http);
+  widen_descriptor_table(std::min(limit, wanted.needed(shards) + for_http));
+  http_descriptors_ = std::max(limit - std::min(limit, wanted.needed(shards)), kLeastHttpConnections);
   if (limit < wanted.needed(shards)) {
     const OpenFiles fitted = fit_open_files(wanted, shards, limit);
     log_warn(
@@ -227,17 +186,20 @@ Result<void> Node::open_threads(bool new_directory) {
   for (std::uint32_t shard = 0; shard < identity_.shards; ++shard)
     threads_.push_back(std::make_unique<Thread>(ShardId(shard), loop_options));
   long_requests_ = std::make_unique<Thread>(ShardId(identity_.shards), EventLoopOptions{.spin = Nanos(0)});
+  platform_ = std::make_unique<Thread>(ShardId(identity_.shards + 1), EventLoopOptions{.spin = Nanos(0)});
   std::vector<Thread*> all;
   for (auto& thread : threads_) all.push_back(thread.get());
   all.push_back(long_requests_.get());
+  all.push_back(platform_.get());
   for (Thread* from : all)
     for (Thread* to : all) {
       from->outgoing.push_back(std::make_unique<ThreadMailbox>([&loop = to->loop] { loop.wake(); }));
       to->incoming.push_back(from->outgoing.back().get());
     }
   for (Thread* thread : all) {
-    auto started = start_thread([thread, behind = thread == long_requests_.get()] {
-      name_this_thread(behind ? "long-requests" : fmt::format("shard-{}", thread->id.value));
+    auto started = start_thread([thread, behind = thread == long_requests_.get(),
+                                 platform = thread == platform_.get()] {
+      name_this_thread(behind ? "long-requests" : platform ? "platform" : fmt::format("shard-{}", thread->id.value));
       if (behind) step_behind_others();
       thread->loop.run();
     });
@@ -280,177 +242,47 @@ Result<void> Node::open_threads(bool new_directory) {
     for (auto& mailbox : thread.outgoing) mailboxes.push_back(mailbox.get());
     return mailboxes;
   };
-  on_long_requests([&](Thread& thread) {
+  on_thread(*long_requests_, [&](Thread& thread) {
     thread.long_requests = std::make_unique<LongRequestUnit>(
         service_options(settings_, identity_), identity_.shards, kafka_settings(settings_, identity_),
         native_settings(settings_, identity_), thread.loop, thread.random);
     peers.push_back(&thread.long_requests->services());
-    thread.long_requests->connect(peers, mailboxes_of(thread));
+  });
+  on_thread(*platform_, [&](Thread& thread) {
+    // HTTP has the descriptors that the other clients leave. Beyond them it shares their limit, and takes at most half.
+    HttpSettings http =
+        platform_http_settings(std::min(kMostHttpConnections, http_descriptors_ + connections->max() / 2));
+    http.own_connections = http_descriptors_;
+    http.lender = connections;
+    thread.platform = std::make_unique<PlatformUnit>(service_options(settings_, identity_), thread.id, identity_.shards,
+                                                     thread.loop, thread.random, host_names(settings_), http);
+    peers.push_back(&thread.platform->services());
+    thread.platform->connect(peers, mailboxes_of(thread));
+    thread.loop.set_turn_hook([&thread] { return thread.turn(); });
+  });
+  on_thread(*long_requests_, [&](Thread& thread) {
+    thread.long_requests->connect(peers, mailboxes_of(thread), platform_->id);
     thread.loop.set_turn_hook([&thread] { return thread.turn(); });
   });
   return on_every_shard([&](Thread& thread) -> Result<void> {
-    thread.unit->connect(units, mailboxes_of(thread), long_requests_->long_requests.get());
+    thread.unit->connect(units, mailboxes_of(thread), long_requests_->long_requests.get(), platform_->platform.get());
     return {};
   });
 }
 
-void Node::on_long_requests(const std::function<void(Thread&)>& step) {
+void Node::on_thread(Thread& thread, const std::function<void(Thread&)>& step) {
   std::promise<void> done;
-  long_requests_->loop.post([&] {
-    step(*long_requests_);
+  thread.loop.post([&] {
+    step(thread);
     done.set_value();
   });
   done.get_future().get();
 }
 
-Result<Node::Endpoint> Node::open_endpoint(std::string_view setting, std::string_view flag, const std::string& listen,
-                                           std::unique_ptr<Listener> Thread::* at) {
-  auto address = parse_host_port(setting, listen);
-  if (!address) return fail(address.error());
-  auto addresses = await_addresses(setting, address->first, resolve_to_listen, pause_);
-  if (!addresses) return fail(addresses.error());
-  TcpListenOptions options{.host = address->first,
-                           .port = address->second,
-                           .addresses = std::move(*addresses),
-                           .reuse_port = threads_.size() > 1};
-  // The first listener picks the port, and the others share it.
-  for (auto& thread : threads_) {
-    std::promise<Result<void>> done;
-    thread->loop.post([&] {
-      if (options.reuse_port && thread == threads_.front() && options.port != 0) {
-        // Another sluiced could share a shared port, too. Clients would then reach one broker or the other at random.
-        TcpListenOptions alone = options;
-        alone.reuse_port = false;
-        if (auto probe = listen_tcp(thread->loop, alone); !probe)
-          return done.set_value(cannot_listen(setting, flag, std::move(probe.error())));
-      }
-      auto listener = listen_tcp(thread->loop, options);
-      if (!listener) return done.set_value(cannot_listen(setting, flag, std::move(listener.error())));
-      (*thread).*at = std::move(*listener);
-      done.set_value({});
-    });
-    if (auto opened = done.get_future().get(); !opened) return fail(opened.error());
-    options.port = ((*thread).*at)->port();
-  }
-  Endpoint endpoint{address->first, options.port, {}};
-  endpoint.address = host_port_text(endpoint.host.empty() ? "0.0.0.0" : endpoint.host, endpoint.port);
-  return endpoint;
-}
-
-Result<void> Node::open_listeners() {
-  auto kafka = open_endpoint("kafka.listen", "--kafka-listen", settings_.kafka_listen, &Thread::listener);
-  if (!kafka) return fail(kafka.error());
-  kafka_ = std::move(*kafka);
-  const std::string address = native_listen_address(settings_);
-  if (address.empty()) return {};
-  auto native = open_endpoint("native.listen", "--native-listen", address, &Thread::native_listener);
-  if (!native && native.error().code == Errc::in_use && address != settings_.native_listen) {
-    // Nobody asked for this port, so the broker serves even if another program has it.
-    log_warn("{}: a free port is taken instead", native.error().message);
-    native =
-        open_endpoint("native.listen", "--native-listen", host_port_text(kafka_.host, 0), &Thread::native_listener);
-  }
-  if (!native) return fail(native.error());
-  native_ = std::move(*native);
-  return {};
-}
-
-Result<void> Node::open_metrics() {
-  if (settings_.metrics_listen.empty()) return {};
-  auto address = parse_host_port("metrics.listen", settings_.metrics_listen);
-  if (!address) return fail(address.error());
-  auto addresses = await_addresses("metrics.listen", address->first, resolve_to_listen, pause_);
-  if (!addresses) return fail(addresses.error());
-  const TcpListenOptions options{.host = address->first,
-                                 .port = address->second,
-                                 .addresses = std::move(*addresses),
-                                 .reuse_port = false,
-                                 .backlog = kMetricsBacklog};
-  Result<void> opened;
-  int port = 0;
-  on_long_requests([&](Thread& thread) {
-    auto listener = listen_tcp(thread.loop, options);
-    if (!listener) {
-      opened = cannot_listen("metrics.listen", "--metrics-listen", std::move(listener.error()));
-      return;
-    }
-    port = (*listener)->port();
-    thread.operators = make_operator_server(thread);
-    thread.operators->listen(std::move(*listener));
-  });
-  if (!opened) return opened;
-  metrics_address_ = host_port_text(address->first.empty() ? "0.0.0.0" : address->first, port);
-  log_info("http://{} answers: /livez, /readyz, and /metrics once the broker serves", metrics_address_);
-  return {};
-}
-
-std::unique_ptr<OperatorServer> Node::make_operator_server(Thread& here) {
-  std::vector<Health::AskShard> shards;
-  shards.reserve(threads_.size());
-  for (auto& thread : threads_)
-    shards.emplace_back([&here = here.loop, &shard = *thread](UniqueFunction<void(bool)> answer) {
-      shard.loop.post([&here, &shard, answer = std::move(answer)]() mutable {
-        here.post([answer = std::move(answer), led = shard.unit && shard.unit->ready()]() mutable { answer(led); });
-      });
-    });
-  Thread& first = *threads_.front();
-  return std::make_unique<OperatorServer>(here.loop, std::move(shards), first.loop,
-                                          [&first](const HttpRequest& request, UniqueFunction<void(HttpReply)> done) {
-                                            if (!first.metrics) return done(http_error(503, "the broker ends"));
-                                            first.metrics->get(request, std::move(done));
-                                          });
-}
-
-Result<std::pair<std::string, int>> Node::advertised(std::string_view setting, const std::string& advertise,
-                                                     const Endpoint& endpoint) {
-  if (!advertise.empty()) {
-    const bool with_port = advertise.find(':') != std::string::npos;
-    return parse_host_port(setting, with_port ? advertise : fmt::format("{}:{}", advertise, endpoint.port));
-  }
-  if (!endpoint.host.empty() && endpoint.host != "0.0.0.0" && endpoint.host != "::")
-    return std::pair(endpoint.host, endpoint.port);
-  log_warn(
-      "clients are told to connect to localhost: those of other machines need {}, the name by which they reach this "
-      "one",
-      setting);
-  return std::pair(std::string("localhost"), endpoint.port);
-}
-
-Result<void> Node::announce() {
-  NodeInfo self;
-  self.id = identity_.node;
-  auto kafka = advertised("kafka.advertise", settings_.kafka_advertise, kafka_);
-  if (!kafka) return fail(kafka.error());
-  std::tie(self.kafka_host, self.kafka_port) = *kafka;
-  if (native_.port != 0) {
-    std::string advertise = settings_.native_advertise;
-    if (advertise.empty() && !settings_.kafka_advertise.empty())
-      advertise = host_port_text(self.kafka_host, native_.port);
-    auto native = advertised("native.advertise", advertise, native_);
-    if (!native) return fail(native.error());
-    std::tie(self.native_host, self.native_port) = *native;
-  }
-  std::promise<Result<void>> done;
-  Thread& controller = *threads_[0];  // group 0 is pinned to shard 0
-  controller.loop.post(
-      [&] { controller.unit->announce_node(self, [&](Result<void> result) { done.set_value(std::move(result)); }); });
-  if (auto announced = done.get_future().get(); !announced) return announced;
-  // Clients of every shard must see the node's new address and the
-  // current leaders, so all shards learn them before any shard listens.
-  wait_for_every_shard(
-      [](Thread& thread, std::function<void()> told) { thread.unit->when_all_were_told(std::move(told)); });
-  return on_every_shard([&](Thread& thread) -> Result<void> {
-    thread.unit->kafka().listen(std::move(thread.listener));
-    if (thread.native_listener) thread.unit->native().listen(std::move(thread.native_listener));
-    if (&thread == threads_.front().get() && !metrics_address_.empty())
-      thread.metrics = std::make_unique<MetricsPage>(*thread.unit, thread.loop);
-    return {};
-  });
-}
-
 Result<void> Node::start() {
   if (auto prepared = prepare_directory(); !prepared) return prepared;
   if (auto opened = open_listeners(); !opened) return opened;
+  if (auto opened = open_http(); !opened) return opened;
   auto recovered = on_every_shard([](Thread& thread) -> Result<void> {
     auto result = thread.unit->recover();
     if (!result) return result;
@@ -464,7 +296,7 @@ Result<void> Node::start() {
     log_warn("{}; the next start tries again", written.error().message);
   wait_for_every_shard([](Thread& thread, std::function<void()> done) { thread.when_ready = std::move(done); });
   if (auto announced = announce(); !announced) return announced;
-  on_long_requests([](Thread& thread) {
+  on_thread(*long_requests_, [](Thread& thread) {
     if (thread.operators) thread.operators->health().serving();
   });
   std::error_code ignored;
@@ -484,7 +316,7 @@ void Node::stop() {
 
 void Node::end_threads() {
   if (threads_.empty()) return;
-  on_long_requests([](Thread& thread) {
+  on_thread(*long_requests_, [](Thread& thread) {
     if (thread.operators) thread.operators->health().ending();
   });
   const Result<void> served = on_every_shard([](Thread& thread) -> Result<void> {
@@ -492,16 +324,25 @@ void Node::end_threads() {
     return {};
   });
   if (served) {
-    on_long_requests([](Thread& thread) { thread.long_requests->services().drain(); });
+    std::promise<void> answered;
+    on_thread(*platform_, [&answered](Thread& thread) {
+      thread.platform->http().server().drain(kHttpDrainLimit, [&answered] { answered.set_value(); });
+    });
+    answered.get_future().get();
+    on_thread(*long_requests_, [](Thread& thread) { thread.long_requests->services().drain(); });
     wait_for_every_shard(
         [](Thread& thread, std::function<void()> done) { thread.unit->drain_requests(std::move(done)); });
     wait_for_every_shard(
         [](Thread& thread, std::function<void()> done) { thread.unit->drain_storage(std::move(done)); });
   }
   // Units send each other messages until all of them are idle. Then each unit is destroyed on its own thread.
-  on_long_requests([](Thread& thread) {
+  on_thread(*long_requests_, [](Thread& thread) {
     thread.operators.reset();  // before the shards' metrics, which it uses
     thread.loop.set_turn_hook({});
+  });
+  on_thread(*platform_, [](Thread& thread) {
+    thread.loop.set_turn_hook({});
+    thread.listener.reset();
   });
   (void)on_every_shard([](Thread& thread) -> Result<void> {
     thread.loop.set_turn_hook({});
@@ -518,12 +359,14 @@ void Node::end_threads() {
     thread.disk.reset();
     return {};
   });
-  on_long_requests([](Thread& thread) { thread.long_requests.reset(); });
+  on_thread(*long_requests_, [](Thread& thread) { thread.long_requests.reset(); });
+  on_thread(*platform_, [](Thread& thread) { thread.platform.reset(); });
   join_threads();
 }
 
 void Node::join_threads() {
   threads_.push_back(std::move(long_requests_));
+  threads_.push_back(std::move(platform_));
   for (auto& thread : threads_) {
     thread->loop.stop();
     if (thread->thread.joinable()) thread->thread.join();

@@ -1,4 +1,5 @@
-// A node as a process runs it: with real disks, clocks and sockets, one thread per shard, and one for long requests.
+// A node as a process runs it: with real disks, clocks and sockets. It has one thread per shard, one for long
+// requests, and one for the platform.
 #pragma once
 
 #include <atomic>
@@ -34,6 +35,8 @@ class Node {
   const std::string& native_address() const { return native_.address; }
   /// Empty if no metrics are served.
   const std::string& metrics_address() const { return metrics_address_; }
+  /// Empty if Consul's API is not served.
+  const std::string& http_address() const { return http_address_; }
   std::uint32_t shards() const { return identity_.shards; }
   const std::string& io_engine() const { return io_engine_; }
   const Settings& settings() const { return settings_; }
@@ -59,13 +62,17 @@ class Node {
   /// The host and port that clients are told to connect to.
   static Result<std::pair<std::string, int>> advertised(std::string_view setting, const std::string& advertise,
                                                         const Endpoint& endpoint);
+  /// Opens the listener of a thread that is no shard's, and returns its address. Errors name `setting` and `flag`.
+  Result<std::string> open_single(Thread& thread, std::string_view setting, std::string_view flag,
+                                  const std::string& listen, int backlog);
+  Result<void> open_http();
   /// Opens the server for operators' tools. It answers probes from then on.
   Result<void> open_metrics();
   std::unique_ptr<OperatorServer> make_operator_server(Thread& here);
   /// Runs `step` on all shards' threads at once and waits. Returns the first error.
   Result<void> on_every_shard(const std::function<Result<void>(Thread&)>& step);
-  /// Runs `step` on the thread of long requests and waits.
-  void on_long_requests(const std::function<void(Thread&)>& step);
+  /// Runs `step` on one thread and waits.
+  static void on_thread(Thread& thread, const std::function<void(Thread&)>& step);
   Result<void> announce();
   void end_threads();
   void join_threads();
@@ -80,8 +87,10 @@ class Node {
   storage::MemoryWarmer warmer_;
   std::vector<std::unique_ptr<Thread>> threads_;
   std::unique_ptr<Thread> long_requests_;  ///< not a shard's thread (broker/app/long_request_unit.h)
+  std::unique_ptr<Thread> platform_;       ///< nor this (broker/app/platform_unit.h)
   Endpoint kafka_, native_;
-  std::string metrics_address_;
+  std::string metrics_address_, http_address_;
+  std::size_t http_descriptors_ = 0;
   std::string io_engine_;
 };
 

@@ -13,6 +13,7 @@
 
 #include "broker/net/address.h"
 #include "protocol/base/byte_sizes.h"
+#include "protocol/base/label.h"
 #include "protocol/base/words.h"
 
 namespace sluice::broker {
@@ -154,6 +155,18 @@ Access address_auto_or_none(std::string Settings::* field) {
   };
   return access;
 }
+Result<void> set_environment(Settings& s, std::string_view name, std::string_view value) {
+  if (auto legal = check_label("an environment", value); !legal) return fail(wrong(name, value, legal.error().message));
+  s.environment = std::string(value);
+  return {};
+}
+Result<void> set_tls_names(Settings& s, std::string_view name, std::string_view value) {
+  if (value.find_first_of(":/*\"[]") != std::string_view::npos)
+    return fail(wrong(name, value, "it is a list of host names without ports, separated by commas"));
+  s.tls_names = std::string(value);
+  std::erase(s.tls_names, ' ');
+  return {};
+}
 constexpr std::array<std::string_view, 6> kLevels{"trace", "debug", "info", "warn", "error", "off"};
 Result<void> set_log_level(Settings& s, std::string_view name, std::string_view value) {
   const auto at = find_word(kLevels, same_word(value, "warning") ? "warn" : value);  // the log itself writes "warning"
@@ -190,6 +203,18 @@ const std::vector<Setting>& all_settings() {
        "address that serves /metrics to Prometheus, and the probes /livez and /readyz; port 0 picks a free one; empty: "
        "none are served",
        address_or_none(&Settings::metrics_listen)},
+      {"http.listen", "auto",
+       "address that serves the configuration to clients of Consul and Spring; port 0 picks a free one; empty: none "
+       "are served; auto: 127.0.0.1:8500, or a free port if that one is taken",
+       address_auto_or_none(&Settings::http_listen)},
+      {"tls.names",
+       "",
+       "host names by which browsers may reach http.listen, separated by commas",
+       {set_tls_names, text_of(&Settings::tls_names)}},
+      {"environment",
+       "default",
+       "the profile of the configuration that services get, and Consul's datacenter",
+       {set_environment, text_of(&Settings::environment)}},
       {"shards", "0", "threads; 0 is one a core; fixed when the data directory is made",
        number(&Settings::shards, 0, 256)},
       {"io_engine", "auto", "auto, uring or threads", one_of(&Settings::io_engine, {"auto", "uring", "threads"})},
@@ -301,6 +326,19 @@ std::string native_listen_address(const Settings& settings) {
   const auto kafka = parse_host_port("kafka.listen", settings.kafka_listen);
   if (!kafka) return {};  // opening that listener reports the error
   return host_port_text(kafka->first, kafka->second == kUsualKafkaPort ? kUsualNativePort : 0);
+}
+
+std::string http_listen_address(const Settings& settings) {
+  return settings.http_listen == kAuto ? "127.0.0.1:8500" : settings.http_listen;
+}
+
+std::vector<std::string> host_names(const Settings& settings) {
+  std::vector<std::string> names;
+  std::istringstream all(
+      fmt::format("{},{},{}", settings.tls_names, settings.kafka_advertise, settings.native_advertise));
+  for (std::string name; std::getline(all, name, ',');)
+    if (!name.empty()) names.push_back(name.substr(0, name.find(':')));
+  return names;
 }
 
 Result<void> set_setting(Settings& settings, std::string_view name, std::string_view value) {

@@ -24,9 +24,12 @@ struct Settings {
   std::string native_listen = "auto";  ///< see native_listen_address(); empty: no native clients are served
   std::string native_advertise;        ///< like kafka_advertise; empty: the host of kafka_advertise
   std::string metrics_listen;          ///< empty: no metrics are served
-  std::string kafka_advertise;         ///< HOST[:PORT] that clients are told; empty: the listening address
-  std::uint32_t shards = 0;            ///< 0: one per core, or the number of the data directory
-  std::string io_engine = "auto";      ///< auto, uring, threads
+  std::string http_listen = "auto";    ///< see http_listen_address(); empty: Consul's API is not served
+  std::string environment = "default";
+  std::string tls_names;           ///< by commas
+  std::string kafka_advertise;     ///< HOST[:PORT] that clients are told; empty: the listening address
+  std::uint32_t shards = 0;        ///< 0: one per core, or the number of the data directory
+  std::string io_engine = "auto";  ///< auto, uring, threads
   LogLevel log_level = LogLevel::info;
 
   bool topics_auto_create = true;
@@ -101,6 +104,11 @@ std::vector<SettingText> list_settings(const Settings& settings);
 /// port 4150 if Kafka's port is the usual one, else with port 0. So a second broker on a machine
 /// that has other ports does not take the first one's port. Empty: native clients are not served.
 std::string native_listen_address(const Settings& settings);
+
+/// The address of Consul's API. `auto` is 127.0.0.1:8500. Empty: it is not served.
+std::string http_listen_address(const Settings& settings);
+/// The host names of this node: those of `tls.names`, and the advertised ones.
+std::vector<std::string> host_names(const Settings& settings);
 
 /// Parses `HOST:PORT` or `[V6]:PORT`, with a port from 0 to 65535. Errors: config.
 Result<std::pair<std::string, int>> parse_host_port(std::string_view setting, std::string_view text);

@@ -110,6 +110,8 @@ SettingsCheck check_settings(const Settings& settings, const std::vector<Setting
   const std::string native = native_listen_address(settings);
   checker.address("native.listen", native, native != settings.native_listen);
   checker.address("metrics.listen", settings.metrics_listen);
+  const std::string http = http_listen_address(settings);
+  checker.address("http.listen", http, http != settings.http_listen);
   checker.directories();
   checker.engine();
   return std::move(checker.found);

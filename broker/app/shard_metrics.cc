@@ -59,6 +59,15 @@ void ShardUnit::collect(UniqueFunction<void(NodeSnapshot)> done) {
         if (--call->waiting == 0) call->done(std::move(call->node));
       });
     });
+  if (platform_ != nullptr) {
+    ++call->waiting;
+    services_.post(platform_->id(), [call, asker = shard_.id(), unit = platform_](ServiceContext& there) {
+      there.post(asker, [call, told = unit->http().stats()](ServiceContext&) mutable {
+        call->node.http = std::move(told);
+        if (--call->waiting == 0) call->done(std::move(call->node));
+      });
+    });
+  }
   services_.group_service().lags([call](GroupLags lags) {
     call->node.groups = std::move(lags);
     if (--call->waiting == 0) call->done(std::move(call->node));

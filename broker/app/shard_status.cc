@@ -57,6 +57,8 @@ NodeStatus ShardUnit::status_of(const NodeSnapshot& node) const {
   status.memory_bytes = facts.resident_bytes;
   status.memory_budget_bytes =
       settings_.memory_budget_bytes != 0 ? settings_.memory_budget_bytes : default_memory_budget();
+  status.environment = settings_.environment;
+  status.http_address = http_address_;
   status.problems = find_problems(node, facts, settings_);
   return status;
 }

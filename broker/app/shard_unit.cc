@@ -81,6 +81,7 @@ ServiceOptions service_options(const Settings& settings, const NodeIdentity& ide
   std::error_code none;
   if (const auto absolute = std::filesystem::absolute(settings.data_dir, none); !none)
     options.data_directory = absolute.lexically_normal().string();
+  options.environment = settings.environment;
   options.node_settings = describe_node_settings(settings, identity);
   options.consumer_groups.limits.initial_delay = Millis(settings.groups_initial_delay_ms);
   options.consumer_groups.limits.least_session = Millis(settings.groups_min_session_timeout_ms);
@@ -118,12 +119,12 @@ NativeSettings native_settings(const Settings& settings, const NodeIdentity& ide
 
 namespace {
 
-/// Groups are stored in a way that older programs can't read. They are told so before the first group is.
+/// Older programs can't read some kinds of data. They are told so before the first of a kind is stored.
 ServiceOptions options_with_needs(const Settings& settings, const NodeIdentity& identity, storage::Disk& disk) {
   ServiceOptions options = service_options(settings, identity);
-  options.before_coordinators = [&disk, directory = settings.data_dir,
-                                 identity](UniqueFunction<void(Result<void>)> done) {
-    add_need(disk, directory, identity, kNeedsGroups, std::move(done));
+  options.before_storing = [needs = std::make_shared<DirectoryNeeds>(disk, settings.data_dir, identity)](
+                               StoredKind kind, UniqueFunction<void(Result<void>)> done) {
+    needs->add(kind == StoredKind::groups ? kNeedsGroups : kNeedsPlatform, std::move(done));
   };
   return options;
 }
@@ -156,8 +157,9 @@ void ShardUnit::tell_starved() {
 }
 
 void ShardUnit::connect(const std::vector<ShardUnit*>& all, std::vector<Mailbox*> mailboxes,
-                        LongRequestUnit* long_requests) {
+                        LongRequestUnit* long_requests, PlatformUnit* platform) {
   units_ = all;
+  platform_ = platform;
   std::vector<ShardServices*> peers;
   for (ShardUnit* unit : all) peers.push_back(&unit->services_);
   if (long_requests != nullptr) {
@@ -166,8 +168,9 @@ void ShardUnit::connect(const std::vector<ShardUnit*>& all, std::vector<Mailbox*
     kafka_.set_long_requests(*to_long_requests_);
     native_.set_long_questions(*to_long_requests_);
   }
+  if (platform != nullptr) peers.push_back(&platform->services());
   told_ = static_cast<std::uint32_t>(peers.size());
-  services_.connect(&shard_, std::move(peers), std::move(mailboxes));
+  services_.connect(&shard_, peers, std::move(mailboxes), platform != nullptr ? platform->id() : ShardId(0));
 }
 
 Result<void> ShardUnit::recover() {
@@ -201,6 +204,7 @@ void ShardUnit::when_all_were_told(UniqueFunction<void()> done) {
     std::uint32_t answers;
     UniqueFunction<void()> done;
   };
+  services_.flush_tables();
   // Mailboxes keep the order, so a shard that answers has taken everything that was sent before.
   auto waiting = std::make_shared<Waiting>(told_, std::move(done));
   for (std::uint32_t shard = 0; shard < told_; ++shard)

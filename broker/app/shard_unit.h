@@ -9,6 +9,7 @@
 
 #include "broker/app/data_directory.h"
 #include "broker/app/long_request_unit.h"
+#include "broker/app/platform_unit.h"
 #include "broker/app/settings.h"
 #include "broker/http/metrics_source.h"
 #include "broker/kafka/server.h"
@@ -43,9 +44,12 @@ class ShardUnit final : public MetricsSource {
   ShardUnit(const Settings& settings, const NodeIdentity& identity, ShardId id, UnitSeams seams);
 
   /// `all` are the shards of the node. `mailboxes` lead from this shard to each of them, and then to `long_requests`
-  /// if there is such a thread. Without that thread each shard answers long requests itself. Called before recover().
+  /// and `platform` if there are such threads. Without the first, each shard answers long requests itself. Without the
+  /// second, shard 0 has the views of the platform's tables. Called before recover().
   void connect(const std::vector<ShardUnit*>& all, std::vector<Mailbox*> mailboxes,
-               LongRequestUnit* long_requests = nullptr);
+               LongRequestUnit* long_requests = nullptr, PlatformUnit* platform = nullptr);
+  /// Sets the address that status() reports for HTTP.
+  void set_http_address(std::string address) { http_address_ = std::move(address); }
   /// For a new data directory; see Shard::format().
   Result<void> format() { return shard_.format(); }
   Result<void> recover();
@@ -90,8 +94,10 @@ class ShardUnit final : public MetricsSource {
   const SteadyTime started_at_ = clock_.steady();
   const std::shared_ptr<ProducerBudget> producers_;
   UniqueFunction<LoopStats()> loop_stats_;
-  std::vector<ShardUnit*> units_;  ///< by shard; the others are used only inside messages to them
-  std::uint32_t told_ = 0;         ///< receivers of the cluster's rows: shards, and the thread of long requests
+  std::vector<ShardUnit*> units_;     ///< by shard; the others are used only inside messages to them
+  std::uint32_t told_ = 0;            ///< receivers of the cluster's rows: shards, and the other threads
+  PlatformUnit* platform_ = nullptr;  ///< used only inside messages to it
+  std::string http_address_;
   ShardServices services_;
   Shard shard_;
   std::unique_ptr<ToLongRequests> to_long_requests_;

@@ -118,17 +118,20 @@ Result<Command> decode(const pb::ReserveOffsets& message) {
 std::string encode(const WriteTableCommand& command) {
   pb::WriteTable message;
   message.set_table(command.table);
+  message.set_unless_same(command.unless_same);
   for (const TableWrite& write : command.writes) {
     pb::TableWrite& stored = *message.add_writes();
     stored.set_key(write.key);
     if (write.value) stored.set_value(*write.value);
     if (write.expected_revision) stored.set_expected_revision(*write.expected_revision);
+    store_attributes(write.attributes, stored);
   }
   return serialized(message);
 }
 Result<Command> decode(const pb::WriteTable& message) {
   WriteTableCommand command;
   command.table = message.table();
+  command.unless_same = message.unless_same();
   if (command.table.empty()) return fail(Errc::malformed, "a table write names no table");
   if (message.writes().empty()) return fail(Errc::malformed, "a table write holds no rows");
   command.writes.reserve(static_cast<std::size_t>(message.writes_size()));
@@ -137,6 +140,7 @@ Result<Command> decode(const pb::WriteTable& message) {
     write.key = stored.key();
     if (stored.has_value()) write.value = stored.value();
     if (stored.has_expected_revision()) write.expected_revision = stored.expected_revision();
+    write.attributes = load_attributes(stored);
   }
   return Command(std::move(command));
 }

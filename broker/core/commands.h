@@ -25,6 +25,7 @@
 #include <variant>
 #include <vector>
 
+#include "broker/core/row_attributes.h"
 #include "broker/core/topic_settings.h"
 #include "protocol/base/bytes.h"
 #include "protocol/base/error.h"
@@ -114,11 +115,15 @@ struct TableWrite {
   std::optional<std::string> value;  ///< nullopt deletes the row
   /// The revision of the row that the writer saw; 0 = the row must not exist; nullopt = any revision.
   std::optional<std::uint64_t> expected_revision;
+  RowAttributes attributes = {};
 };
 /// Writes all rows or none: if one expectation fails, nothing is written.
 struct WriteTableCommand {
   std::string table;
   std::vector<TableWrite> writes;
+  /// Rows whose value and flags would not change get no revision and no record. Entries of older releases lack this,
+  /// and must get the revisions that they got there: later conditional writes name them.
+  bool unless_same = false;
 };
 
 using Command = std::variant<CreatePartitionCommand, DeletePartitionCommand, AdvanceStartCommand, AlterPartitionCommand,

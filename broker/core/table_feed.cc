@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#include "broker/core/tables.h"
 #include "protocol/base/check.h"
 #include "protocol/base/record_batch.h"
 
@@ -16,9 +17,13 @@ PartitionId table_feed_partition(std::string_view table) {
   return id;
 }
 
-TopicSettings table_feed_settings() {
+TopicSettings table_feed_settings(std::string_view table) {
   TopicSettings settings;
   settings.segment_bytes = 16U << 20;
+  if (is_platform_table(table)) {
+    settings.retention_ms = -1;
+    settings.retention_bytes = 256U << 20;
+  }
   return settings;
 }
 
@@ -28,7 +33,7 @@ TopicInfo table_feed_topic(std::string_view table, RaftGroupId group) {
   topic.id = table_feed_partition(table).topic;
   topic.phase = TopicPhase::live;
   topic.internal = true;
-  topic.settings = table_feed_settings();
+  topic.settings = table_feed_settings(table);
   topic.partitions = {{group, LeaderEpoch(0)}};
   return topic;
 }
@@ -36,10 +41,13 @@ TopicInfo table_feed_topic(std::string_view table, RaftGroupId group) {
 SharedBytes encode_table_feed(const WriteTableCommand& write, std::uint64_t revision, Offset base_offset,
                               LeaderEpoch epoch, std::int64_t time_ms) {
   CHECK(!write.writes.empty(), "an applied write has rows");
-  const std::vector<RecordHeader> headers{{std::string(kRevisionHeader), std::to_string(revision)}};
+  std::vector<RecordHeader> headers{{std::string(kRevisionHeader), std::to_string(revision)}};
   BatchBuilder batch({});
-  for (const TableWrite& row : write.writes)
+  for (const TableWrite& row : write.writes) {
+    headers.resize(1);
+    for (const RowAttribute& one : row.attributes) headers.push_back({one.name, one.value});
     batch.add(time_ms, as_bytes(row.key), row.value ? std::optional(as_bytes(*row.value)) : std::nullopt, headers);
+  }
   std::vector<std::byte> bytes = batch.build();
   stamp_batch(bytes, base_offset, epoch);
   return SharedBytes::take(std::move(bytes));

@@ -4,7 +4,7 @@
 //
 //   key      the row's key
 //   value    the row's value; null where the row was deleted
-//   headers  revision = the write's, in decimal digits; all records of a write share it
+//   headers  revision = the write's, in decimal digits; all records of a write share it. Then the row's attributes
 //
 // Timestamps are the entry's group time. Owner: Replica (broker/group).
 #pragma once
@@ -23,7 +23,8 @@ inline constexpr std::string_view kRevisionHeader = "revision";
 /// The partition of the feed. Its topic id is the table's name, padded with zeros. So the id is the same
 /// in every cluster, and the feed exists from the table's first write on. `table` has 1 to 16 bytes.
 PartitionId table_feed_partition(std::string_view table);
-TopicSettings table_feed_settings();
+/// The feed of a platform table is its history, so only its size limits it.
+TopicSettings table_feed_settings(std::string_view table);
 /// The feed as a topic: live, internal, and with one partition in `group`.
 TopicInfo table_feed_topic(std::string_view table, RaftGroupId group);
 

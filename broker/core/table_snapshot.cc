@@ -10,8 +10,6 @@
 namespace sluice::broker {
 namespace {
 
-constexpr std::uint32_t kTableSnapshotVersion = 1;
-
 template <class Message>
 std::string with_length(const Message& message) {
   const std::string bytes = serialized(message);
@@ -26,12 +24,15 @@ std::size_t size_of(const std::string& key, const std::optional<TableRow>& row) 
 
 }  // namespace
 
-TableSnapshot::TableSnapshot(const TableState& table) : table_(table), rows_(table.rows()) {
+TableSnapshot::TableSnapshot(const TableState& table)
+    : table_(table), rows_(table.rows()), removals_(table.removed().by_key()) {
   pb::TableHeader header;
-  header.set_version(kTableSnapshotVersion);
+  header.set_version(table_version(table.name()));
   header.set_name(table.name());
   header.set_revision(table.revision());
   header.set_rows(table.rows().size());
+  header.set_removals(removals_.size());
+  header.set_forgotten(table.removed().forgotten());
   header_ = with_length(header);
 }
 
@@ -46,16 +47,24 @@ std::string TableSnapshot::next(std::size_t chunk_bytes) {
   std::string chunk = std::exchange(header_, {});
   auto place = rows_.taken();
   pb::TableRow stored;
-  done_ = !rows_.walk(place, [&](const std::string& key, const TableRow& row) {
+  const auto add = [&](const std::string& key, const TableRow& row) {
+    stored.Clear();
     stored.set_key(key);
     stored.set_value(row.value);
     stored.set_revision(row.revision);
+    stored.set_created(row.created);
+    stored.set_changed_ms(row.changed_ms);
+    store_attributes(row.attributes, stored);
     const std::string encoded = with_length(stored);
     if (!chunk.empty() && chunk.size() + encoded.size() > chunk_bytes) return false;
     chunk += encoded;
     return true;
-  });
+  };
+  const bool more_rows = rows_.walk(place, add);
   rows_.take(place, [this](const auto& key, const auto& row) { kept_bytes_ -= size_of(key, row); });
+  while (!more_rows && !removals_.empty() && add(removals_.begin()->first, {{}, removals_.begin()->second}))
+    removals_.erase(removals_.begin());
+  done_ = !more_rows && removals_.empty();
   return chunk;
 }
 

@@ -11,6 +11,12 @@
 
 namespace sluice::broker {
 
+inline constexpr std::uint32_t kPlatformTableVersion = 2;
+/// The version of a table's stored form.
+constexpr std::uint32_t table_version(std::string_view name) {
+  return is_platform_table(name) ? kPlatformTableVersion : 1;
+}
+
 class TableSnapshot {
  public:
   /// The snapshot shows `table` as it is at this moment.
@@ -28,7 +34,8 @@ class TableSnapshot {
  private:
   const TableState& table_;
   MapSnapshot<TableState::Rows> rows_;
-  std::string header_;  ///< until the first chunk is taken
+  std::string header_;           ///< until the first chunk is taken
+  RemovedRows::ByKey removals_;  ///< those that are not taken yet
   std::size_t kept_bytes_ = 0;
   bool done_ = false;
 };

@@ -11,6 +11,8 @@
 #include <vector>
 
 #include "broker/core/commands.h"
+#include "broker/core/removed_rows.h"
+#include "broker/core/tables.h"
 #include "protocol/base/error.h"
 
 namespace sluice::broker {
@@ -18,13 +20,17 @@ namespace sluice::broker {
 struct TableRow {
   std::string value;
   std::uint64_t revision = 0;  ///< of the write that made it, > 0
+  // Only rows of the platform's tables have the rest.
+  std::uint64_t created = 0;    ///< the revision since which the key has had a row
+  std::int64_t changed_ms = 0;  ///< the group's time at `revision`
+  RowAttributes attributes = {};
 };
 
-struct TableLimits {
-  std::size_t max_rows = 200'000;
-  std::size_t max_bytes = 256U << 20;
-  std::size_t max_row_bytes = 512U << 10;
-};
+/// The revision of a platform table before its first write. Consul's clients take 0 for 'no index'.
+inline constexpr std::uint64_t kEmptyRevision = 1;
+
+/// Checks that `row` has the revision that `write` expects. nullptr: there is no row. Errors: conflict.
+Result<void> check_expectation(std::string_view table, const TableWrite& write, const TableRow* row);
 
 class TableState {
  public:
@@ -32,29 +38,35 @@ class TableState {
 
   explicit TableState(std::string name, TableLimits limits = {});
 
-  /// Applies all writes or none, and returns their revision. Errors: busy if an
-  /// expectation did not hold (the message names the key and its current revision),
-  /// limit_reached, too_large, invalid_argument (no rows, or the same row twice).
-  Result<std::uint64_t> apply(const WriteTableCommand& command);
+  /// Applies all writes or none. Returns the table's revision, which is new unless `unless_same` left nothing to write.
+  /// Errors: conflict if an expectation did not hold (the message names the key and its current revision),
+  /// limit_reached, too_large, invalid_argument (no rows, the same row twice, or wrong attributes).
+  Result<std::uint64_t> apply(const WriteTableCommand& command, std::int64_t time_ms = 0);
+  /// The part of `command` that apply() would write at the moment.
+  WriteTableCommand without_same(const WriteTableCommand& command) const;
 
   const std::string& name() const { return name_; }
   std::uint64_t revision() const { return revision_; }
   const TableRow* find(std::string_view key) const;
   const Rows& rows() const { return rows_; }
-  std::size_t bytes() const { return bytes_; }  ///< of all keys and values
+  std::size_t bytes() const { return bytes_; }  ///< of all keys, values and attributes
+  const RemovedRows& removed() const { return removed_; }
 
   /// Encodes name, revision and rows as chunks of at most `chunk_bytes` (or one larger row). It encodes all
   /// at once; checkpoints take the chunks one by one (TableSnapshot). table_state.proto has the format.
   std::vector<std::string> encode(std::size_t chunk_bytes) const;
-  /// Errors: malformed, unsupported (version), limit_reached.
+  /// Errors: malformed, unsupported (version), limit_reached. A platform table loads above its limits, too.
   static Result<TableState> decode(const std::vector<std::string>& chunks, TableLimits limits = {});
 
  private:
   Result<void> check(const WriteTableCommand& command) const;
+  bool leaves_same(const TableWrite& write) const;
+  void put(const TableWrite& write, std::int64_t time_ms);
 
   std::string name_;
   TableLimits limits_;
   Rows rows_;
+  RemovedRows removed_;
   std::uint64_t revision_ = 0;
   std::size_t bytes_ = 0;
 };

@@ -8,13 +8,14 @@
 namespace sluice::broker {
 
 void TableMachine::add(std::string_view name) {
-  tables_.emplace(std::string(name), TableState(std::string(name)));
+  tables_.emplace(std::string(name), TableState(std::string(name), table_limits(name)));
   const PartitionId feed = table_feed_partition(name);
-  auto log = group_.make_log(feed, table_feed_settings());
+  auto log = group_.make_log(feed, table_feed_settings(name));
   log->create(Offset(0));
-  PartitionState state(feed, LeaderEpoch(0), table_feed_settings(), group_.context.producers);
+  PartitionState state(feed, LeaderEpoch(0), table_feed_settings(name), group_.context.producers);
   group_.partitions[feed] = std::make_unique<Partition>(std::move(state), std::move(log));
   group_.partitions[feed]->table_feed = true;
+  if (group_.capture) group_.partitions[feed]->captured = group_.capture->number();
 }
 
 const TableState* TableMachine::find(std::string_view name) const {
@@ -29,18 +30,21 @@ std::optional<Result<std::uint64_t>> TableMachine::apply(const Command& command,
 }
 
 Result<std::uint64_t> TableMachine::apply_write(const WriteTableCommand& write, std::int64_t time_ms) {
+  if (group_.id == kControllerGroup && is_platform_table(write.table) && !tables_.contains(write.table))
+    add(write.table);
   const auto it = tables_.find(write.table);
   if (it == tables_.end())
     return fail(Errc::not_found, fmt::format("group {} has no table {}", group_.id.value, write.table));
   if (group_.capture) group_.capture->before_write(write);
-  auto revision = it->second.apply(write);
-  if (!revision) return revision;
+  const WriteTableCommand changes = it->second.without_same(write);
+  auto revision = it->second.apply(write, group_.time_ms);
+  if (!revision || changes.writes.empty()) return revision;
   // A feed that can't be continued means that replicas would part: nothing of this group may be believed any more.
-  if (auto fed = append_to_feed(write, *revision, time_ms); !fed) {
+  if (auto fed = append_to_feed(changes, *revision, time_ms); !fed) {
     group_.stop(fed.error(), true);
     return fail(fed.error());
   }
-  for (const TableWrite& row : write.writes)
+  for (const TableWrite& row : changes.writes)
     group_.context.observer.table_row_changed(write.table, row.key, row.value, *revision);
   return revision;
 }
@@ -68,8 +72,13 @@ void TableMachine::capture(Capture& into) {
 
 Result<void> TableMachine::restore(const Checkpoint& checkpoint) {
   for (const CheckpointedTable& from : checkpoint.tables) {
-    auto table = TableState::decode(from.chunks);
+    auto table = TableState::decode(from.chunks, table_limits(from.name));
     if (!table) return fail(fmt::format("table {}", from.name), table.error());
+    if (is_platform_table(from.name)) {
+      Partition* const feed = group_.find(table_feed_partition(from.name));
+      if (feed == nullptr) return fail(Errc::corrupt, fmt::format("table {} has no feed", from.name));
+      feed->table_feed = true;
+    }
     tables_.insert_or_assign(from.name, std::move(*table));
   }
   return {};

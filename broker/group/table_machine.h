@@ -16,7 +16,7 @@ class TableMachine final : public StateMachine {
  public:
   TableMachine(GroupShared& group, Spill& spill) : group_(group), spill_(spill) {}
 
-  /// An empty table and its feed, before anything is restored.
+  /// Adds an empty table and its feed. A platform table is added by its first write.
   void add(std::string_view name);
   /// nullptr: the group has no such table.
   const TableState* find(std::string_view name) const;

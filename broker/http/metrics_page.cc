@@ -82,7 +82,7 @@ void MetricsPage::get(const HttpRequest& request, UniqueFunction<void(HttpReply)
   });
   // The page may be gone when the shards answer. Its source and clock still exist.
   source_.collect([&source = source_, &clock = clock_, start_time_ms = start_time_ms_, call,
-                   with_partitions = query_has(request.query, "partitions", "1")](NodeSnapshot node) {
+                   with_partitions = (request.parameter("partitions") == "1")](NodeSnapshot node) {
     if (!call->done) return;
     clock.cancel(call->timer);
     HttpReply reply;

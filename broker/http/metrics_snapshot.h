@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "broker/api/group_lags.h"
+#include "broker/http/platform/stats.h"
 #include "broker/kafka/stats.h"
 #include "broker/native/stats.h"
 #include "broker/net/event_loop.h"
@@ -38,6 +39,7 @@ struct NodeSnapshot {
   std::size_t producers = 0, max_producers = 0;
   std::uint64_t dropped_log_lines = 0;
   GroupLags groups = {};                           ///< consumer groups
+  HttpStats http = {};                             ///< of `http.listen`
   std::optional<storage::DiskSpace> disk;          ///< of the data directory; nullopt: the system does not tell
   std::optional<storage::DiskSpace> journal_disk;  ///< of the journals; the same disk, unless they have their own
 };

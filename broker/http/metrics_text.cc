@@ -296,23 +296,48 @@ MetricFamily memory(const Source& source) {
   return family;
 }
 
+void add_times(MetricFamily& family, ClientMetric::Label label, const Histogram& histogram) {
+  ClientMetric& told = family.metric.emplace_back();
+  told.label.push_back(std::move(label));
+  told.histogram.sample_count = histogram.count();
+  told.histogram.sample_sum = seconds(histogram.sum());
+  for (unsigned bit = kFirstBound; bit <= kLastBound; ++bit)
+    told.histogram.bucket.push_back({histogram.count_to_power(bit), seconds(std::uint64_t{1} << bit)});
+}
+
 MetricFamily times(const TimeMetric& metric, const NodeSnapshot& node) {
   MetricFamily family{metric.name, metric.help, MetricType::Histogram, {}};
-  for (const ShardSnapshot& shard : node.shards) {
-    const Histogram& histogram = metric.times(shard);
-    ClientMetric& told = family.metric.emplace_back();
-    told.label.push_back({"shard", shard_label(shard)});
-    told.histogram.sample_count = histogram.count();
-    told.histogram.sample_sum = seconds(histogram.sum());
-    for (unsigned bit = kFirstBound; bit <= kLastBound; ++bit)
-      told.histogram.bucket.push_back({histogram.count_to_power(bit), seconds(std::uint64_t{1} << bit)});
-  }
+  for (const ShardSnapshot& shard : node.shards) add_times(family, {"shard", shard_label(shard)}, metric.times(shard));
   return family;
 }
 
-constexpr std::array<MetricFamily (*)(const Source&), 10> kOthers{
-    build_info,    disk_space, journal_disk_space, requests,     errors, native_frames,
-    native_errors, memory,     group_lag,          group_unmoved};
+MetricFamily http_requests(const Source& source) {
+  MetricFamily family{"sluice_http_requests_total", "Requests answered at http.listen.", kCounter, {}};
+  for (const auto& [api, stats] : source.node.http.apis)
+    for (const auto& [code, count] : stats.requests)
+      add(family, {{"api", std::string(api)}, {"code", std::to_string(code)}}, static_cast<double>(count));
+  return family;
+}
+MetricFamily http_times(const Source& source) {
+  MetricFamily family{
+      "sluice_http_seconds", "Time until a response is made, without blocking queries.", MetricType::Histogram, {}};
+  for (const auto& [api, stats] : source.node.http.apis) add_times(family, {"api", std::string(api)}, stats.answer_ns);
+  return family;
+}
+MetricFamily http_connections(const Source& source) {
+  MetricFamily family{"sluice_http_connections", "Open connections at http.listen.", kGauge, {}};
+  if (!source.node.http.apis.empty()) add(family, {}, static_cast<double>(source.node.http.connections));
+  return family;
+}
+MetricFamily http_evictions(const Source& source) {
+  MetricFamily family{"sluice_http_evictions_total", "Connections at http.listen ended to make room.", kCounter, {}};
+  if (!source.node.http.apis.empty()) add(family, {}, static_cast<double>(source.node.http.evictions));
+  return family;
+}
+
+constexpr std::array<MetricFamily (*)(const Source&), 14> kOthers{
+    build_info, disk_space, journal_disk_space, requests,      errors,     native_frames,    native_errors,
+    memory,     group_lag,  group_unmoved,      http_requests, http_times, http_connections, http_evictions};
 
 MetricFamily make_family(std::size_t nth, const Source& source) {
   if (nth < kOthers.size()) return kOthers[nth](source);

@@ -52,7 +52,7 @@ void OperatorServer::get(const HttpRequest& request, UniqueFunction<void(HttpRep
   const bool live = request.path == "/livez";
   if (!live && request.path != "/readyz")
     return done(http_error(404, "there are /metrics, /livez and /readyz here, and nothing else"));
-  const bool verbose = request.query == "verbose" || query_has(request.query, "verbose", "1");
+  const bool verbose = request.query == "verbose" || request.parameter("verbose") == "1";
   auto answer = [verbose, done = std::move(done)](const Health::Verdict& verdict) mutable {
     done(reply_of(verdict, verbose));
   };

@@ -30,16 +30,21 @@ class HttpBody {
 struct HttpReply {
   int status = 200;
   std::string content_type = "text/plain; charset=utf-8";
-  std::string text;                ///< with no `body`
-  std::unique_ptr<HttpBody> body;  ///< in place of `text`
+  std::string text;                 ///< with no `body`
+  std::unique_ptr<HttpBody> body;   ///< in place of `text`
+  std::vector<SharedBytes> pieces;  ///< in place of `text`; other replies may share them
+  std::string headers;              ///< more fields, each with its CRLF
 };
 
-/// Answers a GET or a HEAD; the session leaves out the body for
-/// a HEAD. `done` is called once, inside the call or later.
-using HttpHandler = UniqueFunction<void(const HttpRequest&, UniqueFunction<void(HttpReply)> done)>;
+using HttpDone = UniqueFunction<void(HttpReply)>;
+/// Answers a request; the session leaves out the body for a HEAD. `done` is called at most once, inside the call or
+/// later. The request is valid only inside the call.
+using HttpHandler = UniqueFunction<void(const HttpRequest&, HttpDone done)>;
 
 /// A reply with this status. Its text is the reason of the status and a sentence.
 HttpReply http_error(int status, std::string_view sentence);
+/// The reply for an error of the broker.
+HttpReply http_error(const Error& error);
 std::string_view http_reason(int status);
 
 }  // namespace sluice::broker

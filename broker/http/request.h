@@ -1,42 +1,72 @@
-// The part of HTTP/1.1 (RFC 9112) that an operator's GET needs. The reader takes the head of one request,
-// out of bytes that come in pieces. It ignores bodies. Of header fields it checks only the form.
+// An HTTP request, and the reader that takes requests out of a connection's bytes. http-parser does the framing.
 //
-//   GET /metrics?partitions=1 HTTP/1.1 CRLF
-//   Host: broker:9100 CRLF
-//   CRLF
-//
-// Invariants: it keeps at most kMostBytes. Pure. Owner: HttpSession.
+// Invariants: the reader keeps at most kMostHeadBytes and kMostBodyBytes. Pure. Owner: HttpSession.
 #pragma once
 
 #include <cstddef>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "protocol/base/error.h"
+#include "protocol/base/unique_function.h"
 
 namespace sluice::broker {
+
+/// A handler fills this in while it waits for something that may take minutes.
+struct HttpWait {
+  std::shared_ptr<void> held;    ///< released when the client goes away
+  UniqueFunction<void()> hurry;  ///< asks for the reply now, because the connection is needed for others
+};
 
 struct HttpRequest {
   std::string method;
   std::string path;   ///< as the client sent it, without the query
   std::string query;  ///< the part after the '?'; empty: there is none
   int minor_version = 1;
+  std::vector<std::pair<std::string, std::string>> headers = {};
+  std::string body = {};
+  bool keep_alive = false;  ///< the client may send another request
+  std::string peer = {};
+  std::shared_ptr<HttpWait> wait = {};
+
+  /// The first field with this name, in any letter case.
+  std::optional<std::string_view> header(std::string_view name) const;
+  /// The decoded value of the first parameter with this name. It is empty for `?name`.
+  std::optional<std::string> parameter(std::string_view name) const;
 };
 
-/// Whether `query` has `name` with `value` among its &-separated pairs. Percent signs are not decoded.
-bool query_has(std::string_view query, std::string_view name, std::string_view value);
+/// Decodes `%2F`. A percent sign without two hexadecimal digits stays as it is.
+std::string percent_decoded(std::string_view text);
 
 class HttpRequestReader {
  public:
-  static constexpr std::size_t kMostBytes = 8192;
+  static constexpr std::size_t kMostHeadBytes = 16U << 10, kMostBodyBytes = 1U << 20;
+  enum class Got : std::uint8_t {
+    part,     ///< all bytes are used, and more are needed
+    head,     ///< request() has everything except the body
+    request,  ///< take() has the whole request
+  };
 
-  /// Takes bytes, and returns the request once its head is whole. Bytes after the head are ignored. Errors:
-  /// malformed; too_large (no end of the head within kMostBytes); unsupported (another version of HTTP).
-  Result<std::optional<HttpRequest>> feed(std::string_view bytes);
+  HttpRequestReader();
+  ~HttpRequestReader();
+
+  /// Uses bytes from the front of `bytes`, up to the end of a head or of a request. After an error the reader is
+  /// useless. Errors: malformed, too_large, unsupported (another version of HTTP).
+  Result<Got> feed(std::string_view& bytes);
+  /// Whether the head of the current request was read.
+  bool has_head() const;
+  const HttpRequest& request() const;
+  /// The size that the body can have at most, once the head is read.
+  std::size_t most_body_bytes() const;
+  HttpRequest take();
 
  private:
-  std::string head_;
+  struct Parser;
+  std::unique_ptr<Parser> parser_;
 };
 
 }  // namespace sluice::broker

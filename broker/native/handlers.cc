@@ -20,6 +20,7 @@ Result<void> tell(NativeSession& session, const native::Frame& frame) {
 }
 constexpr auto kSubscriptions = &NativeSession::subscriptions;
 constexpr auto kServices = &NativeSession::services;
+constexpr auto kReads = &NativeSession::reads;
 
 Result<void> take_ping(NativeSession& session, const native::Frame& frame) {
   session.answer_ping(frame);
@@ -30,6 +31,7 @@ Result<void> take_pong(NativeSession&, const native::Frame&) { return {}; }
 constexpr Right on_topic(Operation operation) { return {Resource::topic, operation}; }
 constexpr Right on_group(Operation operation) { return {Resource::group, operation}; }
 constexpr Right on_service(Operation operation) { return {Resource::service, operation}; }
+constexpr Right on_config(Operation operation) { return {Resource::config, operation}; }
 constexpr Right on_cluster(Operation operation) { return {Resource::cluster, operation}; }
 /// For frames that only continue or end something that the connection was allowed to begin.
 constexpr Right kNoRight = on_cluster(Operation::none);
@@ -90,6 +92,13 @@ constexpr auto kRules = std::to_array<NativeRule>({
     {.kind = FrameKind::describe_group, .right = on_group(Operation::describe), .handler = handle_describe_group,
      .may_be_long = true, .large_answer = true},
     {.kind = FrameKind::delete_group, .right = on_group(Operation::remove), .handler = handle_delete_group},
+
+    {.kind = FrameKind::read_rows, .right = on_config(Operation::read),
+     .session_handler = ask<kReads, &NativeReads::read_rows>},
+    {.kind = FrameKind::read_config, .right = on_config(Operation::read),
+     .session_handler = ask<kReads, &NativeReads::read_config>},
+    {.kind = FrameKind::unfollow, .right = kNoRight, .order = tell<kReads, &NativeReads::unfollow>},
+    {.kind = FrameKind::write_rows, .right = on_config(Operation::alter), .handler = handle_write_rows},
 });
 // clang-format on
 

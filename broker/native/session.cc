@@ -133,7 +133,7 @@ void NativeSession::greet(const native::Frame& frame) {
   welcome.set_max_requests_in_flight(static_cast<std::uint32_t>(settings.max_requests_in_flight));
   welcome.set_publish_window_bytes(publish_window_bytes_);
   welcome.set_server_software(settings.software);
-  welcome.set_features(native::kFeatureFirstOffsets | native::kFeatureGroups);
+  welcome.set_features(native::kFeatureFirstOffsets | native::kFeatureGroups | native::kFeatureConfig);
   welcome.set_idle_timeout_ms(
       static_cast<std::uint32_t>(std::chrono::duration_cast<Millis>(settings.limits.idle_timeout).count()));
   send(FrameKind::welcome, frame.id, welcome);

@@ -19,6 +19,7 @@
 #include <string>
 
 #include "broker/native/call.h"
+#include "broker/native/reads.h"
 #include "broker/native/requests.h"
 #include "broker/native/subscriptions.h"
 #include "protocol/native/frame.h"
@@ -61,6 +62,7 @@ class NativeSession final : public Connection, public NativeSink {
   void answer_ping(const native::Frame& frame);
   NativeSubscriptions& subscriptions() { return subscriptions_; }
   NativeServices& services() { return services_; }
+  NativeReads& reads() { return reads_; }
   /// The bytes that subscriptions may add now; 0: room_grew() tells them when to try again.
   std::size_t delivery_room();
   /// Whether one more request or reply of other clients may be added: the client takes its output, and there is memory.
@@ -99,8 +101,12 @@ class NativeSession final : public Connection, public NativeSink {
   void ended() override {
     subscriptions_.end();
     services_.end();
+    reads_.end();
   }
-  void room_grew() override { subscriptions_.room_grew(); }
+  void room_grew() override {
+    reads_.room_grew();
+    subscriptions_.room_grew();
+  }
   void draining() override;
 
   void greet(const native::Frame& frame);
@@ -122,6 +128,7 @@ class NativeSession final : public Connection, public NativeSink {
   std::size_t peer_max_frame_bytes_ = native::kDefaultMaxFrameBytes;
   NativeSubscriptions subscriptions_{*this};
   NativeServices services_{*this};
+  NativeReads reads_{*this};
   bool welcomed_ = false;
   CallerPtr caller_;  ///< set by HELLO
 };

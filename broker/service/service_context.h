@@ -31,16 +31,22 @@ enum class ServiceName : std::uint8_t {
   fetch,
   groups,
   offsets,
+  platform,
   produce,
   producer_ids,
   queue_groups,
   requests,
+  rows,
   subscriptions,
+  table_home,
   tables,
   topic_changes,
   topics,
 };
-inline constexpr std::size_t kServiceNames = 13;
+inline constexpr std::size_t kServiceNames = static_cast<std::size_t>(ServiceName::topics) + 1;
+
+/// The kinds of stored data that not every release can read.
+enum class StoredKind : std::uint8_t { groups, platform };
 
 struct ServiceOptions {
   NodeId node{1};
@@ -57,9 +63,11 @@ struct ServiceOptions {
   std::string data_directory;
   std::vector<NodeSetting> node_settings;  ///< for descriptions
   GroupOptions consumer_groups = {};
-  /// Called on the controller's shard before the first topic of coordinators is made. Older releases can't read such a
-  /// data directory, and have to be told by its format. Empty: there is nothing to prepare.
-  std::function<void(UniqueFunction<void(Result<void>)>)> before_coordinators = {};
+  std::string environment = "default";
+  std::size_t max_followed_prefixes = 100'000;  ///< of the node
+  /// Called on the controller's shard before data is stored that older releases can't read. They have to be told by the
+  /// format of the data directory. Empty: there is nothing to prepare.
+  std::function<void(StoredKind, UniqueFunction<void(Result<void>)>)> before_storing = {};
 };
 
 /// The place of a partition.
@@ -78,7 +86,8 @@ struct ServiceContext {
   Clock& clock;
   Random& random;
   ClusterView view = {};
-  Shard* shard = nullptr;                   ///< nullptr on the thread of long requests
+  Shard* shard = nullptr;                   ///< nullptr on the threads of long requests and of the platform
+  ShardId platform{0};                      ///< the thread that has the views of the platform's tables
   std::vector<ServiceContext*> peers = {};  ///< by shard id, then those without a shard; used only by messages to them
   std::vector<Mailbox*> mailboxes = {};     ///< from here to each shard, itself included
   std::array<void*, kServiceNames> services = {};  ///< the services that were offered, by ServiceName

@@ -12,6 +12,9 @@ constexpr Nanos kSweepEvery = std::chrono::seconds(1);
 ShardServices::ShardServices(ServiceOptions options, ShardId id, unsigned shard_count, Clock& clock, Random& random)
     : context_{.options = std::move(options), .id = id, .shard_count = shard_count, .clock = clock, .random = random},
       tables_(context_),
+      table_home_(context_, tables_),
+      platform_(context_),
+      rows_(context_),
       produce_(context_),
       fetch_(context_),
       feeds_(context_),
@@ -35,14 +38,17 @@ ShardServices::ShardServices(ServiceOptions options, ShardId id, unsigned shard_
 
 ShardServices::~ShardServices() { context_.ended = true; }
 
-void ShardServices::connect(Shard* shard, const std::vector<ShardServices*>& peers, std::vector<Mailbox*> mailboxes) {
+void ShardServices::connect(Shard* shard, const std::vector<ShardServices*>& peers, std::vector<Mailbox*> mailboxes,
+                            ShardId platform) {
   context_.shard = shard;
+  context_.platform = platform;
   for (ShardServices* peer : peers) context_.peers.push_back(&peer->context_);
   context_.mailboxes = std::move(mailboxes);
 }
 
 void ShardServices::start() {
   tables_.start();
+  table_home_.start();
   arm_sweep();
 }
 
@@ -137,6 +143,7 @@ void ShardServices::partition_changed(const PartitionId& partition, bool) {
 
 void ShardServices::table_row_changed(const std::string& table, const std::string& key,
                                       const std::optional<std::string>& value, std::uint64_t revision) {
+  if (is_platform_table(table)) return table_home_.row_changed(key);
   tables_.row_changed(table, key, value, revision);
   if (const auto topic = topic_of_row(key); topic && table == kClusterTable) topics_.topic_changed(std::string(*topic));
 }

@@ -24,7 +24,10 @@
 #include "broker/service/service_context.h"
 #include "broker/service/subscriptions/queue_groups.h"
 #include "broker/service/subscriptions/subscription_service.h"
+#include "broker/service/tables/platform_service.h"
+#include "broker/service/tables/row_service.h"
 #include "broker/service/tables/table_client.h"
+#include "broker/service/tables/table_home.h"
 #include "broker/service/topics/topic_change_service.h"
 #include "broker/service/topics/topic_jobs.h"
 #include "broker/service/topics/topic_service.h"
@@ -40,8 +43,10 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
 
   /// Connects this object with its Shard and with all shards' services, itself included.
   /// Called before any request. After the shards' services, `peers` may have services of
-  /// threads without a Shard or groups. They follow the cluster, and ask like a shard.
-  void connect(Shard* shard, const std::vector<ShardServices*>& peers, std::vector<Mailbox*> mailboxes);
+  /// threads without a Shard or groups. They follow the cluster, and ask like a shard. `platform` is the peer
+  /// that has the views of the platform's tables.
+  void connect(Shard* shard, const std::vector<ShardServices*>& peers, std::vector<Mailbox*> mailboxes,
+               ShardId platform = ShardId(0));
   /// Tells every shard the tables' contents after recovery, and begins housekeeping. On the shard's thread.
   void start();
   /// Refuses new requests, and answers waiting fetches.
@@ -62,6 +67,7 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
     return requests_.connect(sink);
   }
   GroupApi& groups() override { return groups_; }
+  TableApi& rows() override { return rows_; }
   GroupService& group_service() { return groups_; }
   const ClusterView& cluster(const CallerPtr&) const override { return context_.view; }
   const std::string& cluster_id() const override { return context_.options.cluster_id; }
@@ -101,6 +107,10 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
   /// For the node itself, which is no caller.
   const ClusterView& cluster() const { return context_.view; }
   TableClient& tables() { return tables_; }
+  /// Only for the platform's thread.
+  TableViews& views() { return platform_; }
+  /// Sends the changes of tables at once that would wait for the end of the turn.
+  void flush_tables() { table_home_.flush(); }
   const SubscriptionService& subscriptions() const { return subscriptions_; }
   // Takes a change that another shard has applied.
   void take_leadership(RaftGroupId group, const GroupLeadership& leadership);
@@ -115,6 +125,9 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
 
   ServiceContext context_;
   TableClient tables_;
+  TableHome table_home_;
+  PlatformService platform_;
+  RowService rows_;
   ProduceService produce_;
   FetchService fetch_;
   PartitionFeeds feeds_;

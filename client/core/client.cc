@@ -3,10 +3,12 @@
 
 #include "client/core/admin.h"
 #include "client/core/broker_address.h"
+#include "client/core/config.h"
 #include "client/core/no_handle.h"
 #include "client/core/producer.h"
 #include "client/core/requests.h"
 #include "client/core/subscriber.h"
+#include "client/core/table_read.h"
 
 namespace sluice {
 namespace {
@@ -102,6 +104,11 @@ Pending<Responder> Client::serve(ServeOptions options, Handler handler, std::chr
   return start_responder(impl_->core, std::move(options), std::move(handler), timeout);
 }
 
+Pending<Config> Client::config(std::string service, ConfigOptions options, std::chrono::milliseconds timeout) const {
+  if (!impl_) return kNoClient;
+  return start_config(impl_->core, std::move(service), std::move(options), timeout);
+}
+
 ClientStatistics Client::statistics() const {
   if (!impl_ || impl_->core->runtime->inherited()) return {};
   if (impl_->core->runtime->here()) return impl_->core->cluster.statistics();
@@ -178,6 +185,8 @@ CloseReport Client::Impl::close(std::chrono::milliseconds timeout) {
     for (auto& producer : producers) producer->abandon();
     for (auto& subscriber : subscribers) subscriber->abandon();
     for (auto& responder : responders) responder->abandon();
+    for (const auto& read : std::vector(core->reads))
+      read->fail(make_error(ErrorCode::closed, "the client was closed"));
     core->cluster.close();
     done(Result<void>());
   });

@@ -33,6 +33,8 @@ struct RequestsTaken {
   }
 };
 
+class TableRead;
+
 struct Core : std::enable_shared_from_this<Core> {
   Core(ClientOptions chosen, std::shared_ptr<Runtime> on)
       : options(std::move(chosen)), runtime(std::move(on)), cluster(*runtime, options) {}
@@ -62,9 +64,10 @@ struct Core : std::enable_shared_from_this<Core> {
 
   const ClientOptions options;
   const std::shared_ptr<Runtime> runtime;
-  Cluster cluster;                 ///< the loop's thread
-  RequestsTaken requests;          ///< likewise
-  std::weak_ptr<Handles> handles;  ///< set before there are handles
+  Cluster cluster;                                ///< the loop's thread
+  RequestsTaken requests;                         ///< likewise
+  std::vector<std::shared_ptr<TableRead>> reads;  ///< likewise
+  std::weak_ptr<Handles> handles;                 ///< set before there are handles
 
   std::mutex mutex;
   std::vector<std::shared_ptr<Producer::Impl>> producers;      ///< guarded by mutex

@@ -42,7 +42,7 @@ std::string_view Error::advice() const {
     case ErrorCode::dropped: return "publish less, or make the buffer larger";
     case ErrorCode::outcome_unknown: return "read it back, or publish again if twice is harmless";
     case ErrorCode::would_deadlock: return "use then() or co_await in callbacks";
-    case ErrorCode::decode_failed: return "check who publishes to this topic";
+    case ErrorCode::decode_failed: return "check who writes this topic or key";
     case ErrorCode::encode_failed: return "complete the value";
     case ErrorCode::cancelled: return "ask again if it is still wanted";
     case ErrorCode::service_error: return "see the service's own code and message";
@@ -53,7 +53,8 @@ std::string_view Error::advice() const {
     case ErrorCode::invalid_replication: return "choose a number of replicas that the cluster has nodes for";
     case ErrorCode::invalid_setting: return "choose a setting and a value that the topic takes";
     case ErrorCode::too_large:
-      return "send less at once, or raise the topic's max.message.bytes or the broker's kafka.max_request_bytes";
+      return "send less at once; for records, you can raise the topic's max.message.bytes or the broker's "
+             "kafka.max_request_bytes";
     case ErrorCode::unsupported_version: return "use a client and a broker of versions that know each other";
     case ErrorCode::invalid_producer_epoch: return "stop: another producer took this one's place";
     case ErrorCode::invalid_timestamp: return "mend the clock";
@@ -69,6 +70,7 @@ std::string_view Error::advice() const {
     case ErrorCode::fenced_instance: return "stop: another process took this instance's place";
     case ErrorCode::unreleased_instance:
       return "end the other process with this instance, or wait for its session to end";
+    case ErrorCode::conflict: return "somebody else has changed it: read it again, and decide anew";
     case ErrorCode::internal: return "see the broker's log";
     case ErrorCode::invalid_argument: return "correct it as the message says";
     default: return retriable ? "try again a little later" : "see the message";

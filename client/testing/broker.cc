@@ -14,8 +14,8 @@ using namespace sluice;
 namespace {
 
 constexpr std::uint64_t kMiB = 1U << 20;
-constexpr std::array kOwn = {"data_dir",        "journal_dir",   "shards",           "io_engine",     "kafka.listen",
-                             "kafka.advertise", "native.listen", "native.advertise", "metrics.listen"};
+constexpr std::array kOwn = {"data_dir",        "journal_dir",   "shards",           "io_engine",      "kafka.listen",
+                             "kafka.advertise", "native.listen", "native.advertise", "metrics.listen", "http.listen"};
 
 /// Small files and little memory, since a test program may have many brokers.
 broker::Settings small_settings() {
@@ -48,7 +48,7 @@ Result<broker::Settings> settings_of(const BrokerOptions& options) {
 struct Broker::Impl {
   std::unique_ptr<SimulatedNode> node;
   std::optional<Error> refused;  ///< the reason why it did not start
-  std::string address, kafka_address;
+  std::string address, kafka_address, http_address;
 };
 
 Broker::Broker(BrokerOptions options, sluice_detail::StandardLibrary) : impl_(std::make_unique<Impl>()) {
@@ -72,6 +72,7 @@ Result<void> Broker::start() {
   }
   impl_->address = fmt::format("127.0.0.1:{}", impl_->node->native_port());
   impl_->kafka_address = fmt::format("127.0.0.1:{}", impl_->node->kafka_port());
+  impl_->http_address = fmt::format("127.0.0.1:{}", impl_->node->http_port());
   return {};
 }
 
@@ -84,6 +85,7 @@ void Broker::crash() {
 bool Broker::running() const { return impl_->node && impl_->node->running(); }
 const std::string& Broker::address() const { return impl_->address; }
 const std::string& Broker::kafka_address() const { return impl_->kafka_address; }
+const std::string& Broker::http_address() const { return impl_->http_address; }
 
 std::optional<Error> Broker::error() const {
   if (impl_->refused) return impl_->refused;

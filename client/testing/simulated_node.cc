@@ -24,7 +24,8 @@ struct SimulatedNode::Life {
   broker::ThreadMailbox mailbox{[this] { loop.wake(); }};  ///< from the node to itself
   sim::SimDisk disk;
   std::unique_ptr<broker::ShardUnit> unit;
-  std::unique_ptr<broker::Listener> native, kafka;
+  std::unique_ptr<broker::PlatformServer> platform;
+  std::unique_ptr<broker::Listener> native, kafka, http;
   UniqueFunction<void()> when_ready;
   UniqueFunction<void(base::Result<void>)> waiting;  ///< called when the start or the end has completed
   void settle(base::Result<void> outcome) {
@@ -80,7 +81,8 @@ base::Result<void> SimulatedNode::start() {
 /// Recovers the node, or makes a new one. Runs on its thread.
 base::Result<void> SimulatedNode::open() {
   Life& life = *life_;
-  for (auto [listener, port] : {std::pair(&life.native, &native_port_), std::pair(&life.kafka, &kafka_port_)}) {
+  for (auto [listener, port] : {std::pair(&life.native, &native_port_), std::pair(&life.kafka, &kafka_port_),
+                                std::pair(&life.http, &http_port_)}) {
     auto opened = broker::listen_tcp(life.loop, {.host = kLoopback, .port = *port, .reuse_port = false});
     if (!opened) return fail(opened.error());
     *listener = std::move(*opened);
@@ -129,6 +131,11 @@ base::Result<void> SimulatedNode::announce() {
   });
   if (auto announced = done.get_future().get(); !announced) return announced;
   run([&] {
+    broker::ShardServices& services = life_->unit->services();
+    life_->platform = std::make_unique<broker::PlatformServer>(services, services.views(), life_->loop, random_,
+                                                               broker::host_names(settings_));
+    life_->platform->server().listen(std::move(life_->http));
+    life_->unit->set_http_address(std::string(kLoopback) + ":" + std::to_string(http_port_));
     life_->unit->kafka().listen(std::move(life_->kafka));
     life_->unit->native().listen(std::move(life_->native));
   });
@@ -158,6 +165,8 @@ void SimulatedNode::end() {
     life.loop.set_turn_hook({});
     life.native.reset();
     life.kafka.reset();
+    life.http.reset();
+    life.platform.reset();
     life.unit.reset();
   });
   life_->loop.stop();

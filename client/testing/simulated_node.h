@@ -34,6 +34,7 @@ class SimulatedNode {
   /// The ports are known after the first start.
   int native_port() const { return native_port_; }
   int kafka_port() const { return kafka_port_; }
+  int http_port() const { return http_port_; }
   sim::SimDiskCounters disk_counters();
 
  private:
@@ -48,7 +49,7 @@ class SimulatedNode {
   SeededRandom random_;
   const broker::NodeIdentity identity_;
   bool formatted_ = false;
-  int native_port_ = 0, kafka_port_ = 0;
+  int native_port_ = 0, kafka_port_ = 0, http_port_ = 0;
   std::unique_ptr<Life> life_;
   std::thread thread_;
   mutable std::mutex mutex_;

@@ -56,6 +56,7 @@ std::string_view errc_name(Errc code) {
     case Errc::io_error: return "io_error";
     case Errc::not_found: return "not_found";
     case Errc::in_use: return "in_use";
+    case Errc::conflict: return "conflict";
     case Errc::config: return "config";
     case Errc::internal: return "internal";
   }

@@ -71,6 +71,7 @@ enum class Errc {
   not_found,  ///< no such file or directory
   in_use,     ///< locked by another process
   config,     ///< a setting is wrong
+  conflict,   ///< a row does not have the revision that its write expects
   internal,
 };
 

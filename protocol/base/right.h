@@ -5,7 +5,7 @@
 
 namespace sluice {
 
-enum class Resource : std::uint8_t { cluster, topic, group, service };
+enum class Resource : std::uint8_t { cluster, topic, group, service, config };
 
 /// The operations of access rules. Those that Kafka has, too, have its numbers.
 enum class Operation : std::int32_t {

@@ -220,6 +220,7 @@ ErrorCode to_kafka(Errc code, ApiKey api, std::int16_t version) {
     case Errc::leadership_lost: return no_answer(api);
     case Errc::not_ready: return later(api, version);
 
+    case Errc::conflict:
     case Errc::busy: return under_pressure(api, version);
     // Clients retry a write on 56 until their own timeout. The broker logs and counts it.
     case Errc::no_space: return storage_error(api, version);

@@ -71,6 +71,7 @@ constexpr std::array kErrors = {
     ErrorInfo{C::io_error, "io_error", Errc::io_error, true},
     ErrorInfo{C::not_found, "not_found", Errc::not_found, false},
     ErrorInfo{C::in_use, "in_use", Errc::in_use, false},
+    ErrorInfo{C::conflict, "conflict", Errc::conflict, false},
     ErrorInfo{C::internal, "internal", Errc::internal, false},
 };
 

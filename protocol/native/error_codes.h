@@ -70,6 +70,7 @@ enum class ErrorCode : std::uint32_t {
   io_error = 900,
   not_found = 901,
   in_use = 902,
+  conflict = 903,
   internal = 999,
 };
 

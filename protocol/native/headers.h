@@ -7,6 +7,7 @@
 #include "protocol/native/layout.pb.h"
 #include "protocol/native/publish.pb.h"
 #include "protocol/native/request.pb.h"
+#include "protocol/native/rows.pb.h"
 #include "protocol/native/session.pb.h"
 #include "protocol/native/status.pb.h"
 #include "protocol/native/subscribe.pb.h"
@@ -81,6 +82,13 @@ bool visit_header(FrameKind kind, Visit&& visit) {
     case FrameKind::describe_group: return visit(pb::DescribeGroup()), true;
     case FrameKind::group_description: return visit(pb::GroupDescription()), true;
     case FrameKind::delete_group: return visit(pb::DeleteGroup()), true;
+    case FrameKind::read_rows: return visit(pb::ReadRows()), true;
+    case FrameKind::rows: return visit(pb::Rows()), true;
+    case FrameKind::write_rows: return visit(pb::WriteRows()), true;
+    case FrameKind::rows_written: return visit(pb::RowsWritten()), true;
+    case FrameKind::read_config: return visit(pb::ReadConfig()), true;
+    case FrameKind::config: return visit(pb::Config()), true;
+    case FrameKind::unfollow: return visit(pb::Unfollow()), true;
   }
   return false;
 }

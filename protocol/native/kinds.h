@@ -16,6 +16,7 @@ inline constexpr std::uint32_t kProtocolVersion = 1;
 /// Bits of `features` in WELCOME: the node's extensions since the first release.
 inline constexpr std::uint64_t kFeatureFirstOffsets = 1;  ///< CREATE_TOPIC accepts `first_offsets`
 inline constexpr std::uint64_t kFeatureGroups = 2;        ///< the node serves consumer groups
+inline constexpr std::uint64_t kFeatureConfig = 4;        ///< the node has the table `_config`
 
 enum class FrameKind : std::uint16_t {
   hello = 1,
@@ -87,6 +88,14 @@ enum class FrameKind : std::uint16_t {
   describe_group = 102,
   group_description = 103,
   delete_group = 104,
+
+  read_rows = 112,
+  rows = 113,
+  write_rows = 114,
+  rows_written = 115,
+  read_config = 116,
+  config = 117,
+  unfollow = 118,
 };
 
 enum class Sender : std::uint8_t { client, node, both };
@@ -97,6 +106,7 @@ enum class IdOf : std::uint8_t {
   request,       ///< the side that asks chooses it, and the answer repeats it
   subscription,  ///< chosen with SUBSCRIBE
   service,       ///< chosen with SERVE
+  read,          ///< chosen with READ_ROWS or READ_CONFIG
   any,           ///< that of the frame it answers; only ERROR
 };
 
@@ -182,10 +192,18 @@ inline constexpr std::array kKinds = {
     KindInfo{FrameKind::describe_group, "DESCRIBE_GROUP", Sender::client, IdOf::request},
     KindInfo{FrameKind::group_description, "GROUP_DESCRIPTION", Sender::node, IdOf::request},
     KindInfo{FrameKind::delete_group, "DELETE_GROUP", Sender::client, IdOf::request},
+
+    KindInfo{FrameKind::read_rows, "READ_ROWS", Sender::client, IdOf::read},
+    KindInfo{FrameKind::rows, "ROWS", Sender::node, IdOf::read},
+    KindInfo{FrameKind::write_rows, "WRITE_ROWS", Sender::client, IdOf::request, true, true},
+    KindInfo{FrameKind::rows_written, "ROWS_WRITTEN", Sender::node, IdOf::request},
+    KindInfo{FrameKind::read_config, "READ_CONFIG", Sender::client, IdOf::read},
+    KindInfo{FrameKind::config, "CONFIG", Sender::node, IdOf::read},
+    KindInfo{FrameKind::unfollow, "UNFOLLOW", Sender::client, IdOf::read},
 };
 
 namespace detail {
-inline constexpr std::size_t kKindNumbers = 112;
+inline constexpr std::size_t kKindNumbers = 128;
 /// The position in kKinds by number, from 1; 0 = no such kind.
 inline constexpr auto kPlaces = [] {
   std::array<std::uint8_t, kKindNumbers> places{};

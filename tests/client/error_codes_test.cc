@@ -67,6 +67,7 @@ std::optional<native::ErrorCode> of_protocol(ErrorCode code) {
     case ErrorCode::stale_member_epoch: return Native::stale_member_epoch;
     case ErrorCode::fenced_instance: return Native::fenced_instance;
     case ErrorCode::unreleased_instance: return Native::unreleased_instance;
+    case ErrorCode::conflict: return Native::conflict;
     case ErrorCode::internal: return Native::internal;
   }
   return std::nullopt;

@@ -1,34 +1,40 @@
-// Fuzzes the reader of HTTP requests: it accepts or refuses any bytes in any pieces, its memory is limited, and the
-// sizes of the pieces do not change the result.
+// Fuzzes the reader of HTTP requests and their parameters: it accepts or refuses any bytes in any pieces, its memory is
+// limited, and the sizes of the pieces do not change an accepted request.
 // Input: a byte for the size of the pieces, then the bytes that a client sends.
+#include <algorithm>
 #include <cstdint>
 #include <cstdlib>
 #include <string_view>
 
-#include "broker/http/request.h"
+#include "broker/http/platform/browser_guard.h"
+#include "broker/http/platform/parameters.h"
 
 namespace {
 
-using sluice::base::Result;
-using sluice::broker::HttpRequest;
-using sluice::broker::HttpRequestReader;
+using namespace sluice::broker;
 
-/// Reads up to the first answer.
-Result<std::optional<HttpRequest>> read(std::string_view text, std::size_t piece) {
+/// Returns the requests up to the first error.
+std::vector<HttpRequest> read(std::string_view text, std::size_t piece) {
   HttpRequestReader reader;
-  Result<std::optional<HttpRequest>> answer;
-  for (std::size_t at = 0; at < text.size(); at += piece) {
-    answer = reader.feed(text.substr(at, piece));
-    if (!answer || *answer) break;
-  }
-  return answer;
+  std::vector<HttpRequest> requests;
+  for (std::size_t at = 0; at < text.size(); at += piece)
+    for (std::string_view bytes = text.substr(at, piece); !bytes.empty();) {
+      const auto got = reader.feed(bytes);
+      if (!got) return requests;
+      if (*got == HttpRequestReader::Got::request) requests.push_back(reader.take());
+    }
+  return requests;
 }
 
 void check(const HttpRequest& request) {
-  if (request.method.empty() || request.path.empty() || request.path.front() != '/') std::abort();
+  if (request.method.empty() || !request.path.starts_with('/')) std::abort();
   if (request.minor_version != 0 && request.minor_version != 1) std::abort();
-  if (request.method.size() + request.path.size() + request.query.size() > HttpRequestReader::kMostBytes) std::abort();
-  static_cast<void>(sluice::broker::query_has(request.query, "partitions", "1"));
+  if (request.path.size() + request.query.size() > HttpRequestReader::kMostHeadBytes) std::abort();
+  if (percent_decoded(request.path).size() > request.path.size()) std::abort();
+  if (const auto blocking = blocking_of(request);
+      blocking && (blocking->wait.count() <= 0 || blocking->wait > Blocking::kMostWait))
+    std::abort();
+  static_cast<void>(refusal_of_page(request, {"broker.example"}));
 }
 
 }  // namespace
@@ -38,10 +44,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string_view text(reinterpret_cast<const char*>(data) + 1, size - 1);
   const auto whole = read(text, text.size());
   const auto pieces = read(text, std::size_t{1} + data[0]);
-  if (whole && *whole) check(**whole);
-  if (whole.has_value() != pieces.has_value()) std::abort();
-  if (!whole) return 0;
-  if (whole->has_value() != pieces->has_value()) std::abort();
-  if (*whole && ((*whole)->path != (*pieces)->path || (*whole)->query != (*pieces)->query)) std::abort();
+  std::ranges::for_each(whole, check);
+  // http-parser checks the first byte of each piece of a field less strictly, so the pieces can decide a refusal.
+  for (std::size_t nth = 0; nth < std::min(whole.size(), pieces.size()); ++nth)
+    if (whole[nth].path != pieces[nth].path || whole[nth].query != pieces[nth].query) std::abort();
   return 0;
 }

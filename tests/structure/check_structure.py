@@ -37,13 +37,13 @@ ORDER = [
 ]
 LEVEL = {folder: level for level, folders in enumerate(ORDER) for folder in folders}
 ALONE = {"raft.h": "broker/raft", "asio.hpp": "broker/net", "asio/": "broker/net", "liburing.h": "storage/io",
-         "CLI/": ("broker/app", "client/cli"), "nlohmann/": ("broker/app", "client/cli"), "toml++/": "broker/app",
-         "prometheus/": "broker/http", "re2/": "broker/core"}
+         "CLI/": ("broker/app", "client/cli"), "nlohmann/": ("broker/app", "broker/http", "client/cli"), "toml++/": "broker/app",
+         "prometheus/": "broker/http", "re2/": "broker/core", "http_parser.h": "broker/http"}
 BEHIND_THE_API = ("broker/raft", "broker/group", "broker/shard", "broker/service")
 LISTENERS = ("broker/connection", "broker/kafka", "broker/native")
 PUBLIC = "client/include/"
 CLI = "client/cli"
-CLI_SEES = (CLI + "/", "protocol/base/crc32c.h", "protocol/base/histogram.h", "protocol/base/record_batch.h",
+CLI_SEES = (CLI + "/", "protocol/base/base64.h", "protocol/base/crc32c.h", "protocol/base/histogram.h", "protocol/base/record_batch.h",
             "protocol/base/topic_pattern.h", "protocol/base/utf8.h", "protocol/base/words.h")
 PUBLIC_WITH_ASIO = PUBLIC + "sluice/awaitable.h"
 

@@ -65,7 +65,10 @@ void TableClient::attempt(const std::shared_ptr<Attempt>& update) {
     write.expected_revision = row ? row->revision : 0;
   }
   replica->submit(WriteTableCommand{update->table, std::move(*writes)}, [update](Result<std::uint64_t> written) {
-    if (!written && written.error().code == Errc::busy && ++update->conflicts < kMostConflicts) return attempt(update);
+    if (!written && written.error().code == Errc::conflict) {
+      if (++update->conflicts < kMostConflicts) return attempt(update);
+      written.error().code = Errc::busy;
+    }
     update->done(std::move(written));
   });
 }

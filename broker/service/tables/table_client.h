@@ -25,7 +25,7 @@ class TableClient {
 
   explicit TableClient(ServiceContext& context) : context_(context) { context.offer(*this); }
 
-  /// Gets the revision that was written. Errors: busy (a row had another revision
+  /// Gets the revision that was written. Errors: conflict (a row had another revision
   /// than its write expects), not_leader, not_ready, and other errors of a command.
   using Written = UniqueFunction<void(Result<std::uint64_t>)>;
   /// Writes all rows or none. `done` is called once on this shard, perhaps inside this call.

@@ -47,7 +47,7 @@ void TopicChangeService::change_here(Request request,
                     jobs_.change(std::move(*topic), [answer = std::move(answer)](std::optional<Error> error) mutable {
                       if (!error) return answer({});
                       // Somebody else has changed the topic's row. The client only has to try again.
-                      if (error->code == Errc::busy) error->code = Errc::not_ready;
+                      if (error->code == Errc::conflict) error->code = Errc::not_ready;
                       answer(fail(std::move(*error)));
                     });
                   });

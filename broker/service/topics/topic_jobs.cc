@@ -167,7 +167,7 @@ void TopicJobs::write_last(const JobPtr& job, const TableWrite& row) {
       job->topic.revision = *revision;
       return until_all_shards_saw(job);
     }
-    if (revision.error().code == Errc::busy || !controller_ready()) return finish(job, revision.error());
+    if (revision.error().code == Errc::conflict || !controller_ready()) return finish(job, revision.error());
     log_warn("topic '{}': its row could not be written and is tried again: {}", job->topic.name,
              revision.error().message);
     context_.clock.call_after(kRetryRowAfter, [this, job, row] { write_last(job, row); });

@@ -156,7 +156,7 @@ void TopicService::create_now(const CreateTopicRequest& request, UniqueFunction<
                [this, result = std::move(*planned), done = std::move(done)](std::optional<Error> error) mutable {
                  result.error = std::move(error);
                  if (result.error) topic_changed(result.topic.name);  // there may be no row of the topic
-                 if (result.error && result.error->code == Errc::busy) result.error->code = Errc::topic_exists;
+                 if (result.error && result.error->code == Errc::conflict) result.error->code = Errc::topic_exists;
                  done(std::move(result));
                });
 }
@@ -166,13 +166,15 @@ void TopicService::create_coordinators(const std::string& name, UniqueFunction<v
     if (!free) return done(free);
     if (context_.view.find(name) != nullptr) return done({});
     if (auto ready = jobs_.controller_ready(); !ready) return done(ready);
-    if (!context_.options.before_coordinators) return create_coordinators_now(name, std::move(done));
-    context_.options.before_coordinators([this, name, done = std::move(done)](const Result<void>& prepared) mutable {
-      if (!prepared) return done(prepared);
-      // Others may have asked meanwhile.
-      if (jobs_.busy(name) || context_.view.find(name) != nullptr) return create_coordinators(name, std::move(done));
-      create_coordinators_now(name, std::move(done));
-    });
+    if (!context_.options.before_storing) return create_coordinators_now(name, std::move(done));
+    context_.options.before_storing(StoredKind::groups,
+                                    [this, name, done = std::move(done)](const Result<void>& prepared) mutable {
+                                      if (!prepared) return done(prepared);
+                                      // Others may have asked meanwhile.
+                                      if (jobs_.busy(name) || context_.view.find(name) != nullptr)
+                                        return create_coordinators(name, std::move(done));
+                                      create_coordinators_now(name, std::move(done));
+                                    });
   });
 }
 
@@ -187,6 +189,7 @@ void TopicService::create_coordinators_now(const std::string& name, UniqueFuncti
   topic.settings = disk ? coordinator_topic_settings(disk->total_bytes) : coordinator_topic_settings();
   topic.partitions = std::move(*placed);
   jobs_.create(std::move(topic), [done = std::move(done)](std::optional<Error> error) mutable {
+    if (error && error->code == Errc::conflict) error->code = Errc::not_ready;
     done(error ? Result<void>(fail(std::move(*error))) : Result<void>());
   });
 }
@@ -222,6 +225,7 @@ void TopicService::remove_now(const TopicRef& ref, UniqueFunction<void(DeleteTop
   result.id = topic->id;
   jobs_.remove(*topic, [result = std::move(result), done = std::move(done)](std::optional<Error> error) mutable {
     result.error = std::move(error);
+    if (result.error && result.error->code == Errc::conflict) result.error->code = Errc::busy;  // a retry may succeed
     done(std::move(result));
   });
 }

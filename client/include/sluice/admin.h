@@ -2,6 +2,7 @@
 // timed_out and closed, besides the errors that they name.
 #pragma once
 
+#include <sluice/config_types.h>
 #include <sluice/pending.h>
 #include <sluice/record.h>
 
@@ -176,6 +177,12 @@ struct BrokerStatus {
   std::vector<BrokerProblem> problems = {};  ///< errors first; empty: no problems
 };
 
+/// The facts of a node that services need for their configuration.
+struct PlatformInfo {
+  std::string environment = {};   ///< the profile of services that name none; empty = the node is too old to have one
+  std::string http_address = {};  ///< HOST:PORT for clients of Consul and Spring; empty = they are not served
+};
+
 /// Topics, offsets and nodes. Any node answers these requests. Copies are handles of one client.
 class Admin {
  public:
@@ -222,6 +229,16 @@ class Admin {
   /// Deletes the positions that a consumer group has in some topics, which no member reads. The group may have members.
   /// Errors: unknown_group (also without such positions), invalid_argument (a member reads the topic).
   Pending<void> delete_group_positions(std::string name, std::vector<std::string> topics, Timeout timeout = {}) const;
+  /// Reads the keys of the configuration that begin with one of up to 64 prefixes. No prefix means all keys. The calls
+  /// for configuration fail with `unsupported` if the node is of an earlier release.
+  Pending<sluice_config::ConfigKeys> read_config(std::vector<std::string> prefixes = {}, Timeout timeout = {}) const;
+  /// Sets and removes keys, either all or none, and returns the new revision. A key that would stay the same keeps its
+  /// revision. A write has at most 2,000 keys and 1 MiB; a key has at most 1 KiB, and a value 512 KiB.
+  /// Errors: conflict, invalid_argument, too_large, limit_reached, no_space, connection_lost.
+  Pending<std::uint64_t> write_config(std::vector<sluice_config::ConfigWrite> writes,
+                                      sluice_config::ConfigWriteOptions options = {}, Timeout timeout = {}) const;
+  /// Returns the environment and the HTTP address of the connected node. Errors: as status().
+  Pending<PlatformInfo> platform(Timeout timeout = {}) const;
   /// Returns the nodes of the cluster.
   Pending<ClusterInfo> cluster(Timeout timeout = {}) const;
   /// Returns the state and the problems of the connected node.

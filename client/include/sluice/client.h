@@ -78,6 +78,11 @@ class Client {
   /// Answers requests on a subject, which other responders may serve too. The call completes
   /// when the node has accepted the service. Errors: invalid_argument, limit_reached.
   Pending<Responder> serve(ServeOptions options, Handler handler, std::chrono::milliseconds timeout = {}) const;
+  /// Reads the configuration of a service (sluice/config.h), and follows it over lost connections. An empty name means
+  /// the settings that all services have. The call completes when the settings are there.
+  /// Errors: invalid_argument, limit_reached, unsupported (by a node of an earlier release).
+  Pending<sluice_config::Config> config(std::string service, sluice_config::ConfigOptions options = {},
+                                        std::chrono::milliseconds timeout = {}) const;
 
   /// Returns the client's counters. It asks the library's thread, and therefore waits for a callback that is running.
   ClientStatistics statistics() const;

@@ -48,6 +48,8 @@ class Broker {
   const std::string& address() const;
   /// HOST:PORT for Kafka's clients. It does not change either.
   const std::string& kafka_address() const;
+  /// HOST:PORT for clients of Consul and Spring. It does not change either.
+  const std::string& http_address() const;
   /// Connects a client to the broker. Errors: as Client::connect, or the reason why the broker does not run.
   sluice::Result<sluice::Client> connect(sluice::ClientOptions options = {}) const;
 

@@ -9,6 +9,7 @@
 
 #include "broker/api/broker_api.h"
 #include "protocol/base/check.h"
+#include "tests/broker/connection/fake_rows.h"
 
 namespace sluice::broker {
 
@@ -120,6 +121,7 @@ class FakeBroker final : public BrokerApi {
   std::vector<NodeSetting> settings;
   std::deque<Asked<std::optional<ProducerIdentity>, Result<ProducerIdentity>>> identities;
   FakeGroups fake_groups;
+  FakeRows fake_rows;
   CallerPtr last_caller;
   Millis last_timeout{0};
 
@@ -191,6 +193,7 @@ class FakeBroker final : public BrokerApi {
     offsets.push_back({{std::move(parts), isolation}, std::move(done)});
   }
   GroupApi& groups() override { return fake_groups; }
+  TableApi& rows() override { return fake_rows; }
   const ClusterView& cluster(const CallerPtr&) const override { return view; }
   const std::string& cluster_id() const override { return cluster_id_; }
   NodeId self() const override { return node; }

@@ -49,9 +49,9 @@ TEST(TableState, WritesGetOneRevisionEach) {
 TEST(TableState, AllOrNothing) {
   TableState table("tab");
   ASSERT_EQ(write(table, {put("a", "1", 0)}), "ok 1");
-  EXPECT_EQ(write(table, {put("b", "2"), put("a", "2", 0)}), "busy") << "it exists";
-  EXPECT_EQ(write(table, {put("b", "2", 1)}), "busy") << "it does not exist";
-  EXPECT_EQ(write(table, {drop("a", 2)}), "busy");
+  EXPECT_EQ(write(table, {put("b", "2"), put("a", "2", 0)}), "conflict") << "it exists";
+  EXPECT_EQ(write(table, {put("b", "2", 1)}), "conflict") << "it does not exist";
+  EXPECT_EQ(write(table, {drop("a", 2)}), "conflict");
   EXPECT_EQ(text(table), "a=1@1");
   EXPECT_EQ(table.revision(), 1U) << "what fails takes no revision";
   EXPECT_EQ(write(table, {put("a", "2", 1), put("b", "2", 0)}), "ok 2");
@@ -149,7 +149,7 @@ TEST(TableState, RefusesDamagedChunks) {
     if (const auto read = TableState::decode({damaged})) ASSERT_TRUE(TableState::decode(read->encode(50)));
   }
   std::string newer = head;
-  newer[5] = 2;
+  newer[5] = 3;
   EXPECT_EQ(decode_error({newer, a, b, c}), Errc::unsupported);
 }
 

@@ -106,7 +106,9 @@ TEST(MetricsText, IsTheGoldenOne) {
 }
 
 TEST(MetricsText, EveryFamilyIsThereOnceWithHelpAndTypeAndUnitsLast) {
-  std::istringstream lines(whole_text(sample_node(3), kProcess));
+  NodeSnapshot node = sample_node(3);
+  node.http.apis["kv"].requests[200] = 1;
+  std::istringstream lines(whole_text(node, kProcess));
   std::set<std::string> families;
   std::string line, name, type;
   std::size_t samples = 0;

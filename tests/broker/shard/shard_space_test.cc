@@ -127,6 +127,26 @@ TEST(ShardSpace, WhatHasNoSpaceIsTriedOnceASecondAndAStopDoesNotWaitForIt) {
   EXPECT_TRUE(drained);
 }
 
+TEST(ShardSpace, AFullDiskRefusesProducersButNotTheBrokersOwnBatches) {
+  ShardMachine m;
+  ASSERT_TRUE(m.start());
+  m.create();
+  ASSERT_TRUE(m.produce("a"));
+  m.store.inject({.op = sim::SimOp::open,
+                  .path_contains = "checkpoint-",
+                  .error = Errc::no_space,
+                  .times = sim::SimFault::kAlways});
+  m.run(seconds(30));
+  ASSERT_TRUE(m.shard().disk_full());
+  const SharedBytes batch = SharedBytes::take(ShardMachine::batch("refused", {}));
+  std::optional<Errc> refusal;
+  m.replica().produce({ShardMachine::partition(), *parse_batch_header(batch), batch, false,
+                       [&](const Result<AppendResult>& result) { refusal = result ? Errc{} : result.error().code; }});
+  EXPECT_TRUE(m.produce("appended"));
+  EXPECT_EQ(refusal, Errc::no_space);
+  EXPECT_EQ(m.values(), (Strings{"a", "appended"}));
+}
+
 TEST(ShardSpace, ProducersAreToldThatTheJournalsOwnDiskIsFull) {
   ShardMachine m;
   m.journal_directory = "journal-disk/shard-0";

@@ -344,7 +344,7 @@ TEST(Shard, TableWritesAreConditionalAndSurvive) {
   write("one", 0, first);
   write("two", 0, second);
   ASSERT_TRUE(*first);
-  EXPECT_EQ(second->error().code, Errc::busy);
+  EXPECT_EQ(second->error().code, Errc::conflict);
   EXPECT_EQ(m.rows["k"], "one");
   ASSERT_TRUE(m.crash());
   EXPECT_EQ(m.shard().replica(kControllerGroup)->table(kClusterTable)->find("k")->value, "one");

@@ -26,6 +26,10 @@ int topics_of(const sluice::Client& client, sluice::Error& error);
 using namespace sluice;
 
 Client client;
+struct Config {
+  int workers = 3;
+};
+static_assert(Config{}.workers == 3, "only sluice/config.h has a sluice::Config");
 namespace detail {
 constexpr int kOwn = 1;
 }

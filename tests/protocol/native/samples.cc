@@ -548,6 +548,69 @@ void add_status(Samples& out) {
   });
 }
 
+void fill_row(pb::Row& row) {
+  row.set_key("config/orders,prod/db.pool");
+  row.set_value("64");
+  row.set_revision(91);
+  row.set_created(12);
+  row.set_changed_time_ms(kNoon);
+  row.set_flags(7);
+  row.set_by("ops@laptop");
+  row.set_from("10.0.0.7");
+  row.set_comment("black friday");
+}
+
+void add_rows(Samples& out) {
+  out.add<pb::ReadRows>(FrameKind::read_rows, 26, [](pb::ReadRows& m) {
+    m.set_table("_config");
+    m.add_prefixes("config/");
+    m.add_prefixes("other/");
+    m.set_revision(90);
+    m.set_follow(true);
+  });
+  out.add<pb::Rows>(FrameKind::rows, 26, [](pb::Rows& m) {
+    fill_row(*m.add_rows());
+    pb::Row& gone = *m.add_rows();
+    gone.set_key("other/gone");
+    gone.set_removed(true);
+    gone.set_revision(92);
+    m.set_whole(true);
+    m.set_synced(true);
+    m.set_revision(92);
+  });
+  out.add<pb::WriteRows>(FrameKind::write_rows, 27,
+                         [](pb::WriteRows& m) {
+                           m.set_table("_config");
+                           m.set_comment("black friday");
+                           m.set_validate_only(true);
+                           auto& set = *m.add_parts();
+                           set.set_key("a");
+                           set.set_value_bytes(2);
+                           set.set_expected_revision(0);
+                           set.set_flags(7);
+                           m.add_parts()->set_key("b");
+                         },
+                         {text("64")});
+  out.add<pb::RowsWritten>(FrameKind::rows_written, 27, [](pb::RowsWritten& m) { m.set_revision(93); });
+  out.add<pb::ReadConfig>(FrameKind::read_config, 28, [](pb::ReadConfig& m) {
+    m.set_service("orders");
+    m.set_profile("prod");
+    m.set_revision(90);
+    m.set_follow(true);
+  });
+  out.add<pb::Config>(FrameKind::config, 28, [](pb::Config& m) {
+    auto& entry = *m.add_entries();
+    entry.set_name("db.pool");
+    entry.set_layer(3);
+    fill_row(*entry.mutable_row());
+    m.set_whole(true);
+    m.set_synced(true);
+    m.set_revision(91);
+    m.set_profile("prod");
+  });
+  out.add<pb::Unfollow>(FrameKind::unfollow, 28);
+}
+
 }  // namespace
 
 std::vector<Sample> samples() {
@@ -561,6 +624,7 @@ std::vector<Sample> samples() {
   add_topics(out);
   add_groups(out);
   add_status(out);
+  add_rows(out);
   return out.take();
 }
 

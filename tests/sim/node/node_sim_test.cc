@@ -18,6 +18,7 @@ TEST_F(NodeSimulation, KeepsItsPromisesUnderEverySeed) {
                 deletions = 0;
   std::uint64_t delivered = 0, joined = 0, reset = 0, sought = 0;
   std::uint64_t replied = 0, nobody = 0, busy = 0, gone = 0, given = 0, left = 0;
+  std::uint64_t settings = 0, conflicts = 0, comparisons = 0;
   const std::uint64_t count = run_every_seed(world_of, [&](NodeWorld& world) {
     acknowledged += world.history().acknowledgements();
     in_memory += world.history().memory_acknowledgements();
@@ -37,6 +38,9 @@ TEST_F(NodeSimulation, KeepsItsPromisesUnderEverySeed) {
     gone += world.callers().gone();
     given += world.group_members().given();
     left += world.group_members().left();
+    settings += world.config().writes();
+    conflicts += world.config().conflicts();
+    comparisons += world.config().comparisons();
   });
   if (count < 100) return;
   // A simulation without any events proves nothing.
@@ -58,6 +62,9 @@ TEST_F(NodeSimulation, KeepsItsPromisesUnderEverySeed) {
   EXPECT_GT(gone, count);
   EXPECT_GT(given, count * 50);
   EXPECT_GT(left, count / 4);
+  EXPECT_GT(settings, count * 10);
+  EXPECT_GT(conflicts, count);
+  EXPECT_GT(comparisons, count * 10);
 }
 
 TEST_F(NodeSimulation, IsTheSameForTheSameSeed) { run_twice(world_of); }

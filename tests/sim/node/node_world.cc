@@ -31,7 +31,8 @@ NodeWorld::NodeWorld(std::uint64_t seed)
       changes_(scheduler_, history_, seed + 47),
       subscribers_(scheduler_, history_, seed + 61),
       callers_(scheduler_, history_, seed + 71),
-      group_members_(scheduler_, history_, seed + 83) {
+      group_members_(scheduler_, history_, seed + 83),
+      config_(scheduler_, history_, store_, seed + 97) {
   settings_.data_dir = kData;
   settings_.journal_file_bytes = kMiB;
   settings_.journal_capacity_bytes = 4 * kMiB;
@@ -131,6 +132,7 @@ void NodeWorld::die(bool power_lost) {
   subscribers_.node_down();
   callers_.node_down();
   group_members_.node_down();
+  config_.node_down();
   ++(power_lost ? counts_.crashes : counts_.kills);
   if (power_lost)
     store_.crash(random_);
@@ -149,6 +151,7 @@ void NodeWorld::stop_cleanly() {
   subscribers_.node_down();
   callers_.node_down();
   group_members_.node_down();
+  config_.node_down();
   store_.clear_faults();
   store_.set_capacity(0);
   life_->drain();
@@ -236,6 +239,7 @@ bool NodeWorld::start_once(bool quiet) {
   subscribers_.node_up(*life_);
   callers_.node_up(*life_);
   group_members_.node_up(*life_);
+  config_.node_up(*life_);
   if (fault_planned_) workload_.expect_io_errors();
   if (fault_planned_) subscribers_.expect_io_errors();
   return true;
@@ -390,12 +394,13 @@ void NodeWorld::settle() {
   subscribers_.wind_down();
   callers_.wind_down();
   group_members_.wind_down();
+  config_.wind_down();
   const SteadyTime limit = scheduler_.now() + kSettleLimit;
   std::string why;
   scheduler_.run_for(std::chrono::milliseconds(20));
   while (ok() && !life_->fatal() &&
          !(workload_.settled(why) && changes_.settled(why) && subscribers_.settled(why) && callers_.settled(why) &&
-           group_members_.settled(why))) {
+           group_members_.settled(why) && config_.settled(why))) {
     if (scheduler_.now() > limit) return history_.violate("30 s after the last fault " + why);
     scheduler_.run_for(kStep);
   }

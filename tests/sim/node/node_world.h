@@ -18,6 +18,7 @@
 #include <string>
 
 #include "tests/sim/node/callers.h"
+#include "tests/sim/node/config_clients.h"
 #include "tests/sim/node/group_members.h"
 #include "tests/sim/node/history.h"
 #include "tests/sim/node/node_life.h"
@@ -41,6 +42,7 @@ class NodeWorld {
   const Subscribers& subscribers() const { return subscribers_; }
   const Callers& callers() const { return callers_; }
   const GroupMembers& group_members() const { return group_members_; }
+  const ConfigClients& config() const { return config_; }
 
   struct Counts {
     std::uint64_t lives = 0, crashes = 0, kills = 0, stops = 0, fatal = 0, refused = 0, died_starting = 0;
@@ -87,6 +89,7 @@ class NodeWorld {
   Subscribers subscribers_;
   Callers callers_;
   GroupMembers group_members_;
+  ConfigClients config_;
   Settings settings_;
   NodeIdentity identity_;
   std::unique_ptr<NodeLife> life_;

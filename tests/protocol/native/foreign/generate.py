@@ -39,6 +39,7 @@ from protocol.native.groups_pb2 import *  # noqa: E402,F403
 from protocol.native.layout_pb2 import *  # noqa: E402,F403
 from protocol.native.publish_pb2 import *  # noqa: E402,F403
 from protocol.native.request_pb2 import *  # noqa: E402,F403
+from protocol.native.rows_pb2 import *  # noqa: E402,F403
 from protocol.native.session_pb2 import *  # noqa: E402,F403
 from protocol.native.status_pb2 import *  # noqa: E402,F403
 from protocol.native.subscribe_pb2 import *  # noqa: E402,F403
@@ -57,7 +58,8 @@ KINDS = {
     "TOPIC_USAGE": 91, "TOPIC_USAGE_REPLY": 92,
     "STATUS": 93, "STATUS_REPLY": 94,
     "GROUP_BEAT": 96, "GROUP_BEATEN": 97, "GROUP_COMMIT": 98, "GROUP_COMMITTED": 99, "LIST_GROUPS": 100, "GROUP_LIST": 101,
-    "DESCRIBE_GROUP": 102, "GROUP_DESCRIPTION": 103, "DELETE_GROUP": 104}
+    "DESCRIBE_GROUP": 102, "GROUP_DESCRIPTION": 103, "DELETE_GROUP": 104,
+    "READ_ROWS": 112, "ROWS": 113, "WRITE_ROWS": 114, "ROWS_WRITTEN": 115, "READ_CONFIG": 116, "CONFIG": 117, "UNFOLLOW": 118}
 
 TOPIC_ID = bytes.fromhex("c0ffee00112233445566778899aabbcc")
 OTHER_ID = bytes.fromhex("0badcafe112233445566778899aabbcc")
@@ -98,6 +100,11 @@ NODES = ONE_NODE + [Node(id=2, host="broker-2.example", port=4150)]
 
 def an_error(code=202, message="there is no topic 'orders.paid'", **more):
     return Error(code=code, message=message, **more)
+
+
+def a_row():
+    return Row(key="config/orders,prod/db.pool", value=b"64", revision=91, created=12, changed_time_ms=NOON, flags=7, by="ops@laptop",
+               comment="black friday", **{"from": "10.0.0.7"})
 
 
 def vectors():
@@ -232,6 +239,15 @@ def vectors():
             partitions=[GroupDescription.Partition(topic="orders.created", partition=7, member=-1, position=42, committed_ms=NOON,
                                                    since_ms=-1, start_offset=5, end_offset=99)])),
         (p, "DELETE_GROUP", 25, DeleteGroup(name="billing")),
+        (p, "READ_ROWS", 26, ReadRows(table="_config", prefixes=["config/", "other/"], revision=90, follow=True)),
+        (n, "ROWS", 26, Rows(rows=[a_row(), Row(key="other/gone", removed=True, revision=92)], whole=True, synced=True, revision=92)),
+        (p, "WRITE_ROWS", 27, WriteRows(table="_config", comment="black friday", validate_only=True, parts=[
+            WriteRows.Part(key="a", value_bytes=2, expected_revision=0, flags=7), WriteRows.Part(key="b")]), b"64"),
+        (n, "ROWS_WRITTEN", 27, RowsWritten(revision=93)),
+        (p, "READ_CONFIG", 28, ReadConfig(service="orders", profile="prod", revision=90, follow=True)),
+        (n, "CONFIG", 28, Config(entries=[Config.Entry(name="db.pool", layer=3, row=a_row())], whole=True, synced=True, revision=91,
+                                 profile="prod")),
+        (p, "UNFOLLOW", 28, Unfollow()),
     ]
 
 

@@ -1,0 +1,201 @@
+// Node, its addresses: it opens its listeners, tells the cluster where it is, and begins to serve.
+#include <fmt/core.h>
+
+#include <future>
+#include <tuple>
+
+#include "broker/app/node_thread.h"
+#include "broker/net/address.h"
+#include "broker/net/resolve.h"
+#include "broker/net/tcp.h"
+#include "protocol/base/log.h"
+
+namespace sluice::broker {
+namespace {
+
+constexpr int kMetricsBacklog = 64, kHttpBacklog = 4096;
+
+/// Adds advice if the error has a likely remedy.
+tl::unexpected<Error> cannot_listen(std::string_view setting, std::string_view flag, Error error) {
+  if (error.code == Errc::in_use) error.message += fmt::format("; choose another with {}, or stop who has it", flag);
+  return fail(setting, std::move(error));
+}
+
+}  // namespace
+
+Result<Node::Endpoint> Node::open_endpoint(std::string_view setting, std::string_view flag, const std::string& listen,
+                                           std::unique_ptr<Listener> Thread::* at) {
+  auto address = parse_host_port(setting, listen);
+  if (!address) return fail(address.error());
+  auto addresses = await_addresses(setting, address->first, resolve_to_listen, pause_);
+  if (!addresses) return fail(addresses.error());
+  TcpListenOptions options{.host = address->first,
+                           .port = address->second,
+                           .addresses = std::move(*addresses),
+                           .reuse_port = threads_.size() > 1};
+  // The first listener picks the port, and the others share it.
+  for (auto& thread : threads_) {
+    std::promise<Result<void>> done;
+    thread->loop.post([&] {
+      if (options.reuse_port && thread == threads_.front() && options.port != 0) {
+        // Another sluiced could share a shared port, too. Clients would then reach one broker or the other at random.
+        TcpListenOptions alone = options;
+        alone.reuse_port = false;
+        if (auto probe = listen_tcp(thread->loop, alone); !probe)
+          return done.set_value(cannot_listen(setting, flag, std::move(probe.error())));
+      }
+      auto listener = listen_tcp(thread->loop, options);
+      if (!listener) return done.set_value(cannot_listen(setting, flag, std::move(listener.error())));
+      (*thread).*at = std::move(*listener);
+      done.set_value({});
+    });
+    if (auto opened = done.get_future().get(); !opened) return fail(opened.error());
+    options.port = ((*thread).*at)->port();
+  }
+  Endpoint endpoint{address->first, options.port, {}};
+  endpoint.address = host_port_text(endpoint.host.empty() ? "0.0.0.0" : endpoint.host, endpoint.port);
+  return endpoint;
+}
+
+Result<void> Node::open_listeners() {
+  auto kafka = open_endpoint("kafka.listen", "--kafka-listen", settings_.kafka_listen, &Thread::listener);
+  if (!kafka) return fail(kafka.error());
+  kafka_ = std::move(*kafka);
+  const std::string address = native_listen_address(settings_);
+  if (address.empty()) return {};
+  auto native = open_endpoint("native.listen", "--native-listen", address, &Thread::native_listener);
+  if (!native && native.error().code == Errc::in_use && address != settings_.native_listen) {
+    // Nobody asked for this port, so the broker serves even if another program has it.
+    log_warn("{}: a free port is taken instead", native.error().message);
+    native =
+        open_endpoint("native.listen", "--native-listen", host_port_text(kafka_.host, 0), &Thread::native_listener);
+  }
+  if (!native) return fail(native.error());
+  native_ = std::move(*native);
+  return {};
+}
+
+Result<std::string> Node::open_single(Thread& thread, std::string_view setting, std::string_view flag,
+                                      const std::string& listen, int backlog) {
+  auto address = parse_host_port(setting, listen);
+  if (!address) return fail(address.error());
+  auto addresses = await_addresses(setting, address->first, resolve_to_listen, pause_);
+  if (!addresses) return fail(addresses.error());
+  const TcpListenOptions options{.host = address->first,
+                                 .port = address->second,
+                                 .addresses = std::move(*addresses),
+                                 .reuse_port = false,
+                                 .backlog = backlog};
+  Result<std::string> opened;
+  on_thread(thread, [&](Thread&) {
+    auto listener = listen_tcp(thread.loop, options);
+    if (!listener) {
+      opened = cannot_listen(setting, flag, std::move(listener.error()));
+      return;
+    }
+    thread.listener = std::move(*listener);
+    opened = host_port_text(options.host.empty() ? "0.0.0.0" : options.host, thread.listener->port());
+  });
+  return opened;
+}
+
+Result<void> Node::open_http() {
+  const std::string address = http_listen_address(settings_);
+  if (address.empty()) return {};
+  auto opened = open_single(*platform_, "http.listen", "--http-listen", address, kHttpBacklog);
+  if (!opened && address != settings_.http_listen) {
+    // Nobody asked for this port, so the broker serves even if Consul or another broker has it.
+    const Error taken = opened.error();
+    opened = open_single(*platform_, "http.listen", "--http-listen", "127.0.0.1:0", kHttpBacklog);
+    log_warn("{}: {}", taken.message, opened ? *opened + " is taken instead" : "HTTP is not served");
+    if (!opened) return {};
+  }
+  if (!opened) return fail(opened.error());
+  http_address_ = std::move(*opened);
+  return {};
+}
+
+Result<void> Node::open_metrics() {
+  if (settings_.metrics_listen.empty()) return {};
+  auto opened =
+      open_single(*long_requests_, "metrics.listen", "--metrics-listen", settings_.metrics_listen, kMetricsBacklog);
+  if (!opened) return fail(opened.error());
+  on_thread(*long_requests_, [&](Thread& thread) {
+    thread.operators = make_operator_server(thread);
+    thread.operators->listen(std::move(thread.listener));
+  });
+  metrics_address_ = std::move(*opened);
+  log_info("http://{} answers: /livez, /readyz, and /metrics once the broker serves", metrics_address_);
+  return {};
+}
+
+std::unique_ptr<OperatorServer> Node::make_operator_server(Thread& here) {
+  std::vector<Health::AskShard> shards;
+  shards.reserve(threads_.size());
+  for (auto& thread : threads_)
+    shards.emplace_back([&here = here.loop, &shard = *thread](UniqueFunction<void(bool)> answer) {
+      shard.loop.post([&here, &shard, answer = std::move(answer)]() mutable {
+        here.post([answer = std::move(answer), led = shard.unit && shard.unit->ready()]() mutable { answer(led); });
+      });
+    });
+  Thread& first = *threads_.front();
+  return std::make_unique<OperatorServer>(here.loop, std::move(shards), first.loop,
+                                          [&first](const HttpRequest& request, UniqueFunction<void(HttpReply)> done) {
+                                            if (!first.metrics) return done(http_error(503, "the broker ends"));
+                                            first.metrics->get(request, std::move(done));
+                                          });
+}
+
+Result<std::pair<std::string, int>> Node::advertised(std::string_view setting, const std::string& advertise,
+                                                     const Endpoint& endpoint) {
+  if (!advertise.empty()) {
+    const bool with_port = advertise.find(':') != std::string::npos;
+    return parse_host_port(setting, with_port ? advertise : fmt::format("{}:{}", advertise, endpoint.port));
+  }
+  if (!endpoint.host.empty() && endpoint.host != "0.0.0.0" && endpoint.host != "::")
+    return std::pair(endpoint.host, endpoint.port);
+  log_warn(
+      "clients are told to connect to localhost: those of other machines need {}, the name by which they reach this "
+      "one",
+      setting);
+  return std::pair(std::string("localhost"), endpoint.port);
+}
+
+Result<void> Node::announce() {
+  NodeInfo self;
+  self.id = identity_.node;
+  auto kafka = advertised("kafka.advertise", settings_.kafka_advertise, kafka_);
+  if (!kafka) return fail(kafka.error());
+  std::tie(self.kafka_host, self.kafka_port) = *kafka;
+  if (native_.port != 0) {
+    std::string advertise = settings_.native_advertise;
+    if (advertise.empty() && !settings_.kafka_advertise.empty())
+      advertise = host_port_text(self.kafka_host, native_.port);
+    auto native = advertised("native.advertise", advertise, native_);
+    if (!native) return fail(native.error());
+    std::tie(self.native_host, self.native_port) = *native;
+  }
+  std::promise<Result<void>> done;
+  Thread& controller = *threads_[0];  // group 0 is pinned to shard 0
+  controller.loop.post(
+      [&] { controller.unit->announce_node(self, [&](Result<void> result) { done.set_value(std::move(result)); }); });
+  if (auto announced = done.get_future().get(); !announced) return announced;
+  // Clients of every shard must see the node's new address and the
+  // current leaders, so all shards learn them before any shard listens.
+  wait_for_every_shard(
+      [](Thread& thread, std::function<void()> told) { thread.unit->when_all_were_told(std::move(told)); });
+  // The platform's thread was told, too. Clients would believe a view that is not complete.
+  on_thread(*platform_, [](Thread& thread) {
+    if (thread.listener) thread.platform->http().server().listen(std::move(thread.listener));
+  });
+  return on_every_shard([&](Thread& thread) -> Result<void> {
+    thread.unit->set_http_address(http_address_);
+    thread.unit->kafka().listen(std::move(thread.listener));
+    if (thread.native_listener) thread.unit->native().listen(std::move(thread.native_listener));
+    if (&thread == threads_.front().get() && !metrics_address_.empty())
+      thread.metrics = std::make_unique<MetricsPage>(*thread.unit, thread.loop);
+    return {};
+  });
+}
+
+}  // namespace sluice::broker

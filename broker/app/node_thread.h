@@ -1,0 +1,49 @@
+// One thread of a Node, and everything that lives on it. The units and `disk` are made and destroyed on that thread.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <thread>
+#include <utility>
+#include <vector>
+
+#include "broker/app/node.h"
+#include "broker/app/shard_unit.h"
+#include "broker/http/metrics_page.h"
+#include "broker/http/operator_server.h"
+#include "broker/net/event_loop.h"
+#include "broker/shard/thread_mailbox.h"
+
+namespace sluice::broker {
+
+struct Node::Thread {
+  explicit Thread(ShardId shard_id, EventLoopOptions options) : id(shard_id), loop(options) {}
+
+  ShardId id;
+  EventLoop loop;
+  SeededRandom random{os_seed()};
+  std::unique_ptr<storage::Disk> disk;
+  std::unique_ptr<ShardUnit> unit;
+  std::unique_ptr<LongRequestUnit> long_requests;        ///< instead of `unit`, on the thread of long requests
+  std::unique_ptr<PlatformUnit> platform;                ///< instead of `unit`, on the platform's thread
+  std::vector<std::unique_ptr<ThreadMailbox>> outgoing;  ///< by receiver
+  std::vector<ThreadMailbox*> incoming;                  ///< by sender
+  std::unique_ptr<Listener> listener;                    ///< for Kafka's clients; on the platform's thread for HTTP
+  std::unique_ptr<Listener> native_listener;
+  std::unique_ptr<MetricsPage> metrics;       ///< on the first shard, once it serves
+  std::unique_ptr<OperatorServer> operators;  ///< on the thread of long requests, with `metrics.listen`
+  std::function<void()> when_ready;
+  std::thread thread;
+
+  bool turn() {
+    constexpr std::size_t kMessagesATurn = 1024;
+    bool worked = false;
+    for (ThreadMailbox* mailbox : incoming) worked |= mailbox->drain(kMessagesATurn) > 0;
+    if (unit) worked |= unit->turn();
+    for (auto& mailbox : outgoing) worked |= mailbox->deliver();
+    if (when_ready && unit && unit->ready()) std::exchange(when_ready, nullptr)();
+    return worked;
+  }
+};
+
+}  // namespace sluice::broker

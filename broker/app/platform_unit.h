@@ -1,0 +1,39 @@
+// The platform's thread, wired from its seams. It has the node's view of the platform's tables, and serves it by HTTP.
+// So rendering, long polls and following lengthen no shard's turn. Its services have no shard, like those of the thread
+// of long requests. The simulator and testing::Broker have no such thread; there the first shard has the view.
+// Thread safety: that thread.
+#pragma once
+
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "broker/http/platform/platform_server.h"
+#include "broker/service/shard_services.h"
+
+namespace sluice::broker {
+
+class PlatformUnit {
+ public:
+  /// `shards` is the number of shards. `names` are the node's host names.
+  PlatformUnit(ServiceOptions options, ShardId id, std::uint32_t shards, Clock& clock, Random& random,
+               std::vector<std::string> names, const HttpSettings& settings)
+      : id_(id),
+        services_(std::move(options), id, shards, clock, random),
+        http_(services_, services_.views(), clock, random, std::move(names), settings) {}
+
+  /// `peers` are the services of all threads. `mailboxes` lead to each of them.
+  void connect(const std::vector<ShardServices*>& peers, std::vector<Mailbox*> mailboxes) {
+    services_.connect(nullptr, peers, std::move(mailboxes), id_);
+  }
+  ShardId id() const { return id_; }
+  ShardServices& services() { return services_; }
+  PlatformServer& http() { return http_; }
+
+ private:
+  const ShardId id_;
+  ShardServices services_;
+  PlatformServer http_;
+};
+
+}  // namespace sluice::broker

@@ -1,0 +1,35 @@
+// The tables besides `_cluster`, and the limits of all tables.
+//
+// The limits are constants. Replicas would diverge if an apply depended on the settings of its node.
+#pragma once
+
+#include <cstddef>
+#include <string_view>
+
+namespace sluice::broker {
+
+/// The configuration of services, and Consul's key/value store.
+inline constexpr std::string_view kConfigTable = "_config";
+
+/// Clients write and follow the platform's tables. Such a table begins to exist with its first write, so that older
+/// releases can open a data directory until then.
+constexpr bool is_platform_table(std::string_view name) { return name == kConfigTable; }
+
+struct TableLimits {
+  std::size_t max_rows = 200'000;
+  std::size_t max_bytes = 256U << 20;  ///< of all keys, values and attributes
+  std::size_t max_row_bytes = 512U << 10;
+  std::size_t max_removals = 0;  ///< the latest removals that the table remembers
+};
+
+inline constexpr std::size_t kMostKeyBytes = 1U << 10, kMostValueBytes = 512U << 10;
+inline constexpr std::size_t kMostRemovals = 10'000;
+/// The limits of one write of a client. The journal of a small node takes no larger entry.
+inline constexpr std::size_t kMostRowsAWrite = 2'000, kMostBytesAWrite = 1U << 20;
+
+constexpr TableLimits table_limits(std::string_view name) {
+  if (name != kConfigTable) return {};
+  return {.max_rows = 100'000, .max_bytes = 64U << 20, .max_row_bytes = 520U << 10, .max_removals = kMostRemovals};
+}
+
+}  // namespace sluice::broker

@@ -1,0 +1,63 @@
+// Consul's calls about the node and the cluster. Many clients make them before anything else.
+#include <fmt/core.h>
+
+#include "broker/http/platform/call.h"
+#include "broker/net/address.h"
+
+namespace sluice::broker {
+namespace {
+
+NodeInfo node_of(const PlatformCall& call, NodeId id) {
+  const auto& nodes = call.broker.cluster(call.caller).nodes();
+  const auto found = nodes.find(id);
+  return found == nodes.end() ? NodeInfo{} : found->second;
+}
+
+/// Returns "" for a node that is not known, as Consul does without a leader.
+std::string address_json(const NodeInfo& node) {
+  return json_string(node.kafka_host.empty() ? "" : host_port_text(node.kafka_host, node.kafka_port));
+}
+
+void answer_read(PlatformCall& call, std::string json) {
+  HttpReply reply = json_reply(std::move(json));
+  reply.headers = index_headers(kEmptyRevision);
+  call.done(std::move(reply));
+}
+
+}  // namespace
+
+void get_agent_self(PlatformCall& call) {
+  answer_read(call, fmt::format(R"({{"Config":{{"Datacenter":{},"NodeName":{}}},"Member":{{}}}})",
+                                json_string(call.broker.rows().environment()),
+                                json_string(node_of(call, call.broker.self()).kafka_host)));
+}
+
+void get_leader(PlatformCall& call) {
+  answer_read(call, address_json(node_of(call, call.broker.cluster(call.caller).leadership(kControllerGroup).leader)));
+}
+
+void get_peers(PlatformCall& call) {
+  std::string peers;
+  for (const auto& [id, node] : call.broker.cluster(call.caller).nodes())
+    peers += (peers.empty() ? "" : ",") + address_json(node);
+  answer_read(call, "[" + peers + "]");
+}
+
+void get_datacenters(PlatformCall& call) {
+  answer_read(call, "[" + json_string(call.broker.rows().environment()) + "]");
+}
+
+/// Services can't register, so there are none. Spring's health page makes this call, and is down without an answer.
+void get_services(PlatformCall& call) {
+  call.answer_blocking({.id = "services",
+                        .prefix = std::string(kOwnKeys),
+                        .measure = [](const TableView&) { return Query::Measure{}; },
+                        .render =
+                            [](const TableView&) {
+                              QueryResponse response;
+                              response.add("{}");
+                              return response;
+                            }});
+}
+
+}  // namespace sluice::broker

@@ -1,0 +1,111 @@
+#include "broker/http/platform/platform_server.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "broker/http/platform/browser_guard.h"
+#include "broker/http/platform/call.h"
+
+namespace sluice::broker {
+namespace {
+
+struct Route {
+  std::string_view method;
+  std::string_view path;  ///< with a `/` at its end, it is the beginning of a path
+  std::string_view api;   ///< the label in metrics
+  void (*handler)(PlatformCall&);
+
+  bool has_path(std::string_view asked) const { return path.ends_with('/') ? asked.starts_with(path) : asked == path; }
+};
+
+constexpr std::array kRoutes = {
+    Route{"GET", "/v1/kv/", "kv", get_kv},
+    Route{"PUT", "/v1/kv/", "kv", put_kv},
+    Route{"DELETE", "/v1/kv/", "kv", delete_kv},
+    Route{"GET", "/v1/agent/self", "agent", get_agent_self},
+    Route{"GET", "/v1/status/leader", "status", get_leader},
+    Route{"GET", "/v1/status/peers", "status", get_peers},
+    Route{"GET", "/v1/catalog/datacenters", "catalog", get_datacenters},
+    Route{"GET", "/v1/catalog/services", "catalog", get_services},
+    Route{"GET", "/spring/", "spring", get_spring_config},
+};
+
+/// Consul's parameters that would change a response. All others that no handler reads are ignored.
+constexpr std::array<std::string_view, 4> kUnsupportedParameters = {"filter", "node-meta", "acquire", "release"};
+
+HttpReply refusal_of_path(const HttpRequest& request, std::string_view path) {
+  std::string allowed;
+  for (const Route& route : kRoutes)
+    if (route.has_path(path)) allowed += fmt::format("{}{}", allowed.empty() ? "" : ", ", route.method);
+  if (!allowed.empty()) {
+    HttpReply reply = http_error(405, fmt::format("this path takes {}, and not {}", allowed, request.method));
+    reply.headers = fmt::format("Allow: {}\r\n", allowed);
+    return reply;
+  }
+  if (path.starts_with("/v1/"))
+    return http_error(400,
+                      "Sluice does not support this call of Consul's API. It has the key/value store, without "
+                      "locks and transactions, and no service registry");
+  return http_error(404,
+                    "this is Sluice. It serves /v1/kv/KEY and /spring/NAME/PROFILES here, and /metrics at the "
+                    "address of the setting metrics.listen");
+}
+
+}  // namespace
+
+HttpSettings platform_http_settings(std::size_t max_connections) {
+  HttpSettings settings;
+  settings.only_get = false;
+  settings.keep_alive = true;
+  settings.max_connections = max_connections;
+  // Go's client drops its idle connections after 90 s, and never repeats a PUT that met a closing one.
+  settings.idle_timeout = std::chrono::minutes(5);
+  settings.handler_timeout = Blocking::kMostWait + std::chrono::minutes(2);
+  return settings;
+}
+
+PlatformServer::PlatformServer(BrokerApi& broker, TableViews& views, Clock& clock, Random& random,
+                               std::vector<std::string> names, const HttpSettings& settings)
+    : broker_(broker),
+      views_(views),
+      clock_(clock),
+      names_(std::move(names)),
+      server_(std::make_unique<HttpServer>(
+          clock, [this](const HttpRequest& request, HttpDone done) { handle(request, std::move(done)); }, settings)),
+      queries_(views, clock, random, server_->memory()) {}
+
+HttpStats PlatformServer::stats() const { return {stats_->apis, server_->session_count(), server_->evictions()}; }
+
+HttpDone PlatformServer::counted(std::string_view api, bool timed, HttpDone done) {
+  return [stats = stats_, &clock = clock_, began = clock_.steady(), api, timed,
+          done = std::move(done)](HttpReply reply) mutable {
+    HttpApiStats& of_api = stats->apis[api];
+    ++of_api.requests[reply.status];
+    if (timed) of_api.answer_ns.record(static_cast<std::uint64_t>((clock.steady() - began).count()));
+    reply.headers += "X-Content-Type-Options: nosniff\r\n";
+    done(std::move(reply));
+  };
+}
+
+void PlatformServer::handle(const HttpRequest& request, HttpDone done) {
+  const std::string path = request.path == "/v1/kv" ? "/v1/kv/" : percent_decoded(request.path);
+  const std::string_view method = request.method == "HEAD" ? "GET" : std::string_view(request.method);
+  const auto* const route =
+      std::ranges::find_if(kRoutes, [&](const Route& one) { return one.method == method && one.has_path(path); });
+  done = counted(route == kRoutes.end() ? "other" : route->api, !request.parameter("index"), std::move(done));
+  if (auto refusal = refusal_of_page(request, names_)) return done(std::move(*refusal));
+  if (route == kRoutes.end()) return done(refusal_of_path(request, path));
+  for (const std::string_view name : kUnsupportedParameters)
+    if (!request.parameter(name).value_or("").empty())
+      return done(http_error(400, fmt::format("Sluice does not support Consul's parameter `{}`", name)));
+  const CallerPtr caller = caller_named(nullptr, request.header("User-Agent").value_or(""), request.peer, request.wait);
+  // Consul redirects `/v1/kv//a` to `/v1/kv/a`.
+  const std::size_t rest = std::min(path.find_first_not_of('/', route->path.size()), path.size());
+  PlatformCall call{request, path.substr(rest), caller, broker_, views_, queries_, std::move(done)};
+  route->handler(call);
+}
+
+}  // namespace sluice::broker

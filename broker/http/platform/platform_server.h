@@ -1,0 +1,45 @@
+// The server at `http.listen`: Consul's API and Spring's, on the platform's tables. platform_server.cc has a row for
+// each call. Thread safety: the platform's thread. Owner: broker/app, which keeps the broker alive longer.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "broker/api/broker_api.h"
+#include "broker/http/platform/queries.h"
+#include "broker/http/platform/stats.h"
+#include "broker/http/server.h"
+
+namespace sluice::broker {
+
+inline constexpr std::size_t kMostHttpConnections = 10'000;
+
+HttpSettings platform_http_settings(std::size_t max_connections = kMostHttpConnections);
+
+class PlatformServer {
+ public:
+  /// `names` are the node's host names, which browsers may use.
+  PlatformServer(BrokerApi& broker, TableViews& views, Clock& clock, Random& random, std::vector<std::string> names,
+                 const HttpSettings& settings = platform_http_settings());
+  ~PlatformServer() { server_.reset(); }  // the sessions own polls, which belong to queries_
+  PlatformServer(const PlatformServer&) = delete;
+  PlatformServer& operator=(const PlatformServer&) = delete;
+
+  HttpServer& server() { return *server_; }
+  HttpStats stats() const;
+
+ private:
+  void handle(const HttpRequest& request, HttpDone done);
+  HttpDone counted(std::string_view api, bool timed, HttpDone done);
+
+  BrokerApi& broker_;
+  TableViews& views_;
+  Clock& clock_;
+  const std::vector<std::string> names_;
+  const std::shared_ptr<HttpStats> stats_ = std::make_shared<HttpStats>();  ///< writes may end after the server
+  std::unique_ptr<HttpServer> server_;
+  Queries queries_;
+};
+
+}  // namespace sluice::broker

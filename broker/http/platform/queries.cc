@@ -1,0 +1,172 @@
+#include "broker/http/platform/queries.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <list>
+#include <optional>
+#include <utility>
+
+namespace sluice::broker {
+
+void QueryResponse::add(std::string_view text) {
+  constexpr std::size_t kPieceBytes = 256U << 10;
+  bytes += text.size();
+  while (!text.empty()) {
+    if (pieces.empty() || pieces.back().size() == kPieceBytes) {
+      const bool is_large = !pieces.empty();
+      pieces.emplace_back().reserve(is_large ? kPieceBytes : 0);
+    }
+    const std::string_view part = text.substr(0, kPieceBytes - pieces.back().size());
+    pieces.back() += part;
+    text.remove_prefix(part.size());
+  }
+}
+
+std::string index_headers(std::uint64_t index) {
+  return fmt::format("X-Consul-Index: {}\r\nX-Consul-KnownLeader: true\r\nX-Consul-LastContact: 0\r\n", index);
+}
+
+/// The requests that have the same query. It lives while one of them waits, or while its response is being sent.
+class Queries::Group : public std::enable_shared_from_this<Group> {
+ public:
+  Group(Queries& owner, const CallerPtr& caller, Query query)
+      : memory_(owner.memory_),
+        groups_(owner.groups_),
+        view_(owner.views_.config(caller)),
+        query_(std::move(query)),
+        watch_(owner.views_.watch_config(caller, query_.prefix, [this] { changed(); })) {}
+  Group(const Group&) = delete;
+  Group& operator=(const Group&) = delete;
+  ~Group() { groups_->erase(query_.id); }
+
+  const Query::Measure& measure() {
+    if (!measure_) measure_ = query_.measure(view_);
+    return *measure_;
+  }
+  /// Returns the present response; nullopt: the memory has no room for it.
+  std::optional<HttpReply> reply();
+  /// Answers the polls in `due` when there is room.
+  void await_memory();
+
+  std::list<Poll*> waiting;  ///< for a change of the index
+  std::list<Poll*> due;      ///< for memory
+
+ private:
+  struct Made {
+    QueryResponse response;
+    std::uint64_t index = 0;
+    HttpMemory::Held charge;
+    std::shared_ptr<Group> group;
+  };
+  void changed();
+  void answer_due();
+
+  HttpMemory& memory_;
+  const std::shared_ptr<Groups> groups_;
+  const TableView& view_;
+  const Query query_;
+  const TableViews::Watch watch_;
+  std::optional<Query::Measure> measure_;
+  std::weak_ptr<const Made> made_;
+  HttpMemory::Held memory_wait_;
+};
+
+/// One request that waits. Its session owns it.
+class Queries::Poll {
+ public:
+  Poll(Clock& clock, std::shared_ptr<Group> group, HttpDone done, Nanos wait)
+      : clock_(clock), group_(std::move(group)), done_(std::move(done)) {
+    move_to(&group_->waiting);
+    timer_ = clock_.call_after(wait, [this] { end_wait(); });
+  }
+  Poll(const Poll&) = delete;
+  Poll& operator=(const Poll&) = delete;
+  ~Poll() {
+    clock_.cancel(timer_);
+    move_to(nullptr);
+  }
+
+  void end_wait() {
+    if (list_ != &group_->waiting) return;
+    if (auto reply = group_->reply()) return answer(std::move(*reply));
+    move_to(&group_->due);
+    group_->await_memory();
+  }
+  void answer(HttpReply reply) {
+    move_to(nullptr);
+    std::exchange(done_, nullptr)(std::move(reply));
+  }
+  void move_to(std::list<Poll*>* list) {
+    if (list_ != nullptr) list_->erase(place_);
+    list_ = list;
+    if (list_ != nullptr) place_ = list_->insert(list_->end(), this);
+  }
+
+ private:
+  Clock& clock_;
+  const std::shared_ptr<Group> group_;
+  HttpDone done_;
+  std::list<Poll*>* list_ = nullptr;
+  std::list<Poll*>::iterator place_;
+  Clock::TimerId timer_ = 0;
+};
+
+std::optional<HttpReply> Queries::Group::reply() {
+  std::shared_ptr<const Made> made = made_.lock();
+  if (!made || made->index != measure().index) {
+    if (!memory_.has_room(measure().bytes)) return std::nullopt;
+    QueryResponse response = query_.render(view_);
+    HttpMemory::Held charge = memory_.charge(response.bytes);
+    made =
+        std::make_shared<const Made>(Made{std::move(response), measure().index, std::move(charge), shared_from_this()});
+    made_ = made;
+  }
+  HttpReply reply;
+  reply.status = made->response.status;
+  reply.content_type = made->response.content_type;
+  reply.headers = index_headers(made->index).append(made->response.headers);
+  for (const std::string& piece : made->response.pieces) reply.pieces.emplace_back(made, as_bytes(piece), piece.size());
+  return reply;
+}
+
+void Queries::Group::changed() {
+  const auto before = std::exchange(measure_, std::nullopt);
+  if (waiting.empty() || (before && before->index == measure().index)) return;
+  while (!waiting.empty()) waiting.front()->move_to(&due);
+  answer_due();
+}
+
+void Queries::Group::answer_due() {
+  const auto self = shared_from_this();
+  std::shared_ptr<const Made> kept;  // also if a session lets go of its reply at once
+  while (!due.empty()) {
+    auto next = reply();
+    if (!next) return await_memory();
+    kept = made_.lock();
+    due.front()->answer(std::move(*next));
+  }
+  memory_wait_.reset();
+}
+
+void Queries::Group::await_memory() {
+  memory_wait_ = memory_.wait_for(measure().bytes, [this] { answer_due(); });
+}
+
+void Queries::answer(const HttpRequest& request, const CallerPtr& caller, Query query, const Blocking& blocking,
+                     HttpDone done) {
+  std::weak_ptr<Group>& known = (*groups_)[query.id];
+  std::shared_ptr<Group> group = known.lock();
+  if (!group) known = group = std::make_shared<Group>(*this, caller, std::move(query));
+  const bool waits = blocking.index == group->measure().index;
+  if (!waits)
+    if (auto reply = group->reply()) return done(std::move(*reply));
+  // Polls that began together do not all end together.
+  const auto spread = Millis(random_.below(static_cast<std::uint64_t>(blocking.wait.count()) / 16 + 1));
+  const auto poll = std::make_shared<Poll>(clock_, std::move(group), std::move(done), blocking.wait + spread);
+  request.wait->held = poll;
+  request.wait->hurry = [raw = poll.get()] { raw->end_wait(); };
+  if (!waits) poll->end_wait();
+}
+
+}  // namespace sluice::broker

@@ -1,0 +1,70 @@
+// Answers reads of the platform's tables, at once or as Consul's blocking queries.
+//
+// The index of a response is the table's revision at the last change of anything that it shows. A request with exactly
+// that index waits for a change. Requests with the same query share one watch, and one response for each index. A large
+// response is made only when the server's memory has room for it.
+// Thread safety: the platform's thread. Owner: PlatformServer.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "broker/api/table_api.h"
+#include "broker/http/memory.h"
+#include "broker/http/platform/json.h"
+#include "broker/http/platform/parameters.h"
+#include "broker/http/reply.h"
+#include "protocol/base/random.h"
+
+namespace sluice::broker {
+
+/// A response without its index. Its body is cut into pieces, so that it needs no large allocation.
+struct QueryResponse {
+  int status = 200;
+  std::string_view content_type = kJsonType;
+  std::string_view headers = {};
+  std::vector<std::string> pieces = {};
+  std::size_t bytes = 0;
+
+  void add(std::string_view text);
+};
+
+struct Query {
+  struct Measure {
+    std::uint64_t index = kEmptyRevision;
+    std::size_t bytes = 0;  ///< of the response, roughly
+  };
+  std::string id;      ///< queries with the same id have the same response
+  std::string prefix;  ///< only keys of `_config` that begin with it can change the response
+  std::function<Measure(const TableView&)> measure;
+  std::function<QueryResponse(const TableView&)> render;
+};
+
+/// The fields that Consul's clients expect in the response to every read.
+std::string index_headers(std::uint64_t index);
+
+class Queries {
+ public:
+  Queries(TableViews& views, Clock& clock, Random& random, HttpMemory& memory)
+      : views_(views), clock_(clock), random_(random), memory_(memory) {}
+
+  void answer(const HttpRequest& request, const CallerPtr& caller, Query query, const Blocking& blocking,
+              HttpDone done);
+
+ private:
+  class Group;
+  class Poll;
+  using Groups = std::map<std::string, std::weak_ptr<Group>>;
+
+  TableViews& views_;
+  Clock& clock_;
+  Random& random_;
+  HttpMemory& memory_;
+  /// By the id of their query. A closed stream may keep a response, and so its group, for longer than this object lives.
+  const std::shared_ptr<Groups> groups_ = std::make_shared<Groups>();
+};
+
+}  // namespace sluice::broker

@@ -1,0 +1,58 @@
+#include "broker/http/reply.h"
+
+#include <fmt/core.h>
+
+namespace sluice::broker {
+namespace {
+
+int status_for(Errc code) {
+  switch (code) {
+    case Errc::malformed:
+    case Errc::unsupported:
+    case Errc::invalid_argument: return 400;
+    case Errc::not_found: return 404;
+    case Errc::conflict: return 409;
+    case Errc::too_large: return 413;
+    case Errc::busy:
+    case Errc::limit_reached: return 429;  // after a 500, some clients would ask again at once
+    case Errc::not_leader:
+    case Errc::leadership_lost:
+    case Errc::not_ready:
+    case Errc::timed_out:
+    case Errc::shutting_down: return 503;
+    case Errc::no_space: return 507;
+    default: return 500;
+  }
+}
+
+}  // namespace
+
+std::string_view http_reason(int status) {
+  switch (status) {
+    case 200: return "OK";
+    case 400: return "Bad Request";
+    case 403: return "Forbidden";
+    case 404: return "Not Found";
+    case 405: return "Method Not Allowed";
+    case 409: return "Conflict";
+    case 413: return "Content Too Large";
+    case 421: return "Misdirected Request";
+    case 429: return "Too Many Requests";
+    case 431: return "Request Header Fields Too Large";
+    case 503: return "Service Unavailable";
+    case 505: return "HTTP Version Not Supported";
+    case 507: return "Insufficient Storage";
+    default: return "Internal Server Error";
+  }
+}
+
+HttpReply http_error(int status, std::string_view sentence) {
+  HttpReply reply;
+  reply.status = status;
+  reply.text = fmt::format("{}: {}\n", http_reason(status), sentence);
+  return reply;
+}
+
+HttpReply http_error(const Error& error) { return http_error(status_for(error.code), error.message); }
+
+}  // namespace sluice::broker

@@ -1,0 +1,145 @@
+#include "broker/native/reads.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/native/session.h"
+#include "protocol/base/label.h"
+#include "protocol/native/rows.pb.h"
+#include "protocol/native/session.pb.h"
+
+namespace sluice::broker {
+namespace {
+
+void fill_row(const Row& row, native::pb::Row& into) {
+  into.set_key(row.key);
+  into.set_value(row.value);
+  into.set_removed(row.removed);
+  into.set_revision(row.revision);
+  into.set_created(row.created);
+  into.set_changed_time_ms(row.changed_ms);
+  into.set_flags(flags_of(row));
+  into.set_by(std::string(attribute_of(row.attributes, attribute::kBy)));
+  into.set_from(std::string(attribute_of(row.attributes, attribute::kFrom)));
+  into.set_comment(std::string(attribute_of(row.attributes, attribute::kComment)));
+}
+
+template <class Message>
+std::unique_ptr<Message> message_for(const RowPage& page) {
+  auto message = std::make_unique<Message>();
+  message->set_whole(page.whole);
+  message->set_synced(page.synced);
+  message->set_revision(page.revision);
+  return message;
+}
+
+std::unique_ptr<ProtoMessage> rows_message(const RowPage& page) {
+  auto message = message_for<native::pb::Rows>(page);
+  for (const RowPtr& row : page.rows) fill_row(*row, *message->add_rows());
+  return message;
+}
+
+std::unique_ptr<ProtoMessage> config_message(const RowPage& page, const ConfigLayers& layers,
+                                             const std::string& profile) {
+  auto message = message_for<native::pb::Config>(page);
+  message->set_profile(profile);
+  for (const RowPtr& row : page.rows) {
+    auto setting = layers.name_of(row->key);
+    if (!setting) continue;
+    native::pb::Config::Entry& entry = *message->add_entries();
+    entry.set_name(std::move(setting->name));
+    entry.set_layer(static_cast<std::uint32_t>(setting->layer));
+    fill_row(*row, *entry.mutable_row());
+  }
+  return message;
+}
+
+}  // namespace
+
+void NativeReads::read_rows(NativeCallPtr call) {
+  const auto asked = call->parse<native::pb::ReadRows>();
+  if (!asked) return;
+  begin(*call,
+        {asked->table(), {asked->prefixes().begin(), asked->prefixes().end()}, asked->revision(), asked->follow()},
+        {.follow = asked->follow()});
+}
+
+void NativeReads::read_config(NativeCallPtr call) {
+  const auto asked = call->parse<native::pb::ReadConfig>();
+  if (!asked) return;
+  const std::string& profile = asked->profile().empty() ? call->broker().rows().environment() : asked->profile();
+  if (auto legal = check_label("a profile", profile); !legal) return call->fail(legal.error());
+  if (!asked->service().empty())
+    if (auto legal = check_label("a service", asked->service()); !legal) return call->fail(legal.error());
+  const ConfigLayers layers(asked->service(), {profile});
+  begin(*call, {std::string(kConfigTable), layers.prefixes(), asked->revision(), asked->follow()},
+        {.follow = asked->follow(), .layers = layers, .profile = profile});
+}
+
+void NativeReads::begin(NativeCall& call, ReadRowsRequest request, Read read) {
+  const std::uint32_t id = call.frame().id;
+  if (reads_.contains(id)) {
+    call.finish();
+    return session_.give_up(id, native::ErrorCode::protocol_violation, fmt::format("{} is the id of another read", id));
+  }
+  const std::size_t most = call.context().settings.max_reads;
+  if (reads_.size() >= most)
+    return call.fail(Errc::limit_reached,
+                     fmt::format("a connection has at most {} reads of tables, a fixed limit: connect again", most));
+  request.page_bytes = std::min(request.page_bytes, session_.max_frame_bytes() / 2);
+  read.reader = call.broker().rows().read_rows(call.caller(), std::move(request),
+                                               [this, id](Result<RowPage> page) { take(id, std::move(page)); });
+  reads_.emplace(id, std::move(read));
+  call.finish();
+}
+
+Result<void> NativeReads::unfollow(const native::Frame& frame) {
+  reads_.erase(frame.id);
+  return {};
+}
+
+void NativeReads::take(std::uint32_t id, Result<RowPage> page) {
+  const auto alive = session_.shared_from_this();
+  if (page) {
+    Read& read = reads_.at(id);
+    read.page = std::move(*page);
+    if (session_.delivery_room() > 0) send_page(id, read);
+  } else {
+    end_with(id, page.error());
+  }
+  session_.output_changed();
+}
+
+void NativeReads::room_grew() {
+  std::vector<std::uint32_t> waiting;
+  for (const auto& [id, read] : reads_)
+    if (read.page) waiting.push_back(id);
+  if (waiting.empty()) return;
+  const auto alive = session_.shared_from_this();
+  for (const std::uint32_t id : waiting)
+    if (session_.delivery_room() > 0) send_page(id, reads_.at(id));
+  session_.output_changed();
+}
+
+void NativeReads::send_page(std::uint32_t id, Read& read) {
+  const RowPage page = *std::exchange(read.page, std::nullopt);
+  const auto message = read.layers ? config_message(page, *read.layers, read.profile) : rows_message(page);
+  if (native::kCountedPrefixBytes + message->ByteSizeLong() > session_.max_frame_bytes())
+    return end_with(id, {Errc::too_large, "a row is larger than the frames that you take: raise max_frame_bytes"});
+  session_.send(read.layers ? native::FrameKind::config : native::FrameKind::rows, id, *message);
+  if (page.synced && !read.follow)
+    reads_.erase(id);
+  else
+    read.reader->more();
+}
+
+void NativeReads::end_with(std::uint32_t id, const Error& error) {
+  native::pb::Error told;
+  native::fill_error(told, error);
+  session_.send(native::FrameKind::error, id, told);
+  reads_.erase(id);
+}
+
+}  // namespace sluice::broker

@@ -1,0 +1,73 @@
+// The node's one view of the platform's tables, with its readers and watchers. It also passes the clients' writes to
+// TableHome. Only the object on the platform's thread is used.
+//
+// Invariants: a reader has at most one page under way. At most kMostWritesInFlight writes are at the controller's
+// shard. The others wait here in their order; the limits of their connections bound them.
+// Owner: ShardServices. Thread safety: the platform's thread.
+#pragma once
+
+#include <deque>
+#include <map>
+#include <optional>
+#include <unordered_map>
+#include <vector>
+
+#include "broker/core/prefix_index.h"
+#include "broker/service/tables/table_home.h"
+
+namespace sluice::broker {
+
+class PlatformService final : public TableViews {
+ public:
+  static constexpr ServiceName kName = ServiceName::platform;
+  static constexpr std::size_t kMostWritesInFlight = 256;
+  /// The thread of a reader, and its number there.
+  using ReaderId = std::pair<std::uint32_t, std::uint64_t>;
+  using Written = UniqueFunction<void(Result<std::uint64_t>)>;
+
+  explicit PlatformService(ServiceContext& context) : context_(context) { context.offer(*this); }
+
+  // Messages of RowService.
+  void write(const Caller& caller, WriteRowsRequest request, Written done);
+  void open(ReaderId id, ReadRowsRequest request);
+  void more(ReaderId id);
+  void close(ReaderId id);
+  /// The message of TableHome.
+  void take(const std::optional<TableChanges>& changes, std::vector<WriteOutcome> outcomes);
+
+  // TableViews
+  const TableView& config(const CallerPtr&) const override { return config_; }
+  Watch watch_config(const CallerPtr&, std::string prefix, UniqueFunction<void()> changed) override;
+
+ private:
+  struct Reader {
+    RowCursor cursor;
+    std::size_t page_bytes = 0;
+    bool follow = false;
+    bool asks = true;     ///< it waits for a page
+    bool synced = false;  ///< its last page was, and none of its rows has changed since
+  };
+  struct Write {
+    WriteTableCommand command;
+    Written done;
+  };
+
+  Result<std::uint64_t> validate(const WriteTableCommand& command) const;
+  void send_writes();
+  void serve(ReaderId id, Reader& reader);
+  void send_page(ReaderId id, Result<RowPage> page);
+  void tell_change(const TableChanges& changes, std::uint64_t revision_before);
+
+  ServiceContext& context_;
+  TableView config_;
+  std::map<ReaderId, Reader> readers_;
+  PrefixIndex<ReaderId> read_prefixes_;
+  std::unordered_map<std::uint64_t, std::shared_ptr<UniqueFunction<void()>>> watches_;
+  PrefixIndex<std::uint64_t> watched_prefixes_;
+  std::deque<Write> waiting_;
+  std::unordered_map<std::uint64_t, Written> in_flight_;
+  std::uint64_t last_number_ = 0;  ///< of writes and watches
+  const std::shared_ptr<int> alive_ = std::make_shared<int>(0);
+};
+
+}  // namespace sluice::broker

@@ -1,0 +1,96 @@
+#include "broker/service/tables/row_checks.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <set>
+
+#include "protocol/base/utf8.h"
+
+namespace sluice::broker {
+namespace {
+
+constexpr std::size_t kMostCommentBytes = 3U << 10;  ///< the other attributes have the rest
+constexpr std::size_t kRowFramingBytes = 64;         ///< in an entry, at most
+
+Result<void> check_table(std::string_view table) {
+  if (is_platform_table(table)) return {};
+  return fail(Errc::not_found, fmt::format("there is no such table for clients; there is {}", kConfigTable));
+}
+
+Result<void> check_row(const RowChange& row) {
+  const auto is_control = [](char c) { return static_cast<unsigned char>(c) < ' ' || c == 0x7f; };
+  if (row.key.empty()) return fail(Errc::invalid_argument, "a key is empty");
+  if (row.key.size() > kMostKeyBytes)
+    return fail(Errc::too_large, fmt::format("a key has {} bytes, and may have {}", row.key.size(), kMostKeyBytes));
+  if (!is_utf8(row.key) || std::ranges::any_of(row.key, is_control))
+    return fail(Errc::invalid_argument, "a key has to be UTF-8 without control characters");
+  if (row.key.starts_with('/')) return fail(Errc::invalid_argument, fmt::format("the key '{}' begins with /", row.key));
+  if (row.key.starts_with(kOwnKeys))
+    return fail(Errc::invalid_argument, fmt::format("keys below {} belong to the broker: choose another", kOwnKeys));
+  if (row.value && row.value->size() > kMostValueBytes)
+    return fail(Errc::too_large, fmt::format("the value of '{}' has {} bytes, and may have {}", row.key,
+                                             row.value->size(), kMostValueBytes));
+  return {};
+}
+
+/// `10.0.0.7:51234` and `[::ffff:10.0.0.7]:51234` are both 10.0.0.7.
+std::string_view host_of(std::string_view address) {
+  address = address.substr(0, address.rfind(':'));
+  if (address.starts_with('[') && address.ends_with(']')) address = address.substr(1, address.size() - 2);
+  constexpr std::string_view kMapped = "::ffff:";
+  if (address.starts_with(kMapped) && address.find('.') != std::string_view::npos)
+    address.remove_prefix(kMapped.size());
+  return address;
+}
+
+}  // namespace
+
+Result<WriteTableCommand> command_of(const Caller& caller, WriteRowsRequest request) {
+  if (auto known = check_table(request.table); !known) return fail(known.error());
+  if (request.rows.empty()) return fail(Errc::invalid_argument, "the write names no key");
+  if (request.rows.size() > kMostRowsAWrite)
+    return fail(Errc::too_large, fmt::format("the write has {} keys, and may have {}: make several writes",
+                                             request.rows.size(), kMostRowsAWrite));
+  if (!is_utf8(request.comment)) return fail(Errc::invalid_argument, "the comment is not UTF-8");
+  if (request.comment.size() > kMostCommentBytes)
+    return fail(Errc::too_large,
+                fmt::format("the comment has {} bytes, and may have {}", request.comment.size(), kMostCommentBytes));
+  std::set<std::string_view> keys;
+  for (const RowChange& row : request.rows) {
+    if (auto sound = check_row(row); !sound) return fail(sound.error());
+    if (!keys.insert(row.key).second)
+      return fail(Errc::invalid_argument, fmt::format("the write names '{}' twice", row.key));
+  }
+  RowAttributes shared;
+  add_attribute(shared, attribute::kBy, to_utf8(caller.client_id));
+  add_attribute(shared, attribute::kComment, request.comment);
+  add_attribute(shared, attribute::kFrom, host_of(caller.address));
+  WriteTableCommand command{std::move(request.table), {}, true};
+  std::size_t bytes = 0;
+  for (RowChange& row : request.rows) {
+    TableWrite write{std::move(row.key), std::move(row.value), row.expected_revision, shared};
+    if (!write.value) add_attribute(write.attributes, attribute::kReason, "removed");
+    if (write.value && row.flags != 0) add_attribute(write.attributes, attribute::kFlags, std::to_string(row.flags));
+    bytes += write.key.size() + (write.value ? write.value->size() : 0) + attribute_bytes(write.attributes) +
+             kRowFramingBytes;
+    if (bytes > kMostBytesAWrite)
+      return fail(Errc::too_large, fmt::format("the write has more than {} bytes, with the comment counted for each "
+                                               "key: make several writes",
+                                               kMostBytesAWrite));
+    command.writes.push_back(std::move(write));
+  }
+  return command;
+}
+
+Result<void> check_read(const ReadRowsRequest& request) {
+  if (auto known = check_table(request.table); !known) return known;
+  const auto too_long = [](const std::string& prefix) { return prefix.size() > kMostKeyBytes; };
+  if (request.prefixes.empty() || request.prefixes.size() > kMostPrefixesARead ||
+      std::ranges::any_of(request.prefixes, too_long))
+    return fail(Errc::invalid_argument,
+                fmt::format("a read names 1 to {} prefixes of at most {} bytes", kMostPrefixesARead, kMostKeyBytes));
+  return {};
+}
+
+}  // namespace sluice::broker

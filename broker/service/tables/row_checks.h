@@ -1,0 +1,14 @@
+// Turns a client's write into a command, or refuses it. Pure.
+#pragma once
+
+#include "broker/api/table_api.h"
+#include "broker/core/commands.h"
+
+namespace sluice::broker {
+
+/// The rows get the caller's name and address as attributes. Errors: not_found, invalid_argument, too_large.
+Result<WriteTableCommand> command_of(const Caller& caller, WriteRowsRequest request);
+/// Errors: not_found, invalid_argument.
+Result<void> check_read(const ReadRowsRequest& request);
+
+}  // namespace sluice::broker
