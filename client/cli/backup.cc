@@ -166,6 +166,9 @@ int back_up(Session& session, const BackupOptions& given) {
   if (!topics) return session.complain("cannot list the topics", topics.error());
   if (topics->empty() && !given.names.empty())
     return session.complain("no topic is named so", "`sluice topic list` shows all");
+  // A restore could not write this topic: only the broker does.
+  if (std::ranges::any_of(*topics, [](const TopicInfo& topic) { return topic.name == "_config"; }))
+    return session.complain("a backup can't hold '_config'", "leave it out, and run `sluice config export`");
   Backup backup{cluster->cluster_id, wall_ms(), {}, {}};
   for (const TopicInfo& topic : *topics) {
     BackupTopic& into = backup.topics.emplace_back();
@@ -193,6 +196,10 @@ int back_up(Session& session, const BackupOptions& given) {
     return kInterrupted;
   }
   if (auto problem = drop_gone(session, admin, *topics, copy.gone(), target, backup)) return failed(*problem);
+  // This prefix has no keys, so the answer is only the revision. It is 1 until the first change.
+  if (const auto keys = admin.read_config({".sluice/"}, session.timeout()).get();
+      keys && keys->revision > 1 && given.names.empty())
+    session.note("the configuration is not in the backup; `sluice config export` prints it");
   for (const auto& [name, records] : copy.deleted())
     if (!copy.gone().contains(name))
       session.note(fmt::format("{} of '{}' {} deleted meanwhile, and {} not in the backup", count_of(records, "record"),

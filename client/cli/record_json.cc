@@ -8,14 +8,13 @@
 #include <nlohmann/json.hpp>
 #include <numeric>
 
+#include "protocol/base/base64.h"
 #include "protocol/base/utf8.h"
 
 namespace sluice::cli {
 namespace {
 
 using nlohmann::json;
-
-constexpr std::string_view kAlphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
 Error wrong(std::string message) { return {ErrorCode::malformed, std::move(message), false, 0}; }
 
@@ -191,39 +190,6 @@ Result<RecordToPublish> read_json(std::string_view line) {
       return wrong(fmt::format("its \"timestamp_ms\" {} is no time since 1970", time.dump()));
   }
   return record;
-}
-
-std::string to_base64(std::string_view bytes) {
-  std::string text;
-  text.reserve((bytes.size() + 2) / 3 * 4);
-  const auto at = [&](std::size_t index) {
-    return index < bytes.size() ? static_cast<std::uint32_t>(static_cast<unsigned char>(bytes[index])) : 0U;
-  };
-  for (std::size_t index = 0; index < bytes.size(); index += 3) {
-    const std::uint32_t three = at(index) << 16 | at(index + 1) << 8 | at(index + 2);
-    for (std::size_t digit = 0; digit < 4; ++digit)
-      text += index + digit <= bytes.size() ? kAlphabet[(three >> (18 - 6 * digit)) & 63] : '=';
-  }
-  return text;
-}
-
-std::optional<std::string> from_base64(std::string_view text) {
-  if (text.size() % 4 != 0) return std::nullopt;
-  std::size_t padding = 0;
-  while (padding < 2 && padding < text.size() && text[text.size() - 1 - padding] == '=') ++padding;
-  std::string bytes;
-  bytes.reserve(text.size() / 4 * 3);
-  std::uint32_t held = 0;
-  for (std::size_t index = 0; index < text.size(); ++index) {
-    const std::size_t digit = index >= text.size() - padding ? 0 : kAlphabet.find(text[index]);
-    if (digit == std::string_view::npos) return std::nullopt;
-    held = held << 6 | static_cast<std::uint32_t>(digit);
-    if (index % 4 != 3) continue;
-    for (int shift = 16; shift >= 0; shift -= 8) bytes += static_cast<char>(held >> shift & 0xff);
-    held = 0;
-  }
-  bytes.resize(bytes.size() - padding);
-  return bytes;
 }
 
 }  // namespace sluice::cli

@@ -37,8 +37,4 @@ struct RecordToPublish {
 /// Errors: malformed, with the reason.
 Result<RecordToPublish> read_json(std::string_view line);
 
-std::string to_base64(std::string_view bytes);
-/// Returns nothing if the text is not base64.
-std::optional<std::string> from_base64(std::string_view text);
-
 }  // namespace sluice::cli

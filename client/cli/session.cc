@@ -106,7 +106,7 @@ Result<BrokerChoice> Session::choose_broker() const {
   return choice(kDefaultBroker, "the default");
 }
 
-std::optional<Client> Session::connect() {
+std::optional<Client> Session::connect(std::string name) {
   auto chosen = choose_broker();
   if (!chosen) {
     complain("cannot tell which broker to use", chosen.error());
@@ -115,7 +115,7 @@ std::optional<Client> Session::connect() {
   broker_text_ = chosen->source.empty() ? chosen->text : fmt::format("{} ({})", chosen->text, chosen->source);
   ClientOptions wanted;
   wanted.brokers = chosen->addresses;
-  wanted.name = "sluice";
+  wanted.name = std::move(name);
   wanted.timeout = timeout();
   wanted.connect_timeout = std::min(wanted.connect_timeout, wanted.timeout);
   wanted.wait_for_broker = false;

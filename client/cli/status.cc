@@ -26,6 +26,7 @@ struct StatusOptions {
 struct ToldStatus {
   ClusterInfo cluster;
   std::optional<BrokerStatus> status;  ///< none: the broker is too old for the request
+  PlatformInfo platform = {};
 };
 
 /// `sluiced/0.2.0` is version 0.2.0.
@@ -96,7 +97,11 @@ std::string as_text(const ToldStatus& told) {
                "This broker is older than `sluice status`: it does not tell how it stands. Upgrade it, or read its "
                "metrics (--metrics-listen).",
                0, kColumns);
-  text += fmt::format(", up for {}\n", uptime_text(told.status->uptime)) + facts_text(*told.status) + "\n";
+  text += fmt::format(", up for {}\n", uptime_text(told.status->uptime)) + facts_text(*told.status);
+  if (!told.platform.environment.empty())
+    text += fmt::format("environment  {}\nhttp         {}\n", visible(told.platform.environment),
+                        told.platform.http_address.empty() ? "not served" : visible(told.platform.http_address));
+  text += "\n";
   if (told.status->problems.empty()) return text + "All is well.\n";
   for (const BrokerProblem& problem : told.status->problems)
     text +=
@@ -137,6 +142,10 @@ ordered_json as_json(const ToldStatus& told) {
     json["connections"] = {{"kafka", status.connections->kafka},
                            {"native", status.connections->native},
                            {"limit", status.max_connections}};
+  if (!told.platform.environment.empty()) {
+    json["environment"] = told.platform.environment;
+    json["http"] = told.platform.http_address.empty() ? ordered_json() : ordered_json(told.platform.http_address);
+  }
   json["problems"] = ordered_json::array();
   for (const BrokerProblem& problem : status.problems)
     json["problems"].push_back({{"code", problem.code},
@@ -160,6 +169,7 @@ int status(Session& session, const StatusOptions& given) {
   auto client = session.connect();
   if (!client) return fails();
   auto cluster = client->admin().cluster(session.timeout()).get();
+  const auto platform = client->admin().platform(session.timeout());
   auto answer = client->admin().status(session.timeout()).get();
   if (!cluster || (!answer && answer.error().code != ErrorCode::unsupported)) {
     session.complain("the broker does not say how it stands", cluster ? answer.error() : cluster.error());
@@ -167,6 +177,7 @@ int status(Session& session, const StatusOptions& given) {
   }
   ToldStatus told{std::move(*cluster), {}};
   if (answer) told.status = std::move(*answer);
+  if (auto offered = platform.get()) told.platform = std::move(*offered);
   const int printed = session.print(json ? dump(as_json(told)) : as_text(told));
   return printed == kDone ? exit_status(told) : printed;
 }

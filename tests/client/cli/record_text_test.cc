@@ -7,6 +7,7 @@
 #include "client/cli/record_format.h"
 #include "client/cli/record_json.h"
 #include "client/cli/terminal.h"
+#include "protocol/base/base64.h"
 #include "protocol/base/utf8.h"
 
 namespace sluice::cli {
