@@ -28,7 +28,8 @@ from broker import Broker  # noqa: E402
 from observation import MEMORY_RECORDS, observe  # noqa: E402
 
 SETTINGS = {"journal.capacity_bytes": "32MiB", "journal.file_bytes": "4MiB", "log.run_bytes": "128KiB",
-            "memory.budget_bytes": "128MiB", "disk.reserve_bytes": "1MiB", "topics.auto_create": "false"}
+            "memory.budget_bytes": "128MiB", "disk.reserve_bytes": "1MiB", "topics.auto_create": "false",
+            "http.listen": "127.0.0.1:0"}
 CODECS = ["none", "gzip", "snappy", "lz4", "zstd"]
 FOREVER = {"retention.ms": "-1"}
 DELETE_RECORDS = 21
@@ -88,6 +89,15 @@ def fill_groups(broker):
     return held  # its process ends with this one, and does not leave
 
 
+def fill_configuration(broker):
+    """Makes keys in two layers, with a comment, a changed key and a removed one."""
+    sluice = pathlib.Path(os.environ["SLUICED"]).with_name("sluice")
+    for words in (["set", "db.pool=8", "log.level=info", "gone=1"], ["unset", "gone"], ["set", "db.pool=16"],
+                  ["set", "db.pool=64", "--service", "orders", "--comment", "black friday"]):
+        subprocess.run([sluice, "--broker", f"127.0.0.1:{broker.native_port}", "config", *words], check=True,
+                       env=os.environ | {"USER": "ops"})
+
+
 def main():
     if len(sys.argv) != 3 or sys.argv[1].startswith("-"):
         sys.exit(__doc__)
@@ -98,6 +108,7 @@ def main():
             broker = Broker(directory, shards=2, settings=SETTINGS).start()
             fill(broker)
             members.append(fill_groups(broker))
+            fill_configuration(broker)
             expected[how] = observe(broker)
             expected[how]["memory"]["partitions"] = [{"records": 0, "above": True}]
             broker.kill() if how == "killed" else broker.terminate()

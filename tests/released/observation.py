@@ -3,7 +3,10 @@ settings, and every record. Two observations are compared with ==.
 
 Owner: the promise of docs/compatibility.md that the data of a released version opens completely.
 """
+import contextlib
 import hashlib
+import http.client
+import json
 
 from confluent_kafka.admin import ConfigResource
 from kafka import KafkaAdminClient
@@ -50,13 +53,24 @@ def groups_of(broker):
     return groups
 
 
+def configuration_of(broker):
+    """Returns the keys as Consul's API shows them, and a digest of their history. Returns None if there are no keys."""
+    with contextlib.closing(http.client.HTTPConnection(broker.http_address, timeout=clients.LIMIT_S)) as connection:
+        connection.request("GET", "/v1/kv/?recurse")
+        pairs = connection.getresponse().read()
+    return {"keys": json.loads(pairs), "history": partition_of(broker, "_config", 0)} if pairs else None
+
+
 def observe(broker):
-    """Returns {topic: {"settings": ..., "partitions": [...]}}, and the consumer groups if there are some."""
+    """Returns {topic: {"settings": ..., "partitions": [...]}}, and the consumer groups and the configuration if there are some."""
     admin = clients.admin(broker)
     seen = {}
     groups = groups_of(broker)
     if groups:
         seen["consumer groups"] = groups
+    configuration = configuration_of(broker)
+    if configuration:
+        seen["the configuration"] = configuration
     for name, partitions in sorted(clients.describe(broker).items()):
         if name == "__consumer_offsets":
             continue  # its records depend on the moment

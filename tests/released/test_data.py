@@ -42,3 +42,9 @@ class ReleasedData(BrokerTest):
 
     def test_consumer_groups_killed(self):
         self.check("8552621", "killed")
+
+    def test_configuration_stopped(self):
+        self.check("70d7f2d", "stopped")
+
+    def test_configuration_killed(self):
+        self.check("70d7f2d", "killed")
