@@ -153,17 +153,18 @@ TEST(ServicesBoundsTest, LargeRequestsAndRepliesPassThroughASmallNode) {
 TEST(ServicesBoundsTest, SeveralLargeRequestsAtOncePassThroughASmallNode) {
   LiveBroker broker({.memory_bytes = 32U << 20});
   Client service = broker.client();
-  const auto echo = [](Invocation call) { call.reply(std::string(call.body())); };
-  need(service.serve({.subject = "echo"}, echo).get());
+  // The replies are small. Large ones would fit only if their callers took them fast enough.
+  const auto measure = [](Invocation call) { call.reply(std::to_string(call.body().size())); };
+  need(service.serve({.subject = "size"}, measure).get());
   std::vector<Client> callers;
   std::vector<Pending<Reply>> replies;
   const std::string body(900'000, 'x');
   for (int i = 0; i < 8; ++i)
-    replies.push_back(callers.emplace_back(broker.client()).request({.subject = "echo", .body = body}, 60s));
+    replies.push_back(callers.emplace_back(broker.client()).request({.subject = "size", .body = body}, 60s));
   for (auto& pending : replies) {
     const auto reply = pending.get();
     ASSERT_TRUE(reply) << reply.error().text();
-    EXPECT_EQ(reply->body.size(), body.size());
+    EXPECT_EQ(reply->body, "900000");
   }
 }
 
