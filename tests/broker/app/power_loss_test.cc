@@ -394,8 +394,12 @@ std::uint64_t highest_journal_file(const std::string& directory) {
 /// The number of partitions whose logs have several segments.
 std::uint64_t rolled_logs(const std::string& data) {
   std::map<std::string, int> segments;
-  for (const auto& entry : std::filesystem::recursive_directory_iterator(data))
-    if (entry.path().extension() == ".log") ++segments[entry.path().parent_path()];
+  std::error_code gone;
+  do {  // the broker may remove the folder of a deleted topic meanwhile
+    segments.clear();
+    for (std::filesystem::recursive_directory_iterator at(data), end; at != end; at.increment(gone))
+      if (at->path().extension() == ".log") ++segments[at->path().parent_path()];
+  } while (gone == std::errc::no_such_file_or_directory);
   return static_cast<std::uint64_t>(std::ranges::count_if(segments, [](const auto& log) { return log.second > 1; }));
 }
 
