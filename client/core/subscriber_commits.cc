@@ -47,6 +47,12 @@ void Subscriber::Impl::go_back_to(const PartPtr& part, std::int64_t offset) {
   part->failed_at = offset;
   part->behind = false;
   part->fetched = offset;
+  {
+    // A SUBSCRIBE may have gone out since the batch was given back. It named a later place, so it must not count as
+    // this seek.
+    const std::lock_guard lock(mutex_);
+    if (part->generation == part->base_generation) ++part->generation;
+  }
   send_seek(*part, Position::offset(offset));
   if (part->failures == 0) return;
   {
