@@ -1,12 +1,10 @@
 // Writers and followers of the table `_config` on a simulated node. Followers take small pages at their own pace, and
 // continue from their revision after a restart.
 //
-// Checks:
-// - An acknowledged write is in the table after every start, unless a later one has replaced it.
-// - The data directory is marked durably before the first write is acknowledged.
-// - Of several writes that expect the same revision of a key, one wins.
-// - A writer reads its own write in the node's view.
-// - The rows of a synced follower equal the table's at that revision, and every follower reaches the latest rows.
+// The clients check five promises. An acknowledged write is in the table after every start, unless a later one has
+// replaced it. The data directory is marked durably before the first write is acknowledged. Of several writes that
+// expect the same revision of a key, one wins. A writer reads its own write in the node's view. The rows of a synced
+// follower equal the table's at that revision, and every follower reaches the latest rows.
 //
 // Owner: NodeWorld. One thread.
 #pragma once
