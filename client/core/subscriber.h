@@ -71,8 +71,8 @@ struct Subscriber::Impl final : ClusterObserver, std::enable_shared_from_this<Su
     bool may_go = false;                  ///< the application knows that it leaves, and has committed
     std::optional<SteadyTime> commit_by;  ///< it is leaving, and waits for a commit() until then
     bool lost = false;                    ///< lock: others read it now
-    bool rests = false;  ///< lock: nothing of it is polled for a moment, since it was given back again and again
-    std::int64_t failed_at = -1;  ///< where it was given back last, and how often
+    bool rests = false;                   ///< lock: nothing of it is polled for a moment, since a batch was given back
+    std::int64_t failed_at = -1;          ///< where it was given back last, and how often
     int failures = 0;
     SteadyTime leave_by{0};  ///< lock to change: another member reads it from then on at the latest; 0: it stays
 
@@ -213,7 +213,7 @@ struct Subscriber::Impl final : ClusterObserver, std::enable_shared_from_this<Su
   /// Commits, gives all partitions up, and tells the node.
   void leave_group();
   void left_group();
-  void go_back_to(const PartPtr& part, std::int64_t offset);
+  void go_back_to(const PartPtr& part, std::int64_t offset, std::uint32_t round);
   void started(Result<void> outcome);
   void end(Error why);
   void leave();

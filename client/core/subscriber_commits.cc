@@ -18,6 +18,7 @@ void Subscriber::Impl::processed(const Held& held) {
   if (core->runtime->inherited()) return;
   const PartPtr part = held.delivered.part;
   std::int64_t again = held.redeliver;
+  std::uint32_t round = 0;
   if (again < 0 && std::uncaught_exceptions() > held.exceptions) again = held.delivered.from;
   {
     const std::lock_guard lock(mutex_);
@@ -31,34 +32,38 @@ void Subscriber::Impl::processed(const Held& held) {
       if (!part->held.empty()) again = std::min(again, *part->held.begin());
       part->forget_held();
       part->taken = again;
+      part->rests = true;  // until the seek is sent, later batches may still arrive
+      round = part->held_round;
     } else if (!part->held.empty() || part->leave_by == SteadyTime(0)) {
       return;
     }
   }
-  core->post([self = shared_from_this(), part, again] {
-    if (again >= 0 && part->leave_by == SteadyTime(0)) self->go_back_to(part, again);
+  core->post([self = shared_from_this(), part, again, round] {
+    if (again >= 0 && part->leave_by == SteadyTime(0)) {
+      self->go_back_to(part, again, round);
+      self->offer();  // drops the queued batches, which may hold all the credit
+    }
     if (part->leave_by != SteadyTime(0)) self->leave_partitions();
   });
 }
 
-/// A batch that is given back again and again comes after a growing pause.
-void Subscriber::Impl::go_back_to(const PartPtr& part, std::int64_t offset) {
-  part->failures = offset == part->failed_at ? part->failures + 1 : 0;
+/// A batch that is given back again and again comes after a growing pause. `round` is the partition's held_round when
+/// it was given back.
+void Subscriber::Impl::go_back_to(const PartPtr& part, std::int64_t offset, std::uint32_t round) {
+  {
+    const std::lock_guard lock(mutex_);
+    part->rests = false;
+    if (part->held_round != round) return;  // a seek() has chosen another position meanwhile
+    // A SUBSCRIBE or a SEEK may have gone out since then. It named a later place, so it must not count as this seek.
+    ++part->generation;
+    part->failures = offset == part->failed_at ? part->failures + 1 : 0;
+    part->rests = part->failures != 0;
+  }
   part->failed_at = offset;
   part->behind = false;
   part->fetched = offset;
-  {
-    // A SUBSCRIBE may have gone out since the batch was given back. It named a later place, so it must not count as
-    // this seek.
-    const std::lock_guard lock(mutex_);
-    if (part->generation == part->base_generation) ++part->generation;
-  }
   send_seek(*part, Position::offset(offset));
   if (part->failures == 0) return;
-  {
-    const std::lock_guard lock(mutex_);
-    part->rests = true;
-  }
   const Nanos rest = std::min(kMostRest, kLeastRest * (1 << std::min(part->failures, 10)));
   core->runtime->clock().call_after(rest, [self = shared_from_this(), part] {
     {

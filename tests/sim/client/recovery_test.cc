@@ -153,6 +153,75 @@ TEST_F(RecoveryTest, AWorkerThatClosesWithoutAConnectionKeepsNoJob) {
   }
 }
 
+/// A member of a consumer group that holds the first of three batches. Batch::redeliver() seeks in a later turn of the
+/// library's loop, so other work can come first.
+class GivenBackTest : public RecoveryTest {
+ protected:
+  void SetUp() override {
+    RecoveryTest::SetUp();
+    producer_ = client_.client.producer();
+    publish("orders.eu");
+    client_.client
+        .subscribe({.topics = {"orders.*"},
+                    .from = Position::start(),
+                    .group = "billing",
+                    .on_notice =
+                        [this](const SubscriptionNotice& told) {
+                          if (told.kind == SubscriptionNotice::Kind::joined && told.partition.topic != kRead.topic)
+                            give_back();
+                        }})
+        .then([this](Result<Subscriber> made) { member_ = *made; });
+    ASSERT_TRUE(runs_until([this] { return member_.has_value(); }, 10s));
+    held_ = next();
+    ASSERT_EQ(held_->size(), 1U);
+    publish("orders.eu");
+    publish("orders.eu");
+    scheduler_.run_for(10ms);
+  }
+  void publish(const std::string& topic) {
+    const std::uint64_t before = producer_->statistics().delivered;
+    ASSERT_TRUE(producer_->send(topic, {.value = "x", .partition = 0}));
+    ASSERT_TRUE(runs_until([&] { return producer_->statistics().delivered > before; }, 10s));
+  }
+  void give_back() {
+    held_->redeliver();
+    held_.reset();
+  }
+  Batch next() {
+    std::optional<Batch> found;
+    member_->next(1s).then([&found](Result<Batch> batch) { found = batch ? std::move(*batch) : Batch(); });
+    EXPECT_TRUE(runs_until([&] { return found.has_value(); }, 10s));
+    return std::move(*found);
+  }
+  std::vector<std::int64_t> offsets_that_follow() {
+    std::vector<std::int64_t> offsets;
+    for (Batch batch = next(); batch.size() != 0; batch = next())
+      for (const Record& record : batch)
+        if (record.topic == kRead.topic) offsets.push_back(record.offset);
+    return offsets;
+  }
+
+  const TopicPartition kRead{"orders.eu", 0};
+  std::optional<Producer> producer_;
+  std::optional<Subscriber> member_;
+  std::optional<Batch> held_;
+};
+
+TEST_F(GivenBackTest, ABatchComesAgainIfTheSubscriptionIsRenewedBeforeItsSeek) {
+  publish("orders.us");  // the member gets its partition, and gives the batch back in the notice
+  ASSERT_TRUE(runs_until([this] { return !held_; }, 60s));
+  EXPECT_EQ(offsets_that_follow(), (std::vector<std::int64_t>{0, 1, 2}));
+}
+
+TEST_F(GivenBackTest, ASeekThatWasAskedForEarlierDecides) {
+  std::optional<Result<std::int64_t>> sought;
+  member_->seek(kRead, Position::offset(2)).then([&](Result<std::int64_t> at) { sought = std::move(at); });
+  give_back();
+  EXPECT_EQ(offsets_that_follow(), (std::vector<std::int64_t>{2}));
+  ASSERT_TRUE(sought && *sought);
+  EXPECT_EQ(**sought, 2);
+}
+
 TEST_F(RecoveryTest, ABrokerThatSaysNothingHoldsUpNobody) {
   be_silent("silent");
   Process process(scheduler_, network_, 5, options({"silent:4150", "node-1:4150"}));
