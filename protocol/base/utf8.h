@@ -34,6 +34,13 @@ inline bool is_utf8(std::string_view bytes) {
   return true;
 }
 
+/// Whether the text is UTF-8 without control characters.
+inline bool is_printable(std::string_view text) {
+  for (const char c : text)
+    if (static_cast<unsigned char>(c) < ' ' || c == 0x7f) return false;
+  return is_utf8(text);
+}
+
 /// Returns the text as UTF-8. Bytes that are not UTF-8 are read as
 /// Latin-1, and become U+FFFD if Latin-1 has no such character.
 std::string to_utf8(std::string_view text);

@@ -1,0 +1,42 @@
+// The rules that divide calls among the versions of a service. The broker's requests and the library's pick() share
+// them. Pure.
+//
+// A range of versions has terms that are separated by spaces, and all of them must hold: `*`, `1.5.*`, `1.4.2`, `>=1.4`,
+// `<2`. An empty range holds for every version. An instance belongs to the first part of a split that has its version.
+#pragma once
+
+#include <bitset>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "protocol/base/error.h"
+
+namespace sluice {
+
+struct SplitPart {
+  std::string versions;
+  std::uint32_t weight = 0;
+};
+using Split = std::vector<SplitPart>;
+inline constexpr std::size_t kMostSplitParts = 16;
+inline constexpr std::uint32_t kMostSplitWeight = 1'000'000;
+using SplitParts = std::bitset<kMostSplitParts>;
+
+/// Errors: invalid_argument.
+base::Result<void> check_versions(std::string_view range);
+/// Errors: invalid_argument.
+base::Result<void> check_split(const Split& split);
+bool has_version(std::string_view range, std::string_view version);
+std::optional<std::size_t> part_of(const Split& split, std::string_view version);
+
+/// The place of a caller's key among all calls. It is the same in every process.
+std::uint64_t point_of(std::string_view key);
+/// Chooses a part by its weight. If that part is `empty`, the others get its share. nullopt: all parts with a weight
+/// are empty. A point stays in the first part while the share of that part grows.
+std::optional<std::size_t> choose_part(const Split& split, std::uint64_t point, SplitParts empty = {});
+
+}  // namespace sluice
