@@ -12,6 +12,7 @@
 
 #include "broker/api/caller.h"
 #include "broker/api/group_api.h"
+#include "broker/api/registry_api.h"
 #include "broker/api/request_api.h"
 #include "broker/api/subscription_api.h"
 #include "broker/api/table_api.h"
@@ -242,9 +243,13 @@ class BrokerApi {
   virtual void request(const CallerPtr& caller, RequestCall call, UniqueFunction<void(Result<RequestReply>)> done) = 0;
   /// For a connection that serves subjects. Its sink outlives the Responder.
   virtual std::unique_ptr<Responder> connect_responder(const CallerPtr& caller, ResponderSink& sink) = 0;
+  /// Lists up to kMostListedServers servers of the subjects of one service, or of all for an empty name.
+  virtual void list_servers(const CallerPtr& caller, std::string service,
+                            UniqueFunction<void(std::vector<ServerInfo>)> done) = 0;
 
   virtual GroupApi& groups() = 0;
   virtual TableApi& rows() = 0;
+  virtual RegistryApi& instances() = 0;
 
   /// This shard's view of the cluster, for this caller. It changes only between turns of the loop.
   virtual const ClusterView& cluster(const CallerPtr& caller) const = 0;

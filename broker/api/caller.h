@@ -17,6 +17,15 @@ struct Caller {
   std::string address;                        ///< of the client
   std::string client_id;                      ///< the name that the client gives itself
   std::weak_ptr<const void> connection = {};  ///< expires when the client's connection ends
+
+  /// The address without its port. `10.0.0.7:51234` and `[::ffff:10.0.0.7]:51234` are both 10.0.0.7.
+  std::string_view host() const {
+    std::string_view host = std::string_view(address).substr(0, address.rfind(':'));
+    if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
+    constexpr std::string_view kMapped = "::ffff:";
+    if (host.starts_with(kMapped) && host.find('.') != std::string_view::npos) host.remove_prefix(kMapped.size());
+    return host;
+  }
 };
 using CallerPtr = std::shared_ptr<const Caller>;
 

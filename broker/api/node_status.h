@@ -43,7 +43,8 @@ struct NodeStatus {
   std::uint64_t max_connections = 0, max_partitions = 0;
   std::uint64_t memory_bytes = 0, memory_budget_bytes = 0;
   std::string environment = {};
-  std::string http_address = {};      ///< empty: HTTP is not served
+  std::string http_address = {};  ///< empty: HTTP is not served
+  std::string dns_address = {};
   std::vector<NodeProblem> problems;  ///< errors first
 };
 

@@ -12,6 +12,7 @@
 #include "protocol/base/clock.h"
 #include "protocol/base/error.h"
 #include "protocol/base/unique_function.h"
+#include "protocol/base/words.h"
 
 namespace sluice::broker {
 
@@ -27,11 +28,13 @@ struct RequestCall {
   /// Called once when a client that serves the subject has the request. The frame in which the request came is
   /// not needed any more. Only large requests have this callback. Others end so soon that it does not matter.
   UniqueFunction<void()> delivered = {};
+  std::string versions = {};  ///< the range of the servers' versions
+  std::string key = {};       ///< requests with one key go to one part of the service's split
 
   /// The memory that the call holds while it waits. Headers take several times their size on the wire.
   std::size_t bytes() const {
     constexpr std::size_t kHeadersGrow = 8;
-    std::size_t sum = subject.size() + body.size();
+    std::size_t sum = subject.size() + versions.size() + key.size() + body.size();
     for (const RequestHeader& header : headers) sum += kHeadersGrow * (header.key.size() + header.value.size() + 8);
     return sum;
   }
@@ -56,6 +59,23 @@ struct Invocation {
   SharedBytes body;
 };
 
+/// The service of a subject is its first word, in lower case.
+inline std::string service_of_subject(std::string_view subject) {
+  return lower_cased(subject.substr(0, subject.find('.')));
+}
+
+/// The registration of a connection for one service. Without one, the connection is available and has no version.
+struct ServerStanding {
+  bool available = true;
+  std::string version = {};
+};
+
+struct ServerInfo {
+  std::string subject, client, address;
+  bool registered = false;
+};
+inline constexpr std::size_t kMostListedServers = 1'000;
+
 /// Gets the requests of a Responder. It may end the Responder from within a call.
 class ResponderSink {
  public:
@@ -63,6 +83,8 @@ class ResponderSink {
   /// Whether it can take a request of `bytes` now.
   virtual Takes takes(std::size_t bytes) = 0;
   virtual void invoke(Invocation invocation) = 0;
+  /// The connection's registration for this service; nullptr: it has none.
+  virtual const ServerStanding* standing(const std::string& /*service*/) const { return nullptr; }
 
  protected:
   ~ResponderSink() = default;

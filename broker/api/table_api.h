@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "broker/api/caller.h"
+#include "broker/core/registry/registry_view.h"
 #include "broker/core/row_cursor.h"
 #include "protocol/base/unique_function.h"
 
@@ -69,9 +70,14 @@ class TableViews {
   /// Its destruction ends the watch.
   using Watch = std::shared_ptr<const void>;
 
-  virtual const TableView& config(const CallerPtr& caller) const = 0;
-  /// Calls `changed` whenever keys of `_config` with this prefix have changed. It may end any watch.
-  virtual Watch watch_config(const CallerPtr& caller, std::string prefix, UniqueFunction<void()> changed) = 0;
+  /// `name` is one of kPlatformTables.
+  virtual const TableView& table(const CallerPtr& caller, std::string_view name) const = 0;
+  /// Calls `changed` whenever keys of the table with this prefix have changed. It may end any watch.
+  virtual Watch watch(const CallerPtr& caller, std::string_view table, std::string prefix,
+                      UniqueFunction<void()> changed) = 0;
+  virtual const RegistryView& registry(const CallerPtr& caller) const = 0;
+  /// The text of the last result of an instance's check. It is not in the table.
+  virtual std::string_view check_output(const Row& instance, std::size_t nth) const = 0;
 
  protected:
   ~TableViews() = default;

@@ -42,7 +42,7 @@ Result<std::optional<NodeIdentity>> read_file_of(storage::Disk& disk, const std:
   if (json.contains("needs") && json["needs"].is_array())
     for (const auto& need : json["needs"]) {
       const std::string name = need.is_string() ? need.get<std::string>() : need.dump();
-      if (name != kNeedsGroups && name != kNeedsPlatform)
+      if (std::ranges::find(kNeeds, name) == kNeeds.end())
         return fail(
             Errc::unsupported,
             fmt::format("{}: the directory holds '{}', which this sluiced does not know; upgrade it", path, name));

@@ -3,6 +3,7 @@
 // directory without node.json, and after an interrupted start the next one continues under the same identity.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <deque>
 #include <optional>
@@ -21,8 +22,10 @@ namespace sluice::broker {
 
 inline constexpr std::uint32_t kMostShards = 256;
 
-/// The kinds of stored data that a program needs to know: the partitions of consumer groups, and the platform's tables.
-inline constexpr std::string_view kNeedsGroups = "groups", kNeedsPlatform = "platform";
+/// The kinds of stored data that a program needs to know: the partitions of consumer groups, the platform's tables,
+/// and among these `_discovery`. They are in the order of StoredKind.
+inline constexpr std::string_view kNeedsGroups = "groups", kNeedsPlatform = "platform", kNeedsDiscovery = "discovery";
+inline constexpr std::array kNeeds = {kNeedsGroups, kNeedsPlatform, kNeedsDiscovery};
 
 /// node.json: {"format": 1, "cluster_id": "...", "node_id": 1, "shards": 2}
 /// Format 2 also has "needs": ["groups"]. Programs that don't know one of these refuse the directory. It keeps

@@ -97,6 +97,8 @@ int main(int argc, char** argv) {
             "HOST:PORT that serves /metrics, /livez and /readyz by HTTP; port 0 picks one [none]");
   shorthand("--http-listen", "http.listen",
             "HOST:PORT for clients of Consul and Spring; port 0 picks one; '' for none [auto: 127.0.0.1:8500]");
+  shorthand("--dns-listen", "dns.listen",
+            "HOST:PORT for DNS queries about services; port 0 picks one; '' for none [auto: 127.0.0.1:8600]");
   shorthand("--environment", "environment", "the profile of the configuration that services get [default]");
   shorthand("--shards", "shards", "threads, when the data directory is made; 0 is one a core");
   shorthand("--io-engine", "io_engine", "auto, uring or threads");
@@ -142,10 +144,11 @@ int main(int argc, char** argv) {
   sluice::broker::finish_log();  // the log of the start comes before the ready line
   // Programs that read the ready line of older releases expect nothing else in it.
   const bool http_given = !settings.http_listen.empty() && settings.http_listen == http_listen_address(settings);
-  fmt::print("sluiced ready kafka={} data={} shards={} io={}{}{}{}{}{}\n", node.kafka_address(), settings.data_dir,
+  const bool dns_given = !settings.dns_listen.empty() && settings.dns_listen == dns_listen_address(settings);
+  fmt::print("sluiced ready kafka={} data={} shards={} io={}{}{}{}{}{}{}\n", node.kafka_address(), settings.data_dir,
              node.shards(), node.io_engine(), node.native_address().empty() ? "" : " native=", node.native_address(),
              node.metrics_address().empty() ? "" : " metrics=", node.metrics_address(),
-             http_given ? " http=" + node.http_address() : "");
+             http_given ? " http=" + node.http_address() : "", dns_given ? " dns=" + node.dns_address() : "");
   std::fflush(stdout);
   sluice::broker::tell_service_manager("READY=1");
   sluice::log_info("{}: sluiced answers what it took, makes a checkpoint and ends", strsignal(signals.wait()));

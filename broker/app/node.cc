@@ -20,6 +20,7 @@
 #include "broker/app/memory_plan.h"
 #include "broker/app/node_thread.h"
 #include "broker/app/open_files.h"
+#include "broker/net/tcp.h"
 #include "protocol/base/log.h"
 #include "protocol/base/start_thread.h"
 
@@ -30,6 +31,7 @@ namespace sluice::broker {
 namespace {
 
 constexpr std::uint64_t kLeastHttpConnections = 24;
+constexpr std::size_t kLeastProbes = 8;
 constexpr Nanos kHttpDrainLimit = std::chrono::seconds(5);
 
 /// The number of cores that this process can keep busy. It may
@@ -152,7 +154,8 @@ Result<void> Node::take_journals(storage::Disk& disk, bool finished) {
 void Node::fit_settings() {
   const std::uint32_t shards = identity_.shards;
   const OpenFiles wanted{settings_.kafka_max_connections, settings_.log_max_open_files};
-  const std::uint64_t for_http = settings_.http_listen.empty() ? 0 : HttpServer::most_open(platform_http_settings());
+  const std::uint64_t for_http = HealthChecks::kMostRunning + DnsServer::kMostConnections +
+                                 (settings_.http_listen.empty() ? 0 : HttpServer::most_open(platform_http_settings()));
   const std::uint64_t limit = raise_open_files(wanted.needed(shards) + for_http);
   widen_descriptor_table(std::min(limit, wanted.needed(shards) + for_http));
   http_descriptors_ = std::max(limit - std::min(limit, wanted.needed(shards)), kLeastHttpConnections);
@@ -252,10 +255,12 @@ Result<void> Node::open_threads(bool new_directory) {
     // HTTP has the descriptors that the other clients leave. Beyond them it shares their limit, and takes at most half.
     HttpSettings http =
         platform_http_settings(std::min(kMostHttpConnections, http_descriptors_ + connections->max() / 2));
-    http.own_connections = http_descriptors_;
+    const std::size_t probes = std::clamp(http_descriptors_ / 8, kLeastProbes, HealthChecks::kMostRunning);
+    http.own_connections = http_descriptors_ - probes;
     http.lender = connections;
-    thread.platform = std::make_unique<PlatformUnit>(service_options(settings_, identity_), thread.id, identity_.shards,
-                                                     thread.loop, thread.random, host_names(settings_), http);
+    thread.platform =
+        std::make_unique<PlatformUnit>(service_options(settings_, identity_), thread.id, identity_.shards, thread.loop,
+                                       thread.random, host_names(settings_), http, dial_on(thread.loop), probes);
     peers.push_back(&thread.platform->services());
     thread.platform->connect(peers, mailboxes_of(thread));
     thread.loop.set_turn_hook([&thread] { return thread.turn(); });
@@ -282,7 +287,7 @@ void Node::on_thread(Thread& thread, const std::function<void(Thread&)>& step) {
 Result<void> Node::start() {
   if (auto prepared = prepare_directory(); !prepared) return prepared;
   if (auto opened = open_listeners(); !opened) return opened;
-  if (auto opened = open_http(); !opened) return opened;
+  if (auto opened = open_platform(); !opened) return opened;
   auto recovered = on_every_shard([](Thread& thread) -> Result<void> {
     auto result = thread.unit->recover();
     if (!result) return result;
@@ -326,6 +331,7 @@ void Node::end_threads() {
   if (served) {
     std::promise<void> answered;
     on_thread(*platform_, [&answered](Thread& thread) {
+      thread.platform->services().registry().stop();
       thread.platform->http().server().drain(kHttpDrainLimit, [&answered] { answered.set_value(); });
     });
     answered.get_future().get();
@@ -343,6 +349,8 @@ void Node::end_threads() {
   on_thread(*platform_, [](Thread& thread) {
     thread.loop.set_turn_hook({});
     thread.listener.reset();
+    thread.dns_listener.reset();
+    thread.dns_sockets.clear();
   });
   (void)on_every_shard([](Thread& thread) -> Result<void> {
     thread.loop.set_turn_hook({});

@@ -37,6 +37,8 @@ class Node {
   const std::string& metrics_address() const { return metrics_address_; }
   /// Empty if Consul's API is not served.
   const std::string& http_address() const { return http_address_; }
+  /// Empty if DNS is not served.
+  const std::string& dns_address() const { return dns_address_; }
   std::uint32_t shards() const { return identity_.shards; }
   const std::string& io_engine() const { return io_engine_; }
   const Settings& settings() const { return settings_; }
@@ -65,7 +67,13 @@ class Node {
   /// Opens the listener of a thread that is no shard's, and returns its address. Errors name `setting` and `flag`.
   Result<std::string> open_single(Thread& thread, std::string_view setting, std::string_view flag,
                                   const std::string& listen, int backlog);
-  Result<void> open_http();
+  Result<std::string> open_dns(const std::string& listen);
+  /// Calls `open` with the address of a setting, and returns its result. If the setting is `auto`, and its usual address
+  /// is taken, it tries a free port.
+  static Result<std::string> open_usual(const std::string& setting, const std::string& address,
+                                        const std::function<Result<std::string>(const std::string&)>& open);
+  /// Opens the listeners for HTTP and DNS.
+  Result<void> open_platform();
   /// Opens the server for operators' tools. It answers probes from then on.
   Result<void> open_metrics();
   std::unique_ptr<OperatorServer> make_operator_server(Thread& here);
@@ -89,7 +97,7 @@ class Node {
   std::unique_ptr<Thread> long_requests_;  ///< not a shard's thread (broker/app/long_request_unit.h)
   std::unique_ptr<Thread> platform_;       ///< nor this (broker/app/platform_unit.h)
   Endpoint kafka_, native_;
-  std::string metrics_address_, http_address_;
+  std::string metrics_address_, http_address_, dns_address_;
   std::size_t http_descriptors_ = 0;
   std::string io_engine_;
 };

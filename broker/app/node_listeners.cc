@@ -99,19 +99,57 @@ Result<std::string> Node::open_single(Thread& thread, std::string_view setting, 
   return opened;
 }
 
-Result<void> Node::open_http() {
-  const std::string address = http_listen_address(settings_);
+Result<std::string> Node::open_dns(const std::string& listen) {
+  constexpr int kMostTries = 20;
+  auto address = parse_host_port("dns.listen", listen);
+  if (!address) return fail(address.error());
+  auto addresses = await_addresses("dns.listen", address->first, resolve_to_listen, pause_);
+  if (!addresses) return fail(addresses.error());
+  const auto open = [&](Thread& thread) -> Result<std::string> {
+    auto listener = listen_tcp(
+        thread.loop, {.host = address->first, .port = address->second, .addresses = *addresses, .reuse_port = false});
+    if (!listener) return fail(listener.error());
+    std::vector<std::unique_ptr<DatagramSocket>> sockets;
+    for (const std::string& one : *addresses) {
+      auto socket = listen_udp(thread.loop, one, (*listener)->port());
+      if (!socket) return fail(socket.error());
+      sockets.push_back(std::move(*socket));
+    }
+    thread.dns_sockets = std::move(sockets);
+    thread.dns_listener = std::move(*listener);
+    return host_port_text(thread.dns_listener->host(), thread.dns_listener->port());
+  };
+  Result<std::string> opened;
+  on_thread(*platform_, [&](Thread& thread) {
+    opened = open(thread);
+    // A port that is free for TCP may be in use for UDP.
+    for (int nth = 1; !opened && address->second == 0 && nth < kMostTries; ++nth) opened = open(thread);
+  });
+  if (!opened) return cannot_listen("dns.listen", "--dns-listen", opened.error());
+  return opened;
+}
+
+Result<std::string> Node::open_usual(const std::string& setting, const std::string& address,
+                                     const std::function<Result<std::string>(const std::string&)>& open) {
   if (address.empty()) return {};
-  auto opened = open_single(*platform_, "http.listen", "--http-listen", address, kHttpBacklog);
-  if (!opened && address != settings_.http_listen) {
-    // Nobody asked for this port, so the broker serves even if Consul or another broker has it.
-    const Error taken = opened.error();
-    opened = open_single(*platform_, "http.listen", "--http-listen", "127.0.0.1:0", kHttpBacklog);
-    log_warn("{}: {}", taken.message, opened ? *opened + " is taken instead" : "HTTP is not served");
-    if (!opened) return {};
-  }
-  if (!opened) return fail(opened.error());
-  http_address_ = std::move(*opened);
+  auto opened = open(address);
+  if (opened || address == setting) return opened;
+  // Nobody asked for this port, so the broker serves even if Consul or another broker has it.
+  const auto other = open("127.0.0.1:0");
+  log_warn("{}: {}", opened.error().message, other ? *other + " is taken instead" : "it is not served");
+  return other.value_or("");
+}
+
+Result<void> Node::open_platform() {
+  auto http = open_usual(settings_.http_listen, http_listen_address(settings_), [this](const std::string& address) {
+    return open_single(*platform_, "http.listen", "--http-listen", address, kHttpBacklog);
+  });
+  if (!http) return fail(http.error());
+  http_address_ = std::move(*http);
+  auto dns = open_usual(settings_.dns_listen, dns_listen_address(settings_),
+                        [this](const std::string& address) { return open_dns(address); });
+  if (!dns) return fail(dns.error());
+  dns_address_ = std::move(*dns);
   return {};
 }
 
@@ -187,9 +225,12 @@ Result<void> Node::announce() {
   // The platform's thread was told, too. Clients would believe a view that is not complete.
   on_thread(*platform_, [](Thread& thread) {
     if (thread.listener) thread.platform->http().server().listen(std::move(thread.listener));
+    if (thread.dns_listener) thread.platform->dns().listen(std::move(thread.dns_listener));
+    for (auto& socket : std::exchange(thread.dns_sockets, {})) thread.platform->dns().listen(std::move(socket));
+    thread.platform->begin_leases();
   });
   return on_every_shard([&](Thread& thread) -> Result<void> {
-    thread.unit->set_http_address(http_address_);
+    thread.unit->set_platform_addresses(http_address_, dns_address_);
     thread.unit->kafka().listen(std::move(thread.listener));
     if (thread.native_listener) thread.unit->native().listen(std::move(thread.native_listener));
     if (&thread == threads_.front().get() && !metrics_address_.empty())

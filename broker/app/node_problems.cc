@@ -146,6 +146,22 @@ struct Finder {
     }
   }
 
+  void services() {
+    const RegistryStats& registry = node.registry;
+    std::string names;
+    for (const std::string& name : registry.unavailable)
+      names += fmt::format("{}'{}'", names.empty() ? "" : ", ", name);
+    if (registry.unavailable_count > registry.unavailable.size())
+      names += fmt::format(" and {} more", registry.unavailable_count - registry.unavailable.size());
+    if (!names.empty())
+      add(Severity::warning, "service_without_instances", "no instance is up of " + names,
+          "`sluice service show NAME` says why; `sluice service remove` removes instances that are gone for good");
+    if (registry.holds)
+      add(Severity::warning, "instances_silent",
+          "most instances have fallen silent at once, so all keep their states for up to 10 minutes",
+          "look at the network between the broker and the services");
+  }
+
   void clients() {
     const auto connections = sum(node, [](const auto& shard) { return shard.connections + shard.native_connections; });
     if (is_nearly(connections, settings.kafka_max_connections))
@@ -186,6 +202,7 @@ std::vector<NodeProblem> find_problems(const NodeSnapshot& node, const NodeFacts
   finder.memory();
   finder.clients();
   finder.consumers();
+  finder.services();
   return std::move(finder.found);
 }
 

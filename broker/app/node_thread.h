@@ -30,6 +30,8 @@ struct Node::Thread {
   std::vector<ThreadMailbox*> incoming;                  ///< by sender
   std::unique_ptr<Listener> listener;                    ///< for Kafka's clients; on the platform's thread for HTTP
   std::unique_ptr<Listener> native_listener;
+  std::unique_ptr<Listener> dns_listener;  ///< with the next, on the platform's thread
+  std::vector<std::unique_ptr<DatagramSocket>> dns_sockets;
   std::unique_ptr<MetricsPage> metrics;       ///< on the first shard, once it serves
   std::unique_ptr<OperatorServer> operators;  ///< on the thread of long requests, with `metrics.listen`
   std::function<void()> when_ready;

@@ -1,4 +1,4 @@
-// The platform's thread, wired from its seams. It has the node's view of the platform's tables, and serves it by HTTP.
+// The platform's thread, wired from its seams. It has the node's view of the platform's tables, and serves it by HTTP and DNS.
 // So rendering, long polls and following lengthen no shard's turn. Its services have no shard, like those of the thread
 // of long requests. The simulator and testing::Broker have no such thread; there the first shard has the view.
 // Thread safety: that thread.
@@ -8,6 +8,8 @@
 #include <utility>
 #include <vector>
 
+#include "broker/dns/server.h"
+#include "broker/http/platform/health_checks.h"
 #include "broker/http/platform/platform_server.h"
 #include "broker/service/shard_services.h"
 
@@ -17,10 +19,12 @@ class PlatformUnit {
  public:
   /// `shards` is the number of shards. `names` are the node's host names.
   PlatformUnit(ServiceOptions options, ShardId id, std::uint32_t shards, Clock& clock, Random& random,
-               std::vector<std::string> names, const HttpSettings& settings)
+               std::vector<std::string> names, const HttpSettings& settings, Dial dial, std::size_t most_probes)
       : id_(id),
         services_(std::move(options), id, shards, clock, random),
-        http_(services_, services_.views(), clock, random, std::move(names), settings) {}
+        http_(services_, services_.views(), clock, random, std::move(names), settings),
+        dns_(services_.views().registry(nullptr), services_.rows().environment(), clock, random),
+        checks_(clock, std::move(dial), most_probes) {}
 
   /// `peers` are the services of all threads. `mailboxes` lead to each of them.
   void connect(const std::vector<ShardServices*>& peers, std::vector<Mailbox*> mailboxes) {
@@ -29,11 +33,16 @@ class PlatformUnit {
   ShardId id() const { return id_; }
   ShardServices& services() { return services_; }
   PlatformServer& http() { return http_; }
+  DnsServer& dns() { return dns_; }
+  /// Clients can reach the node from now on.
+  void begin_leases() { services_.registry().begin(checks_); }
 
  private:
   const ShardId id_;
   ShardServices services_;
   PlatformServer http_;
+  DnsServer dns_;
+  HealthChecks checks_;
 };
 
 }  // namespace sluice::broker

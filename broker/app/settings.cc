@@ -204,9 +204,14 @@ const std::vector<Setting>& all_settings() {
        "none are served",
        address_or_none(&Settings::metrics_listen)},
       {"http.listen", "auto",
-       "address that serves the configuration to clients of Consul and Spring; port 0 picks a free one; empty: none "
+       "address that serves configuration and discovery to clients of Consul and Spring; port 0 picks a free one; "
+       "empty: none "
        "are served; auto: 127.0.0.1:8500, or a free port if that one is taken",
        address_auto_or_none(&Settings::http_listen)},
+      {"dns.listen", "auto",
+       "address that answers DNS queries for SERVICE.service.sluice, by UDP and TCP; port 0 picks a free one; empty: "
+       "none are answered; auto: 127.0.0.1:8600, or a free port if that one is taken",
+       address_auto_or_none(&Settings::dns_listen)},
       {"tls.names",
        "",
        "host names by which browsers may reach http.listen, separated by commas",
@@ -330,6 +335,10 @@ std::string native_listen_address(const Settings& settings) {
 
 std::string http_listen_address(const Settings& settings) {
   return settings.http_listen == kAuto ? "127.0.0.1:8500" : settings.http_listen;
+}
+
+std::string dns_listen_address(const Settings& settings) {
+  return settings.dns_listen == kAuto ? "127.0.0.1:8600" : settings.dns_listen;
 }
 
 std::vector<std::string> host_names(const Settings& settings) {

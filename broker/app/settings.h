@@ -25,6 +25,7 @@ struct Settings {
   std::string native_advertise;        ///< like kafka_advertise; empty: the host of kafka_advertise
   std::string metrics_listen;          ///< empty: no metrics are served
   std::string http_listen = "auto";    ///< see http_listen_address(); empty: Consul's API is not served
+  std::string dns_listen = "auto";     ///< see dns_listen_address(); empty: DNS is not served
   std::string environment = "default";
   std::string tls_names;           ///< by commas
   std::string kafka_advertise;     ///< HOST[:PORT] that clients are told; empty: the listening address
@@ -107,6 +108,8 @@ std::string native_listen_address(const Settings& settings);
 
 /// The address of Consul's API. `auto` is 127.0.0.1:8500. Empty: it is not served.
 std::string http_listen_address(const Settings& settings);
+/// The same for DNS: `auto` is 127.0.0.1:8600.
+std::string dns_listen_address(const Settings& settings);
 /// The host names of this node: those of `tls.names`, and the advertised ones.
 std::vector<std::string> host_names(const Settings& settings);
 

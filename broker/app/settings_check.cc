@@ -112,6 +112,8 @@ SettingsCheck check_settings(const Settings& settings, const std::vector<Setting
   checker.address("metrics.listen", settings.metrics_listen);
   const std::string http = http_listen_address(settings);
   checker.address("http.listen", http, http != settings.http_listen);
+  const std::string dns = dns_listen_address(settings);
+  checker.address("dns.listen", dns, dns != settings.dns_listen);
   checker.directories();
   checker.engine();
   return std::move(checker.found);

@@ -62,8 +62,11 @@ void ShardUnit::collect(UniqueFunction<void(NodeSnapshot)> done) {
   if (platform_ != nullptr) {
     ++call->waiting;
     services_.post(platform_->id(), [call, asker = shard_.id(), unit = platform_](ServiceContext& there) {
-      there.post(asker, [call, told = unit->http().stats()](ServiceContext&) mutable {
-        call->node.http = std::move(told);
+      there.post(asker, [call, http = unit->http().stats(), registry = unit->services().registry().stats(),
+                         dns = unit->dns().stats()](ServiceContext&) mutable {
+        call->node.http = std::move(http);
+        call->node.registry = std::move(registry);
+        call->node.dns = std::move(dns);
         if (--call->waiting == 0) call->done(std::move(call->node));
       });
     });

@@ -59,6 +59,7 @@ NodeStatus ShardUnit::status_of(const NodeSnapshot& node) const {
       settings_.memory_budget_bytes != 0 ? settings_.memory_budget_bytes : default_memory_budget();
   status.environment = settings_.environment;
   status.http_address = http_address_;
+  status.dns_address = dns_address_;
   status.problems = find_problems(node, facts, settings_);
   return status;
 }

@@ -124,7 +124,7 @@ ServiceOptions options_with_needs(const Settings& settings, const NodeIdentity& 
   ServiceOptions options = service_options(settings, identity);
   options.before_storing = [needs = std::make_shared<DirectoryNeeds>(disk, settings.data_dir, identity)](
                                StoredKind kind, UniqueFunction<void(Result<void>)> done) {
-    needs->add(kind == StoredKind::groups ? kNeedsGroups : kNeedsPlatform, std::move(done));
+    needs->add(kNeeds[static_cast<std::size_t>(kind)], std::move(done));
   };
   return options;
 }

@@ -48,8 +48,11 @@ class ShardUnit final : public MetricsSource {
   /// second, shard 0 has the views of the platform's tables. Called before recover().
   void connect(const std::vector<ShardUnit*>& all, std::vector<Mailbox*> mailboxes,
                LongRequestUnit* long_requests = nullptr, PlatformUnit* platform = nullptr);
-  /// Sets the address that status() reports for HTTP.
-  void set_http_address(std::string address) { http_address_ = std::move(address); }
+  /// Sets the addresses that status() reports.
+  void set_platform_addresses(std::string http, std::string dns) {
+    http_address_ = std::move(http);
+    dns_address_ = std::move(dns);
+  }
   /// For a new data directory; see Shard::format().
   Result<void> format() { return shard_.format(); }
   Result<void> recover();
@@ -97,7 +100,7 @@ class ShardUnit final : public MetricsSource {
   std::vector<ShardUnit*> units_;     ///< by shard; the others are used only inside messages to them
   std::uint32_t told_ = 0;            ///< receivers of the cluster's rows: shards, and the other threads
   PlatformUnit* platform_ = nullptr;  ///< used only inside messages to it
-  std::string http_address_;
+  std::string http_address_, dns_address_;
   ShardServices services_;
   Shard shard_;
   std::unique_ptr<ToLongRequests> to_long_requests_;

@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "broker/core/registry/instance.h"
 #include "broker/core/table_view.h"
 
 namespace sluice::broker {
@@ -20,6 +21,9 @@ struct RowPage {
   bool whole = false;          ///< the reader forgets its rows before it takes these
   bool synced = false;         ///< the reader has every change up to `revision`
   std::uint64_t revision = 0;  ///< only with `synced`
+  // PlatformService fills in the rest.
+  std::vector<InstancePtr> instances = {};  ///< of `_discovery`: one for each row; nullptr if the row is no instance
+  std::optional<SteadyTime> committed_at = {};  ///< of the change that has caused this page
 };
 
 class RowCursor {

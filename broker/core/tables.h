@@ -3,6 +3,7 @@
 // The limits are constants. Replicas would diverge if an apply depended on the settings of its node.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <string_view>
 
@@ -10,10 +11,15 @@ namespace sluice::broker {
 
 /// The configuration of services, and Consul's key/value store.
 inline constexpr std::string_view kConfigTable = "_config";
+/// The instances of services, and their routes (registry/instance.h).
+inline constexpr std::string_view kDiscoveryTable = "_discovery";
+inline constexpr std::array kPlatformTables = {kConfigTable, kDiscoveryTable};
 
 /// Clients write and follow the platform's tables. Such a table begins to exist with its first write, so that older
 /// releases can open a data directory until then.
-constexpr bool is_platform_table(std::string_view name) { return name == kConfigTable; }
+constexpr bool is_platform_table(std::string_view name) { return name == kConfigTable || name == kDiscoveryTable; }
+/// The place of a platform table in kPlatformTables.
+constexpr std::size_t platform_table_number(std::string_view name) { return name == kConfigTable ? 0 : 1; }
 
 struct TableLimits {
   std::size_t max_rows = 200'000;
@@ -27,7 +33,15 @@ inline constexpr std::size_t kMostRemovals = 10'000;
 /// The limits of one write of a client. The journal of a small node takes no larger entry.
 inline constexpr std::size_t kMostRowsAWrite = 2'000, kMostBytesAWrite = 1U << 20;
 
+inline constexpr std::size_t kMostInstances = 100'000, kMostInstancesAService = 10'000, kMostRoutes = 10'000;
+inline constexpr std::size_t kMostInstanceBytes = 8U << 10;
+
 constexpr TableLimits table_limits(std::string_view name) {
+  if (name == kDiscoveryTable)
+    return {.max_rows = kMostInstances + 2 * kMostRoutes,
+            .max_bytes = 128U << 20,
+            .max_row_bytes = 2 * kMostInstanceBytes,
+            .max_removals = kMostRemovals};
   if (name != kConfigTable) return {};
   return {.max_rows = 100'000, .max_bytes = 64U << 20, .max_row_bytes = 520U << 10, .max_removals = kMostRemovals};
 }

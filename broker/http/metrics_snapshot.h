@@ -8,6 +8,8 @@
 #include <vector>
 
 #include "broker/api/group_lags.h"
+#include "broker/api/registry_stats.h"
+#include "broker/dns/responder.h"
 #include "broker/http/platform/stats.h"
 #include "broker/kafka/stats.h"
 #include "broker/native/stats.h"
@@ -38,8 +40,10 @@ struct NodeSnapshot {
   std::size_t topics = 0, partitions = 0;  ///< of clients
   std::size_t producers = 0, max_producers = 0;
   std::uint64_t dropped_log_lines = 0;
-  GroupLags groups = {};                           ///< consumer groups
-  HttpStats http = {};                             ///< of `http.listen`
+  GroupLags groups = {};  ///< consumer groups
+  HttpStats http = {};    ///< of `http.listen`
+  RegistryStats registry = {};
+  DnsStats dns = {};
   std::optional<storage::DiskSpace> disk;          ///< of the data directory; nullopt: the system does not tell
   std::optional<storage::DiskSpace> journal_disk;  ///< of the journals; the same disk, unless they have their own
 };

@@ -87,6 +87,8 @@ constexpr std::array kNodeMetrics{
     NodeMetric{"sluice_group_lag_other_records",
                "Lag of the consumer groups and topics that sluice_group_lag_records leaves out, as there are too many.",
                kGauge, SLUICE_OF_NODE(n.node.groups.other_records)},
+    NodeMetric{"sluice_service_taken_over_total", "Instances that a newer registration took from a connection.",
+               kCounter, SLUICE_OF_NODE(n.node.registry.taken_over)},
     NodeMetric{"sluice_log_lines_dropped_total", "Lines of the log that were lost because nobody took them in time.",
                kCounter, SLUICE_OF_NODE(n.node.dropped_log_lines)},
 };
@@ -181,12 +183,17 @@ constexpr std::array kShardMetrics{
                 kGauge, SLUICE_OF_SHARD(s.shard.counters.stopped_partitions)},
     ShardMetric{"sluice_loop_sleeps_total", "How often the shard's loop had nothing to do, and slept.", kCounter,
                 SLUICE_OF_SHARD(s.loop.sleeps)},
+    ShardMetric{"sluice_service_split_fallbacks_total", "Requests whose part of a split had no instance.", kCounter,
+                SLUICE_OF_SHARD(s.services.split_fallbacks)},
 };
 
 constexpr std::array kTimeMetrics{
     TimeMetric{"sluice_produce_seconds", "From a produce request to its answer.", SLUICE_TIMES(s.services.produce_ns)},
     TimeMetric{"sluice_fetch_read_seconds", "Reading for a fetch request, without waiting for records.",
                SLUICE_TIMES(s.services.fetch_ns)},
+    TimeMetric{"sluice_follow_delay_seconds",
+               "From the commit of a setting or an instance to the socket of a native follower.",
+               SLUICE_TIMES(s.native.follow_delay_ns)},
     TimeMetric{"sluice_journal_write_seconds", "From the start of a journal write until it is durable.",
                SLUICE_TIMES(s.shard.journal.write_ns)},
     TimeMetric{"sluice_loop_turn_seconds", "Turns of the shard's loop that had work: their sum is its busy time.",
@@ -335,9 +342,38 @@ MetricFamily http_evictions(const Source& source) {
   return family;
 }
 
-constexpr std::array<MetricFamily (*)(const Source&), 14> kOthers{
-    build_info, disk_space, journal_disk_space, requests,      errors,     native_frames,    native_errors,
-    memory,     group_lag,  group_unmoved,      http_requests, http_times, http_connections, http_evictions};
+MetricFamily service_instances(const Source& source) {
+  MetricFamily family{"sluice_service_instances", "Instances of the first 1,000 services.", kGauge, {}};
+  for (const RegistryStats::Service& service : source.node.registry.services)
+    for (std::size_t nth = 0; nth < kStateNames.size(); ++nth)
+      add(family, {{"service", service.name}, {"state", std::string(kStateNames[nth])}}, service.by_state[nth]);
+  return family;
+}
+MetricFamily service_leases(const Source& source) {
+  MetricFamily family{"sluice_service_leases", "Checks of instances.", kGauge, {}};
+  for (std::size_t nth = 0; nth < kCheckKindNames.size(); ++nth)
+    add(family, {{"by", std::string(kCheckKindNames[nth])}}, static_cast<double>(source.node.registry.leases[nth]));
+  return family;
+}
+MetricFamily service_expiries(const Source& source) {
+  MetricFamily family{
+      "sluice_service_expired_total", "Instances that became suspect, went down or were forgotten.", kCounter, {}};
+  add(family, {{"reason", "suspect"}}, static_cast<double>(source.node.registry.became_suspect));
+  add(family, {{"reason", "down"}}, static_cast<double>(source.node.registry.became_down));
+  add(family, {{"reason", "forgotten"}}, static_cast<double>(source.node.registry.forgotten));
+  return family;
+}
+MetricFamily dns_queries(const Source& source) {
+  MetricFamily family{"sluice_dns_queries_total", "Queries answered at dns.listen.", kCounter, {}};
+  for (const auto& [kind, count] : source.node.dns)
+    add(family, {{"type", std::string(kind.first)}, {"rcode", std::string(kind.second)}}, static_cast<double>(count));
+  return family;
+}
+
+constexpr std::array<MetricFamily (*)(const Source&), 18> kOthers{
+    build_info,       disk_space,     journal_disk_space, requests,       errors,           native_frames,
+    native_errors,    memory,         group_lag,          group_unmoved,  http_requests,    http_times,
+    http_connections, http_evictions, service_instances,  service_leases, service_expiries, dns_queries};
 
 MetricFamily make_family(std::size_t nth, const Source& source) {
   if (nth < kOthers.size()) return kOthers[nth](source);

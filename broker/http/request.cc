@@ -28,16 +28,22 @@ std::optional<std::string_view> HttpRequest::header(std::string_view name) const
   return std::nullopt;
 }
 
-std::optional<std::string> HttpRequest::parameter(std::string_view name) const {
+std::vector<std::string> HttpRequest::parameters(std::string_view name) const {
+  std::vector<std::string> values;
   for (std::string_view rest = query; !rest.empty();) {
     const std::string_view pair = rest.substr(0, rest.find('&'));
     rest.remove_prefix(std::min(pair.size() + 1, rest.size()));
     if (pair.substr(0, pair.find('=')) != name) continue;
     std::string value(pair.substr(std::min(name.size() + 1, pair.size())));
     std::ranges::replace(value, '+', ' ');
-    return percent_decoded(value);
+    values.push_back(percent_decoded(value));
   }
-  return std::nullopt;
+  return values;
+}
+
+std::optional<std::string> HttpRequest::parameter(std::string_view name) const {
+  std::vector<std::string> values = parameters(name);
+  return values.empty() ? std::nullopt : std::optional(std::move(values.front()));
 }
 
 struct HttpRequestReader::Parser {

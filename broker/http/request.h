@@ -37,6 +37,8 @@ struct HttpRequest {
   std::optional<std::string_view> header(std::string_view name) const;
   /// The decoded value of the first parameter with this name. It is empty for `?name`.
   std::optional<std::string> parameter(std::string_view name) const;
+  /// The values of all parameters with this name.
+  std::vector<std::string> parameters(std::string_view name) const;
 };
 
 /// Decodes `%2F`. A percent sign without two hexadecimal digits stays as it is.

@@ -21,6 +21,7 @@ Result<void> tell(NativeSession& session, const native::Frame& frame) {
 constexpr auto kSubscriptions = &NativeSession::subscriptions;
 constexpr auto kServices = &NativeSession::services;
 constexpr auto kReads = &NativeSession::reads;
+constexpr auto kInstances = &NativeSession::instances;
 
 Result<void> take_ping(NativeSession& session, const native::Frame& frame) {
   session.answer_ping(frame);
@@ -99,6 +100,15 @@ constexpr auto kRules = std::to_array<NativeRule>({
      .session_handler = ask<kReads, &NativeReads::read_config>},
     {.kind = FrameKind::unfollow, .right = kNoRight, .order = tell<kReads, &NativeReads::unfollow>},
     {.kind = FrameKind::write_rows, .right = on_config(Operation::alter), .handler = handle_write_rows},
+
+    {.kind = FrameKind::register_instance, .right = on_service(Operation::serve),
+     .session_handler = ask<kInstances, &NativeInstances::add>},
+    {.kind = FrameKind::update_instance, .right = on_service(Operation::serve),
+     .session_handler = ask<kInstances, &NativeInstances::update>},
+    {.kind = FrameKind::deregister, .right = on_service(Operation::serve),
+     .session_handler = ask<kInstances, &NativeInstances::remove>},
+    {.kind = FrameKind::list_servers, .right = on_service(Operation::call), .handler = handle_list_servers,
+     .large_answer = true},
 });
 // clang-format on
 

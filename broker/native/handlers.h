@@ -62,6 +62,7 @@ void handle_list_groups(NativeCallPtr call);
 void handle_describe_group(NativeCallPtr call);
 void handle_delete_group(NativeCallPtr call);
 void handle_write_rows(NativeCallPtr call);
+void handle_list_servers(NativeCallPtr call);
 
 /// Adds the nodes whose native listeners are known.
 void fill_nodes(const ClusterView& cluster, proto::Repeated<native::pb::Node>& nodes);

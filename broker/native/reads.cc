@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/core/registry/instance_json.h"
 #include "broker/native/session.h"
 #include "protocol/base/label.h"
 #include "protocol/native/rows.pb.h"
@@ -35,9 +36,24 @@ std::unique_ptr<Message> message_for(const RowPage& page) {
   return message;
 }
 
+void fill_route(const Row& row, native::pb::Row& into) {
+  for (const SplitPart& one : decode_split(row.value).value_or(Split())) {
+    auto& part = *into.mutable_route()->add_split();
+    part.set_versions(one.versions);
+    part.set_weight(one.weight);
+  }
+}
+
 std::unique_ptr<ProtoMessage> rows_message(const RowPage& page) {
   auto message = message_for<native::pb::Rows>(page);
-  for (const RowPtr& row : page.rows) fill_row(*row, *message->add_rows());
+  for (std::size_t nth = 0; nth < page.rows.size(); ++nth) {
+    const Row& row = *page.rows[nth];
+    native::pb::Row& into = *message->add_rows();
+    fill_row(row, into);
+    if (page.instances.empty() || row.removed) continue;
+    if (page.instances[nth]) fill_instance(*page.instances[nth], *into.mutable_instance());
+    if (row.key.starts_with(kRouteKeys)) fill_route(row, into);
+  }
   return message;
 }
 
@@ -89,6 +105,7 @@ void NativeReads::begin(NativeCall& call, ReadRowsRequest request, Read read) {
     return call.fail(Errc::limit_reached,
                      fmt::format("a connection has at most {} reads of tables, a fixed limit: connect again", most));
   request.page_bytes = std::min(request.page_bytes, session_.max_frame_bytes() / 2);
+  if (request.table == kDiscoveryTable) request.page_bytes /= 4;  // each value is sent in two forms
   read.reader = call.broker().rows().read_rows(call.caller(), std::move(request),
                                                [this, id](Result<RowPage> page) { take(id, std::move(page)); });
   reads_.emplace(id, std::move(read));
@@ -129,6 +146,9 @@ void NativeReads::send_page(std::uint32_t id, Read& read) {
   if (native::kCountedPrefixBytes + message->ByteSizeLong() > session_.max_frame_bytes())
     return end_with(id, {Errc::too_large, "a row is larger than the frames that you take: raise max_frame_bytes"});
   session_.send(read.layers ? native::FrameKind::config : native::FrameKind::rows, id, *message);
+  if (NativeContext& context = session_.context(); page.committed_at && *page.committed_at <= context.clock.steady())
+    context.stats.follow_delay_ns.record(
+        static_cast<std::uint64_t>((context.clock.steady() - *page.committed_at).count()));
   if (page.synced && !read.follow)
     reads_.erase(id);
   else

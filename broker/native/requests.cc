@@ -7,6 +7,7 @@
 
 #include "broker/native/handlers.h"
 #include "broker/native/session.h"
+#include "protocol/base/route_choice.h"
 #include "protocol/base/utf8.h"
 
 namespace sluice::broker {
@@ -52,8 +53,14 @@ Result<RequestCall> read_call(const native::Frame& frame, native::pb::Request& a
     return fail(Errc::invalid_argument, fmt::format("REQUEST: timeout_ms is {}, and 1 to {} are allowed",
                                                     asked.timeout_ms(), most_timeout.count()));
   }
-  return RequestCall{asked.subject(), Millis(asked.timeout_ms()), take_headers(*asked.mutable_headers()),
-                     frame.share(frame.payload)};
+  if (auto versions = check_versions(asked.versions()); !versions) return fail(versions.error());
+  return RequestCall{asked.subject(),
+                     Millis(asked.timeout_ms()),
+                     take_headers(*asked.mutable_headers()),
+                     frame.share(frame.payload),
+                     {},
+                     asked.versions(),
+                     asked.key()};
 }
 
 void answer(NativeCall& call, Result<RequestReply> result) {
@@ -153,6 +160,10 @@ void NativeServices::invoke(Invocation invocation) {
     session_.send(FrameKind::invoke, invocation.service, filled, std::span(&invocation.body, 1));
   });
   session_.output_changed();
+}
+
+const ServerStanding* NativeServices::standing(const std::string& service) const {
+  return session_.instances().standing(service);
 }
 
 void NativeServices::end() {

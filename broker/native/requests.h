@@ -31,6 +31,7 @@ class NativeServices final : public ResponderSink {
   // ResponderSink
   Takes takes(std::size_t bytes) override;
   void invoke(Invocation invocation) override;
+  const ServerStanding* standing(const std::string& service) const override;
 
  private:
   void serving(NativeCallPtr call, std::uint64_t serial, const Result<void>& result);

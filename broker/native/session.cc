@@ -79,6 +79,7 @@ void NativeSession::start_frame(SharedBytes bytes) {
   if (!frame) return give_up(0, native::to_native(frame.error().code), frame.error().message);
   context_->stats.started(frame->kind);
   if (!welcomed_) return greet(*frame);
+  instances_.heard();
   const KindInfo* const info = native::find_kind(frame->kind);
   if (info && (!info->from_client() || frame->kind == FrameKind::hello)) {
     return give_up(frame->id, ErrorCode::protocol_violation,
@@ -133,7 +134,8 @@ void NativeSession::greet(const native::Frame& frame) {
   welcome.set_max_requests_in_flight(static_cast<std::uint32_t>(settings.max_requests_in_flight));
   welcome.set_publish_window_bytes(publish_window_bytes_);
   welcome.set_server_software(settings.software);
-  welcome.set_features(native::kFeatureFirstOffsets | native::kFeatureGroups | native::kFeatureConfig);
+  welcome.set_features(native::kFeatureFirstOffsets | native::kFeatureGroups | native::kFeatureConfig |
+                       native::kFeatureDiscovery);
   welcome.set_idle_timeout_ms(
       static_cast<std::uint32_t>(std::chrono::duration_cast<Millis>(settings.limits.idle_timeout).count()));
   send(FrameKind::welcome, frame.id, welcome);

@@ -19,6 +19,7 @@
 #include <string>
 
 #include "broker/native/call.h"
+#include "broker/native/instances.h"
 #include "broker/native/reads.h"
 #include "broker/native/requests.h"
 #include "broker/native/subscriptions.h"
@@ -63,6 +64,7 @@ class NativeSession final : public Connection, public NativeSink {
   NativeSubscriptions& subscriptions() { return subscriptions_; }
   NativeServices& services() { return services_; }
   NativeReads& reads() { return reads_; }
+  NativeInstances& instances() { return instances_; }
   /// The bytes that subscriptions may add now; 0: room_grew() tells them when to try again.
   std::size_t delivery_room();
   /// Whether one more request or reply of other clients may be added: the client takes its output, and there is memory.
@@ -102,6 +104,7 @@ class NativeSession final : public Connection, public NativeSink {
     subscriptions_.end();
     services_.end();
     reads_.end();
+    instances_.end();
   }
   void room_grew() override {
     reads_.room_grew();
@@ -127,6 +130,7 @@ class NativeSession final : public Connection, public NativeSink {
   std::size_t publish_window_bytes_;
   std::size_t peer_max_frame_bytes_ = native::kDefaultMaxFrameBytes;
   NativeSubscriptions subscriptions_{*this};
+  NativeInstances instances_{*this};
   NativeServices services_{*this};
   NativeReads reads_{*this};
   bool welcomed_ = false;

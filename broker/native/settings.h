@@ -25,6 +25,7 @@ struct NativeSettings {
   std::size_t max_delivery_bytes = 256U << 10;  ///< of output; beyond it subscriptions wait; a batch may exceed it
   std::size_t max_subscriptions = 1000;
   std::size_t max_services = 1000;
+  std::size_t max_instances = 1000;
   std::size_t max_reads = 1000;    ///< of tables
   std::size_t max_patterns = 256;  ///< of one subscription: each is compared with each topic
 

@@ -7,6 +7,7 @@
 #include <map>
 
 #include "broker/connection/connection.h"
+#include "protocol/base/histogram.h"
 #include "protocol/native/error_codes.h"
 #include "protocol/native/kinds.h"
 
@@ -17,6 +18,7 @@ struct NativeStats : ConnectionStats {
   std::array<std::uint64_t, native::kKinds.size()> received{};
   /// Error codes that clients were sent: for whole questions, for parts of questions, and in NOTICEs.
   std::map<native::ErrorCode, std::uint64_t> errors;
+  Histogram follow_delay_ns;  ///< from the commit of a table's change to the output of a client that follows it
 
   void started(native::FrameKind kind) {
     if (const native::KindInfo* known = native::find_kind(kind))

@@ -35,6 +35,10 @@ class Stream {
   virtual const std::string& peer() const = 0;
 };
 
+/// Connects to a numeric address, as connect_tcp() does.
+using Dial = UniqueFunction<UniqueFunction<void()>(const std::string& address, int port,
+                                                   UniqueFunction<void(Result<std::unique_ptr<Stream>>)> done)>;
+
 class Listener {
  public:
   virtual ~Listener() = default;

@@ -239,7 +239,9 @@ UniqueFunction<void()> connect_tcp(EventLoop& loop, std::string_view address, in
     refused = Error{Errc::config, fmt::format("'{}' is no address and port", text)};
   } else {
     open(*socket, parsed.is_v6() ? tcp::v6() : tcp::v4(), error);
-    if (error) refused = Error{Errc::io_error, fmt::format("opening a socket for {}: {}", text, error.message())};
+    if (error)
+      refused = Error{lacks_resources(error) ? Errc::busy : Errc::io_error,
+                      fmt::format("opening a socket for {}: {}", text, error.message())};
   }
   if (refused) {
     loop.defer([done = std::move(done), why = std::move(*refused)]() mutable { done(fail(std::move(why))); });

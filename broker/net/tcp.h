@@ -33,8 +33,13 @@ Result<std::unique_ptr<Listener>> listen_tcp(EventLoop& loop, const TcpListenOpt
 
 /// Connects to a numeric address. `done` is called once, on the loop, unless the loop is destroyed
 /// first. The returned function, if any, gives the attempt up; `done` is then not called.
-/// Errors: config (not an address), io_error.
+/// Errors: config (not an address), busy (the process has no descriptor left), io_error.
 UniqueFunction<void()> connect_tcp(EventLoop& loop, std::string_view address, int port,
                                    UniqueFunction<void(Result<std::unique_ptr<Stream>>)> done);
+inline Dial dial_on(EventLoop& loop) {
+  return [&loop](const std::string& address, int port, UniqueFunction<void(Result<std::unique_ptr<Stream>>)> done) {
+    return connect_tcp(loop, address, port, std::move(done));
+  };
+}
 
 }  // namespace sluice::broker

@@ -35,6 +35,8 @@ enum class ServiceName : std::uint8_t {
   produce,
   producer_ids,
   queue_groups,
+  registrars,
+  registry,
   requests,
   rows,
   subscriptions,
@@ -46,7 +48,7 @@ enum class ServiceName : std::uint8_t {
 inline constexpr std::size_t kServiceNames = static_cast<std::size_t>(ServiceName::topics) + 1;
 
 /// The kinds of stored data that not every release can read.
-enum class StoredKind : std::uint8_t { groups, platform };
+enum class StoredKind : std::uint8_t { groups, platform, discovery };
 
 struct ServiceOptions {
   NodeId node{1};

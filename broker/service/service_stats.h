@@ -12,6 +12,7 @@ struct ServiceStats {
   Histogram produce_ns;  ///< from the request to its answer, by the loop's clock
   Histogram fetch_ns;    ///< time to read, once for each round of a fetch; the wait for records does not count
   std::uint64_t fetched_bytes = 0;
+  std::uint64_t split_fallbacks = 0;  ///< requests whose part of a split had no server
 };
 
 }  // namespace sluice::broker

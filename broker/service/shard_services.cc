@@ -15,6 +15,8 @@ ShardServices::ShardServices(ServiceOptions options, ShardId id, unsigned shard_
       table_home_(context_, tables_),
       platform_(context_),
       rows_(context_),
+      registry_(context_, platform_),
+      registrars_(context_),
       produce_(context_),
       fetch_(context_),
       feeds_(context_),
@@ -64,6 +66,7 @@ void ShardServices::drain() {
   context_.draining = true;
   fetch_.drain();
   groups_.drain();
+  registry_.stop();
 }
 
 void ShardServices::produce(const CallerPtr&, ProduceRequest request,
@@ -143,7 +146,7 @@ void ShardServices::partition_changed(const PartitionId& partition, bool) {
 
 void ShardServices::table_row_changed(const std::string& table, const std::string& key,
                                       const std::optional<std::string>& value, std::uint64_t revision) {
-  if (is_platform_table(table)) return table_home_.row_changed(key);
+  if (is_platform_table(table)) return table_home_.row_changed(table, key);
   tables_.row_changed(table, key, value, revision);
   if (const auto topic = topic_of_row(key); topic && table == kClusterTable) topics_.topic_changed(std::string(*topic));
 }

@@ -20,6 +20,8 @@
 #include "broker/service/records/partition_info_service.h"
 #include "broker/service/records/produce_service.h"
 #include "broker/service/records/producer_id_service.h"
+#include "broker/service/registry/registrars.h"
+#include "broker/service/registry/registry_service.h"
 #include "broker/service/requests/request_service.h"
 #include "broker/service/service_context.h"
 #include "broker/service/subscriptions/queue_groups.h"
@@ -63,11 +65,16 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
   void request(const CallerPtr&, RequestCall call, UniqueFunction<void(Result<RequestReply>)> done) override {
     requests_.request(std::move(call), std::move(done));
   }
-  std::unique_ptr<Responder> connect_responder(const CallerPtr&, ResponderSink& sink) override {
-    return requests_.connect(sink);
+  std::unique_ptr<Responder> connect_responder(const CallerPtr& caller, ResponderSink& sink) override {
+    return requests_.connect(caller, sink);
+  }
+  void list_servers(const CallerPtr&, std::string service,
+                    UniqueFunction<void(std::vector<ServerInfo>)> done) override {
+    requests_.list_servers(lower_cased(service), std::move(done));
   }
   GroupApi& groups() override { return groups_; }
   TableApi& rows() override { return rows_; }
+  RegistryApi& instances() override { return registrars_; }
   GroupService& group_service() { return groups_; }
   const ClusterView& cluster(const CallerPtr&) const override { return context_.view; }
   const std::string& cluster_id() const override { return context_.options.cluster_id; }
@@ -107,8 +114,9 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
   /// For the node itself, which is no caller.
   const ClusterView& cluster() const { return context_.view; }
   TableClient& tables() { return tables_; }
-  /// Only for the platform's thread.
+  /// These two are only for the platform's thread.
   TableViews& views() { return platform_; }
+  RegistryService& registry() { return registry_; }
   /// Sends the changes of tables at once that would wait for the end of the turn.
   void flush_tables() { table_home_.flush(); }
   const SubscriptionService& subscriptions() const { return subscriptions_; }
@@ -128,6 +136,8 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
   TableHome table_home_;
   PlatformService platform_;
   RowService rows_;
+  RegistryService registry_;
+  Registrars registrars_;
   ProduceService produce_;
   FetchService fetch_;
   PartitionFeeds feeds_;

@@ -169,6 +169,8 @@ int back_up(Session& session, const BackupOptions& given) {
   // A restore could not write this topic: only the broker does.
   if (std::ranges::any_of(*topics, [](const TopicInfo& topic) { return topic.name == "_config"; }))
     return session.complain("a backup can't hold '_config'", "leave it out, and run `sluice config export`");
+  if (std::ranges::any_of(*topics, [](const TopicInfo& topic) { return topic.name == "_discovery"; }))
+    return session.complain("a backup can't hold '_discovery'", "leave it out; instances register again");
   Backup backup{cluster->cluster_id, wall_ms(), {}, {}};
   for (const TopicInfo& topic : *topics) {
     BackupTopic& into = backup.topics.emplace_back();

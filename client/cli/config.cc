@@ -8,6 +8,7 @@
 #include <cstdlib>
 #include <nlohmann/json.hpp>
 
+#include "client/cli/config_text.h"
 #include "protocol/base/base64.h"
 #include "protocol/base/utf8.h"
 
@@ -35,7 +36,7 @@ Flag comment_flag(std::string& into) {
   return known_as("-m,--message", {"--comment", "TEXT", "the reason, for the history", &into});
 }
 
-std::optional<Client> connect_as_author(Session& session) {
+std::optional<Client> connect_as_author(Session& session, std::string cache_dir) {
   constexpr std::size_t kMostUserBytes = 64;
   const char* user = std::getenv("USER");
   if (const passwd* const entry = ::getpwuid(::geteuid()); (user == nullptr || *user == 0) && entry != nullptr)
@@ -43,7 +44,7 @@ std::optional<Client> connect_as_author(Session& session) {
   std::array<char, 65> host{};
   if (::gethostname(host.data(), host.size() - 1) != 0) host = {};
   const std::string name = user != nullptr ? std::string(user).substr(0, kMostUserBytes) : std::to_string(::geteuid());
-  return session.connect(to_utf8(name + "@" + host.data()));
+  return session.connect(to_utf8(name + "@" + host.data()), std::move(cache_dir));
 }
 
 int complain_of_config(const Session& session, std::string_view attempt, const Error& error) {
@@ -58,6 +59,23 @@ int complain_of_config(const Session& session, std::string_view attempt, const E
       return session.complain(problem, "try again; `sluice config history` shows whether a change was made");
     default: return session.complain(attempt, Error{error.code, visible(error.message), error.retriable, 0});
   }
+}
+
+std::map<std::string, std::string> variables_of(const Session& session, const std::vector<ConfigEntry>& entries) {
+  std::map<std::string, std::string> variables, settings;
+  for (const ConfigEntry& entry : entries) {
+    const auto name = variable_name(entry.name);
+    if (!name || entry.value.find('\0') != std::string::npos) {
+      session.note(
+          fmt::format("'{}' is left out: a variable can't have its {}", visible(entry.name), name ? "value" : "name"));
+    } else if (const auto [other, is_new] = settings.emplace(*name, entry.name); !is_new) {
+      session.note(
+          fmt::format("'{}' is left out: '{}' is {} already", visible(entry.name), visible(other->second), *name));
+    } else {
+      variables[*name] = entry.value;
+    }
+  }
+  return variables;
 }
 
 std::string setting_name(std::string_view name) {

@@ -20,10 +20,12 @@ struct ConfigScope {
 Flag comment_flag(std::string& into);
 
 /// Connects as USER@HOST, which the history shows as the author.
-std::optional<Client> connect_as_author(Session& session);
+std::optional<Client> connect_as_author(Session& session, std::string cache_dir = {});
 /// Reports an error of a call for configuration. Returns kFailed.
 int complain_of_config(const Session& session, std::string_view attempt, const Error& error);
 
+/// The settings as variables of the environment. It notes those that can't be one.
+std::map<std::string, std::string> variables_of(const Session& session, const std::vector<ConfigEntry>& entries);
 /// A name as the broker reads it: with `.` for each `/`.
 std::string setting_name(std::string_view name);
 /// A value on one line, for people. A long one is cut.

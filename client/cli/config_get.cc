@@ -73,20 +73,8 @@ std::string for_output(const Session& session, std::string_view bytes) {
 }
 
 int print_variables(const Session& session, const std::vector<ConfigEntry>& entries) {
-  std::map<std::string, const ConfigEntry*> variables;
-  for (const ConfigEntry& entry : entries) {
-    const auto name = variable_name(entry.name);
-    if (!name || entry.value.find('\0') != std::string::npos) {
-      session.note(
-          fmt::format("'{}' is left out: a variable can't have its {}", visible(entry.name), name ? "value" : "name"));
-      continue;
-    }
-    if (const auto [other, is_new] = variables.emplace(*name, &entry); !is_new)
-      session.note(fmt::format("'{}' is left out: '{}' is {} already", visible(entry.name),
-                               visible(other->second->name), *name));
-  }
   std::string text;
-  for (const auto& [name, entry] : variables) text += name + "=" + shell_word(entry->value) + "\n";
+  for (const auto& [name, value] : variables_of(session, entries)) text += name + "=" + shell_word(value) + "\n";
   return session.print(for_output(session, text));
 }
 

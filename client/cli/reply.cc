@@ -29,7 +29,8 @@ struct ReplyOptions {
   std::vector<std::string> headers;
   std::int64_t max_in_flight = 16;
   std::optional<std::int64_t> count;
-  bool echo = false;
+  std::optional<std::string> version;
+  bool echo = false, registers = false;
 };
 
 /// Passes requests from the library's thread to the threads that answer them.
@@ -137,12 +138,23 @@ int reply(Session& session, const ReplyOptions& given) {
   const Interrupt interrupt;
   Progress progress(session.terminal.err, "answered", "request");
   auto desk = std::make_shared<Desk>(given, std::move(headers));
+  const Result<sluice_discovery::Registration> instance =
+      given.registers || given.version
+          ? client
+                ->register_service({.name = given.subject.substr(0, given.subject.find('.')),
+                                    .version = given.version.value_or(""),
+                                    .starting = true},
+                                   session.timeout())
+                .get()
+          : sluice_discovery::Registration();
+  if (!instance) return session.complain(fmt::format("cannot register for '{}'", given.subject), instance.error());
   ServeOptions options{.subject = given.subject, .max_in_flight = static_cast<std::uint32_t>(given.max_in_flight)};
   auto serving =
       client->serve(
                 options, [desk](Invocation invocation) { desk->take(std::move(invocation)); }, session.timeout())
           .get();
   if (!serving) return session.complain(fmt::format("cannot serve '{}'", given.subject), serving.error());
+  (void)instance->up(session.timeout()).get();
   session.note(fmt::format("serving '{}' until Ctrl-C", given.subject));
   ConnectionNotes connection(session, *client);
   const auto wanted = static_cast<std::uint64_t>(given.count.value_or(0));
@@ -184,6 +196,8 @@ Command reply_verb(Session& session) {
       known_as("-H", {"--header", "NAME=VALUE", "a header of each reply, as often as needed", &given->headers}),
       {"--max-in-flight", "N", "so many at a time; who asks beyond it is told that all are busy [16]",
        &given->max_in_flight},
+      {"--register", "", "be an instance of the service that the subject's first word names", &given->registers},
+      {"--version", "VERSION", "register with this version", &given->version},
       {"--count", "N", "end after so many requests", &given->count}};
   verb.examples = {{"sluice reply time.now --command 'date -u'", "a command for each request"},
                    {"sluice reply test --echo", "every request comes back"}};

@@ -21,7 +21,7 @@ constexpr std::size_t kMostBody = std::size_t{64} << 20;
 constexpr int kNobody = 3, kBusy = 4, kTooLate = 5, kServiceError = 6;
 
 struct RequestOptions {
-  std::string subject, output = "raw";
+  std::string subject, output = "raw", versions, key;
   std::optional<std::string> body;
   std::vector<std::string> headers;
 };
@@ -76,7 +76,7 @@ int status_of(const Error& error) {
 }
 
 int request(Session& session, const RequestOptions& given) {
-  Request asked{.subject = given.subject, .headers = {}};
+  Request asked{.subject = given.subject, .headers = {}, .versions = given.versions, .key = given.key};
   for (const std::string& text : given.headers) {
     auto header = header_of(text);
     if (!header) return wants_header(session, text);
@@ -124,12 +124,15 @@ Command request_verb(Session& session) {
   verb.arguments = {
       {"SUBJECT", "what is asked", &given->subject},
       {"BODY", "the request; - or nothing: standard input to its end, unless that is a terminal", &given->body, false}};
-  verb.flags = {known_as("-H", {"--header", "NAME=VALUE", "a header, as often as needed", &given->headers}),
-                {"--output",
-                 "FORMAT",
-                 "raw, or json: body and headers, with body_base64 if it is not UTF-8 [raw]",
-                 &given->output,
-                 {"raw", "json"}}};
+  verb.flags = {
+      known_as("-H", {"--header", "NAME=VALUE", "a header, as often as needed", &given->headers}),
+      {"--version", "RANGE", "only servers that have registered such a version: 1.4.2, 1.5.*", &given->versions},
+      {"--key", "TEXT", "the same key gets the same part of the service's split", &given->key},
+      {"--output",
+       "FORMAT",
+       "raw, or json: body and headers, with body_base64 if it is not UTF-8 [raw]",
+       &given->output,
+       {"raw", "json"}}};
   verb.examples = {{"sluice request time.now ''", "an empty request"},
                    {"sluice request pictures.shrink --timeout 2 <large.png >small.png",
                     "a file as the body; two seconds are the most"}};

@@ -106,7 +106,7 @@ Result<BrokerChoice> Session::choose_broker() const {
   return choice(kDefaultBroker, "the default");
 }
 
-std::optional<Client> Session::connect(std::string name) {
+std::optional<Client> Session::connect(std::string name, std::string cache_dir) {
   auto chosen = choose_broker();
   if (!chosen) {
     complain("cannot tell which broker to use", chosen.error());
@@ -119,10 +119,11 @@ std::optional<Client> Session::connect(std::string name) {
   wanted.timeout = timeout();
   wanted.connect_timeout = std::min(wanted.connect_timeout, wanted.timeout);
   wanted.wait_for_broker = false;
-  wanted.log = [this, verbose = options.verbose](LogLevel level, std::string_view line) {
-    if (verbose) note(line);
-    (void)level;
+  // A verb with a cache goes on without the broker, and its user has to know that.
+  wanted.log = [this, verbose = options.verbose, warns = !cache_dir.empty()](LogLevel level, std::string_view line) {
+    if (verbose || (warns && level >= LogLevel::warn)) note(line);
   };
+  wanted.cache_dir = std::move(cache_dir);
   auto client = Client::connect(std::move(wanted)).get();
   if (client) return std::move(*client);
   if (client.error().code == ErrorCode::invalid_argument)

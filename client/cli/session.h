@@ -42,7 +42,7 @@ class Session {
   bool timeout_is_sound() const;
   std::chrono::milliseconds timeout() const;
   /// Connects to the broker. If that fails, it reports the reason and returns nothing.
-  std::optional<Client> connect(std::string name = "sluice");
+  std::optional<Client> connect(std::string name = "sluice", std::string cache_dir = {});
   Result<BrokerChoice> choose_broker() const;
 
   /// Prints a problem to stderr: the attempt, the reason, the broker, and advice. Returns kFailed.

@@ -101,6 +101,7 @@ std::string as_text(const ToldStatus& told) {
   if (!told.platform.environment.empty())
     text += fmt::format("environment  {}\nhttp         {}\n", visible(told.platform.environment),
                         told.platform.http_address.empty() ? "not served" : visible(told.platform.http_address));
+  if (!told.platform.dns_address.empty()) text += fmt::format("dns          {}\n", visible(told.platform.dns_address));
   text += "\n";
   if (told.status->problems.empty()) return text + "All is well.\n";
   for (const BrokerProblem& problem : told.status->problems)
@@ -145,6 +146,7 @@ ordered_json as_json(const ToldStatus& told) {
   if (!told.platform.environment.empty()) {
     json["environment"] = told.platform.environment;
     json["http"] = told.platform.http_address.empty() ? ordered_json() : ordered_json(told.platform.http_address);
+    json["dns"] = told.platform.dns_address.empty() ? ordered_json() : ordered_json(told.platform.dns_address);
   }
   json["problems"] = ordered_json::array();
   for (const BrokerProblem& problem : status.problems)

@@ -45,10 +45,10 @@ Command whole_table(Session& session) {
   root.examples = {{"sluice topic create orders --partitions 3", "make a topic"},
                    {"sluice produce orders --file events.txt", "every line of a file becomes a record"},
                    {"sluice consume orders --from @-5m --format json", "the last five minutes as JSON"}};
-  root.commands = {topic_verbs(session),   produce_verb(session),   consume_verb(session), tail_verb(session),
-                   group_verbs(session),   config_verbs(session),   request_verb(session), reply_verb(session),
-                   backup_verb(session),   restore_verb(session),   bench_verbs(session),  status_verb(session),
-                   context_verbs(session), completion_verb(session)};
+  root.commands = {topic_verbs(session), produce_verb(session),  consume_verb(session),   tail_verb(session),
+                   group_verbs(session), config_verbs(session),  service_verbs(session),  request_verb(session),
+                   reply_verb(session),  backup_verb(session),   restore_verb(session),   bench_verbs(session),
+                   status_verb(session), context_verbs(session), completion_verb(session)};
   root.aliases = {{"-C", "consume"},      {"-P", "produce"},    {"-L", "topic list"},     {"--list", "topic list"},
                   {"list", "topic list"}, {"ls", "topic list"}, {"-G", "consume --group"}};
   root.foreign = {{"-X", "--broker HOST:PORT names the broker, and other settings are not needed"},
@@ -56,6 +56,8 @@ Command whole_table(Session& session) {
                   {"cluster", "`sluice status` tells how the broker is"},
                   {"server", "`sluice status` tells how the broker is"},
                   {"kv", "`sluice config` works with the same keys as `consul kv`"},
+                  {"catalog", "`sluice service list` shows the services"},
+                  {"services", "`sluice service` works with the instances of services"},
                   {"stream", "records are in topics: `sluice topic --help`"}};
   return root;
 }

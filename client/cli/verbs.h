@@ -21,6 +21,7 @@ Command group_list_verb(Session& session);
 Command group_describe_verb(Session& session);
 Command group_reset_verb(Session& session);
 Command config_verbs(Session& session);
+Command service_verbs(Session& session);
 Command request_verb(Session& session);
 Command reply_verb(Session& session);
 Command bench_verbs(Session& session);

@@ -1,7 +1,7 @@
 // Questions to any node. Owner: each Admin handle.
 #pragma once
 
-#include "client/core/core.h"
+#include "client/core/table_read.h"
 
 namespace sluice {
 
@@ -28,6 +28,25 @@ struct Admin::Impl {
         });
     return pending;
   }
+
+  /// Reads rows once, and makes them a T.
+  template <class T, class Convert>
+  Pending<T> read_rows(std::unique_ptr<native::pb::ReadRows> question, std::uint64_t feature,
+                       std::chrono::milliseconds timeout, Convert convert) {
+    auto pending = core->pending<T>();
+    core->post(
+        [on = core, question = std::move(question), feature, timeout, convert, done = pending.finisher()]() mutable {
+          TableRead::Events events{[done, convert](const ChangedRows& rows, bool) { done(convert(rows)); }, [] {},
+                                   [done](const Error& why) { done(why); }};
+          std::make_shared<TableRead>(
+              on, TableRead::Question{native::FrameKind::read_rows, std::move(question), feature}, std::move(events))
+              ->start(on->deadline(timeout));
+        });
+    return pending;
+  }
+  /// Sends a WRITE_ROWS. `done` gets the table's revision.
+  void write_rows(std::shared_ptr<native::pb::WriteRows> question, SharedBytes values, std::uint64_t feature,
+                  std::chrono::milliseconds timeout, Callback<void(Result<std::uint64_t>)> done) const;
 
   const std::shared_ptr<Core> core;
 };

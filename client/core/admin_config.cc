@@ -11,10 +11,10 @@ namespace {
 constexpr NoHandle kNoConfigAdmin{"Admin", "Client::admin()"};
 constexpr char kTableOfConfig[] = "_config";
 
-ConfigKeys keys_of(ChangedRows rows) {
+ConfigKeys keys_of(const ChangedRows& rows) {
   ConfigKeys keys{rows.revision, {}};
-  for (auto& [key, row] : rows.by_key)
-    if (!row.removed) keys.entries.push_back(std::move(row.entry));
+  for (const auto& [key, told] : rows.by_key)
+    if (!told.row().removed()) keys.entries.push_back(entry_of(told));
   return keys;
 }
 
@@ -36,14 +36,24 @@ Pending<ConfigKeys> Admin::read_config(std::vector<std::string> prefixes, Timeou
   question->set_table(kTableOfConfig);
   if (prefixes.empty()) prefixes.emplace_back();
   for (std::string& prefix : prefixes) question->add_prefixes(std::move(prefix));
-  auto pending = core->pending<ConfigKeys>();
-  core->post([core, question = std::move(question), timeout, done = pending.finisher()]() mutable {
-    TableRead::Events events{[done](ChangedRows rows) { done(keys_of(std::move(rows))); }, [] {},
-                             [done](const Error& why) { done(why); }};
-    std::make_shared<TableRead>(core, native::FrameKind::read_rows, std::move(question), false, std::move(events))
-        ->start(core->deadline(timeout));
+  return impl_->read_rows<ConfigKeys>(std::move(question), native::kFeatureConfig, timeout, keys_of);
+}
+
+/// A write is not repeated after a lost connection: it could undo a later one of somebody else.
+void Admin::Impl::write_rows(std::shared_ptr<native::pb::WriteRows> question, SharedBytes values, std::uint64_t feature,
+                             std::chrono::milliseconds timeout, Callback<void(Result<std::uint64_t>)> done) const {
+  core->post([on = core, question = std::move(question), values = std::move(values), feature, timeout,
+              done = std::move(done)] {
+    const SteadyTime deadline = on->deadline(timeout);
+    on->cluster.connect(NodeId(0), deadline,
+                        [question, values, feature, deadline, done](Result<ConnectionPtr> connection) {
+                          if (!connection) return done(connection.error());
+                          if (((*connection)->welcome().features() & feature) == 0) return done(too_old_for(feature));
+                          (*connection)
+                              ->ask(native::FrameKind::write_rows, *question, std::span(&values, 1), deadline,
+                                    [done](const Result<native::Frame>& answer) { done(revision_of(answer)); });
+                        });
   });
-  return pending;
 }
 
 Pending<std::uint64_t> Admin::write_config(std::vector<ConfigWrite> writes, ConfigWriteOptions options,
@@ -67,19 +77,8 @@ Pending<std::uint64_t> Admin::write_config(std::vector<ConfigWrite> writes, Conf
     values.insert(values.end(), as_bytes(*write.value).begin(), as_bytes(*write.value).end());
   }
   auto pending = core->pending<std::uint64_t>();
-  // A write is not repeated after a lost connection: it could undo a later one of somebody else.
-  core->post([core, question, payload = SharedBytes::take(std::move(values)), timeout, done = pending.finisher()] {
-    const SteadyTime deadline = core->deadline(timeout);
-    core->cluster.connect(NodeId(0), deadline, [question, payload, deadline, done](Result<ConnectionPtr> connection) {
-      if (!connection) return done(connection.error());
-      if (((*connection)->welcome().features() & native::kFeatureConfig) == 0)
-        return done(
-            make_error(ErrorCode::unsupported, "this broker is too old to keep configuration; upgrade the broker"));
-      (*connection)
-          ->ask(native::FrameKind::write_rows, *question, std::span(&payload, 1), deadline,
-                [done](const Result<native::Frame>& answer) { done(revision_of(answer)); });
-    });
-  });
+  impl_->write_rows(question, SharedBytes::take(std::move(values)), native::kFeatureConfig, timeout,
+                    pending.finisher());
   return pending;
 }
 
@@ -88,7 +87,7 @@ Pending<PlatformInfo> Admin::platform(Timeout timeout) const {
   return impl_->ask<PlatformInfo, native::pb::StatusReply>(
       native::FrameKind::status, std::make_shared<native::pb::Status>(), true, timeout,
       [](const native::pb::StatusReply& reply) {
-        return Result<PlatformInfo>({reply.environment(), reply.http_address()});
+        return Result<PlatformInfo>({reply.environment(), reply.http_address(), reply.dns_address()});
       });
 }
 

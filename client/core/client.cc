@@ -6,6 +6,7 @@
 #include "client/core/config.h"
 #include "client/core/no_handle.h"
 #include "client/core/producer.h"
+#include "client/core/registration.h"
 #include "client/core/requests.h"
 #include "client/core/subscriber.h"
 #include "client/core/table_read.h"
@@ -13,7 +14,9 @@
 namespace sluice {
 namespace {
 constexpr NoHandle kNoClient{"Client", "Client::connect()"};
-}
+/// The time that a client with a cache waits for a broker.
+constexpr std::chrono::milliseconds kCachedStart{1'000};
+}  // namespace
 
 struct Client::Impl {
   explicit Impl(std::shared_ptr<Core> on) : core(std::move(on)) {}
@@ -62,10 +65,12 @@ Pending<Client> Client::connect_with(ClientOptions options, sluice_detail::Stand
   auto pending = core->pending<Client>();
   // The handle is moved on, so that the program has the last one, and waits for the thread when it lets go of it.
   core->post([on = core.get(), client = make_client(core), done = pending.finisher()]() mutable {
-    on->cluster.connect(NodeId(0), on->deadline({}),
-                        [client = std::move(client), done](Result<ConnectionPtr> connection) mutable {
+    const bool cached = RowCache::has_files(on->options);
+    on->cluster.connect(NodeId(0),
+                        on->deadline(cached ? std::min(kCachedStart, on->limit({})) : std::chrono::milliseconds()),
+                        [client = std::move(client), cached, done](Result<ConnectionPtr> connection) mutable {
                           Client made = std::move(client);
-                          if (connection) return done(std::move(made));
+                          if (connection || cached) return done(std::move(made));
                           made = {};
                           done(connection.error());
                         });
@@ -109,6 +114,15 @@ Pending<Config> Client::config(std::string service, ConfigOptions options, std::
   return start_config(impl_->core, std::move(service), std::move(options), timeout);
 }
 
+Pending<Registration> Client::register_service(RegisterOptions options, std::chrono::milliseconds timeout) const {
+  if (!impl_) return kNoClient;
+  return start_registration(impl_->core, std::move(options), timeout);
+}
+
+Service Client::service(std::string name) const {
+  return impl_ ? start_service(impl_->core, std::move(name)) : Service();
+}
+
 ClientStatistics Client::statistics() const {
   if (!impl_ || impl_->core->runtime->inherited()) return {};
   if (impl_->core->runtime->here()) return impl_->core->cluster.statistics();
@@ -143,12 +157,14 @@ CloseReport Client::Impl::close(std::chrono::milliseconds timeout) {
   std::vector<std::shared_ptr<Producer::Impl>> producers;
   std::vector<std::shared_ptr<Subscriber::Impl>> subscribers;
   std::vector<std::shared_ptr<Responder::Impl>> responders;
+  std::vector<std::shared_ptr<Registration::Impl>> registrations;
   {
     const std::lock_guard lock(core->mutex);
     if (std::exchange(core->closing, true)) return {};
     producers = core->producers;
     subscribers = core->subscribers;
     responders = core->responders;
+    registrations = core->registrations;
   }
   CloseReport report;
   const bool here = core->runtime->here();
@@ -156,7 +172,12 @@ CloseReport Client::Impl::close(std::chrono::milliseconds timeout) {
   if (!here) {
     another.emplace(nullptr);
     const auto deadline = std::chrono::steady_clock::now() + std::min(timeout, kLongest);
+    std::vector<Pending<void>> leaving;
+    leaving.reserve(registrations.size());
+    for (const auto& registration : registrations)
+      leaving.push_back(Registration(registration).close(std::max(timeout, std::chrono::milliseconds(1))));
     finish_requests(responders, producers, timeout);
+    for (auto& pending : leaving) (void)pending.get();
     timeout = std::chrono::duration_cast<std::chrono::milliseconds>(deadline - std::chrono::steady_clock::now());
   }
   if (here) {
@@ -181,10 +202,11 @@ CloseReport Client::Impl::close(std::chrono::milliseconds timeout) {
     for (auto& pending : leaving) (void)pending.get();
   }
   Pending<void> over;
-  core->post([core = core, producers, subscribers, responders, done = over.finisher()] {
+  core->post([core = core, producers, subscribers, responders, registrations, done = over.finisher()] {
     for (auto& producer : producers) producer->abandon();
     for (auto& subscriber : subscribers) subscriber->abandon();
     for (auto& responder : responders) responder->abandon();
+    for (auto& registration : registrations) registration->abandon();
     for (const auto& read : std::vector(core->reads))
       read->fail(make_error(ErrorCode::closed, "the client was closed"));
     core->cluster.close();

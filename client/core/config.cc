@@ -50,8 +50,8 @@ struct Config::Impl : std::enable_shared_from_this<Config::Impl> {
   }
 
   // On the loop's thread.
-  void take(ChangedRows rows, bool follows);
-  std::vector<ConfigChange> merge(ChangedRows rows);
+  void take(const ChangedRows& rows, bool follows, bool cached);
+  std::vector<ConfigChange> merge(const ChangedRows& rows);
   void end();
 
   const std::shared_ptr<Core> core;
@@ -67,24 +67,24 @@ struct Config::Impl : std::enable_shared_from_this<Config::Impl> {
   bool stale = true, ended = false;
 };
 
-std::vector<ConfigChange> Config::Impl::merge(ChangedRows rows) {
+std::vector<ConfigChange> Config::Impl::merge(const ChangedRows& rows) {
   std::map<std::string, std::optional<ConfigEntry>> before;
   if (rows.whole) {
     for (const auto& [name, layers] : settings) before[name] = layers.rbegin()->second;
     settings.clear();
   }
-  for (auto& [key, row] : rows.by_key) {
-    const std::string name = row.entry.name;
+  for (const auto& [key, told] : rows.by_key) {
+    const std::string& name = told.name();
     if (!before.contains(name)) before[name] = winner(name);
     Layers& layers = settings[name];
-    if (row.removed)
-      layers.erase({row.layer, key});
+    if (told.row().removed())
+      layers.erase({told.layer(), key});
     else
-      layers[{row.layer, key}] = std::move(row.entry);
+      layers[{told.layer(), key}] = entry_of(told);
     if (layers.empty()) settings.erase(name);
   }
   revision = rows.revision;
-  profile = std::move(rows.profile);
+  profile = rows.profile;
   std::vector<ConfigChange> changes;
   for (auto& [name, old] : before) {
     std::optional<ConfigEntry> after = winner(name);
@@ -94,13 +94,14 @@ std::vector<ConfigChange> Config::Impl::merge(ChangedRows rows) {
   return changes;
 }
 
-void Config::Impl::take(ChangedRows rows, bool follows) {
+void Config::Impl::take(const ChangedRows& rows, bool follows, bool cached) {
   std::vector<ConfigChange> changes;
   std::vector<std::pair<Changed, const ConfigChange*>> calls;
   {
     const auto lock = locked();
-    changes = merge(std::move(rows));
-    stale = ended = !follows;
+    changes = merge(rows);
+    ended = !follows;
+    stale = ended || cached;
     for (const ConfigChange& change : changes)
       for (const std::string& name : {change.name, std::string()})
         for (auto [at, last] = watchers.equal_range(name); at != last; ++at) calls.emplace_back(at->second, &change);
@@ -233,8 +234,8 @@ Pending<Config> start_config(const std::shared_ptr<Core>& core, std::string serv
     question->set_follow(options.follow);
     const auto starting = std::make_shared<UniqueFunction<void(Result<Config>)>>(done);
     TableRead::Events events;
-    events.synced = [config, starting, follows = options.follow](ChangedRows rows) {
-      config->take(std::move(rows), follows);
+    events.synced = [config, starting, follows = options.follow](const ChangedRows& rows, bool cached) {
+      config->take(rows, follows, cached);
       if (*starting) std::exchange(*starting, nullptr)(Config(handle_of(*config->core, config)));
     };
     events.interrupted = [config] {
@@ -247,8 +248,11 @@ Pending<Config> start_config(const std::shared_ptr<Core>& core, std::string serv
       if (why.code != ErrorCode::closed)
         config->core->cluster.log(LogLevel::error, "the configuration is not followed any more: " + why.message);
     };
-    const auto read = std::make_shared<TableRead>(config->core, native::FrameKind::read_config, std::move(question),
-                                                  options.follow, std::move(events));
+    const auto read = std::make_shared<TableRead>(
+        config->core,
+        TableRead::Question{native::FrameKind::read_config, std::move(question), native::kFeatureConfig, options.follow,
+                            fmt::format("config-{},{}", config->service, options.profile)},
+        std::move(events));
     config->read = read;
     read->start(config->core->deadline(timeout));
   });

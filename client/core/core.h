@@ -70,10 +70,11 @@ struct Core : std::enable_shared_from_this<Core> {
   std::weak_ptr<Handles> handles;                 ///< set before there are handles
 
   std::mutex mutex;
-  std::vector<std::shared_ptr<Producer::Impl>> producers;      ///< guarded by mutex
-  std::vector<std::shared_ptr<Subscriber::Impl>> subscribers;  ///< likewise
-  std::vector<std::shared_ptr<Responder::Impl>> responders;    ///< likewise
-  bool closing = false;                                        ///< likewise
+  std::vector<std::shared_ptr<Producer::Impl>> producers;                            ///< guarded by mutex
+  std::vector<std::shared_ptr<Subscriber::Impl>> subscribers;                        ///< likewise
+  std::vector<std::shared_ptr<Responder::Impl>> responders;                          ///< likewise
+  std::vector<std::shared_ptr<sluice_discovery::Registration::Impl>> registrations;  ///< likewise
+  bool closing = false;                                                              ///< likewise
 
   template <class T>
   static std::shared_ptr<T> drop(std::vector<std::shared_ptr<T>>& from, const T* what) {

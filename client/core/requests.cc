@@ -43,6 +43,8 @@ void ask_service(const std::shared_ptr<Core>& core, const std::shared_ptr<pb::Re
       NodeId(0), deadline,
       [core, question, body, deadline, pause, done = std::move(done)](Result<ConnectionPtr> connection) mutable {
         if (!connection) return done(connection.error());
+        if (!question->versions().empty() && ((*connection)->welcome().features() & native::kFeatureDiscovery) == 0)
+          return done(too_old_for(native::kFeatureDiscovery));
         const auto left = std::chrono::duration_cast<Millis>(deadline - core->runtime->clock().steady());
         question->set_timeout_ms(static_cast<std::uint32_t>(std::clamp<std::int64_t>(left.count(), 1, 3'600'000)));
         (*connection)
@@ -64,6 +66,8 @@ Pending<Reply> send_request(const std::shared_ptr<Core>& core, Request request, 
   auto pending = core->pending<Reply>();
   auto question = std::make_shared<pb::Request>();
   question->set_subject(std::move(request.subject));
+  question->set_versions(to_utf8(request.versions));
+  question->set_key(std::move(request.key));
   fill_headers(*question, request.headers);
   std::vector<std::byte> bytes(as_bytes(request.body).begin(), as_bytes(request.body).end());
   core->runtime->queue([core, question, body = SharedBytes::take(std::move(bytes)), timeout,

@@ -56,6 +56,8 @@ class Runtime {
   virtual void defer(UniqueFunction<void()> work) = 0;
   /// From every thread: ms since 1970 UTC.
   virtual std::int64_t wall_ms() const = 0;
+  /// From every thread: a time that never goes back. It need not agree with clock().
+  virtual SteadyTime any_steady() const { return std::chrono::steady_clock::now().time_since_epoch(); }
   /// The addresses of a host in the order to try them, at least one. `done` once, on the loop's thread, possibly at
   /// once.
   virtual void resolve(const std::string& host, UniqueFunction<void(base::Result<std::vector<std::string>>)> done) {

@@ -5,50 +5,42 @@
 
 #include <sluice/config.h>
 
-#include <map>
-
-#include "client/core/core.h"
-#include "protocol/native/rows.pb.h"
+#include "client/core/row_cache.h"
 
 namespace sluice {
 
-/// The rows that have changed since the rows were last complete.
-struct ChangedRows {
-  struct Row {
-    ConfigEntry entry;
-    std::uint32_t layer = 0;
-    bool removed = false;
-  };
-  std::map<std::string, Row> by_key;
-  bool whole = false;  ///< all other rows are gone
-  std::uint64_t revision = 0;
-  std::string profile;
-};
+/// A row of `_config` as programs see it.
+ConfigEntry entry_of(const native::pb::Config::Entry& told);
 
 class TableRead final : public ClusterObserver, public std::enable_shared_from_this<TableRead> {
  public:
   struct Events {
-    UniqueFunction<void(ChangedRows)> synced;
+    UniqueFunction<void(const ChangedRows&, bool cached)> synced;
     UniqueFunction<void()> interrupted;        ///< changes may be missed until the next `synced`
     UniqueFunction<void(const Error&)> ended;  ///< by an error, or because the client closes
   };
 
-  TableRead(std::shared_ptr<Core> core, native::FrameKind kind, std::unique_ptr<ProtoMessage> question, bool follow,
-            Events events)
-      : core_(std::move(core)),
-        kind_(kind),
-        question_(std::move(question)),
-        follow_(follow),
-        events_(std::move(events)) {}
+  struct Question {
+    native::FrameKind kind{};
+    std::unique_ptr<ProtoMessage> header;
+    std::uint64_t feature = 0;  ///< that the node needs for it
+    bool follow = false;
+    std::string cache_name = {};  ///< empty: the rows are not cached
+  };
 
-  /// The deadline applies until the first `synced`.
-  void start(SteadyTime deadline);
+  TableRead(std::shared_ptr<Core> core, Question question, Events events)
+      : core_(std::move(core)), question_(std::move(question)), events_(std::move(events)) {}
+
+  /// The deadline applies until the first `synced`. Without a node, that event has the cached rows if there are some.
+  void start(std::optional<SteadyTime> deadline);
   /// No event comes after this call.
   void end();
   void fail(const Error& why);
   void cluster_changed() override;
 
  private:
+  std::string_view what() const { return question_.feature == native::kFeatureConfig ? "settings" : "instances"; }
+  bool start_from_cache();
   void ask();
   void take(const native::Frame& frame);
   void take_error(const Error& error);
@@ -59,16 +51,15 @@ class TableRead final : public ClusterObserver, public std::enable_shared_from_t
   void drop_connection();
 
   const std::shared_ptr<Core> core_;
-  const native::FrameKind kind_;
-  const std::unique_ptr<ProtoMessage> question_;
-  const bool follow_;
+  const Question question_;
+  std::optional<RowCache> cache_;
   Events events_;
   ConnectionPtr connection_;
   std::uint32_t id_ = 0;
   std::string cluster_id_;  ///< of the last connection
   ChangedRows changed_;
   Clock::TimerId deadline_ = 0, again_ = 0;
-  bool ended_ = false;
+  bool has_rows_ = false, ended_ = false;
 };
 
 }  // namespace sluice

@@ -14,8 +14,9 @@ using namespace sluice;
 namespace {
 
 constexpr std::uint64_t kMiB = 1U << 20;
-constexpr std::array kOwn = {"data_dir",        "journal_dir",   "shards",           "io_engine",      "kafka.listen",
-                             "kafka.advertise", "native.listen", "native.advertise", "metrics.listen", "http.listen"};
+constexpr std::array kOwn = {"data_dir",       "journal_dir",     "shards",        "io_engine",
+                             "kafka.listen",   "kafka.advertise", "native.listen", "native.advertise",
+                             "metrics.listen", "http.listen",     "dns.listen"};
 
 /// Small files and little memory, since a test program may have many brokers.
 broker::Settings small_settings() {

@@ -25,6 +25,7 @@ struct SimulatedNode::Life {
   sim::SimDisk disk;
   std::unique_ptr<broker::ShardUnit> unit;
   std::unique_ptr<broker::PlatformServer> platform;
+  std::unique_ptr<broker::HealthChecks> checks;
   std::unique_ptr<broker::Listener> native, kafka, http;
   UniqueFunction<void()> when_ready;
   UniqueFunction<void(base::Result<void>)> waiting;  ///< called when the start or the end has completed
@@ -135,7 +136,9 @@ base::Result<void> SimulatedNode::announce() {
     life_->platform = std::make_unique<broker::PlatformServer>(services, services.views(), life_->loop, random_,
                                                                broker::host_names(settings_));
     life_->platform->server().listen(std::move(life_->http));
-    life_->unit->set_http_address(std::string(kLoopback) + ":" + std::to_string(http_port_));
+    life_->unit->set_platform_addresses(std::string(kLoopback) + ":" + std::to_string(http_port_), "");
+    life_->checks = std::make_unique<broker::HealthChecks>(life_->loop, broker::dial_on(life_->loop));
+    services.registry().begin(*life_->checks);
     life_->unit->kafka().listen(std::move(life_->kafka));
     life_->unit->native().listen(std::move(life_->native));
   });
@@ -167,6 +170,7 @@ void SimulatedNode::end() {
     life.kafka.reset();
     life.http.reset();
     life.platform.reset();
+    life.checks.reset();
     life.unit.reset();
   });
   life_->loop.stop();

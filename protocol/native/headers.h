@@ -3,6 +3,7 @@
 #pragma once
 
 #include "protocol/native/groups.pb.h"
+#include "protocol/native/instances.pb.h"
 #include "protocol/native/kinds.h"
 #include "protocol/native/layout.pb.h"
 #include "protocol/native/publish.pb.h"
@@ -89,6 +90,13 @@ bool visit_header(FrameKind kind, Visit&& visit) {
     case FrameKind::read_config: return visit(pb::ReadConfig()), true;
     case FrameKind::config: return visit(pb::Config()), true;
     case FrameKind::unfollow: return visit(pb::Unfollow()), true;
+    case FrameKind::register_instance: return visit(pb::Register()), true;
+    case FrameKind::registered: return visit(pb::Registered()), true;
+    case FrameKind::update_instance: return visit(pb::UpdateInstance()), true;
+    case FrameKind::deregister: return visit(pb::Deregister()), true;
+    case FrameKind::instance_event: return visit(pb::InstanceEvent()), true;
+    case FrameKind::list_servers: return visit(pb::ListServers()), true;
+    case FrameKind::servers: return visit(pb::Servers()), true;
   }
   return false;
 }

@@ -17,6 +17,7 @@ inline constexpr std::uint32_t kProtocolVersion = 1;
 inline constexpr std::uint64_t kFeatureFirstOffsets = 1;  ///< CREATE_TOPIC accepts `first_offsets`
 inline constexpr std::uint64_t kFeatureGroups = 2;        ///< the node serves consumer groups
 inline constexpr std::uint64_t kFeatureConfig = 4;        ///< the node has the table `_config`
+inline constexpr std::uint64_t kFeatureDiscovery = 8;     ///< the node has the table `_discovery`
 
 enum class FrameKind : std::uint16_t {
   hello = 1,
@@ -96,6 +97,14 @@ enum class FrameKind : std::uint16_t {
   read_config = 116,
   config = 117,
   unfollow = 118,
+
+  register_instance = 120,
+  registered = 121,
+  update_instance = 122,
+  deregister = 123,
+  instance_event = 124,
+  list_servers = 125,
+  servers = 126,
 };
 
 enum class Sender : std::uint8_t { client, node, both };
@@ -107,6 +116,7 @@ enum class IdOf : std::uint8_t {
   subscription,  ///< chosen with SUBSCRIBE
   service,       ///< chosen with SERVE
   read,          ///< chosen with READ_ROWS or READ_CONFIG
+  instance,      ///< chosen with REGISTER
   any,           ///< that of the frame it answers; only ERROR
 };
 
@@ -200,6 +210,14 @@ inline constexpr std::array kKinds = {
     KindInfo{FrameKind::read_config, "READ_CONFIG", Sender::client, IdOf::read},
     KindInfo{FrameKind::config, "CONFIG", Sender::node, IdOf::read},
     KindInfo{FrameKind::unfollow, "UNFOLLOW", Sender::client, IdOf::read},
+
+    KindInfo{FrameKind::register_instance, "REGISTER", Sender::client, IdOf::instance},
+    KindInfo{FrameKind::registered, "REGISTERED", Sender::node, IdOf::instance},
+    KindInfo{FrameKind::update_instance, "UPDATE_INSTANCE", Sender::client, IdOf::request},
+    KindInfo{FrameKind::deregister, "DEREGISTER", Sender::client, IdOf::request},
+    KindInfo{FrameKind::instance_event, "INSTANCE_EVENT", Sender::node, IdOf::instance},
+    KindInfo{FrameKind::list_servers, "LIST_SERVERS", Sender::client, IdOf::request},
+    KindInfo{FrameKind::servers, "SERVERS", Sender::node, IdOf::request},
 };
 
 namespace detail {

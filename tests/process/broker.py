@@ -16,7 +16,8 @@ import time
 import unittest
 
 READY = re.compile(r"sluiced ready kafka=([0-9.]+):([0-9]+) data=(\S+) shards=([0-9]+) io=(uring|threads)"
-                   r"(?: native=([0-9.]+):([0-9]+))?(?: metrics=(127\.0\.0\.1:[0-9]+))?(?: http=(127\.0\.0\.1:[0-9]+))?\n")
+                   r"(?: native=([0-9.]+):([0-9]+))?(?: metrics=(127\.0\.0\.1:[0-9]+))?(?: http=(127\.0\.0\.1:[0-9]+))?"
+                   r"(?: dns=(127\.0\.0\.1:[0-9]+))?\n")
 START_LIMIT_S = 60
 TICKS_A_SECOND = os.sysconf("SC_CLK_TCK")
 PR_SET_PDEATHSIG = 1
@@ -130,9 +131,10 @@ class Broker:
         self.io_name, self.shards_said = match[5], int(match[4])
         self.native_port = int(match[7] or 0)
         self.metrics_address = match[8]
-        self.http_address = match[9]
-        if self.http_address and "http.listen" in self.settings:
-            self.settings["http.listen"] = self.http_address
+        self.http_address, self.dns_address = match[9], match[10]
+        for name, address in (("http.listen", self.http_address), ("dns.listen", self.dns_address)):
+            if address and name in self.settings:
+                self.settings[name] = address
 
     @property
     def address(self):

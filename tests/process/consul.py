@@ -2,6 +2,7 @@
 import http.client
 import json
 
+from broker import wait_until
 from cli import LIMIT_S, CliTest
 
 
@@ -15,8 +16,8 @@ class Response:
 
 
 class Consul:
-    def __init__(self, broker):
-        self.connection = http.client.HTTPConnection(broker.http_address, timeout=LIMIT_S)
+    def __init__(self, broker, source="127.0.0.1"):
+        self.connection = http.client.HTTPConnection(broker.http_address, timeout=LIMIT_S, source_address=(source, 0))
 
     def send(self, method, target, body=None, **headers):
         self.connection.request(method, target, body, {name.replace("_", "-"): value for name, value in headers.items()})
@@ -34,15 +35,30 @@ class Consul:
     def put(self, key, value=b""):
         return self.ask("PUT", f"/v1/kv/{key}", value).json()
 
+    def register(self, name, instance=None, **fields):
+        response = self.ask("PUT", "/v1/agent/service/register", json.dumps({"Name": name, "ID": instance, **fields}))
+        assert response.status == 200, response.body
+
+    def passing(self, service, more=""):
+        return [entry["Service"]["ID"] for entry in self.get(f"/v1/health/service/{service}?passing{more}").json()]
+
     def close(self):
         self.connection.close()
 
 
 class ConfigTest(CliTest):
     BROKER = {"settings": {"http.listen": "127.0.0.1:0", "environment": "prod", "tls.names": "broker.example.org",
-                           "metrics.listen": "127.0.0.1:0"}}
+                           "metrics.listen": "127.0.0.1:0", "dns.listen": "127.0.0.1:0"}}
 
-    def consul(self):
-        client = Consul(self.node)
+    def consul(self, source="127.0.0.1"):
+        client = Consul(self.node, source)
         self.addCleanup(client.close)
         return client
+
+    def states(self, service):
+        """The state of each instance, by its id."""
+        done = self.run_cli("service", "show", service, "--output", "json")
+        return {one["id"]: one["state"] for one in done.json()["instances"]} if done.status == 0 else {}
+
+    def await_states(self, service, wanted):
+        wait_until(lambda: self.states(service) == wanted, f"{service} has {wanted}")

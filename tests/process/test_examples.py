@@ -73,7 +73,7 @@ class Examples(BrokerTest):
     def test_the_guides_program(self):
         self.assertEqual(self.run_example("guide", self.address)[0],
                          ["kept at offset 0", "1000 more kept", "1002 read", "apples: 240 cents", "0 dropped", "2.40", "order 0",
-                          "pool of 64", "0 not delivered"])
+                          "pool of 64", "stock is at port 8080", "0 not delivered"])
 
     def test_nobody_there(self):
         for name, arguments in (("request_reply", []), ("fire_and_forget", []), ("subscribe_pattern", [])):

@@ -29,7 +29,7 @@ ORDER = [
     ["broker/api"],
     ["broker/service"],
     ["broker/connection"],
-    ["broker/kafka", "broker/native"],
+    ["broker/kafka", "broker/native", "broker/dns"],
     ["broker/http"],
     ["broker/app"],
     ["client"],
@@ -37,10 +37,10 @@ ORDER = [
 ]
 LEVEL = {folder: level for level, folders in enumerate(ORDER) for folder in folders}
 ALONE = {"raft.h": "broker/raft", "asio.hpp": "broker/net", "asio/": "broker/net", "liburing.h": "storage/io",
-         "CLI/": ("broker/app", "client/cli"), "nlohmann/": ("broker/app", "broker/http", "client/cli"), "toml++/": "broker/app",
-         "prometheus/": "broker/http", "re2/": "broker/core", "http_parser.h": "broker/http"}
+         "CLI/": ("broker/app", "client/cli"), "nlohmann/": ("broker/core", "broker/app", "broker/http", "client/cli"), "toml++/": "broker/app",
+         "prometheus/": "broker/http", "re2/": "broker/core", "http_parser.h": "broker/http", "ldns/": "broker/dns"}
 BEHIND_THE_API = ("broker/raft", "broker/group", "broker/shard", "broker/service")
-LISTENERS = ("broker/connection", "broker/kafka", "broker/native")
+LISTENERS = ("broker/connection", "broker/dns", "broker/kafka", "broker/native")
 PUBLIC = "client/include/"
 CLI = "client/cli"
 CLI_SEES = (CLI + "/", "protocol/base/base64.h", "protocol/base/crc32c.h", "protocol/base/histogram.h", "protocol/base/record_batch.h",

@@ -25,6 +25,10 @@ bool is_known_host(std::string_view host, const std::vector<std::string>& names)
 
 }  // namespace
 
+bool is_of_browser(const HttpRequest& request) {
+  return request.header("Accept-Language") || request.header("Sec-Fetch-Site") || request.header("Origin");
+}
+
 std::optional<HttpReply> refusal_of_page(const HttpRequest& request, const std::vector<std::string>& names) {
   const std::string_view host = request.header("Host").value_or("");
   if (request.header("Accept-Language") && !request.header("Sec-Fetch-Mode") && !is_known_host(host, names))

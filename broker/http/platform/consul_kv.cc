@@ -169,7 +169,7 @@ void delete_kv(PlatformCall& call) {
   if (refused_key(call, recurse)) return;
   const auto cas = number_parameter(call.request, "cas");
   if (!cas) return call.done(http_error(cas.error()));
-  const TableView& view = call.views.config(call.caller);
+  const TableView& view = call.views.table(call.caller, kConfigTable);
   if (recurse) {
     if (*cas) return call.done(http_error(400, "`cas` applies to one key, so it does not go with `recurse`"));
     return TreeRemoval::go_on(std::make_unique<TreeRemoval>(TreeRemoval{

@@ -7,7 +7,7 @@
 namespace sluice::broker {
 namespace {
 
-NodeInfo node_of(const PlatformCall& call, NodeId id) {
+NodeInfo node_info(const PlatformCall& call, NodeId id) {
   const auto& nodes = call.broker.cluster(call.caller).nodes();
   const auto found = nodes.find(id);
   return found == nodes.end() ? NodeInfo{} : found->second;
@@ -26,14 +26,17 @@ void answer_read(PlatformCall& call, std::string json) {
 
 }  // namespace
 
+std::string PlatformCall::own_host() const { return node_info(*this, broker.self()).kafka_host; }
+
+/// Clients take this name for that of their own host.
 void get_agent_self(PlatformCall& call) {
   answer_read(call, fmt::format(R"({{"Config":{{"Datacenter":{},"NodeName":{}}},"Member":{{}}}})",
-                                json_string(call.broker.rows().environment()),
-                                json_string(node_of(call, call.broker.self()).kafka_host)));
+                                json_string(call.broker.rows().environment()), json_string(call.callers_node())));
 }
 
 void get_leader(PlatformCall& call) {
-  answer_read(call, address_json(node_of(call, call.broker.cluster(call.caller).leadership(kControllerGroup).leader)));
+  answer_read(call,
+              address_json(node_info(call, call.broker.cluster(call.caller).leadership(kControllerGroup).leader)));
 }
 
 void get_peers(PlatformCall& call) {
@@ -45,19 +48,6 @@ void get_peers(PlatformCall& call) {
 
 void get_datacenters(PlatformCall& call) {
   answer_read(call, "[" + json_string(call.broker.rows().environment()) + "]");
-}
-
-/// Services can't register, so there are none. Spring's health page makes this call, and is down without an answer.
-void get_services(PlatformCall& call) {
-  call.answer_blocking({.id = "services",
-                        .prefix = std::string(kOwnKeys),
-                        .measure = [](const TableView&) { return Query::Measure{}; },
-                        .render =
-                            [](const TableView&) {
-                              QueryResponse response;
-                              response.add("{}");
-                              return response;
-                            }});
 }
 
 }  // namespace sluice::broker

@@ -7,6 +7,8 @@
 #include <charconv>
 #include <cmath>
 
+#include "protocol/base/words.h"
+
 namespace sluice::broker {
 
 std::optional<Millis> parse_go_duration(std::string_view text) {
@@ -39,6 +41,14 @@ Result<std::optional<std::uint64_t>> number_parameter(const HttpRequest& request
   const auto read = std::from_chars(text->data(), text->data() + text->size(), number);
   if (read.ec == std::errc() && read.ptr == text->data() + text->size()) return number;
   return fail(Errc::invalid_argument, fmt::format("the parameter `{}` is a whole number from 0 to 2^64 - 1", name));
+}
+
+Result<std::optional<bool>> flag_parameter(const HttpRequest& request, std::string_view name) {
+  constexpr std::array<std::string_view, 7> kWords = {"0", "f", "false", "1", "t", "true", ""};
+  const auto text = request.parameter(name);
+  if (!text) return std::nullopt;
+  if (const auto* const word = find_word(kWords, *text); word != kWords.end()) return word - kWords.begin() >= 3;
+  return fail(Errc::invalid_argument, fmt::format("the parameter `{}` is true or false", name));
 }
 
 Result<Blocking> blocking_of(const HttpRequest& request) {

@@ -15,6 +15,9 @@ std::optional<Millis> parse_go_duration(std::string_view text);
 /// Reads a parameter that is a whole number. nullopt: it is absent. Errors: invalid_argument.
 Result<std::optional<std::uint64_t>> number_parameter(const HttpRequest& request, std::string_view name);
 
+/// Reads a parameter that is true or false. `?name` alone is true. nullopt: it is absent. Errors: invalid_argument.
+Result<std::optional<bool>> flag_parameter(const HttpRequest& request, std::string_view name);
+
 /// The wish to wait until a response changes.
 struct Blocking {
   static constexpr Millis kUsualWait = std::chrono::minutes(5), kMostWait = std::chrono::minutes(10);

@@ -21,6 +21,16 @@ struct Route {
   bool has_path(std::string_view asked) const { return path.ends_with('/') ? asked.starts_with(path) : asked == path; }
 };
 
+/// Debian's python3-consul makes these changes with GET. A web page can send a GET without an Origin, as for an image.
+template <void (*Handler)(PlatformCall&)>
+void for_old_clients(PlatformCall& call) {
+  if (call.request.method == "GET" && !is_of_browser(call.request)) return Handler(call);
+  HttpReply reply = http_error(405, "this path takes PUT");
+  reply.headers = "Allow: PUT\r\n";
+  call.done(std::move(reply));
+}
+
+/// The first row that matches counts.
 constexpr std::array kRoutes = {
     Route{"GET", "/v1/kv/", "kv", get_kv},
     Route{"PUT", "/v1/kv/", "kv", put_kv},
@@ -30,6 +40,28 @@ constexpr std::array kRoutes = {
     Route{"GET", "/v1/status/peers", "status", get_peers},
     Route{"GET", "/v1/catalog/datacenters", "catalog", get_datacenters},
     Route{"GET", "/v1/catalog/services", "catalog", get_services},
+    Route{"PUT", "/v1/agent/service/register", "agent", put_register},
+    Route{"PUT", "/v1/agent/service/deregister/", "agent", put_deregister},
+    Route{"PUT", "/v1/agent/service/maintenance/", "agent", put_maintenance},
+    Route{"PUT", "/v1/agent/check/pass/", "agent", put_check_pass},
+    Route{"PUT", "/v1/agent/check/warn/", "agent", put_check_warn},
+    Route{"PUT", "/v1/agent/check/fail/", "agent", put_check_fail},
+    Route{"PUT", "/v1/agent/check/update/", "agent", put_check_update},
+    Route{"GET", "/v1/agent/service/deregister/", "agent", for_old_clients<put_deregister>},
+    Route{"GET", "/v1/agent/check/pass/", "agent", for_old_clients<put_check_pass>},
+    Route{"GET", "/v1/agent/check/warn/", "agent", for_old_clients<put_check_warn>},
+    Route{"GET", "/v1/agent/check/fail/", "agent", for_old_clients<put_check_fail>},
+    Route{"GET", "/v1/agent/service/", "agent", get_agent_service},
+    Route{"GET", "/v1/agent/services", "agent", get_agent_services},
+    Route{"GET", "/v1/agent/checks", "agent", get_agent_checks},
+    Route{"GET", "/v1/catalog/service/", "catalog", get_catalog_service},
+    Route{"GET", "/v1/catalog/nodes", "catalog", get_nodes},
+    Route{"GET", "/v1/catalog/node/", "catalog", get_catalog_node},
+    Route{"GET", "/v1/health/service/", "health", get_health_service},
+    Route{"GET", "/v1/health/checks/", "health", get_health_checks},
+    Route{"GET", "/v1/health/state/", "health", get_health_state},
+    Route{"GET", "/v1/health/node/", "health", get_health_node},
+    Route{"GET", "/prometheus/sd", "prometheus", get_prometheus_targets},
     Route{"GET", "/spring/", "spring", get_spring_config},
 };
 
@@ -39,7 +71,8 @@ constexpr std::array<std::string_view, 4> kUnsupportedParameters = {"filter", "n
 HttpReply refusal_of_path(const HttpRequest& request, std::string_view path) {
   std::string allowed;
   for (const Route& route : kRoutes)
-    if (route.has_path(path)) allowed += fmt::format("{}{}", allowed.empty() ? "" : ", ", route.method);
+    if (route.has_path(path) && allowed.find(route.method) == std::string::npos)
+      allowed += fmt::format("{}{}", allowed.empty() ? "" : ", ", route.method);
   if (!allowed.empty()) {
     HttpReply reply = http_error(405, fmt::format("this path takes {}, and not {}", allowed, request.method));
     reply.headers = fmt::format("Allow: {}\r\n", allowed);
@@ -47,10 +80,11 @@ HttpReply refusal_of_path(const HttpRequest& request, std::string_view path) {
   }
   if (path.starts_with("/v1/"))
     return http_error(400,
-                      "Sluice does not support this call of Consul's API. It has the key/value store, without "
-                      "locks and transactions, and no service registry");
+                      "Sluice does not support this call of Consul's API. It has the key/value store, and "
+                      "services with their checks. It has no locks, transactions, prepared queries or mesh");
   return http_error(404,
-                    "this is Sluice. It serves /v1/kv/KEY and /spring/NAME/PROFILES here, and /metrics at the "
+                    "this is Sluice. It serves /v1/kv/KEY, /v1/health/service/NAME, /prometheus/sd and "
+                    "/spring/NAME/PROFILES here, and /metrics at the "
                     "address of the setting metrics.listen");
 }
 
@@ -95,7 +129,8 @@ void PlatformServer::handle(const HttpRequest& request, HttpDone done) {
   const std::string_view method = request.method == "HEAD" ? "GET" : std::string_view(request.method);
   const auto* const route =
       std::ranges::find_if(kRoutes, [&](const Route& one) { return one.method == method && one.has_path(path); });
-  done = counted(route == kRoutes.end() ? "other" : route->api, !request.parameter("index"), std::move(done));
+  done = counted(route == kRoutes.end() ? "other" : route->api,
+                 !request.parameter("index") && !request.parameter("hash"), std::move(done));
   if (auto refusal = refusal_of_page(request, names_)) return done(std::move(*refusal));
   if (route == kRoutes.end()) return done(refusal_of_path(request, path));
   for (const std::string_view name : kUnsupportedParameters)

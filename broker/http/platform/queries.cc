@@ -33,9 +33,9 @@ class Queries::Group : public std::enable_shared_from_this<Group> {
   Group(Queries& owner, const CallerPtr& caller, Query query)
       : memory_(owner.memory_),
         groups_(owner.groups_),
-        view_(owner.views_.config(caller)),
+        view_(owner.views_.table(caller, query.table)),
         query_(std::move(query)),
-        watch_(owner.views_.watch_config(caller, query_.prefix, [this] { changed(); })) {}
+        watch_(owner.views_.watch(caller, query_.table, query_.prefix, [this] { changed(); })) {}
   Group(const Group&) = delete;
   Group& operator=(const Group&) = delete;
   ~Group() { groups_->erase(query_.id); }

@@ -25,7 +25,7 @@ namespace sluice::broker {
 struct QueryResponse {
   int status = 200;
   std::string_view content_type = kJsonType;
-  std::string_view headers = {};
+  std::string headers = {};
   std::vector<std::string> pieces = {};
   std::size_t bytes = 0;
 
@@ -38,9 +38,10 @@ struct Query {
     std::size_t bytes = 0;  ///< of the response, roughly
   };
   std::string id;      ///< queries with the same id have the same response
-  std::string prefix;  ///< only keys of `_config` that begin with it can change the response
+  std::string prefix;  ///< only keys that begin with it can change the response
   std::function<Measure(const TableView&)> measure;
   std::function<QueryResponse(const TableView&)> render;
+  std::string_view table = kConfigTable;
 };
 
 /// The fields that Consul's clients expect in the response to every read.

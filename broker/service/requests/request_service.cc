@@ -58,6 +58,7 @@ void RequestService::request(RequestCall call, UniqueFunction<void(Result<Reques
   pending.delivered = std::move(call.delivered);
   pending.deadline = context_.clock.steady() + call.timeout;
   pending.bytes = bytes;
+  if (!routes_.empty()) choose_first_part(pending, call);
   bytes_ += bytes;
   deadlines_.add(pending.deadline, id);
   pending_.insert({id, std::move(pending)});
@@ -71,11 +72,13 @@ void RequestService::try_next(std::uint64_t id, RequestCall call) {
     Pending& pending = found.value();
     const auto shard = choose(pending, call.subject);
     if (!shard) {
+      if (choose_next_part(pending)) continue;
       const Error error = error_of(pending.refused.value_or(What::no_responders), call.subject);
       return finish(id, fail(error));
     }
     pending.tried.set(shard->value);
-    RoutedCall routed{context_.id, id, pending.deadline, std::move(call), static_cast<bool>(pending.delivered)};
+    RoutedCall routed{context_.id, id, pending.deadline, std::move(call), static_cast<bool>(pending.delivered),
+                      pending.part};
     if (*shard != context_.id) {
       return context_.post_to<RequestService>(
           *shard, [routed = std::move(routed)](RequestService& there) mutable { there.take_call(std::move(routed)); });
@@ -85,6 +88,49 @@ void RequestService::try_next(std::uint64_t id, RequestCall call) {
     note_refusal(pending, refusal->what);
     call = std::move(refusal->call);
   }
+}
+
+void RequestService::choose_first_part(Pending& pending, const RequestCall& call) {
+  const auto route = routes_.find(service_of_subject(call.subject));
+  if (route == routes_.end()) return;
+  pending.point = call.key.empty() ? context_.random.next() : point_of(call.key);
+  if (const auto nth = choose_part(*route->second, pending.point)) pending.part = {route->second, *nth};
+}
+
+bool RequestService::choose_next_part(Pending& pending) {
+  if (!pending.part.split || pending.refused.value_or(What::no_responders) != What::no_responders) return false;
+  if (pending.empty_parts.none()) ++context_.stats.split_fallbacks;
+  const auto nth = choose_part(*pending.part.split, pending.point, pending.empty_parts.set(pending.part.nth));
+  pending.part = nth ? ChosenPart{pending.part.split, *nth} : ChosenPart{};
+  pending.tried.reset();
+  return true;
+}
+
+void RequestService::take_route(const std::string& service, const SplitPtr& split) {
+  if (split)
+    routes_[service] = split;
+  else
+    routes_.erase(service);
+}
+
+void RequestService::list_servers(const std::string& service, UniqueFunction<void(std::vector<ServerInfo>)> done) {
+  struct Listing {
+    std::uint32_t shards;
+    UniqueFunction<void(std::vector<ServerInfo>)> done;
+    std::vector<ServerInfo> servers = {};
+  };
+  auto listing = std::make_shared<Listing>(Listing{context_.shard_count, std::move(done)});
+  for (std::uint32_t shard = 0; shard < context_.shard_count; ++shard)
+    context_.post_to<RequestService>(
+        ShardId(shard), [listing = listing, service, self = context_.id](RequestService& there) mutable {
+          there.context_.post(self,
+                              [listing = std::move(listing), found = there.responders_.list(service)](ServiceContext&) {
+                                for (const ServerInfo& server : found)
+                                  if (listing->servers.size() < kMostListedServers) listing->servers.push_back(server);
+                                if (--listing->shards == 0)
+                                  std::exchange(listing->done, nullptr)(std::move(listing->servers));
+                              });
+        });
 }
 
 std::optional<ShardId> RequestService::choose(const Pending& pending, const std::string& subject) {

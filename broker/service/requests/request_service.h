@@ -6,6 +6,8 @@
 // with the most room gets the request, and this shard wins a tie. If the chosen shard has no
 // room after all, the request comes back and the next one is asked. Nothing is posted within a
 // shard: a request reaches its responder, and a reply the caller, in the call that brought it.
+// If the service has a split, the request chooses a part first. If no shard has a server of that part, it chooses among
+// the other parts, and at last among all servers.
 // Invariants: each request has exactly one outcome, at its deadline at the latest. Requests and their bytes are
 // bounded. The bytes of a large request count until a responder has it. Owner: ShardServices. Thread: the shard's.
 #pragma once
@@ -30,7 +32,13 @@ class RequestService {
 
   /// See BrokerApi::request().
   void request(RequestCall call, UniqueFunction<void(Result<RequestReply>)> done);
-  std::unique_ptr<Responder> connect(ResponderSink& sink) { return responders_.connect(sink); }
+  std::unique_ptr<Responder> connect(CallerPtr caller, ResponderSink& sink) {
+    return responders_.connect(std::move(caller), sink);
+  }
+  /// See BrokerApi::list_servers().
+  void list_servers(const std::string& service, UniqueFunction<void(std::vector<ServerInfo>)> done);
+  /// The message of RegistryService. nullptr: the service has no split.
+  void take_route(const std::string& service, const SplitPtr& split);
 
   // From the services of other shards.
   void take_call(RoutedCall call);
@@ -51,6 +59,9 @@ class RequestService {
     std::size_t bytes = 0;
     std::bitset<kMostShards> tried;
     std::optional<RequestOutcome::What> refused;  ///< the reason of the shards that were tried
+    ChosenPart part;
+    SplitParts empty_parts;
+    std::uint64_t point = 0;  ///< for choose_part()
   };
   struct Remote {
     ShardId shard;
@@ -59,6 +70,9 @@ class RequestService {
 
   /// Passes the call to the next shard. `call` is moved from.
   void try_next(std::uint64_t id, RequestCall call);
+  void choose_first_part(Pending& pending, const RequestCall& call);
+  /// The request's part has no server. Returns false if there is nothing else to try.
+  bool choose_next_part(Pending& pending);
   /// The shard to try next; nullopt: all were tried.
   std::optional<ShardId> choose(const Pending& pending, const std::string& subject);
   static void note_refusal(Pending& pending, RequestOutcome::What what);
@@ -71,6 +85,7 @@ class RequestService {
   std::uint64_t next_id_ = 1;
   std::size_t bytes_ = 0;
   tsl::robin_map<std::string, std::vector<Remote>> elsewhere_;
+  tsl::robin_map<std::string, SplitPtr> routes_;  ///< by service
   DeadlineQueue<std::uint64_t> deadlines_;
   Responders responders_;
 };

@@ -12,7 +12,8 @@ constexpr std::size_t kCompared = 16;  ///< servings with room that are compared
 
 class Responders::Connected final : public Responder {
  public:
-  Connected(Responders& all, std::uint64_t id, ResponderSink& sink) : all_(all), id_(id), sink_(sink) {}
+  Connected(Responders& all, std::uint64_t id, CallerPtr caller, ResponderSink& sink)
+      : all_(all), id_(id), caller_(std::move(caller)), sink_(sink) {}
   ~Connected() override {
     all_.responders_.erase(id_);
     for (auto& [service, serving] : std::exchange(services_, {})) all_.remove(serving);
@@ -73,6 +74,7 @@ class Responders::Connected final : public Responder {
 
   std::size_t under_way() const override { return under_way_.size(); }
 
+  const Caller& caller() const { return *caller_; }
   ResponderSink& sink() { return sink_; }
   void invoke(const ServingPtr& serving, RoutedCall routed) {
     const std::uint64_t token = next_token_++;
@@ -95,6 +97,7 @@ class Responders::Connected final : public Responder {
  private:
   Responders& all_;
   const std::uint64_t id_;
+  const CallerPtr caller_;
   ResponderSink& sink_;
   tsl::robin_map<std::uint32_t, ServingPtr> services_;
   tsl::robin_map<std::uint64_t, UnderWay> under_way_;
@@ -114,9 +117,9 @@ Responders::Responders(ServiceContext& context, Events events)
 
 Responders::~Responders() = default;
 
-std::unique_ptr<Responder> Responders::connect(ResponderSink& sink) {
+std::unique_ptr<Responder> Responders::connect(CallerPtr caller, ResponderSink& sink) {
   const std::uint64_t id = next_responder_++;
-  auto responder = std::make_unique<Connected>(*this, id, sink);
+  auto responder = std::make_unique<Connected>(*this, id, std::move(caller), sink);
   responders_[id] = responder.get();
   return responder;
 }
@@ -134,6 +137,7 @@ Result<void> Responders::add(const ServingPtr& serving, UniqueFunction<void()> t
   }
   ++servings_;
   Subject& subject = subjects_[serving->subject];
+  if (subject.servings.empty()) subject.service = service_of_subject(serving->subject);
   serving->of = &subject;
   subject.servings.push_back(serving);
   subject.room += serving->room();
@@ -171,7 +175,7 @@ std::optional<RequestOutcome> Responders::take(RoutedCall routed) {
   if (const auto found = subjects_.find(routed.call.subject); found != subjects_.end()) {
     Subject& subject = found->second;
     refusal.room = subject.room;
-    if (const ServingPtr chosen = choose(subject, routed.call.bytes(), refusal.what)) {
+    if (const ServingPtr chosen = choose(subject, routed, refusal.what)) {
       ++chosen->in_flight;
       --subject.room;
       chosen->responder->invoke(chosen, std::move(routed));
@@ -182,14 +186,37 @@ std::optional<RequestOutcome> Responders::take(RoutedCall routed) {
   return refusal;
 }
 
-Responders::ServingPtr Responders::choose(Subject& subject, std::size_t bytes, RequestOutcome::What& why) {
+std::vector<ServerInfo> Responders::list(const std::string& service) const {
+  std::vector<ServerInfo> servers;
+  for (const auto& [name, subject] : subjects_) {
+    if (!service.empty() && subject.service != service) continue;
+    for (const ServingPtr& serving : subject.servings) {
+      if (servers.size() == kMostListedServers) return servers;
+      const Caller& caller = serving->responder->caller();
+      const bool registered = serving->responder->sink().standing(subject.service) != nullptr;
+      servers.push_back({name, caller.client_id, caller.address, registered});
+    }
+  }
+  return servers;
+}
+
+bool Responders::may_have(const Serving& serving, const RoutedCall& routed) {
+  const ServerStanding* const standing = serving.responder->sink().standing(serving.of->service);
+  if (standing != nullptr && !standing->available) return false;
+  const std::string_view version = standing != nullptr ? standing->version : std::string_view();
+  return (routed.call.versions.empty() || has_version(routed.call.versions, version)) &&
+         (!routed.part.split || part_of(*routed.part.split, version) == routed.part.nth);
+}
+
+Responders::ServingPtr Responders::choose(Subject& subject, const RoutedCall& routed, RequestOutcome::What& why) {
+  const std::size_t bytes = routed.call.bytes();
   ServingPtr best;
   std::size_t compared = 0;
   bool any_busy = false, any_small = false;
   const std::size_t count = subject.servings.size();
   for (std::size_t nth = 0; nth < count && compared < kCompared; ++nth) {
     const ServingPtr& serving = subject.servings[(subject.next + nth) % count];
-    if (!serving->open) continue;
+    if (!serving->open || !may_have(*serving, routed)) continue;
     if (serving->room() <= 0) {
       any_busy = true;
       if (subject.room <= 0) break;

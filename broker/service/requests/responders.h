@@ -2,7 +2,9 @@
 //
 // A request goes to the least loaded of the connections that serve its subject and can take it. If there
 // are many, it goes to the least loaded of the next few in turn. Its place is free again when it is
-// answered or its time is over. Invariants: no connection has more requests than the limit that it named.
+// answered or its time is over. A connection that has registered for the subject's service gets requests only while its
+// instance is up, and only those for its version.
+// Invariants: no connection has more requests than the limit that it named.
 // Each accepted request has one outcome: a reply, or the end of its responder. If its time is over first,
 // it has none, because the caller knows the same deadline. Owner: RequestService. Thread: the shard's.
 #pragma once
@@ -18,8 +20,17 @@
 #include "broker/api/request_api.h"
 #include "broker/service/requests/deadline_queue.h"
 #include "broker/service/service_context.h"
+#include "protocol/base/route_choice.h"
 
 namespace sluice::broker {
+
+using SplitPtr = std::shared_ptr<const Split>;
+
+/// The part of its service's split that a request goes to.
+struct ChosenPart {
+  SplitPtr split = {};  ///< nullptr: any server may have the request
+  std::size_t nth = 0;
+};
 
 /// A request on its way to a shard where its subject is served.
 struct RoutedCall {
@@ -28,6 +39,7 @@ struct RoutedCall {
   SteadyTime deadline{0};
   RequestCall call;
   bool tell_delivered = false;  ///< its origin waits for the news that it was accepted
+  ChosenPart part = {};
 };
 
 /// The outcome of a routed call.
@@ -57,12 +69,14 @@ class Responders {
   Responders(ServiceContext& context, Events events);
   ~Responders();
 
-  std::unique_ptr<Responder> connect(ResponderSink& sink);
+  std::unique_ptr<Responder> connect(CallerPtr caller, ResponderSink& sink);
   /// The room of a subject here; nullopt: nobody serves it here.
   std::optional<std::int64_t> room(const std::string& subject) const;
   /// Gives the call to a connection. nullopt: a connection has it, or has answered it already,
   /// or its time is over. Otherwise returns the reason for the refusal, with the call.
   std::optional<RequestOutcome> take(RoutedCall routed);
+  /// The servers of a service in lower case, or of all services.
+  std::vector<ServerInfo> list(const std::string& service) const;
   std::size_t count() const { return servings_; }
 
  private:
@@ -80,6 +94,7 @@ class Responders {
   };
   using ServingPtr = std::shared_ptr<Serving>;
   struct Subject {
+    std::string service;
     std::vector<ServingPtr> servings;
     std::int64_t room = 0;  ///< the sum of all servings
     std::size_t next = 0;   ///< where the next search begins
@@ -99,7 +114,8 @@ class Responders {
   void tell(const std::string& subject, UniqueFunction<void()> told);
   /// A request of this serving is over.
   void leave(Serving& serving);
-  ServingPtr choose(Subject& subject, std::size_t bytes, RequestOutcome::What& why);
+  static bool may_have(const Serving& serving, const RoutedCall& routed);
+  ServingPtr choose(Subject& subject, const RoutedCall& routed, RequestOutcome::What& why);
 
   ServiceContext& context_;
   Events events_;

@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "broker/service/registry/registry_service.h"
 #include "broker/service/tables/row_checks.h"
 #include "broker/service/tables/row_service.h"
 
@@ -15,16 +16,31 @@ void PlatformService::write(const Caller& caller, WriteRowsRequest request, Writ
   const bool validate_only = request.validate_only;
   auto command = command_of(caller, std::move(request));
   if (!command) return done(fail(command.error()));
+  if (auto room = check_route_count(*command); !room) return done(fail(room.error()));
   if (validate_only) return done(validate(*command));
-  waiting_.push_back({std::move(*command), std::move(done)});
+  submit(std::move(*command), std::move(done));
+}
+
+void PlatformService::submit(WriteTableCommand command, Written done) {
+  waiting_.push_back({std::move(command), std::move(done)});
   send_writes();
 }
 
+Result<void> PlatformService::check_route_count(const WriteTableCommand& command) const {
+  if (command.table != kDiscoveryTable) return {};
+  const auto added = static_cast<std::size_t>(std::ranges::count_if(command.writes, [this](const TableWrite& write) {
+    return write.value && registry_.table().find(write.key) == nullptr;
+  }));
+  if (added == 0 || registry_.route_count() + added <= kMostRoutes) return {};
+  return fail(Errc::limit_reached, fmt::format("{} services may have a route: clear some first", kMostRoutes));
+}
+
 Result<std::uint64_t> PlatformService::validate(const WriteTableCommand& command) const {
+  const TableView& view = named(command.table).view;
   for (const TableWrite& write : command.writes)
-    if (auto expected = check_expectation(command.table, write, config_.find(write.key)); !expected)
+    if (auto expected = check_expectation(command.table, write, view.find(write.key)); !expected)
       return fail(expected.error());
-  return config_.revision();
+  return view.revision();
 }
 
 void PlatformService::send_writes() {
@@ -36,24 +52,28 @@ void PlatformService::send_writes() {
   }
 }
 
-void PlatformService::take(const std::optional<TableChanges>& changes, std::vector<WriteOutcome> outcomes) {
-  if (changes) {
-    const std::uint64_t before = config_.revision();
-    config_.take(*changes);
-    tell_change(*changes, before);
-  }
-  for (WriteOutcome& outcome : outcomes) in_flight_.extract(outcome.number).mapped()(std::move(outcome.revision));
+void PlatformService::take(TableNews news) {
+  for (std::size_t table = 0; table < tables_.size(); ++table)
+    if (const auto& changes = news.changes[table]) take_changes(tables_[table], *changes, news.committed_at);
+  for (WriteOutcome& outcome : news.outcomes) in_flight_.extract(outcome.number).mapped()(std::move(outcome.revision));
   send_writes();
 }
 
-void PlatformService::tell_change(const TableChanges& changes, std::uint64_t revision_before) {
+void PlatformService::take_changes(Table& table, const TableChanges& changes, SteadyTime committed_at) {
+  if (&table == &named(kDiscoveryTable)) {
+    auto& service = context_.service<RegistryService>();
+    registry_.take(changes, [&](const Row& row, const Instance* instance) { service.take_instance(row, instance); });
+    service.take_routes(changes);
+  }
+  const std::uint64_t revision_before = table.view.revision();
+  table.view.take(changes);
   const auto key_of = [](const RowPtr& row) -> std::string_view { return row->key; };
-  for (const ReaderId& id : read_prefixes_.watchers_of(changes.rows, key_of)) {
+  for (const ReaderId& id : table.read_prefixes.watchers_of(changes.rows, key_of)) {
     Reader& reader = readers_.at(id);
     if (std::exchange(reader.synced, false)) reader.cursor.skip_to(revision_before);
-    serve(id, reader);
+    serve(id, reader, committed_at);
   }
-  for (const std::uint64_t number : watched_prefixes_.watchers_of(changes.rows, key_of))
+  for (const std::uint64_t number : table.watched_prefixes.watchers_of(changes.rows, key_of))
     if (const auto found = watches_.find(number); found != watches_.end()) {
       const auto changed = found->second;  // it may end its own watch
       (*changed)();
@@ -65,14 +85,17 @@ void PlatformService::tell_change(const TableChanges& changes, std::uint64_t rev
 void PlatformService::open(ReaderId id, ReadRowsRequest request) {
   if (auto sound = check_read(request); !sound) return send_page(id, fail(sound.error()));
   RowCursor cursor(std::move(request.prefixes), request.revision);
+  Table& table = named(request.table);
   if (request.follow) {
+    std::size_t followed = cursor.prefixes().size();
+    for (const Table& one : tables_) followed += one.read_prefixes.size();
     const std::size_t most = context_.options.max_followed_prefixes;
-    if (read_prefixes_.size() + cursor.prefixes().size() > most)
+    if (followed > most)
       return send_page(id, fail(Errc::limit_reached,
                                 fmt::format("the clients of a node may follow {} prefixes, a fixed limit", most)));
-    for (const std::string& prefix : cursor.prefixes()) read_prefixes_.add(prefix, id);
+    for (const std::string& prefix : cursor.prefixes()) table.read_prefixes.add(prefix, id);
   }
-  serve(id, readers_.emplace(id, Reader{std::move(cursor), request.page_bytes, request.follow}).first->second);
+  serve(id, readers_.emplace(id, Reader{&table, std::move(cursor), request.page_bytes, request.follow}).first->second);
 }
 
 void PlatformService::more(ReaderId id) {
@@ -86,13 +109,17 @@ void PlatformService::close(ReaderId id) {
   const auto found = readers_.find(id);
   if (found == readers_.end()) return;
   if (found->second.follow)
-    for (const std::string& prefix : found->second.cursor.prefixes()) read_prefixes_.remove(prefix, id);
+    for (const std::string& prefix : found->second.cursor.prefixes())
+      found->second.table->read_prefixes.remove(prefix, id);
   readers_.erase(found);
 }
 
-void PlatformService::serve(ReaderId id, Reader& reader) {
+void PlatformService::serve(ReaderId id, Reader& reader, std::optional<SteadyTime> committed_at) {
   if (!reader.asks || reader.synced) return;
-  RowPage page = reader.cursor.next(config_, reader.page_bytes);
+  RowPage page = reader.cursor.next(reader.table->view, reader.page_bytes);
+  page.committed_at = committed_at;
+  if (reader.table == &named(kDiscoveryTable))
+    for (const RowPtr& row : page.rows) page.instances.push_back(registry_.instance(*row));
   reader.asks = false;
   reader.synced = page.synced;
   send_page(id, std::move(page));
@@ -106,15 +133,21 @@ void PlatformService::send_page(ReaderId id, Result<RowPage> page) {
 
 // ---- Watches ----
 
-TableViews::Watch PlatformService::watch_config(const CallerPtr&, std::string prefix, UniqueFunction<void()> changed) {
+TableViews::Watch PlatformService::watch(const CallerPtr&, std::string_view table, std::string prefix,
+                                         UniqueFunction<void()> changed) {
   const std::uint64_t number = ++last_number_;
   watches_.emplace(number, std::make_shared<UniqueFunction<void()>>(std::move(changed)));
-  watched_prefixes_.add(prefix, number);
-  return {this, [this, alive = std::weak_ptr(alive_), prefix = std::move(prefix), number](const void*) {
+  PrefixIndex<std::uint64_t>& watched = named(table).watched_prefixes;
+  watched.add(prefix, number);
+  return {this, [this, &watched, alive = std::weak_ptr(alive_), prefix = std::move(prefix), number](const void*) {
             if (alive.expired()) return;
-            watched_prefixes_.remove(prefix, number);
+            watched.remove(prefix, number);
             watches_.erase(number);
           }};
+}
+
+std::string_view PlatformService::check_output(const Row& instance, std::size_t nth) const {
+  return context_.service<RegistryService>().leases().output(instance.key, nth);
 }
 
 }  // namespace sluice::broker

@@ -33,14 +33,24 @@ class PlatformService final : public TableViews {
   void more(ReaderId id);
   void close(ReaderId id);
   /// The message of TableHome.
-  void take(const std::optional<TableChanges>& changes, std::vector<WriteOutcome> outcomes);
+  void take(TableNews news);
+  /// Submits a write that the node has made itself.
+  void submit(WriteTableCommand command, Written done);
 
   // TableViews
-  const TableView& config(const CallerPtr&) const override { return config_; }
-  Watch watch_config(const CallerPtr&, std::string prefix, UniqueFunction<void()> changed) override;
+  const TableView& table(const CallerPtr&, std::string_view name) const override { return named(name).view; }
+  Watch watch(const CallerPtr&, std::string_view table, std::string prefix, UniqueFunction<void()> changed) override;
+  const RegistryView& registry(const CallerPtr&) const override { return registry_; }
+  std::string_view check_output(const Row& instance, std::size_t nth) const override;
 
  private:
+  struct Table {
+    TableView view;
+    PrefixIndex<ReaderId> read_prefixes;
+    PrefixIndex<std::uint64_t> watched_prefixes;
+  };
   struct Reader {
+    Table* table = nullptr;
     RowCursor cursor;
     std::size_t page_bytes = 0;
     bool follow = false;
@@ -52,18 +62,20 @@ class PlatformService final : public TableViews {
     Written done;
   };
 
+  Table& named(std::string_view name) { return tables_[platform_table_number(name)]; }
+  const Table& named(std::string_view name) const { return tables_[platform_table_number(name)]; }
+  Result<void> check_route_count(const WriteTableCommand& command) const;
   Result<std::uint64_t> validate(const WriteTableCommand& command) const;
   void send_writes();
-  void serve(ReaderId id, Reader& reader);
+  void serve(ReaderId id, Reader& reader, std::optional<SteadyTime> committed_at = {});
   void send_page(ReaderId id, Result<RowPage> page);
-  void tell_change(const TableChanges& changes, std::uint64_t revision_before);
+  void take_changes(Table& table, const TableChanges& changes, SteadyTime committed_at);
 
   ServiceContext& context_;
-  TableView config_;
+  std::array<Table, kPlatformTables.size()> tables_;
+  RegistryView registry_{named(kDiscoveryTable).view};
   std::map<ReaderId, Reader> readers_;
-  PrefixIndex<ReaderId> read_prefixes_;
   std::unordered_map<std::uint64_t, std::shared_ptr<UniqueFunction<void()>>> watches_;
-  PrefixIndex<std::uint64_t> watched_prefixes_;
   std::deque<Write> waiting_;
   std::unordered_map<std::uint64_t, Written> in_flight_;
   std::uint64_t last_number_ = 0;  ///< of writes and watches

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "broker/core/registry/instance_json.h"
 #include "protocol/base/utf8.h"
 
 namespace sluice::broker {
@@ -15,16 +16,15 @@ constexpr std::size_t kRowFramingBytes = 64;         ///< in an entry, at most
 
 Result<void> check_table(std::string_view table) {
   if (is_platform_table(table)) return {};
-  return fail(Errc::not_found, fmt::format("there is no such table for clients; there is {}", kConfigTable));
+  return fail(Errc::not_found,
+              fmt::format("there is no such table for clients; there are {} and {}", kConfigTable, kDiscoveryTable));
 }
 
 Result<void> check_row(const RowChange& row) {
-  const auto is_control = [](char c) { return static_cast<unsigned char>(c) < ' ' || c == 0x7f; };
   if (row.key.empty()) return fail(Errc::invalid_argument, "a key is empty");
   if (row.key.size() > kMostKeyBytes)
     return fail(Errc::too_large, fmt::format("a key has {} bytes, and may have {}", row.key.size(), kMostKeyBytes));
-  if (!is_utf8(row.key) || std::ranges::any_of(row.key, is_control))
-    return fail(Errc::invalid_argument, "a key has to be UTF-8 without control characters");
+  if (!is_printable(row.key)) return fail(Errc::invalid_argument, "a key has to be UTF-8 without control characters");
   if (row.key.starts_with('/')) return fail(Errc::invalid_argument, fmt::format("the key '{}' begins with /", row.key));
   if (row.key.starts_with(kOwnKeys))
     return fail(Errc::invalid_argument, fmt::format("keys below {} belong to the broker: choose another", kOwnKeys));
@@ -34,17 +34,24 @@ Result<void> check_row(const RowChange& row) {
   return {};
 }
 
-/// `10.0.0.7:51234` and `[::ffff:10.0.0.7]:51234` are both 10.0.0.7.
-std::string_view host_of(std::string_view address) {
-  address = address.substr(0, address.rfind(':'));
-  if (address.starts_with('[') && address.ends_with(']')) address = address.substr(1, address.size() - 2);
-  constexpr std::string_view kMapped = "::ffff:";
-  if (address.starts_with(kMapped) && address.find('.') != std::string_view::npos)
-    address.remove_prefix(kMapped.size());
-  return address;
+/// Instances change only through their registration.
+Result<void> check_route(const RowChange& row) {
+  const std::string_view service = std::string_view(row.key).substr(std::min(kRouteKeys.size(), row.key.size()));
+  if (row.key != route_key(service))
+    return fail(Errc::invalid_argument,
+                fmt::format("clients write only the keys route/SERVICE of {}, in lower case", kDiscoveryTable));
+  if (auto legal = check_service_name(service); !legal || !row.value) return legal;
+  return decode_split(*row.value).map([](const Split&) {});
 }
 
 }  // namespace
+
+RowAttributes attributes_of(const Caller& caller) {
+  RowAttributes attributes;
+  add_attribute(attributes, attribute::kBy, to_utf8(caller.client_id));
+  add_attribute(attributes, attribute::kFrom, caller.host());
+  return attributes;
+}
 
 Result<WriteTableCommand> command_of(const Caller& caller, WriteRowsRequest request) {
   if (auto known = check_table(request.table); !known) return fail(known.error());
@@ -59,13 +66,13 @@ Result<WriteTableCommand> command_of(const Caller& caller, WriteRowsRequest requ
   std::set<std::string_view> keys;
   for (const RowChange& row : request.rows) {
     if (auto sound = check_row(row); !sound) return fail(sound.error());
+    if (request.table == kDiscoveryTable)
+      if (auto sound = check_route(row); !sound) return fail(sound.error());
     if (!keys.insert(row.key).second)
       return fail(Errc::invalid_argument, fmt::format("the write names '{}' twice", row.key));
   }
-  RowAttributes shared;
-  add_attribute(shared, attribute::kBy, to_utf8(caller.client_id));
+  RowAttributes shared = attributes_of(caller);
   add_attribute(shared, attribute::kComment, request.comment);
-  add_attribute(shared, attribute::kFrom, host_of(caller.address));
   WriteTableCommand command{std::move(request.table), {}, true};
   std::size_t bytes = 0;
   for (RowChange& row : request.rows) {

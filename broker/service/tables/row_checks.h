@@ -6,7 +6,9 @@
 
 namespace sluice::broker {
 
-/// The rows get the caller's name and address as attributes. Errors: not_found, invalid_argument, too_large.
+/// The caller's name and address.
+RowAttributes attributes_of(const Caller& caller);
+/// The rows get the attributes of the caller. Errors: not_found, invalid_argument, too_large.
 Result<WriteTableCommand> command_of(const Caller& caller, WriteRowsRequest request);
 /// Errors: not_found, invalid_argument.
 Result<void> check_read(const ReadRowsRequest& request);

@@ -8,46 +8,58 @@
 
 namespace sluice::broker {
 
-const TableState* TableHome::config() const {
+const TableState* TableHome::stored(std::size_t table) const {
   const Replica* const replica = context_.shard == nullptr ? nullptr : context_.shard->replica(kControllerGroup);
-  return replica == nullptr ? nullptr : replica->table(kConfigTable);
+  return replica == nullptr ? nullptr : replica->table(kPlatformTables[table]);
 }
 
 void TableHome::start() {
-  if (const TableState* const table = config())
-    context_.post_to<PlatformService>(
-        context_.platform, [all = changes_of(*table)](PlatformService& platform) { platform.take(all, {}); });
+  for (std::size_t table = 0; table < kPlatformTables.size(); ++table)
+    if (stored(table) != nullptr) {
+      news_.changes[table] = changes_of(*stored(table));
+      flush_due_ = true;
+    }
+  flush();
 }
 
 // ---- Writes ----
 
 void TableHome::write(std::uint64_t number, WriteTableCommand command) {
-  if (waiting_.empty() && (prepared_ || config() != nullptr)) return submit(number, std::move(command));
-  waiting_.push_back({number, std::move(command)});
-  if (waiting_.size() > 1) return;
-  if (!context_.options.before_storing) return prepare();
-  context_.options.before_storing(StoredKind::platform, [this](const Result<void>& marked) {
-    if (!marked) return prepared(marked);
-    prepare();
+  const std::size_t table = platform_table_number(command.table);
+  std::deque<Waiting>& waiting = by_number_[table].waiting;
+  if (waiting.empty() && (by_number_[table].prepared || stored(table) != nullptr))
+    return submit(number, std::move(command));
+  waiting.push_back({number, std::move(command)});
+  if (waiting.size() == 1) mark(table, StoredKind::platform);
+}
+
+/// Some builds know the platform's tables except `_discovery`, so that table has a second mark.
+void TableHome::mark(std::size_t table, StoredKind kind) {
+  if (!context_.options.before_storing) return prepare(table);
+  context_.options.before_storing(kind, [this, table, kind](const Result<void>& marked) {
+    if (!marked) return prepared(table, marked);
+    if (kind == StoredKind::platform && kPlatformTables[table] == kDiscoveryTable)
+      return mark(table, StoredKind::discovery);
+    prepare(table);
   });
 }
 
-void TableHome::prepare() {
+void TableHome::prepare(std::size_t table) {
   tables_.update(
       kClusterTable,
-      [](const TableState& cluster) -> Result<std::vector<TableWrite>> {
+      [name = kPlatformTables[table]](const TableState& cluster) -> Result<std::vector<TableWrite>> {
         std::vector<TableWrite> writes;
-        const std::string key = topic_row_key(kConfigTable);
+        const std::string key = topic_row_key(name);
         if (cluster.find(key) == nullptr)
-          writes.push_back({key, encode_topic_row(table_feed_topic(kConfigTable, kControllerGroup)), {}});
+          writes.push_back({key, encode_topic_row(table_feed_topic(name, kControllerGroup)), {}});
         return writes;
       },
-      [this](const Result<std::uint64_t>& written) { prepared(written.map([](std::uint64_t) {})); });
+      [this, table](const Result<std::uint64_t>& written) { prepared(table, written.map([](std::uint64_t) {})); });
 }
 
-void TableHome::prepared(const Result<void>& result) {
-  prepared_ = result.has_value();
-  for (Waiting& one : std::exchange(waiting_, {})) {
+void TableHome::prepared(std::size_t table, const Result<void>& result) {
+  by_number_[table].prepared = result.has_value();
+  for (Waiting& one : std::exchange(by_number_[table].waiting, {})) {
     if (result)
       submit(one.number, std::move(one.command));
     else
@@ -58,10 +70,13 @@ void TableHome::prepared(const Result<void>& result) {
 void TableHome::submit(std::uint64_t number, WriteTableCommand command) {
   Replica* const replica = context_.shard->replica(kControllerGroup);
   if (replica == nullptr) return answer(number, fail(Errc::not_leader, "the tables are not served here"));
-  // The disk's reserve is for the changes that free space.
-  const auto has_value = [](const TableWrite& write) { return write.value.has_value(); };
-  if (context_.shard->disk_full() && std::ranges::any_of(command.writes, has_value))
-    return answer(number, fail(Errc::no_space, "the broker's disk is full; keys can be set once there is room"));
+  // The disk's reserve is for the changes that free space, and for the states of the instances that are there.
+  const auto needs_room = [&](const TableWrite& write) {
+    return write.value &&
+           (!write.key.starts_with(kInstanceKeys) || command.table != kDiscoveryTable || write.expected_revision == 0U);
+  };
+  if (context_.shard->disk_full() && std::ranges::any_of(command.writes, needs_room))
+    return answer(number, fail(Errc::no_space, "the broker's disk is full; try again once there is room"));
   replica->submit(std::move(command),
                   [this, number](Result<std::uint64_t> revision) { answer(number, std::move(revision)); });
 }
@@ -69,27 +84,29 @@ void TableHome::submit(std::uint64_t number, WriteTableCommand command) {
 // ---- To the platform's thread ----
 
 void TableHome::answer(std::uint64_t number, Result<std::uint64_t> revision) {
-  outcomes_.push_back({number, std::move(revision)});
+  news_.outcomes.push_back({number, std::move(revision)});
   flush_later();
 }
 
-void TableHome::row_changed(const std::string& key) {
-  changed_.insert(key);
+void TableHome::row_changed(std::string_view table, const std::string& key) {
+  by_number_[platform_table_number(table)].changed.insert(key);
   flush_later();
 }
 
 void TableHome::flush_later() {
   if (std::exchange(flush_due_, true)) return;
+  news_.committed_at = context_.clock.steady();
   context_.post_to<TableHome>(context_.id, [](TableHome& home) { home.flush(); });
 }
 
 void TableHome::flush() {
   if (!std::exchange(flush_due_, false)) return;
-  std::optional<TableChanges> changes;
-  if (!changed_.empty()) changes = changes_of(*config(), std::exchange(changed_, {}));
+  for (std::size_t table = 0; table < kPlatformTables.size(); ++table)
+    if (std::set<std::string>& changed = by_number_[table].changed; !changed.empty())
+      news_.changes[table] = changes_of(*stored(table), std::exchange(changed, {}));
   context_.post_to<PlatformService>(
-      context_.platform, [changes = std::move(changes), outcomes = std::exchange(outcomes_, {})](
-                             PlatformService& platform) mutable { platform.take(changes, std::move(outcomes)); });
+      context_.platform,
+      [news = std::exchange(news_, {})](PlatformService& platform) mutable { platform.take(std::move(news)); });
 }
 
 }  // namespace sluice::broker

@@ -6,6 +6,7 @@
 // Owner: ShardServices. Thread safety: the shard's thread.
 #pragma once
 
+#include <array>
 #include <deque>
 #include <set>
 #include <string>
@@ -20,6 +21,13 @@ struct WriteOutcome {
   Result<std::uint64_t> revision;
 };
 
+/// The message of one turn to the platform's thread.
+struct TableNews {
+  std::array<std::optional<TableChanges>, kPlatformTables.size()> changes = {};
+  std::vector<WriteOutcome> outcomes = {};
+  SteadyTime committed_at{0};
+};
+
 class TableHome {
  public:
   static constexpr ServiceName kName = ServiceName::table_home;
@@ -29,8 +37,8 @@ class TableHome {
   /// Sends the tables as the recovery has found them.
   void start();
   void write(std::uint64_t number, WriteTableCommand command);
-  /// A row of `_config` was applied.
-  void row_changed(const std::string& key);
+  /// A row of a platform table was applied.
+  void row_changed(std::string_view table, const std::string& key);
   /// Sends what is waiting for the end of the turn.
   void flush();
 
@@ -39,19 +47,23 @@ class TableHome {
     std::uint64_t number = 0;
     WriteTableCommand command;
   };
-  const TableState* config() const;
-  void prepare();
-  void prepared(const Result<void>& result);
+  struct Table {
+    std::deque<Waiting> waiting;  ///< while the first write is prepared
+    bool prepared = false;
+    std::set<std::string> changed;
+  };
+  const TableState* stored(std::size_t table) const;
+  void mark(std::size_t table, StoredKind kind);
+  void prepare(std::size_t table);
+  void prepared(std::size_t table, const Result<void>& result);
   void submit(std::uint64_t number, WriteTableCommand command);
   void answer(std::uint64_t number, Result<std::uint64_t> revision);
   void flush_later();
 
   ServiceContext& context_;
   TableClient& tables_;
-  std::deque<Waiting> waiting_;  ///< while the first write is prepared
-  bool prepared_ = false;
-  std::set<std::string> changed_;
-  std::vector<WriteOutcome> outcomes_;
+  std::array<Table, kPlatformTables.size()> by_number_;
+  TableNews news_;
   bool flush_due_ = false;
 };
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <sluice/config_types.h>
+#include <sluice/discovery_types.h>
 #include <sluice/pending.h>
 #include <sluice/record.h>
 
@@ -181,6 +182,7 @@ struct BrokerStatus {
 struct PlatformInfo {
   std::string environment = {};   ///< the profile of services that name none; empty = the node is too old to have one
   std::string http_address = {};  ///< HOST:PORT for clients of Consul and Spring; empty = they are not served
+  std::string dns_address = {};   ///< HOST:PORT for DNS queries about services; empty = they are not answered
 };
 
 /// Topics, offsets and nodes. Any node answers these requests. Copies are handles of one client.
@@ -237,7 +239,22 @@ class Admin {
   /// Errors: conflict, invalid_argument, too_large, limit_reached, no_space, connection_lost.
   Pending<std::uint64_t> write_config(std::vector<sluice_config::ConfigWrite> writes,
                                       sluice_config::ConfigWriteOptions options = {}, Timeout timeout = {}) const;
-  /// Returns the environment and the HTTP address of the connected node. Errors: as status().
+  /// Returns the instances and the route of a service (sluice/discovery.h), or those of all services. The calls for
+  /// discovery fail with `unsupported` if the node is of an earlier release.
+  Pending<sluice_discovery::Catalog> catalog(std::string service = {}, Timeout timeout = {}) const;
+  /// Registers a program that can't do it by itself, such as a database. It needs a host and a port, and has no check.
+  /// It stays until remove_instance(). Returns its key. Errors: invalid_argument, too_large, limit_reached, no_space.
+  Pending<std::string> register_instance(const sluice_discovery::RegisterOptions& options, Timeout timeout = {}) const;
+  /// Keeps new calls from an instance, or with `drain` false ends that. Errors: not_found.
+  Pending<void> drain_instance(std::string key, bool drain = true, std::string reason = {}, Timeout timeout = {}) const;
+  /// Removes an instance. A program that still runs does not register again. Errors: not_found.
+  Pending<void> remove_instance(std::string key, Timeout timeout = {}) const;
+  /// Divides the calls of a service among its versions. An empty split ends that. Errors: invalid_argument.
+  Pending<void> set_route(const std::string& service, const std::vector<sluice_discovery::RoutePart>& split,
+                          std::string comment = {}, Timeout timeout = {}) const;
+  /// Returns up to 1,000 connections that answer requests for a service, or for any.
+  Pending<std::vector<sluice_discovery::SubjectServer>> servers(std::string service = {}, Timeout timeout = {}) const;
+  /// Returns the environment and the HTTP and DNS addresses of the connected node. Errors: as status().
   Pending<PlatformInfo> platform(Timeout timeout = {}) const;
   /// Returns the nodes of the cluster.
   Pending<ClusterInfo> cluster(Timeout timeout = {}) const;

@@ -36,6 +36,10 @@ struct ClientOptions {
   /// Gets log lines for people, on the library's thread. Without a function, the library writes warnings and errors to
   /// standard error: ten lines at once at most, and then one a second. A function that does nothing makes it silent.
   std::function<void(LogLevel, std::string_view)> log = {};
+  /// A directory in which the library keeps the last configuration and instances that it has followed. If it has files
+  /// for these brokers, the program starts without a broker: connect() succeeds after a second at most, and config(),
+  /// service() and register_service() complete. The files can be read only by their owner. Empty = nothing is kept.
+  std::string cache_dir = {};
 };
 
 /// Counters since the client was made, and the present number of `connections`.
@@ -83,10 +87,18 @@ class Client {
   /// Errors: invalid_argument, limit_reached, unsupported (by a node of an earlier release).
   Pending<sluice_config::Config> config(std::string service, sluice_config::ConfigOptions options = {},
                                         std::chrono::milliseconds timeout = {}) const;
+  /// Registers this program as an instance of a service (sluice/discovery.h). Keep the Registration: its end
+  /// deregisters. The client's servers of the subjects NAME and NAME.METHOD get requests only while the instance is up.
+  /// Errors: invalid_argument, too_large, limit_reached, no_space, timed_out, unsupported (as above).
+  Pending<sluice_discovery::Registration> register_service(sluice_discovery::RegisterOptions options,
+                                                           std::chrono::milliseconds timeout = {}) const;
+  /// Follows the instances of a service from now on. Make one Service for each service and keep it. An empty name
+  /// follows all services, and can't pick().
+  sluice_discovery::Service service(std::string name) const;
 
   /// Returns the client's counters. It asks the library's thread, and therefore waits for a callback that is running.
   ClientStatistics statistics() const;
-  /// Closes services, producers and subscribers, and then the connections. Services accept no more requests, and may
+  /// Deregisters instances. Closes services, producers and subscribers, and then the connections. Services accept no more requests, and may
   /// still answer the ones that they have. Producers wait for outcomes. Both take no longer than `timeout` together.
   /// Returns the number of messages that were not delivered. Blocks, except within a callback: there it does not wait,
   /// and gives up all messages that have no outcome yet. Members of consumer groups then do not commit either.

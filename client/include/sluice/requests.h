@@ -20,6 +20,8 @@ struct Request {
   std::string subject = {};  ///< [a-zA-Z0-9._-]
   std::string body = {};
   std::vector<OwnedHeader> headers = {};
+  std::string versions = {};  ///< only for servers that have registered a version in this range, such as `1.5.*`
+  std::string key = {};       ///< requests with one key go to the same part of the service's split
 };
 
 /// The answer of a service.

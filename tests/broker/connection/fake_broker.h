@@ -9,6 +9,7 @@
 
 #include "broker/api/broker_api.h"
 #include "protocol/base/check.h"
+#include "tests/broker/connection/fake_registry.h"
 #include "tests/broker/connection/fake_rows.h"
 
 namespace sluice::broker {
@@ -122,6 +123,7 @@ class FakeBroker final : public BrokerApi {
   std::deque<Asked<std::optional<ProducerIdentity>, Result<ProducerIdentity>>> identities;
   FakeGroups fake_groups;
   FakeRows fake_rows;
+  FakeRegistry fake_registry;
   CallerPtr last_caller;
   Millis last_timeout{0};
 
@@ -194,6 +196,10 @@ class FakeBroker final : public BrokerApi {
   }
   GroupApi& groups() override { return fake_groups; }
   TableApi& rows() override { return fake_rows; }
+  RegistryApi& instances() override { return fake_registry; }
+  void list_servers(const CallerPtr&, std::string, UniqueFunction<void(std::vector<ServerInfo>)> done) override {
+    done({});
+  }
   const ClusterView& cluster(const CallerPtr&) const override { return view; }
   const std::string& cluster_id() const override { return cluster_id_; }
   NodeId self() const override { return node; }

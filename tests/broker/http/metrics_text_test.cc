@@ -108,6 +108,8 @@ TEST(MetricsText, IsTheGoldenOne) {
 TEST(MetricsText, EveryFamilyIsThereOnceWithHelpAndTypeAndUnitsLast) {
   NodeSnapshot node = sample_node(3);
   node.http.apis["kv"].requests[200] = 1;
+  node.registry.services = {{"orders"}};
+  node.dns[{"A", "NOERROR"}] = 1;
   std::istringstream lines(whole_text(node, kProcess));
   std::set<std::string> families;
   std::string line, name, type;

@@ -17,24 +17,27 @@ using namespace std::chrono_literals;
 
 /// A view that the test writes to.
 struct WrittenViews final : TableViews {
-  const TableView& config(const CallerPtr&) const override { return view; }
-  Watch watch_config(const CallerPtr&, std::string prefix, UniqueFunction<void()> changed) override {
-    auto watch = std::make_shared<UniqueFunction<void()>>(std::move(changed));
-    watches.emplace_back(std::move(prefix), watch);
-    return watch;
+  const TableView& table(const CallerPtr&, std::string_view) const override { return view; }
+  const RegistryView& registry(const CallerPtr&) const override { return instances; }
+  std::string_view check_output(const Row&, std::size_t) const override { return {}; }
+  Watch watch(const CallerPtr&, std::string_view, std::string prefix, UniqueFunction<void()> changed) override {
+    auto kept = std::make_shared<UniqueFunction<void()>>(std::move(changed));
+    watches.emplace_back(std::move(prefix), kept);
+    return kept;
   }
   void put(const std::string& key, std::optional<std::string> value) {
-    ASSERT_TRUE(table.apply({table.name(), {{key, std::move(value), {}}}}));
-    view.take(changes_of(table, {key}));
+    ASSERT_TRUE(state.apply({state.name(), {{key, std::move(value), {}}}}));
+    view.take(changes_of(state, {key}));
     for (const auto& [prefix, weak] : std::vector(watches))
       if (const auto changed = weak.lock(); changed && key.starts_with(prefix)) (*changed)();
   }
   long watch_count() const {
-    return std::ranges::count_if(watches, [](const auto& watch) { return !watch.second.expired(); });
+    return std::ranges::count_if(watches, [](const auto& one) { return !one.second.expired(); });
   }
 
-  TableState table{std::string(kConfigTable), table_limits(kConfigTable)};
+  TableState state{std::string(kConfigTable), table_limits(kConfigTable)};
   TableView view;
+  RegistryView instances{view};
   std::vector<std::pair<std::string, std::weak_ptr<UniqueFunction<void()>>>> watches;
 };
 

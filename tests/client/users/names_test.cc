@@ -30,6 +30,10 @@ struct Config {
   int workers = 3;
 };
 static_assert(Config{}.workers == 3, "only sluice/config.h has a sluice::Config");
+struct Service {
+  int port = 80;
+};
+static_assert(Service{}.port == 80, "only sluice/discovery.h has a sluice::Service");
 namespace detail {
 constexpr int kOwn = 1;
 }

@@ -611,6 +611,66 @@ void add_rows(Samples& out) {
   out.add<pb::Unfollow>(FrameKind::unfollow, 28);
 }
 
+void fill_instance(pb::Instance& instance) {
+  instance.set_service("orders");
+  instance.set_id("a");
+  instance.set_node("10.0.0.7");
+  instance.set_version("1.4.2");
+  instance.set_state(pb::UP);
+  instance.set_weight(2);
+  instance.add_tags("v1");
+  auto& meta = *instance.add_meta();
+  meta.set_key("team");
+  meta.set_value("shop");
+  auto& endpoint = *instance.add_endpoints();
+  endpoint.set_name("http");
+  endpoint.set_host("10.0.0.7");
+  endpoint.set_port(8080);
+  auto& check = *instance.add_checks();
+  check.set_id("service:a");
+  check.set_by("ttl");
+  check.set_status("passing");
+}
+
+void add_instances(Samples& out) {
+  static constexpr char kKey[] = "instance/orders/10.0.0.7/a";
+  out.add<pb::Register>(FrameKind::register_instance, 29, [](pb::Register& m) {
+    fill_instance(*m.mutable_instance());
+    m.set_external(true);
+    m.set_token(77);
+    m.set_resumes(true);
+    m.set_keeps_drain(true);
+    m.set_check_path("/health");
+    m.set_check_interval_ms(5000);
+  });
+  out.add<pb::Registered>(FrameKind::registered, 29, [](pb::Registered& m) {
+    m.set_key(kKey);
+    m.set_state(pb::UP);
+  });
+  out.add<pb::UpdateInstance>(FrameKind::update_instance, 30, [](pb::UpdateInstance& m) {
+    m.set_key(kKey);
+    m.set_own(true);
+    m.set_drain(true);
+    m.set_reason("an upgrade");
+  });
+  out.add<pb::Deregister>(FrameKind::deregister, 31, [](pb::Deregister& m) {
+    m.set_key(kKey);
+    m.set_own(true);
+  });
+  out.add<pb::InstanceEvent>(FrameKind::instance_event, 29, [](pb::InstanceEvent& m) {
+    m.set_what(pb::InstanceEvent::REMOVED);
+    m.set_state(pb::DOWN);
+  });
+  out.add<pb::ListServers>(FrameKind::list_servers, 32, [](pb::ListServers& m) { m.set_service("orders"); });
+  out.add<pb::Servers>(FrameKind::servers, 32, [](pb::Servers& m) {
+    auto& server = *m.add_servers();
+    server.set_subject("orders.price");
+    server.set_client_name("shop");
+    server.set_address("10.0.0.7:51234");
+    server.set_registered(true);
+  });
+}
+
 }  // namespace
 
 std::vector<Sample> samples() {
@@ -625,6 +685,7 @@ std::vector<Sample> samples() {
   add_groups(out);
   add_status(out);
   add_rows(out);
+  add_instances(out);
   return out.take();
 }
 

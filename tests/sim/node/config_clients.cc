@@ -59,7 +59,7 @@ void ConfigClients::write() {
   if (winding_down_) return;
   const auto any_key = [this](const char* prefix) { return fmt::format("{}/{}", prefix, random_.below(6)); };
   const std::string raced = any_key("a");
-  const Row* const seen = life_->api(0).views().config(caller_).find(raced);
+  const Row* const seen = life_->api(0).views().table(caller_, kConfigTable).find(raced);
   const auto expected = random_.one_in(2) ? std::optional(seen != nullptr ? seen->revision : 0) : std::nullopt;
   for (std::uint64_t writers = 1 + random_.below(3); writers > 0; --writers) {
     std::vector<RowChange> rows = {{raced, std::to_string(++last_value_), expected}};
@@ -87,7 +87,8 @@ void ConfigClients::written(const std::vector<RowChange>& rows, const Result<std
     if (!identity || as_text(*identity).find(kNeedsPlatform) == std::string_view::npos)
       violate("a write is acknowledged, and older releases would open the directory");
   }
-  if (life_->api(0).views().config(caller_).revision() < *revision) violate("the view lacks an acknowledged write");
+  if (life_->api(0).views().table(caller_, kConfigTable).revision() < *revision)
+    violate("the view lacks an acknowledged write");
   if (const auto expected = rows.front().expected_revision;
       expected && !won_.emplace(rows.front().key, *expected).second)
     violate(fmt::format("two writes have replaced revision {} of '{}'", *expected, rows.front().key));

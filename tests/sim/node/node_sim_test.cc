@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "tests/sim/node/node_world.h"
+#include "tests/sim/node/registry_world.h"
 #include "tests/sim/seeds/seeds.h"
 
 namespace sluice::broker::sim {
@@ -68,6 +69,24 @@ TEST_F(NodeSimulation, KeepsItsPromisesUnderEverySeed) {
 }
 
 TEST_F(NodeSimulation, IsTheSameForTheSameSeed) { run_twice(world_of); }
+
+TEST_F(NodeSimulation, OffersLivingInstancesUnderEverySeed) {
+  RegistryWorld::Counts all;
+  const std::uint64_t count = run_every_seed([](std::uint64_t seed) { return RegistryWorld(seed); },
+                                             [&](RegistryWorld& world) {
+                                               all.kept += world.counts().kept;
+                                               all.withdrawn += world.counts().withdrawn;
+                                               all.forgotten += world.counts().forgotten;
+                                               all.held += world.counts().held;
+                                               all.recovered += world.counts().recovered;
+                                             });
+  if (count < 100) return;
+  EXPECT_GT(all.kept, count * 100);
+  EXPECT_GT(all.withdrawn, count * 10);
+  EXPECT_GT(all.forgotten, 0U);
+  EXPECT_GT(all.held, 0U);
+  EXPECT_GT(all.recovered, count);
+}
 
 }  // namespace
 }  // namespace sluice::broker::sim

@@ -36,6 +36,7 @@ def compile_messages():
 
 compile_messages()
 from protocol.native.groups_pb2 import *  # noqa: E402,F403
+from protocol.native.instances_pb2 import *  # noqa: E402,F403
 from protocol.native.layout_pb2 import *  # noqa: E402,F403
 from protocol.native.publish_pb2 import *  # noqa: E402,F403
 from protocol.native.request_pb2 import *  # noqa: E402,F403
@@ -59,7 +60,8 @@ KINDS = {
     "STATUS": 93, "STATUS_REPLY": 94,
     "GROUP_BEAT": 96, "GROUP_BEATEN": 97, "GROUP_COMMIT": 98, "GROUP_COMMITTED": 99, "LIST_GROUPS": 100, "GROUP_LIST": 101,
     "DESCRIBE_GROUP": 102, "GROUP_DESCRIPTION": 103, "DELETE_GROUP": 104,
-    "READ_ROWS": 112, "ROWS": 113, "WRITE_ROWS": 114, "ROWS_WRITTEN": 115, "READ_CONFIG": 116, "CONFIG": 117, "UNFOLLOW": 118}
+    "READ_ROWS": 112, "ROWS": 113, "WRITE_ROWS": 114, "ROWS_WRITTEN": 115, "READ_CONFIG": 116, "CONFIG": 117, "UNFOLLOW": 118,
+    "REGISTER": 120, "REGISTERED": 121, "UPDATE_INSTANCE": 122, "DEREGISTER": 123, "INSTANCE_EVENT": 124, "LIST_SERVERS": 125, "SERVERS": 126}
 
 TOPIC_ID = bytes.fromhex("c0ffee00112233445566778899aabbcc")
 OTHER_ID = bytes.fromhex("0badcafe112233445566778899aabbcc")
@@ -248,6 +250,15 @@ def vectors():
         (n, "CONFIG", 28, Config(entries=[Config.Entry(name="db.pool", layer=3, row=a_row())], whole=True, synced=True, revision=91,
                                  profile="prod")),
         (p, "UNFOLLOW", 28, Unfollow()),
+        (p, "REGISTER", 29, Register(external=True, token=77, resumes=True, keeps_drain=True, check_path="/health", check_interval_ms=5000, instance=Instance(
+            service="orders", id="a", node="10.0.0.7", version="1.4.2", state=UP, weight=2, tags=["v1"], meta=[Instance.Meta(key="team", value="shop")],
+            endpoints=[Instance.Endpoint(name="http", host="10.0.0.7", port=8080)], checks=[Instance.Check(id="service:a", by="ttl", status="passing")]))),
+        (n, "REGISTERED", 29, Registered(key="instance/orders/10.0.0.7/a", state=UP)),
+        (p, "UPDATE_INSTANCE", 30, UpdateInstance(key="instance/orders/10.0.0.7/a", own=True, drain=True, reason="an upgrade")),
+        (p, "DEREGISTER", 31, Deregister(key="instance/orders/10.0.0.7/a", own=True)),
+        (n, "INSTANCE_EVENT", 29, InstanceEvent(what=InstanceEvent.REMOVED, state=DOWN)),
+        (p, "LIST_SERVERS", 32, ListServers(service="orders")),
+        (n, "SERVERS", 32, Servers(servers=[Servers.Server(subject="orders.price", client_name="shop", address="10.0.0.7:51234", registered=True)])),
     ]
 
 

@@ -1,0 +1,27 @@
+// The figures of the service registry, for metrics and for `sluice status`. Plain values of a bounded size.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "broker/core/registry/instance.h"
+
+namespace sluice::broker {
+
+struct RegistryStats {
+  static constexpr std::size_t kMostServices = 1'000, kMostNamed = 5;
+  struct Service {
+    std::string name;
+    std::array<std::uint32_t, kStateNames.size()> by_state = {};
+  };
+  std::vector<Service> services = {};
+  std::vector<std::string> unavailable = {};  ///< the first services without an instance that is up
+  std::size_t unavailable_count = 0;
+  std::array<std::size_t, kCheckKindNames.size()> leases = {};
+  std::uint64_t became_suspect = 0, became_down = 0, forgotten = 0, taken_over = 0;
+  bool holds = false;  ///< as LeaseBook::holds()
+};
+
+}  // namespace sluice::broker

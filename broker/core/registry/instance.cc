@@ -1,0 +1,177 @@
+#include "broker/core/registry/instance.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <set>
+
+#include "protocol/base/label.h"
+#include "protocol/base/utf8.h"
+#include "protocol/base/words.h"
+
+namespace sluice::broker {
+namespace {
+
+constexpr int kMostPort = 65'535;
+
+tl::unexpected<Error> wrong_instance(std::string message) { return fail(Errc::invalid_argument, std::move(message)); }
+
+Result<void> check_short_text(std::string_view what, std::string_view text) {
+  if (text.size() <= Instance::kMostTextBytes && is_printable(text)) return {};
+  return wrong_instance(
+      fmt::format("{} is UTF-8 of at most {} bytes, without control characters", what, Instance::kMostTextBytes));
+}
+
+bool has_only(std::string_view text, std::string_view signs) {
+  return std::ranges::all_of(text, [&](char c) {
+    return (lower_case(c) >= 'a' && lower_case(c) <= 'z') || (c >= '0' && c <= '9') ||
+           signs.find(c) != std::string_view::npos;
+  });
+}
+
+Result<void> check_endpoints(const Instance& instance) {
+  if (instance.endpoints.size() > Instance::kMostEndpoints)
+    return wrong_instance(fmt::format("an instance has at most {} endpoints", Instance::kMostEndpoints));
+  for (const InstanceEndpoint& endpoint : instance.endpoints) {
+    if (auto legal = check_label("an endpoint", endpoint.name); !legal) return legal;
+    if (instance.endpoint(endpoint.name) != &endpoint)
+      return wrong_instance(fmt::format("two endpoints have the name '{}'", endpoint.name));
+    if (endpoint.host.size() > Instance::kMostTextBytes || !has_only(endpoint.host, ".-_:%") ||
+        std::ranges::count(endpoint.host, ':') == 1 || endpoint.host.empty())
+      return wrong_instance("the address of an instance is a host name or an IP address, without a port or a scheme");
+    if (endpoint.port < 0 || endpoint.port > kMostPort) return wrong_instance("a port is at most 65535");
+  }
+  return {};
+}
+
+/// The texts of a probe become an HTTP request, and must not be able to begin another line there.
+Result<void> check_probe(const Probe& probe) {
+  if (probe.port < 1 || probe.port > kMostPort) return wrong_instance("a check needs a port from 1 to 65535");
+  const auto is_token = [](std::string_view text) { return !text.empty() && has_only(text, "!#$%&'*+-.^_`|~"); };
+  const auto is_word = [](std::string_view text) { return is_printable(text) && text.find(' ') == std::string::npos; };
+  if (!is_token(probe.method)) return wrong_instance("the method of a check is a word, such as GET");
+  if (!probe.path.starts_with('/') || !is_word(probe.path) || !is_word(probe.host))
+    return wrong_instance("the path of a check begins with /, and its URL has no spaces or control characters");
+  for (const auto& [name, value] : probe.headers)
+    if (!is_token(name) || !is_printable(value)) return wrong_instance("a header of a check is not valid in HTTP");
+  return {};
+}
+
+Result<void> complete_checks(Instance& instance, std::string_view address) {
+  if (instance.checks.size() > Instance::kMostChecks)
+    return wrong_instance(fmt::format("an instance has at most {} checks", Instance::kMostChecks));
+  std::set<std::string_view> ids;
+  for (std::size_t nth = 0; nth < instance.checks.size(); ++nth) {
+    InstanceCheck& check = instance.checks[nth];
+    if (auto sound = check_short_text("the id of a check", check.id); !sound && !check.id.starts_with("service:"))
+      return sound;
+    if (check.id.empty()) check.id = usual_check_id(instance, nth);
+    if (!ids.insert(check.id).second) return wrong_instance("two checks have the same id");
+    check.period = std::clamp(check.period, InstanceCheck::kLeastPeriod, InstanceCheck::kLongest);
+    check.forget = std::clamp(check.forget, InstanceCheck::kLeastForget, InstanceCheck::kLongest);
+    if (!is_probe(check.by)) continue;
+    if (instance.external) return wrong_instance("only an instance that registers itself can have a check");
+    // No client can make the broker connect to another machine.
+    check.probe.address = address;
+    check.probe.timeout = std::clamp<Millis>(check.probe.timeout, Millis(1), std::chrono::minutes(1));
+    if (auto sound = check_probe(check.probe); !sound) return sound;
+  }
+  return {};
+}
+
+}  // namespace
+
+std::size_t InstanceCheck::definition() const {
+  std::string all = fmt::format("{} {} {} {}", id, name_of(by), period.count(), forget.count());
+  if (is_probe(by)) {
+    all += fmt::format(" {} {} {} {}", failures, probe.address, probe.port, probe.timeout.count());
+    if (by == CheckKind::http) all += fmt::format(" {} {} {} {}", probe.method, probe.path, probe.host, probe.body);
+    for (const auto& [field, value] : probe.headers) all += fmt::format("\n{}: {}", field, value);
+  }
+  return std::hash<std::string>()(all);
+}
+
+InstanceCheck connection_check(CheckStatus status) {
+  return {.by = CheckKind::connection,
+          .period = std::chrono::seconds(15),
+          .forget = std::chrono::minutes(10),
+          .status = status};
+}
+
+InstanceState Instance::state() const {
+  const auto has = [this](CheckStatus status) {
+    return std::ranges::find(checks, status, &InstanceCheck::status) != checks.end();
+  };
+  if (drain) return InstanceState::draining;
+  if (has(CheckStatus::critical)) return InstanceState::down;
+  if (has(CheckStatus::suspect)) return InstanceState::suspect;
+  return has(CheckStatus::starting) ? InstanceState::starting : InstanceState::up;
+}
+
+bool Instance::warns() const {
+  return std::ranges::find(checks, CheckStatus::warning, &InstanceCheck::status) != checks.end();
+}
+
+std::string Instance::key() const { return fmt::format("{}{}/{}", instance_keys(service), node, id); }
+
+const InstanceEndpoint* Instance::endpoint(std::string_view name) const {
+  const auto found = name.empty() ? endpoints.begin() : std::ranges::find(endpoints, name, &InstanceEndpoint::name);
+  return found == endpoints.end() ? nullptr : &*found;
+}
+
+bool Instance::has_tag(std::string_view tag) const { return find_word(tags, tag) != tags.end(); }
+
+std::string instance_keys(std::string_view service) {
+  return fmt::format("{}{}/", kInstanceKeys, lower_cased(service));
+}
+std::string route_key(std::string_view service) { return std::string(kRouteKeys) + lower_cased(service); }
+
+InstanceName instance_name(std::string_view key) {
+  if (!key.starts_with(kInstanceKeys)) return {};
+  key.remove_prefix(kInstanceKeys.size());
+  const std::size_t first = key.find('/'), second = key.find('/', first + 1);
+  if (second == std::string_view::npos) return {};
+  return {key.substr(0, first), key.substr(first + 1, second - first - 1), key.substr(second + 1)};
+}
+
+std::string usual_check_id(const Instance& instance, std::size_t nth) {
+  return instance.checks.size() > 1 ? fmt::format("service:{}:{}", instance.id, nth + 1) : "service:" + instance.id;
+}
+
+std::string node_of(std::string_view address, std::string_view advertised_host) {
+  const auto is_loopback = [](std::string_view host) { return host.starts_with("127.") || host == "::1"; };
+  if (!is_loopback(address) || advertised_host.empty()) return std::string(address);
+  // On a node for one machine, the addresses 127.0.0.2 and so on can play different hosts.
+  const bool is_local = is_loopback(advertised_host) || advertised_host == "localhost";
+  return is_local && address != "127.0.0.1" && address != "::1" ? std::string(address) : lower_cased(advertised_host);
+}
+
+Result<void> check_service_name(std::string_view name) {
+  if (same_word(name, "application"))
+    return wrong_instance("the name 'application' stands for all services in the configuration: choose another");
+  return check_label("a service", name);
+}
+
+Result<void> complete_instance(Instance& instance, std::string_view address, std::string_view advertised_host) {
+  if (auto legal = check_service_name(instance.service); !legal) return legal;
+  if (instance.id.empty()) instance.id = instance.service;
+  if (instance.external && (instance.endpoints.empty() || instance.endpoints.front().host.empty()))
+    return wrong_instance("an instance that somebody else registers needs a host");
+  instance.node = instance.external ? lower_cased(instance.endpoints.front().host) : node_of(address, advertised_host);
+  for (InstanceEndpoint& endpoint : instance.endpoints) {
+    if (endpoint.host.starts_with('[') && endpoint.host.ends_with(']'))
+      endpoint.host = endpoint.host.substr(1, endpoint.host.size() - 2);
+    // Programs often register the address that they listen on.
+    if (endpoint.host.empty() || endpoint.host == "0.0.0.0" || endpoint.host == "::") endpoint.host = instance.node;
+  }
+  if (auto sound = check_endpoints(instance); !sound) return sound;
+  if (auto sound = check_short_text("the id of an instance", instance.id); !sound) return sound;
+  if (auto sound = check_short_text("a version", instance.version); !sound) return sound;
+  if (instance.tags.size() > Instance::kMostTags)
+    return wrong_instance(fmt::format("an instance has at most {} tags", Instance::kMostTags));
+  if (instance.weight == 0 || std::max(instance.weight, instance.warning_weight) > Instance::kMostWeight)
+    return wrong_instance(fmt::format("the weight of an instance is 1 to {}", Instance::kMostWeight));
+  return complete_checks(instance, address);
+}
+
+}  // namespace sluice::broker

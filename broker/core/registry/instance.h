@@ -1,0 +1,119 @@
+// An instance of a service, and its row in the table `_discovery`. Pure.
+//
+//   instance/SERVICE/NODE/ID   an Instance as JSON (instance_json.h). SERVICE is in lower case
+//   route/SERVICE              a Split as JSON
+//
+// NODE is the address that the registration came from. It keeps equal ids of different hosts apart.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "protocol/base/clock.h"
+#include "protocol/base/error.h"
+
+namespace sluice::broker {
+
+inline constexpr std::string_view kInstanceKeys = "instance/", kRouteKeys = "route/";
+
+/// Callers get only the instances that are `up`.
+enum class InstanceState : std::uint8_t { starting, up, draining, suspect, down };
+inline constexpr std::array<std::string_view, 5> kStateNames = {"starting", "up", "draining", "suspect", "down"};
+
+enum class CheckKind : std::uint8_t { connection, ttl, http, tcp };
+inline constexpr std::array<std::string_view, 4> kCheckKindNames = {"connection", "ttl", "http", "tcp"};
+
+/// A check is `starting` until its first result, and `suspect` while it is silent.
+enum class CheckStatus : std::uint8_t { starting, passing, warning, suspect, critical };
+inline constexpr std::array<std::string_view, 5> kStatusNames = {"starting", "passing", "warning", "suspect",
+                                                                 "critical"};
+
+constexpr std::string_view name_of(InstanceState state) { return kStateNames[static_cast<std::size_t>(state)]; }
+constexpr std::string_view name_of(CheckKind kind) { return kCheckKindNames[static_cast<std::size_t>(kind)]; }
+constexpr std::string_view name_of(CheckStatus status) { return kStatusNames[static_cast<std::size_t>(status)]; }
+/// The node runs checks of these kinds itself.
+constexpr bool is_probe(CheckKind kind) { return kind == CheckKind::http || kind == CheckKind::tcp; }
+constexpr bool is_failing(CheckStatus status) { return status >= CheckStatus::suspect; }
+
+struct InstanceEndpoint {
+  std::string name, host;
+  int port = 0;
+  friend bool operator==(const InstanceEndpoint&, const InstanceEndpoint&) = default;
+};
+
+/// The request of a check that the node runs. A TCP check has only `address` and `port`.
+struct Probe {
+  std::string address = {};  ///< the one that registered the instance
+  int port = 0;
+  Millis timeout = std::chrono::seconds(10);
+  std::string method = "GET", path = "/", host = {}, body = {};
+  std::vector<std::pair<std::string, std::string>> headers = {};
+};
+
+struct InstanceCheck {
+  static constexpr Millis kUsualForget = std::chrono::hours(72), kLeastForget = std::chrono::minutes(1);
+  static constexpr Millis kLeastPeriod{100}, kLongest = std::chrono::hours(24 * 365);
+
+  std::string id = {}, name = {}, notes = {};
+  CheckKind by = CheckKind::ttl;
+  Millis period{0};              ///< the TTL, or the interval of a probe
+  Millis forget = kUsualForget;  ///< the instance is removed when the check has failed for so long
+  std::uint32_t failures = 1;    ///< of a probe: so many in a row make it critical
+  Probe probe = {};
+  CheckStatus status = CheckStatus::starting;
+
+  /// Is the same for checks that differ only in their name, notes and status.
+  std::size_t definition() const;
+};
+/// The check of an instance that lives as long as its client's connection.
+InstanceCheck connection_check(CheckStatus status);
+
+struct Instance {
+  static constexpr std::size_t kMostEndpoints = 8, kMostTags = 64, kMostChecks = 16, kMostTextBytes = 255;
+  static constexpr std::uint32_t kMostWeight = 65'535;
+
+  std::string service = {}, id = {}, node = {}, version = {};
+  std::uint32_t weight = 1, warning_weight = 1;
+  std::vector<std::string> tags = {};
+  std::map<std::string, std::string> meta = {};
+  std::vector<InstanceEndpoint> endpoints = {};
+  std::vector<InstanceCheck> checks = {};
+  std::optional<std::string> drain = {};  ///< the reason why it gets no calls
+  bool external = false;                  ///< somebody else has registered it; `node` is its own host
+
+  InstanceState state() const;
+  bool warns() const;
+  std::string key() const;
+  /// The endpoint with this name, or the first one for an empty name. nullptr: there is none.
+  const InstanceEndpoint* endpoint(std::string_view name = {}) const;
+  /// Tags match in any letter case, as in DNS.
+  bool has_tag(std::string_view tag) const;
+};
+using InstancePtr = std::shared_ptr<const Instance>;
+
+/// The beginning of the keys of a service's instances.
+std::string instance_keys(std::string_view service);
+std::string route_key(std::string_view service);
+/// The parts of an instance's key. They are empty for other keys.
+struct InstanceName {
+  std::string_view service, node, id;
+};
+InstanceName instance_name(std::string_view key);
+/// The id of a check whose client has named none: `service:ID`, or `service:ID:N` if there are several.
+std::string usual_check_id(const Instance& instance, std::size_t nth);
+
+/// The NODE of a registration from `address`. Loopback stands for the host under which this node is advertised.
+/// Otherwise other machines would be sent to their own loopback.
+std::string node_of(std::string_view address, std::string_view advertised_host);
+/// Fills in what follows from the origin of a registration, and checks the rest. Errors: invalid_argument.
+Result<void> complete_instance(Instance& instance, std::string_view address, std::string_view advertised_host);
+/// Errors: invalid_argument.
+Result<void> check_service_name(std::string_view name);
+
+}  // namespace sluice::broker

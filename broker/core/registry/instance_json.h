@@ -1,0 +1,23 @@
+// The values of the table `_discovery`. The writer makes this JSON, and apply never does: a later build may format it
+// differently, and replicas would diverge. Pure. docs/discovery.md shows a row.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "broker/core/registry/instance.h"
+#include "protocol/base/route_choice.h"
+
+namespace sluice::broker {
+
+std::string encode_instance(const Instance& instance);
+/// Errors: malformed.
+Result<Instance> decode_instance(std::string_view json);
+/// Returns the row with the statuses and the drain of `instance`, which was decoded from it. Other fields stay as they
+/// are, also those that this build does not know.
+std::string with_state_of(std::string_view json, const Instance& instance);
+
+/// Errors: invalid_argument.
+Result<Split> decode_split(std::string_view json);
+
+}  // namespace sluice::broker

@@ -1,0 +1,137 @@
+#include "broker/core/registry/registry_view.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include "broker/core/registry/instance_json.h"
+#include "protocol/base/log.h"
+#include "protocol/base/words.h"
+
+namespace sluice::broker {
+namespace {
+
+constexpr std::size_t kMostDecoded = 2 * kMostInstancesAService;
+
+Result<Instance> instance_in(const Row& row) {
+  auto instance = decode_instance(row.value);
+  if (instance && instance->key() != row.key) return fail(Errc::malformed, "it does not match its key");
+  return instance;
+}
+
+std::string named_check(std::string_view node, std::string_view check) { return fmt::format("{}/{}", node, check); }
+
+}  // namespace
+
+RegistryView::Place RegistryView::ByNode::place(const Row* row) {
+  const InstanceName name = instance_name(row->key);
+  return {name.node, name.id, name.service};
+}
+
+void RegistryView::take(const TableChanges& changes, const Changed& changed) {
+  for (const RowPtr& row : changes.rows) {
+    const Row* const old = table_.find(row->key);
+    if (row->key.starts_with(kRouteKeys)) routes_ = routes_ + (row->removed ? 0 : 1) - (old == nullptr ? 0 : 1);
+    if (!row->key.starts_with(kInstanceKeys)) continue;
+    const InstancePtr before = old == nullptr ? nullptr : instance(*old);
+    std::optional<Instance> after;
+    if (!row->removed) {
+      auto found = instance_in(*row);
+      if (found)
+        after = std::move(*found);
+      else
+        log_error("row {:?} of {} is ignored: {}", row->key, kDiscoveryTable, found.error().message);
+    }
+    if (before) by_node_.erase(old);
+    // The new row is counted first, so a tag that stays never disappears.
+    bool renamed = after && add(*row, *after);
+    renamed |= before && remove(*old, *before);
+    if (renamed) names_revision_ = changes.revision;
+    changed(*row, after ? &*after : nullptr);
+  }
+}
+
+bool RegistryView::add(const Row& row, const Instance& instance) {
+  by_node_.insert(&row);
+  ServiceSummary& service = services_[lower_cased(instance.service)];
+  bool is_new = service.instances++ == 0;
+  if (is_new) service.name = instance.service;
+  ++service.by_state[static_cast<std::size_t>(instance.state())];
+  for (const std::string& tag : instance.tags) is_new |= service.tags[tag]++ == 0;
+  for (std::size_t nth = 0; nth < instance.checks.size(); ++nth) {
+    const InstanceCheck& check = instance.checks[nth];
+    ++checks_[static_cast<std::size_t>(check.by)];
+    if (check.id != usual_check_id(instance, nth)) named_checks_.emplace(named_check(instance.node, check.id), &row);
+  }
+  return is_new;
+}
+
+bool RegistryView::remove(const Row& row, const Instance& instance) {
+  for (const InstanceCheck& check : instance.checks) {
+    --checks_[static_cast<std::size_t>(check.by)];
+    const auto [first, last] = named_checks_.equal_range(named_check(instance.node, check.id));
+    const auto found = std::find_if(first, last, [&](const auto& entry) { return entry.second == &row; });
+    if (found != last) named_checks_.erase(found);
+  }
+  const auto found = services_.find(lower_cased(instance.service));
+  ServiceSummary& service = found->second;
+  --service.by_state[static_cast<std::size_t>(instance.state())];
+  bool is_gone = false;
+  for (const std::string& tag : instance.tags)
+    if (--service.tags[tag] == 0) is_gone = service.tags.erase(tag) != 0;
+  decoded_.erase(&row);
+  if (--service.instances != 0) return is_gone;
+  services_.erase(found);
+  return true;
+}
+
+const ServiceSummary* RegistryView::service(std::string_view name) const {
+  const auto found = services_.find(lower_cased(name));
+  return found == services_.end() ? nullptr : &found->second;
+}
+
+InstancePtr RegistryView::instance(const Row& row) const {
+  if (const auto found = decoded_.find(&row); found != decoded_.end()) return found->second;
+  if (row.removed || !row.key.starts_with(kInstanceKeys)) return nullptr;
+  auto found = instance_in(row);
+  if (!found) return nullptr;
+  if (decoded_.size() >= kMostDecoded) decoded_.clear();
+  return decoded_[&row] = std::make_shared<const Instance>(std::move(*found));
+}
+
+std::vector<const Row*> RegistryView::rows_of(std::string_view node, std::optional<std::string_view> id) const {
+  std::vector<const Row*> rows;
+  for (auto at = by_node_.lower_bound(Place(node, id.value_or(""), "")); at != by_node_.end(); ++at) {
+    const InstanceName name = instance_name((*at)->key);
+    if (name.node != node || (id && name.id != *id)) break;
+    rows.push_back(*at);
+  }
+  return rows;
+}
+
+std::vector<const Row*> RegistryView::first_rows() const {
+  std::vector<const Row*> rows;
+  for (auto at = by_node_.begin(); at != by_node_.end();) {
+    rows.push_back(*at);
+    const std::string behind = std::string(instance_name((*at)->key).node) + '\0';
+    at = by_node_.lower_bound(Place(behind, "", ""));
+  }
+  return rows;
+}
+
+const Row* RegistryView::row_of_check(std::string_view node, std::string_view check) const {
+  // The latest registration comes last.
+  if (const auto [first, last] = named_checks_.equal_range(named_check(node, check)); first != last)
+    return std::prev(last)->second;
+  constexpr std::string_view kUsual = "service:";
+  if (!check.starts_with(kUsual)) return nullptr;
+  const std::string_view rest = check.substr(kUsual.size());
+  for (const std::string_view id : {rest, rest.substr(0, rest.rfind(':'))})
+    for (const Row* const row : rows_of(node, id))
+      if (const InstancePtr found = instance(*row);
+          std::ranges::find(found->checks, check, &InstanceCheck::id) != found->checks.end())
+        return row;
+  return nullptr;
+}
+
+}  // namespace sluice::broker

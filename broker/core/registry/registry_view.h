@@ -1,0 +1,83 @@
+// The instances in a node's view of the table `_discovery`, by service, node and id. Pure.
+//
+// The rows are the only complete copy. An instance is decoded when somebody asks for it, and a bounded number of
+// decoded ones is kept. A row that can't be decoded is left out. Owner: PlatformService.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <set>
+#include <tuple>
+#include <unordered_map>
+
+#include "broker/core/registry/instance.h"
+#include "broker/core/table_view.h"
+
+namespace sluice::broker {
+
+struct ServiceSummary {
+  std::string name;  ///< in the spelling that was registered first
+  std::size_t instances = 0;
+  std::array<std::uint32_t, kStateNames.size()> by_state = {};
+  std::map<std::string, std::uint32_t> tags = {};  ///< the number of instances that have each
+};
+
+class RegistryView {
+ public:
+  using Services = std::map<std::string, ServiceSummary, std::less<>>;  ///< by the name in lower case
+  /// Gets a changed row of an instance; nullptr: the instance is gone.
+  using Changed = std::function<void(const Row&, const Instance*)>;
+
+  explicit RegistryView(const TableView& table) : table_(table) {}
+  /// Call this before the table takes the same changes.
+  void take(const TableChanges& changes, const Changed& changed);
+
+  const TableView& table() const { return table_; }
+  const Services& services() const { return services_; }
+  /// Takes the name in any letter case. nullptr: the service has no instance.
+  const ServiceSummary* service(std::string_view name) const;
+  /// The revision at which the names or the tags of services last changed.
+  std::uint64_t names_revision() const { return names_revision_; }
+  std::size_t instance_count() const { return by_node_.size(); }
+  std::size_t route_count() const { return routes_; }
+  std::size_t check_count(CheckKind kind) const { return checks_[static_cast<std::size_t>(kind)]; }
+
+  /// nullptr: the row is no instance.
+  InstancePtr instance(const Row& row) const;
+  /// Calls `visit(row, instance)` for the instances whose keys have this prefix.
+  template <class Visit>
+  void for_each(std::string_view prefix, Visit&& visit) const {
+    table_.for_each(prefix, [&](const RowPtr& row) {
+      if (const InstancePtr found = instance(*row)) visit(*row, *found);
+    });
+  }
+  /// The rows of a node's instances, in the order of their ids. With an id, only those that have it.
+  std::vector<const Row*> rows_of(std::string_view node, std::optional<std::string_view> id = {}) const;
+  /// One row of each node, in the order of the nodes.
+  std::vector<const Row*> first_rows() const;
+  /// The row of the node's instance that has this check; nullptr: there is none.
+  const Row* row_of_check(std::string_view node, std::string_view check) const;
+
+ private:
+  using Place = std::tuple<std::string_view, std::string_view, std::string_view>;  ///< node, id, service
+  struct ByNode {
+    using is_transparent = void;
+    static Place place(const Row* row);
+    static const Place& place(const Place& given) { return given; }
+    bool operator()(const auto& a, const auto& b) const { return place(a) < place(b); }
+  };
+  /// These two return whether a name or a tag has come or gone.
+  bool add(const Row& row, const Instance& instance);
+  bool remove(const Row& row, const Instance& instance);
+
+  const TableView& table_;
+  Services services_;
+  std::set<const Row*, ByNode> by_node_;
+  std::multimap<std::string, const Row*, std::less<>> named_checks_;  ///< by NODE/CHECK; not those with the usual ids
+  mutable std::unordered_map<const Row*, InstancePtr> decoded_;
+  std::array<std::size_t, kCheckKindNames.size()> checks_ = {};
+  std::size_t routes_ = 0;
+  std::uint64_t names_revision_ = kEmptyRevision;
+};
+
+}  // namespace sluice::broker

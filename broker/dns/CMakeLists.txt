@@ -1,0 +1,1 @@
+sluice_library(sluice_dns DEPENDS sluice_core sluice_net PkgConfig::LDNS)

@@ -1,0 +1,178 @@
+// Consul's calls that read instances: the catalogue, health, and the lists of the caller's own host.
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <charconv>
+
+#include "broker/http/platform/instance_list.h"
+#include "protocol/base/label.h"
+#include "protocol/base/words.h"
+
+namespace sluice::broker {
+namespace {
+
+/// Selects the instances of the service in the path that have all of the request's tags.
+struct ServiceFilter {
+  explicit ServiceFilter(const PlatformCall& call)
+      : prefix(instance_keys(check_label("", call.rest) ? call.rest : "?")), tags(call.request.parameters("tag")) {
+    std::erase(tags, "");
+  }
+  std::string id(std::string_view form) const {
+    std::string text(form);
+    for (const std::string& tag : tags) text += fmt::format(" {:?}", tag);
+    return text;
+  }
+  bool has(const Instance& instance) const {
+    return std::ranges::all_of(tags, [&](const std::string& tag) { return instance.has_tag(tag); });
+  }
+
+  std::string prefix;
+  std::vector<std::string> tags;
+};
+
+void add_health_checks(const ShownInstance& shown, JsonItems& items) {
+  for (const ShownCheck& check : shown.checks()) items.add(shown.health_check(check));
+}
+void add_agent_service(const ShownInstance& shown, JsonItems& items) {
+  items.add(shown.instance.id, shown.agent_service());
+}
+
+}  // namespace
+
+void get_services(PlatformCall& call) {
+  const RegistryView& registry = call.registry();
+  const auto measure = [&registry](const TableView&) {
+    constexpr std::size_t kServiceBytes = 100;
+    return Query::Measure{registry.names_revision(), registry.services().size() * kServiceBytes};
+  };
+  const auto render = [&registry](const TableView&) {
+    QueryResponse response;
+    JsonItems services(response, "{");
+    for (const auto& [lower, service] : registry.services()) {
+      services.add(service.name, "");
+      JsonItems tags(response, "[");
+      for (const auto& [tag, count] : service.tags) tags.add(json_string(tag));
+      response.add("]");
+    }
+    response.add("}");
+    return response;
+  };
+  call.answer_blocking({"services", std::string(kInstanceKeys), measure, render, kDiscoveryTable});
+}
+
+void get_catalog_service(PlatformCall& call) {
+  const ServiceFilter filter(call);
+  answer_list(call, {.id = filter.id("catalog"),
+                     .prefix = filter.prefix,
+                     .add = [filter](const ShownInstance& shown, JsonItems& items) {
+                       if (filter.has(shown.instance)) items.add(shown.catalog_service());
+                     }});
+}
+
+void get_health_service(PlatformCall& call) {
+  const auto passing = flag_parameter(call.request, "passing");
+  if (!passing) return call.done(http_error(passing.error()));
+  const ServiceFilter filter(call);
+  const bool all = !passing->value_or(false);
+  answer_list(call, {.id = filter.id(all ? "health" : "passing"),
+                     .prefix = filter.prefix,
+                     .add = [filter, all](const ShownInstance& shown, JsonItems& items) {
+                       if (filter.has(shown.instance) && (all || shown.passes())) items.add(shown.service_entry());
+                     }});
+}
+
+void get_health_checks(PlatformCall& call) {
+  answer_list(call, {.id = "checks", .prefix = ServiceFilter(call).prefix, .add = add_health_checks});
+}
+
+void get_health_node(PlatformCall& call) {
+  answer_list(call, {.id = "node checks", .node = lower_cased(call.rest), .add = add_health_checks});
+}
+
+void get_health_state(PlatformCall& call) {
+  constexpr std::array<std::string_view, 5> kStates = {"any", "passing", "warning", "critical", "unknown"};
+  const auto* const state = find_word(kStates, call.rest);
+  if (state == kStates.end()) return call.done(http_error(400, "the state is any, passing, warning or critical"));
+  answer_list(call, {.id = fmt::format("state {}", *state),
+                     .add = [state = *state](const ShownInstance& shown, JsonItems& items) {
+                       for (const ShownCheck& check : shown.checks())
+                         if (state == "any" || state == check.status) items.add(shown.health_check(check));
+                     }});
+}
+
+/// The broker's own host is a node, even without instances.
+void get_nodes(PlatformCall& call) {
+  const RegistryView& registry = call.registry();
+  const auto measure = [&registry](const TableView& table) {
+    constexpr std::size_t kNodeBytes = 200;
+    return Query::Measure{table.revision(), registry.instance_count() * kNodeBytes};
+  };
+  const auto render = [&registry, &datacenter = call.broker.rows().environment(),
+                       own = lower_cased(call.own_host())](const TableView&) {
+    QueryResponse response;
+    JsonItems nodes(response, "[");
+    nodes.add(node_json(own, datacenter, nullptr));
+    for (const Row* const row : registry.first_rows())
+      if (const std::string_view node = instance_name(row->key).node; node != own)
+        nodes.add(node_json(node, datacenter, row));
+    response.add("]");
+    return response;
+  };
+  call.answer_blocking({"nodes", std::string(kInstanceKeys), measure, render, kDiscoveryTable});
+}
+
+/// Every name is a node, possibly one without instances. Consul answers null for others, which not all clients expect.
+void get_catalog_node(PlatformCall& call) {
+  const std::string node = lower_cased(call.rest);
+  answer_list(call, {.id = "node",
+                     .node = node,
+                     .opening = fmt::format(R"({{"Node":{},"Services":{{)",
+                                            node_json(node, call.broker.rows().environment(), nullptr)),
+                     .closing = "}}",
+                     .add = add_agent_service});
+}
+
+void get_agent_services(PlatformCall& call) {
+  answer_list(
+      call,
+      {.id = "agent services", .node = call.callers_node(), .opening = "{", .closing = "}", .add = add_agent_service});
+}
+
+void get_agent_checks(PlatformCall& call) {
+  answer_list(call, {.id = "agent checks",
+                     .node = call.callers_node(),
+                     .opening = "{",
+                     .closing = "}",
+                     .add = [](const ShownInstance& shown, JsonItems& items) {
+                       for (const ShownCheck& check : shown.checks())
+                         if (!check.type.empty()) items.add(check.id, shown.agent_check(check));
+                     }});
+}
+
+/// Clients wait here with `hash` instead of `index`. The hash is the index.
+void get_agent_service(PlatformCall& call) {
+  const RegistryView& registry = call.registry();
+  const std::vector<const Row*> rows = registry.rows_of(call.callers_node(), call.rest);
+  if (rows.empty()) return call.done(http_error(404, "Unknown service ID: the caller's address has no such instance"));
+  auto blocking = blocking_of(call.request);
+  if (!blocking) return call.done(http_error(blocking.error()));
+  const std::string hash = call.request.parameter("hash").value_or(""), key = rows.front()->key;
+  std::from_chars(hash.data(), hash.data() + hash.size(), blocking->index);
+  const auto measure = [key](const TableView& table) {
+    const Row* const row = table.find(key);
+    return Query::Measure{row != nullptr ? row->revision : table.last_removal(key, false), 0};
+  };
+  const auto render = [&registry, &views = call.views, &datacenter = call.broker.rows().environment(),
+                       key](const TableView& table) {
+    const Row* const row = table.find(key);
+    const InstancePtr instance = row == nullptr ? nullptr : registry.instance(*row);
+    if (!instance) return QueryResponse{.status = 404};
+    QueryResponse response{.headers = fmt::format("X-Consul-ContentHash: {}\r\n", row->revision)};
+    response.add(ShownInstance{*row, *instance, datacenter, views}.agent_service());
+    return response;
+  };
+  call.queries.answer(call.request, call.caller, {"instance " + key, key, measure, render, kDiscoveryTable}, *blocking,
+                      std::move(call.done));
+}
+
+}  // namespace sluice::broker

@@ -1,0 +1,196 @@
+#include "broker/http/platform/consul_registration.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <charconv>
+#include <nlohmann/json.hpp>
+
+#include "broker/http/platform/parameters.h"
+#include "protocol/base/words.h"
+
+namespace sluice::broker {
+namespace {
+
+using Body = nlohmann::json;
+
+/// Parsing takes memory and time on the platform's thread. No registration that fits into a row is as long as this.
+constexpr std::size_t kMostRegistrationBytes = 64U << 10;
+
+/// Reads the fields of one object, and keeps the first error of the whole body.
+class BodyFields {
+ public:
+  BodyFields(const Body& object, std::optional<Error>& error) : object_(object), error_(error) {
+    if (!object.is_object()) refuse("the body, and each check in it, is a JSON object");
+  }
+  BodyFields nested(const Body& object) const { return {object, error_}; }
+  void refuse(std::string message, Errc code = Errc::invalid_argument) const {
+    if (!error_) error_ = Error{code, std::move(message)};
+  }
+
+  /// Returns nullptr for an absent field, and for an empty one. `enable_tag_override` is `EnableTagOverride`, too.
+  const Body* find(std::string_view name) const {
+    if (!object_.is_object()) return nullptr;
+    for (const auto& [key, value] : object_.get_ref<const Body::object_t&>()) {
+      std::string plain = key;
+      std::erase(plain, '_');
+      if (same_word(plain, name) && !value.empty() && value != "") return &value;
+    }
+    return nullptr;
+  }
+  std::string string_in(const Body& value, std::string_view name) const {
+    if (!value.is_string()) refuse(fmt::format("{} has a value that is not a string", name));
+    return value.is_string() ? value.get<std::string>() : std::string();
+  }
+  std::string text(std::string_view name) const {
+    const Body* const value = find(name);
+    return value == nullptr ? std::string() : string_in(*value, name);
+  }
+  std::optional<std::uint32_t> number(std::string_view name) const {
+    const Body* const value = find(name);
+    if (value == nullptr) return std::nullopt;
+    if (value->is_number_unsigned() && *value <= UINT16_MAX) return value->get<std::uint32_t>();
+    refuse(fmt::format("{} is a whole number from 0 to 65535, without quotes", name));
+    return std::nullopt;
+  }
+  /// Zero means absent, as in Consul.
+  std::optional<Millis> duration(std::string_view name) const {
+    const Body* const value = find(name);
+    if (value == nullptr) return std::nullopt;
+    const auto time = parse_go_duration(value->is_number_unsigned() ? value->dump() + "ns" : string_in(*value, name));
+    if (!time) refuse(fmt::format("{} is a duration, such as 10s or 1m", name));
+    return time == Millis(0) ? std::nullopt : time;
+  }
+  /// An absent field is an empty array or object.
+  const Body& all(std::string_view name, Body::value_t type) const {
+    static const Body none = Body::object();
+    const Body* const value = find(name);
+    if (value != nullptr && value->type() == type) return *value;
+    if (value != nullptr) refuse(fmt::format("{} is a JSON {}", name, Body(type).type_name()));
+    return none;
+  }
+
+ private:
+  const Body& object_;
+  std::optional<Error>& error_;
+};
+
+std::optional<CheckStatus> status_in(const BodyFields& fields) {
+  const std::string word = fields.text("Status");
+  for (const CheckStatus status : {CheckStatus::passing, CheckStatus::warning, CheckStatus::critical})
+    if (word == name_of(status)) return status;
+  if (!word.empty()) fields.refuse("Status is passing, warning or critical");
+  return std::nullopt;
+}
+
+/// Returns 0 for a wrong port.
+int port_in(std::string_view authority, int usual) {
+  const std::size_t colon = authority.rfind(':');
+  if (colon == std::string_view::npos || authority.ends_with(']')) return usual;
+  int port = 0;
+  const auto read = std::from_chars(authority.data() + colon + 1, authority.data() + authority.size(), port);
+  return read.ptr == authority.data() + authority.size() ? port : 0;
+}
+
+void read_http_check(const BodyFields& fields, std::string_view url, InstanceCheck& check) {
+  const std::size_t scheme = url.find("://");
+  const bool secure = same_word(url.substr(0, scheme), "https");
+  if (scheme == std::string_view::npos || (!secure && !same_word(url.substr(0, scheme), "http")))
+    return fields.refuse("HTTP is a URL, such as http://10.0.0.7:8080/health");
+  url.remove_prefix(scheme + 3);
+  url = url.substr(0, url.find('#'));
+  const std::string_view authority = url.substr(0, url.find_first_of("/?")), rest = url.substr(authority.size());
+  if (authority.find('@') != std::string_view::npos)
+    return fields.refuse("the URL of a check has no password: send it as an Authorization in Header");
+  Probe& probe = check.probe;
+  probe.port = port_in(authority, secure ? 443 : 80);
+  // The broker has no TLS, so it only connects.
+  check.by = secure ? CheckKind::tcp : CheckKind::http;
+  if (secure) return;
+  probe.host = authority;
+  probe.path = std::string(rest.starts_with('/') ? "" : "/").append(rest);
+  probe.body = fields.text("Body");
+  if (std::string method = fields.text("Method"); !method.empty()) probe.method = std::move(method);
+  for (const auto& [name, values] : fields.all("Header", Body::value_t::object).items())
+    for (const Body& value : values) {
+      if (same_word(name, "Host"))
+        probe.host = fields.string_in(value, "Header");
+      else
+        probe.headers.emplace_back(name, fields.string_in(value, "Header"));
+    }
+}
+
+InstanceCheck check_in(const BodyFields& fields) {
+  InstanceCheck check{.id = fields.text("CheckID"), .name = fields.text("Name"), .notes = fields.text("Notes")};
+  for (const std::string_view kind :
+       {"Args", "ScriptArgs", "Script", "GRPC", "H2PING", "UDP", "AliasService", "OSService"})
+    if (fields.find(kind) != nullptr)
+      fields.refuse(fmt::format("Sluice has no checks with {}: use HTTP, TCP or TTL", kind), Errc::unsupported);
+  const std::string http = fields.text("HTTP"), tcp = fields.text("TCP");
+  if (!http.empty()) {
+    read_http_check(fields, http, check);
+  } else if (!tcp.empty()) {
+    check.by = CheckKind::tcp;
+    check.probe.port = port_in(tcp, 0);
+  }
+  const auto period = fields.duration(is_probe(check.by) ? "Interval" : "TTL");
+  if (!period) fields.refuse("a check needs a TTL, or HTTP or TCP with an Interval");
+  check.period = period.value_or(Millis(0));
+  check.forget = fields.duration("DeregisterCriticalServiceAfter").value_or(check.forget);
+  check.probe.timeout = fields.duration("Timeout").value_or(check.probe.timeout);
+  check.failures = std::max(fields.number("FailuresBeforeCritical").value_or(1), 1U);
+  check.status = status_in(fields).value_or(CheckStatus::starting);
+  return check;
+}
+
+/// Some clients send a check without content, if the program has none.
+bool says_nothing(const Body& check) {
+  return check.is_null() || (check.is_object() && std::ranges::all_of(check, [](const Body& value) {
+                               return value.empty() || value == "" || value == false || value == 0;
+                             }));
+}
+
+}  // namespace
+
+Result<Instance> parse_registration(std::string_view body) {
+  if (body.size() > kMostRegistrationBytes)
+    return fail(Errc::too_large, fmt::format("a registration has at most {} bytes", kMostRegistrationBytes));
+  const Body json = Body::parse(body, nullptr, false);
+  std::optional<Error> error;
+  const BodyFields fields(json, error);
+  Instance instance{.service = fields.text("Name"), .id = fields.text("ID")};
+  const Body* const connect = fields.find("Connect");
+  if (!fields.text("Kind").empty() || (connect != nullptr && !says_nothing(*connect)))
+    fields.refuse("Sluice has no service mesh: leave out Kind and Connect", Errc::unsupported);
+  instance.endpoints = {{"http", fields.text("Address"), static_cast<int>(fields.number("Port").value_or(0))}};
+  for (const Body& tag : fields.all("Tags", Body::value_t::array))
+    instance.tags.push_back(fields.string_in(tag, "Tags"));
+  for (const auto& [name, value] : fields.all("Meta", Body::value_t::object).items())
+    instance.meta[name] = value.is_null() ? "" : fields.string_in(value, "Meta");
+  if (auto version = instance.meta.extract("version"); version && version.mapped().empty())
+    instance.meta.insert(std::move(version));
+  else if (version)
+    instance.version = std::move(version.mapped());
+  const BodyFields weights = fields.nested(fields.all("Weights", Body::value_t::object));
+  instance.weight = weights.number("Passing").value_or(1);
+  instance.warning_weight = weights.number("Warning").value_or(1);
+  if (const Body* const check = fields.find("Check"); check != nullptr && !says_nothing(*check))
+    instance.checks.push_back(check_in(fields.nested(*check)));
+  for (const Body& check : fields.all("Checks", Body::value_t::array))
+    if (!says_nothing(check)) instance.checks.push_back(check_in(fields.nested(check)));
+  if (error) return fail(std::move(*error));
+  return instance;
+}
+
+Result<CheckReport> parse_check_update(std::string_view body) {
+  const Body json = Body::parse(body, nullptr, false);
+  std::optional<Error> error;
+  const BodyFields fields(json, error);
+  const auto status = status_in(fields);
+  if (!status) fields.refuse("the body needs a Status: passing, warning or critical");
+  std::string output = fields.text("Output");
+  if (error) return fail(std::move(*error));
+  return CheckReport{{}, {}, status.value_or(CheckStatus::critical), std::move(output)};
+}
+
+}  // namespace sluice::broker

@@ -1,0 +1,134 @@
+#include "broker/http/platform/health_checks.h"
+
+#include <fmt/core.h>
+
+#include <charconv>
+#include <utility>
+
+#include "broker/net/address.h"
+#include "protocol/base/words.h"
+
+namespace sluice::broker {
+namespace {
+
+constexpr std::size_t kMostWaitingProbes = 20'000, kProbeBufferBytes = 4096, kMostResponseBytes = 64U << 10;
+/// A time limit that ends so late means that this thread was stopped. The instance may have answered in time.
+constexpr Nanos kLateTimer = std::chrono::milliseconds(500);
+
+std::string request_of(const Probe& probe) {
+  std::string text = fmt::format("{} {} HTTP/1.1\r\nHost: {}\r\nConnection: close\r\n", probe.method, probe.path,
+                                 probe.host.empty() ? host_port_text(probe.address, probe.port) : probe.host);
+  // Programs keep Consul's checks out of their logs by this name.
+  std::vector<std::pair<std::string, std::string>> usual = {{"User-Agent", "Consul Health Check"}, {"Accept", "*/*"}};
+  for (const auto& [name, value] : probe.headers) {
+    std::erase_if(usual, [&](const auto& field) { return same_word(field.first, name); });
+    text += fmt::format("{}: {}\r\n", name, value);
+  }
+  if (!probe.body.empty() || probe.method != "GET")
+    usual.emplace_back("Content-Length", std::to_string(probe.body.size()));
+  for (const auto& [name, value] : usual) text += fmt::format("{}: {}\r\n", name, value);
+  return text + "\r\n" + probe.body;
+}
+
+/// Returns nullopt while the response has no final status.
+std::optional<ProbeResult> result_of_response(std::string_view response) {
+  constexpr std::size_t kStatusAt = std::string_view("HTTP/1.1 ").size(), kStatusEnd = kStatusAt + 3;
+  while (response.size() >= kStatusEnd) {
+    int status = 0;
+    std::from_chars(response.data() + kStatusAt, response.data() + kStatusEnd, status);
+    if (!response.starts_with("HTTP/1.") || status < 100)
+      return ProbeResult{CheckStatus::critical, "the response is not HTTP"};
+    if (status >= 200)
+      return ProbeResult{status < 300    ? CheckStatus::passing
+                         : status == 429 ? CheckStatus::warning
+                                         : CheckStatus::critical,
+                         fmt::format("HTTP {}", status)};
+    const std::size_t end = response.find("\r\n\r\n");
+    if (end == std::string_view::npos) break;
+    response.remove_prefix(end + 4);
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+struct HealthChecks::Run {
+  CheckKind by;
+  Probe probe;
+  UniqueFunction<void(ProbeResult)> done;
+  Clock::TimerId timer = 0;
+  UniqueFunction<void()> give_up = {};
+  std::string response = {};
+  std::vector<std::byte> buffer = {};
+  std::unique_ptr<Stream> stream = {};
+};
+
+HealthChecks::HealthChecks(Clock& clock, Dial dial, std::size_t most_running)
+    : clock_(clock), dial_(std::move(dial)), most_running_(most_running) {}
+
+HealthChecks::~HealthChecks() {
+  for (const auto& [raw, run] : running_) {
+    clock_.cancel(run->timer);
+    if (run->give_up) run->give_up();
+  }
+}
+
+void HealthChecks::probe(const InstanceCheck& check, UniqueFunction<void(ProbeResult)> done) {
+  // An instance has one waiting probe for each check. So the oldest of very many belong to instances that are gone.
+  if (waiting_.size() == kMostWaitingProbes) {
+    const std::shared_ptr<Run> oldest = waiting_.front();
+    waiting_.pop_front();
+    oldest->done({});
+  }
+  waiting_.push_back(std::make_shared<Run>(Run{check.by, check.probe, std::move(done)}));
+  start_waiting();
+}
+
+void HealthChecks::start_waiting() {
+  while (!waiting_.empty() && running_.size() < most_running_) {
+    const std::shared_ptr<Run> run = running_[waiting_.front().get()] = waiting_.front();
+    waiting_.pop_front();
+    const SteadyTime limit = clock_.steady() + run->probe.timeout;
+    run->timer = clock_.call_at(limit, [this, raw = run.get(), limit] {
+      end(*raw, clock_.steady() - limit > kLateTimer ? ProbeResult{}
+                                                     : ProbeResult{CheckStatus::suspect, "no response in time"});
+    });
+    run->give_up = dial_(run->probe.address, run->probe.port,
+                         [this, weak = std::weak_ptr(run)](Result<std::unique_ptr<Stream>> stream) {
+                           if (const auto alive = weak.lock()) connected(*alive, std::move(stream));
+                         });
+  }
+}
+
+void HealthChecks::connected(Run& run, Result<std::unique_ptr<Stream>> stream) {
+  run.give_up = nullptr;
+  if (!stream && stream.error().code == Errc::busy) return end(run, {});
+  if (!stream) return end(run, {CheckStatus::critical, stream.error().message});
+  if (run.by == CheckKind::tcp) return end(run, {CheckStatus::passing, "connected"});
+  run.stream = std::move(*stream);
+  run.buffer.resize(kProbeBufferBytes);
+  run.stream->write({SharedBytes::copy_of(as_bytes(request_of(run.probe)))}, [](const Result<void>&) {});
+  read(run);
+}
+
+/// The rest of the response is read, too. Servers log an error if a client hangs up in the middle of it.
+void HealthChecks::read(Run& run) {
+  run.stream->read_some(run.buffer, [this, &run](const Result<std::size_t>& size) {
+    if (size) run.response += as_text(ByteSpan(run.buffer).first(*size));
+    if (run.done)
+      if (auto result = result_of_response(run.response)) std::exchange(run.done, nullptr)(std::move(*result));
+    if (size && *size != 0 && run.response.size() < kMostResponseBytes) return read(run);
+    end(run, {CheckStatus::critical, "the connection ended without a response"});
+  });
+}
+
+void HealthChecks::end(Run& run, ProbeResult result) {
+  const std::shared_ptr<Run> kept = std::move(running_.extract(&run).mapped());
+  clock_.cancel(run.timer);
+  if (run.give_up) run.give_up();
+  if (run.stream) run.stream->close();
+  if (run.done) run.done(std::move(result));
+  start_waiting();
+}
+
+}  // namespace sluice::broker

@@ -1,0 +1,41 @@
+// Runs the HTTP and TCP checks of instances. Each probe has a connection of its own, and its result is the status alone.
+//
+// Invariants: at most `most_running` probes have a connection. The others wait in their order, and their time limits
+// begin when they run. Thread safety: the platform's thread. Owner: broker/app.
+#pragma once
+
+#include <deque>
+#include <map>
+#include <memory>
+
+#include "broker/api/registry_api.h"
+#include "broker/net/stream.h"
+
+namespace sluice::broker {
+
+class HealthChecks final : public Prober {
+ public:
+  static constexpr std::size_t kMostRunning = 512;
+
+  HealthChecks(Clock& clock, Dial dial, std::size_t most_running = kMostRunning);
+  ~HealthChecks();
+  HealthChecks(const HealthChecks&) = delete;
+  HealthChecks& operator=(const HealthChecks&) = delete;
+
+  void probe(const InstanceCheck& check, UniqueFunction<void(ProbeResult)> done) override;
+
+ private:
+  struct Run;
+  void start_waiting();
+  void connected(Run& run, Result<std::unique_ptr<Stream>> stream);
+  void read(Run& run);
+  void end(Run& run, ProbeResult result);
+
+  Clock& clock_;
+  Dial dial_;
+  const std::size_t most_running_;
+  std::deque<std::shared_ptr<Run>> waiting_;
+  std::map<const Run*, std::shared_ptr<Run>> running_;
+};
+
+}  // namespace sluice::broker

@@ -1,0 +1,48 @@
+#include "broker/http/platform/instance_list.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <memory>
+
+namespace sluice::broker {
+namespace {
+
+template <class Visit>
+void for_each_listed(const RegistryView& registry, const InstanceList& list, Visit visit) {
+  if (!list.node) return registry.table().for_each(list.prefix, [&](const RowPtr& row) { visit(*row); });
+  for (const Row* const row : registry.rows_of(*list.node)) visit(*row);
+}
+
+}  // namespace
+
+void answer_list(PlatformCall& call, InstanceList list) {
+  constexpr std::size_t kShapeBytes = 500;  // that Consul's forms add to a row, roughly
+  const RegistryView& registry = call.registry();
+  const auto shared = std::make_shared<const InstanceList>(std::move(list));
+  const auto measure = [&registry, shared](const TableView& table) {
+    // The list of all instances is not looked through for each change.
+    if (shared->prefix == kInstanceKeys && !shared->node)
+      return Query::Measure{table.revision(), registry.instance_count() * kShapeBytes};
+    Query::Measure found{table.last_removal(shared->prefix, true), 0};
+    for_each_listed(registry, *shared, [&](const Row& row) {
+      found.index = std::max(found.index, row.revision);
+      found.bytes += row.value.size() + kShapeBytes;
+    });
+    return found;
+  };
+  const auto render = [&registry, &views = call.views, &datacenter = call.broker.rows().environment(),
+                       shared](const TableView&) {
+    QueryResponse response;
+    JsonItems items(response, shared->opening);
+    for_each_listed(registry, *shared, [&](const Row& row) {
+      if (const InstancePtr instance = registry.instance(row)) shared->add({row, *instance, datacenter, views}, items);
+    });
+    response.add(shared->closing);
+    return response;
+  };
+  call.answer_blocking({fmt::format("list {:?} {:?} {}", shared->prefix, shared->node.value_or(""), shared->id),
+                        shared->prefix, measure, render, kDiscoveryTable});
+}
+
+}  // namespace sluice::broker

@@ -1,0 +1,211 @@
+#include "broker/native/instances.h"
+
+#include <fmt/core.h>
+
+#include <utility>
+
+#include "broker/native/handlers.h"
+#include "broker/native/session.h"
+#include "protocol/base/utf8.h"
+#include "protocol/native/session.pb.h"
+
+namespace sluice::broker {
+namespace {
+
+using native::FrameKind;
+
+constexpr Millis kUsualCheckInterval = std::chrono::seconds(5);
+
+// The numbers of the states and of the news are those of the protocol.
+native::pb::InstanceState told_state(InstanceState state) { return static_cast<native::pb::InstanceState>(state); }
+
+Result<HeldInstance> held_instance_of(const native::pb::Register& asked) {
+  const native::pb::Instance& told = asked.instance();
+  if (told.state() < native::pb::STARTING || told.state() > native::pb::DRAINING)
+    return fail(Errc::invalid_argument, "REGISTER: the state is STARTING, UP or DRAINING");
+  Instance instance{.service = told.service(),
+                    .id = told.id(),
+                    .version = told.version(),
+                    .weight = std::max(told.weight(), 1U),
+                    .tags = {told.tags().begin(), told.tags().end()},
+                    .external = asked.external()};
+  for (const auto& meta : told.meta()) instance.meta[meta.key()] = meta.value();
+  for (const auto& one : told.endpoints())
+    instance.endpoints.push_back(
+        {one.name(), one.host(), static_cast<int>(std::min<std::uint32_t>(one.port(), INT32_MAX))});
+  if (told.state() == native::pb::DRAINING) instance.drain.emplace();
+  if (!asked.external())
+    instance.checks.push_back(
+        connection_check(told.state() == native::pb::STARTING ? CheckStatus::starting : CheckStatus::passing));
+  if (!asked.check_path().empty()) {
+    const Millis interval = asked.check_interval_ms() == 0 ? kUsualCheckInterval : Millis(asked.check_interval_ms());
+    const int port = instance.endpoints.empty() ? 0 : instance.endpoints.front().port;
+    instance.checks.push_back(
+        {.by = CheckKind::http, .period = interval, .probe = {.port = port, .path = asked.check_path()}});
+  }
+  return HeldInstance{std::move(instance), asked.token(), asked.resumes(), asked.keeps_drain()};
+}
+
+void answer_registered(NativeCall& call, const std::string& key, InstanceState state) {
+  native::pb::Registered registered;
+  registered.set_key(key);
+  registered.set_state(told_state(state));
+  call.reply(FrameKind::registered, registered);
+}
+
+}  // namespace
+
+void fill_instance(const Instance& instance, native::pb::Instance& into) {
+  into.set_service(instance.service);
+  into.set_id(instance.id);
+  into.set_node(instance.node);
+  into.set_version(instance.version);
+  into.set_state(told_state(instance.state()));
+  into.set_weight(instance.weight);
+  for (const std::string& tag : instance.tags) into.add_tags(tag);
+  for (const auto& [key, value] : instance.meta) {
+    auto& meta = *into.add_meta();
+    meta.set_key(key);
+    meta.set_value(value);
+  }
+  for (const InstanceEndpoint& one : instance.endpoints) {
+    auto& endpoint = *into.add_endpoints();
+    endpoint.set_name(one.name);
+    endpoint.set_host(one.host);
+    endpoint.set_port(static_cast<std::uint32_t>(one.port));
+  }
+  for (const InstanceCheck& one : instance.checks) {
+    auto& check = *into.add_checks();
+    check.set_id(one.id);
+    check.set_by(std::string(name_of(one.by)));
+    check.set_status(std::string(name_of(one.status)));
+  }
+}
+
+void NativeInstances::add(NativeCallPtr call) {
+  if (call->frame().header.size() > kMostInstanceBytes)
+    return call->fail(
+        Errc::too_large,
+        fmt::format("an instance has at most {} bytes: give it fewer tags or less metadata", kMostInstanceBytes));
+  const auto asked = call->parse<native::pb::Register>();
+  if (!asked) return;
+  auto held = held_instance_of(*asked);
+  if (!held) return call->fail(held.error());
+  RegistryApi& registry = call->broker().instances();
+  const CallerPtr caller = call->caller();
+  if (asked->external()) {
+    const InstanceState state = held->instance.state();
+    return registry.register_instance(caller, std::move(held->instance),
+                                      [call = std::move(call), state](const Result<std::string>& key) {
+                                        key ? answer_registered(*call, *key, state) : call->fail(key.error());
+                                      });
+  }
+  const std::size_t most = session_.context().settings.max_instances;
+  if (std::max(held_.size(), standings_.size()) + adding_ >= most)
+    return call->fail(Errc::limit_reached,
+                      fmt::format("a connection has at most {} instances, a fixed limit: connect again", most));
+  if (!registrar_) registrar_ = registry.connect_registrar(caller, [this](const InstanceNews& news) { take(news); });
+  // After a lost connection, SERVE comes together with this frame. It must not get requests before the write is over.
+  const std::string service = lower_cased(held->instance.service);
+  const bool is_first = check_service_name(service) && !standings_.contains(service);
+  if (is_first) standings_[service] = {asked->instance().state() == native::pb::UP, held->instance.version};
+  ++adding_;
+  registrar_->register_instance(
+      std::move(*held), [this, call = std::move(call), service, is_first](const Result<std::string>& key) {
+        --adding_;
+        if (key) return added(*call, *key);
+        const auto other = held_.lower_bound(instance_keys(service));
+        if (is_first && (other == held_.end() || instance_name(other->first).service != service))
+          standings_.erase(service);
+        call->fail(key.error());
+      });
+}
+
+void NativeInstances::added(NativeCall& call, const std::string& key) {
+  const auto alive = session_.shared_from_this();
+  const std::uint32_t id = call.frame().id;
+  const auto found = held_.find(key);
+  if (found == held_.end()) return call.fail(Errc::not_found, "somebody has removed the instance at once");
+  const std::uint32_t earlier = std::exchange(found->second.id, id);
+  answer_registered(call, key, found->second.state);
+  if (earlier != id) tell(earlier, InstanceNews::What::taken_over, {});
+}
+
+void NativeInstances::update(NativeCallPtr call) {
+  using What = InstanceChange::What;
+  if (const auto asked = call->parse<native::pb::UpdateInstance>())
+    change(std::move(call), asked->own(),
+           {asked->key(),
+            asked->drain() ? What::drain
+            : asked->own() ? What::up
+                           : What::undrain,
+            asked->reason()});
+}
+
+void NativeInstances::remove(NativeCallPtr call) {
+  using What = InstanceChange::What;
+  if (const auto asked = call->parse<native::pb::Deregister>())
+    change(std::move(call), asked->own(), {asked->key(), asked->own() ? What::leave : What::remove});
+}
+
+void NativeInstances::change(NativeCallPtr call, bool own, InstanceChange change) {
+  if (own && !held_.contains(change.key)) return call->fail(Errc::not_found, "this connection has no such instance");
+  RegistryApi& registry = call->broker().instances();
+  const CallerPtr caller = call->caller();
+  InstanceDone done = [call = std::move(call)](const Result<std::string>& key) {
+    key ? call->reply(FrameKind::done, native::pb::Done()) : call->fail(key.error());
+  };
+  if (own) return registrar_->change_instance(std::move(change), std::move(done));
+  registry.change_instance(caller, std::move(change), std::move(done));
+}
+
+void NativeInstances::take(const InstanceNews& news) {
+  const auto alive = session_.shared_from_this();
+  Held& held = held_[news.key];
+  const std::uint32_t id = held.id;
+  const bool is_news = std::exchange(held.state, news.state) != news.state || news.what != InstanceNews::What::changed;
+  held.version = news.version;
+  if (news.what != InstanceNews::What::changed) held_.erase(news.key);
+  update_standing(instance_name(news.key).service);
+  if (is_news) tell(id, news.what, news.state);
+}
+
+void NativeInstances::tell(std::uint32_t id, InstanceNews::What what, InstanceState state) {
+  if (id == 0) return;
+  native::pb::InstanceEvent event;
+  event.set_what(static_cast<native::pb::InstanceEvent::What>(what));
+  event.set_state(told_state(state));
+  session_.tell(FrameKind::instance_event, id, event);
+}
+
+void NativeInstances::update_standing(std::string_view service) {
+  ServerStanding& standing = standings_[std::string(service)] = {.available = false};
+  const std::string keys = instance_keys(service);
+  for (auto at = held_.lower_bound(keys); at != held_.end() && at->first.starts_with(keys) && !standing.available; ++at)
+    standing = {at->second.state == InstanceState::up, at->second.version};
+}
+
+const ServerStanding* NativeInstances::standing(const std::string& service) const {
+  const auto found = standings_.find(service);
+  return found == standings_.end() ? nullptr : &found->second;
+}
+
+void handle_list_servers(NativeCallPtr call) {
+  const auto asked = call->parse<native::pb::ListServers>();
+  if (!asked) return;
+  BrokerApi& broker = call->broker();
+  const CallerPtr caller = call->caller();
+  broker.list_servers(caller, asked->service(), [call = std::move(call)](const std::vector<ServerInfo>& servers) {
+    native::pb::Servers told;
+    for (const ServerInfo& one : servers) {
+      auto& server = *told.add_servers();
+      server.set_subject(one.subject);
+      server.set_client_name(to_utf8(one.client));
+      server.set_address(one.address);
+      server.set_registered(one.registered);
+    }
+    call->reply(FrameKind::servers, told);
+  });
+}
+
+}  // namespace sluice::broker

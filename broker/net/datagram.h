@@ -1,0 +1,27 @@
+// The Datagram seam: a socket that answers each message with at most one other. The real one is UDP.
+// Thread safety: the loop's thread. Sockets never outlive their loop. Owner: broker/net.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "broker/net/event_loop.h"
+#include "protocol/base/bytes.h"
+#include "protocol/base/error.h"
+
+namespace sluice::broker {
+
+class DatagramSocket {
+ public:
+  /// Returns the answer to a message; empty: it has none.
+  using Answer = UniqueFunction<std::vector<std::byte>(ByteSpan)>;
+  virtual ~DatagramSocket() = default;
+  /// Messages wait in the system's buffer until this call. An answer that the system does not take at once is lost.
+  virtual void start(Answer answer) = 0;
+};
+
+/// Listens on a numeric address. Errors: in_use, io_error.
+Result<std::unique_ptr<DatagramSocket>> listen_udp(EventLoop& loop, const std::string& address, int port);
+
+}  // namespace sluice::broker

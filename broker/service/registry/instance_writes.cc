@@ -1,0 +1,150 @@
+#include "broker/service/registry/instance_writes.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/core/registry/instance_json.h"
+#include "protocol/base/words.h"
+
+namespace sluice::broker {
+namespace {
+
+/// The controller's shard applies a write in one turn, so the writes are smaller than they might be.
+constexpr std::size_t kMostDraftRows = 256, kMostDraftBytes = 256U << 10;
+constexpr std::size_t kMostWaitingEdits = 3 * kMostInstances;
+
+std::size_t probes_of(const Instance* instance) {
+  if (instance == nullptr) return 0;
+  return static_cast<std::size_t>(std::ranges::count_if(instance->checks, is_probe, &InstanceCheck::by));
+}
+
+}  // namespace
+
+// ---- InstanceDraft ----
+
+InstancePtr InstanceDraft::find(const std::string& key) const {
+  if (const auto found = edited_.find(key); found != edited_.end()) return found->second.instance;
+  const Row* const row = view_.table().find(key);
+  return row == nullptr ? nullptr : view_.instance(*row);
+}
+
+Result<void> InstanceDraft::make_room(const Instance* before, const Instance& after) {
+  const auto full = [](std::size_t most, std::string_view what) {
+    return fail(Errc::limit_reached,
+                fmt::format("there are {} {}, a fixed limit: remove instances that are gone", most, what));
+  };
+  const std::size_t probes = probes_of(&after) - std::min(probes_of(&after), probes_of(before));
+  const std::size_t all_probes = view_.check_count(CheckKind::http) + view_.check_count(CheckKind::tcp) + added_probes_;
+  if (probes != 0 && all_probes + probes > kMostProbes) return full(kMostProbes, "HTTP and TCP checks");
+  if (before == nullptr) {
+    const ServiceSummary* const service = view_.service(after.service);
+    std::size_t& of_service = added_by_service_[lower_cased(after.service)];
+    if (view_.instance_count() + added_ >= kMostInstances) return full(kMostInstances, "instances");
+    if ((service == nullptr ? 0 : service->instances) + of_service >= kMostInstancesAService)
+      return full(kMostInstancesAService, "instances of this service");
+    ++of_service;
+    ++added_;
+  }
+  added_probes_ += probes;
+  return {};
+}
+
+Result<void> InstanceDraft::put(const Instance& instance, RowAttributes attributes) {
+  std::string value = encode_instance(instance);
+  if (value.size() > kMostInstanceBytes)
+    return fail(Errc::too_large, fmt::format("the instance has {} bytes, and may have {}: give it fewer tags or less "
+                                             "metadata",
+                                             value.size(), kMostInstanceBytes));
+  const std::string key = instance.key();
+  if (auto room = make_room(find(key).get(), instance); !room) return room;
+  set(key, std::make_shared<const Instance>(instance), std::move(value), std::move(attributes));
+  return {};
+}
+
+void InstanceDraft::put_state(const Instance& instance, RowAttributes attributes) {
+  const std::string key = instance.key();
+  const auto edited = edited_.find(key);
+  const std::string value =
+      edited == edited_.end() ? view_.table().find(key)->value : edited->second.write.value.value_or("");
+  set(key, std::make_shared<const Instance>(instance), with_state_of(value, instance), std::move(attributes));
+}
+
+void InstanceDraft::remove(const std::string& key, RowAttributes attributes) {
+  set(key, nullptr, std::nullopt, std::move(attributes));
+}
+
+void InstanceDraft::set(const std::string& key, InstancePtr instance, std::optional<std::string> value,
+                        RowAttributes attributes) {
+  const Row* const row = view_.table().find(key);
+  bytes_ += key.size() + (value ? value->size() : 0) + attribute_bytes(attributes);
+  edited_[key] = {std::move(instance),
+                  {key, std::move(value), row == nullptr ? 0 : row->revision, std::move(attributes)}};
+}
+
+bool InstanceDraft::is_full() const { return edited_.size() >= kMostDraftRows || bytes_ >= kMostDraftBytes; }
+
+WriteTableCommand InstanceDraft::take_command() {
+  WriteTableCommand command{std::string(kDiscoveryTable), {}, true};
+  for (auto& [key, edited] : edited_) {
+    const Row* const row = view_.table().find(key);
+    const bool same = row == nullptr ? !edited.write.value : edited.write.value == row->value;
+    if (!same) command.writes.push_back(std::move(edited.write));
+  }
+  return command;
+}
+
+// ---- InstanceWrites ----
+
+void InstanceWrites::add(Edit edit) {
+  if (waiting_.size() >= kMostWaitingEdits)
+    return edit.done(fail(Errc::busy, "too many changes of instances wait for the disk: try again"));
+  waiting_.push_back(std::move(edit));
+  write_soon();
+}
+
+void InstanceWrites::write_soon() {
+  if (waiting_.empty() || context_.ended || std::exchange(writing_, true)) return;
+  context_.defer([this] { write(); });
+}
+
+void InstanceWrites::write() {
+  InstanceDraft draft(platform_.registry(nullptr));
+  std::vector<Edit> made;
+  while (!waiting_.empty() && !draft.is_full() && made.size() < 4 * kMostDraftRows) {
+    Edit edit = std::move(waiting_.front());
+    waiting_.pop_front();
+    const std::size_t added = draft.added();
+    const Result<void> result = edit.make(draft);
+    edit.adds = draft.added() != added;
+    if (result)
+      made.push_back(std::move(edit));
+    else
+      edit.done(result);
+  }
+  WriteTableCommand command = draft.take_command();
+  if (command.writes.empty()) return written(std::move(made), {});
+  platform_.submit(std::move(command), [this, made = std::move(made)](const Result<std::uint64_t>& revision) mutable {
+    written(std::move(made), revision.map([](std::uint64_t) {}));
+  });
+}
+
+void InstanceWrites::written(std::vector<Edit> edits, const Result<void>& result) {
+  const Errc why = result ? Errc::internal : result.error().code;
+  // A full disk or table refuses only new instances.
+  const bool lacks_room =
+      (why == Errc::no_space || why == Errc::limit_reached) && std::ranges::any_of(edits, &Edit::adds);
+  std::vector<Edit> again;
+  for (Edit& edit : edits) {
+    if (why == Errc::conflict || (lacks_room && !edit.adds))
+      again.push_back(std::move(edit));
+    else
+      edit.done(result);
+  }
+  waiting_.insert(waiting_.begin(), std::move_iterator(again.begin()), std::move_iterator(again.end()));
+  writing_ = false;
+  write_soon();
+}
+
+}  // namespace sluice::broker

@@ -1,0 +1,74 @@
+// Turns edits of instances into writes of the table `_discovery`. Only one write is under way. The edits that come
+// meanwhile form the next one. So each edit sees the outcome of all earlier ones, and many edits share one sync.
+//
+// Each row is written on the condition that it has the revision that the edit saw. After a conflict the edits are made
+// again. Owner: RegistryService. Thread safety: the platform's thread.
+#pragma once
+
+#include <deque>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "broker/service/tables/platform_service.h"
+
+namespace sluice::broker {
+
+/// The instances of the node's view, with the edits of the next write.
+class InstanceDraft {
+ public:
+  static constexpr std::size_t kMostProbes = 5'000;
+  explicit InstanceDraft(const RegistryView& view) : view_(view) {}
+
+  /// nullptr: there is no such instance.
+  InstancePtr find(const std::string& key) const;
+  bool has_edited(const std::string& key) const { return edited_.contains(key); }
+  /// Errors: too_large, limit_reached.
+  Result<void> put(const Instance& instance, RowAttributes attributes);
+  /// The instance was found here, and has only other statuses or another drain.
+  void put_state(const Instance& instance, RowAttributes attributes);
+  void remove(const std::string& key, RowAttributes attributes);
+
+  std::size_t added() const { return added_; }
+  bool is_full() const;
+  WriteTableCommand take_command();
+
+ private:
+  struct Edited {
+    InstancePtr instance;
+    TableWrite write;
+  };
+  Result<void> make_room(const Instance* before, const Instance& after);
+  void set(const std::string& key, InstancePtr instance, std::optional<std::string> value, RowAttributes attributes);
+
+  const RegistryView& view_;
+  std::map<std::string, Edited> edited_;
+  std::map<std::string, std::size_t> added_by_service_;
+  std::size_t added_ = 0, added_probes_ = 0, bytes_ = 0;
+};
+
+class InstanceWrites {
+ public:
+  struct Edit {
+    UniqueFunction<Result<void>(InstanceDraft&)> make;  ///< may be called more than once
+    UniqueFunction<void(const Result<void>&)> done;     ///< the node's view has the edit, unless it has failed
+    bool adds = false;
+  };
+
+  InstanceWrites(ServiceContext& context, PlatformService& platform) : context_(context), platform_(platform) {}
+  /// Errors for `done`: those of `make` and of a write, and busy.
+  void add(Edit edit);
+
+ private:
+  void write_soon();
+  void write();
+  void written(std::vector<Edit> edits, const Result<void>& result);
+
+  ServiceContext& context_;
+  PlatformService& platform_;
+  std::deque<Edit> waiting_;
+  bool writing_ = false;  ///< or about to
+};
+
+}  // namespace sluice::broker

@@ -1,0 +1,284 @@
+#include "broker/service/registry/registry_service.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/core/registry/instance_json.h"
+#include "broker/service/requests/request_service.h"
+#include "broker/service/tables/row_checks.h"
+#include "protocol/base/log.h"
+#include "protocol/base/utf8.h"
+
+namespace sluice::broker {
+namespace {
+
+constexpr std::size_t kMostOutputBytes = 256, kMostReasonBytes = 1U << 10;
+
+RowAttributes with_reason(RowAttributes attributes, std::string_view reason) {
+  add_attribute(attributes, attribute::kReason, reason);
+  return attributes;
+}
+
+tl::unexpected<Error> no_instance() {
+  return fail(Errc::not_found, "there is no such instance; it may have been removed");
+}
+
+Result<std::string> key_if(const Result<void>& result, const std::string& key) {
+  return result.map([&] { return key; });
+}
+
+}  // namespace
+
+RegistryService::RegistryService(ServiceContext& context, PlatformService& platform)
+    : context_(context), view_(platform.registry(nullptr)), writes_(context, platform), holders_(context) {
+  context.offer(*this);
+}
+
+InstancePtr RegistryService::stored(const std::string& key) const {
+  const Row* const row = view_.table().find(key);
+  return row == nullptr ? nullptr : view_.instance(*row);
+}
+
+// ---- Registrations ----
+
+void RegistryService::add(const CallerPtr& caller, std::optional<HolderId> holder, HeldInstance held,
+                          InstanceDone done) {
+  const auto self = context_.view.nodes().find(context_.options.node);
+  const std::string advertised = self == context_.view.nodes().end() ? "" : self->second.kafka_host;
+  if (auto sound = complete_instance(held.instance, caller->host(), advertised); !sound)
+    return done(fail(sound.error()));
+  if (holder) holders_.open(*holder);
+  const std::string key = held.instance.key();
+  const auto asked = std::make_shared<const Registration>(Registration{caller, holder, std::move(held), key});
+  writes_.add({[this, asked](InstanceDraft& draft) { return draft_registration(draft, *asked); },
+               [this, asked, done = std::move(done)](const Result<void>& result) mutable {
+                 if (result) registered(*asked);
+                 done(key_if(result, asked->key));
+               }});
+}
+
+Result<void> RegistryService::draft_registration(InstanceDraft& draft, const Registration& asked) {
+  const InstanceHolders::Hold* const hold = holders_.find(asked.key);
+  if (asked.held.resumes && hold != nullptr && hold->token != asked.held.token)
+    return fail(Errc::in_use, "a newer registration has the same service, host and id");
+  Instance instance = asked.held.instance;
+  if (const ServiceSummary* const service = view_.service(instance.service)) instance.service = service->name;
+  if (const InstancePtr before = draft.find(asked.key)) {
+    if (asked.held.keeps_drain && !instance.drain) instance.drain = before->drain;
+    for (std::size_t nth = 0; nth < std::min(instance.checks.size(), before->checks.size()); ++nth)
+      if (InstanceCheck& check = instance.checks[nth];
+          check.by != CheckKind::connection && check.definition() == before->checks[nth].definition())
+        check.status = before->checks[nth].status;
+    note_collision(*before, instance);
+  }
+  const RowAttributes attributes = attributes_of(*asked.caller);
+  if (auto put = draft.put(instance, with_reason(attributes, "registered")); !put) return put;
+  // In Consul's API the id alone names an instance of a node.
+  if (!asked.holder && !instance.external)
+    for (const Row* const other : view_.rows_of(instance.node, instance.id))
+      if (other->key != asked.key && holders_.find(other->key) == nullptr)
+        draft.remove(other->key, with_reason(attributes, "left"));
+  return {};
+}
+
+void RegistryService::note_collision(const Instance& before, const Instance& after) {
+  const InstanceEndpoint *const old = before.endpoint(), *const wanted = after.endpoint();
+  if (before.state() != InstanceState::up || old == nullptr || wanted == nullptr || *old == *wanted) return;
+  if (lines_.take(now()))
+    log_warn(
+        "the instance '{}' of '{}' at {} port {} replaces the one at {} port {}; if both run, give each its own id",
+        after.id, after.service, wanted->host, wanted->port, old->host, old->port);
+}
+
+void RegistryService::registered(const Registration& asked) {
+  const InstancePtr instance = stored(asked.key);
+  if (!instance) return;  // the same write has removed it again
+  leases_.registered(asked.key, now());
+  std::optional<InstanceHolders::Hold> hold;
+  if (asked.holder) hold = {*asked.holder, asked.held.token};
+  if (holders_.give(asked.key, hold)) ++counts_.taken_over;
+  if (asked.holder) {
+    leases_.heard(asked.key, asked.held.instance.checks.front().status, now());
+    if (!holders_.is_open(*asked.holder)) leases_.closed(asked.key, now());
+    holders_.tell({asked.key, InstanceNews::What::changed, instance->state(), instance->version});
+  }
+  advance_at(now());
+}
+
+// ---- Changes ----
+
+void RegistryService::change(const CallerPtr& caller, std::optional<HolderId> holder, InstanceChange change,
+                             InstanceDone done) {
+  if (change.reason.size() > kMostReasonBytes)
+    return done(fail(Errc::too_large, fmt::format("a reason has at most {} bytes", kMostReasonBytes)));
+  std::string key = change.key;
+  writes_.add({[this, caller, holder, change = std::move(change)](InstanceDraft& draft) {
+                 return draft_change(draft, *caller, holder, change);
+               },
+               [key = std::move(key), done = std::move(done)](const Result<void>& result) mutable {
+                 done(key_if(result, key));
+               }});
+}
+
+Result<void> RegistryService::draft_change(InstanceDraft& draft, const Caller& caller, std::optional<HolderId> holder,
+                                           const InstanceChange& change) {
+  using enum InstanceChange::What;
+  const InstancePtr before = draft.find(change.key);
+  const InstanceHolders::Hold* const hold = holders_.find(change.key);
+  // A client may close its connection right behind its last change.
+  if (!before || (holder && (hold != nullptr ? hold->holder != *holder : holders_.is_open(*holder))))
+    return no_instance();
+  RowAttributes attributes = attributes_of(caller);
+  add_attribute(attributes, attribute::kComment, to_utf8(change.reason));
+  if (change.what == leave || change.what == remove) {
+    draft.remove(change.key, with_reason(std::move(attributes), change.what == leave ? "left" : "removed"));
+    return {};
+  }
+  Instance after = *before;
+  after.drain = change.what == drain ? std::optional(to_utf8(change.reason)) : std::nullopt;
+  if (change.what == up && holder && hold != nullptr) {
+    leases_.heard(change.key, CheckStatus::passing, now());
+    leases_.apply_statuses(change.key, after);
+  }
+  draft.put_state(after, with_reason(std::move(attributes), name_of(after.state())));
+  return {};
+}
+
+void RegistryService::report(CheckReport report, InstanceDone done) {
+  const InstancePtr instance = stored(report.key);
+  if (!instance) return done(no_instance());
+  const auto check = std::ranges::find(instance->checks, report.check, &InstanceCheck::id);
+  if (check == instance->checks.end()) return done(no_instance());
+  if (check->by != CheckKind::ttl)
+    return done(fail(Errc::invalid_argument, "this check has no TTL, so it takes no heartbeats"));
+  const bool changes = leases_.report(report.key, static_cast<std::size_t>(check - instance->checks.begin()),
+                                      report.status, report.output.substr(0, kMostOutputBytes), now());
+  if (!changes && check->status == report.status) return done(std::move(report.key));
+  write_state(std::move(report.key), std::move(done));
+  advance_at(now());
+}
+
+void RegistryService::heard(HolderId holder) {
+  for (const std::string& key : holders_.keys_of(holder)) leases_.heard(key, std::nullopt, now());
+}
+
+void RegistryService::closed(HolderId holder) {
+  for (const std::string& key : holders_.close(holder)) leases_.closed(key, now());
+}
+
+// ---- The table ----
+
+void RegistryService::take_instance(const Row& row, const Instance* instance) {
+  using enum InstanceNews::What;
+  if (holders_.find(row.key) != nullptr) {
+    if (instance != nullptr)
+      holders_.tell({row.key, changed, instance->state(), instance->version});
+    else
+      holders_.tell({row.key, leases_.is_forgotten(row.key) ? expired : removed});
+  }
+  leases_.take(row.key, instance, now());
+}
+
+void RegistryService::take_routes(const TableChanges& changes) {
+  std::vector<std::pair<std::string, SplitPtr>> routes;
+  for (const RowPtr& row : changes.rows) {
+    if (!row->key.starts_with(kRouteKeys)) continue;
+    auto split = decode_split(row->value);
+    routes.emplace_back(row->key.substr(kRouteKeys.size()),
+                        split ? std::make_shared<const Split>(std::move(*split)) : nullptr);
+  }
+  for (std::uint32_t shard = 0; shard < context_.shard_count && !routes.empty(); ++shard)
+    context_.post_to<RequestService>(ShardId(shard), [routes](RequestService& requests) {
+      for (const auto& [service, split] : routes) requests.take_route(service, split);
+    });
+}
+
+// ---- Leases ----
+
+void RegistryService::begin(Prober& prober) {
+  prober_ = &prober;
+  leases_.begin(now());
+  advance_at(now());
+}
+
+void RegistryService::stop() {
+  prober_ = nullptr;
+  if (timer_ != 0) context_.clock.cancel(std::exchange(timer_, 0));
+}
+
+void RegistryService::advance_at(SteadyTime when) {
+  if (prober_ == nullptr || (timer_ != 0 && timer_at_ <= when)) return;
+  if (timer_ != 0) context_.clock.cancel(timer_);
+  timer_at_ = when;
+  timer_ = context_.clock.call_at(when, [this] {
+    timer_ = 0;
+    advance();
+  });
+}
+
+void RegistryService::advance() {
+  LeaseBook::Due due = leases_.advance(now());
+  if (std::exchange(counts_.holds, leases_.holds()) != leases_.holds())
+    log_warn("{}", counts_.holds ? "most instances have fallen silent at once, so all keep their states for up to 10 "
+                                   "minutes; look at the network"
+                                 : "instances that are silent become suspect again");
+  for (const std::string& key : due.changed) write_state(key, nullptr);
+  for (LeaseBook::DueProbe& probe : due.probes) run_probe(std::move(probe));
+  if (const auto next = leases_.next_due()) advance_at(*next);
+}
+
+void RegistryService::run_probe(LeaseBook::DueProbe probe) {
+  const InstancePtr instance = stored(probe.key);
+  const InstanceCheck& check = instance->checks[probe.nth];
+  prober_->probe(check, [this, probe = std::move(probe)](ProbeResult result) {
+    leases_.probed(probe, result.status, std::move(result.output), now());
+    advance_at(now());
+  });
+}
+
+void RegistryService::write_state(std::string key, InstanceDone done) {
+  auto make = [this, key](InstanceDraft& draft) {
+    draft_state(draft, key);
+    return Result<void>();
+  };
+  writes_.add(
+      {std::move(make), [this, key = std::move(key), done = std::move(done)](const Result<void>& result) mutable {
+         if (!result) leases_.touch(key);
+         if (done) done(key_if(result, key));
+       }});
+}
+
+void RegistryService::draft_state(InstanceDraft& draft, const std::string& key) {
+  const InstancePtr before = draft.find(key);
+  if (!before) return;
+  // The leases know nothing yet of a registration in this draft.
+  if (draft.has_edited(key)) return leases_.touch(key);
+  if (leases_.is_forgotten(key)) {
+    ++counts_.forgotten;
+    return draft.remove(key, with_reason({}, "expired"));
+  }
+  Instance after = *before;
+  if (!leases_.apply_statuses(key, after)) return;
+  if (after.state() != before->state()) {
+    counts_.became_suspect += after.state() == InstanceState::suspect ? 1 : 0;
+    counts_.became_down += after.state() == InstanceState::down ? 1 : 0;
+  }
+  draft.put_state(after, with_reason({}, name_of(after.state())));
+}
+
+RegistryStats RegistryService::stats() const {
+  RegistryStats stats = counts_;
+  for (const auto& [lower, service] : view_.services()) {
+    if (stats.services.size() < RegistryStats::kMostServices)
+      stats.services.push_back({service.name, service.by_state});
+    if (service.by_state[static_cast<std::size_t>(InstanceState::up)] != 0) continue;
+    if (++stats.unavailable_count <= RegistryStats::kMostNamed) stats.unavailable.push_back(service.name);
+  }
+  for (std::size_t kind = 0; kind < stats.leases.size(); ++kind)
+    stats.leases[kind] = view_.check_count(static_cast<CheckKind>(kind));
+  return stats;
+}
+
+}  // namespace sluice::broker

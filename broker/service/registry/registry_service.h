@@ -1,0 +1,81 @@
+// The service registry. It makes all changes of instances: those that clients ask for, and those that the leases
+// demand. Only the object on the platform's thread is used.
+//
+//   a client's call ---------------------------+
+//                                              v
+//   heartbeats, probes, time --> LeaseBook --> InstanceWrites --> the table --> take_instance() --> LeaseBook, holders
+//
+// Owner: ShardServices. Thread safety: the platform's thread.
+#pragma once
+
+#include <optional>
+
+#include "broker/api/registry_stats.h"
+#include "broker/core/registry/lease_book.h"
+#include "broker/service/registry/instance_holders.h"
+#include "broker/service/registry/instance_writes.h"
+#include "protocol/base/line_budget.h"
+
+namespace sluice::broker {
+
+class RegistryService {
+ public:
+  static constexpr ServiceName kName = ServiceName::registry;
+
+  RegistryService(ServiceContext& context, PlatformService& platform);
+  ~RegistryService() { stop(); }
+  RegistryService(const RegistryService&) = delete;
+  RegistryService& operator=(const RegistryService&) = delete;
+
+  /// Clients can reach the node from now on, so leases may expire. The prober has to live until stop().
+  void begin(Prober& prober);
+  /// Clients can't renew their leases any more, so none expires.
+  void stop();
+
+  // Messages of Registrars. `holder` is the connection whose instance it is.
+  void add(const CallerPtr& caller, std::optional<HolderId> holder, HeldInstance held, InstanceDone done);
+  void change(const CallerPtr& caller, std::optional<HolderId> holder, InstanceChange change, InstanceDone done);
+  void report(CheckReport report, InstanceDone done);
+  void heard(HolderId holder);
+  void closed(HolderId holder);
+
+  // PlatformService calls these before its view takes the changes.
+  void take_instance(const Row& row, const Instance* instance);
+  void take_routes(const TableChanges& changes);
+
+  const LeaseBook& leases() const { return leases_; }
+  RegistryStats stats() const;
+
+ private:
+  struct Registration {
+    CallerPtr caller;
+    std::optional<HolderId> holder;
+    HeldInstance held;
+    std::string key;
+  };
+  SteadyTime now() const { return context_.clock.steady(); }
+  InstancePtr stored(const std::string& key) const;
+  Result<void> draft_registration(InstanceDraft& draft, const Registration& asked);
+  void note_collision(const Instance& before, const Instance& after);
+  void registered(const Registration& asked);
+  Result<void> draft_change(InstanceDraft& draft, const Caller& caller, std::optional<HolderId> holder,
+                            const InstanceChange& change);
+  void write_state(std::string key, InstanceDone done);
+  void draft_state(InstanceDraft& draft, const std::string& key);
+  void advance_at(SteadyTime when);
+  void advance();
+  void run_probe(LeaseBook::DueProbe probe);
+
+  ServiceContext& context_;
+  const RegistryView& view_;
+  InstanceWrites writes_;
+  InstanceHolders holders_;
+  LeaseBook leases_;
+  Prober* prober_ = nullptr;  ///< between begin() and stop()
+  Clock::TimerId timer_ = 0;
+  SteadyTime timer_at_{0};
+  RegistryStats counts_;
+  LineBudget lines_{10, std::chrono::seconds(10)};
+};
+
+}  // namespace sluice::broker

@@ -1,0 +1,38 @@
+// A program that runs in the place of `sluice service run`. It shares the standard streams and the process group, and
+// gets SIGTERM if this process dies.
+#pragma once
+
+#include <signal.h>
+#include <sluice/error.h>
+
+#include <chrono>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace sluice::cli {
+
+class ChildProcess {
+ public:
+  struct Signal {
+    int number = 0;
+    bool from_terminal = false;  ///< the program has got it, too
+  };
+
+  /// From now on, signals for this process wait for next_signal(). A variable that is set already keeps its value. The
+  /// `service_code` of an error is a shell's exit status for it: 127 if there is no such program, else 126.
+  Result<void> start(std::vector<std::string> command, const std::map<std::string, std::string>& variables);
+  /// Waits for a signal that is meant for the program. Returns nothing if the time is over, or the program has ended.
+  std::optional<Signal> next_signal(std::chrono::milliseconds limit);
+  void send(int signal) const;
+  /// As a shell has it: 128 and the number of the signal that has ended the program. nullopt: it runs.
+  std::optional<int> exit_status() const { return status_; }
+
+ private:
+  pid_t pid_ = 0;
+  sigset_t awaited_{};
+  std::optional<int> status_;
+};
+
+}  // namespace sluice::cli

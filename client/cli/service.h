@@ -1,0 +1,42 @@
+// `sluice service`: the parts that its verbs share.
+#pragma once
+
+#include <sluice/discovery.h>
+
+#include <nlohmann/json_fwd.hpp>
+
+#include "client/cli/verbs.h"
+
+namespace sluice::cli {
+
+/// The flags that describe an instance.
+struct InstanceFlags {
+  std::string id, version;
+  std::vector<std::string> tags, meta, endpoints;
+  std::int64_t weight = 1;
+
+  std::vector<Flag> flags();
+  /// If the flags are wrong, it reports the reason and returns nothing.
+  std::optional<RegisterOptions> options(const Session& session, const std::string& service) const;
+};
+/// Reads a port from 1 to 65535.
+std::optional<int> port_number(std::string_view text);
+
+Argument service_argument(Target into, bool required = true);
+/// Reports an error of a call for discovery. Returns kFailed.
+int complain_of_service(const Session& session, std::string_view attempt, const Error& error);
+std::string address_text(const std::string& host, int port);
+std::string split_text(const std::vector<RoutePart>& split);
+nlohmann::ordered_json split_json(const std::vector<RoutePart>& split);
+
+Command service_list_verb(Session& session);
+Command service_show_verb(Session& session);
+Command service_watch_verb(Session& session);
+Command service_resolve_verb(Session& session);
+Command service_run_verb(Session& session);
+Command service_register_verb(Session& session);
+Command service_drain_verb(Session& session);
+Command service_remove_verb(Session& session);
+Command service_route_verb(Session& session);
+
+}  // namespace sluice::cli

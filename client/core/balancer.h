@@ -1,0 +1,69 @@
+// Chooses an instance of one service for each call. Pure: the caller passes the time.
+//
+// 1. The candidates are the instances that are up, have the endpoint, and have a version in the range.
+// 2. The service's split chooses a part of them (protocol/base/route_choice.h).
+// 3. Two candidates are drawn at random. The cost of each is `latency x (calls under way + 1) / weight`, and its chance
+//    is the other's share of both costs. So a slow instance gets few calls, and these show when it has recovered.
+// 4. Five failures in a row eject an instance for 10 seconds. The time doubles with each ejection, up to 5 minutes. At
+//    most a third of the instances that are up is ejected.
+//
+// Owner: Service::Impl, under its lock.
+#pragma once
+
+#include <sluice/discovery.h>
+
+#include <map>
+#include <memory>
+
+#include "protocol/base/clock.h"
+#include "protocol/base/random.h"
+#include "protocol/base/route_choice.h"
+
+namespace sluice {
+
+class Balancer {
+ public:
+  /// An instance, and the experience with it. Calls under way keep it after the instance has gone.
+  struct Member {
+    Instance instance;
+    double latency_ns = 0;  ///< a moving average; 0: none is known
+    std::uint32_t under_way = 0, failures = 0, ejections = 0;
+    SteadyTime ejected_until{0};
+  };
+  using MemberPtr = std::shared_ptr<Member>;
+
+  explicit Balancer(std::uint64_t seed) : random_(seed) {}
+
+  /// These two return the instance that was there before.
+  std::optional<Instance> put(Instance instance);
+  std::optional<Instance> remove(const std::string& key);
+  void set_split(Split split);
+  const std::map<std::string, MemberPtr>& members() const { return members_; }
+
+  /// Begins a call. nullptr: there is no candidate.
+  MemberPtr choose(const PickOptions& options, SteadyTime now);
+  /// Ends a call. nullopt: its outcome is not known.
+  void finish(Member& member, std::optional<bool> succeeded, Nanos took, SteadyTime now);
+  std::uint64_t fallbacks() const { return fallbacks_; }
+
+  /// The instance's endpoint with this name, or its first one. nullptr: there is none.
+  static const Endpoint* endpoint_of(const Instance& instance, const std::string& name);
+
+ private:
+  struct Candidates {
+    std::vector<MemberPtr> all;
+    std::vector<std::vector<MemberPtr>> by_part;
+    SplitParts empty_parts;
+  };
+  const Candidates& candidates_for(const PickOptions& options);
+  std::size_t draw(const std::vector<MemberPtr>& from, std::optional<std::size_t> except, SteadyTime now);
+  void eject(Member& member, SteadyTime now);
+
+  SeededRandom random_;
+  std::map<std::string, MemberPtr> members_;  ///< by key
+  Split split_;
+  std::map<std::pair<std::string, std::string>, Candidates> candidates_;  ///< by endpoint and range, until a change
+  std::uint64_t fallbacks_ = 0;
+};
+
+}  // namespace sluice

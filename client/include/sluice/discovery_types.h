@@ -1,0 +1,184 @@
+// The classes behind sluice/discovery.h. They have a namespace of their own, because many programs have their own
+// `Service` and say `using namespace sluice`. Only programs that include sluice/discovery.h get the names in `sluice`.
+#pragma once
+
+#include <sluice/pending.h>
+
+#include <chrono>
+#include <map>
+#include <vector>
+
+/// The classes of discovery. sluice/discovery.h makes them `sluice::Service` and so on.
+namespace sluice_discovery {
+
+using sluice::Callback, sluice::Error, sluice::Pending, sluice::Result;
+
+/// Only instances that are `up` get calls.
+enum class InstanceState : std::uint8_t {
+  starting,  ///< it has not said that it is up, or a check has not passed yet
+  up,
+  draining,  ///< it finishes its work
+  suspect,   ///< it has fallen silent
+  down,      ///< its connection has ended, or a check fails
+};
+/// The state's name in the enumeration above.
+std::string_view state_name(InstanceState state);
+
+/// An address at which an instance takes calls.
+struct Endpoint {
+  std::string name = {};
+  std::string host = {};
+  int port = 0;
+};
+
+/// One of the things that decide an instance's state.
+struct InstanceCheck {
+  std::string id = {};
+  std::string by = {};      ///< connection, ttl, http or tcp
+  std::string status = {};  ///< starting, passing, warning, suspect or critical
+};
+
+/// A running copy of a service.
+struct Instance {
+  std::string key = {};  ///< names it in the calls of Admin
+  std::string service = {}, id = {};
+  std::string node = {};  ///< the address that has registered it
+  std::string version = {};
+  InstanceState state = InstanceState::starting;
+  std::uint32_t weight = 1;
+  std::vector<std::string> tags = {};
+  std::map<std::string, std::string> meta = {};
+  std::vector<Endpoint> endpoints = {};
+  std::vector<InstanceCheck> checks = {};
+  std::int64_t changed_ms = 0;  ///< the time of its last change, ms since 1970
+};
+
+/// An instance has come, changed or gone.
+struct InstanceChange {
+  std::optional<Instance> before = {}, after = {};
+};
+
+/// A share of a service's calls. An instance belongs to the first part that has its version.
+struct RoutePart {
+  std::string versions = {};  ///< a range: `1.4.2`, `1.5.*`, `*` or `>=1.4 <2`
+  std::uint32_t weight = 0;
+};
+
+/// The instances and routes of services at one revision.
+struct Catalog {
+  std::uint64_t revision = 0;
+  std::vector<Instance> instances = {};                       ///< ordered by service, node and id
+  std::map<std::string, std::vector<RoutePart>> routes = {};  ///< by the service's name in lower case
+};
+
+/// A connection that answers the requests of a subject.
+struct SubjectServer {
+  std::string subject = {}, client_name = {}, address = {};
+  bool registered = false;  ///< it has also registered for the subject's service
+};
+
+/// The description of an instance that registers.
+struct RegisterOptions {
+  std::string name = {};  ///< of the service: 1 to 63 letters, digits, `_` and `-`
+  std::string version = {};
+  int port = 0;                          ///< of the first endpoint, `http`; 0 = there is no such endpoint
+  std::string host = {};                 ///< of the endpoints; empty = the address that the broker sees
+  std::string id = {};                   ///< unique on its host; empty = NAME-PORT, or a random one without a port
+  std::vector<Endpoint> endpoints = {};  ///< further ones, such as `metrics`
+  std::vector<std::string> tags = {};
+  std::map<std::string, std::string> meta = {};
+  std::uint32_t weight = 1;
+  bool starting = false;        ///< it gets no calls until Registration::up()
+  std::string check_path = {};  ///< it is up only while a GET of this path at the first endpoint gets a status 2xx
+  std::chrono::milliseconds check_interval{5'000};
+  /// Gets each new state, on the library's thread. An operator's `sluice service drain` arrives in this way.
+  Callback<void(InstanceState)> on_state = {};
+  /// Is called if somebody else has ended the registration: `in_use` if a newer one has the same host and id, or
+  /// `not_found` if an operator has removed it. Without this function the reason is logged.
+  Callback<void(const Error&)> on_end = {};
+};
+
+/// This program as an instance of a service. It registers again by itself after a lost connection. Copies are handles
+/// of one registration. The last one deregisters, and so does Client::close().
+class Registration {
+ public:
+  /// An empty handle. Client::register_service() makes usable ones.
+  Registration() = default;
+
+  /// The instance gets calls: it has started, or its drain is over. These calls complete when the broker has stored
+  /// the change. After `timed_out` the change is still made once the broker is back. Errors: timed_out, closed.
+  Pending<void> up(std::chrono::milliseconds timeout = {}) const;
+  /// The instance gets no new calls, and stays in the list.
+  Pending<void> drain(std::chrono::milliseconds timeout = {}) const;
+  /// Removes the instance. If the broker can't be reached, it finds out by itself.
+  Pending<void> close(std::chrono::milliseconds timeout = {}) const;
+  /// The id of the instance.
+  std::string id() const;
+  /// The last state that the broker has told. It is `down` after the end of the registration.
+  InstanceState state() const;
+
+  struct Impl;
+  explicit Registration(std::shared_ptr<Impl> impl) : impl_(std::move(impl)) {}
+
+ private:
+  std::shared_ptr<Impl> impl_;
+};
+
+/// The wishes of one call.
+struct PickOptions {
+  std::string endpoint = {};  ///< empty = each instance's first one
+  std::string key = {};       ///< calls with one key get the same part of the service's split; empty = a random part
+  std::string versions = {};  ///< a range, as in RoutePart; empty = all
+};
+
+/// The instance for one call. The call counts as under way until done(), or until the last copy is destroyed.
+class Choice {
+ public:
+  std::string host = {};
+  int port = 0;
+  std::string id = {}, version = {};
+
+  /// Reports the outcome of the call, and its duration. Five failures in a row keep the instance from this Service's
+  /// choices for 10 seconds, and then for longer. Only the first report counts.
+  void done(bool succeeded) const;
+
+  struct Impl;
+
+ private:
+  friend class Service;
+  std::shared_ptr<Impl> impl_;
+};
+
+/// The instances of one service. The library follows their changes, and keeps the last list while the broker is away.
+/// Any thread may call any function. Copies are handles of one object; the last one ends the following.
+class Service {
+ public:
+  /// An empty handle. Client::service() makes usable ones.
+  Service() = default;
+
+  /// Completes when the first list is there, from the broker or from the cache. Errors: invalid_argument,
+  /// not_connected, timed_out, unsupported (by a node of an earlier release), closed.
+  Pending<void> ready(std::chrono::milliseconds timeout = {}) const;
+  /// Chooses an instance that is up, by the service's split and by load. Before the first list is there, it waits as
+  /// ready() does. Errors: not_found (no instance fits), invalid_argument, and those of ready().
+  Result<Choice> pick(const PickOptions& options = {}) const;
+  /// Returns the instances in all states. It never waits.
+  std::vector<Instance> instances() const;
+  /// Calls `changed` on the library's thread for each instance that is there, and then for each change. Changes in
+  /// quick succession may be reported as one.
+  void watch(Callback<void(const InstanceChange&)> changed) const;
+  /// Whether changes may be missing, because the broker is away or the following has ended.
+  bool stale() const;
+  /// The number of choices whose part of the split had no instance.
+  std::uint64_t fallbacks() const;
+  /// Ends the following. No callback comes after the call has completed.
+  Pending<void> close() const;
+
+  struct Impl;
+  explicit Service(std::shared_ptr<Impl> impl) : impl_(std::move(impl)) {}
+
+ private:
+  std::shared_ptr<Impl> impl_;
+};
+
+}  // namespace sluice_discovery

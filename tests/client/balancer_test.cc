@@ -1,0 +1,72 @@
+#include "client/core/balancer.h"
+
+#include <gtest/gtest.h>
+
+namespace sluice {
+namespace {
+
+using namespace std::chrono_literals;
+
+class BalancerTest : public ::testing::Test {
+ protected:
+  void add(const std::string& id, std::uint32_t weight = 1) {
+    balancer_.put({.key = id,
+                   .id = id,
+                   .version = id,
+                   .state = InstanceState::up,
+                   .weight = weight,
+                   .endpoints = {{"http", "host", 80}}});
+  }
+  /// Makes 1,000 calls, one after another. Returns how many of them `id` got.
+  int share_of(const std::string& id, bool succeeds = true, Nanos takes = 1ms) {
+    int calls = 0;
+    for (int nth = 0; nth < 1'000; ++nth) {
+      const Balancer::MemberPtr chosen = balancer_.choose({}, now_);
+      const bool is_it = chosen->instance.id == id;
+      calls += is_it ? 1 : 0;
+      balancer_.finish(*chosen, !is_it || succeeds, is_it ? takes : 1ms, now_);
+    }
+    return calls;
+  }
+
+  Balancer balancer_{7};
+  SteadyTime now_ = 1h;
+};
+
+TEST_F(BalancerTest, WeightsLatencyAndCallsUnderWayCount) {
+  add("a", 3);
+  add("b");
+  EXPECT_NEAR(share_of("a"), 750, 50);
+  add("a");
+  EXPECT_LT(share_of("a", true, 20ms), 80);
+  share_of("a");
+  EXPECT_NEAR(share_of("a"), 500, 60) << "it has recovered";
+  for (int nth = 0; nth < 19; ++nth) balancer_.choose({.versions = "a"}, now_);
+  EXPECT_LT(share_of("a"), 80);
+}
+
+TEST_F(BalancerTest, FiveFailuresEjectForADoublingTimeButNeverMoreThanAThird) {
+  for (const char* id : {"a", "b", "c"}) add(id);
+  EXPECT_EQ(share_of("a", false), 5);
+  EXPECT_GT(share_of("b", false), 100);
+  now_ += 10s;
+  EXPECT_EQ(share_of("a", false), 5);
+  now_ += 19s;
+  EXPECT_EQ(share_of("a"), 0);
+  now_ += 1s;
+  EXPECT_GT(share_of("a"), 100);
+}
+
+TEST_F(BalancerTest, ASplitWithoutInstancesFallsBackAndIsCounted) {
+  add("a");
+  add("b");
+  balancer_.set_split({{"a", 10}, {"*", 90}});
+  EXPECT_NEAR(share_of("a"), 100, 30);
+  EXPECT_EQ(balancer_.fallbacks(), 0U);
+  balancer_.set_split({{"c", 1}});
+  EXPECT_NEAR(share_of("a"), 500, 60);
+  EXPECT_EQ(balancer_.fallbacks(), 1'000U);
+}
+
+}  // namespace
+}  // namespace sluice

@@ -1,0 +1,101 @@
+"""`sluice service` against a real broker."""
+import collections
+import signal
+import stat
+import subprocess
+
+from broker import wait_until
+from consul import ConfigTest
+
+RUN = ("service", "run", "orders", "--port", "8080")
+WAITS = ("--", "sh", "-c", 'trap "exit 7" TERM; echo "$DB_POOL"; read -r line')
+
+
+class Run(ConfigTest):
+    def run_waiting(self, *flags):
+        process = self.start(*RUN, *flags, *WAITS, stdin=subprocess.PIPE)
+        return process, process.stdout.readline().decode().strip()
+
+    def test_a_program_gets_its_words_and_settings_and_its_status_comes_back(self):
+        self.ok("config", "set", "db.pool=64", "log.level=info", "ld.preload=x", "--service", "orders")
+        done = self.run_cli(*RUN, "--version", "1.4.2", "--", "sh", "-c", 'echo "$DB_POOL $LOG_LEVEL $LD_PRELOAD" "$@"; exit 3', "sh",
+                            "--help", "--port=1", "", "[a,b]", "--", "list", LOG_LEVEL="debug")
+        self.assertEqual((done.status, done.out), (3, b"64 debug  --help --port=1  [a,b] -- list\n"), done.err)
+        self.assertEqual(self.run_cli(*RUN, "--", "sh", "-c", "kill -9 $$").status, 137)
+        self.refused(*RUN, "--", "./none", status=127, says=["./none"])
+        self.refused("service", "run", "a.b", "--", "true", says=["1 to 63"])
+        self.refused("service", "run", "orders", "--check", "/health", "--", "true", status=2, says=["--port"])
+        self.assertEqual(self.states("orders"), {})
+
+    def test_sigterm_drains_before_the_program_gets_it(self):
+        process, _ = self.run_waiting("--drain", "3600")
+        self.await_states("orders", {"orders-8080": "up"})
+        process.terminate()
+        self.await_states("orders", {"orders-8080": "draining"})
+        self.assertIsNone(process.poll())
+        process.terminate()
+        self.assertEqual((process.wait(60), self.states("orders")), (7, {}))
+        process, _ = self.run_waiting("--drain", "0.1")
+        process.terminate()
+        self.assertEqual(process.wait(60), 7)
+
+    def test_a_killed_one_goes_down_and_takes_its_program_along(self):
+        process, _ = self.run_waiting()
+        self.await_states("orders", {"orders-8080": "up"})
+        process.kill()
+        self.assertEqual(process.stdout.read(), b"")
+        self.await_states("orders", {"orders-8080": "down"})
+        self.refused("service", "resolve", "orders", status=3, says=["no instance that is up"])
+
+    def test_a_check_decides(self):
+        self.run_waiting("--check", "/health", "--endpoint", "metrics=9100")
+        wait_until(lambda: [one["status"] for one in self.ok("service", "show", "orders", "-o", "json").json()["instances"][0]["checks"]]
+                   == ["passing", "starting"], "the program runs, and its check has not passed")
+        self.assertEqual(self.states("orders"), {"orders-8080": "starting"})
+
+    def test_a_drain_survives_a_restart_of_the_broker_and_a_program_starts_without_one(self):
+        self.ok("config", "set", "db.pool=64")
+        self.run_waiting("--id", "first")
+        self.await_states("orders", {"first": "up"})
+        self.ok("service", "drain", "orders", "first")
+        self.node.kill()
+        self.assertEqual(self.run_waiting("--id", "second")[1], "64")
+        self.refused(*RUN, "--cache-dir", "", "--", "true", says=["cannot reach"])
+        self.assertEqual([stat.S_IMODE(one.stat().st_mode) for one in (self.scratch / ".cache" / "sluice").iterdir()], [0o600])
+        self.node.start()
+        self.await_states("orders", {"first": "draining", "second": "up"})
+        self.ok("service", "drain", "orders", "first", "--undo")
+        self.assertEqual(self.ok("service", "list", "-o", "json").json()[0]["up"], 2)
+
+
+class Others(ConfigTest):
+    def test_register_watch_resolve_and_remove(self):
+        self.ok("service", "register", "db", "--address", "[fd00::1]:5432", "--version", "16.2", "--tag", "\x1b[2J")
+        watch = self.start("service", "watch")
+        self.assertEqual(watch.stdout.readline(), b"db db-5432 up [fd00::1]:5432\n")
+        self.assertEqual(self.ok("service", "resolve", "DB", "--version", ">=16 <17").out, b"[fd00::1]:5432\n")
+        self.refused("service", "resolve", "db", "--version", "15.*", status=3)
+        self.refused("service", "resolve", "db", "--version", "^16", says=["1.5.*"])
+        self.assertRegex(self.ok("service", "list").lines()[1], r"^db +1 +0 +0 +0 +0 +16.2")
+        self.ok("service", "remove", "db", "db-5432")
+        self.assertEqual(watch.stdout.readline(), b"db db-5432 gone [fd00::1]:5432\n")
+        watch.send_signal(signal.SIGINT)
+        self.assertEqual(watch.wait(60), 0)
+        self.refused("service", "show", "db", says=["no instances"])
+
+    def test_one_command_sends_a_share_of_the_requests_to_a_new_version(self):
+        for version in ("1.4.2", "1.5.0"):
+            self.start("reply", "orders.get", "--command", f"printf {version}", "--register", "--version", version)
+        wait_until(lambda: list(self.states("orders").values()) == ["up", "up"], "both are up")
+
+        def answers(*flags):
+            return collections.Counter(self.ok("request", "orders.get", "", "--key", str(key), *flags).out.decode().strip() for key in range(30))
+
+        self.assertEqual(self.ok("service", "route", "orders", "--split", "1.5.*=10").out, b"1.5.*=10, *=90\n")
+        share = answers()
+        self.assertIn(share["1.5.0"], range(1, 9))
+        self.assertEqual(answers(), share)
+        self.assertEqual(answers("--version", "1.5.*"), {"1.5.0": 30})
+        self.refused("service", "route", "orders", "--split", "1.*=70", "--split", "2.*=40", status=2, says=["100 %"])
+        self.assertEqual(self.ok("service", "route", "orders", "--clear", "-o", "json").json()["split"], [])
+        self.assertEqual([one["registered"] for one in self.ok("service", "show", "orders", "-o", "json").json()["servers"]], [True, True])

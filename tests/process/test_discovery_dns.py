@@ -1,0 +1,68 @@
+"""DNS of a real broker, asked by dig."""
+import re
+import socket
+import subprocess
+
+from consul import ConfigTest
+
+
+class Dns(ConfigTest):
+    def dig(self, *words):
+        host, port = self.node.dns_address.split(":")
+        return subprocess.run(["dig", f"@{host}", "-p", port, "+time=30", *words], capture_output=True, text=True, check=True).stdout
+
+    def short(self, *words):
+        return self.dig("+short", *words).splitlines()
+
+    def code(self, *words):
+        return re.search(r"status: (\w+)", self.dig(*words))[1]
+
+    def test_the_forms_of_a_name(self):
+        self.consul().register("orders", "a", Address="10.0.0.7", Port=8080, Tags=["V1.2", "blue"], Weights={"Passing": 3})
+        self.consul().register("orders", "b", Address="fd00::1", Port=8081)
+        self.consul().register("orders", "c", Address="10.0.0.9", Check={"TTL": "1h"})
+        for name in ("orders.service.sluice", "ORDERS.service.Consul", "orders.service.prod.consul", "v1.2.orders.service.prod.dc.sluice",
+                     "_orders._tcp.service.consul", "_orders._blue.service.consul", "0a000007.addr.sluice"):
+            self.assertEqual(self.short(name), ["10.0.0.7"], name)
+        self.assertEqual(self.short("orders.service.sluice", "AAAA", "+tcp"), ["fd00::1"])
+        self.assertEqual(self.short("blue.orders.service.consul", "SRV"), ["1 3 8080 0a000007.addr.consul."])
+        self.assertRegex(self.dig("orders.service.consul", "SRV"), r"0a000007.addr.consul.\s+0\s+IN\s+A\s+10.0.0.7")
+
+    def test_nothing_may_be_cached_and_other_domains_are_refused(self):
+        self.consul().register("orders", "a", Check={"TTL": "1h"})
+        for name, code in (("orders.service.sluice", "NOERROR"), ("service.sluice", "NOERROR"), ("none.service.sluice", "NXDOMAIN"),
+                           ("orders.service.staging.sluice", "NXDOMAIN"), ("orders.sluice", "NXDOMAIN")):
+            self.assertRegex(self.dig(name), rf"(?s)status: {code}.*ANSWER: 0.*sluice\.\s+0\s+IN\s+SOA\s.* 0\n")
+        self.assertEqual([self.code("orders.example"), self.code("sluice", "+opcode=update"), self.code("sluice", "+edns=1", "+noednsneg")],
+                         ["REFUSED", "NOTIMP", "BADVERS"])
+
+    def test_a_host_name_is_the_address_that_registered_unless_somebody_else_did(self):
+        self.consul("127.0.0.2").register("orders", Address="laptop", Port=1)
+        self.ok("service", "register", "db", "--address", "db.example:5432")
+        self.assertEqual([self.short("orders.service.sluice"), self.short("db.service.sluice"), self.short("db.service.sluice", "SRV")],
+                         [["127.0.0.2"], ["db.example."], ["1 1 5432 db.example."]])
+
+    def test_long_answers_are_cut_and_only_addresses_are_shuffled(self):
+        consul = self.consul()
+        for nth in range(300):
+            consul.register("orders", f"{nth:03}", Address=f"10.0.{nth // 200}.{nth % 200}", Port=1)
+        whole = self.short("orders.service.sluice", "SRV", "+tcp")
+        self.assertEqual(len(whole), 300)
+        for flag, most in (("+noedns", 512), ("+bufsize=1232", 1232), ("+bufsize=16000", 8192)):
+            answer = self.dig("orders.service.sluice", "SRV", "+ignore", flag)
+            self.assertRegex(answer, r"flags: qr aa tc")
+            self.assertIn(int(re.search(r"rcvd: (\d+)", answer)[1]), range(most * 3 // 4, most + 1))
+            cut = self.short("orders.service.sluice", "SRV", "+ignore", flag)
+            self.assertEqual(cut, whole[:len(cut)])
+        self.assertNotEqual(self.short("orders.service.sluice"), self.short("orders.service.sluice"))
+
+    def test_garbage_and_idle_connections_harm_nobody(self):
+        host, port = self.node.dns_address.split(":")
+        with socket.socket(type=socket.SOCK_DGRAM) as raw:
+            raw.settimeout(30)
+            for message in (b"", b"\x00\x01\x80" + bytes(20), b"\x00\x07" + b"\x00\x00\x00\x01" + bytes(6) + b"\xc0\x0c"):
+                raw.sendto(message, (host, int(port)))
+            self.assertEqual(raw.recv(512)[:4], b"\x00\x07\x80\x01", "only the last one is a query, and it gets FORMERR")
+        for _ in range(100):
+            self.addCleanup(socket.create_connection((host, int(port))).close)
+        self.assertEqual(self.code("sluice", "SOA", "+tcp"), "NOERROR")
