@@ -25,6 +25,7 @@ import clients  # noqa: E402
 import wire  # noqa: E402
 import zstandard  # noqa: E402
 from broker import Broker  # noqa: E402
+from consul import Consul  # noqa: E402
 from observation import MEMORY_RECORDS, observe  # noqa: E402
 
 SETTINGS = {"journal.capacity_bytes": "32MiB", "journal.file_bytes": "4MiB", "log.run_bytes": "128KiB",
@@ -98,6 +99,19 @@ def fill_configuration(broker):
                        env=os.environ | {"USER": "ops"})
 
 
+def fill_discovery(broker):
+    """Makes an instance with a TTL, one that is draining, one that was removed, and a split."""
+    consul = Consul(broker)
+    consul.register("orders", "ttl", Port=8080, Tags=["v1"], Meta={"version": "1.4.2"}, Check={"TTL": "24h", "Status": "passing"})
+    consul.register("orders", "gone")
+    consul.close()
+    sluice = pathlib.Path(os.environ["SLUICED"]).with_name("sluice")
+    for words in (["register", "orders", "--address", "10.0.0.9:8080"], ["drain", "orders", "orders-8080", "--comment", "an upgrade"],
+                  ["remove", "orders", "gone"], ["route", "orders", "--split", "1.5.*=10"]):
+        subprocess.run([sluice, "--broker", f"127.0.0.1:{broker.native_port}", "service", *words], check=True,
+                       env=os.environ | {"USER": "ops"})
+
+
 def main():
     if len(sys.argv) != 3 or sys.argv[1].startswith("-"):
         sys.exit(__doc__)
@@ -109,6 +123,7 @@ def main():
             fill(broker)
             members.append(fill_groups(broker))
             fill_configuration(broker)
+            fill_discovery(broker)
             expected[how] = observe(broker)
             expected[how]["memory"]["partitions"] = [{"records": 0, "above": True}]
             broker.kill() if how == "killed" else broker.terminate()

@@ -61,8 +61,16 @@ def configuration_of(broker):
     return {"keys": json.loads(pairs), "history": partition_of(broker, "_config", 0)} if pairs else None
 
 
+def discovery_of(broker):
+    """Returns the instances as Consul's API shows them, and a digest of their history. Returns None if there are none."""
+    with contextlib.closing(http.client.HTTPConnection(broker.http_address, timeout=clients.LIMIT_S)) as connection:
+        connection.request("GET", "/v1/health/service/orders")
+        entries = json.loads(connection.getresponse().read())
+    return {"instances": entries, "history": partition_of(broker, "_discovery", 0)} if entries else None
+
+
 def observe(broker):
-    """Returns {topic: {"settings": ..., "partitions": [...]}}, and the consumer groups and the configuration if there are some."""
+    """Returns {topic: {"settings": ..., "partitions": [...]}}, and the consumer groups, the configuration and the instances if there are some."""
     admin = clients.admin(broker)
     seen = {}
     groups = groups_of(broker)
@@ -71,6 +79,9 @@ def observe(broker):
     configuration = configuration_of(broker)
     if configuration:
         seen["the configuration"] = configuration
+    discovery = discovery_of(broker)
+    if discovery:
+        seen["the instances"] = discovery
     for name, partitions in sorted(clients.describe(broker).items()):
         if name == "__consumer_offsets":
             continue  # its records depend on the moment

@@ -48,3 +48,9 @@ class ReleasedData(BrokerTest):
 
     def test_configuration_killed(self):
         self.check("70d7f2d", "killed")
+
+    def test_discovery_stopped(self):
+        self.check("005a7dd", "stopped")
+
+    def test_discovery_killed(self):
+        self.check("005a7dd", "killed")
