@@ -3,7 +3,6 @@
 import argparse
 import contextlib
 import json
-import pathlib
 import re
 import resource
 import socket
@@ -183,7 +182,7 @@ def many_instances(broker: process.Broker, note: Note) -> None:
     with http.connections(broker.http_address, 64) as clients:
         messages = [registration(f"s{nth % 100}", nth) for nth in range(INSTANCES)]
         note("registrations of 64 clients", "1/s", 3_000, http.rate(clients, messages.__getitem__, INSTANCES))
-    note("100,000 instances: memory of each", "KiB", 1.5, (broker.rss_bytes() - before) / INSTANCES / 1024)
+    note("100,000 instances: memory of each, with the buffers of their writes", "KiB", 1.5, (broker.rss_bytes() - before) / INSTANCES / 1024)
     broker.kill()
     begun = time.perf_counter()
     broker.start()
@@ -193,14 +192,14 @@ def many_instances(broker: process.Broker, note: Note) -> None:
     listed = subprocess.check_output([servers.BUILD / "sluice", "--broker", f"127.0.0.1:{broker.native_port}", "service", "list", "-o", "json"])
     if sum(service["up"] for service in json.loads(listed)) != INSTANCES:
         raise RuntimeError("bench: instances are missing after the start")
+    note("100,000 instances: memory of each after a stop and a start", "KiB", 1.5, (broker.restart().rss_bytes() - before) / INSTANCES / 1024)
 
 
 def idle(broker: process.Broker, note: Note) -> None:
     """Twenty programs of `service run` keep their leases and follow their configuration."""
     def busy_s() -> float:
         assert broker.process
-        threads = pathlib.Path(f"/proc/{broker.process.pid}/task").glob("*/schedstat")
-        return sum(float(path.read_text().split()[0]) for path in threads) / 1e9
+        return time.clock_gettime(~broker.process.pid << 3 | 2)  # Linux's clock of that process's CPU time
 
     programs = [subprocess.Popen([servers.BUILD / "sluice", "--broker", f"127.0.0.1:{broker.native_port}", "service", "run", f"s{nth // 2}",
                                   "--port", str(1 + nth), "--cache-dir", "", "--", "sleep", "600"]) for nth in range(20)]
