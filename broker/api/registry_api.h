@@ -21,13 +21,14 @@ struct InstanceChange {
   enum class What : std::uint8_t {
     drain,
     undrain,
-    up,      ///< also ends `starting`; only the instance's own connection can say this
+    up,      ///< ends `starting`, and the instance's own drain; only its connection can say this
     leave,   ///< the instance removes itself
     remove,  ///< somebody else removes it
   };
   std::string key;
   What what = What::drain;
   std::string reason = {};
+  std::uint64_t token = 0;  ///< for a Registrar: as in HeldInstance
 };
 
 /// A heartbeat of a TTL check.
@@ -42,7 +43,7 @@ struct HeldInstance {
   Instance instance;        ///< its first check is a connection_check()
   std::uint64_t token = 0;  ///< the same for all connections of one registration
   bool resumes = false;     ///< it was registered on an earlier connection, and takes nothing from a newer registration
-  bool keeps_drain = false;
+  bool keeps_checks = false;  ///< as in RegistryApi::register_instance()
 };
 
 /// Tells a connection what has happened to one of its instances.
@@ -66,7 +67,7 @@ class Registrar {
   virtual ~Registrar() = default;
   /// The first news of the instance comes before `done`. Errors: as RegistryApi::register_instance(), and in_use.
   virtual void register_instance(HeldInstance held, InstanceDone done) = 0;
-  /// Errors: not_found, unless the instance is this connection's.
+  /// Errors: not_found, unless this registration of this connection has the instance.
   virtual void change_instance(InstanceChange change, InstanceDone done) = 0;
   /// The client has sent a frame.
   virtual void heard() = 0;
@@ -74,9 +75,10 @@ class Registrar {
 
 class RegistryApi {
  public:
-  /// The instance replaces one of the caller's node with the same id. Checks that stay the same keep their statuses.
-  /// Errors: invalid_argument, too_large, limit_reached.
-  virtual void register_instance(const CallerPtr& caller, Instance instance, InstanceDone done) = 0;
+  /// The instance replaces one of the caller's node with the same id. Checks keep their statuses. With
+  /// `keeps_checks`, an instance without checks keeps those that it had. Errors: invalid_argument, too_large,
+  /// limit_reached.
+  virtual void register_instance(const CallerPtr& caller, Instance instance, bool keeps_checks, InstanceDone done) = 0;
   /// Errors: not_found, invalid_argument, too_large.
   virtual void change_instance(const CallerPtr& caller, InstanceChange change, InstanceDone done) = 0;
   /// It writes nothing unless the status changes. Errors: not_found, invalid_argument (the check has no TTL).

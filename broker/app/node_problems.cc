@@ -155,7 +155,8 @@ struct Finder {
       names += fmt::format(" and {} more", registry.unavailable_count - registry.unavailable.size());
     if (!names.empty())
       add(Severity::warning, "service_without_instances", "no instance is up of " + names,
-          "`sluice service show NAME` says why; `sluice service remove` removes instances that are gone for good");
+          "`sluice service show NAME` has their checks; `sluice service remove` removes instances that are gone for "
+          "good");
     if (registry.holds)
       add(Severity::warning, "instances_silent",
           "most instances have fallen silent at once, so all keep their states for up to 10 minutes",

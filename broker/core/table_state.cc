@@ -181,7 +181,8 @@ void TableState::put(const TableWrite& write, std::int64_t time_ms) {
   if (platform) {
     if (!exists) row.created = revision_;
     row.changed_ms = time_ms;
-    row.attributes = write.attributes;
+    // The attributes would take an eighth of the memory of instances. Their feed has them.
+    if (name_ != kDiscoveryTable) row.attributes = write.attributes;
     removed_.erase(write.key);
   }
   bytes_ += row_size(write.key, row);

@@ -10,12 +10,6 @@ RowPtr removal_of(std::string_view key, std::uint64_t revision) {
   return std::make_shared<const Row>(Row{{{}, revision}, std::string(key), true});
 }
 
-/// The view leaves out the attributes of instances, which would take an eighth of their memory. The feed has them.
-RowPtr copy_of(const TableState& table, const std::string& key, const TableRow& row) {
-  if (table.name() != kDiscoveryTable) return std::make_shared<const Row>(Row{row, key});
-  return std::make_shared<const Row>(Row{{row.value, row.revision, row.created, row.changed_ms}, key});
-}
-
 }  // namespace
 
 std::uint64_t flags_of(const TableRow& row) {
@@ -31,7 +25,7 @@ TableChanges changes_of(const TableState& table, const std::set<std::string>& ke
   const RemovedRows::ByKey& removals = table.removed().by_key();
   for (const std::string& key : keys) {
     if (const TableRow* const row = table.find(key)) {
-      changes.rows.push_back(copy_of(table, key, *row));
+      changes.rows.push_back(std::make_shared<const Row>(Row{*row, key}));
     } else {
       const auto removal = removals.find(key);
       changes.rows.push_back(removal_of(key, removal == removals.end() ? changes.forgotten : removal->second));
@@ -43,7 +37,7 @@ TableChanges changes_of(const TableState& table, const std::set<std::string>& ke
 TableChanges changes_of(const TableState& table) {
   TableChanges changes{table.revision(), table.removed().forgotten(), {}};
   changes.rows.reserve(table.rows().size() + table.removed().by_key().size());
-  for (const auto& [key, row] : table.rows()) changes.rows.push_back(copy_of(table, key, row));
+  for (const auto& [key, row] : table.rows()) changes.rows.push_back(std::make_shared<const Row>(Row{row, key}));
   for (const auto& [key, revision] : table.removed().by_key()) changes.rows.push_back(removal_of(key, revision));
   return changes;
 }

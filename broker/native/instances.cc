@@ -6,6 +6,7 @@
 
 #include "broker/native/handlers.h"
 #include "broker/native/session.h"
+#include "broker/net/address.h"
 #include "protocol/base/utf8.h"
 #include "protocol/native/session.pb.h"
 
@@ -43,7 +44,7 @@ Result<HeldInstance> held_instance_of(const native::pb::Register& asked) {
     instance.checks.push_back(
         {.by = CheckKind::http, .period = interval, .probe = {.port = port, .path = asked.check_path()}});
   }
-  return HeldInstance{std::move(instance), asked.token(), asked.resumes(), asked.keeps_drain()};
+  return HeldInstance{std::move(instance), asked.token(), asked.resumes()};
 }
 
 void answer_registered(NativeCall& call, const std::string& key, InstanceState state) {
@@ -62,6 +63,7 @@ void fill_instance(const Instance& instance, native::pb::Instance& into) {
   into.set_version(instance.version);
   into.set_state(told_state(instance.state()));
   into.set_weight(instance.weight);
+  into.set_drain_reason(instance.drain.value_or(""));
   for (const std::string& tag : instance.tags) into.add_tags(tag);
   for (const auto& [key, value] : instance.meta) {
     auto& meta = *into.add_meta();
@@ -79,6 +81,9 @@ void fill_instance(const Instance& instance, native::pb::Instance& into) {
     check.set_id(one.id);
     check.set_by(std::string(name_of(one.by)));
     check.set_status(std::string(name_of(one.status)));
+    if (is_probe(one.by))
+      check.set_target(host_port_text(one.probe.address, one.probe.port) +
+                       (one.by == CheckKind::http ? one.probe.path : ""));
   }
 }
 
@@ -95,7 +100,7 @@ void NativeInstances::add(NativeCallPtr call) {
   const CallerPtr caller = call->caller();
   if (asked->external()) {
     const InstanceState state = held->instance.state();
-    return registry.register_instance(caller, std::move(held->instance),
+    return registry.register_instance(caller, std::move(held->instance), false,
                                       [call = std::move(call), state](const Result<std::string>& key) {
                                         key ? answer_registered(*call, *key, state) : call->fail(key.error());
                                       });
@@ -134,18 +139,19 @@ void NativeInstances::added(NativeCall& call, const std::string& key) {
 void NativeInstances::update(NativeCallPtr call) {
   using What = InstanceChange::What;
   if (const auto asked = call->parse<native::pb::UpdateInstance>())
-    change(std::move(call), asked->own(),
+    change(std::move(call), asked->has_token(),
            {asked->key(),
-            asked->drain() ? What::drain
-            : asked->own() ? What::up
-                           : What::undrain,
-            asked->reason()});
+            asked->drain()       ? What::drain
+            : asked->has_token() ? What::up
+                                 : What::undrain,
+            asked->reason(), asked->token()});
 }
 
 void NativeInstances::remove(NativeCallPtr call) {
   using What = InstanceChange::What;
   if (const auto asked = call->parse<native::pb::Deregister>())
-    change(std::move(call), asked->own(), {asked->key(), asked->own() ? What::leave : What::remove});
+    change(std::move(call), asked->has_token(),
+           {asked->key(), asked->has_token() ? What::leave : What::remove, {}, asked->token()});
 }
 
 void NativeInstances::change(NativeCallPtr call, bool own, InstanceChange change) {

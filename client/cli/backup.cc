@@ -198,10 +198,13 @@ int back_up(Session& session, const BackupOptions& given) {
     return kInterrupted;
   }
   if (auto problem = drop_gone(session, admin, *topics, copy.gone(), target, backup)) return failed(*problem);
-  // This prefix has no keys, so the answer is only the revision. It is 1 until the first change.
+  // This prefix and this service have no rows, so each answer is only a revision. It is 1 until the first change.
   if (const auto keys = admin.read_config({".sluice/"}, session.timeout()).get();
       keys && keys->revision > 1 && given.names.empty())
     session.note("the configuration is not in the backup; `sluice config export` prints it");
+  if (const auto catalog = admin.catalog("application", session.timeout()).get();
+      catalog && catalog->revision > 1 && given.names.empty())
+    session.note("instances and splits of services are not in the backup; `sluice service list` shows them");
   for (const auto& [name, records] : copy.deleted())
     if (!copy.gone().contains(name))
       session.note(fmt::format("{} of '{}' {} deleted meanwhile, and {} not in the backup", count_of(records, "record"),

@@ -37,8 +37,8 @@ Result<void> ChildProcess::start(std::vector<std::string> command,
   for (const auto& [name, value] : variables)
     if (std::getenv(name.c_str()) == nullptr) environment.emplace_back(name).append("=").append(value);
   const std::vector<char*> words = pointers_to(command), pairs = pointers_to(environment);
-  sigemptyset(&awaited_);
-  for (const int number : {SIGCHLD, SIGTERM, SIGINT, SIGHUP, SIGQUIT, SIGUSR1, SIGUSR2}) sigaddset(&awaited_, number);
+  sigfillset(&awaited_);
+  for (const int number : {SIGTSTP, SIGTTIN, SIGTTOU, SIGCONT, SIGPIPE}) sigdelset(&awaited_, number);
   sigset_t before;
   pthread_sigmask(SIG_BLOCK, &awaited_, &before);
   std::signal(SIGCHLD, SIG_DFL);
@@ -47,7 +47,7 @@ Result<void> ChildProcess::start(std::vector<std::string> command,
   const pid_t parent = getpid();
   pid_ = fork();
   if (pid_ == 0) {
-    prctl(PR_SET_PDEATHSIG, SIGTERM);
+    prctl(PR_SET_PDEATHSIG, SIGKILL);
     std::signal(SIGPIPE, SIG_DFL);
     sigprocmask(SIG_SETMASK, &before, nullptr);
     if (getppid() == parent) execvpe(words[0], words.data(), pairs.data());

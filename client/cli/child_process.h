@@ -1,5 +1,5 @@
 // A program that runs in the place of `sluice service run`. It shares the standard streams and the process group, and
-// gets SIGTERM if this process dies.
+// is killed if this process is.
 #pragma once
 
 #include <signal.h>

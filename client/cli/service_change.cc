@@ -6,6 +6,7 @@
 
 #include "client/cli/config.h"
 #include "client/cli/service.h"
+#include "protocol/base/route_choice.h"
 #include "protocol/base/words.h"
 
 namespace sluice::cli {
@@ -32,7 +33,8 @@ int register_other(Session& session, const ServiceChangeOptions& given) {
   const std::size_t colon = given.address.rfind(':');
   const auto port =
       colon == 0 || colon == std::string::npos ? std::nullopt : port_number(given.address.substr(colon + 1));
-  if (!port) return session.misused("--address is HOST:PORT", "for example --address 10.0.0.9:5432");
+  if (!port || given.address.find('/') != std::string::npos)
+    return session.misused("--address is HOST:PORT", "for example --address 10.0.0.9:5432");
   auto options = given.instance.options(session, given.name);
   if (!options) return kUsage;
   const bool brackets = given.address.starts_with('[') && given.address[colon - 1] == ']';
@@ -68,11 +70,8 @@ int with_instance(Session& session, const ServiceChangeOptions& given, Change ch
                           fmt::format("`sluice service show {}` lists the ids and nodes", visible(given.name)));
 }
 
-/// Without a part for `*`, the weights are percentages, and the other versions get the rest.
 std::optional<std::vector<RoutePart>> split_in(const Session& session, const std::vector<std::string>& words) {
-  constexpr std::uint32_t kAll = 100;
   std::vector<RoutePart> split;
-  std::uint64_t sum = 0;
   for (std::string_view word : words) {
     if (word.ends_with('%')) word.remove_suffix(1);
     const std::size_t equals = word.rfind('=');
@@ -84,18 +83,7 @@ std::optional<std::vector<RoutePart>> split_in(const Session& session, const std
                       "for example --split '1.5.*=10'");
       return std::nullopt;
     }
-    sum += part.weight;
   }
-  // An instance belongs to the first part that has its version.
-  const auto rest = std::ranges::find(split, "*", &RoutePart::versions);
-  if (rest != split.end()) std::rotate(rest, rest + 1, split.end());
-  if (split.empty() || rest != split.end()) return split;
-  if (sum > kAll) {
-    session.misused("the parts have more than 100 %",
-                    "lower them, or name the weight of the rest with --split '*=WEIGHT'");
-    return std::nullopt;
-  }
-  split.push_back({"*", kAll - static_cast<std::uint32_t>(sum)});
   return split;
 }
 
@@ -112,8 +100,13 @@ int route_service(Session& session, const ServiceChangeOptions& given) {
       return complain_of_service(session, "cannot set the split", set.error());
   auto catalog = client->admin().catalog(given.name, session.timeout()).get();
   if (!catalog) return complain_of_service(session, "cannot read the split", catalog.error());
-  if (catalog->instances.empty()) session.note(fmt::format("'{}' has no instances at the moment", visible(given.name)));
   const std::vector<RoutePart>& split = catalog->routes[lower_cased(given.name)];
+  for (const RoutePart& part : split)
+    if (part.weight != 0 && std::ranges::none_of(catalog->instances, [&](const Instance& one) {
+          return has_version(part.versions, one.version);
+        }))
+      session.note(fmt::format("no instance has a version in '{}' at the moment; a range looks like 1.5.0 or 1.5.*",
+                               visible(part.versions)));
   if (given.output == "json")
     return session.print(config_json({{"service", given.name}, {"split", split_json(split)}}));
   if (split.empty()) session.note("there is no split: all versions get calls");
@@ -150,7 +143,8 @@ Command service_drain_verb(Session& session) {
   auto given = std::make_shared<ServiceChangeOptions>();
   Command verb = instance_verb("drain", "keep new calls from an instance", *given);
   verb.details = {
-      "Clients of Consul see it in maintenance. The drain ends with --undo, or when the instance is removed."};
+      "Clients of Consul see it in maintenance. The drain ends with --undo, or when the instance is removed. A program "
+      "that ends in order removes its instance."};
   verb.flags.insert(verb.flags.end(),
                     {{"--undo", "", "let it have calls again", &given->undo}, comment_flag(given->comment)});
   verb.examples = {{"sluice service drain orders orders-8080", "before work on its machine"}};
@@ -158,7 +152,7 @@ Command service_drain_verb(Session& session) {
     return with_instance(session, *given, [&](const Admin& admin, const Instance& instance) {
       const auto done = admin.drain_instance(instance.key, !given->undo, given->comment, session.timeout()).get();
       if (!done) return complain_of_service(session, "cannot change the instance", done.error());
-      return print_done(session, *given, instance, given->undo ? "is not draining any more" : "is draining");
+      return print_done(session, *given, instance, given->undo ? "is not draining" : "is draining");
     });
   };
   return verb;

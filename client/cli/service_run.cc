@@ -1,6 +1,7 @@
 // `sluice service run`: starts a program with its configuration, and registers it while it runs.
 #include <fmt/core.h>
 
+#include <atomic>
 #include <cstdlib>
 
 #include "client/cli/child_process.h"
@@ -50,9 +51,6 @@ std::optional<RegisterOptions> registration_for(const Session& session, const Se
   options->starting = true;
   options->check_path = given.check;
   options->check_interval = in_ms(given.check_every_s);
-  options->on_end = [&session](const Error& why) {
-    session.note("the program is not registered any more: " + visible(why.message));
-  };
   return options;
 }
 
@@ -68,21 +66,62 @@ std::map<std::string, std::string> environment_for(const Session& session, const
   return variables;
 }
 
+/// The program's registration. A second start of the same program takes it over, and often ends at once because its port
+/// is in use. The first program then registers again.
+class KeptRegistration {
+ public:
+  KeptRegistration(const Session& session, Client client, RegisterOptions options)
+      : client_(std::move(client)), options_(std::move(options)) {
+    options_.on_end = [&session, lost = lost_](const Error& why) {
+      session.note("the program is not registered any more: " + visible(why.message));
+      *lost = why.code == ErrorCode::in_use;
+    };
+  }
+  Result<void> make(milliseconds limit) {
+    auto made = client_.register_service(options_, limit).get();
+    if (!made) return made.error();
+    registration_ = std::move(*made);
+    return {};
+  }
+  void renew_if_free() {
+    if (!*lost_) return;
+    const auto catalog = client_.admin().catalog(options_.name, kLastWords).get();
+    const auto has_key = [this](const Instance& one) {
+      return one.key == registration_.key() && one.state != InstanceState::down;
+    };
+    if (!catalog || std::ranges::any_of(catalog->instances, has_key)) return;
+    *lost_ = false;
+    if (make(kLastWords))
+      registration_.up().forget();
+    else
+      *lost_ = true;
+  }
+  const Registration* operator->() const { return &registration_; }
+
+ private:
+  const Client client_;
+  RegisterOptions options_;
+  Registration registration_;
+  const std::shared_ptr<std::atomic<bool>> lost_ = std::make_shared<std::atomic<bool>>(false);
+};
+
 /// Passes signals on until the program ends. Before the first SIGTERM, callers get time to turn away.
-int supervise(ChildProcess& child, const Registration& registration, milliseconds drain) {
+int supervise(ChildProcess& child, KeptRegistration& registration, milliseconds drain) {
   using Clock = std::chrono::steady_clock;
   std::optional<Clock::time_point> end_at;
   bool drained = false;
   while (!child.exit_status()) {
-    const milliseconds left = end_at ? std::chrono::ceil<milliseconds>(*end_at - Clock::now()) : std::chrono::hours(1);
+    const milliseconds left =
+        end_at ? std::chrono::ceil<milliseconds>(*end_at - Clock::now()) : std::chrono::seconds(1);
     const auto signal = child.next_signal(std::max(left, milliseconds(0)));
     const bool ends = signal && (signal->number == SIGTERM || signal->number == SIGINT);
     if (ends && !std::exchange(drained, true)) {
       const bool holds_back = signal->number == SIGTERM && drain.count() > 0;
       if (holds_back) end_at = Clock::now() + drain;
-      (void)registration.drain(std::clamp(drain, milliseconds(100), kLastWords)).get();
+      (void)registration->drain(std::clamp(drain, milliseconds(100), kLastWords)).get();
       if (holds_back) continue;
     }
+    if (!signal && !drained && !child.exit_status()) registration.renew_if_free();
     if (signal && !signal->from_terminal) child.send(signal->number);
     if (!ends && end_at && Clock::now() >= *end_at) child.send(SIGTERM);
     if (ends || (end_at && Clock::now() >= *end_at)) end_at.reset();
@@ -99,8 +138,9 @@ int run_service(Session& session, const ServiceRunOptions& given) {
   // The configuration is followed, so that the cache has the latest one.
   const auto config = client->config(given.name, {given.profile}, session.timeout()).get();
   if (!config) return complain_of_service(session, "cannot read the configuration", config.error());
-  const auto registration = client->register_service(std::move(*options), session.timeout()).get();
-  if (!registration) return complain_of_service(session, "cannot register the program", registration.error());
+  KeptRegistration registration(session, *client, std::move(*options));
+  if (const auto made = registration.make(session.timeout()); !made)
+    return complain_of_service(session, "cannot register the program", made.error());
   ChildProcess child;
   const auto started = child.start(given.command, environment_for(session, *config));
   if (started)
@@ -108,7 +148,7 @@ int run_service(Session& session, const ServiceRunOptions& given) {
   else
     session.complain(fmt::format("cannot start '{}': {}", visible(given.command.front()), started.error().message),
                      "name the program behind --, with its path; a very large setting can be the cause, too");
-  const int status = started ? supervise(child, *registration, in_ms(given.drain_s)) : started.error().service_code;
+  const int status = started ? supervise(child, registration, in_ms(given.drain_s)) : started.error().service_code;
   client->close(kLastWords);
   return status;
 }
@@ -142,6 +182,7 @@ Command service_run_verb(Session& session) {
                  {},
                  Completes::files}};
   for (Flag& flag : given->instance.flags()) verb.flags.push_back(std::move(flag));
+  verb.instead = "put -- before the program, so that its flags are not read as ours";
   verb.examples = {{"sluice service run orders --port 8080 -- ./orders", "any program becomes an instance"},
                    {"sluice service run orders --port 8080 --version 1.5.0 --check /health -- ./orders",
                     "it gets calls when it answers"}};

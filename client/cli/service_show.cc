@@ -5,6 +5,7 @@
 #include <condition_variable>
 #include <mutex>
 #include <nlohmann/json.hpp>
+#include <set>
 
 #include "client/cli/config.h"
 #include "client/cli/moment.h"
@@ -38,10 +39,11 @@ ordered_json instance_json(const Instance& instance) {
                        {"meta", instance.meta},
                        {"endpoints", ordered_json::array()},
                        {"checks", ordered_json::array()}};
+  json["drain_reason"] = instance.drain_reason;
   for (const Endpoint& one : instance.endpoints)
     json["endpoints"].push_back({{"name", one.name}, {"host", one.host}, {"port", one.port}});
   for (const InstanceCheck& one : instance.checks)
-    json["checks"].push_back({{"id", one.id}, {"by", one.by}, {"status", one.status}});
+    json["checks"].push_back({{"id", one.id}, {"by", one.by}, {"status", one.status}, {"target", one.target}});
   return json;
 }
 
@@ -55,7 +57,8 @@ std::string endpoints_text(const Instance& instance) {
 std::string checks_text(const Instance& instance) {
   std::string text;
   for (const InstanceCheck& one : instance.checks)
-    text += (text.empty() ? "" : ", ") + visible(one.by + " " + one.status);
+    text +=
+        (text.empty() ? "" : ", ") + visible(one.by + " " + one.target + (one.target.empty() ? "" : " ") + one.status);
   return text.empty() ? "none" : text;
 }
 
@@ -139,6 +142,9 @@ int show_service(Session& session, const ServiceReadOptions& given) {
                        {"servers", ordered_json::array()}};
   for (const Instance& instance : catalog->instances) json["instances"].push_back(instance_json(instance));
   std::string text = instances_table(session, catalog->instances);
+  for (const Instance& one : catalog->instances)
+    if (!one.drain_reason.empty())
+      text += fmt::format("{} is draining: {}\n", visible(one.id), visible(one.drain_reason));
   if (!split.empty()) text += fmt::format("split: {}\n", split_text(split));
   for (const SubjectServer& one : *servers) {
     json["servers"].push_back({{"subject", one.subject},

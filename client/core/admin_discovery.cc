@@ -27,7 +27,17 @@ Catalog catalog_of(const ChangedRows& rows, const std::string& service) {
 Result<void> nothing_of(const native::pb::Done&) { return {}; }
 
 /// A sound range has no character that JSON escapes.
-Result<std::string> route_json(const std::vector<RoutePart>& parts) {
+Result<std::string> route_json(std::vector<RoutePart> parts) {
+  constexpr std::uint32_t kAll = 100;
+  std::uint64_t sum = 0;
+  for (const RoutePart& part : parts) sum += part.weight;
+  // An instance belongs to the first part that has its version, so `*` comes last.
+  if (const auto rest = std::ranges::find(parts, "*", &RoutePart::versions); rest != parts.end())
+    std::rotate(rest, rest + 1, parts.end());
+  else if (sum <= kAll)
+    parts.push_back({"*", kAll - static_cast<std::uint32_t>(sum)});
+  else
+    return make_error(ErrorCode::invalid_argument, "the parts have more than 100 %: lower them, or add a part for *");
   Split split;
   std::string json;
   for (const RoutePart& part : parts) {

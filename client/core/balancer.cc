@@ -8,7 +8,8 @@ namespace {
 
 constexpr std::uint32_t kFailuresToEject = 5;
 constexpr Nanos kFirstEjection = std::chrono::seconds(10), kLongestEjection = std::chrono::minutes(5);
-constexpr double kNewShare = 0.2;  ///< of a call's duration in the moving average
+constexpr double kNewShare = 0.2;     ///< of a call's duration in the moving average
+constexpr double kMostSlowness = 20;  ///< so that the slowest instance keeps getting some calls
 constexpr std::size_t kMostCandidateLists = 64;
 
 }  // namespace
@@ -74,14 +75,19 @@ Balancer::MemberPtr Balancer::choose(const PickOptions& options, SteadyTime now)
   const Candidates& candidates = candidates_for(options);
   if (candidates.all.empty()) return nullptr;
   const std::uint64_t point = options.key.empty() ? random_.next() : point_of(options.key);
-  const auto part = choose_part(split_, point, candidates.empty_parts);
+  const auto is_ejected = [now](const MemberPtr& one) { return one->ejected_until > now; };
+  SplitParts empty = candidates.empty_parts;
+  std::optional<std::size_t> part;
+  while ((part = choose_part(split_, point, empty)) && std::ranges::all_of(candidates.by_part[*part], is_ejected))
+    empty.set(*part);
   if (part != choose_part(split_, point)) ++fallbacks_;
   const std::vector<MemberPtr>& from = part ? candidates.by_part[*part] : candidates.all;
   const std::size_t first = draw(from, std::nullopt, now);
   const MemberPtr &a = from[first], &b = from[draw(from, first, now)];
-  const bool measured = a->latency_ns > 0 && b->latency_ns > 0;
+  const double fastest = std::min(a->latency_ns, b->latency_ns);
   const auto cost = [&](const Member& one) {
-    return (measured ? one.latency_ns : 1) * (one.under_way + 1) / one.instance.weight;
+    return (fastest > 0 ? std::min(one.latency_ns / fastest, kMostSlowness) : 1) * (one.under_way + 1) /
+           one.instance.weight;
   };
   const double luck = static_cast<double>(random_.next() >> 11) * 0x1p-53;
   const MemberPtr& chosen = luck * (cost(*a) + cost(*b)) < cost(*b) ? a : b;

@@ -5,7 +5,7 @@
 // 3. Two candidates are drawn at random. The cost of each is `latency x (calls under way + 1) / weight`, and its chance
 //    is the other's share of both costs. So a slow instance gets few calls, and these show when it has recovered.
 // 4. Five failures in a row eject an instance for 10 seconds. The time doubles with each ejection, up to 5 minutes. At
-//    most a third of the instances that are up is ejected.
+//    most a third of the instances that are up is ejected. A part whose instances are all ejected counts as empty.
 //
 // Owner: Service::Impl, under its lock.
 #pragma once

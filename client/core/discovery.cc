@@ -17,6 +17,8 @@ namespace sluice {
 
 Result<native::pb::Register> registration_of(const RegisterOptions& options) {
   if (const auto legal = check_label("a service", options.name); !legal) return to_public(legal.error());
+  if (same_word(options.name, "application"))
+    return make_error(ErrorCode::invalid_argument, "the name 'application' stands for all services: choose another");
   if (options.weight == 0) return make_error(ErrorCode::invalid_argument, "the weight of an instance is at least 1");
   native::pb::Register asked;
   native::pb::Instance& instance = *asked.mutable_instance();
@@ -46,6 +48,9 @@ Result<native::pb::Register> registration_of(const RegisterOptions& options) {
   asked.set_check_path(to_utf8(options.check_path));
   asked.set_check_interval_ms(
       static_cast<std::uint32_t>(std::clamp<std::int64_t>(options.check_interval.count(), 0, INT32_MAX)));
+  constexpr std::size_t kMostInstanceBytes = 8U << 10;
+  if (asked.ByteSizeLong() > kMostInstanceBytes)
+    return make_error(ErrorCode::too_large, "an instance has at most 8 KiB: give it fewer tags or less metadata");
   return asked;
 }
 
@@ -75,11 +80,12 @@ Instance instance_of(const native::pb::Row& row) {
                     .state = state_of(told.state()),
                     .weight = std::max(told.weight(), 1U),
                     .tags = {told.tags().begin(), told.tags().end()},
+                    .drain_reason = told.drain_reason(),
                     .changed_ms = row.changed_time_ms()};
   for (const auto& meta : told.meta()) instance.meta[meta.key()] = meta.value();
   for (const auto& one : told.endpoints())
     instance.endpoints.push_back({one.name(), one.host(), static_cast<int>(one.port())});
-  for (const auto& one : told.checks()) instance.checks.push_back({one.id(), one.by(), one.status()});
+  for (const auto& one : told.checks()) instance.checks.push_back({one.id(), one.by(), one.status(), one.target()});
   return instance;
 }
 

@@ -60,19 +60,28 @@ void Registration::Impl::stored(std::uint64_t wishes) {
 }
 
 void Registration::Impl::wish(native::pb::InstanceState wanted, SteadyTime deadline, Done done) {
-  if (ended_ || !closers_.empty()) return done(make_error(ErrorCode::closed, "the registration has ended"));
+  if (ended_ || leaving_) return done(make_error(ErrorCode::closed, "the registration has ended"));
   frame_.mutable_instance()->set_state(wanted);
   wait(deadline, std::move(done));
   send_next();
 }
 
+/// Without a connection the registration resumes first, as draining. The node would offer the instance otherwise.
 void Registration::Impl::close(SteadyTime deadline, Done done) {
   if (ended_) return done({});
+  leaving_ = true;
+  frame_.mutable_instance()->set_state(native::pb::DRAINING);
   closers_.push_back(std::move(done));
-  if (!connection_) return abandon();
+  if (!connection_) return key.empty() ? abandon() : tell_closers();
   if (close_timer_ == 0)
-    close_timer_ = core->runtime->clock().call_at(deadline, [self = shared_from_this()] { self->abandon(); });
+    close_timer_ = core->runtime->clock().call_at(deadline, [self = shared_from_this()] { self->tell_closers(); });
   send_next();
+}
+
+void Registration::Impl::tell_closers() {
+  state = InstanceState::down;
+  if (close_timer_ != 0) core->runtime->clock().cancel(std::exchange(close_timer_, 0));
+  for (Done& done : std::exchange(closers_, {})) done({});
 }
 
 void Registration::Impl::let_go() {
@@ -88,7 +97,7 @@ void Registration::Impl::cluster_changed() {
 }
 
 void Registration::Impl::attach() {
-  if (!closers_.empty()) abandon();
+  if (leaving_) tell_closers();
   if (ended_) return;
   const ConnectionPtr connection = core->cluster.connection(NodeId(0));
   if (!connection) return;
@@ -99,9 +108,7 @@ void Registration::Impl::attach() {
   connection_ = connection;
   id_ = connection_->new_id();
   connection_->listen(id_, [self = shared_from_this()](const native::Frame& frame) { self->take(frame); }, false);
-  frame_.set_resumes(!key_.empty());
-  // An operator's drain stays, unless the program has said something since then.
-  frame_.set_keeps_drain(!key_.empty() && stored_ == wishes_);
+  frame_.set_resumes(!key.empty());
   sent_ = wishes_;
   asking_ = true;
   connection_->send(native::FrameKind::register_instance, id_, frame_);
@@ -132,19 +139,21 @@ void Registration::Impl::ping_later() {
 }
 
 void Registration::Impl::send_next() {
-  if (!connection_ || asking_ || (closers_.empty() && stored_ == wishes_)) return;
+  if (!connection_ || asking_ || (!leaving_ && stored_ == wishes_)) return;
   asking_ = true;
   const SteadyTime deadline = core->runtime->clock().steady() + kRegistryLimit;
-  if (!closers_.empty()) {
+  if (leaving_) {
     native::pb::Deregister leave;
-    leave.set_key(key_);
-    leave.set_own(true);
+    leave.set_key(key);
+    leave.set_token(frame_.token());
     return connection_->ask(native::FrameKind::deregister, leave, {}, deadline,
-                            [self = shared_from_this()](const Result<native::Frame>&) { self->abandon(); });
+                            [self = shared_from_this(), on = connection_.get()](const Result<native::Frame>&) {
+                              if (on->ready()) self->abandon();
+                            });
   }
   native::pb::UpdateInstance update;
-  update.set_key(key_);
-  update.set_own(true);
+  update.set_key(key);
+  update.set_token(frame_.token());
   update.set_drain(frame_.instance().state() == native::pb::DRAINING);
   connection_->ask(native::FrameKind::update_instance, update, {}, deadline,
                    [self = shared_from_this(), on = connection_.get(), session = id_,
@@ -159,7 +168,10 @@ void Registration::Impl::send_next() {
 
 void Registration::Impl::take(const native::Frame& frame) {
   if (native::pb::Registered told; frame.kind == native::FrameKind::registered && parse_header(frame, told)) {
-    key_ = told.key();
+    {
+      const std::lock_guard lock(core->mutex);
+      key = told.key();
+    }
     asking_ = false;
     take_state(told.state());
     stored(stored_ = sent_);
@@ -186,6 +198,9 @@ void Registration::Impl::take_event(const native::pb::InstanceEvent& event) {
 }
 
 void Registration::Impl::take_state(native::pb::InstanceState told) {
+  if (leaving_) return;
+  // An operator may have ended the program's own drain.
+  if (told == native::pb::UP && stored_ == wishes_) frame_.mutable_instance()->set_state(told);
   const Callback<void(InstanceState)> on_state = options_.on_state;
   if (state.exchange(state_of(told)) != state_of(told) && started_ && !muted) on_state(state_of(told));
 }
@@ -193,7 +208,7 @@ void Registration::Impl::take_state(native::pb::InstanceState told) {
 // ---- The end ----
 
 void Registration::Impl::lose(const Error& why) {
-  const bool is_news = started_ && closers_.empty() && !muted;
+  const bool is_news = started_ && !leaving_ && !muted;
   const Callback<void(const Error&)> on_end = options_.on_end;
   const auto self = shared_from_this();
   end(why);
@@ -210,7 +225,7 @@ void Registration::Impl::end(const Error& why) {
   const auto self = shared_from_this();
   state = InstanceState::down;
   detach();
-  for (const Clock::TimerId timer : {ping_timer_, again_timer_, close_timer_})
+  for (const Clock::TimerId timer : {ping_timer_, again_timer_})
     if (timer != 0) core->runtime->clock().cancel(timer);
   core->cluster.forget(this);
   {
@@ -223,7 +238,7 @@ void Registration::Impl::end(const Error& why) {
     core->runtime->clock().cancel(waiter.timer);
     waiter.done(why);
   }
-  for (Done& done : std::exchange(closers_, {})) done({});
+  tell_closers();
 }
 
 // ---- The handle ----
@@ -262,6 +277,11 @@ Pending<void> Registration::close(std::chrono::milliseconds timeout) const {
 }
 
 std::string Registration::id() const { return impl_ ? impl_->id : std::string(); }
+std::string Registration::key() const {
+  if (!impl_ || impl_->core->runtime->inherited()) return {};
+  const std::lock_guard lock(impl_->core->mutex);
+  return impl_->key;
+}
 InstanceState Registration::state() const { return impl_ ? impl_->state.load() : InstanceState::down; }
 
 }  // namespace sluice_discovery

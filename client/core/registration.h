@@ -32,7 +32,8 @@ struct sluice_discovery::Registration::Impl final : sluice::ClusterObserver, std
   void let_go();
 
   const std::shared_ptr<sluice::Core> core;
-  std::string id;  ///< set before there are handles
+  std::string id;   ///< set before there are handles
+  std::string key;  ///< empty until the first REGISTERED; written under the core's mutex
   std::atomic<InstanceState> state = InstanceState::starting;
   std::atomic<bool> muted = false;  ///< the application has ended the registration
 
@@ -43,6 +44,7 @@ struct sluice_discovery::Registration::Impl final : sluice::ClusterObserver, std
   };
   void wait(sluice::SteadyTime deadline, Done done);
   void stored(std::uint64_t wishes);
+  void tell_closers();
   void attach();
   void detach();
   void attach_later(const Error& why);
@@ -58,10 +60,9 @@ struct sluice_discovery::Registration::Impl final : sluice::ClusterObserver, std
   sluice::native::pb::Register frame_;  ///< it has the state that the program wants
   sluice::ConnectionPtr connection_;
   std::uint32_t id_ = 0;
-  std::string key_;                          ///< empty until the first REGISTERED
   std::map<std::uint64_t, Waiter> waiters_;  ///< by the number of their wish; the start is the first one
   std::uint64_t wishes_ = 0, sent_ = 0, stored_ = 0;
   std::vector<Done> closers_;
   sluice::Clock::TimerId ping_timer_ = 0, again_timer_ = 0, close_timer_ = 0;
-  bool asking_ = false, started_ = false, ended_ = false;
+  bool asking_ = false, leaving_ = false, started_ = false, ended_ = false;
 };

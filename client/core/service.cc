@@ -41,7 +41,7 @@ struct Service::Impl : std::enable_shared_from_this<Service::Impl> {
   const std::shared_ptr<Core> core;
   const std::string name;
   std::atomic<bool> muted = false;  ///< the application has ended the watches, and end() is on its way
-  std::atomic<bool> has_list = false, stale = true;
+  std::atomic<bool> has_list = false, stale = true, closed = false;
 
   std::weak_ptr<TableRead> read;  ///< this and the next belong to the loop's thread
   std::vector<Changed> watchers;
@@ -113,8 +113,8 @@ void Service::Impl::take(const ChangedRows& rows, bool cached) {
 }
 
 void Service::Impl::await_list(SteadyTime deadline, Callback<void(Result<void>)> done) {
+  if (ended && (closed || !has_list)) return done(*ended);
   if (has_list) return done({});
-  if (ended) return done(*ended);
   const Clock::TimerId timer = core->runtime->clock().call_at(deadline, [self = shared_from_this(),
                                                                          number = ++last_waiter] {
     Cluster& cluster = self->core->cluster;
@@ -135,6 +135,7 @@ void Service::Impl::tell_waiters(const Result<void>& outcome) {
 void Service::Impl::end(const Error& why) {
   if (ended) return;
   ended = why;
+  closed = why.code == ErrorCode::closed;
   stale = true;
   if (const auto reading = read.lock()) reading->end();
   if (has_list && why.code != ErrorCode::closed)
@@ -173,6 +174,7 @@ void Choice::done(bool succeeded) const {
 Result<Choice> Service::pick(const PickOptions& options) const {
   if (!impl_) return kNoService;
   if (impl_->core->runtime->inherited()) return inherited_error();
+  if (impl_->closed) return make_error(ErrorCode::closed, "the Service or its client was closed");
   if (impl_->name.empty()) return make_error(ErrorCode::invalid_argument, "this Service has no name to pick for");
   if (const auto sound = check_versions(options.versions); !sound) return to_public(sound.error());
   if (!impl_->has_list)

@@ -31,7 +31,9 @@ void TableRead::start(std::optional<SteadyTime> deadline) {
     });
   const auto self = shared_from_this();
   ask();
-  if (!connection_) start_from_cache();
+  if (!connection_ && !start_from_cache() && cache_ && !ended_)
+    core_->cluster.log(LogLevel::warn,
+                       fmt::format("these {} are not in the cache, so the client waits for the broker", what()));
 }
 
 bool TableRead::start_from_cache() {

@@ -38,7 +38,8 @@ TEST_F(BalancerTest, WeightsLatencyAndCallsUnderWayCount) {
   add("b");
   EXPECT_NEAR(share_of("a"), 750, 50);
   add("a");
-  EXPECT_LT(share_of("a", true, 20ms), 80);
+  EXPECT_NEAR(share_of("a", true, 1h), 50, 30);
+  share_of("a");
   share_of("a");
   EXPECT_NEAR(share_of("a"), 500, 60) << "it has recovered";
   for (int nth = 0; nth < 19; ++nth) balancer_.choose({.versions = "a"}, now_);
@@ -55,6 +56,12 @@ TEST_F(BalancerTest, FiveFailuresEjectForADoublingTimeButNeverMoreThanAThird) {
   EXPECT_EQ(share_of("a"), 0);
   now_ += 1s;
   EXPECT_GT(share_of("a"), 100);
+}
+
+TEST_F(BalancerTest, AFailingNewVersionLosesItsShare) {
+  for (const char* id : {"a", "b", "c"}) add(id);
+  balancer_.set_split({{"a", 50}, {"*", 50}});
+  EXPECT_EQ(share_of("a", false), 5);
 }
 
 TEST_F(BalancerTest, ASplitWithoutInstancesFallsBackAndIsCounted) {

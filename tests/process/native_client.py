@@ -11,7 +11,7 @@ import sys
 import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-FAMILIES = ("session", "layout", "publish", "subscribe", "request", "topics", "status")
+FAMILIES = ("session", "layout", "publish", "subscribe", "request", "topics", "status", "rows", "instances")
 KINDS = {
     "HELLO": 1, "WELCOME": 2, "ERROR": 3, "NOTICE": 4, "FLOW": 5, "PING": 6, "PONG": 7, "GOAWAY": 8, "DONE": 9,
     "LAYOUT": 16, "LAYOUT_REPLY": 17, "WATCH_LAYOUT": 18, "LAYOUT_CHANGED": 19,
@@ -22,7 +22,9 @@ KINDS = {
     "OFFSETS": 80, "OFFSETS_REPLY": 81, "CREATE_TOPIC": 82, "TOPIC_CREATED": 83, "DELETE_TOPIC": 84, "ALTER_TOPIC": 85,
     "GROW_TOPIC": 86, "DESCRIBE_TOPIC": 87, "TOPIC_DESCRIPTION": 88, "DELETE_RECORDS": 89, "RECORDS_DELETED": 90,
     "TOPIC_USAGE": 91, "TOPIC_USAGE_REPLY": 92,
-    "STATUS": 93, "STATUS_REPLY": 94}
+    "STATUS": 93, "STATUS_REPLY": 94,
+    "READ_ROWS": 112, "ROWS": 113, "WRITE_ROWS": 114, "ROWS_WRITTEN": 115, "UNFOLLOW": 118, "REGISTER": 120, "REGISTERED": 121,
+    "DEREGISTER": 123, "INSTANCE_EVENT": 124}
 NAMES = {number: name for name, number in KINDS.items()}
 OTHER_NAMES = {"GOAWAY": "GoAway"}
 

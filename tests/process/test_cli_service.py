@@ -47,6 +47,24 @@ class Run(ConfigTest):
         self.await_states("orders", {"orders-8080": "down"})
         self.refused("service", "resolve", "orders", status=3, says=["no instance that is up"])
 
+    def test_a_second_start_that_fails_leaves_the_first_registered(self):
+        self.run_waiting()
+        self.assertEqual(self.run_cli(*RUN, "--", "false").status, 1)
+        self.await_states("orders", {"orders-8080": "up"})
+
+    def test_an_operators_drain_outlives_a_crash_of_the_program(self):
+        process, _ = self.run_waiting()
+        self.ok("service", "drain", "orders", "orders-8080", "--comment", "a bad disk")
+        process.kill()
+        self.run_waiting()
+        wait_until(lambda: "connection passing" in self.ok("service", "show", "orders").out.decode(), "the program has said that it is up")
+        self.assertIn("orders-8080 is draining: a bad disk", self.ok("service", "show", "orders").lines())
+
+    def test_other_signals_reach_the_program(self):
+        process, _ = self.run_waiting()
+        process.send_signal(signal.SIGALRM)
+        self.assertEqual(process.wait(60), 128 + signal.SIGALRM)
+
     def test_a_check_decides(self):
         self.run_waiting("--check", "/health", "--endpoint", "metrics=9100")
         wait_until(lambda: [one["status"] for one in self.ok("service", "show", "orders", "-o", "json").json()["instances"][0]["checks"]]
@@ -71,6 +89,10 @@ class Run(ConfigTest):
 class Others(ConfigTest):
     def test_register_watch_resolve_and_remove(self):
         self.ok("service", "register", "db", "--address", "[fd00::1]:5432", "--version", "16.2", "--tag", "\x1b[2J")
+        for address in ("0.0.0.0:1", "a..b:1", "127.0.0.999:1"):
+            self.refused("service", "register", "db", "--address", address, says=["one machine"])
+        self.assertIn("no instance has a version in '16'", self.ok("service", "route", "db", "--split", "16=100").err)
+        self.ok("service", "route", "db", "--clear")
         watch = self.start("service", "watch")
         self.assertEqual(watch.stdout.readline(), b"db db-5432 up [fd00::1]:5432\n")
         self.assertEqual(self.ok("service", "resolve", "DB", "--version", ">=16 <17").out, b"[fd00::1]:5432\n")
@@ -96,6 +118,6 @@ class Others(ConfigTest):
         self.assertIn(share["1.5.0"], range(1, 9))
         self.assertEqual(answers(), share)
         self.assertEqual(answers("--version", "1.5.*"), {"1.5.0": 30})
-        self.refused("service", "route", "orders", "--split", "1.*=70", "--split", "2.*=40", status=2, says=["100 %"])
+        self.refused("service", "route", "orders", "--split", "1.*=70", "--split", "2.*=40", says=["100 %"])
         self.assertEqual(self.ok("service", "route", "orders", "--clear", "-o", "json").json()["split"], [])
         self.assertEqual([one["registered"] for one in self.ok("service", "show", "orders", "-o", "json").json()["servers"]], [True, True])

@@ -92,6 +92,17 @@ class Registration(ConfigTest):
         consul.ask("PUT", "/v1/agent/service/maintenance/b?enable=False")
         self.assertEqual(consul.passing("orders"), ["a", "b"])
 
+    def test_registering_again_changes_no_status(self):
+        consul = self.consul()
+        consul.register("orders", "failing", Check=LONG)
+        consul.register("orders", "failing", Tags=["x"])
+        consul.register("orders", "passing", Check=PASSING)
+        consul.register("orders", "passing", Check={"TTL": "2h"})
+        self.assertEqual(consul.passing("orders"), ["passing"])
+        consul.ask("PUT", "/v1/agent/service/register?replace-existing-checks=true", json.dumps({"Name": "orders", "ID": "failing"}))
+        self.assertEqual(consul.passing("orders"), ["failing", "passing"])
+        self.assertIsNone(consul.get("/v1/catalog/node/none").json())
+
     def test_only_programs_change_something_with_get(self):
         consul = self.consul()
         consul.register("orders", "a")
@@ -149,7 +160,8 @@ class Checks(ConfigTest):
 
         class Handler(http.server.BaseHTTPRequestHandler):
             def do_POST(self):
-                test.seen = (self.path, self.headers["Host"], self.headers["X-Token"], self.rfile.read(int(self.headers["Content-Length"])))
+                test.seen = (self.path, self.headers["Host"], self.headers["X-Token"], self.headers["Authorization"],
+                             self.rfile.read(int(self.headers["Content-Length"])))
                 self.send_response(test.status)
                 self.end_headers()
 
@@ -165,12 +177,12 @@ class Checks(ConfigTest):
     def test_the_node_asks_the_address_that_registered_whatever_the_url_names(self):
         host = f"orders.invalid:{self.serve()}"
         consul = self.consul("127.0.0.2")
-        consul.register("orders", "a", Check={"HTTP": f"http://{host}/health?full", "Interval": "100ms", "Method": "POST", "Body": "x",
+        consul.register("orders", "a", Check={"HTTP": f"http://u:p@{host}/a b?full", "Interval": "100ms", "Method": "POST", "Body": "x",
                                               "Header": {"X-Token": ["t"]}})
         for self.status, status in ((204, "passing"), (429, "warning"), (503, "critical"), (200, "passing")):
             wait_until(lambda: [(one["Status"], one["Output"]) for one in consul.get("/v1/health/checks/orders").json()]
                        == [(status, f"HTTP {self.status}")], status)
-        self.assertEqual(self.seen, ("/health?full", host, "t", b"x"))
+        self.assertEqual(self.seen, ("/a%20b?full", host, "t", "Basic dTpw", b"x"))
         self.assertEqual(consul.ask("PUT", "/v1/agent/check/pass/service:a").status, 400)
 
     def test_silence_is_suspect_and_a_closed_port_is_down(self):

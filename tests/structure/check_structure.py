@@ -44,7 +44,7 @@ LISTENERS = ("broker/connection", "broker/dns", "broker/kafka", "broker/native")
 PUBLIC = "client/include/"
 CLI = "client/cli"
 CLI_SEES = (CLI + "/", "protocol/base/base64.h", "protocol/base/crc32c.h", "protocol/base/histogram.h", "protocol/base/record_batch.h",
-            "protocol/base/topic_pattern.h", "protocol/base/utf8.h", "protocol/base/words.h")
+            "protocol/base/route_choice.h", "protocol/base/topic_pattern.h", "protocol/base/utf8.h", "protocol/base/words.h")
 PUBLIC_WITH_ASIO = PUBLIC + "sluice/awaitable.h"
 
 

@@ -1,5 +1,6 @@
 #include "broker/core/registry/instance.h"
 
+#include <arpa/inet.h>
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -29,6 +30,17 @@ bool has_only(std::string_view text, std::string_view signs) {
   });
 }
 
+/// Refuses what is neither a name nor the address of one machine.
+bool is_host(const std::string& host) {
+  in6_addr bytes{};
+  if (host.find(':') != std::string::npos)
+    return host != "::" && has_only(host, ".-_:%") &&
+           ::inet_pton(AF_INET6, host.substr(0, host.find('%')).c_str(), &bytes) == 1;
+  if (host.find_first_not_of("0123456789.") == std::string::npos && host.find('.') != std::string::npos)
+    return host != "0.0.0.0" && ::inet_pton(AF_INET, host.c_str(), &bytes) == 1;
+  return !host.empty() && has_only(host, ".-_") && !host.starts_with('.') && host.find("..") == std::string::npos;
+}
+
 Result<void> check_endpoints(const Instance& instance) {
   if (instance.endpoints.size() > Instance::kMostEndpoints)
     return wrong_instance(fmt::format("an instance has at most {} endpoints", Instance::kMostEndpoints));
@@ -36,9 +48,8 @@ Result<void> check_endpoints(const Instance& instance) {
     if (auto legal = check_label("an endpoint", endpoint.name); !legal) return legal;
     if (instance.endpoint(endpoint.name) != &endpoint)
       return wrong_instance(fmt::format("two endpoints have the name '{}'", endpoint.name));
-    if (endpoint.host.size() > Instance::kMostTextBytes || !has_only(endpoint.host, ".-_:%") ||
-        std::ranges::count(endpoint.host, ':') == 1 || endpoint.host.empty())
-      return wrong_instance("the address of an instance is a host name or an IP address, without a port or a scheme");
+    if (endpoint.host.size() > Instance::kMostTextBytes || !is_host(endpoint.host))
+      return wrong_instance("the host of an instance is the name or the IP address of one machine, without a port");
     if (endpoint.port < 0 || endpoint.port > kMostPort) return wrong_instance("a port is at most 65535");
   }
   return {};

@@ -84,7 +84,7 @@ struct Instance {
   std::map<std::string, std::string> meta = {};
   std::vector<InstanceEndpoint> endpoints = {};
   std::vector<InstanceCheck> checks = {};
-  std::optional<std::string> drain = {};  ///< the reason why it gets no calls
+  std::optional<std::string> drain = {};  ///< the reason why it gets no calls; empty: it has drained itself
   bool external = false;                  ///< somebody else has registered it; `node` is its own host
 
   InstanceState state() const;

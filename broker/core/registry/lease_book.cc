@@ -17,6 +17,11 @@ constexpr std::size_t kFewSilent = 5;
 /// A review looks at every lease. This pause for each of them keeps reviews below a tenth of the thread's time.
 constexpr Nanos kPauseALease = std::chrono::microseconds(2);
 
+/// Whether the time until the instance is forgotten runs. A program with a connection may take its time to start.
+bool is_overdue(CheckKind by, CheckStatus status) {
+  return is_failing(status) || (status == CheckStatus::starting && by != CheckKind::connection);
+}
+
 void set_output(std::unique_ptr<std::string>& into, std::string output) {
   into = output.empty() ? nullptr : std::make_unique<std::string>(std::move(output));
 }
@@ -44,7 +49,9 @@ void LeaseBook::take(const std::string& key, const Instance* instance, SteadyTim
   leases.resize(instance->checks.size());
   for (std::size_t nth = 0; nth < leases.size(); ++nth) {
     const InstanceCheck& check = instance->checks[nth];
-    if (const std::size_t definition = check.definition(); leases[nth].definition != definition)
+    // Only a registration makes a probe `starting` again.
+    const bool starts_again = is_probe(check.by) && check.status == CheckStatus::starting && leases[nth].has_result;
+    if (const std::size_t definition = check.definition(); leases[nth].definition != definition || starts_again)
       leases[nth] = {.definition = definition,
                      .period = check.period,
                      .forget = check.forget,
@@ -54,6 +61,7 @@ void LeaseBook::take(const std::string& key, const Instance* instance, SteadyTim
                      .by = check.by,
                      .status = check.status,
                      .eager = is_probe(check.by) && check.status == CheckStatus::starting};
+    leases[nth].has_result = check.status != CheckStatus::starting;
     if (leases[nth].status != check.status) changed_.insert(key);
   }
   schedule(place);
@@ -90,7 +98,7 @@ void LeaseBook::registered(const std::string& key, SteadyTime steady) {
 
 void LeaseBook::set_status(Place place, Lease& lease, CheckStatus status) {
   if (lease.status == status) return;
-  if (!is_failing(lease.status) && is_failing(status)) lease.failing_since = now_;
+  if (!is_overdue(lease.by, lease.status) && is_failing(status)) lease.failing_since = now_;
   if (!is_failing(status)) place->second.forgotten = false;
   lease.status = status;
   changed_.insert(place->first);
@@ -179,7 +187,7 @@ SteadyTime LeaseBook::due_of(const Lease& lease) {
 SteadyTime LeaseBook::forgotten_at(const Entry& entry) const {
   SteadyTime when = SteadyTime::max();
   for (const Lease& lease : entry.leases)
-    if (is_failing(lease.status) && !entry.forgotten && !holds())
+    if (is_overdue(lease.by, lease.status) && !entry.forgotten && !holds())
       when = std::min(when, lease.failing_since + lease.forget);
   return when;
 }

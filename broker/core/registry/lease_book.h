@@ -64,13 +64,14 @@ class LeaseBook {
     std::size_t definition = 0;
     Nanos period{0}, forget{0};
     SteadyTime renewed{0};        ///< of a probe: the time of its next run
-    SteadyTime failing_since{0};  ///< of a probe that has not passed yet: the time of its registration
+    SteadyTime failing_since{0};  ///< of a check that has not passed yet: the time of its registration
     std::unique_ptr<std::string> output = {};
     std::uint16_t failures = 0, most_failures = 1;
     CheckKind by = CheckKind::ttl;
     CheckStatus status = CheckStatus::starting, before_silence = CheckStatus::passing;
     bool silent = false, closed = false, probing = false;
-    bool eager = false;  ///< a probe that runs each second, until it passes
+    bool eager = false;       ///< a probe that runs each second, until it passes
+    bool has_result = false;  ///< its row is not `starting`
   };
   struct Entry {
     std::vector<Lease> leases;

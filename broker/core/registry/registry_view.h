@@ -63,7 +63,7 @@ class RegistryView {
   struct ByNode {
     using is_transparent = void;
     static Place place(const Row* row);
-    static const Place& place(const Place& given) { return given; }
+    static Place place(const Place& given) { return given; }
     bool operator()(const auto& a, const auto& b) const { return place(a) < place(b); }
   };
   /// These two return whether a name or a tag has come or gone.

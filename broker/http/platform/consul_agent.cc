@@ -47,7 +47,10 @@ void report_with_note(PlatformCall& call, CheckStatus status) {
 void put_register(PlatformCall& call) {
   auto instance = parse_registration(call.request.body);
   if (!instance) return call.done(http_error(instance.error()));
-  call.broker.instances().register_instance(call.caller, std::move(*instance), answer_change(call));
+  const auto replaces = flag_parameter(call.request, "replace-existing-checks");
+  if (!replaces) return call.done(http_error(replaces.error()));
+  call.broker.instances().register_instance(call.caller, std::move(*instance), !replaces->value_or(false),
+                                            answer_change(call));
 }
 
 void put_deregister(PlatformCall& call) { change_own_instance(call, InstanceChange::What::leave); }

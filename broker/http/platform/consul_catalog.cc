@@ -121,7 +121,7 @@ void get_nodes(PlatformCall& call) {
   call.answer_blocking({"nodes", std::string(kInstanceKeys), measure, render, kDiscoveryTable});
 }
 
-/// Every name is a node, possibly one without instances. Consul answers null for others, which not all clients expect.
+/// An unknown node is `null`, as in Consul. Go's clients take every object for a node.
 void get_catalog_node(PlatformCall& call) {
   const std::string node = lower_cased(call.rest);
   answer_list(call, {.id = "node",
@@ -129,6 +129,7 @@ void get_catalog_node(PlatformCall& call) {
                      .opening = fmt::format(R"({{"Node":{},"Services":{{)",
                                             node_json(node, call.broker.rows().environment(), nullptr)),
                      .closing = "}}",
+                     .may_be_null = !same_word(node, call.own_host()),
                      .add = add_agent_service});
 }
 
@@ -139,14 +140,17 @@ void get_agent_services(PlatformCall& call) {
 }
 
 void get_agent_checks(PlatformCall& call) {
-  answer_list(call, {.id = "agent checks",
-                     .node = call.callers_node(),
-                     .opening = "{",
-                     .closing = "}",
-                     .add = [](const ShownInstance& shown, JsonItems& items) {
-                       for (const ShownCheck& check : shown.checks())
-                         if (!check.type.empty()) items.add(check.id, shown.agent_check(check));
-                     }});
+  answer_list(
+      call, {.id = "agent checks",
+             .node = call.callers_node(),
+             .opening = "{",
+             .closing = "}",
+             .add = [&registry = call.registry()](const ShownInstance& shown, JsonItems& items) {
+               // If two instances name the same check, the later one has it.
+               for (const ShownCheck& check : shown.checks())
+                 if (check.type == "maintenance" || registry.row_of_check(shown.instance.node, check.id) == &shown.row)
+                   items.add(check.id, shown.agent_check(check));
+             }});
 }
 
 /// Clients wait here with `hash` instead of `index`. The hash is the index.

@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "broker/http/platform/parameters.h"
+#include "protocol/base/base64.h"
 #include "protocol/base/words.h"
 
 namespace sluice::broker {
@@ -99,16 +100,21 @@ void read_http_check(const BodyFields& fields, std::string_view url, InstanceChe
     return fields.refuse("HTTP is a URL, such as http://10.0.0.7:8080/health");
   url.remove_prefix(scheme + 3);
   url = url.substr(0, url.find('#'));
-  const std::string_view authority = url.substr(0, url.find_first_of("/?")), rest = url.substr(authority.size());
-  if (authority.find('@') != std::string_view::npos)
-    return fields.refuse("the URL of a check has no password: send it as an Authorization in Header");
+  std::string_view authority = url.substr(0, url.find_first_of("/?"));
+  const std::string_view rest = url.substr(authority.size());
   Probe& probe = check.probe;
+  if (const std::size_t at = authority.rfind('@'); at != std::string_view::npos) {
+    if (!secure)
+      probe.headers.emplace_back("Authorization", "Basic " + to_base64(percent_decoded(authority.substr(0, at))));
+    authority.remove_prefix(at + 1);
+  }
   probe.port = port_in(authority, secure ? 443 : 80);
   // The broker has no TLS, so it only connects.
   check.by = secure ? CheckKind::tcp : CheckKind::http;
   if (secure) return;
   probe.host = authority;
-  probe.path = std::string(rest.starts_with('/') ? "" : "/").append(rest);
+  probe.path = rest.starts_with('/') ? "" : "/";
+  for (const char c : rest) probe.path += c == ' ' ? "%20" : std::string(1, c);
   probe.body = fields.text("Body");
   if (std::string method = fields.text("Method"); !method.empty()) probe.method = std::move(method);
   for (const auto& [name, values] : fields.all("Header", Body::value_t::object).items())

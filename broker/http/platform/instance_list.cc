@@ -34,6 +34,10 @@ void answer_list(PlatformCall& call, InstanceList list) {
   const auto render = [&registry, &views = call.views, &datacenter = call.broker.rows().environment(),
                        shared](const TableView&) {
     QueryResponse response;
+    if (shared->may_be_null && registry.rows_of(shared->node.value_or("")).empty()) {
+      response.add("null");
+      return response;
+    }
     JsonItems items(response, shared->opening);
     for_each_listed(registry, *shared, [&](const Row& row) {
       if (const InstancePtr instance = registry.instance(row)) shared->add({row, *instance, datacenter, views}, items);

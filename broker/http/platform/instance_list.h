@@ -33,6 +33,7 @@ struct InstanceList {
   std::string prefix = std::string(kInstanceKeys);
   std::optional<std::string> node = {};  ///< only the instances of this node
   std::string opening = "[", closing = "]";
+  bool may_be_null = false;  ///< that is the response if the node has no instances
   std::function<void(const ShownInstance&, JsonItems&)> add;
 };
 

@@ -21,8 +21,8 @@ void Registrars::ask(Work work, InstanceDone done) {
                 });
 }
 
-void Registrars::register_instance(const CallerPtr& caller, Instance instance, InstanceDone done) {
-  ask([caller, held = HeldInstance{.instance = std::move(instance), .keeps_drain = true}](
+void Registrars::register_instance(const CallerPtr& caller, Instance instance, bool keeps_checks, InstanceDone done) {
+  ask([caller, held = HeldInstance{.instance = std::move(instance), .keeps_checks = keeps_checks}](
           RegistryService& registry,
           InstanceDone answer) mutable { registry.add(caller, std::nullopt, std::move(held), std::move(answer)); },
       std::move(done));

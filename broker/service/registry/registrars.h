@@ -16,7 +16,7 @@ class Registrars final : public RegistryApi {
   explicit Registrars(ServiceContext& context) : context_(context) { context.offer(*this); }
 
   // RegistryApi
-  void register_instance(const CallerPtr& caller, Instance instance, InstanceDone done) override;
+  void register_instance(const CallerPtr& caller, Instance instance, bool keeps_checks, InstanceDone done) override;
   void change_instance(const CallerPtr& caller, InstanceChange change, InstanceDone done) override;
   void report_check(const CallerPtr& caller, CheckReport report, InstanceDone done) override;
   std::unique_ptr<Registrar> connect_registrar(const CallerPtr& caller,

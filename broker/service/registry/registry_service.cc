@@ -21,6 +21,8 @@ RowAttributes with_reason(RowAttributes attributes, std::string_view reason) {
   return attributes;
 }
 
+bool is_drained_by_others(const Instance& instance) { return instance.drain && !instance.drain->empty(); }
+
 tl::unexpected<Error> no_instance() {
   return fail(Errc::not_found, "there is no such instance; it may have been removed");
 }
@@ -54,6 +56,7 @@ void RegistryService::add(const CallerPtr& caller, std::optional<HolderId> holde
   const auto asked = std::make_shared<const Registration>(Registration{caller, holder, std::move(held), key});
   writes_.add({[this, asked](InstanceDraft& draft) { return draft_registration(draft, *asked); },
                [this, asked, done = std::move(done)](const Result<void>& result) mutable {
+                 claims_.erase(asked->key);
                  if (result) registered(*asked);
                  done(key_if(result, asked->key));
                }});
@@ -66,15 +69,21 @@ Result<void> RegistryService::draft_registration(InstanceDraft& draft, const Reg
   Instance instance = asked.held.instance;
   if (const ServiceSummary* const service = view_.service(instance.service)) instance.service = service->name;
   if (const InstancePtr before = draft.find(asked.key)) {
-    if (asked.held.keeps_drain && !instance.drain) instance.drain = before->drain;
-    for (std::size_t nth = 0; nth < std::min(instance.checks.size(), before->checks.size()); ++nth)
-      if (InstanceCheck& check = instance.checks[nth];
-          check.by != CheckKind::connection && check.definition() == before->checks[nth].definition())
-        check.status = before->checks[nth].status;
+    if (is_drained_by_others(*before)) instance.drain = before->drain;
+    const bool keeps_checks = asked.held.keeps_checks && instance.checks.empty();
+    for (const InstanceCheck& old : before->checks) {
+      if (old.by == CheckKind::connection) continue;
+      if (keeps_checks) instance.checks.push_back(old);
+      // A program that has a new connection may be a new process, which has to pass its check first.
+      const auto same = std::ranges::find(instance.checks, old.id, &InstanceCheck::id);
+      if (same != instance.checks.end() && same->by == old.by && (!asked.holder || asked.held.resumes))
+        same->status = old.status;
+    }
     note_collision(*before, instance);
   }
   const RowAttributes attributes = attributes_of(*asked.caller);
   if (auto put = draft.put(instance, with_reason(attributes, "registered")); !put) return put;
+  claims_[asked.key] = asked.held.token;
   // In Consul's API the id alone names an instance of a node.
   if (!asked.holder && !instance.external)
     for (const Row* const other : view_.rows_of(instance.node, instance.id))
@@ -93,8 +102,7 @@ void RegistryService::note_collision(const Instance& before, const Instance& aft
 }
 
 void RegistryService::registered(const Registration& asked) {
-  const InstancePtr instance = stored(asked.key);
-  if (!instance) return;  // the same write has removed it again
+  if (view_.table().find(asked.key) == nullptr) return;  // the same write has removed it again
   leases_.registered(asked.key, now());
   std::optional<InstanceHolders::Hold> hold;
   if (asked.holder) hold = {*asked.holder, asked.held.token};
@@ -102,6 +110,7 @@ void RegistryService::registered(const Registration& asked) {
   if (asked.holder) {
     leases_.heard(asked.key, asked.held.instance.checks.front().status, now());
     if (!holders_.is_open(*asked.holder)) leases_.closed(asked.key, now());
+    const InstancePtr instance = stored(asked.key);
     holders_.tell({asked.key, InstanceNews::What::changed, instance->state(), instance->version});
   }
   advance_at(now());
@@ -128,7 +137,10 @@ Result<void> RegistryService::draft_change(InstanceDraft& draft, const Caller& c
   const InstancePtr before = draft.find(change.key);
   const InstanceHolders::Hold* const hold = holders_.find(change.key);
   // A client may close its connection right behind its last change.
-  if (!before || (holder && (hold != nullptr ? hold->holder != *holder : holders_.is_open(*holder))))
+  const bool holds =
+      holder && (hold != nullptr ? hold->holder == *holder && hold->token == change.token : !holders_.is_open(*holder));
+  const auto claim = claims_.find(change.key);
+  if (!before || (holder && (!holds || (claim != claims_.end() && claim->second != change.token))))
     return no_instance();
   RowAttributes attributes = attributes_of(caller);
   add_attribute(attributes, attribute::kComment, to_utf8(change.reason));
@@ -137,7 +149,9 @@ Result<void> RegistryService::draft_change(InstanceDraft& draft, const Caller& c
     return {};
   }
   Instance after = *before;
-  after.drain = change.what == drain ? std::optional(to_utf8(change.reason)) : std::nullopt;
+  const std::string reason = holder ? "" : change.reason.empty() ? "no reason was given" : to_utf8(change.reason);
+  if (!holder || !is_drained_by_others(after))
+    after.drain = change.what == drain ? std::optional(reason) : std::nullopt;
   if (change.what == up && holder && hold != nullptr) {
     leases_.heard(change.key, CheckStatus::passing, now());
     leases_.apply_statuses(change.key, after);

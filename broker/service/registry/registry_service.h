@@ -70,6 +70,7 @@ class RegistryService {
   const RegistryView& view_;
   InstanceWrites writes_;
   InstanceHolders holders_;
+  std::map<std::string, std::uint64_t> claims_;  ///< the tokens of the registrations in the current write, by key
   LeaseBook leases_;
   Prober* prober_ = nullptr;  ///< between begin() and stop()
   Clock::TimerId timer_ = 0;

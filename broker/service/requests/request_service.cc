@@ -19,6 +19,8 @@ Error error_of(What what, const std::string& subject) {
       return {Errc::too_large, fmt::format("who serves '{}' does not take a request as large as this", subject)};
     case What::gone:
       return {Errc::responder_gone, "who had the request lost its connection: it may have done the work"};
+    case What::unfit:
+      return {Errc::no_responders, fmt::format("no server of '{}' is up and has a version that fits", subject)};
     case What::replied:
     case What::no_responders: break;
   }
@@ -98,7 +100,7 @@ void RequestService::choose_first_part(Pending& pending, const RequestCall& call
 }
 
 bool RequestService::choose_next_part(Pending& pending) {
-  if (!pending.part.split || pending.refused.value_or(What::no_responders) != What::no_responders) return false;
+  if (!pending.part.split || pending.refused > What::unfit) return false;
   if (pending.empty_parts.none()) ++context_.stats.split_fallbacks;
   const auto nth = choose_part(*pending.part.split, pending.point, pending.empty_parts.set(pending.part.nth));
   pending.part = nth ? ChosenPart{pending.part.split, *nth} : ChosenPart{};
@@ -165,8 +167,8 @@ void RequestService::delivered(std::uint64_t id) {
 }
 
 void RequestService::note_refusal(Pending& pending, What what) {
-  // 'busy' says more than 'no responders', so it has priority.
-  if (!pending.refused || what == What::busy || *pending.refused == What::no_responders) pending.refused = what;
+  // 'busy' says most, and 'no responders' least.
+  if (what == What::busy || (pending.refused != What::busy && pending.refused < what)) pending.refused = what;
 }
 
 void RequestService::take_outcome(RequestOutcome outcome) {
@@ -180,6 +182,7 @@ void RequestService::take_outcome(RequestOutcome outcome) {
     case What::replied: return finish(outcome.id, std::move(outcome.reply));
     case What::gone: return finish(outcome.id, fail(error_of(outcome.what, {})));
     case What::no_responders:
+    case What::unfit:
     case What::busy:
     case What::too_large: note_refusal(found.value(), outcome.what); break;
   }

@@ -216,7 +216,11 @@ Responders::ServingPtr Responders::choose(Subject& subject, const RoutedCall& ro
   const std::size_t count = subject.servings.size();
   for (std::size_t nth = 0; nth < count && compared < kCompared; ++nth) {
     const ServingPtr& serving = subject.servings[(subject.next + nth) % count];
-    if (!serving->open || !may_have(*serving, routed)) continue;
+    if (!serving->open) continue;
+    if (!may_have(*serving, routed)) {
+      why = RequestOutcome::What::unfit;
+      continue;
+    }
     if (serving->room() <= 0) {
       any_busy = true;
       if (subject.room <= 0) break;

@@ -44,7 +44,7 @@ struct RoutedCall {
 
 /// The outcome of a routed call.
 struct RequestOutcome {
-  enum class What : std::uint8_t { replied, gone, no_responders, busy, too_large };
+  enum class What : std::uint8_t { replied, gone, no_responders, unfit, busy, too_large };
   std::uint64_t id = 0;
   What what = What::replied;
   RequestReply reply;

@@ -245,11 +245,13 @@ class Admin {
   /// Registers a program that can't do it by itself, such as a database. It needs a host and a port, and has no check.
   /// It stays until remove_instance(). Returns its key. Errors: invalid_argument, too_large, limit_reached, no_space.
   Pending<std::string> register_instance(const sluice_discovery::RegisterOptions& options, Timeout timeout = {}) const;
-  /// Keeps new calls from an instance, or with `drain` false ends that. Errors: not_found.
+  /// Keeps new calls from an instance, also if it registers again. `drain` false ends that. Errors: not_found.
   Pending<void> drain_instance(std::string key, bool drain = true, std::string reason = {}, Timeout timeout = {}) const;
-  /// Removes an instance. A program that still runs does not register again. Errors: not_found.
+  /// Removes an instance. A program that is connected does not register again; one that reconnects does.
+  /// Errors: not_found.
   Pending<void> remove_instance(std::string key, Timeout timeout = {}) const;
-  /// Divides the calls of a service among its versions. An empty split ends that. Errors: invalid_argument.
+  /// Divides the calls of a service among its versions. Without a part for `*`, the weights are percentages, and the
+  /// other versions get the rest. An empty split ends that. Errors: invalid_argument.
   Pending<void> set_route(const std::string& service, const std::vector<sluice_discovery::RoutePart>& split,
                           std::string comment = {}, Timeout timeout = {}) const;
   /// Returns up to 1,000 connections that answer requests for a service, or for any.

@@ -36,6 +36,7 @@ struct InstanceCheck {
   std::string id = {};
   std::string by = {};      ///< connection, ttl, http or tcp
   std::string status = {};  ///< starting, passing, warning, suspect or critical
+  std::string target = {};  ///< the address and the path that the broker asks
 };
 
 /// A running copy of a service.
@@ -50,7 +51,8 @@ struct Instance {
   std::map<std::string, std::string> meta = {};
   std::vector<Endpoint> endpoints = {};
   std::vector<InstanceCheck> checks = {};
-  std::int64_t changed_ms = 0;  ///< the time of its last change, ms since 1970
+  std::string drain_reason = {};  ///< of a drain by somebody else
+  std::int64_t changed_ms = 0;    ///< the time of its last change, ms since 1970
 };
 
 /// An instance has come, changed or gone.
@@ -105,15 +107,17 @@ class Registration {
   /// An empty handle. Client::register_service() makes usable ones.
   Registration() = default;
 
-  /// The instance gets calls: it has started, or its drain is over. These calls complete when the broker has stored
-  /// the change. After `timed_out` the change is still made once the broker is back. Errors: timed_out, closed.
+  /// The instance gets calls: it has started, or its drain is over. An operator's drain stays. These calls complete
+  /// when the broker has stored the change. After `timed_out` the change is still made once the broker is back. Errors: timed_out, closed.
   Pending<void> up(std::chrono::milliseconds timeout = {}) const;
   /// The instance gets no new calls, and stays in the list.
   Pending<void> drain(std::chrono::milliseconds timeout = {}) const;
-  /// Removes the instance. If the broker can't be reached, it finds out by itself.
+  /// Removes the instance. If the broker can't be reached, the client does that when the broker is back.
   Pending<void> close(std::chrono::milliseconds timeout = {}) const;
   /// The id of the instance.
   std::string id() const;
+  /// The key of the instance, as in Instance. It is empty until the broker has stored the instance.
+  std::string key() const;
   /// The last state that the broker has told. It is `down` after the end of the registration.
   InstanceState state() const;
 
@@ -139,7 +143,8 @@ class Choice {
   std::string id = {}, version = {};
 
   /// Reports the outcome of the call, and its duration. Five failures in a row keep the instance from this Service's
-  /// choices for 10 seconds, and then for longer. Only the first report counts.
+  /// choices for 10 seconds, and then for longer. That never affects more than a third of the instances, so none of
+  /// two. Only the first report counts.
   void done(bool succeeded) const;
 
   struct Impl;
@@ -160,7 +165,7 @@ class Service {
   /// not_connected, timed_out, unsupported (by a node of an earlier release), closed.
   Pending<void> ready(std::chrono::milliseconds timeout = {}) const;
   /// Chooses an instance that is up, by the service's split and by load. Before the first list is there, it waits as
-  /// ready() does. Errors: not_found (no instance fits), invalid_argument, and those of ready().
+  /// ready() does. Errors: not_found (no instance fits), invalid_argument, closed, and those of ready().
   Result<Choice> pick(const PickOptions& options = {}) const;
   /// Returns the instances in all states. It never waits.
   std::vector<Instance> instances() const;

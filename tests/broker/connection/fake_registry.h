@@ -13,7 +13,7 @@ struct FakeRegistry final : RegistryApi {
     void heard() override {}
   };
 
-  void register_instance(const CallerPtr&, Instance, InstanceDone done) override { refuse(std::move(done)); }
+  void register_instance(const CallerPtr&, Instance, bool, InstanceDone done) override { refuse(std::move(done)); }
   void change_instance(const CallerPtr&, InstanceChange, InstanceDone done) override { refuse(std::move(done)); }
   void report_check(const CallerPtr&, CheckReport, InstanceDone done) override { refuse(std::move(done)); }
   std::unique_ptr<Registrar> connect_registrar(const CallerPtr&, UniqueFunction<void(const InstanceNews&)>) override {

@@ -2,6 +2,9 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
+#include <functional>
+
 namespace sluice::broker {
 namespace {
 
@@ -56,6 +59,16 @@ TEST_F(LeaseBookTest, ASilentInstanceIsSuspectAfterItsTtlAndForgottenLater) {
   book_.registered("a", now_);
   run(59s);
   EXPECT_FALSE(book_.is_forgotten("a")) << "a program that starts again gets the whole time";
+}
+
+TEST_F(LeaseBookTest, AnInstanceThatNeverPassesIsForgottenAsSoon) {
+  book_.begin(now_);
+  add("ttl", {.period = 1h, .forget = 1min});
+  add("tcp", {.by = CheckKind::tcp, .period = 1s, .forget = 1min});
+  run(59s);
+  EXPECT_FALSE(book_.is_forgotten("ttl") || book_.is_forgotten("tcp"));
+  run(1s);
+  EXPECT_TRUE(book_.is_forgotten("ttl") && book_.is_forgotten("tcp"));
 }
 
 TEST_F(LeaseBookTest, AfterAStartAllLeasesBeginFifteenSecondsLater) {

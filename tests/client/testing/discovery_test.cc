@@ -104,7 +104,7 @@ TEST_F(DiscoveryTest, AnInstanceIsPickedOnlyWhileItIsUp) {
 
 TEST_F(DiscoveryTest, RequestsFollowStatesVersionsAndTheSplit) {
   const Program old = program("1.4.2"), young = program("1.5.0", true);
-  ASSERT_TRUE(client_.admin().set_route("orders", {{"1.5.*", 10}, {"*", 90}}).get());
+  ASSERT_TRUE(client_.admin().set_route("orders", {{"1.5.*", 10}}).get());
   EXPECT_EQ(answers(), (Answers{{"1.4.2", 200}}));
   ASSERT_TRUE(young.self.up().get());
   EXPECT_NEAR(answers()["1.5.0"], 20, 10);
@@ -131,6 +131,17 @@ TEST_F(DiscoveryTest, TheNewerRegistrationKeepsTheKey) {
   const sluice::Catalog catalog = *client_.admin().catalog("orders").get();
   ASSERT_EQ(catalog.instances.size(), 1U);
   EXPECT_EQ(catalog.instances[0].version, "2");
+}
+
+TEST_F(DiscoveryTest, AnOldHandleEndsOnlyItsOwnRegistration) {
+  sluice::Registration self;
+  for (int version = 0; version < 50; ++version) {
+    const auto newer = client_.register_service({.name = "orders", .version = std::to_string(version), .port = 1});
+    ASSERT_TRUE(version == 0 || self.close().get());
+    self = *newer.get();
+    ASSERT_TRUE(self.up().get());
+  }
+  EXPECT_EQ((*client_.admin().catalog().get()).instances.size(), 1U);
 }
 
 TEST_F(DiscoveryTest, AProgramStartsFromItsCacheAndRegistersWhenTheBrokerIsBack) {

@@ -639,7 +639,6 @@ void add_instances(Samples& out) {
     m.set_external(true);
     m.set_token(77);
     m.set_resumes(true);
-    m.set_keeps_drain(true);
     m.set_check_path("/health");
     m.set_check_interval_ms(5000);
   });
@@ -649,13 +648,13 @@ void add_instances(Samples& out) {
   });
   out.add<pb::UpdateInstance>(FrameKind::update_instance, 30, [](pb::UpdateInstance& m) {
     m.set_key(kKey);
-    m.set_own(true);
+    m.set_token(77);
     m.set_drain(true);
     m.set_reason("an upgrade");
   });
   out.add<pb::Deregister>(FrameKind::deregister, 31, [](pb::Deregister& m) {
     m.set_key(kKey);
-    m.set_own(true);
+    m.set_token(77);
   });
   out.add<pb::InstanceEvent>(FrameKind::instance_event, 29, [](pb::InstanceEvent& m) {
     m.set_what(pb::InstanceEvent::REMOVED);

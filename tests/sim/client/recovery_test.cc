@@ -1,6 +1,7 @@
 // The time until a client is connected, and until it publishes again after a lost connection, in virtual time.
 #include <fmt/core.h>
 #include <gtest/gtest.h>
+#include <sluice/discovery.h>
 
 #include "tests/sim/client/process.h"
 #include "tests/sim/node/node_life.h"
@@ -220,6 +221,75 @@ TEST_F(GivenBackTest, ASeekThatWasAskedForEarlierDecides) {
   EXPECT_EQ(offsets_that_follow(), (std::vector<std::int64_t>{2}));
   ASSERT_TRUE(sought && *sought);
   EXPECT_EQ(**sought, 2);
+}
+
+/// A program that has registered, and a node whose leases run.
+class RegisteredTest : public RecoveryTest, broker::Prober {
+ protected:
+  void SetUp() override {
+    RecoveryTest::SetUp();
+    node_->api(0).registry().begin(*this);
+    client_.client.register_service({.name = "orders", .port = 8080}).then([this](Result<Registration> made) {
+      self_ = *made;
+    });
+    ASSERT_TRUE(runs_until([this] { return state() == "up"; }, 10s));
+    scheduler_.run_for(10ms);
+  }
+  std::string_view state() {
+    std::string_view found = "gone";
+    node_->api(0).views().registry(nullptr).for_each(
+        "", [&](const broker::Row&, const broker::Instance& one) { found = name_of(one.state()); });
+    return found;
+  }
+  std::uint64_t revision() { return node_->api(0).views().registry(nullptr).table().revision(); }
+
+  Registration self_;
+
+ private:
+  void probe(const broker::InstanceCheck&, UniqueFunction<void(broker::ProbeResult)>) override {}
+};
+
+TEST_F(RegisteredTest, NeitherTimeNorLostConnectionsWriteAnything) {
+  const std::uint64_t before = revision();
+  for (int nth = 0; nth < 10; ++nth) {
+    scheduler_.run_for(20s);
+    network_.cut_all(client_.owner());
+  }
+  scheduler_.run_for(20s);
+  EXPECT_EQ(revision(), before);
+}
+
+TEST_F(RegisteredTest, AnInstanceThatIsClosedWithoutAConnectionLeavesWithTheNextOne) {
+  network_.block(client_.owner(), node_->owner());
+  network_.cut_all(client_.owner());
+  scheduler_.run_for(2s);
+  self_.close().forget();
+  scheduler_.run_for(1s);
+  network_.unblock(client_.owner(), node_->owner());
+  scheduler_.run_for(10s);
+  EXPECT_EQ(state(), "gone");
+}
+
+TEST_F(RegisteredTest, AnOperatorsEndOfADrainOutlivesTheConnection) {
+  self_.drain().forget();
+  ASSERT_TRUE(runs_until([this] { return state() == "draining"; }, 1s));
+  client_.client.admin().drain_instance(self_.key(), false).forget();
+  scheduler_.run_for(1s);
+  network_.cut_all(client_.owner());
+  scheduler_.run_for(2s);
+  EXPECT_EQ(state(), "up");
+}
+
+TEST_F(RegisteredTest, AProgramThatWasCutOffComesBackWithItsLastWish) {
+  network_.block(client_.owner(), node_->owner());
+  scheduler_.run_for(15100ms);
+  EXPECT_EQ(state(), "suspect");
+  self_.drain().forget();
+  scheduler_.run_for(11min);
+  EXPECT_EQ(state(), "gone");
+  network_.unblock(client_.owner(), node_->owner());
+  scheduler_.run_for(1min);
+  EXPECT_EQ(state(), "draining");
 }
 
 TEST_F(RecoveryTest, ABrokerThatSaysNothingHoldsUpNobody) {

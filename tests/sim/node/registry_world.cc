@@ -150,7 +150,7 @@ void RegistryWorld::register_instance(Program& program) {
     if (std::exchange(program.registering, false)) program.registered = key.has_value();
   };
   if (program.by != CheckKind::connection)
-    return any_api().register_instance(caller_, std::move(instance), std::move(done));
+    return any_api().register_instance(caller_, std::move(instance), false, std::move(done));
   program.connection = any_api().connect_registrar(caller_, [](const InstanceNews&) {});
   program.connection->register_instance({std::move(instance), 1, program.registered}, std::move(done));
 }
@@ -205,9 +205,7 @@ void RegistryWorld::check(Program& program) {
   if (offered) history_.violate(program.key + " is offered past its bound");
   if (program.by == CheckKind::connection || now < from + bound + kForget + kSlack) return;
   counts_.forgotten += row == nullptr ? 1 : 0;
-  // A probe that has never passed may take another minute.
-  if (row != nullptr && (!is_probe(program.by) || now > from + bound + 2 * kForget))
-    history_.violate(program.key + " is not forgotten");
+  if (row != nullptr) history_.violate(program.key + " is not forgotten");
 }
 
 }  // namespace sluice::broker::sim

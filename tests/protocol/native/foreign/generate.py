@@ -250,12 +250,12 @@ def vectors():
         (n, "CONFIG", 28, Config(entries=[Config.Entry(name="db.pool", layer=3, row=a_row())], whole=True, synced=True, revision=91,
                                  profile="prod")),
         (p, "UNFOLLOW", 28, Unfollow()),
-        (p, "REGISTER", 29, Register(external=True, token=77, resumes=True, keeps_drain=True, check_path="/health", check_interval_ms=5000, instance=Instance(
+        (p, "REGISTER", 29, Register(external=True, token=77, resumes=True, check_path="/health", check_interval_ms=5000, instance=Instance(
             service="orders", id="a", node="10.0.0.7", version="1.4.2", state=UP, weight=2, tags=["v1"], meta=[Instance.Meta(key="team", value="shop")],
             endpoints=[Instance.Endpoint(name="http", host="10.0.0.7", port=8080)], checks=[Instance.Check(id="service:a", by="ttl", status="passing")]))),
         (n, "REGISTERED", 29, Registered(key="instance/orders/10.0.0.7/a", state=UP)),
-        (p, "UPDATE_INSTANCE", 30, UpdateInstance(key="instance/orders/10.0.0.7/a", own=True, drain=True, reason="an upgrade")),
-        (p, "DEREGISTER", 31, Deregister(key="instance/orders/10.0.0.7/a", own=True)),
+        (p, "UPDATE_INSTANCE", 30, UpdateInstance(key="instance/orders/10.0.0.7/a", token=77, drain=True, reason="an upgrade")),
+        (p, "DEREGISTER", 31, Deregister(key="instance/orders/10.0.0.7/a", token=77)),
         (n, "INSTANCE_EVENT", 29, InstanceEvent(what=InstanceEvent.REMOVED, state=DOWN)),
         (p, "LIST_SERVERS", 32, ListServers(service="orders")),
         (n, "SERVERS", 32, Servers(servers=[Servers.Server(subject="orders.price", client_name="shop", address="10.0.0.7:51234", registered=True)])),

@@ -1,0 +1,50 @@
+"""The frames of discovery, sent by hand to a real broker."""
+from consul import ConfigTest
+from native_client import Messages, NativeClient, NativeError
+
+
+class Frames(ConfigTest):
+    def client(self):
+        client = NativeClient(self.node.native_port)
+        self.addCleanup(client.close)
+        return client
+
+    def test_a_registration_that_resumes_takes_nothing_from_a_newer_one(self):
+        older, newer, instance = self.client(), self.client(), {"service": "orders", "state": "UP"}
+        key = older.ask("REGISTER", instance=instance, token=1)[0].key
+        newer.ask("REGISTER", instance=instance, token=2)
+        self.assertEqual(older.await_frame(older.last_id)[2].what, Messages.InstanceEvent.TAKEN_OVER)
+        with self.assertRaisesRegex(NativeError, "^902"):
+            self.client().ask("REGISTER", instance=instance, token=1, resumes=True)
+        with self.assertRaisesRegex(NativeError, "^901"):
+            older.ask("DEREGISTER", key=key, token=1)
+        self.client().ask("REGISTER", instance=instance, token=2, resumes=True)
+        self.assertEqual(self.states("orders"), {"orders": "up"})
+
+    def test_clients_write_only_sound_routes(self):
+        for key, value in (("instance/a/b/c", b"{}"), ("route/Orders", b"{}"), ("route/a", b"{"), ("route/a", b'{"split":[]}')):
+            with self.assertRaisesRegex(NativeError, "^103"):
+                self.client().ask("WRITE_ROWS", payload=value, table="_discovery", parts=[{"key": key, "value_bytes": len(value)}])
+
+    def test_the_limits_of_routes_and_endpoints(self):
+        client, value = self.client(), b'{"split":[{"versions":"*","weight":1}]}'
+
+        def write(names):
+            client.ask("WRITE_ROWS", payload=value * len(names), table="_discovery", parts=[{"key": f"route/s{name}", "value_bytes": len(value)} for name in names])
+
+        for first in range(0, 10_000, 2_000):
+            write(range(first, first + 2_000))
+        with self.assertRaisesRegex(NativeError, "^502"):
+            write([10_000])
+        write([1])
+        with self.assertRaisesRegex(NativeError, "8 endpoints"):
+            client.ask("REGISTER", instance={"service": "a", "endpoints": [{"name": f"e{nth}", "port": 1} for nth in range(9)]})
+
+    def test_a_node_follows_100_000_prefixes(self):
+        clients, prefixes = [self.client() for _ in range(3)], [f"{nth:02}" for nth in range(50)]
+        for client, table in zip(clients, ("_config", "_discovery")):
+            for _ in range(1_000):
+                client.ask("READ_ROWS", table=table, prefixes=prefixes, follow=True)
+        with self.assertRaisesRegex(NativeError, "100000 prefixes"):
+            clients[2].ask("READ_ROWS", table="_config", prefixes=["a"], follow=True)
+        self.assertTrue(clients[2].ask("READ_ROWS", table="_config", prefixes=["a"])[0].synced)
