@@ -17,7 +17,7 @@ from bench_figures import Figure, Table
 from bench_servers import process
 
 SETTINGS = {"http.listen": "127.0.0.1:0", "dns.listen": "127.0.0.1:0", "journal.capacity_bytes": "256MiB", "journal.file_bytes": "16MiB"}
-INSTANCES, WRITES, CHANGES, IDLE_S = 100_000, 1_000, 200, 5
+INSTANCES, WRITES, CHANGES, IDLE_S = 100_000, 1_000, 1_000, 5
 HELLO, READ_ROWS = 1, 112
 Note = Callable[..., None]
 
@@ -79,18 +79,25 @@ def acknowledgements(broker: process.Broker, note: Note) -> None:
             note(f"{name} is durable, p99", "ms", 4, http.percentile(times, 0.99))
 
 
-def followers_p99(broker: process.Broker) -> float:
+def followers_p99(broker: process.Broker) -> tuple[float, float]:
+    """The milliseconds until the last follower has a change: from the write, and from its acknowledgement."""
     def frame(kind: int, header: bytes) -> bytes:
         return struct.pack("<IIHHI", 12 + len(header), len(header), kind, 0, kind) + header
 
-    def put(nth: int) -> Callable[[], bytes]:
-        return lambda: http.ask(writer, http.request("PUT", "/v1/kv/followed", f"<{begun}-{nth}>"))
+    def change(text: str) -> tuple[float, float]:
+        def put() -> None:
+            sent = time.perf_counter()
+            http.ask(writer, http.request("PUT", "/v1/kv/followed", text))
+            writing.append((time.perf_counter() - sent) * 1000)
+        writing: list[float] = []
+        whole = http.until_all_have(followers, text.encode(), put)
+        return whole, whole - writing[0]
 
-    begun = time.monotonic()
     with http.connections(f"127.0.0.1:{broker.native_port}", 100) as followers, http.connections(broker.http_address, 1) as (writer,):
         for one in followers:
             one.sendall(frame(HELLO, b"\x08\x01\x10\x01") + frame(READ_ROWS, b"\x0a\x07_config\x12\x08followed\x20\x01"))
-        return http.percentile([http.until_all_have(followers, f"<{begun}-{nth}>".encode(), put(nth)) for nth in range(CHANGES + 1)][1:], 0.99)
+        times = [change(f"<{time.monotonic()}>") for _ in range(CHANGES + 1)][1:]
+    return http.percentile([one[0] for one in times], 0.99), http.percentile([one[1] for one in times], 0.99)
 
 
 def beside_producers(broker: process.Broker) -> float:
@@ -98,7 +105,7 @@ def beside_producers(broker: process.Broker) -> float:
     load = servers.start_load("bench_produce", broker.port, seconds=600, **servers.BULK)
     try:
         time.sleep(1)
-        figure = followers_p99(broker)
+        figure = followers_p99(broker)[0]
         if load.poll() is not None:
             raise RuntimeError("bench: the producers have ended early")
         return figure
@@ -226,7 +233,9 @@ def run(options: argparse.Namespace) -> Table:
             idle(broker, note)
         with serving() as broker:
             acknowledgements(broker, note)
-            note("a setting reaches the last of 100 followers, p99", "ms", 5, followers_p99(broker))
+            whole, after_commit = followers_p99(broker)
+            note("a setting reaches the last of 100 followers, p99", "ms", 5, whole)
+            note("the same from the acknowledgement, so without the sync", "ms", 5, after_commit)
             rates(broker, note)
             withdrawals(broker, note)
             against_etcd(broker, note)
