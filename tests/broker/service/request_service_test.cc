@@ -40,7 +40,7 @@ class RequestServiceTest : public ::testing::Test {
   }
   std::unique_ptr<Server> server(const std::string& subject, std::uint32_t max, std::uint32_t service = 7) {
     auto made = std::make_unique<Server>();
-    made->responder = service_.connect(*made);
+    made->responder = service_.connect(std::make_shared<const Caller>(), *made);
     serve(*made, service, subject, max);
     return made;
   }
