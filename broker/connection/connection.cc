@@ -61,6 +61,7 @@ void Connection::close() {
   if (std::exchange(phase_, Phase::closed) == Phase::closed) return;
   stream_->close();
   if (linger_timer_ != 0) clock_.cancel(linger_timer_);
+  if (pause_timer_ != 0) clock_.cancel(pause_timer_);
   memory_->leave(*this);
   memory_->holds(*this, {});
   waiting_.reset();
@@ -68,6 +69,25 @@ void Connection::close() {
   ended();
   auto on_closed = std::exchange(on_closed_, nullptr);
   if (on_closed) on_closed(*this);
+}
+
+void Connection::await_login() { awaits_login_ = true; }
+
+void Connection::logged_in() { awaits_login_ = false; }
+
+void Connection::pause_reading(Nanos time) {
+  const SteadyTime until = clock_.steady() + time;
+  if (is_closed() || time <= Nanos(0) || until <= paused_until_) return;
+  paused_until_ = until;
+  frame_since_.reset();
+  if (pause_timer_ != 0) clock_.cancel(pause_timer_);
+  pause_timer_ = clock_.call_at(until, [weak = weak_from_this()] {
+    const auto self = weak.lock();
+    if (!self) return;
+    self->pause_timer_ = 0;
+    self->last_activity_ = self->clock_.steady();
+    self->advance();
+  });
 }
 
 void Connection::refuse(const std::string& reason) {
@@ -115,7 +135,7 @@ void Connection::check_deadlines() {
   }
   if (writing_ && now - write_since_ > limits_.idle_timeout)
     return hang_up("it has not taken what it is sent for too long");
-  const bool idle = !has_work_under_way() && !writing_ && !waiting_;
+  const bool idle = !has_work_under_way() && !writing_ && !waiting_ && pause_timer_ == 0;
   if (idle && now - last_activity_ > limits_.idle_timeout) {
     log_debug("closing the {} connection of {}: idle", what_, peer());
     close();
@@ -161,7 +181,7 @@ void Connection::advance() {
   advancing_ = true;
   bool started = false, again = true;
   while (std::exchange(again, false)) {
-    while (phase_ < Phase::closing && next_to_start() && may_start(*waiting_)) {
+    while (phase_ < Phase::closing && pause_timer_ == 0 && next_to_start() && may_start(*waiting_)) {
       start_frame(*std::exchange(waiting_, std::nullopt));
       started = again = true;
       if (!is_closed()) memory_->frame_over(*this);
@@ -263,7 +283,7 @@ void Connection::on_written(const Result<void>& outcome) {
 }
 
 void Connection::read() {
-  if (reading_) return;
+  if (reading_ || pause_timer_ != 0) return;
   frames_.allow_bulk(memory_->roomy());
   frames_.hold_least(memory_->tight());
   const std::size_t fresh = frames_.next_buffer();

@@ -62,6 +62,12 @@ class Connection : public ConnectionMemory::Account, public std::enable_shared_f
   std::size_t receive_capacity() const { return frames_.capacity(); }
   bool reading() const { return reading_; }
   const std::string& peer() const { return stream_->peer(); }
+  /// See Stream. encrypted() has its final value from the first frame on.
+  bool encrypted() const { return stream_->encrypted(); }
+  bool local() const { return stream_->local(); }
+  bool owner() const { return stream_->owner(); }
+  /// Whether the connection is between await_login() and logged_in().
+  bool awaits_login() const { return awaits_login_; }
 
  protected:
   /// Weak pointers to this expire when the connection closes. Any thread may check them.
@@ -105,6 +111,15 @@ class Connection : public ConnectionMemory::Account, public std::enable_shared_f
   /// Called after the connection was closed. Releases everything that the protocol holds elsewhere.
   virtual void ended() = 0;
   virtual void draining() {}
+
+  /// From now on the connection counts as unauthenticated: it has a short time
+  /// to log in, and it may be closed to make room. A constructor may call this.
+  void await_login();
+  /// Ends await_login(). Does nothing if no login is awaited.
+  void logged_in();
+  /// Starts no frame and reads nothing for `time`, or until an earlier pause ends, whichever is later.
+  /// Output is still written.
+  void pause_reading(Nanos time);
 
   /// Sets the size of the largest frame that is taken, from the next frame on.
   void allow_frames_of(std::size_t max_bytes) { frames_.set_max_frame_bytes(max_bytes); }
@@ -167,10 +182,13 @@ class Connection : public ConnectionMemory::Account, public std::enable_shared_f
   bool reading_ = false;
   bool writing_ = false;
   bool advancing_ = false;
+  bool awaits_login_ = false;
   /// The phase only moves forward. A draining connection finishes its work; a closing one only writes its output.
   enum class Phase : std::uint8_t { open, draining, closing, closed } phase_ = Phase::open;
   std::vector<std::byte> dropped_;  // receives bytes to drop while the connection lingers
   Clock::TimerId linger_timer_ = 0;
+  Clock::TimerId pause_timer_ = 0;  // set while reading pauses
+  SteadyTime paused_until_{0};
   SteadyTime last_activity_{0};
   SteadyTime write_since_{0};
   std::uint64_t handed_bytes_ = 0;         // given to the stream, in total

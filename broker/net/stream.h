@@ -33,6 +33,15 @@ class Stream {
   virtual void close() = 0;
   /// `host:port` of the peer, for logs.
   virtual const std::string& peer() const = 0;
+  /// Whether the bytes travel inside TLS.
+  virtual bool encrypted() const { return false; }
+  /// Whether the peer is on this machine: it uses loopback or a Unix socket, or both ends have the same address.
+  virtual bool local() const {
+    const std::string& name = peer();
+    return name.starts_with("127.") || name.starts_with("[::1]:") || name.starts_with("[::ffff:127.");
+  }
+  /// Whether the peer came through the admin socket, as root or as the owner of the data directory.
+  virtual bool owner() const { return false; }
 };
 
 /// Connects to a numeric address, as connect_tcp() does.

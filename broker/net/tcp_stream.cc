@@ -39,6 +39,8 @@ TcpStream::TcpStream(EventLoop& loop, asio::ip::tcp::socket socket)
   std::error_code error;
   const auto remote = state_->socket.remote_endpoint(error);
   state_->peer = error ? std::string("unknown peer") : host_port_text(remote.address().to_string(), remote.port());
+  if (!error && !Stream::local())
+    state_->same_address = state_->socket.local_endpoint(error).address() == remote.address();
   state_->socket.set_option(asio::ip::tcp::no_delay(true), error);
   state_->socket.non_blocking(true, error);
 }

@@ -25,6 +25,7 @@ class TcpStream final : public Stream {
   void own_unsent() override;
   void close() override;
   const std::string& peer() const override { return state_->peer; }
+  bool local() const override { return state_->same_address || Stream::local(); }
 
  private:
   /// The socket's handlers also hold it, so that they notice when the stream is gone.
@@ -33,6 +34,7 @@ class TcpStream final : public Stream {
     EventLoop& loop;
     asio::ip::tcp::socket socket;
     std::string peer;
+    bool same_address = false;  // at both ends
     bool closed = false;
     UniqueFunction<void(Result<std::size_t>)> read_done;
     MutableByteSpan into;  // of a large read, which waits for its turn or for bytes
