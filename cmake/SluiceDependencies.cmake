@@ -30,6 +30,8 @@ if(SLUICE_BROKER)
   endif()
   pkg_check_modules(RE2 REQUIRED IMPORTED_TARGET re2)
   pkg_check_modules(LDNS REQUIRED IMPORTED_TARGET ldns)
+  find_package(OpenSSL 3 REQUIRED)
+  find_library(CJOSE_LIBRARY cjose REQUIRED)  # its .pc file requires jansson's, which Debian's package does not bring
   find_library(HTTP_PARSER_LIBRARY http_parser REQUIRED)
   pkg_check_modules(PROMETHEUS REQUIRED IMPORTED_TARGET prometheus-cpp-core)
   pkg_check_modules(RAFT REQUIRED IMPORTED_TARGET raft)

@@ -18,7 +18,7 @@ from links import check_links
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 ORDER = [
     ["protocol/base"],
-    ["protocol/kafka", "protocol/native"],
+    ["protocol/kafka", "protocol/native", "protocol/sasl"],
     ["storage/io"],
     ["storage/journal", "storage/log", "storage/sim"],
     ["broker/net"],
@@ -37,13 +37,15 @@ ORDER = [
 ]
 LEVEL = {folder: level for level, folders in enumerate(ORDER) for folder in folders}
 ALONE = {"raft.h": "broker/raft", "asio.hpp": "broker/net", "asio/": "broker/net", "liburing.h": "storage/io",
-         "CLI/": ("broker/app", "client/cli"), "nlohmann/": ("broker/core", "broker/app", "broker/http", "client/cli"), "toml++/": "broker/app",
+         "CLI/": ("broker/app", "client/cli"), "cjose/": "protocol/sasl",
+         "nlohmann/": ("protocol/sasl", "broker/core", "broker/app", "broker/http", "client/cli"), "toml++/": "broker/app",
          "prometheus/": "broker/http", "re2/": "broker/core", "http_parser.h": "broker/http", "ldns/": "broker/dns"}
 BEHIND_THE_API = ("broker/raft", "broker/group", "broker/shard", "broker/service")
 LISTENERS = ("broker/connection", "broker/dns", "broker/kafka", "broker/native")
 PUBLIC = "client/include/"
 CLI = "client/cli"
-CLI_SEES = (CLI + "/", "protocol/base/base64.h", "protocol/base/crc32c.h", "protocol/base/histogram.h", "protocol/base/record_batch.h",
+CLI_SEES = (CLI + "/", "protocol/sasl/",
+            "protocol/base/base64.h", "protocol/base/crc32c.h", "protocol/base/histogram.h", "protocol/base/record_batch.h",
             "protocol/base/route_choice.h", "protocol/base/topic_pattern.h", "protocol/base/utf8.h", "protocol/base/words.h")
 PUBLIC_WITH_ASIO = PUBLIC + "sluice/awaitable.h"
 

@@ -1,0 +1,3 @@
+if(SLUICE_BROKER)
+  sluice_test(sasl_test DEPENDS sluice_sasl)
+endif()
