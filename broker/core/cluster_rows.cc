@@ -65,9 +65,13 @@ Result<void> check_any_topic_name(std::string_view name) {
 
 }  // namespace
 
+bool is_reserved_topic_name(std::string_view name) {
+  return name.starts_with('_') && std::ranges::find(kReservedNames, name) != std::end(kReservedNames);
+}
+
 Result<void> check_topic_name(std::string_view name) {
   if (auto ok = check_any_topic_name(name); !ok) return ok;
-  if (std::ranges::find(kReservedNames, name) != std::end(kReservedNames))
+  if (is_reserved_topic_name(name))
     return fail(Errc::invalid_topic, fmt::format("topic '{}': this name belongs to the broker", name));
   return {};
 }

@@ -77,6 +77,8 @@ struct GroupLeadership {
   bool ready = false;  ///< this node leads, and has passed its barrier
 };
 
+/// Whether the name is that of one of the broker's own topics.
+bool is_reserved_topic_name(std::string_view name);
 /// Kafka's rules: 1-249 characters of [a-zA-Z0-9._-], not "." or
 /// "..". The few names that belong to the broker are refused, too.
 Result<void> check_topic_name(std::string_view name);

@@ -4,14 +4,10 @@
 
 #include <cstdint>
 
+#include "broker/core/access/access.h"
 #include "protocol/kafka/api.h"
 
 namespace sluice::broker {
-
-template <class... Operations>
-constexpr std::int32_t operation_bits(Operations... operations) {
-  return (... | (std::int32_t{1} << static_cast<std::int32_t>(operations)));
-}
 
 /// The operations that the served APIs require on this kind of resource.
 constexpr std::int32_t operations_on(Resource resource) {
@@ -21,13 +17,7 @@ constexpr std::int32_t operations_on(Resource resource) {
   return bits;
 }
 
-inline constexpr std::int32_t kClusterOperations =
-    operation_bits(Operation::create, Operation::alter, Operation::describe, Operation::cluster_action,
-                   Operation::describe_configs, Operation::alter_configs, Operation::idempotent_write);
 inline constexpr std::int32_t kTopicOperations = operations_on(Resource::topic);
 inline constexpr std::int32_t kGroupOperations = operations_on(Resource::group);
-/// For the broker's own topics.
-inline constexpr std::int32_t kInternalTopicOperations =
-    operation_bits(Operation::read, Operation::describe, Operation::describe_configs);
 
 }  // namespace sluice::broker

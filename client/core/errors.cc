@@ -70,6 +70,8 @@ std::string_view Error::advice() const {
     case ErrorCode::fenced_instance: return "stop: another process took this instance's place";
     case ErrorCode::unreleased_instance:
       return "end the other process with this instance, or wait for its session to end";
+    case ErrorCode::unauthenticated: return "connect with a valid connection line; `sluice auth user add` prints one";
+    case ErrorCode::unauthorized: return "ask an administrator for the right";
     case ErrorCode::conflict: return "somebody else has changed it: read it again, and decide anew";
     case ErrorCode::internal: return "see the broker's log";
     case ErrorCode::invalid_argument: return "correct it as the message says";

@@ -53,6 +53,10 @@ std::string_view errc_name(Errc code) {
     case Errc::no_responders: return "no_responders";
     case Errc::responders_busy: return "responders_busy";
     case Errc::responder_gone: return "responder_gone";
+    case Errc::unauthenticated: return "unauthenticated";
+    case Errc::unauthorized: return "unauthorized";
+    case Errc::topic_unauthorized: return "topic_unauthorized";
+    case Errc::group_unauthorized: return "group_unauthorized";
     case Errc::io_error: return "io_error";
     case Errc::not_found: return "not_found";
     case Errc::in_use: return "in_use";

@@ -66,6 +66,11 @@ enum class Errc {
   no_responders,    ///< nobody serves the subject
   responders_busy,  ///< all responders of the subject have as many requests as they accept
   responder_gone,   ///< the responder with the request went away: the outcome is unknown
+  // Access. Kafka has a code for each type of resource.
+  unauthenticated,     ///< the client has not logged in, or its login is wrong
+  unauthorized,        ///< the caller lacks a right on the cluster, a service or a key
+  topic_unauthorized,  ///< the caller lacks a right on the topic
+  group_unauthorized,  ///< the caller lacks a right on the consumer group
   // The machine.
   io_error,   ///< the device failed; see the message
   not_found,  ///< no such file or directory

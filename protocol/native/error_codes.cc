@@ -68,6 +68,9 @@ constexpr std::array kErrors = {
     ErrorInfo{C::fenced_instance, "fenced_instance", Errc::fenced_instance, false},
     ErrorInfo{C::unreleased_instance, "unreleased_instance", Errc::unreleased_instance, true},
 
+    ErrorInfo{C::unauthenticated, "unauthenticated", Errc::unauthenticated, false},
+    ErrorInfo{C::unauthorized, "unauthorized", Errc::unauthorized, false},
+
     ErrorInfo{C::io_error, "io_error", Errc::io_error, true},
     ErrorInfo{C::not_found, "not_found", Errc::not_found, false},
     ErrorInfo{C::in_use, "in_use", Errc::in_use, false},
@@ -112,6 +115,8 @@ ErrorCode to_native(Errc code) {
     case Errc::subscribed:
     case Errc::metadata_too_large:
     case Errc::invalid_pattern: return ErrorCode::invalid_argument;
+    case Errc::topic_unauthorized:
+    case Errc::group_unauthorized: return ErrorCode::unauthorized;
     default: return ErrorCode::internal;
   }
 }

@@ -66,6 +66,9 @@ enum class ErrorCode : std::uint32_t {
   stale_member_epoch = 705,
   fenced_instance = 706,
   unreleased_instance = 707,
+  // Access.
+  unauthenticated = 800,
+  unauthorized = 801,
   // The machine.
   io_error = 900,
   not_found = 901,

@@ -67,6 +67,8 @@ std::optional<native::ErrorCode> of_protocol(ErrorCode code) {
     case ErrorCode::stale_member_epoch: return Native::stale_member_epoch;
     case ErrorCode::fenced_instance: return Native::fenced_instance;
     case ErrorCode::unreleased_instance: return Native::unreleased_instance;
+    case ErrorCode::unauthenticated: return Native::unauthenticated;
+    case ErrorCode::unauthorized: return Native::unauthorized;
     case ErrorCode::conflict: return Native::conflict;
     case ErrorCode::internal: return Native::internal;
   }

@@ -1,4 +1,3 @@
-// The only file of broker/core that uses nlohmann's library.
 #include "broker/core/registry/instance_json.h"
 
 #include <fmt/core.h>

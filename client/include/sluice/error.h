@@ -67,6 +67,8 @@ enum class ErrorCode : std::uint16_t {
   stale_member_epoch = 705,
   fenced_instance = 706,
   unreleased_instance = 707,
+  unauthenticated = 800,  ///< the broker requires a login, or refuses this one
+  unauthorized = 801,     ///< the user lacks a right; the message has the command that grants it
   io_error = 900,
   not_found = 901,
   in_use = 902,

@@ -17,11 +17,16 @@ constexpr Errc kOfKafka[] = {
     Errc::invalid_session_timeout, Errc::unsupported_assignor, Errc::invalid_group,         Errc::subscribed,
     Errc::metadata_too_large,      Errc::invalid_pattern};
 
+/// Native clients get these as `unauthorized`.
+constexpr Errc kOfOneResource[] = {Errc::topic_unauthorized, Errc::group_unauthorized};
+
 /// Every other Errc. `internal` is the last one.
 std::vector<Errc> all_errors() {
   std::vector<Errc> all;
   for (int i = 0; i <= static_cast<int>(Errc::internal); ++i)
-    if (std::ranges::find(kOfKafka, static_cast<Errc>(i)) == std::end(kOfKafka)) all.push_back(static_cast<Errc>(i));
+    if (std::ranges::find(kOfKafka, static_cast<Errc>(i)) == std::end(kOfKafka) &&
+        std::ranges::count(kOfOneResource, static_cast<Errc>(i)) == 0)
+      all.push_back(static_cast<Errc>(i));
   return all;
 }
 
@@ -37,6 +42,10 @@ TEST(ErrorCodes, EveryErrcHasACodeThatLeadsBackToIt) {
 
 TEST(ErrorCodes, ErrorsOfKafkasMembersAreWrongArguments) {
   for (const Errc errc : kOfKafka) EXPECT_EQ(to_native(errc), ErrorCode::invalid_argument) << errc_name(errc);
+}
+
+TEST(ErrorCodes, AllMissingRightsHaveOneCode) {
+  for (const Errc errc : kOfOneResource) EXPECT_EQ(to_native(errc), ErrorCode::unauthorized) << errc_name(errc);
 }
 
 TEST(ErrorCodes, AscendWithNamesOfTheirOwn) {

@@ -1,0 +1,135 @@
+#include "broker/core/access/auth_view.h"
+
+namespace sluice::broker {
+namespace {
+
+template <class Value>
+const Value* value_named(const AuthView::ByName<Value>& values, std::string_view name) {
+  const auto found = values.find(name);
+  return found == values.end() ? nullptr : &found->second;
+}
+
+/// Returns the stored value; nullptr: the row is gone, or cannot be decoded.
+template <class Value>
+const Value* store_row(AuthView::ByName<Value>& values, std::string_view name, const std::optional<std::string>& value,
+                       base::Result<Value> (*decode)(std::string_view)) {
+  if (value)
+    if (auto decoded = decode(*value))
+      return &values.insert_or_assign(std::string(name), std::move(*decoded)).first->second;
+  values.erase(std::string(name));
+  return nullptr;
+}
+
+void set_membership(AuthView::ByName<std::set<std::string>>& sets, std::string_view name, std::string_view member,
+                    bool in) {
+  const auto set = sets.try_emplace(std::string(name)).first;
+  if (in) {
+    set->second.emplace(member);
+  } else {
+    set->second.erase(std::string(member));
+  }
+  if (set->second.empty()) sets.erase(set);
+}
+
+const std::set<std::string>& members_of(const AuthView::ByName<std::set<std::string>>& sets, std::string_view name) {
+  static const std::set<std::string> kNone;
+  const auto* const found = value_named(sets, name);
+  return found ? *found : kNone;
+}
+
+}  // namespace
+
+void AuthView::apply(std::string_view key, const std::optional<std::string>& value) {
+  using Kind = AuthKey::Kind;
+  ++changes_;
+  access_.clear();
+  const auto parts = parse_auth_key(key);
+  if (!parts) return;
+  switch (parts->kind) {
+    case Kind::policy: policy_ = value ? decode_policy(*value).value_or(Policy{true, true}) : initial_; break;
+    case Kind::user: store_row(users_, parts->name, value, decode_user); break;
+    case Kind::secret: apply_secret(*parts, value); break;
+    case Kind::role: set_membership(roles_, parts->name, parts->role, value.has_value()); break;
+    case Kind::rule: apply_rule(key, value); break;
+    case Kind::limit: store_row(limits_, parts->name, value, decode_limits); break;
+    case Kind::signing_key: store_row(signing_keys_, parts->name, value, decode_signing_key); break;
+    case Kind::sealed_key: store_row(sealed_keys_, parts->name, value, decode_sealed_key); break;
+  }
+}
+
+void AuthView::apply_secret(const AuthKey& key, const std::optional<std::string>& value) {
+  const std::pair<std::string, std::size_t> holder{key.name, key.slot};
+  if (const Secret* const old = secret(key.name, key.slot)) {
+    auto [at, end] = by_hash_.equal_range(old->sha256);
+    while (at != end && at->second != holder) ++at;
+    if (at != end) by_hash_.erase(at);
+  }
+  const Secret* const stored = store_row(secrets_[key.slot], key.name, value, decode_secret);
+  if (stored && !stored->sha256.empty()) by_hash_.emplace(stored->sha256, holder);
+}
+
+void AuthView::apply_rule(std::string_view key, const std::optional<std::string>& value) {
+  const auto note = [&](const Rule* rule, bool in) {
+    if (rule == nullptr) return;
+    set_membership(rule_keys_, rule->principal, key, in);
+    rule_sets_.erase(rule->principal);
+  };
+  note(value_named(rules_, key), false);
+  note(store_row(rules_, key, value, decode_rule), true);
+}
+
+const User* AuthView::user(std::string_view name) const { return value_named(users_, name); }
+
+const Secret* AuthView::secret(std::string_view user, std::size_t slot) const {
+  return value_named(secrets_[slot], user);
+}
+
+const std::pair<std::string, std::size_t>* AuthView::secret_with_hash(const std::string& sha256) const {
+  const auto found = by_hash_.find(sha256);
+  return found == by_hash_.end() ? nullptr : &found->second;
+}
+
+const std::set<std::string>& AuthView::rule_keys_of(std::string_view principal) const {
+  return members_of(rule_keys_, principal);
+}
+
+const std::set<std::string>& AuthView::roles_of(std::string_view user) const { return members_of(roles_, user); }
+
+RateLimits AuthView::limits_of(std::string_view user) const {
+  RateLimits limits;
+  for (const std::string_view name : {kEveryName, user})
+    if (const RateLimits* const set = value_named(limits_, name)) {
+      if (set->produce) limits.produce = set->produce;
+      if (set->fetch) limits.fetch = set->fetch;
+    }
+  return limits;
+}
+
+void AuthView::add_rule_set(std::string_view principal, std::vector<std::shared_ptr<const RuleSet>>& into) const {
+  const std::set<std::string>& keys = rule_keys_of(principal);
+  if (keys.empty()) return;
+  std::shared_ptr<const RuleSet>& set = rule_sets_[std::string(principal)];
+  if (!set) {
+    std::vector<Rule> rules;
+    rules.reserve(keys.size());
+    for (const std::string& key : keys) rules.push_back(rules_.at(key));
+    set = std::make_shared<const RuleSet>(std::move(rules));
+  }
+  into.push_back(set);
+}
+
+const Access& AuthView::access_of(std::string_view name) const {
+  if (const Access* const known = value_named(access_, name)) return *known;
+  const User* const row = user(name);
+  // The empty name stands for all users that may do nothing.
+  if (row == nullptr || !row->enabled) return access_.try_emplace("").first->second;
+  const std::set<std::string>& roles = roles_of(name);
+  if (roles.contains(std::string(kAdminRole))) return access_.emplace(name, Access::of_administrator()).first->second;
+  std::vector<std::shared_ptr<const RuleSet>> sets;
+  add_rule_set(std::string(kUserPrefix).append(name), sets);
+  add_rule_set(kEveryUser, sets);
+  for (const std::string& role : roles) add_rule_set(std::string(kRolePrefix) + role, sets);
+  return access_.emplace(name, Access(std::move(sets))).first->second;
+}
+
+}  // namespace sluice::broker

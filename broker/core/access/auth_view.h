@@ -1,0 +1,78 @@
+// One thread's typed view of the table `_auth`. It takes the table's changes row by row.
+//
+// Invariants: a row that cannot be decoded grants nothing, and such a policy guards the node. Pure.
+// Thread safety: its thread.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <unordered_map>
+
+#include "broker/core/access/access.h"
+
+namespace sluice::broker {
+
+class AuthView {
+ public:
+  template <class Value>
+  using ByName = std::map<std::string, Value, std::less<>>;
+
+  /// `initial` applies while the table has no row `policy`.
+  explicit AuthView(Policy initial = {}) : initial_(initial), policy_(initial) {}
+
+  /// Takes a changed row; nullopt: it was removed. The rows of one write may come in any order.
+  void apply(std::string_view key, const std::optional<std::string>& value);
+
+  const Policy& policy() const { return policy_; }
+  /// Whether the table has ever had a row.
+  bool written() const { return changes_ > 0; }
+  /// Counts the calls of apply().
+  std::uint64_t changes() const { return changes_; }
+
+  const ByName<User>& users() const { return users_; }
+  const User* user(std::string_view name) const;
+  /// nullptr: the user has no secret in this slot.
+  const Secret* secret(std::string_view user, std::size_t slot) const;
+  /// The user and the slot of the secret with this SHA-256; nullptr: there is none.
+  const std::pair<std::string, std::size_t>* secret_with_hash(const std::string& sha256) const;
+  /// By their keys.
+  const ByName<Rule>& rules() const { return rules_; }
+  /// The keys of the rules that name this principal.
+  const std::set<std::string>& rule_keys_of(std::string_view principal) const;
+  const std::set<std::string>& roles_of(std::string_view user) const;
+  /// By user, or kEveryName.
+  const ByName<RateLimits>& limits() const { return limits_; }
+  /// The user's own limits, completed by the default.
+  RateLimits limits_of(std::string_view user) const;
+  /// By their ids.
+  const ByName<SigningKey>& signing_keys() const { return signing_keys_; }
+  const ByName<SealedKey>& sealed_keys() const { return sealed_keys_; }
+
+  /// What a user may do. A user that is disabled or unknown may do nothing. The result is valid until apply().
+  const Access& access_of(std::string_view user) const;
+
+ private:
+  void apply_secret(const AuthKey& key, const std::optional<std::string>& value);
+  void apply_rule(std::string_view key, const std::optional<std::string>& value);
+  void add_rule_set(std::string_view principal, std::vector<std::shared_ptr<const RuleSet>>& into) const;
+
+  const Policy initial_;
+  Policy policy_;
+  std::uint64_t changes_ = 0;
+  ByName<User> users_;
+  std::array<ByName<Secret>, kSecretsAUser> secrets_;  ///< by slot and user
+  std::unordered_multimap<std::string, std::pair<std::string, std::size_t>> by_hash_;
+  ByName<Rule> rules_;
+  ByName<std::set<std::string>> rule_keys_, roles_;  ///< by principal, and by user
+  ByName<RateLimits> limits_;
+  ByName<SigningKey> signing_keys_;
+  ByName<SealedKey> sealed_keys_;
+  // These are made when they are first needed.
+  mutable ByName<std::shared_ptr<const RuleSet>> rule_sets_;  ///< by principal
+  mutable ByName<Access> access_;                             ///< by user
+};
+
+}  // namespace sluice::broker
