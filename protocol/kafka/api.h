@@ -43,11 +43,12 @@
   X(init_producer_id,             22, InitProducerId,              0,  5,  2,  looks,   lists,   small,   producer_id, cluster, idempotent_write) \
   X(offset_for_leader_epoch,      23, OffsetForLeaderEpoch,        2,  4,  4,  looks,   lists,   lists,   offsets,     topic,   describe)         \
   X(describe_acls,                29, DescribeAcls,                1,  3,  2,  looks,   lists,   lists,   other,       cluster, describe)         \
-  X(create_acls,                  30, CreateAcls,                  1,  3,  2,  looks,   lists,   lists,   other,       cluster, alter)            \
-  X(delete_acls,                  31, DeleteAcls,                  1,  3,  2,  looks,   lists,   lists,   other,       cluster, alter)            \
+  X(create_acls,                  30, CreateAcls,                  1,  3,  2,  changes, lists,   lists,   other,       cluster, alter)            \
+  X(delete_acls,                  31, DeleteAcls,                  1,  3,  2,  changes, lists,   lists,   other,       cluster, alter)            \
   X(describe_configs,             32, DescribeConfigs,             0,  4,  4,  looks,   lists,   lists,   other,       topic,   describe_configs) \
   X(alter_configs,                33, AlterConfigs,                0,  2,  2,  changes, lists,   lists,   controller,  topic,   alter_configs)    \
   X(describe_log_dirs,            35, DescribeLogDirs,             1,  4,  2,  looks,   lists,   lists,   other,       cluster, describe)         \
+  X(sasl_authenticate,            36, SaslAuthenticate,            0,  2,  2,  changes, lists,   small,   other,       cluster, none)             \
   X(create_partitions,            37, CreatePartitions,            0,  3,  2,  changes, lists,   lists,   controller,  topic,   alter)            \
   X(delete_groups,                42, DeleteGroups,                0,  2,  2,  changes, lists,   small,   group,       group,   remove)           \
   X(elect_leaders,                43, ElectLeaders,                0,  2,  2,  looks,   lists,   lists,   other,       cluster, alter)            \
@@ -55,6 +56,10 @@
   X(alter_partition_reassignments,45, AlterPartitionReassignments, 0,  0,  0,  looks,   lists,   lists,   other,       cluster, alter)            \
   X(list_partition_reassignments, 46, ListPartitionReassignments,  0,  0,  0,  looks,   lists,   lists,   other,       cluster, describe)         \
   X(offset_delete,                47, OffsetDelete,                0,  0,  1,  changes, lists,   small,   group,       group,   remove)           \
+  X(describe_client_quotas,       48, DescribeClientQuotas,        0,  1,  1,  looks,   lists,   lists,   other,       cluster, describe_configs) \
+  X(alter_client_quotas,          49, AlterClientQuotas,           0,  1,  1,  changes, lists,   lists,   other,       cluster, alter_configs)    \
+  X(describe_user_scram_credentials,50, DescribeUserScramCredentials,0, 0, 0, looks,   lists,   lists,   other,       cluster, describe)         \
+  X(alter_user_scram_credentials, 51, AlterUserScramCredentials,   0,  0,  0,  changes, lists,   lists,   other,       cluster, alter)            \
   X(describe_cluster,             60, DescribeCluster,             0,  2,  0,  looks,   lists,   lists,   other,       cluster, none)             \
   X(describe_producers,           61, DescribeProducers,           0,  0,  0,  looks,   lists,   lists,   other,       topic,   read)             \
   X(consumer_group_heartbeat,     68, ConsumerGroupHeartbeat,      0,  1,  0,  looks,   lists,   small,   group,       group,   read)             \

@@ -4,6 +4,7 @@
 
 #include "protocol/kafka/acls.h"
 #include "protocol/kafka/api_versions.h"
+#include "protocol/kafka/client_quotas.h"
 #include "protocol/kafka/configs.h"
 #include "protocol/kafka/consumer_group_describe.h"
 #include "protocol/kafka/consumer_group_heartbeat.h"
@@ -34,7 +35,9 @@
 #include "protocol/kafka/offset_for_leader_epoch.h"
 #include "protocol/kafka/produce.h"
 #include "protocol/kafka/reassignments.h"
+#include "protocol/kafka/sasl_authenticate.h"
 #include "protocol/kafka/sasl_handshake.h"
+#include "protocol/kafka/scram_credentials.h"
 #include "protocol/kafka/sync_group.h"
 
 namespace sluice::kafka {

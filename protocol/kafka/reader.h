@@ -7,6 +7,7 @@
 // Owner: protocol/kafka.
 #pragma once
 
+#include <bit>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -64,6 +65,8 @@ class Reader {
       v = number<std::int8_t>() != 0;
     } else if constexpr (std::integral<T>) {
       v = number<T>();
+    } else if constexpr (std::is_same_v<T, double>) {
+      v = std::bit_cast<double>(number<std::uint64_t>());
     } else if constexpr (std::is_enum_v<T>) {
       v = static_cast<T>(number<std::underlying_type_t<T>>());
     } else if constexpr (kIsStrongId<T>) {

@@ -6,6 +6,7 @@
 // Owner: protocol/kafka.
 #pragma once
 
+#include <bit>
 #include <cstring>
 #include <memory>
 #include <string>
@@ -100,6 +101,8 @@ class Emitter {
       number(static_cast<std::int8_t>(v));
     } else if constexpr (std::integral<T>) {
       number(v);
+    } else if constexpr (std::is_same_v<T, double>) {
+      number(std::bit_cast<std::uint64_t>(v));
     } else if constexpr (std::is_enum_v<T>) {
       if constexpr (std::is_same_v<T, ErrorCode>) {
         if (v != ErrorCode::none) sink_.tells(v);

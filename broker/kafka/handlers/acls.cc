@@ -2,6 +2,8 @@
 #include "protocol/kafka/acls.h"
 
 #include "broker/kafka/handlers.h"
+#include "protocol/kafka/client_quotas.h"
+#include "protocol/kafka/scram_credentials.h"
 
 namespace sluice::broker {
 
@@ -41,6 +43,32 @@ void handle_delete_acls(CallPtr call) {
   if (!request) return;
   kafka::DeleteAclsResponse response;
   response.filter_results = refuse_each<kafka::DeleteAclsFilterResult>(request->filters.size());
+  call->reply(response);
+}
+
+void handle_describe_client_quotas(CallPtr call) {
+  if (call->decode<kafka::DescribeClientQuotasRequest>())
+    call->reply(refuse_each<kafka::DescribeClientQuotasResponse>(1)[0]);
+}
+
+void handle_describe_user_scram_credentials(CallPtr call) {
+  if (call->decode<kafka::DescribeUserScramCredentialsRequest>())
+    call->reply(refuse_each<kafka::DescribeUserScramCredentialsResponse>(1)[0]);
+}
+
+void handle_alter_client_quotas(CallPtr call) {
+  const auto request = call->decode<kafka::AlterClientQuotasRequest>();
+  if (!request) return;
+  kafka::AlterClientQuotasResponse response;
+  response.entries = refuse_each<kafka::QuotaAlterationResult>(request->entries.size());
+  call->reply(response);
+}
+
+void handle_alter_user_scram_credentials(CallPtr call) {
+  const auto request = call->decode<kafka::AlterUserScramCredentialsRequest>();
+  if (!request) return;
+  kafka::AlterUserScramCredentialsResponse response;
+  response.results = refuse_each<kafka::AlteredScramUser>(request->deletions.size() + request->upsertions.size());
   call->reply(response);
 }
 

@@ -5,6 +5,7 @@
 // id here.
 #include "broker/kafka/handlers.h"
 #include "protocol/kafka/find_coordinator.h"
+#include "protocol/kafka/sasl_authenticate.h"
 #include "protocol/kafka/sasl_handshake.h"
 
 namespace sluice::broker {
@@ -83,6 +84,14 @@ void handle_sasl_handshake(CallPtr call) {
   if (!call->decode<kafka::SaslHandshakeRequest>()) return;
   kafka::SaslHandshakeResponse response;
   response.error_code = kafka::ErrorCode::illegal_sasl_state;
+  call->reply(response);
+}
+
+void handle_sasl_authenticate(CallPtr call) {
+  if (!call->decode<kafka::SaslAuthenticateRequest>()) return;
+  kafka::SaslAuthenticateResponse response;
+  response.error_code = kafka::ErrorCode::illegal_sasl_state;
+  response.error_message = "a login begins with SaslHandshake";
   call->reply(response);
 }
 

@@ -1,5 +1,6 @@
 // Every advertised version of every API is compared with the bytes of foreign code. Our reader must find every field by
 // name, and our writer must write the same bytes again.
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <set>
@@ -37,6 +38,8 @@ class Described {
       values_[path] = v ? "1" : "0";
     } else if constexpr (std::integral<T>) {
       values_[path] = std::to_string(v);
+    } else if constexpr (std::is_same_v<T, double>) {
+      values_[path] = fmt::format("{}", v);
     } else if constexpr (std::is_enum_v<T>) {
       values_[path] = std::to_string(static_cast<std::underlying_type_t<T>>(v));
     } else if constexpr (kIsStrongId<T>) {

@@ -22,7 +22,7 @@ class Filler {
   void fill(T& v) {
     if constexpr (std::is_same_v<T, bool>) {
       v = *rc::gen::arbitrary<bool>();
-    } else if constexpr (std::integral<T>) {
+    } else if constexpr (std::is_arithmetic_v<T>) {
       v = pick(rc::gen::arbitrary<T>());
     } else if constexpr (std::is_enum_v<T>) {
       v = static_cast<T>(pick(rc::gen::arbitrary<std::underlying_type_t<T>>()));

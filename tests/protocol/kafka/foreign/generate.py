@@ -59,6 +59,7 @@ APIS = {  # name: (key, first version, last version)
     "describe_configs": (32, 0, 4),
     "alter_configs": (33, 0, 2),
     "describe_log_dirs": (35, 1, 4),
+    "sasl_authenticate": (36, 0, 2),
     "create_partitions": (37, 0, 3),
     "delete_groups": (42, 0, 2),
     "elect_leaders": (43, 0, 2),
@@ -66,6 +67,10 @@ APIS = {  # name: (key, first version, last version)
     "alter_partition_reassignments": (45, 0, 0),
     "list_partition_reassignments": (46, 0, 0),
     "offset_delete": (47, 0, 0),
+    "describe_client_quotas": (48, 0, 1),
+    "alter_client_quotas": (49, 0, 1),
+    "describe_user_scram_credentials": (50, 0, 0),
+    "alter_user_scram_credentials": (51, 0, 0),
     "describe_cluster": (60, 0, 2),
     "describe_producers": (61, 0, 0),
     "consumer_group_heartbeat": (68, 0, 1),
@@ -96,6 +101,8 @@ class Values:
                 return 0x0102030405 + n  # kio counts in microseconds
             case "int64":
                 return 0x0102030405060700 + n if n % 2 else -0x0102030405060700 - n
+            case "float64":
+                return 1000.25 + n
             case "datetime_i64":
                 return 1_700_000_000_000 + n
             case "bool":
