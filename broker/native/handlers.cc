@@ -28,6 +28,7 @@ Result<void> take_ping(NativeSession& session, const native::Frame& frame) {
   return {};
 }
 Result<void> take_pong(NativeSession&, const native::Frame&) { return {}; }
+void refuse_unsupported(NativeCallPtr call) { call->fail(Errc::unsupported, "this node has no logins"); }
 
 constexpr Right on_topic(Operation operation) { return {Resource::topic, operation}; }
 constexpr Right on_group(Operation operation) { return {Resource::group, operation}; }
@@ -109,6 +110,9 @@ constexpr auto kRules = std::to_array<NativeRule>({
      .session_handler = ask<kInstances, &NativeInstances::remove>},
     {.kind = FrameKind::list_servers, .right = on_service(Operation::call), .handler = handle_list_servers,
      .large_answer = true},
+
+    {.kind = FrameKind::auth_status, .right = kNoRight, .handler = refuse_unsupported, .large_answer = true},
+    {.kind = FrameKind::token, .right = kNoRight, .handler = refuse_unsupported},
 });
 // clang-format on
 

@@ -2,6 +2,7 @@
 // so this is for code that handles all of them: tests, fuzzers, tools that show frames.
 #pragma once
 
+#include "protocol/native/auth.pb.h"
 #include "protocol/native/groups.pb.h"
 #include "protocol/native/instances.pb.h"
 #include "protocol/native/kinds.h"
@@ -97,6 +98,10 @@ bool visit_header(FrameKind kind, Visit&& visit) {
     case FrameKind::instance_event: return visit(pb::InstanceEvent()), true;
     case FrameKind::list_servers: return visit(pb::ListServers()), true;
     case FrameKind::servers: return visit(pb::Servers()), true;
+    case FrameKind::auth_status: return visit(pb::AuthStatus()), true;
+    case FrameKind::auth_status_reply: return visit(pb::AuthStatusReply()), true;
+    case FrameKind::token: return visit(pb::Token()), true;
+    case FrameKind::token_issued: return visit(pb::TokenIssued()), true;
   }
   return false;
 }

@@ -18,6 +18,7 @@ inline constexpr std::uint64_t kFeatureFirstOffsets = 1;  ///< CREATE_TOPIC acce
 inline constexpr std::uint64_t kFeatureGroups = 2;        ///< the node serves consumer groups
 inline constexpr std::uint64_t kFeatureConfig = 4;        ///< the node has the table `_config`
 inline constexpr std::uint64_t kFeatureDiscovery = 8;     ///< the node has the table `_discovery`
+inline constexpr std::uint64_t kFeatureAuth = 16;         ///< the node has logins, tokens and the table `_auth`
 
 enum class FrameKind : std::uint16_t {
   hello = 1,
@@ -105,6 +106,11 @@ enum class FrameKind : std::uint16_t {
   instance_event = 124,
   list_servers = 125,
   servers = 126,
+
+  auth_status = 128,
+  auth_status_reply = 129,
+  token = 130,
+  token_issued = 131,
 };
 
 enum class Sender : std::uint8_t { client, node, both };
@@ -218,10 +224,15 @@ inline constexpr std::array kKinds = {
     KindInfo{FrameKind::instance_event, "INSTANCE_EVENT", Sender::node, IdOf::instance},
     KindInfo{FrameKind::list_servers, "LIST_SERVERS", Sender::client, IdOf::request},
     KindInfo{FrameKind::servers, "SERVERS", Sender::node, IdOf::request},
+
+    KindInfo{FrameKind::auth_status, "AUTH_STATUS", Sender::client, IdOf::request},
+    KindInfo{FrameKind::auth_status_reply, "AUTH_STATUS_REPLY", Sender::node, IdOf::request},
+    KindInfo{FrameKind::token, "TOKEN", Sender::client, IdOf::request},
+    KindInfo{FrameKind::token_issued, "TOKEN_ISSUED", Sender::node, IdOf::request},
 };
 
 namespace detail {
-inline constexpr std::size_t kKindNumbers = 128;
+inline constexpr std::size_t kKindNumbers = static_cast<std::size_t>(kKinds.back().kind) + 1;
 /// The position in kKinds by number, from 1; 0 = no such kind.
 inline constexpr auto kPlaces = [] {
   std::array<std::uint8_t, kKindNumbers> places{};

@@ -110,6 +110,8 @@ void add_session(Samples& out) {
     m.set_client_name("shop");
     m.set_client_software("libsluice/0.1.0");
     m.set_features(5);
+    m.set_credential("slu_example");
+    m.set_user("billing");
     m.set_max_frame_bytes(1 << 20);
   });
   out.add<pb::Welcome>(FrameKind::welcome, 1, [](pb::Welcome& m) {
@@ -125,6 +127,7 @@ void add_session(Samples& out) {
     m.set_server_software("sluiced/0.1.0");
     m.set_features(4);
     m.set_idle_timeout_ms(600'000);
+    m.set_principal("User:billing");
   });
   out.add<pb::Error>(FrameKind::error, 2, [](pb::Error& m) {
     fill_sample_error(m);
@@ -319,6 +322,7 @@ void add_requests(Samples& out) {
                       [](pb::Invoke& m) {
                         m.set_token(kToken);
                         m.set_timeout_ms(900);
+                        m.set_caller("User:shop");
                         add_headers(m);
                       },
                       {text("42 apples")});
@@ -670,6 +674,45 @@ void add_instances(Samples& out) {
   });
 }
 
+void add_auth(Samples& out) {
+  out.add<pb::AuthStatus>(FrameKind::auth_status, 33, [](pb::AuthStatus& m) { m.set_with_ca(true); });
+  out.add<pb::AuthStatusReply>(FrameKind::auth_status_reply, 33, [](pb::AuthStatusReply& m) {
+    m.set_principal("User:anna");
+    m.set_administrator(true);
+    m.add_roles("admin");
+    m.set_requires_login(true);
+    m.set_requires_tls(true);
+    m.set_complete(true);
+    auto& client = *m.add_clients();
+    client.set_address("10.0.0.7");
+    client.set_client_id("shop");
+    client.set_software("libsluice/0.1.0");
+    client.set_protocol("native");
+    client.set_principal("User:ANONYMOUS");
+    client.set_anonymous(true);
+    client.set_plaintext(true);
+    client.set_last_time_ms(kNoon - 1);
+    auto& denial = *m.add_denials();
+    denial.set_principal("User:web");
+    denial.set_operation("Read");
+    denial.set_resource("topic");
+    denial.set_name("payments");
+    denial.set_command("sluice auth allow web --consume payments");
+    denial.set_count(3);
+    denial.set_last_time_ms(kNoon - 2);
+    m.set_node_time_ms(kNoon);
+    m.set_ca_pem("PEM");
+    m.set_ca_pin("sha256:00");
+    m.set_certificate_expiry_time_ms(kNoon + 1);
+    m.set_offers_tls(true);
+  });
+  out.add<pb::Token>(FrameKind::token, 34, [](pb::Token& m) { m.set_audience("payments"); });
+  out.add<pb::TokenIssued>(FrameKind::token_issued, 34, [](pb::TokenIssued& m) {
+    m.set_token("a.b.c");
+    m.set_lifetime_ms(900'000);
+  });
+}
+
 }  // namespace
 
 std::vector<Sample> samples() {
@@ -685,6 +728,7 @@ std::vector<Sample> samples() {
   add_status(out);
   add_rows(out);
   add_instances(out);
+  add_auth(out);
   return out.take();
 }
 

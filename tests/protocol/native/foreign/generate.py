@@ -35,6 +35,7 @@ def compile_messages():
 
 
 compile_messages()
+from protocol.native.auth_pb2 import *  # noqa: E402,F403
 from protocol.native.groups_pb2 import *  # noqa: E402,F403
 from protocol.native.instances_pb2 import *  # noqa: E402,F403
 from protocol.native.layout_pb2 import *  # noqa: E402,F403
@@ -61,7 +62,8 @@ KINDS = {
     "GROUP_BEAT": 96, "GROUP_BEATEN": 97, "GROUP_COMMIT": 98, "GROUP_COMMITTED": 99, "LIST_GROUPS": 100, "GROUP_LIST": 101,
     "DESCRIBE_GROUP": 102, "GROUP_DESCRIPTION": 103, "DELETE_GROUP": 104,
     "READ_ROWS": 112, "ROWS": 113, "WRITE_ROWS": 114, "ROWS_WRITTEN": 115, "READ_CONFIG": 116, "CONFIG": 117, "UNFOLLOW": 118,
-    "REGISTER": 120, "REGISTERED": 121, "UPDATE_INSTANCE": 122, "DEREGISTER": 123, "INSTANCE_EVENT": 124, "LIST_SERVERS": 125, "SERVERS": 126}
+    "REGISTER": 120, "REGISTERED": 121, "UPDATE_INSTANCE": 122, "DEREGISTER": 123, "INSTANCE_EVENT": 124, "LIST_SERVERS": 125, "SERVERS": 126,
+    "AUTH_STATUS": 128, "AUTH_STATUS_REPLY": 129, "TOKEN": 130, "TOKEN_ISSUED": 131}
 
 TOPIC_ID = bytes.fromhex("c0ffee00112233445566778899aabbcc")
 OTHER_ID = bytes.fromhex("0badcafe112233445566778899aabbcc")
@@ -125,10 +127,11 @@ def vectors():
     one, two = batch(b"first"), batch(b"second", b"third")
     return [
         (p, "HELLO", 1, Hello(min_version=1, max_version=2, client_name="shop", client_software="libsluice/0.1.0",
-                              features=5, max_frame_bytes=1 << 20)),
+                              features=5, max_frame_bytes=1 << 20, credential="slu_example", user="billing")),
         (n, "WELCOME", 1, Welcome(version=1, cluster_id="c-1", node_id=1, nodes=NODES, max_frame_bytes=64 << 20,
                                   max_header_bytes=256 << 10, max_requests_in_flight=64, publish_window_bytes=16 << 20,
-                                  server_software="sluiced/0.1.0", features=4, idle_timeout_ms=600000)),
+                                  server_software="sluiced/0.1.0", features=4, idle_timeout_ms=600000,
+                                  principal="User:billing")),
         (n, "ERROR", 2, an_error(retriable=True, retry_after_ms=250, topic="orders.paid", partition=0)),
         (n, "NOTICE", 0, Notice(error=an_error(), count=17)),
         (n, "FLOW", 0, Flow(publish_window_bytes=1 << 20)),
@@ -181,7 +184,8 @@ def vectors():
         (n, "CLAIMED", 9, Claimed()),
         (p, "SERVE", 10, Serve(subject="orders.price", max_in_flight=32)),
         (n, "SERVING", 10, Serving()),
-        (n, "INVOKE", 10, Invoke(token=(1 << 40) + 5, timeout_ms=900, headers=headers), b"42 apples"),
+        (n, "INVOKE", 10, Invoke(token=(1 << 40) + 5, timeout_ms=900, headers=headers, caller="User:shop"),
+         b"42 apples"),
         (p, "REPLY", 10, Reply(token=(1 << 40) + 5, error=failed, headers=headers), b"12.60"),
         (p, "UNSERVE", 10, Unserve()),
         (n, "UNSERVED", 10, Unserved()),
@@ -259,6 +263,19 @@ def vectors():
         (n, "INSTANCE_EVENT", 29, InstanceEvent(what=InstanceEvent.REMOVED, state=DOWN)),
         (p, "LIST_SERVERS", 32, ListServers(service="orders")),
         (n, "SERVERS", 32, Servers(servers=[Servers.Server(subject="orders.price", client_name="shop", address="10.0.0.7:51234", registered=True)])),
+        (p, "AUTH_STATUS", 33, AuthStatus(with_ca=True)),
+        (n, "AUTH_STATUS_REPLY", 33, AuthStatusReply(
+            principal="User:anna", administrator=True, roles=["admin"], requires_login=True, requires_tls=True,
+            complete=True, node_time_ms=NOON, ca_pem="PEM", ca_pin="sha256:00", certificate_expiry_time_ms=NOON + 1,
+            offers_tls=True,
+            clients=[AuthStatusReply.Client(address="10.0.0.7", client_id="shop", software="libsluice/0.1.0",
+                                            protocol="native", principal="User:ANONYMOUS", anonymous=True,
+                                            plaintext=True, last_time_ms=NOON - 1)],
+            denials=[AuthStatusReply.Denial(principal="User:web", operation="Read", resource="topic", name="payments",
+                                            command="sluice auth allow web --consume payments", count=3,
+                                            last_time_ms=NOON - 2)])),
+        (p, "TOKEN", 34, Token(audience="payments")),
+        (n, "TOKEN_ISSUED", 34, TokenIssued(token="a.b.c", lifetime_ms=900000)),
     ]
 
 
