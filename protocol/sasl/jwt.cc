@@ -1,0 +1,106 @@
+#include "protocol/sasl/jwt.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "protocol/sasl/base64url.h"
+
+namespace sluice::sasl {
+namespace {
+
+using Json = nlohmann::json;
+
+constexpr std::string_view kTokenType = "at+jwt";
+/// The end of the year 9999. Sums and differences of times below it can't overflow.
+constexpr std::int64_t kLastTokenMs = 253'402'300'799'999;
+
+auto refuse_token(std::string reason) { return fail(Errc::unauthenticated, std::move(reason)); }
+
+/// Returns a value that is not an object if the part is malformed.
+Json json_of_part(std::string_view part) {
+  const auto text = from_base64url(part);
+  return text ? Json::parse(*text, nullptr, false) : Json();
+}
+
+/// Empty if the member is missing or not a string.
+std::string_view text_member(const Json& object, const char* name) {
+  const auto found = object.find(name);
+  return found != object.end() && found->is_string() ? found->get_ref<const std::string&>() : std::string_view();
+}
+
+std::optional<std::int64_t> time_member_ms(const Json& object, const char* name, double unit_ms) {
+  const auto found = object.find(name);
+  if (found == object.end() || !found->is_number()) return std::nullopt;
+  const double ms = found->get<double>() * unit_ms;
+  if (!(ms >= 0 && ms <= static_cast<double>(kLastTokenMs))) return std::nullopt;
+  return static_cast<std::int64_t>(ms);
+}
+
+bool names_audience(const Json& payload, std::string_view audience) {
+  const auto is_it = [&](const Json& one) { return one.is_string() && one.get_ref<const std::string&>() == audience; };
+  const auto found = payload.find("aud");
+  return found != payload.end() &&
+         (found->is_array() ? std::any_of(found->begin(), found->end(), is_it) : is_it(*found));
+}
+
+Result<PublicKey> key_of_header(const Json& header, const TokenVerifier& verifier) {
+  if (!header.is_object()) return refuse_token("the token's header is not a JSON object in base64url");
+  auto key = verifier.key(text_member(header, "kid"));
+  if (!key) return refuse_token("the token names no signing key of this cluster");
+  if (text_member(header, "alg") != kTokenAlgorithm) return refuse_token("the token's algorithm is not ES256");
+  if (header.contains("crit")) return refuse_token("the token requires an extension, and none is supported");
+  if (text_member(header, "typ") != kTokenType) return refuse_token("the token's type is not at+jwt");
+  return std::move(*key);
+}
+
+Result<Claims> claims_of_payload(const Json& payload, const TokenVerifier& verifier) {
+  if (!payload.is_object()) return refuse_token("the token's claims are not a JSON object in base64url");
+  if (text_member(payload, "iss") != verifier.issuer) return refuse_token("the token comes from another issuer");
+  if (!names_audience(payload, verifier.audience)) return refuse_token("the token is for another audience");
+  const auto expires = time_member_ms(payload, "exp", 1000);
+  const auto issued =
+      payload.contains("iat_ms") ? time_member_ms(payload, "iat_ms", 1) : time_member_ms(payload, "iat", 1000);
+  const auto not_before = payload.contains("nbf") ? time_member_ms(payload, "nbf", 1000) : issued;
+  if (!expires || !issued || !not_before) return refuse_token("a time in the token is missing or not valid");
+  if (verifier.now_ms >= *expires + kTokenToleranceMs) return refuse_token("the token has expired; get a new one");
+  if (verifier.now_ms < std::max(*issued, *not_before) - kTokenToleranceMs)
+    return refuse_token("the token is not valid yet; compare the clocks of the nodes");
+  const std::string_view subject = text_member(payload, "sub");
+  const auto valid_from = verifier.valid_from_ms(subject);
+  if (!valid_from) return refuse_token("the token's user is unknown or disabled");
+  if (*issued < *valid_from) return refuse_token("the token was revoked; get a new one");
+  return Claims{.issuer = std::string(verifier.issuer),
+                .subject = std::string(subject),
+                .audience = std::string(verifier.audience),
+                .id = std::string(text_member(payload, "jti")),
+                .issued_ms = *issued,
+                .expires_ms = *expires};
+}
+
+}  // namespace
+
+Result<std::string> sign_token(const Claims& claims, std::string_view kid, std::string_view private_key) {
+  Json payload;
+  payload["iss"] = claims.issuer;
+  payload["sub"] = claims.subject;
+  payload["client_id"] = claims.subject;
+  payload["aud"] = claims.audience;
+  payload["jti"] = claims.id;
+  payload["exp"] = claims.expires_ms / 1000;
+  payload["iat"] = claims.issued_ms / 1000;
+  payload["iat_ms"] = claims.issued_ms;
+  return sign_jws(private_key, kid, kTokenType, payload.dump(-1, ' ', false, Json::error_handler_t::replace));
+}
+
+Result<Claims> verify_token(std::string_view token, const TokenVerifier& verifier) {
+  if (token.size() > kMaxTokenBytes) return refuse_token("the token is larger than 16 KiB");
+  if (std::ranges::count(token, '.') != 2) return refuse_token("the token does not have three parts");
+  const std::size_t first = token.find('.');
+  const auto key = key_of_header(json_of_part(token.substr(0, first)), verifier);
+  if (!key) return fail(key.error());
+  auto claims = claims_of_payload(json_of_part(token.substr(first + 1, token.rfind('.') - first - 1)), verifier);
+  if (claims && !verify_jws(*key, token)) return refuse_token("the token's signature is wrong");
+  return claims;
+}
+
+}  // namespace sluice::sasl
