@@ -705,6 +705,7 @@ void add_auth(Samples& out) {
     m.set_ca_pin("sha256:00");
     m.set_certificate_expiry_time_ms(kNoon + 1);
     m.set_offers_tls(true);
+    m.set_kafka_address("broker-1.example:9092");
   });
   out.add<pb::Token>(FrameKind::token, 34, [](pb::Token& m) { m.set_audience("payments"); });
   out.add<pb::TokenIssued>(FrameKind::token_issued, 34, [](pb::TokenIssued& m) {

@@ -267,7 +267,7 @@ def vectors():
         (n, "AUTH_STATUS_REPLY", 33, AuthStatusReply(
             principal="User:anna", administrator=True, roles=["admin"], requires_login=True, requires_tls=True,
             complete=True, node_time_ms=NOON, ca_pem="PEM", ca_pin="sha256:00", certificate_expiry_time_ms=NOON + 1,
-            offers_tls=True,
+            offers_tls=True, kafka_address="broker-1.example:9092",
             clients=[AuthStatusReply.Client(address="10.0.0.7", client_id="shop", software="libsluice/0.1.0",
                                             protocol="native", principal="User:ANONYMOUS", anonymous=True,
                                             plaintext=True, last_time_ms=NOON - 1)],
