@@ -1,1 +1,1 @@
-sluice_library(sluice_net DEPENDS sluice_base sluice_asio)
+sluice_library(sluice_net DEPENDS sluice_base sluice_asio OpenSSL::SSL)

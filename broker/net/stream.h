@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "protocol/base/bytes.h"
+#include "protocol/base/clock.h"
 #include "protocol/base/error.h"
 #include "protocol/base/unique_function.h"
 
@@ -42,6 +43,8 @@ class Stream {
   }
   /// Whether the peer came through the admin socket, as root or as the owner of the data directory.
   virtual bool owner() const { return false; }
+  /// When the stream itself last answered the peer, as TLS does in its handshake; 0 if it never did.
+  virtual SteadyTime answered_at() const { return SteadyTime(0); }
 };
 
 /// Connects to a numeric address, as connect_tcp() does.

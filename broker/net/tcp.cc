@@ -12,8 +12,8 @@
 #include "broker/net/address.h"
 #include "broker/net/event_loop_impl.h"
 #include "broker/net/resolve.h"
+#include "broker/net/socket_listener.h"
 #include "broker/net/tcp_stream.h"
-#include "protocol/base/log.h"
 
 namespace sluice::broker {
 
@@ -24,124 +24,10 @@ using asio::ip::tcp;
 /// SO_REUSEPORT, for which Asio has no option of its own.
 using ReusePort = asio::detail::socket_option::boolean<SOL_SOCKET, SO_REUSEPORT>;
 
-/// Errors of accept() that pass when others release resources.
-bool lacks_resources(const std::error_code& error) {
-  const int code = error.value();
-  return code == EMFILE || code == ENFILE || code == ENOBUFS || code == ENOMEM;
-}
-
-/// Gives `socket` a descriptor, or says why there is none. The descriptor is closed on exec from the start. Otherwise a
-/// program that this process starts would keep the connection open. Asio opens its own descriptors without this flag.
-template <class Socket>
-void own(Socket& socket, const tcp& protocol, int fd, std::error_code& error) {
-  if (fd < 0) {
-    error.assign(errno, std::system_category());
-    return;
-  }
-  socket.assign(protocol, fd, error);
-  if (error) ::close(fd);
-}
 template <class Socket>
 void open(Socket& socket, const tcp& protocol, std::error_code& error) {
-  own(socket, protocol, ::socket(protocol.family(), SOCK_STREAM | SOCK_CLOEXEC, IPPROTO_TCP), error);
+  own_descriptor(socket, protocol, ::socket(protocol.family(), SOCK_STREAM | SOCK_CLOEXEC, IPPROTO_TCP), error);
 }
-
-class TcpListener final : public Listener {
- public:
-  TcpListener(EventLoop& loop, tcp::acceptor acceptor, const TcpListenOptions& options)
-      : state_(std::make_shared<State>(loop, std::move(acceptor), options.retry_accept_after)),
-        host_(options.host.empty() ? "0.0.0.0" : options.host) {
-    std::error_code error;
-    port_ = state_->acceptor.local_endpoint(error).port();
-  }
-  ~TcpListener() override {
-    state_->gone = true;
-    std::error_code ignored;
-    state_->acceptor.close(ignored);
-    state_->loop.cancel(state_->retry_timer);
-    const auto dropped = std::exchange(state_->accepted, nullptr);
-  }
-
-  void start(UniqueFunction<void(std::unique_ptr<Stream>)> accepted) override {
-    CHECK(!state_->accepted, "a listener is started once");
-    state_->accepted = std::move(accepted);
-    if (!state_->paused) accept(state_);
-  }
-
-  void pause(bool paused) override {
-    if (std::exchange(state_->paused, paused) == paused || !state_->accepted) return;
-    if (paused) {
-      std::error_code ignored;
-      state_->acceptor.cancel(ignored);
-    } else {
-      accept(state_);
-    }
-  }
-
-  const std::string& host() const override { return host_; }
-  int port() const override { return port_; }
-
- private:
-  struct State {
-    State(EventLoop& on, tcp::acceptor listening, Millis retry)
-        : loop(on), acceptor(std::move(listening)), retry_after(retry) {}
-    EventLoop& loop;
-    tcp::acceptor acceptor;
-    const tcp protocol = acceptor.local_endpoint().protocol();
-    const Millis retry_after;
-    UniqueFunction<void(std::unique_ptr<Stream>)> accepted;
-    bool accepting = false;  // an accept is under way, or waits for its retry
-    bool paused = false;
-    bool gone = false;
-    bool starved = false;  // the warning is logged once each time that resources run out
-    Clock::TimerId retry_timer = 0;
-  };
-
-  static void accept(std::shared_ptr<State> state) {
-    if (state->accepting) return;
-    state->accepting = true;
-    auto& acceptor = state->acceptor;
-    acceptor.async_wait(tcp::acceptor::wait_read, [state = std::move(state)](std::error_code error) {
-      state->accepting = false;
-      if (state->gone) return;
-      tcp::socket socket(state->loop.impl().context);
-      if (!error) {
-        const int fd = ::accept4(state->acceptor.native_handle(), nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK);
-        own(socket, state->protocol, fd, error);
-      }
-      if (!error) {
-        state->starved = false;
-        // The callback may destroy the listener, so it is moved out during this call.
-        auto accepted = std::move(state->accepted);
-        accepted(std::make_unique<TcpStream>(state->loop, std::move(socket)));
-        if (state->gone) return;
-        state->accepted = std::move(accepted);
-      } else if (lacks_resources(error)) {
-        return retry_later(state, error);
-      }
-      // Other errors concern one connection that ended before it was accepted, or mean that the listener pauses.
-      if (!state->paused) accept(state);
-    });
-  }
-
-  static void retry_later(const std::shared_ptr<State>& state, const std::error_code& error) {
-    if (!std::exchange(state->starved, true)) {
-      log_warn(
-          "cannot accept connections: {}; trying again every {} ms. Raise the limit of open files (ulimit -n) or lower "
-          "the connection limit.",
-          error.message(), state->retry_after.count());
-    }
-    state->accepting = true;
-    state->retry_timer = state->loop.call_after(state->retry_after, [state] {
-      state->accepting = false;
-      if (!state->gone && !state->paused) accept(state);
-    });
-  }
-
-  std::shared_ptr<State> state_;
-  std::string host_;
-  int port_ = 0;
-};
 
 /// Several listeners as one.
 class TcpListeners final : public Listener {
@@ -191,7 +77,16 @@ Result<std::unique_ptr<Listener>> listen_on(EventLoop& loop, const std::string& 
     const Errc code = error == asio::error::address_in_use ? Errc::in_use : Errc::io_error;
     return fail(code, fmt::format("{} {}: {}", doing, host_port_text(address, options.port), error.message()));
   }
-  return std::make_unique<TcpListener>(loop, std::move(acceptor), options);
+  const int port = acceptor.local_endpoint(error).port();
+  auto adopt = [&loop](TcpStream::Socket socket) -> std::unique_ptr<Stream> {
+    return std::make_unique<TcpStream>(loop, std::move(socket));
+  };
+  return std::make_unique<SocketListener>(
+      loop, SocketListener::Acceptor(std::move(acceptor)),
+      SocketListener::Options{.host = options.host.empty() ? "0.0.0.0" : options.host,
+                              .port = port,
+                              .retry_after = options.retry_accept_after,
+                              .adopt = std::move(adopt)});
 }
 
 /// If no port is given, the first address picks it.

@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <array>
 #include <asio/buffer.hpp>
+#include <asio/ip/tcp.hpp>
 #include <cerrno>
 #include <system_error>
 #include <utility>
@@ -32,17 +33,31 @@ Error connection_error(std::string_view doing, const std::string& peer, const st
   return {Errc::io_error, fmt::format("{} {}: {}", doing, peer, error.message())};
 }
 
+asio::ip::tcp::endpoint as_tcp(const asio::generic::stream_protocol::endpoint& any) {
+  asio::ip::tcp::endpoint endpoint;
+  std::memcpy(endpoint.data(), any.data(), std::min(any.size(), endpoint.capacity()));
+  return endpoint;
+}
+
 }  // namespace
 
-TcpStream::TcpStream(EventLoop& loop, asio::ip::tcp::socket socket)
-    : state_(std::make_shared<State>(loop, std::move(socket))) {
+TcpStream::TcpStream(EventLoop& loop, Socket socket) : state_(std::make_shared<State>(loop, std::move(socket))) {
   std::error_code error;
-  const auto remote = state_->socket.remote_endpoint(error);
+  const auto remote = as_tcp(state_->socket.remote_endpoint(error));
   state_->peer = error ? std::string("unknown peer") : host_port_text(remote.address().to_string(), remote.port());
-  if (!error && !Stream::local())
-    state_->same_address = state_->socket.local_endpoint(error).address() == remote.address();
+  state_->local =
+      !error && (Stream::local() || as_tcp(state_->socket.local_endpoint(error)).address() == remote.address());
   state_->socket.set_option(asio::ip::tcp::no_delay(true), error);
   state_->socket.non_blocking(true, error);
+}
+
+TcpStream::TcpStream(EventLoop& loop, Socket socket, std::string peer, bool owner)
+    : state_(std::make_shared<State>(loop, std::move(socket))) {
+  state_->peer = std::move(peer);
+  state_->local = true;
+  state_->owner = owner;
+  std::error_code ignored;
+  state_->socket.non_blocking(true, ignored);
 }
 
 TcpStream::~TcpStream() { close(); }
@@ -99,7 +114,7 @@ std::size_t TcpStream::receive_slice(const StatePtr& state) {
     got = ::recv(state->socket.native_handle(), state->into.data(), most, MSG_DONTWAIT);
   } while (got < 0 && errno == EINTR);
   if (got < 0 && (errno == EAGAIN || errno == EWOULDBLOCK)) {
-    state->socket.async_wait(asio::ip::tcp::socket::wait_read, [state](std::error_code error) {
+    state->socket.async_wait(Socket::wait_read, [state](std::error_code error) {
       if (state->closed) return;
       if (error) return finish_read(*state, error, 0);
       queue_bulk(state);
@@ -209,7 +224,7 @@ void TcpStream::advance(State& state, std::size_t sent) {
 
 void TcpStream::wait_writable(StatePtr state) {
   auto& socket = state->socket;
-  socket.async_wait(asio::ip::tcp::socket::wait_write, [state = std::move(state)](std::error_code error) {
+  socket.async_wait(Socket::wait_write, [state = std::move(state)](std::error_code error) {
     if (state->closed) return;
     if (error) return finish_write(state, fail(connection_error("writing to", state->peer, error)));
     continue_write(state);

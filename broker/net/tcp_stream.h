@@ -1,7 +1,7 @@
-// One TCP connection. Only the .cc files of broker/net include this, because it includes Asio.
+// One connection of TCP or of a Unix socket. Only the .cc files of broker/net include this, because it includes Asio.
 #pragma once
 
-#include <asio/ip/tcp.hpp>
+#include <asio/generic/stream_protocol.hpp>
 #include <memory>
 #include <string>
 #include <vector>
@@ -13,8 +13,11 @@ namespace sluice::broker {
 
 class TcpStream final : public Stream {
  public:
-  /// Takes a connected socket. If an option can't be set (the peer may be gone), the first read fails.
-  TcpStream(EventLoop& loop, asio::ip::tcp::socket socket);
+  using Socket = asio::generic::stream_protocol::socket;
+  /// Takes a connected TCP socket. If an option can't be set (the peer may be gone), the first read fails.
+  TcpStream(EventLoop& loop, Socket socket);
+  /// Takes a connected Unix socket.
+  TcpStream(EventLoop& loop, Socket socket, std::string peer, bool owner);
   ~TcpStream() override;
 
   void read_some(MutableByteSpan into, UniqueFunction<void(Result<std::size_t>)> done) override;
@@ -25,16 +28,17 @@ class TcpStream final : public Stream {
   void own_unsent() override;
   void close() override;
   const std::string& peer() const override { return state_->peer; }
-  bool local() const override { return state_->same_address || Stream::local(); }
+  bool local() const override { return state_->local; }
+  bool owner() const override { return state_->owner; }
 
  private:
   /// The socket's handlers also hold it, so that they notice when the stream is gone.
   struct State {
-    State(EventLoop& on, asio::ip::tcp::socket connected) : loop(on), socket(std::move(connected)) {}
+    State(EventLoop& on, Socket connected) : loop(on), socket(std::move(connected)) {}
     EventLoop& loop;
-    asio::ip::tcp::socket socket;
+    Socket socket;
     std::string peer;
-    bool same_address = false;  // at both ends
+    bool local = false, owner = false;
     bool closed = false;
     UniqueFunction<void(Result<std::size_t>)> read_done;
     MutableByteSpan into;  // of a large read, which waits for its turn or for bytes

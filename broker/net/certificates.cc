@@ -1,0 +1,168 @@
+#include "broker/net/certificates.h"
+
+#include <arpa/inet.h>
+#include <fmt/core.h>
+#include <openssl/pem.h>
+
+#include <array>
+#include <ctime>
+
+#include "broker/net/openssl.h"
+
+namespace sluice::broker {
+namespace {
+
+using openssl::Owned;
+
+std::string address_text(int family, const void* address) {
+  std::array<char, INET6_ADDRSTRLEN> text{};
+  return ::inet_ntop(family, address, text.data(), text.size()) != nullptr ? text.data() : "";
+}
+
+/// Empty if `host` is no address.
+std::string shortest_address(const std::string& host) {
+  in6_addr address{};
+  for (const int family : {AF_INET, AF_INET6})
+    if (::inet_pton(family, host.c_str(), &address) == 1) return address_text(family, &address);
+  return "";
+}
+
+template <class Write>
+std::string pem_of(Write write) {
+  const Owned<BIO> output(BIO_new(BIO_s_mem()));
+  if (!output || write(output.get()) != 1) return "";
+  char* text = nullptr;
+  const long size = BIO_ctrl(output.get(), BIO_CTRL_INFO, 0, static_cast<void*>(&text));
+  return {text, static_cast<std::size_t>(size)};
+}
+
+struct Extension {
+  int id;
+  std::string value;
+};
+
+/// Makes a key and its certificate. Without an `issuer`, the certificate signs itself.
+Result<TlsIdentity> make_certificate(std::string_view title, Validity valid, const std::vector<Extension>& extensions,
+                                     X509* issuer, EVP_PKEY* issuer_key) {
+  openssl::initialise();
+  const Owned<EVP_PKEY> key(EVP_PKEY_Q_keygen(nullptr, nullptr, "EC", "P-256"));
+  const Owned<X509> owned(X509_new());
+  const Owned<BIGNUM> serial(BN_new());
+  X509* const made = owned.get();
+  if (issuer == nullptr) issuer = made;
+  const auto seconds = [](WallTime time) { return std::chrono::duration_cast<std::chrono::seconds>(time).count(); };
+  bool good = key && owned && serial && BN_rand(serial.get(), 127, BN_RAND_TOP_ONE, BN_RAND_BOTTOM_ANY) == 1;
+  // A trust store finds a CA by its name, so the CAs of two nodes need different names.
+  const std::string name = good ? fmt::format("{} {:08x}", title, BN_mod_word(serial.get(), 0xfffffffbU)) : "";
+  good = good && X509_set_version(made, X509_VERSION_3) == 1 &&
+         BN_to_ASN1_INTEGER(serial.get(), X509_get_serialNumber(made)) != nullptr &&
+         ASN1_TIME_set(X509_getm_notBefore(made), seconds(valid.from)) != nullptr &&
+         ASN1_TIME_set(X509_getm_notAfter(made), seconds(valid.until)) != nullptr &&
+         X509_NAME_add_entry_by_txt(X509_get_subject_name(made), "CN", MBSTRING_UTF8,
+                                    reinterpret_cast<const unsigned char*>(name.c_str()), -1, -1, 0) == 1 &&
+         X509_set_issuer_name(made, X509_get_subject_name(issuer)) == 1 && X509_set_pubkey(made, key.get()) == 1;
+  X509V3_CTX context{};
+  if (good) X509V3_set_ctx(&context, issuer, made, nullptr, nullptr, 0);
+  for (const Extension& wanted : extensions) {
+    if (!good) break;
+    const Owned<X509_EXTENSION> extension(X509V3_EXT_nconf_nid(nullptr, &context, wanted.id, wanted.value.c_str()));
+    good = extension && X509_add_ext(made, extension.get(), -1) == 1;
+  }
+  TlsIdentity identity;
+  if (good && X509_sign(made, issuer_key != nullptr ? issuer_key : key.get(), EVP_sha256()) > 0) {
+    identity.chain_pem = pem_of([&](BIO* to) {
+      return PEM_write_bio_X509(to, made) == 1 && (issuer == made || PEM_write_bio_X509(to, issuer) == 1) ? 1 : 0;
+    });
+    identity.key_pem =
+        pem_of([&](BIO* to) { return PEM_write_bio_PrivateKey(to, key.get(), nullptr, nullptr, 0, nullptr, nullptr); });
+  }
+  if (identity.chain_pem.empty() || identity.key_pem.empty())
+    return fail(Errc::internal, "making a certificate: " + openssl::take_error());
+  return identity;
+}
+
+WallTime wall_time_of(const ASN1_TIME* time) {
+  std::tm parts{};
+  return std::chrono::seconds(ASN1_TIME_to_tm(time, &parts) == 1 ? ::timegm(&parts) : 0);
+}
+
+std::vector<std::string> alternative_names(const X509* certificate) {
+  const Owned<GENERAL_NAMES> all(
+      static_cast<GENERAL_NAMES*>(X509_get_ext_d2i(certificate, NID_subject_alt_name, nullptr, nullptr)));
+  std::vector<std::string> names;
+  for (int i = 0; i < sk_GENERAL_NAME_num(all.get()); ++i) {
+    int type = 0;
+    const void* value = GENERAL_NAME_get0_value(sk_GENERAL_NAME_value(all.get(), i), &type);
+    if (type != GEN_DNS && type != GEN_IPADD) continue;
+    const unsigned char* bytes = ASN1_STRING_get0_data(static_cast<const ASN1_STRING*>(value));
+    const auto size = static_cast<std::size_t>(ASN1_STRING_length(static_cast<const ASN1_STRING*>(value)));
+    std::string name;
+    if (type == GEN_DNS) name = certificate_name({reinterpret_cast<const char*>(bytes), size});
+    if (type == GEN_IPADD && (size == 4 || size == 16)) name = address_text(size == 4 ? AF_INET : AF_INET6, bytes);
+    if (!name.empty()) names.push_back(std::move(name));
+  }
+  return names;
+}
+
+}  // namespace
+
+std::string certificate_name(std::string_view host) {
+  if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
+  if (host.ends_with('.')) host.remove_suffix(1);
+  if (host.size() > 253 || host.find('\0') != std::string_view::npos) return "";
+  std::string name(host);
+  if (std::string address = shortest_address(name); !address.empty()) return address;
+  std::size_t label = 0;
+  for (std::size_t i = name.starts_with("*.") ? 2 : 0; i < name.size(); ++i) {
+    char& c = name[i];
+    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
+    const bool inside = (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-' || c == '_';
+    if (inside ? label == 63 : c != '.' || label == 0) return "";
+    label = inside ? label + 1 : 0;
+  }
+  return label > 0 ? name : "";
+}
+
+Result<TlsIdentity> make_authority(Validity valid) {
+  return make_certificate("Sluice CA", valid,
+                          {{NID_basic_constraints, "critical,CA:TRUE,pathlen:0"},
+                           {NID_key_usage, "critical,keyCertSign,cRLSign"},
+                           {NID_subject_key_identifier, "hash"},
+                           {NID_authority_key_identifier, "keyid:always"}},
+                          nullptr, nullptr);
+}
+
+Result<TlsIdentity> issue_certificate(const TlsIdentity& authority, const std::vector<std::string>& names,
+                                      Validity valid) {
+  const auto issuer = openssl::read_certificates(authority.chain_pem, nullptr);
+  if (!issuer) return fail(issuer.error());
+  const auto key = openssl::read_key(authority.key_pem, nullptr);
+  if (!key) return fail(key.error());
+  std::string list;
+  for (const std::string& name : names) {
+    CHECK(!name.empty() && name == certificate_name(name));
+    list += fmt::format("{}{}:{}", list.empty() ? "" : ",", shortest_address(name).empty() ? "DNS" : "IP", name);
+  }
+  return make_certificate("Sluice node", valid,
+                          {{NID_basic_constraints, "critical,CA:FALSE"},
+                           {NID_key_usage, "critical,digitalSignature"},
+                           {NID_ext_key_usage, "serverAuth"},
+                           {NID_subject_key_identifier, "hash"},
+                           {NID_authority_key_identifier, "keyid,issuer"},
+                           {NID_subject_alt_name, list}},
+                          issuer->front().get(), key->get());
+}
+
+Result<CertificateFacts> inspect_identity(const TlsIdentity& identity) {
+  const auto context = openssl::make_server_context(nullptr, identity.chain_pem, identity.key_pem);
+  if (!context) return fail(context.error());
+  const auto chain = openssl::read_certificates(identity.chain_pem, nullptr);
+  if (!chain) return fail(chain.error());
+  const X509* first = chain->front().get();
+  return CertificateFacts{{wall_time_of(X509_get0_notBefore(first)), wall_time_of(X509_get0_notAfter(first))},
+                          alternative_names(first),
+                          openssl::pin_of(first),
+                          openssl::pin_of(chain->back().get())};
+}
+
+}  // namespace sluice::broker

@@ -1,0 +1,38 @@
+// Makes and inspects X.509 certificates (RFC 5280), as PEM. All keys are P-256. The certificates have the
+// extensions that strict verifiers demand. Each call takes about a millisecond, so a shard's turn is no place for it.
+// Thread safety: any thread. No I/O, no clock. Owner: broker/net.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "broker/net/tls.h"
+#include "protocol/base/clock.h"
+
+namespace sluice::broker {
+
+struct Validity {
+  WallTime from{0}, until{0};
+};
+
+/// What the first certificate of a chain says.
+struct CertificateFacts {
+  Validity valid;
+  std::vector<std::string> names;  ///< as certificate_name() writes them
+  std::string pin;                 ///< of this certificate, see TlsTrust
+  std::string last_pin;            ///< of the chain's last certificate
+};
+
+/// A host name in lower case, or an address in its shortest form. Empty if a certificate can't have `host` as a name.
+std::string certificate_name(std::string_view host);
+
+/// A new CA, which signs only servers' certificates. Errors: internal.
+Result<TlsIdentity> make_authority(Validity valid);
+/// A server's certificate with a new key. Its chain ends with `authority`. `names` come
+/// from certificate_name(). Errors: config (`authority` can't be read), internal.
+Result<TlsIdentity> issue_certificate(const TlsIdentity& authority, const std::vector<std::string>& names,
+                                      Validity valid);
+/// Checks that a server can use `identity`. Errors: config.
+Result<CertificateFacts> inspect_identity(const TlsIdentity& identity);
+
+}  // namespace sluice::broker

@@ -1,0 +1,94 @@
+// TLS 1.2 and 1.3 over any Stream, for both sides of a connection. This header does not expose OpenSSL.
+//
+// Invariants: OpenSSL is not initialised before the first handshake or TlsClient::make(). Sessions are never resumed
+// or renegotiated. Streams keep what they need, so they may outlive their TlsServer or TlsClient, but not their loop.
+// Thread safety: as each class says. Owner: broker/net.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <memory>
+#include <string>
+
+#include "broker/net/event_loop.h"
+#include "broker/net/stream.h"
+
+namespace sluice::broker {
+
+/// The number of first bytes that is_client_hello() needs.
+inline constexpr std::size_t kClientHelloSignBytes = 3;
+/// Whether the first bytes of a connection begin a handshake record of TLS.
+inline bool is_client_hello(ByteSpan first) {
+  return first.size() >= kClientHelloSignBytes && first[0] == std::byte{0x16} && first[1] == std::byte{3} &&
+         first[2] >= std::byte{1} && first[2] <= std::byte{4};
+}
+
+/// A certificate, followed by those of its issuers, and its private key.
+struct TlsIdentity {
+  std::string chain_pem, key_pem;
+};
+
+/// What the TlsServers of a node share. Thread safety: any thread.
+class TlsNode {
+ public:
+  /// The memory that one connection counts for.
+  static constexpr std::size_t kConnectionBytes = 24U << 10;
+  explicit TlsNode(std::size_t most) : max_connections(most) {}
+  virtual ~TlsNode() = default;
+  /// The identity for new handshakes. Never blocks for long. Errors: not_ready (it is being made; ask again), others.
+  virtual Result<std::shared_ptr<const TlsIdentity>> identity() = 0;
+
+  const std::size_t max_connections;
+  std::atomic<std::size_t> connections{0};
+  std::atomic<std::uint64_t> handshakes{0}, failed_handshakes{0}, refused_connections{0};
+};
+
+/// The server's side on one loop. It has an OSSL_LIB_CTX of its own, so that threads share no locks.
+/// Thread safety: the loop's thread. Destroy it and its streams on that thread, or after the thread has ended.
+class TlsServer {
+ public:
+  TlsServer(EventLoop& loop, std::shared_ptr<TlsNode> node);
+  /// Replaces `stream` by a stream that speaks TLS over it. `received` are the bytes that were read from it. No read
+  /// or write may be under way. If the handshake fails, the first read fails with `malformed`.
+  /// Errors, which leave `stream` as it is: limit_reached.
+  Result<void> upgrade(std::unique_ptr<Stream>& stream, ByteSpan received);
+
+ private:
+  struct Shared;
+  std::shared_ptr<Shared> shared_;
+};
+
+/// Which certificates a client accepts.
+struct TlsTrust {
+  enum class Kind : std::uint8_t {
+    system,   ///< those of the CAs in the system's store
+    pin,      ///< `value` is `sha256:` and the hash of a CA's certificate (DER), which the server sends in its chain
+    file,     ///< `value` is the path of a PEM file with certificates of CAs
+    anybody,  ///< every certificate, for any name
+  };
+  Kind kind = Kind::system;
+  std::string value = {};
+};
+
+/// The client's side. Thread safety: any thread.
+class TlsClient {
+ public:
+  /// Reads the files that `trust` needs. Errors: config.
+  static Result<std::shared_ptr<TlsClient>> make(const TlsTrust& trust);
+
+  /// Shakes hands over `stream`, and checks that the certificate names `host`, a name or an address without brackets.
+  /// `done` is called once, on the loop, and never inside this call. The handshake has no time limit. The returned
+  /// function gives it up; `done` is then not called. Give up every unfinished handshake before the loop ends.
+  /// Errors: config (the certificate is not accepted), unsupported (the peer's answer is no TLS that we
+  /// speak), io_error (the connection ended).
+  UniqueFunction<void()> connect(EventLoop& loop, std::unique_ptr<Stream> stream, const std::string& host,
+                                 UniqueFunction<void(Result<std::unique_ptr<Stream>>)> done) const;
+
+  struct Context;  ///< only this folder sees it
+  explicit TlsClient(std::shared_ptr<Context> context) : context_(std::move(context)) {}
+
+ private:
+  std::shared_ptr<Context> context_;
+};
+
+}  // namespace sluice::broker
