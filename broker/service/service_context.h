@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "broker/api/broker_api.h"
+#include "broker/api/certificate_source.h"
 #include "broker/core/cluster_view.h"
 #include "broker/service/groups/group_options.h"
 #include "broker/service/service_stats.h"
@@ -70,6 +71,7 @@ struct ServiceOptions {
   /// Called on the controller's shard before data is stored that older releases can't read. They have to be told by the
   /// format of the data directory. Empty: there is nothing to prepare.
   std::function<void(StoredKind, UniqueFunction<void(Result<void>)>)> before_storing = {};
+  std::shared_ptr<CertificateSource> certificates = {};  ///< null in simulators
 };
 
 /// The place of a partition.
