@@ -151,7 +151,8 @@ int main(int argc, char** argv) {
              http_given ? " http=" + node.http_address() : "", dns_given ? " dns=" + node.dns_address() : "");
   std::fflush(stdout);
   sluice::broker::tell_service_manager("READY=1");
-  sluice::log_info("{}: sluiced answers what it took, makes a checkpoint and ends", strsignal(signals.wait()));
+  const int signal = signals.wait([&node] { node.check_certificate(); });
+  sluice::log_info("{}: sluiced answers what it took, makes a checkpoint and ends", strsignal(signal));
   sluice::broker::tell_service_manager("STOPPING=1");
   node.stop();
   sluice::log_info("sluiced has ended");

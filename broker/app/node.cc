@@ -18,6 +18,7 @@
 #include "broker/app/journal_directory.h"
 #include "broker/app/log_writer.h"
 #include "broker/app/memory_plan.h"
+#include "broker/app/node_certificates.h"
 #include "broker/app/node_thread.h"
 #include "broker/app/open_files.h"
 #include "broker/net/tcp.h"
@@ -200,6 +201,7 @@ Result<void> Node::open_threads(bool new_directory) {
       to->incoming.push_back(from->outgoing.back().get());
     }
   for (Thread* thread : all) {
+    if (certificates_->offers_tls()) thread->tls = std::make_shared<TlsServer>(thread->loop, certificates_);
     auto started = start_thread([thread, behind = thread == long_requests_.get(),
                                  platform = thread == platform_.get()] {
       name_this_thread(behind ? "long-requests" : platform ? "platform" : fmt::format("shard-{}", thread->id.value));
@@ -224,11 +226,11 @@ Result<void> Node::open_threads(bool new_directory) {
     thread.disk = std::move(*disk);
     if (thread.disk->wake_fd() >= 0)
       thread.loop.watch_fd(thread.disk->wake_fd(), [&loop = thread.loop] { loop.wake(); });
-    thread.unit =
-        std::make_unique<ShardUnit>(settings_, identity_, thread.id,
-                                    UnitSeams{*thread.disk, thread.loop, thread.random, producers,
-                                              [&loop = thread.loop] { loop.wake(); }, exit_at_once, give_back_memory,
-                                              [&loop = thread.loop] { return loop.stats(); }, connections, unspilled});
+    thread.unit = std::make_unique<ShardUnit>(
+        settings_, identity_, thread.id,
+        UnitSeams{*thread.disk, thread.loop, thread.random, producers, [&loop = thread.loop] { loop.wake(); },
+                  exit_at_once, give_back_memory, [&loop = thread.loop] { return loop.stats(); }, connections,
+                  unspilled, certificates_});
     if (new_directory) return thread.unit->format();
     return {};
   });
@@ -247,7 +249,7 @@ Result<void> Node::open_threads(bool new_directory) {
   };
   on_thread(*long_requests_, [&](Thread& thread) {
     thread.long_requests = std::make_unique<LongRequestUnit>(
-        service_options(settings_, identity_), identity_.shards, kafka_settings(settings_, identity_),
+        service_options(settings_, identity_, certificates_), identity_.shards, kafka_settings(settings_, identity_),
         native_settings(settings_, identity_), thread.loop, thread.random);
     peers.push_back(&thread.long_requests->services());
   });
@@ -258,9 +260,9 @@ Result<void> Node::open_threads(bool new_directory) {
     const std::size_t probes = std::clamp(http_descriptors_ / 8, kLeastProbes, HealthChecks::kMostRunning);
     http.own_connections = http_descriptors_ - probes;
     http.lender = connections;
-    thread.platform =
-        std::make_unique<PlatformUnit>(service_options(settings_, identity_), thread.id, identity_.shards, thread.loop,
-                                       thread.random, host_names(settings_), http, dial_on(thread.loop), probes);
+    thread.platform = std::make_unique<PlatformUnit>(service_options(settings_, identity_, certificates_), thread.id,
+                                                     identity_.shards, thread.loop, thread.random,
+                                                     host_names(settings_), http, dial_on(thread.loop), probes);
     peers.push_back(&thread.platform->services());
     thread.platform->connect(peers, mailboxes_of(thread));
     thread.loop.set_turn_hook([&thread] { return thread.turn(); });
@@ -285,6 +287,8 @@ void Node::on_thread(Thread& thread, const std::function<void(Thread&)>& step) {
 }
 
 Result<void> Node::start() {
+  certificates_ = std::make_shared<NodeCertificates>(settings_, usable_memory());
+  if (auto read = certificates_->start(); !read) return read;
   if (auto prepared = prepare_directory(); !prepared) return prepared;
   if (auto opened = open_listeners(); !opened) return opened;
   if (auto opened = open_platform(); !opened) return opened;
@@ -313,8 +317,11 @@ Result<void> Node::start() {
   return {};
 }
 
+void Node::check_certificate() { certificates_->check_soon(); }
+
 void Node::stop() {
   end_threads();
+  if (certificates_) certificates_->stop();
   journal_lock_.reset();
   lock_.reset();
 }

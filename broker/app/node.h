@@ -16,6 +16,7 @@
 
 namespace sluice::broker {
 
+class NodeCertificates;
 class OperatorServer;
 
 class Node {
@@ -29,6 +30,8 @@ class Node {
   Result<void> start();
   /// Finishes requests, makes checkpoints, ends the threads and unlocks the data directory.
   void stop();
+  /// Makes the node look at its certificate's files soon.
+  void check_certificate();
 
   const std::string& kafka_address() const { return kafka_.address; }
   /// Empty if no native clients are served.
@@ -81,6 +84,8 @@ class Node {
   Result<void> on_every_shard(const std::function<Result<void>(Thread&)>& step);
   /// Runs `step` on one thread and waits.
   static void on_thread(Thread& thread, const std::function<void(Thread&)>& step);
+  /// Serves DATA/admin.sock, or logs why that is impossible.
+  void open_admin_socket(Thread& thread);
   Result<void> announce();
   void end_threads();
   void join_threads();
@@ -92,6 +97,7 @@ class Node {
   NodeIdentity identity_;
   bool new_ = false;  ///< this start made the data directory
   std::optional<DirectoryLock> lock_, journal_lock_;
+  std::shared_ptr<NodeCertificates> certificates_;
   storage::MemoryWarmer warmer_;
   std::vector<std::unique_ptr<Thread>> threads_;
   std::unique_ptr<Thread> long_requests_;  ///< not a shard's thread (broker/app/long_request_unit.h)

@@ -1,6 +1,7 @@
 // Node, its addresses: it opens its listeners, tells the cluster where it is, and begins to serve.
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <future>
 #include <tuple>
 
@@ -8,6 +9,7 @@
 #include "broker/net/address.h"
 #include "broker/net/resolve.h"
 #include "broker/net/tcp.h"
+#include "broker/net/unix_socket.h"
 #include "protocol/base/log.h"
 
 namespace sluice::broker {
@@ -33,6 +35,8 @@ Result<Node::Endpoint> Node::open_endpoint(std::string_view setting, std::string
                            .port = address->second,
                            .addresses = std::move(*addresses),
                            .reuse_port = threads_.size() > 1};
+  // After a restart all clients come at once, and wait here for their turn to log in.
+  options.backlog = std::max(options.backlog, static_cast<int>(settings_.kafka_max_connections));
   // The first listener picks the port, and the others share it.
   for (auto& thread : threads_) {
     std::promise<Result<void>> done;
@@ -160,7 +164,7 @@ Result<void> Node::open_metrics() {
   if (!opened) return fail(opened.error());
   on_thread(*long_requests_, [&](Thread& thread) {
     thread.operators = make_operator_server(thread);
-    thread.operators->listen(std::move(thread.listener));
+    thread.operators->listen(std::move(thread.listener), thread.tls);
   });
   metrics_address_ = std::move(*opened);
   log_info("http://{} answers: /livez, /readyz, and /metrics once the broker serves", metrics_address_);
@@ -199,6 +203,12 @@ Result<std::pair<std::string, int>> Node::advertised(std::string_view setting, c
   return std::pair(std::string("localhost"), endpoint.port);
 }
 
+void Node::open_admin_socket(Thread& thread) {
+  auto listener = listen_unix(thread.loop, settings_.data_dir, "admin.sock");
+  if (listener) return thread.unit->native().listen_for_owner(std::move(*listener));
+  log_warn("{}; the node serves without its admin socket", listener.error().message);
+}
+
 Result<void> Node::announce() {
   NodeInfo self;
   self.id = identity_.node;
@@ -224,15 +234,16 @@ Result<void> Node::announce() {
       [](Thread& thread, std::function<void()> told) { thread.unit->when_all_were_told(std::move(told)); });
   // The platform's thread was told, too. Clients would believe a view that is not complete.
   on_thread(*platform_, [](Thread& thread) {
-    if (thread.listener) thread.platform->http().server().listen(std::move(thread.listener));
+    if (thread.listener) thread.platform->http().server().listen(std::move(thread.listener), thread.tls);
     if (thread.dns_listener) thread.platform->dns().listen(std::move(thread.dns_listener));
     for (auto& socket : std::exchange(thread.dns_sockets, {})) thread.platform->dns().listen(std::move(socket));
     thread.platform->begin_leases();
   });
   return on_every_shard([&](Thread& thread) -> Result<void> {
     thread.unit->set_platform_addresses(http_address_, dns_address_);
-    thread.unit->kafka().listen(std::move(thread.listener));
-    if (thread.native_listener) thread.unit->native().listen(std::move(thread.native_listener));
+    thread.unit->kafka().listen(std::move(thread.listener), thread.tls);
+    if (thread.native_listener) thread.unit->native().listen(std::move(thread.native_listener), thread.tls);
+    if (&thread == threads_.front().get()) open_admin_socket(thread);
     if (&thread == threads_.front().get() && !metrics_address_.empty())
       thread.metrics = std::make_unique<MetricsPage>(*thread.unit, thread.loop);
     return {};

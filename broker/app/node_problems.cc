@@ -18,6 +18,7 @@ constexpr std::uint64_t kFewFiles = 1000;
 /// The clocks are compared during the first seconds of each start.
 constexpr Nanos kClocksAreKnownAfter = std::chrono::seconds(30);
 constexpr Nanos kNewsOfTheLog = std::chrono::hours(1);
+constexpr std::chrono::days kCertificateEndsSoon{7};
 constexpr std::size_t kMostGroupsNamed = 5;
 
 bool is_nearly(std::uint64_t used, std::uint64_t limit) { return limit > 0 && used >= limit - limit / 10; }
@@ -177,6 +178,26 @@ struct Finder {
           "close producers that are done, or raise log.max_producers");
   }
 
+  void tls() {
+    if (is_nearly(node.tls.connections, node.tls.max_connections))
+      add(Severity::warning, "tls_connections_nearly_used_up",
+          fmt::format("{} of {} TLS connections are open, and more are refused", node.tls.connections,
+                      node.tls.max_connections),
+          "give the broker more memory: TLS connections may use an eighth of it");
+    const std::optional<Millis>& left = node.tls.certificate_left;
+    if (!left || *left > kCertificateEndsSoon) return;
+    const std::string advice =
+        settings.tls_cert.empty()
+            ? fmt::format("its CA ends: remove {}/tls, restart the broker, and give the clients the new CA",
+                          settings.data_dir)
+            : fmt::format("replace {} and {}; the broker reads them within 30 s", settings.tls_cert, settings.tls_key);
+    if (*left <= Millis(0))
+      return add(Severity::error, "certificate_expired", "the broker's certificate has expired", advice);
+    const auto hours = static_cast<std::uint64_t>(std::chrono::ceil<std::chrono::hours>(*left).count());
+    add(Severity::warning, "certificate_expires", "the broker's certificate expires within " + count(hours, "hour"),
+        advice);
+  }
+
   void process() {
     if (node.shards.empty())
       add(Severity::error, "shard_stuck", "a shard of the broker does not answer: its partitions are not served",
@@ -202,6 +223,7 @@ std::vector<NodeProblem> find_problems(const NodeSnapshot& node, const NodeFacts
   finder.journal();
   finder.memory();
   finder.clients();
+  finder.tls();
   finder.consumers();
   finder.services();
   return std::move(finder.found);

@@ -12,6 +12,7 @@
 #include "broker/http/metrics_page.h"
 #include "broker/http/operator_server.h"
 #include "broker/net/event_loop.h"
+#include "broker/net/tls.h"
 #include "broker/shard/thread_mailbox.h"
 
 namespace sluice::broker {
@@ -21,6 +22,7 @@ struct Node::Thread {
 
   ShardId id;
   EventLoop loop;
+  std::shared_ptr<TlsServer> tls;  ///< for all listeners of this thread; null: the node has no TLS
   SeededRandom random{os_seed()};
   std::unique_ptr<storage::Disk> disk;
   std::unique_ptr<ShardUnit> unit;

@@ -18,7 +18,7 @@ namespace sluice::broker {
 class PlatformUnit {
  public:
   /// `shards` is the number of shards. `names` are the node's host names.
-  PlatformUnit(ServiceOptions options, ShardId id, std::uint32_t shards, Clock& clock, Random& random,
+  PlatformUnit(ServiceOptions options, ShardId id, std::uint32_t shards, EventLoop& clock, Random& random,
                std::vector<std::string> names, const HttpSettings& settings, Dial dial, std::size_t most_probes)
       : id_(id),
         services_(std::move(options), id, shards, clock, random),

@@ -49,13 +49,16 @@ ProcessSignals::ProcessSignals() : has_terminal_(open_terminal()) {
 
 bool ProcessSignals::ends(int signal) const {
   if (signal != SIGHUP || has_terminal_) return true;
-  log_info("SIGHUP: sluiced goes on as it is; it reads its settings when it starts");
+  log_info("SIGHUP: sluiced checks its certificate and goes on; it reads its settings only when it starts");
   return false;
 }
 
-int ProcessSignals::wait() {
-  for (int signal = 0;;)
-    if (::sigwait(&taken_, &signal) == 0 && ends(signal)) return signal;
+int ProcessSignals::wait(const std::function<void()>& reload) {
+  for (int signal = 0;;) {
+    if (::sigwait(&taken_, &signal) != 0) continue;
+    if (ends(signal)) return signal;
+    if (reload) reload();
+  }
 }
 
 int ProcessSignals::wait(Millis limit) {

@@ -1,13 +1,14 @@
 // The process handles signals in these ways:
 // - SIGTERM and SIGINT end it. So does SIGHUP if the process has a terminal: the terminal was closed.
-// - Without a terminal, SIGHUP is a request to read the settings
-//   again. sluiced reads them only when it starts, so it goes on.
+// - Without a terminal, SIGHUP is a request to read files again. sluiced checks
+//   its certificate's files, and goes on. It reads its settings only when it starts.
 // - Some signals end a program only because it does not handle them. Log rotation sends such signals. They are ignored.
 // - Before a signal of a crash ends the process, the log is written.
 // Owner: main.cc, which makes it before any thread, so that all threads leave the signals of the first two kinds to it.
 #pragma once
 
 #include <csignal>
+#include <functional>
 
 #include "protocol/base/clock.h"
 
@@ -17,8 +18,8 @@ class ProcessSignals {
  public:
   ProcessSignals();
 
-  /// Waits for a signal that ends the process, and returns its number.
-  int wait();
+  /// Waits for a signal that ends the process, and returns its number. A SIGHUP that does not calls `reload`.
+  int wait(const std::function<void()>& reload = {});
   /// The same, for at most `limit`. Returns 0 if no signal came.
   int wait(Millis limit);
 

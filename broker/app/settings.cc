@@ -12,6 +12,7 @@
 #include <sstream>
 
 #include "broker/net/address.h"
+#include "broker/net/certificates.h"
 #include "protocol/base/byte_sizes.h"
 #include "protocol/base/label.h"
 #include "protocol/base/words.h"
@@ -161,11 +162,25 @@ Result<void> set_environment(Settings& s, std::string_view name, std::string_vie
   return {};
 }
 Result<void> set_tls_names(Settings& s, std::string_view name, std::string_view value) {
-  if (value.find_first_of(":/*\"[]") != std::string_view::npos)
-    return fail(wrong(name, value, "it is a list of host names without ports, separated by commas"));
-  s.tls_names = std::string(value);
-  std::erase(s.tls_names, ' ');
+  std::string names(value);
+  std::erase(names, ' ');
+  std::istringstream all(names);
+  for (std::string one; std::getline(all, one, ',');)
+    if (one.find_first_of("/*\"[]") != std::string::npos ||
+        (one.find(':') != std::string::npos && certificate_name(one).empty()))
+      return fail(wrong(name, value, "it is a list of host names and addresses without ports, separated by commas"));
+  s.tls_names = std::move(names);
   return {};
+}
+/// Every client may read the settings, and the error must not repeat a key.
+Access pem_path(std::string Settings::* field) {
+  return {[field](Settings& s, std::string_view name, std::string_view value) -> Result<void> {
+            if (value.find("-----") != std::string_view::npos)
+              return fail(wrong(name, "...", "it is the path of a PEM file, not its content"));
+            s.*field = same_word(value, kNoTls) ? kNoTls : value;
+            return {};
+          },
+          text_of(field)};
 }
 constexpr std::array<std::string_view, 6> kLevels{"trace", "debug", "info", "warn", "error", "off"};
 Result<void> set_log_level(Settings& s, std::string_view name, std::string_view value) {
@@ -212,9 +227,13 @@ const std::vector<Setting>& all_settings() {
        "address that answers DNS queries for SERVICE.service.sluice, by UDP and TCP; port 0 picks a free one; empty: "
        "none are answered; auto: 127.0.0.1:8600, or a free port if that one is taken",
        address_auto_or_none(&Settings::dns_listen)},
+      {"tls.cert", "",
+       "PEM file with the node's certificate and its chain; empty: the node has its own CA; none: no TLS",
+       pem_path(&Settings::tls_cert)},
+      {"tls.key", "", "PEM file with the private key of tls.cert", pem_path(&Settings::tls_key)},
       {"tls.names",
        "",
-       "host names by which browsers may reach http.listen, separated by commas",
+       "more names of the node, for its own certificate and for browsers at http.listen; separated by commas",
        {set_tls_names, text_of(&Settings::tls_names)}},
       {"environment",
        "default",
@@ -346,7 +365,7 @@ std::vector<std::string> host_names(const Settings& settings) {
   std::istringstream all(
       fmt::format("{},{},{}", settings.tls_names, settings.kafka_advertise, settings.native_advertise));
   for (std::string name; std::getline(all, name, ',');)
-    if (!name.empty()) names.push_back(name.substr(0, name.find(':')));
+    if (const auto address = parse_host_port(name); !name.empty()) names.push_back(address ? address->host : name);
   return names;
 }
 

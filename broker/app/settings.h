@@ -17,6 +17,9 @@
 
 namespace sluice::broker {
 
+/// The value of `tls.cert` that switches TLS off.
+inline constexpr std::string_view kNoTls = "none";
+
 struct Settings {
   std::string data_dir = "data";
   std::string journal_dir;  ///< empty: in the data directory
@@ -27,6 +30,7 @@ struct Settings {
   std::string http_listen = "auto";    ///< see http_listen_address(); empty: Consul's API is not served
   std::string dns_listen = "auto";     ///< see dns_listen_address(); empty: DNS is not served
   std::string environment = "default";
+  std::string tls_cert, tls_key;   ///< paths; empty: the node has its own CA
   std::string tls_names;           ///< by commas
   std::string kafka_advertise;     ///< HOST[:PORT] that clients are told; empty: the listening address
   std::uint32_t shards = 0;        ///< 0: one per core, or the number of the data directory

@@ -10,6 +10,7 @@
 #include <memory>
 #include <utility>
 
+#include "broker/app/certificate_files.h"
 #include "broker/app/data_directory.h"
 #include "broker/app/journal_directory.h"
 #include "broker/app/running_broker.h"
@@ -93,6 +94,15 @@ struct Checker {
     if (!whose) add(settings.journal_dir.empty() ? "data_dir" : "journal_dir", whose.error().message);
   }
 
+  void tls() {
+    if (is_wrong("tls.cert") || is_wrong("tls.key")) return;
+    if (const auto files = read_operator_files(settings); !files)
+      return add(files.error().message.starts_with("tls.key") ? "tls.key" : "tls.cert", files.error().message);
+    const bool has_directory = !is_wrong("data_dir") && ::access((settings.data_dir + "/tls").c_str(), F_OK) == 0;
+    if (!settings.tls_cert.empty() || !has_directory) return;
+    if (const auto own = OwnCertificates(settings.data_dir, {}).check(); !own) add("data_dir", own.error().message);
+  }
+
   void engine() {
     if (settings.io_engine != "uring") return;
     if (auto disk = storage::make_uring_disk({}); !disk)
@@ -115,6 +125,7 @@ SettingsCheck check_settings(const Settings& settings, const std::vector<Setting
   const std::string dns = dns_listen_address(settings);
   checker.address("dns.listen", dns, dns != settings.dns_listen);
   checker.directories();
+  checker.tls();
   checker.engine();
   return std::move(checker.found);
 }

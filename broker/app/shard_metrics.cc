@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "broker/app/log_writer.h"
+#include "broker/app/node_certificates.h"
 #include "broker/app/shard_unit.h"
 
 namespace sluice::broker {
@@ -35,6 +36,18 @@ NodeSnapshot ShardUnit::node_snapshot() {
   node.producers = producers_->used();
   node.max_producers = producers_->max();
   node.dropped_log_lines = dropped_log_lines();
+  if (certificates_) {
+    node.tls = {.connections = certificates_->connections,
+                .max_connections = certificates_->max_connections,
+                .handshakes = certificates_->handshakes,
+                .failed_handshakes = certificates_->failed_handshakes,
+                .refused_connections = certificates_->refused_connections};
+    if (const auto expires = certificates_->expiry()) node.tls.certificate_left = *expires - clock_.wall();
+  }
+  if (connections_) {
+    const LoginPlaces& places = connections_->logins();
+    node.unauthenticated = {places.used, places.timed_out, places.evicted};
+  }
   if (auto space = shard_.disk_space()) node.disk = *space;
   if (auto space = shard_.journal_disk_space()) node.journal_disk = *space;
   return node;

@@ -7,6 +7,7 @@
 
 #include "broker/app/journal_directory.h"
 #include "broker/app/memory_plan.h"
+#include "broker/app/node_certificates.h"
 #include "broker/app/node_settings.h"
 #include "broker/core/table_feed.h"
 #include "protocol/base/version.h"
@@ -67,8 +68,10 @@ ShardOptions shard_options(const Settings& settings, const NodeIdentity& identit
 
 }  // namespace
 
-ServiceOptions service_options(const Settings& settings, const NodeIdentity& identity) {
+ServiceOptions service_options(const Settings& settings, const NodeIdentity& identity,
+                               std::shared_ptr<CertificateSource> certificates) {
   ServiceOptions options;
+  options.certificates = std::move(certificates);
   options.node = identity.node;
   options.cluster_id = identity.cluster_id;
   options.auto_create_topics = settings.topics_auto_create;
@@ -120,9 +123,9 @@ NativeSettings native_settings(const Settings& settings, const NodeIdentity& ide
 namespace {
 
 /// Older programs can't read some kinds of data. They are told so before the first of a kind is stored.
-ServiceOptions options_with_needs(const Settings& settings, const NodeIdentity& identity, storage::Disk& disk) {
-  ServiceOptions options = service_options(settings, identity);
-  options.before_storing = [needs = std::make_shared<DirectoryNeeds>(disk, settings.data_dir, identity)](
+ServiceOptions options_with_needs(const Settings& settings, const NodeIdentity& identity, const UnitSeams& seams) {
+  ServiceOptions options = service_options(settings, identity, seams.certificates);
+  options.before_storing = [needs = std::make_shared<DirectoryNeeds>(seams.disk, settings.data_dir, identity)](
                                StoredKind kind, UniqueFunction<void(Result<void>)> done) {
     needs->add(kNeeds[static_cast<std::size_t>(kind)], std::move(done));
   };
@@ -136,8 +139,10 @@ ShardUnit::ShardUnit(const Settings& settings, const NodeIdentity& identity, Sha
       identity_(identity),
       clock_(seams.clock),
       producers_(seams.producers),
+      certificates_(seams.certificates),
+      connections_(seams.connections),
       loop_stats_(std::move(seams.loop_stats)),
-      services_(options_with_needs(settings, identity, seams.disk), id, identity.shards, seams.clock, seams.random),
+      services_(options_with_needs(settings, identity, seams), id, identity.shards, seams.clock, seams.random),
       shard_(shard_options(settings, identity, id),
              ShardSeams{seams.disk, seams.clock, seams.random, services_, std::move(seams.producers),
                         std::move(seams.wake), std::move(seams.fatal), std::move(seams.freed),

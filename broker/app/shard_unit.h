@@ -19,6 +19,8 @@
 
 namespace sluice::broker {
 
+class NodeCertificates;
+
 struct UnitSeams {
   storage::Disk& disk;
   Clock& clock;
@@ -30,10 +32,12 @@ struct UnitSeams {
   UniqueFunction<LoopStats()> loop_stats = {};        ///< of the shard's loop, if it has a real one
   std::shared_ptr<ConnectionLimit> connections = {};  ///< of the node; null in these two: the shard makes its own
   std::shared_ptr<UnspilledTotal> unspilled = {};
+  std::shared_ptr<NodeCertificates> certificates = {};  ///< null in simulators
 };
 
 /// The options of services and listeners, taken from the settings.
-ServiceOptions service_options(const Settings& settings, const NodeIdentity& identity);
+ServiceOptions service_options(const Settings& settings, const NodeIdentity& identity,
+                               std::shared_ptr<CertificateSource> certificates = nullptr);
 KafkaSettings kafka_settings(const Settings& settings, const NodeIdentity& identity);
 NativeSettings native_settings(const Settings& settings, const NodeIdentity& identity);
 
@@ -96,6 +100,8 @@ class ShardUnit final : public MetricsSource {
   Clock& clock_;
   const SteadyTime started_at_ = clock_.steady();
   const std::shared_ptr<ProducerBudget> producers_;
+  const std::shared_ptr<NodeCertificates> certificates_;
+  const std::shared_ptr<ConnectionLimit> connections_;
   UniqueFunction<LoopStats()> loop_stats_;
   std::vector<ShardUnit*> units_;     ///< by shard; the others are used only inside messages to them
   std::uint32_t told_ = 0;            ///< receivers of the cluster's rows: shards, and the other threads

@@ -6,6 +6,8 @@
 #include <utility>
 #include <vector>
 
+#include "broker/connection/awaited_logins.h"
+#include "broker/net/tls.h"
 #include "protocol/base/log.h"
 
 namespace sluice::broker {
@@ -41,9 +43,17 @@ Connection::Connection(std::string_view what, Seams seams, FrameReader frames, c
       frames_(std::move(frames)),
       limits_(limits),
       stats_(stats),
-      last_activity_(clock_.steady()) {}
+      last_activity_(clock_.steady()),
+      write_since_(last_activity_) {}
 
 Connection::~Connection() { stream_->close(); }
+
+void Connection::start(std::shared_ptr<TlsServer> tls, AwaitedLogins* logins) {
+  tls_ = std::move(tls);
+  logins_ = logins;
+  if (awaits_login_ && logins_ != nullptr) logins_->add(*this);
+  advance();
+}
 
 void Connection::drain() {
   if (phase_ != Phase::open) return;
@@ -62,6 +72,8 @@ void Connection::close() {
   stream_->close();
   if (linger_timer_ != 0) clock_.cancel(linger_timer_);
   if (pause_timer_ != 0) clock_.cancel(pause_timer_);
+  if (awaits_login_ && logins_ != nullptr) logins_->remove(*this);
+  logins_ = nullptr;
   memory_->leave(*this);
   memory_->holds(*this, {});
   waiting_.reset();
@@ -71,9 +83,26 @@ void Connection::close() {
   if (on_closed) on_closed(*this);
 }
 
-void Connection::await_login() { awaits_login_ = true; }
+void Connection::await_login() {
+  if (!std::exchange(awaits_login_, true) && logins_ != nullptr) logins_->add(*this);
+}
 
-void Connection::logged_in() { awaits_login_ = false; }
+void Connection::logged_in() {
+  if (std::exchange(awaits_login_, false) && logins_ != nullptr) logins_->remove(*this);
+}
+
+/// Bytes that get no answer don't count. Otherwise a client could keep its place by sending one now and then.
+std::optional<SteadyTime> Connection::owes_bytes_since() const {
+  const bool brokers_turn =
+      writing_ ? stream_->unsent_bytes() == 0 : !reading_ || has_work_under_way() || stream_->has_unread();
+  if (brokers_turn) return std::nullopt;
+  return std::max(write_since_, stream_->answered_at());
+}
+
+void Connection::end_unauthenticated(const std::string& reason) {
+  const auto self = shared_from_this();
+  hang_up(reason);
+}
 
 void Connection::pause_reading(Nanos time) {
   const SteadyTime until = clock_.steady() + time;
@@ -325,6 +354,7 @@ void Connection::on_read(Result<std::size_t> size) {
   const auto self = shared_from_this();
   reading_ = false;
   if (!size || *size == 0) {
+    if (!size && size.error().code == Errc::malformed) return hang_up(size.error().message);
     log_debug("the {} connection of {} ended: {}", what_, peer(), size ? "closed by the client" : size.error().message);
     return close();
   }
@@ -332,7 +362,20 @@ void Connection::on_read(Result<std::size_t> size) {
   stats_.received_bytes += *size;
   if (phase_ == Phase::closing) return advance();
   frames_.commit(*size);
+  if (tls_ && !switch_to_tls()) return;
   advance();
+}
+
+/// Looks at the connection's first bytes, and switches if they are a ClientHello. Returns false if that fails.
+bool Connection::switch_to_tls() {
+  if (frames_.pending() < kClientHelloSignBytes) return true;
+  const auto tls = std::exchange(tls_, nullptr);
+  // A copy of the reader shares its buffer, so the bytes stay where they are.
+  if (!is_client_hello(FrameReader(frames_).take(kClientHelloSignBytes))) return true;
+  stats_.received_bytes -= frames_.pending();
+  const auto switched = tls->upgrade(stream_, frames_.take(frames_.pending()));
+  if (!switched) refuse(switched.error().message);
+  return switched.has_value();
 }
 
 }  // namespace sluice::broker

@@ -3,6 +3,8 @@
 // The protocol gets the frames one by one, each as soon as it may start. The connection asks the protocol for
 // output whenever the stream can take more, so that everything produced during one write goes out with the next.
 //
+// If the first bytes are a ClientHello, a TLS stream takes the place of the connection's stream.
+//
 // Invariants: at most one frame waits to be started. Nothing is read while it waits, so TCP
 // slows the client down. While a read is under way, every whole frame that arrived has been
 // started. A connection ends once, and calls `closed` once. Thread safety: the shard's
@@ -23,6 +25,9 @@
 #include "protocol/base/log.h"
 
 namespace sluice::broker {
+
+class AwaitedLogins;
+class TlsServer;
 
 struct ConnectionLimits {
   Nanos idle_timeout = std::chrono::minutes(10);   ///< without requests under way, or with output that is not taken
@@ -46,8 +51,9 @@ class Connection : public ConnectionMemory::Account, public std::enable_shared_f
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
 
-  /// Begins to read. Called once, after a shared pointer holds the connection.
-  void start() { advance(); }
+  /// Begins to read. Called once, after a shared pointer holds the connection. Without `tls`, a
+  /// ClientHello is a broken frame. `logins` outlives the open connection; without it, a login has no limits.
+  void start(std::shared_ptr<TlsServer> tls = nullptr, AwaitedLogins* logins = nullptr);
   /// From now on, only frames that end work under way are started. The
   /// connection closes when that work has ended and all output is written.
   void drain();
@@ -57,6 +63,10 @@ class Connection : public ConnectionMemory::Account, public std::enable_shared_f
   /// Copies the output that the client has not taken, because others wait for the buffers that hold it.
   void own_output();
   void memory_freed() final;
+  /// Since when it is the client's turn to send; nullopt if it is the broker's turn. May cost a system call.
+  std::optional<SteadyTime> owes_bytes_since() const;
+  /// Closes a connection that has not logged in, and logs the reason.
+  void end_unauthenticated(const std::string& reason);
 
   std::size_t output_bytes() const { return output_bytes_; }
   std::size_t receive_capacity() const { return frames_.capacity(); }
@@ -161,11 +171,14 @@ class Connection : public ConnectionMemory::Account, public std::enable_shared_f
   void on_written(const Result<void>& outcome);
   void read();
   void on_read(Result<std::size_t> size);
+  bool switch_to_tls();
   void linger();
   void account();
 
   const std::string_view what_;
-  const std::unique_ptr<Stream> stream_;
+  std::unique_ptr<Stream> stream_;
+  std::shared_ptr<TlsServer> tls_;  // set until the first bytes have come
+  AwaitedLogins* logins_ = nullptr;
   Clock& clock_;
   const std::shared_ptr<ConnectionMemory> memory_;
   UniqueFunction<void(Connection&)> on_closed_;

@@ -3,16 +3,28 @@
 // number of open connections of all the node's servers. Thread safety: any thread; the shards share one.
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <cstddef>
+#include <cstdint>
 
 #include "protocol/base/check.h"
 
 namespace sluice::broker {
 
+/// The node's places for connections that have not logged in. AwaitedLogins has the rules.
+struct LoginPlaces {
+  const std::size_t max;
+  std::atomic<std::size_t> used{0};
+  std::atomic<std::size_t> servers{0};   ///< that share the places
+  std::atomic<std::size_t> starving{0};  ///< servers that pause, and have less than their share
+  std::atomic<std::uint64_t> timed_out{0}, evicted{0};
+};
+
 class ConnectionLimit {
  public:
-  explicit ConnectionLimit(std::size_t max_connections) : max_(max_connections) {}
+  explicit ConnectionLimit(std::size_t max_connections)
+      : max_(max_connections), logins_{std::max<std::size_t>(max_connections / 16, 16)} {}
 
   /// Takes a place. Returns false if there is none.
   bool enter() {
@@ -23,10 +35,12 @@ class ConnectionLimit {
   void leave() { CHECK(used_.fetch_sub(1, std::memory_order_relaxed) > 0, "a place is given back once"); }
   std::size_t used() const { return used_.load(std::memory_order_relaxed); }
   std::size_t max() const { return max_; }
+  LoginPlaces& logins() { return logins_; }
 
  private:
   const std::size_t max_;
   std::atomic<std::size_t> used_{0};
+  LoginPlaces logins_;
 };
 
 }  // namespace sluice::broker

@@ -8,29 +8,45 @@
 
 namespace sluice::broker {
 
+ConnectionServer::ConnectionServer(Options options, Clock& clock, ConnectionStats& stats, Make make)
+    : options_(std::move(options)),
+      clock_(clock),
+      stats_(stats),
+      make_(std::move(make)),
+      logins_(clock, options_.limit, [this](bool paused) {
+        for (const auto& listener : listeners_) listener->pause(paused);
+      }) {}
+
 ConnectionServer::~ConnectionServer() {
   drained_ = nullptr;
   listeners_.clear();
+  owner_listener_.reset();
   for (const auto& connection : snapshot()) connection->close();
   clock_.cancel(sweep_timer_);
   clock_.cancel(pressed_timer_);
   clock_.cancel(drain_timer_);
 }
 
-void ConnectionServer::listen(std::unique_ptr<Listener> listener) {
-  listeners_.emplace_back(std::move(listener))->start([this](std::unique_ptr<Stream> stream) {
-    accept(std::move(stream));
-  });
+void ConnectionServer::listen(std::unique_ptr<Listener> listener, std::shared_ptr<TlsServer> tls) {
+  Listener& started = *listeners_.emplace_back(std::move(listener));
+  started.start([this, tls = std::move(tls)](std::unique_ptr<Stream> stream) { accept(std::move(stream), tls); });
+  if (logins_.paused()) started.pause(true);
 }
 
-void ConnectionServer::accept(std::unique_ptr<Stream> stream) {
+void ConnectionServer::listen_for_owner(std::unique_ptr<Listener> listener) {
+  owner_listener_ = std::move(listener);
+  owner_listener_->start([this](std::unique_ptr<Stream> stream) { accept(std::move(stream)); });
+}
+
+void ConnectionServer::accept(std::unique_ptr<Stream> stream, std::shared_ptr<TlsServer> tls) {
   if (draining_) return;
-  if (!options_.limit->enter()) return refuse(*stream);
+  const bool owner = stream->owner();
+  if (!owner && !options_.limit->enter()) return refuse(*stream);
   auto connection = make_(std::move(stream), [this](Connection& closed) { forget(closed); });
   ++stats_.connections_opened;
   place_.emplace(connection.get(), connections_.insert(connections_.end(), connection));
   if (sweep_timer_ == 0) sweep_timer_ = clock_.call_after(options_.sweep_interval, [this] { sweep(); });
-  connection->start();
+  connection->start(std::move(tls), owner ? nullptr : &logins_);
 }
 
 void ConnectionServer::refuse(Stream& stream) {
@@ -43,9 +59,9 @@ void ConnectionServer::refuse(Stream& stream) {
 }
 
 void ConnectionServer::forget(Connection& connection) {
+  if (!connection.owner()) options_.limit->leave();
   const auto place = place_.extract(&connection);
   connections_.erase(place.mapped());  // the caller holds it until this call has returned
-  options_.limit->leave();
   if (draining_ && connections_.empty()) finish_drain();
 }
 
@@ -71,6 +87,7 @@ void ConnectionServer::drain(Nanos limit, UniqueFunction<void()> done) {
   draining_ = true;
   drained_ = std::move(done);
   listeners_.clear();
+  owner_listener_.reset();
   if (connections_.empty()) return finish_drain();
   drain_timer_ = clock_.call_after(limit, [this] {
     log_info("{} {} connections still have work under way: closing them", connections_.size(), options_.what);

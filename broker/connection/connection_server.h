@@ -11,6 +11,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "broker/connection/awaited_logins.h"
 #include "broker/connection/connection.h"
 #include "broker/connection/connection_limit.h"
 
@@ -26,16 +27,17 @@ class ConnectionServer {
   };
   using Make =
       UniqueFunction<std::shared_ptr<Connection>(std::unique_ptr<Stream>, UniqueFunction<void(Connection&)> closed)>;
-  ConnectionServer(Options options, Clock& clock, ConnectionStats& stats, Make make)
-      : options_(std::move(options)), clock_(clock), stats_(stats), make_(std::move(make)) {}
+  ConnectionServer(Options options, Clock& clock, ConnectionStats& stats, Make make);
   ~ConnectionServer();
   ConnectionServer(const ConnectionServer&) = delete;
   ConnectionServer& operator=(const ConnectionServer&) = delete;
 
-  /// Serves the connections of one more listener. The listener must not be started yet.
-  void listen(std::unique_ptr<Listener> listener);
+  /// Serves the connections of one more listener. The listener must not be started yet. With `tls`, its clients may use TLS.
+  void listen(std::unique_ptr<Listener> listener, std::shared_ptr<TlsServer> tls = nullptr);
+  /// Serves the admin socket. Its listener never pauses, and owner() streams count towards no limit.
+  void listen_for_owner(std::unique_ptr<Listener> listener);
   /// Serves one connection.
-  void accept(std::unique_ptr<Stream> stream);
+  void accept(std::unique_ptr<Stream> stream, std::shared_ptr<TlsServer> tls = nullptr);
   /// Stops accepting, lets work under way end, and closes the connections. After `limit`
   /// it closes those that are left. `done` is called once, never inside this call.
   void drain(Nanos limit, UniqueFunction<void()> done);
@@ -60,6 +62,8 @@ class ConnectionServer {
   ConnectionStats& stats_;
   Make make_;
   std::vector<std::unique_ptr<Listener>> listeners_;
+  std::unique_ptr<Listener> owner_listener_;
+  AwaitedLogins logins_;
   /// In the order of arrival, so that equal seeds give equal runs.
   std::list<std::shared_ptr<Connection>> connections_;
   std::unordered_map<Connection*, std::list<std::shared_ptr<Connection>>::iterator> place_;

@@ -35,6 +35,18 @@ struct ShardSnapshot {
   std::size_t fetch_sessions = 0;
 };
 
+struct TlsStats {
+  std::size_t connections = 0, max_connections = 0;
+  std::uint64_t handshakes = 0, failed_handshakes = 0, refused_connections = 0;
+  std::optional<Millis> certificate_left = {};  ///< until it expires; nullopt: none is in use
+};
+
+/// Connections that have not logged in.
+struct UnauthenticatedStats {
+  std::size_t connections = 0;
+  std::uint64_t timed_out = 0, evicted = 0;
+};
+
 struct NodeSnapshot {
   std::vector<ShardSnapshot> shards;       ///< by id
   std::size_t topics = 0, partitions = 0;  ///< of clients
@@ -44,6 +56,8 @@ struct NodeSnapshot {
   HttpStats http = {};    ///< of `http.listen`
   RegistryStats registry = {};
   DnsStats dns = {};
+  TlsStats tls = {};
+  UnauthenticatedStats unauthenticated = {};
   std::optional<storage::DiskSpace> disk;          ///< of the data directory; nullopt: the system does not tell
   std::optional<storage::DiskSpace> journal_disk;  ///< of the journals; the same disk, unless they have their own
 };

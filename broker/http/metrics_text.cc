@@ -369,11 +369,60 @@ MetricFamily dns_queries(const Source& source) {
     add(family, {{"type", std::string(kind.first)}, {"rcode", std::string(kind.second)}}, static_cast<double>(count));
   return family;
 }
+MetricFamily tls_connections(const Source& source) {
+  MetricFamily family{"sluice_tls_connections", "Open connections that use TLS, of all listeners.", kGauge, {}};
+  add(family, {}, static_cast<double>(source.node.tls.connections));
+  return family;
+}
+MetricFamily tls_handshakes(const Source& source) {
+  MetricFamily family{"sluice_tls_handshakes_total", "TLS handshakes that clients began.", kCounter, {}};
+  add(family, {{"result", "ok"}}, static_cast<double>(source.node.tls.handshakes));
+  add(family, {{"result", "failed"}}, static_cast<double>(source.node.tls.failed_handshakes));
+  add(family, {{"result", "refused"}}, static_cast<double>(source.node.tls.refused_connections));
+  return family;
+}
+MetricFamily tls_certificate(const Source& source) {
+  MetricFamily family{"sluice_tls_certificate_days_left", "Days until the certificate in use expires.", kGauge, {}};
+  if (const auto& left = source.node.tls.certificate_left)
+    add(family, {}, std::chrono::duration<double, std::chrono::days::period>(*left).count());
+  return family;
+}
+MetricFamily unauthenticated_connections(const Source& source) {
+  MetricFamily family{"sluice_unauthenticated_connections", "Connections that must still log in.", kGauge, {}};
+  add(family, {}, static_cast<double>(source.node.unauthenticated.connections));
+  return family;
+}
+MetricFamily unauthenticated_closed(const Source& source) {
+  MetricFamily family{
+      "sluice_unauthenticated_closed_total", "Connections that did not log in soon enough.", kCounter, {}};
+  add(family, {{"reason", "timeout"}}, static_cast<double>(source.node.unauthenticated.timed_out));
+  add(family, {{"reason", "evicted"}}, static_cast<double>(source.node.unauthenticated.evicted));
+  return family;
+}
 
-constexpr std::array<MetricFamily (*)(const Source&), 18> kOthers{
-    build_info,       disk_space,     journal_disk_space, requests,       errors,           native_frames,
-    native_errors,    memory,         group_lag,          group_unmoved,  http_requests,    http_times,
-    http_connections, http_evictions, service_instances,  service_leases, service_expiries, dns_queries};
+constexpr std::array<MetricFamily (*)(const Source&), 23> kOthers{build_info,
+                                                                  disk_space,
+                                                                  journal_disk_space,
+                                                                  requests,
+                                                                  errors,
+                                                                  native_frames,
+                                                                  native_errors,
+                                                                  memory,
+                                                                  group_lag,
+                                                                  group_unmoved,
+                                                                  http_requests,
+                                                                  http_times,
+                                                                  http_connections,
+                                                                  http_evictions,
+                                                                  service_instances,
+                                                                  service_leases,
+                                                                  service_expiries,
+                                                                  dns_queries,
+                                                                  tls_connections,
+                                                                  tls_handshakes,
+                                                                  tls_certificate,
+                                                                  unauthenticated_connections,
+                                                                  unauthenticated_closed};
 
 MetricFamily make_family(std::size_t nth, const Source& source) {
   if (nth < kOthers.size()) return kOthers[nth](source);

@@ -18,7 +18,9 @@ class OperatorServer {
   /// `metrics` answers on the thread of `metrics_loop` while the node serves.
   OperatorServer(EventLoop& loop, std::vector<Health::AskShard> shards, EventLoop& metrics_loop, HttpHandler metrics);
 
-  void listen(std::unique_ptr<Listener> listener) { server_.listen(std::move(listener)); }
+  void listen(std::unique_ptr<Listener> listener, std::shared_ptr<TlsServer> tls = nullptr) {
+    server_.listen(std::move(listener), std::move(tls));
+  }
   Health& health() { return health_; }
 
  private:

@@ -38,19 +38,19 @@ std::vector<std::shared_ptr<HttpSession>> HttpServer::all_sessions() const {
   return all;
 }
 
-void HttpServer::listen(std::unique_ptr<Listener> listener) {
+void HttpServer::listen(std::unique_ptr<Listener> listener, std::shared_ptr<TlsServer> tls) {
   Listener& started = *listeners_.emplace_back(std::move(listener));
-  started.start([this](std::unique_ptr<Stream> stream) { accept(std::move(stream)); });
+  started.start([this, tls = std::move(tls)](std::unique_ptr<Stream> stream) { accept(std::move(stream), tls); });
   if (paused_) started.pause(true);
 }
 
-void HttpServer::accept(std::unique_ptr<Stream> stream) {
+void HttpServer::accept(std::unique_ptr<Stream> stream, std::shared_ptr<TlsServer> tls) {
   if (shared_.settings.keep_alive) make_room();
   if (!has_descriptor()) return stream->close();
   const auto session = std::make_shared<HttpSession>(std::move(stream), shared_);
   sessions_.emplace(session.get(), Entry{session});
   pause_or_resume();
-  session->start();
+  session->start(std::move(tls));
 }
 
 bool HttpServer::has_descriptor() {

@@ -23,8 +23,8 @@ class HttpServer {
   HttpServer(const HttpServer&) = delete;
   HttpServer& operator=(const HttpServer&) = delete;
 
-  /// Serves the connections of one more listener. The listener must not be started yet.
-  void listen(std::unique_ptr<Listener> listener);
+  /// Serves the connections of one more listener. The listener must not be started yet. With `tls`, its clients may use TLS.
+  void listen(std::unique_ptr<Listener> listener, std::shared_ptr<TlsServer> tls = nullptr);
   /// Stops listening, and answers the requests under way. Calls `done` when all connections have ended, or after
   /// `limit`; perhaps inside this call.
   void drain(Nanos limit, UniqueFunction<void()> done);
@@ -45,7 +45,7 @@ class HttpServer {
     SteadyTime since{0};
   };
 
-  void accept(std::unique_ptr<Stream> stream);
+  void accept(std::unique_ptr<Stream> stream, std::shared_ptr<TlsServer> tls);
   void make_room();
   /// Takes a descriptor for one more connection, if need be that of a connection that waits.
   bool has_descriptor();

@@ -6,6 +6,7 @@
 #include <iterator>
 #include <utility>
 
+#include "broker/net/tls.h"
 #include "protocol/base/log.h"
 #include "protocol/base/words.h"
 
@@ -91,6 +92,7 @@ void HttpSession::on_read(const Result<std::size_t>& size) {
   reading_ = false;
   const bool answers = state_ == State::handling || state_ == State::writing;
   if (!size || *size == 0) {
+    if (!size && size.error().code == Errc::malformed) log(size.error().message);
     // A client may close its side and still read its reply.
     client_ended_ = last_ = true;
     if (!size || !answers || (state_ == State::handling && wait_->held)) close();
@@ -100,7 +102,19 @@ void HttpSession::on_read(const Result<std::size_t>& size) {
   unread_ = {buffer_.data(), *size};
   if (answers) return;
   moved_at_ = shared_.clock.steady();
+  if (tls_) switch_to_tls();
   take_unread();
+}
+
+/// No request begins with the first byte of a ClientHello, so that byte decides.
+void HttpSession::switch_to_tls() {
+  const auto tls = std::exchange(tls_, nullptr);
+  if (as_bytes(unread_).front() != kHandshakeRecord) return;
+  const auto switched = tls->upgrade(stream_, as_bytes(std::exchange(unread_, {})));
+  if (switched) return;
+  if (shared_.lines.take(shared_.clock.steady()))
+    log_warn("closing the HTTP connection of {}: {}", stream_->peer(), switched.error().message);
+  close();
 }
 
 void HttpSession::take_unread() {

@@ -22,6 +22,8 @@
 
 namespace sluice::broker {
 
+class TlsServer;
+
 /// The defaults are those for operators' tools.
 struct HttpSettings {
   bool only_get = true;     ///< other methods than GET and HEAD are refused
@@ -61,8 +63,11 @@ class HttpSession final : public std::enable_shared_from_this<HttpSession> {
 
   HttpSession(std::unique_ptr<Stream> stream, Shared& shared) : stream_(std::move(stream)), shared_(shared) {}
 
-  /// Begins to read. Called once, after a shared pointer holds the session.
-  void start() { await_request(); }
+  /// Begins to read. Called once, after a shared pointer holds the session. With `tls`, a ClientHello begins TLS.
+  void start(std::shared_ptr<TlsServer> tls = nullptr) {
+    tls_ = std::move(tls);
+    await_request();
+  }
   void close();
   /// Closes the connection after the current request, and ends a long wait.
   void close_soon();
@@ -75,6 +80,7 @@ class HttpSession final : public std::enable_shared_from_this<HttpSession> {
   void await_request();
   void read();
   void on_read(const Result<std::size_t>& size);
+  void switch_to_tls();
   void take_unread();
   void take_head();
   void begin_body();
@@ -91,6 +97,7 @@ class HttpSession final : public std::enable_shared_from_this<HttpSession> {
   void log(std::string_view what);
 
   std::unique_ptr<Stream> stream_;
+  std::shared_ptr<TlsServer> tls_;  ///< set until the first bytes have come
   Shared& shared_;
   State state_ = State::idle;
   Clock::TimerId deadline_ = 0;

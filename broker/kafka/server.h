@@ -30,7 +30,9 @@ class KafkaServer {
     long_requests_ = &requests;
     fetch_sessions_->limit_session(kShortList);
   }
-  void listen(std::unique_ptr<Listener> listener) { connections_.listen(std::move(listener)); }
+  void listen(std::unique_ptr<Listener> listener, std::shared_ptr<TlsServer> tls = nullptr) {
+    connections_.listen(std::move(listener), std::move(tls));
+  }
   void accept(std::unique_ptr<Stream> stream) { connections_.accept(std::move(stream)); }
   void drain(Nanos limit, UniqueFunction<void()> done) { connections_.drain(limit, std::move(done)); }
 

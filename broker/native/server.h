@@ -20,7 +20,10 @@ class NativeServer {
   /// Sets where long questions are answered. Without this call they are answered here, each in one turn.
   void set_long_questions(LongQuestions& questions) { context_->long_questions = &questions; }
   void set_node_status(AskNodeStatus ask) { context_->ask_node_status = std::move(ask); }
-  void listen(std::unique_ptr<Listener> listener) { connections_.listen(std::move(listener)); }
+  void listen(std::unique_ptr<Listener> listener, std::shared_ptr<TlsServer> tls = nullptr) {
+    connections_.listen(std::move(listener), std::move(tls));
+  }
+  void listen_for_owner(std::unique_ptr<Listener> listener) { connections_.listen_for_owner(std::move(listener)); }
   void accept(std::unique_ptr<Stream> stream) { connections_.accept(std::move(stream)); }
   void drain(Nanos limit, UniqueFunction<void()> done) { connections_.drain(limit, std::move(done)); }
 

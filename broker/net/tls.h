@@ -15,11 +15,13 @@
 
 namespace sluice::broker {
 
+/// The first byte of a ClientHello.
+inline constexpr std::byte kHandshakeRecord{0x16};
 /// The number of first bytes that is_client_hello() needs.
 inline constexpr std::size_t kClientHelloSignBytes = 3;
 /// Whether the first bytes of a connection begin a handshake record of TLS.
 inline bool is_client_hello(ByteSpan first) {
-  return first.size() >= kClientHelloSignBytes && first[0] == std::byte{0x16} && first[1] == std::byte{3} &&
+  return first.size() >= kClientHelloSignBytes && first[0] == kHandshakeRecord && first[1] == std::byte{3} &&
          first[2] >= std::byte{1} && first[2] <= std::byte{4};
 }
 

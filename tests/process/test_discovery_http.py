@@ -3,12 +3,16 @@ import collections
 import contextlib
 import http.server
 import json
+import os
 import socket
+import ssl
 import threading
+import unittest.mock
 import urllib.request
 
 import clients
 from broker import wait_until
+from certificates import make_pair
 from consul import ConfigTest
 
 LONG = {"TTL": "1h"}
@@ -154,7 +158,7 @@ class Registration(ConfigTest):
 
 
 class Checks(ConfigTest):
-    def serve(self):
+    def serve(self, pair=None):
         """A server on 127.0.0.2 that answers with `self.status`, and keeps the last request in `self.seen`."""
         test, test.status = self, 200
 
@@ -169,6 +173,10 @@ class Checks(ConfigTest):
                 pass
 
         server = http.server.HTTPServer(("127.0.0.2", 0), Handler)
+        if pair:
+            context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+            context.load_cert_chain(*pair)
+            server.socket = context.wrap_socket(server.socket, server_side=True)
         threading.Thread(target=server.serve_forever, daemon=True).start()
         self.addCleanup(server.server_close)
         self.addCleanup(server.shutdown)
@@ -185,13 +193,38 @@ class Checks(ConfigTest):
         self.assertEqual(self.seen, ("/a%20b?full", host, "t", "Basic dTpw", b"x"))
         self.assertEqual(consul.ask("PUT", "/v1/agent/check/pass/service:a").status, 400)
 
+    def test_an_https_check_makes_its_request_and_checks_the_certificate(self):
+        known = make_pair(self.scratch, "known", "DNS:orders.invalid")
+        good, unknown = self.serve(known), self.serve(make_pair(self.scratch, "unknown", "DNS:orders.invalid"))
+        consul = self.consul("127.0.0.2")
+        checks = {"good": (f"orders.invalid:{good}", {}, "HTTP 200"),
+                  "wrong-name": (f"other.invalid:{good}", {}, "does not name 'other.invalid'"),
+                  "server-name": (f"other.invalid:{good}", {"TLSServerName": "orders.invalid"}, "HTTP 200"),
+                  "unknown-ca": (f"orders.invalid:{unknown}", {"TLSSkipVerify": False}, "TLSSkipVerify"),
+                  "skipped": (f"other.invalid:{unknown}", {"TLSSkipVerify": True}, "HTTP 200"),
+                  "plaintext": (f"orders.invalid:{self.serve()}", {"TLSSkipVerify": True}, "")}
+        for name, (host, more, _) in checks.items():
+            consul.register("orders", name, Check={"HTTP": f"https://u:p@{host}/health", "Interval": "500ms", "Method": "POST", "Body": "x", **more})
+        with unittest.mock.patch.dict(os.environ, SSL_CERT_FILE=str(known[0])):
+            self.node.restart()  # the checks come from their rows, and the system's store has one more CA
+        consul = self.consul()
+
+        def as_expected():
+            found = {one["ServiceID"]: one for one in consul.get("/v1/health/checks/orders").json()}
+            return all(words in found[name]["Output"] and (found[name]["Status"] == "passing") == (words == "HTTP 200")
+                       for name, (_, _, words) in checks.items())
+        wait_until(as_expected, "each check has its result")
+        self.assertEqual((self.seen[0], *self.seen[3:]), ("/health", "Basic dTpw", b"x"))
+        self.status = 503
+        wait_until(lambda: not consul.passing("orders"), "the status counts")
+
     def test_silence_is_suspect_and_a_closed_port_is_down(self):
         with socket.create_server(("127.0.0.1", 0)) as silent:
             where = f"127.0.0.1:{silent.getsockname()[1]}"
             self.consul().register("orders", "tcp", Check={"TCP": where, "Interval": "1s"})
-            self.consul().register("orders", "https", Check={"HTTP": f"https://{where}/", "Interval": "1s"})
+            self.consul().register("orders", "https", Check={"HTTP": f"https://{where}/", "Interval": "1s", "Timeout": "100ms", "Status": "passing"})
             self.consul().register("orders", "http", Check={"HTTP": f"http://{where}/", "Interval": "1s", "Timeout": "100ms", "Status": "passing"})
-            self.await_states("orders", {"tcp": "up", "https": "up", "http": "suspect"})
+            self.await_states("orders", {"tcp": "up", "https": "suspect", "http": "suspect"})
         self.await_states("orders", {"tcp": "down", "https": "down", "http": "down"})
 
 

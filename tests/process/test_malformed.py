@@ -57,7 +57,6 @@ class Malformed(BrokerTest):
 
     def test_other_protocols(self):
         self.refused(b"GET / HTTP/1.1\r\nHost: here\r\n\r\n", "HTTP")
-        self.refused(bytes.fromhex("1603010200010001fc0303") + os.urandom(40), "TLS")
 
     def test_random_bytes(self):
         seed = random.randrange(1 << 32)

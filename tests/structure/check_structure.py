@@ -37,6 +37,7 @@ ORDER = [
 ]
 LEVEL = {folder: level for level, folders in enumerate(ORDER) for folder in folders}
 ALONE = {"raft.h": "broker/raft", "asio.hpp": "broker/net", "asio/": "broker/net", "liburing.h": "storage/io",
+         "openssl/ssl.h": "broker/net",
          "CLI/": ("broker/app", "client/cli"), "cjose/": "protocol/sasl",
          "nlohmann/": ("protocol/sasl", "broker/core", "broker/app", "broker/http", "client/cli"), "toml++/": "broker/app",
          "prometheus/": "broker/http", "re2/": "broker/core", "http_parser.h": "broker/http", "ldns/": "broker/dns"}

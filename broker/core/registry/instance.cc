@@ -61,7 +61,7 @@ Result<void> check_probe(const Probe& probe) {
   const auto is_token = [](std::string_view text) { return !text.empty() && has_only(text, "!#$%&'*+-.^_`|~"); };
   const auto is_word = [](std::string_view text) { return is_printable(text) && text.find(' ') == std::string::npos; };
   if (!is_token(probe.method)) return wrong_instance("the method of a check is a word, such as GET");
-  if (!probe.path.starts_with('/') || !is_word(probe.path) || !is_word(probe.host))
+  if (!probe.path.starts_with('/') || !is_word(probe.path) || !is_word(probe.host) || !is_word(probe.tls_name))
     return wrong_instance("the path of a check begins with /, and its URL has no spaces or control characters");
   for (const auto& [name, value] : probe.headers)
     if (!is_token(name) || !is_printable(value)) return wrong_instance("a header of a check is not valid in HTTP");
@@ -97,6 +97,7 @@ std::size_t InstanceCheck::definition() const {
   if (is_probe(by)) {
     all += fmt::format(" {} {} {} {}", failures, probe.address, probe.port, probe.timeout.count());
     if (by == CheckKind::http) all += fmt::format(" {} {} {} {}", probe.method, probe.path, probe.host, probe.body);
+    if (!probe.tls_name.empty()) all += fmt::format("\ntls {} {}", probe.tls_name, probe.tls_skip_verify);
     for (const auto& [field, value] : probe.headers) all += fmt::format("\n{}: {}", field, value);
   }
   return std::hash<std::string>()(all);

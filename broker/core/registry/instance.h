@@ -54,6 +54,8 @@ struct Probe {
   Millis timeout = std::chrono::seconds(10);
   std::string method = "GET", path = "/", host = {}, body = {};
   std::vector<std::pair<std::string, std::string>> headers = {};
+  std::string tls_name = {};  ///< that the server's certificate must have; empty: no TLS
+  bool tls_skip_verify = false;
 };
 
 struct InstanceCheck {

@@ -76,6 +76,8 @@ void encode_probe(const InstanceCheck& check, RowJson& json) {
   if (probe.method != "GET") json["method"] = probe.method;
   if (!probe.host.empty()) json["host"] = probe.host;
   if (!probe.body.empty()) json["body"] = probe.body;
+  if (!probe.tls_name.empty()) json["tls_name"] = probe.tls_name;
+  if (probe.tls_skip_verify) json["tls_skip_verify"] = true;
   for (const auto& [name, value] : probe.headers) json["headers"].push_back({{"name", name}, {"value", value}});
 }
 
@@ -94,6 +96,9 @@ void decode_probe(RowFields& read, RowJson& json, InstanceCheck& check) {
   read.text(json, "method", probe.method);
   read.text(json, "host", probe.host);
   read.text(json, "body", probe.body);
+  read.text(json, "tls_name", probe.tls_name);
+  if (const RowJson* skip = read.member(json, "tls_skip_verify", RowJson::value_t::boolean))
+    probe.tls_skip_verify = skip->get<bool>();
   read.each(json, "headers", [&](RowJson& header) {
     auto& [name, value] = probe.headers.emplace_back();
     read.text(header, "name", name);

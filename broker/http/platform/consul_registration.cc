@@ -93,6 +93,18 @@ int port_in(std::string_view authority, int usual) {
   return read.ptr == authority.data() + authority.size() ? port : 0;
 }
 
+void read_tls_of_check(const BodyFields& fields, std::string_view authority, Probe& probe) {
+  probe.tls_name = fields.text("TLSServerName");
+  if (probe.tls_name.empty())
+    probe.tls_name = authority.starts_with('[') ? authority.substr(1, authority.find(']') - 1)
+                                                : authority.substr(0, authority.find(':'));
+  if (probe.tls_name.empty()) probe.tls_name = "localhost";  // the URL has no host, as in https://:8443/
+  const Body* const skip = fields.find("TLSSkipVerify");
+  // Some clients write the value as a string.
+  probe.tls_skip_verify =
+      skip != nullptr && same_word(skip->is_string() ? skip->get<std::string>() : skip->dump(), "true");
+}
+
 void read_http_check(const BodyFields& fields, std::string_view url, InstanceCheck& check) {
   const std::size_t scheme = url.find("://");
   const bool secure = same_word(url.substr(0, scheme), "https");
@@ -104,14 +116,12 @@ void read_http_check(const BodyFields& fields, std::string_view url, InstanceChe
   const std::string_view rest = url.substr(authority.size());
   Probe& probe = check.probe;
   if (const std::size_t at = authority.rfind('@'); at != std::string_view::npos) {
-    if (!secure)
-      probe.headers.emplace_back("Authorization", "Basic " + to_base64(percent_decoded(authority.substr(0, at))));
+    probe.headers.emplace_back("Authorization", "Basic " + to_base64(percent_decoded(authority.substr(0, at))));
     authority.remove_prefix(at + 1);
   }
   probe.port = port_in(authority, secure ? 443 : 80);
-  // The broker has no TLS, so it only connects.
-  check.by = secure ? CheckKind::tcp : CheckKind::http;
-  if (secure) return;
+  check.by = CheckKind::http;
+  if (secure) read_tls_of_check(fields, authority, probe);
   probe.host = authority;
   probe.path = rest.starts_with('/') ? "" : "/";
   for (const char c : rest) probe.path += c == ' ' ? "%20" : std::string(1, c);

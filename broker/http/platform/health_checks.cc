@@ -63,12 +63,12 @@ struct HealthChecks::Run {
   std::unique_ptr<Stream> stream = {};
 };
 
-HealthChecks::HealthChecks(Clock& clock, Dial dial, std::size_t most_running)
-    : clock_(clock), dial_(std::move(dial)), most_running_(most_running) {}
+HealthChecks::HealthChecks(EventLoop& loop, Dial dial, std::size_t most_running)
+    : loop_(loop), dial_(std::move(dial)), most_running_(most_running) {}
 
 HealthChecks::~HealthChecks() {
   for (const auto& [raw, run] : running_) {
-    clock_.cancel(run->timer);
+    loop_.cancel(run->timer);
     if (run->give_up) run->give_up();
   }
 }
@@ -88,10 +88,10 @@ void HealthChecks::start_waiting() {
   while (!waiting_.empty() && running_.size() < most_running_) {
     const std::shared_ptr<Run> run = running_[waiting_.front().get()] = waiting_.front();
     waiting_.pop_front();
-    const SteadyTime limit = clock_.steady() + run->probe.timeout;
-    run->timer = clock_.call_at(limit, [this, raw = run.get(), limit] {
-      end(*raw, clock_.steady() - limit > kLateTimer ? ProbeResult{}
-                                                     : ProbeResult{CheckStatus::suspect, "no response in time"});
+    const SteadyTime limit = loop_.steady() + run->probe.timeout;
+    run->timer = loop_.call_at(limit, [this, raw = run.get(), limit] {
+      end(*raw, loop_.steady() - limit > kLateTimer ? ProbeResult{}
+                                                    : ProbeResult{CheckStatus::suspect, "no response in time"});
     });
     run->give_up = dial_(run->probe.address, run->probe.port,
                          [this, weak = std::weak_ptr(run)](Result<std::unique_ptr<Stream>> stream) {
@@ -105,10 +105,25 @@ void HealthChecks::connected(Run& run, Result<std::unique_ptr<Stream>> stream) {
   if (!stream && stream.error().code == Errc::busy) return end(run, {});
   if (!stream) return end(run, {CheckStatus::critical, stream.error().message});
   if (run.by == CheckKind::tcp) return end(run, {CheckStatus::passing, "connected"});
+  if (!run.probe.tls_name.empty() && !(*stream)->encrypted()) return shake_hands(run, std::move(*stream));
   run.stream = std::move(*stream);
   run.buffer.resize(kProbeBufferBytes);
   run.stream->write({SharedBytes::copy_of(as_bytes(request_of(run.probe)))}, [](const Result<void>&) {});
   read(run);
+}
+
+void HealthChecks::shake_hands(Run& run, std::unique_ptr<Stream> stream) {
+  std::shared_ptr<TlsClient>& client = run.probe.tls_skip_verify ? trusting_ : verifying_;
+  if (!client) {
+    auto made = TlsClient::make({run.probe.tls_skip_verify ? TlsTrust::Kind::anybody : TlsTrust::Kind::system});
+    if (!made) return end(run, {CheckStatus::critical, made.error().message});
+    client = std::move(*made);
+  }
+  run.give_up = client->connect(loop_, std::move(stream), run.probe.tls_name, [this, &run](auto secured) {
+    if (!secured && secured.error().code == Errc::config)
+      secured.error().message += ". A check may also set TLSServerName or TLSSkipVerify";
+    connected(run, std::move(secured));
+  });
 }
 
 /// The rest of the response is read, too. Servers log an error if a client hangs up in the middle of it.
@@ -124,7 +139,7 @@ void HealthChecks::read(Run& run) {
 
 void HealthChecks::end(Run& run, ProbeResult result) {
   const std::shared_ptr<Run> kept = std::move(running_.extract(&run).mapped());
-  clock_.cancel(run.timer);
+  loop_.cancel(run.timer);
   if (run.give_up) run.give_up();
   if (run.stream) run.stream->close();
   if (run.done) run.done(std::move(result));

@@ -1,4 +1,4 @@
-// Runs the HTTP and TCP checks of instances. Each probe has a connection of its own, and its result is the status alone.
+// Runs the HTTP, HTTPS and TCP checks of instances. Each probe has its own connection. Its result is the status alone.
 //
 // Invariants: at most `most_running` probes have a connection. The others wait in their order, and their time limits
 // begin when they run. Thread safety: the platform's thread. Owner: broker/app.
@@ -9,7 +9,7 @@
 #include <memory>
 
 #include "broker/api/registry_api.h"
-#include "broker/net/stream.h"
+#include "broker/net/tls.h"
 
 namespace sluice::broker {
 
@@ -17,7 +17,7 @@ class HealthChecks final : public Prober {
  public:
   static constexpr std::size_t kMostRunning = 512;
 
-  HealthChecks(Clock& clock, Dial dial, std::size_t most_running = kMostRunning);
+  HealthChecks(EventLoop& loop, Dial dial, std::size_t most_running = kMostRunning);
   ~HealthChecks();
   HealthChecks(const HealthChecks&) = delete;
   HealthChecks& operator=(const HealthChecks&) = delete;
@@ -28,11 +28,13 @@ class HealthChecks final : public Prober {
   struct Run;
   void start_waiting();
   void connected(Run& run, Result<std::unique_ptr<Stream>> stream);
+  void shake_hands(Run& run, std::unique_ptr<Stream> stream);
   void read(Run& run);
   void end(Run& run, ProbeResult result);
 
-  Clock& clock_;
+  EventLoop& loop_;
   Dial dial_;
+  std::shared_ptr<TlsClient> verifying_, trusting_;  ///< each is made when it is first needed
   const std::size_t most_running_;
   std::deque<std::shared_ptr<Run>> waiting_;
   std::map<const Run*, std::shared_ptr<Run>> running_;

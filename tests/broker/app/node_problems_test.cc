@@ -48,6 +48,13 @@ struct Case {
 
 TEST(NodeProblems, EachHasItsThreshold) {
   const std::vector<Case> cases = {
+      {"tls_connections_nearly_used_up",
+       [](SampleNode& n) { n.snapshot.tls = {.connections = 89, .max_connections = 100}; },
+       [](SampleNode& n) { n.snapshot.tls = {.connections = 90, .max_connections = 100}; }},
+      {"certificate_expires", [](SampleNode& n) { n.snapshot.tls.certificate_left = std::chrono::days(8); },
+       [](SampleNode& n) { n.snapshot.tls.certificate_left = std::chrono::days(7); }},
+      {"certificate_expired!", [](SampleNode& n) { n.snapshot.tls.certificate_left.reset(); },
+       [](SampleNode& n) { n.snapshot.tls.certificate_left = Millis(0); }},
       {"shard_stuck!", [](SampleNode&) {}, [](SampleNode& node) { node.snapshot.shards.clear(); }},
       {"disk_full!", [](SampleNode&) {}, [](SampleNode& node) { node.snapshot.shards[1].shard.disk_full = true; }},
       {"disk_nearly_full", [](SampleNode& node) { node.snapshot.disk->free_bytes = 10 * kGiB; },

@@ -1,0 +1,127 @@
+#include "broker/app/node_certificates.h"
+
+#include <fmt/core.h>
+#include <pthread.h>
+
+#include <utility>
+
+#include "protocol/base/log.h"
+#include "protocol/base/start_thread.h"
+
+namespace sluice::broker {
+namespace {
+
+constexpr Nanos kAskForCertificateAfter = std::chrono::milliseconds(5), kDescribeLimit = std::chrono::seconds(10);
+
+}  // namespace
+
+NodeCertificates::NodeCertificates(Settings settings, std::uint64_t memory_bytes, Nanos check_interval)
+    : TlsNode(memory_bytes / 8 / kConnectionBytes), settings_(std::move(settings)), check_interval_(check_interval) {}
+
+Result<void> NodeCertificates::start() {
+  auto loaded = read_operator_files(settings_);
+  if (!loaded) return fail(loaded.error());
+  if (!loaded->identity) return {};
+  {
+    const std::lock_guard lock(mutex_);
+    loaded_ = std::make_shared<LoadedCertificate>(std::move(*loaded));
+  }
+  return current().map([](const auto&) {});
+}
+
+void NodeCertificates::stop() {
+  std::unique_lock lock(mutex_);
+  stopped_ = true;
+  std::thread thread = std::move(thread_);
+  lock.unlock();
+  changed_.notify_one();
+  if (thread.joinable()) thread.join();
+}
+
+void NodeCertificates::check_soon() {
+  const std::lock_guard lock(mutex_);
+  due_ = true;
+  changed_.notify_one();
+}
+
+std::optional<WallTime> NodeCertificates::expiry() const {
+  const std::lock_guard lock(mutex_);
+  return loaded_ ? std::optional(loaded_->info.expires) : std::nullopt;
+}
+
+Result<std::shared_ptr<const LoadedCertificate>> NodeCertificates::current() {
+  const std::lock_guard lock(mutex_);
+  if (stopped_) return fail(Errc::shutting_down, "the node ends");
+  if (!thread_.joinable()) {
+    auto started = start_thread([this] { run(); });
+    if (!started) return fail(started.error());
+    thread_ = std::move(*started);
+  }
+  if (loaded_) return loaded_;
+  return fail(failure_.value_or(Error{Errc::not_ready, "the node's certificate is being made"}));
+}
+
+Result<std::shared_ptr<const TlsIdentity>> NodeCertificates::identity() {
+  return current().map([](const auto& loaded) { return loaded->identity; });
+}
+
+Result<CertificateInfo> NodeCertificates::ensure() {
+  if (!offers_tls()) return CertificateInfo{};
+  if (!expiry())
+    if (auto made = refresh(); !made) return fail(made.error());
+  return current().map([](const auto& loaded) { return loaded->info; });
+}
+
+void NodeCertificates::describe(Clock& clock, UniqueFunction<void(Result<CertificateInfo>)> done) {
+  describe_until(clock, clock.steady() + kDescribeLimit, Nanos(0), std::move(done));
+}
+
+/// The caller's own timer asks again, so nothing is posted to a loop that may be gone.
+void NodeCertificates::describe_until(Clock& clock, SteadyTime limit, Nanos delay,
+                                      UniqueFunction<void(Result<CertificateInfo>)> done) {
+  clock.call_after(delay, [self = shared_from_this(), &clock, limit, done = std::move(done)]() mutable {
+    if (!self->offers_tls()) return done(CertificateInfo{});
+    const auto loaded = self->current();
+    if (loaded) return done((*loaded)->info);
+    if (loaded.error().code != Errc::not_ready) return done(fail(loaded.error()));
+    if (clock.steady() >= limit) return done(fail(Errc::busy, loaded.error().message + "; ask again"));
+    self->describe_until(clock, limit, kAskForCertificateAfter, std::move(done));
+  });
+}
+
+void NodeCertificates::run() {
+  ::pthread_setname_np(::pthread_self(), "certificates");
+  for (;;) {
+    (void)refresh();  // it logs its failure
+    std::unique_lock lock(mutex_);
+    changed_.wait_for(lock, check_interval_, [this] { return due_ || stopped_; });
+    if (stopped_) return;
+    due_ = false;
+  }
+}
+
+Result<void> NodeCertificates::refresh() {
+  const std::lock_guard files(files_mutex_);
+  const auto now = std::chrono::duration_cast<WallTime>(std::chrono::system_clock::now().time_since_epoch());
+  if (settings_.tls_cert.empty() && !own_) own_.emplace(settings_.data_dir, certificate_names(settings_));
+  auto loaded = own_ ? own_->refresh(now) : read_operator_files(settings_);
+  const std::lock_guard lock(mutex_);
+  std::string warning;
+  if (!loaded) {
+    failure_ = loaded.error();
+    warning = fmt::format("{}. {}", failure_->message, loaded_ ? "The old certificate stays in use" : "TLS is refused");
+  } else if (loaded->info.expires <= now) {
+    warning = own_ ? fmt::format("the node's CA has expired. Correct the clock, or remove {}/tls and restart the node",
+                                 settings_.data_dir)
+                   : fmt::format("the certificate in {} has expired; replace it", settings_.tls_cert);
+  }
+  if (std::exchange(warned_, warning) != warning && !warning.empty()) log_warn("{}", warning);
+  if (!loaded) return fail(loaded.error());
+  // Each shard sets up a new context for another identity, so an equal one must not replace it.
+  if (loaded_ && loaded_->identity->chain_pem == loaded->identity->chain_pem) return {};
+  if (loaded_ && !own_) log_info("new connections get the new certificate in {}", settings_.tls_cert);
+  loaded_ = std::make_shared<LoadedCertificate>(std::move(*loaded));
+  return {};
+}
+
+}  // namespace sluice::broker
