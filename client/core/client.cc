@@ -2,7 +2,6 @@
 #include <fmt/core.h>
 
 #include "client/core/admin.h"
-#include "client/core/broker_address.h"
 #include "client/core/config.h"
 #include "client/core/no_handle.h"
 #include "client/core/producer.h"
@@ -10,12 +9,19 @@
 #include "client/core/requests.h"
 #include "client/core/subscriber.h"
 #include "client/core/table_read.h"
+#include "protocol/base/utf8.h"
 
 namespace sluice {
 namespace {
 constexpr NoHandle kNoClient{"Client", "Client::connect()"};
 /// The time that a client with a cache waits for a broker.
 constexpr std::chrono::milliseconds kCachedStart{1'000};
+
+std::shared_ptr<Core> core_for(ClientOptions options, const BrokerEntries& brokers, std::shared_ptr<Runtime> runtime) {
+  for (auto* time : {&options.connect_timeout, &options.reconnect_least, &options.reconnect_most})
+    *time = std::min(*time, kLongest);
+  return std::make_shared<Core>(std::move(options), brokers, std::move(runtime));
+}
 }  // namespace
 
 struct Client::Impl {
@@ -30,9 +36,8 @@ struct Client::Impl {
 };
 
 std::shared_ptr<Core> make_core(ClientOptions options, std::shared_ptr<Runtime> runtime) {
-  for (auto* time : {&options.connect_timeout, &options.reconnect_least, &options.reconnect_most})
-    *time = std::min(*time, kLongest);
-  return std::make_shared<Core>(std::move(options), std::move(runtime));
+  const Result<BrokerEntries> brokers = read_broker_entries(options.brokers);
+  return core_for(std::move(options), *brokers, std::move(runtime));
 }
 Client make_client(std::shared_ptr<Core> core) {
   const auto handles = std::make_shared<Handles>(core->runtime);
@@ -46,13 +51,8 @@ void keep_forever(std::shared_ptr<void> what) {
 }
 
 Pending<Client> Client::connect_with(ClientOptions options, sluice_detail::StandardLibrary) {
-  if (options.brokers.empty())
-    return Pending<Client>::done(make_error(ErrorCode::invalid_argument, "no broker is named to connect to"));
-  for (const std::string& broker : options.brokers)
-    if (auto address = parse_broker_address(broker); !address)
-      return Pending<Client>::done(
-          make_error(ErrorCode::invalid_argument,
-                     fmt::format("{} (without a port it is {})", address.error().message, kNativePort)));
+  const Result<BrokerEntries> brokers = read_broker_entries(options.brokers);
+  if (!brokers) return Pending<Client>::done(brokers.error());
   std::shared_ptr<Runtime> runtime;
   try {
     runtime = make_thread_runtime(Nanos(options.spin));
@@ -61,7 +61,7 @@ Pending<Client> Client::connect_with(ClientOptions options, sluice_detail::Stand
         ErrorCode::limit_reached,
         fmt::format("this process has no descriptor, thread or memory left for a client: {}", error.what()), true));
   }
-  const auto core = make_core(std::move(options), std::move(runtime));
+  const auto core = core_for(std::move(options), *brokers, std::move(runtime));
   auto pending = core->pending<Client>();
   // The handle is moved on, so that the program has the last one, and waits for the thread when it lets go of it.
   core->post([on = core.get(), client = make_client(core), done = pending.finisher()]() mutable {
@@ -70,7 +70,8 @@ Pending<Client> Client::connect_with(ClientOptions options, sluice_detail::Stand
                         on->deadline(cached ? std::min(kCachedStart, on->limit({})) : std::chrono::milliseconds()),
                         [client = std::move(client), cached, done](Result<ConnectionPtr> connection) mutable {
                           Client made = std::move(client);
-                          if (connection || cached) return done(std::move(made));
+                          if (connection || (cached && connection.error().code != ErrorCode::unauthenticated))
+                            return done(std::move(made));
                           made = {};
                           done(connection.error());
                         });
@@ -121,6 +122,24 @@ Pending<Registration> Client::register_service(RegisterOptions options, std::chr
 
 Service Client::service(std::string name) const {
   return impl_ ? start_service(impl_->core, std::move(name)) : Service();
+}
+
+std::string Client::principal() const {
+  return impl_ && !impl_->core->runtime->inherited() ? impl_->core->cluster.principal() : std::string();
+}
+
+Pending<std::string> Client::token(std::string audience, std::chrono::milliseconds timeout) const {
+  if (!impl_) return kNoClient;
+  const std::shared_ptr<Core>& core = impl_->core;
+  if (!is_utf8(audience))
+    return core->refuse<std::string>(make_error(ErrorCode::invalid_argument, "an audience has to be UTF-8"));
+  auto pending = core->pending<std::string>();
+  core->post([core, audience = std::move(audience), timeout, done = pending.finisher()] {
+    // The core stays alive until the answer, because that goes to its tokens.
+    core->tokens.get(audience, core->deadline(timeout),
+                     [core, done](Result<std::string> token) { done(std::move(token)); });
+  });
+  return pending;
 }
 
 ClientStatistics Client::statistics() const {

@@ -3,7 +3,6 @@
 
 #include <fmt/core.h>
 
-#include "client/core/broker_address.h"
 #include "protocol/native/values.h"
 
 namespace sluice {
@@ -17,13 +16,15 @@ constexpr Nanos kLayoutAgain = std::chrono::milliseconds(100);
 constexpr Nanos kAskAgain = std::chrono::milliseconds(50);
 }  // namespace
 
-Cluster::Cluster(Runtime& runtime, const ClientOptions& options) : runtime_(runtime), options_(options) {
-  for (const std::string& text : options.brokers) {
-    auto address = parse_broker_address(text);
-    if (!address) continue;  // Client::connect has looked at them
+Cluster::Cluster(Runtime& runtime, const ClientOptions& options, const BrokerEntries& brokers)
+    : runtime_(runtime), options_(options) {
+  const auto line = std::ranges::find_if(brokers, &BrokerEntry::has_line);
+  for (const auto& entry : brokers) {
     auto link = std::make_unique<Link>();
-    link->host = address->host.empty() ? "127.0.0.1" : address->host;
-    link->port = address->port;
+    link->host = entry->address().host;
+    link->port = entry->address().port;
+    link->follows_entry = entry->has_line();
+    link->entry = link->follows_entry || line == brokers.end() ? entry : *line;
     links_.push_back(std::move(link));
   }
 }
@@ -32,6 +33,11 @@ Cluster::~Cluster() { close(); }
 void Cluster::log(LogLevel level, const std::string& line) {
   if (options_.log) return options_.log(level, line);
   standard_error_.write(level, line, runtime_.clock().steady());
+}
+
+std::string Cluster::principal() const {
+  const std::lock_guard lock(principal_mutex_);
+  return principal_;
 }
 
 void Cluster::close() {
@@ -54,7 +60,7 @@ void Cluster::close() {
 Cluster::Link* Cluster::link_of(NodeId node) {
   Link* fallback = nullptr;
   for (auto& link : links_) {
-    if (node.value != 0 && link->node != node) continue;
+    if (node.value != 0 && link->node != node && !link->is_socket()) continue;
     if (link->connection && link->connection->ready()) return link.get();
     if (!fallback) fallback = link.get();
   }
@@ -93,7 +99,14 @@ void Cluster::welcomed(Connection& connection) {
       link->node = connection.node();
       link->pause = Nanos(0);
       link->failed = false;
+      link->refusal.reset();
+      last_entry_ = link->entry;
     }
+  {
+    const std::lock_guard lock(principal_mutex_);
+    const std::string& told = connection.welcome().principal();
+    principal_ = told.empty() ? kAnonymousPrincipal : std::string_view(told);
+  }
   log(LogLevel::info, fmt::format("connected to node {} at {}", connection.node().value, connection.peer()));
   take_nodes(connection.welcome().nodes());
   watching_ = nullptr;
@@ -110,6 +123,8 @@ void Cluster::welcomed(Connection& connection) {
 bool Cluster::services_may_return() const { return !closed_ && runtime_.clock().steady() < back_until_; }
 
 void Cluster::take_nodes(const proto::Repeated<native::pb::Node>& nodes) {
+  // The socket makes its client an administrator. No address would do that.
+  if (!last_entry_ || last_entry_->form() == native::BrokerForm::socket) return;
   for (const auto& node : nodes) {
     bool known = false;
     for (auto& link : links_) known |= link->node.value == node.id();
@@ -118,6 +133,7 @@ void Cluster::take_nodes(const proto::Repeated<native::pb::Node>& nodes) {
     link->host = node.host();
     link->port = static_cast<int>(node.port());
     link->node = NodeId(node.id());
+    link->entry = last_entry_;
     links_.push_back(std::move(link));
   }
 }
@@ -137,6 +153,8 @@ void Cluster::serve_waiters() {
 }
 
 void Cluster::lost(Connection& connection, Error why) {
+  const bool refused = why.code == ErrorCode::unauthenticated && !why.retriable;
+  if (refused && greeted(connection, &why)) return;
   if (why.code != ErrorCode::unsupported_version) why = make_error(ErrorCode::not_connected, why.message, true);
   if (greeted(connection, &why)) return;
   ++statistics_.disconnects;

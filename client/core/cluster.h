@@ -7,8 +7,10 @@
 #pragma once
 
 #include <map>
+#include <mutex>
 #include <set>
 
+#include "client/core/broker_entry.h"
 #include "client/core/connection.h"
 #include "client/core/standard_error_log.h"
 
@@ -45,10 +47,11 @@ struct ClusterObserver {
 
 class Cluster final : public Connection::Owner {
  public:
-  Cluster(Runtime& runtime, const ClientOptions& options);
+  Cluster(Runtime& runtime, const ClientOptions& options, const BrokerEntries& brokers);
   ~Cluster() override;
 
-  /// A connection to that node, or to any with id 0. Errors: not_connected with what went wrong last, closed.
+  /// A connection to that node, or to any with id 0. Errors: not_connected with what went wrong last, closed,
+  /// unauthenticated (only before the first connection).
   void connect(NodeId node, SteadyTime deadline, Connected done);
   /// The same without waiting; null where there is none now, and then one is on its way.
   ConnectionPtr connection(NodeId node);
@@ -79,6 +82,9 @@ class Cluster final : public Connection::Owner {
   /// are on their way back to the node.
   bool services_may_return() const;
 
+  /// Of the last connection; empty before the first. Any thread may call this.
+  std::string principal() const;
+
   void observe(ClusterObserver* observer) { observers_.push_back(observer); }
   void forget(ClusterObserver* observer) { std::erase(observers_, observer); }
   void close();
@@ -102,12 +108,17 @@ class Cluster final : public Connection::Owner {
   struct Link {
     std::string host;
     int port = 0;
-    NodeId node;                       ///< 0 until it was welcomed
-    ConnectionPtr connection;          ///< that welcomed us
-    std::shared_ptr<Attempt> attempt;  ///< to get one
-    bool failed = false;               ///< its last attempt
+    std::shared_ptr<BrokerEntry> entry;  ///< has the login and the trust for this broker
+    bool follows_entry = false;          ///< the address is the entry's, too
+    std::optional<Error> refusal;        ///< of the last attempt, if it was about the login or the certificate
+    NodeId node;                         ///< 0 until it was welcomed
+    ConnectionPtr connection;            ///< that welcomed us
+    std::shared_ptr<Attempt> attempt;    ///< to get one
+    bool failed = false;                 ///< its last attempt
     Nanos pause{0};
     Clock::TimerId timer = 0;  ///< of the next attempt
+    bool is_socket() const { return entry->form() == native::BrokerForm::socket; }
+    std::string name() const;
   };
   Link* link_of(NodeId node);
   // cluster_dialling.cc
@@ -116,10 +127,14 @@ class Cluster final : public Connection::Owner {
   void dial_next_broker();
   void dial_next_address(Link& link);
   static Error says_nothing(const Link& link);
+  void refresh_entry(Link& link);
+  void reached(Link& link, std::unique_ptr<broker::Stream> stream);
   void greet(Link& link, std::unique_ptr<broker::Stream> stream);
   void address_failed(Link& link, Error why);
+  void attempt_refused(Link& link, const std::string& why);
   void attempt_failed(Link& link, Error why);
   bool greeted(Connection& connection, const Error* failed);
+  void complain(LogLevel level, const std::string& line);
   void retry_later(Link& link);
   void try_others();
   void serve_waiters();
@@ -135,6 +150,11 @@ class Cluster final : public Connection::Owner {
   ClientStatistics statistics_;
   StandardErrorLog standard_error_;           ///< used if the program chose no log
   std::vector<std::unique_ptr<Link>> links_;  ///< the bootstrap's first
+  std::shared_ptr<BrokerEntry> last_entry_;   ///< of the last connection; nodes that it names get it, too
+  std::set<std::string> complaints_;  ///< about logins and files; they are not logged again before complain_again_
+  SteadyTime complain_again_{0};
+  mutable std::mutex principal_mutex_;
+  std::string principal_;  ///< guarded by principal_mutex_
   std::size_t next_link_ = 0;
   Clock::TimerId next_broker_ = 0;
   std::map<std::uint64_t, Waiter> waiters_;

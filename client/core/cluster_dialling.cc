@@ -3,6 +3,9 @@
 // One step (a tenth of the time that there is) after an attempt began, the next one begins beside it: at the next
 // address of the name, and at the next broker. The first broker to welcome us is taken. A slow address is tried until
 // connect_timeout is over, since it may be the only one that answers.
+//
+// An attempt is refused if the node rejects the login, or the client rejects the certificate. A client that was never
+// connected reports this at once. Any other keeps trying, because its file may get a new secret.
 #include <fmt/core.h>
 
 #include "client/core/cluster.h"
@@ -11,6 +14,8 @@ namespace sluice {
 namespace {
 
 constexpr int kSteps = 10;
+constexpr Nanos kComplainEvery = std::chrono::minutes(1);
+constexpr std::size_t kMostComplaints = 16;
 
 Error not_connected(std::string why) { return make_error(ErrorCode::not_connected, std::move(why), true); }
 
@@ -37,23 +42,30 @@ struct Cluster::Attempt {
   Clock::TimerId timeout = 0, next_step = 0;
 };
 
+std::string Cluster::Link::name() const { return is_socket() ? entry->path() : fmt::format("{}:{}", host, port); }
+
 Nanos Cluster::step() const { return Nanos(std::min(options_.connect_timeout, options_.timeout)) / kSteps; }
 
 void Cluster::dial(Link& link) {
   if (closed_ || link.attempt || link.timer != 0 || (link.connection && !link.connection->closed())) return;
+  refresh_entry(link);
+  if (closed_) return;  // by the log's function
   link.attempt = std::make_shared<Attempt>(runtime_.clock());
   link.attempt->deadline = runtime_.clock().steady() + options_.connect_timeout;
   link.attempt->timeout = runtime_.clock().call_at(link.attempt->deadline, [this, &link] {
     link.attempt->timeout = 0;
     const bool silent = !link.attempt->greeting.empty();
-    attempt_failed(
-        link, silent ? says_nothing(link) : not_connected(fmt::format("{}:{} does not answer", link.host, link.port)));
+    attempt_failed(link, silent ? says_nothing(link) : not_connected(fmt::format("{} does not answer", link.name())));
   });
   if (next_broker_ == 0)
     next_broker_ = runtime_.clock().call_after(step(), [this] {
       next_broker_ = 0;
       dial_next_broker();
     });
+  if (link.is_socket()) {
+    link.attempt->addresses = {link.entry->path()};
+    return dial_next_address(link);
+  }
   runtime_.resolve(
       link.host, [this, weak = std::weak_ptr(link.attempt), &link](base::Result<std::vector<std::string>> addresses) {
         if (weak.expired()) return;
@@ -63,6 +75,15 @@ void Cluster::dial(Link& link) {
         link.attempt->addresses = std::move(*addresses);
         dial_next_address(link);
       });
+}
+
+void Cluster::refresh_entry(Link& link) {
+  if (statistics_.connects + statistics_.connect_failures == 0) return;  // it was read a moment ago
+  if (const Result<void> read = link.entry->refresh(); !read)
+    complain(LogLevel::warn, read.error().message + "; the client uses what it has read before");
+  if (!link.follows_entry) return;
+  link.host = link.entry->address().host;
+  link.port = link.entry->address().port;
 }
 
 /// A broker that is slow does not keep the client from the others.
@@ -84,44 +105,86 @@ void Cluster::dial_next_address(Link& link) {
       link.attempt->next_step = 0;
       dial_next_address(link);
     });
-  auto give_up = runtime_.dial(
-      address, link.port,
-      [this, weak = std::weak_ptr(link.attempt), &link](base::Result<std::unique_ptr<broker::Stream>> stream) {
-        if (weak.expired()) return;
-        if (!stream) return address_failed(link, not_connected(stream.error().message));
-        greet(link, std::move(*stream));
-      });
+  Dialled done = [this, weak = std::weak_ptr(link.attempt),
+                  &link](base::Result<std::unique_ptr<broker::Stream>> stream) {
+    if (weak.expired()) return;
+    if (stream) return reached(link, std::move(*stream));
+    if (link.is_socket() && stream.error().code == Errc::config) return attempt_refused(link, stream.error().message);
+    address_failed(link, not_connected(stream.error().message));
+  };
+  auto give_up = link.is_socket() ? runtime_.dial_socket(address, std::move(done))
+                                  : runtime_.dial(address, link.port, std::move(done));
   attempt.connecting.push_back(std::move(give_up));
 }
 
 Error Cluster::says_nothing(const Link& link) {
-  return not_connected(fmt::format(
-      "{}:{} accepts connections and does not answer: is it the native address of a broker?", link.host, link.port));
+  return not_connected(
+      fmt::format("{} accepts connections and does not answer: is it the native address of a broker?", link.name()));
+}
+
+void Cluster::reached(Link& link, std::unique_ptr<broker::Stream> stream) {
+  if (!link.refusal) last_error_ = says_nothing(link);  // for who gives up before there is an answer
+  if (!link.entry->tls()) return greet(link, std::move(stream));
+  Dialled done = [this, weak = std::weak_ptr(link.attempt),
+                  &link](base::Result<std::unique_ptr<broker::Stream>> secure) {
+    if (weak.expired()) return;
+    if (secure) return greet(link, std::move(*secure));
+    const base::Error& why = secure.error();
+    if (why.code == Errc::config || why.code == Errc::unsupported) return attempt_refused(link, why.message);
+    address_failed(link, not_connected(why.message));
+  };
+  link.attempt->connecting.push_back(
+      runtime_.secure(*link.entry->tls(), std::move(stream), link.host, std::move(done)));
 }
 
 void Cluster::greet(Link& link, std::unique_ptr<broker::Stream> stream) {
-  last_error_ = says_nothing(link);  // for who gives up before there is an answer
+  const native::ConnectionLine& line = link.entry->line();
+  const bool may_be_plain = stream->local() && line.tls == native::ConnectionLine::Tls::off;
+  if (!line.secret.empty() && !stream->encrypted() && !may_be_plain)
+    return attempt_refused(link,
+                           "the client sends no secret to another machine in plaintext; the connection line needs "
+                           "?ca=sha256:HASH, ?ca=file:PATH or ?tls=on");
   try {
     auto connection = std::make_shared<Connection>(runtime_, *this, std::move(stream), statistics_);
     link.attempt->greeting.push_back(connection);
-    connection->start(options_.name, link.attempt->deadline);
+    connection->start(options_.name, line, link.attempt->deadline);
   } catch (const std::bad_alloc&) {
-    attempt_failed(link,
-                   not_connected(fmt::format("there is no memory for a connection to {}:{}", link.host, link.port)));
+    attempt_failed(link, not_connected(fmt::format("there is no memory for a connection to {}", link.name())));
   }
 }
 
 void Cluster::address_failed(Link& link, Error why) {
+  if (why.code == ErrorCode::unauthenticated) return attempt_refused(link, why.message);
   // A name is told beside the address that was tried.
-  const std::string asked = fmt::format("{}:{}", link.host, link.port);
+  const std::string asked = link.name();
   if (why.message.find(asked) == std::string::npos) why.message = asked + ": " + why.message;
   if (++link.attempt->failed == link.attempt->addresses.size()) return attempt_failed(link, std::move(why));
   last_error_ = std::move(why);
   dial_next_address(link);
 }
 
+void Cluster::attempt_refused(Link& link, const std::string& why) {
+  const std::string name = link.name();
+  const Error error =
+      make_error(ErrorCode::unauthenticated, why.find(name) == std::string::npos ? name + ": " + why : why);
+  const bool awaited = statistics_.connects == 0 && !waiters_.empty();
+  attempt_failed(link, error);
+  if (!awaited) complain(LogLevel::error, error.message + "; the client keeps trying");
+}
+
+/// Logs a line about a problem that each attempt meets again.
+void Cluster::complain(LogLevel level, const std::string& line) {
+  const SteadyTime now = runtime_.clock().steady();
+  if (now >= complain_again_) {
+    complain_again_ = now + kComplainEvery;
+    complaints_.clear();
+  }
+  if (complaints_.size() < kMostComplaints && complaints_.insert(line).second) log(level, line);
+}
+
 void Cluster::attempt_failed(Link& link, Error why) {
   const auto over = std::exchange(link.attempt, nullptr);
+  link.refusal = why.code == ErrorCode::unauthenticated ? std::optional(why) : std::nullopt;
   last_error_ = std::move(why);
   ++statistics_.connect_failures;
   retry_later(link);
@@ -175,7 +238,12 @@ void Cluster::try_others() {
   }
   for (auto& link : links_)
     if (!link->failed) dial(*link);
-  if (!all_failed || options_.wait_for_broker || statistics_.connects != 0) return;
+  if (!all_failed || statistics_.connects != 0) return;
+  const auto refused = std::ranges::find_if(links_, [](const auto& link) { return link->refusal.has_value(); });
+  if (refused != links_.end())
+    last_error_ = *(*refused)->refusal;
+  else if (options_.wait_for_broker)
+    return;
   auto waiters = std::exchange(waiters_, {});
   for (auto& [id, waiter] : waiters) {
     runtime_.clock().cancel(waiter.timer);

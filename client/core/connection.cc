@@ -35,7 +35,7 @@ Connection::~Connection() {
   if (!closed_) --statistics_.connections;
 }
 
-void Connection::start(const std::string& name, SteadyTime deadline) {
+void Connection::start(const std::string& name, const native::ConnectionLine& line, SteadyTime deadline) {
   read();
   native::pb::Hello hello;
   hello.set_min_version(native::kProtocolVersion);
@@ -47,6 +47,8 @@ void Connection::start(const std::string& name, SteadyTime deadline) {
     text.resize(end);
   }
   hello.set_client_name(text);
+  hello.set_user(line.user);
+  hello.set_credential(line.secret);
   hello.set_client_software(fmt::format("libsluice/{}", kVersion));
   ask(FrameKind::hello, hello, {}, deadline, [this](Result<Frame> frame) {
     if (closed_) return;
@@ -246,6 +248,8 @@ void Connection::take(Frame frame) {
     native::pb::Error told;
     Error error = make_error(ErrorCode::malformed, "an ERROR that is none");
     if (parse_header(frame, told)) error = to_public(told);
+    // The login has ended. The next connection may have a new one.
+    if (going_away_ && error.code == ErrorCode::unauthenticated) error.retriable = true;
     if (frame.id == 0) return give_up(std::move(error));
     if (calls_.contains(frame.id)) return finish(frame.id, std::move(error));
   }

@@ -14,12 +14,16 @@
 
 #include "client/core/errors.h"
 #include "client/core/runtime.h"
+#include "protocol/native/connection_line.h"
 #include "protocol/native/frame.h"
 #include "protocol/native/headers.h"
 
 namespace sluice {
 
 using Answer = UniqueFunction<void(Result<native::Frame>)>;
+
+/// The principal of a client without a login. It is empty in frames.
+inline constexpr std::string_view kAnonymousPrincipal = "User:ANONYMOUS";
 
 class Connection : public std::enable_shared_from_this<Connection> {
  public:
@@ -35,8 +39,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
 
   Connection(Runtime& runtime, Owner& owner, std::unique_ptr<broker::Stream> stream, ClientStatistics& statistics);
   ~Connection();
-  /// Says HELLO and begins to read.
-  void start(const std::string& name, SteadyTime deadline);
+  /// Says HELLO with the line's login, and begins to read.
+  void start(const std::string& name, const native::ConnectionLine& line, SteadyTime deadline);
   /// The owner closes it: questions fail, listeners are forgotten, the owner is not told.
   void close(const Error& why);
 

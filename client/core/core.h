@@ -8,6 +8,7 @@
 #include <mutex>
 
 #include "client/core/cluster.h"
+#include "client/core/tokens.h"
 
 namespace sluice {
 
@@ -36,8 +37,8 @@ struct RequestsTaken {
 class TableRead;
 
 struct Core : std::enable_shared_from_this<Core> {
-  Core(ClientOptions chosen, std::shared_ptr<Runtime> on)
-      : options(std::move(chosen)), runtime(std::move(on)), cluster(*runtime, options) {}
+  Core(ClientOptions chosen, const BrokerEntries& brokers, std::shared_ptr<Runtime> on)
+      : options(std::move(chosen)), runtime(std::move(on)), cluster(*runtime, options, brokers) {}
 
   /// How long a call may take; 0: as long as the client's calls do.
   std::chrono::milliseconds limit(std::chrono::milliseconds timeout) const {
@@ -65,6 +66,7 @@ struct Core : std::enable_shared_from_this<Core> {
   const ClientOptions options;
   const std::shared_ptr<Runtime> runtime;
   Cluster cluster;                                ///< the loop's thread
+  Tokens tokens{*runtime, cluster};               ///< likewise
   RequestsTaken requests;                         ///< likewise
   std::vector<std::shared_ptr<TableRead>> reads;  ///< likewise
   std::weak_ptr<Handles> handles;                 ///< set before there are handles
@@ -108,7 +110,7 @@ std::shared_ptr<T> handle_of(const Core& core, std::shared_ptr<T> impl) {
           }};
 }
 
-/// A client on a given runtime: how Client::connect and the simulator make one.
+/// A client on a given runtime, as the simulator makes one. The brokers must be valid.
 std::shared_ptr<Core> make_core(ClientOptions options, std::shared_ptr<Runtime> runtime);
 Client make_client(std::shared_ptr<Core> core);
 

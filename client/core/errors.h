@@ -18,11 +18,12 @@ inline Error make_error(ErrorCode code, std::string message, bool retriable = fa
   return Error{code, std::move(message), retriable, 0};
 }
 
-/// The error for a node that lacks the bit of the configuration or of discovery in its features.
+/// The error for a node that lacks the bit of the configuration, of discovery or of access in its features.
 inline Error too_old_for(std::uint64_t feature) {
-  return make_error(ErrorCode::unsupported, std::string("this broker is too old to keep ") +
-                                                (feature == native::kFeatureConfig ? "configuration" : "instances") +
-                                                "; upgrade the broker");
+  const std::string what = feature == native::kFeatureConfig ? "configuration"
+                           : feature == native::kFeatureAuth ? "users"
+                                                             : "instances";
+  return make_error(ErrorCode::unsupported, "this broker is too old to keep " + what + "; upgrade the broker");
 }
 
 /// The error of every call in the child of a fork().

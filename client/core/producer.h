@@ -203,6 +203,7 @@ struct Producer::Impl final : ClusterObserver, std::enable_shared_from_this<Prod
 
   std::vector<Partition*> busy_;  ///< those with something waiting or in flight, of whom the loop knows
   std::optional<OutgoingBatch::Identity> identity_;
+  std::optional<Error> identity_refusal_;  ///< while the batches that waited for an identity fail with it
   bool asking_identity_ = false, pumping_ = false;
   Clock::TimerId timer_ = 0;
   SteadyTime timer_at_{0};

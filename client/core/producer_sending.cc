@@ -93,6 +93,11 @@ void Producer::Impl::ask_identity() {
                        if (answer && parse_header(*answer, told)) {
                          self->identity_ = OutgoingBatch::Identity{ProducerId(told.producer_id()),
                                                                    static_cast<std::int16_t>(told.producer_epoch()), 0};
+                       } else if (!answer && answer.error().code == ErrorCode::unauthorized) {
+                         // The user may write to no topic. Later messages ask again.
+                         self->identity_refusal_ = answer.error();
+                         self->pump();
+                         self->identity_refusal_.reset();
                        } else if (!answer && !answer.error().retriable) {
                          self->identity_.reset();  // another id altogether
                        }
@@ -156,6 +161,7 @@ void Producer::Impl::look_at(Partition& partition, std::map<std::int32_t, Parcel
   const bool there = layout && index < layout->partitions.size();
   std::optional<Error> gone = there ? std::nullopt : partition.topic->gone;
   if (layout && !there) gone = no_partition(partition.topic->name, layout->partitions.size(), partition.index);
+  if (!gone) gone = identity_refusal_;
   expire(partition, now, gone);
   if (abandoned_ || gone || !has_batches(partition)) return;
   if (!layout) core_->cluster.topic(partition.topic->name, options_.create_topics);
@@ -373,6 +379,13 @@ void Producer::Impl::refused(Partition& partition, OutgoingBatch& batch, const E
   const bool missing = error.code == ErrorCode::unknown_topic || error.code == ErrorCode::unknown_topic_id;
   if (error.code == ErrorCode::not_leader || missing) core_->cluster.refresh_layout();
   if (error.retriable || missing) return retry_later(partition);
+  if (error.code == ErrorCode::unauthorized) {
+    // A new identity for each denied batch would use up the node's producers. The first batch that is allowed again
+    // gets out_of_order_sequence, and asks for one.
+    const Error in_doubt =
+        make_error(ErrorCode::outcome_unknown, "an earlier attempt got no answer, and " + error.message);
+    return resolve(partition, *itself, nullptr, batch.ambiguous ? &in_doubt : &error);
+  }
   // The error is final. The batch did not use its sequences, so the batches behind it need new ones.
   partition.must_renew = true;
   resolve(partition, *itself, nullptr, &error);

@@ -102,6 +102,7 @@ struct Invocation::Impl {
   SharedBytes body;
   std::vector<OwnedHeader> headers;
   std::chrono::milliseconds left{0};
+  std::string caller;  ///< empty: kAnonymousPrincipal
   std::atomic<bool> answered{false};
 
   void answer(pb::Reply reply, std::string_view with) {
@@ -145,6 +146,9 @@ Invocation::~Invocation() {
 std::string_view Invocation::body() const { return impl_ ? as_text(impl_->body) : std::string_view(); }
 std::span<const OwnedHeader> Invocation::headers() const {
   return impl_ ? std::span<const OwnedHeader>(impl_->headers) : std::span<const OwnedHeader>();
+}
+std::string_view Invocation::caller() const {
+  return !impl_ ? std::string_view() : impl_->caller.empty() ? kAnonymousPrincipal : std::string_view(impl_->caller);
 }
 std::chrono::milliseconds Invocation::time_left() const { return impl_ ? impl_->left : std::chrono::milliseconds(0); }
 void Invocation::reply(std::string_view body, std::vector<OwnedHeader> headers) const {
@@ -240,10 +244,14 @@ void Responder::Impl::take(const Frame& frame) {
     const Error error = to_public(told);
     connection_->unlisten(id_);
     if (!error.retriable) {
-      core->cluster.log(LogLevel::error,
-                        fmt::format("'{}' is not served any more: {}", options.subject, error.message));
+      const auto on_end = starting_ || closed_ ? nullptr : options.on_end;
+      if (!on_end && !starting_)
+        core->cluster.log(LogLevel::error,
+                          fmt::format("'{}' is not served any more: {}", options.subject, error.message));
       if (starting_) return started(error);
-      return abandon();
+      abandon();
+      if (on_end) on_end(error);
+      return;
     }
     core->runtime->clock().call_after(kOfferAgain, [self = shared_from_this()] {
       if (!self->closing_.empty()) return self->closed();
@@ -262,6 +270,7 @@ void Responder::Impl::take(const Frame& frame) {
   impl->token = invoke.token();
   impl->body = frame.share(frame.payload);
   impl->headers = to_headers(invoke.headers());
+  impl->caller = invoke.caller();
   impl->left = std::chrono::milliseconds(invoke.timeout_ms());
   ++core->requests.count;
   core->requests.until = std::max(core->requests.until, core->runtime->clock().steady() + Nanos(impl->left));

@@ -19,11 +19,12 @@ namespace {
 constexpr Nanos kCacheEvery = std::chrono::seconds(1);
 constexpr std::size_t kCrcBytes = 4, kMostCacheBytes = 512U << 20;
 
-/// Programs for staging and for production may share a directory.
+/// Programs for staging and for production may share a directory. A rotated secret keeps the same files.
 std::string cache_prefix(const ClientOptions& options) {
   std::uint32_t crc = 0;
-  for (const std::string& broker : std::set(options.brokers.begin(), options.brokers.end()))
-    crc = crc32c(as_bytes(broker), crc);
+  std::set<std::string> brokers;
+  for (const std::string& broker : options.brokers) brokers.insert(native::without_secrets(broker));
+  for (const std::string& broker : brokers) crc = crc32c(as_bytes(broker), crc);
   return fmt::format("{:08x}-", crc);
 }
 

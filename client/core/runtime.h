@@ -15,6 +15,12 @@
 
 namespace sluice {
 
+namespace broker {
+class TlsClient;
+}
+
+using Dialled = UniqueFunction<void(base::Result<std::unique_ptr<broker::Stream>>)>;
+
 /// For as long as it lives this thread calls back for `loop`, so that waiting for what that has to do would never end.
 /// nullptr: it waits for another loop in between, and may. A program may have several clients, and call one in a
 /// callback of another.
@@ -66,6 +72,17 @@ class Runtime {
   /// Connects to an address; `done` once, on the loop's thread. Calling what this returns, if anything, gives it up.
   virtual UniqueFunction<void()> dial(const std::string& address, int port,
                                       UniqueFunction<void(base::Result<std::unique_ptr<broker::Stream>>)> done) = 0;
+  /// The same for an admin socket, or the one in a data directory. Errors: those of broker::connect_unix().
+  virtual UniqueFunction<void()> dial_socket(const std::string& path, Dialled done) {
+    defer([path, done = std::move(done)]() mutable { done(fail(Errc::not_found, "there is no socket " + path)); });
+    return {};
+  }
+  /// Begins TLS over a stream, as broker::TlsClient::connect() does.
+  virtual UniqueFunction<void()> secure(const broker::TlsClient&, std::unique_ptr<broker::Stream>,
+                                        const std::string& /*host*/, Dialled done) {
+    defer([done = std::move(done)]() mutable { done(fail(Errc::unsupported, "this runtime has no TLS")); });
+    return {};
+  }
   /// From every thread, once no handle of the client is left: runs what was posted and ends. Waits for that, unless
   /// this thread is the loop's.
   virtual void end() {}

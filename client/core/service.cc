@@ -50,7 +50,8 @@ struct Service::Impl : std::enable_shared_from_this<Service::Impl> {
   std::optional<Error> ended;
 
   mutable std::mutex mutex;
-  Balancer balancer{0};  ///< guarded by mutex
+  Balancer balancer{0};         ///< guarded by mutex
+  std::optional<Error> denied;  ///< likewise; the user may not call the service
 };
 
 void Service::Impl::start() {
@@ -136,6 +137,10 @@ void Service::Impl::end(const Error& why) {
   if (ended) return;
   ended = why;
   closed = why.code == ErrorCode::closed;
+  if (why.code == ErrorCode::unauthorized) {
+    const std::lock_guard lock(mutex);
+    denied = why;
+  }
   stale = true;
   if (const auto reading = read.lock()) reading->end();
   if (has_list && why.code != ErrorCode::closed)
@@ -182,6 +187,7 @@ Result<Choice> Service::pick(const PickOptions& options) const {
   const SteadyTime now = impl_->core->runtime->any_steady();
   Choice choice;
   const std::lock_guard lock(impl_->mutex);
+  if (impl_->denied) return *impl_->denied;
   Balancer::MemberPtr member = impl_->balancer.choose(options, now);
   if (!member)
     return make_error(

@@ -213,20 +213,22 @@ void Subscriber::Impl::take(std::uint32_t session, const Frame& frame) {
     case FrameKind::unsubscribed: return closed();
     case FrameKind::error: {
       pb::Error told;
-      if (parse_header(frame, told)) refused(to_public(told));
+      if (parse_header(frame, told)) refused(to_public(told), told.topic());
       return;
     }
     default: return;
   }
 }
 
-void Subscriber::Impl::refused(const Error& error) {
+void Subscriber::Impl::refused(const Error& error, const std::string& denied_topic) {
   give_back(nullptr);
   connection_->unlisten(id_);
   connection_.reset();
   opening_ = false;
   by_handle_.clear();
   for (auto& [name, part] : by_name_) part->handle = 0;
+  if (error.code == ErrorCode::unauthorized && ever_open_ && continue_without(denied_topic, error))
+    return reopen(kLeastPause);
   const bool missing = error.code == ErrorCode::unknown_topic && ever_open_;
   if (!error.retriable && !missing) return end(error);
   if (missing) {
@@ -384,6 +386,7 @@ void Subscriber::Impl::event(const pb::SubscriptionEvent& told) {
               .why = optional_error(reset.why())});
   }
   bool moved = false;
+  std::map<std::string, Error> denied;
   for (const auto& gone : told.gone()) {
     auto node = by_handle_.extract(gone.handle());
     if (node.empty()) continue;
@@ -400,6 +403,12 @@ void Subscriber::Impl::event(const pb::SubscriptionEvent& told) {
     }
     answer_seek(*part, why);
     notice({.kind = SubscriptionNotice::Kind::gone, .partition = part->name, .why = why});
+    if (why.code == ErrorCode::unauthorized) denied[part->name.topic] = why;
+  }
+  for (const auto& [topic, why] : denied) {
+    if (continue_without(topic, why)) continue;
+    end(why);
+    return reopen(Nanos(0));  // only unsubscribes
   }
   if (moved) {
     core->cluster.refresh_layout();

@@ -170,7 +170,8 @@ struct Subscriber::Impl final : ClusterObserver, std::enable_shared_from_this<Su
   void moved(Part& part);
   void begin_again(Part& part, SubscriptionNotice told);
   void begun_again(Part& part, std::int64_t at);
-  void refused(const Error& error);
+  void refused(const Error& error, const std::string& denied_topic);
+  bool continue_without(const std::string& topic, const Error& denial);
   void send_seek(Part& part, Position to);
   void answer_seek(Part& part, Result<std::int64_t> outcome);
   void send_credit();

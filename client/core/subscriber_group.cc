@@ -185,6 +185,7 @@ void Subscriber::Impl::begin_at(std::vector<PartPtr> parts) {
     self->core->cluster.log(LogLevel::warn,
                             fmt::format("group '{}' has no position yet: {}", self->options.group, why.message));
     self->lose_partitions(why);
+    if (why.code == ErrorCode::unauthorized) return self->end(why);
     self->beat_after(kBeatAgain);
   };
   const SteadyTime deadline = core->runtime->clock().steady() + kCommitLimit;

@@ -106,7 +106,7 @@ void TableRead::take(const native::Frame& frame) {
 /// A read that was complete once keeps trying. The node may be at a limit only because all its clients return at once.
 void TableRead::take_error(const Error& error) {
   drop_connection();
-  if (!has_rows_ && !error.retriable) return fail(error);
+  if ((!has_rows_ && !error.retriable) || error.code == ErrorCode::unauthorized) return fail(error);
   core_->cluster.log(LogLevel::warn, fmt::format("the {} can't be read at the moment: {}", what(), error.message));
   events_.interrupted();
   again_ = core_->runtime->clock().call_after(kReadAgain, [this] {

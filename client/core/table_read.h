@@ -39,7 +39,10 @@ class TableRead final : public ClusterObserver, public std::enable_shared_from_t
   void cluster_changed() override;
 
  private:
-  std::string_view what() const { return question_.feature == native::kFeatureConfig ? "settings" : "instances"; }
+  std::string_view what() const {
+    if (question_.feature == native::kFeatureAuth) return "users and rules";
+    return question_.feature == native::kFeatureConfig ? "settings" : "instances";
+  }
   bool start_from_cache();
   void ask();
   void take(const native::Frame& frame);

@@ -6,8 +6,11 @@
 
 #include <algorithm>
 #include <atomic>
+#include <filesystem>
 
 #include "broker/net/tcp.h"
+#include "broker/net/tls.h"
+#include "broker/net/unix_socket.h"
 #include "client/core/library_thread.h"
 #include "client/core/runtime.h"
 #include "client/core/shared_loop.h"
@@ -86,6 +89,16 @@ class ThreadRuntime final : public Runtime {
   UniqueFunction<void()> dial(const std::string& address, int port,
                               UniqueFunction<void(base::Result<std::unique_ptr<broker::Stream>>)> done) override {
     return broker::connect_tcp(loop_->loop(), address, port, std::move(done));
+  }
+  UniqueFunction<void()> dial_socket(const std::string& path, Dialled done) override {
+    std::error_code ignored;
+    const bool directory = std::filesystem::is_directory(path, ignored);
+    const std::string socket = directory ? (std::filesystem::path(path) / "admin.sock").string() : path;
+    return broker::connect_unix(loop_->loop(), socket, std::move(done));
+  }
+  UniqueFunction<void()> secure(const broker::TlsClient& client, std::unique_ptr<broker::Stream> stream,
+                                const std::string& host, Dialled done) override {
+    return client.connect(loop_->loop(), std::move(stream), host, std::move(done));
   }
   void end() override {
     if (ended_.exchange(true) || inherited()) return;

@@ -2,6 +2,7 @@
 // timed_out and closed, besides the errors that they name.
 #pragma once
 
+#include <sluice/auth_types.h>
 #include <sluice/config_types.h>
 #include <sluice/discovery_types.h>
 #include <sluice/pending.h>
@@ -256,6 +257,16 @@ class Admin {
                           std::string comment = {}, Timeout timeout = {}) const;
   /// Returns up to 1,000 connections that answer requests for a service, or for any.
   Pending<std::vector<sluice_discovery::SubjectServer>> servers(std::string service = {}, Timeout timeout = {}) const;
+  /// Returns who this client is, what the broker requires, and what it has denied (sluice/auth.h). It needs no right.
+  /// With `with_certificate`, the broker makes its certificate if it has none yet. The calls for access fail with
+  /// `unsupported` if the node is of an earlier release.
+  Pending<sluice_auth::AuthStatus> auth_status(bool with_certificate = false, Timeout timeout = {}) const;
+  /// Reads the rows of the table `_auth` (docs/access.md), as read_config() reads keys. The row of a secret has an empty
+  /// value, and its expiry time in `flags`. Errors: unauthorized.
+  Pending<sluice_config::ConfigKeys> read_auth(std::vector<std::string> prefixes = {}, Timeout timeout = {}) const;
+  /// Sets and removes rows of `_auth`, as write_config() does with keys. Errors: the same, and unauthorized.
+  Pending<std::uint64_t> write_auth(std::vector<sluice_config::ConfigWrite> writes,
+                                    sluice_config::ConfigWriteOptions options = {}, Timeout timeout = {}) const;
   /// Returns the environment and the HTTP and DNS addresses of the connected node. Errors: as status().
   Pending<PlatformInfo> platform(Timeout timeout = {}) const;
   /// Returns the nodes of the cluster.

@@ -24,12 +24,17 @@ enum class LogLevel : std::uint8_t { debug, info, warn, error };
 
 /// The brokers to connect to, and timeouts.
 struct ClientOptions {
-  std::vector<std::string> brokers = {"127.0.0.1:4150"};  ///< HOST[:PORT]; one broker is enough to find the others
-  std::string name = "libsluice";                         ///< for the broker's logs
-  std::chrono::milliseconds timeout{30'000};              ///< the default of every call
-  std::chrono::milliseconds connect_timeout{5'000};       ///< of one attempt to connect
-  std::chrono::milliseconds reconnect_least{50};          ///< pauses double from this value, with jitter,
-  std::chrono::milliseconds reconnect_most{5'000};        ///< up to this one
+  /// One broker is enough to find the others. Each entry has one of these forms:
+  ///  - HOST[:PORT]. Beside a connection line, it uses the line's login and TLS.
+  ///  - A connection line, as `sluice auth user add` prints it: sluice://USER:SECRET@HOST:PORT?ca=sha256:HASH.
+  ///  - file:PATH, for a file that contains such a line. It is read again at each connect.
+  ///  - The path of a broker's admin socket or data directory, as the only entry.
+  std::vector<std::string> brokers = {"127.0.0.1:4150"};
+  std::string name = "libsluice";                    ///< for the broker's logs
+  std::chrono::milliseconds timeout{30'000};         ///< the default of every call
+  std::chrono::milliseconds connect_timeout{5'000};  ///< of one attempt to connect
+  std::chrono::milliseconds reconnect_least{50};     ///< pauses double from this value, with jitter,
+  std::chrono::milliseconds reconnect_most{5'000};   ///< up to this one
   std::chrono::microseconds spin{0};  ///< how long to look for work before sleeping: more CPU, less latency
   /// If it is false, connect() fails after one attempt with each broker, instead of trying until `timeout`.
   bool wait_for_broker = true;
@@ -64,7 +69,8 @@ class Client {
   Client() = default;
   /// Connects to the cluster. The call completes when a node has accepted the client. It tries all addresses of a
   /// name, and a slow broker does not delay the next one. Errors: not_connected (within `timeout`),
-  /// invalid_argument, unsupported_version, limit_reached (the process has no descriptor, thread or memory left).
+  /// invalid_argument, unsupported_version, limit_reached (the process has no descriptor, thread or memory left),
+  /// unauthenticated (at once: the broker refuses the login, or the client refuses the broker's certificate).
   static Pending<Client> connect(ClientOptions options) { return connect_with(std::move(options), {}); }
 
   /// Returns the interface for topics, offsets and nodes.
@@ -95,6 +101,14 @@ class Client {
   /// Follows the instances of a service from now on. Make one Service for each service and keep it. An empty name
   /// follows all services, and can't pick().
   sluice_discovery::Service service(std::string name) const;
+
+  /// Returns who the broker takes this client for, such as `User:billing` or `User:ANONYMOUS`. It is empty until the
+  /// client has reached a broker.
+  std::string principal() const;
+  /// Returns a token that proves this client's identity to the service `audience`, for calls that bypass the broker.
+  /// An empty audience means the cluster itself. Call this for each use: the library keeps a token until 80 % of its
+  /// lifetime are over. Errors: unauthenticated (the client is no user), unauthorized (it may not call the service).
+  Pending<std::string> token(std::string audience = {}, std::chrono::milliseconds timeout = {}) const;
 
   /// Returns the client's counters. It asks the library's thread, and therefore waits for a callback that is running.
   ClientStatistics statistics() const;

@@ -44,6 +44,9 @@ class Invocation {
   std::string_view body() const;
   /// The caller's headers. They live as long as the body.
   std::span<const OwnedHeader> headers() const;
+  /// The caller's principal, such as `User:shop` or `User:ANONYMOUS`. The broker sets it, so a caller can't forge it.
+  /// It lives as long as the body.
+  std::string_view caller() const;
   /// The rest of the caller's timeout when the request arrived.
   std::chrono::milliseconds time_left() const;
   /// Sends the answer. Only the first call of reply() or fail() counts.
@@ -63,6 +66,9 @@ class Invocation {
 struct ServeOptions {
   std::string subject = {};
   std::uint32_t max_in_flight = 64;  ///< further ones go to other services, or fail with responders_busy
+  /// Called on the library's thread if the broker ends the service for good, for example because the user has lost the
+  /// right to serve. Without a function, the library logs an error.
+  std::function<void(const Error&)> on_end = {};
 };
 
 /// Answers a request. It is called on the library's thread.

@@ -1,0 +1,116 @@
+#include "client/core/broker_entry.h"
+
+#include <fcntl.h>
+#include <fmt/core.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstring>
+#include <filesystem>
+
+#include "client/core/broker_address.h"
+#include "client/core/errors.h"
+
+namespace sluice {
+namespace {
+
+constexpr std::size_t kMostLineFileBytes = 64U << 10;
+
+Error wrong_entry(const std::string& why) {
+  return make_error(ErrorCode::invalid_argument, native::without_secrets(why));
+}
+
+/// The program may change its directory before the next connect.
+std::string absolute_path(std::string_view path) {
+  std::error_code error;
+  const std::filesystem::path whole = std::filesystem::absolute(path, error);
+  return error ? std::string(path) : whole.string();
+}
+
+/// Only a regular file is read, because a pipe would block the loop, and has its content only once.
+Result<native::ConnectionLine> read_line_file(const std::string& path) {
+  const auto failed = [&](std::string_view why) { return wrong_entry(fmt::format("the file {}: {}", path, why)); };
+  const int fd = ::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
+  if (fd < 0) return failed(fmt::format("it can't be opened: {}", std::strerror(errno)));
+  struct stat facts{};
+  const bool regular = ::fstat(fd, &facts) == 0 && S_ISREG(facts.st_mode);
+  std::string content(kMostLineFileBytes, '\0');
+  const ssize_t size = regular ? ::read(fd, content.data(), content.size()) : 0;
+  const int reason = errno;
+  ::close(fd);
+  if (!regular) return failed("it is no regular file");
+  if (size < 0) return failed(fmt::format("it can't be read: {}", std::strerror(reason)));
+  content.resize(static_cast<std::size_t>(size));
+  auto line = native::first_connection_line(content);
+  if (!line) return failed(line.error().message);
+  return std::move(*line);
+}
+
+broker::TlsTrust trust_of(const native::ConnectionLine& line) {
+  using Kind = broker::TlsTrust::Kind;
+  using Tls = native::ConnectionLine::Tls;
+  return {line.tls == Tls::pin ? Kind::pin : line.tls == Tls::file ? Kind::file : Kind::system, line.ca};
+}
+
+}  // namespace
+
+Result<std::shared_ptr<BrokerEntry>> BrokerEntry::make(const std::string& text) {
+  auto entry = std::make_shared<BrokerEntry>();
+  entry->form_ = native::form_of_broker(text);
+  Result<void> made;
+  if (entry->form_ == native::BrokerForm::address) {
+    auto address = parse_broker_address(text);
+    if (!address) return wrong_entry(fmt::format("{} (without a port it is {})", address.error().message, kNativePort));
+    entry->address_ = {address->host.empty() ? "127.0.0.1" : address->host, address->port};
+  } else if (entry->form_ == native::BrokerForm::line) {
+    auto line = native::parse_connection_line(text);
+    made = line ? entry->take_line(std::move(*line)) : wrong_entry(line.error().message);
+  } else if (entry->form_ == native::BrokerForm::file) {
+    entry->path_ = absolute_path(std::string_view(text).substr(native::kLineFile.size()));
+    made = entry->refresh();
+  } else {
+    entry->path_ = absolute_path(text);
+  }
+  if (!made) return made.error();
+  return entry;
+}
+
+Result<void> BrokerEntry::refresh() {
+  if (form_ == native::BrokerForm::line) return take_line(line_);
+  if (form_ != native::BrokerForm::file) return {};
+  auto line = read_line_file(path_);
+  return line ? take_line(std::move(*line)) : line.error();
+}
+
+Result<void> BrokerEntry::take_line(native::ConnectionLine line) {
+  using Tls = native::ConnectionLine::Tls;
+  auto address = parse_broker_address(line.address);
+  if (!address) return wrong_entry("the connection line has no valid HOST or HOST:PORT");
+  if (line.tls == Tls::file) line.ca = absolute_path(line.ca);
+  if (line.tls == Tls::off) {
+    tls_.reset();
+  } else if (line.tls != line_.tls || line.ca != line_.ca || line.tls == Tls::file) {
+    auto made = broker::TlsClient::make(trust_of(line));
+    if (!made) return wrong_entry(made.error().message);
+    tls_ = std::move(*made);
+  }
+  address_ = std::move(*address);
+  line_ = std::move(line);
+  return {};
+}
+
+Result<BrokerEntries> read_broker_entries(const std::vector<std::string>& brokers) {
+  if (brokers.empty()) return wrong_entry("no broker is named to connect to");
+  BrokerEntries entries;
+  for (const std::string& text : brokers) {
+    auto entry = BrokerEntry::make(text);
+    if (!entry) return entry.error();
+    if ((*entry)->form() == native::BrokerForm::socket && brokers.size() > 1)
+      return wrong_entry(fmt::format("the socket {} has to be the only broker that is named", text));
+    entries.push_back(std::move(*entry));
+  }
+  return entries;
+}
+
+}  // namespace sluice
