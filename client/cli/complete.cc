@@ -59,6 +59,8 @@ class Offer {
       for (const std::string& group : names_.groups(flags_)) add(group, "consumer group");
     if (kind == Completes::contexts && names_.contexts)
       for (const std::string& context : names_.contexts(flags_)) add(context, "context");
+    if (kind == Completes::users && names_.users)
+      for (const std::string& user : names_.users(flags_)) add(user, "user");
   }
   void flags(const Command& root, const Command& command) {
     const auto add_all = [&](const std::vector<Flag>& flags) {

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <memory>
 
+#include "client/cli/auth_table.h"
 #include "client/cli/complete.h"
 #include "client/cli/contexts.h"
 #include "client/cli/output.h"
@@ -131,6 +132,16 @@ std::vector<std::string> groups_now(const Names::Flags& flags) {
   return names;
 }
 
+std::vector<std::string> users_now(const Names::Flags& flags) {
+  const auto client = broker_now(flags);
+  if (!client) return {};
+  const auto rows = AuthTable(*client, kPatience).read({std::string(broker::auth_key::kUsers)});
+  std::vector<std::string> names;
+  if (rows)
+    for (const auto& [name, user] : rows->users) names.push_back(name);
+  return names;
+}
+
 std::vector<std::string> contexts_now(const Names::Flags&) {
   std::vector<std::string> names;
   if (const auto contexts = read_contexts())
@@ -145,7 +156,7 @@ std::string_view completion_script(std::string_view shell) {
 }
 
 int print_completion(const Command& root, const std::vector<std::string>& words) {
-  const Completion found = complete(root, words, {topics_now, groups_now, contexts_now});
+  const Completion found = complete(root, words, {topics_now, groups_now, contexts_now, users_now});
   Output output;
   if (found.files) output.write(":files\n");
   for (std::size_t at = 0; at < std::min(found.candidates.size(), kMostCandidates); ++at)
@@ -159,7 +170,7 @@ Command completion_verb(Session& session) {
   verb.name = "completion";
   verb.summary = "write the script by which a shell completes verbs, flags and topics";
   verb.details = {
-      "The names of topics and groups are asked from the broker that the words typed so far name, within half a "
+      "The names of topics, groups and users are asked from the broker that the words typed so far name, within half a "
       "second."};
   verb.arguments = {
       {.name = "SHELL", .help = "bash, zsh or fish", .into = shell.get(), .choices = {"bash", "zsh", "fish"}}};

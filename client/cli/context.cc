@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <filesystem>
 #include <memory>
 #include <nlohmann/json.hpp>
 
@@ -10,6 +11,7 @@
 #include "client/cli/errors.h"
 #include "client/cli/output.h"
 #include "client/cli/verbs.h"
+#include "protocol/native/connection_line.h"
 
 namespace sluice::cli {
 namespace {
@@ -18,13 +20,6 @@ struct ContextOptions {
   std::string name, broker, output = "table";
   bool use = false, yes = false;
 };
-
-constexpr std::size_t kMostContexts = 1000;
-
-bool is_name(const std::string& name) {
-  return !name.empty() && name.size() <= 100 &&
-         std::ranges::all_of(name, [](unsigned char c) { return std::isalnum(c) || c == '.' || c == '_' || c == '-'; });
-}
 
 Error no_context(const std::string& name) { return invalid_argument(fmt::format("there is no context '{}'", name)); }
 
@@ -43,18 +38,36 @@ int changed(const Session& session, const Result<void>& outcome, const std::stri
   return kDone;
 }
 
+/// Makes paths absolute, because a context is used in any directory.
+Result<std::string> stored_form(const std::string& named) {
+  std::error_code ignored;
+  const auto whole = [&](std::string_view path) {
+    return std::filesystem::absolute(path, ignored).lexically_normal().string();
+  };
+  const native::BrokerForm form = native::form_of_broker(named);
+  if (form == native::BrokerForm::socket) return whole(named);
+  if (form == native::BrokerForm::file)
+    return std::string(native::kLineFile) + whole(named.substr(native::kLineFile.size()));
+  if (addresses_are_sound(named)) return named;
+  auto line = native::parse_connection_line(named);
+  if (!line)
+    return invalid_argument(named.starts_with(native::kLineScheme) ? line.error().message
+                                                                   : fmt::format("'{}' is no broker's address", named));
+  if (line->tls == native::ConnectionLine::Tls::file) line->ca = whole(line->ca);
+  return native::line_text(*line);
+}
+
 int add(Session& session, const ContextOptions& given) {
-  if (!is_name(given.name))
+  if (holds_secret(given.name) || holds_secret(given.broker)) return refuse_secret_argument(session);
+  if (!is_context_name(given.name))
     return session.misused(fmt::format("'{}' is no name for a context", given.name),
                            "use letters, digits, '.', '_' and '-'");
-  if (!addresses_are_sound(given.broker))
-    return session.misused(fmt::format("'{}' is no broker's address", given.broker),
-                           "write HOST or HOST:PORT, several by commas");
+  const auto broker = stored_form(given.broker);
+  if (!broker)
+    return session.misused(broker.error().message, "write HOST or HOST:PORT, several by commas; or file:PATH");
   bool in_use = false;
   auto outcome = change_contexts([&](Contexts& contexts) -> Result<void> {
-    if (contexts.brokers.size() >= kMostContexts && !contexts.brokers.contains(given.name))
-      return invalid_argument(fmt::format("there are {} contexts, which are the most", kMostContexts));
-    contexts.brokers[given.name] = given.broker;
+    if (auto set = contexts.set(given.name, *broker); !set) return set;
     if (given.use || contexts.current.empty()) contexts.current = given.name;
     in_use = contexts.current == given.name;
     return {};
@@ -90,6 +103,7 @@ int remove(Session& session, const ContextOptions& given) {
 int list(Session& session, const ContextOptions& given) {
   auto contexts = read_contexts();
   if (!contexts) return session.complain("cannot list the contexts", contexts.error());
+  for (auto& [name, broker] : contexts->brokers) broker = native::without_secrets(broker);
   if (given.output == "json") {
     nlohmann::ordered_json all = nlohmann::ordered_json::array();
     for (const auto& [name, broker] : contexts->brokers)
@@ -124,11 +138,12 @@ Command context_verbs(Session& session) {
   family.summary = "name brokers, and choose the one in use";
   family.details = {
       "Contexts are kept in $XDG_CONFIG_HOME/sluice/contexts.json, or below ~/.config. --context NAME takes one for a "
-      "single command; SLUICE_BROKER goes before the one in use."};
+      "single command; SLUICE_BROKER goes before the one in use. `sluice login` adds a context with a secret."};
   auto given = std::make_shared<ContextOptions>();
   Command added = verb_of("add", "note a broker under a name, or another broker under that name", session, add, given);
   added.arguments = {{"NAME", "letters, digits, '.', '_', '-'", &given->name},
-                     {"BROKER", "HOST[:PORT], several by commas", &given->broker}};
+                     {"BROKER", "HOST[:PORT], several by commas; file:PATH; a data directory; a line without a secret",
+                      &given->broker}};
   added.flags = {{"--use", "", "and use it from now on; the first one is used anyway", &given->use}};
   added.examples = {
       {"sluice context add staging broker.staging.example --use", "the broker of every command from now on"}};

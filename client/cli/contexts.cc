@@ -6,6 +6,7 @@
 #include <sys/file.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdlib>
 #include <cstring>
@@ -14,12 +15,15 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
+#include "client/cli/errors.h"
 #include "client/cli/output.h"
 
 namespace sluice::cli {
 namespace {
 
 using nlohmann::json;
+
+constexpr std::size_t kMostContexts = 1000;
 
 Error failed(std::string_view what, const std::string& path, int reason) {
   return {ErrorCode::io_error, fmt::format("cannot {} {}: {}", what, path, std::strerror(reason)), false, 0};
@@ -58,6 +62,18 @@ Result<void> replace(const std::string& path, const std::string& text) {
 }
 
 }  // namespace
+
+Result<void> Contexts::set(const std::string& name, std::string broker) {
+  if (brokers.size() >= kMostContexts && !brokers.contains(name))
+    return invalid_argument(fmt::format("there are {} contexts, which are the most", kMostContexts));
+  brokers[name] = std::move(broker);
+  return {};
+}
+
+bool is_context_name(const std::string& name) {
+  return !name.empty() && name.size() <= 100 &&
+         std::ranges::all_of(name, [](unsigned char c) { return std::isalnum(c) || c == '.' || c == '_' || c == '-'; });
+}
 
 std::string contexts_path() {
   const char* config = std::getenv("XDG_CONFIG_HOME");

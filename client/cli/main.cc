@@ -62,5 +62,6 @@ int main(int argc, char** argv) {
   if (!session.timeout_is_sound())
     return session.misused("--timeout is above 0 and at most a day", "for example --timeout 10");
   if (parsed.help) return session.print(help(root, *parsed.command, parsed.path, session.terminal.colour_out));
-  return parsed.command->run();
+  if (session.options.broker && holds_secret(*session.options.broker)) return refuse_secret_argument(session);
+  return session.exit_status(parsed.command->run());
 }

@@ -82,15 +82,28 @@ ManualPage whole(const Command& root, const std::string& version) {
     text += entry(bold(command.name), command.summary + "; see sluice-" + command.name + "(1)");
   text += ".SH FLAGS OF EVERY VERB\n" + flags_of(root.flags);
   text +=
-      ".SH ENVIRONMENT\n" + entry(bold("SLUICE_BROKER"), "the broker, where neither --broker nor --context names one") +
+      ".SH ENVIRONMENT\n" +
+      entry(bold("SLUICE_BROKER"), "the broker or a connection line, where neither --broker nor --context names one") +
       entry(bold("XDG_CONFIG_HOME"), "where contexts are kept: in sluice/contexts.json below it, or below ~/.config") +
       entry(bold("NO_COLOR"), "set to something: no colour, on terminals either");
   text += ".SH EXIT STATUS\n" +
           entry("0", "all that was asked for is done; also when the reader of standard output went away") +
           entry("1", "it is not, and standard error says why") + entry("2", "the flags or arguments are wrong") +
-          entry("130", "it was interrupted before it was done");
+          entry("77", "the broker refused the login, or its certificate was not accepted") +
+          entry("78", "the user lacks a right") + entry("130", "it was interrupted before it was done");
   text += ".SH EXAMPLES\n" + examples_of(root.examples);
   return {"sluice.1", text};
+}
+
+/// Adds the verbs of a family, and those of the families in it.
+void add_verbs(const Command& family, const std::string& path, std::string& synopsis, std::string& sections) {
+  for (const Command& verb : family.commands) {
+    const std::string whole = path + " " + verb.name;
+    if (verb.run) synopsis += plain(usage(verb, whole)) + "\n.br\n";
+    sections += ".SS " + plain(whole) + "\n" + plain(sentence(verb.summary)) + "\n" + body_of(verb) +
+                examples_of(verb.examples);
+    add_verbs(verb, whole, synopsis, sections);
+  }
 }
 
 ManualPage page(const Command& command, const std::string& version) {
@@ -100,11 +113,9 @@ ManualPage page(const Command& command, const std::string& version) {
     text += plain(usage(command, path)) + "\n.SH DESCRIPTION\n" + body_of(command) + ".SH EXAMPLES\n" +
             examples_of(command.examples);
   } else {
-    for (const Command& verb : command.commands) text += plain(usage(verb, path + " " + verb.name)) + "\n.br\n";
-    text += ".SH DESCRIPTION\n" + paragraphs(command.details);
-    for (const Command& verb : command.commands)
-      text += ".SS " + plain(path + " " + verb.name) + "\n" + plain(sentence(verb.summary)) + "\n" + body_of(verb) +
-              examples_of(verb.examples);
+    std::string synopsis, sections;
+    add_verbs(command, path, synopsis, sections);
+    text += synopsis + ".SH DESCRIPTION\n" + paragraphs(command.details) + sections;
   }
   return {name + ".1",
           text + ".SH SEE ALSO\n" + bold("sluice") + "(1), for the flags of every verb and the exit status\n"};

@@ -6,6 +6,7 @@
 #include <atomic>
 #include <condition_variable>
 #include <deque>
+#include <future>
 #include <memory>
 #include <mutex>
 #include <thread>
@@ -89,7 +90,7 @@ class Desk {
     }
     const auto waited =
         std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::steady_clock::now() - next.since);
-    auto output = run_command(*given_.command, given_.subject, next.invocation.body(),
+    auto output = run_command(*given_.command, given_.subject, next.invocation.caller(), next.invocation.body(),
                               next.invocation.time_left() - waited + kGrace, kMostReply);
     if (output) {
       next.invocation.reply(*output, headers_);
@@ -149,6 +150,10 @@ int reply(Session& session, const ReplyOptions& given) {
           : sluice_discovery::Registration();
   if (!instance) return session.complain(fmt::format("cannot register for '{}'", given.subject), instance.error());
   ServeOptions options{.subject = given.subject, .max_in_flight = static_cast<std::uint32_t>(given.max_in_flight)};
+  const auto ended = std::make_shared<std::promise<Error>>();
+  std::future<Error> why_ended = ended->get_future();
+  options.on_end = [ended](const Error& why) { ended->set_value(why); };
+  const auto has_ended = [&] { return why_ended.wait_for(std::chrono::seconds(0)) == std::future_status::ready; };
   auto serving =
       client->serve(
                 options, [desk](Invocation invocation) { desk->take(std::move(invocation)); }, session.timeout())
@@ -158,7 +163,7 @@ int reply(Session& session, const ReplyOptions& given) {
   session.note(fmt::format("serving '{}' until Ctrl-C", given.subject));
   ConnectionNotes connection(session, *client);
   const auto wanted = static_cast<std::uint64_t>(given.count.value_or(0));
-  while (interrupt.sleep(std::chrono::milliseconds(50)) && (wanted == 0 || desk->answered() < wanted)) {
+  while (interrupt.sleep(std::chrono::milliseconds(50)) && (wanted == 0 || desk->answered() < wanted) && !has_ended()) {
     connection.look(progress);
     progress.update(desk->answered(), desk->bytes());
   }
@@ -171,6 +176,7 @@ int reply(Session& session, const ReplyOptions& given) {
   const std::uint64_t answered = desk->answered(), failed = desk->failed();
   session.note(fmt::format("{} answered{}", count_of(answered, "request"),
                            failed != 0 ? fmt::format(", {} of them with an error", count_text(failed)) : ""));
+  if (has_ended()) return session.complain(fmt::format("cannot serve '{}' any more", given.subject), why_ended.get());
   return kDone;
 }
 
@@ -187,7 +193,9 @@ Command reply_verb(Session& session) {
       "by /bin/sh for each request, with the body as its standard input and SLUICE_SUBJECT in its environment; what it "
       "writes is "
       "the reply. If it ends with another status than 0 the caller gets that as an error; when the caller's time is "
-      "over it is killed."};
+      "over it is killed.",
+      "SLUICE_CALLER tells the command who asks, for example User:shop. A connection line in SLUICE_BROKER reaches the "
+      "command without its login; file:PATH reaches it as it is."};
   verb.arguments = {{"SUBJECT", "what is served: letters, digits, '.', '_', '-'", &given->subject},
                     {"BODY", "the answer to every request", &given->body, false}};
   verb.flags = {

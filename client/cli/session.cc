@@ -1,42 +1,27 @@
 #include "client/cli/session.h"
 
 #include <fmt/core.h>
+#include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <cstdlib>
 #include <cstring>
+#include <thread>
 #include <utility>
 
 #include "client/cli/contexts.h"
 #include "client/cli/errors.h"
 #include "client/cli/output.h"
+#include "protocol/native/connection_line.h"
 
 namespace sluice::cli {
 namespace {
 
 constexpr std::string_view kDefaultBroker = "127.0.0.1";
-constexpr std::string_view kDefaultPort = "4150";
-
-/// Adds the usual port to addresses without one, like `[::1]` and `host`.
-std::string with_port(std::string address) {
-  const bool bracketed = address.starts_with('[');
-  const std::size_t colon = address.rfind(':');
-  const bool has_port = bracketed ? address.find("]:") != std::string::npos : colon != std::string::npos;
-  if (!bracketed && std::ranges::count(address, ':') > 1) address = "[" + address + "]";
-  if (bracketed ? has_port : (has_port && !address.starts_with('['))) return address;
-  return address + ":" + std::string(kDefaultPort);
-}
-
-BrokerChoice choice(std::string_view addresses, std::string source) {
-  BrokerChoice chosen{{}, {}, std::move(source)};
-  while (!addresses.empty()) {
-    const std::size_t comma = std::min(addresses.find(','), addresses.size());
-    if (comma != 0) chosen.addresses.push_back(with_port(std::string(addresses.substr(0, comma))));
-    addresses.remove_prefix(std::min(comma + 1, addresses.size()));
-  }
-  for (const std::string& address : chosen.addresses) chosen.text += (chosen.text.empty() ? "" : ",") + address;
-  return chosen;
-}
+constexpr char kPackagedData[] = "/var/lib/sluice", kPackagedSettings[] = "/etc/sluice/sluiced.toml";
+/// `systemctl start` returns before the broker is ready.
+constexpr std::chrono::milliseconds kBrokerStart{5'000}, kLookAgain{100};
 
 Result<BrokerChoice> from_context(const std::string& name, std::string source) {
   auto contexts = read_contexts();
@@ -46,7 +31,7 @@ Result<BrokerChoice> from_context(const std::string& name, std::string source) {
     return Error{ErrorCode::invalid_argument,
                  fmt::format("there is no context '{}'; `sluice context list` shows those that there are", name), false,
                  0};
-  return choice(found->second, std::move(source));
+  return broker_choice(found->second, std::move(source));
 }
 
 /// Replaces the library's advice, which is for programs, by advice for people.
@@ -65,26 +50,23 @@ std::string advice_for(const Error& error) {
       return "they may or may not be there: look with `sluice consume`, or send them again if twice is harmless";
     case ErrorCode::no_responders:
       return "start one: `sluice reply SUBJECT --echo`, or look for a typing error in the subject";
+    case ErrorCode::unauthenticated:
+      return "give `sluice login` a valid connection line; on the broker's machine, `sudo sluice auth user add NAME "
+             "--admin | sluice login` makes one";
+    case ErrorCode::unauthorized:
+      return "ask an administrator for the right; `sluice auth status` shows who you are, and what was denied";
     case ErrorCode::invalid_setting: return "`sluice topic describe NAME --settings` lists the settings of a topic";
     default: return std::string(error.advice());
   }
 }
 
-bool is_sound(const std::string& address) {
-  const std::size_t colon = address.rfind(':');
-  const std::string_view port = std::string_view(address).substr(colon + 1);
-  const bool digits =
-      !port.empty() && port.size() <= 5 && std::ranges::all_of(port, [](char c) { return c >= '0' && c <= '9'; });
-  const auto may_be_there = [](char c) { return c > ' ' && c <= '~' && c != '/' && c != '@'; };
-  return colon != 0 && digits && std::stoi(std::string(port)) <= 65535 && std::ranges::all_of(address, may_be_there);
+/// Whether the packaged broker's socket can be opened, or may be there in a moment.
+bool admin_socket_may_come() {
+  if (::access(kPackagedData, X_OK) == 0) return true;
+  return errno == ENOENT && ::geteuid() == 0 && ::access(kPackagedSettings, F_OK) == 0;  // before its first start
 }
 
 }  // namespace
-
-bool addresses_are_sound(std::string_view addresses) {
-  const BrokerChoice chosen = choice(addresses, "");
-  return !chosen.addresses.empty() && std::ranges::all_of(chosen.addresses, is_sound);
-}
 
 bool Session::timeout_is_sound() const { return options.timeout_s > 0 && options.timeout_s <= 86'400; }
 
@@ -96,14 +78,41 @@ Result<BrokerChoice> Session::choose_broker() const {
   // An unset variable in a script must not lead to another broker.
   for (const auto& [flag, value] : {std::pair("--broker", options.broker), std::pair("--context", options.context)})
     if (value && value->empty()) return invalid_argument(fmt::format("{} is empty", flag));
-  if (options.broker) return choice(*options.broker, "");
+  if (options.broker) return broker_choice(*options.broker, "");
   if (options.context) return from_context(*options.context, fmt::format("context '{}'", *options.context));
-  if (const char* broker = std::getenv("SLUICE_BROKER"); broker && *broker) return choice(broker, "from SLUICE_BROKER");
+  if (const char* broker = std::getenv("SLUICE_BROKER"); broker && *broker)
+    return broker_choice(broker, "from SLUICE_BROKER");
   auto contexts = read_contexts();
   if (!contexts) return contexts.error();
   if (!contexts->current.empty())
     return from_context(contexts->current, fmt::format("context '{}'", contexts->current));
-  return choice(kDefaultBroker, "the default");
+  BrokerChoice usual = broker_choice(kDefaultBroker, "the default");
+  usual.is_default = true;
+  return usual;
+}
+
+Result<Client> Session::connect_to(const BrokerChoice& broker, std::string name, std::string cache_dir, bool waits) {
+  broker_text_ = broker.source.empty() ? broker.text : fmt::format("{} ({})", broker.text, broker.source);
+  ClientOptions wanted;
+  wanted.brokers = broker.addresses;
+  wanted.name = std::move(name);
+  wanted.timeout = timeout();
+  wanted.connect_timeout = std::min(wanted.connect_timeout, wanted.timeout);
+  wanted.wait_for_broker = false;
+  // A verb with a cache goes on without the broker, and its user has to know that.
+  const LogLevel least = options.verbose ? LogLevel::debug : cache_dir.empty() ? LogLevel::error : LogLevel::warn;
+  wanted.log = [this, least](LogLevel level, std::string_view line) {
+    if (level >= least) note(visible(line));
+  };
+  wanted.cache_dir = std::move(cache_dir);
+  const auto until = std::chrono::steady_clock::now() + std::min(kBrokerStart, timeout());
+  while (true) {
+    auto client = Client::connect(wanted).get();
+    if (client || !waits || client.error().code != ErrorCode::not_connected ||
+        std::chrono::steady_clock::now() >= until)
+      return client;
+    std::this_thread::sleep_for(kLookAgain);
+  }
 }
 
 std::optional<Client> Session::connect(std::string name, std::string cache_dir) {
@@ -112,28 +121,35 @@ std::optional<Client> Session::connect(std::string name, std::string cache_dir) 
     complain("cannot tell which broker to use", chosen.error());
     return std::nullopt;
   }
-  broker_text_ = chosen->source.empty() ? chosen->text : fmt::format("{} ({})", chosen->text, chosen->source);
-  ClientOptions wanted;
-  wanted.brokers = chosen->addresses;
-  wanted.name = std::move(name);
-  wanted.timeout = timeout();
-  wanted.connect_timeout = std::min(wanted.connect_timeout, wanted.timeout);
-  wanted.wait_for_broker = false;
-  // A verb with a cache goes on without the broker, and its user has to know that.
-  wanted.log = [this, verbose = options.verbose, warns = !cache_dir.empty()](LogLevel level, std::string_view line) {
-    if (verbose || (warns && level >= LogLevel::warn)) note(line);
-  };
-  wanted.cache_dir = std::move(cache_dir);
-  auto client = Client::connect(std::move(wanted)).get();
+  const bool by_default = administers && chosen->is_default && admin_socket_may_come();
+  if (by_default) {
+    auto client = connect_to(broker_choice(kPackagedData, "the default"), name, cache_dir, true);
+    if (client) return std::move(*client);
+    if (client.error().code != ErrorCode::unauthenticated)  // that is the error of those who may not open it
+      note(fmt::format("the admin socket does not answer, so {} is tried: {}", chosen->text, client.error().message));
+  }
+  const native::BrokerForm form = native::form_of_broker(chosen->addresses.empty() ? "" : chosen->addresses.front());
+  const bool by_socket = form == native::BrokerForm::socket;
+  auto client = connect_to(*chosen, std::move(name), std::move(cache_dir), administers && by_socket);
   if (client) return std::move(*client);
-  if (client.error().code == ErrorCode::invalid_argument)
-    complain(client.error().message, "--broker takes HOST or HOST:PORT");
-  else
-    complain("cannot reach the broker", client.error());
+  const Error& why = client.error();
+  if (why.code == ErrorCode::invalid_argument) {
+    complain(why.message, form == native::BrokerForm::address ? "--broker takes HOST or HOST:PORT"
+                                                              : "`sluice auth user add NAME` prints a connection line");
+  } else if (by_socket) {
+    refused_ = why.code == ErrorCode::unauthenticated ? kUnauthenticated : kDone;
+    complain("cannot open the admin socket: " + why.message,
+             refused_ == kDone ? "check that the broker runs, and that this is its data directory"
+                               : "run the command as root, or as the owner of the data directory");
+  } else {
+    complain(why.code == ErrorCode::unauthenticated ? "cannot log in" : "cannot reach the broker", why);
+  }
   return std::nullopt;
 }
 
 int Session::complain(std::string_view attempt, const Error& error) const {
+  if (error.code == ErrorCode::unauthenticated) refused_ = kUnauthenticated;
+  if (error.code == ErrorCode::unauthorized) refused_ = kUnauthorized;
   const std::string at = broker_text_.empty() ? "" : fmt::format("\n  broker: {}", broker_text_);
   say(fmt::format("sluice: {}: {}{}\n  next:   {}\n", attempt, error.message, at, advice_for(error)));
   return kFailed;

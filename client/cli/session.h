@@ -3,39 +3,33 @@
 
 #include <sluice/client.h>
 
+#include <atomic>
 #include <optional>
 #include <string>
 #include <string_view>
 
+#include "client/cli/broker_choice.h"
 #include "client/cli/terminal.h"
 
 namespace sluice::cli {
 
 /// Exit statuses. `request` has some additional ones.
 inline constexpr int kDone = 0, kFailed = 1, kUsage = 2, kInterrupted = 130;
+/// They replace kFailed after the errors of these names.
+inline constexpr int kUnauthenticated = 77, kUnauthorized = 78;
 
 struct GlobalOptions {
-  std::optional<std::string> broker;   ///< HOST[:PORT], several separated by commas
+  std::optional<std::string> broker;   ///< as broker_choice() takes it
   std::optional<std::string> context;  ///< the name of a context
   double timeout_s = 30;
   bool verbose = false;
   bool help = false, version = false;
 };
 
-/// The broker's address. The first of these that is given determines it:
-/// --broker, --context, SLUICE_BROKER, the current context, the default.
-struct BrokerChoice {
-  std::vector<std::string> addresses;
-  std::string text;    ///< for people: `127.0.0.1:4150`
-  std::string source;  ///< for people: `from SLUICE_BROKER`; empty with --broker
-};
-
-/// Whether the text can be addresses, separated by commas: each has a host, and possibly a port.
-bool addresses_are_sound(std::string_view addresses);
-
 class Session {
  public:
   GlobalOptions options;
+  bool administers = false;  ///< connect() uses the admin socket if no broker is named, and waits for a socket
   const Terminal terminal = Terminal::look();
 
   /// Whether the timeout is a valid number of seconds. The other functions require that.
@@ -43,7 +37,12 @@ class Session {
   std::chrono::milliseconds timeout() const;
   /// Connects to the broker. If that fails, it reports the reason and returns nothing.
   std::optional<Client> connect(std::string name = "sluice", std::string cache_dir = {});
+  /// The same for a given broker, without a report. With `waits`, the broker has 5 seconds to start.
+  Result<Client> connect_to(const BrokerChoice& broker, std::string name, std::string cache_dir, bool waits);
+  /// The first of these that is given names the broker: --broker, --context, SLUICE_BROKER, the current context.
   Result<BrokerChoice> choose_broker() const;
+  /// The exit status of the program, for the status that its verb has returned.
+  int exit_status(int status) const { return status == kFailed && refused_ != kDone ? refused_.load() : status; }
 
   /// Prints a problem to stderr: the attempt, the reason, the broker, and advice. Returns kFailed.
   int complain(std::string_view attempt, const Error& error) const;
@@ -59,6 +58,7 @@ class Session {
 
  private:
   std::string broker_text_;
+  mutable std::atomic<int> refused_ = kDone;  ///< the exit status for the last refusal that was reported
 };
 
 /// Reports to people when the connection is lost and when it is back, for verbs that wait for it.

@@ -14,6 +14,8 @@
 #include <cstring>
 #include <vector>
 
+#include "client/cli/broker_choice.h"
+
 namespace sluice::cli {
 namespace {
 
@@ -43,8 +45,22 @@ struct Pipe {
   }
 };
 
+std::vector<std::string> command_variables(const std::string& subject, std::string_view caller) {
+  constexpr std::string_view kBroker = "SLUICE_BROKER=";
+  std::vector<std::string> variables = {"SLUICE_SUBJECT=" + subject, "SLUICE_CALLER=" + std::string(caller)};
+  for (char** one = environ; *one; ++one) {
+    const std::string_view variable = *one;
+    if (variable.starts_with(kBroker))
+      variables.push_back(std::string(kBroker) + without_login(variable.substr(kBroker.size())));
+    else if (!variable.starts_with("SLUICE_SUBJECT=") && !variable.starts_with("SLUICE_CALLER="))
+      variables.emplace_back(variable);
+  }
+  return variables;
+}
+
 /// Returns 0, or errno.
-int spawn(const std::string& command, const std::string& subject, const Pipe& in, const Pipe& out, pid_t& child) {
+int spawn(const std::string& command, std::vector<std::string> variables, const Pipe& in, const Pipe& out,
+          pid_t& child) {
   posix_spawn_file_actions_t actions;
   posix_spawn_file_actions_init(&actions);
   posix_spawn_file_actions_adddup2(&actions, in.read_end, STDIN_FILENO);
@@ -57,11 +73,11 @@ int spawn(const std::string& command, const std::string& subject, const Pipe& in
   posix_spawnattr_setsigdefault(&attributes, &defaults);
   posix_spawnattr_setpgroup(&attributes, 0);
   posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGDEF);
-  std::string shell = "sh", flag = "-c", run = command, named = "SLUICE_SUBJECT=" + subject;
+  std::string shell = "sh", flag = "-c", run = command;
   char* arguments[] = {shell.data(), flag.data(), run.data(), nullptr};
-  std::vector<char*> environment = {named.data()};
-  for (char** one = environ; *one; ++one)
-    if (!std::string_view(*one).starts_with("SLUICE_SUBJECT=")) environment.push_back(*one);
+  std::vector<char*> environment;
+  environment.reserve(variables.size() + 1);
+  for (std::string& variable : variables) environment.push_back(variable.data());
   environment.push_back(nullptr);
   const int failure = posix_spawn(&child, "/bin/sh", &actions, &attributes, arguments, environment.data());
   posix_spawn_file_actions_destroy(&actions);
@@ -115,13 +131,13 @@ std::optional<int> await_end(pid_t child, Clock::time_point deadline) {
 
 }  // namespace
 
-Result<std::string> run_command(const std::string& command, const std::string& subject, std::string_view input,
-                                std::chrono::milliseconds limit, std::size_t most_output) {
+Result<std::string> run_command(const std::string& command, const std::string& subject, std::string_view caller,
+                                std::string_view input, std::chrono::milliseconds limit, std::size_t most_output) {
   const auto deadline = Clock::now() + limit;
   Pipe in, out;
   if (in.read_end < 0 || out.read_end < 0) return failed("making a pipe", errno);
   pid_t child = -1;
-  if (const int failure = spawn(command, subject, in, out, child); failure != 0)
+  if (const int failure = spawn(command, command_variables(subject, caller), in, out, child); failure != 0)
     return failed("starting /bin/sh", failure);
   in.close_read();
   out.close_write();

@@ -15,6 +15,12 @@ Argument group_argument(std::string help, Target into) {
   return {"GROUP", std::move(help), into, true, Completes::groups, {}, "--group,-g"};
 }
 
+int refuse_secret_argument(const Session& session) {
+  return session.misused(
+      "a connection line with a secret can't be an argument, because other users of the machine can see it",
+      "give it to `sluice login` as input, or put it into SLUICE_BROKER or into a file for file:PATH");
+}
+
 Command whole_table(Session& session) {
   GlobalOptions& options = session.options;
   Command root;
@@ -22,13 +28,18 @@ Command whole_table(Session& session) {
   root.summary = "work with a Sluice broker from the command line";
   root.details = {
       "Data goes to standard output; questions, progress and errors go to standard error. The exit status is 0 when "
-      "everything that was asked for is done, 1 when not, 2 for wrong flags and 130 after Ctrl-C of what would have "
+      "everything that was asked for is done, 1 when not, 2 for wrong flags, 77 if the login is refused, 78 if a right "
+      "is missing, and 130 after Ctrl-C of what would have "
       "ended by itself.",
       "The broker is the first that is named by --broker, --context, the variable SLUICE_BROKER, or the context in use "
-      "(`sluice context use`); otherwise 127.0.0.1:4150."};
+      "(`sluice context use`); otherwise 127.0.0.1:4150. Each of them also takes a connection line, file:PATH for a "
+      "file that contains one, or the path of a broker's data directory for its admin socket. A line with a secret "
+      "can't be an argument."};
   root.flags = {
       known_as("--brokers,-b,--server,-s,--bootstrap-server,--broker-list",
-               {"--broker", "HOST[:PORT]", "the broker's native address, port 4150 without one; several by commas",
+               {"--broker", "HOST[:PORT]",
+                "the broker's native address, port 4150 without one; several by commas. Or file:PATH, or the path of "
+                "its data directory",
                 &options.broker}),
       {"--context",
        "NAME",
@@ -45,16 +56,20 @@ Command whole_table(Session& session) {
   root.examples = {{"sluice topic create orders --partitions 3", "make a topic"},
                    {"sluice produce orders --file events.txt", "every line of a file becomes a record"},
                    {"sluice consume orders --from @-5m --format json", "the last five minutes as JSON"}};
-  root.commands = {topic_verbs(session), produce_verb(session),  consume_verb(session),   tail_verb(session),
-                   group_verbs(session), config_verbs(session),  service_verbs(session),  request_verb(session),
-                   reply_verb(session),  backup_verb(session),   restore_verb(session),   bench_verbs(session),
-                   status_verb(session), context_verbs(session), completion_verb(session)};
+  root.commands = {topic_verbs(session),    produce_verb(session), consume_verb(session),  tail_verb(session),
+                   group_verbs(session),    config_verbs(session), service_verbs(session), request_verb(session),
+                   reply_verb(session),     backup_verb(session),  restore_verb(session),  bench_verbs(session),
+                   status_verb(session),    auth_verbs(session),   login_verb(session),    context_verbs(session),
+                   completion_verb(session)};
   root.aliases = {{"-C", "consume"},      {"-P", "produce"},    {"-L", "topic list"},     {"--list", "topic list"},
                   {"list", "topic list"}, {"ls", "topic list"}, {"-G", "consume --group"}};
   root.foreign = {{"-X", "--broker HOST:PORT names the broker, and other settings are not needed"},
                   {"-Q", "`sluice consume TOPIC --from @TIME --count 1 --format '%p %o\\n'` finds an offset by time"},
                   {"cluster", "`sluice status` tells how the broker is"},
                   {"server", "`sluice status` tells how the broker is"},
+                  {"logout", "`sluice context remove NAME` forgets a login"},
+                  {"acl", "`sluice auth` works with users and rules"},
+                  {"user", "`sluice auth user` works with users"},
                   {"kv", "`sluice config` works with the same keys as `consul kv`"},
                   {"catalog", "`sluice service list` shows the services"},
                   {"services", "`sluice service` works with the instances of services"},

@@ -15,6 +15,7 @@
 
 #include "client/cli/output.h"
 #include "protocol/base/utf8.h"
+#include "protocol/native/connection_line.h"
 
 namespace sluice::cli {
 namespace {
@@ -73,7 +74,7 @@ Terminal Terminal::look() {
   return found;
 }
 
-void say(std::string_view text) { (void)write_whole(STDERR_FILENO, text); }
+void say(std::string_view text) { (void)write_whole(STDERR_FILENO, native::without_secrets(text)); }
 
 bool confirm(std::string_view question) {
   say(fmt::format("{} [y/N] ", question));

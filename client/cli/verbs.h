@@ -29,7 +29,12 @@ Command status_verb(Session& session);
 Command backup_verb(Session& session);
 Command restore_verb(Session& session);
 Command context_verbs(Session& session);
+Command auth_verbs(Session& session);
+Command login_verb(Session& session);
 Command completion_verb(Session& session);
+
+/// Reports that an argument contains a secret. Returns kUsage.
+int refuse_secret_argument(const Session& session);
 
 /// The argument for a verb's topic. It is also accepted behind the flags that other tools have for it.
 Argument topic_argument(std::string help, Target into, Completes completes = Completes::topics);

@@ -1,0 +1,29 @@
+// What a new secret's owner gets: a connection line, or the settings of a Kafka client. Pure.
+#pragma once
+
+#include <sluice/auth_types.h>
+#include <sluice/error.h>
+
+#include <string>
+#include <string_view>
+
+namespace sluice::cli {
+
+struct Handout {
+  std::string user = {}, secret = {};
+  std::string native_address = {}, kafka_address = {};  ///< HOST:PORT
+  sluice_auth::BrokerCertificate certificate = {};
+  std::string group = {};    ///< the user's consumer group; empty: it has none
+  std::string ca_file = {};  ///< for librdkafka, whose settings can't contain a certificate
+};
+
+std::string handout_line(const Handout& handout);
+/// A file for java.util.Properties.
+std::string java_settings(const Handout& handout);
+/// A file for `kcat -F`.
+std::string librdkafka_settings(const Handout& handout);
+
+/// Returns the secret in the content of a file that was made elsewhere. No error quotes it. Errors: invalid_argument.
+Result<std::string> foreign_secret(std::string_view content);
+
+}  // namespace sluice::cli
