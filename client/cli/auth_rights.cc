@@ -112,6 +112,7 @@ Grant grant_behind(GrantKind kind, const Rule& rule) {
 /// Whether a deny stands in the way of a grant that allows `core`.
 bool obstructs(const Rule& deny, const Rule& core) {
   if (deny.resource != core.resource || deny.name != core.name || deny.prefixed != core.prefixed) return false;
+  if (deny.resource == Resource::cluster && deny.operation == Operation::all) return true;  // --own can't name it
   return deny.operation == core.operation || deny.operation == Operation::describe || core.operation == Operation::all;
 }
 
