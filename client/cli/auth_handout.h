@@ -1,4 +1,4 @@
-// What a new secret's owner gets: a connection line, or the settings of a Kafka client. Pure.
+// The owner of a new secret gets a connection line, or the settings of a Kafka client. Pure.
 #pragma once
 
 #include <sluice/auth_types.h>

@@ -1,4 +1,4 @@
-// `sluice auth role`: who has which role. A role exists while it has members or rules.
+// `sluice auth role`: the users of roles. A role exists while it has members or rules.
 #include <fmt/core.h>
 
 #include <memory>

@@ -21,7 +21,7 @@ namespace {
 constexpr std::string_view kDefaultBroker = "127.0.0.1";
 constexpr char kPackagedData[] = "/var/lib/sluice", kPackagedSettings[] = "/etc/sluice/sluiced.toml";
 /// `systemctl start` returns before the broker is ready.
-constexpr std::chrono::milliseconds kBrokerStart{5'000}, kLookAgain{100};
+constexpr std::chrono::milliseconds kBrokerStart{5'000}, kDialAgain{100};
 
 Result<BrokerChoice> from_context(const std::string& name, std::string source) {
   auto contexts = read_contexts();
@@ -111,7 +111,7 @@ Result<Client> Session::connect_to(const BrokerChoice& broker, std::string name,
     if (client || !waits || client.error().code != ErrorCode::not_connected ||
         std::chrono::steady_clock::now() >= until)
       return client;
-    std::this_thread::sleep_for(kLookAgain);
+    std::this_thread::sleep_for(kDialAgain);
   }
 }
 
