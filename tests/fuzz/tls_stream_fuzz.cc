@@ -51,7 +51,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const auto up = std::make_shared<Wire>(), down = std::make_shared<Wire>();
   End server{std::vector<std::byte>(1 + data[0] * 100U)}, client{std::vector<std::byte>(20'000)};
   server.stream = std::make_unique<PipeEnd>(loop, up, down);
-  tls->upgrade(server.stream, {}).value();
+  if (!tls->upgrade(server.stream, {})) std::abort();
   server.listen();
   UniqueFunction<void()> give_up;
   bool harmed = data[0] == 0;

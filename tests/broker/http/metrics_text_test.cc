@@ -88,6 +88,12 @@ NodeSnapshot sample_node(std::uint32_t shards) {
   node.dropped_log_lines = 3;
   node.groups.topics = {{"billing", "orders", 17, 1'500}, {"a \"b\"", "orders", 4}};
   node.groups.other_records = 5;
+  node.tls = {.connections = 21,
+              .handshakes = 22,
+              .failed_handshakes = 23,
+              .refused_connections = 24,
+              .certificate_left = std::chrono::hours(36)};
+  node.unauthenticated = {.connections = 25, .timed_out = 26, .evicted = 27};
   node.disk = storage::DiskSpace{.free_bytes = 1ULL << 33, .total_bytes = 1ULL << 40};
   node.journal_disk = storage::DiskSpace{.free_bytes = 1ULL << 32, .total_bytes = 1ULL << 36};
   return node;
