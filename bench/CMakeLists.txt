@@ -2,11 +2,13 @@
 add_executable(bench_floor floor.cc)
 target_link_libraries(bench_floor PRIVATE PkgConfig::URING PkgConfig::ISAL)
 add_library(bench_client STATIC kafka_client.cc)
-target_link_libraries(bench_client PUBLIC sluice_base)
+target_link_libraries(bench_client PUBLIC sluice_base PRIVATE OpenSSL::SSL)
 add_executable(bench_produce produce.cc)
 target_link_libraries(bench_produce PRIVATE bench_client)
 add_executable(bench_fetch fetch.cc)
 target_link_libraries(bench_fetch PRIVATE bench_client)
+add_executable(bench_crowd crowd.cc)
+target_link_libraries(bench_crowd PRIVATE bench_client sluice_net)
 add_executable(bench_sender sender.cc)
 
 # One load program of messages, linked with Sluice's library or with a peer's; peers' packages are installed by ./dev bench.

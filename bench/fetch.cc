@@ -3,7 +3,7 @@
 // the plain socket sender: it requests the same number of bytes once, and receives them into the same kind of buffer.
 //
 //   bench_fetch --port P [--topic T] [--partition N] [--from OFFSET] [--again-from OFFSET] [--mib N] [--max-kib N]
-//               [--min-bytes N] [--sender 1]
+//               [--min-bytes N] [--sender 1] [--tls 1] [--login FILE]
 //
 // With --mib it ends after that many MiB of batches. With --again-from it continues
 // at that offset when it reaches the log's end, instead of waiting for more.
@@ -135,12 +135,13 @@ Outcome receive_from_sender(Connection& connection, std::uint64_t bytes) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  const Arguments given(argc, argv,
-                        "--port P [--topic T] [--partition N] [--from OFFSET] [--again-from OFFSET] [--mib N] "
-                        "[--max-kib N] [--min-bytes N] [--sender 1]",
-                        {"port", "topic", "partition", "from", "again-from", "mib", "max-kib", "min-bytes", "sender"});
+  const Arguments given(
+      argc, argv,
+      "--port P [--topic T] [--partition N] [--from OFFSET] [--again-from OFFSET] [--mib N] "
+      "[--max-kib N] [--min-bytes N] [--sender 1] [--tls 1] [--login FILE]",
+      {"port", "topic", "partition", "from", "again-from", "mib", "max-kib", "min-bytes", "sender", "tls", "login"});
   const std::uint64_t bytes = given.number("mib", 64) << 20;
-  Connection connection(given.number("port", 0));
+  Connection connection(given);
   const auto begin = SteadyClock::now();
   const Outcome outcome =
       given.number("sender", 0) != 0 ? receive_from_sender(connection, bytes) : Consumer(connection, given).run(bytes);

@@ -4,6 +4,7 @@
 #include <fmt/core.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <openssl/ssl.h>
 #include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -12,6 +13,8 @@
 #include <charconv>
 #include <cstdio>
 #include <cstdlib>
+#include <fstream>
+#include <iterator>
 
 namespace sluice::bench {
 
@@ -46,10 +49,10 @@ void Arguments::complain(std::string_view what) const {
   std::exit(2);
 }
 
-Connection::Connection(std::uint64_t port) : fd_(::socket(AF_INET, SOCK_STREAM, 0)) {
+Connection::Connection(const Arguments& given) : fd_(::socket(AF_INET, SOCK_STREAM, 0)) {
   sockaddr_in address{};
   address.sin_family = AF_INET;
-  address.sin_port = htons(static_cast<std::uint16_t>(port));
+  address.sin_port = htons(static_cast<std::uint16_t>(given.number("port", 0)));
   address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
   if (::connect(fd_, reinterpret_cast<sockaddr*>(&address), sizeof address) < 0) {
     std::perror("connect");
@@ -57,11 +60,57 @@ Connection::Connection(std::uint64_t port) : fd_(::socket(AF_INET, SOCK_STREAM, 
   }
   const int one = 1;
   ::setsockopt(fd_, IPPROTO_TCP, TCP_NODELAY, &one, sizeof one);
+  if (given.number("tls", 0) != 0) begin_tls();
+  if (const std::string path = given.text("login", ""); !path.empty()) log_in(path);
 }
 
-Connection::~Connection() { ::close(fd_); }
+Connection::~Connection() {
+  SSL_free(tls_);
+  ::close(fd_);
+}
+
+/// Both directions have large buffers, so that a record does not cost a system call.
+void Connection::begin_tls() {
+  constexpr long kBufferBytes = 256 << 10;
+  SSL_CTX* const context = SSL_CTX_new(TLS_client_method());
+  SSL_CTX_set_read_ahead(context, 1);
+  SSL_CTX_set_default_read_buffer_len(context, kBufferBytes);
+  tls_ = SSL_new(context);
+  SSL_CTX_free(context);
+  BIO* const output = BIO_push(BIO_new(BIO_f_buffer()), BIO_new_socket(fd_, BIO_NOCLOSE));
+  BIO_int_ctrl(output, BIO_C_SET_BUFF_SIZE, kBufferBytes, 1);
+  SSL_set_bio(tls_, BIO_new_socket(fd_, BIO_NOCLOSE), output);
+  if (SSL_connect(tls_) == 1) return;
+  fmt::print(stderr, "the TLS handshake failed\n");
+  std::exit(1);
+}
+
+void Connection::log_in(const std::string& path) {
+  constexpr std::int16_t kSaslHandshake = 17, kSaslAuthenticate = 36;
+  std::ifstream file(path, std::ios::binary);
+  const std::string message(std::istreambuf_iterator<char>(file), {});
+  ByteWriter handshake = begin_request(kSaslHandshake, 1), authenticate = begin_request(kSaslAuthenticate, 0);
+  put_string(handshake, "PLAIN");
+  authenticate.be(static_cast<std::int32_t>(message.size()));
+  authenticate.raw(as_bytes(message));
+  Frames replies(*this, 1024);
+  for (const ByteWriter& request : {handshake, authenticate}) {
+    send(end_request(request));
+    const auto error = load_be<std::int16_t>(replies.next().data() + 4);
+    if (error == 0) continue;
+    fmt::print(stderr, "the login failed with error {}\n", error);
+    std::exit(1);
+  }
+}
 
 void Connection::send(ByteSpan bytes) {
+  if (tls_ != nullptr) {
+    if (SSL_write(tls_, bytes.data(), static_cast<int>(bytes.size())) > 0 &&
+        BIO_ctrl(SSL_get_wbio(tls_), BIO_CTRL_FLUSH, 0, nullptr) == 1)
+      return;
+    std::perror("send");
+    std::exit(1);
+  }
   while (!bytes.empty()) {
     const ssize_t n = ::send(fd_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
     if (n <= 0) {
@@ -73,7 +122,8 @@ void Connection::send(ByteSpan bytes) {
 }
 
 std::size_t Connection::receive(MutableByteSpan into) {
-  const ssize_t n = ::recv(fd_, into.data(), into.size(), 0);
+  const ssize_t n = tls_ != nullptr ? SSL_read(tls_, into.data(), static_cast<int>(into.size()))
+                                    : ::recv(fd_, into.data(), into.size(), 0);
   if (n <= 0) {
     fmt::print(stderr, "the server closed the connection\n");
     std::exit(1);
@@ -82,6 +132,7 @@ std::size_t Connection::receive(MutableByteSpan into) {
 }
 
 bool Connection::readable(std::chrono::nanoseconds wait) const {
+  if (tls_ != nullptr && SSL_has_pending(tls_) == 1) return true;
   pollfd wanted{fd_, POLLIN, 0};
   const timespec most{wait.count() / 1'000'000'000, wait.count() % 1'000'000'000};
   return ::ppoll(&wanted, 1, &most, nullptr) > 0;

@@ -12,6 +12,8 @@
 
 #include "protocol/base/bytes.h"
 
+struct ssl_st;
+
 namespace sluice::bench {
 
 /// `--name value` pairs. Ends the process and prints `usage` if a name is unknown or has no value.
@@ -29,7 +31,9 @@ class Arguments {
 
 class Connection {
  public:
-  explicit Connection(std::uint64_t port);
+  /// Connects to `--port` on loopback. With `--tls 1` it uses TLS, and accepts any certificate.
+  /// `--login FILE` names a file with a message of SASL's PLAIN, with which it logs in.
+  explicit Connection(const Arguments& given);
   ~Connection();
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
@@ -42,7 +46,11 @@ class Connection {
   bool readable(std::chrono::nanoseconds wait = std::chrono::nanoseconds(0)) const;
 
  private:
+  void begin_tls();
+  void log_in(const std::string& path);
+
   int fd_;
+  ssl_st* tls_ = nullptr;
 };
 
 /// Cuts frames out of the bytes that a connection receives.

@@ -3,7 +3,7 @@
 // The broker and the floor get the same bytes; the floor's replies contain only the correlation id.
 //
 //   bench_produce --port P [--topic T] [--partitions N] [--record-bytes N] [--records N] [--in-flight N]
-//                 [--mib N | --seconds N] [--mb-per-s N | --per-s N]
+//                 [--mib N | --seconds N] [--mb-per-s N | --per-s N] [--tls 1] [--login FILE]
 //
 // --records is the number of records in a batch. --seconds sets the duration, instead of the number of MiB.
 // --mb-per-s limits the speed (0: no limit), and --per-s limits the number of requests a second. The program
@@ -157,11 +157,11 @@ class Generator {
 
 int main(int argc, char** argv) {
   prctl(PR_SET_TIMERSLACK, 1000);
-  const Arguments given(
-      argc, argv,
-      "--port P [--topic T] [--partitions N] [--record-bytes N] [--records N] [--in-flight N] "
-      "[--mib N | --seconds N] [--mb-per-s N | --per-s N]",
-      {"port", "topic", "partitions", "record-bytes", "records", "in-flight", "mib", "seconds", "mb-per-s", "per-s"});
+  const Arguments given(argc, argv,
+                        "--port P [--topic T] [--partitions N] [--record-bytes N] [--records N] [--in-flight N] "
+                        "[--mib N | --seconds N] [--mb-per-s N | --per-s N] [--tls 1] [--login FILE]",
+                        {"port", "topic", "partitions", "record-bytes", "records", "in-flight", "mib", "seconds",
+                         "mb-per-s", "per-s", "tls", "login"});
   Load load{.topic = given.text("topic", "bench"),
             .record_bytes = given.number("record-bytes", 1024),
             .records = std::max<std::uint64_t>(given.number("records", 1), 1),
@@ -174,7 +174,7 @@ int main(int argc, char** argv) {
   if (const std::uint64_t rate = given.number("per-s", 0); rate != 0)
     load.bytes_per_second = static_cast<double>(rate * batch.size());
   load.requests = std::max<std::uint64_t>(1, (given.number("mib", 1) << 20) / batch.size());
-  Connection connection(given.number("port", 0));
+  Connection connection(given);
   Outcome outcome = Generator(connection, load, batch).run();
 
   std::vector<double>& latencies = outcome.latencies_us;
