@@ -120,6 +120,7 @@ class Round:
             return rounds / (servers.process.cpu_seconds(pid) - before)
 
         broker = servers.Broker(directory, 32, settings=NO_SPIN)
+        assert broker.process
         ours = rate(broker.native_port, broker.process.pid)
         broker.stop()
         with socket.create_server(("127.0.0.1", 0)) as free:

@@ -32,7 +32,7 @@ class ConnectionServer {
   ConnectionServer(const ConnectionServer&) = delete;
   ConnectionServer& operator=(const ConnectionServer&) = delete;
 
-  /// Serves the connections of one more listener. The listener must not be started yet. With `tls`, its clients may use TLS.
+  /// Serves the connections of one more listener, which is not started yet. With `tls`, its clients may use TLS.
   void listen(std::unique_ptr<Listener> listener, std::shared_ptr<TlsServer> tls = nullptr);
   /// Serves the admin socket. Its listener never pauses, and owner() streams count towards no limit.
   void listen_for_owner(std::unique_ptr<Listener> listener);

@@ -23,7 +23,7 @@ class HttpServer {
   HttpServer(const HttpServer&) = delete;
   HttpServer& operator=(const HttpServer&) = delete;
 
-  /// Serves the connections of one more listener. The listener must not be started yet. With `tls`, its clients may use TLS.
+  /// Serves the connections of one more listener, which is not started yet. With `tls`, its clients may use TLS.
   void listen(std::unique_ptr<Listener> listener, std::shared_ptr<TlsServer> tls = nullptr);
   /// Stops listening, and answers the requests under way. Calls `done` when all connections have ended, or after
   /// `limit`; perhaps inside this call.

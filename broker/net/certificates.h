@@ -15,7 +15,7 @@ struct Validity {
   WallTime from{0}, until{0};
 };
 
-/// What the first certificate of a chain says.
+/// The content of the first certificate of a chain.
 struct CertificateFacts {
   Validity valid;
   std::vector<std::string> names;  ///< as certificate_name() writes them

@@ -1,4 +1,4 @@
-// What the users of OpenSSL in this folder share: owners of its objects, its errors, PEM and the common settings.
+// This folder uses OpenSSL through these parts: owners of its objects, its errors, PEM and the common settings.
 // Only the .cc files of broker/net include this. Thread safety: any thread; OpenSSL keeps errors by thread.
 #pragma once
 

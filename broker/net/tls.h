@@ -30,7 +30,7 @@ struct TlsIdentity {
   std::string chain_pem, key_pem;
 };
 
-/// What the TlsServers of a node share. Thread safety: any thread.
+/// The state that the TlsServers of a node share. Thread safety: any thread.
 class TlsNode {
  public:
   /// The memory that one connection counts for.

@@ -181,7 +181,7 @@ void TlsStream::State::on_received(const Result<std::size_t>& size) {
   decrypt();
 }
 
-/// Ends the read with what can be decrypted, or receives more. Returns the number of bytes for the reader.
+/// Ends the read with the bytes that can be decrypted, or receives more. Returns the number of bytes for the reader.
 std::size_t TlsStream::State::decrypt() {
   if (!read_done) return 0;
   std::size_t got = 0;

@@ -16,7 +16,7 @@
 
 namespace sluice::broker {
 
-/// What differs between the client's and the server's side of one connection.
+/// The parts of one connection that differ between the client and the server.
 class TlsSide {
  public:
   virtual ~TlsSide() = default;
