@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "broker/api/access_api.h"
 #include "broker/api/caller.h"
 #include "broker/api/group_api.h"
 #include "broker/api/registry_api.h"
@@ -247,11 +248,13 @@ class BrokerApi {
   virtual void list_servers(const CallerPtr& caller, std::string service,
                             UniqueFunction<void(std::vector<ServerInfo>)> done) = 0;
 
+  virtual AccessApi& access() = 0;
   virtual GroupApi& groups() = 0;
   virtual TableApi& rows() = 0;
   virtual RegistryApi& instances() = 0;
 
-  /// This shard's view of the cluster, for this caller. It changes only between turns of the loop.
+  /// This shard's view of the cluster. It changes only between turns of the loop. It has all topics, so a handler asks
+  /// access() before it returns one.
   virtual const ClusterView& cluster(const CallerPtr& caller) const = 0;
   virtual const std::string& cluster_id() const = 0;
   virtual NodeId self() const = 0;

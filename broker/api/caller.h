@@ -7,15 +7,17 @@
 #include <string>
 #include <string_view>
 
+#include "broker/core/access/login.h"
+
 namespace sluice::broker {
 
 struct Caller {
   /// Clients choose their own ids; longer ones are cut.
   static constexpr std::size_t kMostClientIdBytes = 255;
 
-  std::string principal = "User:ANONYMOUS";   ///< as in Kafka's access rules; nobody logs in yet
-  std::string address;                        ///< of the client
-  std::string client_id;                      ///< the name that the client gives itself
+  Login login = {};
+  std::string address = {};                   ///< of the client
+  std::string client_id = {};                 ///< the name that the client gives itself
   std::weak_ptr<const void> connection = {};  ///< expires when the client's connection ends
 
   /// The address without its port. `10.0.0.7:51234` and `[::ffff:10.0.0.7]:51234` are both 10.0.0.7.
@@ -30,13 +32,18 @@ struct Caller {
 using CallerPtr = std::shared_ptr<const Caller>;
 
 /// Returns the caller of a request with this client id. That is
-/// `current`, unless the connection's client id has changed.
+/// `current`, unless the connection's client id has changed. It keeps the login.
 inline CallerPtr caller_named(CallerPtr current, std::string_view client_id, const std::string& address,
                               const std::shared_ptr<const void>& connection) {
   client_id = client_id.substr(0, Caller::kMostClientIdBytes);
   if (current && current->client_id == client_id) return current;
   return std::make_shared<const Caller>(
-      Caller{.address = address, .client_id = std::string(client_id), .connection = connection});
+      Caller{current ? current->login : Login(), address, std::string(client_id), connection});
+}
+
+/// Returns the same client with another login.
+inline CallerPtr caller_as(const Caller& caller, Login login) {
+  return std::make_shared<const Caller>(Caller{std::move(login), caller.address, caller.client_id, caller.connection});
 }
 
 }  // namespace sluice::broker

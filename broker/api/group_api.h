@@ -53,6 +53,7 @@ struct OffsetsReply {
     std::string topic;
     PartitionIndex partition;
     std::optional<CommittedOffset> committed;
+    std::optional<Error> error = {};  ///< topic_unauthorized
   };
   std::optional<Error> error;
   std::vector<Part> parts;  ///< in the order of the request, or else by topic

@@ -30,6 +30,7 @@ struct RequestCall {
   UniqueFunction<void()> delivered = {};
   std::string versions = {};  ///< the range of the servers' versions
   std::string key = {};       ///< requests with one key go to one part of the service's split
+  std::string caller = {};    ///< the principal, which the broker sets; empty: anonymous
 
   /// The memory that the call holds while it waits. Headers take several times their size on the wire.
   std::size_t bytes() const {
@@ -57,6 +58,7 @@ struct Invocation {
   Millis left{0};             ///< the rest of the caller's time
   std::vector<RequestHeader> headers;
   SharedBytes body;
+  std::string caller = {};  ///< as in RequestCall
 };
 
 /// The service of a subject is its first word, in lower case.
@@ -83,6 +85,8 @@ class ResponderSink {
   /// Whether it can take a request of `bytes` now.
   virtual Takes takes(std::size_t bytes) = 0;
   virtual void invoke(Invocation invocation) = 0;
+  /// The client has lost the right to serve. The service has ended, as with Responder::unserve().
+  virtual void revoked(std::uint32_t /*service*/, const Error& /*why*/) {}
   /// The connection's registration for this service; nullptr: it has none.
   virtual const ServerStanding* standing(const std::string& /*service*/) const { return nullptr; }
 

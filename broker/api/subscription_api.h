@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "broker/api/caller.h"
 #include "broker/core/offset_ranges.h"
 #include "broker/core/topic_ref.h"
 #include "protocol/base/bytes.h"
@@ -66,6 +67,8 @@ struct SubscribeRequest {
   std::shared_ptr<const std::size_t> sharers = {};
   /// A larger batch can't be delivered. Its partition is then gone for the subscriber.
   std::size_t most_batch_bytes = std::numeric_limits<std::size_t>::max();
+  /// The broker sets it. The subscription has only the topics that the caller may read at the moment.
+  CallerPtr caller = {};
 };
 
 /// A partition of a subscription. The subscription never uses its handle again.

@@ -48,20 +48,6 @@ Result<void> sync_names_in(const std::string& directory) {
   return error == 0 ? Result<void>() : pem_file_error("syncing", directory, error);
 }
 
-/// The Disk seam has no modes, and a key must never be readable by others.
-Result<void> write_pem_file(const std::string& directory, std::string_view name, std::string_view text, mode_t mode) {
-  const std::string path = fmt::format("{}/{}", directory, name), temporary = path + ".new";
-  ::unlink(temporary.c_str());
-  const int fd = ::open(temporary.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
-  if (fd < 0) return pem_file_error("writing", path, errno);
-  errno = ENOSPC;  // the reason for a short write
-  const bool written = ::write(fd, text.data(), text.size()) == std::ssize(text) && ::fsync(fd) == 0 &&
-                       ::rename(temporary.c_str(), path.c_str()) == 0;
-  const int error = errno;
-  ::close(fd);
-  return written ? sync_names_in(directory) : pem_file_error("writing", path, error);
-}
-
 /// The node's own files have the key first, then the certificates.
 TlsIdentity split_identity(const std::string& text) {
   const std::size_t chain = std::min(text.find("-----BEGIN CERTIFICATE-----"), text.size());
@@ -89,6 +75,19 @@ bool is_fresh(const Validity& valid, WallTime now) {
 }
 
 }  // namespace
+
+Result<void> write_key_file(const std::string& directory, std::string_view name, std::string_view text, unsigned mode) {
+  const std::string path = fmt::format("{}/{}", directory, name), temporary = path + ".new";
+  ::unlink(temporary.c_str());
+  const int fd = ::open(temporary.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
+  if (fd < 0) return pem_file_error("writing", path, errno);
+  errno = ENOSPC;  // the reason for a short write
+  const bool written = ::write(fd, text.data(), text.size()) == std::ssize(text) && ::fsync(fd) == 0 &&
+                       ::rename(temporary.c_str(), path.c_str()) == 0;
+  const int error = errno;
+  ::close(fd);
+  return written ? sync_names_in(directory) : pem_file_error("writing", path, error);
+}
 
 std::vector<std::string> certificate_names(const Settings& settings) {
   std::vector<std::string> names;
@@ -152,7 +151,7 @@ Result<void> OwnCertificates::open_authority(WallTime now) {
     if (!authority) return fail(authority.error());
     if (::mkdir(directory_.c_str(), 0755) != 0 && errno != EEXIST) return pem_file_error("making", directory_, errno);
     if (auto named = sync_names_in(directory_ + "/.."); !named) return named;
-    if (auto kept = write_pem_file(directory_, "ca.key", authority->key_pem + authority->chain_pem, 0600); !kept)
+    if (auto kept = write_key_file(directory_, "ca.key", authority->key_pem + authority->chain_pem, 0600); !kept)
       return kept;
     log_info("the node has made a CA for TLS; clients need its certificate, {}/ca.pem", directory_);
   }
@@ -160,7 +159,7 @@ Result<void> OwnCertificates::open_authority(WallTime now) {
   auto facts = inspect_identity(*authority);
   if (!facts) return fail(facts.error());
   if (read_pem_file(directory_ + "/ca.pem").value_or("") != authority->chain_pem)
-    if (auto copied = write_pem_file(directory_, "ca.pem", authority->chain_pem, 0644); !copied)
+    if (auto copied = write_key_file(directory_, "ca.pem", authority->chain_pem, 0644); !copied)
       log_warn("{}; the next start tries again", copied.error().message);
   authority_ = std::move(*authority);
   authority_facts_ = std::move(*facts);
@@ -188,7 +187,7 @@ Result<LoadedCertificate> OwnCertificates::refresh(WallTime now) {
   if (!made) return fail(made.error());
   if (!adopt(*made, now)) return fail(Errc::internal, "the node's new certificate can't be used");
   // A full disk is no reason to let the old certificate expire.
-  if (auto kept = write_pem_file(directory_, "node.pem", made->key_pem + made->chain_pem, 0600); !kept)
+  if (auto kept = write_key_file(directory_, "node.pem", made->key_pem + made->chain_pem, 0600); !kept)
     log_warn("{}; the node uses the certificate nevertheless", kept.error().message);
   log_info("the node has a new certificate for {}", fmt::join(names_, ", "));
   return loaded_;

@@ -18,6 +18,9 @@
 
 namespace sluice::broker {
 
+/// Replaces a file durably. It does not use the Disk seam, which has no modes. Blocks. Errors: io_error.
+Result<void> write_key_file(const std::string& directory, std::string_view name, std::string_view text, unsigned mode);
+
 struct LoadedCertificate {
   std::shared_ptr<const TlsIdentity> identity;
   CertificateInfo info;

@@ -51,9 +51,12 @@ Result<std::optional<NodeIdentity>> read_file_of(storage::Disk& disk, const std:
   if (number("format") < kFormat || number("node_id") < 1 || number("node_id") > INT32_MAX || number("shards") < 1 ||
       number("shards") > kMostShards || !json.contains("cluster_id") || !json["cluster_id"].is_string())
     return bad("format, cluster_id, node_id or shards is missing or out of range");
-  return std::optional(NodeIdentity{json["cluster_id"].get<std::string>(),
-                                    NodeId(static_cast<std::int32_t>(number("node_id"))),
-                                    static_cast<std::uint32_t>(number("shards")), std::move(needs)});
+  const bool has_auth = std::ranges::find(needs, kNeedsAuth) != needs.end();
+  const nlohmann::json posture = json.value("posture", nlohmann::json(has_auth ? "" : "open"));
+  if (posture != "open" && posture != "guarded") return bad("its posture is neither \"open\" nor \"guarded\"");
+  return std::optional(
+      NodeIdentity{json["cluster_id"].get<std::string>(), NodeId(static_cast<std::int32_t>(number("node_id"))),
+                   static_cast<std::uint32_t>(number("shards")), std::move(needs), posture == "guarded"});
 }
 
 std::string text_of(const NodeIdentity& identity) {
@@ -62,6 +65,8 @@ std::string text_of(const NodeIdentity& identity) {
                               {"node_id", identity.node.value},
                               {"shards", identity.shards}};
   if (!identity.needs.empty()) json["needs"] = identity.needs;
+  if (identity.guarded || std::ranges::find(identity.needs, kNeedsAuth) != identity.needs.end())
+    json["posture"] = identity.guarded ? "guarded" : "open";
   return json.dump(2) + "\n";
 }
 

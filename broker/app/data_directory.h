@@ -23,19 +23,27 @@ namespace sluice::broker {
 inline constexpr std::uint32_t kMostShards = 256;
 
 /// The kinds of stored data that a program needs to know: the partitions of consumer groups, the platform's tables,
-/// and among these `_discovery`. They are in the order of StoredKind.
-inline constexpr std::string_view kNeedsGroups = "groups", kNeedsPlatform = "platform", kNeedsDiscovery = "discovery";
-inline constexpr std::array kNeeds = {kNeedsGroups, kNeedsPlatform, kNeedsDiscovery};
+/// and among these `_discovery` and `_auth`. They are in the order of StoredKind.
+inline constexpr std::string_view kNeedsGroups = "groups", kNeedsPlatform = "platform", kNeedsDiscovery = "discovery",
+                                  kNeedsAuth = "auth";
+inline constexpr std::array kNeeds = {kNeedsGroups, kNeedsPlatform, kNeedsDiscovery, kNeedsAuth};
 
 /// node.json: {"format": 1, "cluster_id": "...", "node_id": 1, "shards": 2}
 /// Format 2 also has "needs": ["groups"]. Programs that don't know one of these refuse the directory. It keeps
-/// format 1, which every release reads, until something is stored that not all of them can read.
+/// format 1, which every release reads, until something is stored that not all of them can read. With the need "auth" it has
+/// "posture": "open" or "guarded", which applies while `_auth` has no policy.
 struct NodeIdentity {
   std::string cluster_id;
   NodeId node{1};
   std::uint32_t shards = 1;
   std::vector<std::string> needs = {};
+  bool guarded = false;
 };
+/// For a new directory. A program that would ignore `_auth` refuses the directory from its first moment.
+inline void guard(NodeIdentity& identity) {
+  identity.guarded = true;
+  identity.needs = {std::string(kNeedsPlatform), std::string(kNeedsAuth)};
+}
 
 /// The lock of the directory, held while the object lives. Real file systems only.
 class DirectoryLock {

@@ -23,8 +23,8 @@ class LongRequestUnit {
                   const NativeSettings& native_settings, Clock& clock, Random& random)
       : id_(shards),
         services_(std::move(options), id_, shards, clock, random),
-        requests_(services_, clock, random, settings),
-        questions_(services_, clock, native_settings) {}
+        requests_(services_.gate(), clock, random, settings),
+        questions_(services_.gate(), clock, native_settings) {}
 
   /// `peers` are the services of all threads. `mailboxes` lead to each of them.
   void connect(const std::vector<ShardServices*>& peers, std::vector<Mailbox*> mailboxes, ShardId platform) {

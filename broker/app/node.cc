@@ -132,10 +132,15 @@ Result<void> Node::prepare_directory() {
     SeededRandom random(os_seed());
     const std::uint32_t cores = usable_cores();
     identity_ = new_identity(random, settings_.shards == 0 ? cores : settings_.shards);
+    if (settings_.auth_new_directory == "guarded") guard(identity_);
     if (auto written = write_unfinished_identity(*disk, settings_.data_dir, identity_); !written) return written;
   } else if (auto same = check_shards(settings_, identity_); !same) {
     return same;
+  } else if (!finished && !identity_.guarded && settings_.auth_new_directory == "guarded") {
+    guard(identity_);
+    if (auto written = write_unfinished_identity(*disk, settings_.data_dir, identity_); !written) return written;
   }
+  if (auto opened = open_access(); !opened) return opened;
   if (auto opened = open_threads(!finished); !opened) return opened;
   if (finished) return {};
   if (auto written = write_journal_owner(*disk, settings_, identity_); !written) return written;
@@ -230,7 +235,7 @@ Result<void> Node::open_threads(bool new_directory) {
         settings_, identity_, thread.id,
         UnitSeams{*thread.disk, thread.loop, thread.random, producers, [&loop = thread.loop] { loop.wake(); },
                   exit_at_once, give_back_memory, [&loop = thread.loop] { return loop.stats(); }, connections,
-                  unspilled, certificates_});
+                  unspilled, certificates_, access_});
     if (new_directory) return thread.unit->format();
     return {};
   });
@@ -249,8 +254,8 @@ Result<void> Node::open_threads(bool new_directory) {
   };
   on_thread(*long_requests_, [&](Thread& thread) {
     thread.long_requests = std::make_unique<LongRequestUnit>(
-        service_options(settings_, identity_, certificates_), identity_.shards, kafka_settings(settings_, identity_),
-        native_settings(settings_, identity_), thread.loop, thread.random);
+        service_options(settings_, identity_, certificates_, access_), identity_.shards,
+        kafka_settings(settings_, identity_), native_settings(settings_, identity_), thread.loop, thread.random);
     peers.push_back(&thread.long_requests->services());
   });
   on_thread(*platform_, [&](Thread& thread) {
@@ -260,8 +265,8 @@ Result<void> Node::open_threads(bool new_directory) {
     const std::size_t probes = std::clamp(http_descriptors_ / 8, kLeastProbes, HealthChecks::kMostRunning);
     http.own_connections = http_descriptors_ - probes;
     http.lender = connections;
-    thread.platform = std::make_unique<PlatformUnit>(service_options(settings_, identity_, certificates_), thread.id,
-                                                     identity_.shards, thread.loop, thread.random,
+    thread.platform = std::make_unique<PlatformUnit>(service_options(settings_, identity_, certificates_, access_),
+                                                     thread.id, identity_.shards, thread.loop, thread.random,
                                                      host_names(settings_), http, dial_on(thread.loop), probes);
     peers.push_back(&thread.platform->services());
     thread.platform->connect(peers, mailboxes_of(thread));

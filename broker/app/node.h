@@ -16,6 +16,7 @@
 
 namespace sluice::broker {
 
+class NodeAccess;
 class NodeCertificates;
 class OperatorServer;
 
@@ -86,6 +87,9 @@ class Node {
   static void on_thread(Thread& thread, const std::function<void(Thread&)>& step);
   /// Serves DATA/admin.sock, or logs why that is impossible.
   void open_admin_socket(Thread& thread);
+  Result<void> open_access();
+  /// Writes the policy of a new guarded directory, and the first administrator.
+  Result<void> settle_posture();
   Result<void> announce();
   void end_threads();
   void join_threads();
@@ -98,6 +102,7 @@ class Node {
   bool new_ = false;  ///< this start made the data directory
   std::optional<DirectoryLock> lock_, journal_lock_;
   std::shared_ptr<NodeCertificates> certificates_;
+  std::shared_ptr<NodeAccess> access_;
   storage::MemoryWarmer warmer_;
   std::vector<std::unique_ptr<Thread>> threads_;
   std::unique_ptr<Thread> long_requests_;  ///< not a shard's thread (broker/app/long_request_unit.h)

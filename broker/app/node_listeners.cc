@@ -232,6 +232,8 @@ Result<void> Node::announce() {
   // current leaders, so all shards learn them before any shard listens.
   wait_for_every_shard(
       [](Thread& thread, std::function<void()> told) { thread.unit->when_all_were_told(std::move(told)); });
+  access_->set_token_issuer(token_issuer(settings_, http_address_, self.kafka_host));
+  if (auto settled = settle_posture(); !settled) return settled;
   // The platform's thread was told, too. Clients would believe a view that is not complete.
   on_thread(*platform_, [](Thread& thread) {
     if (thread.listener) thread.platform->http().server().listen(std::move(thread.listener), thread.tls);

@@ -57,7 +57,8 @@ constexpr std::string_view kNoCompaction = "Kept for Kafka's tools: no topic is 
 constexpr std::string_view kGroupsTopicHelp =
     "The topic in which consumer groups keep their positions is always like this.";
 constexpr std::string_view kOneNode = "Kept for Kafka's tools: the cluster has one node.";
-constexpr std::string_view kNoSecurity = "Kept for Kafka's tools: there is neither encryption nor authentication.";
+constexpr std::string_view kNoSecurity =
+    "Kept for Kafka's tools: TLS and logins are always available, and `sluice auth status` shows what is required.";
 constexpr std::string_view kAllSynced = "Kept for Kafka's tools: records are synced before they are acknowledged.";
 constexpr std::string_view kNoTransactions = "Kept for Kafka's tools: there are no transactions.";
 constexpr std::array kFixed{

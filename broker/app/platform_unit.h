@@ -22,7 +22,7 @@ class PlatformUnit {
                std::vector<std::string> names, const HttpSettings& settings, Dial dial, std::size_t most_probes)
       : id_(id),
         services_(std::move(options), id, shards, clock, random),
-        http_(services_, services_.views(), clock, random, std::move(names), settings),
+        http_(services_.gate(), services_.views(), clock, random, std::move(names), settings),
         dns_(services_.views().registry(nullptr), services_.rows().environment(), clock, random),
         checks_(clock, std::move(dial), most_probes) {}
 

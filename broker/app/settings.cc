@@ -156,6 +156,22 @@ Access address_auto_or_none(std::string Settings::* field) {
   };
   return access;
 }
+Result<void> set_issuer(Settings& s, std::string_view name, std::string_view value) {
+  const bool is_url = (value.starts_with("https://") || value.starts_with("http://")) && !value.ends_with("//") &&
+                      std::ranges::all_of(value, [](char c) { return c > ' ' && c <= '~' && c != '?' && c != '#'; });
+  if (!value.empty() && (!is_url || value.size() > 255))
+    return fail(
+        wrong(name, value, "it is a URL of at most 255 characters without a query, such as https://broker.example"));
+  s.auth_issuer = std::string(value);
+  return {};
+}
+/// Every client may read the settings, and the error must not repeat a secret.
+Result<void> set_first_admin(Settings& s, std::string_view name, std::string_view value) {
+  if (value.find(':') < value.find('/'))
+    return fail(wrong(name, "...", "it is the path of a file with NAME:SECRET, not its content"));
+  s.auth_first_admin = std::string(value);
+  return {};
+}
 Result<void> set_environment(Settings& s, std::string_view name, std::string_view value) {
   if (auto legal = check_label("an environment", value); !legal) return fail(wrong(name, value, legal.error().message));
   s.environment = std::string(value);
@@ -235,6 +251,20 @@ const std::vector<Setting>& all_settings() {
        "",
        "more names of the node, for its own certificate and for browsers at http.listen; separated by commas",
        {set_tls_names, text_of(&Settings::tls_names)}},
+      {"auth.new_directory", "open",
+       "open or guarded: whether the clients of a new data directory must log in; `sluice auth` changes an existing "
+       "one",
+       one_of(&Settings::auth_new_directory, {"open", "guarded"})},
+      {"auth.first_admin",
+       "",
+       "file with NAME:SECRET of an administrator; it is read only while there is no user",
+       {set_first_admin, text_of(&Settings::auth_first_admin)}},
+      {"auth.issuer",
+       "",
+       "URL by which verifiers of tokens reach http.listen; the address of http.listen if left out",
+       {set_issuer, text_of(&Settings::auth_issuer)}},
+      {"auth.token_lifetime_ms", "900000", "time for which a token is valid",
+       number(&Settings::auth_token_lifetime_ms, 1000, kDayMs / 2)},
       {"environment",
        "default",
        "the profile of the configuration that services get, and Consul's datacenter",
@@ -350,6 +380,15 @@ std::string native_listen_address(const Settings& settings) {
   const auto kafka = parse_host_port("kafka.listen", settings.kafka_listen);
   if (!kafka) return {};  // opening that listener reports the error
   return host_port_text(kafka->first, kafka->second == kUsualKafkaPort ? kUsualNativePort : 0);
+}
+
+std::string token_issuer(const Settings& settings, const std::string& http_address,
+                         const std::string& advertised_host) {
+  const auto address = parse_host_port(http_address);
+  if (!settings.auth_issuer.empty() || !address) return settings.auth_issuer;
+  if (address->host.starts_with("127.") || address->host == "::1" || address->host == "localhost")
+    return "http://" + http_address;
+  return "https://" + host_port_text(advertised_host, address->port);
 }
 
 std::string http_listen_address(const Settings& settings) {

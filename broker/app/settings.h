@@ -37,6 +37,11 @@ struct Settings {
   std::string io_engine = "auto";  ///< auto, uring, threads
   LogLevel log_level = LogLevel::info;
 
+  std::string auth_new_directory = "open";
+  std::string auth_first_admin;  ///< a path
+  std::string auth_issuer;       ///< empty: see token_issuer()
+  std::int64_t auth_token_lifetime_ms = 900'000;
+
   bool topics_auto_create = true;
   std::int64_t topics_default_partitions = 1;
   std::int64_t topics_max_partitions = 20'000;
@@ -114,6 +119,9 @@ std::string native_listen_address(const Settings& settings);
 std::string http_listen_address(const Settings& settings);
 /// The same for DNS: `auto` is 127.0.0.1:8600.
 std::string dns_listen_address(const Settings& settings);
+/// The claim `iss` of tokens: `auth.issuer`, or else the URL of `http_address`, at which the node listens. Empty: there
+/// is neither.
+std::string token_issuer(const Settings& settings, const std::string& http_address, const std::string& advertised_host);
 /// The host names of this node: those of `tls.names`, and the advertised ones.
 std::vector<std::string> host_names(const Settings& settings);
 

@@ -10,6 +10,7 @@
 #include <memory>
 #include <utility>
 
+#include "broker/app/auth_files.h"
 #include "broker/app/certificate_files.h"
 #include "broker/app/data_directory.h"
 #include "broker/app/journal_directory.h"
@@ -103,6 +104,15 @@ struct Checker {
     if (const auto own = OwnCertificates(settings.data_dir, {}).check(); !own) add("data_dir", own.error().message);
   }
 
+  /// A node with users does not read the file, so an operator may have removed it.
+  void first_admin() {
+    const std::string& path = settings.auth_first_admin;
+    if (path.empty() ||
+        (::access(path.c_str(), F_OK) != 0 && ::access((settings.data_dir + "/node.json").c_str(), F_OK) == 0))
+      return;
+    if (const auto rows = first_admin_rows(path); !rows) add("auth.first_admin", rows.error().message);
+  }
+
   void engine() {
     if (settings.io_engine != "uring") return;
     if (auto disk = storage::make_uring_disk({}); !disk)
@@ -126,6 +136,7 @@ SettingsCheck check_settings(const Settings& settings, const std::vector<Setting
   checker.address("dns.listen", dns, dns != settings.dns_listen);
   checker.directories();
   checker.tls();
+  checker.first_admin();
   checker.engine();
   return std::move(checker.found);
 }

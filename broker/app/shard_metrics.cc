@@ -34,6 +34,7 @@ NodeSnapshot ShardUnit::node_snapshot() {
   node.topics = static_cast<std::size_t>(
       std::ranges::count_if(view.topics(), [](const auto& topic) { return !topic.second.internal; }));
   node.producers = producers_->used();
+  node.access = services_.access().node().stats();
   node.max_producers = producers_->max();
   node.dropped_log_lines = dropped_log_lines();
   if (certificates_) {

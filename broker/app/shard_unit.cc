@@ -69,9 +69,12 @@ ShardOptions shard_options(const Settings& settings, const NodeIdentity& identit
 }  // namespace
 
 ServiceOptions service_options(const Settings& settings, const NodeIdentity& identity,
-                               std::shared_ptr<CertificateSource> certificates) {
+                               std::shared_ptr<CertificateSource> certificates, std::shared_ptr<NodeAccess> access) {
   ServiceOptions options;
   options.certificates = std::move(certificates);
+  options.access = std::move(access);
+  options.initial_policy = {.login = identity.guarded, .tls = identity.guarded};
+  options.max_producers = settings.max_producers;
   options.node = identity.node;
   options.cluster_id = identity.cluster_id;
   options.auto_create_topics = settings.topics_auto_create;
@@ -85,6 +88,7 @@ ServiceOptions service_options(const Settings& settings, const NodeIdentity& ide
   if (const auto absolute = std::filesystem::absolute(settings.data_dir, none); !none)
     options.data_directory = absolute.lexically_normal().string();
   options.environment = settings.environment;
+  options.token_lifetime = Millis(settings.auth_token_lifetime_ms);
   options.node_settings = describe_node_settings(settings, identity);
   options.consumer_groups.limits.initial_delay = Millis(settings.groups_initial_delay_ms);
   options.consumer_groups.limits.least_session = Millis(settings.groups_min_session_timeout_ms);
@@ -124,7 +128,7 @@ namespace {
 
 /// Older programs can't read some kinds of data. They are told so before the first of a kind is stored.
 ServiceOptions options_with_needs(const Settings& settings, const NodeIdentity& identity, const UnitSeams& seams) {
-  ServiceOptions options = service_options(settings, identity, seams.certificates);
+  ServiceOptions options = service_options(settings, identity, seams.certificates, seams.access);
   options.before_storing = [needs = std::make_shared<DirectoryNeeds>(seams.disk, settings.data_dir, identity)](
                                StoredKind kind, UniqueFunction<void(Result<void>)> done) {
     needs->add(kNeeds[static_cast<std::size_t>(kind)], std::move(done));
@@ -147,8 +151,10 @@ ShardUnit::ShardUnit(const Settings& settings, const NodeIdentity& identity, Sha
              ShardSeams{seams.disk, seams.clock, seams.random, services_, std::move(seams.producers),
                         std::move(seams.wake), std::move(seams.fatal), std::move(seams.freed),
                         [this] { tell_starved(); }, std::move(seams.unspilled)}),
-      kafka_(services_, seams.clock, seams.random, kafka_settings(settings, identity), seams.connections),
-      native_(services_, seams.clock, kafka_.shared_memory(), native_settings(settings, identity), seams.connections) {
+      kafka_(services_.gate(), seams.clock, seams.random, kafka_settings(settings, identity), seams.connections),
+      native_(services_.gate(), seams.clock, kafka_.shared_memory(), native_settings(settings, identity),
+              seams.connections) {
+  native_.set_certificates(certificates_);
   native_.set_node_status([this](UniqueFunction<void(NodeStatus)> done) { status(std::move(done)); });
 }
 

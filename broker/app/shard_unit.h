@@ -33,11 +33,13 @@ struct UnitSeams {
   std::shared_ptr<ConnectionLimit> connections = {};  ///< of the node; null in these two: the shard makes its own
   std::shared_ptr<UnspilledTotal> unspilled = {};
   std::shared_ptr<NodeCertificates> certificates = {};  ///< null in simulators
+  std::shared_ptr<NodeAccess> access = {};              ///< of the node; null: the shard makes its own
 };
 
 /// The options of services and listeners, taken from the settings.
 ServiceOptions service_options(const Settings& settings, const NodeIdentity& identity,
-                               std::shared_ptr<CertificateSource> certificates = nullptr);
+                               std::shared_ptr<CertificateSource> certificates = nullptr,
+                               std::shared_ptr<NodeAccess> access = nullptr);
 KafkaSettings kafka_settings(const Settings& settings, const NodeIdentity& identity);
 NativeSettings native_settings(const Settings& settings, const NodeIdentity& identity);
 

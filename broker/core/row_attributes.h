@@ -20,7 +20,8 @@ using RowAttributes = std::vector<RowAttribute>;
 inline constexpr std::size_t kMostAttributes = 16, kMostAttributeBytes = 4096;
 
 namespace attribute {
-inline constexpr std::string_view kBy = "by";            ///< the name that the writer gave itself
+inline constexpr std::string_view kBy =
+    "by";  ///< the writer's principal; without a login, the name that it gave itself
 inline constexpr std::string_view kComment = "comment";  ///< the writer's own words
 inline constexpr std::string_view kFlags = "flags";      ///< Consul's number beside a value, in decimal digits
 inline constexpr std::string_view kFrom = "from";        ///< the writer's address

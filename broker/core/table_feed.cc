@@ -20,7 +20,9 @@ PartitionId table_feed_partition(std::string_view table) {
 TopicSettings table_feed_settings(std::string_view table) {
   TopicSettings settings;
   settings.segment_bytes = 16U << 20;
-  if (is_platform_table(table)) {
+  if (table == kAuthTable) {
+    settings.retention_ms = std::int64_t{400} * 24 * 3600 * 1000;
+  } else if (is_platform_table(table)) {
     settings.retention_ms = -1;
     settings.retention_bytes = 256U << 20;
   }
@@ -46,7 +48,9 @@ SharedBytes encode_table_feed(const WriteTableCommand& write, std::uint64_t revi
   for (const TableWrite& row : write.writes) {
     headers.resize(1);
     for (const RowAttribute& one : row.attributes) headers.push_back({one.name, one.value});
-    batch.add(time_ms, as_bytes(row.key), row.value ? std::optional(as_bytes(*row.value)) : std::nullopt, headers);
+    std::optional<ByteSpan> value;
+    if (row.value) value = is_secret_row(write.table, row.key) ? ByteSpan() : as_bytes(*row.value);
+    batch.add(time_ms, as_bytes(row.key), value, headers);
   }
   std::vector<std::byte> bytes = batch.build();
   stamp_batch(bytes, base_offset, epoch);

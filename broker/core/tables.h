@@ -13,13 +13,23 @@ namespace sluice::broker {
 inline constexpr std::string_view kConfigTable = "_config";
 /// The instances of services, and their routes (registry/instance.h).
 inline constexpr std::string_view kDiscoveryTable = "_discovery";
-inline constexpr std::array kPlatformTables = {kConfigTable, kDiscoveryTable};
+/// Users, rules and the policy (access/rows.h).
+inline constexpr std::string_view kAuthTable = "_auth";
+inline constexpr std::array kPlatformTables = {kConfigTable, kDiscoveryTable, kAuthTable};
 
 /// Clients write and follow the platform's tables. Such a table begins to exist with its first write, so that older
 /// releases can open a data directory until then.
-constexpr bool is_platform_table(std::string_view name) { return name == kConfigTable || name == kDiscoveryTable; }
+constexpr bool is_platform_table(std::string_view name) {
+  return name == kConfigTable || name == kDiscoveryTable || name == kAuthTable;
+}
 /// The place of a platform table in kPlatformTables.
-constexpr std::size_t platform_table_number(std::string_view name) { return name == kConfigTable ? 0 : 1; }
+constexpr std::size_t platform_table_number(std::string_view name) {
+  return name == kConfigTable ? 0 : name == kDiscoveryTable ? 1 : 2;
+}
+/// The value of such a row never leaves the node. Readers and the table's feed get an empty one.
+constexpr bool is_secret_row(std::string_view table, std::string_view key) {
+  return table == kAuthTable && key.starts_with("secret/");
+}
 
 struct TableLimits {
   std::size_t max_rows = 200'000;
@@ -42,6 +52,8 @@ constexpr TableLimits table_limits(std::string_view name) {
             .max_bytes = 128U << 20,
             .max_row_bytes = 2 * kMostInstanceBytes,
             .max_removals = kMostRemovals};
+  // Every thread has a view of this one.
+  if (name == kAuthTable) return {.max_bytes = 16U << 20, .max_row_bytes = 16U << 10, .max_removals = kMostRemovals};
   if (name != kConfigTable) return {};
   return {.max_rows = 100'000, .max_bytes = 64U << 20, .max_row_bytes = 520U << 10, .max_removals = kMostRemovals};
 }

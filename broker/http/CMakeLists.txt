@@ -1,2 +1,2 @@
 sluice_library(sluice_http FOLDERS platform
-  DEPENDS sluice_core sluice_connection sluice_kafka sluice_native sluice_dns PkgConfig::PROMETHEUS ${HTTP_PARSER_LIBRARY})
+  DEPENDS sluice_core sluice_connection sluice_kafka sluice_native sluice_dns sluice_sasl PkgConfig::PROMETHEUS ${HTTP_PARSER_LIBRARY})

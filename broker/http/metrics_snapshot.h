@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "broker/api/access_api.h"
 #include "broker/api/group_lags.h"
 #include "broker/api/registry_stats.h"
 #include "broker/dns/responder.h"
@@ -56,6 +57,7 @@ struct NodeSnapshot {
   HttpStats http = {};    ///< of `http.listen`
   RegistryStats registry = {};
   DnsStats dns = {};
+  AccessStats access = {};
   TlsStats tls = {};
   UnauthenticatedStats unauthenticated = {};
   std::optional<storage::DiskSpace> disk;          ///< of the data directory; nullopt: the system does not tell

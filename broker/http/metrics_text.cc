@@ -399,8 +399,20 @@ MetricFamily unauthenticated_closed(const Source& source) {
   add(family, {{"reason", "evicted"}}, static_cast<double>(source.node.unauthenticated.evicted));
   return family;
 }
+MetricFamily failed_logins(const Source& source) {
+  MetricFamily family{"sluice_auth_failed_logins_total", "Logins that failed.", kCounter, {}};
+  for (const auto& [mechanism, count] : source.node.access.failed_logins)
+    add(family, {{"mechanism", std::string(mechanism)}}, static_cast<double>(count));
+  return family;
+}
+MetricFamily denials(const Source& source) {
+  MetricFamily family{"sluice_auth_denials_total", "Operations that were denied.", kCounter, {}};
+  for (const auto& [operation, count] : source.node.access.denials)
+    add(family, {{"operation", std::string(operation)}}, static_cast<double>(count));
+  return family;
+}
 
-constexpr std::array<MetricFamily (*)(const Source&), 23> kOthers{build_info,
+constexpr std::array<MetricFamily (*)(const Source&), 25> kOthers{build_info,
                                                                   disk_space,
                                                                   journal_disk_space,
                                                                   requests,
@@ -422,7 +434,9 @@ constexpr std::array<MetricFamily (*)(const Source&), 23> kOthers{build_info,
                                                                   tls_handshakes,
                                                                   tls_certificate,
                                                                   unauthenticated_connections,
-                                                                  unauthenticated_closed};
+                                                                  unauthenticated_closed,
+                                                                  failed_logins,
+                                                                  denials};
 
 MetricFamily make_family(std::size_t nth, const Source& source) {
   if (nth < kOthers.size()) return kOthers[nth](source);

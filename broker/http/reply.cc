@@ -10,6 +10,10 @@ int status_for(Errc code) {
     case Errc::malformed:
     case Errc::unsupported:
     case Errc::invalid_argument: return 400;
+    case Errc::unauthenticated: return 401;
+    case Errc::unauthorized:
+    case Errc::topic_unauthorized:
+    case Errc::group_unauthorized: return 403;
     case Errc::not_found: return 404;
     case Errc::conflict: return 409;
     case Errc::too_large: return 413;
@@ -31,6 +35,7 @@ std::string_view http_reason(int status) {
   switch (status) {
     case 200: return "OK";
     case 400: return "Bad Request";
+    case 401: return "Unauthorized";
     case 403: return "Forbidden";
     case 404: return "Not Found";
     case 405: return "Method Not Allowed";
@@ -50,6 +55,8 @@ HttpReply http_error(int status, std::string_view sentence) {
   HttpReply reply;
   reply.status = status;
   reply.text = fmt::format("{}: {}\n", http_reason(status), sentence);
+  if (status == 401)
+    reply.headers = "WWW-Authenticate: Bearer realm=\"sluice\"\r\nWWW-Authenticate: Basic realm=\"sluice\"\r\n";
   return reply;
 }
 

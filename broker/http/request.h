@@ -31,6 +31,7 @@ struct HttpRequest {
   std::string body = {};
   bool keep_alive = false;  ///< the client may send another request
   std::string peer = {};
+  bool confidential = true;  ///< the connection has TLS, or is local
   std::shared_ptr<HttpWait> wait = {};
 
   /// The first field with this name, in any letter case.

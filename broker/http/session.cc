@@ -180,6 +180,7 @@ void HttpSession::handle() {
   HttpRequest request = reader_.take();
   last_ |= !request.keep_alive || !shared_.settings.keep_alive;
   request.peer = stream_->peer();
+  request.confidential = stream_->encrypted() || stream_->local();
   request.wait = wait_ = std::make_shared<HttpWait>();
   enter(State::handling, shared_.settings.handler_timeout);
   // The body is counted for as long as its handler may have a copy.

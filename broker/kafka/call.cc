@@ -10,6 +10,12 @@ void ReplySink::offload(std::uint64_t, CallerPtr, SharedBytes, ConnectionMemory:
   CHECK(false, "its context names nobody who answers long requests");
 }
 
+void ReplySink::begin_login(KafkaCall& call, std::string_view) { call.refuse("the request is too long for a login"); }
+
+void ReplySink::continue_login(std::unique_ptr<KafkaCall> call, std::string_view) {
+  call->refuse("the request is too long for a login");
+}
+
 std::string call_name(kafka::ApiKey api, std::int16_t version) {
   const kafka::ApiInfo* known = kafka::find_api(api);
   if (known) return fmt::format("{} v{}", known->name, version);

@@ -24,6 +24,7 @@
 
 namespace sluice::broker {
 
+class KafkaCall;
 class LongRequests;
 
 /// The receiver of a call's outcome: the connection that the call came from.
@@ -40,6 +41,11 @@ class ReplySink {
   /// (long_requests.h). Called only if the call's context has `long_requests`.
   virtual void offload(std::uint64_t sequence, CallerPtr caller, SharedBytes frame, ConnectionMemory::Charge charge,
                        ConnectionMemory::Standing standing);
+  /// These two take the requests of a login, which changes the connection itself. Only a session does.
+  virtual void begin_login(KafkaCall& call, std::string_view mechanism);
+  virtual void continue_login(std::unique_ptr<KafkaCall> call, std::string_view message);
+  /// The client has named its software.
+  virtual void note_software(std::string_view /*name*/, std::string_view /*version*/) {}
 };
 
 /// API and version, as log lines show them.
@@ -75,6 +81,21 @@ class KafkaCall {
   BrokerApi& broker() const { return context_->broker; }
   const ClusterView& cluster() const { return context_->broker.cluster(caller_); }
   const CallerPtr& caller() const { return caller_; }
+  /// nullptr: the connection is gone.
+  std::shared_ptr<ReplySink> sink() const { return sink_.lock(); }
+  // For data that the handler takes from cluster(). See AccessApi.
+  bool allows(Right right, std::string_view name) const { return broker().access().allows(*caller_, right, name); }
+  Result<void> require(Right right, std::string_view name) const {
+    return broker().access().require(*caller_, right, name, denials_);
+  }
+  Result<void> require_on_cluster(Operation operation) const {
+    return broker().access().require_on_cluster(*caller_, operation);
+  }
+  /// The time for which the caller's connection is not read, because its user is beyond its limit.
+  std::int32_t throttle_time_ms(Traffic traffic) const {
+    return static_cast<std::int32_t>(
+        std::chrono::ceil<Millis>(broker().access().throttle(*caller_, traffic, now())).count());
+  }
   const KafkaSettings& settings() const { return context_->settings; }
   /// The budget of a fetch, which bounds what it may bring back, however much the client asks for.
   std::unique_ptr<ReadBudget> fetch_budget() const {
@@ -167,6 +188,7 @@ class KafkaCall {
   kafka::Request request_;
   ConnectionMemory::Charge charge_;      ///< until the frame is gone
   ConnectionMemory::Standing standing_;  ///< of its connection, when the request began
+  mutable std::size_t denials_ = 0;
 };
 
 using CallPtr = std::unique_ptr<KafkaCall>;

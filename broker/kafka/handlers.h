@@ -22,6 +22,17 @@ struct Refusal {
   std::string message;
 };
 
+inline constexpr Right kDescribeTopic{Resource::topic, Operation::describe};
+
+/// Refuses a part if the caller lacks the right.
+inline Refusal refusal_without(const KafkaCall& call, Right right, std::string_view name) {
+  const Result<void> allowed = call.require(right, name);
+  if (allowed) return {};
+  const bool of_transaction = right.resource == Resource::transactional_id;
+  return {of_transaction ? kafka::ErrorCode::transactional_id_authorization_failed : call.code(allowed.error()),
+          allowed.error().message};
+}
+
 // One handler for each row of SLUICE_KAFKA_APIS: handle_produce(),
 // handle_fetch(), ... They are in broker/kafka/handlers.
 #define SLUICE_ROW(name, ...) void handle_##name(CallPtr call);

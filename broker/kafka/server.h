@@ -8,6 +8,7 @@
 #include "broker/api/broker_api.h"
 #include "broker/connection/connection_limit.h"
 #include "broker/connection/connection_server.h"
+#include "broker/connection/login_review.h"
 #include "broker/kafka/session.h"
 #include "broker/kafka/settings.h"
 #include "broker/net/stream.h"
@@ -65,6 +66,7 @@ class KafkaServer {
   LongRequests* long_requests_ = nullptr;
   Clock::TimerId wake_timer_ = 0;
   ConnectionServer connections_;
+  LoginReview<KafkaSession> logins_{broker_.access(), connections_, clock_};
 };
 
 }  // namespace sluice::broker

@@ -52,7 +52,9 @@ KafkaSession::KafkaSession(std::unique_ptr<Stream> stream, std::shared_ptr<const
                            UniqueFunction<void(Connection&)> closed)
     : Connection("Kafka", {std::move(stream), context->clock, context->memory, std::move(closed)},
                  kafka::FrameReader(context->settings.max_request_bytes), context->settings.limits, *context->stats),
-      context_(std::move(context)) {}
+      context_(std::move(context)) {
+  if (access().view().policy().login) require_login();
+}
 
 void KafkaSession::ended() {
   context_->memory->resume(*this);
@@ -64,6 +66,7 @@ void KafkaSession::ended() {
 
 bool KafkaSession::may_start(const SharedBytes& frame) {
   if (offloaded_ || changes_under_way_ > 0) return false;
+  if (sasl_ && (sasl_->failed || sasl_->bare)) return !sasl_->failed;
   const kafka::ApiInfo& api = info_of(frame);
   const bool reads_records = api.reply == kafka::ReplySize::records;
   if (appends_under_way_ > 0 && api.effect != kafka::Effect::appends) return false;
@@ -84,7 +87,7 @@ bool KafkaSession::may_start(const SharedBytes& frame) {
 /// A length above the largest that Kafka's clients can be set to send is no request.
 std::size_t KafkaSession::begin_large_frame(const std::byte* field) {
   const auto size = load_be<std::uint32_t>(field);
-  if (size > kMostLargeFrame) return 0;
+  if (size > kMostLargeFrame || awaits_login() || (sasl_ && sasl_->bare)) return 0;
   const auto refused = kafka::frame_length(field, context_->settings.max_request_bytes);
   large_frame_error_ = refused ? "" : refused.error().message;
   large_frame_.emplace();
@@ -98,9 +101,12 @@ Result<std::optional<SharedBytes>> KafkaSession::take_large_frame(ByteSpan piece
 }
 
 void KafkaSession::start_frame(SharedBytes frame) {
+  if (sasl_ && sasl_->bare) return take_bare_message(frame);
   const Result<kafka::Request> request = kafka::parse_request(frame);
   if (!request) return Connection::refuse(name_of(frame) + ": " + request.error().message);
   const kafka::RequestHeader& header = request->header;
+  caller_ = caller_named(std::move(caller_), header.client_id.value_or(std::string_view()), peer(), while_open());
+  if (!admitted_ && !admits(header.api_key)) return;
   const std::uint64_t sequence = first_sequence_ + slots_.size();
   context_->stats->started(header.api_key);
   Slot& slot = slots_.emplace_back();
@@ -114,7 +120,6 @@ void KafkaSession::start_frame(SharedBytes frame) {
   appends_under_way_ += slot.effect == kafka::Effect::appends ? 1 : 0;
   changes_under_way_ += slot.effect == kafka::Effect::changes ? 1 : 0;
   auto charge = memory().charge(*this, cost_of(api, frame.size()));
-  caller_ = caller_named(std::move(caller_), header.client_id.value_or(std::string_view()), peer(), while_open());
   auto call =
       std::make_unique<KafkaCall>(shared(), sequence, context_, caller_, std::move(frame), *request, std::move(charge),
                                   slot.fetch ? standing() : ConnectionMemory::Standing::unproven);
@@ -123,6 +128,7 @@ void KafkaSession::start_frame(SharedBytes frame) {
   const Handler handler = was_large ? handle_large_produce : find_handler(header.api_key, header.api_version);
   if (!handler) return call->refuse("this API and version is not served here");
   handler(std::move(call));
+  if (caller_->login.budget && api.key == kafka::ApiKey::produce) throttle(Traffic::produce);
 }
 
 void KafkaSession::offload(std::uint64_t sequence, CallerPtr caller, SharedBytes frame, ConnectionMemory::Charge charge,
@@ -187,6 +193,8 @@ void KafkaSession::complete(std::uint64_t sequence, kafka::EncodedFrame frame) {
   produced(frame.size_bytes);
   slot.reply = std::move(frame);
   has_effect(slot);
+  if (caller_->login.budget && (slot.fetch || slot.api == kafka::ApiKey::produce))
+    throttle(slot.fetch ? Traffic::fetch : Traffic::produce);
   const bool first = sequence == first_sequence_;
   if (to_pass_on_ && earlier_in_effect(to_pass_on_->sequence)) pass_on(*std::exchange(to_pass_on_, std::nullopt));
   if (first || appends_under_way_ + changes_under_way_ == 0) output_changed();

@@ -6,6 +6,9 @@
 // a finished reply waits for the replies before it. A Fetch starts only when the previous one has been answered,
 // because its replies are the large ones. Nothing starts while another thread answers a long request (long_requests.h).
 //
+// On a guarded node, the session serves only ApiVersions and the requests of a login until its client has logged in
+// (session_login.cc).
+//
 // Invariants: requests in progress, their bytes, and replies that the client has not taken are
 // bounded (KafkaSettings). Beyond a bound nothing is started and nothing is read. Thread safety:
 // the shard's thread. Owner: the KafkaServer, by shared pointer; requests under way hold it weakly.
@@ -27,7 +30,10 @@ class KafkaSession final : public Connection, public ReplySink, private Connecti
  public:
   KafkaSession(std::unique_ptr<Stream> stream, std::shared_ptr<const CallContext> context,
                UniqueFunction<void(Connection&)> closed);
-  ~KafkaSession() override { context_->memory->resume(*this); }
+  ~KafkaSession() override {
+    context_->memory->resume(*this);
+    clock().cancel(login_timer_);
+  }
 
   // ReplySink.
   void complete(std::uint64_t sequence, kafka::EncodedFrame frame) override;
@@ -35,7 +41,12 @@ class KafkaSession final : public Connection, public ReplySink, private Connecti
   void hang_up(std::uint64_t sequence, const std::string& reason) override;
   void offload(std::uint64_t sequence, CallerPtr caller, SharedBytes frame, ConnectionMemory::Charge charge,
                ConnectionMemory::Standing standing) override;
+  void begin_login(KafkaCall& call, std::string_view mechanism) override;
+  void continue_login(CallPtr call, std::string_view message) override;
+  void note_software(std::string_view name, std::string_view version) override;
 
+  /// Closes the connection if its client may not stay, and then returns false.
+  bool review_login();
   std::size_t requests_in_progress() const { return slots_.size(); }
 
  private:
@@ -74,6 +85,26 @@ class KafkaSession final : public Connection, public ReplySink, private Connecti
   bool earlier_in_effect(std::uint64_t sequence) const;
   void pass_on(LongRequest request);
 
+  // In session_login.cc.
+  /// The state of a connection that has begun a login.
+  struct Sasl {
+    SaslMechanism mechanism{};
+    std::unique_ptr<SaslExchange> exchange = {};  ///< null between logins
+    bool bare = false;  ///< the client sends the exchange's messages without requests around them
+    bool failed = false;
+    std::optional<SteadyTime> renewed_at = {};
+  };
+  void require_login();
+  /// Closes the connection if it may not send this request, and then returns false.
+  bool admits(kafka::ApiKey api);
+  void take_bare_message(const SharedBytes& message);
+  Result<SaslExchange::Step> take_login_message(std::string_view message);
+  /// Calls `answer` after the delay of a failed login, and closes the connection.
+  void fail_login(UniqueFunction<void()> answer);
+  void throttle(Traffic traffic);
+  bool confidential() const { return encrypted() || local(); }
+  AccessApi& access() const { return context_->broker.access(); }
+
   std::shared_ptr<KafkaSession> shared() { return std::static_pointer_cast<KafkaSession>(shared_from_this()); }
 
   const std::shared_ptr<const CallContext> context_;
@@ -88,6 +119,10 @@ class KafkaSession final : public Connection, public ReplySink, private Connecti
   std::optional<kafka::LargeProduce> large_frame_;  ///< until the request that it leaves is started
   std::string large_frame_error_;                   ///< the error if the frame is no Produce request
   bool known_there_ = false;
+  bool admitted_ = false;  ///< it has sent a request that is no part of a login
+  std::unique_ptr<Sasl> sasl_;
+  Clock::TimerId login_timer_ = 0;  ///< for the end of a token, or for the delay of a failed login
+  std::string software_;            ///< until it is admitted
 };
 
 }  // namespace sluice::broker

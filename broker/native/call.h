@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "broker/api/broker_api.h"
+#include "broker/api/certificate_source.h"
 #include "broker/api/node_status.h"
 #include "broker/connection/connection_memory.h"
 #include "broker/connection/short_list.h"
@@ -34,9 +35,10 @@ struct NativeContext {
   const NativeSettings settings;
   std::shared_ptr<ConnectionMemory> memory;
   NativeStats stats = {};
-  UniqueFunction<void()> layout_watched = {};  ///< called when a client begins to watch the layout
-  LongQuestions* long_questions = nullptr;     ///< answers long questions; nullptr: they are answered here
-  AskNodeStatus ask_node_status = {};          ///< nullptr: STATUS is not offered
+  UniqueFunction<void()> layout_watched = {};            ///< called when a client begins to watch the layout
+  LongQuestions* long_questions = nullptr;               ///< answers long questions; nullptr: they are answered here
+  AskNodeStatus ask_node_status = {};                    ///< nullptr: STATUS is not offered
+  std::shared_ptr<CertificateSource> certificates = {};  ///< nullptr: the node has no TLS
   // Messages of the most frequent questions. They are used again and again, each within one call of a handler.
   native::pb::Publish publish = {};
   native::pb::Published published = {};
@@ -84,6 +86,11 @@ class NativeCall {
   BrokerApi& broker() const { return context_->broker; }
   const ClusterView& cluster() const { return context_->broker.cluster(caller_); }
   const CallerPtr& caller() const { return caller_; }
+  // For data that the handler takes from cluster(). See AccessApi.
+  bool allows(Right right, std::string_view name) const { return broker().access().allows(*caller_, right, name); }
+  Result<void> require(Right right, std::string_view name) const {
+    return broker().access().require(*caller_, right, name, denials_);
+  }
   NativeContext& context() const { return *context_; }
   const native::Frame& frame() const { return frame_; }
   /// Keeps the connection and its parts alive. nullptr: it is gone.
@@ -138,6 +145,7 @@ class NativeCall {
   native::Frame frame_;
   std::size_t size_bytes_ = frame_.bytes.size();
   ConnectionMemory::Charge charge_;  ///< until the frame is gone
+  mutable std::size_t denials_ = 0;
 };
 
 using NativeCallPtr = std::unique_ptr<NativeCall>;

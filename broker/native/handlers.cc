@@ -28,7 +28,6 @@ Result<void> take_ping(NativeSession& session, const native::Frame& frame) {
   return {};
 }
 Result<void> take_pong(NativeSession&, const native::Frame&) { return {}; }
-void refuse_unsupported(NativeCallPtr call) { call->fail(Errc::unsupported, "this node has no logins"); }
 
 constexpr Right on_topic(Operation operation) { return {Resource::topic, operation}; }
 constexpr Right on_group(Operation operation) { return {Resource::group, operation}; }
@@ -44,7 +43,7 @@ constexpr auto kRules = std::to_array<NativeRule>({
     {.kind = FrameKind::pong, .right = kNoRight, .order = take_pong},
     {.kind = FrameKind::layout, .right = on_topic(Operation::describe), .handler = handle_layout,
      .may_be_long = true, .large_answer = true},
-    {.kind = FrameKind::watch_layout, .right = on_topic(Operation::describe), .session_handler = handle_watch_layout},
+    {.kind = FrameKind::watch_layout, .right = kNoRight, .session_handler = handle_watch_layout},
 
     {.kind = FrameKind::publish, .right = on_topic(Operation::write), .handler = handle_publish,
      .memory = FrameMemory::as_sent, .may_be_long = true},
@@ -111,8 +110,8 @@ constexpr auto kRules = std::to_array<NativeRule>({
     {.kind = FrameKind::list_servers, .right = on_service(Operation::call), .handler = handle_list_servers,
      .large_answer = true},
 
-    {.kind = FrameKind::auth_status, .right = kNoRight, .handler = refuse_unsupported, .large_answer = true},
-    {.kind = FrameKind::token, .right = kNoRight, .handler = refuse_unsupported},
+    {.kind = FrameKind::auth_status, .right = kNoRight, .handler = handle_auth_status, .large_answer = true},
+    {.kind = FrameKind::token, .right = kNoRight, .handler = handle_token},
 });
 // clang-format on
 

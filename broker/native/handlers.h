@@ -63,6 +63,10 @@ void handle_describe_group(NativeCallPtr call);
 void handle_delete_group(NativeCallPtr call);
 void handle_write_rows(NativeCallPtr call);
 void handle_list_servers(NativeCallPtr call);
+void handle_auth_status(NativeCallPtr call);
+void handle_token(NativeCallPtr call);
+
+inline constexpr Right kSeeTopic{Resource::topic, Operation::describe};
 
 /// Adds the nodes whose native listeners are known.
 void fill_nodes(const ClusterView& cluster, proto::Repeated<native::pb::Node>& nodes);

@@ -155,11 +155,19 @@ void NativeServices::invoke(Invocation invocation) {
   message.Clear();
   message.set_token(invocation.token);
   message.set_timeout_ms(static_cast<std::uint32_t>(invocation.left.count()));
+  if (!invocation.caller.empty()) message.set_caller(std::move(invocation.caller));
   fill_headers(invocation.headers, *message.mutable_headers());
   send_and_let_go(message, [&](const auto& filled) {
     session_.send(FrameKind::invoke, invocation.service, filled, std::span(&invocation.body, 1));
   });
   session_.output_changed();
+}
+
+void NativeServices::revoked(std::uint32_t service, const Error& why) {
+  if (services_.erase(service) == 0) return;
+  native::pb::Error told;
+  native::fill_error(told, why);
+  session_.tell(FrameKind::error, service, told);
 }
 
 const ServerStanding* NativeServices::standing(const std::string& service) const {

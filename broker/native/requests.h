@@ -31,6 +31,7 @@ class NativeServices final : public ResponderSink {
   // ResponderSink
   Takes takes(std::size_t bytes) override;
   void invoke(Invocation invocation) override;
+  void revoked(std::uint32_t service, const Error& why) override;
   const ServerStanding* standing(const std::string& service) const override;
 
  private:

@@ -6,6 +6,7 @@
 #include <memory>
 
 #include "broker/connection/connection_server.h"
+#include "broker/connection/login_review.h"
 #include "broker/native/session.h"
 
 namespace sluice::broker {
@@ -19,6 +20,7 @@ class NativeServer {
 
   /// Sets where long questions are answered. Without this call they are answered here, each in one turn.
   void set_long_questions(LongQuestions& questions) { context_->long_questions = &questions; }
+  void set_certificates(std::shared_ptr<CertificateSource> source) { context_->certificates = std::move(source); }
   void set_node_status(AskNodeStatus ask) { context_->ask_node_status = std::move(ask); }
   void listen(std::unique_ptr<Listener> listener, std::shared_ptr<TlsServer> tls = nullptr) {
     connections_.listen(std::move(listener), std::move(tls));
@@ -52,6 +54,7 @@ class NativeServer {
   std::size_t publish_window_ = 0;
   const std::shared_ptr<int> alive_ = std::make_shared<int>(0);
   ConnectionServer connections_;
+  LoginReview<NativeSession> logins_{context_->broker.access(), connections_, context_->clock};
 };
 
 }  // namespace sluice::broker

@@ -52,14 +52,16 @@ NativeSession::NativeSession(std::unique_ptr<Stream> stream, std::shared_ptr<Nat
                  native::FrameReader(std::min(kMostHelloBytes, context->settings.max_frame_bytes)),
                  context->settings.limits, context->stats),
       context_(std::move(context)),
-      publish_window_bytes_(publish_window_bytes) {}
+      publish_window_bytes_(publish_window_bytes) {
+  if (access().view().policy().login && !owner()) await_login();
+}
 
 // ---- Frames in ----
 
 bool NativeSession::may_start(const SharedBytes& frame) {
   const NativeSettings& settings = context_->settings;
   // The connection's own work comes first: when it ends, may_start() is called again.
-  if (output_bytes() >= settings.max_output_bytes) return false;
+  if (login_ended_ || output_bytes() >= settings.max_output_bytes) return false;
   const FrameKind kind = kind_of(frame);
   const NativeRule& rule = rule_of(kind);
   const UnderWay& under_way = kind == FrameKind::request ? requests_ : questions_;
@@ -89,7 +91,9 @@ void NativeSession::start_frame(SharedBytes bytes) {
     return give_up(0, ErrorCode::protocol_violation,
                    fmt::format("{} needs an id other than 0", native::kind_name(frame->kind)));
   }
+  const bool publishes = frame->kind == FrameKind::publish;
   dispatch(std::move(*frame));
+  if (publishes && caller_->login.budget) throttle_publishing();
 }
 
 void NativeSession::greet(const native::Frame& frame) {
@@ -117,8 +121,8 @@ void NativeSession::greet(const native::Frame& frame) {
     }
     peer_max_frame_bytes_ = hello.max_frame_bytes();
   }
+  if (!log_in(frame.id, hello)) return;
   welcomed_ = true;
-  caller_ = caller_named(nullptr, hello.client_name(), peer(), while_open());
   log_debug("native client '{}' ({}) connected from {}", caller_->client_id, hello.client_software(), peer());
 
   const NativeSettings& settings = context_->settings;
@@ -135,7 +139,8 @@ void NativeSession::greet(const native::Frame& frame) {
   welcome.set_publish_window_bytes(publish_window_bytes_);
   welcome.set_server_software(settings.software);
   welcome.set_features(native::kFeatureFirstOffsets | native::kFeatureGroups | native::kFeatureConfig |
-                       native::kFeatureDiscovery);
+                       native::kFeatureDiscovery | native::kFeatureAuth);
+  if (!caller_->login.is_anonymous()) welcome.set_principal(caller_->login.principal());
   welcome.set_idle_timeout_ms(
       static_cast<std::uint32_t>(std::chrono::duration_cast<Millis>(settings.limits.idle_timeout).count()));
   send(FrameKind::welcome, frame.id, welcome);
@@ -213,6 +218,7 @@ void NativeSession::take_long_answer(FrameKind kind, std::size_t bytes, LongQues
   for (const SharedBytes& piece : outcome.frames) size += piece.size();
   out_.add_whole(std::move(outcome.frames));
   produced(size);
+  if (kind == FrameKind::publish) throttle_publishing();
   question_over(kind, bytes);
 }
 

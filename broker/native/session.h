@@ -2,7 +2,7 @@
 // in any order, and messages that the node sends without a question.
 //
 // Invariants:
-// - Before WELCOME, only HELLO is taken.
+// - Before WELCOME, only HELLO is taken. It has the client's login (session_login.cc).
 // - Questions under way, their bytes, and output that the client has not taken are
 //   bounded (NativeSettings). Beyond a bound nothing is started and nothing is read.
 // - REQUESTs have their own limit and REPLYs have none; otherwise two clients that call each other could deadlock.
@@ -24,6 +24,7 @@
 #include "broker/native/requests.h"
 #include "broker/native/subscriptions.h"
 #include "protocol/native/frame.h"
+#include "protocol/native/session.pb.h"
 
 namespace sluice::broker {
 
@@ -33,7 +34,13 @@ class NativeSession final : public Connection, public NativeSink {
  public:
   NativeSession(std::unique_ptr<Stream> stream, std::shared_ptr<NativeContext> context,
                 std::size_t publish_window_bytes, UniqueFunction<void(Connection&)> closed);
+  ~NativeSession() override {
+    clock().cancel(login_timer_);
+    clock().cancel(throttle_timer_);
+  }
 
+  /// Ends the connection if its client may not stay, and then returns false.
+  bool review_login();
   /// The revision of the layout has changed. Tells the client if it watches the layout.
   void layout_changed(std::uint64_t revision);
   bool watches_layout() const { return watch_.has_value(); }
@@ -67,6 +74,11 @@ class NativeSession final : public Connection, public NativeSink {
   NativeInstances& instances() { return instances_; }
   /// The bytes that subscriptions may add now; 0: room_grew() tells them when to try again.
   std::size_t delivery_room();
+  /// The same for records, which count against the user's limit.
+  std::size_t record_room() { return caller_->login.budget && is_throttled() ? 0 : delivery_room(); }
+  void count_records(std::size_t bytes) {
+    if (caller_->login.budget) access().count(*caller_, Traffic::fetch, bytes, clock().steady());
+  }
   /// Whether one more request or reply of other clients may be added: the client takes its output, and there is memory.
   bool takes_answer() override;
   NativeContext& context() { return *context_; }
@@ -113,6 +125,17 @@ class NativeSession final : public Connection, public NativeSink {
   void draining() override;
 
   void greet(const native::Frame& frame);
+  // In session_login.cc.
+  /// Sets the caller. Returns false if the client is refused.
+  bool log_in(std::uint32_t id, const native::pb::Hello& hello);
+  /// Takes no more frames, ends the client's work, and closes the connection soon, even if the client reads nothing.
+  void end_login();
+  /// Whether the user has fetched more than its limit. If so, room_grew() is called when that is over.
+  bool is_throttled();
+  void throttle_publishing();
+  bool confidential() const { return encrypted() || local(); }
+  AccessApi& access() const { return context_->broker.access(); }
+
   void dispatch(native::Frame frame);
   bool waits_for_long_question(native::FrameKind kind) const;
   void pass_on(LongQuestion question);
@@ -134,7 +157,9 @@ class NativeSession final : public Connection, public NativeSink {
   NativeServices services_{*this};
   NativeReads reads_{*this};
   bool welcomed_ = false;
+  bool login_ended_ = false;
   CallerPtr caller_;  ///< set by HELLO
+  Clock::TimerId login_timer_ = 0, throttle_timer_ = 0;
 };
 
 }  // namespace sluice::broker

@@ -177,7 +177,7 @@ class NativeSubscriptions::Entry final : public SubscriptionSink {
 
   // SubscriptionSink
   std::size_t room() override {
-    const std::size_t room = session_.delivery_room();
+    const std::size_t room = session_.record_room();
     if (room == 0) blocked_ = true;
     return room;
   }
@@ -191,6 +191,7 @@ class NativeSubscriptions::Entry final : public SubscriptionSink {
     part.set_generation(delivery.generation);
     part.set_high_watermark(delivery.high_watermark.value);
     part.set_leader_epoch(delivery.leader_epoch.value);
+    session_.count_records(delivery.bytes);
     session_.send(FrameKind::deliver, id_, message, delivery.batches);
     session_.output_changed();
   }

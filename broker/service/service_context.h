@@ -27,6 +27,7 @@ namespace sluice::broker {
 
 /// The services that messages can be addressed to. Each service has its name as `kName`.
 enum class ServiceName : std::uint8_t {
+  access,
   cluster,
   feeds,
   fetch,
@@ -43,13 +44,16 @@ enum class ServiceName : std::uint8_t {
   subscriptions,
   table_home,
   tables,
+  tokens,
   topic_changes,
   topics,
 };
 inline constexpr std::size_t kServiceNames = static_cast<std::size_t>(ServiceName::topics) + 1;
 
 /// The kinds of stored data that not every release can read.
-enum class StoredKind : std::uint8_t { groups, platform, discovery };
+enum class StoredKind : std::uint8_t { groups, platform, discovery, auth };
+
+class NodeAccess;
 
 struct ServiceOptions {
   NodeId node{1};
@@ -68,6 +72,10 @@ struct ServiceOptions {
   GroupOptions consumer_groups = {};
   std::string environment = "default";
   std::size_t max_followed_prefixes = 100'000;  ///< of the node
+  Policy initial_policy = {};                   ///< applies while `_auth` has no row `policy`
+  std::shared_ptr<NodeAccess> access = {};      ///< of the node; null: the thread makes its own
+  std::size_t max_producers = SIZE_MAX;         ///< of the node
+  Millis token_lifetime = std::chrono::minutes(15);
   /// Called on the controller's shard before data is stored that older releases can't read. They have to be told by the
   /// format of the data directory. Empty: there is nothing to prepare.
   std::function<void(StoredKind, UniqueFunction<void(Result<void>)>)> before_storing = {};
@@ -90,6 +98,7 @@ struct ServiceContext {
   Clock& clock;
   Random& random;
   ClusterView view = {};
+  AuthView auth{options.initial_policy};
   Shard* shard = nullptr;                   ///< nullptr on the threads of long requests and of the platform
   ShardId platform{0};                      ///< the thread that has the views of the platform's tables
   std::vector<ServiceContext*> peers = {};  ///< by shard id, then those without a shard; used only by messages to them

@@ -11,6 +11,7 @@ constexpr Nanos kSweepEvery = std::chrono::seconds(1);
 
 ShardServices::ShardServices(ServiceOptions options, ShardId id, unsigned shard_count, Clock& clock, Random& random)
     : context_{.options = std::move(options), .id = id, .shard_count = shard_count, .clock = clock, .random = random},
+      access_(context_),
       tables_(context_),
       table_home_(context_, tables_),
       platform_(context_),
@@ -33,6 +34,11 @@ ShardServices::ShardServices(ServiceOptions options, ShardId id, unsigned shard_
       producer_ids_(context_, tables_),
       groups_(context_, context_.options.consumer_groups) {
   context_.offer(*this);
+  // The topics that a client sees depend on its rights.
+  rules_watch_ = access_.watch([this] {
+    layout_moved();
+    subscriptions_.rules_changed();
+  });
   tables_.follow(kClusterTable, [this](const std::string& key, const std::optional<std::string>& value,
                                        std::uint64_t revision) { take_row(key, value, revision); });
   for (RaftGroupId group : context_.options.groups) context_.view.set_leadership(group, {});
@@ -69,9 +75,10 @@ void ShardServices::drain() {
   registry_.stop();
 }
 
-void ShardServices::produce(const CallerPtr&, ProduceRequest request,
+void ShardServices::produce(const CallerPtr& caller, ProduceRequest request,
                             UniqueFunction<void(std::vector<ProducePartResult>)> done) {
-  produce_.produce(std::move(request), std::move(done));
+  produce_.produce(std::move(request), caller->login.is_user() && context_.auth.policy().login ? caller : nullptr,
+                   std::move(done));
 }
 void ShardServices::fetch(const CallerPtr&, FetchRequest request,
                           UniqueFunction<void(std::vector<FetchPartResult>)> done) {
@@ -132,8 +139,9 @@ std::optional<LeaderEpoch> ShardServices::leader_epoch(const TopicInfo& topic, P
 
 // ---- What the shard applies ----
 
-void ShardServices::subscribe(const CallerPtr&, SubscribeRequest request,
+void ShardServices::subscribe(const CallerPtr& caller, SubscribeRequest request,
                               UniqueFunction<void(Result<SubscribeResult>)> done) {
+  request.caller = caller;
   if (subscriptions_.crowded()) queue_groups_.forget_waiting();
   if (!request.queue_group.empty()) return queue_groups_.subscribe(std::move(request), std::move(done));
   subscriptions_.subscribe(std::move(request), std::move(done));

@@ -1,4 +1,4 @@
-// All services of one shard, as one object. Listeners call it (BrokerApi), and the shard reports
+// All services of one shard, as one object. Listeners call it through gate(), and the shard reports
 // to it what was applied (ApplyObserver). Each service is a class of its own. This class connects
 // them, keeps the shard's ClusterView, and knows the way to the services of the other shards.
 //
@@ -12,6 +12,8 @@
 #include <vector>
 
 #include "broker/api/broker_api.h"
+#include "broker/service/access/access_service.h"
+#include "broker/service/access/gate.h"
 #include "broker/service/groups/group_service.h"
 #include "broker/service/records/delete_records_service.h"
 #include "broker/service/records/fetch_service.h"
@@ -54,7 +56,10 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
   /// Refuses new requests, and answers waiting fetches.
   void drain();
 
-  // BrokerApi
+  /// The way in for clients. It checks their rights.
+  BrokerApi& gate() { return gate_; }
+
+  // BrokerApi, behind the gate
   void produce(const CallerPtr&, ProduceRequest request,
                UniqueFunction<void(std::vector<ProducePartResult>)> done) override;
   void fetch(const CallerPtr&, FetchRequest request, UniqueFunction<void(std::vector<FetchPartResult>)> done) override;
@@ -62,7 +67,8 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
                     UniqueFunction<void(std::vector<ListOffsetsResult>)> done) override;
   void subscribe(const CallerPtr&, SubscribeRequest request,
                  UniqueFunction<void(Result<SubscribeResult>)> done) override;
-  void request(const CallerPtr&, RequestCall call, UniqueFunction<void(Result<RequestReply>)> done) override {
+  void request(const CallerPtr& caller, RequestCall call, UniqueFunction<void(Result<RequestReply>)> done) override {
+    if (!caller->login.is_anonymous()) call.caller = caller->login.principal();
     requests_.request(std::move(call), std::move(done));
   }
   std::unique_ptr<Responder> connect_responder(const CallerPtr& caller, ResponderSink& sink) override {
@@ -72,6 +78,7 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
                     UniqueFunction<void(std::vector<ServerInfo>)> done) override {
     requests_.list_servers(lower_cased(service), std::move(done));
   }
+  AccessService& access() override { return access_; }
   GroupApi& groups() override { return groups_; }
   TableApi& rows() override { return rows_; }
   RegistryApi& instances() override { return registrars_; }
@@ -132,6 +139,7 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
   void layout_moved();
 
   ServiceContext context_;
+  AccessService access_;
   TableClient tables_;
   TableHome table_home_;
   PlatformService platform_;
@@ -153,6 +161,8 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
   TopicChangeService topic_changes_;
   ProducerIdService producer_ids_;
   GroupService groups_;
+  Gate gate_{context_, *this};
+  AccessApi::Watch rules_watch_;
   std::uint64_t layout_revision_ = 1;
   std::vector<UniqueFunction<void()>> layout_watchers_;
   bool telling_layout_ = false;

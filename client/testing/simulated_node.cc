@@ -133,7 +133,7 @@ base::Result<void> SimulatedNode::announce() {
   if (auto announced = done.get_future().get(); !announced) return announced;
   run([&] {
     broker::ShardServices& services = life_->unit->services();
-    life_->platform = std::make_unique<broker::PlatformServer>(services, services.views(), life_->loop, random_,
+    life_->platform = std::make_unique<broker::PlatformServer>(services.gate(), services.views(), life_->loop, random_,
                                                                broker::host_names(settings_));
     life_->platform->server().listen(std::move(life_->http));
     life_->unit->set_platform_addresses(std::string(kLoopback) + ":" + std::to_string(http_port_), "");

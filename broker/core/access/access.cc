@@ -106,6 +106,15 @@ bool Access::allows_any(Right right) const {
   return false;
 }
 
+bool Access::allows_below(Right right, std::string_view prefix) const {
+  if (allows(right, prefix)) return true;
+  for (const auto& set : sets_)
+    for (const Rule& rule : set->rules())
+      if (rule.resource == right.resource && !rule.deny && rule.name.starts_with(prefix) && allows(right, rule.name))
+        return true;
+  return false;
+}
+
 const Rule* Access::denying_rule(Right right, std::string_view name) const {
   const bool own = right.resource == Resource::topic && is_reserved_topic_name(name);
   for (const auto& set : sets_) {

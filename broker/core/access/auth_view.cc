@@ -39,12 +39,15 @@ const std::set<std::string>& members_of(const AuthView::ByName<std::set<std::str
 
 }  // namespace
 
-void AuthView::apply(std::string_view key, const std::optional<std::string>& value) {
+void AuthView::apply(std::string_view key, const std::optional<std::string>& value, std::uint64_t revision) {
   using Kind = AuthKey::Kind;
   ++changes_;
   access_.clear();
+  last_access_ = nullptr;
   const auto parts = parse_auth_key(key);
   if (!parts) return;
+  if (!value) revisions_.erase(std::string(key));
+  if (value && parts->kind != Kind::rule && parts->kind != Kind::role) revisions_[std::string(key)] = revision;
   switch (parts->kind) {
     case Kind::policy: policy_ = value ? decode_policy(*value).value_or(Policy{true, true}) : initial_; break;
     case Kind::user: store_row(users_, parts->name, value, decode_user); break;
@@ -76,6 +79,11 @@ void AuthView::apply_rule(std::string_view key, const std::optional<std::string>
   };
   note(value_named(rules_, key), false);
   note(store_row(rules_, key, value, decode_rule), true);
+}
+
+std::uint64_t AuthView::revision_of(std::string_view key) const {
+  const std::uint64_t* const revision = value_named(revisions_, key);
+  return revision ? *revision : 0;
 }
 
 const User* AuthView::user(std::string_view name) const { return value_named(users_, name); }
@@ -118,13 +126,24 @@ void AuthView::add_rule_set(std::string_view principal, std::vector<std::shared_
   into.push_back(set);
 }
 
-const Access& AuthView::access_of(std::string_view name) const {
+std::string_view AuthView::objection(const Login& login, bool confidential) const {
+  if (policy_.tls && !confidential) return "this node requires TLS from clients on other machines";
+  if (login.is_anonymous() && policy_.login) return "this node requires a login";
+  if (!login.is_user()) return {};
+  const User* const row = user(login.user);
+  if (row == nullptr || row->created_ms != login.user_created_ms) return "the user was removed";
+  if (!row->enabled) return "the user is disabled";
+  if (login.token_expires_ms != 0 && login.token_issued_ms < row->valid_from_ms)
+    return "the user's tokens were revoked";
+  return {};
+}
+
+const Access& AuthView::find_access(std::string_view name) const {
   if (const Access* const known = value_named(access_, name)) return *known;
   const User* const row = user(name);
-  // The empty name stands for all users that may do nothing.
-  if (row == nullptr || !row->enabled) return access_.try_emplace("").first->second;
+  if (row == nullptr || !row->enabled) return nothing_;
   const std::set<std::string>& roles = roles_of(name);
-  if (roles.contains(std::string(kAdminRole))) return access_.emplace(name, Access::of_administrator()).first->second;
+  if (roles.contains(std::string(kAdminRole))) return everything_;
   std::vector<std::shared_ptr<const RuleSet>> sets;
   add_rule_set(std::string(kUserPrefix).append(name), sets);
   add_rule_set(kEveryUser, sets);

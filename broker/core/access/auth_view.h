@@ -12,6 +12,7 @@
 #include <unordered_map>
 
 #include "broker/core/access/access.h"
+#include "broker/core/access/login.h"
 
 namespace sluice::broker {
 
@@ -22,9 +23,13 @@ class AuthView {
 
   /// `initial` applies while the table has no row `policy`.
   explicit AuthView(Policy initial = {}) : initial_(initial), policy_(initial) {}
+  AuthView(const AuthView&) = delete;
+  AuthView& operator=(const AuthView&) = delete;
 
   /// Takes a changed row; nullopt: it was removed. The rows of one write may come in any order.
-  void apply(std::string_view key, const std::optional<std::string>& value);
+  void apply(std::string_view key, const std::optional<std::string>& value, std::uint64_t revision = 0);
+  /// For conditional writes; 0: there is no such row. The view does not keep the revisions of rules and roles.
+  std::uint64_t revision_of(std::string_view key) const;
 
   const Policy& policy() const { return policy_; }
   /// Whether the table has ever had a row.
@@ -52,9 +57,28 @@ class AuthView {
   const ByName<SealedKey>& sealed_keys() const { return sealed_keys_; }
 
   /// What a user may do. A user that is disabled or unknown may do nothing. The result is valid until apply().
-  const Access& access_of(std::string_view user) const;
+  const Access& access_of(std::string_view user) const {
+    if (last_access_ == nullptr || last_user_ != user) {
+      last_access_ = &find_access(user);
+      last_user_ = user;
+    }
+    return *last_access_;
+  }
+  /// The same for any client. Anonymous clients may do everything on an open node, and nothing on a guarded one.
+  const Access& access_of(const Login& login) const {
+    if (login.is_user()) return access_of(login.user);
+    return is_unchecked(login) ? everything_ : nothing_;
+  }
+  /// Whether the client passes without a look at the rules.
+  bool is_unchecked(const Login& login) const {
+    return login.is_anonymous() ? !policy_.login : login.kind == Login::Kind::owner;
+  }
+  /// The reason why the client may not stay connected; empty: it may. `confidential` means that the connection has TLS,
+  /// or is local. The expiry of a token is not checked here.
+  std::string_view objection(const Login& login, bool confidential) const;
 
  private:
+  const Access& find_access(std::string_view user) const;
   void apply_secret(const AuthKey& key, const std::optional<std::string>& value);
   void apply_rule(std::string_view key, const std::optional<std::string>& value);
   void add_rule_set(std::string_view principal, std::vector<std::shared_ptr<const RuleSet>>& into) const;
@@ -62,6 +86,7 @@ class AuthView {
   const Policy initial_;
   Policy policy_;
   std::uint64_t changes_ = 0;
+  ByName<std::uint64_t> revisions_;
   ByName<User> users_;
   std::array<ByName<Secret>, kSecretsAUser> secrets_;  ///< by slot and user
   std::unordered_multimap<std::string, std::pair<std::string, std::size_t>> by_hash_;
@@ -73,6 +98,9 @@ class AuthView {
   // These are made when they are first needed.
   mutable ByName<std::shared_ptr<const RuleSet>> rule_sets_;  ///< by principal
   mutable ByName<Access> access_;                             ///< by user
+  mutable std::string last_user_;
+  mutable const Access* last_access_ = nullptr;
+  const Access everything_ = Access::of_administrator(), nothing_ = {};
 };
 
 }  // namespace sluice::broker

@@ -190,8 +190,10 @@ void ConsumerGroup::subscribe(Member& member, const ConsumerBeat& request) {
   if (request.topics) next.topics = sorted(*request.topics);
   if (request.expression) next.expression = *request.expression;
   if (request.assignor) next.assignor = *request.assignor;
+  next.user = next.expression.empty() ? std::string() : request.user;
   if (next == member) return;
-  if (next.topics != member.topics || next.expression != member.expression || next.assignor != member.assignor) {
+  if (next.topics != member.topics || next.expression != member.expression || next.assignor != member.assignor ||
+      next.user != member.user) {
     raise_epoch();
     topics_seen_ = 0;
   }
@@ -258,56 +260,6 @@ void ConsumerGroup::beat(ConsumerBeat request, Beaten done) {
 }
 
 // ---- Sharing ----
-
-void ConsumerGroup::look_at_topics() {
-  const ClusterView& view = host_.topics();
-  if (topics_seen_ == view.topics_revision()) return;
-  topics_seen_ = view.topics_revision();
-  std::map<std::string, Topic, std::less<>> now;
-  const auto read = [&now](const TopicInfo& topic) {
-    if (topic.phase == TopicPhase::live)
-      now.emplace(topic.name, Topic{topic.id, static_cast<std::int32_t>(topic.partitions.size())});
-  };
-  std::map<std::string, TopicExpression, std::less<>> expressions;
-  for (const auto& [id, member] : members_) {
-    for (const std::string& name : member.topics)
-      if (const TopicInfo* const topic = view.find(name)) read(*topic);
-    if (member.expression.empty() || expressions.contains(member.expression)) continue;
-    const auto expression = TopicExpression::parse(member.expression);
-    if (!expression) continue;
-    expressions.emplace(member.expression, *expression);
-    for (const auto& [name, topic] : view.topics())
-      if (!topic.internal && expression->matches(name)) read(topic);
-  }
-  expressions_ = std::move(expressions);
-  if (now == topics_) return;
-  const bool known = !topics_.empty() || shared_at_;
-  topics_ = std::move(now);
-  // After a restart the topics are looked at for the first time, and have seldom changed. The targets show it.
-  const auto fits = [&](const auto& member) {
-    return std::ranges::all_of(member.second.target, [&](const PartitionId& partition) {
-      const TopicInfo* const topic = view.find(partition.topic);
-      return topic != nullptr && topics_.contains(topic->name);
-    });
-  };
-  std::size_t targets = 0, partitions = 0;
-  for (const auto& [id, member] : members_) targets += member.target.size();
-  for (const auto& [name, topic] : topics_) partitions += static_cast<std::size_t>(topic.partitions);
-  if (!known && targets == partitions && std::ranges::all_of(members_, fits)) return;
-  raise_epoch();
-}
-
-std::vector<TopicId> ConsumerGroup::topics_of(const Member& member) const {
-  std::vector<TopicId> ids;
-  for (const std::string& name : member.topics)
-    if (const auto topic = topics_.find(name); topic != topics_.end()) ids.push_back(topic->second.id);
-  if (const auto expression = expressions_.find(member.expression); expression != expressions_.end())
-    for (const auto& [name, topic] : topics_)
-      if (expression->second.matches(name)) ids.push_back(topic.id);
-  std::ranges::sort(ids);
-  ids.erase(std::unique(ids.begin(), ids.end()), ids.end());
-  return ids;
-}
 
 void ConsumerGroup::share_anew() {
   if (epoch_ == target_epoch_) return;

@@ -156,7 +156,8 @@ class ConsumerGroup {
   };
   std::map<std::string, Topic, std::less<>> topics_;  ///< that members read, and that exist
   std::map<std::string, TopicExpression, std::less<>> expressions_;
-  std::uint64_t topics_seen_ = 0;  ///< revision of the topics when they were looked at; 0: look again
+  std::uint64_t topics_seen_ = 0;  ///< revision of topics and rules when they were looked at; 0: look again
+  std::size_t hidden_topics_ = 0;  ///< a hash of which topics are hidden from which users
   std::optional<SteadyTime> shared_at_;
   SteadyTime next_session_ = SteadyTime::max();  ///< no member is due before
   std::set<std::string, std::less<>> changed_;   ///< members whose records have to be written

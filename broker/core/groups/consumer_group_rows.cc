@@ -103,6 +103,7 @@ std::string encode_consumer(const StoredConsumer& member) {
   row.set_rebalance_timeout_ms(member.rebalance_timeout.count());
   for (const std::string& topic : member.topics) row.add_topics(topic);
   row.set_expression(member.expression);
+  row.set_user(member.user);
   row.set_assignor(member.assignor);
   store_partitions(member.assigned, *row.mutable_assigned());
   store_partitions(member.revoking, *row.mutable_revoking());
@@ -137,6 +138,7 @@ Result<StoredConsumer> decode_consumer(std::string_view key, std::string_view va
   member.topics.assign(row.topics().begin(), row.topics().end());
   std::ranges::sort(member.topics);
   member.expression = row.expression();
+  member.user = row.user();
   member.assignor = row.assignor();
   for (const auto& protocol : row.protocols()) member.protocols.push_back({protocol.name(), protocol.metadata()});
   return member;

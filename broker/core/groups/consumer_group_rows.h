@@ -34,6 +34,7 @@ struct StoredConsumer {
   Millis session_timeout{0}, rebalance_timeout{0};
   std::vector<std::string> topics;  ///< ascending
   std::string expression, assignor;
+  std::string user;  ///< as in ConsumerBeat
   Partitions assigned, revoking, target;
   std::vector<GroupProtocol> protocols;  ///< of a member of the classic protocol; others have none
   friend bool operator==(const StoredConsumer&, const StoredConsumer&) = default;

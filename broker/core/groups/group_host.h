@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "broker/core/access/auth_view.h"
 #include "broker/core/cluster_view.h"
 #include "protocol/base/clock.h"
 #include "protocol/base/unique_function.h"
@@ -43,6 +44,8 @@ class GroupHost {
   virtual Millis beat_interval() const = 0;
   /// The topics that there are.
   virtual const ClusterView& topics() const = 0;
+  /// What users may do.
+  virtual const AuthView& auth() const = 0;
   /// Makes rows durable: all or none. `done` is called when they are applied, never inside this call.
   virtual void write(std::string_view group, std::vector<GroupRow> rows, UniqueFunction<void(Result<void>)> done) = 0;
 

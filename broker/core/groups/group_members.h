@@ -90,6 +90,7 @@ struct ConsumerBeat {
   std::optional<std::vector<PartitionId>> owned;  ///< that the member still reads
   bool takes_over = false;                        ///< the last process of the instance need not have left
   ConnectionWatch connection = {};                ///< of Sluice's own clients, which reconnect at once
+  std::string user = {};  ///< the expression matches only topics that this user may describe; empty: all topics
 };
 struct ConsumerBeatReply {
   std::optional<Error> error;

@@ -16,6 +16,7 @@ struct PlatformCall {
   BrokerApi& broker;
   TableViews& views;
   Queries& queries;
+  Clock& clock;
   HttpDone done;
 
   const RegistryView& registry() const { return views.registry(caller); }
@@ -23,6 +24,31 @@ struct PlatformCall {
   std::string own_host() const;
   /// The NODE of the caller's instances.
   std::string callers_node() const { return node_of(caller->host(), own_host()); }
+
+  /// Answers with the error, if there is one.
+  bool refuses(const Result<void>& allowed) {
+    if (!allowed) done(http_error(allowed.error()));
+    return !allowed;
+  }
+  /// Refuses the request unless the caller may ask for the rows below these prefixes.
+  bool refuses_to_list(std::string_view table, std::span<const std::string> prefixes) {
+    return refuses(broker.access().require_to_list(*caller, table, prefixes));
+  }
+  /// What a response may show. The id of its query begins with `id`, so only callers with the same rights share it.
+  struct Sight {
+    Access rights;
+    std::string id;
+    bool shows(std::string_view table, std::string_view key) const {
+      return rights.administrator() || right_to_read(table, key).is_held_by(rights);
+    }
+  };
+  Sight sight() const {
+    const AccessApi& access = broker.access();
+    const Access& rights = access.of(*caller);
+    return {rights, rights.administrator()
+                        ? ""
+                        : "as " + caller->login.user + " " + std::to_string(access.view().changes()) + " "};
+  }
 
   /// Answers a read, or waits as its `index` and `wait` say.
   void answer_blocking(Query query) {
@@ -68,6 +94,10 @@ void get_health_node(PlatformCall& call);
 void get_agent_services(PlatformCall& call);
 void get_agent_service(PlatformCall& call);
 void get_agent_checks(PlatformCall& call);
+// oauth.cc
+void get_openid_configuration(PlatformCall& call);
+void get_jwks(PlatformCall& call);
+void post_token(PlatformCall& call);
 // prometheus_targets.cc
 void get_prometheus_targets(PlatformCall& call);
 // spring_config.cc

@@ -45,10 +45,12 @@ void get_services(PlatformCall& call) {
     constexpr std::size_t kServiceBytes = 100;
     return Query::Measure{registry.names_revision(), registry.services().size() * kServiceBytes};
   };
-  const auto render = [&registry](const TableView&) {
+  const PlatformCall::Sight sight = call.sight();
+  const auto render = [&registry, rights = sight.rights](const TableView&) {
     QueryResponse response;
     JsonItems services(response, "{");
     for (const auto& [lower, service] : registry.services()) {
+      if (!rights.allows({Resource::service, Operation::call}, lower)) continue;
       services.add(service.name, "");
       JsonItems tags(response, "[");
       for (const auto& [tag, count] : service.tags) tags.add(json_string(tag));
@@ -57,7 +59,7 @@ void get_services(PlatformCall& call) {
     response.add("}");
     return response;
   };
-  call.answer_blocking({"services", std::string(kInstanceKeys), measure, render, kDiscoveryTable});
+  call.answer_blocking({sight.id + "services", std::string(kInstanceKeys), measure, render, kDiscoveryTable});
 }
 
 void get_catalog_service(PlatformCall& call) {
@@ -107,18 +109,22 @@ void get_nodes(PlatformCall& call) {
     constexpr std::size_t kNodeBytes = 200;
     return Query::Measure{table.revision(), registry.instance_count() * kNodeBytes};
   };
-  const auto render = [&registry, &datacenter = call.broker.rows().environment(),
+  const PlatformCall::Sight sight = call.sight();
+  const auto render = [&registry, sight, &datacenter = call.broker.rows().environment(),
                        own = lower_cased(call.own_host())](const TableView&) {
     QueryResponse response;
     JsonItems nodes(response, "[");
     nodes.add(node_json(own, datacenter, nullptr));
-    for (const Row* const row : registry.first_rows())
-      if (const std::string_view node = instance_name(row->key).node; node != own)
+    const auto is_shown = [&](const Row* row) { return sight.shows(kDiscoveryTable, row->key); };
+    for (const Row* const row : registry.first_rows()) {
+      const std::string_view node = instance_name(row->key).node;
+      if (node != own && (is_shown(row) || std::ranges::any_of(registry.rows_of(node), is_shown)))
         nodes.add(node_json(node, datacenter, row));
+    }
     response.add("]");
     return response;
   };
-  call.answer_blocking({"nodes", std::string(kInstanceKeys), measure, render, kDiscoveryTable});
+  call.answer_blocking({sight.id + "nodes", std::string(kInstanceKeys), measure, render, kDiscoveryTable});
 }
 
 /// An unknown node is `null`, as in Consul. Go's clients take every object for a node.
@@ -134,9 +140,12 @@ void get_catalog_node(PlatformCall& call) {
 }
 
 void get_agent_services(PlatformCall& call) {
-  answer_list(
-      call,
-      {.id = "agent services", .node = call.callers_node(), .opening = "{", .closing = "}", .add = add_agent_service});
+  answer_list(call, {.id = "agent services",
+                     .node = call.callers_node(),
+                     .opening = "{",
+                     .closing = "}",
+                     .is_own_node = true,
+                     .add = add_agent_service});
 }
 
 void get_agent_checks(PlatformCall& call) {
@@ -145,6 +154,7 @@ void get_agent_checks(PlatformCall& call) {
              .node = call.callers_node(),
              .opening = "{",
              .closing = "}",
+             .is_own_node = true,
              .add = [&registry = call.registry()](const ShownInstance& shown, JsonItems& items) {
                // If two instances name the same check, the later one has it.
                for (const ShownCheck& check : shown.checks())
@@ -158,6 +168,11 @@ void get_agent_service(PlatformCall& call) {
   const RegistryView& registry = call.registry();
   const std::vector<const Row*> rows = registry.rows_of(call.callers_node(), call.rest);
   if (rows.empty()) return call.done(http_error(404, "Unknown service ID: the caller's address has no such instance"));
+  AccessApi& access = call.broker.access();
+  const std::string_view service = instance_name(rows.front()->key).service;
+  if (!access.allows(*call.caller, {Resource::service, Operation::serve}, service) &&
+      call.refuses(access.require(*call.caller, {Resource::service, Operation::call}, service)))
+    return;
   auto blocking = blocking_of(call.request);
   if (!blocking) return call.done(http_error(blocking.error()));
   const std::string hash = call.request.parameter("hash").value_or(""), key = rows.front()->key;

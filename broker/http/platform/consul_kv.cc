@@ -19,11 +19,15 @@ struct KvRead {
   Shape shape = Shape::pair;
   std::string key;        ///< a prefix, for `pairs` and `keys`
   std::string separator;  ///< for `keys`
+  PlatformCall::Sight sight;
 
   bool by_prefix() const { return shape == Shape::pairs || shape == Shape::keys; }
   template <class Visit>
   void for_each(const TableView& view, Visit visit) const {
-    if (by_prefix()) return view.for_each(key, [&](const RowPtr& row) { visit(*row); });
+    if (by_prefix())
+      return view.for_each(key, [&](const RowPtr& row) {
+        if (sight.shows(kConfigTable, row->key)) visit(*row);
+      });
     if (const Row* const row = view.find(key)) visit(*row);
   }
   /// A key in the list of keys ends with the first separator behind the prefix.
@@ -145,16 +149,21 @@ void get_kv(PlatformCall& call) {
               : has("raw")     ? Shape::raw
                                : Shape::pair,
               call.rest,
-              {}};
+              {},
+              call.sight()};
   if (refused_key(call, read.by_prefix())) return;
+  if (read.by_prefix()
+          ? call.refuses_to_list(kConfigTable, std::span(&read.key, 1))
+          : call.refuses(call.broker.access().require(*call.caller, {Resource::config, Operation::read}, read.key)))
+    return;
   // Consul also takes the spelling of its first versions.
   if (read.shape == Shape::keys)
     read.separator = call.request.parameter(has("separator") ? "separator" : "seperator").value_or("");
-  call.answer_blocking(
-      {.id = fmt::format("kv {} {} {}{}", static_cast<int>(read.shape), read.key.size(), read.key, read.separator),
-       .prefix = read.key,
-       .measure = [read](const TableView& view) { return read.measure(view); },
-       .render = [read](const TableView& view) { return read.render(view); }});
+  call.answer_blocking({.id = fmt::format("{}kv {} {} {}{}", read.sight.id, static_cast<int>(read.shape),
+                                          read.key.size(), read.key, read.separator),
+                        .prefix = read.key,
+                        .measure = [read](const TableView& view) { return read.measure(view); },
+                        .render = [read](const TableView& view) { return read.render(view); }});
 }
 
 void put_kv(PlatformCall& call) {
@@ -169,6 +178,9 @@ void delete_kv(PlatformCall& call) {
   if (refused_key(call, recurse)) return;
   const auto cas = number_parameter(call.request, "cas");
   if (!cas) return call.done(http_error(cas.error()));
+  AccessApi& access = call.broker.access();
+  if (constexpr Right kAlter{Resource::config, Operation::alter}; !access.allows(*call.caller, kAlter, call.rest))
+    return call.done(http_error(access.deny(*call.caller, kAlter, call.rest, recurse)));
   const TableView& view = call.views.table(call.caller, kConfigTable);
   if (recurse) {
     if (*cas) return call.done(http_error(400, "`cas` applies to one key, so it does not go with `recurse`"));

@@ -8,10 +8,22 @@
 namespace sluice::broker {
 namespace {
 
+struct VisibleList : InstanceList {
+  PlatformCall::Sight sight;
+
+  bool shows(const Row& row) const {
+    return sight.shows(kDiscoveryTable, row.key) ||
+           (is_own_node && right_to_write(kDiscoveryTable, row.key).is_held_by(sight.rights));
+  }
+};
+
 template <class Visit>
-void for_each_listed(const RegistryView& registry, const InstanceList& list, Visit visit) {
-  if (!list.node) return registry.table().for_each(list.prefix, [&](const RowPtr& row) { visit(*row); });
-  for (const Row* const row : registry.rows_of(*list.node)) visit(*row);
+void for_each_listed(const RegistryView& registry, const VisibleList& list, Visit visit) {
+  const auto if_shown = [&](const Row& row) {
+    if (list.shows(row)) visit(row);
+  };
+  if (!list.node) return registry.table().for_each(list.prefix, [&](const RowPtr& row) { if_shown(*row); });
+  for (const Row* const row : registry.rows_of(*list.node)) if_shown(*row);
 }
 
 }  // namespace
@@ -19,7 +31,8 @@ void for_each_listed(const RegistryView& registry, const InstanceList& list, Vis
 void answer_list(PlatformCall& call, InstanceList list) {
   constexpr std::size_t kShapeBytes = 500;  // that Consul's forms add to a row, roughly
   const RegistryView& registry = call.registry();
-  const auto shared = std::make_shared<const InstanceList>(std::move(list));
+  if (call.refuses_to_list(kDiscoveryTable, std::span(&list.prefix, 1))) return;
+  const auto shared = std::make_shared<const VisibleList>(VisibleList{std::move(list), call.sight()});
   const auto measure = [&registry, shared](const TableView& table) {
     // The list of all instances is not looked through for each change.
     if (shared->prefix == kInstanceKeys && !shared->node)
@@ -34,7 +47,8 @@ void answer_list(PlatformCall& call, InstanceList list) {
   const auto render = [&registry, &views = call.views, &datacenter = call.broker.rows().environment(),
                        shared](const TableView&) {
     QueryResponse response;
-    if (shared->may_be_null && registry.rows_of(shared->node.value_or("")).empty()) {
+    if (shared->may_be_null && std::ranges::none_of(registry.rows_of(shared->node.value_or("")),
+                                                    [&](const Row* row) { return shared->shows(*row); })) {
       response.add("null");
       return response;
     }
@@ -45,8 +59,9 @@ void answer_list(PlatformCall& call, InstanceList list) {
     response.add(shared->closing);
     return response;
   };
-  call.answer_blocking({fmt::format("list {:?} {:?} {}", shared->prefix, shared->node.value_or(""), shared->id),
-                        shared->prefix, measure, render, kDiscoveryTable});
+  call.answer_blocking(
+      {fmt::format("{}list {:?} {:?} {}", shared->sight.id, shared->prefix, shared->node.value_or(""), shared->id),
+       shared->prefix, measure, render, kDiscoveryTable});
 }
 
 }  // namespace sluice::broker

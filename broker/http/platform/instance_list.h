@@ -34,6 +34,7 @@ struct InstanceList {
   std::optional<std::string> node = {};  ///< only the instances of this node
   std::string opening = "[", closing = "]";
   bool may_be_null = false;  ///< that is the response if the node has no instances
+  bool is_own_node = false;  ///< a caller also sees the instances that it may serve
   std::function<void(const ShownInstance&, JsonItems&)> add;
 };
 

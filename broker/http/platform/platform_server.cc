@@ -17,6 +17,7 @@ struct Route {
   std::string_view path;  ///< with a `/` at its end, it is the beginning of a path
   std::string_view api;   ///< the label in metrics
   void (*handler)(PlatformCall&);
+  bool is_public = false;  ///< the handler gets an anonymous caller, whatever the request has
 
   bool has_path(std::string_view asked) const { return path.ends_with('/') ? asked.starts_with(path) : asked == path; }
 };
@@ -63,6 +64,9 @@ constexpr std::array kRoutes = {
     Route{"GET", "/v1/health/node/", "health", get_health_node},
     Route{"GET", "/prometheus/sd", "prometheus", get_prometheus_targets},
     Route{"GET", "/spring/", "spring", get_spring_config},
+    Route{"GET", "/.well-known/openid-configuration", "oauth", get_openid_configuration, true},
+    Route{"GET", "/oauth2/jwks.json", "oauth", get_jwks, true},
+    Route{"POST", "/oauth2/token", "oauth", post_token, true},
 };
 
 /// Consul's parameters that would change a response. All others that no handler reads are ignored.
@@ -136,11 +140,17 @@ void PlatformServer::handle(const HttpRequest& request, HttpDone done) {
   for (const std::string_view name : kUnsupportedParameters)
     if (!request.parameter(name).value_or("").empty())
       return done(http_error(400, fmt::format("Sluice does not support Consul's parameter `{}`", name)));
-  const CallerPtr caller = caller_named(nullptr, request.header("User-Agent").value_or(""), request.peer, request.wait);
+  const CallerPtr caller =
+      route->is_public ? caller_named(nullptr, {}, request.peer, request.wait) : log_in(request, done);
+  if (!caller) return;
   // Consul redirects `/v1/kv//a` to `/v1/kv/a`.
   const std::size_t rest = std::min(path.find_first_not_of('/', route->path.size()), path.size());
-  PlatformCall call{request, path.substr(rest), caller, broker_, views_, queries_, std::move(done)};
-  route->handler(call);
+  auto dispatch = [this, route, caller, rest = path.substr(rest)](const HttpRequest& asked, HttpDone answer) {
+    PlatformCall call{asked, rest, caller, broker_, views_, queries_, clock_, std::move(answer)};
+    route->handler(call);
+  };
+  if (method != "GET" || route->is_public) return dispatch(request, std::move(done));
+  handle_waiting(request, caller, std::move(dispatch), std::move(done));
 }
 
 }  // namespace sluice::broker

@@ -2,6 +2,7 @@
 // each call. Thread safety: the platform's thread. Owner: broker/app, which keeps the broker alive longer.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -30,7 +31,13 @@ class PlatformServer {
   HttpStats stats() const;
 
  private:
+  using Dispatch = std::function<void(const HttpRequest&, HttpDone)>;
+
   void handle(const HttpRequest& request, HttpDone done);
+  /// Returns the caller of a request. nullptr: the request is refused, and `done` is used.
+  CallerPtr log_in(const HttpRequest& request, HttpDone& done);
+  /// Calls the handler of a request that may wait. Its reply obeys the rules that hold when the wait ends.
+  void handle_waiting(const HttpRequest& request, const CallerPtr& caller, Dispatch dispatch, HttpDone done);
   HttpDone counted(std::string_view api, bool timed, HttpDone done);
 
   BrokerApi& broker_;
@@ -40,6 +47,7 @@ class PlatformServer {
   const std::shared_ptr<HttpStats> stats_ = std::make_shared<HttpStats>();  ///< writes may end after the server
   std::unique_ptr<HttpServer> server_;
   Queries queries_;
+  const std::shared_ptr<int> alive_ = std::make_shared<int>(0);
 };
 
 }  // namespace sluice::broker

@@ -36,6 +36,7 @@ struct SpringRead {
   std::optional<std::string> label;   ///< there are no branches, so it is only repeated
   ConfigLayers layers;
   bool with_origins = false;
+  PlatformCall::Sight sight;
 
   Query::Measure measure(const TableView& view) const {
     Query::Measure found;
@@ -54,6 +55,7 @@ struct SpringRead {
   bool add_source(const TableView& view, std::string_view prefix, bool first, QueryResponse& response) const {
     std::map<std::string, const Row*> values;
     view.for_each(prefix, [&](const RowPtr& row) {
+      if (!sight.shows(kConfigTable, row->key)) return;
       if (auto setting = layers.name_of(row->key)) values[std::move(setting->name)] = row.get();
     });
     if (values.empty()) return false;
@@ -97,11 +99,15 @@ void get_spring_config(PlatformCall& call) {
   // Spring asks for `default` if a program names no profile. Such a program gets the cluster's environment.
   std::vector<std::string> used = profiles;
   if (used == std::vector<std::string>{"default"}) used.push_back(call.broker.rows().environment());
-  const SpringRead read{parts[0], profiles, parts.size() == 3 ? std::optional(parts[2]) : std::nullopt,
+  const SpringRead read{parts[0],
+                        profiles,
+                        parts.size() == 3 ? std::optional(parts[2]) : std::nullopt,
                         ConfigLayers(services, used),
-                        call.request.header("Accept").value_or("").find("v2+json") != std::string_view::npos};
+                        call.request.header("Accept").value_or("").find("v2+json") != std::string_view::npos,
+                        call.sight()};
+  if (call.refuses_to_list(kConfigTable, read.layers.prefixes())) return;
   call.queries.answer(call.request, call.caller,
-                      {.id = fmt::format("spring {} {}", read.with_origins, call.rest),
+                      {.id = fmt::format("{}spring {} {}", read.sight.id, read.with_origins, call.rest),
                        .prefix = "config/",
                        .measure = [read](const TableView& view) { return read.measure(view); },
                        .render = [read](const TableView& view) { return read.render(view); }},

@@ -34,6 +34,8 @@ void handle_api_versions(CallPtr call) {
         !(is_software_name(request->client_software_name) && is_software_name(request->client_software_version))) {
       answer.response = {};
       answer.response.error_code = kafka::ErrorCode::invalid_request;
+    } else if (const auto sink = call->sink()) {
+      sink->note_software(request->client_software_name, request->client_software_version);
     }
   }
   call->reply(answer.response, answer.version);

@@ -21,6 +21,8 @@ void handle_list_config_resources(CallPtr call) {
   const auto request = call->decode<kafka::ListConfigResourcesRequest>();
   if (!request) return;
   kafka::ListConfigResourcesResponse response;
+  response.error_code = refusal_without(*call, {Resource::cluster, Operation::describe_configs}, kClusterName).code;
+  if (response.error_code != kafka::ErrorCode::none) return call->reply(response);
   if (call->version() == 0) return call->reply(response);  // version 0 asks only for clients' metrics
   const ClusterView& cluster = call->cluster();
   if (call->offloaded(cluster.topics().size())) return;

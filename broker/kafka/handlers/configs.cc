@@ -40,6 +40,17 @@ bool is_repeated(const ResourceCounts& counts, const Resource& resource) {
 Refusal repeated() { return {ErrorCode::invalid_request, "the request names this resource twice"}; }
 Refusal unknown_type() { return {ErrorCode::invalid_request, "settings are those of topics (2) and brokers (4)"}; }
 
+template <class Resource>
+Refusal refusal_of_right(const KafkaCall& call, const Resource& resource, Operation operation) {
+  switch (resource.resource_type) {
+    case ConfigResource::topic:
+      return refusal_without(call, {sluice::Resource::topic, operation}, resource.resource_name);
+    case ConfigResource::group:
+      return refusal_without(call, {sluice::Resource::group, operation}, resource.resource_name);
+    default: return refusal_without(call, {sluice::Resource::cluster, operation}, kClusterName);
+  }
+}
+
 // ---- DescribeConfigs ----
 
 /// Kafka's numbers for the types of values.
@@ -210,7 +221,8 @@ void alter(CallPtr call, bool replace) {
     kafka::AlterConfigsResourceResponse& entry = response.responses.emplace_back();
     entry.resource_type = resource.resource_type;
     entry.resource_name = resource.resource_name;
-    Refusal refusal = refusal_of(resource, is_repeated(counts, resource));
+    Refusal refusal = refusal_of_right(*call, resource, Operation::alter_configs);
+    if (refusal.code == ErrorCode::none) refusal = refusal_of(resource, is_repeated(counts, resource));
     if (refusal.code != ErrorCode::none) {
       entry.error_code = refusal.code;
       entry.error_message = std::move(refusal.message);
@@ -257,11 +269,13 @@ void handle_describe_configs(CallPtr call) {
     kafka::DescribeConfigsResult& entry = response.results.emplace_back();
     entry.resource_type = resource.resource_type;
     entry.resource_name = resource.resource_name;
-    const Refusal refusal =
-        is_repeated(counts, resource)                      ? repeated()
-        : resource.resource_type == ConfigResource::topic  ? describe_topic(*call, describer, resource, entry.configs)
-        : resource.resource_type == ConfigResource::broker ? describe_node(*call, describer, resource, entry.configs)
-                                                           : unknown_type();
+    Refusal refusal = refusal_of_right(*call, resource, Operation::describe_configs);
+    if (refusal.code == ErrorCode::none)
+      refusal =
+          is_repeated(counts, resource)                      ? repeated()
+          : resource.resource_type == ConfigResource::topic  ? describe_topic(*call, describer, resource, entry.configs)
+          : resource.resource_type == ConfigResource::broker ? describe_node(*call, describer, resource, entry.configs)
+                                                             : unknown_type();
     entry.error_code = refusal.code;
     if (refusal.code != ErrorCode::none) entry.error_message = refusal.message;
   }

@@ -112,7 +112,9 @@ void handle_consumer_group_describe(CallPtr call) {
                                 entry.assignment_epoch = group.target_epoch;
                                 entry.assignor_name = group.assignor;
                                 for (const auto& member : group.members) entry.members.push_back(describe(member));
-                                if (operations) entry.authorized_operations = kGroupOperations;
+                                if (operations)
+                                  entry.authorized_operations =
+                                      authorized_operations(*call, Resource::group, group.group);
                               }
                               call->reply(response);
                             });

@@ -1,12 +1,10 @@
-// FindCoordinator and SaslHandshake: clients ask for a coordinator or a mechanism before they begin.
+// FindCoordinator: clients ask for a coordinator before they begin.
 //
 // A node coordinates the groups of the partitions that it leads. There are no transactions yet. A transactional producer
 // can do nothing without a coordinator. So it gets an error that its client takes as final: nobody may use a transactional
 // id here.
 #include "broker/kafka/handlers.h"
 #include "protocol/kafka/find_coordinator.h"
-#include "protocol/kafka/sasl_authenticate.h"
-#include "protocol/kafka/sasl_handshake.h"
 
 namespace sluice::broker {
 
@@ -76,23 +74,6 @@ void handle_find_coordinator(CallPtr call) {
         }
         reply_with(*call, std::move(found));
       });
-}
-
-/// The answer is Kafka's on a listener without authentication, and clients report it.
-/// Without this API, clients would send their credentials as if they were a request.
-void handle_sasl_handshake(CallPtr call) {
-  if (!call->decode<kafka::SaslHandshakeRequest>()) return;
-  kafka::SaslHandshakeResponse response;
-  response.error_code = kafka::ErrorCode::illegal_sasl_state;
-  call->reply(response);
-}
-
-void handle_sasl_authenticate(CallPtr call) {
-  if (!call->decode<kafka::SaslAuthenticateRequest>()) return;
-  kafka::SaslAuthenticateResponse response;
-  response.error_code = kafka::ErrorCode::illegal_sasl_state;
-  response.error_message = "a login begins with SaslHandshake";
-  call->reply(response);
 }
 
 }  // namespace sluice::broker

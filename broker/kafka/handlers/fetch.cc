@@ -85,6 +85,7 @@ kafka::FetchResponse to_reply(const FetchPlan& plan, Isolation isolation, std::v
     }
     response.responses.back().partitions.push_back(std::move(entry));
   }
+  response.throttle_time_ms = call.throttle_time_ms(Traffic::fetch);
   response.node_endpoints = hints.take_endpoints();
   return response;
 }

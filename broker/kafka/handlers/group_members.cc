@@ -112,7 +112,8 @@ void handle_leave_group(CallPtr call) {
                    response.members.push_back({members[nth].member, members[nth].instance, code});
                    // A member's own error is at the top only in old versions, which have one member.
                    const bool of_all = code == ErrorCode::not_coordinator || code == ErrorCode::invalid_group_id ||
-                                       code == ErrorCode::coordinator_load_in_progress;
+                                       code == ErrorCode::coordinator_load_in_progress ||
+                                       code == ErrorCode::group_authorization_failed;
                    if (call->version() < kFirstWithManyLeaving || of_all) response.error_code = code;
                  }
                  call->reply(response);

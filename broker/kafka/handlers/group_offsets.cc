@@ -33,13 +33,14 @@ void copy_topics(const Topics& from, Response& to, const CommitReply& reply, con
   }
 }
 
-std::vector<kafka::OffsetFetchResponseTopic> topics_of(const OffsetsReply& reply) {
+std::vector<kafka::OffsetFetchResponseTopic> topics_of(const OffsetsReply& reply, const KafkaCall& call) {
   std::vector<kafka::OffsetFetchResponseTopic> topics;
   for (const OffsetsReply::Part& part : reply.parts) {
     if (topics.empty() || topics.back().name != part.topic) topics.push_back({part.topic, {}});
     kafka::OffsetFetchResponsePartition& entry = topics.back().partitions.emplace_back();
     entry.partition_index = part.partition;
     entry.metadata.emplace();
+    if (part.error) entry.error_code = call.code(*part.error);
     if (!part.committed) continue;
     entry.committed_offset = part.committed->offset;
     entry.committed_leader_epoch = part.committed->leader_epoch;
@@ -114,7 +115,7 @@ void handle_offset_fetch(CallPtr call) {
     return groups.offsets(caller, std::move(question),
                           [call = std::move(call), request = std::move(*request)](const OffsetsReply& reply) {
                             kafka::OffsetFetchResponse response;
-                            response.topics = topics_of(reply);
+                            response.topics = topics_of(reply, *call);
                             if (reply.error) response.error_code = call->code(*reply.error);
                             if (reply.error && call->version() < kFirstWithError)
                               response.topics = failed_topics(request, response.error_code);
@@ -138,7 +139,7 @@ void handle_offset_fetch(CallPtr call) {
     question.epoch = group.member_epoch;
     groups.offsets(caller, std::move(question), [gathered, nth](const OffsetsReply& reply) {
       kafka::OffsetFetchResponseGroup& entry = gathered->response.groups[nth];
-      entry.topics = topics_of(reply);
+      entry.topics = topics_of(reply, *gathered->call);
       if (reply.error) entry.error_code = gathered->call->code(*reply.error);
       if (--gathered->left == 0) gathered->call->reply(gathered->response);
     });

@@ -65,7 +65,8 @@ void handle_describe_groups(CallPtr call) {
             entry.error_code = call->code(*group.error);
             entry.error_message = group.error->message;
           }
-          if (operations) entry.authorized_operations = kGroupOperations;
+          if (operations && entry.error_code != ErrorCode::group_authorization_failed)
+            entry.authorized_operations = authorized_operations(*call, Resource::group, group.group);
           entry.protocol_type = group.protocol_type;
           entry.protocol_data = group.protocol;
           for (const GroupDescription::Member& member : group.members)

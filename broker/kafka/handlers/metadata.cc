@@ -61,12 +61,13 @@ kafka::MetadataResponseTopic describe_topic(const KafkaCall& call, const TopicIn
   return entry;
 }
 
-void tell_operations(const kafka::MetadataRequest& request, kafka::MetadataResponse& response) {
-  if (request.include_cluster_authorized_operations) response.cluster_authorized_operations = kClusterOperations;
+void tell_operations(const kafka::MetadataRequest& request, kafka::MetadataResponse& response, const KafkaCall& call) {
+  if (request.include_cluster_authorized_operations)
+    response.cluster_authorized_operations = authorized_operations(call, Resource::cluster, kClusterName);
   if (!request.include_topic_authorized_operations) return;
   for (kafka::MetadataResponseTopic& topic : response.topics) {
     if (topic.error_code != ErrorCode::none) continue;
-    topic.topic_authorized_operations = topic.is_internal ? kInternalTopicOperations : kTopicOperations;
+    topic.topic_authorized_operations = authorized_operations(call, Resource::topic, *topic.name);
   }
 }
 
@@ -87,8 +88,11 @@ kafka::MetadataResponseTopic answer_one(const kafka::MetadataRequestTopic& asked
   if (!asked.topic_id.is_zero() || !asked.name) {
     if (call.version() < kFirstTopicIdLookUp) return missing(asked, ErrorCode::invalid_request);
     const TopicInfo* topic = cluster.find(asked.topic_id);
-    return is_there(topic) ? describe_topic(call, *topic) : missing(asked, ErrorCode::unknown_topic_id);
+    if (!is_there(topic)) return missing(asked, ErrorCode::unknown_topic_id);
+    return call.require(kDescribeTopic, topic->name) ? describe_topic(call, *topic)
+                                                     : missing(asked, ErrorCode::topic_authorization_failed);
   }
+  if (!call.require(kDescribeTopic, *asked.name)) return missing(asked, ErrorCode::topic_authorization_failed);
   if (const TopicInfo* topic = cluster.find(*asked.name); is_there(topic)) return describe_topic(call, *topic);
   if (!check_topic_name(*asked.name)) return missing(asked, ErrorCode::invalid_topic);
   if (!failure) return missing(asked, ErrorCode::unknown_topic_or_partition);
@@ -113,9 +117,10 @@ kafka::MetadataResponse make_reply(const kafka::MetadataRequest& request, const 
     // A reply names internal topics only if the request does. Otherwise
     // a subscription by pattern would read the broker's own tables, too.
     for (const auto& [name, topic] : cluster.topics()) {
-      if (is_there(&topic) && !topic.internal) response.topics.push_back(describe_topic(call, topic));
+      if (is_there(&topic) && !topic.internal && call.allows(kDescribeTopic, name))
+        response.topics.push_back(describe_topic(call, topic));
     }
-    tell_operations(request, response);
+    tell_operations(request, response, call);
     return response;
   }
   for (const kafka::MetadataRequestTopic& asked : *request.topics) {
@@ -127,7 +132,7 @@ kafka::MetadataResponse make_reply(const kafka::MetadataRequest& request, const 
     }
     response.topics.push_back(answer_one(asked, failure, call));
   }
-  tell_operations(request, response);
+  tell_operations(request, response, call);
   return response;
 }
 
@@ -137,7 +142,7 @@ std::vector<CreateTopicRequest> topics_to_create(const kafka::MetadataRequest& r
   if (request.asks_for_all(call.version())) return wanted;
   for (const kafka::MetadataRequestTopic& asked : *request.topics) {
     if (!asked.name || !asked.topic_id.is_zero() || call.cluster().find(*asked.name)) continue;
-    if (!check_topic_name(*asked.name)) continue;
+    if (!check_topic_name(*asked.name) || !call.allows(kDescribeTopic, *asked.name)) continue;
     wanted.emplace_back().name = *asked.name;
   }
   return wanted;

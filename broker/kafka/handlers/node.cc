@@ -79,7 +79,8 @@ void handle_describe_cluster(CallPtr call) {
   response.controller_id = broker.self();  // any node passes on requests for the controller
   for (const auto& [id, node] : call->cluster().nodes())
     response.brokers.push_back({id, node.kafka_host, node.kafka_port, std::nullopt, false});
-  if (request->include_cluster_authorized_operations) response.cluster_authorized_operations = kClusterOperations;
+  if (request->include_cluster_authorized_operations)
+    response.cluster_authorized_operations = authorized_operations(*call, Resource::cluster, kClusterName);
   call->reply(response);
 }
 
@@ -91,7 +92,11 @@ void handle_describe_log_dirs(CallPtr call) {
   if (call->offloaded(call->cluster().partition_count())) return;
   broker.describe_log_directory(caller, [call = std::move(call), wanted = wanted_by(*request)](LogDirectory directory) {
     kafka::DescribeLogDirsResponse response;
-    response.results.push_back(describe(directory, wanted, call->cluster()));
+    if (directory.error && directory.error->code == Errc::unauthorized) {
+      response.error_code = call->code(*directory.error);
+    } else {
+      response.results.push_back(describe(directory, wanted, call->cluster()));
+    }
     call->reply(response);
   });
 }

@@ -20,11 +20,15 @@ constexpr std::int16_t kFirstZstdVersion = 7;
 constexpr Millis kLeastTimeout{10'000};
 
 /// Errors of the request as a whole.
-Refusal refusal_of(const kafka::ProduceRequest& request, std::int16_t version) {
-  if (version < kafka::kFirstServedProduceVersion) {
+Refusal refusal_of(const kafka::ProduceRequest& request, const KafkaCall& call) {
+  if (call.version() < kafka::kFirstServedProduceVersion) {
     return {ErrorCode::unsupported_version, "message formats before record batches (magic 2) are not stored"};
   }
-  if (request.transactional_id) return {ErrorCode::invalid_request, "transactions are not supported"};
+  if (request.transactional_id) {
+    Refusal refusal = refusal_without(call, {Resource::transactional_id, Operation::write}, *request.transactional_id);
+    return refusal.code != ErrorCode::none ? refusal
+                                           : Refusal{ErrorCode::invalid_request, "transactions are not supported"};
+  }
   if (request.acks < -1 || request.acks > 1)
     return {ErrorCode::invalid_required_acks, "acks is one of 0, 1 and -1 (all)"};
   return {};
@@ -53,7 +57,7 @@ struct ProducePlan {
 
 ProducePlan make_plan(const kafka::ProduceRequest& request, const KafkaCall& call) {
   ProducePlan plan;
-  const Refusal whole = refusal_of(request, call.version());
+  const Refusal whole = refusal_of(request, call);
   for (const kafka::ProduceTopic& topic : request.topic_data) {
     kafka::ProduceTopicResponse& to = plan.response.responses.emplace_back();
     to.name = topic.name;
@@ -91,6 +95,7 @@ void fill_in(kafka::ProduceResponse& response, const std::vector<ProducePartResu
       entry.log_append_time_ms = result.append_time_ms;
     }
   }
+  response.throttle_time_ms = call.throttle_time_ms(Traffic::produce);
   response.node_endpoints = hints.take_endpoints();
 }
 

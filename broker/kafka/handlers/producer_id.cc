@@ -14,7 +14,10 @@ void handle_init_producer_id(CallPtr call) {
   const bool has_id = request->producer_id.value >= 0;
   if (request->transactional_id || has_id != (request->producer_epoch >= 0)) {
     kafka::InitProducerIdResponse response;
-    response.error_code = kafka::ErrorCode::invalid_request;
+    if (request->transactional_id)
+      response.error_code =
+          refusal_without(*call, {Resource::transactional_id, Operation::write}, *request->transactional_id).code;
+    if (response.error_code == kafka::ErrorCode::none) response.error_code = kafka::ErrorCode::invalid_request;
     call->reply(response);
     return;
   }

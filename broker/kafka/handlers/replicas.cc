@@ -27,19 +27,31 @@ Refusal reassign(const KafkaCall& call, std::string_view topic, const kafka::Rea
           fmt::format("a partition has one replica here, on node {}", call.broker().self().value)};
 }
 
+/// Answers the call if the caller lacks this right on the cluster.
+bool refuses_all(KafkaCall& call, Operation operation, auto& response) {
+  Refusal refusal = refusal_without(call, {Resource::cluster, operation}, kClusterName);
+  if (refusal.code == ErrorCode::none) return false;
+  response.error_code = refusal.code;
+  response.error_message = std::move(refusal.message);
+  call.reply(response);
+  return true;
+}
+
 }  // namespace
 
 void handle_elect_leaders(CallPtr call) {
   const auto request = call->decode<kafka::ElectLeadersRequest>();
   if (!request) return;
   kafka::ElectLeadersResponse response;
+  response.error_code = refusal_without(*call, {Resource::cluster, Operation::alter}, kClusterName).code;
   // If a request asks for all partitions, Kafka names only those that needed an election.
   if (!request->topic_partitions) return call->reply(response);
   for (const kafka::ElectLeadersTopic& topic : *request->topic_partitions) {
     kafka::ElectLeadersResult& to = response.replica_election_results.emplace_back();
     to.topic = topic.topic;
     for (const PartitionIndex partition : topic.partitions) {
-      const Refusal refusal = is_there(*call, topic.topic, partition)
+      const Refusal refusal = response.error_code != ErrorCode::none ? Refusal{response.error_code, "not allowed"}
+                              : is_there(*call, topic.topic, partition)
                                   ? Refusal{ErrorCode::election_not_needed, "its only replica leads"}
                                   : unknown_partition();
       to.partition_result.push_back({partition, refusal.code, refusal.message});
@@ -52,6 +64,7 @@ void handle_alter_partition_reassignments(CallPtr call) {
   const auto request = call->decode<kafka::AlterPartitionReassignmentsRequest>();
   if (!request) return;
   kafka::AlterPartitionReassignmentsResponse response;
+  if (refuses_all(*call, Operation::alter, response)) return;
   for (const kafka::ReassignableTopic& topic : request->topics) {
     kafka::ReassignedTopic& to = response.responses.emplace_back();
     to.name = topic.name;
@@ -68,8 +81,9 @@ void handle_alter_partition_reassignments(CallPtr call) {
 
 /// No reassignment is ever under way.
 void handle_list_partition_reassignments(CallPtr call) {
-  if (call->decode<kafka::ListPartitionReassignmentsRequest>())
-    call->reply(kafka::ListPartitionReassignmentsResponse());
+  if (!call->decode<kafka::ListPartitionReassignmentsRequest>()) return;
+  kafka::ListPartitionReassignmentsResponse response;
+  if (!refuses_all(*call, Operation::describe, response)) call->reply(response);
 }
 
 }  // namespace sluice::broker

@@ -16,13 +16,13 @@ using kafka::ErrorCode;
 
 constexpr std::int32_t kMostPartitions = 2000;  // the default of Kafka's max.request.partition.size.limit
 
-std::set<std::string_view> wanted_topics(const kafka::DescribeTopicPartitionsRequest& request,
-                                         const ClusterView& cluster) {
+std::set<std::string_view> wanted_topics(const kafka::DescribeTopicPartitionsRequest& request, const KafkaCall& call) {
   std::set<std::string_view> names;
   for (const auto& topic : request.topics) names.insert(topic.name);
   if (request.topics.empty())
-    for (const auto& [name, topic] : cluster.topics())
-      if (!topic.internal && topic.phase != TopicPhase::deleting) names.insert(name);
+    for (const auto& [name, topic] : call.cluster().topics())
+      if (!topic.internal && topic.phase != TopicPhase::deleting && call.allows(kDescribeTopic, name))
+        names.insert(name);
   if (request.cursor) names.erase(names.begin(), names.lower_bound(request.cursor->topic_name));
   return names;
 }
@@ -47,6 +47,8 @@ std::optional<std::int32_t> add_topic(const KafkaCall& call, std::string_view na
                                       std::size_t room, kafka::DescribeTopicPartitionsResponse& response) {
   kafka::TopicDescription& entry = response.topics.emplace_back();
   entry.name = name;
+  entry.error_code = refusal_without(call, kDescribeTopic, name).code;
+  if (entry.error_code != ErrorCode::none) return std::nullopt;
   const TopicInfo* const topic = call.cluster().find(name);
   if (topic == nullptr || topic->phase != TopicPhase::live) {
     const bool coming = topic != nullptr && topic->phase == TopicPhase::creating;
@@ -57,7 +59,7 @@ std::optional<std::int32_t> add_topic(const KafkaCall& call, std::string_view na
   }
   entry.topic_id = topic->id;
   entry.is_internal = topic->internal;
-  entry.topic_authorized_operations = topic->internal ? kInternalTopicOperations : kTopicOperations;
+  entry.topic_authorized_operations = authorized_operations(call, Resource::topic, name);
   const auto count = static_cast<std::int32_t>(topic->partitions.size());
   const auto end = static_cast<std::int32_t>(
       std::min<std::size_t>(static_cast<std::size_t>(count), static_cast<std::size_t>(first) + room));
@@ -73,7 +75,7 @@ void handle_describe_topic_partitions(CallPtr call) {
   if (call->offloaded(call->cluster().partition_count())) return;
   auto room = static_cast<std::size_t>(std::clamp(request->response_partition_limit, 1, kMostPartitions));
   kafka::DescribeTopicPartitionsResponse response;
-  for (const std::string_view name : wanted_topics(*request, call->cluster())) {
+  for (const std::string_view name : wanted_topics(*request, *call)) {
     if (room == 0) {
       response.next_cursor = kafka::TopicPartitionsCursor{std::string(name), PartitionIndex(0)};
       break;

@@ -69,6 +69,10 @@ void fill_in(kafka::CreatedTopic& entry, const CreateTopicResult& result, bool w
     return;
   }
   entry.topic_id = result.topic.id;
+  if (!call.allows({Resource::topic, Operation::describe_configs}, entry.name)) {
+    entry.topic_config_error_code = ErrorCode::topic_authorization_failed;
+    return;
+  }
   entry.num_partitions = result.partitions;
   entry.replication_factor = result.topic.replication_factor;
   if (!with_settings) return;
@@ -188,10 +192,13 @@ void handle_delete_topics(CallPtr call) {
           CHECK(next < results.size(), "one result a topic");
           DeleteTopicResult& result = results[next++];
           if (result.error) {
+            const TopicInfo* const known = entry.name ? nullptr : call->cluster().find(entry.topic_id);
+            if (known && result.error->code == Errc::topic_unauthorized && call->allows(kDescribeTopic, known->name))
+              entry.name = known->name;
             entry.error_code = call->code(*result.error);
             entry.error_message = result.error->message;
           } else {
-            entry.name = std::move(result.name);
+            if (call->allows(kDescribeTopic, result.name)) entry.name = std::move(result.name);
             entry.topic_id = result.id;
           }
         }

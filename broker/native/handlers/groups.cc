@@ -103,6 +103,8 @@ void answer_beat(NativeCallPtr call, const std::string& group, const ConsumerBea
   for (const PartitionId& partition : *told.assignment) {
     const TopicInfo* const topic = call->cluster().find(partition.topic);
     if (topic == nullptr) continue;  // it was deleted a moment ago
+    // The member would not learn its position, and would begin somewhere else.
+    if (auto visible = call->require(kSeeTopic, topic->name); !visible) return call->fail(visible.error(), topic->name);
     auto& entry = *reply.add_partitions();
     entry.set_topic(topic->name);
     entry.set_topic_revision(topic->revision);
@@ -313,6 +315,8 @@ void handle_list_groups(NativeCallPtr call) {
 void handle_describe_group(NativeCallPtr call) {
   const auto asked = call->parse<pb::DescribeGroup>();
   if (!asked || call->offloaded()) return;
+  if (auto allowed = call->require({Resource::group, Operation::describe}, asked->name()); !allowed)
+    return call->fail(allowed.error());
   if (call->cluster().find(kGroupsTopic) == nullptr)
     return call->fail(Errc::unknown_group, fmt::format("group '{}' not found", asked->name()));
   GroupApi& groups = call->broker().groups();
@@ -344,6 +348,8 @@ void handle_describe_group(NativeCallPtr call) {
 void handle_delete_group(NativeCallPtr call) {
   const auto asked = call->parse<pb::DeleteGroup>();
   if (!asked) return;
+  if (auto allowed = call->require({Resource::group, Operation::remove}, asked->name()); !allowed)
+    return call->fail(allowed.error());
   if (call->cluster().find(kGroupsTopic) == nullptr)
     return call->fail(Errc::unknown_group, fmt::format("group '{}' not found", asked->name()));
   GroupApi& groups = call->broker().groups();

@@ -66,7 +66,8 @@ void answer_layout(NativeCall& call, const native::pb::Layout& asked, const Crea
   for (const std::string& name : asked.names()) {
     if (!told.insert(name).second) continue;
     const TopicInfo* const topic = call.cluster().find(name);
-    if (auto missing = absence(topic, name)) {
+    const Result<void> visible = call.require(kSeeTopic, name);
+    if (auto missing = visible ? absence(topic, name) : visible.error()) {
       // This call or another one has just made the topic, and this shard has
       // not heard of it yet. Clients that watch the layout will be told.
       if (const auto made = created.find(name); made != created.end() && missing->code == Errc::unknown_topic)
@@ -82,7 +83,7 @@ void answer_layout(NativeCall& call, const native::pb::Layout& asked, const Crea
   }
   if (asked.all() || !patterns.empty()) {
     for (const auto& [name, topic] : call.cluster().topics()) {
-      if (found_by_pattern(topic, patterns, asked.all()))
+      if (found_by_pattern(topic, patterns, asked.all()) && call.allows(kSeeTopic, name))
         fill_topic(call, topic, asked.with_settings(), *reply.add_topics());
     }
   }
@@ -95,7 +96,8 @@ std::vector<CreateTopicRequest> to_create(const NativeCall& call, const native::
   if (!asked.create_missing() || !call.broker().auto_create_allowed()) return topics;
   for (const std::string& name : asked.names()) {
     const TopicInfo* const topic = call.cluster().find(name);
-    if (topic == nullptr && check_topic_name(name)) topics.push_back({.name = name, .assignments = {}, .settings = {}});
+    if (topic == nullptr && check_topic_name(name) && call.allows(kSeeTopic, name))
+      topics.push_back({.name = name, .assignments = {}, .settings = {}});
   }
   return topics;
 }

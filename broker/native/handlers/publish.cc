@@ -44,7 +44,7 @@ void fill_part(const NativeCall& call, const Target& target, const ProducePartRe
       target.topic.name.empty() ? cluster.find(target.topic.id) : cluster.find(target.topic.name);
   if (result.error) {
     call.fill(*to.mutable_error(), *result.error);
-    to.mutable_error()->set_topic(topic ? topic->name : target.topic.name);
+    to.mutable_error()->set_topic(topic && call.allows(kSeeTopic, topic->name) ? topic->name : target.topic.name);
     to.mutable_error()->set_partition(target.partition.value);
     return;
   }

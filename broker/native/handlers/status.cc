@@ -50,6 +50,8 @@ native::pb::StatusReply reply_of(const NodeStatus& status) {
 
 void handle_status(NativeCallPtr call) {
   if (!call->parse<native::pb::Status>()) return;
+  if (auto allowed = call->require({Resource::cluster, Operation::describe}, kClusterName); !allowed)
+    return call->fail(allowed.error());
   AskNodeStatus& ask = call->context().ask_node_status;
   if (!ask) return call->fail(Errc::unsupported, "this node does not tell its status");
   ask([call = std::move(call)](const NodeStatus& status) {

@@ -149,6 +149,11 @@ void handle_describe_topic(NativeCallPtr call) {
   if (!ref) return call->fail(ref.error());
   const ClusterView& cluster = call->cluster();
   const TopicInfo* const topic = ref->name.empty() ? cluster.find(ref->id) : cluster.find(ref->name);
+  if (!ref->name.empty()) {
+    if (auto visible = call->require(kSeeTopic, ref->name); !visible) return call->fail(visible.error(), ref->name);
+  } else if (topic != nullptr && !call->require(kSeeTopic, topic->name)) {
+    return call->fail(Errc::topic_unauthorized, "the caller may not describe the topic with this id");
+  }
   if (topic == nullptr || topic->phase != TopicPhase::live) {
     if (ref->name.empty()) return call->fail(Errc::unknown_topic_id, "there is no topic with id " + ref->id.hex());
     return call->fail(Error{Errc::unknown_topic, fmt::format("there is no topic '{}'", ref->name)}, ref->name);

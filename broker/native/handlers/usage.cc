@@ -57,12 +57,13 @@ struct Page {
 };
 
 /// Fills `parts` with the partitions to ask for, in the order of the topics.
-Page page_of(const ClusterView& cluster, const Wanted& wanted, const std::string& after,
+Page page_of(const NativeCall& call, const Wanted& wanted, const std::string& after,
              std::vector<DescribePartitionPart>& parts) {
+  const ClusterView& cluster = call.cluster();
   Page page;
   for (auto at = cluster.topics().upper_bound(after); at != cluster.topics().end(); ++at) {
     const TopicInfo& topic = at->second;
-    if (!wanted.has(topic)) continue;
+    if (!wanted.has(topic) || !call.allows(kSeeTopic, topic.name)) continue;
     if (page.partitions >= kPagePartitions) {
       page.more = true;
       break;
@@ -110,7 +111,7 @@ void handle_topic_usage(NativeCallPtr call) {
   const Result<Wanted> wanted = Wanted::parse(asked->topics());
   if (!wanted) return call->fail(wanted.error());
   std::vector<DescribePartitionPart> parts;
-  Page page = page_of(call->cluster(), *wanted, asked->after(), parts);
+  Page page = page_of(*call, *wanted, asked->after(), parts);
   BrokerApi& broker = call->broker();
   const CallerPtr caller = call->caller();
   const Millis timeout = call->context().settings.usual_timeout;

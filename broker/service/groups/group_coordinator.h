@@ -102,6 +102,7 @@ class GroupCoordinator final : private GroupHost {
   std::string new_member_id(std::string_view beginning) override;
   Millis beat_interval() const override;
   const ClusterView& topics() const override { return shard_.context.view; }
+  const AuthView& auth() const override { return shard_.context.auth; }
   void write(std::string_view group, std::vector<GroupRow> rows, UniqueFunction<void(Result<void>)> done) override;
   GroupHost& host() { return *this; }
 

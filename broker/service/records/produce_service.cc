@@ -21,7 +21,8 @@ Result<ProduceService::Item> ProduceService::prepare(const ProduceRequest& reque
   return Item{nth, route->group, {route->id, *header, part.batch, request.acks == Acks::leader, {}}};
 }
 
-void ProduceService::produce(ProduceRequest request, UniqueFunction<void(std::vector<ProducePartResult>)> done) {
+void ProduceService::produce(ProduceRequest request, const CallerPtr& user,
+                             UniqueFunction<void(std::vector<ProducePartResult>)> done) {
   auto call = std::make_shared<Call>();
   call->results.resize(request.parts.size());
   call->answered.resize(request.parts.size());
@@ -43,9 +44,9 @@ void ProduceService::produce(ProduceRequest request, UniqueFunction<void(std::ve
   for (std::uint32_t shard = 0; shard < by_shard.size(); ++shard) {
     if (by_shard[shard].empty()) continue;
     call->under_way += by_shard[shard].size();
-    context_.post_to<ProduceService>(ShardId(shard), [items = std::move(by_shard[shard]), call,
+    context_.post_to<ProduceService>(ShardId(shard), [items = std::move(by_shard[shard]), call, user,
                                                       origin = context_.id](ProduceService& owner) mutable {
-      owner.append_local(std::move(items), [call, origin, &owner](std::vector<Answer> answers) mutable {
+      owner.append_local(std::move(items), user.get(), [call, origin, &owner](std::vector<Answer> answers) mutable {
         owner.context_.post_to<ProduceService>(origin,
                                                [call, answers = std::move(answers)](ProduceService& asker) mutable {
                                                  call->under_way -= answers.size();
@@ -59,7 +60,8 @@ void ProduceService::produce(ProduceRequest request, UniqueFunction<void(std::ve
   if (request.acks == Acks::all) calls_.push_back(call);
 }
 
-void ProduceService::append_local(std::vector<Item> items, UniqueFunction<void(std::vector<Answer>)> done) {
+void ProduceService::append_local(std::vector<Item> items, const Caller* user,
+                                  UniqueFunction<void(std::vector<Answer>)> done) {
   struct Collector {
     std::vector<Answer> answers;
     std::size_t waiting = 0;
@@ -78,6 +80,10 @@ void ProduceService::append_local(std::vector<Item> items, UniqueFunction<void(s
     Replica* const replica = shard.replica(item.group);
     if (replica == nullptr) {
       collector->take(item.nth, fail(Errc::not_leader, "the group is not served here"));
+      continue;
+    }
+    if (auto room = user ? shares_.admit(user->login, *replica, item.append) : Result<void>(); !room) {
+      collector->take(item.nth, fail(room.error()));
       continue;
     }
     item.append.done = [collector, nth = item.nth](Result<AppendResult> result) {
@@ -115,6 +121,7 @@ void ProduceService::tell(Call& call) {
 }
 
 void ProduceService::sweep() {
+  shares_.sweep();
   const SteadyTime now = context_.clock.steady();
   // Calls with the same time-out are in the order of their deadlines. A call with a longer
   // one at the front delays those behind it until the first sweep after it is answered.

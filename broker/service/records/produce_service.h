@@ -6,7 +6,7 @@
 #include <memory>
 #include <vector>
 
-#include "broker/service/service_context.h"
+#include "broker/service/records/producer_shares.h"
 
 namespace sluice::broker {
 
@@ -16,7 +16,9 @@ class ProduceService {
 
   explicit ProduceService(ServiceContext& context) : context_(context) { context.offer(*this); }
 
-  void produce(ProduceRequest request, UniqueFunction<void(std::vector<ProducePartResult>)> done);
+  /// `user` is the caller if its producers count towards a share of the node; otherwise nullptr.
+  void produce(ProduceRequest request, const CallerPtr& user,
+               UniqueFunction<void(std::vector<ProducePartResult>)> done);
   /// Answers requests whose time is over with timed_out; their outcome is unknown. Called about once a second.
   void sweep();
 
@@ -43,13 +45,14 @@ class ProduceService {
   };
 
   Result<Item> prepare(const ProduceRequest& request, std::size_t nth, ShardId& shard) const;
-  void append_local(std::vector<Item> items, UniqueFunction<void(std::vector<Answer>)> done);
+  void append_local(std::vector<Item> items, const Caller* user, UniqueFunction<void(std::vector<Answer>)> done);
   void take_answers(const std::shared_ptr<Call>& call, std::vector<Answer> answers);
   void tell(Call& call);
   static void settle(Call& call, std::size_t nth, const Result<AppendResult>& result);
 
   ServiceContext& context_;
   std::deque<std::weak_ptr<Call>> calls_;
+  ProducerShares shares_{context_};
 };
 
 }  // namespace sluice::broker

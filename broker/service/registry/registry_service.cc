@@ -87,7 +87,9 @@ Result<void> RegistryService::draft_registration(InstanceDraft& draft, const Reg
   // In Consul's API the id alone names an instance of a node.
   if (!asked.holder && !instance.external)
     for (const Row* const other : view_.rows_of(instance.node, instance.id))
-      if (other->key != asked.key && holders_.find(other->key) == nullptr)
+      if (other->key != asked.key && holders_.find(other->key) == nullptr &&
+          context_.auth.access_of(asked.caller->login)
+              .allows({Resource::service, Operation::serve}, instance_name(other->key).service))
         draft.remove(other->key, with_reason(attributes, "left"));
   return {};
 }

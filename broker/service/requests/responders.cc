@@ -84,7 +84,7 @@ class Responders::Connected final : public Responder {
     // The loop's time here may lag a little behind that of the
     // caller's shard. Then more than the time-out would be left.
     sink_.invoke({serving->service, token, std::clamp(left, Millis(1), routed.call.timeout),
-                  std::move(routed.call.headers), std::move(routed.call.body)});
+                  std::move(routed.call.headers), std::move(routed.call.body), std::move(routed.call.caller)});
   }
   bool has(std::uint64_t token) const { return under_way_.contains(token); }
   void time_out(std::uint64_t token) {

@@ -13,7 +13,7 @@ namespace {
 constexpr std::size_t kMostWaitingGroups = 1000;    ///< groups without members
 constexpr Nanos kGather = std::chrono::seconds(2);  ///< the wait for members that come back to a group
 
-/// The identity of a group is its name and what it reads. The same name with other topics is another group.
+/// The identity of a group is its name, its principal and what it reads. The same name with other topics is another group.
 std::string identity_of(const SubscribeRequest& request) {
   std::vector<std::string> parts;
   for (const std::string& name : request.names) parts.push_back("n " + name);
@@ -22,6 +22,7 @@ std::string identity_of(const SubscribeRequest& request) {
     parts.push_back(single.topic.name.empty() ? "i " + PartitionId{single.topic.id, single.partition}.text()
                                               : fmt::format("s {} {}", single.topic.name, single.partition.value));
   }
+  if (!request.caller->login.is_anonymous()) parts.push_back("u " + request.caller->login.principal());
   std::ranges::sort(parts);
   std::string identity = fmt::format("{}:{}", request.queue_group.size(), request.queue_group);
   for (const std::string& part : parts) identity += '\n' + part;

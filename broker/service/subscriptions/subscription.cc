@@ -3,8 +3,10 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
+#include "broker/service/access/access_service.h"
 #include "broker/service/subscriptions/partition_feeds.h"
 #include "broker/service/subscriptions/subscription_service.h"
 
@@ -27,6 +29,7 @@ ActiveSubscription::ActiveSubscription(SubscriptionService& service, Subscriptio
       context_(service.context_),
       id_(id),
       request_(sorted(std::move(request))),
+      rights_(context_.auth.access_of(request_.caller->login)),
       credit_records_(request_.credit_records),
       credit_bytes_(request_.credit_bytes) {}
 
@@ -35,6 +38,7 @@ ActiveSubscription::~ActiveSubscription() = default;
 // ---- Topics and partitions ----
 
 bool ActiveSubscription::wants(const std::string& topic) const {
+  if (!may_read(topic)) return false;
   if (std::ranges::binary_search(request_.names, topic)) return true;
   return std::ranges::any_of(request_.patterns, [&](const TopicPattern& pattern) { return pattern.matches(topic); });
 }
@@ -81,12 +85,14 @@ Result<void> ActiveSubscription::resolve() {
   for (const std::string& name : request_.names) {
     const auto route = context_.route({name, {}}, PartitionIndex(0));
     if (!route) return fail(route.error());
+    if (!may_read(name)) return fail(unreadable(name));
     partitions += route->topic->partitions.size();
   }
   if (auto room = service_.may_hold(partitions); !room) return room;
   for (const SubscribeRequest::Single& single : request_.partitions) {
     const auto route = context_.route(single.topic, single.partition);
     if (!route) return fail(route.error());
+    if (!may_read(route->topic->name)) return fail(unreadable(route->topic->name));
     if (handles_.contains(route->id))
       return fail(Errc::invalid_argument,
                   fmt::format("partition {} of '{}' is named twice", route->id.index.value, route->topic->name));
@@ -112,10 +118,12 @@ void ActiveSubscription::topic_changed(const TopicInfo* topic, const std::string
   const bool live = topic != nullptr && topic->phase == TopicPhase::live;
   if (const auto known = ids_by_name_.find(name); known != ids_by_name_.end()) {
     const TopicId id = known->second;
-    if (topic == nullptr || topic->phase == TopicPhase::deleting || topic->id != id) {
+    const bool is_deleted = topic == nullptr || topic->phase == TopicPhase::deleting || topic->id != id;
+    if (is_deleted || !may_read(name)) {
+      const Error why = is_deleted ? deleted(name) : unreadable(name);
       // The list is taken out first. Otherwise remove() would search it for each cursor.
       const std::vector<std::uint32_t> handles = std::exchange(topics_[id].cursors, {});
-      for (const std::uint32_t handle : handles) remove(handle, deleted(name));
+      for (const std::uint32_t handle : handles) remove(handle, why);
       topics_.erase(id);
       ids_by_name_.erase(name);
     }
@@ -129,6 +137,23 @@ void ActiveSubscription::topic_changed(const TopicInfo* topic, const std::string
   std::vector<std::uint32_t> fresh;
   for (std::uint32_t handle = first; handle < next_handle_; ++handle) fresh.push_back(handle);
   place(std::move(fresh));
+}
+
+Error ActiveSubscription::unreadable(const std::string& topic) const {
+  return context_.service<AccessService>().deny(*request_.caller, {Resource::topic, Operation::read}, topic);
+}
+
+bool ActiveSubscription::review_rights() {
+  const Access& rights = context_.auth.access_of(request_.caller->login);
+  if (ended_ || rights_.has_rules_of(rights)) return false;
+  rights_ = rights;
+  std::set<std::string> names(request_.names.begin(), request_.names.end());
+  for (const auto& [name, id] : ids_by_name_) names.insert(name);
+  if (!request_.patterns.empty())
+    for (const auto& [name, topic] : context_.view.topics())
+      if (wants(name)) names.insert(name);
+  for (const std::string& name : names) topic_changed(context_.view.find(name), name);
+  return true;
 }
 
 ActiveSubscription::Cursor* ActiveSubscription::find(std::uint32_t handle) {

@@ -51,6 +51,8 @@ class ActiveSubscription final : public std::enable_shared_from_this<ActiveSubsc
   void end();
 
   void topic_changed(const TopicInfo* topic, const std::string& name);
+  /// Returns whether the caller's rules have changed. Topics have then joined or left, as if they were created or deleted.
+  bool review_rights();
   void take_answer(std::uint32_t handle, std::uint32_t round, FeedAnswer answer);
   void retry();
 
@@ -96,6 +98,8 @@ class ActiveSubscription final : public std::enable_shared_from_this<ActiveSubsc
   };
 
   bool wants(const std::string& topic) const;
+  bool may_read(const std::string& topic) const { return rights_.allows({Resource::topic, Operation::read}, topic); }
+  Error unreadable(const std::string& topic) const;
   Result<void> join_whole(const TopicInfo& topic, const StartPosition& from);
   Cursor& add_cursor(const TopicInfo& topic, PartitionIndex partition, const StartPosition& from);
   Cursor* find(std::uint32_t handle);
@@ -127,6 +131,7 @@ class ActiveSubscription final : public std::enable_shared_from_this<ActiveSubsc
   ServiceContext& context_;
   const SubscriptionId id_;
   const SubscribeRequest request_;
+  Access rights_;  ///< of the caller, when they were last reviewed
   SubscriptionSink* sink_ = nullptr;
   bool ended_ = false;
   std::int64_t credit_records_, credit_bytes_;

@@ -31,6 +31,7 @@ class SubscriptionHold final : public Subscription {
 
 SubscriptionService::~SubscriptionService() {
   if (retry_timer_ != 0) context_.clock.cancel(retry_timer_);
+  if (review_timer_ != 0) context_.clock.cancel(review_timer_);
 }
 
 void SubscriptionService::subscribe(SubscribeRequest request, UniqueFunction<void(Result<SubscribeResult>)> done) {
@@ -59,6 +60,26 @@ void SubscriptionService::topic_changed(const std::string& name) {
   all.reserve(subscriptions_.size());
   for (const auto& [id, active] : subscriptions_) all.push_back(active);
   for (const auto& active : all) active->topic_changed(topic, name);
+}
+
+void SubscriptionService::rules_changed() {
+  review_again_ = true;
+  if (review_timer_ == 0) review_some();
+}
+
+/// A subscription whose rules have changed may look at all topics, so few of these are reviewed in a turn.
+void SubscriptionService::review_some() {
+  constexpr std::size_t kCostOfChanged = 32, kCostATurn = 1024;
+  review_timer_ = 0;
+  if (to_review_.empty() && std::exchange(review_again_, false))
+    for (const auto& [id, active] : subscriptions_) to_review_.push_back(id);
+  for (std::size_t cost = 0; cost < kCostATurn && !to_review_.empty(); ++cost) {
+    const auto found = subscriptions_.find(to_review_.back());
+    to_review_.pop_back();
+    if (found != subscriptions_.end() && std::shared_ptr(found->second)->review_rights()) cost += kCostOfChanged;
+  }
+  if (!to_review_.empty() || review_again_)
+    review_timer_ = context_.clock.call_after(Nanos(0), [this] { review_some(); });
 }
 
 void SubscriptionService::take_answer(SubscriptionId id, std::uint32_t handle, std::uint32_t round, FeedAnswer answer) {

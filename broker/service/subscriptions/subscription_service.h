@@ -39,6 +39,8 @@ class SubscriptionService {
 
   /// A topic's row has changed: topics and partitions join, or are gone.
   void topic_changed(const std::string& name);
+  /// Reviews the rights of all subscriptions, some in each turn.
+  void rules_changed();
   /// Takes an answer from the owner of a partition.
   void take_answer(SubscriptionId id, std::uint32_t handle, std::uint32_t round, FeedAnswer answer);
   std::size_t count() const { return subscriptions_.size(); }
@@ -58,6 +60,7 @@ class SubscriptionService {
   /// Reads of `bytes` have ended. Subscriptions that wait for that go on in a later step.
   void read_ended(std::size_t bytes);
   void go_on();
+  void review_some();
 
   ServiceContext& context_;
   SubscriptionId next_id_ = 1;
@@ -68,6 +71,9 @@ class SubscriptionService {
   std::deque<SubscriptionId> waiting_to_read_;
   std::unordered_set<SubscriptionId> waits_;
   bool going_on_ = false;
+  std::vector<SubscriptionId> to_review_;  ///< the last one first
+  bool review_again_ = false;
+  Clock::TimerId review_timer_ = 0;
   Clock::TimerId retry_timer_ = 0;
 };
 

@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "broker/core/access/auth_write.h"
 #include "broker/service/registry/registry_service.h"
 #include "broker/service/tables/row_checks.h"
 #include "broker/service/tables/row_service.h"
@@ -17,8 +18,34 @@ void PlatformService::write(const Caller& caller, WriteRowsRequest request, Writ
   auto command = command_of(caller, std::move(request));
   if (!command) return done(fail(command.error()));
   if (auto room = check_route_count(*command); !room) return done(fail(room.error()));
+  if (command->table == kAuthTable) {
+    waiting_auth_.push_back({std::move(*command), std::move(done), validate_only});
+    return send_auth_writes();
+  }
   if (validate_only) return done(validate(*command));
   submit(std::move(*command), std::move(done));
+}
+
+void PlatformService::send_auth_writes() {
+  while (!writes_auth_ && !waiting_auth_.empty()) {
+    Write write = std::move(waiting_auth_.front());
+    waiting_auth_.pop_front();
+    // A conflict comes first. Other errors may be its consequence, and the writer tries again after a conflict.
+    Result<std::uint64_t> revision = validate(write.command);
+    if (revision)
+      if (auto sound = complete_auth_write(write.command, context_.auth, context_.clock.wall().count()); !sound)
+        revision = fail(sound.error());
+    if (!revision || write.validate_only) {
+      write.done(std::move(revision));
+      continue;
+    }
+    writes_auth_ = true;
+    submit(std::move(write.command), [this, done = std::move(write.done)](Result<std::uint64_t> written) mutable {
+      writes_auth_ = false;
+      done(std::move(written));
+      send_auth_writes();
+    });
+  }
 }
 
 void PlatformService::submit(WriteTableCommand command, Written done) {

@@ -3,6 +3,7 @@
 //
 // Invariants: a reader has at most one page under way. At most kMostWritesInFlight writes are at the controller's
 // shard. The others wait here in their order; the limits of their connections bound them.
+// Clients' writes of `_auth` go one at a time, because each is completed from the rows before it.
 // Owner: ShardServices. Thread safety: the platform's thread.
 #pragma once
 
@@ -60,6 +61,7 @@ class PlatformService final : public TableViews {
   struct Write {
     WriteTableCommand command;
     Written done;
+    bool validate_only = false;
   };
 
   Table& named(std::string_view name) { return tables_[platform_table_number(name)]; }
@@ -67,6 +69,7 @@ class PlatformService final : public TableViews {
   Result<void> check_route_count(const WriteTableCommand& command) const;
   Result<std::uint64_t> validate(const WriteTableCommand& command) const;
   void send_writes();
+  void send_auth_writes();
   void serve(ReaderId id, Reader& reader, std::optional<SteadyTime> committed_at = {});
   void send_page(ReaderId id, Result<RowPage> page);
   void take_changes(Table& table, const TableChanges& changes, SteadyTime committed_at);
@@ -76,7 +79,8 @@ class PlatformService final : public TableViews {
   RegistryView registry_{named(kDiscoveryTable).view};
   std::map<ReaderId, Reader> readers_;
   std::unordered_map<std::uint64_t, std::shared_ptr<UniqueFunction<void()>>> watches_;
-  std::deque<Write> waiting_;
+  std::deque<Write> waiting_, waiting_auth_;
+  bool writes_auth_ = false;
   std::unordered_map<std::uint64_t, Written> in_flight_;
   std::uint64_t last_number_ = 0;  ///< of writes and watches
   const std::shared_ptr<int> alive_ = std::make_shared<int>(0);

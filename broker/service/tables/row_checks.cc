@@ -16,8 +16,8 @@ constexpr std::size_t kRowFramingBytes = 64;         ///< in an entry, at most
 
 Result<void> check_table(std::string_view table) {
   if (is_platform_table(table)) return {};
-  return fail(Errc::not_found,
-              fmt::format("there is no such table for clients; there are {} and {}", kConfigTable, kDiscoveryTable));
+  return fail(Errc::not_found, fmt::format("there is no such table for clients; there are {}, {} and {}", kConfigTable,
+                                           kDiscoveryTable, kAuthTable));
 }
 
 Result<void> check_row(const RowChange& row) {
@@ -48,7 +48,8 @@ Result<void> check_route(const RowChange& row) {
 
 RowAttributes attributes_of(const Caller& caller) {
   RowAttributes attributes;
-  add_attribute(attributes, attribute::kBy, to_utf8(caller.client_id));
+  add_attribute(attributes, attribute::kBy,
+                caller.login.is_anonymous() ? to_utf8(caller.client_id) : caller.login.principal());
   add_attribute(attributes, attribute::kFrom, caller.host());
   return attributes;
 }

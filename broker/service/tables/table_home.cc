@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "broker/core/table_feed.h"
+#include "broker/service/access/access_service.h"
 #include "broker/service/tables/platform_service.h"
 
 namespace sluice::broker {
@@ -33,13 +34,13 @@ void TableHome::write(std::uint64_t number, WriteTableCommand command) {
   if (waiting.size() == 1) mark(table, StoredKind::platform);
 }
 
-/// Some builds know the platform's tables except `_discovery`, so that table has a second mark.
+/// Some builds know only `_config`, so each other table has a second mark.
 void TableHome::mark(std::size_t table, StoredKind kind) {
   if (!context_.options.before_storing) return prepare(table);
   context_.options.before_storing(kind, [this, table, kind](const Result<void>& marked) {
     if (!marked) return prepared(table, marked);
-    if (kind == StoredKind::platform && kPlatformTables[table] == kDiscoveryTable)
-      return mark(table, StoredKind::discovery);
+    if (kind == StoredKind::platform && kPlatformTables[table] != kConfigTable)
+      return mark(table, kPlatformTables[table] == kAuthTable ? StoredKind::auth : StoredKind::discovery);
     prepare(table);
   });
 }
@@ -70,15 +71,46 @@ void TableHome::prepared(std::size_t table, const Result<void>& result) {
 void TableHome::submit(std::uint64_t number, WriteTableCommand command) {
   Replica* const replica = context_.shard->replica(kControllerGroup);
   if (replica == nullptr) return answer(number, fail(Errc::not_leader, "the tables are not served here"));
-  // The disk's reserve is for the changes that free space, and for the states of the instances that are there.
+  // The disk's reserve is for the changes that free space, for the states of the instances that are there, and for
+  // access: an administrator must be able to disable the user that fills the disk.
+  const bool is_auth = command.table == kAuthTable;
   const auto needs_room = [&](const TableWrite& write) {
     return write.value &&
            (!write.key.starts_with(kInstanceKeys) || command.table != kDiscoveryTable || write.expected_revision == 0U);
   };
-  if (context_.shard->disk_full() && std::ranges::any_of(command.writes, needs_room))
+  if (context_.shard->disk_full() && !is_auth && std::ranges::any_of(command.writes, needs_room))
     return answer(number, fail(Errc::no_space, "the broker's disk is full; try again once there is room"));
-  replica->submit(std::move(command),
-                  [this, number](Result<std::uint64_t> revision) { answer(number, std::move(revision)); });
+  replica->submit(std::move(command), [this, number, is_auth](Result<std::uint64_t> revision) {
+    is_auth ? answer_when_spread(number, std::move(revision)) : answer(number, std::move(revision));
+  });
+}
+
+// ---- To all threads ----
+
+void TableHome::spread_auth(TableChanges& changes) {
+  for (std::uint32_t peer = 0; peer < context_.peers.size(); ++peer)
+    context_.post_to<AccessService>(ShardId(peer), [rows = changes.rows](AccessService& access) { access.take(rows); });
+  for (RowPtr& row : changes.rows) {
+    if (!is_secret_row(kAuthTable, row->key)) continue;
+    Row emptied = *row;
+    emptied.value.clear();
+    row = std::make_shared<const Row>(std::move(emptied));
+  }
+}
+
+/// Mailboxes keep the order, so a thread that answers has taken the rows.
+void TableHome::answer_when_spread(std::uint64_t number, Result<std::uint64_t> revision) {
+  context_.post_to<TableHome>(context_.id, [number, revision = std::move(revision)](TableHome& home) {
+    home.flush();
+    home.spreading_.emplace(number, std::pair(home.context_.peers.size(), revision));
+    for (std::uint32_t peer = 0; peer < home.context_.peers.size(); ++peer)
+      home.context_.post(ShardId(peer), [origin = home.context_.id, number](ServiceContext& there) {
+        there.post_to<TableHome>(origin, [number](TableHome& back) {
+          if (--back.spreading_.at(number).first == 0)
+            back.answer(number, back.spreading_.extract(number).mapped().second);
+        });
+      });
+  });
 }
 
 // ---- To the platform's thread ----
@@ -104,6 +136,7 @@ void TableHome::flush() {
   for (std::size_t table = 0; table < kPlatformTables.size(); ++table)
     if (std::set<std::string>& changed = by_number_[table].changed; !changed.empty())
       news_.changes[table] = changes_of(*stored(table), std::exchange(changed, {}));
+  if (auto& auth = news_.changes[platform_table_number(kAuthTable)]) spread_auth(*auth);
   context_.post_to<PlatformService>(
       context_.platform,
       [news = std::exchange(news_, {})](PlatformService& platform) mutable { platform.take(std::move(news)); });

@@ -2,12 +2,15 @@
 // has changed. Everything that one turn has applied goes there as one message, together with the outcomes of the writes.
 // So a writer gets its answer when the node's view has its write.
 //
+// Every thread has a view of `_auth`. The writer of that table gets its answer when all of them have the write.
+//
 // Before the first write of a table, the data directory is marked and the table's feed becomes a topic.
 // Owner: ShardServices. Thread safety: the shard's thread.
 #pragma once
 
 #include <array>
 #include <deque>
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -59,11 +62,16 @@ class TableHome {
   void submit(std::uint64_t number, WriteTableCommand command);
   void answer(std::uint64_t number, Result<std::uint64_t> revision);
   void flush_later();
+  /// Sends changes of `_auth` to all threads, and then empties the values of its secret rows.
+  void spread_auth(TableChanges& changes);
+  void answer_when_spread(std::uint64_t number, Result<std::uint64_t> revision);
 
   ServiceContext& context_;
   TableClient& tables_;
   std::array<Table, kPlatformTables.size()> by_number_;
   TableNews news_;
+  /// Writes of `_auth` by number: how many threads have not confirmed them, and their outcomes.
+  std::map<std::uint64_t, std::pair<std::size_t, Result<std::uint64_t>>> spreading_;
   bool flush_due_ = false;
 };
 

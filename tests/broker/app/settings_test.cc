@@ -43,6 +43,8 @@ std::map<std::string, std::string> fields(const Settings& s) {
           {"tls.cert", s.tls_cert},
           {"tls.key", s.tls_key},
           {"tls.names", s.tls_names},
+          {"auth.issuer", s.auth_issuer},
+          {"auth.token_lifetime_ms", text(s.auth_token_lifetime_ms)},
           {"environment", s.environment},
           {"shards", text(s.shards)},
           {"io_engine", s.io_engine},
@@ -93,6 +95,8 @@ const std::map<std::string, std::string>& other_values() {
                                                          {"tls.cert", "/etc/node.pem"},
                                                          {"tls.key", "/etc/node.key"},
                                                          {"tls.names", "a.example,b.example"},
+                                                         {"auth.issuer", "https://broker.example"},
+                                                         {"auth.token_lifetime_ms", "1000"},
                                                          {"environment", "prod"},
                                                          {"shards", "256"},
                                                          {"io_engine", "threads"},
@@ -126,6 +130,19 @@ const std::map<std::string, std::string>& other_values() {
 }
 std::string as_given(const std::string& name, const std::string& field) {
   return name == "log_level" ? "error" : field;
+}
+
+TEST(TokenIssuer, IsTheSettingOrElseTheUrlOfTheHttpAddress) {
+  Settings settings;
+  EXPECT_EQ(token_issuer(settings, "", "broker.example"), "");
+  EXPECT_EQ(token_issuer(settings, "127.0.0.1:8500", "broker.example"), "http://127.0.0.1:8500");
+  EXPECT_EQ(token_issuer(settings, "[::1]:8500", "broker.example"), "http://[::1]:8500");
+  EXPECT_EQ(token_issuer(settings, "0.0.0.0:8500", "broker.example"), "https://broker.example:8500");
+  EXPECT_EQ(token_issuer(settings, "[::]:8500", "fd00::7"), "https://[fd00::7]:8500");
+  for (const char* bad : {"broker.example", "https://", "https://a b", "https://a?b"})
+    EXPECT_FALSE(set_setting(settings, "auth.issuer", bad)) << bad;
+  ASSERT_TRUE(set_setting(settings, "auth.issuer", "https://login.example"));
+  EXPECT_EQ(token_issuer(settings, "127.0.0.1:8500", "broker.example"), "https://login.example");
 }
 
 TEST(SettingsDescribed, AreAllOfThemOnceWithTheirTrueDefaults) {
@@ -284,6 +301,7 @@ constexpr Bounds kNumbers[] = {{"kafka.max_request_bytes", 64 * kKiB, kGiB},
                                {"shards", 0, 256},
                                {"topics.default_partitions", 1, 10'000},
                                {"topics.max_partitions", 1, 1'000'000},
+                               {"auth.token_lifetime_ms", 1000, kDayMs / 2},
                                {"groups.initial_delay_ms", 0, 60'000},
                                {"groups.min_session_timeout_ms", 100, kDayMs},
                                {"groups.max_session_timeout_ms", 100, kDayMs},

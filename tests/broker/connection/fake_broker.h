@@ -9,6 +9,7 @@
 
 #include "broker/api/broker_api.h"
 #include "protocol/base/check.h"
+#include "tests/broker/connection/fake_access.h"
 #include "tests/broker/connection/fake_registry.h"
 #include "tests/broker/connection/fake_rows.h"
 
@@ -122,6 +123,7 @@ class FakeBroker final : public BrokerApi {
   std::vector<NodeSetting> settings;
   std::deque<Asked<std::optional<ProducerIdentity>, Result<ProducerIdentity>>> identities;
   FakeGroups fake_groups;
+  FakeAccess fake_access;
   FakeRows fake_rows;
   FakeRegistry fake_registry;
   CallerPtr last_caller;
@@ -195,6 +197,7 @@ class FakeBroker final : public BrokerApi {
     offsets.push_back({{std::move(parts), isolation}, std::move(done)});
   }
   GroupApi& groups() override { return fake_groups; }
+  AccessApi& access() override { return fake_access; }
   TableApi& rows() override { return fake_rows; }
   RegistryApi& instances() override { return fake_registry; }
   void list_servers(const CallerPtr&, std::string, UniqueFunction<void(std::vector<ServerInfo>)> done) override {

@@ -116,6 +116,7 @@ TEST(MetricsText, EveryFamilyIsThereOnceWithHelpAndTypeAndUnitsLast) {
   node.http.apis["kv"].requests[200] = 1;
   node.registry.services = {{"orders"}};
   node.dns[{"A", "NOERROR"}] = 1;
+  node.access = {{{"PLAIN", 1}}, {{"read", 1}}};
   std::istringstream lines(whole_text(node, kProcess));
   std::set<std::string> families;
   std::string line, name, type;

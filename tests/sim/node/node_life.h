@@ -65,6 +65,10 @@ class NodeLife {
   Shard& shard(std::uint32_t nth) { return shards_[nth]->unit->shard(); }
   /// The replica of a group, on its own shard.
   Replica& replica(RaftGroupId group) { return *shard(group.value % shard_count()).replica(group); }
+  /// Sets the wall clocks of all shards.
+  void set_wall_skew(Millis skew) {
+    for (auto& shard : shards_) shard->clock.set_wall_skew(skew);
+  }
   /// The start offset of a partition. A partition that is gone has no records, so its start is after all offsets.
   std::int64_t start_now(const PartitionId& id);
 

@@ -22,6 +22,8 @@ class FakeCoordinator final : public GroupHost {
   }
   Millis beat_interval() const override { return Millis(5'000); }
   const ClusterView& topics() const override { return view; }
+  const AuthView& auth() const override { return rules; }
+  AuthView rules;
   void write(std::string_view, std::vector<GroupRow> rows, UniqueFunction<void(Result<void>)> done) override {
     writes.emplace_back(std::move(rows), std::move(done));
     if (disk_works) flush();

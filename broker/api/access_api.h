@@ -1,0 +1,156 @@
+// Logins and rights, as listeners see them. The gate checks every call of BrokerApi by itself. A handler uses require()
+// and allows() only for data that it takes from a view.
+// Thread safety: every thread has an AccessApi. Its calls and callbacks are on that thread.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "broker/api/caller.h"
+#include "broker/core/access/auth_view.h"
+#include "broker/core/access/denial.h"
+#include "broker/core/access/row_rights.h"
+#include "broker/core/tables.h"
+#include "protocol/base/unique_function.h"
+
+namespace sluice::broker {
+
+/// Every failed login gets this answer, and only after this time. The node's log has the reason.
+inline constexpr std::string_view kLoginFailed =
+    "Authentication failed: the user name, the secret or the token is wrong, or the user is disabled";
+inline constexpr Nanos kFailedLoginDelay = std::chrono::milliseconds(100);
+
+/// A secret or a token that a client shows.
+struct Credential {
+  std::string_view text;
+  std::string_view user = {};  ///< if not empty, the credential must be this user's
+  std::string_view mechanism;  ///< a constant, for the log and for metrics
+};
+
+enum class SaslMechanism : std::uint8_t { scram_sha_512, scram_sha_256, plain, oauthbearer };
+inline constexpr std::array<std::string_view, 4> kSaslMechanisms = {"SCRAM-SHA-512", "SCRAM-SHA-256", "PLAIN",
+                                                                    "OAUTHBEARER"};
+
+/// One SASL login.
+class SaslExchange {
+ public:
+  struct Step {
+    std::string reply = {};
+    std::optional<Login> login = {};  ///< nullopt: the client sends another message
+  };
+  virtual ~SaslExchange() = default;
+  /// Errors: unauthenticated; the exchange is over then.
+  virtual Result<Step> take(std::string_view message) = 0;
+};
+
+/// A client that `require login` or `require tls` would cut off.
+struct ExposedClient {
+  std::string host, client_id, software;
+  std::string_view protocol;  ///< a constant
+  std::string principal;
+  bool anonymous = false, plaintext = false;
+  std::int64_t last_ms = 0;
+};
+struct CountedDenial {
+  Denial denial;
+  std::uint64_t count = 0;
+  std::int64_t last_ms = 0;
+};
+/// Both lists cover the last day, the latest first.
+struct AccessReport {
+  std::vector<ExposedClient> clients;
+  std::vector<CountedDenial> denials;
+};
+struct AccessStats {
+  std::map<std::string_view, std::uint64_t> failed_logins;  ///< by mechanism
+  std::map<std::string_view, std::uint64_t> denials;        ///< by operation
+};
+
+struct IssuedToken {
+  std::string token;
+  Millis lifetime{0};
+};
+
+class AccessApi {
+ public:
+  /// Its destruction ends the watch.
+  using Watch = std::shared_ptr<const void>;
+
+  /// This thread's view of `_auth`. It changes only between turns of the loop. A handler that returns its content
+  /// requires a right first, and never returns secrets.
+  const AuthView& view() const { return view_; }
+  /// Calls `changed` after changes of view(), never inside a call. It may end any watch.
+  virtual Watch watch(UniqueFunction<void()> changed) = 0;
+
+  const Access& of(const Caller& caller) const { return view_.access_of(caller.login); }
+  /// For lists that leave out what the caller may not see. Nothing is recorded.
+  bool allows(const Caller& caller, Right right, std::string_view name) const { return of(caller).allows(right, name); }
+  /// Errors: the result of deny().
+  Result<void> require(const Caller& caller, Right right, std::string_view name) {
+    if (allows(caller, right, name)) return {};
+    return fail(deny(caller, right, name));
+  }
+  /// The same for one of many names in a request. `denials` counts those of the request.
+  Result<void> require(const Caller& caller, Right right, std::string_view name, std::size_t& denials) {
+    if (allows(caller, right, name)) return {};
+    return fail(++denials > kMostExplainedDenials ? unexplained_denial(right) : deny(caller, right, name));
+  }
+  Result<void> require_on_cluster(const Caller& caller, Operation operation) {
+    return require(caller, {Resource::cluster, operation}, kClusterName);
+  }
+  /// Whether the caller may ask for the rows of a table below these prefixes. It gets those that it may read.
+  Result<void> require_to_list(const Caller& caller, std::string_view table, std::span<const std::string> prefixes) {
+    const std::optional<RowRight> missing = missing_right_to_list(of(caller), table, prefixes);
+    if (!missing) return {};
+    return fail(deny(caller, missing->right, missing->name, missing->is_prefix && table == kConfigTable));
+  }
+  /// Records a denial, and returns its error. `is_prefix` is as in Denial::of().
+  virtual Error deny(const Caller& caller, Right right, std::string_view name, bool is_prefix = false) = 0;
+
+  /// `address` is the client's, for the log. Errors: unauthenticated, with kLoginFailed.
+  virtual Result<Login> log_in(const Credential& credential, std::string_view address) = 0;
+  /// Whether the credential is meant for this cluster, right or wrong. Consul's clients may send tokens of Consul.
+  virtual bool is_own(const Credential& credential) const = 0;
+  virtual std::unique_ptr<SaslExchange> begin_sasl(SaslMechanism mechanism, std::string address) = 0;
+  /// Returns a token for the caller's user. `audience` is a service that the caller may call, or empty for this cluster.
+  /// Errors: unauthenticated, unauthorized, and those of TableApi::write_rows().
+  virtual void issue_token(const CallerPtr& caller, std::string audience,
+                           UniqueFunction<void(Result<IssuedToken>)> done) = 0;
+  /// Returns the content of `jwks.json`. It needs no login. A node with users first makes a key if it has none.
+  virtual void published_keys(UniqueFunction<void(Result<std::string>)> done) = 0;
+  /// The claim `iss` of the tokens. It is the URL of the node's HTTP address, if there is one.
+  virtual std::string token_issuer() const = 0;
+
+  /// Remembers the client if it is anonymous, or if its connection is not `confidential`.
+  virtual void note_client(const Caller& caller, std::string_view protocol, std::string_view software,
+                           bool confidential) = 0;
+  /// A caller without Describe on the cluster gets only its own denials.
+  virtual AccessReport report(const Caller& caller) const = 0;
+
+  /// Counts bytes against the limit of the caller's user. The gate does this for produce() and fetch().
+  void count(const Caller& caller, Traffic traffic, std::size_t bytes, SteadyTime now) const {
+    if (const auto rate = rate_of(caller, traffic)) caller.login.budget->take(traffic, bytes, *rate, now);
+  }
+  /// The time until the caller's user is within its limit again.
+  Nanos throttle(const Caller& caller, Traffic traffic, SteadyTime now) const {
+    return rate_of(caller, traffic) ? caller.login.budget->wait(traffic, now) : Nanos(0);
+  }
+  /// In bytes a second; nullopt: the caller has no limit.
+  std::optional<double> rate_of(const Caller& caller, Traffic traffic) const {
+    if (!caller.login.budget || view_.limits().empty()) return std::nullopt;
+    const RateLimits limits = view_.limits_of(caller.login.user);
+    return traffic == Traffic::produce ? limits.produce : limits.fetch;
+  }
+
+ protected:
+  explicit AccessApi(const AuthView& view) : view_(view) {}
+  ~AccessApi() = default;
+
+ private:
+  const AuthView& view_;
+};
+
+}  // namespace sluice::broker

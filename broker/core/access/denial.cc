@@ -1,0 +1,93 @@
+#include "broker/core/access/denial.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include "protocol/base/utf8.h"
+
+namespace sluice::broker {
+namespace {
+
+constexpr std::size_t kMostShownNameBytes = 255;
+
+std::string shown_name(std::string_view name) {
+  std::string text = to_utf8(name.substr(0, kMostShownNameBytes));
+  std::ranges::replace_if(text, [](unsigned char c) { return c < ' ' || c == 0x7f; }, '?');
+  return text;
+}
+
+/// Clients choose the names, and an administrator pastes the command into a shell.
+std::string shell_word(std::string_view text) {
+  constexpr std::string_view kPlain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-@:/,";
+  if (!text.empty() && text.find_first_not_of(kPlain) == std::string_view::npos) return std::string(text);
+  std::string word = "'";
+  for (const char c : text) word += c == '\'' ? std::string("'\\''") : std::string(1, c);
+  return word + "'";
+}
+
+/// The option of `sluice auth allow` that includes the right. Empty: only the role of administrators does.
+std::string_view option_for(Right right) {
+  using enum Operation;
+  const Operation operation = right.operation;
+  switch (right.resource) {
+    case Resource::topic:
+      if (operation == read || operation == describe) return "--consume";
+      return operation == write || operation == create ? "--produce" : "--own";
+    case Resource::group: return operation == read || operation == describe ? "--group" : "--own";
+    case Resource::transactional_id: return "--own";
+    case Resource::service: return operation == serve ? "--serve" : "--call";
+    case Resource::config: return operation == read ? "--read-keys" : "--write-keys";
+    case Resource::cluster: return operation == describe || operation == describe_configs ? "--monitor" : "";
+    default: return {};
+  }
+}
+
+std::string rights_text(Right right, std::string_view name) {
+  const std::string_view option = option_for(right);
+  if (right.resource == Resource::cluster) return std::string(option);
+  return fmt::format("{}{}{}", option, name.starts_with('-') ? '=' : ' ', shell_word(name));
+}
+
+std::string who_text(std::string_view principal) {
+  if (principal.starts_with(kUserPrefix) && !principal.substr(kUserPrefix.size()).starts_with('-'))
+    principal.remove_prefix(kUserPrefix.size());
+  return shell_word(principal);
+}
+
+std::string command_for(const Denial& denial, const Access& access, std::string_view name, bool is_prefix) {
+  const std::string who = who_text(denial.principal);
+  if (denial.right.operation == Operation::idempotent_write)
+    return fmt::format("sluice auth allow {} --produce TOPIC", who);
+  if (option_for(denial.right).empty()) return fmt::format("sluice auth role add admin {}", who);
+  if (const Rule* const rule = access.denying_rule(denial.right, name)) {
+    const std::string names = rule->prefixed ? rule->name + ">" : rule->name == kEveryName ? ">" : rule->name;
+    return fmt::format("sluice auth forget {} --denied {}", who_text(rule->principal),
+                       rights_text(denial.right, names));
+  }
+  // A client must not get a command for many names by asking for one that looks like a pattern.
+  const bool is_pattern = denial.name.ends_with('>') || denial.name == kEveryName;
+  const std::string names = is_pattern ? "NAME" : is_prefix ? denial.name + ">" : denial.name;
+  return fmt::format("sluice auth allow {} {}", who, rights_text(denial.right, names));
+}
+
+}  // namespace
+
+Denial Denial::of(const Login& login, const Access& access, Right right, std::string_view name, bool is_prefix) {
+  Denial denial{login.principal(), right, shown_name(name), {}};
+  denial.command = login.is_user() ? command_for(denial, access, name, is_prefix) : "sluice auth user add NAME";
+  return denial;
+}
+
+Error Denial::error() const {
+  const std::string what =
+      right.resource == Resource::cluster ? "the cluster" : fmt::format("{} '{}'", resource_name(right.resource), name);
+  // Clients describe a topic before they do anything else, so the node cannot tell what this one wants.
+  const bool is_unclear = right.resource == Resource::topic && right.operation == Operation::describe;
+  return {unauthorized_on(right.resource),
+          fmt::format("{} lacks the right '{}' on {}. An administrator grants it with `{}`{}", principal,
+                      operation_name(right.operation), what, command,
+                      is_unclear ? ", or with --produce for a producer" : "")};
+}
+
+}  // namespace sluice::broker

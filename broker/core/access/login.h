@@ -1,0 +1,68 @@
+// Who a client has proved to be. Plain values, except for the budget that all logins of a user share.
+#pragma once
+
+#include <algorithm>
+#include <array>
+#include <atomic>
+#include <cstdint>
+#include <memory>
+#include <string>
+
+#include "protocol/base/clock.h"
+
+namespace sluice::broker {
+
+enum class Traffic : std::uint8_t { produce, fetch };
+
+/// What one user takes of a node, over all its connections. Thread safety: any thread.
+class UserBudget {
+ public:
+  /// A user that was quiet may take the bytes of this time at once.
+  static constexpr Nanos kBurst = std::chrono::seconds(1);
+  /// The longest wait. It is below the clients' usual time-outs of requests and of group sessions.
+  static constexpr Nanos kMostWait = std::chrono::seconds(20);
+
+  /// Counts `bytes` against a limit of `rate` bytes a second.
+  void take(Traffic traffic, std::size_t bytes, double rate, SteadyTime now) {
+    const auto most = (kBurst + kMostWait).count();
+    const auto cost =
+        static_cast<std::int64_t>(std::min(static_cast<double>(bytes) * 1e9 / rate, static_cast<double>(most)));
+    std::atomic<std::int64_t>& paid = paid_until_[static_cast<std::size_t>(traffic)];
+    std::int64_t before = paid.load(std::memory_order_relaxed);
+    while (!paid.compare_exchange_weak(before, std::min(std::max(before, now.count()) + cost, now.count() + most),
+                                       std::memory_order_relaxed)) {
+    }
+  }
+  /// The time until the user is within its limit again.
+  Nanos wait(Traffic traffic, SteadyTime now) const {
+    const Nanos paid_until(paid_until_[static_cast<std::size_t>(traffic)].load(std::memory_order_relaxed));
+    return std::max(paid_until - now - kBurst, Nanos(0));
+  }
+
+  /// The places that the user's idempotent producers have in partitions.
+  std::atomic<std::size_t> producers{0};
+
+ private:
+  std::array<std::atomic<std::int64_t>, 2> paid_until_ = {};  ///< steady times, by Traffic
+};
+
+struct Login {
+  enum class Kind : std::uint8_t {
+    anonymous,
+    owner,  ///< of the data directory, through the admin socket
+    user,
+  };
+  Kind kind = Kind::anonymous;
+  // Only users have the rest.
+  std::string user = {};
+  std::int64_t user_created_ms = 0;                        ///< tells the user from a later one with the same name
+  std::int64_t token_issued_ms = 0, token_expires_ms = 0;  ///< 0: the client has shown a secret
+  std::shared_ptr<UserBudget> budget = {};
+
+  bool is_user() const { return kind == Kind::user; }
+  bool is_anonymous() const { return kind == Kind::anonymous; }
+  /// The name in rules.
+  std::string principal() const { return "User:" + (is_user() ? user : is_anonymous() ? "ANONYMOUS" : "local"); }
+};
+
+}  // namespace sluice::broker

@@ -1,0 +1,279 @@
+#include "broker/service/access/gate.h"
+
+#include <algorithm>
+#include <map>
+
+#include "broker/service/access/sieve.h"
+
+namespace sluice::broker {
+namespace {
+
+/// These two are checks for Sieve::sift().
+auto on_its_topic(Sieve& sieve, Operation operation) {
+  return [&sieve, operation](const auto& part) { return sieve.check(operation, part.topic); };
+}
+auto on_its_name(Sieve& sieve, Operation operation) {
+  return [&sieve, operation](const auto& topic) { return sieve.check({Resource::topic, operation}, topic.name); };
+}
+
+constexpr Right kToServe{Resource::service, Operation::serve}, kToCall{Resource::service, Operation::call};
+constexpr Right kToBeIdempotent{Resource::cluster, Operation::idempotent_write};
+
+}  // namespace
+
+// ---- Records ----
+
+void Gate::produce(const CallerPtr& caller, ProduceRequest request,
+                   UniqueFunction<void(std::vector<ProducePartResult>)> done) {
+  if (context_.auth.is_unchecked(caller->login)) return services_.produce(caller, std::move(request), std::move(done));
+  std::size_t bytes = 0;
+  for (const ProducePart& part : request.parts) bytes += part.batch.size();
+  access().count(*caller, Traffic::produce, bytes, context_.clock.steady());
+  Sieve sieve(context_, *caller);
+  sieve.sift(std::move(request.parts), std::move(done), on_its_topic(sieve, Operation::write),
+             RefusedAs<ProducePartResult>(), [&](auto allowed, auto then) {
+               request.parts = std::move(allowed);
+               services_.produce(caller, std::move(request), std::move(then));
+             });
+}
+
+void Gate::fetch(const CallerPtr& caller, FetchRequest request,
+                 UniqueFunction<void(std::vector<FetchPartResult>)> done) {
+  if (context_.auth.is_unchecked(caller->login)) return services_.fetch(caller, std::move(request), std::move(done));
+  // One reply has at most the bytes of one second, so that the user's waits stay short.
+  if (const auto rate = access().rate_of(*caller, Traffic::fetch);
+      rate && *rate < static_cast<double>(request.max_bytes)) {
+    request.max_bytes = static_cast<std::size_t>(*rate);
+    request.min_bytes = std::min(request.min_bytes, request.max_bytes);
+  }
+  Sieve sieve(context_, *caller);
+  sieve.sift(std::move(request.parts), std::move(done), on_its_topic(sieve, Operation::read),
+             RefusedAs<FetchPartResult>(), [&](auto allowed, auto then) {
+               request.parts = std::move(allowed);
+               fetch_allowed(caller, std::move(request), std::move(then));
+             });
+}
+
+void Gate::fetch_allowed(const CallerPtr& caller, FetchRequest request,
+                         UniqueFunction<void(std::vector<FetchPartResult>)> done) {
+  std::vector<std::pair<TopicRef, std::size_t>> runs;  // a topic, and the number of its parts in a row
+  for (const FetchPart& part : request.parts) {
+    if (runs.empty() || runs.back().first.id != part.topic.id || runs.back().first.name != part.topic.name)
+      runs.emplace_back(part.topic, 0);
+    ++runs.back().second;
+  }
+  services_.fetch(caller, std::move(request),
+                  [this, caller, runs = std::move(runs), rules = context_.auth.changes(),
+                   done = std::move(done)](std::vector<FetchPartResult> results) mutable {
+                    if (Sieve sieve(context_, *caller); rules != context_.auth.changes() && !sieve.is_open()) {
+                      auto result = results.begin();
+                      for (const auto& [topic, count] : runs) {
+                        const std::optional<Error> error = sieve.check(Operation::read, topic);
+                        for (std::size_t nth = 0; nth < count; ++nth, ++result)
+                          if (error) *result = RefusedAs<FetchPartResult>()(topic, *error);
+                      }
+                    }
+                    std::size_t bytes = 0;
+                    for (const FetchPartResult& result : results) bytes += result.bytes;
+                    access().count(*caller, Traffic::fetch, bytes, context_.clock.steady());
+                    done(std::move(results));
+                  });
+}
+
+/// The subscription itself leaves out the topics that a pattern matches and that the caller may not read.
+void Gate::subscribe(const CallerPtr& caller, SubscribeRequest request,
+                     UniqueFunction<void(Result<SubscribeResult>)> done) {
+  if (Sieve sieve(context_, *caller); !sieve.is_open()) {
+    for (const std::string& name : request.names)
+      if (auto error = sieve.check({Resource::topic, Operation::read}, name))
+        return sieve.refuse(std::move(done), fail(*error));
+    for (const SubscribeRequest::Single& single : request.partitions)
+      if (auto error = sieve.check(Operation::read, single.topic)) return sieve.refuse(std::move(done), fail(*error));
+  }
+  services_.subscribe(caller, std::move(request), std::move(done));
+}
+
+void Gate::list_offsets(const CallerPtr& caller, std::vector<ListOffsetsPart> parts, Isolation isolation,
+                        Millis timeout, UniqueFunction<void(std::vector<ListOffsetsResult>)> done) {
+  Sieve sieve(context_, *caller);
+  sieve.sift(std::move(parts), std::move(done), on_its_topic(sieve, Operation::describe),
+             RefusedAs<ListOffsetsResult>(), [&](auto allowed, auto then) {
+               services_.list_offsets(caller, std::move(allowed), isolation, timeout, std::move(then));
+             });
+}
+
+void Gate::epoch_ends(const CallerPtr& caller, std::vector<EpochEndPart> parts,
+                      UniqueFunction<void(std::vector<EpochEndResult>)> done) {
+  Sieve sieve(context_, *caller);
+  sieve.sift(std::move(parts), std::move(done), on_its_topic(sieve, Operation::describe), RefusedAs<EpochEndResult>(),
+             [&](auto allowed, auto then) { services_.epoch_ends(caller, std::move(allowed), std::move(then)); });
+}
+
+void Gate::delete_records(const CallerPtr& caller, std::vector<DeleteRecordsPart> parts, Millis timeout,
+                          UniqueFunction<void(std::vector<DeleteRecordsResult>)> done) {
+  Sieve sieve(context_, *caller);
+  sieve.sift(
+      std::move(parts), std::move(done), on_its_topic(sieve, Operation::remove), RefusedAs<DeleteRecordsResult>(),
+      [&](auto allowed, auto then) { services_.delete_records(caller, std::move(allowed), timeout, std::move(then)); });
+}
+
+void Gate::describe_partitions(const CallerPtr& caller, std::vector<DescribePartitionPart> parts, Millis timeout,
+                               UniqueFunction<void(std::vector<PartitionDescription>)> done) {
+  Sieve sieve(context_, *caller);
+  const auto check = [&](const DescribePartitionPart& part) {
+    return sieve.check(part.with_producers ? Operation::read : Operation::describe, part.topic);
+  };
+  sieve.sift(std::move(parts), std::move(done), check, RefusedAs<PartitionDescription>(), [&](auto allowed, auto then) {
+    services_.describe_partitions(caller, std::move(allowed), timeout, std::move(then));
+  });
+}
+
+void Gate::describe_log_directory(const CallerPtr& caller, UniqueFunction<void(LogDirectory)> done) {
+  Sieve sieve(context_, *caller);
+  if (auto error = sieve.check({Resource::cluster, Operation::describe}, kClusterName))
+    return sieve.refuse(std::move(done), RefusedAs<LogDirectory>()(kClusterName, *error));
+  services_.describe_log_directory(caller, std::move(done));
+}
+
+// ---- Topics ----
+
+void Gate::create_topics(const CallerPtr& caller, std::vector<CreateTopicRequest> parts, Millis timeout,
+                         UniqueFunction<void(std::vector<CreateTopicResult>)> done) {
+  Sieve sieve(context_, *caller);
+  const bool may_create_all = sieve.allows({Resource::cluster, Operation::create}, kClusterName);
+  const auto check = [&](const CreateTopicRequest& topic) {
+    return may_create_all ? std::nullopt : sieve.check({Resource::topic, Operation::create}, topic.name);
+  };
+  sieve.sift(std::move(parts), std::move(done), check, RefusedAs<CreateTopicResult>(), [&](auto allowed, auto then) {
+    services_.create_topics(caller, std::move(allowed), timeout, std::move(then));
+  });
+}
+
+void Gate::delete_topics(const CallerPtr& caller, std::vector<TopicRef> parts, Millis timeout,
+                         UniqueFunction<void(std::vector<DeleteTopicResult>)> done) {
+  Sieve sieve(context_, *caller);
+  const auto check = [&](const TopicRef& topic) { return sieve.check(Operation::remove, topic); };
+  sieve.sift(std::move(parts), std::move(done), check, RefusedAs<DeleteTopicResult>(), [&](auto allowed, auto then) {
+    services_.delete_topics(caller, std::move(allowed), timeout, std::move(then));
+  });
+}
+
+void Gate::grow_topics(const CallerPtr& caller, std::vector<GrowTopicRequest> parts, Millis timeout,
+                       UniqueFunction<void(std::vector<Result<void>>)> done) {
+  Sieve sieve(context_, *caller);
+  sieve.sift(
+      std::move(parts), std::move(done), on_its_name(sieve, Operation::alter), RefusedAs<Result<void>>(),
+      [&](auto allowed, auto then) { services_.grow_topics(caller, std::move(allowed), timeout, std::move(then)); });
+}
+
+void Gate::alter_topics(const CallerPtr& caller, std::vector<AlterTopicRequest> parts, Millis timeout,
+                        UniqueFunction<void(std::vector<Result<void>>)> done) {
+  Sieve sieve(context_, *caller);
+  sieve.sift(
+      std::move(parts), std::move(done), on_its_name(sieve, Operation::alter_configs), RefusedAs<Result<void>>(),
+      [&](auto allowed, auto then) { services_.alter_topics(caller, std::move(allowed), timeout, std::move(then)); });
+}
+
+// ---- Producers ----
+
+bool Gate::may_be_idempotent(const Caller& caller) const {
+  const Access& rights = context_.auth.access_of(caller.login);
+  return rights.allows(kToBeIdempotent, kClusterName) || rights.allows_any({Resource::topic, Operation::write});
+}
+
+void Gate::init_producer_id(const CallerPtr& caller, std::optional<ProducerIdentity> current, Millis timeout,
+                            UniqueFunction<void(Result<ProducerIdentity>)> done) {
+  if (may_be_idempotent(*caller)) return services_.init_producer_id(caller, current, timeout, std::move(done));
+  Sieve sieve(context_, *caller);
+  sieve.refuse(std::move(done), fail(sieve.deny(kToBeIdempotent, kClusterName)));
+}
+
+void Gate::begin_producer(const CallerPtr& caller, Millis timeout,
+                          UniqueFunction<void(Result<ProducerIdentity>)> done) {
+  if (may_be_idempotent(*caller)) return services_.begin_producer(caller, timeout, std::move(done));
+  Sieve sieve(context_, *caller);
+  sieve.refuse(std::move(done), fail(sieve.deny(kToBeIdempotent, kClusterName)));
+}
+
+void Gate::end_producer(const CallerPtr& caller, ProducerIdentity producer) {
+  if (may_be_idempotent(*caller)) services_.end_producer(caller, producer);
+}
+
+// ---- Requests between clients ----
+
+void Gate::request(const CallerPtr& caller, RequestCall call, UniqueFunction<void(Result<RequestReply>)> done) {
+  if (Sieve sieve(context_, *caller); !sieve.is_open())
+    if (auto error = sieve.check(kToCall, service_of_subject(call.subject))) return done(fail(std::move(*error)));
+  services_.request(caller, std::move(call), std::move(done));
+}
+
+void Gate::list_servers(const CallerPtr& caller, std::string service,
+                        UniqueFunction<void(std::vector<ServerInfo>)> done) {
+  services_.list_servers(caller, std::move(service),
+                         [this, caller, done = std::move(done)](std::vector<ServerInfo> servers) mutable {
+                           std::erase_if(servers, [&](const ServerInfo& server) {
+                             return !access().allows(*caller, kToCall, service_of_subject(server.subject));
+                           });
+                           done(std::move(servers));
+                         });
+}
+
+/// Ends each service whose right the caller loses.
+class Gate::GuardedResponder final : public Responder {
+ public:
+  GuardedResponder(AccessApi& access, CallerPtr caller, ResponderSink& sink, std::unique_ptr<Responder> inner)
+      : access_(access),
+        caller_(std::move(caller)),
+        sink_(sink),
+        inner_(std::move(inner)),
+        watch_(access.watch([this] { review(); })) {}
+
+  void serve(std::uint32_t service, std::string subject, std::uint32_t max_in_flight,
+             UniqueFunction<void(Result<void>)> done) override {
+    std::string name = service_of_subject(subject);
+    if (auto allowed = access_.require(*caller_, kToServe, name); !allowed) return done(std::move(allowed));
+    (*names_)[service] = std::move(name);
+    inner_->serve(service, std::move(subject), max_in_flight,
+                  [names = names_, service, done = std::move(done)](Result<void> served) mutable {
+                    if (!served) names->erase(service);
+                    done(std::move(served));
+                  });
+  }
+  void unserve(std::uint32_t service) override {
+    names_->erase(service);
+    inner_->unserve(service);
+  }
+  Result<void> reply(std::uint64_t token, RequestReply reply) override {
+    return inner_->reply(token, std::move(reply));
+  }
+  std::size_t under_way() const override { return inner_->under_way(); }
+
+ private:
+  void review() {
+    std::vector<std::pair<std::uint32_t, Error>> lost;
+    for (const auto& [service, name] : *names_)
+      if (auto allowed = access_.require(*caller_, kToServe, name); !allowed)
+        lost.emplace_back(service, allowed.error());
+    for (const auto& [service, why] : lost) unserve(service);
+    // The sink may end this object.
+    for (const std::weak_ptr<const void> alive = watch_; const auto& [service, why] : lost)
+      if (!alive.expired()) sink_.revoked(service, why);
+  }
+
+  AccessApi& access_;
+  const CallerPtr caller_;
+  ResponderSink& sink_;
+  const std::unique_ptr<Responder> inner_;
+  const std::shared_ptr<std::map<std::uint32_t, std::string>> names_ =
+      std::make_shared<std::map<std::uint32_t, std::string>>();
+  const AccessApi::Watch watch_;
+};
+
+/// An anonymous client loses its rights only together with its connection.
+std::unique_ptr<Responder> Gate::connect_responder(const CallerPtr& caller, ResponderSink& sink) {
+  auto responder = services_.connect_responder(caller, sink);
+  if (context_.auth.is_unchecked(caller->login)) return responder;
+  return std::make_unique<GuardedResponder>(access(), caller, sink, std::move(responder));
+}
+
+}  // namespace sluice::broker

@@ -1,0 +1,168 @@
+#include "broker/service/access/logins.h"
+
+#include <fmt/core.h>
+
+#include "protocol/sasl/crypto.h"
+#include "protocol/sasl/oauthbearer.h"
+#include "protocol/sasl/plain.h"
+#include "protocol/sasl/scram.h"
+#include "protocol/sasl/secret.h"
+
+namespace sluice::broker {
+namespace {
+
+constexpr std::size_t kMadeUpSaltBytes = 16;  ///< as many as `sluice auth` chooses
+
+tl::unexpected<Error> login_refused(std::string reason) { return fail(Errc::unauthenticated, std::move(reason)); }
+std::string_view name_of(SaslMechanism mechanism) { return kSaslMechanisms[static_cast<std::size_t>(mechanism)]; }
+
+}  // namespace
+
+tl::unexpected<Error> Logins::failed(std::string_view mechanism, std::string_view address, const Error& reason) {
+  node_.note_failed_login(mechanism, address, reason.message, context_.clock.steady());
+  return login_refused(std::string(kLoginFailed));
+}
+
+bool Logins::has_expired(const Secret& secret) const {
+  return secret.expires_ms != 0 && secret.expires_ms <= context_.clock.wall().count();
+}
+
+Result<Login> Logins::admit(Login login) {
+  const User* const user = context_.auth.user(login.user);
+  if (user == nullptr) return login_refused("there is no such user");
+  login.kind = Login::Kind::user;
+  login.user_created_ms = user->created_ms;
+  if (const std::string_view objection = context_.auth.objection(login, true); !objection.empty())
+    return login_refused(fmt::format("user '{}': {}", login.user, objection));
+  login.budget = node_.budget_of(login.user);
+  return login;
+}
+
+/// The look-up compares hashes of secrets with 256 bits, so its time tells nothing about a secret.
+Result<Login> Logins::by_secret(const Credential& credential) {
+  const AuthView& view = context_.auth;
+  const auto* const holder = view.secret_with_hash(sasl::digest(sasl::Hash::sha256, credential.text));
+  if (holder != nullptr && (credential.user.empty() || credential.user == holder->first)) {
+    // A secret that was rotated to the same text is in both rows.
+    for (std::size_t slot = 0; slot < kSecretsAUser; ++slot) {
+      const Secret* const secret = view.secret(holder->first, slot);
+      if (secret && secret->sha256 == view.secret(holder->first, holder->second)->sha256 && !has_expired(*secret))
+        return admit({.user = holder->first});
+    }
+    return login_refused(fmt::format("user '{}': this secret was replaced, and has expired", holder->first));
+  }
+  if (credential.user.empty()) return login_refused("no user has this secret");
+  if (view.user(credential.user) == nullptr) return login_refused("there is no such user");
+  return login_refused(fmt::format(
+      "user '{}': the secret is wrong. A password from Kafka's tools works only with SCRAM", credential.user));
+}
+
+Result<Login> Logins::by_token(const Credential& credential) {
+  Result<Login> login = tokens_.check(credential.text);
+  if (!login) return login;
+  if (!credential.user.empty() && credential.user != login->user)
+    return login_refused(fmt::format("user '{}': the client names another user than its token", login->user));
+  return admit(std::move(*login));
+}
+
+Result<Login> Logins::log_in(const Credential& credential, std::string_view address) {
+  auto login = sasl::looks_like_token(credential.text) ? by_token(credential) : by_secret(credential);
+  if (!login) return failed(credential.mechanism, address, login.error());
+  return login;
+}
+
+bool Logins::is_own(const Credential& credential) const {
+  const AuthView& view = context_.auth;
+  if (!view.written()) return false;
+  if (sasl::looks_like_token(credential.text)) return !view.signing_keys().empty();
+  return credential.text.starts_with(sasl::kSecretPrefix) || view.user(credential.user) != nullptr ||
+         view.secret_with_hash(sasl::digest(sasl::Hash::sha256, credential.text)) != nullptr;
+}
+
+// ---- SASL ----
+
+class Logins::Scram final : public SaslExchange {
+ public:
+  Scram(Logins& logins, SaslMechanism mechanism, std::string address)
+      : logins_(logins),
+        mechanism_(mechanism),
+        nth_(mechanism == SaslMechanism::scram_sha_256 ? kScram256 : kScram512),
+        address_(std::move(address)),
+        server_(nth_ == kScram256 ? sasl::Hash::sha256 : sasl::Hash::sha512) {}
+
+  Result<Step> take(std::string_view message) override {
+    auto step = user_ ? finish(message) : challenge(message);
+    if (!step) return logins_.failed(name_of(mechanism_), address_, step.error());
+    return step;
+  }
+
+ private:
+  /// An unknown name always gets the same salt, and fails at the last step. So the answer does not tell who exists.
+  Result<Step> challenge(std::string_view message) {
+    auto name = server_.begin(message);
+    if (!name) return fail(name.error());
+    user_ = std::move(*name);
+    ScramSalt salt{sasl::hmac(server_.hash(), logins_.node_.key(), "salt " + *user_).substr(0, kMadeUpSaltBytes)};
+    if (const User* const user = logins_.context_.auth.user(*user_); user && !user->scram[nth_].salt.empty())
+      salt = user->scram[nth_];
+    return Step{server_.challenge(salt.salt, salt.iterations, logins_.node_.random_or(logins_.context_.random))};
+  }
+
+  Result<Step> finish(std::string_view message) {
+    const AuthView& view = logins_.context_.auth;
+    std::vector<sasl::ScramKeys> candidates;
+    for (std::size_t slot = 0; slot < kSecretsAUser; ++slot)
+      if (const Secret* const secret = view.secret(*user_, slot);
+          secret && secret->scram[nth_] && !logins_.has_expired(*secret))
+        candidates.push_back({secret->scram[nth_]->stored_key, secret->scram[nth_]->server_key});
+    auto proven = server_.finish(message, candidates);
+    if (view.user(*user_) == nullptr) return login_refused("there is no such user");
+    if (candidates.empty())
+      return login_refused(fmt::format("user '{}' has no valid secret for this mechanism", *user_));
+    if (!proven) return login_refused(fmt::format("user '{}': {}", *user_, proven.error().message));
+    return logins_.admit({.user = *user_}).map([&](Login login) {
+      return Step{std::move(proven->server_final), std::move(login)};
+    });
+  }
+
+  Logins& logins_;
+  const SaslMechanism mechanism_;
+  const std::size_t nth_;
+  const std::string address_;
+  sasl::ScramServer server_;
+  std::optional<std::string> user_;  ///< as the client's first message names it
+};
+
+/// PLAIN and OAUTHBEARER.
+class Logins::OneMessage final : public SaslExchange {
+ public:
+  OneMessage(Logins& logins, SaslMechanism mechanism, std::string address)
+      : logins_(logins), mechanism_(mechanism), address_(std::move(address)) {}
+
+  Result<Step> take(std::string_view message) override {
+    const std::string_view name = name_of(mechanism_);
+    const auto by_plain = [&](const sasl::PlainLogin& plain) {
+      return logins_.by_secret({plain.secret, plain.user, name});
+    };
+    const auto by_bearer = [&](const sasl::BearerLogin& bearer) {
+      return logins_.by_token({bearer.token, bearer.authzid, name});
+    };
+    auto login = mechanism_ == SaslMechanism::plain ? sasl::parse_plain(message).and_then(by_plain)
+                                                    : sasl::parse_oauthbearer(message).and_then(by_bearer);
+    if (!login) return logins_.failed(name, address_, login.error());
+    return Step{.login = std::move(*login)};
+  }
+
+ private:
+  Logins& logins_;
+  const SaslMechanism mechanism_;
+  const std::string address_;
+};
+
+std::unique_ptr<SaslExchange> Logins::begin_sasl(SaslMechanism mechanism, std::string address) {
+  if (mechanism == SaslMechanism::plain || mechanism == SaslMechanism::oauthbearer)
+    return std::make_unique<OneMessage>(*this, mechanism, std::move(address));
+  return std::make_unique<Scram>(*this, mechanism, std::move(address));
+}
+
+}  // namespace sluice::broker

@@ -1,0 +1,85 @@
+#include "broker/service/access/node_access.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include "protocol/base/log.h"
+
+namespace sluice::broker {
+namespace {
+
+constexpr Nanos kDenialLoggedEvery = std::chrono::minutes(1);
+
+std::string unlogged_text(std::uint64_t count) {
+  return count == 0 ? "" : fmt::format(" (and {} more that are not logged)", count);
+}
+
+}  // namespace
+
+std::shared_ptr<UserBudget> NodeAccess::budget_of(const std::string& user) {
+  const std::lock_guard lock(mutex_);
+  std::shared_ptr<UserBudget>& budget = budgets_[user];
+  if (!budget) budget = std::make_shared<UserBudget>();
+  return budget;
+}
+
+void NodeAccess::forget_user(std::string_view user) {
+  const std::lock_guard lock(mutex_);
+  if (const auto found = budgets_.find(user); found != budgets_.end()) budgets_.erase(found);
+}
+
+void NodeAccess::note_failed_login(std::string_view mechanism, std::string_view address, std::string_view reason,
+                                   SteadyTime now) {
+  std::unique_lock lock(mutex_);
+  ++stats_.failed_logins[mechanism];
+  const auto left_out = login_lines_.take(now);
+  lock.unlock();
+  if (left_out) log_warn("a login by {} from {} failed: {}{}", mechanism, address, reason, unlogged_text(*left_out));
+}
+
+void NodeAccess::note_denial(const Denial& denial, std::string_view address, const Clock& clock) {
+  const std::string_view operation = operation_name(denial.right.operation);
+  std::string key =
+      fmt::format("{} {} {} {}", denial.principal, operation, resource_name(denial.right.resource), denial.name);
+  std::unique_lock lock(mutex_);
+  ++stats_.denials[operation];
+  SeenDenial& seen = denials_.touch(std::move(key));
+  seen.counted = {denial, seen.counted.count + 1, clock.wall().count()};
+  if (seen.logged_at && clock.steady() - *seen.logged_at < kDenialLoggedEvery) return;
+  const auto left_out = denial_lines_.take(clock.steady());
+  if (!left_out) return;
+  seen.logged_at = clock.steady();
+  lock.unlock();
+  log_warn("a request from {} is denied: {}{}", address, denial.error().message, unlogged_text(*left_out));
+}
+
+void NodeAccess::note_client(ExposedClient client, std::weak_ptr<const void> connection) {
+  std::string key =
+      fmt::format("{} {} {} {} {}", client.host, client.protocol, client.plaintext, client.principal, client.client_id);
+  const std::lock_guard lock(mutex_);
+  SeenClient& seen = clients_.touch(std::move(key));
+  seen.client = std::move(client);
+  if (seen.connection.expired()) seen.connection = std::move(connection);
+}
+
+AccessReport NodeAccess::report(std::int64_t now_ms) const {
+  const std::int64_t since_ms = now_ms - kRememberedFor.count();
+  AccessReport report;
+  const std::lock_guard lock(mutex_);
+  for (const auto& [key, seen] : clients_.entries()) {
+    const std::int64_t last_ms = seen.connection.expired() ? seen.client.last_ms : now_ms;
+    if (last_ms >= since_ms) report.clients.emplace_back(seen.client).last_ms = last_ms;
+  }
+  std::ranges::sort(report.clients, std::greater<>(), &ExposedClient::last_ms);
+  for (const auto& [key, seen] : denials_.entries())
+    if (seen.counted.last_ms >= since_ms) report.denials.push_back(seen.counted);
+  return report;
+}
+
+AccessStats NodeAccess::stats() const {
+  const std::lock_guard lock(mutex_);
+  return stats_;
+}
+
+}  // namespace sluice::broker

@@ -1,0 +1,187 @@
+#include "broker/service/access/platform_gate.h"
+
+#include <set>
+
+#include "broker/core/access/row_rights.h"
+#include "broker/core/tables.h"
+#include "broker/service/access/sieve.h"
+
+namespace sluice::broker {
+namespace {
+constexpr Right kToRegister{Resource::service, Operation::serve};
+}
+
+// ---- Rows ----
+
+void PlatformGate::write_rows(const CallerPtr& caller, WriteRowsRequest request,
+                              UniqueFunction<void(Result<std::uint64_t>)> done) {
+  Sieve sieve(context_, *caller);
+  // Otherwise anybody who reaches an open node could make an administrator for later, or lock out all others.
+  if (request.table == kAuthTable && caller->login.is_anonymous())
+    return sieve.refuse(
+        std::move(done),
+        fail(Errc::unauthorized,
+             "a client without a login may not change users or rules. Log in as an administrator, or run "
+             "`sudo sluice auth ...` on the node; for another data directory, add --broker DIRECTORY/admin.sock"));
+  for (std::size_t nth = 0; !sieve.is_open() && nth < request.rows.size(); ++nth) {
+    // Kafka's AlterClientQuotas requires this right instead.
+    if (request.table == kAuthTable && request.rows[nth].key.starts_with(auth_key::kLimits) &&
+        sieve.allows({Resource::cluster, Operation::alter_configs}, kClusterName))
+      continue;
+    const RowRight needed = right_to_write(request.table, request.rows[nth].key);
+    if (auto error = sieve.check(needed.right, needed.name)) return sieve.refuse(std::move(done), fail(*error));
+  }
+  services_.rows().write_rows(caller, std::move(request), std::move(done));
+}
+
+/// Leaves out the rows that the caller may not read. If the caller's rules change, the read begins anew, or ends.
+class PlatformGate::GuardedReader final : public RowReader {
+ public:
+  GuardedReader(PlatformGate& gate, CallerPtr caller, ReadRowsRequest request, RowSink sink)
+      : access_(gate.services_.access()),
+        tables_(gate.services_.rows()),
+        caller_(std::move(caller)),
+        request_(std::move(request)),
+        sink_(std::make_shared<RowSink>(std::move(sink))),
+        rights_(access_.of(*caller_)),
+        watch_(access_.watch([this] { review(); })) {
+    // The reader may have got the rows of its revision under other rules.
+    if (!rights_.administrator()) request_.revision = 0;
+    if (auto allowed = open(); !allowed)
+      gate.context_.defer([sink = std::weak_ptr(sink_), error = allowed.error()] {
+        if (const auto alive = sink.lock()) (*alive)(fail(error));
+      });
+  }
+
+  void more() override {
+    if (inner_) inner_->more();
+  }
+
+ private:
+  Result<void> open() {
+    inner_.reset();
+    if (auto allowed = access_.require_to_list(*caller_, request_.table, request_.prefixes); !allowed) return allowed;
+    inner_ = tables_.read_rows(caller_, request_, [this](Result<RowPage> page) { take(std::move(page)); });
+    return {};
+  }
+
+  void take(Result<RowPage> page) {
+    if (const Access& rights = access_.of(*caller_); page && !rights.administrator()) {
+      RowPage visible = *page;
+      visible.rows.clear();
+      visible.instances.clear();
+      for (std::size_t nth = 0; nth < page->rows.size(); ++nth) {
+        if (!right_to_read(request_.table, page->rows[nth]->key).is_held_by(rights)) continue;
+        visible.rows.push_back(page->rows[nth]);
+        if (!page->instances.empty()) visible.instances.push_back(page->instances[nth]);
+      }
+      page = std::move(visible);
+    }
+    const auto sink = sink_;  // it may end this object
+    (*sink)(std::move(page));
+  }
+
+  void review() {
+    if (!inner_ || rights_.has_rules_of(access_.of(*caller_))) return;
+    rights_ = access_.of(*caller_);
+    request_.revision = 0;
+    if (auto allowed = open(); !allowed) take(fail(allowed.error()));
+  }
+
+  AccessApi& access_;
+  TableApi& tables_;
+  const CallerPtr caller_;
+  ReadRowsRequest request_;
+  const std::shared_ptr<RowSink> sink_;
+  Access rights_;  ///< with which the read began
+  std::unique_ptr<RowReader> inner_;
+  const AccessApi::Watch watch_;
+};
+
+std::unique_ptr<RowReader> PlatformGate::read_rows(const CallerPtr& caller, ReadRowsRequest request, RowSink sink) {
+  if (context_.auth.is_unchecked(caller->login))
+    return services_.rows().read_rows(caller, std::move(request), std::move(sink));
+  return std::make_unique<GuardedReader>(*this, caller, std::move(request), std::move(sink));
+}
+
+// ---- Instances ----
+
+bool PlatformGate::refuses(const Caller& caller, std::string_view service, InstanceDone& done) {
+  Sieve sieve(context_, caller);
+  const auto error = sieve.is_open() ? std::nullopt : sieve.check(kToRegister, lower_cased(service));
+  if (error) sieve.refuse(std::move(done), fail(*error));
+  return error.has_value();
+}
+
+void PlatformGate::register_instance(const CallerPtr& caller, Instance instance, bool keeps_checks, InstanceDone done) {
+  if (refuses(*caller, instance.service, done)) return;
+  services_.instances().register_instance(caller, std::move(instance), keeps_checks, std::move(done));
+}
+
+void PlatformGate::change_instance(const CallerPtr& caller, InstanceChange change, InstanceDone done) {
+  if (refuses(*caller, instance_name(change.key).service, done)) return;
+  services_.instances().change_instance(caller, std::move(change), std::move(done));
+}
+
+void PlatformGate::report_check(const CallerPtr& caller, CheckReport report, InstanceDone done) {
+  if (refuses(*caller, instance_name(report.key).service, done)) return;
+  services_.instances().report_check(caller, std::move(report), std::move(done));
+}
+
+/// Removes each instance whose service the caller may not serve any more.
+class PlatformGate::GuardedRegistrar final : public Registrar {
+ public:
+  GuardedRegistrar(PlatformGate& gate, CallerPtr caller, UniqueFunction<void(const InstanceNews&)> news)
+      : gate_(gate), caller_(std::move(caller)), watch_(gate.services_.access().watch([this] {
+          for (const std::string& key : keys_) review(key);
+        })) {
+    inner_ = gate.services_.instances().connect_registrar(
+        caller_, [this, news = std::move(news)](const InstanceNews& told) mutable {
+          if (told.what != InstanceNews::What::changed) {
+            keys_.erase(told.key);
+          } else if (keys_.insert(told.key).second) {
+            review(told.key);
+          }
+          news(told);
+        });
+  }
+
+  void register_instance(HeldInstance held, InstanceDone done) override {
+    done = while_alive(std::move(done));
+    if (!gate_.refuses(*caller_, held.instance.service, done))
+      inner_->register_instance(std::move(held), std::move(done));
+  }
+  void change_instance(InstanceChange change, InstanceDone done) override {
+    done = while_alive(std::move(done));
+    if (!gate_.refuses(*caller_, instance_name(change.key).service, done))
+      inner_->change_instance(std::move(change), std::move(done));
+  }
+  void heard() override { inner_->heard(); }
+
+ private:
+  InstanceDone while_alive(InstanceDone done) const {
+    return [alive = std::weak_ptr(watch_), done = std::move(done)](Result<std::string> key) mutable {
+      if (!alive.expired()) done(std::move(key));
+    };
+  }
+  void review(const std::string& key) {
+    if (gate_.services_.access().require(*caller_, kToRegister, instance_name(key).service)) return;
+    gate_.services_.instances().change_instance(caller_, {key, InstanceChange::What::remove},
+                                                [](const Result<std::string>&) {});
+  }
+
+  PlatformGate& gate_;
+  const CallerPtr caller_;
+  std::set<std::string> keys_;  ///< of the connection's instances
+  std::unique_ptr<Registrar> inner_;
+  const AccessApi::Watch watch_;
+};
+
+std::unique_ptr<Registrar> PlatformGate::connect_registrar(const CallerPtr& caller,
+                                                           UniqueFunction<void(const InstanceNews&)> news) {
+  if (context_.auth.is_unchecked(caller->login))
+    return services_.instances().connect_registrar(caller, std::move(news));
+  return std::make_unique<GuardedRegistrar>(*this, caller, std::move(news));
+}
+
+}  // namespace sluice::broker

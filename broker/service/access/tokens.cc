@@ -1,0 +1,166 @@
+#include "broker/service/access/tokens.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/service/access/signing_keys.h"
+#include "broker/service/tables/platform_service.h"
+#include "protocol/base/log.h"
+#include "protocol/base/utf8.h"
+#include "protocol/base/words.h"
+#include "protocol/sasl/base64url.h"
+
+namespace sluice::broker {
+namespace {
+
+constexpr std::size_t kMostAudienceBytes = 255, kTokenIdBytes = 16, kMostPassedTokens = 4'096;
+/// The time to the first look at the keys after a start, and to the next one after a failed write.
+constexpr Nanos kKeyRetryDelay = std::chrono::minutes(1);
+
+}  // namespace
+
+std::string Tokens::issuer() const { return node_.token_issuer().empty() ? own_audience() : node_.token_issuer(); }
+
+// ---- Tokens ----
+
+Result<void> Tokens::check_request(const Caller& caller, const std::string& audience) {
+  if (!caller.login.is_user())
+    return fail(Errc::unauthenticated, "only a user gets a token: log in with the secret of a user first");
+  if (audience == own_audience()) {
+    if (caller.login.token_expires_ms == 0) return {};
+    return fail(Errc::unauthorized, "a token can't be renewed with a token: log in with the user's secret");
+  }
+  // A colon would allow the audience of another cluster.
+  if (audience.size() > kMostAudienceBytes || !is_printable(audience) ||
+      audience.find_first_of(":.*> ") != std::string::npos)
+    return fail(Errc::invalid_argument, "the audience must be the name of a service, or empty for this cluster");
+  return access_.require(caller, {Resource::service, Operation::call}, lower_cased(audience));
+}
+
+void Tokens::issue(const CallerPtr& caller, std::string audience, UniqueFunction<void(Result<IssuedToken>)> done) {
+  if (audience.empty()) audience = own_audience();
+  if (auto allowed = check_request(*caller, audience); !allowed) return done(fail(allowed.error()));
+  need_signer(
+      [this, caller, audience = std::move(audience), done = std::move(done)](const Result<void>& prepared) mutable {
+        // The caller's rights may have changed while the key was made.
+        done(prepared.and_then([&] { return check_request(*caller, audience); }).and_then([&] {
+          return sign(caller->login, std::move(audience));
+        }));
+      });
+}
+
+Result<IssuedToken> Tokens::sign(const Login& login, std::string audience) {
+  if (const std::string_view objection = context_.auth.objection(login, true); !objection.empty())
+    return fail(Errc::unauthenticated, std::string(objection));
+  const WallTime now = context_.clock.wall();
+  const std::optional<Signer> signer = current_signer(context_.auth, node_.key(), now);
+  if (!signer) return fail(Errc::not_ready, "the node has no signing key at the moment; try again");
+  const WallTime expires = std::chrono::ceil<std::chrono::seconds>(now + context_.options.token_lifetime);
+  const sasl::Claims claims{
+      .issuer = issuer(),
+      .subject = login.user,
+      .audience = std::move(audience),
+      .id = sasl::to_base64url(sasl::random_bytes(node_.random_or(context_.random), kTokenIdBytes)),
+      // A revocation reaches a millisecond ahead, and the clock may have been set back since.
+      .issued_ms = std::max(now.count(), context_.auth.user(login.user)->valid_from_ms),
+      .expires_ms = expires.count()};
+  return sasl::sign_token(claims, signer->id, signer->private_key).map([&](std::string token) {
+    return IssuedToken{std::move(token), context_.options.token_lifetime};
+  });
+}
+
+Result<sasl::Claims> Tokens::verify(std::string_view token, WallTime now) const {
+  const AuthView& view = context_.auth;
+  const std::string expected_issuer = issuer(), audience = own_audience();
+  return sasl::verify_token(token, {.issuer = expected_issuer,
+                                    .audience = audience,
+                                    .now_ms = now.count(),
+                                    .key = [&](std::string_view id) { return verifying_key(view, id, now); },
+                                    .valid_from_ms =
+                                        [&](std::string_view name) {
+                                          const User* const user = view.user(name);
+                                          return user && user->enabled ? std::optional(user->valid_from_ms)
+                                                                       : std::nullopt;
+                                        }});
+}
+
+Result<Login> Tokens::check(std::string_view token) {
+  const WallTime now = context_.clock.wall();
+  std::string hash = sasl::digest(sasl::Hash::sha256, token);
+  auto passed = passed_.find(hash);
+  if (passed == passed_.end() || passed->second.expires_ms <= now.count()) {
+    auto claims = verify(token, now);
+    if (!claims) return fail(claims.error());
+    if (passed_.size() >= kMostPassedTokens) passed_.clear();
+    passed = passed_.insert_or_assign(std::move(hash), std::move(*claims)).first;
+  }
+  const sasl::Claims& claims = passed->second;
+  // A token that passes only by the tolerance lasts to the end of the tolerance.
+  const std::int64_t ends_ms = claims.expires_ms + (claims.expires_ms > now.count() ? 0 : sasl::kTokenToleranceMs);
+  return Login{.user = claims.subject, .token_issued_ms = claims.issued_ms, .token_expires_ms = ends_ms};
+}
+
+// ---- Keys ----
+
+/// Verifiers read the keys at their start, and some refuse an empty set. A node without users still writes nothing.
+void Tokens::published_keys(UniqueFunction<void(Result<std::string>)> done) {
+  if (context_.auth.users().empty() && context_.auth.signing_keys().empty()) return done(sasl::key_set_json({}));
+  need_signer([this, done = std::move(done)](const Result<void>& prepared) mutable {
+    std::vector<sasl::PublicKey> keys;
+    for (const auto& [id, row] : context_.auth.signing_keys())
+      if (auto key = verifying_key(context_.auth, id, context_.clock.wall())) keys.push_back(std::move(*key));
+    if (keys.empty() && !prepared) return done(fail(prepared.error()));
+    done(sasl::key_set_json(keys));
+  });
+}
+
+void Tokens::need_signer(Prepared done) {
+  if (current_signer(context_.auth, node_.key(), context_.clock.wall())) return done({});
+  if (context_.draining) return done(fail(Errc::shutting_down, "the node stops"));
+  asking_.push_back(std::move(done));
+  if (asking_.size() > 1) return;
+  context_.post_to<Tokens>(context_.platform, [origin = context_.id](Tokens& keeper) {
+    keeper.renew_keys([&keeper, origin](Result<void> renewed) {
+      keeper.context_.post_to<Tokens>(origin, [renewed = std::move(renewed)](Tokens& asker) {
+        for (Prepared& waiting : std::exchange(asker.asking_, {})) waiting(renewed);
+      });
+    });
+  });
+}
+
+void Tokens::renew_keys(Prepared done) {
+  renewing_.push_back(std::move(done));
+  if (renewing_.size() > 1) return;
+  auto finish = [this](const Result<std::uint64_t>& written) {
+    for (Prepared& waiting : std::exchange(renewing_, {})) waiting(written.map([](std::uint64_t) {}));
+  };
+  std::vector<TableWrite> writes =
+      signing_key_changes(context_.auth, node_.key(), context_.clock.wall(), node_.random_or(context_.random));
+  if (writes.empty()) return finish(0);
+  for (TableWrite& write : writes) {
+    write.expected_revision = context_.auth.revision_of(write.key);
+    add_attribute(write.attributes, attribute::kBy, "Node:" + std::to_string(context_.options.node.value));
+  }
+  // The answer comes when all threads have the rows.
+  context_.service<PlatformService>().submit({std::string(kAuthTable), std::move(writes)}, std::move(finish));
+}
+
+void Tokens::rows_changed() {
+  if (!passed_.empty()) passed_.clear();
+  if (context_.id == context_.platform && !context_.auth.signing_keys().empty() && !std::exchange(has_timer_, true))
+    renew_after(kKeyRetryDelay);
+}
+
+void Tokens::renew_after(Nanos delay) {
+  context_.clock.call_after(delay, [this, alive = std::weak_ptr(alive_)] {
+    if (alive.expired() || context_.draining) return;
+    renew_keys([this](const Result<void>& renewed) {
+      if (!renewed)
+        log_warn("the keys that sign tokens could not be renewed: {}; trying again in a minute",
+                 renewed.error().message);
+      renew_after(renewed ? Nanos(kKeyCheckInterval) : kKeyRetryDelay);
+    });
+  });
+}
+
+}  // namespace sluice::broker

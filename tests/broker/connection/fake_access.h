@@ -1,0 +1,40 @@
+// An AccessApi with a real view of `_auth`, which the test fills. Nobody can log in.
+#pragma once
+
+#include <vector>
+
+#include "broker/api/access_api.h"
+
+namespace sluice::broker {
+
+struct FakeAuthView {
+  AuthView rows;
+};
+
+struct FakeAccess final : FakeAuthView, AccessApi {
+  FakeAccess() : AccessApi(rows) {}
+
+  Watch watch(UniqueFunction<void()>) override { return nullptr; }
+  Error deny(const Caller& caller, Right right, std::string_view name, bool is_prefix) override {
+    return Denial::of(caller.login, of(caller), right, name, is_prefix).error();
+  }
+  Result<Login> log_in(const Credential&, std::string_view) override {
+    return fail(Errc::unauthenticated, std::string(kLoginFailed));
+  }
+  bool is_own(const Credential&) const override { return false; }
+  std::unique_ptr<SaslExchange> begin_sasl(SaslMechanism, std::string) override {
+    struct Refusing final : SaslExchange {
+      Result<Step> take(std::string_view) override { return fail(Errc::unauthenticated, std::string(kLoginFailed)); }
+    };
+    return std::make_unique<Refusing>();
+  }
+  void issue_token(const CallerPtr&, std::string, UniqueFunction<void(Result<IssuedToken>)> done) override {
+    done(fail(Errc::unauthenticated, "only users get tokens"));
+  }
+  void published_keys(UniqueFunction<void(Result<std::string>)> done) override { done(R"({"keys":[]})"); }
+  std::string token_issuer() const override { return "https://issuer.example"; }
+  void note_client(const Caller&, std::string_view, std::string_view, bool) override {}
+  AccessReport report(const Caller&) const override { return {}; }
+};
+
+}  // namespace sluice::broker
