@@ -79,7 +79,7 @@ class Tokens(TokenTest):
         with self.assertRaises(jwt.InvalidAudienceError):
             sample["caller_of"](self.ok("auth", "token", SLUICE_BROKER=line).lines()[0])
         denied = self.run_cli("auth", "token", "--for", "salaries", SLUICE_BROKER=line)
-        self.assertEqual((denied.status, denied.out), (1, b""))
+        self.assertEqual((denied.status, denied.out), (78, b""))
         self.assertIn("--call salaries", denied.err)
 
     def test_a_secret_comes_encoded_or_not_in_basic_or_in_the_form(self):
@@ -121,6 +121,15 @@ class Tokens(TokenTest):
         _, secret = self.add_user("anna")
         token = self.token(Authorization=basic("anna", secret), Host="other.example")
         self.assertEqual(jwt.decode(token, options={"verify_signature": False})["iss"], issuer)
+
+    def test_removing_auth_key_ends_all_tokens_and_no_secret(self):
+        _, secret = self.add_user("anna", "--admin")
+        old = self.token(Authorization=basic("anna", secret))
+        self.node.terminate()
+        (self.node.data / "auth.key").unlink()
+        self.node.start()
+        self.assertEqual(self.status_with(self.token(Authorization=basic("anna", secret))), 200)
+        self.assertEqual(self.status_with(old), 401)
 
     def test_only_a_node_with_users_makes_a_key(self):
         before = (self.node.data / "node.json").read_text()
