@@ -88,6 +88,24 @@ class PlatformServerTest : public ::testing::Test {
   int port_ = 0;
 };
 
+TEST_F(PlatformServerTest, AClientOnAnotherMachineGetsNoTokenInPlaintext) {
+  for (const auto& [field, form] : {std::pair("Authorization: Basic YW5uYTpzZWNyZXQ=\r\n", ""),
+                                    std::pair("", "&client_id=anna&client_secret=secret")}) {
+    const std::string body = fmt::format("grant_type=client_credentials{}", form);
+    const auto client = connect();
+    client->send(
+        fmt::format("POST /oauth2/token HTTP/1.1\r\n{}Content-Length: {}\r\n\r\n{}", field, body.size(), body));
+    run(1s);
+    EXPECT_TRUE(client->got().starts_with("HTTP/1.1 401 ")) << client->got();
+    EXPECT_NE(client->got().find("only over TLS"), std::string::npos) << client->got();
+  }
+  for (const bool requires_tls : {false, true}) {
+    broker_.fake_access.rows.apply(auth_key::kPolicy, encode_row(Policy{.login = true, .tls = requires_tls}));
+    for (const char* path : {"/oauth2/jwks.json", "/.well-known/openid-configuration"})
+      EXPECT_TRUE(getting(path)->got().starts_with(requires_tls ? "HTTP/1.1 403 " : "HTTP/1.1 200 ")) << path;
+  }
+}
+
 TEST_F(PlatformServerTest, OnlyTheCurrentIndexWaitsAndOnlyAChangeOfItsResponseEndsThat) {
   views_.put("a/x", "1");
   for (const char* other : {"0", "1", "99", "-1"})
