@@ -20,11 +20,11 @@ from native_client import NativeClient
 LISTENERS = {"http.listen": "127.0.0.1:0", "metrics.listen": "127.0.0.1:0"}
 
 
-def greeted(connection):
+def greeted(connection, **hello):
     """A native client that has said HELLO on this socket."""
     client = NativeClient.__new__(NativeClient)
     client.socket, client.stream, client.last_id, client.kept = connection, connection.makefile("rb"), 0, []
-    client.ask("HELLO", min_version=1, max_version=1, client_name="test")
+    client.ask("HELLO", min_version=1, max_version=1, client_name="test", **hello)
     return client
 
 
