@@ -7,7 +7,8 @@ target_link_libraries(sluice_cli PUBLIC sluice_flags sluice_client sluice_core f
   PRIVATE sluice_native sluice_sasl CLI11::CLI11 nlohmann_json::nlohmann_json)
 add_executable(sluice main.cc)
 target_link_libraries(sluice PRIVATE sluice_cli)
-target_link_options(sluice PRIVATE LINKER:--as-needed)  # it uses few of the libraries that sluice_core and sluice_sasl name
+# It uses few of the libraries that sluice_core and sluice_sasl name.
+target_link_options(sluice PRIVATE LINKER:--as-needed)
 target_compile_definitions(sluice PRIVATE SLUICE_VERSION="${PROJECT_VERSION}")
 # Manual pages and completion scripts come out of the same table, and are installed with it.
 set(files ${PROJECT_BINARY_DIR}/cli)

@@ -18,7 +18,7 @@ struct Terminal {
   static Terminal look();
 };
 
-/// Writes to stderr, without the secrets that the text may quote. A failure is ignored, since there is nowhere to report it.
+/// Writes to stderr, without the secrets in the text. A failure is ignored: there is nowhere to report it.
 void say(std::string_view text);
 
 /// Asks a question on stderr. Returns true only for y or yes.

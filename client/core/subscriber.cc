@@ -220,52 +220,6 @@ void Subscriber::Impl::take(std::uint32_t session, const Frame& frame) {
   }
 }
 
-void Subscriber::Impl::refused(const Error& error, const std::string& denied_topic) {
-  give_back(nullptr);
-  connection_->unlisten(id_);
-  connection_.reset();
-  opening_ = false;
-  by_handle_.clear();
-  for (auto& [name, part] : by_name_) part->handle = 0;
-  if (error.code == ErrorCode::unauthorized && ever_open_ && continue_without(denied_topic, error))
-    return reopen(kLeastPause);
-  const bool missing = error.code == ErrorCode::unknown_topic && ever_open_;
-  if (!error.retriable && !missing) return end(error);
-  if (missing) {
-    // Topics were deleted while the connection was lost. The subscription continues with the other topics.
-    auto layout = std::make_shared<pb::Layout>();
-    layout->set_all(true);
-    core->cluster.ask(FrameKind::layout, layout, true, core->deadline({}),
-                      [self = shared_from_this(), error](Result<Frame> answer) {
-                        pb::LayoutReply reply;
-                        if (!answer || !parse_header(*answer, reply)) return self->reopen(kMostPause);
-                        std::set<std::string> there;
-                        for (const auto& topic : reply.topics()) there.insert(topic.name());
-                        std::vector<TopicPartition> gone;
-                        {
-                          const std::lock_guard lock(self->mutex_);
-                          std::erase_if(self->by_name_, [&](const auto& entry) {
-                            if (there.contains(entry.first.first)) return false;
-                            gone.push_back(entry.second->name);
-                            return true;
-                          });
-                        }
-                        for (const std::string& text : self->options.topics)
-                          if (TopicPattern::parse(text)->is_literal() && !there.contains(text))
-                            self->deleted_.insert(text);
-                        std::erase_if(self->options.partitions,
-                                      [&](const PartitionStart& one) { return !there.contains(one.partition.topic); });
-                        for (const TopicPartition& name : gone)
-                          self->notice({.kind = SubscriptionNotice::Kind::gone, .partition = name, .why = error});
-                        if (self->options.topics.empty() && self->options.partitions.empty()) return self->end(error);
-                        self->reopen(kLeastPause);
-                      });
-    return;
-  }
-  pause_ = std::clamp(2 * pause_, kLeastPause, kMostPause);
-  reopen(pause_);
-}
-
 void Subscriber::Impl::subscribed(const pb::Subscribed& told) {
   opening_ = false;
   pause_ = Nanos(0);

@@ -261,8 +261,8 @@ class Admin {
   /// With `with_certificate`, the broker makes its certificate if it has none yet. The calls for access fail with
   /// `unsupported` if the node is of an earlier release.
   Pending<sluice_auth::AuthStatus> auth_status(bool with_certificate = false, Timeout timeout = {}) const;
-  /// Reads the rows of the table `_auth` (docs/access.md), as read_config() reads keys. The row of a secret has an empty
-  /// value, and its expiry time in `flags`. Errors: unauthorized.
+  /// Reads the rows of the table `_auth` (docs/access.md), as read_config() reads keys. The row of a secret has an
+  /// empty value, and its expiry time in `flags`. Errors: unauthorized.
   Pending<sluice_config::ConfigKeys> read_auth(std::vector<std::string> prefixes = {}, Timeout timeout = {}) const;
   /// Sets and removes rows of `_auth`, as write_config() does with keys. Errors: the same, and unauthorized.
   Pending<std::uint64_t> write_auth(std::vector<sluice_config::ConfigWrite> writes,
