@@ -1,1 +1,1 @@
-sluice_test(client_test DEPENDS sluice_client sluice_app sluice_native sluice_net sluice_asio LABELS threads)
+sluice_test(client_test DEPENDS sluice_client sluice_app sluice_core sluice_sasl sluice_native sluice_net sluice_asio LABELS threads)

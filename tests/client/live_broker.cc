@@ -35,6 +35,7 @@ void LiveBroker::start() {
   if (bounds.memory_bytes != 0) settings.memory_budget_bytes = bounds.memory_bytes;
   if (bounds.max_producers != 0) settings.max_producers = bounds.max_producers;
   if (bounds.min_free_bytes != 0) settings.disk_min_free_bytes = bounds.min_free_bytes;
+  if (bounds.guarded) settings.auth_new_directory = "guarded";
   impl_->node = std::make_unique<broker::Node>(settings);
   auto started = impl_->node->start();
   ASSERT_TRUE(started) << started.error().message;
@@ -45,6 +46,7 @@ void LiveBroker::stop() {
   impl_->node.reset();
 }
 const std::string& LiveBroker::address() const { return impl_->address; }
+const std::string& LiveBroker::directory() const { return impl_->directory; }
 
 Client LiveBroker::client(ClientOptions options, const std::string& through) const {
   options.brokers = {through.empty() ? impl_->address : through};

@@ -16,6 +16,7 @@ class LiveBroker {
   /// disk counts as full; 0 is the default.
   struct Bounds {
     std::uint64_t max_frame_bytes = 0, memory_bytes = 0, max_producers = 0, min_free_bytes = 0;
+    bool guarded = false;
   };
   explicit LiveBroker(Bounds bounds);
   explicit LiveBroker(std::uint64_t max_frame_bytes = 0) : LiveBroker(Bounds{.max_frame_bytes = max_frame_bytes}) {}
@@ -24,6 +25,7 @@ class LiveBroker {
   void stop();
   void start();
   const std::string& address() const;
+  const std::string& directory() const;
   /// Connected to it, or to a proxy before it; fails the test where that does not work.
   Client client(ClientOptions options = {}, const std::string& through = {}) const;
 
