@@ -140,6 +140,18 @@ void fill_partition(const SubscribedPartition& partition, native::pb::Subscribed
   to.set_storage(partition.memory ? native::pb::STORAGE_MEMORY : native::pb::STORAGE_LOG);
 }
 
+/// The first topic of a refused SUBSCRIBE that the caller may not read. A client that returns continues without it.
+std::string unreadable_topic(const NativeCall& call) {
+  constexpr Right kRead{Resource::topic, Operation::read};
+  native::pb::Subscribe asked;
+  if (!native::parse_header(call.frame(), asked)) return {};
+  for (const std::string& name : asked.names())
+    if (!call.allows(kRead, name)) return name;
+  for (const auto& single : asked.partitions())
+    if (!single.topic().empty() && !call.allows(kRead, single.topic())) return single.topic();
+  return {};
+}
+
 }  // namespace
 
 /// One subscription. It is the sink of its Subscription, which is nullptr until the node has answered SUBSCRIBE.
@@ -298,7 +310,7 @@ void NativeSubscriptions::subscribed(NativeCallPtr call, const std::shared_ptr<E
   if (found == entries_.end() || found->second != entry) return call->finish();  // UNSUBSCRIBE came first
   if (!result) {
     entries_.erase(found);
-    return call->fail(result.error());
+    return call->fail(result.error(), result.error().code == Errc::topic_unauthorized ? unreadable_topic(*call) : "");
   }
   native::pb::Subscribed message;
   for (const SubscribedPartition& partition : result->partitions) fill_partition(partition, *message.add_partitions());
