@@ -200,6 +200,8 @@ int add_user(Session& session, const SecretOptions& given) {
   const auto name = user_named(session, given.name);
   const auto grants = name ? given.rights.grants(session) : std::nullopt;
   if (!grants) return kUsage;
+  if (!broker::decode_user(broker::encode_row(broker::User{.comment = to_utf8(given.comment)})))
+    return session.misused("--comment is too long, or has a control character", "write one line of up to 512 bytes");
   std::set<std::string> roles(given.roles.begin(), given.roles.end());
   if (given.admin) roles.emplace(broker::kAdminRole);
   for (const std::string& role : roles)

@@ -28,9 +28,9 @@ std::string secrets_text(const AuthRows& rows, const std::string& name) {
   std::vector<std::string> parts;
   for (const AuthRows::Secret& secret : secrets_of(rows, name)) {
     if (secret.expires_ms == 0) ++lasting;
-    if (secret.expires_ms > wall_ms()) parts.push_back("1 until " + moment_text(secret.expires_ms));
+    if (secret.expires_ms > wall_ms()) parts.push_back("an old one until " + moment_text(secret.expires_ms));
   }
-  if (lasting != 0 || parts.empty()) parts.insert(parts.begin(), std::to_string(lasting));
+  if (lasting != 0 || parts.empty()) parts.insert(parts.begin(), lasting == 0 ? "none" : count_text(lasting));
   return listed(parts);
 }
 

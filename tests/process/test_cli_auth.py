@@ -30,7 +30,7 @@ class AuthTest(CliTest):
         return self.ok("auth", *shlex.split(words), **more)
 
     def add(self, words):
-        (line, ) = self.auth("user add " + words).lines()
+        (line,) = self.auth("user add " + words).lines()
         return line
 
     def who(self, line):
@@ -214,9 +214,11 @@ class Logins(AuthTest):
 
 class Users(AuthTest):
     def test_a_user_is_disabled_enabled_and_removed(self):
-        line = self.add("web --consume a --role shop --comment 'the \x1b[2J shop'")
+        line = self.add("web --consume a --role shop --comment 'the shop'")
         self.refused("auth", "user", "add", "web", says=["exists"])
-        self.assertNotIn(b"\x1b", self.auth("user list").out + self.auth("user show web").out)
+        self.assertRegex(self.auth("user list").lines()[1], "^web +enabled +shop +1 +the shop$")
+        self.assertRegex(self.auth("user show web").out.decode(), "User:web +allow +--consume a\n")
+        self.refused("auth", "user", "add", "other", "--comment", "\x1b[2J", status=2)
         self.auth("user disable web")
         self.is_refused(line)
         self.auth("user enable web")
@@ -230,17 +232,17 @@ class Users(AuthTest):
 
     def test_a_rotation_keeps_one_old_secret(self):
         first = self.add("web")
-        (second, ) = self.auth("user rotate web").lines()
+        (second,) = self.auth("user rotate web").lines()
         self.assertEqual((self.who(first), self.who(second)), ("User:web", "User:web"))
         self.assertIn("the old secret of 'web'", self.auth("status").out.decode())
         self.refused("auth", "user", "rotate", "web", says=["--yes"])
-        (third, ) = self.auth("user rotate web --yes --keep 1h").lines()
+        (third,) = self.auth("user rotate web --yes --keep 1h").lines()
         self.is_refused(first)
         self.assertEqual(self.who(second), "User:web")
-        (fourth, ) = self.auth("user rotate web --keep 0").lines()
+        (fourth,) = self.auth("user rotate web --keep 0").lines()
         self.is_refused(second)
         self.is_refused(third)
-        (fifth, ) = self.auth("user rotate web --keep 1ms").lines()
+        (fifth,) = self.auth("user rotate web --keep 1ms").lines()
         wait_until(lambda: self.run_cli("auth", "status", SLUICE_BROKER=fourth).status == UNAUTHENTICATED,
                    "the old secret expires")
         self.assertEqual(self.who(fifth), "User:web")
@@ -248,7 +250,7 @@ class Users(AuthTest):
     def test_one_of_many_who_add_a_name_gets_it(self):
         with concurrent.futures.ThreadPoolExecutor(6) as pool:
             done = list(pool.map(lambda _: self.run_cli("auth", "user", "add", "web"), range(6)))
-        (winner, ) = [one for one in done if one.status == 0]
+        (winner,) = [one for one in done if one.status == 0]
         self.assertEqual(self.who(winner.lines()[0]), "User:web")
 
     def test_a_dry_run_changes_nothing(self):
@@ -272,7 +274,7 @@ class Users(AuthTest):
 
     def test_tokens_log_in_until_they_are_revoked(self):
         line = self.add("web --call price")
-        (token, ) = self.auth("token", SLUICE_BROKER=line).lines()
+        (token,) = self.auth("token", SLUICE_BROKER=line).lines()
         by_token = line.replace(secret_of(line), token)
         self.assertEqual(self.who(by_token), "User:web")
         self.is_refused(line.replace(secret_of(line), self.auth("token --for price", SLUICE_BROKER=line).lines()[0]))
@@ -343,7 +345,7 @@ class Rights(AuthTest):
                     self.assertIn("sluice auth " + command,
                                   [one["command"] for one in self.auth("status -o json").json()["denials"]])
                     self.auth(command)
-                self.assertEqual(done.status, 0, done.err)
+                self.assertIn(done.status, (0, 3) if words == "status" else (0,), done.err)  # 3: a warning
 
     def test_a_running_reader_ends_when_its_right_goes(self):
         self.topic("a")

@@ -62,8 +62,11 @@ std::string command_for(const Denial& denial, const Access& access, std::string_
   if (option_for(denial.right).empty()) return fmt::format("sluice auth role add admin {}", who);
   if (const Rule* const rule = access.denying_rule(denial.right, name)) {
     const std::string names = rule->prefixed ? rule->name + ">" : rule->name == kEveryName ? ">" : rule->name;
+    // Only --own covers a rule that denies all operations on a topic or a group.
+    const bool is_whole =
+        rule->operation == Operation::all && (rule->resource == Resource::topic || rule->resource == Resource::group);
     return fmt::format("sluice auth forget {} --denied {}", who_text(rule->principal),
-                       rights_text(denial.right, names));
+                       rights_text(is_whole ? Right{rule->resource, Operation::all} : denial.right, names));
   }
   // A client must not get a command for many names by asking for one that looks like a pattern.
   const bool is_pattern = denial.name.ends_with('>') || denial.name == kEveryName;
