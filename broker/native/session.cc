@@ -262,15 +262,18 @@ void NativeSession::give_up(std::uint32_t id, ErrorCode code, const std::string&
 void NativeSession::send(FrameKind kind, std::uint32_t id, const ProtoMessage& header,
                          std::span<const SharedBytes> payload) {
   if (is_closed()) return;
-  if (kind == FrameKind::error)
-    ++context_->stats.errors[ErrorCode{static_cast<const native::pb::Error&>(header).code()}];
+  if (kind == FrameKind::error) {
+    const ErrorCode code{static_cast<const native::pb::Error&>(header).code()};
+    if (code == ErrorCode::unauthorized && loses_login()) return;
+    ++context_->stats.errors[code];
+  }
   const std::size_t before = out_.size_bytes();
   out_.add(kind, id, header, payload);
   produced(out_.size_bytes() - before);
 }
 
 void NativeSession::tell(FrameKind kind, std::uint32_t id, const ProtoMessage& header) {
-  if (is_closed()) return;
+  if (is_closed() || loses_login()) return;
   const auto self = shared_from_this();
   send(kind, id, header);
   output_changed();

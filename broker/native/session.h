@@ -41,6 +41,9 @@ class NativeSession final : public Connection, public NativeSink {
 
   /// Ends the connection if its client may not stay, and then returns false.
   bool review_login();
+  /// Whether review_login() is about to end the connection. The client has no rights then. It must not hear of denials,
+  /// because it would give up its subscriptions and services, instead of logging in again.
+  bool loses_login();
   /// The revision of the layout has changed. Tells the client if it watches the layout.
   void layout_changed(std::uint64_t revision);
   bool watches_layout() const { return watch_.has_value(); }
@@ -158,7 +161,8 @@ class NativeSession final : public Connection, public NativeSink {
   NativeReads reads_{*this};
   bool welcomed_ = false;
   bool login_ended_ = false;
-  CallerPtr caller_;  ///< set by HELLO
+  std::string_view objection_;  ///< a constant; it stays once loses_login() has found one
+  CallerPtr caller_;            ///< set by HELLO
   Clock::TimerId login_timer_ = 0, throttle_timer_ = 0;
 };
 

@@ -59,6 +59,11 @@ bool NativeSession::log_in(std::uint32_t id, const native::pb::Hello& hello) {
   return true;
 }
 
+bool NativeSession::loses_login() {
+  if (welcomed_ && objection_.empty()) objection_ = access().view().objection(caller_->login, confidential());
+  return !objection_.empty();
+}
+
 bool NativeSession::review_login() {
   if (is_closed() || login_ended_) return true;
   const AuthView& view = access().view();
@@ -66,9 +71,8 @@ bool NativeSession::review_login() {
     if (view.policy().login && !owner() && !awaits_login()) await_login();
     return true;
   }
-  const std::string_view objection = view.objection(caller_->login, confidential());
-  if (objection.empty()) return true;
-  const std::string why = fmt::format("{}: {}", caller_->login.principal(), objection);
+  if (!loses_login()) return true;
+  const std::string why = fmt::format("{}: {}", caller_->login.principal(), objection_);
   log_failure(LogLevel::info, why);
   if (caller_->login.token_expires_ms != 0) {
     native::pb::GoAway message;

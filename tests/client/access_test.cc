@@ -204,6 +204,20 @@ TEST_F(GuardedBroker, ASubscriberLosesATopicWhileItIsAway) {
   EXPECT_EQ(read(subscriber, 1), std::vector<std::string>{"b"});
 }
 
+TEST_F(GuardedBroker, AServiceContinuesWhenItsUserIsEnabledAgain) {
+  add_user("prices", {may("prices", Operation::serve, Resource::service, "price")});
+  const Client server =
+      broker_.client({.reconnect_most = 100ms, .log = [this](LogLevel, std::string_view text) { heard_.add(text); }},
+                     line("prices", "prices"));
+  const Responder service =
+      need(server.serve({.subject = "price"}, [](Invocation asked) { asked.reply("2.40"); }).get());
+  write({{broker::user_key("prices"), broker::encode_row(broker::User{.enabled = false})}});
+  ASSERT_TRUE(heard_.await("the client keeps trying")) << heard_.text();
+  write({{broker::user_key("prices"), broker::encode_row(broker::User())}});
+  allow(may("prices", Operation::call, Resource::service, "price"));
+  EXPECT_EQ(need(server.request({.subject = "price"}).get()).body, "2.40");
+}
+
 TEST_F(GuardedBroker, AMemberOfAGroupEndsWithoutARight) {
   topics({"a"});
   const Rule topic = may("web", Operation::read, Resource::topic, "a"),
