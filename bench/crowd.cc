@@ -6,11 +6,15 @@
 // - With --seconds, it then closes and begins again. The program prints the number of rounds as a line of JSON.
 // - Without, it tries until it gets WELCOME, and stays. The program prints a line when all clients are in. It prints
 //   another one, with the time of CLOCK_MONOTONIC, when the server has closed them all.
+//
+// One core shakes hands more slowly than that many machines would. If it took the server's answers in their order,
+// each could wait so long that the server closes its connection. So it takes the newest answer first.
 #include <fmt/core.h>
 #include <sys/resource.h>
 
 #include <array>
 #include <cstdio>
+#include <cstdlib>
 #include <deque>
 #include <fstream>
 #include <iterator>
@@ -26,9 +30,41 @@ using namespace sluice;
 using namespace sluice::broker;
 
 constexpr std::size_t kKindAt = 8;
-constexpr Nanos kRetryAfter = std::chrono::milliseconds(100);
+constexpr Nanos kRetryAfter = std::chrono::milliseconds(100), kLimit = std::chrono::minutes(2);
 
 double seconds_of(Nanos time) { return std::chrono::duration<double>(time).count(); }
+
+using Arrivals = std::vector<UniqueFunction<void()>>;
+
+/// A stream whose reads end when their entry in `arrivals` is called.
+class HeldStream final : public Stream {
+ public:
+  HeldStream(std::unique_ptr<Stream> inner, Arrivals& arrivals) : inner_(std::move(inner)), arrivals_(arrivals) {}
+  void read_some(MutableByteSpan into, UniqueFunction<void(Result<std::size_t>)> done) override {
+    inner_->read_some(into, [this, done = std::move(done)](Result<std::size_t> size) mutable {
+      arrivals_.emplace_back([open = std::weak_ptr(open_), done = std::move(done), size = std::move(size)]() mutable {
+        if (!open.expired()) done(std::move(size));
+      });
+    });
+  }
+  void write(std::vector<SharedBytes> pieces, UniqueFunction<void(Result<void>)> done) override {
+    inner_->write(std::move(pieces), std::move(done));
+  }
+  bool has_unread() const override { return inner_->has_unread(); }
+  std::size_t unsent_bytes() const override { return inner_->unsent_bytes(); }
+  std::size_t untaken_bytes() const override { return inner_->untaken_bytes(); }
+  void own_unsent() override {}
+  void close() override {
+    open_.reset();
+    inner_->close();
+  }
+  const std::string& peer() const override { return inner_->peer(); }
+
+ private:
+  const std::unique_ptr<Stream> inner_;
+  Arrivals& arrivals_;
+  std::shared_ptr<int> open_ = std::make_shared<int>(0);
+};
 
 class Crowd {
  public:
@@ -44,6 +80,17 @@ class Crowd {
   void run() {
     for (Client& client : clients_) connect(client);
     if (repeats()) loop_.call_after(duration_, [this] { loop_.stop(); });
+    deadline_ = loop_.call_after(duration_ + kLimit, [this] {
+      fmt::print(stderr, "only {} clients are in after {:.0f} s\n", in_, seconds_of(kLimit));
+      std::exit(1);
+    });
+    loop_.set_turn_hook([this] {
+      if (arrivals_.empty() || !loop_.at_rest()) return !arrivals_.empty();
+      auto newest = std::move(arrivals_.back());
+      arrivals_.pop_back();
+      newest();
+      return true;
+    });
     loop_.run();
     const SteadyTime now = loop_.steady();
     fmt::print("{{\"seconds\": {:.4f}, \"rounds\": {}, \"failures\": {}, \"ended_at\": {:.4f}}}\n",
@@ -65,7 +112,7 @@ class Crowd {
     client.stream.reset();
     client.give_up = connect_tcp(loop_, "127.0.0.1", port_, [this, &client](auto stream) {
       if (!stream || !tls_) return greet(client, std::move(stream));
-      client.give_up = tls_->connect(loop_, std::move(*stream), "localhost",
+      client.give_up = tls_->connect(loop_, std::make_unique<HeldStream>(std::move(*stream), arrivals_), "localhost",
                                      [this, &client](auto secured) { greet(client, std::move(secured)); });
     });
   }
@@ -101,6 +148,7 @@ class Crowd {
         return retry(client);
       client.in = true;
       if (++in_ == clients_.size()) {
+        loop_.cancel(deadline_);
         fmt::print("{{\"seconds\": {:.4f}, \"failures\": {}}}\n", seconds_of(loop_.steady() - begin_), failures_);
         std::fflush(stdout);
       }
@@ -114,6 +162,8 @@ class Crowd {
   const Nanos duration_;
   std::shared_ptr<TlsClient> tls_;
   SharedBytes hello_;
+  Arrivals arrivals_;
+  Clock::TimerId deadline_ = 0;
   std::deque<Client> clients_;
   std::size_t in_ = 0, rounds_ = 0, failures_ = 0;
 };
