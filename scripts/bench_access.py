@@ -40,6 +40,17 @@ def cipher_seconds_a_gb() -> float:
     return 1e9 / float(re.findall(r"^\+F:.*:([0-9.]+)$", done.stdout, re.MULTILINE)[0])
 
 
+def key_exchange() -> str:
+    """The system's openssl.cnf chooses the group, and with it most of a handshake's cost."""
+    with servers.Scratch() as directory:
+        broker = servers.Broker(directory, 32)
+        done = subprocess.run(["openssl", "s_client", "-brief", "-connect", broker.address], stdin=subprocess.DEVNULL,
+                              capture_output=True, text=True)
+        broker.stop()
+    found = re.search(r"(?:Temp Key|Negotiated \S+ group): (.*)", done.stderr)
+    return found[1] if found else "unknown"
+
+
 def hello_file(directory: pathlib.Path, credential: str = "") -> pathlib.Path:
     """A file with a native HELLO."""
     header = b"\x08\x01\x10\x01" + (b"\x3a" + bytes([len(credential)]) + credential.encode() if credential else b"")
@@ -186,5 +197,5 @@ def run(options: argparse.Namespace, sizes: Sizes = Sizes(), steps: tuple[str, .
         f"Rates: {sizes.bulk_mib} MiB of 64 KiB batches. The peer of the CPU rows is `openssl speed` with 16 KiB blocks.",
         "The peer of the rates is plaintext, that of the handshakes `openssl s_server`, and that of p99 the producer alone.",
         f"That producer sends 1,000 records a second beside {sizes.flooders} clients with a wrong secret.",
-        "The broker is on one core, and all clients on another.",
+        f"The broker is on one core, and all clients on another. Key exchange: {key_exchange()}.",
     ], [figure for figure in figures.values() if figure.rounds])
