@@ -15,7 +15,7 @@ namespace sluice::broker {
 
 class TlsRecords {
  public:
-  static constexpr std::size_t kSmallBytes = 4U << 10;
+  static constexpr std::size_t kSmallBytes = 2U << 10;
   static constexpr std::size_t kMostOutputBytes = 256U << 10;
 
   /// Lets `ssl` read and write here. This object must outlive it. Returns false if there is no memory.

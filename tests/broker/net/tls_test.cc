@@ -194,7 +194,7 @@ TEST_F(Tls, WaitsWithASmallBufferAfterMuchHasCome) {
   std::vector<std::byte> space(100'000);
   server_->read_some(space, [](const auto&) { FAIL(); });
   settle();
-  EXPECT_EQ(up_->reader_space, 4096U);
+  EXPECT_EQ(up_->reader_space, 2048U);
   server_->close();
 }
 
