@@ -33,6 +33,8 @@ set(version "${PROJECT_VERSION}-${CPACK_DEBIAN_PACKAGE_RELEASE}")
 set(CPACK_DEBIAN_BROKER_PACKAGE_NAME sluice-broker)
 set(CPACK_DEBIAN_BROKER_PACKAGE_SECTION net)
 set(CPACK_DEBIAN_BROKER_PACKAGE_DEPENDS "systemd | systemd-standalone-sysusers")
+# The command line creates the first user. Checks of https addresses trust the system's CAs.
+set(CPACK_DEBIAN_BROKER_PACKAGE_RECOMMENDS "sluice-cli, ca-certificates")
 set(CPACK_COMPONENT_BROKER_DESCRIPTION
   "Log-structured message broker\n A publish/subscribe broker that keeps acknowledged events on stable storage\n and speaks Kafka's protocol and one of its own.")
 set(CPACK_DEBIAN_BROKER_PACKAGE_CONTROL_EXTRA ${CMAKE_CURRENT_SOURCE_DIR}/debian/postinst
