@@ -4,7 +4,8 @@
     tests/released/make_data.py NAME PATH/TO/sluiced
 
 writes data-NAME-stopped.tar.zst, data-NAME-killed.tar.zst and NAME.json beside this file. Run it once for each new data
-format, with the binary of the commit that introduced the format; NAME is that commit.
+format, with the binary of the commit that introduced the format; NAME is that commit. The archives leave out
+the directory tls, so that the repository has no private key of a certificate.
 """
 import hashlib
 import json
@@ -15,6 +16,7 @@ import subprocess
 import sys
 import tarfile
 import tempfile
+import time
 
 from confluent_kafka import Producer, TopicPartition
 
@@ -24,6 +26,7 @@ sys.dont_write_bytecode = True
 import clients  # noqa: E402
 import wire  # noqa: E402
 import zstandard  # noqa: E402
+from access_data import fill_access, observe_access  # noqa: E402
 from broker import Broker  # noqa: E402
 from consul import Consul  # noqa: E402
 from observation import MEMORY_RECORDS, observe  # noqa: E402
@@ -126,11 +129,13 @@ def main():
             fill_discovery(broker)
             expected[how] = observe(broker)
             expected[how]["memory"]["partitions"] = [{"records": 0, "above": True}]
+            signer = fill_access(broker)
+            expected[f"access, {how}"] = {"made_s": int(time.time()), "signer": signer, "seen": observe_access(broker)}
             broker.kill() if how == "killed" else broker.terminate()
             with open(HERE / f"data-{name}-{how}.tar.zst", "wb") as file, \
                     zstandard.ZstdCompressor(level=19).stream_writer(file) as packed, \
                     tarfile.open(fileobj=packed, mode="w|") as archive:
-                archive.add(broker.data, ".")
+                archive.add(broker.data, ".", filter=lambda entry: None if entry.name == "./tls" else entry)
     (HERE / f"{name}.json").write_text(json.dumps(expected, indent=1) + "\n")
 
 
