@@ -350,6 +350,10 @@ void handle_delete_group(NativeCallPtr call) {
   if (!asked) return;
   if (auto allowed = call->require({Resource::group, Operation::remove}, asked->name()); !allowed)
     return call->fail(allowed.error());
+  // The group's offsets leave out a topic that the caller may not see. Its positions would stay without an error.
+  for (const std::string& topic : asked->topics())
+    for (const Right right : {Right{Resource::topic, Operation::read}, kSeeTopic})
+      if (auto allowed = call->require(right, topic); !allowed) return call->fail(allowed.error(), topic);
   if (call->cluster().find(kGroupsTopic) == nullptr)
     return call->fail(Errc::unknown_group, fmt::format("group '{}' not found", asked->name()));
   GroupApi& groups = call->broker().groups();
