@@ -11,7 +11,7 @@ import sys
 import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-FAMILIES = ("session", "layout", "publish", "subscribe", "request", "topics", "status", "rows", "instances")
+FAMILIES = ("session", "layout", "publish", "subscribe", "request", "topics", "status", "rows", "instances", "groups", "auth")
 KINDS = {
     "HELLO": 1, "WELCOME": 2, "ERROR": 3, "NOTICE": 4, "FLOW": 5, "PING": 6, "PONG": 7, "GOAWAY": 8, "DONE": 9,
     "LAYOUT": 16, "LAYOUT_REPLY": 17, "WATCH_LAYOUT": 18, "LAYOUT_CHANGED": 19,
@@ -24,7 +24,11 @@ KINDS = {
     "TOPIC_USAGE": 91, "TOPIC_USAGE_REPLY": 92,
     "STATUS": 93, "STATUS_REPLY": 94,
     "READ_ROWS": 112, "ROWS": 113, "WRITE_ROWS": 114, "ROWS_WRITTEN": 115, "UNFOLLOW": 118, "REGISTER": 120, "REGISTERED": 121,
-    "DEREGISTER": 123, "INSTANCE_EVENT": 124}
+    "DEREGISTER": 123, "INSTANCE_EVENT": 124, "UPDATE_INSTANCE": 122, "LIST_SERVERS": 125, "SERVERS": 126,
+    "END_PRODUCER": 36, "CLAIM": 59, "CLAIMED": 60, "READ_CONFIG": 116, "CONFIG": 117,
+    "GROUP_BEAT": 96, "GROUP_BEATEN": 97, "GROUP_COMMIT": 98, "GROUP_COMMITTED": 99, "LIST_GROUPS": 100, "GROUP_LIST": 101,
+    "DESCRIBE_GROUP": 102, "GROUP_DESCRIPTION": 103, "DELETE_GROUP": 104,
+    "AUTH_STATUS": 128, "AUTH_STATUS_REPLY": 129, "TOKEN": 130, "TOKEN_ISSUED": 131}
 NAMES = {number: name for name, number in KINDS.items()}
 OTHER_NAMES = {"GOAWAY": "GoAway"}
 

@@ -1,0 +1,105 @@
+"""The rights of the HTTP routes. Each row meets each case of rights.py."""
+import json
+import re
+
+from native_client import ROOT
+from rights import KEY, LEFT_OUT, SERVICE, Need, RightsTest, Row, secret_of, to_list, write_rows
+
+FORBIDDEN = 403
+REGISTRATION = json.dumps({"Name": SERVICE, "ID": "first", "Port": 80, "Check": {"TTL": "1h", "Status": "passing"}})
+READ, ALTER = Need("read", "config", FORBIDDEN), Need("alter", "config", FORBIDDEN)
+SERVE, CALL, LISTED = Need("serve", "service", FORBIDDEN), Need("call", "service", FORBIDDEN), Need("call", "service", LEFT_OUT)
+PUBLIC = {"GET /.well-known/openid-configuration", "GET /oauth2/jwks.json", "POST /oauth2/token"}
+
+
+def row(route, rest, needs, body=None, shows="", hidden=(), **more):
+    """A request for the route's path with `rest` behind it. The reply must contain `shows`, or else it is left out.
+    A status in `hidden` also counts as left out."""
+    method, path = route.split(",")[0].split()
+
+    def ask(client, _):
+        response = client.ask(method, path + rest, body)
+        if response.status == 200:
+            return 200 if shows.encode() in response.body else LEFT_OUT
+        return LEFT_OUT if response.status in hidden else response.status
+    return Row(route, needs, ask, passed=200, long=None, **more)
+
+
+def or_serve(need):
+    """A program also sees the instances that it may register."""
+    return need._replace(unless=lambda case: case.may("serve", "service"))
+
+
+def register(test):
+    test.assertEqual(test.root_http.ask("PUT", "/v1/agent/service/register", REGISTRATION).status, 200)
+
+
+def store(test):
+    write_rows(test.owner, "_config", {KEY: b"large"})
+
+
+def rows(node):
+    """`node` is the name of the node at which the instance is registered."""
+    return [
+        row("GET /v1/kv/", f"{KEY}?raw", [READ], shows="large"),
+        row("GET /v1/kv/, of a folder", f"config/{SERVICE}/?recurse", to_list(f"config/{SERVICE}/", FORBIDDEN), shows=KEY, hidden=(404,)),
+        row("GET /v1/kv/, of all values", "?recurse", to_list("", FORBIDDEN), shows=KEY, hidden=(404,)),
+        row("GET /v1/kv/, of all keys", "?keys", to_list("", FORBIDDEN), shows=KEY, hidden=(404,)),
+        row("GET /spring/", f"{SERVICE}/default", to_list(f"config/{SERVICE},default/", FORBIDDEN), shows="large"),
+        row("PUT /v1/kv/", KEY, [ALTER], "large", "true"),
+        row("DELETE /v1/kv/", KEY, [ALTER], restore=store),
+        *(row(f"GET {path}", "", []) for path in ("/v1/agent/self", "/v1/status/leader", "/v1/status/peers",
+                                                  "/v1/catalog/datacenters")),
+        *(row(f"GET {path}", SERVICE, [CALL], shows="first") for path in ("/v1/catalog/service/", "/v1/health/service/",
+                                                                          "/v1/health/checks/")),
+        *(row(f"GET {path}", "", [LISTED], shows=SERVICE) for path in ("/v1/catalog/services", "/prometheus/sd")),
+        *(row(f"GET {path}", "", [or_serve(LISTED)], shows=SERVICE) for path in ("/v1/agent/services", "/v1/agent/checks")),
+        row("GET /v1/agent/service/", "first", [or_serve(CALL)], shows=SERVICE),
+        row("GET /v1/catalog/nodes", "", [LISTED], shows=f'"{node}"'),
+        row("GET /v1/catalog/node/", node, [LISTED], shows=SERVICE),
+        row("GET /v1/health/node/", node, [LISTED], shows=SERVICE),
+        row("GET /v1/health/state/", "any", [LISTED], shows=SERVICE),
+        row("PUT /v1/agent/service/register", "", [SERVE], REGISTRATION),
+        row("PUT /v1/agent/service/maintenance/", "first?enable=false", [SERVE]),
+        row("PUT /v1/agent/check/update/", "service:first", [SERVE], '{"Status":"passing"}'),
+        *(row(f"{method} /v1/agent/check/{status}/", "service:first", [SERVE])
+          for method in ("PUT", "GET") for status in ("pass", "warn", "fail")),
+        *(row(f"{method} /v1/agent/service/deregister/", "first", [SERVE], restore=register) for method in ("PUT", "GET")),
+    ]
+
+
+def routes():
+    source = (ROOT / "broker/http/platform/platform_server.cc").read_text()
+    return {f"{method} {path}" for method, path in re.findall(r'Route\{\s*"(\w+)",\s*"([^"]+)"', source)}
+
+
+class HttpRights(RightsTest):
+    def test_each_route_has_a_row(self):
+        self.assertEqual(routes(), {one.name.split(",")[0] for one in rows("")} | PUBLIC)
+
+    def test_each_route_needs_a_login_unless_it_is_public(self):
+        client = self.http(None)
+        for route in sorted(routes()):
+            with self.subTest(route):
+                response = client.ask(*route.split())
+                if route in PUBLIC:
+                    self.assertEqual(response.status, 200 if route.startswith("GET") else 400)
+                else:
+                    self.assertEqual((response.status, "WWW-Authenticate" in response.headers), (401, True))
+
+    def test_settings_and_services(self):
+        self.root_http = self.http("root")
+        store(self)
+        register(self)
+        node = self.root_http.get(f"/v1/catalog/service/{SERVICE}").json()[0]["Node"]
+        self.check_table(rows(node), self.http)
+
+    def test_tokens(self):
+        def asking(more):
+            return lambda user, _: client.ask(
+                "POST", "/oauth2/token", f"grant_type=client_credentials&client_id={user}&client_secret={secret_of(user)}{more}",
+                Content_Type="application/x-www-form-urlencoded").status
+        client = self.http(None)
+        self.check_table([Row("a token", [], asking(""), passed=200, long=None),
+                          Row("a token for a service", [CALL._replace(refusal=400)], asking(f"&audience={SERVICE}"),
+                              passed=200, long=None)], str)
