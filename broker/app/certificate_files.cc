@@ -9,8 +9,10 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <ctime>
 #include <fstream>
 #include <iterator>
+#include <set>
 #include <sstream>
 
 #include "broker/net/address.h"
@@ -70,6 +72,30 @@ std::vector<std::string> names_of_this_host() {
   return names;
 }
 
+/// The hosts that Node::announce() tells clients.
+std::set<std::string> advertised_hosts(const Settings& settings) {
+  std::set<std::string> hosts;
+  const auto add = [&](const std::string& advertise, const std::string& listen) {
+    if (!advertise.empty() && advertise.find(':') == std::string::npos) return void(hosts.insert(advertise));
+    const auto address = parse_host_port(advertise.empty() ? listen : advertise);
+    if (!address) return;
+    const bool every = address->host.empty() || address->host == "0.0.0.0" || address->host == "::";
+    hosts.insert(every ? "localhost" : address->host);
+  };
+  add(settings.kafka_advertise, settings.kafka_listen);
+  if (const std::string native = native_listen_address(settings); !native.empty())
+    add(settings.native_advertise.empty() ? settings.kafka_advertise : settings.native_advertise, native);
+  return hosts;
+}
+
+std::string certificate_time_text(WallTime time) {
+  const std::time_t seconds = std::chrono::duration_cast<std::chrono::seconds>(time).count();
+  std::tm parts{};
+  std::array<char, 40> text{};
+  if (::gmtime_r(&seconds, &parts) == nullptr) return "an unknown time";
+  return {text.data(), std::strftime(text.data(), text.size(), "%Y-%m-%d %H:%M:%S UTC", &parts)};
+}
+
 bool is_fresh(const Validity& valid, WallTime now) {
   return now >= valid.from && now < valid.from + (valid.until - valid.from) / 3 * 2;
 }
@@ -121,7 +147,35 @@ Result<LoadedCertificate> read_operator_files(const Settings& settings) {
   if (!facts)
     return fail(Errc::config, fmt::format("tls.cert = {} and tls.key = {}: {}; put a certificate and its key there",
                                           settings.tls_cert, settings.tls_key, facts.error().message));
-  return LoadedCertificate{std::move(identity), {.ca_pem = {}, .ca_pin = {}, .expires = facts->valid.until}};
+  std::set<std::string> missing = advertised_hosts(settings);
+  std::erase_if(missing, [&](const std::string& host) { return certificate_covers(*identity, host); });
+  return LoadedCertificate{std::move(identity),
+                           {.ca_pem = {}, .ca_pin = {}, .expires = facts->chain_valid.until},
+                           facts->chain_valid.from,
+                           fmt::format("{}", fmt::join(missing, ", "))};
+}
+
+std::string why_untimely(const Settings& settings, const LoadedCertificate& loaded, WallTime now) {
+  if (loaded.info.expires <= now)
+    return fmt::format("a certificate in {} has expired at {}; replace it", settings.tls_cert,
+                       certificate_time_text(loaded.info.expires));
+  if (loaded.valid_from > now)
+    return fmt::format("a certificate in {} is not valid before {}; wait until then, or correct the clock",
+                       settings.tls_cert, certificate_time_text(loaded.valid_from));
+  return "";
+}
+
+std::string missing_names_warning(const Settings& settings, const LoadedCertificate& loaded) {
+  if (loaded.missing_names.empty()) return "";
+  return fmt::format(
+      "the certificate in {} does not name {}, which the node advertises, so clients will refuse it. Get a certificate "
+      "with "
+      "the advertised names, or change kafka.advertise and native.advertise",
+      settings.tls_cert, loaded.missing_names);
+}
+
+WallTime certificate_time() {
+  return std::chrono::duration_cast<WallTime>(std::chrono::system_clock::now().time_since_epoch());
 }
 
 /// The result is empty if the node has never had a CA.

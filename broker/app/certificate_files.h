@@ -24,6 +24,8 @@ Result<void> write_key_file(const std::string& directory, std::string_view name,
 struct LoadedCertificate {
   std::shared_ptr<const TlsIdentity> identity;
   CertificateInfo info;
+  WallTime valid_from{0};          ///< of the operator's whole chain
+  std::string missing_names = {};  ///< advertised hosts that the operator's certificate lacks, separated by commas
 };
 
 /// The names for the node's own certificate: localhost and its addresses, the names of this host, the
@@ -33,6 +35,12 @@ std::vector<std::string> certificate_names(const Settings& settings);
 /// Checks that `tls.cert` and `tls.key` go together, and reads their files if they name some.
 /// Without files, the result has no identity. Errors: config.
 Result<LoadedCertificate> read_operator_files(const Settings& settings);
+/// Says why clients refuse the operator's certificate at this time, and what to do. Empty: it is valid.
+std::string why_untimely(const Settings& settings, const LoadedCertificate& loaded, WallTime now);
+/// The warning about `missing_names`. Empty: none is missing.
+std::string missing_names_warning(const Settings& settings, const LoadedCertificate& loaded);
+/// The system's time, by which certificates are judged.
+WallTime certificate_time();
 
 class OwnCertificates {
  public:

@@ -65,6 +65,7 @@ int report_check(const Settings& settings, const sluice::broker::SettingPlaces& 
   }
   std::string text;
   for (const SettingProblem& problem : problems) text += fmt::format("sluiced: {}\n", problem.message);
+  for (const std::string& warning : check.warnings) text += fmt::format("sluiced: warning: {}\n", warning);
   sluice::say_last_words(text);
   if (!problems.empty()) return 2;
   fmt::print(

@@ -49,6 +49,13 @@ std::optional<WallTime> NodeCertificates::expiry() const {
   return loaded_ ? std::optional(loaded_->info.expires) : std::nullopt;
 }
 
+CertificateFaults NodeCertificates::faults() const {
+  const std::lock_guard lock(mutex_);
+  return {.failure = failure_ ? failure_->message : "",
+          .missing_names = loaded_ ? loaded_->missing_names : "",
+          .not_yet_valid = loaded_ && loaded_->valid_from > certificate_time()};
+}
+
 Result<std::shared_ptr<const LoadedCertificate>> NodeCertificates::current() {
   const std::lock_guard lock(mutex_);
   if (stopped_) return fail(Errc::shutting_down, "the node ends");
@@ -67,8 +74,8 @@ Result<std::shared_ptr<const TlsIdentity>> NodeCertificates::identity() {
 
 Result<CertificateInfo> NodeCertificates::ensure() {
   if (!offers_tls()) return CertificateInfo{};
-  if (!expiry())
-    if (auto made = refresh(); !made) return fail(made.error());
+  // After a failure, current() returns it, and starts the thread that tries again.
+  if (!expiry()) (void)refresh();
   return current().map([](const auto& loaded) { return loaded->info; });
 }
 
@@ -102,18 +109,27 @@ void NodeCertificates::run() {
 
 Result<void> NodeCertificates::refresh() {
   const std::lock_guard files(files_mutex_);
-  const auto now = std::chrono::duration_cast<WallTime>(std::chrono::system_clock::now().time_since_epoch());
+  const WallTime now = certificate_time();
   if (settings_.tls_cert.empty() && !own_) own_.emplace(settings_.data_dir, certificate_names(settings_));
   auto loaded = own_ ? own_->refresh(now) : read_operator_files(settings_);
+  // The CA in memory still works, but the next start would be without TLS.
+  const Result<void> stored = own_ && loaded ? own_->check() : Result<void>();
   const std::lock_guard lock(mutex_);
   std::string warning;
-  if (!loaded) {
-    failure_ = loaded.error();
+  if (loaded && !own_) {
+    warning = why_untimely(settings_, *loaded, now);
+    if (!warning.empty() && loaded_ && why_untimely(settings_, *loaded_, now).empty())
+      loaded = fail(Errc::config, warning);
+    else if (warning.empty())
+      warning = missing_names_warning(settings_, *loaded);
+  } else if (loaded && loaded->info.expires <= now) {
+    warning = fmt::format("the node's CA has expired. Correct the clock, or remove {}/tls and restart the node",
+                          settings_.data_dir);
+  }
+  failure_.reset();
+  if (!loaded || !stored) {
+    failure_ = loaded ? stored.error() : loaded.error();
     warning = fmt::format("{}. {}", failure_->message, loaded_ ? "The old certificate stays in use" : "TLS is refused");
-  } else if (loaded->info.expires <= now) {
-    warning = own_ ? fmt::format("the node's CA has expired. Correct the clock, or remove {}/tls and restart the node",
-                                 settings_.data_dir)
-                   : fmt::format("the certificate in {} has expired; replace it", settings_.tls_cert);
   }
   if (std::exchange(warned_, warning) != warning && !warning.empty()) log_warn("{}", warning);
   if (!loaded) return fail(loaded.error());

@@ -1,8 +1,9 @@
 // The certificate that a node's listeners present, kept current by a thread of its own.
 //
 // The thread starts when a certificate is first needed. Every 30 s it reads the operator's files, or renews the node's
-// own certificate if that is due. Invariants: a failure leaves the last good certificate in use. Only ensure() and
-// stop() wait for files. Thread safety: any thread. Owner: Node, which calls stop() before it unlocks the directory.
+// own certificate if that is due. Invariants: a failure leaves the last good certificate in use. A valid certificate
+// is never replaced by one that has expired or is not valid yet. Only ensure() and stop() wait for files.
+// Thread safety: any thread. Owner: Node, which calls stop() before it unlocks the directory.
 #pragma once
 
 #include <condition_variable>
@@ -11,6 +12,7 @@
 #include <optional>
 #include <thread>
 
+#include "broker/app/certificate_faults.h"
 #include "broker/app/certificate_files.h"
 
 namespace sluice::broker {
@@ -33,6 +35,7 @@ class NodeCertificates final : public TlsNode,
   bool offers_tls() const { return settings_.tls_cert != kNoTls; }
   /// When the certificate in use expires; nullopt while none is in use.
   std::optional<WallTime> expiry() const;
+  CertificateFaults faults() const;
 
   Result<std::shared_ptr<const TlsIdentity>> identity() override;
   Result<CertificateInfo> ensure() override;
@@ -55,7 +58,7 @@ class NodeCertificates final : public TlsNode,
   mutable std::mutex mutex_;  ///< guards the rest; never held during I/O
   std::condition_variable changed_;
   std::shared_ptr<const LoadedCertificate> loaded_;
-  std::optional<Error> failure_;
+  std::optional<Error> failure_;  ///< of the last check
   bool due_ = false, stopped_ = false;
   std::thread thread_;
 };

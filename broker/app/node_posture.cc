@@ -56,10 +56,14 @@ Result<void> Node::settle_posture() {
     });
     if (auto revision = written.get_future().get(); !revision) return fail("writing _auth", revision.error());
   }
-  if (policy.login && certificates_->offers_tls())
+  std::error_code ignored;
+  if (has_policy && policy.tls && !certificates_->offers_tls())
+    log_warn(
+        "TLS is required, but tls.cert is \"none\": no client on another machine can connect. Remove that setting");
+  // An open node that has a CA has had TLS clients, so its operator must hear of a fault before they come again.
+  if (policy.login || policy.tls || std::filesystem::exists(settings_.data_dir + "/tls/ca.pem", ignored))
     if (auto made = certificates_->ensure(); !made)
       log_warn("{}; clients cannot use TLS until this is cured", made.error().message);
-  std::error_code ignored;
   const std::string directory = std::filesystem::absolute(settings_.data_dir, ignored).lexically_normal().string();
   const std::string auth =
       directory == "/var/lib/sluice" ? "sudo sluice auth" : fmt::format("sluice --broker {} auth", directory);

@@ -184,6 +184,33 @@ struct Finder {
           fmt::format("{} of {} TLS connections are open, and more are refused", node.tls.connections,
                       node.tls.max_connections),
           "give the broker more memory: TLS connections may use an eighth of it");
+  }
+
+  void certificate_faults() {
+    const CertificateFaults& faults = facts.certificate;
+    const bool own = settings.tls_cert.empty();
+    const std::string mend =
+        own ? fmt::format("repair {}/tls; the broker looks at it again within 30 s", settings.data_dir)
+            : fmt::format("put a valid pair into {} and {}; the broker reads them within 30 s", settings.tls_cert,
+                          settings.tls_key);
+    if (facts.requires_tls && settings.tls_cert == kNoTls)
+      add(Severity::error, "tls_unusable",
+          "TLS is required, but tls.cert is \"none\": no client on another machine can connect",
+          "remove that setting and restart the broker");
+    else if (!faults.failure.empty() && !node.tls.certificate_left)
+      add(Severity::error, "tls_unusable", "TLS is refused: " + faults.failure, mend);
+    else if (!faults.failure.empty())
+      add(Severity::warning, "certificate_files_refused", "the old certificate stays in use: " + faults.failure, mend);
+    if (faults.not_yet_valid)
+      add(Severity::error, "certificate_not_yet_valid", "the broker's certificate is not valid yet",
+          "look at the clock (`timedatectl`), or " + mend);
+    if (!faults.missing_names.empty())
+      add(Severity::warning, "certificate_lacks_name",
+          fmt::format("the broker's certificate does not name {}, which the broker advertises", faults.missing_names),
+          "get a certificate with the advertised names, or change kafka.advertise and native.advertise");
+  }
+
+  void certificate_expiry() {
     const std::optional<Millis>& left = node.tls.certificate_left;
     if (!left || *left > kCertificateEndsSoon) return;
     const std::string advice =
@@ -224,6 +251,8 @@ std::vector<NodeProblem> find_problems(const NodeSnapshot& node, const NodeFacts
   finder.memory();
   finder.clients();
   finder.tls();
+  finder.certificate_faults();
+  finder.certificate_expiry();
   finder.consumers();
   finder.services();
   return std::move(finder.found);

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "broker/api/node_status.h"
+#include "broker/app/certificate_faults.h"
 #include "broker/app/settings.h"
 #include "broker/http/metrics_snapshot.h"
 
@@ -19,6 +20,8 @@ struct NodeFacts {
   std::uint64_t memory_limit_bytes = 0;  ///< of the machine, or less if a control group says so; 0: unknown
   std::optional<Nanos> log_dropped_ago;  ///< time since the log last lost a line
   std::string in_memory;                 ///< a directory of the data that is in memory; empty: none
+  bool requires_tls = false;             ///< the policy's switch
+  CertificateFaults certificate;
 };
 
 /// `node` has no shards if one of them did not answer.

@@ -97,8 +97,15 @@ struct Checker {
 
   void tls() {
     if (is_wrong("tls.cert") || is_wrong("tls.key")) return;
-    if (const auto files = read_operator_files(settings); !files)
+    const auto files = read_operator_files(settings);
+    if (!files)
       return add(files.error().message.starts_with("tls.key") ? "tls.key" : "tls.cert", files.error().message);
+    if (files->identity) {
+      if (const std::string why = why_untimely(settings, *files, certificate_time()); !why.empty())
+        add("tls.cert", "tls.cert: " + why);
+      if (std::string warning = missing_names_warning(settings, *files); !warning.empty())
+        found.warnings.push_back(std::move(warning));
+    }
     const bool has_directory = !is_wrong("data_dir") && ::access((settings.data_dir + "/tls").c_str(), F_OK) == 0;
     if (!settings.tls_cert.empty() || !has_directory) return;
     if (const auto own = OwnCertificates(settings.data_dir, {}).check(); !own) add("data_dir", own.error().message);

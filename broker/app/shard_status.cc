@@ -8,6 +8,7 @@
 
 #include "broker/app/log_writer.h"
 #include "broker/app/memory_plan.h"
+#include "broker/app/node_certificates.h"
 #include "broker/app/node_problems.h"
 #include "broker/app/shard_unit.h"
 #include "broker/http/metrics_text.h"
@@ -25,18 +26,22 @@ bool is_in_memory(const std::string& directory) {
          (system.f_type == kTmpfs || system.f_type == kRamfs);
 }
 
+NodeFacts facts_behind(const NodeStatus& status, const Settings& settings) {
+  NodeFacts facts;
+  facts.uptime = status.uptime;
+  facts.resident_bytes = status.memory_bytes;
+  facts.memory_limit_bytes = usable_memory();
+  facts.log_dropped_ago = log_dropped_ago();
+  for (const std::string& directory : {settings.data_dir, settings.journal_dir})
+    if (facts.in_memory.empty() && is_in_memory(directory)) facts.in_memory = directory;
+  return facts;
+}
+
 }  // namespace
 
 NodeStatus ShardUnit::status_of(const NodeSnapshot& node) const {
   NodeStatus status;
-  NodeFacts facts;
-  facts.uptime = clock_.steady() - started_at_;
-  facts.resident_bytes = process_stats(0).resident_bytes;
-  facts.memory_limit_bytes = usable_memory();
-  facts.log_dropped_ago = log_dropped_ago();
-  for (const std::string& directory : {settings_.data_dir, settings_.journal_dir})
-    if (facts.in_memory.empty() && is_in_memory(directory)) facts.in_memory = directory;
-  status.uptime = std::chrono::duration_cast<Millis>(facts.uptime);
+  status.uptime = std::chrono::duration_cast<Millis>(clock_.steady() - started_at_);
   status.shards = identity_.shards;
   status.topics = node.topics;
   status.partitions = node.partitions;
@@ -54,13 +59,12 @@ NodeStatus ShardUnit::status_of(const NodeSnapshot& node) const {
   }
   status.max_connections = settings_.kafka_max_connections;
   status.max_partitions = settings_.topics_max_partitions;
-  status.memory_bytes = facts.resident_bytes;
+  status.memory_bytes = process_stats(0).resident_bytes;
   status.memory_budget_bytes =
       settings_.memory_budget_bytes != 0 ? settings_.memory_budget_bytes : default_memory_budget();
   status.environment = settings_.environment;
   status.http_address = http_address_;
   status.dns_address = dns_address_;
-  status.problems = find_problems(node, facts, settings_);
   return status;
 }
 
@@ -71,14 +75,22 @@ void ShardUnit::status(UniqueFunction<void(NodeStatus)> done) {
   };
   auto call = std::make_shared<Call>();
   call->done = std::move(done);
-  call->timer = clock_.call_after(kStatusLimit, [this, alive = std::weak_ptr(alive_), call] {
-    if (!alive.expired() && call->done) std::exchange(call->done, nullptr)(status_of(node_snapshot()));
+  const auto answer = [this, call](const NodeSnapshot& node) {
+    NodeStatus status = status_of(node);
+    NodeFacts facts = facts_behind(status, settings_);
+    facts.requires_tls = services_.access().view().policy().tls;
+    if (certificates_) facts.certificate = certificates_->faults();
+    status.problems = find_problems(node, facts, settings_);
+    std::exchange(call->done, nullptr)(std::move(status));
+  };
+  call->timer = clock_.call_after(kStatusLimit, [this, alive = std::weak_ptr(alive_), call, answer] {
+    if (!alive.expired() && call->done) answer(node_snapshot());
   });
-  collect([this, call](NodeSnapshot node) {
-    find_stuck_groups(std::move(node), [this, call](const NodeSnapshot& whole) {
+  collect([this, call, answer](NodeSnapshot node) {
+    find_stuck_groups(std::move(node), [this, call, answer](const NodeSnapshot& whole) {
       if (!call->done) return;
       clock_.cancel(call->timer);
-      std::exchange(call->done, nullptr)(status_of(whole));
+      answer(whole);
     });
   });
 }

@@ -4,6 +4,7 @@
 #include <fmt/core.h>
 #include <openssl/pem.h>
 
+#include <algorithm>
 #include <array>
 #include <ctime>
 
@@ -143,7 +144,7 @@ Result<TlsIdentity> issue_certificate(const TlsIdentity& authority, const std::v
     CHECK(!name.empty() && name == certificate_name(name));
     list += fmt::format("{}{}:{}", list.empty() ? "" : ",", shortest_address(name).empty() ? "DNS" : "IP", name);
   }
-  return make_certificate("Sluice node", valid,
+  return make_certificate(openssl::kNodeSubject, valid,
                           {{NID_basic_constraints, "critical,CA:FALSE"},
                            {NID_key_usage, "critical,digitalSignature"},
                            {NID_ext_key_usage, "serverAuth"},
@@ -159,10 +160,22 @@ Result<CertificateFacts> inspect_identity(const TlsIdentity& identity) {
   const auto chain = openssl::read_certificates(identity.chain_pem, nullptr);
   if (!chain) return fail(chain.error());
   const X509* first = chain->front().get();
-  return CertificateFacts{{wall_time_of(X509_get0_notBefore(first)), wall_time_of(X509_get0_notAfter(first))},
-                          alternative_names(first),
-                          openssl::pin_of(first),
+  const Validity valid{wall_time_of(X509_get0_notBefore(first)), wall_time_of(X509_get0_notAfter(first))};
+  Validity all = valid;
+  for (const auto& one : *chain)
+    all = {std::max(all.from, wall_time_of(X509_get0_notBefore(one.get()))),
+           std::min(all.until, wall_time_of(X509_get0_notAfter(one.get())))};
+  return CertificateFacts{valid, all, alternative_names(first), openssl::pin_of(first),
                           openssl::pin_of(chain->back().get())};
+}
+
+bool certificate_covers(const TlsIdentity& identity, const std::string& host) {
+  const auto chain = openssl::read_certificates(identity.chain_pem, nullptr);
+  const std::string name = certificate_name(host);
+  if (!chain || name.empty()) return false;
+  X509* const first = chain->front().get();
+  if (!shortest_address(name).empty()) return X509_check_ip_asc(first, name.c_str(), 0) == 1;
+  return X509_check_host(first, name.data(), name.size(), X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS, nullptr) == 1;
 }
 
 }  // namespace sluice::broker

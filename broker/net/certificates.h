@@ -18,6 +18,7 @@ struct Validity {
 /// The content of the first certificate of a chain.
 struct CertificateFacts {
   Validity valid;
+  Validity chain_valid;            ///< the time in which all certificates of the chain are valid
   std::vector<std::string> names;  ///< as certificate_name() writes them
   std::string pin;                 ///< of this certificate, see TlsTrust
   std::string last_pin;            ///< of the chain's last certificate
@@ -34,5 +35,7 @@ Result<TlsIdentity> issue_certificate(const TlsIdentity& authority, const std::v
                                       Validity valid);
 /// Checks that a server can use `identity`. Errors: config.
 Result<CertificateFacts> inspect_identity(const TlsIdentity& identity);
+/// Whether a client that connects to `host` accepts the names of the first certificate. Wildcards count.
+bool certificate_covers(const TlsIdentity& identity, const std::string& host);
 
 }  // namespace sluice::broker

@@ -61,6 +61,14 @@ Result<Owned<EVP_PKEY>> read_key(std::string_view pem, OSSL_LIB_CTX* library) {
   return fail(Errc::config, "there is no private key; expected PEM with 'BEGIN PRIVATE KEY'");
 }
 
+bool is_from_own_ca(const X509* certificate) {
+  std::array<char, 64> subject{};
+  return certificate != nullptr &&
+         X509_NAME_get_text_by_NID(X509_get_subject_name(certificate), NID_commonName, subject.data(),
+                                   static_cast<int>(subject.size())) > 0 &&
+         std::string_view(subject.data()).starts_with(kNodeSubject);
+}
+
 std::string pin_of(const X509* certificate) {
   std::array<unsigned char, EVP_MAX_MD_SIZE> hash{};
   unsigned size = 0;

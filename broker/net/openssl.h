@@ -38,6 +38,10 @@ Result<std::vector<Owned<X509>>> read_certificates(std::string_view pem, OSSL_LI
 Result<Owned<EVP_PKEY>> read_key(std::string_view pem, OSSL_LIB_CTX* library);
 /// `sha256:` and the hash of the certificate's DER, in lower-case hex.
 std::string pin_of(const X509* certificate);
+/// The subject of a certificate that a node has issued to itself begins so.
+inline constexpr std::string_view kNodeSubject = "Sluice node";
+/// Whether it has that subject. Only for advice: anybody can choose a subject. `certificate` may be null.
+bool is_from_own_ca(const X509* certificate);
 
 /// A context with the versions, ciphers and modes of both sides. Errors: internal.
 Result<Owned<SSL_CTX>> make_context(OSSL_LIB_CTX* library, const SSL_METHOD* side);

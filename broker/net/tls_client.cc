@@ -41,12 +41,15 @@ int verify_with_pin(X509_STORE_CTX* store, void* pin) {
   return 0;
 }
 
-std::string why_not_accepted(long verdict, const TlsTrust& trust, const std::string& host) {
+std::string why_not_accepted(const SSL* ssl, const TlsTrust& trust, const std::string& host) {
+  const long verdict = SSL_get_verify_result(ssl);
   switch (verdict) {
     case X509_V_ERR_HOSTNAME_MISMATCH:
     case X509_V_ERR_IP_ADDRESS_MISMATCH:
-      return fmt::format("does not name '{}'. Use a name that it has, or add this one to it (a broker's tls.names)",
-                         host);
+      return fmt::format("does not name '{}'. Use a name that it has, or {}", host,
+                         openssl::is_from_own_ca(sk_X509_value(SSL_get_peer_cert_chain(ssl), 0))
+                             ? "add this one to the broker's tls.names"
+                             : "get a certificate with this name");
     case X509_V_ERR_CERT_HAS_EXPIRED: return "has expired. Renew it, or correct this machine's clock";
     case X509_V_ERR_CERT_NOT_YET_VALID: return "is not valid yet. Compare the clocks of both machines";
     case X509_V_ERR_CERT_UNTRUSTED:
@@ -104,10 +107,9 @@ class TlsClientSide final : public TlsSide {
   Error explain(const SSL* ssl) override {
     const int code = ERR_GET_REASON(ERR_peek_error());
     const std::string reason = openssl::take_error();
-    const long verdict = SSL_get_verify_result(ssl);
-    if (verdict != X509_V_OK && context_->trust.kind != TlsTrust::Kind::anybody)
+    if (SSL_get_verify_result(ssl) != X509_V_OK && context_->trust.kind != TlsTrust::Kind::anybody)
       return {Errc::config,
-              fmt::format("the certificate of {} {}", peer_, why_not_accepted(verdict, context_->trust, host_))};
+              fmt::format("the certificate of {} {}", peer_, why_not_accepted(ssl, context_->trust, host_))};
     if (code == SSL_R_WRONG_VERSION_NUMBER || code == SSL_R_PACKET_LENGTH_TOO_LONG)
       return {Errc::unsupported,
               fmt::format("{} does not answer with TLS. Check the port, and that the server has TLS", peer_)};

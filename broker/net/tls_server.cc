@@ -66,13 +66,15 @@ class TlsServer::Shared::Side final : public TlsSide {
     shared_->steps.push_back(std::move(step));
     if (shared_->steps.size() == 1) shared_->queue_next();
   }
-  Error explain(const SSL*) override {
+  Error explain(const SSL* ssl) override {
     std::string_view cure;
     switch (ERR_GET_REASON(ERR_peek_error())) {
       case SSL_R_TLSV1_ALERT_UNKNOWN_CA:
       case SSL_R_SSLV3_ALERT_CERTIFICATE_UNKNOWN:
       case SSL_R_SSLV3_ALERT_BAD_CERTIFICATE:
-        cure = ". The client must trust the node's CA, and use a name that the certificate has (see tls.names)";
+        cure = openssl::is_from_own_ca(SSL_get_certificate(ssl))
+                   ? ". The client must trust the node's CA, and use a name that the certificate has (see tls.names)"
+                   : ". The client must trust the CA that has issued tls.cert, and use a name that the certificate has";
         break;
       case SSL_R_UNSUPPORTED_PROTOCOL: cure = ". The client must use TLS 1.2 or 1.3"; break;
       case SSL_R_NO_SHARED_CIPHER: cure = ". The client must offer ECDHE with AES-GCM or ChaCha20"; break;

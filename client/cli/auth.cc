@@ -101,6 +101,23 @@ int report_change(const Session& session, bool dry_run, std::string_view change)
   return kDone;
 }
 
+int confirm_change(const Session& session, bool dry_run, std::string_view change) {
+  if (dry_run) return report_change(session, true, change);
+  session.note(change);
+  return kDone;
+}
+
+bool is_oneself(const AuthTable& auth, const std::string& name) {
+  return auth.client().principal() == std::string(broker::kUserPrefix) + name;
+}
+
+void warn_if_without_rules(const Session& session, const std::string& role, const Rules& rules) {
+  const std::string principal = std::string(broker::kRolePrefix) + role;
+  if (role != broker::kAdminRole && std::ranges::find(rules, principal, &Rule::principal) == rules.end())
+    session.note(
+        fmt::format("warning: the role '{}' has no rules; `sluice auth allow {} RIGHTS` adds some", role, principal));
+}
+
 std::string listed(const std::vector<std::string>& words) {
   std::string text;
   for (const std::string& word : words) text += (text.empty() ? "" : ", ") + visible(word);

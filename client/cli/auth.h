@@ -34,6 +34,11 @@ std::optional<std::string> user_named(const Session& session, std::string_view t
 Error no_such_user(const std::string& name);
 /// Reports a change that was made, or that a dry run would have made. Returns the exit status.
 int report_change(const Session& session, bool dry_run, std::string_view change);
+/// The same for a change that is confirmed even without a terminal.
+int confirm_change(const Session& session, bool dry_run, std::string_view change);
+/// Whether the command has logged in as this user.
+bool is_oneself(const AuthTable& auth, const std::string& name);
+void warn_if_without_rules(const Session& session, const std::string& role, const Rules& rules);
 
 /// The rules of some principals, as a table and as JSON.
 std::string rules_table(const Session& session, const Rules& rules);

@@ -33,8 +33,12 @@ std::string common_settings(const Handout& handout) {
 std::string handout_line(const Handout& handout) {
   using Tls = native::ConnectionLine::Tls;
   const auto& certificate = handout.certificate;
-  const Tls tls = !certificate.offered ? Tls::off : certificate.ca_pin.empty() ? Tls::system : Tls::pin;
-  return native::line_text({handout.user, handout.secret, handout.native_address, tls, certificate.ca_pin});
+  native::ConnectionLine line{handout.user, handout.secret, handout.native_address};
+  if (certificate.offered) {
+    line.tls = !certificate.ca_pin.empty() ? Tls::pin : handout.ca_file.empty() ? Tls::system : Tls::file;
+    line.ca = line.tls == Tls::pin ? certificate.ca_pin : handout.ca_file;
+  }
+  return native::line_text(line);
 }
 
 std::string java_settings(const Handout& handout) {
@@ -48,6 +52,8 @@ std::string java_settings(const Handout& handout) {
                   handout.user, with_backslashes(handout.secret, "\\\"")));
   if (!handout.certificate.ca_pem.empty())
     text += "ssl.truststore.type=PEM\n" + property("ssl.truststore.certificates", handout.certificate.ca_pem);
+  else if (!handout.ca_file.empty())
+    text += "ssl.truststore.type=PEM\n" + property("ssl.truststore.location", handout.ca_file);
   if (!handout.group.empty()) text += property("group.id", handout.group);
   return text;
 }

@@ -14,7 +14,7 @@ struct Handout {
   std::string native_address = {}, kafka_address = {};  ///< HOST:PORT
   sluice_auth::BrokerCertificate certificate = {};
   std::string group = {};    ///< the user's consumer group; empty: it has none
-  std::string ca_file = {};  ///< for librdkafka, whose settings can't contain a certificate
+  std::string ca_file = {};  ///< has the broker's own CA, or else the CA of the operator's certificate
 };
 
 std::string handout_line(const Handout& handout);

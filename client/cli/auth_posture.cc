@@ -127,9 +127,9 @@ int write_policy(const Session& session, const AuthTable& auth, const PostureOpt
   };
   const auto written = auth.change({std::string(broker::auth_key::kPolicy)}, plan, given.dry_run);
   if (!written) return complain_of_auth(session, "cannot change what the broker requires", written.error());
-  return report_change(session, given.dry_run,
-                       fmt::format("a login is {}; TLS is {}", policy.login ? "required" : "optional",
-                                   policy.tls ? "required of clients on other machines" : "optional"));
+  return confirm_change(session, given.dry_run,
+                        fmt::format("a login is {}; TLS is {}", policy.login ? "required" : "optional",
+                                    policy.tls ? "required of clients on other machines" : "optional"));
 }
 
 int require_switches(Session& session, const PostureOptions& given) {

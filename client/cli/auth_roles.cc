@@ -14,7 +14,7 @@ namespace {
 struct RoleOptions {
   std::string role, output = "table";
   std::vector<std::string> users;
-  bool dry_run = false;
+  bool yes = false, dry_run = false;
 };
 
 int change_role(Session& session, const RoleOptions& given, bool adds) {
@@ -32,25 +32,35 @@ int change_role(Session& session, const RoleOptions& given, bool adds) {
   const auto auth = open_auth(session);
   if (!auth) return kFailed;
   std::vector<std::string> strangers;
+  Rules rules;
+  bool resigns = false;
   const auto plan = [&](const AuthRows& rows) -> Result<AuthWrites> {
     AuthWrites writes;
     strangers.clear();
+    rules = rows.rules;
     for (const std::string& name : names) {
       if (!rows.users.contains(name)) return no_such_user(name);
       const std::string key = broker::role_key(role, name);
+      resigns |= !adds && role == broker::kAdminRole && rows.has(key) && is_oneself(*auth, name);
       if (adds || rows.has(key))
         writes.push_back(rows.write(key, adds ? std::optional(std::string(broker::kRoleValue)) : std::nullopt));
       else
         strangers.push_back(name);
     }
+    if (resigns && !given.dry_run &&
+        !session.may_destroy(given.yes, "Give up your own role 'admin'? Only another administrator can give it back."))
+      return Error{ErrorCode::cancelled};
     return writes;
   };
-  const auto written =
-      auth->change({std::string(broker::auth_key::kUsers), broker::role_key(role, "")}, plan, given.dry_run);
+  std::vector<std::string> prefixes = {std::string(broker::auth_key::kUsers), broker::role_key(role, "")};
+  if (adds) prefixes.emplace_back(broker::auth_key::kRules);
+  const auto written = auth->change(prefixes, plan, given.dry_run);
+  if (!written && written.error().code == ErrorCode::cancelled) return kFailed;
   if (!written) return complain_of_auth(session, fmt::format("cannot change the role '{}'", role), written.error());
   if (!strangers.empty()) session.note(fmt::format("warning: not in the role '{}': {}", role, listed(strangers)));
+  if (adds) warn_if_without_rules(session, role, rules);
   if (*written == 0) return kDone;
-  return report_change(
+  return (resigns ? confirm_change : report_change)(
       session, given.dry_run,
       fmt::format("the role '{}' {} {}", role, adds ? "has" : "no longer has", listed({names.begin(), names.end()})));
 }
@@ -80,6 +90,7 @@ Command role_change_verb(Session& session, bool adds, Command verb) {
   verb.arguments = {{"ROLE", "1 to 128 letters, digits, '.', '_', '@', '-'", &given->role},
                     user_argument("the users", &given->users)};
   verb.flags = {auth_dry_run_flag(given->dry_run)};
+  if (!adds) verb.flags.push_back(auth_yes_flag(given->yes));
   verb.run = [given, &session, adds] { return change_role(session, *given, adds); };
   return verb;
 }

@@ -49,6 +49,9 @@ std::vector<std::string> doubts_about(const AuthRows& rows, const std::string& p
   const auto user = user_in(principal);
   if (user && !rows.users.contains(*user))
     doubts.push_back(fmt::format("there is no user '{}'; the rules apply if one is added", *user));
+  if (principal.starts_with(broker::kRolePrefix))
+    if (const std::string role = principal.substr(broker::kRolePrefix.size()); !rows.members.contains(role))
+      doubts.push_back(fmt::format("the role '{}' has no users; `sluice auth role add {} NAME` adds one", role, role));
   const bool administrator = user ? rows.has(broker::role_key(broker::kAdminRole, *user)) : principal == "Role:admin";
   if (administrator) doubts.push_back(fmt::format("{} may do everything, whatever the rules say", principal));
   if (change == RuleChange::allow && principal == broker::kEveryUser && names(Grant::Kind::consume) &&
@@ -70,6 +73,8 @@ int change_rules(Session& session, const RuleOptions& given, RuleChange change) 
   std::vector<std::string> prefixes = {std::string(broker::auth_key::kRules)}, doubts;
   if (const auto user = user_in(*principal))
     prefixes.insert(prefixes.end(), {broker::user_key(*user), broker::role_key(broker::kAdminRole, *user)});
+  if (principal->starts_with(broker::kRolePrefix))
+    prefixes.push_back(broker::role_key(principal->substr(broker::kRolePrefix.size()), ""));
   Rules changed;
   const auto plan = [&](const AuthRows& rows) -> Result<AuthWrites> {
     const bool forgets = change == RuleChange::forget;

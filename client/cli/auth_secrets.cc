@@ -30,8 +30,8 @@ constexpr std::size_t kSaltBytes = 16, kMostSmallFileBytes = 16U << 10;
 constexpr std::int64_t kMostKeepMs = 366LL * 24 * 3'600'000;
 
 struct SecretOptions {
-  std::string name, comment, format = "line", ca_file = "sluice-ca.pem", keep = "24h";
-  std::optional<std::string> secret_file;
+  std::string name, comment, format = "line", keep = "24h";
+  std::optional<std::string> secret_file, ca_file;
   std::vector<std::string> roles;
   RightsFlags rights;
   bool admin = false, dry_run = false, yes = false;
@@ -44,7 +44,8 @@ struct SecretOptions {
                                      {"line", "json", "java", "librdkafka"}}),
             {"--ca-file",
              "FILE",
-             "with --format librdkafka: write the broker's CA there [sluice-ca.pem]",
+             "the file of the private CA that has issued tls.cert; or where to write the broker's own CA [for "
+             "librdkafka: sluice-ca.pem]",
              &ca_file,
              {},
              Completes::files},
@@ -110,6 +111,38 @@ Result<std::string> write_ca_file(const std::string& path, const std::string& pe
                                       whole, reason == EEXIST ? "that file has other content" : std::strerror(reason)));
 }
 
+/// Returns the absolute path of the CA's file that the handout names, or an empty one.
+Result<std::string> ca_file_for(const SecretOptions& given, const BrokerCertificate& certificate) {
+  if (!certificate.ca_pem.empty() && (given.ca_file || given.format == "librdkafka"))
+    return write_ca_file(given.ca_file.value_or("sluice-ca.pem"), certificate.ca_pem);
+  if (!certificate.offered || !given.ca_file) return std::string();
+  std::ifstream file(*given.ca_file, std::ios::binary);
+  const int reason = file ? 0 : errno;
+  if (start_of(file).find("-----BEGIN CERTIFICATE-----") == std::string::npos)
+    return invalid_argument(
+        fmt::format("--ca-file {}: {}; name the PEM file of the CA that has issued the broker's tls.cert",
+                    visible(*given.ca_file), reason != 0 ? std::strerror(reason) : "it has no certificate"));
+  std::error_code ignored;
+  return std::filesystem::absolute(*given.ca_file, ignored).lexically_normal().string();
+}
+
+void explain_trust(const Session& session, const SecretOptions& given, const Handout& handout) {
+  const std::string_view addition = given.format == "java"
+                                        ? "add ssl.truststore.type=PEM and ssl.truststore.location=PATH"
+                                    : given.format == "librdkafka" ? "add ssl.ca.location=PATH"
+                                                                   : "replace ?tls=on by ?ca=file:PATH";
+  if (!handout.ca_file.empty())
+    session.note(
+        fmt::format("the broker's CA is in {}; copy that file to the client's machine", visible(handout.ca_file)));
+  else if (handout.certificate.offered && handout.certificate.ca_pem.empty())
+    session.note(fmt::format(
+        "the broker has the operator's certificate, and the client's system must trust its CA. For a private CA, {} "
+        "with the CA's file; --ca-file PATH does that",
+        addition));
+  else if (given.ca_file)
+    session.note("warning: the broker offers no TLS, so --ca-file has no effect");
+}
+
 Result<Handout> handout_for(const Session& session, const AuthTable& auth, const SecretOptions& given) {
   const auto status = auth.status(!given.dry_run);
   if (!status) return status.error();
@@ -153,8 +186,7 @@ int print_handout(const Session& session, const SecretOptions& given, const Hand
     return session.complain(
         fmt::format("the secret is stored, but it could not be printed: {}", std::strerror(failure)),
         fmt::format("`sluice auth user rotate {}` makes another one", handout.user));
-  if (!handout.ca_file.empty())
-    session.note(fmt::format("the settings name the broker's CA in {}; copy that file with them", handout.ca_file));
+  explain_trust(session, given, handout);
   if (session.terminal.out)
     session.note(given.format == "line"
                      ? "the secret is shown only this once; put the line into SLUICE_BROKER, a file or `sluice login`"
@@ -177,14 +209,16 @@ int hand_out(Session& session, const SecretOptions& given, const std::string& na
   handout->secret = *secret;
   std::vector<std::string> prefixes = {broker::user_key(name),
                                        fmt::format("{}{}/", broker::auth_key::kUserSecrets, name)};
-  if (given.format == "java" || given.format == "librdkafka")
+  if (given.format == "java" || given.format == "librdkafka" || !given.roles.empty())
     prefixes.insert(prefixes.end(), {std::string(broker::auth_key::kRules), std::string(broker::auth_key::kRoles)});
+  Rules rules;
   const auto whole_plan = [&](AuthRows rows) -> Result<AuthWrites> {
     auto writes = plan(rows, *secret, rows.rules);
     for (const std::string& role : given.roles) rows.members[role].insert(name);
     handout->group = group_in(rules_applying_to(rows, std::string(broker::kUserPrefix) + name), name);
-    if (!writes || given.format != "librdkafka" || handout->certificate.ca_pem.empty()) return writes;
-    const auto path = write_ca_file(given.ca_file, handout->certificate.ca_pem);
+    rules = std::move(rows.rules);
+    if (!writes) return writes;
+    const auto path = ca_file_for(given, handout->certificate);
     if (!path) return path.error();
     handout->ca_file = *path;
     return writes;
@@ -192,6 +226,7 @@ int hand_out(Session& session, const SecretOptions& given, const std::string& na
   const auto written = auth->change(prefixes, whole_plan, given.dry_run);
   if (!written)
     return written.error().code == ErrorCode::cancelled ? kFailed : complain_of_auth(session, attempt, written.error());
+  for (const std::string& role : given.roles) warn_if_without_rules(session, role, rules);
   if (given.dry_run) return report_change(session, true, fmt::format("'{}' gets a secret", name));
   return print_handout(session, given, *handout);
 }
@@ -261,9 +296,14 @@ int rotate_secret(Session& session, const SecretOptions& given) {
     return writes;
   };
   const int status = hand_out(session, given, *name, fmt::format("cannot rotate the secret of '{}'", *name), plan);
-  if (status == kDone && session.terminal.err && !given.dry_run)
-    session.note(*keep_ms == 0 ? "the old secret is not valid any more"
-                               : "the old secret stays valid for " + given.keep);
+  if (status != kDone || given.dry_run) return status;
+  if (*keep_ms == 0)
+    session.note(
+        fmt::format("the old secret is not valid any more, but open connections and tokens continue; `sluice auth user "
+                    "disable {}` ends them",
+                    *name));
+  else if (session.terminal.err)
+    session.note("the old secret stays valid for " + given.keep);
   return status;
 }
 

@@ -87,9 +87,12 @@ int show_user(Session& session, const UserOptions& given) {
     if (found != rows->limits.end() && found->second.produce) limits.produce = found->second.produce;
     if (found != rows->limits.end() && found->second.fetch) limits.fetch = found->second.fetch;
   }
+  const broker::RateLimits own = rows->limits.contains(*name) ? rows->limits.at(*name) : broker::RateLimits();
+  const bool usual_produce = limits.produce && !own.produce, usual_fetch = limits.fetch && !own.fetch;
   if (given.output == "json") {
     nlohmann::ordered_json told = user_json(*rows, *name);
     told["limits"] = limits_json(limits);
+    told["own_limits"] = limits_json(own);
     told["rules"] = rules_json(rules);
     return session.print(config_json(told));
   }
@@ -98,9 +101,18 @@ int show_user(Session& session, const UserOptions& given) {
   std::string text = fmt::format(
       "user     {}\nstate    {}\ncreated  {}\nroles    {}\nsecrets  {}\nlimits   produce {}, fetch {}\n", *name,
       user.enabled ? "enabled" : "disabled", moment_text(user.created_ms), roles.empty() ? "none" : roles,
-      secrets_text(*rows, *name), rate_text(limits.produce), rate_text(limits.fetch));
+      secrets_text(*rows, *name), rate_text(limits.produce) + (usual_produce ? " (default)" : ""),
+      rate_text(limits.fetch) + (usual_fetch ? " (default)" : ""));
   if (!user.comment.empty()) text += fmt::format("comment  {}\n", visible(user.comment));
   return session.print(text + (rules.empty() ? "rules    none\n" : "\n" + rules_table(session, rules)));
+}
+
+/// The broker closes the connection of a login that has ended, before it answers. A refused login shows that it has.
+bool login_has_ended(Session& session) {
+  const auto broker = session.choose_broker();
+  if (!broker) return false;
+  const auto client = session.connect_to(*broker, "sluice", {}, false);
+  return !client && client.error().code == ErrorCode::unauthenticated;
 }
 
 /// `edit` returns the user's new row; nothing removes the user. `outcome` has {} for the name.
@@ -110,18 +122,25 @@ int edit_user(Session& session, const UserOptions& given, std::string_view outco
   if (!name) return kUsage;
   const auto auth = open_auth(session);
   if (!auth) return kFailed;
+  const bool oneself = is_oneself(*auth, *name);
+  bool sent = false;
   const auto plan = [&](const AuthRows& rows) -> Result<AuthWrites> {
     if (!rows.users.contains(*name)) return no_such_user(*name);
     const auto user = edit(rows.users.at(*name));
-    if (!user && !given.dry_run &&
-        !session.may_destroy(given.yes,
-                             fmt::format("Remove the user '{}' with its secrets, roles, rules and limits?", *name)))
+    std::string question;
+    if (!user) question = fmt::format("Remove the user '{}' with its secrets, roles, rules and limits?", *name);
+    if (user && !user->enabled && oneself) question = fmt::format("Disable the user '{}'?", *name);
+    if (!question.empty() && oneself) question += " That is you, and your login ends.";
+    if (!question.empty() && !given.dry_run && !session.may_destroy(given.yes, question))
       return Error{ErrorCode::cancelled};
+    sent = !given.dry_run;
     return AuthWrites{
         rows.write(broker::user_key(*name), user ? std::optional(broker::encode_row(*user)) : std::nullopt)};
   };
   const auto written = auth->change({broker::user_key(*name)}, plan, given.dry_run);
-  if (written) return report_change(session, given.dry_run, fmt::format(fmt::runtime(outcome), *name));
+  if (written || (oneself && sent && written.error().code == ErrorCode::connection_lost && login_has_ended(session)))
+    return (oneself ? confirm_change : report_change)(session, given.dry_run,
+                                                      fmt::format(fmt::runtime(outcome), *name));
   if (written.error().code == ErrorCode::cancelled) return kFailed;
   return complain_of_auth(session, fmt::format("cannot change the user '{}'", *name), written.error());
 }
@@ -181,7 +200,7 @@ Command auth_user_verbs(Session& session) {
                                 .examples = {{"sluice auth user show billing", "everything but the secret"}},
                                 .also = {"describe"}}),
                      auth_user_rotate_verb(session),
-                     user_verb(session, disable_user, UserFlags::changes,
+                     user_verb(session, disable_user, UserFlags::asks,
                                {.name = "disable",
                                 .summary = "refuse a user's logins, and close its connections",
                                 .examples = {{"sluice auth user disable billing", "its secrets and rules stay"}}}),

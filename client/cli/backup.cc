@@ -1,10 +1,12 @@
 // `sluice backup`: copies topics with all their records into a directory.
 #include <fmt/core.h>
+#include <sluice/config.h>
 
 #include <algorithm>
 #include <memory>
 #include <nlohmann/json.hpp>
 
+#include "broker/core/access/rows.h"
 #include "client/cli/backup_check.h"
 #include "client/cli/backup_copy.h"
 #include "client/cli/backup_groups.h"
@@ -155,6 +157,17 @@ int finish(const Session& session, const BackupOptions& given, const Backup& bac
                                    path_text(given.directory), size_text(backup.bytes()), groups_text(backup)));
 }
 
+/// A client that has logged in is a user itself. It is not asked to read rows, since it may lack the right.
+bool has_users_or_rules(const Session& session, const Client& client) {
+  const std::string principal = client.principal();
+  if (!principal.empty() && principal != broker::kAnonymous && principal != broker::kOwner) return true;
+  const auto rows =
+      client.admin()
+          .read_auth({std::string(broker::auth_key::kUsers), std::string(broker::auth_key::kRules)}, session.timeout())
+          .get();
+  return rows && !rows->entries.empty();
+}
+
 int back_up(Session& session, const BackupOptions& given) {
   auto client = session.connect();
   if (!client) return kFailed;
@@ -205,6 +218,8 @@ int back_up(Session& session, const BackupOptions& given) {
   if (const auto catalog = admin.catalog("application", session.timeout()).get();
       catalog && catalog->revision > 1 && given.names.empty())
     session.note("instances and splits of services are not in the backup; `sluice service list` shows them");
+  if (given.names.empty() && has_users_or_rules(session, *client))
+    session.note("users and rules are not in the backup; only a copy of the data directory has them");
   for (const auto& [name, records] : copy.deleted())
     if (!copy.gone().contains(name))
       session.note(fmt::format("{} of '{}' {} deleted meanwhile, and {} not in the backup", count_of(records, "record"),

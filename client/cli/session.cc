@@ -34,6 +34,22 @@ Result<BrokerChoice> from_context(const std::string& name, std::string source) {
   return broker_choice(found->second, std::move(source));
 }
 
+/// The library reports a failure of TLS as `unauthenticated`, but no new login cures it. Empty: it is about the login.
+std::string_view advice_about_tls(std::string_view message) {
+  const auto says = [&](std::string_view words) { return message.find(words) != std::string_view::npos; };
+  if (says(" is not from the CA sha256:"))
+    return "if the broker has a new CA, keep your secret and put the new hash after ?ca= in your line (`sluice login` "
+           "has stored it in contexts.json). On the broker's machine, `sudo sluice auth ca --output json` prints the "
+           "hash as \"pin\". If the broker has the operator's certificate, write ?ca=file:PATH with the file of its CA";
+  if (says(" is not from a CA "))
+    return "get the certificate of the broker's CA from the operator, and end your line with ?ca=file:PATH";
+  if (says("the certificate of ")) return "your secret was not tried; check the address, or tell the broker's operator";
+  if (says(" does not answer with TLS") || says("the TLS handshake with "))
+    return "your secret was not tried; on the broker's machine, `sudo sluice status --broker /var/lib/sluice` shows "
+           "problems with TLS";
+  return "";
+}
+
 /// Replaces the library's advice, which is for programs, by advice for people.
 std::string advice_for(const Error& error) {
   switch (error.code) {
@@ -51,6 +67,7 @@ std::string advice_for(const Error& error) {
     case ErrorCode::no_responders:
       return "start one: `sluice reply SUBJECT --echo`, or look for a typing error in the subject";
     case ErrorCode::unauthenticated:
+      if (const std::string_view advice = advice_about_tls(error.message); !advice.empty()) return std::string(advice);
       return "give `sluice login` a valid connection line; on the broker's machine, `sudo sluice auth user add NAME "
              "--admin | sluice login` makes one";
     case ErrorCode::unauthorized:

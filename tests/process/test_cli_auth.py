@@ -356,6 +356,37 @@ class Rights(AuthTest):
         self.assertEqual(process.wait(LIMIT_S), UNAUTHORIZED)
 
 
+class Notes(AuthTest):
+    def test_locking_oneself_out_asks_and_succeeds(self):
+        for name, words, outcome in (("a", "user disable a", "is disabled"), ("b", "user remove b", "is removed"),
+                                     ("c", "role remove admin c", "no longer has c")):
+            line = self.add(name + " --admin")
+            self.refused("auth", *words.split(), says=["--yes", "you"], SLUICE_BROKER=line)
+            self.auth("user list", SLUICE_BROKER=line)
+            self.assertIn(outcome, self.auth(words + " --yes", SLUICE_BROKER=line).err)
+            self.refused("auth", "user", "list", status=UNAUTHORIZED if name == "c" else UNAUTHENTICATED,
+                         SLUICE_BROKER=line)
+
+    def test_a_role_without_rules_or_users_gets_a_warning(self):
+        self.assertIn("'shop' has no rules", self.auth("user add web --role shop --role admin").err)
+        self.assertIn("'shpo' has no rules", self.auth("role add shpo web").err)
+        self.assertIn("'sohp' has no users", self.auth("allow Role:sohp --monitor").err)
+        for words in ("allow Role:shop --monitor", "user add two --role shop", "role add shop two", "role add admin two"):
+            self.assertEqual(self.auth(words).err, "")
+
+    def test_commands_say_what_holds(self):
+        self.assertNotIn("users", self.ok("backup", self.scratch / "before").err)
+        line = self.add("web --own '>'")
+        for name, who in (("local", str(self.node.data)), ("web", line)):
+            self.assertIn("users and rules are not in", self.ok("backup", self.scratch / name, SLUICE_BROKER=who).err)
+        self.assertIn("`sluice auth user disable web` ends them", self.auth("user rotate web --keep 0").err)
+        self.assertIn("a login is optional; TLS is optional", self.auth("open").err)
+        self.assertIn("a login is required; TLS is optional", self.auth("require login --yes").err)
+        self.auth("limit '*' --produce 1MiB --fetch 1MiB")
+        self.auth("limit web --fetch 2MiB")
+        self.assertIn("limits   produce 1.0 MiB/s (default), fetch 2.0 MiB/s", self.auth("user show web").lines())
+
+
 class Posture(AuthTest):
     BROKER = {}
 

@@ -1,0 +1,15 @@
+// What is wrong with the node's certificate, apart from its expiry. A plain value, which NodeCertificates gives to
+// find_problems().
+#pragma once
+
+#include <string>
+
+namespace sluice::broker {
+
+struct CertificateFaults {
+  std::string failure;         ///< why the last check could not use the files; empty: it could
+  std::string missing_names;   ///< advertised hosts that the certificate in use lacks
+  bool not_yet_valid = false;  ///< of the certificate in use
+};
+
+}  // namespace sluice::broker
