@@ -56,10 +56,15 @@ async function kafkajs() {
     },
     async consume() {
       const consumer = kafka.consumer({ groupId });
-      consumer.on(consumer.events.CRASH, ({ payload }) => report(payload.error));
+      const run = () => consumer.run({ eachMessage: async ({ message }) => consumed(message.value) });
+      consumer.on(consumer.events.CRASH, ({ payload: { error, restart } }) => {
+        report(error);
+        // KafkaJS takes a connection that breaks during a login for a refusal, and does not restart by itself.
+        if (!restart) sleep(RETRY_MS).then(run).catch(report);
+      });
       await consumer.connect();
       await consumer.subscribe({ topics: [topic], fromBeginning: true });
-      await consumer.run({ eachMessage: async ({ message }) => consumed(message.value) });
+      await run();
     },
   };
 }
