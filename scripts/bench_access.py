@@ -84,6 +84,12 @@ class Round:
     def __init__(self, figures: dict[str, Figure], sizes: Sizes, journal_mib: int) -> None:
         self.figures, self.sizes, self.journal_mib = figures, sizes, journal_mib
 
+    def gate(self, _: pathlib.Path) -> None:
+        done = subprocess.run(["taskset", "-c", str(servers.SERVER_CORE), servers.BUILD / "bench_micro",
+                               "--benchmark_filter=^gate/", "--benchmark_format=json"], capture_output=True, check=True)
+        for name, result in zip(("gate same", "gate other"), json.loads(done.stdout)["benchmarks"], strict=True):
+            self.figures[name].add(0, result["cpu_time"])
+
     def bulk(self, directory: pathlib.Path) -> None:
         broker, mib = servers.Broker(directory, self.journal_mib, settings=NO_SPIN), self.sizes.bulk_mib
         broker.topic("bench")
@@ -172,11 +178,13 @@ class Round:
         broker.stop()
 
 
-STEPS = ("bulk", "latency", "memory", "handshakes", "flood", "reconnect")
+STEPS = ("gate", "bulk", "latency", "memory", "handshakes", "flood", "reconnect")
 
 
 def run(options: argparse.Namespace, sizes: Sizes = Sizes(), steps: tuple[str, ...] = STEPS) -> Table:
     figures = {
+        "gate same": Figure("access", "the gate, for the topic that was asked last", "ns", "", 10, digits=1),
+        "gate other": Figure("access", "the gate, for another topic; 100 of 10,000 rules", "ns", "", 200, digits=0),
         "produce cpu": Figure("access", "CPU a GB that TLS adds to producing", "s", "openssl speed", 2.5),
         "fetch cpu": Figure("access", "CPU a GB that TLS adds to fetching", "s", "openssl speed", 2.5),
         "produce rate": Figure("access", "producing over TLS", "MB/s", "plaintext", 0.9, at_least=True, digits=0),

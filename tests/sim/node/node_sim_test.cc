@@ -1,6 +1,7 @@
 // Runs simulated nodes on many seeds (tests/sim/seeds/seeds.h).
 #include <gtest/gtest.h>
 
+#include "tests/sim/node/access_world.h"
 #include "tests/sim/node/node_world.h"
 #include "tests/sim/node/registry_world.h"
 #include "tests/sim/seeds/seeds.h"
@@ -86,6 +87,23 @@ TEST_F(NodeSimulation, OffersLivingInstancesUnderEverySeed) {
   EXPECT_GT(all.forgotten, 0U);
   EXPECT_GT(all.held, 0U);
   EXPECT_GT(all.recovered, count);
+}
+
+TEST_F(NodeSimulation, ServesNobodyByARevokedRightUnderEverySeed) {
+  AccessWorld::Counts all;
+  const std::uint64_t count = run_every_seed([](std::uint64_t seed) { return AccessWorld(seed); },
+                                             [&](AccessWorld& world) {
+                                               all.served += world.counts().served;
+                                               all.denied += world.counts().denied;
+                                               all.revoked += world.counts().revoked;
+                                               all.logins += world.counts().logins;
+                                               all.failed_logins += world.counts().failed_logins;
+                                               all.starts += world.counts().starts;
+                                             });
+  if (count < 100) return;
+  EXPECT_GT(std::min(all.served, all.denied), count * 50);
+  EXPECT_GT(std::min({all.revoked, all.logins, all.failed_logins}), count * 5);
+  EXPECT_GT(all.starts, count * 2);
 }
 
 }  // namespace

@@ -1,0 +1,116 @@
+// The node's part of a write of `_auth`, the words of denials, and users' budgets.
+#include "broker/core/access/auth_write.h"
+
+#include <gtest/gtest.h>
+
+#include "broker/core/access/denial.h"
+#include "broker/core/table_feed.h"
+#include "broker/core/tables.h"
+
+namespace sluice::broker {
+namespace {
+
+class AuthWriteTest : public testing::Test {
+ protected:
+  /// Returns the name of the error, or "ok".
+  std::string write(std::vector<std::pair<std::string, std::optional<std::string>>> rows) {
+    WriteTableCommand command{std::string(kAuthTable), {}};
+    for (auto& [key, value] : rows) command.writes.push_back({key, value, {}});
+    if (auto sound = complete_auth_write(command, view_, now_ms_ += 10); !sound)
+      return std::string(errc_name(sound.error().code));
+    for (const TableWrite& row : command.writes) view_.apply(row.key, row.value);
+    return "ok";
+  }
+  static std::string secret(char byte) { return encode_row(Secret{.sha256 = std::string(32, byte)}); }
+  void add(const Rule& rule) { ASSERT_EQ(write({{rule_key(rule), encode_row(rule)}}), "ok"); }
+  std::string cure(Right right, std::string_view name) {
+    const Login anna{.kind = Login::Kind::user, .user = "anna"};
+    return Denial::of(anna, view_.access_of(anna), right, name).command;
+  }
+
+  AuthView view_;
+  std::int64_t now_ms_ = 1000;
+};
+
+TEST_F(AuthWriteTest, ALaterUserWithTheSameNameInheritsNothing) {
+  ASSERT_EQ(write({{"role/admin/anna", "{}"},
+                   {"secret/user/anna/2", secret('a')},
+                   {"user/anna", "{}"},
+                   {"limit/anna", R"({"producer_byte_rate":5})"}}),
+            "ok");
+  add({"User:anna", Resource::topic, "t", false, Operation::read, false});
+  add({"User:annabel", Resource::topic, "t", false, Operation::read, false});
+  const Login first{.kind = Login::Kind::user, .user = "anna", .user_created_ms = view_.user("anna")->created_ms};
+  EXPECT_EQ(view_.objection(first, true), "");
+  ASSERT_EQ(write({{"user/anna", std::nullopt}}), "ok");
+  ASSERT_EQ(write({{"user/anna", "{}"}}), "ok");
+  EXPECT_EQ(view_.access_of("anna").operations(Resource::topic, "t"), 0U);
+  EXPECT_EQ(view_.secret_with_hash(std::string(32, 'a')), nullptr);
+  EXPECT_TRUE(view_.limits().empty());
+  EXPECT_EQ(view_.rules().size(), 1U);
+  EXPECT_EQ(view_.objection(first, true), "the user was removed");
+}
+
+TEST_F(AuthWriteTest, RefusesRowsThatTheNodeDoesNotUnderstand) {
+  for (const char* key : {"user/local", "user/AnonymouS", "user/a b", "user/", "other", "key/k", "secret/key/k",
+                          "secret/user/a/3", "rule/x", "policy"})
+    EXPECT_EQ(write({{key, "{}"}}), "invalid_argument") << key;
+  EXPECT_EQ(write({{"policy", std::nullopt}}), "invalid_argument");
+  EXPECT_EQ(write({{"user/a", R"({"enabled":"no"})"}}), "invalid_argument");
+  EXPECT_EQ(write({{"rule/x", encode_row(Rule{"User:a", Resource::topic, "t", false, Operation::read, false})}}),
+            "invalid_argument");
+  EXPECT_EQ(write({{"role/admin/nobody", "{}"}}), "not_found");
+  EXPECT_EQ(
+      write({{"user/a", "{}"}, {"user/b", "{}"}, {"secret/user/a/1", secret('s')}, {"secret/user/b/1", secret('s')}}),
+      "invalid_argument");
+  EXPECT_FALSE(view_.written());
+}
+
+TEST_F(AuthWriteTest, AKeptSecretKeepsItsVerifiersAndNeverGetsMoreTime) {
+  ASSERT_EQ(write({{"user/a", "{}"}, {"secret/user/a/1", secret('s')}}), "ok");
+  ASSERT_EQ(write({{"secret/user/a/1", R"({"keep_ms":500})"}}), "ok");
+  const Secret kept{.sha256 = std::string(32, 's'), .expires_ms = now_ms_ + 500};
+  ASSERT_EQ(write({{"secret/user/a/1", R"({"keep_ms":5000})"}}), "ok");
+  EXPECT_EQ(*view_.secret("a", 0), kept);
+}
+
+TEST_F(AuthWriteTest, APolicyThatCannotBeReadGuardsTheNode) {
+  view_.apply("policy", "garbage");
+  EXPECT_FALSE(view_.is_unchecked({}));
+}
+
+TEST_F(AuthWriteTest, TheFeedHasNoValueOfASecretRow) {
+  const WriteTableCommand command{std::string(kAuthTable),
+                                  {{"secret/user/a/1", "hidden", {}}, {"user/a", "shown", {}}}};
+  const SharedBytes batch = encode_table_feed(command, 2, Offset(0), LeaderEpoch(0), 0);
+  EXPECT_EQ(as_text(batch).find("hidden"), std::string::npos);
+  EXPECT_NE(as_text(batch).find("shown"), std::string::npos);
+}
+
+TEST_F(AuthWriteTest, TheCommandOfADenialIsSafeToPaste) {
+  ASSERT_EQ(write({{"user/anna", "{}"}}), "ok");
+  constexpr Right kJoin{Resource::group, Operation::read};
+  EXPECT_EQ(cure(kJoin, "billing"), "sluice auth allow anna --group billing");
+  EXPECT_EQ(cure(kJoin, "a'; rm x\n"), R"(sluice auth allow anna --group 'a'\''; rm x?')");
+  EXPECT_EQ(cure(kJoin, "--monitor"), "sluice auth allow anna --group=--monitor");
+  EXPECT_EQ(cure(kJoin, ">"), "sluice auth allow anna --group NAME");
+  EXPECT_EQ(cure({Resource::cluster, Operation::alter}, kClusterName), "sluice auth role add admin anna");
+  add({"User:*", Resource::topic, "pay", true, Operation::read, true});
+  EXPECT_EQ(cure({Resource::topic, Operation::read}, "payments"), "sluice auth forget '*' --denied --consume 'pay>'");
+}
+
+TEST(UserBudgetTest, AllowsABurstAndThenTheRate) {
+  using std::chrono::seconds;
+  UserBudget budget;
+  const SteadyTime now = seconds(100);
+  budget.take(Traffic::produce, 1000, 1000, now);
+  EXPECT_EQ(budget.wait(Traffic::produce, now), seconds(0));
+  budget.take(Traffic::produce, 3000, 1000, now);
+  EXPECT_EQ(budget.wait(Traffic::produce, now + seconds(1)), seconds(2));
+  EXPECT_EQ(budget.wait(Traffic::fetch, now), seconds(0));
+  budget.take(Traffic::produce, SIZE_MAX, 1, now);
+  EXPECT_EQ(budget.wait(Traffic::produce, now), UserBudget::kMostWait);
+}
+
+}  // namespace
+}  // namespace sluice::broker
