@@ -43,6 +43,7 @@ Result<void> Node::settle_posture() {
     if (!rows) return fail(rows.error());
     request.rows = std::move(*rows);
     has_users = true;
+    log_info("there is no user, so the node creates the administrator of auth.first_admin");
   }
   if (!has_policy && identity_.guarded)
     request.rows.push_back(

@@ -69,6 +69,10 @@ bool KafkaSession::may_start(const SharedBytes& frame) {
   if (sasl_ && (sasl_->failed || sasl_->bare)) return !sasl_->failed;
   const kafka::ApiInfo& api = info_of(frame);
   const bool reads_records = api.reply == kafka::ReplySize::records;
+  // A new connection waits for its user's debt, too. The frame does not wait while others need its memory.
+  if (sasl_ && (reads_records || api.request == kafka::RequestBody::batches) && !memory().anybody_waits_to_send() &&
+      throttle(reads_records ? Traffic::fetch : Traffic::produce))
+    return false;
   if (appends_under_way_ > 0 && api.effect != kafka::Effect::appends) return false;
   const KafkaSettings& settings = context_->settings;
   // The connection's own work comes first: when it ends, may_start() is called again.

@@ -101,7 +101,8 @@ class KafkaSession final : public Connection, public ReplySink, private Connecti
   Result<SaslExchange::Step> take_login_message(std::string_view message);
   /// Calls `answer` after the delay of a failed login, and closes the connection.
   void fail_login(UniqueFunction<void()> answer);
-  void throttle(Traffic traffic);
+  /// Pauses the connection if its user is beyond its limit. Returns whether it did.
+  bool throttle(Traffic traffic);
   bool confidential() const { return encrypted() || local(); }
   AccessApi& access() const { return context_->broker.access(); }
 

@@ -167,9 +167,11 @@ void KafkaSession::take_bare_message(const SharedBytes& message) {
   produced(slot.reply.size_bytes);
 }
 
-void KafkaSession::throttle(Traffic traffic) {
+bool KafkaSession::throttle(Traffic traffic) {
   const Nanos wait = access().throttle(*caller_, traffic, clock().steady());
-  if (wait > Nanos(0) && !is_closed()) pause_reading(wait);
+  if (wait == Nanos(0) || is_closed()) return false;
+  pause_reading(std::min(wait, UserBudget::kLookEvery));
+  return true;
 }
 
 }  // namespace sluice::broker

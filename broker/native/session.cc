@@ -63,6 +63,10 @@ bool NativeSession::may_start(const SharedBytes& frame) {
   // The connection's own work comes first: when it ends, may_start() is called again.
   if (login_ended_ || output_bytes() >= settings.max_output_bytes) return false;
   const FrameKind kind = kind_of(frame);
+  // A new connection waits for its user's debt, too. The frame does not wait while others need its memory.
+  if (kind == FrameKind::publish && welcomed_ && caller_->login.budget && !memory().anybody_waits_to_send() &&
+      throttle_publishing())
+    return false;
   const NativeRule& rule = rule_of(kind);
   const UnderWay& under_way = kind == FrameKind::request ? requests_ : questions_;
   if (under_way.count > 0 && rule.is_question()) {

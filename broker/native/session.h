@@ -135,7 +135,8 @@ class NativeSession final : public Connection, public NativeSink {
   void end_login();
   /// Whether the user has fetched more than its limit. If so, room_grew() is called when that is over.
   bool is_throttled();
-  void throttle_publishing();
+  /// Pauses the connection if its user has published more than its limit. Returns whether it did.
+  bool throttle_publishing();
   bool confidential() const { return encrypted() || local(); }
   AccessApi& access() const { return context_->broker.access(); }
 

@@ -102,7 +102,7 @@ void NativeSession::end_login() {
 bool NativeSession::is_throttled() {
   const Nanos wait = access().throttle(*caller_, Traffic::fetch, clock().steady());
   if (wait > Nanos(0) && throttle_timer_ == 0)
-    throttle_timer_ = clock().call_after(wait, [this] {
+    throttle_timer_ = clock().call_after(std::min(wait, UserBudget::kLookEvery), [this] {
       throttle_timer_ = 0;
       const auto self = shared_from_this();
       subscriptions_.room_grew();
@@ -110,9 +110,11 @@ bool NativeSession::is_throttled() {
   return wait > Nanos(0);
 }
 
-void NativeSession::throttle_publishing() {
+bool NativeSession::throttle_publishing() {
   const Nanos wait = access().throttle(*caller_, Traffic::produce, clock().steady());
-  if (wait > Nanos(0) && !is_closed()) pause_reading(wait);
+  if (wait == Nanos(0) || is_closed()) return false;
+  pause_reading(std::min(wait, UserBudget::kLookEvery));
+  return true;
 }
 
 }  // namespace sluice::broker

@@ -123,11 +123,13 @@ void ShardServices::init_producer_id(const CallerPtr&, std::optional<ProducerIde
                                      UniqueFunction<void(Result<ProducerIdentity>)> done) {
   producer_ids_.init(limit, std::move(done));
 }
-void ShardServices::begin_producer(const CallerPtr&, Millis limit,
+void ShardServices::begin_producer(const CallerPtr& caller, Millis limit,
                                    UniqueFunction<void(Result<ProducerIdentity>)> done) {
-  producer_ids_.begin(limit, std::move(done));
+  producer_ids_.begin(caller->login.user, limit, std::move(done));
 }
-void ShardServices::end_producer(const CallerPtr&, ProducerIdentity producer) { producer_ids_.end(producer); }
+void ShardServices::end_producer(const CallerPtr& caller, ProducerIdentity producer) {
+  producer_ids_.end(caller->login.user, producer);
+}
 
 std::optional<LeaderEpoch> ShardServices::leader_epoch(const TopicInfo& topic, PartitionIndex partition) const {
   if (partition.value < 0 || static_cast<std::size_t>(partition.value) >= topic.partitions.size()) return std::nullopt;

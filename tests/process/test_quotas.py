@@ -34,9 +34,17 @@ class Rates(LoginTest):
         self.produce(kafka)
         native.publish("t", BATCH)
         self.assertGreater(time.monotonic() - began, 1.9)
+        began = time.monotonic()
+        for _ in range(2):
+            self.produce(self.user("noisy"))
+            self.native(self.secrets["noisy"]).publish("t", BATCH)
+        self.assertGreater(time.monotonic() - began, 0.9, "new connections wait, too")
         large = wire.record_batch([bytes(20 * RATE)])
         self.assertGreater(self.produce(self.user("noisy"), large), 0)
         self.assertEqual(self.produce(self.user("quiet"), large), 0)
+        self.local("auth limit noisy --produce 1GiB")
+        kafka.socket.settimeout(15)  # the old debt would take 19 s
+        self.assertEqual(self.produce(kafka), 0)
 
     def test_the_default_limits_fetches_and_subscriptions(self):
         writer = self.user("noisy")

@@ -21,6 +21,8 @@ class UserBudget {
   static constexpr Nanos kBurst = std::chrono::seconds(1);
   /// The longest wait. It is below the clients' usual time-outs of requests and of group sessions.
   static constexpr Nanos kMostWait = std::chrono::seconds(20);
+  /// A connection that waits looks at the budget again after this time, because the limit may have changed.
+  static constexpr Nanos kLookEvery = std::chrono::milliseconds(500);
 
   /// Counts `bytes` against a limit of `rate` bytes a second.
   void take(Traffic traffic, std::size_t bytes, double rate, SteadyTime now) {
@@ -32,6 +34,10 @@ class UserBudget {
     while (!paid.compare_exchange_weak(before, std::min(std::max(before, now.count()) + cost, now.count() + most),
                                        std::memory_order_relaxed)) {
     }
+  }
+  /// The user's limit has changed, so what it owes under the old one is void.
+  void forgive() {
+    for (std::atomic<std::int64_t>& paid : paid_until_) paid.store(0, std::memory_order_relaxed);
   }
   /// The time until the user is within its limit again.
   Nanos wait(Traffic traffic, SteadyTime now) const {

@@ -16,7 +16,10 @@ AccessService::AccessService(ServiceContext& context)
 void AccessService::take(const std::vector<RowPtr>& rows) {
   for (const RowPtr& row : rows) {
     context_.auth.apply(row->key, row->removed ? std::nullopt : std::optional(row->value), row->revision);
-    if (row->removed && context_.id == ShardId(0) && row->key.starts_with(auth_key::kUsers))
+    if (context_.id != ShardId(0)) continue;
+    if (row->key.starts_with(auth_key::kLimits))
+      node_->limit_changed(std::string_view(row->key).substr(auth_key::kLimits.size()));
+    if (row->removed && row->key.starts_with(auth_key::kUsers))
       node_->forget_user(std::string_view(row->key).substr(auth_key::kUsers.size()));
   }
   tokens_.rows_changed();
@@ -50,6 +53,9 @@ void AccessService::tell_some() {
 }
 
 Error AccessService::deny(const Caller& caller, Right right, std::string_view name, bool is_prefix) {
+  // No rule would help a client whose login has ended, so no command is recommended.
+  if (const std::string_view objection = view().objection(caller.login, true); !objection.empty())
+    return {unauthorized_on(right.resource), caller.login.principal().append(": ").append(objection)};
   const Denial denial = Denial::of(caller.login, of(caller), right, name, is_prefix);
   node_->note_denial(denial, caller.address, context_.clock);
   return denial.error();

@@ -29,6 +29,13 @@ void NodeAccess::forget_user(std::string_view user) {
   if (const auto found = budgets_.find(user); found != budgets_.end()) budgets_.erase(found);
 }
 
+void NodeAccess::limit_changed(std::string_view user) {
+  const std::lock_guard lock(mutex_);
+  const auto [first, end] =
+      user == kEveryName ? std::pair(budgets_.begin(), budgets_.end()) : budgets_.equal_range(user);
+  for (auto at = first; at != end; ++at) at->second->forgive();
+}
+
 void NodeAccess::note_failed_login(std::string_view mechanism, std::string_view address, std::string_view reason,
                                    SteadyTime now) {
   std::unique_lock lock(mutex_);

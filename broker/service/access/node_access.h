@@ -35,6 +35,8 @@ class NodeAccess {
 
   std::shared_ptr<UserBudget> budget_of(const std::string& user);
   void forget_user(std::string_view user);
+  /// `user` may be kEveryName.
+  void limit_changed(std::string_view user);
 
   /// These two also write to the log, as far as its limits allow.
   void note_failed_login(std::string_view mechanism, std::string_view address, std::string_view reason, SteadyTime now);

@@ -5,6 +5,7 @@
 #include "broker/core/access/row_rights.h"
 #include "broker/core/tables.h"
 #include "broker/service/access/sieve.h"
+#include "broker/service/tables/row_checks.h"
 
 namespace sluice::broker {
 namespace {
@@ -60,6 +61,7 @@ class PlatformGate::GuardedReader final : public RowReader {
  private:
   Result<void> open() {
     inner_.reset();
+    if (auto sound = check_read(request_); !sound) return sound;
     if (auto allowed = access_.require_to_list(*caller_, request_.table, request_.prefixes); !allowed) return allowed;
     inner_ = tables_.read_rows(caller_, request_, [this](Result<RowPage> page) { take(std::move(page)); });
     return {};

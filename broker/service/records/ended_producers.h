@@ -4,6 +4,7 @@
 //
 // Invariants: at most one producer has an identity, however often its end is reported. `known_` is bounded. Beyond
 // the bound, ended producers keep their places until they expire. Owner: ProducerIdService on the controller's shard.
+// An identity goes only to the user that reported its end. A false report thus cannot make two other users fence each other.
 #pragma once
 
 #include <algorithm>
@@ -11,6 +12,7 @@
 #include <cstdint>
 #include <limits>
 #include <optional>
+#include <string>
 #include <unordered_map>
 #include <vector>
 
@@ -29,7 +31,7 @@ class EndedProducers {
     end_ = std::max(end_, end);
   }
 
-  void ended(const ProducerIdentity& producer) {
+  void ended(const ProducerIdentity& producer, const std::string& user = {}) {
     if (producer.id.value < first_ || producer.id.value >= end_) return;
     if (producer.epoch == std::numeric_limits<std::int16_t>::max()) return;
     const auto found = known_.find(producer.id);
@@ -38,14 +40,16 @@ class EndedProducers {
     if (found == known_.end() && known_.size() >= kMost) return;
     const auto next = static_cast<std::int16_t>(producer.epoch + 1);
     known_[producer.id] = {next, true};
-    free_.push_back({producer.id, next});
+    free_[user].push_back({producer.id, next});
   }
 
   /// Returns the producer that ended last: its places are in partitions that producers write to at present.
-  std::optional<ProducerIdentity> take() {
-    if (free_.empty()) return std::nullopt;
-    const ProducerIdentity producer = free_.back();
-    free_.pop_back();
+  std::optional<ProducerIdentity> take(const std::string& user = {}) {
+    const auto found = free_.find(user);
+    if (found == free_.end()) return std::nullopt;
+    const ProducerIdentity producer = found->second.back();
+    found->second.pop_back();
+    if (found->second.empty()) free_.erase(found);
     known_[producer.id].free = false;
     return producer;
   }
@@ -56,8 +60,8 @@ class EndedProducers {
     bool free = false;
   };
   std::int64_t first_ = std::numeric_limits<std::int64_t>::max(), end_ = 0;
-  std::unordered_map<ProducerId, Known> known_;  ///< ids that were given back once
-  std::vector<ProducerIdentity> free_;
+  std::unordered_map<ProducerId, Known> known_;                          ///< ids that were given back once
+  std::unordered_map<std::string, std::vector<ProducerIdentity>> free_;  ///< by user
 };
 
 }  // namespace sluice::broker

@@ -26,11 +26,12 @@ void ProducerIdService::init(Millis limit, UniqueFunction<void(Result<ProducerId
   ask_for_block();
 }
 
-void ProducerIdService::begin(Millis limit, UniqueFunction<void(Result<ProducerIdentity>)> done) {
+void ProducerIdService::begin(const std::string& user, Millis limit,
+                              UniqueFunction<void(Result<ProducerIdentity>)> done) {
   context_.post_to<ProducerIdService>(
       context_.shard_of(kControllerGroup),
-      [origin = context_.id, limit, done = std::move(done)](ProducerIdService& controller) mutable {
-        const auto used = controller.ended_.take();
+      [origin = context_.id, user, limit, done = std::move(done)](ProducerIdService& controller) mutable {
+        const auto used = controller.ended_.take(user);
         controller.context_.post_to<ProducerIdService>(
             origin, [used, limit, done = std::move(done)](ProducerIdService& asker) mutable {
               if (used) return done(*used);
@@ -39,9 +40,10 @@ void ProducerIdService::begin(Millis limit, UniqueFunction<void(Result<ProducerI
       });
 }
 
-void ProducerIdService::end(ProducerIdentity producer) {
-  context_.post_to<ProducerIdService>(context_.shard_of(kControllerGroup),
-                                      [producer](ProducerIdService& controller) { controller.ended_.ended(producer); });
+void ProducerIdService::end(const std::string& user, ProducerIdentity producer) {
+  context_.post_to<ProducerIdService>(
+      context_.shard_of(kControllerGroup),
+      [user, producer](ProducerIdService& controller) { controller.ended_.ended(producer, user); });
 }
 
 void ProducerIdService::time_is_over(std::uint64_t number) {

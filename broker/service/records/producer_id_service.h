@@ -25,8 +25,8 @@ class ProducerIdService {
   void init(Millis limit, UniqueFunction<void(Result<ProducerIdentity>)> done);
 
   /// The same, but it may give an ended producer's id with its next epoch.
-  void begin(Millis limit, UniqueFunction<void(Result<ProducerIdentity>)> done);
-  void end(ProducerIdentity producer);
+  void begin(const std::string& user, Millis limit, UniqueFunction<void(Result<ProducerIdentity>)> done);
+  void end(const std::string& user, ProducerIdentity producer);
 
   /// On the controller's shard: takes a block from the table.
   void allocate_block(UniqueFunction<void(Result<std::int64_t>)> done);

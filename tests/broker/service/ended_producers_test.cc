@@ -17,6 +17,12 @@ class EndedProducersTest : public ::testing::Test {
   EndedProducers ended_;
 };
 
+TEST_F(EndedProducersTest, OnlyTheUserThatReportsAnEndGetsTheIdentity) {
+  ended_.ended(identity(1005, 0), "anna");
+  EXPECT_FALSE(ended_.take("bob"));
+  EXPECT_TRUE(ended_.take("anna"));
+}
+
 TEST_F(EndedProducersTest, TheNextProducerGetsTheNextEpoch) {
   EXPECT_EQ(take(), "none");
   ended_.ended(identity(1005, 0));
