@@ -261,7 +261,7 @@ std::uint64_t JournalWriter::preallocation_bytes() const {
 void JournalWriter::trim_memory() {
   forget_empty();
   zeros_.reset();
-  buffers_.trim();
+  if (!filling_) buffers_.trim();  // otherwise a flush lies in the buffer that trim() would drop
 }
 
 /// If the system refuses dsync writes, the engine makes each a write and a sync.

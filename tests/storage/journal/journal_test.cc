@@ -236,6 +236,17 @@ TEST_F(JournalTest, ReadsFromMemoryAndFromTheFile) {
   EXPECT_EQ(read(elsewhere), "error: not_found");
 }
 
+TEST_F(JournalTest, TrimmingKeepsTheFlushThatIsBeingFilled) {
+  boot();
+  ASSERT_TRUE(journal->reserve(100));
+  journal->trim_memory();  // the next flush begins a new buffer
+  must_append(1, 1, "first after a quiet time");
+  journal->trim_memory();
+  flush_and_run();
+  restart();
+  EXPECT_EQ(replayed.logs[RaftGroupId(1)].entries.size(), 1U);
+}
+
 TEST_F(JournalTest, AnIndexThatGoesBackReplaces) {
   boot();
   for (std::uint64_t index = 1; index <= 5; ++index) must_append(1, index, "old");
