@@ -38,7 +38,8 @@ std::string manual_page(const CLI::App& app) {
       ".SH SYNOPSIS\n\\fBsluiced\\fR [\\fIFLAGS\\fR]\n.SH DESCRIPTION\n",
       kVersion);
   page += plain(
-      "It serves until SIGTERM, SIGINT or SIGHUP, then makes a checkpoint and ends. Once it serves it writes one "
+      "It serves until SIGTERM or SIGINT, then makes a checkpoint and ends. SIGHUP ends it only on a terminal; "
+      "otherwise it checks its certificate. Once it serves it writes one "
       "line to standard output, which names its addresses; its log goes to standard error.");
   page += "\n.SH FLAGS\n";
   for (const CLI::Option* flag : app.get_options())

@@ -114,6 +114,12 @@ bool NativeSession::throttle_publishing() {
   const Nanos wait = access().throttle(*caller_, Traffic::produce, clock().steady());
   if (wait == Nanos(0) || is_closed()) return false;
   pause_reading(std::min(wait, UserBudget::kLookEvery));
+  if (wait < UserBudget::kLookEvery) return true;
+  // The node itself keeps the client's frames back. So the client keeps its leases, and hears that the node is alive.
+  instances_.heard();
+  native::pb::Flow flow;
+  flow.set_publish_window_bytes(publish_window_bytes_);
+  send(native::FrameKind::flow, 0, flow);
   return true;
 }
 

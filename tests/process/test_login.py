@@ -1,5 +1,6 @@
 """Logins on all three ports, their end, and the search for secrets in everything that the node writes."""
 import base64
+import json
 import struct
 import urllib.parse
 import urllib.request
@@ -177,3 +178,19 @@ class NoSecretAnywhere(LoginTest):
             for form in (secret[-24:].encode(), base64.b64encode(secret.encode())[:40]):
                 self.assertEqual([name for name, content in places.items() if form in content], [])
         self.assertEqual((self.node.data / "auth.key").stat().st_mode & 0o777, 0o600)
+
+
+class SharedHost(LoginTest):
+    def test_users_that_choose_the_same_ids_find_their_own_instances(self):
+        secrets = {name: self.add(f"{name} --serve {name}") for name in ("pay", "stock")}
+
+        def put(name, path, body=None):
+            return self.consul().ask("PUT", f"/v1/agent/{path}", body, X_Consul_Token=secrets[name]).status
+        for name in secrets:
+            checks = [{"TTL": "1h", "CheckID": "shared"}, {"TTL": "1h"}]
+            self.assertEqual(put(name, "service/register", json.dumps({"Name": name, "ID": "web", "Checks": checks})), 200)
+        for name, secret in secrets.items():
+            self.assertEqual((put(name, "check/pass/shared"), put(name, "check/pass/service:web:2")), (200, 200))
+            checks = self.consul().get("/v1/agent/checks", X_Consul_Token=secret).json().values()
+            self.assertEqual([(check["ServiceName"], check["Status"]) for check in checks], [(name, "passing")] * 2)
+        self.assertEqual([put(name, "service/deregister/web") for name in ("stock", "pay")], [200, 200])

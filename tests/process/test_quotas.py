@@ -65,6 +65,16 @@ class Rates(LoginTest):
         self.assertGreater(time.monotonic() - began, 1.4)
 
 
+class SlowedPublisher(LoginTest):
+    def test_it_hears_from_the_node_while_it_waits(self):
+        native = self.native(self.add("noisy --produce t"))
+        self.local("auth limit noisy --produce 1000")
+        native.publish("t", BATCH)
+        native.kept.clear()
+        native.send("PUBLISH", 9, Messages.Publish(parts=[Messages.PublishPart(topic="t", batch_bytes=len(BATCH))]), BATCH)
+        self.assertEqual([native.receive()[0] for _ in range(2)], ["FLOW"] * 2)
+
+
 class Producers(LoginTest):
     BROKER = {"settings": LoginTest.BROKER["settings"] | {"log.max_producers": 8}}
 

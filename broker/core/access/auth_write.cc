@@ -115,7 +115,7 @@ class AuthWrite {
 }  // namespace
 
 Result<void> complete_auth_write(WriteTableCommand& command, const AuthView& view, std::int64_t now_ms) {
-  constexpr std::size_t kFramingBytes = 64;  // of a row in an entry, at most
+  constexpr std::size_t kEntryRowBytes = 64;  // of a row in an entry, at most
   AuthWrite rows(view, now_ms);
   for (const bool users : {true, false})
     for (TableWrite& write : command.writes) {
@@ -134,7 +134,7 @@ Result<void> complete_auth_write(WriteTableCommand& command, const AuthView& vie
   std::size_t bytes = 0;
   for (const TableWrite& write : command.writes)
     bytes +=
-        write.key.size() + (write.value ? write.value->size() : 0) + attribute_bytes(write.attributes) + kFramingBytes;
+        write.key.size() + (write.value ? write.value->size() : 0) + attribute_bytes(write.attributes) + kEntryRowBytes;
   if (bytes <= kMostBytesAWrite) return {};
   return fail(Errc::too_large,
               fmt::format("the write has more than {} bytes, with the rules of the users that it removes: "

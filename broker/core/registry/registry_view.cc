@@ -119,16 +119,18 @@ std::vector<const Row*> RegistryView::first_rows() const {
   return rows;
 }
 
-const Row* RegistryView::row_of_check(std::string_view node, std::string_view check) const {
+const Row* RegistryView::row_of_check(std::string_view node, std::string_view check,
+                                      const std::function<bool(const Row&)>& wanted) const {
   // The latest registration comes last.
-  if (const auto [first, last] = named_checks_.equal_range(named_check(node, check)); first != last)
-    return std::prev(last)->second;
+  for (auto [first, at] = named_checks_.equal_range(named_check(node, check)); at != first;)
+    if (const Row* const row = (--at)->second; !wanted || wanted(*row)) return row;
   constexpr std::string_view kUsual = "service:";
   if (!check.starts_with(kUsual)) return nullptr;
   const std::string_view rest = check.substr(kUsual.size());
   for (const std::string_view id : {rest, rest.substr(0, rest.rfind(':'))})
     for (const Row* const row : rows_of(node, id))
       if (const InstancePtr found = instance(*row);
+          (!wanted || wanted(*row)) &&
           std::ranges::find(found->checks, check, &InstanceCheck::id) != found->checks.end())
         return row;
   return nullptr;

@@ -55,8 +55,9 @@ class RegistryView {
   std::vector<const Row*> rows_of(std::string_view node, std::optional<std::string_view> id = {}) const;
   /// One row of each node, in the order of the nodes.
   std::vector<const Row*> first_rows() const;
-  /// The row of the node's instance that has this check; nullptr: there is none.
-  const Row* row_of_check(std::string_view node, std::string_view check) const;
+  /// The row of the node's instance that has this check; nullptr: there is none. With `wanted`, only such rows count.
+  const Row* row_of_check(std::string_view node, std::string_view check,
+                          const std::function<bool(const Row&)>& wanted = {}) const;
 
  private:
   using Place = std::tuple<std::string_view, std::string_view, std::string_view>;  ///< node, id, service

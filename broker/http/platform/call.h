@@ -1,6 +1,7 @@
 // One request to the platform's HTTP interfaces, as a handler sees it. It is valid only inside the handler.
 #pragma once
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -48,6 +49,19 @@ struct PlatformCall {
     return {rights, rights.administrator()
                         ? ""
                         : "as " + caller->login.user + " " + std::to_string(access.view().changes()) + " "};
+  }
+
+  /// Whether the caller may change an instance. Users on one host may choose the same ids, so each finds its own first.
+  std::function<bool(const Row&)> is_own() const {
+    return [&rights = broker.access().of(*caller)](const Row& row) {
+      return right_to_write(kDiscoveryTable, row.key).is_held_by(rights);
+    };
+  }
+  /// The instance of the caller's host whose id is in the path; nullptr: there is none.
+  const Row* instance_in_path() const {
+    const std::vector<const Row*> rows = registry().rows_of(callers_node(), rest);
+    const auto own = std::ranges::find_if(rows, [is = is_own()](const Row* row) { return is(*row); });
+    return own != rows.end() ? *own : rows.empty() ? nullptr : rows.front();
   }
 
   /// Answers a read, or waits as its `index` and `wait` say.

@@ -24,14 +24,14 @@ void refuse_unknown(PlatformCall& call, std::string_view what) {
 }
 
 void change_own_instance(PlatformCall& call, InstanceChange::What what, std::string reason = {}) {
-  const std::vector<const Row*> rows = call.registry().rows_of(call.callers_node(), call.rest);
-  if (rows.empty()) return refuse_unknown(call, "service");
-  call.broker.instances().change_instance(call.caller, {rows.front()->key, what, std::move(reason)},
-                                          answer_change(call));
+  const Row* const row = call.instance_in_path();
+  if (row == nullptr) return refuse_unknown(call, "service");
+  call.broker.instances().change_instance(call.caller, {row->key, what, std::move(reason)}, answer_change(call));
 }
 
 void report_own_check(PlatformCall& call, CheckReport report) {
-  const Row* const row = call.registry().row_of_check(call.callers_node(), call.rest);
+  const Row* row = call.registry().row_of_check(call.callers_node(), call.rest, call.is_own());
+  if (row == nullptr) row = call.registry().row_of_check(call.callers_node(), call.rest);
   if (row == nullptr) return refuse_unknown(call, "check");
   report.key = row->key;
   report.check = call.rest;

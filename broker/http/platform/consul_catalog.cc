@@ -155,10 +155,15 @@ void get_agent_checks(PlatformCall& call) {
              .opening = "{",
              .closing = "}",
              .is_own_node = true,
-             .add = [&registry = call.registry()](const ShownInstance& shown, JsonItems& items) {
+             .add = [&registry = call.registry(), sight = call.sight()](const ShownInstance& shown, JsonItems& items) {
+               const auto is_seen = [&](const Row& row) {
+                 return sight.shows(kDiscoveryTable, row.key) ||
+                        right_to_write(kDiscoveryTable, row.key).is_held_by(sight.rights);
+               };
                // If two instances name the same check, the later one has it.
                for (const ShownCheck& check : shown.checks())
-                 if (check.type == "maintenance" || registry.row_of_check(shown.instance.node, check.id) == &shown.row)
+                 if (check.type == "maintenance" ||
+                     registry.row_of_check(shown.instance.node, check.id, is_seen) == &shown.row)
                    items.add(check.id, shown.agent_check(check));
              }});
 }
@@ -166,16 +171,17 @@ void get_agent_checks(PlatformCall& call) {
 /// Clients wait here with `hash` instead of `index`. The hash is the index.
 void get_agent_service(PlatformCall& call) {
   const RegistryView& registry = call.registry();
-  const std::vector<const Row*> rows = registry.rows_of(call.callers_node(), call.rest);
-  if (rows.empty()) return call.done(http_error(404, "Unknown service ID: the caller's address has no such instance"));
+  const Row* const found = call.instance_in_path();
+  if (found == nullptr)
+    return call.done(http_error(404, "Unknown service ID: the caller's address has no such instance"));
   AccessApi& access = call.broker.access();
-  const std::string_view service = instance_name(rows.front()->key).service;
+  const std::string_view service = instance_name(found->key).service;
   if (!access.allows(*call.caller, {Resource::service, Operation::serve}, service) &&
       call.refuses(access.require(*call.caller, {Resource::service, Operation::call}, service)))
     return;
   auto blocking = blocking_of(call.request);
   if (!blocking) return call.done(http_error(blocking.error()));
-  const std::string hash = call.request.parameter("hash").value_or(""), key = rows.front()->key;
+  const std::string hash = call.request.parameter("hash").value_or(""), key = found->key;
   std::from_chars(hash.data(), hash.data() + hash.size(), blocking->index);
   const auto measure = [key](const TableView& table) {
     const Row* const row = table.find(key);

@@ -184,6 +184,15 @@ void delete_kv(PlatformCall& call) {
   const TableView& view = call.views.table(call.caller, kConfigTable);
   if (recurse) {
     if (*cas) return call.done(http_error(400, "`cas` applies to one key, so it does not go with `recurse`"));
+    // The error does not name the key, which the caller may not see.
+    bool may_remove_all = true;
+    if (const Access& rights = access.of(*call.caller); !rights.administrator())
+      view.for_each(call.rest, [&](const RowPtr& row) {
+        may_remove_all &= right_to_write(kConfigTable, row->key).is_held_by(rights);
+      });
+    if (!may_remove_all)
+      return call.done(
+          http_error(403, "a rule denies changing some keys below this prefix; `sluice auth list` shows it"));
     return TreeRemoval::go_on(std::make_unique<TreeRemoval>(TreeRemoval{
         call.broker.rows(), view, call.caller, write_for(call), call.rest, call.rest, std::move(call.done)}));
   }

@@ -64,7 +64,9 @@ Result<std::string_view> limited_user(const std::vector<kafka::QuotaEntity>& ent
 Result<RateLimits> changed_limits(RateLimits limits, const std::vector<kafka::QuotaChange>& changes) {
   std::set<std::string_view> keys;
   for (const kafka::QuotaChange& change : changes) {
-    if (change.key != kProduceRateKey && change.key != kFetchRateKey)
+    const bool is_known = change.key == kProduceRateKey || change.key == kFetchRateKey;
+    if (!is_known && change.remove) continue;
+    if (!is_known)
       return fail(Errc::invalid_argument, "Sluice has only the quotas producer_byte_rate and consumer_byte_rate");
     if (!keys.insert(change.key).second)
       return fail(Errc::invalid_argument, "the request changes the same quota twice");

@@ -120,6 +120,15 @@ Refusal describe_topic(const KafkaCall& call, const Describer& describer,
   return {};
 }
 
+/// Tools read these settings to learn whether a broker has logins and ACLs.
+std::string_view value_with_access(const NodeSetting& setting, const AuthView& auth) {
+  if (!auth.written()) return setting.value;
+  if (setting.name == "authorizer.class.name") return "sluice";
+  if (setting.name == "sasl.enabled.mechanisms") return "SCRAM-SHA-512,SCRAM-SHA-256,PLAIN,OAUTHBEARER";
+  if (setting.name == "listener.security.protocol.map") return "PLAINTEXT:PLAINTEXT,SASL_SSL:SASL_SSL";
+  return setting.value;
+}
+
 Refusal describe_node(const KafkaCall& call, const Describer& describer, const kafka::DescribeConfigsResource& resource,
                       std::vector<kafka::DescribedConfig>& configs) {
   // The empty name means settings for all brokers that can change while they run. There are none.
@@ -130,14 +139,16 @@ Refusal describe_node(const KafkaCall& call, const Describer& describer, const k
     return {ErrorCode::invalid_request, "a broker describes its own settings: this is broker " + self};
   for (const NodeSetting& setting : call.broker().node_settings()) {
     if (!describer.wanted(resource, setting.name)) continue;
-    configs.push_back(describer.describe({setting.name, setting.value, setting.default_value, setting.help,
-                                          setting.type, setting.is_default, setting.also_named},
+    const std::string_view value = value_with_access(setting, call.broker().access().view());
+    configs.push_back(describer.describe({setting.name, value, setting.default_value, setting.help, setting.type,
+                                          setting.is_default, setting.also_named},
                                          ConfigSource::static_broker, true));
   }
   // The node's address is known only after it listens.
   const auto node = call.cluster().nodes().find(call.broker().self());
   if (node == call.cluster().nodes().end()) return {};
-  const std::string address = "PLAINTEXT://" + host_port_text(node->second.kafka_host, node->second.kafka_port);
+  const std::string address = (call.broker().access().view().policy().login ? "SASL_SSL://" : "PLAINTEXT://") +
+                              host_port_text(node->second.kafka_host, node->second.kafka_port);
   for (const std::string_view name : {"advertised.listeners", "listeners"})
     if (describer.wanted(resource, name))
       configs.push_back(

@@ -3,7 +3,8 @@
 // A user has a credential of a mechanism while its row has a salt for it and one of its secrets has a verifier. A
 // secret that `sluice auth` made counts as a credential of both mechanisms. Setting a password creates the user if
 // necessary.
-// Deleting the last credential removes all secrets and revokes the tokens, and the user keeps its rules and roles.
+// Deleting the last credential removes all secrets and revokes the tokens. The user keeps its rules, as in Kafka. It
+// loses its roles, because Kafka's tools would not show them to somebody who uses the name again.
 #include "protocol/kafka/scram_credentials.h"
 
 #include <fmt/core.h>
@@ -138,6 +139,9 @@ PlannedRows plan_scram_change(const AuthView& view, const ScramChange& change) {
       rows.push_back(
           {secret_key(change.name, slot), secrets[slot] ? std::optional(encode_row(*secrets[slot])) : std::nullopt});
   for (RowChange& row : rows) row.expected_revision = view.revision_of(row.key);
+  if (user.revoke_tokens)
+    for (const std::string& role : view.roles_of(change.name))
+      rows.push_back({role_key(role, change.name), std::nullopt});
   return rows;
 }
 
