@@ -122,6 +122,7 @@ class Model {
     }
     if (!appended) return check_refusal(appended.error());
     EXPECT_EQ(as_text(appended->payload), entry.payload);
+    if (random_.one_in(20)) world_.journal->trim_memory();
     if (random_.one_in(3)) tail_.push_back(appended->payload);
     if (tail_.size() > 20) tail_.erase(tail_.begin(), tail_.begin() + 15);
     changed({appended->sequence, group, std::nullopt, index, std::move(entry)});
