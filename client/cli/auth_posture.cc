@@ -1,6 +1,7 @@
 // `sluice auth status`, `require`, `open` and `ca`: what the broker requires of its clients.
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <memory>
 #include <nlohmann/json.hpp>
 
@@ -54,9 +55,15 @@ std::string auth_status_text(const Session& session, const AuthStatus& status, c
   for (const DeniedOperation& one : status.denials)
     rows.push_back({visible(one.principal), visible(fmt::format("{} on {} {}", one.operation, one.resource, one.name)),
                     count_text(one.count), age_text(status.broker_time_ms - one.last_ms), visible(one.command)});
+  const auto is_unclear = [](const DeniedOperation& one) {
+    return one.operation == "describe" && one.resource == "topic";
+  };
   return text + "\nDenied during the last day:\n" +
          table({{"WHO"}, {"WHAT"}, {"TIMES", true}, {"LAST"}, {"PERMITTED BY"}}, std::move(rows),
-               session.terminal.colour_out);
+               session.terminal.colour_out) +
+         (std::ranges::any_of(status.denials, is_unclear)
+              ? "Every client describes a topic first. For a producer, give --produce instead of --consume.\n"
+              : "");
 }
 
 nlohmann::ordered_json auth_status_json(const AuthStatus& status, const std::vector<Expiry>& expiries) {
