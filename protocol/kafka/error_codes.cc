@@ -174,11 +174,13 @@ std::string_view error_name(ErrorCode code) {
 }
 
 ErrorCode to_kafka(Errc code, ApiKey api, std::int16_t version) {
-  if (code == Errc::topic_unauthorized) return ErrorCode::topic_authorization_failed;
-  if (code == Errc::group_unauthorized) return ErrorCode::group_authorization_failed;
-  if (code == Errc::unauthorized) return ErrorCode::cluster_authorization_failed;
-  if (code == Errc::unauthenticated) return ErrorCode::sasl_authentication_failed;
   const Family f = family(api);
+  if (code == Errc::topic_unauthorized) return ErrorCode::topic_authorization_failed;
+  if (f != Family::fetch) {  // Java's consumer ends if a fetch has one of these
+    if (code == Errc::group_unauthorized) return ErrorCode::group_authorization_failed;
+    if (code == Errc::unauthorized) return ErrorCode::cluster_authorization_failed;
+    if (code == Errc::unauthenticated) return ErrorCode::sasl_authentication_failed;
+  }
   if (f == Family::fetch) return fetch_error(code, version);
   if (f == Family::group) return group_error(code);
   switch (code) {
