@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "client/cli/config_text.h"
 #include "client/cli/errors.h"
 #include "client/cli/terminal.h"
 #include "protocol/base/utf8.h"
@@ -116,16 +117,6 @@ bool obstructs(const Rule& deny, const Rule& core) {
   return deny.operation == core.operation || deny.operation == Operation::describe || core.operation == Operation::all;
 }
 
-std::string shell_word(const std::string& text) {
-  const auto plain = [](unsigned char c) {
-    return std::isalnum(c) || std::string_view("._-/,@:").find(static_cast<char>(c)) != std::string_view::npos;
-  };
-  if (std::ranges::all_of(text, plain)) return text;
-  std::string word = "'";
-  for (const char c : visible(text)) word += c == '\'' ? std::string("'\\''") : std::string(1, c);
-  return word + "'";
-}
-
 }  // namespace
 
 std::string_view option_of(Grant::Kind kind) {
@@ -136,7 +127,8 @@ std::string_view option_of(Grant::Kind kind) {
 }
 
 std::string grant_text(const Grant& grant) {
-  return std::string(option_of(grant.kind)) + (grant.kind == GrantKind::monitor ? "" : " " + shell_word(grant.name));
+  return std::string(option_of(grant.kind)) +
+         (grant.kind == GrantKind::monitor ? "" : " " + shell_word(visible(grant.name)));
 }
 
 Result<void> check_grant(const Grant& grant) {
@@ -239,7 +231,7 @@ RightsSummary summarise(const Rules& rules) {
 }
 
 std::string rule_text(const Rule& rule) {
-  const std::string name = rule.resource == Resource::cluster ? "" : " " + shell_word(typed_name_of(rule));
+  const std::string name = rule.resource == Resource::cluster ? "" : " " + shell_word(visible(typed_name_of(rule)));
   return fmt::format("{} on {}{}", broker::operation_name(rule.operation), broker::resource_name(rule.resource), name);
 }
 

@@ -64,7 +64,7 @@ class Connections(Native):
         self.assertEqual(self.client.receive()[::3], ("PONG", b"abc"))
 
     def test_rubbish_ends_its_own_connection_alone(self):
-        for rubbish in (b"GET / HTTP/1.1\r\n\r\n", b"\x16\x03\x01\x02\x00\x01\x00", struct.pack(">i", 43) + b"\0" * 43,
+        for rubbish in (b"GET / HTTP/1.1\r\n\r\n", b"\x16\x03\x01\0\4\1\0\0\0", struct.pack(">i", 43) + b"\0" * 43,
                         b"\xff" * 64, struct.pack("<IIHHI", 12, 9, KINDS["HELLO"], 0, 1)):
             with socket.create_connection(("127.0.0.1", self.node.native_port), timeout=20) as sent:
                 sent.sendall(rubbish)
