@@ -64,8 +64,9 @@ int limit_rates(Session& session, const LimitOptions& given) {
   std::optional<std::string> name;
   if (given.who == broker::kEveryName || given.who == broker::kEveryUser)
     name = broker::kEveryName;
-  else if (given.who && !(name = user_named(session, *given.who)))
-    return kUsage;
+  else if (given.who)
+    name = user_named(session, *given.who);
+  if (given.who && !name) return kUsage;
   const bool sets = given.produce || given.fetch;
   if (!sets && !given.remove) return list_limits(session, given, name);
   if (!name) return session.misused("no user is named", "name one, or '*' for each user without a limit of its own");

@@ -28,7 +28,7 @@ Result<void> check_acl_numbers(const AclNumbers& numbers, bool of_filter) {
                              Range{"pattern type", numbers.pattern_type, kAclLiteral, kAclPrefixed},
                              Range{"operation", numbers.operation, kAclFirst, kLastAclOperation},
                              Range{"permission type", numbers.permission_type, kAclFirst, kAclAllow}}) {
-    const int first = of_filter ? kAclAny : range.first;
+    const auto first = of_filter ? kAclAny : range.first;
     if (range.value < first || range.value > range.last)
       return fail(Errc::invalid_argument,
                   fmt::format("the {} of {} must be a number from {} to {}, and is {}", range.field,

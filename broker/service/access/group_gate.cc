@@ -139,8 +139,10 @@ void GroupGate::offsets(const CallerPtr& caller, OffsetsRequest request, UniqueF
         if (!named)
           std::erase_if(reply.parts,
                         [&](const OffsetsReply::Part& part) { return !later.allows(kToDescribeTopic, part.topic); });
-        for (OffsetsReply::Part& part : reply.parts)
-          if ((part.error = later.check(kToDescribeTopic, part.topic))) part.committed.reset();
+        for (OffsetsReply::Part& part : reply.parts) {
+          part.error = later.check(kToDescribeTopic, part.topic);
+          if (part.error) part.committed.reset();
+        }
         done(std::move(reply));
       });
 }
