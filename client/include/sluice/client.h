@@ -26,7 +26,7 @@ enum class LogLevel : std::uint8_t { debug, info, warn, error };
 struct ClientOptions {
   /// One broker is enough to find the others. Each entry has one of these forms:
   ///  - HOST[:PORT]. Beside a connection line, it uses the line's login and TLS.
-  ///  - A connection line, as `sluice auth user add` prints it: sluice://USER:SECRET@HOST:PORT?ca=sha256:HASH.
+  ///  - A connection line, as `sluice auth user add` prints it: `sluice://USER:SECRET@HOST:PORT?ca=sha256:HASH`.
   ///  - file:PATH, for a file that contains such a line. It is read again at each connect.
   ///  - The path of a broker's admin socket or data directory, as the only entry.
   std::vector<std::string> brokers = {"127.0.0.1:4150"};
