@@ -1,4 +1,4 @@
-// What clients need to know about the node's certificate. Thread safety: any thread. Owner: the Node; a simulated
+// The facts about the node's certificate, for clients. Thread safety: any thread. Owner: the Node; a simulated
 // node has none.
 #pragma once
 

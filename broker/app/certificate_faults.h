@@ -1,4 +1,4 @@
-// What is wrong with the node's certificate, apart from its expiry. A plain value, which NodeCertificates gives to
+// The faults of the node's certificate, apart from its expiry. A plain value, which NodeCertificates gives to
 // find_problems().
 #pragma once
 

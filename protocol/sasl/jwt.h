@@ -37,7 +37,7 @@ struct Claims {
 /// The texts of `claims` must be UTF-8. Fails with `corrupt` if the key is not valid.
 Result<std::string> sign_token(const Claims& claims, std::string_view kid, std::string_view private_key);
 
-/// What a verifier expects and knows.
+/// A verifier's expectations.
 struct TokenVerifier {
   std::string_view issuer;
   std::string_view audience;

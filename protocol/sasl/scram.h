@@ -26,7 +26,7 @@ inline constexpr std::uint32_t kMaxScramIterations = 16384;
 /// The longest message of a client. The server keeps the first one until the login ends.
 inline constexpr std::size_t kMaxScramMessageBytes = 4096;
 
-/// What a server stores in place of a password. Each key is as long as a digest.
+/// A server stores these in place of a password. Each key is as long as a digest.
 struct ScramKeys {
   std::string stored_key;
   std::string server_key;

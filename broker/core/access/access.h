@@ -1,4 +1,4 @@
-// What one principal may do. The answers are those of Kafka's StandardAuthorizer:
+// The rights of a principal. The answers are those of Kafka's StandardAuthorizer:
 //
 //  - A rule that denies an operation wins over all that allow it. Without a rule, the operation is denied.
 //  - An allow of read, write, delete or alter implies describe. An allow of alter_configs implies describe_configs.

@@ -1,4 +1,4 @@
-// Who a client has proved to be. Plain values, except for the budget that all logins of a user share.
+// A client's proven identity. Plain values, except for the budget that all logins of a user share.
 #pragma once
 
 #include <algorithm>
@@ -14,7 +14,7 @@ namespace sluice::broker {
 
 enum class Traffic : std::uint8_t { produce, fetch };
 
-/// What one user takes of a node, over all its connections. Thread safety: any thread.
+/// One user's share of a node, over all its connections. Thread safety: any thread.
 class UserBudget {
  public:
   /// A user that was quiet may take the bytes of this time at once.

@@ -1,4 +1,4 @@
-// What the handlers of ACLs, SCRAM credentials and quotas share: they read the thread's view of `_auth`, and write
+// The handlers of ACLs, SCRAM credentials and quotas share this code. They read the thread's view of `_auth`, and write
 // rows.
 //
 // Invariants: the rows of one element of a request are written together or not at all. Elements take effect in their

@@ -1,4 +1,4 @@
-// What all threads of a node share for access: the node's key, the budgets of users, and the memory of exposed clients
+// All threads of a node share this state: the node's key, the budgets of users, and the memory of exposed clients
 // and denials.
 //
 // Invariants: both memories have at most kMostRemembered entries, and forget the one that was seen longest ago.

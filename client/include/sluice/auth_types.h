@@ -35,7 +35,7 @@ struct BrokerCertificate {
   std::int64_t expires_ms = 0;  ///< ms since 1970; 0 = unknown
 };
 
-/// Who a client is, and what its broker requires.
+/// A client's identity, and its broker's posture.
 struct AuthStatus {
   std::string principal = {};
   bool administrator = false;
