@@ -17,6 +17,17 @@ constexpr int kSecurityLevel = 2;
 /// Without this callback, OpenSSL would ask for a passphrase on the terminal.
 int no_passphrase(char*, int, int, void*) { return -1; }
 
+/// Refuses the finite-field groups of TLS 1.3, which OpenSSL offers by default. With them, one ClientHello could cost
+/// the server a tenth of a second. Every client has elliptic curves, too. The system's choice among those holds.
+void refuse_finite_fields(SSL_CTX* context) {
+  static const auto usual = SSL_CTX_get_security_callback(context);
+  SSL_CTX_set_security_callback(context, [](const SSL* ssl, const SSL_CTX* of, int question, int bits, int id,
+                                            void* other, void* data) {
+    const bool is_group = (question & SSL_SECOP_OTHER_TYPE) == SSL_SECOP_OTHER_CURVE;
+    return is_group && id >= NID_ffdhe2048 && id <= NID_ffdhe8192 ? 0 : usual(ssl, of, question, bits, id, other, data);
+  });
+}
+
 Owned<BIO> reader_of(std::string_view text) {
   return Owned<BIO>(BIO_new_mem_buf(text.empty() ? "" : text.data(), static_cast<int>(text.size())));
 }
@@ -108,6 +119,7 @@ Result<Owned<SSL_CTX>> make_server_context(OSSL_LIB_CTX* library, std::string_vi
   }
   auto context = make_context(library, TLS_server_method());
   if (!context) return context;
+  refuse_finite_fields(context->get());
   bool usable = SSL_CTX_use_certificate(context->get(), chain->front().get()) == 1 &&
                 SSL_CTX_use_PrivateKey(context->get(), key->get()) == 1;
   for (std::size_t i = 1; usable && i < chain->size(); ++i)
