@@ -45,7 +45,8 @@ class TlsNode {
   std::atomic<std::uint64_t> handshakes{0}, failed_handshakes{0}, refused_connections{0};
 };
 
-/// The server's side on one loop. It has an OSSL_LIB_CTX of its own, so that threads share no locks.
+/// The server's side on one loop. It has an OSSL_LIB_CTX of its own, so that loops share no locks.
+/// A thread of its own computes the handshakes. It starts with the first one.
 /// Thread safety: the loop's thread. Destroy it and its streams on that thread, or after the thread has ended.
 class TlsServer {
  public:
@@ -54,6 +55,8 @@ class TlsServer {
   /// or write may be under way. If the handshake fails, the first read fails with `malformed`.
   /// Errors, which leave `stream` as it is: limit_reached.
   Result<void> upgrade(std::unique_ptr<Stream>& stream, ByteSpan received);
+  /// Whether a step of a handshake waits or runs. The loop then gets work without any further input.
+  bool busy() const;
 
  private:
   struct Shared;

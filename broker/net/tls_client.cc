@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/net/event_loop_impl.h"
 #include "broker/net/tls.h"
 #include "broker/net/tls_stream.h"
 
@@ -103,17 +104,13 @@ class TlsClientSide final : public TlsSide {
     }
     return ssl;
   }
-  void take_turn(UniqueFunction<bool()> step) override { queue_handshake_step(loop_, std::move(step)); }
-  Error explain(const SSL* ssl) override {
-    const int code = ERR_GET_REASON(ERR_peek_error());
-    const std::string reason = openssl::take_error();
-    if (SSL_get_verify_result(ssl) != X509_V_OK && context_->trust.kind != TlsTrust::Kind::anybody)
-      return {Errc::config,
-              fmt::format("the certificate of {} {}", peer_, why_not_accepted(ssl, context_->trust, host_))};
-    if (code == SSL_R_WRONG_VERSION_NUMBER || code == SSL_R_PACKET_LENGTH_TOO_LONG)
-      return {Errc::unsupported,
-              fmt::format("{} does not answer with TLS. Check the port, and that the server has TLS", peer_)};
-    return {Errc::unsupported, fmt::format("the TLS handshake with {} failed: {}", peer_, reason)};
+  /// A step counts as a whole slice of the loop's bulk queue.
+  void take_turn(UniqueFunction<bool()> step) override {
+    constexpr std::size_t kStepBytes = 64U << 10;
+    loop_.impl().bulk.emplace_back([step = std::move(step)]() mutable { return step() ? kStepBytes : 0; });
+  }
+  void shake(std::shared_ptr<TlsEngine> engine, UniqueFunction<void(Result<bool>)> done) override {
+    done(engine->shake([this](const SSL* ssl) { return explain(ssl); }));
   }
   void shaken(const Result<void>& outcome) override {
     const auto attempt = std::move(attempt_);
@@ -125,6 +122,18 @@ class TlsClientSide final : public TlsSide {
   }
 
  private:
+  Error explain(const SSL* ssl) const {
+    const int code = ERR_GET_REASON(ERR_peek_error());
+    const std::string reason = openssl::take_error();
+    if (SSL_get_verify_result(ssl) != X509_V_OK && context_->trust.kind != TlsTrust::Kind::anybody)
+      return {Errc::config,
+              fmt::format("the certificate of {} {}", peer_, why_not_accepted(ssl, context_->trust, host_))};
+    if (code == SSL_R_WRONG_VERSION_NUMBER || code == SSL_R_PACKET_LENGTH_TOO_LONG)
+      return {Errc::unsupported,
+              fmt::format("{} does not answer with TLS. Check the port, and that the server has TLS", peer_)};
+    return {Errc::unsupported, fmt::format("the TLS handshake with {} failed: {}", peer_, reason)};
+  }
+
   EventLoop& loop_;
   const std::shared_ptr<TlsClient::Context> context_;
   std::string host_;

@@ -2,7 +2,7 @@
 // A memory BIO would copy all bytes once more in each direction.
 //
 // Invariants: while nothing arrives, only the small buffer is held. The output is bounded, whatever the peer provokes.
-// Thread safety: one thread. Owner: a TlsStream. Only the .cc files of broker/net include this.
+// Thread safety: one thread at a time. Owner: a TlsEngine. Only the .cc files of broker/net include this.
 #pragma once
 
 #include <array>

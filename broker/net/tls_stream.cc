@@ -1,7 +1,6 @@
 #include "broker/net/tls_stream.h"
 
 #include <fmt/core.h>
-#include <openssl/err.h>
 
 #include <algorithm>
 #include <array>
@@ -23,10 +22,6 @@ constexpr Nanos kAskForIdentityAfter = std::chrono::milliseconds(5);
 
 }  // namespace
 
-void queue_handshake_step(EventLoop& loop, UniqueFunction<bool()> step) {
-  loop.impl().bulk.emplace_back([step = std::move(step)]() mutable { return step() ? kTlsSlice : 0; });
-}
-
 /// Wraps `work` for a queue. It is left out if the stream is closed by then.
 template <class Work>
 auto TlsStream::State::later(Work work) {
@@ -42,8 +37,8 @@ TlsStream::TlsStream(EventLoop& loop, std::unique_ptr<Stream> inner, std::unique
   State& state = *state_;
   state.inner = std::move(inner);
   state.side = std::move(side);
-  std::ranges::copy(received, state.records.prepare(received.size()).begin());
-  state.records.commit(received.size());
+  std::ranges::copy(received, state.records().prepare(received.size()).begin());
+  state.records().commit(received.size());
   state.handshake_bytes = received.size();
   if (state.side->handshake_timeout > Nanos(0)) {
     state.deadline = loop.call_after(state.side->handshake_timeout, state.later([](State& late) {
@@ -60,14 +55,14 @@ void TlsStream::close() {
   State& state = *keep;
   if (std::exchange(state.closed, true)) return;
   if (!state.shaking && !state.failure && !state.flushing && state.plain_left == 0) {
-    SSL_shutdown(state.ssl.get());  // close_notify; it is lost if the socket has no room
+    SSL_shutdown(state.ssl());  // close_notify; it is lost if the socket has no room
     ERR_clear_error();
     state.flush();
   }
   state.inner->close();
   if (state.deadline != 0) state.loop.cancel(state.deadline);
   if (state.retry != 0) state.loop.cancel(state.retry);
-  state.ssl.reset();
+  state.engine.reset();
   state.plain_left = 0;
   // The destruction of a callback may destroy the owner of this stream. So callbacks are destroyed last.
   const auto read_done = std::exchange(state.read_done, nullptr);
@@ -87,41 +82,44 @@ void TlsStream::State::queue_step() {
 }
 
 bool TlsStream::State::step() {
-  if (!ssl) {
+  if (ssl() == nullptr) {
     auto opened = side->open();
     if (!opened && opened.error().code == Errc::not_ready) {
       retry = loop.call_after(kAskForIdentityAfter, later([](State& state) { state.queue_step(); }));
       return false;
     }
-    if (opened && !records.attach(opened->get())) opened = fail(broken("starting with"));
+    if (opened && !records().attach(opened->get())) opened = fail(broken("starting with"));
     if (!opened) {
       end_handshake(fail(std::move(opened.error())));
-      return true;
+      return false;
     }
-    ssl = std::move(*opened);
+    engine->ssl = std::move(*opened);
   }
-  ERR_clear_error();
-  const int result = SSL_do_handshake(ssl.get());
-  Result<void> outcome;
-  const bool goes_on = result != 1 && SSL_get_error(ssl.get(), result) == SSL_ERROR_WANT_READ;
-  if (result != 1 && !goes_on) outcome = fail(side->explain(ssl.get()));
-  if (goes_on && handshake_bytes > side->most_handshake_bytes)
-    outcome =
-        fail(Errc::malformed, fmt::format("its TLS handshake has more than {} bytes", side->most_handshake_bytes));
-  if (result == 1 || records.output_bytes() > 0) answered_at = loop.steady();
-  flush();
-  if (goes_on && outcome) {
-    receive();
-  } else {
-    end_handshake(outcome);
-  }
+  stepping = true;
+  side->shake(engine, [weak = weak_from_this()](const Result<bool>& complete) {
+    if (const auto self = weak.lock(); self && !self->closed) self->on_stepped(complete);
+  });
   return true;
 }
 
+void TlsStream::State::on_stepped(const Result<bool>& complete) {
+  stepping = false;
+  if (failure) return end_handshake(fail(*failure));
+  if (complete.value_or(false) || records().output_bytes() > 0) answered_at = loop.steady();
+  flush();
+  if (!complete) return end_handshake(fail(complete.error()));
+  if (*complete) return end_handshake({});
+  if (handshake_bytes <= side->most_handshake_bytes) return receive();
+  end_handshake(
+      fail(Errc::malformed, fmt::format("its TLS handshake has more than {} bytes", side->most_handshake_bytes)));
+}
+
+/// During a step, only the failure is noted. The handshake then ends with the step.
 void TlsStream::State::end_handshake(const Result<void>& outcome) {
-  shaking = false;
   if (deadline != 0) loop.cancel(std::exchange(deadline, 0));
   if (!outcome) failure = outcome.error();
+  if (stepping) return;
+  shaking = false;
   if (read_done) continue_read();
   if (write_done) continue_write();
   side->shaken(outcome);
@@ -139,7 +137,9 @@ void TlsStream::read_some(MutableByteSpan into, UniqueFunction<void(Result<std::
   if (!state.shaking) state.continue_read();
 }
 
-bool TlsStream::has_unread() const { return !state_->closed && (state_->has_input() || state_->inner->has_unread()); }
+bool TlsStream::has_unread() const {
+  return !state_->closed && (state_->stepping || state_->has_input() || state_->inner->has_unread());
+}
 
 /// Never calls `read_done` itself.
 void TlsStream::State::continue_read() {
@@ -153,10 +153,10 @@ void TlsStream::State::continue_read() {
 
 /// Only bytes that are there already get a large buffer, so a peer can't make a stream wait with one.
 void TlsStream::State::receive() {
-  const bool much = !shaking && (records.filled() || into.size() > kRecordBytes) && inner->has_unread();
+  const bool much = !shaking && (records().filled() || into.size() > kRecordBytes) && inner->has_unread();
   const std::size_t wanted = into.size() + (into.size() / kRecordBytes + 1) * kRecordOverhead;
   receiving = true;
-  inner->read_some(records.prepare(much ? std::clamp(wanted, kRecordBytes, kTlsSlice) : 0),
+  inner->read_some(records().prepare(much ? std::clamp(wanted, kRecordBytes, kTlsSlice) : 0),
                    [this](const Result<std::size_t>& size) { on_received(size); });
 }
 
@@ -167,7 +167,7 @@ void TlsStream::State::on_received(const Result<std::size_t>& size) {
     if (read_done) continue_read();
     return;
   }
-  if (size) records.commit(*size);
+  if (size) records().commit(*size);
   if (shaking) {
     if (!size) return end_handshake(fail("during the TLS handshake", size.error()));
     if (*size == 0)
@@ -188,14 +188,14 @@ std::size_t TlsStream::State::decrypt() {
   if (has_input()) ERR_clear_error();
   while (got < into.size() && !failure && !peer_ended && has_input()) {
     std::size_t size = 0;
-    if (SSL_read_ex(ssl.get(), into.data() + got, into.size() - got, &size) == 1) {
+    if (SSL_read_ex(ssl(), into.data() + got, into.size() - got, &size) == 1) {
       got += size;
       continue;
     }
-    const int why = SSL_get_error(ssl.get(), 0);
+    const int why = SSL_get_error(ssl(), 0);
     if (why == SSL_ERROR_ZERO_RETURN) {
       peer_ended = true;
-    } else if (why != SSL_ERROR_WANT_READ || records.unread() > 0) {
+    } else if (why != SSL_ERROR_WANT_READ || records().unread() > 0) {
       failure = broken("reading from");
     }
     break;
@@ -205,7 +205,7 @@ std::size_t TlsStream::State::decrypt() {
     receive();
     return 0;
   }
-  if (!receiving && !records.filled()) records.release_input();
+  if (!receiving && !records().filled()) records().release_input();
   auto finished = std::exchange(read_done, nullptr);
   if (got == 0 && failure) {
     finished(fail(*failure));
@@ -239,7 +239,7 @@ void TlsStream::State::continue_write() {
 bool TlsStream::State::encrypt() {
   if (plain_left == 0) return true;
   const std::size_t most = std::min(plain_left, kMostAhead);
-  records.reserve(most + (most / kLeastOwnRecord + 1) * kRecordOverhead);
+  records().reserve(most + (most / kLeastOwnRecord + 1) * kRecordOverhead);
   std::array<std::byte, kRecordBytes> gather;
   ERR_clear_error();
   for (std::size_t ahead = 0; plain_left > 0 && ahead + std::min(plain_left, kRecordBytes) <= kMostAhead;) {
@@ -249,7 +249,7 @@ bool TlsStream::State::encrypt() {
     plain_left -= plain.size();
     // The peer may have asked for smaller records.
     for (std::size_t size = 0; !plain.empty(); plain = plain.subspan(size))
-      if (SSL_write_ex(ssl.get(), plain.data(), plain.size(), &size) != 1) return false;
+      if (SSL_write_ex(ssl(), plain.data(), plain.size(), &size) != 1) return false;
     // Encrypted bytes need not stay in memory for a slow reader.
     for (std::size_t i = before; i < first_piece; ++i) pieces[i] = {};
   }
@@ -280,10 +280,10 @@ ByteSpan TlsStream::State::next_plain(MutableByteSpan gather) {
 }
 
 void TlsStream::State::flush() {
-  if (flushing || records.output_bytes() == 0) return;
+  if (flushing || stepping || records().output_bytes() == 0) return;
   flushing = true;
   std::vector<SharedBytes> output;
-  output.push_back(records.take_output());
+  output.push_back(records().take_output());
   inner->write(std::move(output), [this](const Result<void>& outcome) { on_flushed(outcome); });
 }
 
@@ -296,7 +296,7 @@ void TlsStream::State::on_flushed(const Result<void>& outcome) {
     return finish_write();
   }
   if (shaking || !write_done) return flush();
-  if (failure || (plain_left == 0 && records.output_bytes() == 0)) return finish_write();
+  if (failure || (plain_left == 0 && records().output_bytes() == 0)) return finish_write();
   continue_write();
 }
 

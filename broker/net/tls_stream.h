@@ -1,10 +1,12 @@
 // TLS over another Stream, for either side. tls.h makes these streams; only the .cc files of broker/net include this.
 //
-// The steps of the handshake take turns in the loop's bulk queue. A read and a write that begin before its end wait
-// for it. A write gathers small pieces into whole records, and encrypts at most 128 KiB ahead of the inner stream.
+// The side decides when and on which thread the steps of the handshake run. A read and a write wait for its end.
+// A write gathers small pieces into whole records, and encrypts at most 128 KiB ahead of the inner stream.
 // Invariants: those of Stream. A stream that waits for bytes holds no large buffer. After the first failure, every
 // read and write fails with the same error. Thread safety: the loop's thread.
 #pragma once
+
+#include <openssl/err.h>
 
 #include <memory>
 #include <optional>
@@ -16,25 +18,37 @@
 
 namespace sluice::broker {
 
+/// Everything that OpenSSL touches for one connection. One thread uses it at a time.
+struct TlsEngine {
+  /// Lets the handshake take the received bytes. Returns whether it is complete. `explain(ssl)` makes the error.
+  template <class Explain>
+  Result<bool> shake(const Explain& explain) {
+    ERR_clear_error();
+    const int result = SSL_do_handshake(ssl.get());
+    if (result == 1 || SSL_get_error(ssl.get(), result) == SSL_ERROR_WANT_READ) return result == 1;
+    return fail(explain(ssl.get()));
+  }
+
+  TlsRecords records;
+  openssl::Owned<SSL> ssl;
+};
+
 /// The parts of one connection that differ between the client and the server.
 class TlsSide {
  public:
   virtual ~TlsSide() = default;
   /// Makes the connection's state, which does not outlive this object. Errors: not_ready (ask again), others.
   virtual Result<openssl::Owned<SSL>> open() = 0;
-  /// Runs a step of the handshake in a later turn of the loop. `step` returns false if it had nothing to do.
+  /// Calls `step` in a later turn of the loop. `step` returns true if it has called shake().
   virtual void take_turn(UniqueFunction<bool()> step) = 0;
-  /// Says why OpenSSL ended the handshake. The thread's errors of OpenSSL are still there.
-  virtual Error explain(const SSL* ssl) = 0;
+  /// Calls TlsEngine::shake() on any thread, and then `done` on the loop, perhaps inside this call.
+  virtual void shake(std::shared_ptr<TlsEngine> engine, UniqueFunction<void(Result<bool>)> done) = 0;
   /// Called at most once, when the handshake has ended. It may destroy the stream.
   virtual void shaken(const Result<void>& outcome) = 0;
 
   std::size_t most_handshake_bytes = SIZE_MAX;  ///< that the peer may send
   Nanos handshake_timeout{0};                   ///< 0: none
 };
-
-/// Queues `step` in the loop's bulk queue. If it returns true, it counts as a whole slice.
-void queue_handshake_step(EventLoop& loop, UniqueFunction<bool()> step);
 
 class TlsStream final : public Stream {
  public:
@@ -60,12 +74,15 @@ class TlsStream final : public Stream {
   struct State : std::enable_shared_from_this<State> {
     explicit State(EventLoop& on) : loop(on) {}
 
+    TlsRecords& records() const { return engine->records; }
+    SSL* ssl() const { return engine->ssl.get(); }
     void queue_step();
     bool step();
+    void on_stepped(const Result<bool>& complete);
     void end_handshake(const Result<void>& outcome);
     void receive();
     void on_received(const Result<std::size_t>& size);
-    bool has_input() const { return records.unread() > 0 || (ssl && SSL_pending(ssl.get()) > 0); }
+    bool has_input() const { return records().unread() > 0 || (ssl() != nullptr && SSL_pending(ssl()) > 0); }
     void continue_read();
     std::size_t decrypt();
     void continue_write();
@@ -81,9 +98,9 @@ class TlsStream final : public Stream {
     EventLoop& loop;
     std::unique_ptr<Stream> inner;
     std::unique_ptr<TlsSide> side;
-    TlsRecords records;
-    openssl::Owned<SSL> ssl;
+    std::shared_ptr<TlsEngine> engine = std::make_shared<TlsEngine>();  // null once closed
     bool shaking = true;
+    bool stepping = false;  // the side has `engine`, so the loop must not touch it
     bool closed = false;
     bool peer_ended = false;
     bool receiving = false, flushing = false;  // a read or a write of `inner` is under way

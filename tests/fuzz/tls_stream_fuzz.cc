@@ -45,7 +45,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   static const auto connector = TlsClient::make(node->pin()).value();
   if (size == 0) return 0;
   const auto settle = [] {
-    while (loop.poll()) {
+    while (loop.poll() || tls->busy()) {
     }
   };
   const auto up = std::make_shared<Wire>(), down = std::make_shared<Wire>();
@@ -71,7 +71,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const int what = data[at] / 2 % 9;
     harmed |= what >= 5;
     if (what == 0) end.write(number * 3);
-    if (what == 1) loop.poll();
+    if (what == 1) loop.poll();  // a step of the handshake may be under way afterwards
     if (what == 2) settle();
     if (what == 3) wire.most_a_read = 64 + number;
     if (what == 4) wire.room = number;

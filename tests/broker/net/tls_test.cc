@@ -18,7 +18,7 @@ class Tls : public ::testing::Test {
     if (give_up_) give_up_();
   }
   void settle() {
-    while (loop_.poll()) {
+    while (loop_.poll() || tls_.busy()) {
     }
   }
   /// Starts both sides on the wires.
@@ -252,6 +252,42 @@ TEST_F(Tls, AHandshakeThatIsGivenUpCallsNobody) {
   settle();
   EXPECT_FALSE(connected_);
   EXPECT_TRUE(up_->ended);
+}
+
+TEST_F(Tls, StreamsThatCloseDuringTheirStepDoNotStopTheNextHandshake) {
+  up_->held = true;
+  begin(node_->pin());
+  const std::string hello = up_->bytes;
+  for (int turns = 0; turns < 20; ++turns) {
+    const auto down = std::make_shared<Wire>();
+    std::unique_ptr<Stream> hasty = std::make_unique<PipeEnd>(loop_, std::make_shared<Wire>(), down);
+    ASSERT_TRUE(tls_.upgrade(hasty, as_bytes(hello)));
+    for (int i = 0; i < turns % 3; ++i) loop_.poll();
+    EXPECT_TRUE(hasty->has_unread() || down->written > 0) << "the client owes nothing while the server computes";
+    hasty.reset();
+    if (turns % 2 == 0) settle();
+  }
+  up_->held = false;
+  PipeEnd::stir(loop_, up_);
+  settle();
+  EXPECT_TRUE(client_);
+  EXPECT_EQ(node_->connections, 1U);
+}
+
+TEST_F(Tls, AServerMayEndDuringAStep) {
+  up_->held = true;
+  begin(node_->pin());
+  const auto down = std::make_shared<Wire>();
+  {
+    TlsServer ending(loop_, node_);
+    std::unique_ptr<Stream> stream = std::make_unique<PipeEnd>(loop_, std::make_shared<Wire>(), down);
+    ASSERT_TRUE(ending.upgrade(stream, as_bytes(up_->bytes)));
+    loop_.poll();
+    EXPECT_TRUE(ending.busy());
+  }
+  settle();
+  EXPECT_EQ(down->written, 0U);
+  EXPECT_EQ(node_->connections, 1U);
 }
 
 TEST_F(Tls, AHandshakeWaitsUntilTheCertificateIsMade) {
