@@ -7,6 +7,7 @@
 #include "client/cli/config_text.h"
 #include "client/cli/errors.h"
 #include "client/cli/terminal.h"
+#include "protocol/base/shell_word.h"
 #include "protocol/base/utf8.h"
 #include "protocol/base/words.h"
 

@@ -11,6 +11,7 @@
 #include "client/cli/config_text.h"
 #include "client/cli/moment.h"
 #include "client/cli/output.h"
+#include "protocol/base/shell_word.h"
 
 namespace sluice::cli {
 namespace {
@@ -74,7 +75,8 @@ std::string for_output(const Session& session, std::string_view bytes) {
 
 int print_variables(const Session& session, const std::vector<ConfigEntry>& entries) {
   std::string text;
-  for (const auto& [name, value] : variables_of(session, entries)) text += name + "=" + shell_word(value) + "\n";
+  for (const auto& [name, value] : variables_of(session, entries))
+    text += name + "=" + (value.empty() ? "" : shell_word(value)) + "\n";
   return session.print(for_output(session, text));
 }
 

@@ -265,14 +265,4 @@ std::optional<std::string> variable_name(std::string_view setting) {
   return name;
 }
 
-std::string shell_word(std::string_view value) {
-  const auto is_plain = [](char c) {
-    return is_letter_or_digit(c) || std::string_view("_-.,:/@%+").find(c) != std::string_view::npos;
-  };
-  if (std::ranges::all_of(value, is_plain)) return std::string(value);
-  std::string word = "'";
-  for (const char c : value) word += c == '\'' ? std::string("'\\''") : std::string(1, c);
-  return word + "'";
-}
-
 }  // namespace sluice::cli

@@ -22,7 +22,5 @@ Result<ConfigFile> parse_config_file(std::string_view bytes, std::string_view fi
 /// Spring's rule: dots become `_`, dashes are removed, and letters become capitals. `hosts[0].name` is HOSTS_0_NAME.
 /// Returns nothing if the result is not the name of a variable.
 std::optional<std::string> variable_name(std::string_view setting);
-/// Quotes the value for a POSIX shell, if that is needed.
-std::string shell_word(std::string_view value);
 
 }  // namespace sluice::cli

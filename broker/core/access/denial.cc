@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "protocol/base/shell_word.h"
 #include "protocol/base/utf8.h"
 
 namespace sluice::broker {
@@ -15,15 +16,6 @@ std::string shown_name(std::string_view name) {
   std::string text = to_utf8(name.substr(0, kMostShownNameBytes));
   std::ranges::replace_if(text, [](unsigned char c) { return c < ' ' || c == 0x7f; }, '?');
   return text;
-}
-
-/// Clients choose the names, and an administrator pastes the command into a shell.
-std::string shell_word(std::string_view text) {
-  constexpr std::string_view kPlain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-@:/,";
-  if (!text.empty() && text.find_first_not_of(kPlain) == std::string_view::npos) return std::string(text);
-  std::string word = "'";
-  for (const char c : text) word += c == '\'' ? std::string("'\\''") : std::string(1, c);
-  return word + "'";
 }
 
 /// The option of `sluice auth allow` that includes the right. Empty: only the role of administrators does.

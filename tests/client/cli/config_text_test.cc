@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "protocol/base/shell_word.h"
+
 namespace sluice::cli {
 namespace {
 
