@@ -138,8 +138,7 @@ class Crowd {
       const std::size_t size = got.value_or(0);
       if (client.in) {
         if (size > 0) return read(client);
-        client.stream.reset();
-        if (--in_ == 0) loop_.stop();
+        if (--in_ == 0) loop_.stop();  // freeing all streams takes this core longer than the server needs to close them
         return;
       }
       if (size < kKindAt + 2) return retry(client);

@@ -1,16 +1,17 @@
 """What TLS and logins cost: against plaintext, and against OpenSSL's own programs.
 
 TLS and plaintext use the same broker, one right after the other. Where CPU is counted, the broker does not spin.
-`./dev bench produce fetch idle --against SLUICED` compares plaintext with another build.
+`./dev bench paths --against SLUICED` compares plaintext with another build.
 """
 # mypy: disallow-untyped-defs
 import argparse
+import contextlib
 import dataclasses
 import json
-import os
 import pathlib
 import re
 import socket
+import ssl
 import struct
 import subprocess
 import sys
@@ -22,6 +23,7 @@ from bench_figures import Figure, Table
 
 NO_SPIN = {"loop.spin_us": 0}
 HELLO = 1
+DEEP = 512  # batches in flight that keep the disk busy while the broker decrypts
 
 
 @dataclasses.dataclass(frozen=True)
@@ -31,6 +33,7 @@ class Sizes:
     seconds: int = 3
     idle_clients: int = 4000
     clients: int = 10_000
+    shakers: int = 16
     flooders: int = 500  # each waits 100 ms for the answer to its wrong login
 
 
@@ -56,6 +59,16 @@ def hello_file(directory: pathlib.Path, credential: str = "") -> pathlib.Path:
     header = b"\x08\x01\x10\x01" + (b"\x3a" + bytes([len(credential)]) + credential.encode() if credential else b"")
     path = directory / "hello"
     path.write_bytes(struct.pack("<IIHHI", 12 + len(header), len(header), HELLO, 0, 1) + header)
+    return path
+
+
+def client_hello_file(directory: pathlib.Path) -> pathlib.Path:
+    """A file with a ClientHello. The server's answer to it is nearly all the work of a handshake."""
+    output = ssl.MemoryBIO()
+    with contextlib.suppress(ssl.SSLWantReadError):
+        ssl.create_default_context().wrap_bio(ssl.MemoryBIO(), output, server_hostname="localhost").do_handshake()
+    path = directory / "client-hello"
+    path.write_bytes(output.read())
     return path
 
 
@@ -97,7 +110,9 @@ class Round:
         # The first run of each kind warms up the broker, and the page cache.
         produced = [servers.measured(broker, directory, mib=mib, tls=tls, **servers.BULK) for tls in (1, 0, 1)]
         fetched = [consume(broker, mib=mib - 1, tls=tls) for tls in (1, 0, 1)]
+        deep = [servers.measured(broker, directory, mib=mib, tls=tls, **servers.BULK | {"in_flight": DEEP}) for tls in (0, 1)]
         broker.stop()
+        self.figures["deep rate"].add(*(run["mb_per_s"] for run in deep))
         for name, (_, plain, secure) in (("produce", produced), ("fetch", fetched)):
             self.figures[f"{name} cpu"].add(cipher, secure["cpu_s_per_gb"] - plain["cpu_s_per_gb"])
             self.figures[f"{name} rate"].add(plain["mb_per_s"], secure["mb_per_s"])
@@ -157,25 +172,32 @@ class Round:
         producer = {"tls": 1, "login": directory / "login", "per_s": 1000, "seconds": self.sizes.seconds}
         servers.measured(broker, directory, **producer)
         alone = servers.measured(broker, directory, **producer)
-        flooders = servers.start_load("bench_crowd", broker.native_port, clients=self.sizes.flooders,
-                                      seconds=self.sizes.seconds + 2, hello=hello_file(directory, "slu_" + "x" * 43))
-        os.sched_setscheduler(flooders.pid, os.SCHED_IDLE, os.sched_param(0))  # it shares the producer's core
+        # Clients that computed their side of TLS would keep the load's core busy. That alone delays the disk's kernel
+        # worker. So some clients repeat one ClientHello, and the others send wrong secrets in plaintext.
+        floods = {"handshake": (self.sizes.shakers, client_hello_file(directory)),
+                  "login": (self.sizes.flooders, hello_file(directory, "slu_" + "x" * 43))}
+        running = {name: servers.start_load("bench_crowd", broker.native_port, clients=clients, tls=0, hello=hello,
+                                            seconds=self.sizes.seconds + 2) for name, (clients, hello) in floods.items()}
         time.sleep(1)
         beside = servers.measured(broker, directory, **producer)
-        flooded = servers.end_load(flooders)
+        for name, load in running.items():
+            flooded = servers.end_load(load)
+            self.figures[f"{name} flood"].add(0, flooded["rounds"] / flooded["seconds"])
         broker.stop()
         self.figures["flood"].add(alone["p99_us"], beside["p99_us"])
-        self.figures["flood rate"].add(0, flooded["rounds"] / flooded["seconds"])
 
     def reconnect(self, directory: pathlib.Path) -> None:
-        broker = servers.Broker(directory, 32, settings={"kafka.max_connections": max(self.sizes.clients, 10_000)})
-        clients = servers.start_load("bench_crowd", broker.native_port, clients=self.sizes.clients,
-                                     hello=hello_file(directory, guard(broker)))
-        self.figures["reconnect"].add(0, json.loads(clients.stdout.readline())["seconds"])
-        asked_at = time.monotonic()
-        auth(broker, "user", "disable", "bench")
-        self.figures["disable"].add(0, servers.end_load(clients)["ended_at"] - asked_at)
-        broker.stop()
+        for tls in (0, 1):
+            (directory / str(tls)).mkdir()
+            broker = servers.Broker(directory / str(tls), 32,
+                                    settings={"kafka.max_connections": max(self.sizes.clients, 10_000)})
+            clients = servers.start_load("bench_crowd", broker.native_port, clients=self.sizes.clients, tls=tls,
+                                         hello=hello_file(directory, guard(broker)))
+            self.figures[f"reconnect {tls}"].add(0, json.loads(clients.stdout.readline())["seconds"])
+            asked_at = time.monotonic()
+            auth(broker, "user", "disable", "bench")
+            self.figures[f"disable {tls}"].add(0, servers.end_load(clients)["ended_at"] - asked_at)
+            broker.stop()
 
 
 STEPS = ("gate", "bulk", "latency", "memory", "handshakes", "flood", "reconnect")
@@ -187,15 +209,19 @@ def run(options: argparse.Namespace, sizes: Sizes = Sizes(), steps: tuple[str, .
         "gate other": Figure("access", "the gate, for another topic; 100 of 10,000 rules", "ns", "", 200, digits=0),
         "produce cpu": Figure("access", "CPU a GB that TLS adds to producing", "s", "openssl speed", 2.5),
         "fetch cpu": Figure("access", "CPU a GB that TLS adds to fetching", "s", "openssl speed", 2.5),
-        "produce rate": Figure("access", "producing over TLS", "MB/s", "plaintext", 0.9, at_least=True, digits=0),
+        "produce rate": Figure("access", "producing over TLS, 8 MiB in flight", "MB/s", "plaintext", 0.9, at_least=True, digits=0),
+        "deep rate": Figure("access", "producing over TLS, 32 MiB in flight", "MB/s", "plaintext", 0.9, at_least=True, digits=0),
         "fetch rate": Figure("access", "fetching over TLS", "MB/s", "plaintext", 0.5, at_least=True, digits=0),
         "p50": Figure("access", "what TLS adds to p50 of one acknowledged record", "us", "", 20, digits=0),
         "memory": Figure("access", "what TLS adds to an idle connection", "KiB", "", 24, digits=1),
         "handshakes": Figure("access", "full handshakes of a core", "1/s", "s_server", 0.7, at_least=True, digits=0),
         "flood": Figure("access", "p99 of a producer beside handshakes and wrong logins", "us", "alone", 2, digits=0),
-        "flood rate": Figure("access", "these wrong logins", "1/s", "", None, digits=0),
-        "reconnect": Figure("access", f"{sizes.clients:,} clients connect at once and log in", "s", "", 20),
-        "disable": Figure("access", "`disable` until the last of them is closed", "s", "", 1),
+        "handshake flood": Figure("access", "these handshakes", "1/s", "", None, digits=0),
+        "login flood": Figure("access", "these wrong logins", "1/s", "", None, digits=0),
+        "reconnect 0": Figure("access", f"{sizes.clients:,} clients connect at once and log in, plaintext", "s", "", 20),
+        "reconnect 1": Figure("access", f"{sizes.clients:,} clients connect at once and log in, TLS", "s", "", 20),
+        "disable 0": Figure("access", "`disable` until the last of them is closed, plaintext", "s", "", 1),
+        "disable 1": Figure("access", "`disable` until the last of them is closed, TLS", "s", "", 1),
     }
     for _ in range(options.rounds):
         for step in steps:
@@ -205,5 +231,6 @@ def run(options: argparse.Namespace, sizes: Sizes = Sizes(), steps: tuple[str, .
         f"Rates: {sizes.bulk_mib} MiB of 64 KiB batches. The peer of the CPU rows is `openssl speed` with 16 KiB blocks.",
         "The peer of the rates is plaintext, that of the handshakes `openssl s_server`, and that of p99 the producer alone.",
         f"That producer sends 1,000 records a second beside {sizes.flooders} clients with a wrong secret.",
+        f"{sizes.shakers} more clients each repeat a ClientHello as soon as the broker has answered it.",
         f"The broker is on one core, and all clients on another. Key exchange: {key_exchange()}.",
     ], [figure for figure in figures.values() if figure.rounds])
