@@ -23,8 +23,10 @@ class CountedBroker(servers.Broker):
     """A broker under Callgrind."""
 
     def command(self) -> list[str]:
-        return ["valgrind", "-q", "--tool=callgrind", "--dump-line=no", f"--callgrind-out-file={self.directory}/counts",
-                *super().command()]
+        program, *arguments = super().command()
+        stripped = str(self.directory / "sluiced")  # Debian 12's Valgrind cannot read Clang's debug information
+        subprocess.run(["strip", "--strip-debug", "-o", stripped, program], check=True)
+        return ["valgrind", "-q", "--tool=callgrind", f"--callgrind-out-file={self.directory}/counts", stripped, *arguments]
 
     def count(self, work: Callable[[], float]) -> float:
         """The instructions of all threads, for each of the records that `work` says it has moved."""
@@ -47,10 +49,11 @@ def publish(broker: servers.Broker, **options: object) -> dict:
 def instructions(directory: pathlib.Path) -> dict[str, float]:
     broker = CountedBroker(directory, 32, settings=STILL)
     broker.topic("bench")
+    topics = iter(("first", "second"))
     paths: dict[str, Callable[[], float]] = {
         "produce": lambda: servers.measured(broker, directory, mib=COUNTED_MIB)["bytes"] / RECORD_BYTES,
         "fetch": lambda: consume(broker, mib=COUNTED_MIB - 1, max_kib=1)["fetches"],
-        "publish": lambda: publish(broker, mode="durable", topic="native", size=RECORD_BYTES, publishers=1, warm=0,
+        "publish": lambda: publish(broker, mode="durable", topic=next(topics), size=RECORD_BYTES, publishers=1, warm=0,
                                    seconds_tenths=20)["messages"],
     }
     for work in paths.values():
