@@ -262,8 +262,7 @@ def python_admin():
     admin.delete_topics([topic])
     with prompt():
         admin.create_topics({"not good": {}})
-    with prompt():
-        admin.list_groups()
+    equal(type(admin.list_groups()), list, "groups")  # it has those of the checks before this one
     admin.close()
 
 

@@ -15,7 +15,7 @@ final class NewerAdmin {
 
   static void tiers(Admin admin, TopicPartition here) throws Exception {
     Checks.equal(0L, Clients.get(admin.listOffsets(Map.of(here, OffsetSpec.earliestLocal())).partitionResult(here)).offset(), "earliest local");
-    Checks.fails(Exception.class, 5_000, () -> Clients.get(admin.listOffsets(Map.of(here, OffsetSpec.latestTiered())).partitionResult(here)));
+    Checks.equal(-1L, Clients.get(admin.listOffsets(Map.of(here, OffsetSpec.latestTiered())).partitionResult(here)).offset(), "nothing is tiered");
     DescribeTopicsResult byId = admin.describeTopics(TopicCollection.ofTopicIds(List.of(
         Clients.get(admin.describeTopics(List.of(here.topic())).allTopicNames()).get(here.topic()).topicId())));
     Checks.equal(here.topic(), Clients.get(byId.allTopicIds()).values().iterator().next().name(), "described by id");

@@ -222,8 +222,8 @@ final class AdminChecks {
 
   /** What this broker does not have: told at once. */
   private void notServed() throws Exception {
-    Checks.fails(UnsupportedVersionException.class, PROMPT_MS, () -> Clients.get(admin.listPartitionReassignments().reassignments()));
-    Checks.fails(UnsupportedVersionException.class, PROMPT_MS, () -> Clients.get(admin.describeAcls(org.apache.kafka.common.acl.AclBindingFilter.ANY).values()));
+    Checks.fails(UnsupportedVersionException.class, PROMPT_MS, () -> Clients.get(admin.describeDelegationToken().delegationTokens()));
+    Checks.fails(org.apache.kafka.common.errors.SecurityDisabledException.class, PROMPT_MS, () -> Clients.get(admin.describeAcls(org.apache.kafka.common.acl.AclBindingFilter.ANY).values()));
     Clients.get(admin.describeFeatures().featureMetadata());
   }
 }
