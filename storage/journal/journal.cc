@@ -98,7 +98,7 @@ bool Journal::clean() const { return impl_->writer_.clean(); }
 
 Result<JournalPosition> Journal::position(RaftGroupId group, LogIndex index) const {
   const auto found = impl_->index_.find(group, index);
-  if (!found) {
+  if (!found || !impl_->files_.find(found->file)) {
     return fail(Errc::not_found,
                 "group " + std::to_string(group.value) + ": the journal has no entry " + std::to_string(index.value));
   }
@@ -108,10 +108,17 @@ void Journal::read(const JournalPosition& position, UniqueFunction<void(Result<S
   impl_->reader_.read(position, std::move(done));
 }
 
-void Journal::release(RaftGroupId group, LogIndex index) {
-  impl_->index_.release(group, index);
+void Journal::release(RaftGroupId group, LogIndex index, std::size_t readable) {
+  if (readable > 0) impl_->files_.keep_spares_readable();
+  impl_->index_.release(group, index, readable);
   if (impl_->files_.started()) impl_->files_.retry(impl_->writer_.last_record());
 }
+void Journal::restart(RaftGroupId group, LogIndex index) {
+  impl_->index_.restart(group);
+  release(group, index);
+}
+JournalMark Journal::durable_end() const { return impl_->writer_.durable_end(); }
+JournalVote Journal::vote_of(RaftGroupId group) const { return impl_->index_.vote_of(group); }
 void Journal::forget(RaftGroupId group) { impl_->index_.forget(group); }
 Journal::Usage Journal::usage() const { return impl_->usage(); }
 std::uint64_t Journal::append_room() const { return impl_->append_room(); }

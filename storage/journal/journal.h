@@ -67,6 +67,15 @@ struct JournalPosition {
   std::uint8_t entry_type = 0;  ///< the type that it was appended with
 };
 
+/// A point between two flushes. Later records lie at or behind it, also after a crash.
+struct JournalMark {
+  std::uint64_t file = 0, offset = 0;
+  bool operator==(const JournalMark&) const = default;
+  bool lies_behind(const JournalPosition& entry) const {
+    return entry.file < file || (entry.file == file && entry.offset < offset);
+  }
+};
+
 /// An entry of a Raft log. `type` is EntryType of broker/raft; the journal only stores it.
 struct JournalEntry {
   RaftGroupId group;
@@ -113,10 +122,12 @@ class JournalObserver {
 ///
 /// If `position.file` is 0, the place is not known, and the checkpoint proves nothing. In both cases the group
 /// does not need its entries up to `index`, and recovery need not read files that hold only such entries.
+/// Recovery leaves out the group's entries before `entries_from`, whatever their index: see Journal::restart().
 struct JournalProof {
   RaftGroupId group;
   LogIndex index;
   JournalPosition position;
+  JournalMark entries_from = {};
 };
 
 /// Statistics since the journal object was made.
@@ -141,7 +152,7 @@ class Journal {
   /// Opens the first file that this process writes; blocking. `votes` holds the current term and vote of
   /// every group of the shard, and they are durable when this returns. Votes that recover() found are kept
   /// even if `votes` does not repeat them. The entries that it found stay pinned until release() or forget(),
-  /// which may be called before start() too. Call forget() for groups that this shard no longer has.
+  /// which may be called before start() too. Call restart() for groups that this shard no longer has.
   Result<void> start(std::span<const JournalVote> votes);
 
   /// Reserves `size` bytes of payload, for the next entry, in the flush buffer that is being filled. The payload is then
@@ -198,15 +209,23 @@ class Journal {
   bool clean() const;
 
   /// The place of an entry's payload. It is known as soon as the entry is appended, except for `flush_bytes`:
-  /// that is 0 until the entry's flush is full or being written. Errors: not_found (released, or replaced).
+  /// that is 0 until the entry's flush is full or being written. Errors: not_found (gone, or replaced).
   Result<JournalPosition> position(RaftGroupId group, LogIndex index) const;
   /// Reads a payload back: from the flush buffer if that is still in memory, otherwise from the
   /// file, with a check of the CRC. `done` may be called before this returns. Errors: not_found,
   /// io_error, corrupt, busy (the flush buffers are used up: try again when tails were spilled).
   void read(const JournalPosition& position, UniqueFunction<void(Result<SharedBytes>)> done);
 
-  /// Says that a durable checkpoint of `group` covers all entries up to `index`. The journal need not keep them.
-  void release(RaftGroupId group, LogIndex index);
+  /// Says that a durable checkpoint of `group` covers all entries up to `index`. They pin no file any more. The last
+  /// `readable` of them can still be read, for followers, until their file is needed for new records.
+  void release(RaftGroupId group, LogIndex index, std::size_t readable = 0);
+  /// Drops all entries of `group`, whose records must be durable. Its next entry is the one behind `index`. Its term and
+  /// vote stay. The dropped entries are still in the files, so the group's proofs need durable_end() as `entries_from`.
+  void restart(RaftGroupId group, LogIndex index);
+  /// The point behind all durable records.
+  JournalMark durable_end() const;
+  /// The last term and vote that were appended or recovered for `group`. Both are 0 if there are none.
+  JournalVote vote_of(RaftGroupId group) const;
   /// Says that a group was deleted or moved away. It no longer pins any file.
   void forget(RaftGroupId group);
 

@@ -86,13 +86,17 @@ std::string JournalFiles::source_of_first() {
   return name;
 }
 
+/// Readable spares stand at the front, the newest first. So they are taken last.
+SpareFile JournalFiles::take_spare() {
+  SpareFile spare = std::move(spare_.back());
+  spare_.pop_back();
+  spare.readable.reset();
+  return spare;
+}
+
 Result<std::string> JournalFiles::source_of_next() {
   if (!started_) return source_of_first();
-  if (!spare_.empty()) {
-    std::string name = std::move(spare_.back().name);
-    spare_.pop_back();
-    return name;
-  }
+  if (!spare_.empty()) return take_spare().name;
   if (may_recycle_oldest()) {
     std::string name = journal_file_name(live_.front()->number);
     live_.pop_front();
@@ -255,7 +259,9 @@ void JournalFiles::finish(const PreparationPtr& work) {
 void JournalFiles::retire(std::uint64_t below) {
   while (live_.size() > 1 && live_.front()->number < below) {
     const JournalFile& file = *live_.front();
-    spare_.push_back({journal_file_name(file.number), std::max(file.end, file.written_bytes)});
+    SpareFile spare{journal_file_name(file.number), std::max(file.end, file.written_bytes)};
+    if (readable_spares_) spare.readable = live_.front();
+    spare_.insert(readable_spares_ ? spare_.begin() : spare_.end(), std::move(spare));
     live_.pop_front();
   }
   spare_.insert(spare_.end(), superseded_.begin(), superseded_.end());
@@ -265,8 +271,7 @@ void JournalFiles::retire(std::uint64_t below) {
 
 void JournalFiles::drop_spares() {
   while (!spare_.empty() && (small_ || allocated_bytes() > capacity_bytes())) {
-    const SpareFile spare = std::move(spare_.back());
-    spare_.pop_back();
+    const SpareFile spare = take_spare();
     if (cut_for_start(spare)) continue;
     const std::string path = path_of(spare.name);
     disk_.remove(path, [path](Result<void> removed) {
@@ -368,6 +373,9 @@ Result<void> JournalFiles::start(std::uint64_t sequence) {
 JournalFilePtr JournalFiles::find(std::uint64_t number) const {
   for (const JournalFilePtr& file : live_) {
     if (file->number == number) return file;
+  }
+  for (const SpareFile& spare : spare_) {
+    if (spare.readable && spare.readable->number == number) return spare.readable;
   }
   return nullptr;
 }

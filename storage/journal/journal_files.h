@@ -3,7 +3,7 @@
 //   `live` files, from the oldest to the current one, hold the
 //   flushes that replay reads. Only the current one is written.
 //   `next` is prepared when the current file is half full, so that the change of files stalls nobody.
-//   `spare` files are needed by nobody. One is renamed to become the next file.
+//   `spare` files are needed by nobody. One is renamed to become the next file. Followers may still read them.
 //   `start` files are small and already have disk space. Each serves one start on a full disk.
 //
 // A file is recycled when no group needs an entry of it and the durable header of a later file repeats
@@ -61,6 +61,7 @@ using JournalFilePtr = std::shared_ptr<JournalFile>;
 struct SpareFile {
   std::string name;
   std::uint64_t bytes = 0;
+  JournalFilePtr readable = {};  ///< set if released entries may be read from it
 };
 
 /// The files that replay found; see journal_replay.h.
@@ -114,7 +115,9 @@ class JournalFiles {
   /// Makes one of the files for starts, if one is missing.
   void make_start_file();
 
-  /// A live file, or nullptr.
+  /// From here on, files stay open when they become spares, and the oldest of them is reused first.
+  void keep_spares_readable() { readable_spares_ = true; }
+  /// A live file or a readable spare, or nullptr.
   JournalFilePtr find(std::uint64_t number) const;
   std::uint64_t journal_id() const { return journal_id_; }
   std::uint64_t used_bytes() const;
@@ -144,6 +147,7 @@ class JournalFiles {
   std::uint64_t keep_from(std::uint64_t table_through) const;
   Result<std::string> source_of_next();
   std::string source_of_first();
+  SpareFile take_spare();
   std::uint64_t unneeded_bytes() const;
   void drop_spares();
   bool cut_for_start(const SpareFile& spare);
@@ -173,6 +177,7 @@ class JournalFiles {
   std::uint64_t start_number_ = 0;  ///< of the next file for a start; the numbers up to it are free for such files
   bool making_start_file_ = false;
   bool small_ = false;
+  bool readable_spares_ = false;
   std::string space_error_;
   std::uint64_t highest_number_ = 0;
   std::uint64_t journal_id_ = 0;

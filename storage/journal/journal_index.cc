@@ -37,6 +37,8 @@ std::optional<JournalPosition> JournalIndex::find(RaftGroupId id, LogIndex index
   const auto found = groups_.find(id);
   if (found == groups_.end()) return std::nullopt;
   const Group& group = found->second;
+  if (index <= group.released && group.released.value - index.value < group.readable.size())
+    return group.readable[group.readable.size() - 1 - (group.released.value - index.value)];
   if (index < group.first || index.value - group.first.value >= group.places.size()) return std::nullopt;
   return group.places[static_cast<std::size_t>(index.value - group.first.value)];
 }
@@ -56,19 +58,35 @@ bool JournalIndex::merge_vote(const JournalVote& vote) {
   return news;
 }
 
+JournalVote JournalIndex::vote_of(RaftGroupId id) const {
+  const auto found = groups_.find(id);
+  return found == groups_.end() ? JournalVote{id, {}, {}} : JournalVote{id, found->second.term, found->second.vote};
+}
+
 void JournalIndex::covered(RaftGroupId id, LogIndex index) {
   Group& group = groups_[id];
   group.covered = std::max(group.covered, index);
 }
 
-void JournalIndex::release(RaftGroupId id, LogIndex index) {
+void JournalIndex::release(RaftGroupId id, LogIndex index, std::size_t readable) {
   Group& group = groups_[id];
   if (index <= group.released) return;
+  std::vector<JournalPosition>& kept = group.readable;
+  if (group.first != group.released.next()) kept.clear();
   group.released = index;
   while (!group.places.empty() && group.first <= index) {
+    if (index.value - group.first.value < readable) kept.push_back(group.places.front());
     group.places.pop_front();
     group.first = group.first.next();
   }
+  if (group.first != index.next()) readable = 0;  // the last of them is not in the journal
+  kept.erase(kept.begin(), kept.end() - static_cast<std::ptrdiff_t>(std::min(readable, kept.size())));
+}
+
+void JournalIndex::restart(RaftGroupId group) {
+  const JournalVote vote = vote_of(group);
+  forget(group);
+  put_vote(vote);
 }
 
 void JournalIndex::forget(RaftGroupId group) {

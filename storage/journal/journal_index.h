@@ -38,10 +38,14 @@ class JournalIndex {
   /// Takes a vote from a header's table, or one given at start, if it is newer: terms never
   /// go back, and a vote that was given in a term stays. Returns whether it took the vote.
   bool merge_vote(const JournalVote& vote);
+  JournalVote vote_of(RaftGroupId group) const;
 
   /// A durable checkpoint says that the group had entries up to `index` at least.
   void covered(RaftGroupId group, LogIndex index);
-  void release(RaftGroupId group, LogIndex index);
+  /// find() still knows the last `readable` of the released entries.
+  void release(RaftGroupId group, LogIndex index, std::size_t readable);
+  /// Forgets everything of the group except its vote.
+  void restart(RaftGroupId group);
   void forget(RaftGroupId group);
   /// The records up to `sequence` are durable.
   void durable(std::uint64_t sequence);
@@ -58,6 +62,7 @@ class JournalIndex {
     LogIndex covered;   ///< a checkpoint covers entries up to this one, whether they are in `places` or not
     LogIndex first;     ///< index of places.front()
     std::deque<JournalPosition> places;
+    std::vector<JournalPosition> readable;  ///< of the last entries up to `released`
     Term term;
     NodeId vote;
   };

@@ -278,6 +278,8 @@ Result<void> JournalReplay::take_flush(Found& found, std::uint64_t offset, const
       position.payload_offset = (*view)->offset;
       position.payload_bytes = record.payload_bytes;
       position.entry_type = record.type;
+      const auto of_group = std::ranges::find(proofs_, record.group, &JournalProof::group);
+      if (of_group != proofs_.end() && of_group->entries_from.lies_behind(position)) continue;
       index_.put(record.group, record.index, position, 0);
       for (std::size_t i = 0; i < proofs_.size(); ++i) {
         const JournalProof& proof = proofs_[i];

@@ -26,6 +26,7 @@ JournalWriter::JournalWriter(const JournalOptions& options, JournalFiles& files,
 
 void JournalWriter::begin(std::uint64_t sequence) {
   last_sequence_ = durable_sequence_ = sequence;
+  durable_end_ = {files_.current()->number, 0};
   // The first flush proves that this file was in use. If its header rots
   // later, the file is not mistaken for one that was never written.
   mark_idle();
@@ -330,6 +331,7 @@ void JournalWriter::completed(const FlushPtr& flush) {
   while (!in_flight_.empty() && in_flight_.front()->durable) {
     const Flush& done = *in_flight_.front();
     durable_sequence_ = done.sequence;
+    durable_end_ = {done.file->number, done.offset + span_of(done)};
     if (done.last_record != 0) reported = done.last_record;
     done.file->written_bytes = std::max<std::uint64_t>(done.file->written_bytes, done.offset + span_of(done));
     --done.file->flushes_pending;

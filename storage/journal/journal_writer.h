@@ -59,6 +59,7 @@ class JournalWriter {
   }
 
   bool clean() const { return durable_record_ == last_record_; }
+  JournalMark durable_end() const { return durable_end_; }
   bool broken() const { return broken_; }
   std::uint64_t last_record() const { return last_record_; }
   /// The size that the flush being filled takes in the file so far.
@@ -144,6 +145,7 @@ class JournalWriter {
   std::uint64_t durable_sequence_ = 0;  ///< all flushes up to this one are durable
   std::uint64_t last_record_ = 0;
   std::uint64_t durable_record_ = 0;
+  JournalMark durable_end_;
   bool last_was_marker_ = false;
   bool broken_ = false;
 };

@@ -68,6 +68,8 @@ class PartitionLog::Impl final : public TailHolder, public std::enable_shared_fr
   bool needs_sync() const;
   LogState spilled_state() const;
   void advance_start(Offset start);
+  void skip_to(Offset offset);
+  bool busy() const { return busy_ > 0; }
   void remove_garbage(Done done);
   void abandon();
   void remove_all(Done done);

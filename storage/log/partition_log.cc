@@ -123,6 +123,12 @@ void PartitionLog::Impl::advance_start(Offset start) {
   collect_garbage();
 }
 
+void PartitionLog::Impl::skip_to(Offset offset) {
+  CHECK(offset > end_ && !tail_.has_unspilled() && !spilling_ && !syncing_ && !runs_to_come());
+  start_ = spilled_end_ = end_ = offset;
+  collect_garbage();
+}
+
 void PartitionLog::Impl::collect_garbage() {
   std::size_t count = 0;
   while (count + 1 < segments_.size() && segments_[count + 1].base <= start_) ++count;
@@ -233,6 +239,8 @@ void PartitionLog::sync(UniqueFunction<void(Result<LogState>)> done) { impl_->sy
 bool PartitionLog::needs_sync() const { return impl_->needs_sync(); }
 LogState PartitionLog::spilled_state() const { return impl_->spilled_state(); }
 void PartitionLog::advance_start(Offset start) { impl_->advance_start(start); }
+void PartitionLog::skip_to(Offset offset) { impl_->skip_to(offset); }
+bool PartitionLog::busy() const { return impl_->busy(); }
 bool PartitionLog::has_garbage() const { return impl_->has_garbage(); }
 std::uint64_t PartitionLog::garbage_bytes() const { return impl_->garbage_bytes(); }
 void PartitionLog::remove_garbage(UniqueFunction<void(Result<void>)> done) { impl_->remove_garbage(std::move(done)); }

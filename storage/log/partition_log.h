@@ -194,6 +194,8 @@ class PartitionLog {
   /// may need a read of a part of the segment, so that is left to a later spill.
   void spill_hurriedly(UniqueFunction<void(Result<void>)> done);
   bool spilling() const;
+  /// Whether an operation that changes files is under way. Without one, another log may take over the directory.
+  bool busy() const;
   /// Marks the current state of the log, memory included, for a checkpoint. The next sync()
   /// makes exactly this state durable and returns it, whatever is appended or cut meanwhile.
   /// Segments that are garbage at the mark may be removed once that checkpoint is durable.
@@ -213,6 +215,9 @@ class PartitionLog {
   /// record begins a new segment. Records in memory below the start are then dropped, not spilled.
   /// During a spill this waits for the spill's end: check garbage_bytes() again after it.
   void advance_start(Offset start);
+  /// Moves the start and the end to `offset`, which is beyond the end. All segments become
+  /// garbage. Call it only if everything is spilled, and no spill or sync is under way.
+  void skip_to(Offset offset);
   bool has_garbage() const;
   /// The size of the segments that remove_garbage() will unlink sooner or later.
   std::uint64_t garbage_bytes() const;
