@@ -74,7 +74,7 @@ std::optional<Result<std::uint64_t>> PartitionMachine::apply(const Command& comm
   if (const auto* create = std::get_if<CreatePartitionCommand>(&command)) return create_partition(*create);
   if (const auto* remove = std::get_if<DeletePartitionCommand>(&command)) {
     delete_partition(remove->partition);
-    return Result<std::uint64_t>(0);
+    return Result<std::uint64_t>(group_.log.applied_term().value);
   }
   if (const auto* expire = std::get_if<ExpireProducersCommand>(&command)) {
     apply_expire_producers(std::min(expire->idle_since_ms, group_.time_ms));

@@ -17,6 +17,12 @@ PartitionId partition_id(const TopicInfo& topic, std::size_t index) {
   return {topic.id, PartitionIndex(static_cast<std::int32_t>(index))};
 }
 
+/// Whether a command may succeed later. Commands are idempotent.
+bool may_pass(Errc code) {
+  return code == Errc::not_leader || code == Errc::not_ready || code == Errc::leadership_lost || code == Errc::busy ||
+         code == Errc::no_space || code == Errc::timed_out;
+}
+
 }  // namespace
 
 Result<void> TopicJobs::controller_ready() const {
@@ -77,6 +83,7 @@ TopicJobs::JobPtr TopicJobs::begin(Kind kind, TopicInfo topic, std::size_t plann
   job->kind = kind;
   job->topic = std::move(topic);
   job->planned = planned;
+  job->controller = context_.view.leadership(kControllerGroup).term;
   job->done = std::move(done);
   CHECK(working_.insert(job->topic.name).second, "one job a topic");
   planned_partitions_ += planned;
@@ -104,16 +111,8 @@ void TopicJobs::remove(TopicInfo topic, Done done) {
   topic.growing.clear();
   topic.altering = false;
   topic.first_offsets.clear();
-  // Later topics begin above every epoch that this topic's clients may have seen.
-  std::int64_t floor = context_.view.epoch_floor();
-  for (const PartitionPlacement& placement : topic.partitions)
-    floor = std::max(floor, placement.epoch_base.value +
-                                static_cast<std::int64_t>(context_.view.leadership(placement.group).term.value));
   const JobPtr job = begin(Kind::remove, std::move(topic), 0, std::move(done));
-  std::vector<TableWrite> writes{row_of(*job)};
-  if (floor > context_.view.epoch_floor())
-    writes.push_back({std::string(kEpochFloorKey), encode_number_row(floor), {}});
-  write(job, std::move(writes), &TopicJobs::send_commands);
+  write(job, {row_of(*job)}, &TopicJobs::send_commands);
 }
 
 void TopicJobs::resume() {
@@ -162,12 +161,16 @@ TopicSettings TopicJobs::partition_settings(const TopicInfo& topic) {
 /// Writes the row that ends a job. The topic must not stay half changed. So this is tried again until the row
 /// is written, or until the controller changes or the node stops. Then the next leader continues (resume()).
 void TopicJobs::write_last(const JobPtr& job, const TableWrite& row) {
-  tables_.write(kClusterTable, {row}, [this, job, row](Result<std::uint64_t> revision) {
+  std::vector<TableWrite> writes{row};
+  // Later topics begin above every epoch that clients of a deleted topic may have seen.
+  if (epoch_floor_ > context_.view.epoch_floor())
+    writes.push_back({std::string(kEpochFloorKey), encode_number_row(epoch_floor_), {}});
+  tables_.write(kClusterTable, std::move(writes), [this, job, row](Result<std::uint64_t> revision) {
     if (revision) {
       job->topic.revision = *revision;
       return until_all_shards_saw(job);
     }
-    if (revision.error().code == Errc::conflict || !controller_ready()) return finish(job, revision.error());
+    if (revision.error().code == Errc::conflict || !in_time(*job)) return finish(job, revision.error());
     log_warn("topic '{}': its row could not be written and is tried again: {}", job->topic.name,
              revision.error().message);
     context_.clock.call_after(kRetryRowAfter, [this, job, row] { write_last(job, row); });
@@ -204,7 +207,7 @@ void TopicJobs::send_commands(const JobPtr& job) {
 
 void TopicJobs::send_command(const JobPtr& job, std::size_t nth) {
   Step step = step_of(*job, nth);
-  const SentIn sent{context_.view.leadership(kControllerGroup).term, context_.view.leadership(step.group).term};
+  const SentIn sent{job->controller, context_.view.leadership(step.group).term};
   std::visit(
       [&]<class Body>(Body& body) {
         if constexpr (requires { body.sent; }) body.sent = sent;
@@ -213,21 +216,35 @@ void TopicJobs::send_command(const JobPtr& job, std::size_t nth) {
   const ShardId shard = context_.shard_of(step.group);
   context_.post(shard, [this, job, nth, step = std::move(step), home = context_.id](ServiceContext& owner) mutable {
     auto answer = [this, job, nth, home, &owner](Result<std::uint64_t> result) {
-      owner.post(home, [this, job, nth, failed = !result](ServiceContext&) {
-        if (job->waiting == 0) return;  // the job has ended in the meantime
-        if (context_.draining)
-          return finish(job, Error{Errc::not_leader, "the node shuts down; the rest is done at its start"});
-        if (failed) {  // its group is not ready, or just lost its leader: the command is idempotent
-          context_.clock.call_after(kCommandRetryAfter, [this, job, nth] { send_command(job, nth); });
-          return;
-        }
-        if (--job->waiting == 0) write_end(job);
-      });
+      owner.post(home,
+                 [this, job, nth, result = std::move(result)](ServiceContext&) { take_answer(job, nth, result); });
     };
     Replica* const replica = owner.shard->replica(step.group);
     if (replica == nullptr) return answer(fail(Errc::not_leader, "the group is not served here"));
     replica->submit(std::move(step.command), std::move(answer));
   });
+}
+
+bool TopicJobs::in_time(const Job& job) const {
+  return controller_ready() && context_.view.leadership(kControllerGroup).term == job.controller;
+}
+
+void TopicJobs::take_answer(const JobPtr& job, std::size_t nth, const Result<std::uint64_t>& answer) {
+  if (job->waiting == 0) return;  // the job has ended in the meantime
+  if (context_.draining)
+    return finish(job, Error{Errc::not_leader, "the node shuts down; the rest is done at its start"});
+  if (!in_time(*job)) return finish(job, Error{Errc::not_leader, "the next controller does the rest"});
+  if (!answer) {
+    if (!may_pass(answer.error().code)) return finish(job, answer.error());
+    context_.clock.call_after(kCommandRetryAfter, [this, job, nth] {
+      if (job->waiting > 0) send_command(job, nth);
+    });
+    return;
+  }
+  if (job->kind == Kind::remove)  // the answer is the last term of the partition
+    epoch_floor_ =
+        std::max(epoch_floor_, job->topic.partitions[nth].epoch_base.value + static_cast<std::int64_t>(*answer));
+  if (--job->waiting == 0) write_end(job);
 }
 
 void TopicJobs::write_end(const JobPtr& job) {
@@ -259,6 +276,8 @@ void TopicJobs::finish(const JobPtr& job, std::optional<Error> error) {
   working_.erase(job->topic.name);
   planned_partitions_ -= std::exchange(job->planned, 0);
   if (job->done) std::exchange(job->done, nullptr)(std::move(error));
+  // This node may lead again already. Then resume() has left this topic out, because it had a job.
+  if (controller_ready() && !in_time(*job)) resume();
   wake_waiting(job->topic.name);
 }
 

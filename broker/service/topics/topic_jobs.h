@@ -4,7 +4,7 @@
 //   create   row `creating`                    -> a create command for each partition to its group  -> row `live`
 //   change   row with `growing` and `altering` -> a create command for each new partition, an alter
 //                                                 command for each old one                          -> row without
-//   remove   row `deleting`, epoch floor up    -> a delete command for each partition               -> no row
+//   remove   row `deleting`                    -> a delete command for each partition               -> no row, floor up
 //
 // A job ends when every shard has seen its last row. Each step is idempotent. A controller that begins to lead
 // continues with every unfinished row. Clients see only partitions whose commands were applied. Invariants: at
@@ -59,6 +59,7 @@ class TopicJobs {
     TopicInfo topic;          ///< as in its present row
     std::size_t planned = 0;  ///< partitions that were placed, but are not in the view yet
     std::size_t waiting = 0;
+    Term controller;  ///< the job ends when this node does not lead the controller in that term any more
     Done done;
   };
   using JobPtr = std::shared_ptr<Job>;
@@ -76,8 +77,10 @@ class TopicJobs {
   TableWrite row_of(const Job& job) const;
   void send_commands(const JobPtr& job);
   void send_command(const JobPtr& job, std::size_t nth);
+  void take_answer(const JobPtr& job, std::size_t nth, const Result<std::uint64_t>& answer);
   void write_end(const JobPtr& job);
   void write_last(const JobPtr& job, const TableWrite& row);
+  bool in_time(const Job& job) const;
   void until_all_shards_saw(const JobPtr& job);
   void finish(const JobPtr& job, std::optional<Error> error);
   void wake_waiting(const std::string& topic);
@@ -85,6 +88,7 @@ class TopicJobs {
   ServiceContext& context_;
   TableClient& tables_;
   std::size_t planned_partitions_ = 0;          ///< placed, but not in the view yet
+  std::int64_t epoch_floor_ = 0;                ///< the highest epoch of the partitions that jobs have deleted
   std::set<std::string, std::less<>> working_;  ///< topics with a job under way
   std::map<std::string, std::deque<UniqueFunction<void(Result<void>)>>, std::less<>> waiting_;  ///< bounded per topic
 };
