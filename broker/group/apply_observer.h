@@ -20,6 +20,8 @@ class ApplyObserver {
   virtual void table_row_changed(const std::string& table, const std::string& key,
                                  const std::optional<std::string>& value, std::uint64_t revision) = 0;
   virtual void leadership_changed(RaftGroupId group, const GroupLeadership& leadership) = 0;
+  /// Whether the cluster's rows still name the partition. A copied checkpoint that lacks it then deletes no file of it.
+  virtual bool is_listed(const PartitionId&) const { return false; }
   /// The partition's name in the log.
   virtual std::string text_of(const PartitionId& partition) const { return "partition " + partition.text(); }
 };

@@ -52,6 +52,10 @@ pb::CheckpointHeader header_message(const CheckpointHeader& checkpoint) {
     position.set_payload_offset(at->payload_offset);
     position.set_payload_bytes(at->payload_bytes);
   }
+  if (checkpoint.entries_from != storage::JournalMark{}) {
+    header.mutable_entries_from()->set_file(checkpoint.entries_from.file);
+    header.mutable_entries_from()->set_offset(checkpoint.entries_from.offset);
+  }
   return header;
 }
 
@@ -166,6 +170,7 @@ Result<void> read_header(const std::string& body, Checkpoint& out) {
   out.snapshot.configuration_index = LogIndex(header.configuration_index());
   out.group_time_ms = header.group_time_ms();
   out.controller_term = Term(header.controller_term());
+  out.entries_from = {header.entries_from().file(), header.entries_from().offset()};
   if (header.has_journal_position()) {
     const auto& at = header.journal_position();
     out.journal_position =

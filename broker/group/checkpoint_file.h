@@ -60,6 +60,7 @@ struct CheckpointHeader {
   std::int64_t group_time_ms = 0;
   Term controller_term{0};  ///< the highest that a command of the controller named
   std::optional<storage::JournalPosition> journal_position;
+  storage::JournalMark entries_from = {};  ///< the group's entries before it are of the log that a copy has replaced
 };
 
 /// 'Durable up to snapshot.last_index': all that a group needs to go on from there.

@@ -28,6 +28,7 @@ class DeletedLogs {
   /// A durable checkpoint names these: removes their files, a few at a time. Files that can't be removed stay until the
   /// next checkpoint.
   void remove(const std::vector<PartitionId>& ids);
+  bool removing() const { return !removing_.empty(); }
 
  private:
   void remove_next();

@@ -26,7 +26,7 @@ std::size_t DirectWrites::buffers() const {
 bool DirectWrites::worth_it(const Partition& partition) const {
   const DirectWriteOptions& options = group_.context.direct_writes;
   return options.least_bytes > 0 && partition.pending_bytes >= options.least_bytes &&
-         partition.pending_bytes / partition.pending_batches >= options.least_batch_bytes && !group_.context.send &&
+         partition.pending_bytes / partition.pending_batches >= options.least_batch_bytes && !group_.log.replicated() &&
          !partition.table_feed && !partition.latest && buffers() >= kLeastBuffers && group_.ready() &&
          !group_.log.recovering() && partition.log->takes_runs();
 }

@@ -13,7 +13,7 @@
 //       written             the run's entry waits for room in Raft and the journal
 //   end: too little waits, and the rest goes back to the ordinary queue
 //
-// Only groups of one voter do this, which never take an entry back: to another node such an entry says nothing.
+// Only groups of one server do this, which never take an entry back: to another node such an entry says nothing.
 // Owner: Replica. Thread safety: the shard's thread.
 #pragma once
 

@@ -12,7 +12,8 @@ struct ShardCounters {
   std::uint64_t appended_batches = 0, appended_records = 0, appended_bytes = 0;
   std::uint64_t duplicate_batches = 0;  ///< retries of idempotent producers, answered with what is there
   std::uint64_t checkpoints = 0;
-  std::uint64_t checkpoints_without_space = 0;  ///< put off since the disk is full
+  std::uint64_t checkpoints_without_space = 0;                       ///< put off since the disk is full
+  std::uint64_t copies = 0, abandoned_copies = 0, copied_bytes = 0;  ///< of replicas that had fallen behind
   /// Producers looked at: for checkpoints, each twice; and to forget expired ones and those of deleted partitions.
   std::uint64_t checkpointed_producers = 0, expired_producers = 0;
   std::size_t stopped_partitions = 0;  ///< after a disk error or a damaged file; how many there are

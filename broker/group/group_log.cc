@@ -10,14 +10,18 @@
 namespace sluice::broker {
 namespace {
 constexpr std::size_t kMostReadAhead = 4U << 20;
-}
+/// A follower that is at most this many entries behind a checkpoint needs no copy, while the journal has their files.
+constexpr std::uint32_t kTrailingEntries = 20'000;
+}  // namespace
 
 GroupLog::GroupLog(RaftGroupId group, ReplicaContext& context, Events& events)
     : group_(group),
       context_(context),
       events_(events),
       raft_(group, context.self, fmt::format("node-{}", context.self.value), context.raft_options, context.random,
-            *this) {}
+            *this) {
+  recovery_.first_index = LogIndex(1);
+}
 
 GroupLog::~GroupLog() = default;
 
@@ -144,7 +148,8 @@ void GroupLog::read_back(LogIndex index, Result<SharedBytes> payload) {
 // ---- Roles ----
 
 void GroupLog::role_changed(RaftRole role, Term, NodeId) {
-  if (role != RaftRole::leader) events_.not_leading();
+  if (std::exchange(led_, role == RaftRole::leader) && !led_) events_.not_leading();
+  events_.role_changed();
   context_.wake();
 }
 
@@ -228,6 +233,15 @@ void GroupLog::journal_durable(std::uint64_t sequence) {
   raft_.entries_persisted(last->index, last->term, now());
 }
 
+std::vector<GroupLog::Unapplied> GroupLog::unapplied() const {
+  CHECK(stopped_ && durable());
+  std::vector<Unapplied> all;
+  for (const StoredEntry& stored : entries_)
+    all.push_back({{group_, applied_.plus(all.size() + 1), stored.term, static_cast<std::uint8_t>(stored.type)},
+                   stored.payload.value_or(SharedBytes())});
+  return all;
+}
+
 // ---- Checkpoints ----
 
 SnapshotMeta GroupLog::snapshot() const {
@@ -235,8 +249,9 @@ SnapshotMeta GroupLog::snapshot() const {
 }
 
 void GroupLog::trim(LogIndex index) {
-  raft_.snapshot_taken(index, 0, now());
-  context_.journal.release(group_, index);
+  const std::uint32_t trailing = replicated() ? kTrailingEntries : 0;
+  raft_.snapshot_taken(index, trailing, now());
+  context_.journal.release(group_, index, trailing);
 }
 
 }  // namespace sluice::broker

@@ -22,7 +22,9 @@ class GroupLog final : private RaftOutput {
   /// The log reports its own changes here. Called inside its functions; none of them may be called back from here.
   class Events {
    public:
-    /// This node is not the leader, or not any more: what it submitted may be replaced.
+    /// The role, the term or the known leader has changed.
+    virtual void role_changed() = 0;
+    /// This node is not the leader any more: what it submitted may be replaced.
     virtual void not_leading() = 0;
     /// On the leader: this node's journal has the entries up to `index`. They may not be committed.
     virtual void in_journal(LogIndex index) = 0;
@@ -38,11 +40,22 @@ class GroupLog final : private RaftOutput {
     SharedBytes payload;
   };
 
+  /// An entry that is durable and not applied. A payload without an owner has to be read back.
+  struct Unapplied {
+    storage::JournalEntry entry;
+    SharedBytes payload;
+  };
+  /// A leader's word that this replica can only go on behind a checkpoint.
+  struct Offer {
+    NodeId leader;
+    SnapshotMeta checkpoint;
+  };
+
   GroupLog(RaftGroupId group, ReplicaContext& context, Events& events);
   ~GroupLog() override;
 
   // ---- Start-up ----
-  /// The log begins behind a checkpoint.
+  /// The log begins behind a checkpoint. Without one it is empty, and takes no entries.
   void begin_behind(const SnapshotMeta& checkpoint);
   /// An entry that the journal holds, in its order. Returns whether it will be applied; those that the checkpoint
   /// covers are dropped.
@@ -60,6 +73,16 @@ class GroupLog final : private RaftOutput {
   bool ready() const { return raft_.ready(); }
   NodeId leader() const { return raft_.leader(); }
   Term term() const { return raft_.term(); }
+  /// Errors: as RaftGroup::transfer_leadership().
+  Result<void> hand_over(NodeId to) { return raft_.transfer_leadership(to, now()); }
+
+  // ---- Members ----
+  /// The configuration at the applied index.
+  const RaftConfiguration& members() const { return raft_.configuration(); }
+  /// Whether other nodes have replicas, as voters or as standbys.
+  bool replicated() const { return members().size() != 1; }
+  /// Errors: as RaftGroup::submit_configuration().
+  Result<LogIndex> change_members(const RaftConfiguration& next) { return raft_.submit_configuration(next, now()); }
 
   // ---- Submitting; leader only ----
   /// Whether an entry of so many bytes would be taken now.
@@ -103,10 +126,22 @@ class GroupLog final : private RaftOutput {
   /// The Raft core met what can't be.
   bool failed() const { return raft_.failed(); }
 
+  // ---- Catching up ----
+  /// The last offer since the previous call.
+  std::optional<Offer> take_offer() { return std::exchange(offer_, std::nullopt); }
+  LogIndex last_index() const { return raft_.last_index(); }
+  bool has_last_entry_of(const SnapshotMeta& checkpoint) const {
+    return raft_.has_committed_entry(checkpoint.last_index, checkpoint.last_term);
+  }
+  /// Whether all entries and votes are durable.
+  bool durable() const { return to_journal_.empty() && in_journal_.empty(); }
+  /// For the log that succeeds this one. This one must be stopped and durable.
+  std::vector<Unapplied> unapplied() const;
+
   // ---- Checkpoints ----
   /// The log's part of a checkpoint at the applied index.
   SnapshotMeta snapshot() const;
-  /// A checkpoint up to `index` is durable: entries up to there are not needed any more.
+  /// A checkpoint up to `index` is durable: entries up to there stay only for followers, and pin nothing.
   void trim(LogIndex index);
 
   /// Whether the journal had no room for somebody since the last call: memory of logs keeps its flush buffers, or its
@@ -145,10 +180,11 @@ class GroupLog final : private RaftOutput {
   void send(RaftMessage message) override;
   void committed(LogIndex upto) override;
   void role_changed(RaftRole role, Term term, NodeId leader) override;
-  void install_snapshot(const SnapshotMeta& snapshot) override;
+  void checkpoint_offered(NodeId leader, const SnapshotMeta& checkpoint) override;
 
   void attach(const std::shared_ptr<Outgoing>& outgoing);
   void depart(Outgoing& outgoing);
+  void offer_checkpoint(const RaftMessage& instead_of);
   void read_back(LogIndex index, Result<SharedBytes> payload);
   Millis now() const;
   /// Of an entry that is not applied.
@@ -170,6 +206,8 @@ class GroupLog final : private RaftOutput {
   LogIndex read_to_;                       ///< up to here they were asked for
   std::size_t read_bytes_ = 0;             ///< of those asked for and not applied
   std::size_t outgoing_ = 0;               ///< messages whose entries are being read back
+  std::optional<Offer> offer_;
+  bool led_ = false;  ///< at the last change of role
   bool starved_ = false;
   bool stopped_ = false;
   std::shared_ptr<int> alive_ = std::make_shared<int>(0);  ///< callbacks hold it weakly

@@ -23,6 +23,8 @@ struct GroupLog::Outgoing {
 
 void GroupLog::receive(RaftMessage message) {
   if (stopped_) return;
+  // An empty replica begins with a checkpoint. It has no mark that would tell its entries from those of an earlier one.
+  if (!raft_.checkpoint() && message.prev_index == LogIndex() && !message.entries.empty()) return;
   raft_.receive(std::move(message), now());
   context_.wake();
 }
@@ -31,6 +33,8 @@ void GroupLog::send(RaftMessage message) {
   if (!context_.send)
     return log_debug("group {}: a message for node {} has no way to leave", group_.value, message.to.value);
   if (message.entry_count == 0) return context_.send(group_, std::move(message));
+  // A message that waited for a vote to be durable may be of a log that has changed since.
+  if (!leads() || term() != message.term || message.prev_index.next() < raft_.first_index()) return;
   if (outgoing_ >= kMostOutgoing) return;
   ++outgoing_;
   attach(std::make_shared<Outgoing>(Outgoing{std::move(message)}));
@@ -52,6 +56,7 @@ void GroupLog::attach(const std::shared_ptr<Outgoing>& outgoing) {
     } else {
       const auto position = context_.journal.position(group_, index);
       if (!position) {
+        if (i == 0) offer_checkpoint(message);
         outgoing->lost = true;
         break;
       }
@@ -92,8 +97,17 @@ void GroupLog::depart(Outgoing& outgoing) {
   context_.send(group_, std::move(outgoing.message));
 }
 
-void GroupLog::install_snapshot(const SnapshotMeta& snapshot) {
-  log_error("group {}: was asked for a checkpoint at {} that nobody can send", group_.value, snapshot.last_index.value);
+/// The core still counts on entries whose file the journal has reused. The follower would wait for them for ever.
+void GroupLog::offer_checkpoint(const RaftMessage& instead_of) {
+  RaftMessage offer;
+  offer.kind = RaftMessage::Kind::install_snapshot;
+  offer.from = instead_of.from;
+  offer.to = instead_of.to;
+  offer.term = instead_of.term;
+  offer.snapshot = raft_.checkpoint();
+  context_.send(group_, std::move(offer));
 }
+
+void GroupLog::checkpoint_offered(NodeId leader, const SnapshotMeta& checkpoint) { offer_ = {leader, checkpoint}; }
 
 }  // namespace sluice::broker

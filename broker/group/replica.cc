@@ -18,7 +18,12 @@ Replica::Replica(RaftGroupId group, std::string directory, ReplicaContext& conte
   if (group_.id == kControllerGroup) tables_.add(kClusterTable);
 }
 
-Replica::~Replica() = default;
+Replica::~Replica() {
+  for (const auto& [id, partition] : group_.partitions) {
+    context_.unspilled_batches -= partition->unspilled_batches_seen;
+    context_.counters.stopped_partitions -= partition->failed ? 1 : 0;
+  }
+}
 
 // ---- Start-up ----
 
@@ -30,6 +35,7 @@ Result<void> Replica::load(const Checkpoint& checkpoint) {
   log_.begin_behind(checkpoint.snapshot);
   checkpoint_index_ = checkpoint.snapshot.last_index;
   checkpoint_bytes_ = checkpoint.file_bytes;
+  entries_from_ = checkpoint.entries_from;
   group_.time_ms = checkpoint.group_time_ms;
   if (const auto ahead = group_.time_ms - context_.clock.wall().count(); ahead > kNotableLeadMs) {
     log_warn("group {}: this machine's clock is {} minutes behind the time of its newest entry; is it right?",
@@ -73,10 +79,12 @@ void Replica::read(const PartitionId& id, Offset offset, std::size_t max_bytes,
     return done(fail(Errc::offset_out_of_range,
                      fmt::format("offset {} is outside of [{}, {}]", offset.value, start.value, end.value)));
   if (offset == end) return done(ReadResult{end, start, {}, 0});
+  ++reads_;
   partition->read(offset, max_bytes, end,
                   [this, alive = std::weak_ptr(alive_), id, start, end,
                    done = std::move(done)](Result<storage::LogRead> read) mutable {
                     if (alive.expired()) return;
+                    --reads_;
                     if (read) return done(ReadResult{end, start, std::move(read->batches), read->bytes});
                     if (read.error().code == Errc::corrupt || read.error().code == Errc::io_error) {
                       log_error("{} stops serving: {}", context_.observer.text_of(id), read.error().message);
@@ -93,8 +101,11 @@ void Replica::announce() {
   const GroupLeadership is = leadership();
   if (is.leader == announced_.leader && is.term == announced_.term && is.ready == announced_.ready) return;
   if (is.ready && (!announced_.ready || is.term != announced_.term)) state_.lead();
-  announced_ = is;
+  const bool lost = std::exchange(announced_, is).ready && !is.ready;
   context_.observer.leadership_changed(group_.id, is);
+  if (!lost) return;
+  // Fetches and subscriptions that wait for records have to ask the next leader.
+  for (const auto& [id, partition] : group_.partitions) context_.observer.partition_changed(id, false);
 }
 
 void Replica::not_leading() {
@@ -112,6 +123,18 @@ void Replica::stop_requests(const Error& why) {
   group_.stopped = true;
   log_.stop();
   leadership_lost(why);
+}
+
+void Replica::close() {
+  if (group_.stopped) return;
+  stop_requests({Errc::leadership_lost, fmt::format("group {} closes on this node", group_.id.value)});
+  announce();
+}
+
+bool Replica::at_rest() const {
+  const auto busy = [](const auto& item) { return item.second->log && item.second->log->busy(); };
+  return group_.stopped && log_.durable() && !tidies_files() && reads_ == 0 && !spill_.under_way() &&
+         std::none_of(group_.partitions.begin(), group_.partitions.end(), busy);
 }
 
 void Replica::stop(const Error& why, bool fatal) {

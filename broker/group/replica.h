@@ -47,7 +47,7 @@ class Replica final : private GroupLog::Events {
   ~Replica();
 
   // ---- Start-up ----
-  /// Takes a checkpoint's content. Errors: malformed, corrupt.
+  /// Takes a checkpoint's content. A replica without one is empty, and waits for a copy. Errors: malformed, corrupt.
   Result<void> load(const Checkpoint& checkpoint);
   /// An entry that the journal holds, in its order; those the checkpoint covers are dropped. A command that may not be
   /// kept is read back when it is applied.
@@ -66,7 +66,7 @@ class Replica final : private GroupLog::Events {
   void append(AppendRequest request);
   /// Answers with an error that passes, and sees to it that no later batch of the producer takes this one's place.
   void refuse(AppendRequest request, const Error& why) { appends_.refuse(std::move(request), why); }
-  /// A command of its own entry. The result is the table revision for a table write, else 0.
+  /// A command of its own entry. The result is the revision for a table write, the term for a delete, else 0.
   void submit(Command command, UniqueFunction<void(Result<std::uint64_t>)> done) {
     appends_.submit(std::move(command), std::move(done));
   }
@@ -76,7 +76,13 @@ class Replica final : private GroupLog::Events {
   void read(const PartitionId& partition, Offset offset, std::size_t max_bytes,
             UniqueFunction<void(Result<ReadResult>)> done);
 
+  /// Errors: as RaftGroup::submit_configuration().
+  Result<LogIndex> change_members(const RaftConfiguration& next) { return log_.change_members(next); }
+  /// Errors: as RaftGroup::transfer_leadership().
+  Result<void> hand_over(NodeId to) { return log_.hand_over(to); }
+
   // ---- Look-ups ----
+  const GroupLog& log() const { return log_; }
   RaftGroupId group() const { return group_.id; }
   bool ready() const;  ///< leads, and its barrier is applied
   GroupLeadership leadership() const;
@@ -92,7 +98,7 @@ class Replica final : private GroupLog::Events {
   std::uint64_t checkpoint_bytes() const { return checkpoint_bytes_; }  ///< size of its file
   std::uint64_t entries_since_checkpoint() const { return applied_index().value - checkpoint_index_.value; }
   /// A checkpoint would hold something new, or would allow files to be deleted.
-  bool wants_checkpoint() const { return entries_since_checkpoint() > 0 || garbage().since; }
+  bool wants_checkpoint() const { return entries_since_checkpoint() > 0 || (garbage().since && !held_); }
   const Garbage& garbage() const { return spill_.garbage(); }
   std::size_t queued_bytes() const { return group_.queued_bytes; }
   /// Appends wait, or a run's entry does.
@@ -144,6 +150,21 @@ class Replica final : private GroupLog::Events {
   /// Fails everything that waits; nothing is submitted any more.
   void stop_requests(const Error& why);
 
+  // ---- Catching up, and closing ----
+  std::optional<GroupLog::Offer> take_offer() { return log_.take_offer(); }
+  /// A held replica applies nothing. After its next checkpoint the Copier may append to the partitions' logs.
+  void hold(bool held) { held_ = held; }
+  /// Whether a checkpoint is being taken, or files of deleted partitions are being removed.
+  bool tidies_files() const { return capture_ || deleted_logs_.removing(); }
+  bool held() const { return held_; }
+  std::unique_ptr<storage::PartitionLog> make_log(const PartitionId& partition, const TopicSettings& settings) const {
+    return group_.make_log(partition, settings);
+  }
+  /// Fails everything that waits, and takes no more messages. The journal still gets the entries that were accepted.
+  void close();
+  /// Whether a closed replica may be destroyed, so that another one can take over its files and its entries.
+  bool at_rest() const;
+
   // ---- For the Checkpointer ----
   /// Begins to take the group's content as of applied_index(); one at a time.
   Capture& begin_capture();
@@ -157,6 +178,7 @@ class Replica final : private GroupLog::Events {
 
  private:
   // GroupLog::Events
+  void role_changed() override { role_changed_ = true; }
   void not_leading() override;
   void in_journal(LogIndex index) override { appends_.in_journal(index); }
   void log_failed(const Error& why, bool fatal) override { stop(why, fatal); }
@@ -184,7 +206,11 @@ class Replica final : private GroupLog::Events {
   std::uint64_t checkpoint_bytes_ = 0;
   std::unique_ptr<Capture> capture_;  ///< while a checkpoint is taken
   std::uint64_t captures_ = 0;
+  storage::JournalMark entries_from_;
   GroupLeadership announced_;
+  bool role_changed_ = false;  ///< the core's step has reported it, and the observer has not heard of it yet
+  bool held_ = false;
+  std::size_t reads_ = 0;                                  ///< under way
   std::shared_ptr<int> alive_ = std::make_shared<int>(0);  ///< callbacks hold it weakly
 };
 

@@ -11,6 +11,8 @@ namespace sluice::broker {
 
 bool Replica::apply_committed() {
   if (log_.failed()) stop({Errc::internal, "its Raft core met what can't be"}, false);
+  if (std::exchange(role_changed_, false)) announce();
+  if (held_) return false;
   const LogIndex before = applied_index();
   if (recovering()) log_.read_ahead();
   while (!group_.stopped && log_.has_committed()) {
@@ -24,8 +26,10 @@ bool Replica::apply_committed() {
     if (log_.next_type() == EntryType::command && spill_.comes_first(*next)) break;
     const GroupLog::Committed entry = log_.take();
     if (entry.type != EntryType::command) continue;
+    // All replicas fail at the same entry. If that ended their processes, one entry would end the whole cluster.
     if (auto applied = apply_entry(applied_index(), entry.payload); !applied)
-      stop({applied.error().code, fmt::format("entry {}: {}", applied_index().value, applied.error().message)}, true);
+      stop({applied.error().code, fmt::format("entry {}: {}", applied_index().value, applied.error().message)},
+           !log_.replicated());
   }
   if (applied_index() == before) return false;
   if (recovering()) log_.read_ahead();
@@ -68,6 +72,7 @@ Capture& Replica::begin_capture() {
   header.cluster_id = context_.cluster_id;
   header.snapshot = log_.snapshot();
   header.group_time_ms = group_.time_ms;
+  header.entries_from = entries_from_;
   header.controller_term = state_.controller_term();
   if (auto position = context_.journal.position(group_.id, applied_index())) header.journal_position = *position;
   capture_ = std::make_unique<Capture>(++captures_, std::move(header));

@@ -38,9 +38,8 @@ void Replica::append(AppendRequest request) {
 }
 
 bool Replica::submit_pending(std::size_t append_entries) {
-  if (group_.stopped) return false;
   bool worked = log_.write_waiting();
-  if (!log_.ready() || log_.waits_for_journal()) return worked;
+  if (group_.stopped || !log_.ready() || log_.waits_for_journal()) return worked;
   worked |= appends_.submit_commands();
   worked |= direct_.submit(append_entries);
   for (; append_entries > 0 && appends_.submit_appends(); --append_entries) worked = true;

@@ -41,7 +41,7 @@ Result<std::uint64_t> TableMachine::apply_write(const WriteTableCommand& write, 
   if (!revision || changes.writes.empty()) return revision;
   // A feed that can't be continued means that replicas would part: nothing of this group may be believed any more.
   if (auto fed = append_to_feed(changes, *revision, time_ms); !fed) {
-    group_.stop(fed.error(), true);
+    group_.stop(fed.error(), !group_.log.replicated());
     return fail(fed.error());
   }
   for (const TableWrite& row : changes.writes)

@@ -206,7 +206,7 @@ void RaftGroup::Core::hard_state_persisted(const HardState& state, Millis now) {
 }
 
 void RaftGroup::Core::entries_persisted(LogIndex last, Term last_term, Millis now) {
-  if (!running() || installing_) return;
+  if (!running()) return;
   if (last.value <= raft_.last_stored) return;                    // reported before
   if (term_at(last) != last_term || last > last_index()) return;  // cut off since then
   raft_event persisted = event(RAFT_PERSISTED_ENTRIES, now);
@@ -230,7 +230,7 @@ void RaftGroup::Core::applied(LogIndex index, Millis now) {
   if (!running() || index <= applied_) return;
   CHECK(index <= given_, "only committed entries are applied");
   while (const ConfigurationLog::Item* change = configurations_.next_after(applied_)) {
-    if (change->index > index || installing_) break;
+    if (change->index > index) break;
     applied_ = change->index;
     apply_configuration(change->index, change->configuration, now);
     if (failed_) return;
@@ -239,7 +239,7 @@ void RaftGroup::Core::applied(LogIndex index, Millis now) {
 }
 
 void RaftGroup::Core::snapshot_taken(LogIndex last_index, std::uint32_t trailing, Millis now) {
-  if (!running() || installing_ || (snapshot_ && last_index <= snapshot_->last_index)) return;
+  if (!running() || (snapshot_ && last_index <= snapshot_->last_index)) return;
   CHECK(last_index <= applied_ && last_index.value > 0, "a checkpoint holds applied entries");
   const ConfigurationLog::Item* configuration = configurations_.at(last_index);
   CHECK(configuration != nullptr, "entry 1 is a configuration");
@@ -249,41 +249,6 @@ void RaftGroup::Core::snapshot_taken(LogIndex last_index, std::uint32_t trailing
   taken.snapshot.trailing = trailing;
   must_step(taken, {}, "note a snapshot");
   configurations_.trim(LogIndex(raft_.trail.offset));
-}
-
-void RaftGroup::Core::persist_snapshot(const SnapshotMeta& snapshot, Millis now) {
-  raft_event persisted = event(RAFT_PERSISTED_SNAPSHOT, now);
-  persisted.persisted_snapshot.metadata = to_core(snapshot);
-  persisted.persisted_snapshot.last = true;
-  must_step(persisted, {}, "install a snapshot");
-}
-
-void RaftGroup::Core::snapshot_installed(const SnapshotMeta& snapshot, Millis now) {
-  if (!running()) return;
-  CHECK(installing_ && snapshot.last_index >= installing_->last_index,
-        "the snapshot asked for, or a newer one, is installed");
-  const SnapshotMeta asked = std::move(*installing_);
-  installing_.reset();
-  offered_ = {};
-  snapshot_ = snapshot;
-  configurations_.reset();
-  configurations_.append(snapshot.configuration_index, snapshot.configuration);
-  given_ = applied_ = snapshot.last_index;
-  commit_ = std::max(commit_, snapshot.last_index);
-  persist_snapshot(asked, now);
-  if (failed_ || snapshot.last_index == asked.last_index) return;
-  // The core can take only the snapshot that it asked for. After that it is offered the newer one that is there.
-  RaftMessage offer;
-  offer.kind = RaftMessage::Kind::install_snapshot;
-  offer.from = leader().value != 0 && leader() != self_ ? leader() : installing_from_;
-  offer.to = self_;
-  offer.term = term();
-  offer.snapshot = snapshot;
-  raft_message message = broker::to_core(offer, nullptr);
-  raft_event offered = event(RAFT_RECEIVE, now);
-  offered.receive.message = &message;
-  must_step(offered, {}, "move on to a newer snapshot");
-  if (!failed_) persist_snapshot(snapshot, now);
 }
 
 bool RaftGroup::Core::sole_voter() const {
@@ -308,12 +273,22 @@ void RaftGroup::Core::claim_next_term(Millis now) {
   must_step(received, {}, "claim a term");
 }
 
+/// The core counts the contacts since its previous tick, however long ago that was. So a leader that stood still gets
+/// the tick that it missed. The tick at the present time then finds no contact.
+void RaftGroup::Core::notice_pause(Millis now) {
+  if (role() != RaftRole::leader || now - now_ <= Millis(options_.election_timeout_ms)) return;
+  for (const Millis time : {now_ + Millis(1), now}) {
+    raft_event timeout = event(RAFT_TIMEOUT, time);
+    if (role() == RaftRole::leader) must_step(timeout, {}, "note a pause");
+  }
+}
+
 void RaftGroup::Core::tick(Millis now) {
+  if (running()) notice_pause(now);
   if (!running()) return;
   raft_event timeout = event(RAFT_TIMEOUT, now);
   last_tick_ = now_;
-  if (role() == RaftRole::follower && sole_voter() && !writing() && !installing_ &&
-      timeout.time >= raft_timeout(&raft_)) {
+  if (role() == RaftRole::follower && sole_voter() && !writing() && timeout.time >= raft_timeout(&raft_)) {
     if (claimed_term_ != term()) return claim_next_term(now);
     if (!gate_.durable()) return;
   }
@@ -360,6 +335,7 @@ bool RaftGroup::Core::ready() const {
 NodeId RaftGroup::Core::leader() const {
   if (failed_ || raft_.state == RAFT_CANDIDATE) return {};
   if (raft_.state == RAFT_LEADER) return self_;
+  if (leader_term_ != term()) return {};  // the core keeps the old leader when a vote raises the term
   return NodeId(static_cast<std::int32_t>(raft_.follower_state.current_leader.id));
 }
 

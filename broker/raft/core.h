@@ -46,7 +46,6 @@ class RaftGroup::Core {
   void entries_persisted(LogIndex last, Term last_term, Millis now);
   void applied(LogIndex index, Millis now);
   void snapshot_taken(LogIndex last_index, std::uint32_t trailing, Millis now);
-  void snapshot_installed(const SnapshotMeta& snapshot, Millis now);
   void receive(RaftMessage message, Millis now);
   void tick(Millis now);
   Millis next_timeout() const;
@@ -61,6 +60,8 @@ class RaftGroup::Core {
   LogIndex first_index() const { return LogIndex(raft_.trail.offset + 1); }
   LogIndex commit_index() const { return commit_; }
   Term term_at(LogIndex index) const { return Term(trail_term(raft_.trail, index.value)); }
+  bool has_committed_entry(LogIndex index, Term term) const { return index <= commit_ || term_at(index) == term; }
+  const std::optional<SnapshotMeta>& checkpoint() const { return snapshot_; }
   const RaftConfiguration& configuration() const;
   LogIndex configuration_index() const;
   RaftGroupId group() const { return group_; }
@@ -68,10 +69,9 @@ class RaftGroup::Core {
  private:
   /// The data that came with an event, for the event's effects.
   struct Event {
-    LogIndex first;                          ///< of `entries`
-    std::span<const Entry> entries;          ///< submitted or received
-    const SnapshotMeta* snapshot = nullptr;  ///< that a peer offers
-    bool outdated = false;                   ///< the event is a request of an older term than ours
+    LogIndex first;                  ///< of `entries`
+    std::span<const Entry> entries;  ///< submitted or received
+    bool outdated = false;           ///< the event is a request of an older term than ours
   };
   struct Standing {
     RaftRole role = RaftRole::follower;
@@ -81,7 +81,7 @@ class RaftGroup::Core {
   };
 
   bool running() const { return started_ && !failed_; }
-  bool writing() const { return raft_.last_stored < last_index().value && !installing_; }
+  bool writing() const { return raft_.last_stored < last_index().value; }
   raft_event event(raft_event_type type, Millis now);
   /// Makes one raft_step() with all its effects, and returns libraft's code.
   int step(raft_event& event, const Event& brought);
@@ -104,6 +104,7 @@ class RaftGroup::Core {
 
   // Events (core.cc, core_receive.cc).
   void deliver(const RaftMessage& message, Millis now);
+  void take_offer(RaftMessage& message);
   bool must_wait(const RaftMessage& message) const;
   void skip_snapshotted(RaftMessage& message) const;
   void discount_late_refusal(RaftMessage& message) const;
@@ -111,7 +112,7 @@ class RaftGroup::Core {
   void vote_as_asked(const RaftMessage& message, Millis now);
   void settle_earlier_change(const RaftMessage& message, Millis now);
   void apply_configuration(LogIndex index, const RaftConfiguration& configuration, Millis now);
-  void persist_snapshot(const SnapshotMeta& snapshot, Millis now);
+  void notice_pause(Millis now);
   bool sole_voter() const;
   void claim_next_term(Millis now);
   Result<LogIndex> append(std::span<const Entry> entries, Millis now);
@@ -131,12 +132,10 @@ class RaftGroup::Core {
   UncommittedTail tail_;
   ConfigurationLog configurations_;
   std::optional<SnapshotMeta> snapshot_;    ///< the newest local one
-  std::optional<SnapshotMeta> installing_;  ///< the snapshot that the core waits for
-  NodeId installing_from_;
-  LogIndex offered_;                        ///< last index of the newest snapshot that install_snapshot() named
   std::optional<RaftMessage> waiting_;      ///< see must_wait()
   std::vector<RaftMessage> behind_change_;  ///< appends that wait until unwritten_change() is durable
   Millis leader_heard_{0};
+  Term leader_term_;  ///< of the last leader whose message the core took
   LogIndex commit_, given_, applied_;
   Term barrier_term_, claimed_term_;
   LogIndex barrier_index_;

@@ -1,5 +1,5 @@
 // The effects of a step of the core, in the order in which the owner must see them: term and vote,
-// role, entries (those of a new leader replace speculative ones), messages, snapshot, commit.
+// role, entries (those of a new leader replace speculative ones), messages, commit.
 #include <algorithm>
 #include <utility>
 
@@ -20,14 +20,6 @@ void RaftGroup::Core::publish(const raft_update& update, const Event& brought) {
   if (update.flags & RAFT_UPDATE_ENTRIES) publish_entries(update, brought);
   release_appends();
   if (update.flags & RAFT_UPDATE_MESSAGES) publish_messages(update, brought);
-  if ((update.flags & RAFT_UPDATE_SNAPSHOT) && brought.snapshot != nullptr) {
-    installing_ = *brought.snapshot;
-    offered_ = installing_->last_index;
-    tail_.clear();
-    configurations_.reset();
-    configurations_.append(installing_->configuration_index, installing_->configuration);
-    output_.install_snapshot(*installing_);
-  }
   publish_committed();
 }
 
@@ -157,7 +149,6 @@ void RaftGroup::Core::send(RaftMessage message) {
 void RaftGroup::Core::publish_committed() {
   // The core's commit index goes back when an older message of a leader arrives late.
   commit_ = std::max(commit_, LogIndex(raft_.commit_index));
-  if (installing_) return;
   const LogIndex upto = std::min(commit_, LogIndex(raft_.last_stored));
   if (upto <= given_) return;
   given_ = upto;

@@ -9,13 +9,26 @@
 
 namespace sluice::broker {
 
+/// Turns the offer of a checkpoint into a heartbeat, so that the leader and this replica stay in contact. If the log
+/// has the checkpoint's last entry, the heartbeat is at that entry, and the leader continues behind it.
+void RaftGroup::Core::take_offer(RaftMessage& message) {
+  const SnapshotMeta offered = *std::exchange(message.snapshot, std::nullopt);
+  const bool has_it = term_at(offered.last_index) == offered.last_term;
+  message.kind = RaftMessage::Kind::append;
+  message.entries.clear();
+  message.entry_count = 0;
+  message.leader_commit = message.prev_index = has_it ? offered.last_index : LogIndex();
+  message.prev_term = has_it ? offered.last_term : Term();
+  if (message.term < term() || has_committed_entry(offered.last_index, offered.last_term)) return;
+  stepping_ = true;
+  output_.checkpoint_offered(message.from, offered);
+  stepping_ = false;
+}
+
 bool RaftGroup::Core::must_wait(const RaftMessage& message) const {
   // If entries were cut off while they are being written, their completions would be ambiguous. The same entry may
   // come back after the cut, and a late completion of its first write would then count for the second one (rule 5).
   if (!writing() || message.term < term()) return false;
-  if (message.kind == RaftMessage::Kind::install_snapshot)
-    return term_at(message.snapshot->last_index) != message.snapshot->last_term;
-  if (message.kind != RaftMessage::Kind::append) return false;
   for (std::size_t i = 0; i < message.entries.size(); ++i) {
     const Term here = term_at(message.prev_index.plus(i + 1));
     if (here.value == 0) return false;
@@ -45,8 +58,7 @@ void RaftGroup::Core::settle_earlier_change(const RaftMessage& message, Millis n
   // change. If it had to give up the second, it would take back both. So it is told that the first one is
   // committed before it sees the second. That is true only if its log agrees with the leader's.
   const LogIndex earlier(raft_.configuration_uncommitted_index);
-  if (earlier.value == 0 || message.entries.empty() || message.entries[0].type != EntryType::change || installing_)
-    return;
+  if (earlier.value == 0 || message.entries.empty() || message.entries[0].type != EntryType::change) return;
   if (message.term < term() || earlier > message.prev_index || term_at(message.prev_index) != message.prev_term) return;
   const ConfigurationLog::Item* change = configurations_.at(earlier);
   CHECK(change != nullptr && change->index == earlier);
@@ -69,6 +81,7 @@ void RaftGroup::Core::discount_late_refusal(RaftMessage& message) const {
 
 void RaftGroup::Core::receive(RaftMessage message, Millis now) {
   CHECK(!stepping_, "RaftOutput must not call back");
+  if (running()) notice_pause(now);
   if (!running()) return;
   if (const char* fault = fault_of(message, self_); fault != nullptr) {
     log_warn("Raft group {} of node {} drops a message of node {}: {}", group_.value, self_.value, message.from.value,
@@ -84,11 +97,13 @@ void RaftGroup::Core::receive(RaftMessage message, Millis now) {
         return;
       }
       if (message.term >= term()) leader_heard_ = now_ = std::max(now_, now);
-      if (message.kind == RaftMessage::Kind::append) skip_snapshotted(message);
+      if (message.kind == RaftMessage::Kind::install_snapshot) take_offer(message);
+      skip_snapshotted(message);
       if (must_wait(message)) {
         waiting_ = std::move(message);
         return;
       }
+      if (message.term >= term()) leader_term_ = message.term;
       break;
     case RaftMessage::Kind::append_result: discount_late_refusal(message); break;
     case RaftMessage::Kind::vote:
@@ -114,7 +129,8 @@ void RaftGroup::Core::receive(RaftMessage message, Millis now) {
 void RaftGroup::Core::deliver(const RaftMessage& message, Millis now) {
   settle_earlier_change(message, now);
   if (failed_) return;
-  Event brought{.first = message.prev_index.next(), .entries = message.entries, .outdated = message.term < term()};
+  const Event brought{
+      .first = message.prev_index.next(), .entries = message.entries, .outdated = message.term < term()};
   scratch_.clear();
   if (!message.entries.empty()) {
     // The core frees a batch or passes it on. The payloads stay here, so the batch is only a token.
@@ -122,21 +138,10 @@ void RaftGroup::Core::deliver(const RaftMessage& message, Millis now) {
     CHECK(batch != nullptr);
     to_core_entries(message.entries, batch, scratch_);
   }
-  const bool was_installing = installing_.has_value();
-  if (message.snapshot) {
-    brought.snapshot = &*message.snapshot;
-    if (!was_installing) installing_from_ = message.from;
-  }
   raft_message core = broker::to_core(message, scratch_.data());
   raft_event received = event(RAFT_RECEIVE, now);
   received.receive.message = &core;
   must_step(received, brought, "take a message");
-  if (failed_ || !was_installing || !message.snapshot || brought.outdated || message.snapshot->last_index <= offered_)
-    return;
-  offered_ = message.snapshot->last_index;
-  stepping_ = true;
-  output_.install_snapshot(*message.snapshot);
-  stepping_ = false;
 }
 
 bool RaftGroup::Core::votes() const {

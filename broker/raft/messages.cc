@@ -1,5 +1,7 @@
 #include "broker/raft/messages.h"
 
+#include "protocol/base/check.h"
+
 namespace sluice::broker {
 namespace {
 
@@ -106,16 +108,7 @@ raft_message to_core(const RaftMessage& message, raft_entry* entries) {
       args.capacity = message.capacity;
       break;
     }
-    case RaftMessage::Kind::install_snapshot: {
-      auto& args = core.install_snapshot;
-      args.term = message.term.value;
-      args.last_index = message.snapshot->last_index.value;
-      args.last_term = message.snapshot->last_term.value;
-      args.conf_index = message.snapshot->configuration_index.value;
-      raft_configuration_init(&args.conf);  // kept here until it is installed: the core leaks it in some cases
-      args.data = {};
-      break;
-    }
+    case RaftMessage::Kind::install_snapshot: CHECK(false, "the core gets no offers"); break;
     case RaftMessage::Kind::timeout_now: {
       auto& args = core.timeout_now;
       args.term = message.term.value;

@@ -27,9 +27,6 @@ void RaftGroup::applied(LogIndex index, Millis now) { core_->applied(index, now)
 void RaftGroup::snapshot_taken(LogIndex last_index, std::uint32_t trailing, Millis now) {
   core_->snapshot_taken(last_index, trailing, now);
 }
-void RaftGroup::snapshot_installed(const SnapshotMeta& snapshot, Millis now) {
-  core_->snapshot_installed(snapshot, now);
-}
 void RaftGroup::receive(RaftMessage message, Millis now) { core_->receive(std::move(message), now); }
 void RaftGroup::tick(Millis now) { core_->tick(now); }
 Millis RaftGroup::next_timeout() const { return core_->next_timeout(); }
@@ -44,6 +41,8 @@ LogIndex RaftGroup::last_index() const { return core_->last_index(); }
 LogIndex RaftGroup::first_index() const { return core_->first_index(); }
 LogIndex RaftGroup::commit_index() const { return core_->commit_index(); }
 Term RaftGroup::term_at(LogIndex index) const { return core_->term_at(index); }
+bool RaftGroup::has_committed_entry(LogIndex index, Term term) const { return core_->has_committed_entry(index, term); }
+const std::optional<SnapshotMeta>& RaftGroup::checkpoint() const { return core_->checkpoint(); }
 const RaftConfiguration& RaftGroup::configuration() const { return core_->configuration(); }
 LogIndex RaftGroup::configuration_index() const { return core_->configuration_index(); }
 RaftGroupId RaftGroup::group() const { return core_->group(); }

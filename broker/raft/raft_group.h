@@ -19,6 +19,8 @@
 // - The candidate decides who may vote, a change is sent only when it is durable here, and a leader
 //   keeps its own vote. Otherwise a group between one and two voters can stay without a leader for good.
 // - The first of two changes stays when the second is taken back.
+// - A leader that stood still for an election timeout steps down before it counts a late answer.
+// - The core never installs a snapshot, because it would neither vote nor take entries meanwhile.
 //
 // Nothing above this folder knows how many voters there are.
 //
@@ -129,18 +131,17 @@ class RaftOutput {
   /// The role, the term or the known leader (0 = none) has changed.
   /// From leader to any other role: all speculation is void.
   virtual void role_changed(RaftRole role, Term term, NodeId leader) = 0;
-  /// The leader's log begins after the end of ours. Fetch its checkpoint, make it durable,
-  /// then call snapshot_installed(). All entries on disk are void as soon as the checkpoint
-  /// replaces them. If this is called again with a newer checkpoint, either one will do.
-  virtual void install_snapshot(const SnapshotMeta& snapshot) = 0;
+  /// The log lacks entries that `leader` no longer has. The owner copies a checkpoint, and starts a new RaftGroup behind
+  /// it. Until then this one goes on voting. The leader repeats its offer, so a known one must cost nothing.
+  virtual void checkpoint_offered(NodeId leader, const SnapshotMeta& checkpoint) = 0;
 };
 
 struct RaftOptions {
-  std::uint32_t election_timeout_ms = 1000;
-  std::uint32_t heartbeat_ms = 100;
+  std::uint32_t election_timeout_ms = 300;
+  std::uint32_t heartbeat_ms = 50;
   std::uint32_t max_uncommitted_entries = 256;
   std::uint64_t max_uncommitted_bytes = 16U << 20;
-  std::uint32_t install_snapshot_timeout_ms = 30'000;
+  std::uint32_t install_snapshot_timeout_ms = 500;  ///< after this the leader repeats its offer of a checkpoint
 };
 
 class RaftGroup {
@@ -152,7 +153,7 @@ class RaftGroup {
   RaftGroup& operator=(const RaftGroup&) = delete;
 
   /// The hard state that must be durable before start(). For a sole voter it is
-  /// the next term with a vote for itself, and otherwise the recovered state.
+  /// the next term with a vote for itself. Otherwise it is the recovered state, or the term of a copied checkpoint.
   static HardState start_state(NodeId self, const RaftRecovery& recovery);
   /// Starts with the state on disk. `recovery.hard_state` is start_state(), and durable. The group may become leader
   /// at once, and ask for its barrier to be persisted. Errors: corrupt (the recovery contradicts itself), internal.
@@ -179,8 +180,6 @@ class RaftGroup {
   void applied(LogIndex index, Millis now);
   /// A checkpoint at `last_index` is durable. The core forgets the entries up to it, except the last `trailing` ones.
   void snapshot_taken(LogIndex last_index, std::uint32_t trailing, Millis now);
-  /// The checkpoint that install_snapshot() asked for, or a later one, is durable, and so applied.
-  void snapshot_installed(const SnapshotMeta& snapshot, Millis now);
   /// Takes a message from a peer. A malformed or stale message is dropped.
   void receive(RaftMessage message, Millis now);
   /// Call this when `next_timeout()` is reached.
@@ -204,6 +203,11 @@ class RaftGroup {
   LogIndex commit_index() const;
   /// The term of an entry that the core still has; 0 for any other.
   Term term_at(LogIndex index) const;
+  /// Whether the log has this committed entry, or a checkpoint that covers it. A copied checkpoint that ends with such an
+  /// entry must not replace the log: later entries may have been acknowledged.
+  bool has_committed_entry(LogIndex index, Term term) const;
+  /// The newest checkpoint that start() or snapshot_taken() named.
+  const std::optional<SnapshotMeta>& checkpoint() const;
   const RaftConfiguration& configuration() const;  ///< the latest committed one, as of applied(); checkpoints hold it
   LogIndex configuration_index() const;
   RaftGroupId group() const;

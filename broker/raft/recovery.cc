@@ -77,8 +77,12 @@ Result<void> check_recovery(RaftGroupId group, const RaftRecovery& recovery) {
 
 HardState RaftGroup::start_state(NodeId self, const RaftRecovery& recovery) {
   const auto last = last_configuration(recovery);
-  if (!last || !is_sole_voter(last->configuration, self)) return recovery.hard_state;
-  return {std::max(recovery.hard_state.term, last_log_term(recovery)).next(), self};
+  if (last && is_sole_voter(last->configuration, self))
+    return {std::max(recovery.hard_state.term, last_log_term(recovery)).next(), self};
+  // A copied checkpoint may be of a term that this replica has not heard of, and so has not voted in.
+  if (recovery.snapshot && recovery.snapshot->last_term > recovery.hard_state.term)
+    return {recovery.snapshot->last_term, NodeId()};
+  return recovery.hard_state;
 }
 
 }  // namespace sluice::broker

@@ -31,7 +31,7 @@ Result<void> check_leader_epoch(std::optional<LeaderEpoch> believed, LeaderEpoch
 
 Result<LocalPartition> local_partition(Shard& shard, RaftGroupId group, const PartitionId& id) {
   Replica* const replica = shard.replica(group);
-  if (replica == nullptr || replica->stopped())
+  if (replica == nullptr || replica->stopped() || !replica->log().leads())
     return fail(Errc::not_leader, fmt::format("group {} is not served here", group.value));
   if (!replica->ready()) return fail(Errc::not_ready, fmt::format("group {} is starting; retry", group.value));
   Partition* const partition = replica->find(id);

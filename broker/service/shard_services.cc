@@ -171,6 +171,11 @@ void ShardServices::leadership_changed(RaftGroupId group, const GroupLeadership&
   if (group == kControllerGroup && leadership.ready) context_.defer([this] { topic_jobs_.resume(); });
 }
 
+bool ShardServices::is_listed(const PartitionId& partition) const {
+  const TopicInfo* const topic = context_.view.find(partition.topic);
+  return topic != nullptr && topic->phase != TopicPhase::deleting;
+}
+
 std::string ShardServices::text_of(const PartitionId& partition) const {
   const TopicInfo* const topic = context_.view.find(partition.topic);
   if (topic == nullptr) return ApplyObserver::text_of(partition);

@@ -116,6 +116,7 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
   void table_row_changed(const std::string& table, const std::string& key, const std::optional<std::string>& value,
                          std::uint64_t revision) override;
   void leadership_changed(RaftGroupId group, const GroupLeadership& leadership) override;
+  bool is_listed(const PartitionId& partition) const override;
   std::string text_of(const PartitionId& partition) const override;
 
   /// For the node itself, which is no caller.

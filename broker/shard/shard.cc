@@ -151,8 +151,9 @@ void Shard::fatal(const Error& error) {
 bool Shard::turn() {
   if (dead_) return false;
   finished_checkpointer_.reset();
-  bool worked = seams_.disk.poll() > 0;
-  worked |= tick_due();
+  // Leaders tick first: after a pause they must step down before they serve.
+  bool worked = tick_due();
+  worked |= seams_.disk.poll() > 0;
   if (durable_ && !dead_) {
     const std::uint64_t sequence = *std::exchange(durable_, std::nullopt);
     for (auto& replica : replicas_) replica->journal_durable(sequence);
@@ -170,6 +171,8 @@ bool Shard::turn() {
       worked = true;
       break;  // another group's in the next turn
     }
+  if (!dead_ && context_.send) worked |= catch_up();
+  if (!dead_ && !leaving_.empty()) worked |= remove_closed();
   if (!dead_) bound_spills();
   if (!dead_) relieve_pressure();
   if (!dead_ && checkpointer_) worked |= checkpointer_->step();
@@ -225,9 +228,10 @@ bool Shard::submit_pending() {
 
 /// Entries of appends that each group may make in this turn.
 std::size_t Shard::appends_allowed() {
+  append_room_ = journal_->append_room();
   if (draining_) return 0;
   const SteadyTime now = seams_.clock.steady();
-  const std::size_t entries = pace_.entries(journal_->append_room(), journal_->capacity_bytes(), now);
+  const std::size_t entries = pace_.entries(append_room_, journal_->capacity_bytes(), now);
   if (entries == AppendPace::kAll) return entries;
   const bool waiting = std::ranges::any_of(replicas_, [](const auto& replica) { return replica->wants_to_append(); });
   if (!waiting) return entries;
@@ -334,7 +338,7 @@ void Shard::relieve_pressure() {
   }
   // While the journal is nearly full one checkpoint follows the other: when appends wait, nothing else may bring a
   // turn.
-  const bool nearly_full = journal_->append_room() * 4 <= journal_->capacity_bytes();
+  const bool nearly_full = append_room_ * 4 <= journal_->capacity_bytes();
   if (checkpointer_ || now < pressure_checked_ || (!nearly_full && now - pressure_checked_ < kPressureEvery)) return;
   // The journal that a start finds is as full as checkpoints let it get.
   if (serving_first && (recovering || (put_off_ > 0 && !nearly_full))) return;

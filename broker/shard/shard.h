@@ -9,6 +9,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -20,6 +21,7 @@
 #include "broker/group/checkpointer.h"
 #include "broker/group/replica.h"
 #include "broker/shard/append_pace.h"
+#include "broker/shard/copier.h"
 #include "broker/shard/shard_report.h"
 #include "broker/shard/space_guard.h"
 #include "storage/journal/journal.h"
@@ -32,7 +34,7 @@ struct ShardOptions {
   NodeId node;
   std::string cluster_id;
   std::string data_directory;       ///< DATA; groups live in DATA/group-G
-  std::vector<RaftGroupId> groups;  ///< pinned to this shard
+  std::vector<RaftGroupId> groups;  ///< pinned to this shard, and on its disk at the start
   RaftConfiguration members;        ///< of groups that format() makes; empty: this node alone
   storage::JournalOptions journal;
   storage::LogOptions log;
@@ -65,7 +67,11 @@ struct ShardSeams {
   UniqueFunction<void()> starved = {};             ///< the journal waits for buffers that somebody holds; may be empty
   std::shared_ptr<UnspilledTotal> unspilled = {};  ///< of the node; none: of this shard alone
   UniqueFunction<void(RaftGroupId, RaftMessage)> send = {};  ///< to other nodes, see ReplicaContext; may be empty
+  AskForCopy ask = {};                                       ///< may be empty if `send` is
 };
+
+/// The only file in the directory of a replica that has no checkpoint yet.
+inline constexpr std::string_view kInvitedFile = "invited";
 
 class Shard final : public storage::JournalObserver {
  public:
@@ -82,10 +88,22 @@ class Shard final : public storage::JournalObserver {
   /// A message of another node's replica of a group; one for a group that is not here is dropped.
   void receive(RaftGroupId group, RaftMessage message);
 
+  /// Answers another node that copies a group. Errors: as answer_copy_question().
+  void answer(const CopyQuestion& question, CopyAnswered done);
+
+  // ---- Groups that come and go. Call these between turns ----
+  /// Makes an empty replica, which waits for its leader's offer of a checkpoint. It is durable when this returns.
+  /// Blocking. Errors: conflict (the group is here), those of the disk.
+  Result<void> invite(RaftGroupId group);
+  /// Closes a replica that the configuration at `left_at` has left out, and renames its directory to
+  /// `group-G.removed-INDEX`. Its term and vote stay. A turn calls `done`. Errors: not_found, busy (it is leaving).
+  Result<void> remove(RaftGroupId group, LogIndex left_at, UniqueFunction<void()> done);
+
   /// One turn; returns whether it did something, so that another may be due at once.
   bool turn();
 
   ShardId id() const { return options_.id; }
+  /// The pointer is valid until the next turn, which may close the replica or open it again.
   Replica* replica(RaftGroupId group);
   const std::vector<std::unique_ptr<Replica>>& replicas() const { return replicas_; }
   /// Every group leads here, past its barrier.
@@ -118,6 +136,14 @@ class Shard final : public storage::JournalObserver {
     LogIndex newest;  ///< index of the newest file, which is damaged when it is not the checkpoint's
   };
   Result<std::optional<Loaded>> load_checkpoint(RaftGroupId group);
+  struct Opened {
+    storage::JournalProof proof;
+    LogIndex newest;  ///< as in Loaded
+  };
+  Result<Opened> load(Replica& replica);
+  Result<void> open(RaftGroupId group, const std::vector<GroupLog::Unapplied>* entries);
+  bool catch_up();
+  bool remove_closed();
   std::string journal_id_path() const;
   Result<void> check_journal_is_there() const;
   Result<void> check_journal_id() const;
@@ -159,14 +185,21 @@ class Shard final : public storage::JournalObserver {
   SteadyTime next_checkpoint_{0};                  ///< none begins before
   std::unique_ptr<Checkpointer> checkpointer_;
   std::unique_ptr<Checkpointer> finished_checkpointer_;  ///< destroyed in the next turn, not inside its own callback
-  std::optional<std::uint64_t> durable_;                 ///< news of the journal for the next step of the turn
-  SteadyTime durable_at_{0};                             ///< when the last of it came
+  std::unique_ptr<Copier> copier_;                       ///< one copy at a time
+  struct Leaving {
+    LogIndex left_at;
+    UniqueFunction<void()> done;
+  };
+  std::map<RaftGroupId, Leaving> leaving_;
+  std::optional<std::uint64_t> durable_;  ///< news of the journal for the next step of the turn
+  SteadyTime durable_at_{0};              ///< when the last of it came
   bool idle_mark_armed_ = false;
   std::size_t first_in_turn_ = 0;
   SteadyTime started_at_{0};
-  bool recovering_ = true;     ///< a group was, when it was last looked at
-  std::size_t put_off_ = 0;    ///< unspilled bytes that the journal held at the start, and that may wait
-  bool runs_allowed_ = false;  ///< in this turn
+  bool recovering_ = true;         ///< a group was, when it was last looked at
+  std::size_t put_off_ = 0;        ///< unspilled bytes that the journal held at the start, and that may wait
+  std::uint64_t append_room_ = 0;  ///< of the journal, at the start of this turn
+  bool runs_allowed_ = false;      ///< in this turn
   Clock::TimerId tick_timer_ = 0;
   SteadyTime tick_at_{0};
   AppendPace pace_;

@@ -19,10 +19,8 @@ class ReplayInto final : public storage::JournalVisitor {
 
   void on_entry(const storage::JournalEntry& entry, const SharedBytes& payload,
                 const storage::JournalPosition&) override {
-    Replica* const replica = shard_.replica(entry.group);
-    if (replica == nullptr) return;
     last_index[entry.group] = entry.index;
-    replica->recovered_entry(entry, payload);
+    if (Replica* const replica = shard_.replica(entry.group)) replica->recovered_entry(entry, payload);
   }
   void on_vote(const storage::JournalVote& vote) override {
     if (Replica* const replica = shard_.replica(vote.group)) replica->recovered_vote(vote);
@@ -67,7 +65,9 @@ Result<void> Shard::format() {
     if (auto made = seams_.disk.make_dirs(replica->directory()); !made) return made;
     auto there = load_checkpoint(replica->group());
     if (!there) return fail(there.error());
-    if (*there) {  // a format that was killed may have left its name in memory only
+    const auto invited = seams_.disk.exists(fmt::format("{}/{}", replica->directory(), kInvitedFile));
+    if (!invited) return fail(invited.error());
+    if (*there || *invited) {  // a format that was killed may have left its name in memory only
       if (auto synced = storage::sync_dir_blocking(seams_.disk, replica->directory()); !synced) return synced;
       continue;
     }
@@ -120,8 +120,11 @@ void Shard::report_unknown(const std::vector<storage::DirEntry>& entries, Replic
   std::ranges::sort(known);
   for (const storage::DirEntry& entry : entries) {
     const std::string path = replica.directory() + "/" + entry.name;
-    if (entry.name.ends_with(".new")) {  // a temporary file that a crash left
-      seams_.disk.remove(path, [](const Result<void>&) {});
+    // A temporary file that a crash left must be gone before a checkpoint takes its name.
+    if (entry.name.ends_with(".new") || (entry.name == kInvitedFile && replica.checkpoint_index() != LogIndex())) {
+      bool ended = false;
+      seams_.disk.remove(path, [&ended](const Result<void>&) { ended = true; });
+      while (!ended) seams_.disk.wait();
       continue;
     }
     if (const auto index = parse_checkpoint_file_name(entry.name); index && *index < replica.checkpoint_index()) {
@@ -183,32 +186,43 @@ Result<void> Shard::keep_journal_id() {
   return {};
 }
 
+/// Gives a new replica the content of its directory. Blocking.
+Result<Shard::Opened> Shard::load(Replica& replica) {
+  auto entries = seams_.disk.list(replica.directory());
+  if (!entries) return fail(entries.error());
+  auto from = load_checkpoint(replica.group());
+  if (!from) return fail(fmt::format("group {}", replica.group().value), from.error());
+  // An empty replica has no entries. Those in the journal are of an earlier replica of the group.
+  Opened opened{{replica.group(), LogIndex(), {}, {.file = ~std::uint64_t{0}}}, LogIndex()};
+  if (*from) {
+    const Checkpoint& checkpoint = (*from)->checkpoint;
+    if (auto loaded = replica.load(checkpoint); !loaded)
+      return fail(fmt::format("group {}: its checkpoint", replica.group().value), loaded.error());
+    opened = {{replica.group(), checkpoint.snapshot.last_index,
+               checkpoint.journal_position.value_or(storage::JournalPosition{}), checkpoint.entries_from},
+              (*from)->newest};
+  } else if (std::ranges::find(*entries, kInvitedFile, &storage::DirEntry::name) == entries->end()) {
+    return fail(Errc::corrupt, fmt::format("{} holds no checkpoint: the group's data is gone; restore it from a backup",
+                                           replica.directory()));
+  }
+  // Killed between its rename and the sync of its name, it would come and go with the next loss of power: nothing may
+  // be released for its sake before. Then what it replaced is superseded for good.
+  if (auto synced = storage::sync_dir_blocking(seams_.disk, replica.directory()); !synced) return fail(synced.error());
+  report_unknown(*entries, replica);
+  return opened;
+}
+
 Result<void> Shard::recover() {
   if (auto started = space_.start(); !started) return started;
   if (auto there = check_journal_is_there(); !there) return there;
   std::vector<storage::JournalProof> proofs;
   std::map<RaftGroupId, LogIndex> newest;  // of groups that go on from an older checkpoint, since this one is damaged
   for (auto& replica : replicas_) {
-    auto entries = seams_.disk.list(replica->directory());
-    if (!entries) return fail(entries.error());
-    auto from = load_checkpoint(replica->group());
-    if (!from) return fail(fmt::format("group {}", replica->group().value), from.error());
-    if (!*from)
-      return fail(Errc::corrupt,
-                  fmt::format("{} holds no checkpoint: the group's data is gone; restore it from a backup",
-                              replica->directory()));
-    const Checkpoint& checkpoint = (*from)->checkpoint;
-    if (checkpoint.snapshot.last_index < (*from)->newest) newest[replica->group()] = (*from)->newest;
-    if (auto loaded = replica->load(checkpoint); !loaded)
-      return fail(fmt::format("group {}: its checkpoint", replica->group().value), loaded.error());
-    // Killed between its rename and the sync of its name, it would come and go with the next loss of power: nothing may
-    // be released for its sake before. Then what it replaced is superseded for good.
-    if (auto synced = storage::sync_dir_blocking(seams_.disk, replica->directory()); !synced) return synced;
-    report_unknown(*entries, *replica);
-    proofs.push_back({replica->group(), checkpoint.snapshot.last_index,
-                      checkpoint.journal_position.value_or(storage::JournalPosition{})});
+    const auto opened = load(*replica);
+    if (!opened) return fail(opened.error());
+    if (opened->proof.index < opened->newest) newest[replica->group()] = opened->newest;
+    proofs.push_back(opened->proof);
   }
-  // A file that a crash left must be gone before a checkpoint takes its name.
   while (seams_.disk.in_flight() > 0) seams_.disk.wait();
   ReplayInto visitor(*this);
   if (auto replayed = journal_->recover(visitor, proofs); !replayed) return replayed;
@@ -221,6 +235,12 @@ Result<void> Shard::recover() {
                   fmt::format("{}/{} is damaged, and the journal does not hold all that lies between the one "
                               "before it and index {}; restore the file from a backup",
                               group_directory(group), checkpoint_file_name(index), index.value));
+
+  // A process may have been killed before the removal of a replica was durable.
+  if (std::ranges::any_of(visitor.last_index, [this](const auto& seen) { return replica(seen.first) == nullptr; }))
+    if (auto synced = storage::sync_dir_blocking(seams_.disk, options_.data_directory); !synced) return synced;
+  for (const auto& [group, index] : visitor.last_index)
+    if (replica(group) == nullptr) journal_->restart(group, LogIndex());
 
   // START states first: they must be durable before any group acts on them. The new file's table carries them.
   std::vector<storage::JournalVote> votes;

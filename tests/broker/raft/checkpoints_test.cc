@@ -1,4 +1,4 @@
-// Checkpoints in a group of three: sending one to a replica that is far behind, and installing one.
+// Checkpoints in a group of three: offering one to a replica that is far behind, and taking the offer.
 #include <gtest/gtest.h>
 
 #include "tests/broker/raft/three_voters.h"
@@ -92,49 +92,44 @@ TEST_F(ThreeVoters, SplitsAtAChangeBeforeItsCheckpointToo) {
   }
 }
 
-TEST_F(ThreeVoters, InstallsACheckpoint) {
-  start(with_terms({2}, {Term(3), NodeId(0)}));
-  RaftMessage install = node.message(Kind::install_snapshot, 2, 3);
-  RaftConfiguration four = voters(4);
-  install.snapshot = SnapshotMeta{LogIndex(20), Term(3), four, LogIndex(15)};
-  node.receive(install);
-  EXPECT_EQ(node.transcript(), "\nfollower in term 3, leader 2\ninstall 20@3\n");
-  node.receive(install);
-  node.receive(node.append(2, 3, 20, 3, {}, 20));
-  EXPECT_EQ(node.transcript(), "\n1->2 appended term 3 up to 0\n") << "nothing is acknowledged yet, nothing applied";
-  group().snapshot_installed(*install.snapshot, node.now());
-  EXPECT_EQ(node.transcript(), "\n1->2 appended term 3 up to 20\n");
-  EXPECT_EQ(group().first_index(), LogIndex(21));
-  EXPECT_EQ(group().configuration(), four);
-  EXPECT_EQ(group().configuration_index(), LogIndex(15));
-  node.receive(node.append(2, 3, 20, 3, {command_entry(3, "a")}, 21));
-  node.persisted(21, 3);
-  EXPECT_EQ(node.transcript(), "\npersist 21: command@3 'a'\n1->2 appended term 3 up to 21\ncommit 21\n");
+RaftMessage offer(const ScriptedGroup& to, int from, std::uint64_t term, std::uint64_t index, std::uint64_t last_term) {
+  RaftMessage message = to.message(Kind::install_snapshot, from, term);
+  message.snapshot = SnapshotMeta{LogIndex(index), Term(last_term), voters(3), LogIndex(1)};
+  return message;
 }
 
-TEST_F(ThreeVoters, InstallsANewerCheckpointThanItAskedFor) {
+TEST_F(ThreeVoters, PassesAnOfferOnAndGoesOnVotingAndTakingEntries) {
   start(with_terms({2}, {Term(3), NodeId(0)}));
-  RaftMessage install = node.message(Kind::install_snapshot, 2, 3);
-  install.snapshot = SnapshotMeta{LogIndex(20), Term(3), voters(3), LogIndex(1)};
-  node.receive(install);
-  RaftMessage newer = node.message(Kind::install_snapshot, 3, 4);
-  newer.snapshot = SnapshotMeta{LogIndex(30), Term(3), voters(3), LogIndex(1)};
-  node.receive(newer);
-  node.written(4, 0);
+  node.receive(offer(node, 2, 3, 20, 3));
+  EXPECT_EQ(node.transcript(), "\n2 offers 20@3\nfollower in term 3, leader 2\n1->2 appended term 3 up to 0\n");
+  RaftMessage vote = vote_request(3, 4, false, 20, 3);
+  vote.disrupt_leader = true;
+  node.receive(vote);
+  node.written(4, 3);
+  node.receive(node.append(3, 4, 2, 2, {command_entry(3, "a")}));
   EXPECT_EQ(node.transcript(), R"(
-follower in term 3, leader 2
-install 20@3
-write term 4 vote 0
+write term 4 vote 3
+follower in term 4, leader 0
+1->3 vote granted term 4
 follower in term 4, leader 3
-install 30@3
+persist 3: command@3 'a'
 )");
-  const SnapshotMeta newest{LogIndex(40), Term(4), voters(3), LogIndex(1)};
-  group().snapshot_installed(newest, node.now());
-  EXPECT_EQ(node.transcript(), "\n1->3 appended term 4 up to 20\n1->3 appended term 4 up to 40\n");
-  EXPECT_EQ(group().last_index(), LogIndex(40));
-  EXPECT_EQ(group().term_at(LogIndex(40)), Term(4));
-  node.receive(node.append(3, 4, 40, 4, {command_entry(4, "a")}, 40));
-  EXPECT_EQ(node.transcript(), "\npersist 41: command@4 'a'\n");
+}
+
+TEST_F(ThreeVoters, AcknowledgesAnOfferWhoseLastEntryItHas) {
+  start(with_terms({2, 2, 2}, {Term(3), NodeId(0)}));
+  node.receive(offer(node, 2, 3, 3, 2));
+  EXPECT_EQ(node.transcript(), "\nfollower in term 3, leader 2\n1->2 appended term 3 up to 3\ncommit 3\n");
+  node.receive(offer(node, 2, 3, 4, 3));
+  EXPECT_EQ(node.transcript(), "\n2 offers 4@3\n1->2 appended term 3 up to 0\n") << "its own entry 4 is of term 2";
+}
+
+TEST_F(ThreeVoters, StartsInTheTermOfACopiedCheckpoint) {
+  RaftRecovery recovery{
+      {Term(3), NodeId(2)}, SnapshotMeta{LogIndex(20), Term(5), voters(3), LogIndex(1)}, LogIndex(21), {}};
+  EXPECT_EQ(RaftGroup::start_state(NodeId(1), recovery), (HardState{Term(5), NodeId(0)}));
+  recovery.hard_state.term = Term(5);
+  EXPECT_EQ(RaftGroup::start_state(NodeId(1), recovery), recovery.hard_state) << "a vote in that term stays";
 }
 
 }  // namespace

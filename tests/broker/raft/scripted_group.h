@@ -5,7 +5,7 @@
 //   leader of term 2, leader 1               role_changed
 //   persist 3: command@2 'a', barrier@2      persist_entries
 //   1->2 append term 2 after 2@1 +1 commit 2 send
-//   install 20@3                             install_snapshot
+//   2 offers 20@3                            checkpoint_offered
 //   commit 3                                 committed
 #pragma once
 
@@ -170,8 +170,8 @@ class ScriptedGroup final : public RaftOutput {
     static constexpr const char* kNames[] = {"follower", "candidate", "leader"};
     line(std::string(kNames[static_cast<int>(role)]) + " in term " + text(term) + ", leader " + text(leader));
   }
-  void install_snapshot(const SnapshotMeta& snapshot) override {
-    line("install " + text(snapshot.last_index) + "@" + text(snapshot.last_term));
+  void checkpoint_offered(NodeId leader, const SnapshotMeta& snapshot) override {
+    line(text(leader) + " offers " + text(snapshot.last_index) + "@" + text(snapshot.last_term));
   }
 
  private:

@@ -268,7 +268,7 @@ TEST_F(ThreeVoters, ASoleVoterMadeByAnotherLeaderLeadsALaterTerm) {
   node.receive(now);
   EXPECT_EQ(node.transcript(), "\n");
   node.timeout();
-  EXPECT_EQ(node.transcript(), "\nwrite term 4 vote 1\nfollower in term 4, leader 2\n");
+  EXPECT_EQ(node.transcript(), "\nwrite term 4 vote 1\nfollower in term 4, leader 0\n");
   node.timeout();
   EXPECT_EQ(node.transcript(), "\n") << "the vote is not durable";
   node.written(4, 1);
@@ -294,6 +294,20 @@ TEST_F(ThreeVoters, HandsOverLeadership) {
   EXPECT_EQ(group().transfer_leadership(NodeId(3), node.now()).error().code, Errc::busy);
   EXPECT_EQ(node.submit("x").error().code, Errc::not_leader);
   EXPECT_FALSE(group().can_submit(1));
+}
+
+TEST_F(ThreeVoters, ALeaderThatStoodStillStepsDownAtItsFirstTickOrMessage) {
+  for (const bool by_message : {false, true}) {
+    ScriptedGroup leader(1);
+    ASSERT_TRUE(leader.start(ScriptedGroup::fresh(3)).has_value());
+    leader.elect(2);
+    leader.persisted(2, 2);
+    leader.receive(leader.append_result(2, 2, 2));
+    ASSERT_EQ(leader.group().role(), RaftRole::leader);
+    leader.pass(std::chrono::seconds(10));
+    by_message ? leader.receive(leader.append_result(3, 2, 2)) : leader.timeout();
+    EXPECT_EQ(leader.group().role(), RaftRole::follower) << by_message;
+  }
 }
 
 TEST_F(ThreeVoters, DropsWhatNoPeerCanHaveMeant) {

@@ -44,8 +44,21 @@ void ClusterClients::come_and_go_later() {
     if (winding_down_) return;
     come_and_go(kGroups[world_.random().below(std::size(kGroups))]);
     for (const RaftGroupId group : kGroups) coordinate(group);
+    if (world_.deletes_records()) delete_records(kGroups[world_.random().below(std::size(kGroups))]);
     come_and_go_later();
   });
+}
+
+/// Moves a start, sometimes into a batch and sometimes to the end. A copy then finds fewer records than it asks for.
+void ClusterClients::delete_records(RaftGroupId group) {
+  ClusterNode& node = world_.any_node();
+  const PartitionId id = partition_of(group, 1);
+  const Partition* const partition = node.leads(group) ? node.replica(group).find(id) : nullptr;
+  if (partition == nullptr) return;
+  const auto kept = static_cast<std::int64_t>(world_.random().one_in(3) ? 0 : world_.random().below(100));
+  const Offset before(std::max<std::int64_t>(partition->state.end_offset().value - kept, 0));
+  deleted_before_[id] = std::max(deleted_before_[id], before);
+  node.replica(group).delete_records(id, before, [](const Result<Offset>&) {});
 }
 
 /// Writes or deletes a keyed record, as the coordinator of consumer groups does.
@@ -99,7 +112,7 @@ void ClusterClients::make_partitions_later() {
         if (node.leads(group) && node.replica(group).find(id) == nullptr)
           node.replica(group).submit(CreatePartitionCommand{id, LeaderEpoch(0), {}},
                                      [](const Result<std::uint64_t>&) {});
-        missing |= !node.up() || node.replica(group).find(id) == nullptr;
+        missing |= !node.has(group) || node.replica(group).find(id) == nullptr;
       }
     if (missing || !winding_down_) make_partitions_later();
   });
@@ -164,7 +177,7 @@ void ClusterClients::send(Producer& producer, Pending& pending) {
   ClusterNode& node = world_.node(producer.target);
   pending.under_way = true;
   producer.give_up = world_.scheduler().now() + std::chrono::milliseconds(150);
-  if (!node.up()) return;  // nobody answers
+  if (!node.has(producer.group)) return;  // nobody answers
   const std::uint64_t round = producer.round;
   node.replica(producer.group)
       .append({producer.partition, *parse_batch_header(pending.bytes), pending.bytes, false,

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <deque>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -27,6 +28,9 @@ class ClusterClients {
   bool settled() const;
   std::string waits_for() const;
   std::uint64_t retries() const { return retries_; }
+
+  /// The highest start that anybody has asked for.
+  Offset deleted_before(const PartitionId& partition) { return deleted_before_[partition]; }
 
  private:
   struct Pending {
@@ -59,10 +63,12 @@ class ClusterClients {
   void try_elsewhere(Producer& producer);
   void make_partitions_later();
   void come_and_go_later();
+  void delete_records(RaftGroupId group);
   void coordinate(RaftGroupId group);
   void come_and_go(RaftGroupId group);
 
   ClusterWorld& world_;
+  std::map<PartitionId, Offset> deleted_before_;
   std::deque<Producer> producers_;
   /// Partitions that the controller makes and deletes, one at a time in a group.
   struct Passing {

@@ -54,6 +54,9 @@ class ClusterHistory {
   std::uint64_t terms() const { return leaders_.size(); }
   std::uint64_t batches_read() const { return batches_read_; }
 
+  /// The highest term whose leader became ready.
+  Term newest_term(RaftGroupId group) { return newest_leader_[group]; }
+
  private:
   struct Batch {
     PartitionId partition;

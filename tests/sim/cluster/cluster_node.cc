@@ -41,13 +41,15 @@ ClusterNode::Life::Life(ClusterNode& node, SimScheduler& sim_scheduler, std::uin
 }
 ClusterNode::Life::~Life() { scheduler.cancel_owner(owner); }
 
-ShardOptions ClusterNode::options() const {
+ShardOptions ClusterNode::options() {
   ShardOptions options;
   options.id = ShardId(0);
   options.node = id_;
   options.cluster_id = "simulated";
   options.data_directory = "data";
-  options.groups.assign(std::begin(kGroups), std::end(kGroups));
+  for (const RaftGroupId group : kGroups)
+    if (life_number_ == 1 || life_->disk.exists(fmt::format("data/group-{}", group.value)).value())
+      options.groups.push_back(group);
   for (std::size_t nth = 1; nth <= kNodes; ++nth) {
     const NodeId member(static_cast<std::int32_t>(nth));
     options.members.push_back({member, fmt::format("node-{}", nth), ServerRole::voter});
@@ -86,12 +88,16 @@ void ClusterNode::boot() {
                      world_.history().violate(fmt::format("node {} gave up: {}", id_.value, error.message));
                    }};
   seams.send = [this](RaftGroupId group, RaftMessage message) { world_.transmit(group, std::move(message)); };
+  seams.ask = [this](NodeId to, CopyQuestion question, CopyAnswered done) {
+    world_.ask(id_, to, question, std::move(done));
+  };
   life_->shard = std::make_unique<Shard>(options(), std::move(seams));
   auto started = life_->shard->format();
   if (started) started = life_->shard->recover();
   if (!started)
     return world_.history().violate(fmt::format("node {} does not start: {}", id_.value, started.error().message));
-  for (const RaftGroupId group : kGroups) world_.history().started(id_, group, replica(group).leadership().term);
+  for (const RaftGroupId group : kGroups)
+    if (has(group)) world_.history().started(id_, group, replica(group).leadership().term);
   log_info("---- node {} has started life {}", id_.value, life_number_);
 }
 
@@ -101,6 +107,7 @@ void ClusterNode::die(bool power_lost) {
     store_.crash(world_.random());
   else
     store_.kill();
+  earlier_ = counters();
   life_.reset();
 }
 
@@ -117,6 +124,36 @@ void ClusterNode::receive(RaftGroupId group, RaftMessage message) {
   life_->shard->receive(group, std::move(message));
 }
 
+void ClusterNode::in_life(std::uint64_t life, UniqueFunction<void()> work) {
+  if (!up() || life != life_number_) return;
+  if (world_.scheduler().now() >= life_->paused_until) return work();
+  world_.scheduler().schedule_at(life_->paused_until, life_->owner,
+                                 [this, life, work = std::move(work)]() mutable { in_life(life, std::move(work)); });
+}
+
+void ClusterNode::remove(RaftGroupId group, LogIndex left_at) {
+  const auto removing = shard().remove(group, left_at, [this, group] {
+    life_->leaving.erase(group);
+    for (Reader& reader : life_->readers)
+      if (reader.group == group) reader.at = Offset(0);
+  });
+  if (removing) life_->leaving.insert(group);
+}
+
+bool ClusterNode::copies() {
+  return std::ranges::any_of(kGroups, [this](RaftGroupId group) { return has(group) && replica(group).held(); });
+}
+
+ShardCounters ClusterNode::counters() {
+  ShardCounters sum = earlier_;
+  if (!up()) return sum;
+  const ShardCounters present = shard().report().counters;
+  sum.copies += present.copies;
+  sum.abandoned_copies += present.abandoned_copies;
+  sum.copied_bytes += present.copied_bytes;
+  return sum;
+}
+
 void ClusterNode::wake() {
   if (std::exchange(life_->turn_due, true)) return;
   const Nanos delay(1 + static_cast<std::int64_t>(world_.random().below(kTurnDelayNanos)));
@@ -124,17 +161,29 @@ void ClusterNode::wake() {
   world_.scheduler().schedule_at(at, life_->owner, [this] {
     life_->turn_due = false;
     if (world_.scheduler().now() < life_->paused_until) return wake();
-    if (life_->shard->turn()) wake();
-    for (const RaftGroupId group : kGroups) {
-      LogIndex& ever = ever_applied_[group.value];
-      ever = std::max(ever, replica(group).applied_index());
-      if (replica(group).stopped())
+    life_->shard->turn() ? wake() : check_announcements();
+    for (const RaftGroupId group : kGroups)
+      if (has(group) && replica(group).stopped() && !replica(group).held() && !life_->leaving.contains(group))
         world_.history().violate(fmt::format("group {} of node {} stopped", group.value, id_.value));
-    }
   });
 }
 
+/// A shard that has nothing to do has told its services everything.
+void ClusterNode::check_announcements() {
+  if (!life_->waiting_fetches.empty())
+    world_.history().violate(fmt::format("node {} lets a fetch wait at a group that it has ceased to lead", id_.value));
+  for (const RaftGroupId group : kGroups) {
+    if (!has(group)) continue;
+    const GroupLeadership is = replica(group).leadership(), told = life_->announced[group];
+    if (is.leader != told.leader || is.ready != told.ready)
+      world_.history().violate(fmt::format("node {} has not announced the leader of group {}", id_.value, group.value));
+  }
+}
+
 void ClusterNode::leadership_changed(RaftGroupId group, const GroupLeadership& leadership) {
+  const PartitionId watched = partition_of(group, 0);
+  if (std::exchange(life_->announced[group], leadership).ready && !leadership.ready && replica(group).find(watched))
+    life_->waiting_fetches.insert(watched);
   if (!leadership.ready) return;
   std::vector<std::pair<PartitionId, Offset>> ends;
   for (std::int32_t nth = 0; nth < kPartitionsAGroup; ++nth) {
@@ -150,17 +199,28 @@ void ClusterNode::leadership_changed(RaftGroupId group, const GroupLeadership& l
 
 void ClusterNode::read_on() {
   for (Reader& reader : life_->readers) {
+    if (!has(reader.group) || replica(reader.group).held() || replica(reader.group).stopped()) continue;
     Partition* const partition = replica(reader.group).find(reader.partition);
-    if (reader.under_way || partition == nullptr || reader.at >= partition->state.end_offset()) continue;
-    reader.under_way = true;
+    if (!reader.read.expired() || partition == nullptr) continue;
+    const Offset start = partition->log->start_offset();
+    if (start > world_.clients().deleted_before(reader.partition))
+      return world_.history().violate(fmt::format("node {}: {} begins at {}, and nobody has deleted so much", id_.value,
+                                                  reader.partition.text(), start.value));
+    reader.at = std::max(reader.at, start);
+    if (reader.at >= partition->state.end_offset()) continue;
+    const auto under_way = std::make_shared<int>();
+    reader.read = under_way;
     partition->log->read(reader.at, 32U << 10, partition->state.end_offset(),
-                         [this, &reader](Result<storage::LogRead> read) {
-                           reader.under_way = false;
+                         [this, &reader, under_way, from = reader.at, start](Result<storage::LogRead> read) {
+                           if (reader.at != from || (!read && read.error().code == Errc::offset_out_of_range)) return;
                            if (!read)
                              return world_.history().violate(fmt::format("node {}: {} can't be read at {}: {}",
                                                                          id_.value, reader.partition.text(),
                                                                          reader.at.value, read.error().message));
                            for (const SharedBytes& batch : read->batches) {
+                             const auto header = parse_batch_header(batch);
+                             if (reader.at == start && header && header->next_offset() > start)
+                               reader.at = std::min(start, header->base_offset);  // a log may start inside a batch
                              world_.history().applied(id_, reader.partition, reader.at, batch);
                              if (!world_.history().violation().empty()) return;
                              reader.at = parse_batch_header(batch)->next_offset();
@@ -172,7 +232,7 @@ void ClusterNode::read_on() {
 bool ClusterNode::has_read_all() const {
   return std::ranges::all_of(life_->readers, [this](const Reader& reader) {
     const Partition* const partition = life_->shard->replica(reader.group)->find(reader.partition);
-    return !reader.under_way && partition != nullptr && reader.at == partition->state.end_offset() &&
+    return reader.read.expired() && partition != nullptr && reader.at == partition->state.end_offset() &&
            reader.at >= world_.history().acknowledged_end(reader.partition);
   });
 }
@@ -181,10 +241,13 @@ std::string ClusterNode::describe() {
   if (!up()) return fmt::format("node {} is down", id_.value);
   std::string text = fmt::format("node {}", id_.value);
   for (const RaftGroupId group : kGroups) {
+    if (!has(group)) continue;
     const GroupLeadership is = replica(group).leadership();
-    text += fmt::format("; group {}: term {}, leader {}{}, applied {}, checkpoint {}", group.value, is.term.value,
-                        is.leader.value, is.ready ? " (ready)" : "", replica(group).applied_index().value,
-                        replica(group).checkpoint_index().value);
+    text +=
+        fmt::format("; group {}: term {}, leader {}{}, applied {}, checkpoint {}, last {}, {} members{}", group.value,
+                    is.term.value, is.leader.value, is.ready ? " (ready)" : "", replica(group).applied_index().value,
+                    replica(group).checkpoint_index().value, replica(group).log().last_index().value,
+                    replica(group).log().members().size(), replica(group).held() ? ", held" : "");
   }
   return text;
 }

@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -45,6 +46,14 @@ class ClusterNode final : public ApplyObserver {
   /// Nothing runs for so long, as when the process is stopped.
   void pause(Nanos time);
   void receive(RaftGroupId group, RaftMessage message);
+  /// Runs `work` when the node is not paused, unless its life `life` ends first.
+  void in_life(std::uint64_t life, UniqueFunction<void()> work);
+  /// Removes a replica. Its records are read again from the replica that follows it.
+  void remove(RaftGroupId group, LogIndex left_at);
+  /// Whether a replica is being copied, which is a good moment to die.
+  bool copies();
+  /// Of all lives.
+  ShardCounters counters();
   void slow_journal(Nanos more) { store_.stall("journal", more); }
   /// Reads on in what is applied, and has it checked.
   void read_on();
@@ -52,16 +61,15 @@ class ClusterNode final : public ApplyObserver {
 
   Shard& shard() { return *life_->shard; }
   Replica& replica(RaftGroupId group) { return *life_->shard->replica(group); }
-  bool leads(RaftGroupId group) { return up() && replica(group).ready(); }
+  bool has(RaftGroupId group) { return up() && life_->shard->replica(group) != nullptr; }
+  bool leads(RaftGroupId group) { return has(group) && replica(group).ready(); }
   const SimStore& store() const { return store_; }
-  /// How far it has ever applied a group: its disk has all of that.
-  LogIndex ever_applied(RaftGroupId group) const { return ever_applied_[group.value]; }
   std::string describe();
   /// Describes a group's state at its applied index. Nodes with the same applied index give the same text. The map has
   /// one text for each partition and table, and one for the group.
   std::map<std::string, std::string> state_of(RaftGroupId group);
 
-  void partition_changed(const PartitionId&, bool) override {}
+  void partition_changed(const PartitionId& partition, bool) override { life_->waiting_fetches.erase(partition); }
   void table_row_changed(const std::string&, const std::string&, const std::optional<std::string>&,
                          std::uint64_t) override {}
   void leadership_changed(RaftGroupId group, const GroupLeadership& leadership) override;
@@ -71,7 +79,7 @@ class ClusterNode final : public ApplyObserver {
     RaftGroupId group;
     PartitionId partition;
     Offset at{0};
-    bool under_way = false;
+    std::weak_ptr<int> read = {};  ///< the callback of a read under way holds it
   };
   struct Life {
     Life(ClusterNode& node, SimScheduler& scheduler, std::uint64_t seed);
@@ -85,15 +93,19 @@ class ClusterNode final : public ApplyObserver {
     bool turn_due = false;
     SteadyTime paused_until{0};
     std::vector<Reader> readers;
+    std::set<RaftGroupId> leaving;
+    std::map<RaftGroupId, GroupLeadership> announced;
+    std::set<PartitionId> waiting_fetches;  ///< of groups whose leadership was lost; they have to be woken
   };
-  ShardOptions options() const;
+  ShardOptions options();
   void wake();
+  void check_announcements();
 
   ClusterWorld& world_;
   const NodeId id_;
   SimStore store_;
   std::uint64_t life_number_ = 0;
-  LogIndex ever_applied_[8];  ///< by group
+  ShardCounters earlier_;  ///< of the lives that have ended
   std::unique_ptr<Life> life_;
 };
 

@@ -27,6 +27,8 @@ ClusterWorld::ClusterWorld(std::uint64_t seed)
   if (random_.one_in(2)) {  // slow disks: more happens while something is under way
     for (auto& node : nodes_) node->slow_journal(between(1, 2'000));
   }
+  deletes_records_ = random_.one_in(2);
+  replaces_ = random_.one_in(2);
   trouble_every_us_ = 10'000 + random_.below(quiet_ ? 30'000 : 100'000);
 }
 
@@ -37,11 +39,12 @@ Nanos ClusterWorld::between(std::uint64_t least_us, std::uint64_t most_us) {
 std::string ClusterWorld::summary() {
   std::string text = fmt::format(
       "seed {}: {} acknowledged, {} batches read, {} terms led, {} messages, {} power losses, {} kills, {} pauses, {} "
-      "cuts, {} checkpoints, {} offered, {} journal files begun, {} retries, {} ms, hash {:016x}",
+      "cuts, {} checkpoints, {} offered, {} copied, {} abandoned, {} replaced, {} journal files begun, {} retries, {} "
+      "ms, hash {:016x}",
       seed_, history_.acknowledgements(), history_.batches_read(), history_.terms(), counts_.messages,
-      counts_.power_losses, counts_.kills, counts_.pauses, counts_.cuts, counts_.checkpoints, counts_.snapshots,
-      counts_.files_begun, clients_.retries(), std::chrono::duration_cast<Millis>(scheduler_.now()).count(),
-      history_.hash());
+      counts_.power_losses, counts_.kills, counts_.pauses, counts_.cuts, counts_.checkpoints, counts_.offers,
+      counts_.copies, counts_.abandoned_copies, counts_.replacements, counts_.files_begun, clients_.retries(),
+      std::chrono::duration_cast<Millis>(scheduler_.now()).count(), history_.hash());
   for (auto& node : nodes_) text += "\n  " + node->describe();
   return text;
 }
@@ -53,6 +56,7 @@ std::string ClusterWorld::run() {
   checkpoints_later();
   watch_journals_later();
   reads_later();
+  if (replaces_) replace_later();
   const SteadyTime end = scheduler_.now() + kStorm;
   while (ok() && scheduler_.now() < end) scheduler_.run_for(std::chrono::milliseconds(1));
   heal();
@@ -67,6 +71,12 @@ std::string ClusterWorld::run() {
   for (auto& node : nodes_)
     if (ok()) boot(*node);
   if (ok() && !run_until_right(kCalm)) history_.violate("it does not come right after the last power failure");
+  for (auto& node : nodes_) {
+    const ShardCounters counted = node->counters();
+    counts_.copies += counted.copies;
+    counts_.abandoned_copies += counted.abandoned_copies;
+    counts_.copied_bytes += counted.copied_bytes;
+  }
   return history_.violation();
 }
 
@@ -81,12 +91,14 @@ bool ClusterWorld::run_until_right(Nanos limit) {
 
 /// All is acknowledged, and all nodes have the same and have it checked.
 bool ClusterWorld::come_right() {
-  if (!clients_.settled()) return false;
+  if (!clients_.settled() || replacement_) return false;
   for (const RaftGroupId group : kGroups) {
     const auto leader = std::ranges::find_if(nodes_, [&](auto& node) { return node->leads(group); });
     if (leader == nodes_.end()) return false;
     for (auto& node : nodes_)
-      if (node->replica(group).applied_index() != (*leader)->replica(group).applied_index()) return false;
+      if (node->replica(group).held() ||
+          node->replica(group).applied_index() != (*leader)->replica(group).applied_index())
+        return false;
     check_equal(group);
   }
   for (auto& node : nodes_) node->read_on();
@@ -112,15 +124,45 @@ void ClusterWorld::check_equal(RaftGroupId group) {
 
 // ---- The network ----
 
+bool ClusterWorld::loses(NodeId from, NodeId to) {
+  return !linked(from, to) || random_.below(1000) < (calm_ ? 0 : lost_per_mille_);
+}
+
+void ClusterWorld::ask(NodeId from, NodeId to, const CopyQuestion& question, CopyAnswered done) {
+  constexpr Nanos kLimit = std::chrono::milliseconds(60);
+  const auto asker = std::make_shared<CopyAnswered>(std::move(done));
+  const auto tell = [this, from, life = node(from).life_number(), asker](Nanos delay, Result<CopyAnswer> answer) {
+    scheduler_.schedule_after(delay, 0, [this, from, life, asker, answer = std::move(answer)]() mutable {
+      node(from).in_life(life, [asker, answer = std::move(answer)]() mutable {
+        if (*asker) std::exchange(*asker, nullptr)(std::move(answer));
+      });
+    });
+  };
+  tell(kLimit, fail(Errc::timed_out, "no answer"));
+  const auto answered = [this, from, to, tell](Result<CopyAnswer> answer) {
+    if (loses(to, from)) return;
+    for (std::size_t i = 0; answer && i < answer->pieces.size(); ++i) {
+      const ByteSpan piece = answer->pieces[i];
+      std::vector<std::byte> bytes(piece.begin(), piece.end());
+      if (!calm_ && random_.one_in(2'000)) bytes.back() ^= std::byte{1};
+      answer->pieces[i] = SharedBytes::take(std::move(bytes));
+    }
+    tell(between(20, 20 + delay_us_), std::move(answer));
+  };
+  CopyQuestion asked = question;
+  if (random_.one_in(3)) asked.max_bytes = 200 + random_.below(2'000);  // so that files and partitions have pieces
+  scheduler_.schedule_after(between(20, 20 + delay_us_), 0, [this, from, to, asked, answered] {
+    if (!ok() || loses(from, to)) return;
+    node(to).in_life(node(to).life_number(), [this, to, asked, answered] { node(to).shard().answer(asked, answered); });
+  });
+}
+
 void ClusterWorld::transmit(RaftGroupId group, RaftMessage message) {
   ++counts_.messages;
   history_.sent(group, message);
-  if (message.kind == RaftMessage::Kind::install_snapshot) {
-    ++counts_.snapshots;  // it asks again with entries after a while
-    return;
-  }
+  if (message.kind == RaftMessage::Kind::install_snapshot) ++counts_.offers;
   const NodeId from = message.from, to = message.to;
-  if (!linked(from, to) || random_.below(1000) < (calm_ ? 0 : lost_per_mille_)) return;
+  if (loses(from, to)) return;
   for (Entry& entry : message.entries) entry.payload = SharedBytes::copy_of(entry.payload);
   const int copies = random_.below(1000) < (calm_ ? 0 : doubled_per_mille_) ? 2 : 1;
   for (int i = 0; i < copies; ++i)
@@ -197,12 +239,8 @@ void ClusterWorld::checkpoints_later() {
     if (!ok()) return;
     ClusterNode& node = any_node();
     const RaftGroupId group = kGroups[random_.below(std::size(kGroups))];
-    if (node.up()) {
-      const LogIndex applied = node.replica(group).applied_index();
-      const bool all_have =
-          std::ranges::all_of(nodes_, [&](auto& other) { return other->ever_applied(group) >= applied; });
-      if (all_have && node.shard().checkpoint(group)) ++counts_.checkpoints;
-    }
+    if (node.up() && node.shard().checkpoint(group)) ++counts_.checkpoints;
+    if (node.copies() && random_.one_in(15) && death_strikes()) die(node, !random_.one_in(3), between(1'000, 30'000));
     checkpoints_later();
   });
 }
@@ -237,6 +275,19 @@ void ClusterWorld::reads_later() {
     ClusterNode& node = any_node();
     if (node.up()) node.read_on();
     reads_later();
+  });
+}
+
+void ClusterWorld::replace_later() {
+  scheduler_.schedule_after(between(1'000, 10'000), 0, [this] {
+    if (!ok() || (calm_ && !replacement_)) return;
+    if (!replacement_ && random_.one_in(60))
+      replacement_.emplace(*this, kGroups[random_.below(std::size(kGroups))], any_node());
+    if (replacement_ && replacement_->step()) {
+      replacement_.reset();
+      ++counts_.replacements;
+    }
+    replace_later();
   });
 }
 

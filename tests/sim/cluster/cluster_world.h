@@ -1,19 +1,21 @@
 // Three nodes whose groups have three voters, on a network that loses, doubles, delays and reorders, with clients that
 // retry, and a nemesis that cuts links, stops processes and fails power. All follows from a seed.
 //
-// No node can send a checkpoint to another one yet. So a node's checkpoint covers only entries that all three nodes
-// have applied, and nobody needs the missing function.
+// Nodes take checkpoints at any time, so others fall behind them and have to copy. Replicas are also wiped, and join
+// their groups again (replacement.h).
 #pragma once
 
 #include <array>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "protocol/base/random.h"
 #include "tests/sim/cluster/cluster_clients.h"
 #include "tests/sim/cluster/cluster_history.h"
 #include "tests/sim/cluster/cluster_node.h"
+#include "tests/sim/cluster/replacement.h"
 
 namespace sluice::broker::sim {
 
@@ -30,12 +32,17 @@ class ClusterWorld {
   Random& random() { return random_; }
   ClusterHistory& history() { return history_; }
   void transmit(RaftGroupId group, RaftMessage message);
+  /// Carries a question and its answer. Either may be lost or damaged.
+  void ask(NodeId from, NodeId to, const CopyQuestion& question, CopyAnswered done);
+  ClusterClients& clients() { return clients_; }
+  bool deletes_records() const { return deletes_records_; }
   ClusterNode& node(NodeId id) { return *nodes_[static_cast<std::size_t>(id.value - 1)]; }
   bool quiet() const { return quiet_; }
   ClusterNode& any_node() { return *nodes_[random_.below(kNodes)]; }
 
   struct Counts {
-    std::uint64_t messages = 0, power_losses = 0, kills = 0, pauses = 0, cuts = 0, checkpoints = 0, snapshots = 0;
+    std::uint64_t messages = 0, power_losses = 0, kills = 0, pauses = 0, cuts = 0, checkpoints = 0, offers = 0;
+    std::uint64_t copies = 0, abandoned_copies = 0, copied_bytes = 0, replacements = 0;
     std::uint64_t files_begun = 0;  ///< of journals
   };
   const Counts& counts() const { return counts_; }
@@ -56,6 +63,8 @@ class ClusterWorld {
   void checkpoints_later();
   void watch_journals_later();
   void reads_later();
+  void replace_later();
+  bool loses(NodeId from, NodeId to);
   void heal();
   bool come_right();
   void check_equal(RaftGroupId group);
@@ -79,6 +88,8 @@ class ClusterWorld {
   bool quiet_ = false;
   std::uint64_t deaths_one_in_ = 1;  ///< 0: never
   std::uint64_t delay_us_ = 500, trouble_every_us_ = 30'000;
+  bool deletes_records_ = false, replaces_ = false;
+  std::optional<Replacement> replacement_;
   bool calm_ = false;
   Counts counts_;
 };

@@ -48,7 +48,7 @@ INSTANTIATE_TEST_SUITE_P(Raft, SabotagedSimulation,
                                            std::pair("report_hard_state_early", Sabotage::report_hard_state_early),
                                            std::pair("forget_vote", Sabotage::forget_vote),
                                            std::pair("keep_cut_entries", Sabotage::keep_cut_entries),
-                                           std::pair("count_install_early", Sabotage::count_install_early),
+                                           std::pair("reopen_early", Sabotage::reopen_early),
                                            std::pair("checkpoint_ahead", Sabotage::checkpoint_ahead)),
                          [](const auto& info) { return std::string(info.param.first); });
 

@@ -14,7 +14,7 @@ constexpr RaftOptions kOptions = {.election_timeout_ms = 300,
                                   .heartbeat_ms = 50,
                                   .max_uncommitted_entries = 64,
                                   .max_uncommitted_bytes = 1 << 20,
-                                  .install_snapshot_timeout_ms = 5000};
+                                  .install_snapshot_timeout_ms = 500};
 
 }  // namespace
 
@@ -80,14 +80,12 @@ void SimNode::crash() {
       if (!torn->entries.empty()) land(*torn);
     }
   }
-  if (installing_ && random().one_in(2)) disk_.checkpoint = installing_;  // renamed, but the old log still exists
   ++epoch_;
   group_.reset();
   writes_.clear();
   last_write_done_ = 0;
   unacknowledged_.clear();
   wanted_.reset();
-  installing_.reset();
   apply_armed_ = checkpoint_armed_ = timer_armed_ = false;
 }
 
@@ -132,7 +130,7 @@ void SimNode::transfer(NodeId to) {
 }
 
 void SimNode::take_checkpoint() {
-  if (checkpoint_armed_ || wanted_ || state_.index.value == 0) return;
+  if (checkpoint_armed_ || state_.index.value == 0) return;
   if (disk_.checkpoint && disk_.checkpoint->meta.last_index >= state_.index) return;
   checkpoint_armed_ = true;
   Checkpoint taken{
@@ -145,7 +143,7 @@ void SimNode::take_checkpoint() {
   const auto trailing = static_cast<std::uint32_t>(random().one_in(2) ? 0 : random().below(40));
   later(random().below(20'000), [this, taken, trailing] {
     checkpoint_armed_ = false;
-    if (wanted_ || (disk_.checkpoint && disk_.checkpoint->meta.last_index >= taken.meta.last_index)) return;
+    if (disk_.checkpoint && disk_.checkpoint->meta.last_index >= taken.meta.last_index) return;
     disk_.checkpoint = taken;
     group_->snapshot_taken(taken.meta.last_index, trailing, now());
     // The disk may keep more entries than the memory.
@@ -208,9 +206,9 @@ void SimNode::role_changed(RaftRole role, Term term, NodeId) {
   cluster_.tempt(id_);
 }
 
-void SimNode::install_snapshot(const SnapshotMeta& snapshot) {
+void SimNode::checkpoint_offered(NodeId, const SnapshotMeta& checkpoint) {
   const bool fetching = wanted_.has_value();
-  wanted_ = snapshot;
+  wanted_ = checkpoint;
   if (!fetching) later(random().below(300'000), [this] { fetch_checkpoint(); });
 }
 
@@ -218,7 +216,6 @@ void SimNode::install_snapshot(const SnapshotMeta& snapshot) {
 
 void SimNode::apply_committed() {
   apply_armed_ = false;
-  if (wanted_) return;
   while (state_.index < commit_) {
     const LogIndex index = state_.index.next();
     if (index < log_.first || index >= log_.end())
@@ -236,33 +233,20 @@ void SimNode::fetch_checkpoint() {
       source->take_checkpoint();
       continue;
     }
-    installing_ = source->disk_.checkpoint;
-    if (cluster_.sabotage() == Sabotage::count_install_early) {
-      later(0, [this, checkpoint = *installing_] { land_install(checkpoint); });
-      return;
-    }
-    later(random().below(50'000), [this, checkpoint = *installing_] {
-      disk_.checkpoint = checkpoint;
-      disk_.log = Log{checkpoint.meta.last_index.next(), {}};
-      land_install(checkpoint);
-    });
-    return;
+    return later(random().below(50'000), [this, checkpoint = *source->disk_.checkpoint] { reopen_behind(checkpoint); });
   }
   later(100'000, [this] { fetch_checkpoint(); });
 }
 
-void SimNode::land_install(const Checkpoint& checkpoint) {
-  if (wanted_->last_index > checkpoint.meta.last_index && random().one_in(2)) {
-    installing_.reset();
-    return fetch_checkpoint();  // a newer checkpoint was offered in the meantime; either one is fine
-  }
+void SimNode::reopen_behind(const Checkpoint& checkpoint) {
+  if (!writes_.empty()) return later(200, [this, checkpoint] { reopen_behind(checkpoint); });
   wanted_.reset();
-  installing_.reset();
-  state_ = checkpoint.state;
-  commit_ = state_.index;
-  log_ = Log{checkpoint.meta.last_index.next(), {}};
-  cluster_.checker().loaded(id_, state_);
-  group_->snapshot_installed(checkpoint.meta, now());
+  if (group_->has_committed_entry(checkpoint.meta.last_index, checkpoint.meta.last_term)) return;
+  const Disk before = disk_;
+  disk_.checkpoint = checkpoint;  // boot() drops the entries that it replaces
+  crash();
+  boot();
+  if (cluster_.sabotage() == Sabotage::reopen_early) disk_ = before;
 }
 
 // ---- the disk

@@ -27,7 +27,7 @@ enum class Sabotage {
   report_hard_state_early,  ///< the same for term and vote
   forget_vote,              ///< a restart only knows the term
   keep_cut_entries,         ///< a write in the middle of the log keeps the entries after it
-  count_install_early,      ///< reports 'installed' before the checkpoint is durable
+  reopen_early,             ///< starts behind a copied checkpoint that is not durable
   checkpoint_ahead,         ///< a checkpoint has more entries than it reports
 };
 
@@ -60,7 +60,7 @@ class SimNode final : public RaftOutput {
   void send(RaftMessage message) override;
   void committed(LogIndex upto) override;
   void role_changed(RaftRole role, Term term, NodeId leader) override;
-  void install_snapshot(const SnapshotMeta& snapshot) override;
+  void checkpoint_offered(NodeId leader, const SnapshotMeta& checkpoint) override;
 
  private:
   struct Checkpoint {
@@ -95,7 +95,7 @@ class SimNode final : public RaftOutput {
   void report(const Write& write);
   void apply_committed();
   void fetch_checkpoint();
-  void land_install(const Checkpoint& checkpoint);
+  void reopen_behind(const Checkpoint& checkpoint);
   void arm_timer();
 
   SimCluster& cluster_;
@@ -112,7 +112,6 @@ class SimNode final : public RaftOutput {
   LogIndex commit_;
   bool apply_armed_ = false, checkpoint_armed_ = false;
   std::optional<SnapshotMeta> wanted_;
-  std::optional<Checkpoint> installing_;
   std::map<LogIndex, Entry> unacknowledged_;
   Micros timer_at_ = 0;
   bool timer_armed_ = false;

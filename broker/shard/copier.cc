@@ -1,0 +1,291 @@
+#include "broker/shard/copier.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "protocol/base/log.h"
+
+namespace sluice::broker {
+namespace {
+
+constexpr Nanos kAskAgainAfter = std::chrono::milliseconds(100);
+/// While others wait for the journal, a copy leaves the disk to them.
+constexpr std::size_t kCopiedBesideOthers = 1U << 20;
+constexpr std::int64_t kLargestCheckpoint = std::int64_t{2} << 30;
+constexpr std::size_t kCopiedPartitionsATurn = 64;
+
+tl::unexpected<Error> bad_answer(std::string why) { return fail(Errc::malformed, std::move(why)); }
+
+}  // namespace
+
+Copier::Copier(Replica& replica, ReplicaContext& context, AskForCopy& ask, GroupLog::Offer offer)
+    : replica_(replica), context_(context), ask_(ask), source_(offer.leader), last_index_(replica.log().last_index()) {
+  checkpoint_.snapshot = std::move(offer.checkpoint);
+  log_info("group {} copies a checkpoint of node {}: its log ends at {}, and that node's begins behind {}",
+           group().value, source_.value, last_index_.value, checkpoint_.snapshot.last_index.value);
+}
+
+Copier::~Copier() {
+  if (timer_ != 0) context_.clock.cancel(timer_);
+}
+
+template <class Then>
+auto Copier::resume(Then then) {
+  waits_ = true;
+  return [this, alive = std::weak_ptr(alive_), then = std::move(then)](auto result) mutable {
+    if (alive.expired()) return;
+    waits_ = false;
+    context_.wake();
+    then(std::move(result));
+  };
+}
+
+bool Copier::step() {
+  if (outcome_ || stage_ == Stage::writing) return false;
+  const GroupLog& log = replica_.log();
+  // A held replica applies nothing, so it must not collect entries.
+  abandoned_ |= log.last_index() != last_index_ || log.has_last_entry_of(checkpoint_.snapshot) ||
+                (replica_.stopped() && stage_ != Stage::closing);
+  if (abandoned_ && stage_ < Stage::copying) {
+    replica_.hold(false);
+    outcome_ = Outcome::needless;
+    return true;
+  }
+  if (abandoned_ || stage_ == Stage::closing) return close();
+  if (waits_) return false;
+  switch (stage_) {
+    case Stage::applying:
+      if (log.has_committed()) return false;
+      replica_.hold(true);
+      stage_ = Stage::holding;
+      return true;
+    case Stage::holding:
+      if (replica_.entries_since_checkpoint() > 0 || replica_.tidies_files()) return false;
+      stage_ = Stage::fetching;
+      return true;
+    case Stage::fetching:
+      ask({.group = group(), .checkpoint = fetched_index_, .from = static_cast<std::int64_t>(file_.size())},
+          &Copier::take_piece);
+      return true;
+    default:
+      for (std::size_t i = 0; i < kCopiedPartitionsATurn && !waits_ && !abandoned_ && stage_ == Stage::copying; ++i)
+        copy_partition();
+      return true;
+  }
+}
+
+void Copier::ask(CopyQuestion question, void (Copier::*take)(Result<CopyAnswer>)) {
+  if (const NodeId leader = replica_.log().leader(); leader != NodeId() && leader != context_.self) source_ = leader;
+  question.max_bytes = context_.journal_is_shared() ? kCopiedBesideOthers : kMostCopiedAtOnce;
+  ask_(source_, std::move(question), resume([this, take](Result<CopyAnswer> answer) {
+         if (!abandoned_) (this->*take)(std::move(answer));
+       }));
+}
+
+void Copier::try_later(const Error& why) {
+  const bool damaged = why.code == Errc::malformed || why.code == Errc::corrupt;
+  if (damaged) log_warn("group {} can't use an answer of node {}: {}", group().value, source_.value, why.message);
+  waits_ = true;
+  timer_ =
+      context_.clock.call_after(damaged || why.code == Errc::no_space ? kPauseWhenDiskIsFull : kAskAgainAfter, [this] {
+        timer_ = 0;
+        waits_ = false;
+        context_.wake();
+      });
+}
+
+void Copier::disk_failed(const Error& why) {
+  if (why.code != Errc::no_space) return context_.failed(group(), why, true);
+  context_.no_space(why);
+  try_later(why);
+}
+
+// ---- The leader's checkpoint ----
+
+void Copier::take_piece(Result<CopyAnswer> answer) {
+  if (answer && (answer->pieces.size() != 1 || answer->pieces[0].empty() || answer->bound > kLargestCheckpoint))
+    answer = bad_answer("a piece of its checkpoint has an impossible size");
+  if (answer) {
+    fetched_index_ = answer->checkpoint;
+    const ByteSpan piece = answer->pieces[0];
+    file_.insert(file_.end(), piece.begin(), piece.end());
+    if (static_cast<std::int64_t>(file_.size()) < answer->bound) return;
+  }
+  const Result<void> taken = answer ? take_checkpoint(fetched_index_) : fail(answer.error());
+  // The next node's file may differ from this one, even at the same index.
+  fetched_index_ = {};
+  file_ = {};
+  if (!taken) return try_later(taken.error());
+  stage_ = Stage::copying;
+}
+
+Result<void> Copier::take_checkpoint(LogIndex index) {
+  auto decoded = decode_checkpoint(file_);
+  if (!decoded) return fail(std::move(decoded.error()));
+  if (decoded->snapshot.last_index != index) return bad_answer("its checkpoint has another index than it says");
+  if (index < checkpoint_.snapshot.last_index) {
+    // Another node has made the offer. If this one needs a copy, too, it will make an offer of its own.
+    abandoned_ = true;
+    return {};
+  }
+  // A checkpoint that can't be loaded would keep this node from starting.
+  Replica trial(group(), replica_.directory(), context_);
+  if (auto loaded = trial.load(*decoded); !loaded) return loaded;
+  if (auto sound = trial.recovered(); !sound) return sound;
+  checkpoint_ = std::move(*decoded);
+  return {};
+}
+
+// ---- The partitions ----
+
+void Copier::copy_partition() {
+  if (next_ == checkpoint_.partitions.size()) {
+    stage_ = Stage::closing;
+    return;
+  }
+  CheckpointedPartition& wanted = checkpoint_.partitions[next_];
+  if (log_ == nullptr) {
+    const auto opened = open_log(wanted);
+    if (!opened) return try_later(opened.error());
+    log_ = *opened;
+    if (log_ == nullptr) return next_partition(true);
+  }
+  if (log_->unspilled_bytes() > 0)
+    return log_->spill(resume([this](const Result<void>& spilled) {
+      if (!spilled) disk_failed(spilled.error());
+    }));
+  if (log_->end_offset() < wanted.log.end_offset)
+    return ask(
+        {group(), checkpoint_.snapshot.last_index, wanted.id, log_->end_offset().value, wanted.log.end_offset.value},
+        &Copier::take_batches);
+  log_->advance_start(std::min(wanted.log.start_offset, log_->end_offset()));
+  log_->mark();
+  log_->sync(resume([this, &wanted](Result<storage::LogState> synced) {
+    if (!synced) return disk_failed(synced.error());
+    wanted.log = std::move(*synced);
+    next_partition(true);
+  }));
+}
+
+/// Returns nullptr for a memory topic, which has only its reserved offsets.
+Result<storage::PartitionLog*> Copier::open_log(const CheckpointedPartition& wanted) {
+  const auto state = PartitionState::decode(wanted.state, context_.producers);
+  if (!state) return fail(state.error());
+  if (state->in_memory()) return nullptr;
+  const Partition* const own = replica_.find(wanted.id);
+  if (own == nullptr) {
+    made_.push_back(replica_.make_log(wanted.id, state->settings()));
+    made_.back()->create(Offset(0));
+    return made_.back().get();
+  }
+  if (!own->log || own->log->end_offset() > wanted.log.end_offset)
+    return bad_answer(fmt::format("its checkpoint contradicts the own partition {}", wanted.id.text()));
+  own->log->set_segment_limits(state->settings().segment_bytes, state->settings().segment_ms);
+  return own->log.get();
+}
+
+void Copier::take_batches(Result<CopyAnswer> answer) {
+  if (!answer && answer.error().code == Errc::unknown_topic) return next_partition(false);
+  if (const Result<void> appended = answer ? append(*answer) : fail(answer.error()); !appended)
+    try_later(appended.error());
+}
+
+Result<void> Copier::append(const CopyAnswer& answer) {
+  CheckpointedPartition& wanted = checkpoint_.partitions[next_];
+  const Offset start(answer.bound), end = wanted.log.end_offset;
+  if (answer.pieces.empty()) {
+    if (start < end) return bad_answer(fmt::format("it has sent nothing of partition {}", wanted.id.text()));
+    log_->skip_to(end);
+  }
+  for (const SharedBytes& batch : answer.pieces) {
+    const auto header = parse_batch_header(batch);
+    const bool whole = header && header->size_bytes == batch.size() && header->last_offset_delta >= 0 &&
+                       header->base_offset >= log_->end_offset() && header->base_offset < end &&
+                       header->last_offset_delta < end.value - header->base_offset.value && batch_crc_holds(batch);
+    // Only records that the source has deleted may be missing.
+    const bool skips = whole && header->base_offset > log_->end_offset();
+    if (!whole || (skips && (&batch != answer.pieces.data() || header->base_offset > start)))
+      return bad_answer(fmt::format("its batch at offset {} of partition {} is damaged or out of order",
+                                    log_->end_offset().value, wanted.id.text()));
+    if (skips) log_->skip_to(header->base_offset);
+    log_->append(batch, checkpoint_.group_time_ms);
+    context_.counters.copied_bytes += batch.size();
+  }
+  return {};
+}
+
+void Copier::next_partition(bool exists) {
+  if (!exists) deleted_.insert(checkpoint_.partitions[next_].id);
+  log_ = nullptr;
+  ++next_;
+}
+
+// ---- The own checkpoint ----
+
+bool Copier::close() {
+  replica_.close();
+  if (!replica_.at_rest() || std::ranges::any_of(made_, [](const auto& log) { return log->busy(); })) return false;
+  if (abandoned_) {
+    log_info("group {} abandons its copy", group().value);
+    outcome_ = Outcome::abandoned;
+  } else {
+    write_checkpoint();
+  }
+  return true;
+}
+
+/// The files of a partition stay if the cluster's rows still name it: a checkpoint's silence alone deletes nothing.
+void Copier::name_deleted_partitions() {
+  std::erase_if(checkpoint_.partitions, [this](const auto& partition) { return deleted_.contains(partition.id); });
+  std::erase_if(checkpoint_.latest, [this](const auto& records) { return deleted_.contains(records.id); });
+  std::set<PartitionId> copied;
+  for (const CheckpointedPartition& partition : checkpoint_.partitions) copied.insert(partition.id);
+  for (const auto& [id, partition] : replica_.partitions())
+    if (!partition->table_feed && !context_.observer.is_listed(id)) deleted_.insert(id);
+  for (const PartitionId& id : replica_.deleting()) deleted_.insert(id);
+  deleted_.insert(checkpoint_.deleting.begin(), checkpoint_.deleting.end());
+  checkpoint_.deleting.clear();
+  std::ranges::set_difference(deleted_, copied, std::back_inserter(checkpoint_.deleting));
+}
+
+void Copier::write_checkpoint() {
+  stage_ = Stage::writing;
+  name_deleted_partitions();
+  checkpoint_.journal_position.reset();
+  checkpoint_.entries_from = context_.journal.durable_end();
+  file_ = encode_checkpoint(checkpoint_);
+  const std::string path = replica_.directory() + "/" + checkpoint_file_name(checkpoint_.snapshot.last_index);
+  const std::string temporary = path + ".new";
+  auto opened = context_.disk.open(temporary, {.create = true, .writable = true});
+  if (const auto empty = opened ? (*opened)->truncate(0) : fail(opened.error()); !empty)
+    return not_written(empty.error());
+  const std::shared_ptr<storage::File> file = std::move(*opened);
+  const SharedBytes bytes = SharedBytes::take(std::move(file_));
+  file->write(0, bytes, storage::WriteSync::none, resume([=, this](const Result<void>& written) {
+                if (!written) return not_written(written.error());
+                file->sync(resume([this, file, bytes, temporary, path](const Result<void>& synced) {
+                  synced ? rename_checkpoint(temporary, path) : not_written(synced.error());
+                }));
+              }));
+}
+
+void Copier::rename_checkpoint(const std::string& temporary, const std::string& path) {
+  if (auto renamed = context_.disk.rename(temporary, path); !renamed) return not_written(renamed.error());
+  context_.disk.sync_dir(replica_.directory(), resume([this](const Result<void>& synced) {
+                           if (!synced) return context_.failed(group(), storage::failed_sync(synced.error()), true);
+                           log_info("group {} has copied checkpoint {}", group().value,
+                                    checkpoint_.snapshot.last_index.value);
+                           outcome_ = Outcome::copied;
+                         }));
+}
+
+/// The closed replica can't vote, so it does not wait for space.
+void Copier::not_written(const Error& why) {
+  if (why.code != Errc::no_space) return context_.failed(group(), why, true);
+  context_.no_space(why);
+  outcome_ = Outcome::abandoned;
+}
+
+}  // namespace sluice::broker

@@ -1,0 +1,91 @@
+// Brings a replica up to a checkpoint of its leader, when the leader's journal no longer has the entries between them.
+//
+//   applying   the replica applies its committed entries
+//   holding    it applies no more, and the shard checkpoints it. So each log ends where the own checkpoint says
+//   fetching   the leader's newest checkpoint arrives in pieces
+//   copying    each partition's log gets the batches up to its end in that checkpoint, and is synced
+//   closing    the replica takes no more messages, and its entries and votes become durable
+//   writing    the own checkpoint is written: the leader's state, with the own segments
+//
+// Then the shard opens the group again. Until `closing` the replica answers heartbeats and votes. The copy counts
+// when its checkpoint has its name. After a crash, and after a copy that was abandoned, the logs are cut back to the old
+// checkpoint. If the leader has moved on meanwhile, it offers a newer checkpoint, and the next copy takes only the rest.
+//
+// Invariants: one question or disk operation is under way at a time. A copy is abandoned if the Raft log grows, or has
+// the checkpoint's last entry, or if somebody else closes the replica.
+// Owner: Shard, whose turn calls step(). Thread safety: the shard's thread.
+#pragma once
+
+#include <memory>
+#include <set>
+#include <vector>
+
+#include "broker/shard/copy_source.h"
+
+namespace sluice::broker {
+
+class Copier {
+ public:
+  enum class Outcome : std::uint8_t {
+    copied,     ///< the replica is closed and at rest; the next one begins at the new checkpoint
+    abandoned,  ///< the same, but the next one begins at the old checkpoint, with the entries behind it
+    needless,   ///< no file was changed, and the replica goes on
+  };
+
+  Copier(Replica& replica, ReplicaContext& context, AskForCopy& ask, GroupLog::Offer offer);
+  ~Copier();
+  Copier(const Copier&) = delete;
+  Copier& operator=(const Copier&) = delete;
+
+  /// Goes on as far as a turn may. Returns whether it did something.
+  bool step();
+  RaftGroupId group() const { return replica_.group(); }
+  /// Whether the shard has to checkpoint the replica.
+  bool waits_for_checkpoint() const { return stage_ == Stage::holding; }
+  /// Set at the end.
+  std::optional<Outcome> outcome() const { return outcome_; }
+
+ private:
+  enum class Stage : std::uint8_t { applying, holding, fetching, copying, closing, writing };
+  /// Wraps a callback that ends the operation under way. It is dropped if the copier is gone.
+  template <class Then>
+  auto resume(Then then);
+  void ask(CopyQuestion question, void (Copier::*take)(Result<CopyAnswer>));
+  void try_later(const Error& why);
+  void disk_failed(const Error& why);
+
+  void take_piece(Result<CopyAnswer> answer);
+  Result<void> take_checkpoint(LogIndex index);
+  void copy_partition();
+  Result<storage::PartitionLog*> open_log(const CheckpointedPartition& wanted);
+  void take_batches(Result<CopyAnswer> answer);
+  Result<void> append(const CopyAnswer& answer);
+  void next_partition(bool exists);
+  bool close();
+  void name_deleted_partitions();
+  void write_checkpoint();
+  void rename_checkpoint(const std::string& temporary, const std::string& path);
+  void not_written(const Error& why);
+
+  Replica& replica_;
+  ReplicaContext& context_;
+  AskForCopy& ask_;
+  NodeId source_;
+  Stage stage_ = Stage::applying;
+  std::optional<Outcome> outcome_;
+  bool abandoned_ = false;
+  bool waits_ = false;  ///< for an answer, the disk or the timer
+  Clock::TimerId timer_ = 0;
+  const LogIndex last_index_;  ///< of the Raft log when the copy began
+
+  LogIndex fetched_index_;
+  std::vector<std::byte> file_;  ///< the leader's checkpoint while it arrives, and the own one while it is written
+  Checkpoint checkpoint_;        ///< before it has arrived, only `snapshot` is set
+  std::size_t next_ = 0;         ///< the partitions before it have their own logs in `checkpoint_`
+  storage::PartitionLog* log_ = nullptr;                      ///< of partition `next_`
+  std::vector<std::unique_ptr<storage::PartitionLog>> made_;  ///< of partitions that the replica does not have
+  std::set<PartitionId> deleted_;
+  std::shared_ptr<int> alive_ = std::make_shared<int>(0);  ///< callbacks hold it weakly
+};
+
+}  // namespace sluice::broker
