@@ -153,6 +153,11 @@ void GroupLog::role_changed(RaftRole role, Term, NodeId) {
   context_.wake();
 }
 
+Millis GroupLog::next_timeout() const {
+  const Millis due = raft_.next_timeout(), beat(context_.raft_options.heartbeat_ms);
+  return context_.send && leads() ? (due + beat - Millis(1)) / beat * beat : due;
+}
+
 void GroupLog::tick() {
   if (!stopped_ && now() >= raft_.next_timeout()) raft_.tick(now());
 }

@@ -115,12 +115,21 @@ class GroupLog final : private RaftOutput {
   // ---- Called by the shard, through Replica ----
   /// A message of a peer.
   void receive(RaftMessage message);
+  /// A heartbeat at the index that `node` has acknowledged, so that it may overtake entries. The core's own heartbeats at
+  /// that index are not sent. Returns nothing unless this node leads, and `node` is a member.
+  std::optional<RaftMessage> beat_for(NodeId node);
+  using Attached = UniqueFunction<void(Result<RaftMessage>)>;
+  /// Fills in `prev_term` and the first of the entries that an append names: at least one, and then up to `max_bytes`.
+  /// `done` is always called, perhaps inside this call. Errors: busy (ask again); not_leader (of the append's term);
+  /// not_found and those of the disk (the follower has been offered a checkpoint instead).
+  void attach(RaftMessage append, std::size_t max_bytes, Attached done);
   /// Hands to the journal what it had no room for. Returns whether it took something.
   bool write_waiting();
   /// Everything appended to the journal up to `sequence` is durable.
   void journal_durable(std::uint64_t sequence);
   void tick();
-  Millis next_timeout() const { return raft_.next_timeout(); }
+  /// All leaders tick at multiples of the beat, so that a shard with many groups wakes up once for all.
+  Millis next_timeout() const;
   /// Takes and sends nothing any more.
   void stop() { stopped_ = true; }
   /// The Raft core met what can't be.
@@ -182,8 +191,8 @@ class GroupLog final : private RaftOutput {
   void role_changed(RaftRole role, Term term, NodeId leader) override;
   void checkpoint_offered(NodeId leader, const SnapshotMeta& checkpoint) override;
 
-  void attach(const std::shared_ptr<Outgoing>& outgoing);
   void depart(Outgoing& outgoing);
+  bool leads_term(Term of) const { return !stopped_ && leads() && term() == of; }
   void offer_checkpoint(const RaftMessage& instead_of);
   void read_back(LogIndex index, Result<SharedBytes> payload);
   Millis now() const;
@@ -205,7 +214,6 @@ class GroupLog final : private RaftOutput {
   LogIndex recovered_to_;                  ///< up to here entries may be in the journal alone
   LogIndex read_to_;                       ///< up to here they were asked for
   std::size_t read_bytes_ = 0;             ///< of those asked for and not applied
-  std::size_t outgoing_ = 0;               ///< messages whose entries are being read back
   std::optional<Offer> offer_;
   bool led_ = false;  ///< at the last change of role
   bool starved_ = false;

@@ -7,18 +7,12 @@
 #include "protocol/base/log.h"
 
 namespace sluice::broker {
-namespace {
-
-// More messages than this are dropped, as the network may do. The core then asks again.
-constexpr std::size_t kMostOutgoing = 64;
-constexpr std::size_t kMostMessageBytes = 4U << 20;
-
-}  // namespace
 
 struct GroupLog::Outgoing {
   RaftMessage message;
+  Attached done;
   std::size_t missing = 1;  ///< payloads to be read back, and one for attach()
-  bool lost = false;
+  std::optional<Error> failed = {};
 };
 
 void GroupLog::receive(RaftMessage message) {
@@ -32,69 +26,70 @@ void GroupLog::receive(RaftMessage message) {
 void GroupLog::send(RaftMessage message) {
   if (!context_.send)
     return log_debug("group {}: a message for node {} has no way to leave", group_.value, message.to.value);
-  if (message.entry_count == 0) return context_.send(group_, std::move(message));
-  // A message that waited for a vote to be durable may be of a log that has changed since.
-  if (!leads() || term() != message.term || message.prev_index.next() < raft_.first_index()) return;
-  if (outgoing_ >= kMostOutgoing) return;
-  ++outgoing_;
-  attach(std::make_shared<Outgoing>(Outgoing{std::move(message)}));
+  const bool is_beat = message.kind == RaftMessage::Kind::append && message.entry_count == 0 &&
+                       raft_.acknowledged_by(message.to) == message.prev_index;
+  if (!is_beat) context_.send(group_, std::move(message));
 }
 
-void GroupLog::attach(const std::shared_ptr<Outgoing>& outgoing) {
+std::optional<RaftMessage> GroupLog::beat_for(NodeId node) {
+  if (stopped_ || !leads()) return std::nullopt;
+  return raft_.heartbeat(node, now());
+}
+
+void GroupLog::attach(RaftMessage append, std::size_t max_bytes, Attached done) {
+  if (!leads_term(append.term)) return done(fail(Errc::not_leader, "the term is over"));
+  const auto outgoing = std::make_shared<Outgoing>(Outgoing{std::move(append), std::move(done)});
   RaftMessage& message = outgoing->message;
+  message.prev_term = raft_.term_at(message.prev_index);
+  if (message.prev_term == Term()) outgoing->failed = {Errc::not_found, "a checkpoint has replaced the entries"};
   std::vector<std::pair<std::size_t, storage::JournalPosition>> in_journal;
-  std::size_t bytes = 0;
-  for (std::size_t i = 0; i < message.entry_count; ++i) {
+  for (std::size_t i = 0, bytes = 0; i < message.entry_count && bytes < max_bytes && !outgoing->failed; ++i) {
     const LogIndex index = message.prev_index.plus(i + 1);
-    Entry entry;
-    entry.term = raft_.term_at(index);
     const StoredEntry* const stored = index > applied_ ? &entries_[place_of(index)] : nullptr;
-    if (stored != nullptr && stored->payload) {
-      entry.type = stored->type;
-      entry.payload = *stored->payload;
-      bytes += entry.payload.size();
-    } else {
-      const auto position = context_.journal.position(group_, index);
-      if (!position) {
-        if (i == 0) offer_checkpoint(message);
-        outgoing->lost = true;
-        break;
-      }
-      entry.type = static_cast<EntryType>(position->entry_type);
-      in_journal.emplace_back(i, *position);
-      bytes += position->payload_bytes;
+    const bool in_memory = stored != nullptr && stored->payload;
+    const auto position = in_memory ? storage::JournalPosition() : context_.journal.position(group_, index);
+    if (!position) {
+      outgoing->failed = position.error();
+      break;
     }
-    message.entries.push_back(std::move(entry));
-    if (bytes >= kMostMessageBytes) break;
+    const EntryType type = in_memory ? stored->type : static_cast<EntryType>(position->entry_type);
+    if (type == EntryType::change && i > 0) break;  // a change is the first entry of its message
+    message.entries.push_back({raft_.term_at(index), type, in_memory ? *stored->payload : SharedBytes()});
+    bytes += in_memory ? stored->payload->size() : position->payload_bytes;
+    if (!in_memory) in_journal.emplace_back(i, *position);
   }
   message.entry_count = static_cast<std::uint32_t>(message.entries.size());
-  if (!outgoing->lost) {
-    outgoing->missing += in_journal.size();
-    for (const auto& [nth, position] : in_journal)
-      context_.journal.read(position,
-                            [this, alive = std::weak_ptr(alive_), outgoing, i = nth](Result<SharedBytes> read) {
-                              if (alive.expired()) return;
-                              if (read) {
-                                outgoing->message.entries[i].payload = std::move(*read);
-                              } else {
-                                outgoing->lost = true;
-                                if (read.error().code != Errc::not_found && read.error().code != Errc::busy)
-                                  log_error("group {}: an entry for node {} can't be read back: {}", group_.value,
-                                            outgoing->message.to.value, read.error().message);
-                              }
-                              depart(*outgoing);
-                            });
-  }
+  if (outgoing->failed) in_journal.clear();
+  outgoing->missing += in_journal.size();
+  for (const auto& [nth, position] : in_journal)
+    context_.journal.read(position, [this, alive = std::weak_ptr(alive_), outgoing, i = nth](Result<SharedBytes> read) {
+      if (read)
+        outgoing->message.entries[i].payload = std::move(*read);
+      else
+        outgoing->failed = std::move(read.error());
+      if (!alive.expired()) return depart(*outgoing);
+      if (--outgoing->missing == 0) outgoing->done(fail(Errc::not_leader, "the group has closed"));
+    });
   depart(*outgoing);
 }
 
 /// One of the things that the message waited for is there.
 void GroupLog::depart(Outgoing& outgoing) {
   if (--outgoing.missing > 0) return;
-  --outgoing_;
   // Within a term its leader's log only grows, so that what was read is still what it says.
-  if (outgoing.lost || stopped_ || raft_.role() != RaftRole::leader || raft_.term() != outgoing.message.term) return;
-  context_.send(group_, std::move(outgoing.message));
+  if (!leads_term(outgoing.message.term)) return outgoing.done(fail(Errc::not_leader, "the term is over"));
+  if (!outgoing.failed) return outgoing.done(std::move(outgoing.message));
+  const Errc code = outgoing.failed->code;
+  if (code == Errc::busy) {
+    starved_ = true;
+    context_.wake();
+  } else {
+    if (code != Errc::not_found)
+      log_error("group {}: an entry for node {} can't be read back: {}", group_.value, outgoing.message.to.value,
+                outgoing.failed->message);
+    offer_checkpoint(outgoing.message);
+  }
+  outgoing.done(fail(std::move(*outgoing.failed)));
 }
 
 /// The core still counts on entries whose file the journal has reused. The follower would wait for them for ever.

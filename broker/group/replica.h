@@ -109,6 +109,10 @@ class Replica final : private GroupLog::Events {
   // ---- Called by the shard ----
   /// A message of a peer.
   void receive(RaftMessage message) { log_.receive(std::move(message)); }
+  std::optional<RaftMessage> beat_for(NodeId node) { return log_.beat_for(node); }
+  void attach(RaftMessage append, std::size_t max_bytes, GroupLog::Attached done) {
+    log_.attach(std::move(append), max_bytes, std::move(done));
+  }
   /// Packs waiting requests into entries, appends into so many at most: none while only control commands may use the
   /// journal. Returns whether it did something.
   bool submit_pending(std::size_t append_entries);

@@ -52,7 +52,8 @@ struct ReplicaContext {
   UniqueFunction<void(const Error&)> no_space;
   /// Whether so little space is left that producers are refused.
   UniqueFunction<bool()> disk_full = {};
-  /// Takes a message of a group to another node, or loses it; must not call back. None where all groups have one voter.
+  /// Takes a message of a group to another node, or loses it; must not call back. An append only names its entries
+  /// (GroupLog::attach()). None where all groups have one server.
   UniqueFunction<void(RaftGroupId, RaftMessage)> send = {};
   ShardCounters counters = {};
   std::size_t direct_buffers_held = 0;      ///< of all the shard's replicas: their buffers, until they are applied

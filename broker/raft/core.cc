@@ -319,6 +319,27 @@ Result<void> RaftGroup::Core::transfer_leadership(NodeId to, Millis now) {
   }
 }
 
+std::optional<LogIndex> RaftGroup::Core::acknowledged_by(NodeId server) const {
+  raft_index match = 0;
+  if (role() != RaftRole::leader || raft_match_index(&raft_, static_cast<raft_id>(server.value), &match) != 0)
+    return std::nullopt;
+  return LogIndex(match);
+}
+
+std::optional<RaftMessage> RaftGroup::Core::heartbeat(NodeId server, Millis now) {
+  if (running()) notice_pause(now);
+  const auto acknowledged = acknowledged_by(server);
+  if (!acknowledged || server == self_ || !gate_.durable()) return std::nullopt;
+  RaftMessage beat;
+  beat.from = self_;
+  beat.to = server;
+  beat.term = term();
+  beat.prev_term = term_at(*acknowledged);
+  beat.prev_index = beat.prev_term == Term() ? LogIndex() : *acknowledged;
+  beat.leader_commit = commit_;
+  return beat;
+}
+
 RaftRole RaftGroup::Core::role() const {
   if (failed_) return RaftRole::follower;
   switch (raft_.state) {

@@ -51,6 +51,9 @@ class RaftGroup::Core {
   Millis next_timeout() const;
   Result<void> transfer_leadership(NodeId to, Millis now);
 
+  std::optional<RaftMessage> heartbeat(NodeId server, Millis now);
+  std::optional<LogIndex> acknowledged_by(NodeId server) const;
+
   RaftRole role() const;
   bool ready() const;
   bool failed() const { return failed_; }

@@ -32,6 +32,8 @@ void RaftGroup::tick(Millis now) { core_->tick(now); }
 Millis RaftGroup::next_timeout() const { return core_->next_timeout(); }
 Result<void> RaftGroup::transfer_leadership(NodeId to, Millis now) { return core_->transfer_leadership(to, now); }
 
+std::optional<RaftMessage> RaftGroup::heartbeat(NodeId server, Millis now) { return core_->heartbeat(server, now); }
+std::optional<LogIndex> RaftGroup::acknowledged_by(NodeId server) const { return core_->acknowledged_by(server); }
 RaftRole RaftGroup::role() const { return core_->role(); }
 bool RaftGroup::ready() const { return core_->ready(); }
 bool RaftGroup::failed() const { return core_->failed(); }

@@ -185,6 +185,9 @@ class RaftGroup {
   /// Call this when `next_timeout()` is reached.
   void tick(Millis now);
   Millis next_timeout() const;  ///< at most an hour ahead; changes with every call of a method above
+  /// Leader only: an append without entries at the index that `server` has acknowledged, or at 0 if the term of that
+  /// index is not known any more. Returns nothing if `server` is no other member, or if no message may be sent now.
+  std::optional<RaftMessage> heartbeat(NodeId server, Millis now);
   /// Begins to hand leadership to `to` (0 = the best follower). Errors:
   /// not_leader, busy, invalid_argument (`to` is no other voter).
   Result<void> transfer_leadership(NodeId to, Millis now);
@@ -201,6 +204,9 @@ class RaftGroup {
   LogIndex last_index() const;
   LogIndex first_index() const;  ///< the first that the core still has: last snapshot + 1 (minus trailing)
   LogIndex commit_index() const;
+  /// The last index that `server` has acknowledged in this term. Nothing unless this replica leads, and it is a member.
+  /// RaftOutput may call this.
+  std::optional<LogIndex> acknowledged_by(NodeId server) const;
   /// The term of an entry that the core still has; 0 for any other.
   Term term_at(LogIndex index) const;
   /// Whether the log has this committed entry, or a checkpoint that covers it. A copied checkpoint that ends with such an

@@ -135,11 +135,6 @@ ShardReport Shard::report() const {
   return report;
 }
 
-void Shard::receive(RaftGroupId group, RaftMessage message) {
-  Replica* const replica = dead_ ? nullptr : this->replica(group);
-  if (replica != nullptr) replica->receive(std::move(message));
-}
-
 void Shard::fatal(const Error& error) {
   if (std::exchange(dead_, true)) return;
   for (auto& replica : replicas_) replica->stop_requests({Errc::leadership_lost, "the node stops: " + error.message});

@@ -22,6 +22,7 @@
 #include "broker/group/replica.h"
 #include "broker/shard/append_pace.h"
 #include "broker/shard/copier.h"
+#include "broker/shard/peer_host.h"
 #include "broker/shard/shard_report.h"
 #include "broker/shard/space_guard.h"
 #include "storage/journal/journal.h"
@@ -73,7 +74,7 @@ struct ShardSeams {
 /// The only file in the directory of a replica that has no checkpoint yet.
 inline constexpr std::string_view kInvitedFile = "invited";
 
-class Shard final : public storage::JournalObserver {
+class Shard final : public storage::JournalObserver, public PeerHost {
  public:
   Shard(ShardOptions options, ShardSeams seams);
   ~Shard() override;
@@ -85,11 +86,11 @@ class Shard final : public storage::JournalObserver {
   /// file and the data at stake, and the node must not serve then.
   Result<void> recover();
 
-  /// A message of another node's replica of a group; one for a group that is not here is dropped.
-  void receive(RaftGroupId group, RaftMessage message);
-
-  /// Answers another node that copies a group. Errors: as answer_copy_question().
-  void answer(const CopyQuestion& question, CopyAnswered done);
+  // PeerHost
+  void receive(RaftGroupId group, RaftMessage message) override;
+  std::vector<GroupMessage> beats_for(NodeId node) override;
+  void attach(RaftGroupId group, RaftMessage append, std::size_t max_bytes, GroupLog::Attached done) override;
+  void answer(const CopyQuestion& question, CopyAnswered done) override;
 
   // ---- Groups that come and go. Call these between turns ----
   /// Makes an empty replica, which waits for its leader's offer of a checkpoint. It is durable when this returns.

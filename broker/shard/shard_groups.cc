@@ -82,12 +82,6 @@ bool Shard::remove_closed() {
   return true;
 }
 
-void Shard::answer(const CopyQuestion& question, CopyAnswered done) {
-  Replica* const replica = dead_ ? nullptr : this->replica(question.group);
-  if (replica == nullptr) return done(fail(Errc::not_ready, fmt::format("group {} is not here", question.group.value)));
-  answer_copy_question(*replica, seams_.disk, question, std::move(done));
-}
-
 bool Shard::catch_up() {
   for (auto& replica : replicas_) {
     auto offer = replica->take_offer();  // a leader repeats an offer that has to wait

@@ -19,6 +19,7 @@ ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)
 ORDER = [
     ["protocol/base"],
     ["protocol/kafka", "protocol/native", "protocol/sasl"],
+    ["protocol/peer"],
     ["storage/io"],
     ["storage/journal", "storage/log", "storage/sim"],
     ["broker/net"],
@@ -30,6 +31,7 @@ ORDER = [
     ["broker/service"],
     ["broker/connection"],
     ["broker/kafka", "broker/native", "broker/dns"],
+    ["broker/peer"],
     ["broker/http"],
     ["broker/app"],
     ["client"],

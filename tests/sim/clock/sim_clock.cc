@@ -53,6 +53,13 @@ bool SimScheduler::run_next() {
   if (events_.empty()) return false;
   const auto next = events_.begin();
   now_ = next->first.when;
+  if (const auto paused = paused_.find(next->second.owner); paused != paused_.end() && paused->second > now_) {
+    auto put_off = events_.extract(next);
+    put_off.key().when = paused->second;
+    keys_[put_off.key().id] = put_off.key();
+    events_.insert(std::move(put_off));
+    return true;
+  }
   Event event = std::move(next->second);
   keys_.erase(next->first.id);
   events_.erase(next);

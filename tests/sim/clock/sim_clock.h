@@ -55,6 +55,9 @@ class SimScheduler {
   /// Removes all events of `owner`, whose process died. Returns their number.
   std::size_t cancel_owner(OwnerId owner);
 
+  /// Puts off the events of `owner` until `until`, as for a process that is stopped.
+  void pause(OwnerId owner, SteadyTime until) { paused_[owner] = until; }
+
   /// Advances to the next event and runs it. Returns false if there is none.
   bool run_next();
   /// Runs all events up to and including `when`, also those that they schedule, and sets the time to `when`. Returns
@@ -83,6 +86,7 @@ class SimScheduler {
 
   std::map<Key, Event> events_;
   std::unordered_map<EventId, Key> keys_;
+  std::map<OwnerId, SteadyTime> paused_;
   SteadyTime now_{0};
   EventId last_event_ = 0;
   OwnerId last_owner_ = 0;

@@ -39,7 +39,11 @@ ClusterNode::Life::Life(ClusterNode& node, SimScheduler& sim_scheduler, std::uin
   for (const RaftGroupId group : kGroups)
     for (std::int32_t nth = 0; nth < kPartitionsAGroup; ++nth) readers.push_back({group, partition_of(group, nth)});
 }
-ClusterNode::Life::~Life() { scheduler.cancel_owner(owner); }
+ClusterNode::Life::~Life() {
+  listener.reset();
+  links.reset();
+  scheduler.cancel_owner(owner);
+}
 
 ShardOptions ClusterNode::options() {
   ShardOptions options;
@@ -87,10 +91,11 @@ void ClusterNode::boot() {
                    [this](const Error& error) {
                      world_.history().violate(fmt::format("node {} gave up: {}", id_.value, error.message));
                    }};
-  seams.send = [this](RaftGroupId group, RaftMessage message) { world_.transmit(group, std::move(message)); };
-  seams.ask = [this](NodeId to, CopyQuestion question, CopyAnswered done) {
-    world_.ask(id_, to, question, std::move(done));
+  seams.send = [this](RaftGroupId group, RaftMessage message) {
+    world_.sent(group, message);
+    if (life_->links) life_->links->send(group, std::move(message));
   };
+  seams.ask = [this](NodeId to, CopyQuestion question, CopyAnswered done) { ask(to, question, std::move(done)); };
   life_->shard = std::make_unique<Shard>(options(), std::move(seams));
   auto started = life_->shard->format();
   if (started) started = life_->shard->recover();
@@ -98,6 +103,7 @@ void ClusterNode::boot() {
     return world_.history().violate(fmt::format("node {} does not start: {}", id_.value, started.error().message));
   for (const RaftGroupId group : kGroups)
     if (has(group)) world_.history().started(id_, group, replica(group).leadership().term);
+  connect();
   log_info("---- node {} has started life {}", id_.value, life_number_);
 }
 
@@ -111,25 +117,42 @@ void ClusterNode::die(bool power_lost) {
   life_.reset();
 }
 
-void ClusterNode::pause(Nanos time) { life_->paused_until = world_.scheduler().now() + time; }
-
-void ClusterNode::receive(RaftGroupId group, RaftMessage message) {
-  if (!up()) return;
-  if (world_.scheduler().now() < life_->paused_until) {  // it waits in a socket's buffer
-    world_.scheduler().schedule_at(
-        life_->paused_until, life_->owner,
-        [this, group, message = std::move(message)]() mutable { receive(group, std::move(message)); });
-    return;
-  }
-  life_->shard->receive(group, std::move(message));
+void ClusterNode::connect() {
+  constexpr int kPort = 4151;
+  const LinkOptions options{.cluster_id = "simulated",
+                            .self = id_,
+                            .life = world_.random().next(),
+                            .window_bytes = world_.random().one_in(2) ? 1'000U : 1U << 20,
+                            .beat = Millis(10),
+                            .silence = Millis(200),
+                            .answer_within = Millis(300)};
+  life_->links = std::make_unique<Links>(options, life_->clock, *life_->shard,
+                                         [this](const std::string& host, int port, auto done) {
+                                           world_.network().connect(owner(), host, port, std::move(done));
+                                           return UniqueFunction<void()>();
+                                         });
+  for (std::int32_t other = 1; other <= static_cast<std::int32_t>(kNodes); ++other)
+    if (other != id_.value) life_->links->set_member(NodeId(other), fmt::format("node-{}", other), kPort);
+  life_->listener = world_.network().listen(owner(), fmt::format("node-{}", id_.value), kPort);
+  life_->listener->start([this](std::unique_ptr<Stream> stream) { life_->links->accept(std::move(stream)); });
 }
 
-void ClusterNode::in_life(std::uint64_t life, UniqueFunction<void()> work) {
-  if (!up() || life != life_number_) return;
-  if (world_.scheduler().now() >= life_->paused_until) return work();
-  world_.scheduler().schedule_at(life_->paused_until, life_->owner,
-                                 [this, life, work = std::move(work)]() mutable { in_life(life, std::move(work)); });
+/// Now and then the other node's disk or memory has damaged a piece.
+void ClusterNode::ask(NodeId to, CopyQuestion question, CopyAnswered done) {
+  // Small limits give files and partitions several pieces.
+  if (world_.random().one_in(3)) question.max_bytes = 200 + world_.random().below(2'000);
+  life_->links->ask(to, question, [this, done = std::move(done)](Result<CopyAnswer> answer) mutable {
+    if (answer && !answer->pieces.empty() && !world_.calm() && world_.random().one_in(100)) {
+      SharedBytes& piece = answer->pieces[world_.random().below(answer->pieces.size())];
+      std::vector<std::byte> bytes(piece.span().begin(), piece.span().end());
+      bytes.back() ^= std::byte{1};
+      piece = SharedBytes::take(std::move(bytes));
+    }
+    done(std::move(answer));
+  });
 }
+
+void ClusterNode::pause(Nanos time) { world_.scheduler().pause(owner(), world_.scheduler().now() + time); }
 
 void ClusterNode::remove(RaftGroupId group, LogIndex left_at) {
   const auto removing = shard().remove(group, left_at, [this, group] {
@@ -157,10 +180,8 @@ ShardCounters ClusterNode::counters() {
 void ClusterNode::wake() {
   if (std::exchange(life_->turn_due, true)) return;
   const Nanos delay(1 + static_cast<std::int64_t>(world_.random().below(kTurnDelayNanos)));
-  const SteadyTime at = std::max(world_.scheduler().now() + delay, life_->paused_until);
-  world_.scheduler().schedule_at(at, life_->owner, [this] {
+  world_.scheduler().schedule_after(delay, life_->owner, [this] {
     life_->turn_due = false;
-    if (world_.scheduler().now() < life_->paused_until) return wake();
     life_->shard->turn() ? wake() : check_announcements();
     for (const RaftGroupId group : kGroups)
       if (has(group) && replica(group).stopped() && !replica(group).held() && !life_->leaving.contains(group))
@@ -184,6 +205,7 @@ void ClusterNode::leadership_changed(RaftGroupId group, const GroupLeadership& l
   const PartitionId watched = partition_of(group, 0);
   if (std::exchange(life_->announced[group], leadership).ready && !leadership.ready && replica(group).find(watched))
     life_->waiting_fetches.insert(watched);
+  if (replica(group).stopped()) world_.closes(*this);
   if (!leadership.ready) return;
   std::vector<std::pair<PartitionId, Offset>> ends;
   for (std::int32_t nth = 0; nth < kPartitionsAGroup; ++nth) {

@@ -1,5 +1,5 @@
 // One of the nodes: a disk that outlives its lives, and in each of them a real Shard, with journal, Raft groups,
-// partitions and checkpoints, in virtual time. Its links to the other nodes are ClusterWorld's.
+// partitions and checkpoints, in virtual time. It has real links to the other nodes, on the simulated network.
 //
 // A life ends with SimStore::crash() or kill(), then its destruction: in that order, so that nothing it had under way
 // happens any more. Owner: ClusterWorld. One thread.
@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "broker/peer/links.h"
 #include "broker/shard/shard.h"
 #include "storage/sim/sim_disk.h"
 #include "tests/sim/clock/sim_clock.h"
@@ -45,9 +46,8 @@ class ClusterNode final : public ApplyObserver {
   void die(bool power_lost);
   /// Nothing runs for so long, as when the process is stopped.
   void pause(Nanos time);
-  void receive(RaftGroupId group, RaftMessage message);
-  /// Runs `work` when the node is not paused, unless its life `life` ends first.
-  void in_life(std::uint64_t life, UniqueFunction<void()> work);
+  /// The process, for the network.
+  OwnerId owner() const { return life_->owner; }
   /// Removes a replica. Its records are read again from the replica that follows it.
   void remove(RaftGroupId group, LogIndex left_at);
   /// Whether a replica is being copied, which is a good moment to die.
@@ -91,13 +91,16 @@ class ClusterNode final : public ApplyObserver {
     SimDisk disk;
     std::unique_ptr<Shard> shard;
     bool turn_due = false;
-    SteadyTime paused_until{0};
+    std::unique_ptr<Links> links;
+    std::unique_ptr<Listener> listener;
     std::vector<Reader> readers;
     std::set<RaftGroupId> leaving;
     std::map<RaftGroupId, GroupLeadership> announced;
     std::set<PartitionId> waiting_fetches;  ///< of groups whose leadership was lost; they have to be woken
   };
   ShardOptions options();
+  void connect();
+  void ask(NodeId to, CopyQuestion question, CopyAnswered done);
   void wake();
   void check_announcements();
 

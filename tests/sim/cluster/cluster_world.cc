@@ -12,18 +12,28 @@ using sluice::sim::TieBreak;
 constexpr Nanos kStorm = std::chrono::milliseconds(2500);
 constexpr Nanos kCalm = std::chrono::seconds(20);
 
+/// Some networks are slow, and take so little at once that frames wait for the socket.
+sluice::sim::SimNetOptions network_options(Random& random) {
+  sluice::sim::SimNetOptions options;
+  options.max_delay = std::chrono::microseconds(100 + random.below(random.one_in(4) ? 15'000 : 1'500));
+  if (random.one_in(3)) options.window_bytes = options.receive_bytes = 4U << 10;
+  options.connect_timeout = std::chrono::milliseconds(500);
+  return options;
+}
+
 }  // namespace
 
 ClusterWorld::ClusterWorld(std::uint64_t seed)
-    : seed_(seed), random_(seed * 7919 + 5), scheduler_(TieBreak::seeded, seed), clients_(*this) {
+    : seed_(seed),
+      random_(seed * 7919 + 5),
+      scheduler_(TieBreak::seeded, seed),
+      network_(scheduler_, seed, network_options(random_)),
+      clients_(*this) {
   for (std::size_t nth = 0; nth < kNodes; ++nth)
     nodes_[nth] = std::make_unique<ClusterNode>(*this, NodeId(static_cast<std::int32_t>(nth + 1)), seed * 31 + nth);
-  if (random_.one_in(2)) lost_per_mille_ = static_cast<unsigned>(random_.below(100));
-  if (random_.one_in(2)) doubled_per_mille_ = static_cast<unsigned>(random_.below(100));
   quiet_ = random_.one_in(3);
   constexpr std::uint64_t kDeaths[] = {0, 6, 1};
   deaths_one_in_ = kDeaths[random_.below(quiet_ ? 2 : 3)];
-  delay_us_ = 100 + random_.below(random_.one_in(4) ? 15'000 : 1'500);
   if (random_.one_in(2)) {  // slow disks: more happens while something is under way
     for (auto& node : nodes_) node->slow_journal(between(1, 2'000));
   }
@@ -124,51 +134,11 @@ void ClusterWorld::check_equal(RaftGroupId group) {
 
 // ---- The network ----
 
-bool ClusterWorld::loses(NodeId from, NodeId to) {
-  return !linked(from, to) || random_.below(1000) < (calm_ ? 0 : lost_per_mille_);
-}
-
-void ClusterWorld::ask(NodeId from, NodeId to, const CopyQuestion& question, CopyAnswered done) {
-  constexpr Nanos kLimit = std::chrono::milliseconds(60);
-  const auto asker = std::make_shared<CopyAnswered>(std::move(done));
-  const auto tell = [this, from, life = node(from).life_number(), asker](Nanos delay, Result<CopyAnswer> answer) {
-    scheduler_.schedule_after(delay, 0, [this, from, life, asker, answer = std::move(answer)]() mutable {
-      node(from).in_life(life, [asker, answer = std::move(answer)]() mutable {
-        if (*asker) std::exchange(*asker, nullptr)(std::move(answer));
-      });
-    });
-  };
-  tell(kLimit, fail(Errc::timed_out, "no answer"));
-  const auto answered = [this, from, to, tell](Result<CopyAnswer> answer) {
-    if (loses(to, from)) return;
-    for (std::size_t i = 0; answer && i < answer->pieces.size(); ++i) {
-      const ByteSpan piece = answer->pieces[i];
-      std::vector<std::byte> bytes(piece.begin(), piece.end());
-      if (!calm_ && random_.one_in(2'000)) bytes.back() ^= std::byte{1};
-      answer->pieces[i] = SharedBytes::take(std::move(bytes));
-    }
-    tell(between(20, 20 + delay_us_), std::move(answer));
-  };
-  CopyQuestion asked = question;
-  if (random_.one_in(3)) asked.max_bytes = 200 + random_.below(2'000);  // so that files and partitions have pieces
-  scheduler_.schedule_after(between(20, 20 + delay_us_), 0, [this, from, to, asked, answered] {
-    if (!ok() || loses(from, to)) return;
-    node(to).in_life(node(to).life_number(), [this, to, asked, answered] { node(to).shard().answer(asked, answered); });
-  });
-}
-
-void ClusterWorld::transmit(RaftGroupId group, RaftMessage message) {
+void ClusterWorld::sent(RaftGroupId group, const RaftMessage& message) {
   ++counts_.messages;
   history_.sent(group, message);
   if (message.kind == RaftMessage::Kind::install_snapshot) ++counts_.offers;
-  const NodeId from = message.from, to = message.to;
-  if (loses(from, to)) return;
-  for (Entry& entry : message.entries) entry.payload = SharedBytes::copy_of(entry.payload);
-  const int copies = random_.below(1000) < (calm_ ? 0 : doubled_per_mille_) ? 2 : 1;
-  for (int i = 0; i < copies; ++i)
-    scheduler_.schedule_after(between(20, 20 + delay_us_), 0, [this, group, message, from, to] {
-      if (ok() && linked(from, to)) node(to).receive(group, message);
-    });
+  const NodeId from = message.from;
   // Now and then a vote is given, and the power fails.
   if (message.kind == RaftMessage::Kind::vote_result && message.granted && !message.pre_vote && random_.one_in(20) &&
       death_strikes())
@@ -183,20 +153,43 @@ void ClusterWorld::isolate(std::size_t which) {
   if (random_.one_in(4)) {  // in one direction only
     for (std::size_t i = 0; i < kNodes; ++i) cut_[which][i] = false;
   }
+  apply_cuts();
+}
+
+void ClusterWorld::apply_cuts() {
+  for (std::size_t a = 0; a < kNodes; ++a)
+    for (std::size_t b = 0; b < a; ++b) {
+      if (!nodes_[a]->up() || !nodes_[b]->up()) continue;
+      const OwnerId first = nodes_[a]->owner(), second = nodes_[b]->owner();
+      network_.unblock(first, second);
+      if (cut_[a][b]) network_.block_one_way(first, second);
+      if (cut_[b][a]) network_.block_one_way(second, first);
+    }
 }
 
 // ---- Trouble ----
 
 void ClusterWorld::boot(ClusterNode& node) {
   if (!node.up()) node.boot();
+  apply_cuts();
 }
 
 void ClusterWorld::die(ClusterNode& node, bool power_lost, Nanos down) {
   ++(power_lost ? counts_.power_losses : counts_.kills);
   clients_.node_down(node.id());
+  // A machine without power closes no connection.
+  for (auto& other : nodes_)
+    if (power_lost && other->up() && other.get() != &node) network_.block(node.owner(), other->owner());
   node.die(power_lost);
   scheduler_.schedule_after(down, 0, [this, &node] {
     if (ok()) boot(node);
+  });
+}
+
+void ClusterWorld::closes(ClusterNode& node) {
+  if (!random_.one_in(2) || !death_strikes()) return;
+  scheduler_.schedule_after(between(1, 8'000), 0, [this, &node] {
+    if (!calm_ && node.up()) die(node, !random_.one_in(3), between(1'000, 10'000));
   });
 }
 
@@ -214,7 +207,7 @@ void ClusterWorld::trouble() {
   const RaftGroupId group = kGroups[random_.below(std::size(kGroups))];
   for (auto& node : nodes_)
     if (node->leads(group)) leader = node.get();
-  switch (random_.below(8)) {
+  switch (random_.below(9)) {
     case 0:
     case 1:
       if (victim.up() && death_strikes()) die(victim, !random_.one_in(3), between(1'000, 200'000));
@@ -229,8 +222,10 @@ void ClusterWorld::trouble() {
       if (leader != nullptr) isolate(static_cast<std::size_t>(leader->id().value - 1));
       break;
     case 5: isolate(random_.below(kNodes)); break;
+    case 6: network_.cut_one(); break;
     default:
       for (auto& row : cut_) row.fill(false);
+      apply_cuts();
   }
 }
 

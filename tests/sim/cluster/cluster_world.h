@@ -1,5 +1,5 @@
-// Three nodes whose groups have three voters, on a network that loses, doubles, delays and reorders, with clients that
-// retry, and a nemesis that cuts links, stops processes and fails power. All follows from a seed.
+// Three nodes whose groups have three voters, and whose links send real frames over the simulated network. Clients
+// retry, and a nemesis breaks connections, blocks routes, stops processes and fails power. All follows from a seed.
 //
 // Nodes take checkpoints at any time, so others fall behind them and have to copy. Replicas are also wiped, and join
 // their groups again (replacement.h).
@@ -16,6 +16,7 @@
 #include "tests/sim/cluster/cluster_history.h"
 #include "tests/sim/cluster/cluster_node.h"
 #include "tests/sim/cluster/replacement.h"
+#include "tests/sim/net/sim_network.h"
 
 namespace sluice::broker::sim {
 
@@ -31,9 +32,12 @@ class ClusterWorld {
   SimScheduler& scheduler() { return scheduler_; }
   Random& random() { return random_; }
   ClusterHistory& history() { return history_; }
-  void transmit(RaftGroupId group, RaftMessage message);
-  /// Carries a question and its answer. Either may be lost or damaged.
-  void ask(NodeId from, NodeId to, const CopyQuestion& question, CopyAnswered done);
+  sluice::sim::SimNetwork& network() { return network_; }
+  /// Sees each message of a replica before its link does.
+  void sent(RaftGroupId group, const RaftMessage& message);
+  /// A replica closes. Its copy ends within the next moments, which are good ones to die in.
+  void closes(ClusterNode& node);
+  bool calm() const { return calm_; }
   ClusterClients& clients() { return clients_; }
   bool deletes_records() const { return deletes_records_; }
   ClusterNode& node(NodeId id) { return *nodes_[static_cast<std::size_t>(id.value - 1)]; }
@@ -49,9 +53,7 @@ class ClusterWorld {
 
  private:
   bool ok() const { return history_.violation().empty(); }
-  bool linked(NodeId a, NodeId b) const {
-    return !cut_[static_cast<std::size_t>(a.value - 1)][static_cast<std::size_t>(b.value - 1)];
-  }
+  void apply_cuts();
   Nanos between(std::uint64_t least_us, std::uint64_t most_us);
   void boot(ClusterNode& node);
   void die(ClusterNode& node, bool power_lost, Nanos down);
@@ -64,7 +66,6 @@ class ClusterWorld {
   void watch_journals_later();
   void reads_later();
   void replace_later();
-  bool loses(NodeId from, NodeId to);
   void heal();
   bool come_right();
   void check_equal(RaftGroupId group);
@@ -73,6 +74,7 @@ class ClusterWorld {
   const std::uint64_t seed_;
   SeededRandom random_;
   SimScheduler scheduler_;
+  sluice::sim::SimNetwork network_;
   ClusterHistory history_;
   std::array<std::unique_ptr<ClusterNode>, kNodes> nodes_;
   ClusterClients clients_;
@@ -82,12 +84,11 @@ class ClusterWorld {
     std::string path;
   };
   std::array<NewestFile, kNodes> newest_file_;  ///< of each node's journal
-  unsigned lost_per_mille_ = 0, doubled_per_mille_ = 0;
   /// Little is written, and it is soon covered by checkpoints: then journals have few files, and hold votes in the
   /// main.
   bool quiet_ = false;
   std::uint64_t deaths_one_in_ = 1;  ///< 0: never
-  std::uint64_t delay_us_ = 500, trouble_every_us_ = 30'000;
+  std::uint64_t trouble_every_us_ = 30'000;
   bool deletes_records_ = false, replaces_ = false;
   std::optional<Replacement> replacement_;
   bool calm_ = false;

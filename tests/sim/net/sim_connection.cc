@@ -107,7 +107,7 @@ void SimConnection::schedule_arrival(int side) {
 void SimConnection::arrive(int side) {
   End& to = ends[side];
   if (to.on_the_way.size() <= to.held_back) return;  // the connection was cut in the meantime
-  if (network_.blocked(ends[0].owner, ends[1].owner)) {
+  if (network_.blocked(ends[1 - side].owner, to.owner)) {
     ++to.held_back;
     return;
   }

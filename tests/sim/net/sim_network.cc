@@ -69,7 +69,7 @@ void SimNetwork::connect(OwnerId owner, std::string host, int port,
         std::copy_if(listeners_.begin(), listeners_.end(), std::back_inserter(there),
                      [&](const SimListener* l) { return l->host() == host && l->port() == port; });
         SimListener* chosen = there.empty() ? nullptr : there[random_.below(there.size())];
-        const bool is_blocked = chosen && blocked(owner, chosen->owner());
+        const bool is_blocked = chosen && (blocked(owner, chosen->owner()) || blocked(chosen->owner(), owner));
         if (!chosen || is_blocked) {
           const char* why = is_blocked ? "timed out" : "connection refused";
           scheduler_.schedule_after(
@@ -115,10 +115,10 @@ bool SimNetwork::cut_one() {
   return true;
 }
 
-void SimNetwork::block(OwnerId a, OwnerId b) { blocked_.insert(std::minmax(a, b)); }
+void SimNetwork::block(OwnerId a, OwnerId b) { blocked_.insert({{a, b}, {b, a}}); }
 
 void SimNetwork::unblock(OwnerId a, OwnerId b) {
-  if (blocked_.erase(std::minmax(a, b)) == 0) return;
+  if (blocked_.erase({a, b}) + blocked_.erase({b, a}) == 0) return;
   forget_dead();
   for (const auto& weak : connections_) {
     const auto connection = weak.lock();

@@ -40,7 +40,9 @@ class SimNetwork {
   /// Blocks the route between two processes until unblock(). The bytes are kept, because TCP would send them again.
   void block(OwnerId a, OwnerId b);
   void unblock(OwnerId a, OwnerId b);
-  bool blocked(OwnerId a, OwnerId b) const { return blocked_.contains(std::minmax(a, b)); }
+  /// The same for the bytes from one process to the other. No new connection can be made in either direction.
+  void block_one_way(OwnerId from, OwnerId to) { blocked_.emplace(from, to); }
+  bool blocked(OwnerId from, OwnerId to) const { return blocked_.contains({from, to}); }
   std::size_t connection_count();
 
   // For connections and listeners.

@@ -1,0 +1,254 @@
+#include "broker/peer/link.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/peer/wire.h"
+#include "protocol/base/log.h"
+
+namespace sluice::broker {
+namespace {
+
+/// Further messages are lost, as they would be with the connection.
+constexpr std::size_t kMostUrgentMessages = 4096;
+constexpr std::size_t kMostAttachedBytes = 1U << 20;
+constexpr long kMostAnswers = 4;
+
+}  // namespace
+
+Link::Link(std::unique_ptr<Stream> stream, NodeId node, const LinkOptions& options, Clock& clock, PeerHost& host,
+           Admit admit)
+    : options_(options),
+      clock_(clock),
+      host_(host),
+      admit_(std::move(admit)),
+      node_(node),
+      made_(clock.steady()),
+      hello_due_(node != NodeId()),
+      channel_(std::move(stream), clock, *this) {
+  received_->link = this;
+  if (hello_due_) channel_.want_to_write();
+}
+
+Link::~Link() { received_->link = nullptr; }
+
+void Link::close(const Error& why) {
+  if (std::exchange(closed_, true)) return;
+  channel_.close();
+  const bool is_fault = why.code != Errc::io_error && why.code != Errc::timed_out;
+  if (is_fault)
+    log_warn("the connection of peer {} is closed: {}", channel_.peer(), why.message);
+  else if (greeted_)
+    log_info("the connection to node {} has ended: {}", node_.value, why.message);
+  for (auto& [id, asked] : std::exchange(asked_, {}))
+    asked.done(fail(Errc::io_error, fmt::format("the connection to node {} has ended", node_.value)));
+}
+
+void Link::beat() {
+  const SteadyTime now = clock_.steady();
+  if ((greeted_ ? channel_.silent_for() : now - made_) > options_.silence)
+    return close({Errc::timed_out, fmt::format("it was silent for {} ms", options_.silence.count())});
+  while (!asked_.empty() && asked_.begin()->second.deadline <= now)
+    asked_.extract(asked_.begin())
+        .mapped()
+        .done(fail(Errc::timed_out, fmt::format("node {} has not answered", node_.value)));
+  if (!open()) return;
+  beat_due_ = true;
+  lacks_memory_ = false;
+  channel_.want_to_write();
+}
+
+// ---- Sending ----
+
+void Link::send(RaftGroupId group, RaftMessage message) {
+  if (!open()) return;
+  if (message.kind == RaftMessage::Kind::append)
+    entries_.add(group, message);
+  else if (urgent_.size() < kMostUrgentMessages)
+    urgent_.push_back({group, std::move(message)});
+  channel_.want_to_write();
+}
+
+void Link::ask(const CopyQuestion& question, CopyAnswered done) {
+  CHECK(open());
+  asked_.emplace(++last_question_, Asked{clock_.steady() + options_.answer_within, std::move(done)});
+  std::erase_if(unsent_questions_, [this](const auto& unsent) { return !asked_.contains(unsent.first); });
+  unsent_questions_.emplace_back(last_question_, question);
+  channel_.want_to_write();
+}
+
+void Link::writable(native::FrameWriter& urgent) {
+  if (std::exchange(hello_due_, false)) write_hello(urgent);
+  if (!greeted_) return;
+  if (std::exchange(beat_due_, false)) {
+    peer::pb::Beat beat;
+    for (const GroupMessage& each : host_.beats_for(node_)) encode_beat(each, beat);
+    beat.set_released_bytes(received_->told = received_->released);
+    urgent.add(peer::kBeat, 0, beat);
+  }
+  attach_next();
+  if (!urgent_.empty() || release_is_due()) {
+    peer::pb::Raft messages;
+    std::vector<SharedBytes> none;
+    for (const GroupMessage& each : std::exchange(urgent_, {})) encode_message(each, messages, none);
+    messages.set_released_bytes(received_->told = received_->released);
+    urgent.add(peer::kRaft, 0, messages);
+  }
+  for (const auto& [id, question] : std::exchange(unsent_questions_, {}))
+    urgent.add(peer::kAsk, id, encode_question(question));
+}
+
+void Link::write_hello(native::FrameWriter& urgent) {
+  peer::pb::Hello hello;
+  hello.set_least_version(peer::kVersion);
+  hello.set_most_version(peer::kVersion);
+  hello.set_cluster_id(options_.cluster_id);
+  hello.set_node(options_.self.value);
+  hello.set_life(options_.life);
+  hello.set_to_node(node_.value);
+  hello.set_window_bytes(options_.window_bytes);
+  urgent.add(peer::kHello, 0, hello);
+}
+
+void Link::attach_next() {
+  while (!attaching_ && !lacks_memory_ && channel_.wants_long() && sent_bytes_ - released_bytes_ < window_bytes_) {
+    auto next = entries_.next();
+    if (!next) return;
+    next->message.from = options_.self;
+    next->message.to = node_;
+    attaching_ = true;
+    const std::uint64_t room = window_bytes_ - (sent_bytes_ - released_bytes_);
+    host_.attach(next->group, next->message, std::min<std::uint64_t>(room, kMostAttachedBytes),
+                 [received = received_, asked = *next](Result<RaftMessage> append) {
+                   if (received->link != nullptr) received->link->attached(asked, std::move(append));
+                 });
+  }
+}
+
+void Link::attached(const GroupMessage& asked, Result<RaftMessage> append) {
+  attaching_ = false;
+  channel_.want_to_write();
+  lacks_memory_ = !append && append.error().code == Errc::busy;
+  if (!append && !lacks_memory_) entries_.drop(asked.group, asked.message);
+  if (!append || !entries_.sent(asked.group, *append)) return;
+  peer::pb::Raft header;
+  std::vector<SharedBytes> payload;
+  encode_message({asked.group, std::move(*append)}, header, payload);
+  for (const SharedBytes& part : payload) sent_bytes_ += part.size();
+  channel_.send_long(native::encode_frame(peer::kRaft, 0, header, payload));
+}
+
+// ---- Receiving ----
+
+Result<void> Link::received(const native::Frame& frame) {
+  if (!greeted_) return take_hello(frame);
+  if (frame.kind == peer::kBeat) return take_beat(frame);
+  if (frame.kind == peer::kRaft) return take_messages(frame);
+  if (frame.kind == peer::kAsk) return take_question(frame);
+  if (frame.kind == peer::kAnswer) return take_answer(frame);
+  return {};
+}
+
+Result<void> Link::take_hello(const native::Frame& frame) {
+  peer::pb::Hello hello;
+  if (frame.kind != peer::kHello || !native::parse_header(frame, hello) || hello.node() <= 0 ||
+      hello.window_bytes() == 0)
+    return fail(Errc::malformed, "its first frame is no HELLO of a node. This port is only for the nodes of a cluster");
+  if (hello.least_version() > peer::kVersion || hello.most_version() < peer::kVersion)
+    return fail(Errc::unsupported,
+                fmt::format("it speaks versions {} to {}, and this node speaks {}. Upgrade the older node",
+                            hello.least_version(), hello.most_version(), peer::kVersion));
+  if (hello.cluster_id() != options_.cluster_id)
+    return fail(Errc::config, "it belongs to another cluster. Check the addresses of the nodes");
+  if (hello.to_node() != options_.self.value || (node_ != NodeId() && hello.node() != node_.value))
+    return fail(Errc::config, fmt::format("node {} is there and expects node {} here. Check the addresses of the nodes",
+                                          hello.node(), hello.to_node()));
+  hello_due_ = node_ == NodeId();
+  node_ = NodeId(hello.node());
+  life_ = hello.life();
+  window_bytes_ = hello.window_bytes();
+  if (auto admitted = admit_(*this); !admitted) return admitted;
+  greeted_ = beat_due_ = true;
+  channel_.greeted();
+  channel_.want_to_write();
+  return {};
+}
+
+Result<void> Link::take_beat(const native::Frame& frame) {
+  peer::pb::Beat beat;
+  if (auto parsed = native::parse_header(frame, beat); !parsed) return parsed;
+  take_release(beat.released_bytes());
+  for (const auto& group : beat.groups()) deliver(decode_beat(group));
+  return {};
+}
+
+Result<void> Link::take_messages(const native::Frame& frame) {
+  peer::pb::Raft header;
+  if (auto parsed = native::parse_header(frame, header); !parsed) return parsed;
+  if (!frame.payload.empty() && received_->bytes - received_->released >= options_.window_bytes)
+    return fail(Errc::malformed, "it has sent more entries than this node has said it can hold");
+  auto messages = decode_messages(header, held(frame.share(frame.payload)));
+  if (!messages) return fail(std::move(messages.error()));
+  take_release(header.released_bytes());
+  for (GroupMessage& each : *messages) deliver(std::move(each));
+  return {};
+}
+
+void Link::deliver(GroupMessage item) {
+  item.message.from = node_;
+  item.message.to = options_.self;
+  if (item.message.kind == RaftMessage::Kind::append_result && item.message.rejected != LogIndex())
+    entries_.refused(item.group);
+  host_.receive(item.group, std::move(item.message));
+}
+
+void Link::take_release(std::uint64_t bytes) {
+  if (bytes <= released_bytes_) return;
+  released_bytes_ = std::min(bytes, sent_bytes_);
+  channel_.want_to_write();
+}
+
+/// Returns the same bytes. They count as held until their last slice is gone, which is when the journal has copied them.
+SharedBytes Link::held(const SharedBytes& payload) {
+  if (payload.empty()) return {};
+  received_->bytes += payload.size();
+  const std::shared_ptr<const void> owner(payload.data(), [payload, received = received_](const void*) {
+    received->released += payload.size();
+    if (received->link != nullptr && received->link->release_is_due()) received->link->channel_.want_to_write();
+  });
+  return {owner, payload.span(), payload.charge()};
+}
+
+/// Smaller amounts are told with the next frame that is sent anyway.
+bool Link::release_is_due() const { return received_->released - received_->told > options_.window_bytes / 4; }
+
+Result<void> Link::take_question(const native::Frame& frame) {
+  peer::pb::Ask header;
+  if (auto parsed = native::parse_header(frame, header); !parsed) return parsed;
+  // A node has one copy at a time. It asks again before the answer only if it has given up the earlier question.
+  if (answering_.use_count() > kMostAnswers)
+    return fail(Errc::limit_reached, "it asks faster than it takes the answers");
+  auto answered = [received = received_, id = frame.id, place = answering_](const Result<CopyAnswer>& answer) {
+    if (received->link == nullptr) return;
+    auto parts = native::encode_frame(peer::kAnswer, id, encode_answer(answer),
+                                      answer ? std::span(answer->pieces) : std::span<const SharedBytes>());
+    const SharedBytes last = parts.back();
+    parts.back() = {std::shared_ptr<const void>(last.data(), [last, place](const void*) {}), last.span(),
+                    last.charge()};
+    received->link->channel_.send_long(std::move(parts));
+  };
+  const auto question = decode_question(header);
+  question ? host_.answer(*question, std::move(answered)) : answered(fail(question.error()));
+  return {};
+}
+
+Result<void> Link::take_answer(const native::Frame& frame) {
+  peer::pb::Answer header;
+  if (auto parsed = native::parse_header(frame, header); !parsed) return parsed;
+  if (auto asked = asked_.extract(frame.id)) asked.mapped().done(decode_answer(header, frame.share(frame.payload)));
+  return {};
+}
+
+}  // namespace sluice::broker

@@ -1,0 +1,184 @@
+#include "broker/peer/wire.h"
+
+#include <algorithm>
+#include <array>
+#include <cstring>
+
+namespace sluice::broker {
+namespace {
+
+/// By their number in Answer.error, from 1 on.
+constexpr std::array kAnswerErrors{Errc::io_error, Errc::not_ready, Errc::not_found, Errc::unknown_topic};
+/// Far above any real index or term. Sums of such numbers can't overflow.
+constexpr std::uint64_t kMostNumber = std::uint64_t{1} << 62;
+
+/// Cuts consecutive slices from a payload.
+class Slices {
+ public:
+  explicit Slices(const SharedBytes& whole) : whole_(whole) {}
+  SharedBytes next(std::size_t size) {
+    too_short_ |= size > whole_.size() - at_;
+    if (too_short_ || size == 0) return {};
+    at_ += size;
+    return whole_.slice(at_ - size, size);
+  }
+  bool fit() const { return !too_short_ && at_ == whole_.size(); }
+
+ private:
+  const SharedBytes& whole_;
+  std::size_t at_ = 0;
+  bool too_short_ = false;
+};
+
+Result<RaftMessage> decode_message(const peer::pb::Raft::Message& from, Slices& payloads) {
+  if (from.kind() > UINT8_MAX ||
+      std::max({from.term(), from.previous_index(), from.commit(), from.rejected(), from.last_index()}) > kMostNumber)
+    return fail(Errc::malformed, "a number of a Raft message is out of range");
+  RaftMessage message;
+  message.kind = static_cast<RaftMessage::Kind>(from.kind());
+  message.term = Term(from.term());
+  message.prev_index = LogIndex(from.previous_index());
+  message.prev_term = Term(from.previous_term());
+  message.leader_commit = LogIndex(from.commit());
+  for (const auto& entry : from.entries())
+    message.entries.push_back({Term(entry.term()),
+                               static_cast<EntryType>(std::min<std::uint32_t>(entry.type(), UINT8_MAX)),
+                               payloads.next(entry.size())});
+  message.entry_count = static_cast<std::uint32_t>(message.entries.size());
+  if (message.entry_count > 0 && message.kind != RaftMessage::Kind::append)
+    return fail(Errc::malformed, "a Raft message has entries, and is no append");
+  message.rejected = LogIndex(from.rejected());
+  message.last_log_index = LogIndex(from.last_index());
+  message.last_log_term = Term(from.last_term());
+  message.disrupt_leader = from.disrupt_leader();
+  message.pre_vote = from.pre_vote();
+  message.granted = from.granted();
+  message.features = static_cast<std::uint16_t>(from.features());
+  message.capacity = static_cast<std::uint16_t>(from.capacity());
+  if (!from.has_checkpoint()) return message;
+  const auto& offered = from.checkpoint();
+  auto configuration = decode_configuration(as_bytes(offered.configuration()));
+  if (!configuration) return fail("the configuration of an offered checkpoint", std::move(configuration.error()));
+  message.snapshot = {LogIndex(offered.last_index()), Term(offered.last_term()), std::move(*configuration),
+                      LogIndex(offered.configuration_index())};
+  return message;
+}
+
+}  // namespace
+
+void encode_message(const GroupMessage& from, peer::pb::Raft& header, std::vector<SharedBytes>& payload) {
+  const RaftMessage& message = from.message;
+  peer::pb::Raft::Message& to = *header.add_messages();
+  to.set_group(from.group.value);
+  to.set_kind(static_cast<std::uint32_t>(message.kind));
+  to.set_term(message.term.value);
+  to.set_previous_index(message.prev_index.value);
+  to.set_previous_term(message.prev_term.value);
+  to.set_commit(message.leader_commit.value);
+  for (const Entry& entry : message.entries) {
+    peer::pb::Raft::Entry& told = *to.add_entries();
+    told.set_term(entry.term.value);
+    told.set_type(static_cast<std::uint32_t>(entry.type));
+    told.set_size(static_cast<std::uint32_t>(entry.payload.size()));
+    if (!entry.payload.empty()) payload.push_back(entry.payload);
+  }
+  to.set_rejected(message.rejected.value);
+  to.set_last_index(message.last_log_index.value);
+  to.set_last_term(message.last_log_term.value);
+  to.set_disrupt_leader(message.disrupt_leader);
+  to.set_pre_vote(message.pre_vote);
+  to.set_granted(message.granted);
+  to.set_features(message.features);
+  to.set_capacity(message.capacity);
+  if (!message.snapshot) return;
+  peer::pb::Raft::Checkpoint& offered = *to.mutable_checkpoint();
+  offered.set_last_index(message.snapshot->last_index.value);
+  offered.set_last_term(message.snapshot->last_term.value);
+  offered.set_configuration(std::string(as_text(encode_configuration(message.snapshot->configuration))));
+  offered.set_configuration_index(message.snapshot->configuration_index.value);
+}
+
+Result<std::vector<GroupMessage>> decode_messages(const peer::pb::Raft& header, const SharedBytes& payload) {
+  std::vector<GroupMessage> all;
+  Slices payloads(payload);
+  for (const auto& from : header.messages()) {
+    auto message = decode_message(from, payloads);
+    if (!message) return fail(std::move(message.error()));
+    all.push_back({RaftGroupId(from.group()), std::move(*message)});
+  }
+  if (!payloads.fit()) return fail(Errc::malformed, "the sizes of entries do not add up to their frame");
+  return all;
+}
+
+void encode_beat(const GroupMessage& from, peer::pb::Beat& header) {
+  peer::pb::Beat::Group& to = *header.add_groups();
+  to.set_group(from.group.value);
+  to.set_term(from.message.term.value);
+  to.set_acknowledged(from.message.prev_index.value);
+  to.set_acknowledged_term(from.message.prev_term.value);
+  to.set_commit(from.message.leader_commit.value);
+}
+
+GroupMessage decode_beat(const peer::pb::Beat::Group& beat) {
+  GroupMessage to{RaftGroupId(beat.group()), {}};
+  to.message.term = Term(beat.term() > kMostNumber ? 0 : beat.term());  // a replica drops a message without a term
+  to.message.prev_index = LogIndex(beat.acknowledged());
+  to.message.prev_term = Term(beat.acknowledged_term());
+  to.message.leader_commit = LogIndex(beat.commit());
+  return to;
+}
+
+peer::pb::Ask encode_question(const CopyQuestion& question) {
+  peer::pb::Ask header;
+  peer::pb::Ask::Copy& to = *header.mutable_copy();
+  to.set_group(question.group.value);
+  to.set_checkpoint(question.checkpoint.value);
+  if (question.partition) {
+    to.set_topic_id(std::string(as_text(std::as_bytes(std::span(question.partition->topic.bytes)))));
+    to.set_partition(question.partition->index.value);
+  }
+  to.set_from(question.from);
+  to.set_end(question.end);
+  to.set_max_bytes(static_cast<std::uint32_t>(question.max_bytes));
+  return header;
+}
+
+Result<CopyQuestion> decode_question(const peer::pb::Ask& header) {
+  if (!header.has_copy()) return fail(Errc::unsupported, "this node does not know the question");
+  const auto& from = header.copy();
+  CopyQuestion question{RaftGroupId(from.group()), LogIndex(from.checkpoint()), {}, from.from(), from.end(),
+                        from.max_bytes()};
+  if (from.topic_id().empty()) return question;
+  PartitionId& id = question.partition.emplace();
+  if (from.topic_id().size() != id.topic.bytes.size()) return fail(Errc::malformed, "a topic's id has a wrong size");
+  std::memcpy(id.topic.bytes.data(), from.topic_id().data(), id.topic.bytes.size());
+  id.index = PartitionIndex(from.partition());
+  return question;
+}
+
+peer::pb::Answer encode_answer(const Result<CopyAnswer>& answer) {
+  peer::pb::Answer header;
+  if (!answer) {
+    const auto known = std::ranges::find(kAnswerErrors, answer.error().code);
+    header.set_error(1 + static_cast<std::uint32_t>(known == kAnswerErrors.end() ? 0 : known - kAnswerErrors.begin()));
+    if (proto::is_utf8(answer.error().message)) header.set_why(answer.error().message);  // it may have a path
+    return header;
+  }
+  peer::pb::Answer::Copy& to = *header.mutable_copy();
+  to.set_checkpoint(answer->checkpoint.value);
+  to.set_bound(answer->bound);
+  for (const SharedBytes& piece : answer->pieces) to.add_sizes(static_cast<std::uint32_t>(piece.size()));
+  return header;
+}
+
+Result<CopyAnswer> decode_answer(const peer::pb::Answer& header, const SharedBytes& payload) {
+  if (header.error() != 0)
+    return fail(kAnswerErrors[header.error() <= kAnswerErrors.size() ? header.error() - 1 : 0], header.why());
+  CopyAnswer answer{LogIndex(header.copy().checkpoint()), header.copy().bound(), {}};
+  Slices pieces(payload);
+  for (const std::uint32_t size : header.copy().sizes()) answer.pieces.push_back(pieces.next(size));
+  if (!pieces.fit()) return fail(Errc::malformed, "the sizes of an answer's pieces do not add up to its frame");
+  return answer;
+}
+
+}  // namespace sluice::broker

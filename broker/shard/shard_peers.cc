@@ -1,0 +1,32 @@
+// Shard, as its links to other nodes see it.
+#include <fmt/core.h>
+
+#include "broker/shard/shard.h"
+
+namespace sluice::broker {
+
+void Shard::receive(RaftGroupId group, RaftMessage message) {
+  Replica* const replica = dead_ ? nullptr : this->replica(group);
+  if (replica != nullptr) replica->receive(std::move(message));
+}
+
+std::vector<GroupMessage> Shard::beats_for(NodeId node) {
+  std::vector<GroupMessage> beats;
+  for (auto& replica : replicas_)
+    if (auto beat = replica->beat_for(node)) beats.push_back({replica->group(), std::move(*beat)});
+  return beats;
+}
+
+void Shard::attach(RaftGroupId group, RaftMessage append, std::size_t max_bytes, GroupLog::Attached done) {
+  Replica* const replica = this->replica(group);
+  if (replica == nullptr) return done(fail(Errc::not_leader, fmt::format("group {} is not here", group.value)));
+  replica->attach(std::move(append), max_bytes, std::move(done));
+}
+
+void Shard::answer(const CopyQuestion& question, CopyAnswered done) {
+  Replica* const replica = dead_ ? nullptr : this->replica(question.group);
+  if (replica == nullptr) return done(fail(Errc::not_ready, fmt::format("group {} is not here", question.group.value)));
+  answer_copy_question(*replica, seams_.disk, question, std::move(done));
+}
+
+}  // namespace sluice::broker

@@ -1,0 +1,1 @@
+sluice_library(sluice_peer_frames DEPENDS sluice_native)

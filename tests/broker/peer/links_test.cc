@@ -1,0 +1,178 @@
+// Two nodes' links on the simulated network. Node 2 dials node 1, and leads.
+#include "broker/peer/links.h"
+
+#include <gtest/gtest.h>
+
+#include "tests/broker/peer/peer_hosts.h"
+#include "tests/sim/net/sim_network.h"
+
+namespace sluice::broker {
+namespace {
+
+using namespace std::chrono_literals;
+using Kind = RaftMessage::Kind;
+constexpr RaftGroupId kShared{7};
+
+struct LinkedNode {
+  LinkedNode(sim::SimNetwork& network, LinkOptions options)
+      : owner(network.scheduler().new_owner()),
+        clock(network.scheduler(), owner),
+        links(options, clock, host, [&network, this](const std::string& address, int port, auto done) {
+          network.connect(owner, address, port, std::move(done));
+          return UniqueFunction<void()>();
+        }) {
+    links.set_member(NodeId(options.self == NodeId(1) ? 2 : 1), "first", 1);
+  }
+  const sim::OwnerId owner;
+  sim::SimClock clock;
+  RecordingHost host;
+  Links links;
+};
+
+class TwoNodes : public ::testing::Test {
+ protected:
+  TwoNodes() {
+    listener_->start([this](std::unique_ptr<Stream> stream) { one_.links.accept(std::move(stream)); });
+    run();
+  }
+  static LinkOptions options(int self, std::uint64_t life = 1) {
+    return {.cluster_id = "test", .self = NodeId(self), .life = life, .window_bytes = 1U << 20};
+  }
+  void run(Nanos time = 200ms) { scheduler_.run_for(time); }
+  static RaftMessage message(Kind kind, int to) {
+    RaftMessage made;
+    made.kind = kind;
+    made.to = NodeId(to);
+    made.term = Term(3);
+    return made;
+  }
+  void append(std::uint64_t previous, std::uint32_t count) {
+    RaftMessage made = message(Kind::append, 1);
+    made.prev_index = LogIndex(previous);
+    made.entry_count = count;
+    two_.links.send(kShared, made);
+  }
+  std::shared_ptr<std::optional<Result<CopyAnswer>>> ask() {
+    auto answer = std::make_shared<std::optional<Result<CopyAnswer>>>();
+    PartitionId id{{}, PartitionIndex(4)};
+    id.topic.bytes[15] = 9;
+    one_.links.ask(NodeId(2), {kShared, LogIndex(5), id, 10, 20, 1000},
+                   [answer](Result<CopyAnswer> got) { *answer = std::move(got); });
+    EXPECT_FALSE(answer->has_value()) << "a callback inside its call";
+    return answer;
+  }
+
+  sim::SimScheduler scheduler_;
+  sim::SimNetwork network_{scheduler_, 1};
+  LinkedNode one_{network_, options(1)}, two_{network_, options(2)};
+  std::unique_ptr<Listener> listener_ = network_.listen(one_.owner, "first", 1);
+};
+
+TEST_F(TwoNodes, OneBeatCarriesAllGroups) {
+  for (const std::uint32_t group : {1, 2}) two_.host.beats.push_back({RaftGroupId(group), message(Kind::append, 1)});
+  two_.host.beats[1].message.prev_index = LogIndex(40);
+  run(105ms);
+  ASSERT_EQ(one_.host.received.size(), 4U);
+  EXPECT_EQ(one_.host.received[1].message.prev_index, LogIndex(40));
+  EXPECT_EQ(one_.host.received[1].message.from, NodeId(2));
+}
+
+TEST_F(TwoNodes, AVoteOvertakesALargeEntry) {
+  two_.host.entry_bytes = 8U << 20;
+  append(0, 1);
+  run(2ms);
+  two_.links.send(kShared, message(Kind::vote, 1));
+  run(2s);
+  ASSERT_EQ(one_.host.received.size(), 2U);
+  EXPECT_EQ(one_.host.received[0].message.kind, Kind::vote);
+  EXPECT_EQ(one_.host.received[1].message.entries.at(0).payload.size(), 8U << 20) << "it may exceed the window alone";
+}
+
+TEST_F(TwoNodes, EntriesAreSentOnceUnlessTheFollowerRefusesThem) {
+  for (int probe = 0; probe < 5; ++probe, run()) append(10, 250);
+  EXPECT_EQ(one_.host.entries(), 250U);
+  EXPECT_EQ(one_.host.received.back().message.prev_index, LogIndex(260)) << "a repetition asks for their end";
+  RaftMessage refusal = message(Kind::append_result, 2);
+  refusal.rejected = LogIndex(260);
+  one_.links.send(kShared, refusal);
+  run();
+  append(10, 250);
+  run();
+  EXPECT_EQ(one_.host.entries(), 500U);
+}
+
+TEST_F(TwoNodes, AFollowerGetsNoMoreThanItCanHold) {
+  two_.host.entry_bytes = 256U << 10;
+  append(0, 10);
+  run(1s);
+  EXPECT_EQ(one_.host.entries(), 4U);
+  one_.host.received.clear();
+  run(1s);
+  ASSERT_EQ(one_.host.entries(), 4U);
+  EXPECT_EQ(one_.host.received[0].message.prev_index, LogIndex(4));
+}
+
+TEST_F(TwoNodes, EntriesWaitForMemoryAndEndWithTheirTerm) {
+  for (const Errc error : {Errc::busy, Errc::not_leader}) {
+    two_.host.attach_error = error;
+    append(one_.host.entries(), 3);
+    run();
+    two_.host.attach_error.reset();
+    run();
+    EXPECT_EQ(one_.host.entries(), 3U);
+  }
+}
+
+TEST_F(TwoNodes, AQuestionGetsItsAnswerOrItsError) {
+  two_.host.copy =
+      CopyAnswer{LogIndex(5), 8, {SharedBytes::copy_of(as_bytes("ab")), SharedBytes::copy_of(as_bytes("c"))}};
+  const auto answer = ask();
+  run();
+  EXPECT_EQ(two_.host.questions.at(0).partition.value().topic.bytes[15], 9);
+  EXPECT_EQ(answer->value().value().bound, 8);
+  EXPECT_EQ(as_text(answer->value()->pieces.at(1)), "c");
+  for (const Errc code : {Errc::unknown_topic, Errc::not_ready, Errc::corrupt}) {
+    two_.host.copy = fail(code, "why");
+    const auto refused = ask();
+    run();
+    EXPECT_EQ(refused->value().error().code, code == Errc::corrupt ? Errc::io_error : code);
+  }
+  two_.host.copy.reset();
+  const auto lost = ask();
+  run(31s);
+  EXPECT_EQ(lost->value().error().code, Errc::timed_out);
+}
+
+TEST_F(TwoNodes, ASilentConnectionEndsItsQuestionsAndIsDialledAgain) {
+  network_.block(one_.owner, two_.owner);
+  const auto answer = ask();
+  run(1100ms);
+  EXPECT_FALSE(one_.links.reachable(NodeId(2)) || two_.links.reachable(NodeId(1)));
+  EXPECT_EQ(answer->value().error().code, Errc::io_error);
+  run(20s);
+  network_.unblock(one_.owner, two_.owner);
+  run(1100ms);
+  EXPECT_TRUE(one_.links.reachable(NodeId(2)) && two_.links.reachable(NodeId(1)));
+}
+
+TEST_F(TwoNodes, ACopyOfANodeIsRefusedWhileTheNodeIsConnected) {
+  LinkedNode copy(network_, options(2, 99));
+  run(3s);
+  EXPECT_FALSE(copy.links.reachable(NodeId(1)));
+  EXPECT_TRUE(two_.links.reachable(NodeId(1)));
+  network_.block(one_.owner, two_.owner);
+  run(2s);
+  EXPECT_TRUE(copy.links.reachable(NodeId(1)));
+}
+
+TEST_F(TwoNodes, OtherClustersAndUnknownNodesAreRefused) {
+  LinkOptions foreign = options(2);
+  foreign.cluster_id = "other";
+  LinkedNode stranger(network_, foreign), unknown(network_, options(3));
+  for (int look = 0; look < 100; ++look, run(10ms))
+    ASSERT_FALSE(stranger.links.reachable(NodeId(1)) || unknown.links.reachable(NodeId(1)));
+  EXPECT_TRUE(two_.links.reachable(NodeId(1)));
+}
+
+}  // namespace
+}  // namespace sluice::broker

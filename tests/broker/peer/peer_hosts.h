@@ -1,0 +1,37 @@
+// A shard for tests of links. It records what it receives, and makes up entries of one size.
+#pragma once
+
+#include "broker/peer/links.h"
+
+namespace sluice::broker {
+
+struct RecordingHost final : PeerHost {
+  void receive(RaftGroupId group, RaftMessage message) override { received.push_back({group, std::move(message)}); }
+  std::vector<GroupMessage> beats_for(NodeId) override { return beats; }
+  void attach(RaftGroupId, RaftMessage append, std::size_t max_bytes, GroupLog::Attached done) override {
+    if (attach_error) return done(fail(*attach_error, "not now"));
+    while (append.entries.size() < append.entry_count && append.entries.size() * entry_bytes < max_bytes)
+      append.entries.push_back(
+          {append.term, EntryType::command, SharedBytes::take(std::vector<std::byte>(entry_bytes))});
+    append.entry_count = static_cast<std::uint32_t>(append.entries.size());
+    done(std::move(append));
+  }
+  void answer(const CopyQuestion& question, CopyAnswered done) override {
+    questions.push_back(question);
+    if (copy) done(*copy);
+  }
+  /// The number of entries that have come.
+  std::size_t entries() const {
+    std::size_t count = 0;
+    for (const GroupMessage& each : received) count += each.message.entry_count;
+    return count;
+  }
+
+  std::vector<GroupMessage> received, beats;
+  std::vector<CopyQuestion> questions;
+  std::size_t entry_bytes = 100;
+  std::optional<Errc> attach_error;
+  std::optional<Result<CopyAnswer>> copy;  ///< none: questions get no answer
+};
+
+}  // namespace sluice::broker
