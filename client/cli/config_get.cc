@@ -159,6 +159,8 @@ int print_changes(const Session& session, const ConfigReadOptions& given, const 
     unprinted->added.wait_for(lock, std::chrono::milliseconds(100), [&] { return !unprinted->by_name.empty(); });
     const auto changes = std::exchange(unprinted->by_name, {});
     lock.unlock();
+    if (const auto why = config.failure(); why && changes.empty())
+      return session.complain("cannot follow the settings", *why);
     for (const auto& [name, change] : changes) output.write(change_line(change, given.output == "json"));
     output.look();
     notes.look(none);

@@ -196,6 +196,8 @@ int watch_instances(Session& session, const ServiceReadOptions& given) {
     unprinted->added.wait_for(lock, std::chrono::milliseconds(100), [&] { return !unprinted->by_key.empty(); });
     const auto changes = std::exchange(unprinted->by_key, {});
     lock.unlock();
+    if (const auto why = service.failure(); why && changes.empty())
+      return complain_of_service(session, "cannot follow the instances", *why);
     for (const auto& [key, change] : changes) output.write(instance_line(change, given.output == "json"));
     output.look();
     notes.look(none);

@@ -65,6 +65,7 @@ struct Config::Impl : std::enable_shared_from_this<Config::Impl> {
   std::uint64_t revision = 0;
   std::string profile;
   bool stale = true, ended = false;
+  std::optional<Error> failure;
 };
 
 std::vector<ConfigChange> Config::Impl::merge(const ChangedRows& rows) {
@@ -177,6 +178,12 @@ bool Config::stale() const {
   return impl_->stale;
 }
 
+std::optional<Error> Config::failure() const {
+  if (!impl_) return std::nullopt;
+  const auto lock = impl_->locked();
+  return impl_->failure;
+}
+
 Pending<void> Config::close() const {
   if (!impl_) return kNoConfig;
   auto pending = impl_->core->pending<void>();
@@ -245,8 +252,10 @@ Pending<Config> start_config(const std::shared_ptr<Core>& core, std::string serv
     events.ended = [config, starting](const Error& why) {
       config->end();
       if (*starting) return std::exchange(*starting, nullptr)(why);
-      if (why.code != ErrorCode::closed)
-        config->core->cluster.log(LogLevel::error, "the configuration is not followed any more: " + why.message);
+      if (why.code == ErrorCode::closed) return;
+      config->core->cluster.log(LogLevel::error, "the configuration is not followed any more: " + why.message);
+      const auto lock = config->locked();
+      config->failure = why;
     };
     const auto read = std::make_shared<TableRead>(
         config->core,

@@ -50,8 +50,8 @@ struct Service::Impl : std::enable_shared_from_this<Service::Impl> {
   std::optional<Error> ended;
 
   mutable std::mutex mutex;
-  Balancer balancer{0};         ///< guarded by mutex
-  std::optional<Error> denied;  ///< likewise; the user may not call the service
+  Balancer balancer{0};          ///< guarded by mutex
+  std::optional<Error> failure;  ///< likewise
 };
 
 void Service::Impl::start() {
@@ -137,9 +137,9 @@ void Service::Impl::end(const Error& why) {
   if (ended) return;
   ended = why;
   closed = why.code == ErrorCode::closed;
-  if (why.code == ErrorCode::unauthorized) {
+  if (!closed) {
     const std::lock_guard lock(mutex);
-    denied = why;
+    failure = why;
   }
   stale = true;
   if (const auto reading = read.lock()) reading->end();
@@ -187,7 +187,7 @@ Result<Choice> Service::pick(const PickOptions& options) const {
   const SteadyTime now = impl_->core->runtime->any_steady();
   Choice choice;
   const std::lock_guard lock(impl_->mutex);
-  if (impl_->denied) return *impl_->denied;
+  if (impl_->failure && impl_->failure->code == ErrorCode::unauthorized) return *impl_->failure;
   Balancer::MemberPtr member = impl_->balancer.choose(options, now);
   if (!member)
     return make_error(
@@ -236,6 +236,12 @@ void Service::watch(Callback<void(const InstanceChange&)> changed) const {
 }
 
 bool Service::stale() const { return !impl_ || impl_->core->runtime->inherited() || impl_->stale; }
+
+std::optional<Error> Service::failure() const {
+  if (!impl_ || impl_->core->runtime->inherited()) return std::nullopt;
+  const std::lock_guard lock(impl_->mutex);
+  return impl_->failure;
+}
 
 std::uint64_t Service::fallbacks() const {
   if (!impl_ || impl_->core->runtime->inherited()) return 0;

@@ -355,6 +355,17 @@ class Rights(AuthTest):
         self.auth("forget web --consume a")
         self.assertEqual(process.wait(LIMIT_S), UNAUTHORIZED)
 
+    def test_a_watch_ends_when_its_right_goes(self):
+        line = self.add("web --configure orders --call orders --serve orders")
+        self.ok("config", "set", "size=1", "--service", "orders")
+        self.ok("service", "register", "orders", "--address", "127.0.0.1:8080")
+        watches = [self.start(*words.split(), SLUICE_BROKER=line)
+                   for words in ("config watch --service orders", "service watch orders")]
+        for watch in watches:
+            self.assertTrue(watch.stdout.readline())
+        self.auth("forget web --configure orders --call orders --serve orders")
+        self.assertEqual([watch.wait(LIMIT_S) for watch in watches], [UNAUTHORIZED] * 2)
+
 
 class Notes(AuthTest):
     def test_locking_oneself_out_asks_and_succeeds(self):

@@ -106,6 +106,8 @@ class Config {
   /// Whether changes may be missing, because the connection is lost or the following has ended. The last values stay.
   /// A broker that hangs is noticed within about a minute.
   bool stale() const;
+  /// The error that has ended the following, such as `unauthorized`. Nothing while it goes on, or after close().
+  std::optional<Error> failure() const;
   /// Ends the following. No callback comes after the call has completed.
   Pending<void> close() const;
 

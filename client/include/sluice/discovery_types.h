@@ -174,6 +174,8 @@ class Service {
   void watch(Callback<void(const InstanceChange&)> changed) const;
   /// Whether changes may be missing, because the broker is away or the following has ended.
   bool stale() const;
+  /// The error that has ended the following, such as `unauthorized`. Nothing while it goes on, or after close().
+  std::optional<Error> failure() const;
   /// The number of choices whose part of the split had no instance.
   std::uint64_t fallbacks() const;
   /// Ends the following. No callback comes after the call has completed.
