@@ -1,11 +1,11 @@
 // Brings a replica up to a checkpoint of its leader, when the leader's journal no longer has the entries between them.
 //
-//   applying   the replica applies its committed entries
-//   holding    it applies no more, and the shard checkpoints it. So each log ends where the own checkpoint says
-//   fetching   the leader's newest checkpoint arrives in pieces
-//   copying    each partition's log gets the batches up to its end in that checkpoint, and is synced
-//   closing    the replica takes no more messages, and its entries and votes become durable
-//   writing    the own checkpoint is written: the leader's state, with the own segments
+// 1. applying: the replica applies its committed entries.
+// 2. holding: it applies no more, and the shard checkpoints it. So each log ends where that checkpoint says.
+// 3. fetching: the leader's newest checkpoint arrives in pieces.
+// 4. copying: each partition's log gets the batches up to its end in that checkpoint, and is synced.
+// 5. closing: the replica takes no more messages, and its entries and votes become durable.
+// 6. writing: the copier writes a checkpoint with the leader's state and this node's segments.
 //
 // Then the shard opens the group again. Until `closing` the replica answers heartbeats and votes. The copy counts
 // when its checkpoint has its name. After a crash, and after a copy that was abandoned, the logs are cut back to the old

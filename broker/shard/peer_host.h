@@ -1,4 +1,4 @@
-// What the links to other nodes ask of their shard. No function calls the links back, except through ShardSeams::send.
+// The interface between a shard and its links. No function calls the links back, except through ShardSeams::send.
 #pragma once
 
 #include <vector>

@@ -205,8 +205,8 @@ Result<Shard::Opened> Shard::load(Replica& replica) {
     return fail(Errc::corrupt, fmt::format("{} holds no checkpoint: the group's data is gone; restore it from a backup",
                                            replica.directory()));
   }
-  // Killed between its rename and the sync of its name, it would come and go with the next loss of power: nothing may
-  // be released for its sake before. Then what it replaced is superseded for good.
+  // The last process may have been killed before the checkpoint's name was durable. The name must be durable before the
+  // journal releases entries, and before the older checkpoint is removed.
   if (auto synced = storage::sync_dir_blocking(seams_.disk, replica.directory()); !synced) return fail(synced.error());
   report_unknown(*entries, replica);
   return opened;

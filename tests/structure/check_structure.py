@@ -49,7 +49,8 @@ PUBLIC = "client/include/"
 CLI = "client/cli"
 CLI_SEES = (CLI + "/", "protocol/sasl/", "protocol/native/connection_line.h", "broker/core/access/rows.h",
             "protocol/base/base64.h", "protocol/base/crc32c.h", "protocol/base/histogram.h", "protocol/base/record_batch.h",
-            "protocol/base/route_choice.h", "protocol/base/topic_pattern.h", "protocol/base/utf8.h", "protocol/base/words.h")
+            "protocol/base/route_choice.h", "protocol/base/shell_word.h", "protocol/base/topic_pattern.h",
+            "protocol/base/utf8.h", "protocol/base/words.h")
 PUBLIC_WITH_ASIO = PUBLIC + "sluice/awaitable.h"
 
 

@@ -1,4 +1,4 @@
-// What replicated groups need of a journal: released entries that stay readable, and a log that begins again.
+// Replicated groups need two things of a journal: released entries stay readable, and a log can begin again.
 #include "tests/storage/journal/journal_world.h"
 
 namespace sluice::storage {
