@@ -27,7 +27,7 @@ bool DirectWrites::worth_it(const Partition& partition) const {
   const DirectWriteOptions& options = group_.context.direct_writes;
   return options.least_bytes > 0 && partition.pending_bytes >= options.least_bytes &&
          partition.pending_bytes / partition.pending_batches >= options.least_batch_bytes && !group_.log.replicated() &&
-         !partition.table_feed && !partition.latest && buffers() >= kLeastBuffers && group_.ready() &&
+         !group_.grows && !partition.table_feed && !partition.latest && buffers() >= kLeastBuffers && group_.ready() &&
          !group_.log.recovering() && partition.log->takes_runs();
 }
 
@@ -135,6 +135,11 @@ bool DirectWrites::advance(Queue& queue, Partition& partition) {
     return true;
   }
   const std::size_t begun = queue.begun() ? queue.runs.back()->bytes : 0;
+  if (group_.grows && !queue.begun()) {
+    if (!applied || !queue.runs.empty()) return false;
+    end(queue.partition);
+    return true;
+  }
   if (begun + queue.waiting_bytes == 0) return false;
   const bool alone = begun > 0 && queue.runs.size() == 1;
   if (alone || begun + queue.waiting_bytes >= group_.context.direct_writes.least_bytes / 4)
@@ -206,7 +211,7 @@ bool DirectWrites::start_run(Queue& queue, Partition& partition) {
     queue.runs.pop_back();
     return true;
   }
-  if (most == group_.context.direct_writes.most_bytes) begin_next_run(queue, partition);
+  if (most == group_.context.direct_writes.most_bytes && !group_.grows) begin_next_run(queue, partition);
   write_run(queue, nth, partition);
   return true;
 }

@@ -76,8 +76,9 @@ class Replica final : private GroupLog::Events {
   void read(const PartitionId& partition, Offset offset, std::size_t max_bytes,
             UniqueFunction<void(Result<ReadResult>)> done);
 
-  /// Errors: as RaftGroup::submit_configuration().
-  Result<LogIndex> change_members(const RaftConfiguration& next) { return log_.change_members(next); }
+  /// The entry of a direct write means nothing to another node. So the first call for a group of one server ends direct
+  /// writes, and it is refused with not_ready until a checkpoint covers them. Errors: also as submit_configuration().
+  Result<LogIndex> change_members(const RaftConfiguration& next);
   /// Errors: as RaftGroup::transfer_leadership().
   Result<void> hand_over(NodeId to) { return log_.hand_over(to); }
 
@@ -99,6 +100,8 @@ class Replica final : private GroupLog::Events {
   std::uint64_t entries_since_checkpoint() const { return applied_index().value - checkpoint_index_.value; }
   /// A checkpoint would hold something new, or would allow files to be deleted.
   bool wants_checkpoint() const { return entries_since_checkpoint() > 0 || (garbage().since && !held_); }
+  /// The group can't get a second server before its next checkpoint.
+  bool grows_after_checkpoint() const { return group_.grows && direct_.empty() && last_run_ > checkpoint_index_; }
   const Garbage& garbage() const { return spill_.garbage(); }
   std::size_t queued_bytes() const { return group_.queued_bytes; }
   /// Appends wait, or a run's entry does.
@@ -207,6 +210,7 @@ class Replica final : private GroupLog::Events {
   GroupState state_{group_, {&partitions_, &tables_}};
 
   LogIndex checkpoint_index_;
+  LogIndex last_run_;  ///< the last applied entry of a direct write
   std::uint64_t checkpoint_bytes_ = 0;
   std::unique_ptr<Capture> capture_;  ///< while a checkpoint is taken
   std::uint64_t captures_ = 0;

@@ -53,6 +53,7 @@ Result<void> Replica::apply_entry(LogIndex index, const SharedBytes& payload) {
       if (auto applied = partitions_.apply_append(*append, payload, reader->time_ms(), waiting); !applied)
         return applied;
     } else if (const auto* run = std::get_if<AppendRunCommand>(&*command)) {
+      last_run_ = index;
       if (auto applied = partitions_.apply_run(*run, reader->time_ms(), pending ? &*pending : nullptr); !applied)
         return applied;
     } else {

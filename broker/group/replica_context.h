@@ -88,6 +88,7 @@ struct GroupShared {
   std::size_t queued_bytes = 0;  ///< of appends that have no place in the log yet
   Capture* capture = nullptr;    ///< while a checkpoint is taken
   bool stopped = false;
+  bool grows = false;  ///< somebody wants to add a second server, so appends go through the journal
   /// Stops the group; with `fatal` the process ends, too.
   UniqueFunction<void(const Error& why, bool fatal)> stop = {};
 

@@ -46,6 +46,18 @@ bool Replica::submit_pending(std::size_t append_entries) {
   return worked;
 }
 
+Result<LogIndex> Replica::change_members(const RaftConfiguration& next) {
+  if (group_.stopped) return fail(Errc::not_leader, fmt::format("group {} is not led here", group_.id.value));
+  if (!log_.replicated()) {
+    group_.grows = true;
+    context_.wake();
+    if (!direct_.empty() || grows_after_checkpoint())
+      return fail(Errc::not_ready,
+                  fmt::format("group {} first needs a checkpoint of its direct writes", group_.id.value));
+  }
+  return log_.change_members(next);
+}
+
 void Replica::answer_unwritten(const Error& why, bool journal) {
   if (journal || (log_.has_committed() && spill_.refused())) appends_.answer_pending(why);
   direct_.answer_unwritten(why, journal);

@@ -345,7 +345,8 @@ void Shard::relieve_pressure() {
   for (auto& replica : replicas_)
     if (replica->entries_since_checkpoint() >= options_.checkpoint_entries && checkpoint(replica->group())) return;
   for (auto& replica : replicas_)
-    if (wants_room_back(replica->garbage()) && checkpoint(replica->group())) return;
+    if ((replica->grows_after_checkpoint() || wants_room_back(replica->garbage())) && checkpoint(replica->group()))
+      return;
 }
 
 bool Shard::checkpoint(RaftGroupId group) {

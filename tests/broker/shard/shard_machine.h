@@ -46,6 +46,7 @@ class ShardMachine : public ApplyObserver {
     options.cluster_id = "test";
     options.data_directory = "data";
     options.groups = groups;
+    options.members = members;
     options.journal.directory = journal_directory;
     options.journal.file_bytes = 256U << 10;
     options.journal.capacity_bytes = journal_bytes;
@@ -66,7 +67,7 @@ class ShardMachine : public ApplyObserver {
                             [this](const Error& error) { fatal_error = error; }});
     if (auto formatted = shard_->format(); !formatted) return formatted;
     if (auto recovered = shard_->recover(); !recovered) return recovered;
-    run_until([this] { return shard_->ready(); });
+    if (waits_until_ready) run_until([this] { return shard_->ready(); });
     return {};
   }
   /// Power fails, and a new life begins.
@@ -209,6 +210,8 @@ class ShardMachine : public ApplyObserver {
   bool gone_seen = false;
   std::vector<RaftGroupId> groups{RaftGroupId(0), kGroup};  ///< of the next life
   // Of the next life.
+  RaftConfiguration members;  ///< of new groups; empty: this node alone
+  bool waits_until_ready = true;
   std::string journal_directory = "data/shard-0/journal";
   std::uint64_t journal_bytes = 2U << 20;
   std::uint32_t start_files = 0;

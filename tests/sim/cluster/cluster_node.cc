@@ -52,9 +52,10 @@ ShardOptions ClusterNode::options() {
   options.cluster_id = "simulated";
   options.data_directory = "data";
   for (const RaftGroupId group : kGroups)
-    if (life_number_ == 1 || life_->disk.exists(fmt::format("data/group-{}", group.value)).value())
+    if ((life_number_ == 1 && (id_ == NodeId(1) || !world_.grows())) ||
+        life_->disk.exists(fmt::format("data/group-{}", group.value)).value())
       options.groups.push_back(group);
-  for (std::size_t nth = 1; nth <= kNodes; ++nth) {
+  for (std::size_t nth = 1; nth <= (world_.grows() ? 1 : kNodes); ++nth) {
     const NodeId member(static_cast<std::int32_t>(nth));
     options.members.push_back({member, fmt::format("node-{}", nth), ServerRole::voter});
   }
@@ -66,6 +67,8 @@ ShardOptions ClusterNode::options() {
   options.journal.flush_bytes = 3 * storage::kDiskBlock;
   options.journal.max_entry_bytes = 16U << 10;
   options.journal.buffer_bytes = 4U << 20;
+  options.direct_writes = {.least_bytes = 200, .most_bytes = 2U << 10, .least_batch_bytes = 1};
+  options.log.run_segment_bytes = 4U << 10;
   options.spill_bytes = 8U << 10;
   options.checkpoint_entries = ~std::uint64_t{0};
   options.idle_checkpoint = kNever;

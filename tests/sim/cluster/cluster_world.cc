@@ -39,6 +39,9 @@ ClusterWorld::ClusterWorld(std::uint64_t seed)
   }
   deletes_records_ = random_.one_in(2);
   replaces_ = random_.one_in(2);
+  grows_ = random_.one_in(3);
+  for (const RaftGroupId group : kGroups)
+    for (std::size_t nth = 1; grows_ && nth < kNodes; ++nth) changes_.emplace_back(*this, group, *nodes_[nth], true);
   trouble_every_us_ = 10'000 + random_.below(quiet_ ? 30'000 : 100'000);
 }
 
@@ -66,7 +69,7 @@ std::string ClusterWorld::run() {
   checkpoints_later();
   watch_journals_later();
   reads_later();
-  if (replaces_) replace_later();
+  scheduler_.schedule_after(grows_ ? between(1, 1'500'000) : Nanos(0), 0, [this] { replace_later(); });
   const SteadyTime end = scheduler_.now() + kStorm;
   while (ok() && scheduler_.now() < end) scheduler_.run_for(std::chrono::milliseconds(1));
   heal();
@@ -101,7 +104,7 @@ bool ClusterWorld::run_until_right(Nanos limit) {
 
 /// All is acknowledged, and all nodes have the same and have it checked.
 bool ClusterWorld::come_right() {
-  if (!clients_.settled() || replacement_) return false;
+  if (!clients_.settled() || !changes_.empty()) return false;
   for (const RaftGroupId group : kGroups) {
     const auto leader = std::ranges::find_if(nodes_, [&](auto& node) { return node->leads(group); });
     if (leader == nodes_.end()) return false;
@@ -275,11 +278,11 @@ void ClusterWorld::reads_later() {
 
 void ClusterWorld::replace_later() {
   scheduler_.schedule_after(between(1'000, 10'000), 0, [this] {
-    if (!ok() || (calm_ && !replacement_)) return;
-    if (!replacement_ && random_.one_in(60))
-      replacement_.emplace(*this, kGroups[random_.below(std::size(kGroups))], any_node());
-    if (replacement_ && replacement_->step()) {
-      replacement_.reset();
+    if (!ok() || (calm_ && changes_.empty())) return;
+    if (replaces_ && changes_.empty() && random_.one_in(60))
+      changes_.emplace_back(*this, kGroups[random_.below(std::size(kGroups))], any_node(), false);
+    if (!changes_.empty() && changes_.front().step()) {
+      changes_.pop_front();
       ++counts_.replacements;
     }
     replace_later();

@@ -2,13 +2,13 @@
 // retry, and a nemesis breaks connections, blocks routes, stops processes and fails power. All follows from a seed.
 //
 // Nodes take checkpoints at any time, so others fall behind them and have to copy. Replicas are also wiped, and join
-// their groups again (replacement.h).
+// their groups again (replacement.h). In some runs the groups grow from one voter to three.
 #pragma once
 
 #include <array>
 #include <cstdint>
+#include <deque>
 #include <memory>
-#include <optional>
 #include <string>
 
 #include "protocol/base/random.h"
@@ -39,6 +39,8 @@ class ClusterWorld {
   void closes(ClusterNode& node);
   bool calm() const { return calm_; }
   ClusterClients& clients() { return clients_; }
+  /// Whether the groups begin on node 1 alone, with direct writes.
+  bool grows() const { return grows_; }
   bool deletes_records() const { return deletes_records_; }
   ClusterNode& node(NodeId id) { return *nodes_[static_cast<std::size_t>(id.value - 1)]; }
   bool quiet() const { return quiet_; }
@@ -89,8 +91,8 @@ class ClusterWorld {
   bool quiet_ = false;
   std::uint64_t deaths_one_in_ = 1;  ///< 0: never
   std::uint64_t trouble_every_us_ = 30'000;
-  bool deletes_records_ = false, replaces_ = false;
-  std::optional<Replacement> replacement_;
+  bool deletes_records_ = false, replaces_ = false, grows_ = false;
+  std::deque<Replacement> changes_;  ///< of members, one after the other
   bool calm_ = false;
   Counts counts_;
 };

@@ -12,7 +12,9 @@ namespace sluice::broker::sim {
 
 class Replacement {
  public:
-  Replacement(ClusterWorld& world, RaftGroupId group, ClusterNode& node) : world_(world), group_(group), node_(node) {}
+  /// A node that `is_new` to the group begins with the empty replica.
+  Replacement(ClusterWorld& world, RaftGroupId group, ClusterNode& node, bool is_new)
+      : world_(world), group_(group), node_(node), stage_(is_new ? Stage::inviting : Stage::leaving) {}
   /// Takes the next step if that is possible. Returns true when the node votes again.
   bool step();
 
@@ -25,7 +27,7 @@ class Replacement {
   ClusterWorld& world_;
   const RaftGroupId group_;
   ClusterNode& node_;
-  Stage stage_ = Stage::leaving;
+  Stage stage_;
   LogIndex left_at_;
   Term left_in_;
 };

@@ -1,0 +1,76 @@
+// A shard whose groups have other members, or get them. The other nodes never answer.
+#include "broker/core/coordinator_topics.h"
+#include "tests/broker/shard/shard_machine.h"
+
+namespace sluice::broker {
+namespace {
+
+RaftConfiguration with_standby() {
+  return {{NodeId(1), "node-1", ServerRole::voter}, {NodeId(2), "node-2", ServerRole::standby}};
+}
+
+TEST(ShardMembers, AnEntryThatCannotBeAppliedStopsOnlyAReplicatedGroup) {
+  for (const bool replicated : {false, true}) {
+    ShardMachine m;
+    if (replicated) m.members = with_standby();
+    ASSERT_TRUE(m.start());
+    const PartitionId id{*coordinator_topic_id(kGroupsTopic), PartitionIndex(0)};
+    ASSERT_TRUE(m.command(CreatePartitionCommand{id, LeaderEpoch(0), coordinator_topic_settings()}));
+    std::vector<std::byte> damaged = ShardMachine::batch("value");
+    damaged[kBatchHeaderSize] = std::byte{0x7e};  // the record claims more bytes than the batch has
+    const SharedBytes bytes = SharedBytes::take(std::move(damaged));
+    m.replica().append({id, *parse_batch_header(bytes), bytes, false, [](const Result<AppendResult>&) {}});
+    m.run();
+    EXPECT_TRUE(m.replica().stopped());
+    EXPECT_EQ(m.fatal_error.has_value(), !replicated);
+    EXPECT_EQ(m.shard().replica(kControllerGroup)->ready(), replicated);
+  }
+}
+
+TEST(ShardMembers, ASecondServerWaitsUntilACheckpointCoversAllDirectWrites) {
+  ShardMachine m;
+  m.direct_writes = {.least_bytes = 8U << 10, .most_bytes = 24U << 10, .least_batch_bytes = 1};
+  ASSERT_TRUE(m.start());
+  m.create();
+  std::size_t sent = 0;
+  const auto produce_much = [&] {
+    for (int i = 0; i < 8; ++i, ++sent) m.send(std::string(5000, 'v'));
+    m.run(std::chrono::milliseconds(2));
+  };
+  while (m.shard().report().logs.run_bytes == 0) produce_much();
+  const LogIndex before = m.replica().checkpoint_index();
+  EXPECT_EQ(m.replica().change_members(with_standby()).error().code, Errc::not_ready);
+  for (int round = 0; round < 100 && !m.replica().change_members(with_standby()); ++round) produce_much();
+  EXPECT_GT(m.replica().checkpoint_index(), before);
+  const std::uint64_t direct = m.shard().report().logs.run_bytes;
+  for (int round = 0; round < 5; ++round) produce_much();
+  m.run(std::chrono::seconds(1));
+  EXPECT_EQ(m.replica().log().members(), with_standby());
+  EXPECT_EQ(m.shard().report().logs.run_bytes, direct);
+  ASSERT_TRUE(m.crash());
+  EXPECT_EQ(m.values().size(), sent);
+}
+
+TEST(ShardMembers, AnInvitedReplicaIsEmptyAfterACrashAndARemovedOneKeepsItsFiles) {
+  ShardMachine m;
+  ASSERT_TRUE(m.start());
+  m.create();
+  ASSERT_TRUE(m.produce("of the earlier replica"));
+  const Term term = m.replica().leadership().term;
+  EXPECT_EQ(m.shard().invite(ShardMachine::kGroup).error().code, Errc::conflict);
+  bool removed = false;
+  ASSERT_TRUE(m.shard().remove(ShardMachine::kGroup, LogIndex(9), [&] { removed = true; }));
+  m.run_until([&] { return removed; });
+  EXPECT_EQ(m.shard().replica(ShardMachine::kGroup), nullptr);
+  EXPECT_FALSE(m.files("group-1.removed-9/checkpoint").empty());
+  ASSERT_TRUE(m.shard().invite(ShardMachine::kGroup));
+  m.store.crash(m.random);
+  m.end();
+  m.waits_until_ready = false;
+  ASSERT_TRUE(m.start());
+  EXPECT_EQ(m.replica().log().last_index(), LogIndex(0));
+  EXPECT_EQ(m.replica().leadership().term, term) << "its term and vote stay";
+}
+
+}  // namespace
+}  // namespace sluice::broker
