@@ -140,7 +140,7 @@ class GroupLog final : private RaftOutput {
   std::optional<Offer> take_offer() { return std::exchange(offer_, std::nullopt); }
   LogIndex last_index() const { return raft_.last_index(); }
   bool has_last_entry_of(const SnapshotMeta& checkpoint) const {
-    return raft_.has_committed_entry(checkpoint.last_index, checkpoint.last_term);
+    return raft_.has_entry(checkpoint.last_index, checkpoint.last_term);
   }
   /// Whether all entries and votes are durable.
   bool durable() const { return to_journal_.empty() && in_journal_.empty(); }

@@ -1,5 +1,7 @@
 // GroupLog, towards the other replicas of its group: messages, and the entries that they carry. The core keeps no
 // entries. Those that are not applied are in memory, and the others are read back from the journal.
+#include <fmt/core.h>
+
 #include <algorithm>
 
 #include "broker/group/group_log.h"
@@ -19,6 +21,15 @@ void GroupLog::receive(RaftMessage message) {
   if (stopped_) return;
   // An empty replica begins with a checkpoint. It has no mark that would tell its entries from those of an earlier one.
   if (!raft_.checkpoint() && message.prev_index == LogIndex() && !message.entries.empty()) return;
+  // The leader counts this replica's acknowledgement towards a majority, and would never send the entries again.
+  if (message.acknowledged && message.term >= term() && raft_.checkpoint() &&
+      !raft_.has_entry(message.prev_index, message.prev_term))
+    return events_.log_failed(
+        {Errc::corrupt,
+         fmt::format("this replica has acknowledged entry {}, and has lost it. Its directory is an older "
+                     "copy, or its disk does not keep synced data",
+                     message.prev_index.value)},
+        false);
   raft_.receive(std::move(message), now());
   context_.wake();
 }

@@ -98,7 +98,11 @@ void Links::dial(NodeId node, Member& member) {
 
 /// Beats fall on multiples of their interval, as the ticks of leaders do.
 void Links::beat() {
-  timer_ = clock_.call_at((clock_.steady() / options_.beat + 1) * options_.beat, [this] { beat(); });
+  const SteadyTime due = (clock_.steady() / options_.beat + 1) * options_.beat;
+  timer_ = clock_.call_at(due, [this, due] {
+    if (clock_.steady() - due > options_.beat) host_.was_paused();
+    beat();
+  });
   for (Link& link : links_) link.beat();
   for (auto& [node, member] : members_) {
     if (member.link != nullptr && member.link->closed()) member.link = nullptr;

@@ -124,6 +124,7 @@ GroupMessage decode_beat(const peer::pb::Beat::Group& beat) {
   to.message.term = Term(beat.term() > kMostNumber ? 0 : beat.term());  // a replica drops a message without a term
   to.message.prev_index = LogIndex(beat.acknowledged());
   to.message.prev_term = Term(beat.acknowledged_term());
+  to.message.acknowledged = true;
   to.message.leader_commit = LogIndex(beat.commit());
   return to;
 }

@@ -336,6 +336,7 @@ std::optional<RaftMessage> RaftGroup::Core::heartbeat(NodeId server, Millis now)
   beat.term = term();
   beat.prev_term = term_at(*acknowledged);
   beat.prev_index = beat.prev_term == Term() ? LogIndex() : *acknowledged;
+  beat.acknowledged = true;
   beat.leader_commit = commit_;
   return beat;
 }

@@ -63,7 +63,7 @@ class RaftGroup::Core {
   LogIndex first_index() const { return LogIndex(raft_.trail.offset + 1); }
   LogIndex commit_index() const { return commit_; }
   Term term_at(LogIndex index) const { return Term(trail_term(raft_.trail, index.value)); }
-  bool has_committed_entry(LogIndex index, Term term) const { return index <= commit_ || term_at(index) == term; }
+  bool has_entry(LogIndex index, Term term) const { return index <= commit_ || term_at(index) == term; }
   const std::optional<SnapshotMeta>& checkpoint() const { return snapshot_; }
   const RaftConfiguration& configuration() const;
   LogIndex configuration_index() const;

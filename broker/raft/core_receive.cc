@@ -19,7 +19,7 @@ void RaftGroup::Core::take_offer(RaftMessage& message) {
   message.entry_count = 0;
   message.leader_commit = message.prev_index = has_it ? offered.last_index : LogIndex();
   message.prev_term = has_it ? offered.last_term : Term();
-  if (message.term < term() || has_committed_entry(offered.last_index, offered.last_term)) return;
+  if (message.term < term() || has_entry(offered.last_index, offered.last_term)) return;
   stepping_ = true;
   output_.checkpoint_offered(message.from, offered);
   stepping_ = false;

@@ -43,7 +43,7 @@ LogIndex RaftGroup::last_index() const { return core_->last_index(); }
 LogIndex RaftGroup::first_index() const { return core_->first_index(); }
 LogIndex RaftGroup::commit_index() const { return core_->commit_index(); }
 Term RaftGroup::term_at(LogIndex index) const { return core_->term_at(index); }
-bool RaftGroup::has_committed_entry(LogIndex index, Term term) const { return core_->has_committed_entry(index, term); }
+bool RaftGroup::has_entry(LogIndex index, Term term) const { return core_->has_entry(index, term); }
 const std::optional<SnapshotMeta>& RaftGroup::checkpoint() const { return core_->checkpoint(); }
 const RaftConfiguration& RaftGroup::configuration() const { return core_->configuration(); }
 LogIndex RaftGroup::configuration_index() const { return core_->configuration_index(); }

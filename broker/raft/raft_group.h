@@ -104,6 +104,7 @@ struct RaftMessage {
   LogIndex prev_index;
   Term prev_term;
   LogIndex leader_commit;
+  bool acknowledged = false;  ///< the receiver has acknowledged `prev_index` in this term: see heartbeat()
   std::uint32_t entry_count = 0;
   std::vector<Entry> entries;  ///< the owner fills in entry_count entries before it sends the message
   // append_result
@@ -209,9 +210,9 @@ class RaftGroup {
   std::optional<LogIndex> acknowledged_by(NodeId server) const;
   /// The term of an entry that the core still has; 0 for any other.
   Term term_at(LogIndex index) const;
-  /// Whether the log has this committed entry, or a checkpoint that covers it. A copied checkpoint that ends with such an
+  /// Whether the log has this entry of a present leader, or has committed its index. A copied checkpoint that ends with such an
   /// entry must not replace the log: later entries may have been acknowledged.
-  bool has_committed_entry(LogIndex index, Term term) const;
+  bool has_entry(LogIndex index, Term term) const;
   /// The newest checkpoint that start() or snapshot_taken() named.
   const std::optional<SnapshotMeta>& checkpoint() const;
   const RaftConfiguration& configuration() const;  ///< the latest committed one, as of applied(); checkpoints hold it

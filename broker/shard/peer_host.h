@@ -16,6 +16,8 @@ class PeerHost {
  public:
   /// Takes a message of another node's replica. One for a group that is not here is dropped.
   virtual void receive(RaftGroupId group, RaftMessage message) = 0;
+  /// The process has stood still, so heartbeats may wait unread. Followers must not stand for election at once.
+  virtual void was_paused() = 0;
   /// Returns a heartbeat for each group that this shard leads and of which `node` has a replica.
   virtual std::vector<GroupMessage> beats_for(NodeId node) = 0;
   /// As GroupLog::attach().

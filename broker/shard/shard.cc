@@ -261,11 +261,16 @@ void Shard::arm_idle_mark() {
 
 void Shard::journal_failed(const Error& error) { fatal(error); }
 
+Millis Shard::next_tick(const Replica& replica) const {
+  const Millis due = replica.next_timeout();
+  return due >= followers_tick_from_ || replica.log().leads() ? due : followers_tick_from_;
+}
+
 bool Shard::tick_due() {
   bool worked = false;
   const auto now = std::chrono::duration_cast<Millis>(seams_.clock.steady());
   for (auto& replica : replicas_) {
-    if (replica->stopped() || replica->next_timeout() > now) continue;
+    if (replica->stopped() || next_tick(*replica) > now) continue;
     replica->tick();
     worked = true;
   }
@@ -275,7 +280,7 @@ bool Shard::tick_due() {
 void Shard::arm_tick_timer() {
   SteadyTime next = SteadyTime::max();
   for (const auto& replica : replicas_)
-    if (!replica->stopped()) next = std::min<SteadyTime>(next, replica->next_timeout());
+    if (!replica->stopped()) next = std::min<SteadyTime>(next, next_tick(*replica));
   if (next == SteadyTime::max() || (tick_timer_ != 0 && next >= tick_at_)) return;
   if (tick_timer_ != 0) seams_.clock.cancel(tick_timer_);
   tick_at_ = next;

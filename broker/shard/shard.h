@@ -88,6 +88,7 @@ class Shard final : public storage::JournalObserver, public PeerHost {
 
   // PeerHost
   void receive(RaftGroupId group, RaftMessage message) override;
+  void was_paused() override;
   std::vector<GroupMessage> beats_for(NodeId node) override;
   void attach(RaftGroupId group, RaftMessage append, std::size_t max_bytes, GroupLog::Attached done) override;
   void answer(const CopyQuestion& question, CopyAnswered done) override;
@@ -151,6 +152,7 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   tl::unexpected<Error> journal_is_gone() const;
   Result<void> keep_journal_id();
   void report_unknown(const std::vector<storage::DirEntry>& entries, Replica& replica);
+  Millis next_tick(const Replica& replica) const;
   bool tick_due();
   bool submit_pending();
   std::size_t appends_allowed();
@@ -203,6 +205,7 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   bool runs_allowed_ = false;      ///< in this turn
   Clock::TimerId tick_timer_ = 0;
   SteadyTime tick_at_{0};
+  Millis followers_tick_from_{0};  ///< after a pause
   AppendPace pace_;
   Clock::TimerId pace_timer_ = 0;
   std::uint64_t slow_write_ = 0;  ///< the journal's oldest write when it was looked at last; 0: none

@@ -10,6 +10,10 @@ void Shard::receive(RaftGroupId group, RaftMessage message) {
   if (replica != nullptr) replica->receive(std::move(message));
 }
 
+void Shard::was_paused() {
+  followers_tick_from_ = std::chrono::duration_cast<Millis>(seams_.clock.steady()) + Millis(options_.raft.heartbeat_ms);
+}
+
 std::vector<GroupMessage> Shard::beats_for(NodeId node) {
   std::vector<GroupMessage> beats;
   for (auto& replica : replicas_)

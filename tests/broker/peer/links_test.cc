@@ -155,6 +155,13 @@ TEST_F(TwoNodes, ASilentConnectionEndsItsQuestionsAndIsDialledAgain) {
   EXPECT_TRUE(one_.links.reachable(NodeId(2)) && two_.links.reachable(NodeId(1)));
 }
 
+TEST_F(TwoNodes, AProcessThatStoodStillTellsItsShard) {
+  scheduler_.pause(one_.owner, scheduler_.now() + 900ms);
+  run(2s);
+  EXPECT_EQ(one_.host.pauses, 1);
+  EXPECT_EQ(two_.host.pauses, 0);
+}
+
 TEST_F(TwoNodes, ACopyOfANodeIsRefusedWhileTheNodeIsConnected) {
   LinkedNode copy(network_, options(2, 99));
   run(3s);

@@ -7,6 +7,7 @@ namespace sluice::broker {
 
 struct RecordingHost final : PeerHost {
   void receive(RaftGroupId group, RaftMessage message) override { received.push_back({group, std::move(message)}); }
+  void was_paused() override { ++pauses; }
   std::vector<GroupMessage> beats_for(NodeId) override { return beats; }
   void attach(RaftGroupId, RaftMessage append, std::size_t max_bytes, GroupLog::Attached done) override {
     if (attach_error) return done(fail(*attach_error, "not now"));
@@ -29,6 +30,7 @@ struct RecordingHost final : PeerHost {
 
   std::vector<GroupMessage> received, beats;
   std::vector<CopyQuestion> questions;
+  int pauses = 0;
   std::size_t entry_bytes = 100;
   std::optional<Errc> attach_error;
   std::optional<Result<CopyAnswer>> copy;  ///< none: questions get no answer

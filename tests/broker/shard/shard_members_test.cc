@@ -51,6 +51,46 @@ TEST(ShardMembers, ASecondServerWaitsUntilACheckpointCoversAllDirectWrites) {
   EXPECT_EQ(m.values().size(), sent);
 }
 
+/// A shard whose replicas follow node 2, in groups of three voters.
+struct ShardFollows : ::testing::Test, ShardMachine {
+  ShardFollows() {
+    for (std::int32_t id = 1; id <= 3; ++id)
+      members.push_back({NodeId(id), "node-" + std::to_string(id), ServerRole::voter});
+    waits_until_ready = false;
+    EXPECT_TRUE(start());
+    beat(1, 1);
+  }
+  void beat(std::uint64_t acknowledged, std::uint64_t its_term) {
+    RaftMessage message;
+    message.from = NodeId(2);
+    message.to = NodeId(1);
+    message.term = Term(2);
+    message.prev_index = LogIndex(acknowledged);
+    message.prev_term = Term(its_term);
+    message.acknowledged = true;
+    shard().receive(kGroup, message);
+    run(std::chrono::milliseconds(10));
+  }
+};
+
+TEST_F(ShardFollows, AReplicaThatHasLostAnAcknowledgedEntryStops) {
+  EXPECT_EQ(leaderships[kGroup].leader, NodeId(2));
+  beat(7, 2);
+  EXPECT_TRUE(replica().stopped());
+  EXPECT_EQ(leaderships[kGroup].leader, NodeId(0));
+  EXPECT_FALSE(fatal_error);
+}
+
+TEST_F(ShardFollows, AfterAPauseItReadsHeartbeatsBeforeItStandsForElection) {
+  const SteadyTime until = scheduler.now() + std::chrono::seconds(5);
+  scheduler.pause(clock().owner(), until);
+  scheduler.schedule_at(until - Nanos(1), 0, [this] { shard().was_paused(); });
+  scheduler.run_until(until + std::chrono::milliseconds(10));
+  EXPECT_EQ(leaderships[kGroup].leader, NodeId(2));
+  run(std::chrono::milliseconds(100));
+  EXPECT_EQ(leaderships[kGroup].leader, NodeId(0)) << "no heartbeat has come";
+}
+
 TEST(ShardMembers, AnInvitedReplicaIsEmptyAfterACrashAndARemovedOneKeepsItsFiles) {
   ShardMachine m;
   ASSERT_TRUE(m.start());

@@ -241,7 +241,7 @@ void SimNode::fetch_checkpoint() {
 void SimNode::reopen_behind(const Checkpoint& checkpoint) {
   if (!writes_.empty()) return later(200, [this, checkpoint] { reopen_behind(checkpoint); });
   wanted_.reset();
-  if (group_->has_committed_entry(checkpoint.meta.last_index, checkpoint.meta.last_term)) return;
+  if (group_->has_entry(checkpoint.meta.last_index, checkpoint.meta.last_term)) return;
   const Disk before = disk_;
   disk_.checkpoint = checkpoint;  // boot() drops the entries that it replaces
   crash();
