@@ -33,7 +33,9 @@ ShardSnapshot sample_shard(std::uint32_t id) {
   std::uint64_t next = 100;
   for (const std::uint64_t ns : {1ULL, 8192ULL, 8193ULL, 40'000'000'000ULL}) s.loop.turn_ns.record(ns);
   s.loop.sleeps = ++next;
-  s.shard.counters = {++next, ++next, ++next, ++next, ++next, ++next, 13, 14};
+  s.shard.counters = {++next, ++next, ++next, ++next, ++next, ++next};
+  s.shard.counters.checkpointed_producers = 13;
+  s.shard.counters.expired_producers = 14;
   s.shard.journal.flushes = ++next;
   s.shard.journal.bytes = ++next;
   s.shard.journal.write_ns.record(140'000);
