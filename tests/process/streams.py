@@ -75,7 +75,11 @@ class Writer:
             acknowledged = self.acknowledged[partition]
             test.assertEqual(len(acknowledged), self.sent[partition], what)
             test.assertEqual(got, [(n, n) for n in range(self.sent[partition])], what)
-            test.assertEqual([pair for pair in acknowledged.items() if pair[0] != pair[1]], [], what)
+            # A duplicate that is too old to be remembered has no offset. librdkafka then counts its records from -1.
+            unknown = {number for number, offset in acknowledged.items() if offset is None}
+            test.assertLessEqual(len(unknown), 3, what)
+            test.assertEqual([(number, offset) for number, offset in acknowledged.items()
+                              if offset not in (number, None) and number - offset - 1 not in unknown], [], what)
 
 
 class Reader:
