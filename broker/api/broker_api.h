@@ -106,6 +106,7 @@ struct ListOffsetsPart {
   OffsetQuery query = OffsetQuery::latest;
   std::int64_t timestamp_ms = 0;  ///< with at_time
   std::optional<LeaderEpoch> current_leader_epoch;
+  bool at_any_node = false;  ///< a follower asks the leader, instead of answering not_leader
 };
 struct ListOffsetsResult {
   std::optional<Error> error;

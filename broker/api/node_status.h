@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "protocol/base/clock.h"
+#include "protocol/base/ids.h"
 #include "protocol/base/unique_function.h"
 #include "storage/io/disk.h"
 
@@ -47,6 +48,19 @@ struct NodeStatus {
   std::string dns_address = {};
   std::vector<NodeProblem> problems;  ///< errors first
 };
+
+struct ClusterChange {
+  enum class What : std::uint8_t { invite, join, drain, undrain, remove };
+  What what = What::invite;
+  NodeId node = {};             ///< of the last three
+  std::string invitation = {};  ///< of `join`
+};
+struct ClusterChanged {
+  std::string invitation = {};  ///< of `invite`
+  NodeId node = {};             ///< of `join`: the new id
+};
+/// The caller has checked the right. Calls `done` at most once, on the same thread.
+using ChangeCluster = UniqueFunction<void(ClusterChange, UniqueFunction<void(Result<ClusterChanged>)> done)>;
 
 /// Calls `done` once, on the same thread.
 using AskNodeStatus = UniqueFunction<void(UniqueFunction<void(NodeStatus)> done)>;

@@ -56,8 +56,9 @@ struct SubscribeRequest {
   /// For a member of a queue group: a random number that it keeps over all its connections.
   /// With a number, it claims records before it uses them. 0: it does not claim records.
   std::uint64_t member = 0;
-  std::vector<GroupPosition> known;  ///< from an earlier connection of this member
-  StartPosition from;                ///< of all other partitions that exist now; later ones begin at their start
+  std::vector<GroupPosition> known;           ///< from an earlier connection of this member
+  std::vector<RaftGroupId> raft_groups = {};  ///< only partitions of these are read; empty: of all
+  StartPosition from;  ///< of all other partitions that exist now; later ones begin at their start
   std::int64_t credit_records = 0, credit_bytes = 0;
   std::size_t max_deliver_bytes = 1U << 20;
   /// Delivers each batch by itself while there is room. The sink keeps account of the credit.

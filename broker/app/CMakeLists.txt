@@ -1,5 +1,5 @@
 # The node is a library, so that tests can build whole nodes from their own seams. main.cc is the process.
-sluice_library(sluice_app DEPENDS sluice_service sluice_kafka_listener sluice_native_listener sluice_http tomlplusplus::tomlplusplus CLI11::CLI11
+sluice_library(sluice_app DEPENDS sluice_peer sluice_kafka_listener sluice_native_listener sluice_http tomlplusplus::tomlplusplus CLI11::CLI11
   PkgConfig::PROMETHEUS EXCLUDE main.cc)
 if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/main.cc)
   add_executable(sluiced main.cc)

@@ -18,8 +18,9 @@ namespace {
 
 constexpr std::size_t kMostAuthFileBytes = 4096, kLeastSecretBytes = 32, kFirstSaltBytes = 16;
 
-/// Returns more than kMostAuthFileBytes if the file is too large. Errors: not_found, io_error.
-Result<std::string> read_auth_file(const std::string& path) {
+}  // namespace
+
+Result<std::string> read_secret_file(const std::string& path) {
   std::string text(kMostAuthFileBytes + 1, 0);
   errno = 0;
   std::ifstream file(path, std::ios::binary);
@@ -31,11 +32,9 @@ Result<std::string> read_auth_file(const std::string& path) {
   return text;
 }
 
-}  // namespace
-
 /// The key comes from the system, so that a node without logins never initialises OpenSSL.
 Result<std::string> load_auth_key(const std::string& data_directory) {
-  auto key = read_auth_file(data_directory + "/auth.key");
+  auto key = read_secret_file(data_directory + "/auth.key");
   if (key && key->size() != NodeAccess::kKeyBytes)
     return fail(Errc::corrupt,
                 fmt::format("{}/auth.key is damaged: restore it, or remove it. Users and their secrets do not "
@@ -54,7 +53,7 @@ Result<std::vector<RowChange>> first_admin_rows(const std::string& path) {
   const auto wrong_file = [&](std::string_view why) {
     return fail(Errc::config, fmt::format("auth.first_admin: {}", why));
   };
-  const auto file = read_auth_file(path);
+  const auto file = read_secret_file(path);
   if (!file) return wrong_file(file.error().message);
   std::string_view text = *file;
   if (text.starts_with("\xef\xbb\xbf")) text.remove_prefix(3);

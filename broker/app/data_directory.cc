@@ -16,11 +16,24 @@
 namespace sluice::broker {
 namespace {
 constexpr int kFormat = 1, kFormatWithNeeds = 2;
-constexpr std::uint32_t kGroupsAShard = 4;
 constexpr std::size_t kMaxNodeFileBytes = 64U << 10;
 
 std::string node_file(const std::string& directory) { return directory + "/node.json"; }
 std::string unfinished_file(const std::string& directory) { return node_file(directory) + ".unfinished"; }
+
+std::optional<std::vector<PeerAddress>> read_peers(const nlohmann::json& json) {
+  if (!json.is_array()) return std::nullopt;
+  std::vector<PeerAddress> peers;
+  try {
+    for (const auto& one : json)
+      peers.push_back({NodeId(one.at("node_id").get<std::int32_t>()), one.at("shards").get<std::uint32_t>(),
+                       one.at("host").get<std::string>(), one.at("port").get<int>(), one.at("removed").get<bool>(),
+                       one.at("revision").get<std::uint64_t>()});
+  } catch (const nlohmann::json::exception&) {
+    return std::nullopt;
+  }
+  return std::ranges::all_of(peers, &PeerAddress::is_sound) ? std::optional(std::move(peers)) : std::nullopt;
+}
 
 /// Reads one of the two files; nullopt: it does not exist.
 Result<std::optional<NodeIdentity>> read_file_of(storage::Disk& disk, const std::string& path) {
@@ -54,9 +67,15 @@ Result<std::optional<NodeIdentity>> read_file_of(storage::Disk& disk, const std:
   const bool has_auth = std::ranges::find(needs, kNeedsAuth) != needs.end();
   const nlohmann::json posture = json.value("posture", nlohmann::json(has_auth ? "" : "open"));
   if (posture != "open" && posture != "guarded") return bad("its posture is neither \"open\" nor \"guarded\"");
-  return std::optional(
-      NodeIdentity{json["cluster_id"].get<std::string>(), NodeId(static_cast<std::int32_t>(number("node_id"))),
-                   static_cast<std::uint32_t>(number("shards")), std::move(needs), posture == "guarded"});
+  NodeIdentity identity{json["cluster_id"].get<std::string>(), NodeId(static_cast<std::int32_t>(number("node_id"))),
+                        static_cast<std::uint32_t>(number("shards")), std::move(needs), posture == "guarded"};
+  if (!identity.in_cluster()) return std::optional(std::move(identity));
+  auto peers = read_peers(json.value("peers", nlohmann::json()));
+  if (!peers || number("groups") < 2 || number("groups") > kMostGroups)
+    return bad("its groups or peers are missing or out of range");
+  identity.groups = static_cast<std::uint32_t>(number("groups"));
+  identity.peers = std::move(*peers);
+  return std::optional(std::move(identity));
 }
 
 std::string text_of(const NodeIdentity& identity) {
@@ -67,7 +86,18 @@ std::string text_of(const NodeIdentity& identity) {
   if (!identity.needs.empty()) json["needs"] = identity.needs;
   if (identity.guarded || std::ranges::find(identity.needs, kNeedsAuth) != identity.needs.end())
     json["posture"] = identity.guarded ? "guarded" : "open";
-  return json.dump(2) + "\n";
+  if (identity.in_cluster()) {
+    json["groups"] = all_groups(identity).size();
+    json["peers"] = nlohmann::ordered_json::array();
+    for (const PeerAddress& peer : identity.peers)
+      json["peers"].push_back({{"node_id", peer.id.value},
+                               {"shards", peer.shards},
+                               {"host", peer.host},
+                               {"port", peer.port},
+                               {"removed", peer.removed},
+                               {"revision", peer.revision}});
+  }
+  return json.dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace) + "\n";
 }
 
 /// Makes a directory and its missing parents durably. A directory's name is stored in its parent, so the
@@ -169,16 +199,19 @@ Result<void> write_unfinished_identity(storage::Disk& disk, const std::string& d
   return storage::replace_file(disk, unfinished_file(directory), as_bytes(text_of(identity)));
 }
 
-void DirectoryNeeds::add(std::string_view need, UniqueFunction<void(Result<void>)> done) {
-  waiting_.emplace_back(need, std::move(done));
+Result<void> write_identity(storage::Disk& disk, const std::string& directory, const NodeIdentity& identity) {
+  return storage::replace_file(disk, node_file(directory), as_bytes(text_of(identity)));
+}
+
+void IdentityFile::change(const std::function<void(NodeIdentity&)>& edit, UniqueFunction<void(Result<void>)> done) {
+  edit(identity_);
+  waiting_.push_back(std::move(done));
   if (waiting_.size() == 1) write_first();
 }
 
-void DirectoryNeeds::write_first() {
-  const std::string& need = waiting_.front().first;
-  if (std::ranges::find(identity_.needs, need) == identity_.needs.end()) identity_.needs.push_back(need);
+void IdentityFile::write_first() {
   rewrite_identity(disk_, directory_, identity_, [this](Result<void> written) {
-    auto done = std::move(waiting_.front().second);
+    auto done = std::move(waiting_.front());
     waiting_.pop_front();
     if (!waiting_.empty()) write_first();
     done(std::move(written));
@@ -199,15 +232,16 @@ NodeIdentity new_identity(Random& random, std::uint32_t shards) {
   return identity;
 }
 
-std::vector<RaftGroupId> all_groups(std::uint32_t shards) {
+std::vector<RaftGroupId> all_groups(const NodeIdentity& identity) {
+  const std::uint32_t count = identity.groups != 0 ? identity.groups : kGroupsAShard * identity.shards + 1;
   std::vector<RaftGroupId> groups;
-  for (std::uint32_t group = 0; group <= kGroupsAShard * shards; ++group) groups.emplace_back(group);
+  for (std::uint32_t group = 0; group < count; ++group) groups.emplace_back(group);
   return groups;
 }
 
-std::vector<RaftGroupId> groups_of(ShardId shard, std::uint32_t shards) {
-  std::vector<RaftGroupId> groups = all_groups(shards);
-  std::erase_if(groups, [&](RaftGroupId group) { return group.value % shards != shard.value; });
+std::vector<RaftGroupId> groups_of(ShardId shard, const NodeIdentity& identity) {
+  std::vector<RaftGroupId> groups = all_groups(identity);
+  std::erase_if(groups, [&](RaftGroupId group) { return group.value % identity.shards != shard.value; });
   return groups;
 }
 

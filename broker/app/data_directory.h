@@ -3,15 +3,18 @@
 // directory without node.json, and after an interrupted start the next one continues under the same identity.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "broker/service/cluster/peers.h"
 #include "protocol/base/error.h"
 #include "protocol/base/ids.h"
 #include "protocol/base/random.h"
@@ -20,29 +23,41 @@
 
 namespace sluice::broker {
 
-inline constexpr std::uint32_t kMostShards = 256;
-
 /// The kinds of stored data that a program needs to know: the partitions of consumer groups, the platform's tables,
 /// and among these `_discovery` and `_auth`. They are in the order of StoredKind.
 inline constexpr std::string_view kNeedsGroups = "groups", kNeedsPlatform = "platform", kNeedsDiscovery = "discovery",
                                   kNeedsAuth = "auth";
-inline constexpr std::array kNeeds = {kNeedsGroups, kNeedsPlatform, kNeedsDiscovery, kNeedsAuth};
+/// A member of a cluster may get any kind of data from the others.
+inline constexpr std::string_view kNeedsCluster = "cluster";
+inline constexpr std::array kNeeds = {kNeedsGroups, kNeedsPlatform, kNeedsDiscovery, kNeedsAuth, kNeedsCluster};
+
+inline constexpr std::uint32_t kGroupsAShard = 4, kMostGroups = kGroupsAShard * kMostShards + 1;
 
 /// node.json: {"format": 1, "cluster_id": "...", "node_id": 1, "shards": 2}
 /// Format 2 also has "needs": ["groups"]. Programs that don't know one of these refuse the directory. It keeps
 /// format 1, which every release reads, until something is stored that not all of them can read. With the need "auth" it has
 /// "posture": "open" or "guarded", which applies while `_auth` has no policy.
+/// With the need "cluster" it has "groups", and "peers": the addresses of all nodes.
 struct NodeIdentity {
   std::string cluster_id;
   NodeId node{1};
   std::uint32_t shards = 1;
   std::vector<std::string> needs = {};
   bool guarded = false;
+  std::uint32_t groups = 0;  ///< of the cluster; 0: they follow from `shards`
+  std::vector<PeerAddress> peers = {};
+
+  bool has_need(std::string_view need) const { return std::ranges::find(needs, need) != needs.end(); }
+  void add_need(std::string_view need) {
+    if (!has_need(need)) needs.emplace_back(need);
+  }
+  bool in_cluster() const { return has_need(kNeedsCluster); }
 };
 /// For a new directory. A program that would ignore `_auth` refuses the directory from its first moment.
 inline void guard(NodeIdentity& identity) {
   identity.guarded = true;
-  identity.needs = {std::string(kNeedsPlatform), std::string(kNeedsAuth)};
+  identity.add_need(kNeedsPlatform);
+  identity.add_need(kNeedsAuth);
 }
 
 /// The lock of the directory, held while the object lives. Real file systems only.
@@ -74,28 +89,32 @@ struct FoundIdentity {
 Result<std::optional<FoundIdentity>> read_identity(storage::Disk& disk, const std::string& directory);
 /// Writes node.json.unfinished durably, before anything else is made.
 Result<void> write_unfinished_identity(storage::Disk& disk, const std::string& directory, const NodeIdentity& identity);
-/// Adds needs to the node.json of a directory that is in use, one after the other. Thread safety: the disk's thread.
-class DirectoryNeeds {
+/// Replaces the node.json of a directory that no shard uses yet. Blocking.
+Result<void> write_identity(storage::Disk& disk, const std::string& directory, const NodeIdentity& identity);
+
+/// Changes the node.json of a directory that is in use, one change after the other. Thread safety: the disk's thread.
+class IdentityFile {
  public:
-  DirectoryNeeds(storage::Disk& disk, std::string directory, NodeIdentity identity)
+  IdentityFile(storage::Disk& disk, std::string directory, NodeIdentity identity)
       : disk_(disk), directory_(std::move(directory)), identity_(std::move(identity)) {}
-  /// `done` is called when the need is durable; never inside this call.
-  void add(std::string_view need, UniqueFunction<void(Result<void>)> done);
+  /// `done` is called when the change is durable; never inside this call.
+  void change(const std::function<void(NodeIdentity&)>& edit, UniqueFunction<void(Result<void>)> done);
 
  private:
   void write_first();
 
   storage::Disk& disk_;
   const std::string directory_;
-  NodeIdentity identity_;  ///< with every need that the file may have
-  std::deque<std::pair<std::string, UniqueFunction<void(Result<void>)>>> waiting_;
+  NodeIdentity identity_;  ///< with every change that the file may have
+  std::deque<UniqueFunction<void(Result<void>)>> waiting_;
 };
+
 /// Renames node.json.unfinished to node.json. Everything else has been made durably by then.
 Result<void> finish_identity(storage::Disk& disk, const std::string& directory);
 NodeIdentity new_identity(Random& random, std::uint32_t shards);
 
-/// The groups of a node: the controller, and four per shard. Group g is pinned to shard g mod shards.
-std::vector<RaftGroupId> all_groups(std::uint32_t shards);
-std::vector<RaftGroupId> groups_of(ShardId shard, std::uint32_t shards);
+/// The controller, and four groups for each shard of the first node. Group g is pinned to shard g mod shards.
+std::vector<RaftGroupId> all_groups(const NodeIdentity& identity);
+std::vector<RaftGroupId> groups_of(ShardId shard, const NodeIdentity& identity);
 
 }  // namespace sluice::broker

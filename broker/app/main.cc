@@ -1,6 +1,7 @@
 // sluiced is the broker. It reads its settings, starts a Node and waits for a signal.
 // Exit status: 0 after a signal that ends it (process_signals.h); 1 for an error of the machine
-// or the data; 2 for a wrong setting; 3 if another process uses a directory or an address.
+// or the data; 2 for a wrong setting; 3 if another process uses a directory or an address, or if
+// the node was removed from its cluster.
 #include <fmt/core.h>
 #include <unistd.h>
 
@@ -8,6 +9,7 @@
 #include <cstdio>
 #include <cstring>
 #include <fstream>
+#include <optional>
 
 #include "broker/app/log_writer.h"
 #include "broker/app/manual_page.h"
@@ -139,23 +141,32 @@ int main(int argc, char** argv) {
   sluice::broker::ProcessSignals signals;
   if (auto started = sluice::broker::start_log(settings.log_level); !started) return complain(started.error());
 
-  Node node(settings, [&signals](sluice::Millis time) { return signals.wait(time) != 0; });
-  if (auto started = node.start(); !started) return complain(started.error());
+  std::optional<Node> node;
+  const auto start = [&](Settings with) {
+    node.emplace(
+        std::move(with), [&signals](sluice::Millis time) { return signals.wait(time) != 0; },
+        [&signals] { signals.wake(); });
+    return node->start();
+  };
+  if (auto started = start(settings); !started) return complain(started.error());
   sluice::log_info("sluiced {} serves as process {}", sluice::kVersion, getpid());
   sluice::broker::finish_log();  // the log of the start comes before the ready line
   // Programs that read the ready line of older releases expect nothing else in it.
   const bool http_given = !settings.http_listen.empty() && settings.http_listen == http_listen_address(settings);
   const bool dns_given = !settings.dns_listen.empty() && settings.dns_listen == dns_listen_address(settings);
-  fmt::print("sluiced ready kafka={} data={} shards={} io={}{}{}{}{}{}{}\n", node.kafka_address(), settings.data_dir,
-             node.shards(), node.io_engine(), node.native_address().empty() ? "" : " native=", node.native_address(),
-             node.metrics_address().empty() ? "" : " metrics=", node.metrics_address(),
-             http_given ? " http=" + node.http_address() : "", dns_given ? " dns=" + node.dns_address() : "");
+  fmt::print("sluiced ready kafka={} data={} shards={} io={}{}{}{}{}{}{}\n", node->kafka_address(), settings.data_dir,
+             node->shards(), node->io_engine(),
+             node->native_address().empty() ? "" : " native=", node->native_address(),
+             node->metrics_address().empty() ? "" : " metrics=", node->metrics_address(),
+             http_given ? " http=" + node->http_address() : "", dns_given ? " dns=" + node->dns_address() : "");
   std::fflush(stdout);
   sluice::broker::tell_service_manager("READY=1");
-  const int signal = signals.wait([&node] { node.check_certificate(); });
+  int signal = 0;
+  while ((signal = signals.wait([&node] { node->check_certificate(); }, [&node] { return node->do_chores(); })) == 0)
+    if (auto started = start(node->next_settings()); !started) return complain(started.error());
   sluice::log_info("{}: sluiced answers what it took, makes a checkpoint and ends", strsignal(signal));
   sluice::broker::tell_service_manager("STOPPING=1");
-  node.stop();
+  node->stop();
   sluice::log_info("sluiced has ended");
   sluice::broker::finish_log();
   return 0;

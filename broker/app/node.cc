@@ -21,6 +21,7 @@
 #include "broker/app/node_certificates.h"
 #include "broker/app/node_thread.h"
 #include "broker/app/open_files.h"
+#include "broker/net/resolve.h"
 #include "broker/net/tcp.h"
 #include "protocol/base/log.h"
 #include "protocol/base/start_thread.h"
@@ -81,7 +82,8 @@ void step_behind_others() {
 
 }  // namespace
 
-Node::Node(Settings settings, Pause pause) : settings_(std::move(settings)), pause_(std::move(pause)) {}
+Node::Node(Settings settings, Pause pause, std::function<void()> wake)
+    : settings_(std::move(settings)), pause_(std::move(pause)), wake_(std::move(wake)) {}
 Node::~Node() { stop(); }
 
 bool Node::sleep_through(Millis time) {
@@ -117,12 +119,18 @@ void Node::wait_for_every_shard(const std::function<void(Thread&, std::function<
   changed.wait(lock, [&] { return waiting == 0; });
 }
 
+std::uint32_t Node::wanted_shards() const { return settings_.shards == 0 ? usable_cores() : settings_.shards; }
+
 Result<void> Node::prepare_directory() {
   auto lock = DirectoryLock::take(settings_.data_dir);
   if (!lock) return fail(lock.error());
   lock_.emplace(std::move(*lock));
   const std::unique_ptr<storage::Disk> disk = storage::make_thread_disk({});
-  auto found = read_identity(*disk, settings_.data_dir);
+  const auto read = [&] {
+    return finish_joining(*disk, settings_).and_then([&] { return read_identity(*disk, settings_.data_dir); });
+  };
+  auto found = read();
+  if (found && !settings_.cluster_join.empty()) found = find_cluster(*disk, *found).and_then(read);
   if (!found) return fail(found.error());
   const bool finished = *found && (*found)->finished;
   new_ = !finished;
@@ -130,13 +138,14 @@ Result<void> Node::prepare_directory() {
   if (auto taken = take_journals(*disk, finished); !taken) return taken;
   if (!*found) {
     SeededRandom random(os_seed());
-    const std::uint32_t cores = usable_cores();
-    identity_ = new_identity(random, settings_.shards == 0 ? cores : settings_.shards);
+    identity_ = new_identity(random, wanted_shards());
+    if (founds_) identity_.add_need(kNeedsCluster);
     if (settings_.auth_new_directory == "guarded") guard(identity_);
     if (auto written = write_unfinished_identity(*disk, settings_.data_dir, identity_); !written) return written;
   } else if (auto same = check_shards(settings_, identity_); !same) {
     return same;
-  } else if (!finished && !identity_.guarded && settings_.auth_new_directory == "guarded") {
+  } else if (!finished && !identity_.guarded && identity_.node == NodeId(1) &&
+             settings_.auth_new_directory == "guarded") {
     guard(identity_);
     if (auto written = write_unfinished_identity(*disk, settings_.data_dir, identity_); !written) return written;
   }
@@ -235,7 +244,7 @@ Result<void> Node::open_threads(bool new_directory) {
         settings_, identity_, thread.id,
         UnitSeams{*thread.disk, thread.loop, thread.random, producers, [&loop = thread.loop] { loop.wake(); },
                   exit_at_once, give_back_memory, [&loop = thread.loop] { return loop.stats(); }, connections,
-                  unspilled, certificates_, access_});
+                  unspilled, certificates_, access_, chores_for(thread)});
     if (new_directory) return thread.unit->format();
     return {};
   });
@@ -292,6 +301,10 @@ void Node::on_thread(Thread& thread, const std::function<void(Thread&)>& step) {
 }
 
 Result<void> Node::start() {
+  const auto kafka = parse_host_port(settings_.kafka_listen);
+  if (!settings_.cluster_join.empty() && settings_.kafka_advertise.empty() && kafka &&
+      (kafka->host.empty() || kafka->host == "0.0.0.0" || kafka->host == "::"))
+    settings_.kafka_advertise = full_host_name();
   certificates_ = std::make_shared<NodeCertificates>(settings_, usable_memory());
   if (auto read = certificates_->start(); !read) return read;
   if (auto prepared = prepare_directory(); !prepared) return prepared;
@@ -308,13 +321,14 @@ Result<void> Node::start() {
   // Directories of older versions name no owner. The recovery has just proved that the journals are the right ones.
   if (auto written = write_journal_owner(*storage::make_thread_disk({}), settings_, identity_); !written)
     log_warn("{}; the next start tries again", written.error().message);
-  wait_for_every_shard([](Thread& thread, std::function<void()> done) { thread.when_ready = std::move(done); });
-  if (auto announced = announce(); !announced) return announced;
+  if (auto announced = identity_.in_cluster() ? await_cluster() : announce(); !announced) return announced;
+  if (auto served = serve(); !served) return served;
+  serving_ = true;
   on_thread(*long_requests_, [](Thread& thread) {
     if (thread.operators) thread.operators->health().serving();
   });
   std::error_code ignored;
-  if (new_)
+  if (new_ && identity_.node == NodeId(1))
     log_info(
         "data directory {} is new: it was created by this start, and there are no topics. If there should be some, "
         "mount its disk and start again",
@@ -327,6 +341,9 @@ void Node::check_certificate() { certificates_->check_soon(); }
 void Node::stop() {
   end_threads();
   if (certificates_) certificates_->stop();
+  if (const auto admitted = std::exchange(admitted_, std::nullopt))
+    if (auto written = write_joining(settings_.data_dir, *admitted); !written)
+      log_error("this node stays a single one: {}", written.error().message);
   journal_lock_.reset();
   lock_.reset();
 }
@@ -336,8 +353,14 @@ void Node::end_threads() {
   on_thread(*long_requests_, [](Thread& thread) {
     if (thread.operators) thread.operators->health().ending();
   });
-  const Result<void> served = on_every_shard([](Thread& thread) -> Result<void> {
-    if (!thread.unit || !thread.unit->ready()) return fail(Errc::not_ready, "not all of the shard's groups lead");
+  const bool is_member = serving_ && !key_.key.empty();
+  if (is_member)
+    wait_for_every_shard([](Thread& thread, std::function<void()> done) {
+      thread.unit->services().members().hand_over(std::move(done));
+    });
+  const Result<void> served = on_every_shard([is_member](Thread& thread) -> Result<void> {
+    if (!is_member && (!thread.unit || !thread.unit->ready()))
+      return fail(Errc::not_ready, "not all of the shard's groups lead");
     return {};
   });
   if (served) {
@@ -352,6 +375,13 @@ void Node::end_threads() {
         [](Thread& thread, std::function<void()> done) { thread.unit->drain_requests(std::move(done)); });
     wait_for_every_shard(
         [](Thread& thread, std::function<void()> done) { thread.unit->drain_storage(std::move(done)); });
+  }
+  if (admitted_ && has_topics()) {
+    log_error(
+        "a client has created a topic meanwhile, so this node stays a single one. `sluice node remove {}` makes the "
+        "cluster forget it",
+        admitted_->node());
+    admitted_.reset();
   }
   // Units send each other messages until all of them are idle. Then each unit is destroyed on its own thread.
   on_thread(*long_requests_, [](Thread& thread) {
@@ -369,6 +399,7 @@ void Node::end_threads() {
     thread.metrics.reset();
     thread.listener.reset();
     thread.native_listener.reset();
+    thread.peer_port.reset();
     return {};
   });
   (void)on_every_shard([](Thread& thread) -> Result<void> {

@@ -5,13 +5,18 @@
 #include <atomic>
 #include <functional>
 #include <memory>
+#include <mutex>
 #include <string>
 #include <vector>
 
 #include "broker/app/await_addresses.h"
+#include "broker/app/cluster_files.h"
 #include "broker/app/data_directory.h"
 #include "broker/app/settings.h"
+#include "broker/app/shard_unit.h"
+#include "broker/net/event_loop.h"
 #include "broker/net/stream.h"
+#include "broker/peer/newcomer.h"
 #include "storage/io/memory_warmer.h"
 
 namespace sluice::broker {
@@ -23,14 +28,21 @@ class OperatorServer;
 class Node {
  public:
   /// start() calls `pause` between its questions to the name service. `pause` returns true if the process should end.
-  explicit Node(Settings settings, Pause pause = sleep_through);
+  /// Any thread may call `wake`. The owner then has to call do_chores().
+  explicit Node(Settings settings, Pause pause = sleep_through, std::function<void()> wake = [] {});
   ~Node();
 
-  /// Locks the data directory, recovers and serves. Returns when the node leads every group and the listeners accept.
+  /// Locks the data directory, recovers and serves. Returns when the listeners accept. A member of a cluster
+  /// waits for the other nodes first.
   /// Errors: config, in_use, corrupt, io_error, shutting_down, ...
   Result<void> start();
   /// Finishes requests, makes checkpoints, ends the threads and unlocks the data directory.
   void stop();
+  /// Does the blocking work of `invite` and `join`. Returns true if the node was admitted to a cluster. The owner then
+  /// calls stop(), and starts another Node with next_settings().
+  bool do_chores();
+  /// The settings, with the ports that this node has picked.
+  Settings next_settings() const;
   /// Makes the node look at its certificate's files soon.
   void check_certificate();
 
@@ -54,6 +66,8 @@ class Node {
   /// Locks the journals' directory if it is a separate one, and checks that the journals belong to this data directory.
   Result<void> take_journals(storage::Disk& disk, bool finished);
   void fit_settings();
+  /// Of a new data directory.
+  std::uint32_t wanted_shards() const;
   Result<void> open_threads(bool new_directory);
   /// The address at which every shard serves the clients of one protocol.
   struct Endpoint {
@@ -90,7 +104,29 @@ class Node {
   Result<void> open_access();
   /// Writes the policy of a new guarded directory, and the first administrator.
   Result<void> settle_posture();
+  /// This node's row.
+  Result<NodeInfo> describe_self() const;
   Result<void> announce();
+  Result<void> serve();
+
+  // node_cluster.cc
+  /// With `cluster.join`: finds or founds the cluster, unless the data directory is a member's.
+  Result<void> find_cluster(storage::Disk& disk, const std::optional<FoundIdentity>& found);
+  /// Asks until there is an outcome, or `patience` is over. Meanwhile it answers other newcomers.
+  Result<std::optional<pb::Joined>> ask_to_join(const ClusterKey& key, NewcomerOptions options,
+                                                std::optional<Nanos> patience);
+  Result<std::unique_ptr<Listener>> listen_for_peers(EventLoop& loop);
+  /// Fills in the parts of this node's row that other nodes need.
+  Result<void> describe_peer(NodeInfo& self) const;
+  Result<void> open_peers();
+  /// Writes this node's row, and waits until its views are new enough for clients.
+  Result<void> await_cluster();
+  Result<void> check_reachable() const;
+  Result<ClusterChanged> invite();
+  Result<ClusterChanged> join(const std::string& invitation);
+  bool has_topics();
+  decltype(UnitSeams::change_process) chores_for(Thread& thread);
+
   void end_threads();
   void join_threads();
   /// Starts `step` on every shard and waits until each has called its `done`.
@@ -98,6 +134,14 @@ class Node {
 
   Settings settings_;
   const Pause pause_;
+  const std::function<void()> wake_;
+  std::mutex chores_mutex_;
+  std::vector<UniqueFunction<void()>> chores_;  ///< guarded by the mutex
+  std::optional<pb::Joined> admitted_;          ///< by `join`; stop() stores it
+  ClusterKey key_;                              ///< empty while the node has no peer port
+  int peer_port_ = 0;
+  bool founds_ = false;   ///< find_cluster() has chosen this node
+  bool serving_ = false;  ///< start() has succeeded
   NodeIdentity identity_;
   bool new_ = false;  ///< this start made the data directory
   std::optional<DirectoryLock> lock_, journal_lock_;

@@ -209,7 +209,7 @@ void Node::open_admin_socket(Thread& thread) {
   log_warn("{}; the node serves without its admin socket", listener.error().message);
 }
 
-Result<void> Node::announce() {
+Result<NodeInfo> Node::describe_self() const {
   NodeInfo self;
   self.id = identity_.node;
   auto kafka = advertised("kafka.advertise", settings_.kafka_advertise, kafka_);
@@ -223,16 +223,32 @@ Result<void> Node::announce() {
     if (!native) return fail(native.error());
     std::tie(self.native_host, self.native_port) = *native;
   }
+  if (key_.key.empty()) return self;
+  return describe_peer(self).map([&] { return self; });
+}
+
+Result<void> Node::announce() {
+  if (!serving_)
+    wait_for_every_shard([](Thread& thread, std::function<void()> done) { thread.when_ready = std::move(done); });
+  const auto self = describe_self();
+  if (!self) return fail(self.error());
   std::promise<Result<void>> done;
   Thread& controller = *threads_[0];  // group 0 is pinned to shard 0
   controller.loop.post(
-      [&] { controller.unit->announce_node(self, [&](Result<void> result) { done.set_value(std::move(result)); }); });
-  if (auto announced = done.get_future().get(); !announced) return announced;
+      [&] { controller.unit->announce_node(*self, [&](Result<void> result) { done.set_value(std::move(result)); }); });
+  return done.get_future().get();
+}
+
+Result<void> Node::serve() {
   // Clients of every shard must see the node's new address and the
   // current leaders, so all shards learn them before any shard listens.
   wait_for_every_shard(
       [](Thread& thread, std::function<void()> told) { thread.unit->when_all_were_told(std::move(told)); });
-  access_->set_token_issuer(token_issuer(settings_, http_address_, self.kafka_host));
+  std::string host;
+  on_thread(*threads_.front(), [&](Thread& thread) {
+    host = thread.unit->services().cluster().node_rows().at(identity_.node).kafka_host;
+  });
+  access_->set_token_issuer(token_issuer(settings_, http_address_, host));
   if (auto settled = settle_posture(); !settled) return settled;
   // The platform's thread was told, too. Clients would believe a view that is not complete.
   on_thread(*platform_, [](Thread& thread) {
@@ -245,7 +261,7 @@ Result<void> Node::announce() {
     thread.unit->set_platform_addresses(http_address_, dns_address_);
     thread.unit->kafka().listen(std::move(thread.listener), thread.tls);
     if (thread.native_listener) thread.unit->native().listen(std::move(thread.native_listener), thread.tls);
-    if (&thread == threads_.front().get()) open_admin_socket(thread);
+    if (&thread == threads_.front().get() && !identity_.in_cluster()) open_admin_socket(thread);
     if (&thread == threads_.front().get() && !metrics_address_.empty())
       thread.metrics = std::make_unique<MetricsPage>(*thread.unit, thread.loop);
     return {};

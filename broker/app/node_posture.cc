@@ -38,14 +38,14 @@ Result<void> Node::settle_posture() {
     has_policy = services.views().table(nullptr, kAuthTable).find(auth_key::kPolicy) != nullptr;
   });
   WriteRowsRequest request{std::string(kAuthTable), {}};
-  if (!has_users && !settings_.auth_first_admin.empty()) {
+  if (!has_users && !settings_.auth_first_admin.empty() && identity_.node == NodeId(1)) {
     auto rows = first_admin_rows(settings_.auth_first_admin);
     if (!rows) return fail(rows.error());
     request.rows = std::move(*rows);
     has_users = true;
     log_info("there is no user, so the node creates the administrator of auth.first_admin");
   }
-  if (!has_policy && identity_.guarded)
+  if (!has_policy && identity_.guarded && identity_.node == NodeId(1))
     request.rows.push_back(
         {std::string(auth_key::kPolicy), encode_row(Policy{.login = true, .tls = certificates_->offers_tls()})});
   if (!request.rows.empty()) {

@@ -86,7 +86,9 @@ struct Finder {
           "the broker's log names them; restart the broker after the repair");
     const auto groups = sum(node, [](const auto& shard) { return shard.shard.groups; });
     const auto led = sum(node, [](const auto& shard) { return shard.shard.groups_led; });
-    if (led < groups)
+    if (!node.cluster.members.empty())
+      cluster();
+    else if (led < groups)
       add(Severity::error, "groups_without_leader",
           fmt::format("{} of {} Raft groups have no leader: their partitions are not served", groups - led, groups),
           "wait some seconds; if it lasts, the broker's log says why");
@@ -94,6 +96,26 @@ struct Finder {
       add(Severity::warning, "partitions_nearly_used_up",
           fmt::format("there are {} partitions, and {} are allowed", node.partitions, settings.topics_max_partitions),
           "raise topics.max_partitions, or delete topics");
+  }
+
+  void cluster() {
+    const ClusterHealth& health = node.cluster;
+    if (health.without_leader > 0)
+      add(Severity::error, "groups_without_leader",
+          fmt::format("{} of {} Raft groups have no leader: their partitions are not served", health.without_leader,
+                      health.groups),
+          "a group needs two of its three nodes; `sluice cluster status` shows which nodes are down");
+    std::string down;
+    for (const ClusterHealth::Member& member : health.members)
+      if (member.down) down += (down.empty() ? "" : ", ") + std::to_string(member.row.id.value);
+    if (!down.empty())
+      add(Severity::warning, "nodes_down", fmt::format("these nodes are down, or can't be reached: {}", down),
+          "start them, or replace them; stop no other node meanwhile");
+    else if (health.lacking_replicas > 0 && health.without_leader == 0)
+      add(Severity::warning, "replicas_behind",
+          fmt::format("{} of {} Raft groups have a replica that is not in sync", health.lacking_replicas,
+                      health.groups),
+          "`sluice cluster status --wait` waits for them; if it lasts, that node's log says why");
   }
 
   void journal() {

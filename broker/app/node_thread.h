@@ -13,6 +13,7 @@
 #include "broker/http/operator_server.h"
 #include "broker/net/event_loop.h"
 #include "broker/net/tls.h"
+#include "broker/peer/peer_port.h"
 #include "broker/shard/thread_mailbox.h"
 
 namespace sluice::broker {
@@ -31,6 +32,7 @@ struct Node::Thread {
   std::vector<std::unique_ptr<ThreadMailbox>> outgoing;  ///< by receiver
   std::vector<ThreadMailbox*> incoming;                  ///< by sender
   std::unique_ptr<Listener> listener;                    ///< for Kafka's clients; on the platform's thread for HTTP
+  std::unique_ptr<PeerPort> peer_port;                   ///< on the first shard of a member
   std::unique_ptr<Listener> native_listener;
   std::unique_ptr<Listener> dns_listener;  ///< with the next, on the platform's thread
   std::vector<std::unique_ptr<DatagramSocket>> dns_sockets;

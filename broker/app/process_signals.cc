@@ -11,6 +11,9 @@
 namespace sluice::broker {
 namespace {
 
+/// It is ignored, but it stays pending while it is blocked.
+constexpr int kWakeSignal = SIGUSR2;
+
 bool is_default(int signal) {
   struct sigaction now{};
   return ::sigaction(signal, nullptr, &now) == 0 && now.sa_handler == SIG_DFL;
@@ -44,8 +47,12 @@ ProcessSignals::ProcessSignals() : has_terminal_(open_terminal()) {
   sigaddset(&taken_, SIGTERM);
   sigaddset(&taken_, SIGINT);
   if (is_default(SIGHUP)) sigaddset(&taken_, SIGHUP);  // nohup ignores it
-  ::pthread_sigmask(SIG_BLOCK, &taken_, nullptr);
+  sigset_t blocked = taken_;
+  sigaddset(&blocked, kWakeSignal);
+  ::pthread_sigmask(SIG_BLOCK, &blocked, nullptr);
 }
+
+void ProcessSignals::wake() const { ::pthread_kill(thread_, kWakeSignal); }
 
 bool ProcessSignals::ends(int signal) const {
   if (signal != SIGHUP || has_terminal_) return true;
@@ -53,9 +60,13 @@ bool ProcessSignals::ends(int signal) const {
   return false;
 }
 
-int ProcessSignals::wait(const std::function<void()>& reload) {
+int ProcessSignals::wait(const std::function<void()>& reload, const std::function<bool()>& woken) {
+  sigset_t awaited = taken_;
+  sigaddset(&awaited, kWakeSignal);
   for (int signal = 0;;) {
-    if (::sigwait(&taken_, &signal) != 0) continue;
+    if (::sigwait(&awaited, &signal) != 0) continue;
+    if (signal == kWakeSignal && woken && woken()) return 0;
+    if (signal == kWakeSignal) continue;
     if (ends(signal)) return signal;
     if (reload) reload();
   }

@@ -7,6 +7,8 @@
 // Owner: main.cc, which makes it before any thread, so that all threads leave the signals of the first two kinds to it.
 #pragma once
 
+#include <pthread.h>
+
 #include <csignal>
 #include <functional>
 
@@ -19,8 +21,11 @@ class ProcessSignals {
   ProcessSignals();
 
   /// Waits for a signal that ends the process, and returns its number. A SIGHUP that does not calls `reload`.
-  int wait(const std::function<void()>& reload = {});
-  /// The same, for at most `limit`. Returns 0 if no signal came.
+  /// Returns 0 if `woken` returns true.
+  int wait(const std::function<void()>& reload = {}, const std::function<bool()>& woken = {});
+  /// Makes wait() call `woken`. Any thread may call this.
+  void wake() const;
+  /// The same as the first wait(), for at most `limit`. Returns 0 if no signal came.
   int wait(Millis limit);
 
  private:
@@ -28,6 +33,7 @@ class ProcessSignals {
   bool ends(int signal) const;
 
   sigset_t taken_{};
+  const pthread_t thread_ = ::pthread_self();
   bool has_terminal_ = false;
 };
 

@@ -156,6 +156,15 @@ Access address_auto_or_none(std::string Settings::* field) {
   };
   return access;
 }
+Result<void> set_cluster_join(Settings& s, std::string_view name, std::string_view value) {
+  if (auto list = parse_peer_list(name, value); !list) return fail(list.error());
+  s.cluster_join = std::string(value);
+  return {};
+}
+Result<void> set_key_file(Settings& s, std::string_view, std::string_view value) {
+  s.cluster_key_file = std::string(value);
+  return {};
+}
 Result<void> set_issuer(Settings& s, std::string_view name, std::string_view value) {
   const bool is_url = (value.starts_with("https://") || value.starts_with("http://")) && !value.ends_with("//") &&
                       std::ranges::all_of(value, [](char c) { return c > ' ' && c <= '~' && c != '?' && c != '#'; });
@@ -230,6 +239,22 @@ const std::vector<Setting>& all_settings() {
        address_auto_or_none(&Settings::native_listen)},
       {"native.advertise", "", "HOST[:PORT] that these are told to connect to; the host of kafka.advertise if left out",
        advertised_address(&Settings::native_advertise)},
+      {"peer.listen", "auto",
+       "address for the other nodes, only in a cluster; auto: port 4152 of native.listen's host if kafka.listen has "
+       "port 9092, else a free one",
+       address_auto_or_none(&Settings::peer_listen)},
+      {"peer.advertise", "", "HOST[:PORT] that the other nodes connect to; the host of kafka.advertise if left out",
+       advertised_address(&Settings::peer_advertise)},
+      {"cluster.join",
+       "",
+       "HOST[:PORT] of the nodes that form a cluster, by commas; the same on each of them",
+       {set_cluster_join, text_of(&Settings::cluster_join)}},
+      {"cluster.key_file",
+       "",
+       "file with the secret of cluster.join: 32 characters or more",
+       {set_key_file, text_of(&Settings::cluster_key_file)}},
+      {"cluster.hand_back_ms", "30000", "a node leads its share again when it has been in sync for so long",
+       number(&Settings::cluster_hand_back_ms, 0, 86'400'000)},
       {"metrics.listen", "",
        "address that serves /metrics to Prometheus, and the probes /livez and /readyz; port 0 picks a free one; empty: "
        "none are served",
@@ -380,6 +405,29 @@ std::string native_listen_address(const Settings& settings) {
   const auto kafka = parse_host_port("kafka.listen", settings.kafka_listen);
   if (!kafka) return {};  // opening that listener reports the error
   return host_port_text(kafka->first, kafka->second == kUsualKafkaPort ? kUsualNativePort : 0);
+}
+
+std::string peer_listen_address(const Settings& settings, int last_port) {
+  if (settings.peer_listen != kAuto) return settings.peer_listen;
+  const auto kafka = parse_host_port(settings.kafka_listen), native = parse_host_port(native_listen_address(settings));
+  if (!kafka) return {};  // opening that listener reports the error
+  return host_port_text((native ? native : kafka)->host, kafka->port == kUsualKafkaPort ? kUsualPeerPort : last_port);
+}
+
+Result<std::vector<HostPort>> parse_peer_list(std::string_view setting, std::string_view text) {
+  constexpr std::size_t kMostListed = 16;
+  std::vector<HostPort> list;
+  std::istringstream all{std::string(text)};
+  for (std::string one; std::getline(all, one, ',');) {
+    std::erase(one, ' ');
+    if (one.empty()) continue;
+    const bool has_port = one.find(':') != std::string::npos && !one.ends_with(']');
+    const auto address = parse_host_port(has_port ? one : fmt::format("{}:{}", one, kUsualPeerPort));
+    if (!address || address->host.empty() || address->port == 0 || list.size() == kMostListed)
+      return fail(wrong(setting, text, "it is a list of up to 16 times HOST or HOST:PORT, by commas"));
+    list.push_back(*address);
+  }
+  return list;
 }
 
 std::string token_issuer(const Settings& settings, const std::string& http_address,

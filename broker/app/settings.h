@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "broker/core/topic_settings.h"
+#include "broker/net/address.h"
 #include "protocol/base/error.h"
 #include "protocol/base/log.h"
 
@@ -29,6 +30,11 @@ struct Settings {
   std::string metrics_listen;          ///< empty: no metrics are served
   std::string http_listen = "auto";    ///< see http_listen_address(); empty: Consul's API is not served
   std::string dns_listen = "auto";     ///< see dns_listen_address(); empty: DNS is not served
+  std::string peer_listen = "auto";    ///< see peer_listen_address()
+  std::string peer_advertise;          ///< like native_advertise
+  std::string cluster_join;            ///< HOST[:PORT], by commas
+  std::string cluster_key_file;
+  std::int64_t cluster_hand_back_ms = 30'000;
   std::string environment = "default";
   std::string tls_cert, tls_key;   ///< paths; empty: the node has its own CA
   std::string tls_names;           ///< by commas
@@ -114,6 +120,13 @@ std::vector<SettingText> list_settings(const Settings& settings);
 /// port 4150 if Kafka's port is the usual one, else with port 0. So a second broker on a machine
 /// that has other ports does not take the first one's port. Empty: native clients are not served.
 std::string native_listen_address(const Settings& settings);
+
+inline constexpr int kUsualPeerPort = 4152;
+/// The address for other nodes. `auto` is the host of native clients, with port 4152 if Kafka's port is the usual one.
+/// Otherwise it has `last_port`, which may be 0.
+std::string peer_listen_address(const Settings& settings, int last_port);
+/// Parses `HOST[:PORT],...`. Errors: config.
+Result<std::vector<HostPort>> parse_peer_list(std::string_view setting, std::string_view text);
 
 /// The address of Consul's API. `auto` is 127.0.0.1:8500. Empty: it is not served.
 std::string http_listen_address(const Settings& settings);

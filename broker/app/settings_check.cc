@@ -12,6 +12,7 @@
 
 #include "broker/app/auth_files.h"
 #include "broker/app/certificate_files.h"
+#include "broker/app/cluster_files.h"
 #include "broker/app/data_directory.h"
 #include "broker/app/journal_directory.h"
 #include "broker/app/running_broker.h"
@@ -95,6 +96,11 @@ struct Checker {
     if (!whose) add(settings.journal_dir.empty() ? "data_dir" : "journal_dir", whose.error().message);
   }
 
+  void cluster() {
+    if (settings.cluster_join.empty()) return;
+    if (const auto key = key_of_setting(settings); !key) add("cluster.key_file", key.error().message);
+  }
+
   void tls() {
     if (is_wrong("tls.cert") || is_wrong("tls.key")) return;
     const auto files = read_operator_files(settings);
@@ -143,6 +149,7 @@ SettingsCheck check_settings(const Settings& settings, const std::vector<Setting
   checker.address("dns.listen", dns, dns != settings.dns_listen);
   checker.directories();
   checker.tls();
+  checker.cluster();
   checker.first_admin();
   checker.engine();
   return std::move(checker.found);

@@ -33,6 +33,7 @@ NodeSnapshot ShardUnit::node_snapshot() {
   node.partitions = view.partition_count();
   node.topics = static_cast<std::size_t>(
       std::ranges::count_if(view.topics(), [](const auto& topic) { return !topic.second.internal; }));
+  if (links_) node.cluster = health_of(view, identity_.node);
   node.producers = producers_->used();
   node.access = services_.access().node().stats();
   node.max_producers = producers_->max();

@@ -9,7 +9,6 @@
 #include "broker/app/memory_plan.h"
 #include "broker/app/node_certificates.h"
 #include "broker/app/node_settings.h"
-#include "broker/core/table_feed.h"
 #include "protocol/base/version.h"
 
 namespace sluice::broker {
@@ -30,7 +29,8 @@ ShardOptions shard_options(const Settings& settings, const NodeIdentity& identit
   options.node = identity.node;
   options.cluster_id = identity.cluster_id;
   options.data_directory = settings.data_dir;
-  options.groups = groups_of(id, identity.shards);
+  options.groups = groups_of(id, identity);
+  options.invited = identity.node != NodeId(1) && identity.in_cluster();
   options.journal.directory = journal_directory(settings, id);
   options.journal.file_bytes = settings.journal_file_bytes;
   options.journal.capacity_bytes =
@@ -82,7 +82,8 @@ ServiceOptions service_options(const Settings& settings, const NodeIdentity& ide
   // The rest of this memory is for requests that do not wait for other clients.
   options.max_request_bytes_under_way = memory_of(settings, identity).request_bytes / 4;
   options.max_partitions = static_cast<std::int32_t>(settings.topics_max_partitions);
-  options.groups = all_groups(identity.shards);
+  options.groups = all_groups(identity);
+  options.hand_back_after = Millis(settings.cluster_hand_back_ms);
   options.data_directory = settings.data_dir;
   std::error_code none;
   if (const auto absolute = std::filesystem::absolute(settings.data_dir, none); !none)
@@ -127,11 +128,12 @@ NativeSettings native_settings(const Settings& settings, const NodeIdentity& ide
 namespace {
 
 /// Older programs can't read some kinds of data. They are told so before the first of a kind is stored.
-ServiceOptions options_with_needs(const Settings& settings, const NodeIdentity& identity, const UnitSeams& seams) {
+ServiceOptions options_with_needs(const Settings& settings, const NodeIdentity& identity, const UnitSeams& seams,
+                                  const std::shared_ptr<IdentityFile>& file) {
   ServiceOptions options = service_options(settings, identity, seams.certificates, seams.access);
-  options.before_storing = [needs = std::make_shared<DirectoryNeeds>(seams.disk, settings.data_dir, identity)](
-                               StoredKind kind, UniqueFunction<void(Result<void>)> done) {
-    needs->add(kNeeds[static_cast<std::size_t>(kind)], std::move(done));
+  options.before_storing = [file](StoredKind kind, UniqueFunction<void(Result<void>)> done) {
+    file->change([kind](NodeIdentity& stored) { stored.add_need(kNeeds[static_cast<std::size_t>(kind)]); },
+                 std::move(done));
   };
   return options;
 }
@@ -146,16 +148,32 @@ ShardUnit::ShardUnit(const Settings& settings, const NodeIdentity& identity, Sha
       certificates_(seams.certificates),
       connections_(seams.connections),
       loop_stats_(std::move(seams.loop_stats)),
-      services_(options_with_needs(settings, identity, seams), id, identity.shards, seams.clock, seams.random),
-      shard_(shard_options(settings, identity, id),
-             ShardSeams{seams.disk, seams.clock, seams.random, services_, std::move(seams.producers),
-                        std::move(seams.wake), std::move(seams.fatal), std::move(seams.freed),
-                        [this] { tell_starved(); }, std::move(seams.unspilled)}),
+      identity_file_(std::make_shared<IdentityFile>(seams.disk, settings.data_dir, identity)),
+      change_process_(std::move(seams.change_process)),
+      services_(options_with_needs(settings, identity, seams, identity_file_), id, identity.shards, seams.clock,
+                seams.random),
+      shard_(shard_options(settings, identity, id), shard_seams(seams)),
       kafka_(services_.gate(), seams.clock, seams.random, kafka_settings(settings, identity), seams.connections),
       native_(services_.gate(), seams.clock, kafka_.shared_memory(), native_settings(settings, identity),
               seams.connections) {
   native_.set_certificates(certificates_);
   native_.set_node_status([this](UniqueFunction<void(NodeStatus)> done) { status(std::move(done)); });
+  native_.set_change_cluster([this](ClusterChange change, UniqueFunction<void(Result<ClusterChanged>)> done) {
+    change_cluster(std::move(change), std::move(done));
+  });
+}
+
+ShardSeams ShardUnit::shard_seams(UnitSeams& seams) {
+  return {seams.disk,
+          seams.clock,
+          seams.random,
+          services_,
+          std::move(seams.producers),
+          std::move(seams.wake),
+          std::move(seams.fatal),
+          std::move(seams.freed),
+          [this] { tell_starved(); },
+          std::move(seams.unspilled)};
 }
 
 /// Replies to the clients of any shard may hold this shard's flush buffers.
@@ -190,26 +208,6 @@ Result<void> ShardUnit::recover() {
   return {};
 }
 
-void ShardUnit::announce_node(const NodeInfo& self, UniqueFunction<void(Result<void>)> done) {
-  services_.tables().update(
-      kClusterTable,
-      [self](const TableState& table) -> Result<std::vector<TableWrite>> {
-        std::vector<TableWrite> writes;
-        std::string node = encode_node_row(self);
-        const std::string key = node_row_key(self.id);
-        const TableRow* const there = table.find(key);
-        if (there == nullptr || there->value != node) writes.push_back({key, std::move(node), {}});
-        const std::string feed = topic_row_key(kClusterTable);
-        if (table.find(feed) == nullptr)
-          writes.push_back({feed, encode_topic_row(table_feed_topic(kClusterTable, kControllerGroup)), {}});
-        return writes;
-      },
-      [done = std::move(done)](const Result<std::uint64_t>& written) mutable {
-        if (!written) return done(fail(written.error()));
-        done({});
-      });
-}
-
 void ShardUnit::when_all_were_told(UniqueFunction<void()> done) {
   struct Waiting {
     std::uint32_t answers;
@@ -224,6 +222,11 @@ void ShardUnit::when_all_were_told(UniqueFunction<void()> done) {
         if (--waiting->answers == 0) waiting->done();
       });
     });
+}
+
+void ShardUnit::drain_storage(UniqueFunction<void()> done) {
+  if (links_) links_->close();  // a follower would never come to rest
+  shard_.drain(std::move(done));
 }
 
 void ShardUnit::drain_requests(UniqueFunction<void()> done) {

@@ -3,7 +3,10 @@
 // Thread safety: the shard's thread.
 #pragma once
 
+#include <functional>
+#include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -14,12 +17,21 @@
 #include "broker/http/metrics_source.h"
 #include "broker/kafka/server.h"
 #include "broker/native/server.h"
+#include "broker/peer/links.h"
 #include "broker/service/shard_services.h"
 #include "broker/shard/shard.h"
 
 namespace sluice::broker {
 
 class NodeCertificates;
+
+/// What the shards of a member need to reach other nodes.
+struct ClusterSeams {
+  DialPeer dial;
+  std::uint64_t life = 0;                     ///< as in LinkOptions
+  std::string auth_key = {}, authority = {};  ///< as in MemberSeams
+  UniqueFunction<void(const Error&)> dismissed;
+};
 
 struct UnitSeams {
   storage::Disk& disk;
@@ -34,6 +46,8 @@ struct UnitSeams {
   std::shared_ptr<UnspilledTotal> unspilled = {};
   std::shared_ptr<NodeCertificates> certificates = {};  ///< null in simulators
   std::shared_ptr<NodeAccess> access = {};              ///< of the node; null: the shard makes its own
+  /// Invites and joins. It calls back on this shard. Empty: they are not offered.
+  std::function<void(ClusterChange, UniqueFunction<void(Result<ClusterChanged>)>)> change_process = {};
 };
 
 /// The options of services and listeners, taken from the settings.
@@ -63,17 +77,19 @@ class ShardUnit final : public MetricsSource {
   Result<void> format() { return shard_.format(); }
   Result<void> recover();
   bool turn() { return shard_.turn(); }
-  bool ready() const { return shard_.ready(); }
-  /// Writes this node's address into the cluster's table. In a new cluster it also adds `_cluster` as a topic
-  /// that clients can read. Runs on the controller's shard; `done` is called when the rows are committed.
-  void announce_node(const NodeInfo& self, UniqueFunction<void(Result<void>)> done);
+  /// A single node leads all groups of the shard. A member has been in sync since its start.
+  bool ready();
+  /// As Members::announce().
+  void announce_node(const NodeInfo& self, UniqueFunction<void(Result<void>)> done) {
+    services_.members().announce(self, std::move(done));
+  }
   /// Calls `done` when every shard has taken everything that this
   /// one has told it so far: rows of the cluster, and leaders.
   void when_all_were_told(UniqueFunction<void()> done);
   /// Draining first finishes requests, then makes checkpoints. These are two
   /// steps, so that all shards end their requests before any shard stops applying.
   void drain_requests(UniqueFunction<void()> done);
-  void drain_storage(UniqueFunction<void()> done) { shard_.drain(std::move(done)); }
+  void drain_storage(UniqueFunction<void()> done);
 
   /// Reports how the node is, and its problems. It asks all shards.
   /// If one does not answer in kStatusLimit, the report says so.
@@ -88,8 +104,20 @@ class ShardUnit final : public MetricsSource {
   ShardServices& services() { return services_; }
   Shard& shard() { return shard_; }
 
+  // ---- In a cluster ----
+
+  /// On the first shard: marks the data directory of a single node as that of a cluster.
+  void found_cluster(UniqueFunction<void(Result<void>)> done);
+  /// Makes the links of this shard. Call it after recover().
+  void connect_peers(ClusterSeams seams);
+  void accept_peer(std::unique_ptr<Stream> stream) {
+    if (links_ && stream) links_->accept(std::move(stream));
+  }
+
  private:
+  ShardSeams shard_seams(UnitSeams& seams);
   void tell_starved();
+  void change_cluster(ClusterChange change, UniqueFunction<void(Result<ClusterChanged>)> done);
   ShardSnapshot snapshot();
   /// The facts about the node that this shard knows without asking others.
   NodeSnapshot node_snapshot();
@@ -109,8 +137,13 @@ class ShardUnit final : public MetricsSource {
   std::uint32_t told_ = 0;            ///< receivers of the cluster's rows: shards, and the other threads
   PlatformUnit* platform_ = nullptr;  ///< used only inside messages to it
   std::string http_address_, dns_address_;
+  const std::shared_ptr<IdentityFile> identity_file_;  ///< only the first shard changes it
+  decltype(UnitSeams::change_process) change_process_;
+  std::map<std::uint64_t, UniqueFunction<void(Result<ClusterChanged>)>> changes_;  ///< that the process is making
+  std::uint64_t last_change_ = 0;
   ShardServices services_;
   Shard shard_;
+  std::unique_ptr<Links> links_;  ///< with a cluster
   std::unique_ptr<ToLongRequests> to_long_requests_;
   KafkaServer kafka_;
   NativeServer native_;

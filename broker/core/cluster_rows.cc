@@ -151,6 +151,13 @@ std::string encode_node_row(const NodeInfo& node) {
   row.set_kafka_port(static_cast<std::uint32_t>(node.kafka_port));
   row.set_native_host(node.native_host);
   row.set_native_port(static_cast<std::uint32_t>(node.native_port));
+  row.set_peer_host(node.peer_host);
+  row.set_peer_port(static_cast<std::uint32_t>(node.peer_port));
+  row.set_shards(node.shards);
+  row.set_instance(node.instance);
+  row.set_max_batch_bytes(node.max_batch_bytes);
+  row.set_state(static_cast<std::uint32_t>(node.state));
+  row.set_drained(node.drained);
   return serialized(row);
 }
 
@@ -166,8 +173,23 @@ Result<NodeInfo> decode_node_row(std::string_view value) {
                                              row->id(), row->kafka_host().size(), row->native_host().size(),
                                              row->kafka_port(), row->native_port()));
   }
-  return NodeInfo{NodeId(row->id()), row->kafka_host(), static_cast<int>(row->kafka_port()), row->native_host(),
-                  static_cast<int>(row->native_port())};
+  if (wrong(row->peer_host(), row->peer_port()) || row->instance().size() > kMaxHostSize ||
+      row->shards() > kMostShards || (row->peer_port() != 0 && row->shards() == 0) ||
+      row->state() > static_cast<std::uint32_t>(NodeState::removed))
+    return fail(Errc::malformed,
+                fmt::format("the row of node {} has a wrong peer address, shards or state", row->id()));
+  return NodeInfo{NodeId(row->id()),
+                  row->kafka_host(),
+                  static_cast<int>(row->kafka_port()),
+                  row->native_host(),
+                  static_cast<int>(row->native_port()),
+                  row->peer_host(),
+                  static_cast<int>(row->peer_port()),
+                  row->shards(),
+                  row->instance(),
+                  row->max_batch_bytes(),
+                  static_cast<NodeState>(row->state()),
+                  row->drained()};
 }
 
 std::string encode_number_row(std::int64_t value) {

@@ -3,6 +3,7 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <charconv>
 #include <limits>
 #include <queue>
@@ -92,14 +93,35 @@ Result<void> ClusterView::apply_node(std::string_view key, std::optional<std::st
   const std::optional<NodeId> id = node_of_key(key);
   if (!id) return fail(Errc::malformed, fmt::format("row {} names no node", key.substr(0, 100)));
   if (!value) {
-    nodes_.erase(*id);
+    node_rows_.erase(*id);
+    list_nodes();
     return {};
   }
   Result<NodeInfo> node = decode_node_row(*value);
   if (!node) return fail(fmt::format("row {}", key), std::move(node.error()));
   if (node->id != *id) return fail(Errc::malformed, fmt::format("row {} holds node {}", key, node->id.value));
-  nodes_.insert_or_assign(*id, *std::move(node));
+  node_rows_.insert_or_assign(*id, *std::move(node));
+  list_nodes();
   return {};
+}
+
+void ClusterView::set_down(NodeId node, bool down) {
+  if (down ? down_.insert(node).second : down_.erase(node) > 0) list_nodes();
+}
+
+void ClusterView::list_nodes() {
+  nodes_.clear();
+  max_batch_bytes_ = UINT64_MAX;
+  for (const auto& [id, node] : node_rows_) {
+    if (node.state == NodeState::removed) continue;
+    if (node.max_batch_bytes != 0) max_batch_bytes_ = std::min(max_batch_bytes_, node.max_batch_bytes);
+    if (!node.joining() && !is_down(id)) nodes_.emplace(id, node);
+  }
+}
+
+std::size_t ClusterView::member_count() const {
+  return static_cast<std::size_t>(
+      std::ranges::count_if(node_rows_, [](const auto& row) { return row.second.state == NodeState::member; }));
 }
 
 void ClusterView::set_leadership(RaftGroupId group, GroupLeadership leadership) { groups_[group] = leadership; }
@@ -117,6 +139,29 @@ const TopicInfo* ClusterView::find(const TopicId& id) const {
 GroupLeadership ClusterView::leadership(RaftGroupId group) const {
   const auto at = groups_.find(group);
   return at == groups_.end() ? GroupLeadership{} : at->second;
+}
+
+std::vector<RaftGroupId> ClusterView::led_by(NodeId node) const {
+  std::vector<RaftGroupId> led;
+  for (const auto& [group, leadership] : groups_)
+    if (leadership.ready && leadership.leader == node) led.push_back(group);
+  return led;
+}
+
+GroupReplicas ClusterView::replicas(RaftGroupId group, NodeId self) const {
+  const auto at = replicas_.find(group);
+  return at == replicas_.end() ? GroupReplicas{{self}, {self}, {self}} : at->second;
+}
+
+GroupReplicas ClusterView::listed_replicas(RaftGroupId group, NodeId self) const {
+  GroupReplicas listed = replicas(group, self);
+  if (listed.all.size() > kMostVoters && listed.voters.size() >= kMostVoters) {
+    listed.all = listed.voters;
+    std::erase_if(listed.in_sync, [&](NodeId node) { return !std::ranges::binary_search(listed.voters, node); });
+  }
+  if (!listed.voters.empty())
+    std::ranges::rotate(listed.all, std::ranges::find(listed.all, preferred_leader(group, listed.voters)));
+  return listed;
 }
 
 std::size_t ClusterView::partitions_in(RaftGroupId group) const {

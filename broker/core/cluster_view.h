@@ -5,12 +5,14 @@
 //   topic/NAME       TopicRow
 //   epoch_floor      NumberRow       every new partition's leader epoch begins above it; fits an int32
 //   producer_ids     NumberRow       the next producer id that was not given to any node
-//   node/ID          NodeRow         its advertised addresses
+//   node/ID          NodeRow         its addresses and its state. The row of a removed node stays
+//   node_changes     NumberRow       the revision on which the last change of members was decided
 #pragma once
 
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -24,6 +26,7 @@ namespace sluice::broker {
 inline constexpr std::string_view kClusterTable = "_cluster";
 inline constexpr std::string_view kEpochFloorKey = "epoch_floor";
 inline constexpr std::string_view kProducerIdsKey = "producer_ids";
+inline constexpr std::string_view kNodeChangesKey = "node_changes";
 inline constexpr RaftGroupId kControllerGroup{0};
 inline constexpr std::size_t kMaxTopicNameSize = 249;
 inline constexpr std::size_t kMaxPartitionsOfTopic = 40'000;  ///< its row must fit into a table's largest row
@@ -56,12 +59,29 @@ std::optional<std::string_view> topic_of_row(std::string_view key);
 std::string encode_topic_row(const TopicInfo& topic);
 Result<TopicInfo> decode_topic_row(std::string_view name, std::string_view value);
 
+/// A cluster has at most so many members, and a group has at most so many voters.
+inline constexpr std::size_t kMostNodes = 7, kMostVoters = 3;
+inline constexpr std::uint32_t kMostShards = 256;
+
+/// A state only moves forward. A node that is `leaving` still has replicas.
+enum class NodeState : std::uint8_t { member, leaving, removed };
+
 struct NodeInfo {
   NodeId id;
   std::string kafka_host;
   int kafka_port = 0;
   std::string native_host = {};
   int native_port = 0;  ///< 0 = it has no native listener
+  std::string peer_host = {};
+  int peer_port = 0;  ///< 0 = it is a single node, or another node has taken its address
+  std::uint32_t shards = 0;
+  std::string instance = {};          ///< identifies its data directory
+  std::uint64_t max_batch_bytes = 0;  ///< that its journal takes; 0 = unknown
+  NodeState state = NodeState::member;
+  bool drained = false;  ///< it is to lead nothing
+
+  /// Whether the node has got its id, but has not told its addresses for clients yet.
+  bool joining() const { return kafka_port == 0 && peer_port != 0; }
   friend bool operator==(const NodeInfo&, const NodeInfo&) = default;
 };
 std::string node_row_key(NodeId id);
@@ -74,8 +94,19 @@ Result<std::int64_t> decode_number_row(std::string_view value);
 struct GroupLeadership {
   NodeId leader;  ///< 0 = unknown
   Term term;
-  bool ready = false;  ///< this node leads, and has passed its barrier
+  bool ready = false;  ///< the leader has passed its barrier. A replica knows that only if it is the leader itself
+  friend bool operator==(const GroupLeadership&, const GroupLeadership&) = default;
 };
+/// The nodes that have a group's replicas, as its last leader has told them. Each list ascends.
+struct GroupReplicas {
+  std::vector<NodeId> all, in_sync, voters = {};
+  friend bool operator==(const GroupReplicas&, const GroupReplicas&) = default;
+};
+
+/// The voter that leads a group while all are well. `voters` ascend, and are not empty.
+inline NodeId preferred_leader(RaftGroupId group, const std::vector<NodeId>& voters) {
+  return voters[group.value % voters.size()];
+}
 
 /// Whether the name is that of one of the broker's own topics.
 bool is_reserved_topic_name(std::string_view name);
@@ -88,14 +119,32 @@ class ClusterView {
   /// Applies one row change. Rows of unknown kinds are ignored. Errors: malformed; the view is then unchanged.
   Result<void> apply_row(std::string_view key, std::optional<std::string_view> value, std::uint64_t revision);
   void set_leadership(RaftGroupId group, GroupLeadership leadership);
+  void set_replicas(RaftGroupId group, GroupReplicas replicas) { replicas_[group] = std::move(replicas); }
+
+  /// This node has no connection to a node that is down.
+  void set_down(NodeId node, bool down);
 
   /// Counts the changes of topics.
   std::uint64_t topics_revision() const { return topics_revision_; }
   const TopicInfo* find(std::string_view name) const;
   const TopicInfo* find(const TopicId& id) const;
   const std::map<std::string, TopicInfo, std::less<>>& topics() const { return topics_; }
+  /// The nodes that clients can use.
   const std::map<NodeId, NodeInfo>& nodes() const { return nodes_; }
+  /// The rows of all nodes, also of those that join, are down or were removed.
+  const std::map<NodeId, NodeInfo>& node_rows() const { return node_rows_; }
+  bool is_down(NodeId node) const { return down_.contains(node); }
+  /// The number of nodes in the state `member`.
+  std::size_t member_count() const;
+  /// The largest batch that the journals of all nodes take.
+  std::uint64_t max_batch_bytes() const { return max_batch_bytes_; }
   GroupLeadership leadership(RaftGroupId group) const;
+  /// The groups that are led by this node and serve. They ascend.
+  std::vector<RaftGroupId> led_by(NodeId node) const;
+  /// If no leader has told them, the only replica is that of `self`.
+  GroupReplicas replicas(RaftGroupId group, NodeId self) const;
+  /// The same for clients: the preferred leader comes first, and the spare replicas of a fourth node are left out.
+  GroupReplicas listed_replicas(RaftGroupId group, NodeId self) const;
   const std::map<RaftGroupId, GroupLeadership>& groups() const { return groups_; }
   std::size_t partition_count() const { return partition_count_; }  ///< of all topics but internal ones
   std::size_t partitions_in(RaftGroupId group) const;
@@ -105,13 +154,17 @@ class ClusterView {
  private:
   Result<void> apply_topic(std::string_view name, std::optional<std::string_view> value, std::uint64_t revision);
   Result<void> apply_node(std::string_view key, std::optional<std::string_view> value);
+  void list_nodes();
   void forget_topic(std::string_view name);
   void count_partitions(const TopicInfo& topic, bool more);
 
   std::map<std::string, TopicInfo, std::less<>> topics_;
   std::map<TopicId, std::string> names_by_id_;
-  std::map<NodeId, NodeInfo> nodes_;
+  std::map<NodeId, NodeInfo> node_rows_, nodes_;
+  std::set<NodeId> down_;
+  std::uint64_t max_batch_bytes_ = UINT64_MAX;
   std::map<RaftGroupId, GroupLeadership> groups_;
+  std::map<RaftGroupId, GroupReplicas> replicas_;
   std::map<RaftGroupId, std::size_t> partitions_by_group_;  ///< groups without partitions are absent
   std::size_t partition_count_ = 0;
   std::uint64_t topics_revision_ = 1;

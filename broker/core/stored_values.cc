@@ -16,6 +16,7 @@ void store_settings(const TopicSettings& settings, pb::TopicSettings& into) {
   into.set_max_message_bytes(settings.max_message_bytes);
   into.set_log_append_time(settings.log_append_time);
   into.set_in_memory(settings.storage == TopicStorage::memory);
+  into.set_needs_two_replicas(settings.needs_two_replicas);
   into.set_given(settings.given);
   into.set_timestamp_before_ms(static_cast<std::uint64_t>(settings.timestamp_before_ms));
   into.set_timestamp_after_ms(static_cast<std::uint64_t>(settings.timestamp_after_ms));
@@ -36,6 +37,7 @@ Result<TopicSettings> load_settings(const pb::TopicSettings& from) {
   if (from.has_max_message_bytes()) settings.max_message_bytes = from.max_message_bytes();
   if (from.has_log_append_time()) settings.log_append_time = from.log_append_time();
   settings.storage = from.in_memory() ? TopicStorage::memory : TopicStorage::log;
+  settings.needs_two_replicas = from.needs_two_replicas();
   settings.given = from.given();
   if (from.has_timestamp_before_ms())
     settings.timestamp_before_ms = static_cast<std::int64_t>(from.timestamp_before_ms());

@@ -120,7 +120,6 @@ std::string storage_name(const TopicSettings& settings) {
 Result<void> set_storage(TopicSettings& settings, std::string_view name, std::string_view value);
 
 constexpr std::string_view kCleanupPolicy = "delete";
-constexpr std::string_view kMinInsyncReplicas = "1";
 constexpr std::string_view kTrue = "true", kFalse = "false", kLocal = "-2", kUnlimited = "9223372036854775807";
 
 /// Keeps a setting that tunes Kafka and changes nothing here.
@@ -155,10 +154,13 @@ std::string get_only(const TopicSettings&) {
   return std::string(only);
 }
 
-Result<void> set_min_insync_replicas(TopicSettings&, std::string_view name, std::string_view value) {
-  if (value == kMinInsyncReplicas) return {};
-  return refused(name, value, "only '1', since a topic has one replica on a single node: leave this setting out");
+Result<void> set_min_insync_replicas(TopicSettings& settings, std::string_view name, std::string_view value) {
+  if (value != "1" && value != "2")
+    return refused(name, value, "only '1' or '2', since a write is acknowledged when a majority of three has it");
+  settings.needs_two_replicas = value == "2";
+  return {};
 }
+std::string get_min_insync_replicas(const TopicSettings& settings) { return settings.needs_two_replicas ? "2" : "1"; }
 
 constexpr std::array kSettings{
     Setting{"cleanup.policy", 1U << 0, SettingType::list, set_only<kCleanupPolicy>, get_only<kCleanupPolicy>,
@@ -222,7 +224,7 @@ constexpr std::array kSettings{
             "Kept for Kafka's tools: no topic is compacted.", "0.5"},
     Setting{"min.compaction.lag.ms", 0, SettingType::int64, keep<SettingType::int64>, nullptr,
             "Kept for Kafka's tools: no topic is compacted.", "0"},
-    Setting{"min.insync.replicas", 1U << 4, SettingType::int32, set_min_insync_replicas, get_only<kMinInsyncReplicas>,
+    Setting{"min.insync.replicas", 1U << 4, SettingType::int32, set_min_insync_replicas, get_min_insync_replicas,
             "Replicas that must have a record before acks=all is answered; a topic has one replica."},
     Setting{"preallocate", 0, SettingType::boolean, keep<SettingType::boolean>, nullptr,
             "Kept for Kafka's tools: room for segments is the broker's choice.", "false"},

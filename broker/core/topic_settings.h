@@ -36,6 +36,7 @@ struct TopicSettings {
   std::int64_t timestamp_after_ms = 3600 * 1000;       ///< message.timestamp.after.max.ms, ahead of the broker's clock
   std::int64_t segment_ms = 7LL * 24 * 3600 * 1000;    ///< segment.ms
   TopicStorage storage = TopicStorage::log;            ///< storage; fixed when the topic is made
+  bool needs_two_replicas = false;                     ///< min.insync.replicas = 2
   std::uint32_t given = 0;  ///< the settings that were set by name, to any value; bits as in topic_settings.cc
   /// Values as they were set, by name, so that tools find what they wrote. These are Kafka's
   /// settings that change nothing here, and values that are applied only as far as possible.

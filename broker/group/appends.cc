@@ -132,6 +132,13 @@ void Appends::take(AppendRequest request, EntryWriter& writer, PendingEntry& ent
   place(std::move(request), batch, *epoch, entry, time_ms);
 }
 
+/// An unknown producer may begin at any sequence. A client would then get a fatal error for its first batch.
+static bool skips_batches(const Partition& partition, const BatchHeader& header,
+                          const PartitionState::Verdict& verdict) {
+  if (verdict.outcome == PartitionState::Outcome::refused) return verdict.error.code == Errc::out_of_order_sequence;
+  return header.idempotent() && header.base_sequence > 0 && !partition.state.knows(header.producer_id);
+}
+
 std::optional<LeaderEpoch> Appends::admit(AppendRequest& request, std::span<PendingEntry* const> open) {
   const auto refuse = [&](const Error& why) {
     not_pending(request.partition, request.batch.size());
@@ -147,6 +154,10 @@ std::optional<LeaderEpoch> Appends::admit(AppendRequest& request, std::span<Pend
     return refuse(
         {first->why, fmt::format("producer {} sent sequence {}, and {} must come first, which was refused a moment ago",
                                  request.header.producer_id.value, request.header.base_sequence, first->sequence)});
+  if (group_.context.send && skips_batches(*partition, request.header, verdict) && group_.log.is_new_leader())
+    return refuse(
+        {Errc::not_leader, fmt::format("earlier batches of producer {} may have gone to the last leader; retry",
+                                       request.header.producer_id.value)});
   if (verdict.outcome == PartitionState::Outcome::refused) {
     if (verdict.error.code == Errc::busy && request.header.idempotent())
       refused_batches_.refused(request.partition, request.header, Errc::busy);

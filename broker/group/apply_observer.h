@@ -20,6 +20,8 @@ class ApplyObserver {
   virtual void table_row_changed(const std::string& table, const std::string& key,
                                  const std::optional<std::string>& value, std::uint64_t revision) = 0;
   virtual void leadership_changed(RaftGroupId group, const GroupLeadership& leadership) = 0;
+  /// A group with several servers has applied entries, or has got a newer state by a copy.
+  virtual void applied_more(RaftGroupId) {}
   /// Whether the cluster's rows still name the partition. A copied checkpoint that lacks it then deletes no file of it.
   virtual bool is_listed(const PartitionId&) const { return false; }
   /// The partition's name in the log.

@@ -12,6 +12,9 @@ namespace {
 constexpr std::size_t kMostReadAhead = 4U << 20;
 /// A follower that is at most this many entries behind a checkpoint needs no copy, while the journal has their files.
 constexpr std::uint32_t kTrailingEntries = 20'000;
+/// Followers leave as much of the journal free as leaders do (AppendPace).
+constexpr std::uint64_t kJournalReserveShare = 20;
+constexpr Millis kStalledAfter{1'000};
 }  // namespace
 
 GroupLog::GroupLog(RaftGroupId group, ReplicaContext& context, Events& events)
@@ -86,6 +89,7 @@ Result<void> GroupLog::start() {
 
 void GroupLog::committed(LogIndex upto) {
   commit_ = std::max(commit_, upto);
+  if (replicated()) take_progress(upto);
   context_.wake();
 }
 
@@ -148,6 +152,7 @@ void GroupLog::read_back(LogIndex index, Result<SharedBytes> payload) {
 // ---- Roles ----
 
 void GroupLog::role_changed(RaftRole role, Term, NodeId) {
+  if (!led_) led_since_ = now();
   if (std::exchange(led_, role == RaftRole::leader) && !led_) events_.not_leading();
   events_.role_changed();
   context_.wake();
@@ -194,21 +199,55 @@ void GroupLog::persist_entries(LogIndex first, std::span<const Entry> entries) {
   context_.wake();
 }
 
+/// An entry that is not committed keeps its journal file, while other groups fill the journal. To commit or replace that
+/// entry, its group has to write, here and on other nodes. So such records may overdraw the journal, and the others wait.
+GroupLog::Room GroupLog::room_for(const ToJournal& record) const {
+  const storage::Journal& journal = context_.journal;
+  if (!replicated() || journal.append_room() > journal.capacity_bytes() / kJournalReserveShare) return Room::usual;
+  const auto keeps_oldest_file = [&] {
+    return raft_.checkpoint() && raft_.checkpoint()->last_index == applied_ &&
+           std::ranges::count(journal.usage().oldest_pinned_by, group_) > 0;
+  };
+  if (record.is_vote || now() - progressed_at_ >= kStalledAfter || keeps_oldest_file()) return Room::overdraft;
+  return leads() && journal.append_room() > 0 ? Room::usual : Room::none;
+}
+
+void GroupLog::take_progress(LogIndex commit) {
+  if (commit <= progress_) return;
+  progress_ = commit;
+  progressed_at_ = now();
+}
+
 bool GroupLog::write_waiting() {
+  // Nobody was told of these records. A closed replica must not wait for room, which only its successor may free.
+  for (; stopped_ && !to_journal_.empty(); to_journal_.pop_back())
+    if (const ToJournal& last = to_journal_.back(); !last.is_vote)
+      entries_.resize(std::min(entries_.size(), place_of(last.entry.index)));
   bool worked = false;
   // Appends wait behind these records, so that nobody else would say what is wanted.
   const auto refused = [this, &worked](const Error& error) {
     starved_ |= error.code == Errc::busy;
     return worked;
   };
+  const auto with_room = [this](Room room, auto append) {
+    if (room == Room::usual) return append();
+    context_.journal.set_overdraft(true);
+    auto appended = append();
+    context_.journal.set_overdraft(false);
+    return appended;
+  };
   while (!to_journal_.empty()) {
     const ToJournal& next = to_journal_.front();
+    const Room room = room_for(next);
+    if (room == Room::none) return refused({Errc::busy, {}});
     if (next.is_vote) {
-      auto sequence = context_.journal.append_vote({group_, next.vote.term, next.vote.vote});
+      auto sequence =
+          with_room(room, [&] { return context_.journal.append_vote({group_, next.vote.term, next.vote.vote}); });
       if (!sequence) return refused(sequence.error());
       in_journal_.push_back({*sequence, true, {}, {}, next.vote});
     } else {
-      auto appended = context_.journal.append_entry(next.entry, next.payload, next.reserved);
+      auto appended =
+          with_room(room, [&] { return context_.journal.append_entry(next.entry, next.payload, next.reserved); });
       if (!appended) return refused(appended.error());
       in_journal_.push_back({appended->sequence, false, next.entry.index, next.entry.term, {}});
       // From now on the flush buffer's slice is the entry, also for the tail cache.

@@ -6,10 +6,12 @@
 #pragma once
 
 #include <deque>
+#include <map>
 #include <memory>
 #include <optional>
 #include <utility>
 
+#include "broker/core/cluster_view.h"
 #include "broker/raft/raft_group.h"
 #include "storage/journal/journal.h"
 
@@ -73,6 +75,8 @@ class GroupLog final : private RaftOutput {
   bool ready() const { return raft_.ready(); }
   NodeId leader() const { return raft_.leader(); }
   Term term() const { return raft_.term(); }
+  /// Whether this node has taken over from another leader a short time ago. Batches may still be on their way there.
+  bool is_new_leader() const;
   /// Errors: as RaftGroup::transfer_leadership().
   Result<void> hand_over(NodeId to) { return raft_.transfer_leadership(to, now()); }
 
@@ -81,6 +85,8 @@ class GroupLog final : private RaftOutput {
   const RaftConfiguration& members() const { return raft_.configuration(); }
   /// Whether other nodes have replicas, as voters or as standbys.
   bool replicated() const { return members().size() != 1; }
+  /// Leader only. A replica is in sync if it knows the members, lacks few entries, and was heard within this time.
+  GroupReplicas replicas(Millis heard_within) const;
   /// Errors: as RaftGroup::submit_configuration().
   Result<LogIndex> change_members(const RaftConfiguration& next) { return raft_.submit_configuration(next, now()); }
 
@@ -167,6 +173,9 @@ class GroupLog final : private RaftOutput {
     HardState vote;
     storage::ReservationId reserved = 0;
   };
+  enum class Room : std::uint8_t { none, usual, overdraft };
+  Room room_for(const ToJournal& record) const;
+  void take_progress(LogIndex commit);
   /// A record that is in the journal and not yet durable.
   struct InJournal {
     std::uint64_t sequence = 0;
@@ -215,6 +224,10 @@ class GroupLog final : private RaftOutput {
   LogIndex read_to_;                       ///< up to here they were asked for
   std::size_t read_bytes_ = 0;             ///< of those asked for and not applied
   std::optional<Offer> offer_;
+  std::map<NodeId, Millis> answered_;  ///< when each follower last did
+  Millis led_since_{0};
+  LogIndex progress_;  ///< the highest index that some leader has committed, as far as this replica knows
+  Millis progressed_at_{0};
   bool led_ = false;  ///< at the last change of role
   bool starved_ = false;
   bool stopped_ = false;

@@ -30,6 +30,8 @@ void GroupLog::receive(RaftMessage message) {
                      "copy, or its disk does not keep synced data",
                      message.prev_index.value)},
         false);
+  if (message.kind == RaftMessage::Kind::append_result) answered_[message.from] = now();
+  if (message.kind == RaftMessage::Kind::append) take_progress(message.leader_commit);
   raft_.receive(std::move(message), now());
   context_.wake();
 }
@@ -40,6 +42,30 @@ void GroupLog::send(RaftMessage message) {
   const bool is_beat = message.kind == RaftMessage::Kind::append && message.entry_count == 0 &&
                        raft_.acknowledged_by(message.to) == message.prev_index;
   if (!is_beat) context_.send(group_, std::move(message));
+}
+
+GroupReplicas GroupLog::replicas(Millis heard_within) const {
+  const auto is_in_sync = [&](NodeId node) {
+    const auto answered = answered_.find(node);
+    const LogIndex has = raft_.acknowledged_by(node).value_or(LogIndex());
+    return answered != answered_.end() && now() - answered->second <= heard_within &&
+           has >= raft_.configuration_index() &&
+           has.plus(context_.raft_options.max_uncommitted_entries) >= last_index();
+  };
+  RaftConfiguration servers = members();
+  std::ranges::sort(servers, {}, &RaftServer::id);
+  GroupReplicas replicas;
+  for (const RaftServer& server : servers) {
+    replicas.all.push_back(server.id);
+    if (server.role == ServerRole::voter) replicas.voters.push_back(server.id);
+    if (server.id == context_.self || is_in_sync(server.id)) replicas.in_sync.push_back(server.id);
+  }
+  return replicas;
+}
+
+bool GroupLog::is_new_leader() const {
+  constexpr Millis kNewFor = std::chrono::minutes(1);
+  return now() - led_since_ < kNewFor && std::ranges::count(members(), ServerRole::voter, &RaftServer::role) > 1;
 }
 
 std::optional<RaftMessage> GroupLog::beat_for(NodeId node) {

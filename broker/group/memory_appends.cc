@@ -18,6 +18,7 @@ constexpr std::int64_t kMostOffset = std::numeric_limits<std::int64_t>::max() / 
 }  // namespace
 
 void MemoryAppends::add(Partition& partition, AppendRequest request) {
+  ++count_;
   if (group_.ready() && partition.memory->waiting.empty() && take(partition, request)) return;
   group_.queued_bytes += request.batch.size();
   partition.memory->waiting.push_back(std::move(request));

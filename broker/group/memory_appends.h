@@ -23,6 +23,8 @@ class MemoryAppends {
   void end_life(Partition& partition, const Error& why);
   /// Retention by age: cheap, for more often than that of other topics.
   void expire();
+  /// The number of batches that have come.
+  std::uint64_t count() const { return count_; }
 
  private:
   bool take(Partition& partition, AppendRequest& request);
@@ -33,6 +35,7 @@ class MemoryAppends {
 
   GroupShared& group_;
   Appends& appends_;
+  std::uint64_t count_ = 0;
   std::vector<PartitionId> ageing_;                        ///< partitions with records
   std::shared_ptr<int> alive_ = std::make_shared<int>(0);  ///< callbacks hold it weakly
 };

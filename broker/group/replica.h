@@ -90,6 +90,7 @@ class Replica final : private GroupLog::Events {
   Partition* find(const PartitionId& partition) { return group_.find(partition); }
   const GroupShared::Partitions& partitions() const { return group_.partitions; }
   const TableState* table(std::string_view name) const { return tables_.find(name); }
+  const TableMachine& tables() const { return tables_; }
   /// Partitions whose files wait for a checkpoint before they are unlinked.
   std::vector<PartitionId> deleting() const { return deleted_logs_.ids(); }
   std::int64_t group_time_ms() const { return group_.time_ms; }
@@ -107,6 +108,7 @@ class Replica final : private GroupLog::Events {
   /// Appends wait, or a run's entry does.
   bool wants_to_append() const { return group_.queued_bytes > 0 || !direct_.empty(); }
   std::size_t unspilled_bytes() const { return spill_.unspilled_bytes(); }
+  std::uint64_t memory_appends() const { return memory_.count(); }
   bool stopped() const { return group_.stopped; }
 
   // ---- Called by the shard ----

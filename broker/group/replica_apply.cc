@@ -35,6 +35,7 @@ bool Replica::apply_committed() {
   if (recovering()) log_.read_ahead();
   if (!group_.stopped) log_.applied();
   announce();
+  if (context_.send) context_.observer.applied_more(group_.id);
   return true;
 }
 

@@ -66,6 +66,23 @@ Result<void> TableMachine::append_to_feed(const WriteTableCommand& write, std::u
   return {};
 }
 
+TableMachine::Revisions TableMachine::revisions() const {
+  Revisions all;
+  for (const auto& [name, table] : tables_)
+    for (const auto& [key, row] : table.rows()) all.emplace_hint(all.end(), std::pair(name, key), row.revision);
+  return all;
+}
+
+void TableMachine::tell_changes_since(Revisions earlier) const {
+  ApplyObserver& observer = group_.context.observer;
+  for (const auto& [place, revision] : earlier)
+    if (const TableState* const table = find(place.first); table != nullptr && table->find(place.second) == nullptr)
+      observer.table_row_changed(place.first, place.second, std::nullopt, table->revision());
+  for (const auto& [name, table] : tables_)
+    for (const auto& [key, row] : table.rows())
+      if (earlier[{name, key}] != row.revision) observer.table_row_changed(name, key, row.value, row.revision);
+}
+
 void TableMachine::capture(Capture& into) {
   for (const auto& [name, table] : tables_) into.add_table(table);
 }

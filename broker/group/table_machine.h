@@ -21,6 +21,12 @@ class TableMachine final : public StateMachine {
   /// nullptr: the group has no such table.
   const TableState* find(std::string_view name) const;
 
+  /// The revision of each row, by table and key.
+  using Revisions = std::map<std::pair<std::string, std::string>, std::uint64_t>;
+  Revisions revisions() const;
+  /// Tells the observer each row that differs from `earlier`, which is of the replica that this one has replaced.
+  void tell_changes_since(Revisions earlier) const;
+
   // StateMachine
   std::optional<Result<std::uint64_t>> apply(const Command& command, std::int64_t time_ms) override;
   void capture(Capture& into) override;

@@ -361,6 +361,25 @@ MetricFamily dns_queries(const Source& source) {
     add(family, {{"type", std::string(kind.first)}, {"rcode", std::string(kind.second)}}, static_cast<double>(count));
   return family;
 }
+MetricFamily cluster_nodes(const Source& source) {
+  MetricFamily family{
+      "sluice_cluster_node_up", "1 if this node has a connection to that member of the cluster.", kGauge, {}};
+  for (const ClusterHealth::Member& member : source.node.cluster.members)
+    add(family, {{"node", std::to_string(member.row.id.value)}}, member.down ? 0 : 1);
+  return family;
+}
+
+MetricFamily cluster_groups(const Source& source) {
+  MetricFamily family{
+      "sluice_cluster_groups_lacking", "Raft groups that lack a leader, a replica in sync, or failover.", kGauge, {}};
+  const ClusterHealth& cluster = source.node.cluster;
+  if (cluster.members.empty()) return family;
+  add(family, {{"what", "leader"}}, cluster.without_leader);
+  add(family, {{"what", "replica"}}, cluster.lacking_replicas);
+  add(family, {{"what", "failover"}}, cluster.without_failover);
+  return family;
+}
+
 MetricFamily tls_connections(const Source& source) {
   MetricFamily family{"sluice_tls_connections", "Open connections that use TLS, of all listeners.", kGauge, {}};
   add(family, {}, static_cast<double>(source.node.tls.connections));
@@ -404,7 +423,7 @@ MetricFamily denials(const Source& source) {
   return family;
 }
 
-constexpr std::array<MetricFamily (*)(const Source&), 25> kOthers{build_info,
+constexpr std::array<MetricFamily (*)(const Source&), 27> kOthers{build_info,
                                                                   disk_space,
                                                                   journal_disk_space,
                                                                   requests,
@@ -422,6 +441,8 @@ constexpr std::array<MetricFamily (*)(const Source&), 25> kOthers{build_info,
                                                                   service_leases,
                                                                   service_expiries,
                                                                   dns_queries,
+                                                                  cluster_nodes,
+                                                                  cluster_groups,
                                                                   tls_connections,
                                                                   tls_handshakes,
                                                                   tls_certificate,

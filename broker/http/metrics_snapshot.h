@@ -10,6 +10,7 @@
 #include "broker/api/access_api.h"
 #include "broker/api/group_lags.h"
 #include "broker/api/registry_stats.h"
+#include "broker/core/cluster_health.h"
 #include "broker/dns/responder.h"
 #include "broker/http/platform/stats.h"
 #include "broker/kafka/stats.h"
@@ -58,6 +59,7 @@ struct NodeSnapshot {
   RegistryStats registry = {};
   DnsStats dns = {};
   AccessStats access = {};
+  ClusterHealth cluster = {};  ///< without members on a single node
   TlsStats tls = {};
   UnauthenticatedStats unauthenticated = {};
   std::optional<storage::DiskSpace> disk;          ///< of the data directory; nullopt: the system does not tell

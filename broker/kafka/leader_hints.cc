@@ -14,6 +14,13 @@ kafka::LeaderIdAndEpoch known_leader(const KafkaCall& call, const TopicInfo& top
   return {leader, *epoch};
 }
 
+GroupReplicas known_replicas(const KafkaCall& call, const TopicInfo& topic, PartitionIndex partition, bool is_led) {
+  const RaftGroupId group = topic.partitions[static_cast<std::size_t>(partition.value)].group;
+  GroupReplicas replicas = call.cluster().listed_replicas(group, call.broker().self());
+  if (!is_led) replicas.in_sync.clear();
+  return replicas;
+}
+
 bool sends_elsewhere(kafka::ErrorCode code) {
   return code == kafka::ErrorCode::not_leader_or_follower || code == kafka::ErrorCode::fenced_leader_epoch;
 }
@@ -32,6 +39,14 @@ kafka::LeaderIdAndEpoch LeaderHints::hint(const TopicRef& ref, PartitionIndex pa
     endpoints_.push_back({leader.leader_id, node.kafka_host, node.kafka_port, std::nullopt});
   }
   return leader;
+}
+
+bool sends_elsewhere(KafkaCall& call) {
+  const ClusterView& cluster = call.cluster();
+  const std::size_t members = cluster.member_count();
+  if (members < 2 || 2 * cluster.nodes().size() > members || cluster.leadership(kControllerGroup).ready) return false;
+  call.hang_up("this node reaches no majority of its cluster");
+  return true;
 }
 
 }  // namespace sluice::broker

@@ -12,6 +12,9 @@ namespace sluice::broker {
 /// The partition's leader and leader epoch; -1 and -1 unless both are known, and the leader's address, too.
 kafka::LeaderIdAndEpoch known_leader(const KafkaCall& call, const TopicInfo& topic, PartitionIndex partition);
 
+/// The nodes with replicas of the partition. Without a known leader none counts as in sync.
+GroupReplicas known_replicas(const KafkaCall& call, const TopicInfo& topic, PartitionIndex partition, bool is_led);
+
 /// Whether an error tells the client to look for another leader.
 bool sends_elsewhere(kafka::ErrorCode code);
 
@@ -28,5 +31,9 @@ class LeaderHints {
   const KafkaCall& call_;
   std::vector<kafka::NodeEndpoint> endpoints_;
 };
+
+/// Closes the connection if this node is cut off from its cluster, and says whether it did. Such a node knows no leader,
+/// and clients would go on asking it for one.
+bool sends_elsewhere(KafkaCall& call);
 
 }  // namespace sluice::broker

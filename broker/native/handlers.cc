@@ -112,6 +112,9 @@ constexpr auto kRules = std::to_array<NativeRule>({
 
     {.kind = FrameKind::auth_status, .right = kNoRight, .handler = handle_auth_status, .large_answer = true},
     {.kind = FrameKind::token, .right = kNoRight, .handler = handle_token},
+
+    {.kind = FrameKind::cluster_status, .right = on_cluster(Operation::describe), .handler = handle_cluster_status},
+    {.kind = FrameKind::change_cluster, .right = on_cluster(Operation::alter), .handler = handle_change_cluster},
 });
 // clang-format on
 

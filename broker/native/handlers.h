@@ -65,6 +65,8 @@ void handle_write_rows(NativeCallPtr call);
 void handle_list_servers(NativeCallPtr call);
 void handle_auth_status(NativeCallPtr call);
 void handle_token(NativeCallPtr call);
+void handle_cluster_status(NativeCallPtr call);
+void handle_change_cluster(NativeCallPtr call);
 
 inline constexpr Right kSeeTopic{Resource::topic, Operation::describe};
 

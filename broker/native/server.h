@@ -22,6 +22,7 @@ class NativeServer {
   void set_long_questions(LongQuestions& questions) { context_->long_questions = &questions; }
   void set_certificates(std::shared_ptr<CertificateSource> source) { context_->certificates = std::move(source); }
   void set_node_status(AskNodeStatus ask) { context_->ask_node_status = std::move(ask); }
+  void set_change_cluster(ChangeCluster change) { context_->change_cluster = std::move(change); }
   void listen(std::unique_ptr<Listener> listener, std::shared_ptr<TlsServer> tls = nullptr) {
     connections_.listen(std::move(listener), std::move(tls));
   }

@@ -89,6 +89,7 @@ Result<SubscribeRequest> read_request(const native::pb::Subscribe& asked, std::s
   if (asked.queue_group().size() > kMostGroupBytes)
     return fail(Errc::invalid_argument, fmt::format("SUBSCRIBE: queue_group has at most {} bytes", kMostGroupBytes));
   request.queue_group = asked.queue_group();
+  for (const std::uint32_t group : asked.raft_groups()) request.raft_groups.emplace_back(group);
   if (static_cast<std::size_t>(asked.patterns_size()) > most_patterns) {
     return fail(Errc::limit_reached, fmt::format("SUBSCRIBE: it has {} patterns, and {} are allowed, a fixed limit",
                                                  asked.patterns_size(), most_patterns));

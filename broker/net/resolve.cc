@@ -1,5 +1,6 @@
 #include "broker/net/resolve.h"
 
+#include <arpa/inet.h>
 #include <fmt/core.h>
 #include <netdb.h>
 #include <sys/socket.h>
@@ -13,6 +14,7 @@
 
 #include "broker/net/address.h"
 #include "protocol/base/log.h"
+#include "protocol/base/start_thread.h"
 
 namespace sluice::broker {
 namespace {
@@ -49,6 +51,57 @@ Result<void> check_address(const std::string& address, int port) {
   if (reason == 0) return {};
   return fail(reason == EADDRINUSE ? Errc::in_use : Errc::io_error,
               fmt::format("cannot listen on {}: {}", host_port_text(address, port), std::strerror(reason)));
+}
+
+bool is_numeric_host(const std::string& host) {
+  in6_addr into{};
+  return ::inet_pton(AF_INET, host.c_str(), &into) == 1 || ::inet_pton(AF_INET6, host.c_str(), &into) == 1;
+}
+
+Result<std::vector<std::string>> resolve_to_connect(const std::string& host) {
+  addrinfo hints{};
+  hints.ai_socktype = SOCK_STREAM;
+  addrinfo* found = nullptr;
+  if (const int status = ::getaddrinfo(host.c_str(), nullptr, &hints, &found); status != 0)
+    return fail(Errc::config, "the name '" + host + "' does not resolve: " + ::gai_strerror(status));
+  const std::unique_ptr<addrinfo, void (*)(addrinfo*)> all(found, ::freeaddrinfo);
+  std::vector<std::string> addresses;
+  for (const addrinfo* info = all.get(); info != nullptr; info = info->ai_next)
+    if (std::string text = address_text(*info); !text.empty() && std::ranges::find(addresses, text) == addresses.end())
+      addresses.push_back(std::move(text));
+  if (addresses.empty()) return fail(Errc::config, "the name '" + host + "' has no address");
+  return addresses;
+}
+
+std::string full_host_name() {
+  std::array<char, NI_MAXHOST> name{};
+  ::gethostname(name.data(), name.size() - 1);
+  addrinfo hints{};
+  hints.ai_flags = AI_CANONNAME;
+  addrinfo* found = nullptr;
+  if (::getaddrinfo(name.data(), nullptr, &hints, &found) != 0) return name.data();
+  const std::unique_ptr<addrinfo, void (*)(addrinfo*)> info(found, ::freeaddrinfo);
+  const std::string_view full = info->ai_canonname == nullptr ? "" : info->ai_canonname;
+  return full.starts_with(name.data()) ? std::string(full) : name.data();
+}
+
+Result<std::string> NameCache::next_address(const std::string& host) {
+  if (is_numeric_host(host)) return host;
+  const std::lock_guard lock(mutex_);
+  Name& name = names_[host];
+  if (!name.looking) {
+    auto thread = start_thread([self = shared_from_this(), host] {
+      auto found = resolve_to_connect(host);
+      const std::lock_guard inner(self->mutex_);
+      Name& same = self->names_[host];
+      same.looking = false;
+      found ? void(same.addresses = std::move(*found)) : void(same.error = std::move(found.error()));
+    });
+    name.looking = thread.has_value();
+    thread ? thread->detach() : void(name.error = thread.error());
+  }
+  if (name.addresses.empty()) return fail(name.error);
+  return name.addresses[name.uses++ % name.addresses.size()];
 }
 
 Result<std::vector<std::string>> resolve_to_listen(const std::string& host) {

@@ -1,6 +1,7 @@
 #include "broker/net/tcp.h"
 
 #include <fmt/core.h>
+#include <netinet/tcp.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -121,6 +122,35 @@ Result<std::unique_ptr<Listener>> listen_tcp(EventLoop& loop, const TcpListenOpt
     const bool again = !listener && listener.error().code == Errc::in_use && options.port == 0 && nth < kMostTries;
     if (!again) return listener;
   }
+}
+
+LooseSocket::~LooseSocket() {
+  if (fd_ >= 0) ::close(fd_);
+}
+
+LooseSocket detach_tcp(Stream& stream) {
+  std::error_code error;
+  const int fd = static_cast<TcpStream&>(stream).socket().release(error);
+  return LooseSocket(error ? -1 : fd);
+}
+
+std::unique_ptr<Stream> attach_tcp(EventLoop& loop, LooseSocket socket) {
+  const int fd = socket.release();
+  int family = AF_INET;
+  socklen_t size = sizeof family;
+  if (fd < 0) return nullptr;
+  ::getsockopt(fd, SOL_SOCKET, SO_DOMAIN, &family, &size);
+  std::error_code error;
+  TcpStream::Socket adopted(loop.impl().context);
+  own_descriptor(adopted, asio::generic::stream_protocol(family, IPPROTO_TCP), fd, error);
+  return error ? nullptr : std::make_unique<TcpStream>(loop, std::move(adopted));
+}
+
+void keep_tcp_prompt(Stream& stream) {
+  const int fd = static_cast<TcpStream&>(stream).socket().native_handle();
+  const int unsent_bytes = 128 << 10, timeout_ms = 2'000;
+  ::setsockopt(fd, IPPROTO_TCP, TCP_NOTSENT_LOWAT, &unsent_bytes, sizeof unsent_bytes);
+  ::setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &timeout_ms, sizeof timeout_ms);
 }
 
 UniqueFunction<void()> connect_tcp(EventLoop& loop, std::string_view address, int port,

@@ -10,6 +10,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "broker/net/event_loop.h"
@@ -36,6 +37,29 @@ Result<std::unique_ptr<Listener>> listen_tcp(EventLoop& loop, const TcpListenOpt
 /// Errors: config (not an address), busy (the process has no descriptor left), io_error.
 UniqueFunction<void()> connect_tcp(EventLoop& loop, std::string_view address, int port,
                                    UniqueFunction<void(Result<std::unique_ptr<Stream>>)> done);
+/// A connected socket that belongs to no loop, so it can move to another thread.
+class LooseSocket {
+ public:
+  explicit LooseSocket(int fd) : fd_(fd) {}
+  LooseSocket(LooseSocket&& other) noexcept : fd_(other.release()) {}
+  LooseSocket& operator=(LooseSocket&&) = delete;
+  ~LooseSocket();
+  int release() { return std::exchange(fd_, -1); }
+
+ private:
+  int fd_;
+};
+
+// These take only streams that this header has made.
+
+/// Takes the socket from a stream on which no read or write is under way.
+LooseSocket detach_tcp(Stream& stream);
+/// Returns nullptr if the socket can't be used.
+std::unique_ptr<Stream> attach_tcp(EventLoop& loop, LooseSocket socket);
+/// Keeps few unsent bytes in the system, so that urgent ones do not wait. Ends the connection if bytes are not
+/// acknowledged for two seconds. TCP's back-off would keep a repaired link silent for much longer.
+void keep_tcp_prompt(Stream& stream);
+
 inline Dial dial_on(EventLoop& loop) {
   return [&loop](const std::string& address, int port, UniqueFunction<void(Result<std::unique_ptr<Stream>>)> done) {
     return connect_tcp(loop, address, port, std::move(done));

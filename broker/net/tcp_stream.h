@@ -30,6 +30,7 @@ class TcpStream final : public Stream {
   const std::string& peer() const override { return state_->peer; }
   bool local() const override { return state_->local; }
   bool owner() const override { return state_->owner; }
+  Socket& socket() { return state_->socket; }
 
  private:
   /// The socket's handlers also hold it, so that they notice when the stream is gone.

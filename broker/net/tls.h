@@ -96,4 +96,24 @@ class TlsClient {
   std::shared_ptr<Context> context_;
 };
 
+/// TLS 1.3 between two sides that have the same key, without certificates. Each connection also has a fresh key
+/// exchange. Thread safety: any thread.
+class TlsKey {
+ public:
+  static constexpr std::size_t kBytes = 32;
+  enum class Side : std::uint8_t { dials, accepts };
+
+  /// `key` has kBytes. Errors: internal.
+  static Result<std::shared_ptr<const TlsKey>> make(std::string key);
+
+  /// Reads and writes wait for the handshake, which has no time limit. They fail with `config` if the keys differ.
+  std::unique_ptr<Stream> secure(EventLoop& loop, std::unique_ptr<Stream> stream, Side side) const;
+
+  struct Context;  ///< only this folder sees it
+  explicit TlsKey(std::shared_ptr<Context> context) : context_(std::move(context)) {}
+
+ private:
+  std::shared_ptr<Context> context_;
+};
+
 }  // namespace sluice::broker

@@ -1,1 +1,1 @@
-sluice_library(sluice_peer DEPENDS sluice_peer_frames sluice_shard)
+sluice_library(sluice_peer DEPENDS sluice_peer_frames sluice_service)

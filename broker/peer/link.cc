@@ -14,20 +14,21 @@ namespace {
 /// Further messages are lost, as they would be with the connection.
 constexpr std::size_t kMostUrgentMessages = 4096;
 constexpr std::size_t kMostAttachedBytes = 1U << 20;
-constexpr long kMostAnswers = 4;
 
 }  // namespace
 
-Link::Link(std::unique_ptr<Stream> stream, NodeId node, const LinkOptions& options, Clock& clock, PeerHost& host,
+Link::Link(std::unique_ptr<Stream> stream, PeerShard to, const LinkOptions& options, const LinkSeams& seams,
            Admit admit)
     : options_(options),
-      clock_(clock),
-      host_(host),
+      clock_(seams.clock),
+      host_(seams.host),
+      service_(seams.service),
+      lines_(seams.lines),
       admit_(std::move(admit)),
-      node_(node),
-      made_(clock.steady()),
-      hello_due_(node != NodeId()),
-      channel_(std::move(stream), clock, *this) {
+      to_(to),
+      made_(clock_.steady()),
+      hello_due_(to.node != NodeId()),
+      channel_(std::move(stream), clock_, *this) {
   received_->link = this;
   if (hello_due_) channel_.want_to_write();
 }
@@ -38,26 +39,30 @@ void Link::close(const Error& why) {
   if (std::exchange(closed_, true)) return;
   channel_.close();
   const bool is_fault = why.code != Errc::io_error && why.code != Errc::timed_out;
-  if (is_fault)
+  if (is_fault && lines_->take(clock_.steady()))
     log_warn("the connection of peer {} is closed: {}", channel_.peer(), why.message);
-  else if (greeted_)
-    log_info("the connection to node {} has ended: {}", node_.value, why.message);
-  for (auto& [id, asked] : std::exchange(asked_, {}))
-    asked.done(fail(Errc::io_error, fmt::format("the connection to node {} has ended", node_.value)));
+  else if (greeted_ && !is_fault)
+    log_info("the connection to node {} has ended: {}", to_.node.value, why.message);
+  questions_.fail_until(SteadyTime::max(), {Errc::io_error, "the connection to the node has ended"});
 }
 
 void Link::beat() {
   const SteadyTime now = clock_.steady();
-  if ((greeted_ ? channel_.silent_for() : now - made_) > options_.silence)
+  if ((greeted_ ? channel_.silent_for() : now - made_) > (has_newcomer_ ? options_.answer_within : options_.silence))
     return close({Errc::timed_out, fmt::format("it was silent for {} ms", options_.silence.count())});
-  while (!asked_.empty() && asked_.begin()->second.deadline <= now)
-    asked_.extract(asked_.begin())
-        .mapped()
-        .done(fail(Errc::timed_out, fmt::format("node {} has not answered", node_.value)));
-  if (!open()) return;
-  beat_due_ = true;
+  questions_.fail_until(now, {Errc::timed_out, "the node has not answered"});
   lacks_memory_ = false;
-  channel_.want_to_write();
+  send_beat();
+}
+
+void Link::send_beat() {
+  beat_due_ = true;
+  if (open()) channel_.want_to_write();
+}
+
+void Link::announce() {
+  node_due_ = true;
+  if (open()) channel_.want_to_write();
 }
 
 // ---- Sending ----
@@ -71,20 +76,15 @@ void Link::send(RaftGroupId group, RaftMessage message) {
   channel_.want_to_write();
 }
 
-void Link::ask(const CopyQuestion& question, CopyAnswered done) {
-  CHECK(open());
-  asked_.emplace(++last_question_, Asked{clock_.steady() + options_.answer_within, std::move(done)});
-  std::erase_if(unsent_questions_, [this](const auto& unsent) { return !asked_.contains(unsent.first); });
-  unsent_questions_.emplace_back(last_question_, question);
-  channel_.want_to_write();
-}
-
 void Link::writable(native::FrameWriter& urgent) {
   if (std::exchange(hello_due_, false)) write_hello(urgent);
+  if (const auto answer = std::exchange(for_newcomer_, std::nullopt))
+    urgent.add(peer::kJoin, 0, peer::pb::Join(), std::span(&*answer, 1));
   if (!greeted_) return;
   if (std::exchange(beat_due_, false)) {
     peer::pb::Beat beat;
-    for (const GroupMessage& each : host_.beats_for(node_)) encode_beat(each, beat);
+    for (const GroupMessage& each : host_.beats_for(to_.node))
+      if (each.group.value % shards_ == to_.shard.value) encode_beat(each, beat);
     beat.set_released_bytes(received_->told = received_->released);
     urgent.add(peer::kBeat, 0, beat);
   }
@@ -96,8 +96,9 @@ void Link::writable(native::FrameWriter& urgent) {
     messages.set_released_bytes(received_->told = received_->released);
     urgent.add(peer::kRaft, 0, messages);
   }
-  for (const auto& [id, question] : std::exchange(unsent_questions_, {}))
-    urgent.add(peer::kAsk, id, encode_question(question));
+  if (std::exchange(node_due_, false) && service_ != nullptr)
+    urgent.add(peer::kNode, 0, encode_report(service_->report()));
+  questions_.write_urgent(urgent);
 }
 
 void Link::write_hello(native::FrameWriter& urgent) {
@@ -107,8 +108,12 @@ void Link::write_hello(native::FrameWriter& urgent) {
   hello.set_cluster_id(options_.cluster_id);
   hello.set_node(options_.self.value);
   hello.set_life(options_.life);
-  hello.set_to_node(node_.value);
+  hello.set_to_node(to_.node.value);
+  hello.set_shard(options_.shard.value);
+  hello.set_shards(options_.shards);
+  hello.set_to_shard(to_.shard.value);
   hello.set_window_bytes(options_.window_bytes);
+  hello.set_dismisses(dismisses_);
   urgent.add(peer::kHello, 0, hello);
 }
 
@@ -117,7 +122,7 @@ void Link::attach_next() {
     auto next = entries_.next();
     if (!next) return;
     next->message.from = options_.self;
-    next->message.to = node_;
+    next->message.to = to_.node;
     attaching_ = true;
     const std::uint64_t room = window_bytes_ - (sent_bytes_ - released_bytes_);
     host_.attach(next->group, next->message, std::min<std::uint64_t>(room, kMostAttachedBytes),
@@ -143,18 +148,20 @@ void Link::attached(const GroupMessage& asked, Result<RaftMessage> append) {
 // ---- Receiving ----
 
 Result<void> Link::received(const native::Frame& frame) {
-  if (!greeted_) return take_hello(frame);
+  if (dismisses_ || has_newcomer_) return {};
+  if (!greeted_) return frame.kind == peer::kJoin ? take_join(frame) : take_hello(frame);
   if (frame.kind == peer::kBeat) return take_beat(frame);
   if (frame.kind == peer::kRaft) return take_messages(frame);
-  if (frame.kind == peer::kAsk) return take_question(frame);
-  if (frame.kind == peer::kAnswer) return take_answer(frame);
+  if (frame.kind == peer::kAsk) return questions_.take_question(frame);
+  if (frame.kind == peer::kAnswer) return questions_.take_answer(frame);
+  if (frame.kind == peer::kNode) return take_node(frame);
   return {};
 }
 
 Result<void> Link::take_hello(const native::Frame& frame) {
   peer::pb::Hello hello;
   if (frame.kind != peer::kHello || !native::parse_header(frame, hello) || hello.node() <= 0 ||
-      hello.window_bytes() == 0)
+      hello.window_bytes() == 0 || hello.shard() >= hello.shards() || hello.shards() > kMostShards)
     return fail(Errc::malformed, "its first frame is no HELLO of a node. This port is only for the nodes of a cluster");
   if (hello.least_version() > peer::kVersion || hello.most_version() < peer::kVersion)
     return fail(Errc::unsupported,
@@ -162,17 +169,39 @@ Result<void> Link::take_hello(const native::Frame& frame) {
                             hello.least_version(), hello.most_version(), peer::kVersion));
   if (hello.cluster_id() != options_.cluster_id)
     return fail(Errc::config, "it belongs to another cluster. Check the addresses of the nodes");
-  if (hello.to_node() != options_.self.value || (node_ != NodeId() && hello.node() != node_.value))
+  const PeerShard there{NodeId(hello.node()), ShardId(hello.shard())};
+  if (hello.to_node() != options_.self.value || hello.to_shard() != options_.shard.value ||
+      (to_.node != NodeId() && there != to_))
     return fail(Errc::config, fmt::format("node {} is there and expects node {} here. Check the addresses of the nodes",
                                           hello.node(), hello.to_node()));
-  hello_due_ = node_ == NodeId();
-  node_ = NodeId(hello.node());
+  if (hello.dismisses()) {
+    if (service_ != nullptr) service_->dismissed(there.node);
+    return fail(Errc::io_error, "this node was removed");
+  }
+  hello_due_ = to_.node == NodeId();
+  to_ = there;
+  shards_ = hello.shards();
   life_ = hello.life();
   window_bytes_ = hello.window_bytes();
-  if (auto admitted = admit_(*this); !admitted) return admitted;
-  greeted_ = beat_due_ = true;
+  if (auto admitted = admit_(*this); !admitted) {
+    dismisses_ = hello_due_ && admitted.error().code == Errc::not_found;
+    channel_.want_to_write();
+    return dismisses_ ? Result<void>() : admitted;
+  }
+  greeted_ = beat_due_ = node_due_ = true;
   channel_.greeted();
   channel_.want_to_write();
+  return {};
+}
+
+Result<void> Link::take_join(const native::Frame& frame) {
+  if (service_ == nullptr || to_.node != NodeId()) return fail(Errc::malformed, "its JOIN is out of place");
+  has_newcomer_ = true;
+  service_->answer_newcomer(frame.share(frame.payload), [received = received_](SharedBytes answer) {
+    if (received->link == nullptr) return;
+    received->link->for_newcomer_ = std::move(answer);
+    received->link->channel_.want_to_write();
+  });
   return {};
 }
 
@@ -197,7 +226,7 @@ Result<void> Link::take_messages(const native::Frame& frame) {
 }
 
 void Link::deliver(GroupMessage item) {
-  item.message.from = node_;
+  item.message.from = to_.node;
   item.message.to = options_.self;
   if (item.message.kind == RaftMessage::Kind::append_result && item.message.rejected != LogIndex())
     entries_.refused(item.group);
@@ -224,30 +253,10 @@ SharedBytes Link::held(const SharedBytes& payload) {
 /// Smaller amounts are told with the next frame that is sent anyway.
 bool Link::release_is_due() const { return received_->released - received_->told > options_.window_bytes / 4; }
 
-Result<void> Link::take_question(const native::Frame& frame) {
-  peer::pb::Ask header;
+Result<void> Link::take_node(const native::Frame& frame) {
+  peer::pb::Node header;
   if (auto parsed = native::parse_header(frame, header); !parsed) return parsed;
-  // A node has one copy at a time. It asks again before the answer only if it has given up the earlier question.
-  if (answering_.use_count() > kMostAnswers)
-    return fail(Errc::limit_reached, "it asks faster than it takes the answers");
-  auto answered = [received = received_, id = frame.id, place = answering_](const Result<CopyAnswer>& answer) {
-    if (received->link == nullptr) return;
-    auto parts = native::encode_frame(peer::kAnswer, id, encode_answer(answer),
-                                      answer ? std::span(answer->pieces) : std::span<const SharedBytes>());
-    const SharedBytes last = parts.back();
-    parts.back() = {std::shared_ptr<const void>(last.data(), [last, place](const void*) {}), last.span(),
-                    last.charge()};
-    received->link->channel_.send_long(std::move(parts));
-  };
-  const auto question = decode_question(header);
-  question ? host_.answer(*question, std::move(answered)) : answered(fail(question.error()));
-  return {};
-}
-
-Result<void> Link::take_answer(const native::Frame& frame) {
-  peer::pb::Answer header;
-  if (auto parsed = native::parse_header(frame, header); !parsed) return parsed;
-  if (auto asked = asked_.extract(frame.id)) asked.mapped().done(decode_answer(header, frame.share(frame.payload)));
+  if (service_ != nullptr) service_->take_report(to_.node, decode_report(header));
   return {};
 }
 

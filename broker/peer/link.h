@@ -1,4 +1,4 @@
-// One connection to another node: the messages of all groups that the two shards share, and the questions of copies.
+// One connection to another node: the messages of all groups that the two shards share, and their questions.
 //
 // A link queues ranges of entries, and attaches their payloads when the socket can take them. It sends no more of them
 // than the other side has said it can hold, except for a single larger entry. So the other side can always read.
@@ -6,21 +6,40 @@
 // Thread safety: the shard's thread. Owner: Links.
 #pragma once
 
-#include <map>
 #include <memory>
 #include <vector>
 
 #include "broker/peer/channel.h"
 #include "broker/peer/entry_queue.h"
+#include "broker/peer/questions.h"
+#include "protocol/base/line_budget.h"
 #include "protocol/peer/peer.pb.h"
 
 namespace sluice::broker {
 
+struct PeerShard {
+  NodeId node;
+  ShardId shard;
+  friend auto operator<=>(const PeerShard&, const PeerShard&) = default;
+};
+
+/// The objects of a shard that its links call. They outlive the links.
+struct LinkSeams {
+  Clock& clock;
+  PeerHost& host;
+  PeerService* service = nullptr;
+  /// A node with a wrong key dials again and again.
+  std::shared_ptr<LineBudget> lines = std::make_shared<LineBudget>(10, std::chrono::seconds(30));
+};
+
 struct LinkOptions {
   std::string cluster_id;
   NodeId self;
+  ShardId shard{0};
+  std::uint32_t shards = 1;                ///< of this node
   std::uint64_t life = 0;                  ///< a random number that identifies this process
   std::uint64_t window_bytes = 16U << 20;  ///< of entries that a link holds before they are in the journal
+  std::vector<RaftGroupId> groups = {};    ///< of this shard
   Millis beat{50};
   Millis silence{1'000};         ///< a connection is closed after so long without bytes, or without a HELLO
   Millis answer_within{30'000};  ///< for a question
@@ -28,33 +47,32 @@ struct LinkOptions {
 
 class Link final : private Channel::Events {
  public:
-  /// Decides on the node that a valid HELLO names. An error closes the link.
+  /// Decides on the node that a valid HELLO names. An error closes the link. With not_found, the node is
+  /// told that it was removed.
   using Admit = UniqueFunction<Result<void>(Link&)>;
-  /// `node` is the node that was dialled, or 0 for a connection that was accepted.
-  Link(std::unique_ptr<Stream> stream, NodeId node, const LinkOptions& options, Clock& clock, PeerHost& host,
-       Admit admit);
+  /// `to` is the shard that was dialled. Its node is 0 for a connection that was accepted.
+  Link(std::unique_ptr<Stream> stream, PeerShard to, const LinkOptions& options, const LinkSeams& seams, Admit admit);
   ~Link();
   Link(const Link&) = delete;
   Link& operator=(const Link&) = delete;
 
-  NodeId node() const { return node_; }
+  PeerShard to() const { return to_; }
+  std::uint32_t shards() const { return shards_; }
   std::uint64_t life() const { return life_; }
   bool open() const { return greeted_ && !closed_; }
   bool closed() const { return closed_; }
 
   /// Queues a message, or loses it. Never calls the host.
   void send(RaftGroupId group, RaftMessage message);
-  /// `done` is called once, and never inside this call. Errors: timed_out, io_error, and those of the answer.
-  void ask(const CopyQuestion& question, CopyAnswered done);
+  /// Only for an open link.
+  Questions& questions() { return questions_; }
+  /// Sends a NODE soon.
+  void announce();
   /// Call this once a beat. It sends a BEAT, and ends questions and the link if their time is over.
   void beat();
   void close(const Error& why);
 
  private:
-  struct Asked {
-    SteadyTime deadline;
-    CopyAnswered done;
-  };
   /// The bytes of received entries. The payloads hold this, and may outlive the link.
   struct Received {
     Link* link = nullptr;
@@ -68,10 +86,11 @@ class Link final : private Channel::Events {
 
   void write_hello(native::FrameWriter& urgent);
   Result<void> take_hello(const native::Frame& frame);
+  Result<void> take_join(const native::Frame& frame);
   Result<void> take_beat(const native::Frame& frame);
   Result<void> take_messages(const native::Frame& frame);
-  Result<void> take_question(const native::Frame& frame);
-  Result<void> take_answer(const native::Frame& frame);
+  Result<void> take_node(const native::Frame& frame);
+  void send_beat();
   void deliver(GroupMessage item);
   void take_release(std::uint64_t bytes);
   SharedBytes held(const SharedBytes& payload);
@@ -82,12 +101,17 @@ class Link final : private Channel::Events {
   const LinkOptions& options_;
   Clock& clock_;
   PeerHost& host_;
+  PeerService* const service_;
+  const std::shared_ptr<LineBudget> lines_;
   Admit admit_;
-  NodeId node_;
+  PeerShard to_;
+  std::uint32_t shards_ = 1;
   std::uint64_t life_ = 0;
   const SteadyTime made_;
-  bool hello_due_ = false, greeted_ = false, beat_due_ = false, closed_ = false;
+  bool hello_due_ = false, greeted_ = false, beat_due_ = false, node_due_ = false, closed_ = false;
 
+  bool dismisses_ = false, has_newcomer_ = false;  ///< in both cases one frame is sent, and none is taken
+  std::optional<SharedBytes> for_newcomer_;
   std::vector<GroupMessage> urgent_;
   EntryQueue entries_;
   bool attaching_ = false;
@@ -95,11 +119,9 @@ class Link final : private Channel::Events {
   std::uint64_t window_bytes_ = 0, sent_bytes_ = 0, released_bytes_ = 0;  ///< of entries, for the other side
   const std::shared_ptr<Received> received_ = std::make_shared<Received>();
 
-  std::map<std::uint32_t, Asked> asked_;
-  std::vector<std::pair<std::uint32_t, CopyQuestion>> unsent_questions_;
-  std::uint32_t last_question_ = 0;
-  std::shared_ptr<int> answering_ = std::make_shared<int>(0);  ///< each answer holds it until it is sent
   Channel channel_;
+  /// An answer may wait for a commit index at the other side, so a beat follows it at once.
+  Questions questions_{channel_, host_, service_, [this] { send_beat(); }};
 };
 
 }  // namespace sluice::broker

@@ -1,8 +1,9 @@
-// The links of one shard to the other nodes. The node with the higher id dials, and dials again when a link ends.
+// The links of one shard to the shards of other nodes with which it shares a group. The node with the higher id dials,
+// and dials again when a link ends. The other node dials only after a while, in case that its own address has changed.
 //
-// Invariants: a node has at most one open link. A newer connection of the same process replaces it. One of another
+// Invariants: a shard has at most one open link. A newer connection of the same process replaces it. One of another
 // process is refused while it is open, because the data directory has been copied then. A message without a link is
-// lost. Thread safety: the shard's thread. The host outlives this object.
+// lost. Thread safety: the shard's thread.
 #pragma once
 
 #include <list>
@@ -13,15 +14,19 @@
 
 namespace sluice::broker {
 
-class Links {
+/// Connects to a shard of the node at this address, as a Dial does.
+using DialPeer = UniqueFunction<UniqueFunction<void()>(const std::string& host, int port, ShardId shard,
+                                                       UniqueFunction<void(Result<std::unique_ptr<Stream>>)> done)>;
+
+class Links final : public Peers {
  public:
-  Links(LinkOptions options, Clock& clock, PeerHost& host, Dial dial);
+  Links(LinkOptions options, LinkSeams seams, DialPeer dial);
   ~Links();
   Links(const Links&) = delete;
   Links& operator=(const Links&) = delete;
 
-  /// Adds a member of the cluster, or changes its address. Other nodes are refused.
-  void set_member(NodeId node, std::string address, int port);
+  /// Ends all links for good.
+  void close();
   /// Takes a connection that the other side has made.
   void accept(std::unique_ptr<Stream> stream);
 
@@ -29,31 +34,39 @@ class Links {
   void send(RaftGroupId group, RaftMessage message);
   /// For ShardSeams::ask.
   void ask(NodeId node, const CopyQuestion& question, CopyAnswered done);
-  bool reachable(NodeId node) const { return link_to(node) != nullptr; }
+
+  // Peers
+  void set_peer(const PeerAddress& peer) override;
+  bool reachable(NodeId node, RaftGroupId group) const override { return link_to(node, group) != nullptr; }
+  void ask(NodeId node, RaftGroupId group, SharedBytes question,
+           UniqueFunction<void(Result<SharedBytes>)> done) override;
+  void announce() override;
 
  private:
   struct Member {
-    std::string address;
-    int port = 0;
     Link* link = nullptr;  ///< the admitted one, or the dialled one; it may be closed
     bool dialling = false;
     UniqueFunction<void()> give_up;
-    SteadyTime dialled{0};
-    Nanos pause{0};  ///< between that attempt and the next
+    SteadyTime dialled{0}, linked{0};  ///< the last attempt, and the last beat with a link
+    Nanos pause{0};                    ///< between that attempt and the next
   };
-  Link* link_to(NodeId node) const;
-  Link& add(std::unique_ptr<Stream> stream, NodeId node);
+  Link* link_to(NodeId node, RaftGroupId group) const;
+  template <class Question, class Done>
+  void ask_or_fail(NodeId node, RaftGroupId group, const Question& question, Done done);
+  Link& add(std::unique_ptr<Stream> stream, PeerShard to);
   Result<void> admit(Link& link);
-  void dial(NodeId node, Member& member);
+  void dial(PeerShard to, Member& member);
   void beat();
 
   const LinkOptions options_;
-  Clock& clock_;
-  PeerHost& host_;
-  Dial dial_;
-  std::map<NodeId, Member> members_;
+  const LinkSeams seams_;
+  Clock& clock_ = seams_.clock;
+  DialPeer dial_;
+  std::map<NodeId, PeerAddress> peers_;
+  std::map<PeerShard, Member> members_;
   std::list<Link> links_;  ///< closed ones stay until the next beat
   Clock::TimerId timer_ = 0;
+  bool closed_ = false;
   std::shared_ptr<int> alive_ = std::make_shared<int>(0);  ///< callbacks hold it weakly
 };
 

@@ -129,6 +129,37 @@ GroupMessage decode_beat(const peer::pb::Beat::Group& beat) {
   return to;
 }
 
+peer::pb::Node encode_report(const NodeReport& report) {
+  peer::pb::Node header;
+  header.set_stopping(report.stopping);
+  for (const LedGroup& from : report.groups) {
+    peer::pb::Node::Group& to = *header.add_groups();
+    to.set_group(from.group.value);
+    to.set_term(from.term.value);
+    to.set_applied(from.applied.value);
+    for (const NodeId node : from.replicas.all) to.add_replicas(node.value);
+    for (const NodeId node : from.replicas.in_sync) to.add_in_sync(node.value);
+    for (const NodeId node : from.replicas.voters) to.add_voters(node.value);
+  }
+  return header;
+}
+
+NodeReport decode_report(const peer::pb::Node& header) {
+  const auto nodes_of = [](const auto& ids) {
+    std::vector<NodeId> nodes;
+    for (const std::int32_t id : ids) nodes.emplace_back(id);
+    std::ranges::sort(nodes);
+    return nodes;
+  };
+  NodeReport report{{}, header.stopping()};
+  for (const auto& from : header.groups())
+    report.groups.push_back({RaftGroupId(from.group()),
+                             Term(from.term()),
+                             {nodes_of(from.replicas()), nodes_of(from.in_sync()), nodes_of(from.voters())},
+                             LogIndex(from.applied())});
+  return report;
+}
+
 peer::pb::Ask encode_question(const CopyQuestion& question) {
   peer::pb::Ask header;
   peer::pb::Ask::Copy& to = *header.mutable_copy();
@@ -145,7 +176,6 @@ peer::pb::Ask encode_question(const CopyQuestion& question) {
 }
 
 Result<CopyQuestion> decode_question(const peer::pb::Ask& header) {
-  if (!header.has_copy()) return fail(Errc::unsupported, "this node does not know the question");
   const auto& from = header.copy();
   CopyQuestion question{RaftGroupId(from.group()), LogIndex(from.checkpoint()), {}, from.from(), from.end(),
                         from.max_bytes()};
@@ -165,19 +195,18 @@ peer::pb::Answer encode_answer(const Result<CopyAnswer>& answer) {
     if (proto::is_utf8(answer.error().message)) header.set_why(answer.error().message);  // it may have a path
     return header;
   }
-  peer::pb::Answer::Copy& to = *header.mutable_copy();
-  to.set_checkpoint(answer->checkpoint.value);
-  to.set_bound(answer->bound);
-  for (const SharedBytes& piece : answer->pieces) to.add_sizes(static_cast<std::uint32_t>(piece.size()));
+  header.set_checkpoint(answer->checkpoint.value);
+  header.set_bound(answer->bound);
+  for (const SharedBytes& piece : answer->pieces) header.add_sizes(static_cast<std::uint32_t>(piece.size()));
   return header;
 }
 
 Result<CopyAnswer> decode_answer(const peer::pb::Answer& header, const SharedBytes& payload) {
   if (header.error() != 0)
     return fail(kAnswerErrors[header.error() <= kAnswerErrors.size() ? header.error() - 1 : 0], header.why());
-  CopyAnswer answer{LogIndex(header.copy().checkpoint()), header.copy().bound(), {}};
+  CopyAnswer answer{LogIndex(header.checkpoint()), header.bound(), {}};
   Slices pieces(payload);
-  for (const std::uint32_t size : header.copy().sizes()) answer.pieces.push_back(pieces.next(size));
+  for (const std::uint32_t size : header.sizes()) answer.pieces.push_back(pieces.next(size));
   if (!pieces.fit()) return fail(Errc::malformed, "the sizes of an answer's pieces do not add up to its frame");
   return answer;
 }

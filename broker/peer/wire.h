@@ -4,6 +4,7 @@
 
 #include <vector>
 
+#include "broker/service/cluster/peers.h"
 #include "broker/shard/peer_host.h"
 #include "protocol/native/frame.h"
 #include "protocol/peer/peer.pb.h"
@@ -18,8 +19,11 @@ Result<std::vector<GroupMessage>> decode_messages(const peer::pb::Raft& header, 
 void encode_beat(const GroupMessage& from, peer::pb::Beat& header);
 GroupMessage decode_beat(const peer::pb::Beat::Group& beat);
 
+peer::pb::Node encode_report(const NodeReport& report);
+NodeReport decode_report(const peer::pb::Node& header);
+
 peer::pb::Ask encode_question(const CopyQuestion& question);
-/// Errors: unsupported (a question of a later version), malformed.
+/// Errors: malformed.
 Result<CopyQuestion> decode_question(const peer::pb::Ask& header);
 
 /// The pieces of the answer are the frame's payload.

@@ -1,1 +1,1 @@
-sluice_library(sluice_service FOLDERS access groups records topics subscriptions requests tables registry DEPENDS sluice_shard sluice_sasl)
+sluice_library(sluice_service FOLDERS access cluster groups records topics subscriptions requests tables registry DEPENDS sluice_shard sluice_sasl)

@@ -29,6 +29,15 @@ Result<void> check_leader_epoch(std::optional<LeaderEpoch> believed, LeaderEpoch
               fmt::format("leader epoch {} is not known here, it is {}", believed->value, current.value));
 }
 
+Result<const Partition*> replicated_partition(Shard& shard, RaftGroupId group, const PartitionId& id) {
+  Replica* const replica = shard.replica(group);
+  if (replica != nullptr && !replica->log().leads() && replica->leadership().leader != NodeId() && !replica->held())
+    if (const Partition* const partition = replica->find(id); partition != nullptr && partition->log) return partition;
+  return local_partition(shard, group, id).map([](const LocalPartition& local) -> const Partition* {
+    return local.partition;
+  });
+}
+
 Result<LocalPartition> local_partition(Shard& shard, RaftGroupId group, const PartitionId& id) {
   Replica* const replica = shard.replica(group);
   if (replica == nullptr || replica->stopped() || !replica->log().leads())

@@ -17,6 +17,7 @@
 #include "broker/api/broker_api.h"
 #include "broker/api/certificate_source.h"
 #include "broker/core/cluster_view.h"
+#include "broker/service/cluster/peers.h"
 #include "broker/service/groups/group_options.h"
 #include "broker/service/service_stats.h"
 #include "broker/shard/mailbox.h"
@@ -32,6 +33,8 @@ enum class ServiceName : std::uint8_t {
   feeds,
   fetch,
   groups,
+  leaders,
+  members,
   offsets,
   platform,
   produce,
@@ -80,6 +83,7 @@ struct ServiceOptions {
   /// format of the data directory. Empty: there is nothing to prepare.
   std::function<void(StoredKind, UniqueFunction<void(Result<void>)>)> before_storing = {};
   std::shared_ptr<CertificateSource> certificates = {};  ///< null in simulators
+  Millis hand_back_after = std::chrono::seconds(30);     ///< a node that was in sync for so long leads its groups again
 };
 
 /// The place of a partition.
@@ -100,6 +104,7 @@ struct ServiceContext {
   ClusterView view = {};
   AuthView auth{options.initial_policy};
   Shard* shard = nullptr;                   ///< nullptr on the threads of long requests and of the platform
+  Peers* nodes = nullptr;                   ///< the shard's links to other nodes; nullptr on a single node
   ShardId platform{0};                      ///< the thread that has the views of the platform's tables
   std::vector<ServiceContext*> peers = {};  ///< by shard id, then those without a shard; used only by messages to them
   std::vector<Mailbox*> mailboxes = {};     ///< from here to each shard, itself included
@@ -152,6 +157,8 @@ struct LocalPartition {
   Partition* partition = nullptr;
   LeaderEpoch epoch;
 };
+/// The partition of any replica, for figures that may be a moment old. Errors: as local_partition().
+Result<const Partition*> replicated_partition(Shard& shard, RaftGroupId group, const PartitionId& id);
 /// Finds the replica and the partition on their own shard. Errors: not_leader, not_ready, unknown_topic, io_error.
 Result<LocalPartition> local_partition(Shard& shard, RaftGroupId group, const PartitionId& id);
 

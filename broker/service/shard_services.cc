@@ -12,7 +12,9 @@ constexpr Nanos kSweepEvery = std::chrono::seconds(1);
 ShardServices::ShardServices(ServiceOptions options, ShardId id, unsigned shard_count, Clock& clock, Random& random)
     : context_{.options = std::move(options), .id = id, .shard_count = shard_count, .clock = clock, .random = random},
       access_(context_),
+      leaders_(context_, [this](auto... change) { tell_leadership(change...); }),
       tables_(context_),
+      members_(context_, leaders_, tables_, [this](NodeId node, bool down) { tell_down(node, down); }),
       table_home_(context_, tables_),
       platform_(context_),
       rows_(context_),
@@ -163,11 +165,7 @@ void ShardServices::table_row_changed(const std::string& table, const std::strin
 
 void ShardServices::leadership_changed(RaftGroupId group, const GroupLeadership& leadership) {
   groups_.leadership_changed(group, leadership.ready);
-  take_leadership(group, leadership);
-  for (std::uint32_t shard = 0; shard < context_.peers.size(); ++shard)
-    if (shard != context_.id.value)
-      context_.post_to<ShardServices>(
-          ShardId(shard), [group, leadership](ShardServices& peer) { peer.take_leadership(group, leadership); });
+  leaders_.changed(group, leadership);
   if (group == kControllerGroup && leadership.ready) context_.defer([this] { topic_jobs_.resume(); });
 }
 
@@ -193,9 +191,37 @@ void ShardServices::take_row(const std::string& key, const std::optional<std::st
     context_.defer([this, topic = std::string(*name)] { subscriptions_.topic_changed(topic); });
 }
 
-void ShardServices::take_leadership(RaftGroupId group, const GroupLeadership& leadership) {
-  context_.view.set_leadership(group, leadership);
-  layout_moved();
+template <class Take>
+void ShardServices::tell_all(const Take& take) {
+  take(*this);
+  for (std::uint32_t shard = 0; shard < context_.peers.size(); ++shard)
+    if (shard != context_.id.value) context_.post_to<ShardServices>(ShardId(shard), take);
+}
+
+void ShardServices::tell_leadership(RaftGroupId group, const GroupLeadership& leadership,
+                                    const std::optional<GroupReplicas>& replicas) {
+  tell_all([group, leadership, replicas](ShardServices& thread) {
+    if (replicas) thread.context_.view.set_replicas(group, *replicas);
+    const GroupLeadership before = thread.context_.view.leadership(group);
+    if (before == leadership) return;
+    thread.context_.view.set_leadership(group, leadership);
+    thread.layout_moved();
+    const auto is_own = [&](const GroupLeadership& one) { return one.ready && one.leader == thread.self(); };
+    if (thread.context_.view.node_rows().size() > 1 && is_own(before) != is_own(leadership))
+      thread.context_.defer([&thread] {
+        thread.queue_groups_.forget_waiting();
+        thread.subscriptions_.leaders_moved();
+      });
+    if (group == kControllerGroup) thread.registry_.nodes_changed(false);
+  });
+}
+
+void ShardServices::tell_down(NodeId node, bool down) {
+  tell_all([node, down](ShardServices& thread) {
+    thread.context_.view.set_down(node, down);
+    thread.layout_moved();
+    thread.registry_.nodes_changed(down);
+  });
 }
 
 /// Watchers are told in a later step, because many changes come at the same time.

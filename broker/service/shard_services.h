@@ -14,6 +14,7 @@
 #include "broker/api/broker_api.h"
 #include "broker/service/access/access_service.h"
 #include "broker/service/access/gate.h"
+#include "broker/service/cluster/members.h"
 #include "broker/service/groups/group_service.h"
 #include "broker/service/records/delete_records_service.h"
 #include "broker/service/records/fetch_service.h"
@@ -116,32 +117,40 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
   void table_row_changed(const std::string& table, const std::string& key, const std::optional<std::string>& value,
                          std::uint64_t revision) override;
   void leadership_changed(RaftGroupId group, const GroupLeadership& leadership) override;
+  void applied_more(RaftGroupId group) override { leaders_.applied_more(group); }
   bool is_listed(const PartitionId& partition) const override;
   std::string text_of(const PartitionId& partition) const override;
 
   /// For the node itself, which is no caller.
   const ClusterView& cluster() const { return context_.view; }
   TableClient& tables() { return tables_; }
+  Members& members() { return members_; }
   /// These two are only for the platform's thread.
   TableViews& views() { return platform_; }
   RegistryService& registry() { return registry_; }
   /// Sends the changes of tables at once that would wait for the end of the turn.
   void flush_tables() { table_home_.flush(); }
   const SubscriptionService& subscriptions() const { return subscriptions_; }
-  // Takes a change that another shard has applied.
-  void take_leadership(RaftGroupId group, const GroupLeadership& leadership);
   const ServiceStats& stats() const { return context_.stats; }
   /// Calls `work` with the context of shard `to`, on its thread, never inside this call.
   void post(ShardId to, UniqueFunction<void(ServiceContext&)> work) { context_.post(to, std::move(work)); }
 
  private:
   void take_row(const std::string& key, const std::optional<std::string>& value, std::uint64_t revision);
+  void tell_leadership(RaftGroupId group, const GroupLeadership& leadership,
+                       const std::optional<GroupReplicas>& replicas);
+  void tell_down(NodeId node, bool down);
+  /// Calls `take(services)` here, and on all other threads.
+  template <class Take>
+  void tell_all(const Take& take);
   void arm_sweep();
   void layout_moved();
 
   ServiceContext context_;
   AccessService access_;
+  Leaders leaders_;
   TableClient tables_;
+  Members members_;
   TableHome table_home_;
   PlatformService platform_;
   RowService rows_;

@@ -86,6 +86,7 @@ void Copier::ask(CopyQuestion question, void (Copier::*take)(Result<CopyAnswer>)
 
 void Copier::try_later(const Error& why) {
   const bool damaged = why.code == Errc::malformed || why.code == Errc::corrupt;
+  log_debug("group {} asks node {} again: {}", group().value, source_.value, why.message);
   if (damaged) log_warn("group {} can't use an answer of node {}: {}", group().value, source_.value, why.message);
   waits_ = true;
   timer_ =

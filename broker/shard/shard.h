@@ -37,6 +37,7 @@ struct ShardOptions {
   std::string data_directory;       ///< DATA; groups live in DATA/group-G
   std::vector<RaftGroupId> groups;  ///< pinned to this shard, and on its disk at the start
   RaftConfiguration members;        ///< of groups that format() makes; empty: this node alone
+  bool invited = false;             ///< format() makes empty replicas, which copy their groups from other nodes
   storage::JournalOptions journal;
   storage::LogOptions log;
   RaftOptions raft;
@@ -85,6 +86,12 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   /// Reads checkpoints, replays the journal, starts every group. Blocking. Errors: corrupt, io_error. They name the
   /// file and the data at stake, and the node must not serve then.
   Result<void> recover();
+
+  /// Gives a shard without the seams `send` and `ask` its way to other nodes.
+  void connect_peers(UniqueFunction<void(RaftGroupId, RaftMessage)> send, AskForCopy ask) {
+    context_.send = std::move(send);
+    seams_.ask = std::move(ask);
+  }
 
   // PeerHost
   void receive(RaftGroupId group, RaftMessage message) override;

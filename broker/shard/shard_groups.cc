@@ -13,6 +13,7 @@ namespace sluice::broker {
 Result<void> Shard::open(RaftGroupId group, const std::vector<GroupLog::Unapplied>* entries) {
   auto place = std::ranges::find(replicas_, group, &Replica::group);
   if (place == replicas_.end()) place = replicas_.emplace(place);
+  TableMachine::Revisions told = *place ? (*place)->tables().revisions() : TableMachine::Revisions();
   place->reset();  // the closed replica returns its memory and its files first
   *place = std::make_unique<Replica>(group, group_directory(group), context_);
   quiet_.resize(replicas_.size());
@@ -26,8 +27,11 @@ Result<void> Shard::open(RaftGroupId group, const std::vector<GroupLog::Unapplie
   if (auto whole = replica.recovered(); !whole) return whole;
   if (const HardState state = replica.start_state(); state.vote == options_.node && state.term != vote.term)
     return fail(Errc::unsupported, "the only voter of a group has to claim a term at a start; start the node again");
+  if (auto started = replica.start(); !started) return started;
+  replica.tables().tell_changes_since(std::move(told));
+  seams_.observer.applied_more(group);
   seams_.wake();
-  return replica.start();
+  return {};
 }
 
 Result<void> Shard::invite(RaftGroupId group) {

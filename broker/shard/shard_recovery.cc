@@ -71,6 +71,11 @@ Result<void> Shard::format() {
       if (auto synced = storage::sync_dir_blocking(seams_.disk, replica->directory()); !synced) return synced;
       continue;
     }
+    if (options_.invited) {
+      const std::string path = fmt::format("{}/{}", replica->directory(), kInvitedFile);
+      if (auto written = storage::replace_file(seams_.disk, path, {}); !written) return written;
+      continue;
+    }
     Checkpoint first;
     first.group = replica->group();
     first.cluster_id = options_.cluster_id;

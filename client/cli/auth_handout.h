@@ -11,7 +11,7 @@ namespace sluice::cli {
 
 struct Handout {
   std::string user = {}, secret = {};
-  std::string native_address = {}, kafka_address = {};  ///< HOST:PORT
+  std::string native_address = {}, kafka_address = {};  ///< HOST:PORT of each node, by commas
   sluice_auth::BrokerCertificate certificate = {};
   std::string group = {};    ///< the user's consumer group; empty: it has none
   std::string ca_file = {};  ///< has the broker's own CA, or else the CA of the operator's certificate

@@ -1,10 +1,6 @@
 // `sluice login`: reads a connection line, tries it, and stores it as the context in use.
 #include <fmt/core.h>
-#include <poll.h>
-#include <termios.h>
-#include <unistd.h>
 
-#include <cerrno>
 #include <filesystem>
 #include <optional>
 
@@ -16,34 +12,7 @@
 namespace sluice::cli {
 namespace {
 
-constexpr std::size_t kMostLoginInputBytes = 64U << 10, kMostNamePartBytes = 45;
-
-/// Reads all input, or one line of a terminal without showing it. Returns nothing after Ctrl-C.
-std::optional<std::string> read_login_input(const Session& session) {
-  const Interrupt interrupt;
-  termios before{};
-  const bool typed = session.terminal.in && ::tcgetattr(STDIN_FILENO, &before) == 0;
-  if (typed) {
-    termios hidden = before;
-    hidden.c_lflag &= ~static_cast<tcflag_t>(ECHO);
-    ::tcsetattr(STDIN_FILENO, TCSANOW, &hidden);
-    say("Connection line (it is not shown): ");
-  }
-  std::string input;
-  while (input.size() < kMostLoginInputBytes && !interrupt.raised() && !(typed && input.ends_with('\n'))) {
-    pollfd waited[] = {{STDIN_FILENO, POLLIN, 0}, {interrupt.fd(), POLLIN, 0}};
-    if (::poll(waited, 2, -1) <= 0 || waited[0].revents == 0) continue;
-    char piece[4096];
-    const ssize_t size = ::read(STDIN_FILENO, piece, sizeof piece);
-    if (size == 0 || (size < 0 && errno != EINTR && errno != EAGAIN)) break;
-    if (size > 0) input.append(piece, static_cast<std::size_t>(size));
-  }
-  if (typed) {
-    ::tcsetattr(STDIN_FILENO, TCSAFLUSH, &before);  // the shell must not get the rest of what was pasted
-    say("\n");
-  }
-  return interrupt.raised() ? std::nullopt : std::optional(std::move(input));
-}
+constexpr std::size_t kMostNamePartBytes = 45;
 
 std::string name_part(const std::string& text) {
   std::string name = text.substr(0, kMostNamePartBytes);
@@ -70,7 +39,7 @@ int log_in(Session& session) {
     return session.misused("the connection line names the broker", "leave --broker out, and give the line as input");
   if (chosen_name && !is_context_name(*chosen_name))
     return session.misused("--context is no name for a context", "use letters, digits, '.', '_' and '-'");
-  const auto input = read_login_input(session);
+  const auto input = read_secret_input(session.terminal, "Connection line");
   if (!input) return kInterrupted;
   auto line = native::first_connection_line(*input);
   if (!line)

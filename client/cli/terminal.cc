@@ -6,6 +6,7 @@
 #include <sys/eventfd.h>
 #include <sys/ioctl.h>
 #include <sys/stat.h>
+#include <termios.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -75,6 +76,33 @@ Terminal Terminal::look() {
 }
 
 void say(std::string_view text) { (void)write_whole(STDERR_FILENO, native::without_secrets(text)); }
+
+std::optional<std::string> read_secret_input(const Terminal& terminal, std::string_view what) {
+  constexpr std::size_t kMostBytes = 64U << 10;
+  const Interrupt interrupt;
+  termios before{};
+  const bool typed = terminal.in && ::tcgetattr(STDIN_FILENO, &before) == 0;
+  if (typed) {
+    termios hidden = before;
+    hidden.c_lflag &= ~static_cast<tcflag_t>(ECHO);
+    ::tcsetattr(STDIN_FILENO, TCSANOW, &hidden);
+    say(fmt::format("{} (it is not shown): ", what));
+  }
+  std::string input;
+  while (input.size() < kMostBytes && !interrupt.raised() && !(typed && input.ends_with('\n'))) {
+    pollfd waited[] = {{STDIN_FILENO, POLLIN, 0}, {interrupt.fd(), POLLIN, 0}};
+    if (::poll(waited, 2, -1) <= 0 || waited[0].revents == 0) continue;
+    char piece[4096];
+    const ssize_t size = ::read(STDIN_FILENO, piece, sizeof piece);
+    if (size == 0 || (size < 0 && errno != EINTR && errno != EAGAIN)) break;
+    if (size > 0) input.append(piece, static_cast<std::size_t>(size));
+  }
+  if (typed) {
+    ::tcsetattr(STDIN_FILENO, TCSAFLUSH, &before);  // the shell must not get the rest of what was pasted
+    say("\n");
+  }
+  return interrupt.raised() ? std::nullopt : std::optional(std::move(input));
+}
 
 bool confirm(std::string_view question) {
   say(fmt::format("{} [y/N] ", question));

@@ -4,6 +4,7 @@
 #include <atomic>
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -23,6 +24,9 @@ void say(std::string_view text);
 
 /// Asks a question on stderr. Returns true only for y or yes.
 bool confirm(std::string_view question);
+
+/// Reads all input, or one line of a terminal without showing it. Returns nothing after Ctrl-C.
+std::optional<std::string> read_secret_input(const Terminal& terminal, std::string_view what);
 
 /// Catches SIGINT and SIGTERM, so that the verb can end its work in order. A second signal ends the process at once
 /// with status 130, unless it comes together with the first. Verbs that have work to end make one of these objects.

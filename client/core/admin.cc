@@ -144,6 +144,48 @@ struct AskingUsage : std::enable_shared_from_this<AskingUsage> {
   std::vector<TopicUsage> topics = {};
 };
 
+/// One list_groups() call. Each node lists the groups that it coordinates. The loop's thread.
+struct AskingGroups : std::enable_shared_from_this<AskingGroups> {
+  void ask() {
+    core->cluster.ask(
+        FrameKind::layout, std::make_shared<pb::Layout>(), true, deadline,
+        [self = shared_from_this()](Result<native::Frame> answer) {
+          if (!answer) return self->done(answer.error());
+          pb::LayoutReply reply;
+          if (auto parsed = parse_header(*answer, reply); !parsed) return self->done(to_public(parsed.error()));
+          for (const std::int32_t leader : reply.group_leaders()) self->nodes.emplace(leader);
+          if (self->nodes.contains(NodeId()))
+            return self->done(make_error(ErrorCode::not_ready, "some groups have no coordinator at the moment", true));
+          if (self->nodes.empty()) self->nodes.emplace();
+          self->ask_next();
+        });
+  }
+  void ask_next() {
+    if (nodes.empty()) {
+      std::vector<GroupInfo> all;
+      for (auto& [name, group] : groups) all.push_back(std::move(group));
+      return done(std::move(all));
+    }
+    core->cluster.ask(
+        {.node = nodes.extract(nodes.begin()).value()},
+        {FrameKind::list_groups, std::make_shared<pb::ListGroups>(), true, deadline, native::kFeatureGroups},
+        [self = shared_from_this()](Result<native::Frame> answer) {
+          if (!answer) return self->done(answer.error());
+          pb::GroupList reply;
+          if (auto parsed = parse_header(*answer, reply); !parsed) return self->done(to_public(parsed.error()));
+          for (const auto& told : reply.groups())
+            self->groups[told.name()] = {told.name(), told.state(), told.members()};
+          self->ask_next();
+        });
+  }
+
+  std::shared_ptr<Core> core;
+  SteadyTime deadline;
+  UniqueFunction<void(Result<std::vector<GroupInfo>>)> done;
+  std::set<NodeId> nodes = {};  ///< that are still to be asked
+  std::map<std::string, GroupInfo> groups = {};
+};
+
 }  // namespace
 
 Pending<TopicInfo> Admin::create_topic(TopicSpec spec, Timeout timeout) const {
@@ -296,14 +338,15 @@ Pending<std::vector<OffsetAnswer>> Admin::offsets(std::vector<OffsetQuery> queri
 
 Pending<std::vector<GroupInfo>> Admin::list_groups(Timeout timeout) const {
   if (!impl_) return kNoAdmin;
-  return impl_->ask<std::vector<GroupInfo>, pb::GroupList>(
-      FrameKind::list_groups, std::make_shared<pb::ListGroups>(), true, timeout,
-      [](const pb::GroupList& reply) -> Result<std::vector<GroupInfo>> {
-        std::vector<GroupInfo> groups;
-        for (const auto& told : reply.groups()) groups.push_back({told.name(), told.state(), told.members()});
-        return groups;
-      },
-      native::kFeatureGroups);
+  auto pending = impl_->core->pending<std::vector<GroupInfo>>();
+  impl_->core->post([core = impl_->core, timeout, done = pending.finisher()] {
+    const auto asking = std::make_shared<AskingGroups>();
+    asking->core = core;
+    asking->deadline = core->deadline(timeout);
+    asking->done = done;
+    asking->ask();
+  });
+  return pending;
 }
 
 Pending<GroupDescription> Admin::describe_group(std::string name, Timeout timeout) const {
@@ -330,7 +373,7 @@ Pending<GroupDescription> Admin::describe_group(std::string name, Timeout timeou
         }
         return group;
       },
-      native::kFeatureGroups);
+      native::kFeatureGroups, {name});
 }
 
 Pending<void> Admin::set_group_positions(std::string name, std::vector<GroupPosition> positions,
@@ -344,23 +387,21 @@ Pending<void> Admin::set_group_positions(std::string name, std::vector<GroupPosi
     into->set_partition(position.partition.partition);
     into->set_offset(position.offset);
   }
-  return impl_->ask<void, pb::GroupCommitted>(
-      FrameKind::group_commit, question, true, timeout,
-      [](const pb::GroupCommitted& reply) -> Result<void> {
-        for (const auto& part : reply.parts())
-          if (part.has_error()) return to_public(part.error());
-        return {};
-      },
-      native::kFeatureGroups);
+  return impl_->ask<void, pb::GroupCommitted>(FrameKind::group_commit, question, true, timeout,
+                                              [](const pb::GroupCommitted& reply) -> Result<void> {
+                                                for (const auto& part : reply.parts())
+                                                  if (part.has_error()) return to_public(part.error());
+                                                return {};
+                                              },
+                                              native::kFeatureGroups, {name});
 }
 
 Pending<void> Admin::delete_group(std::string name, Timeout timeout) const {
   if (!impl_) return kNoAdmin;
   auto question = std::make_shared<pb::DeleteGroup>();
   question->set_name(name);
-  return impl_->ask<void, pb::Done>(
-      FrameKind::delete_group, question, false, timeout, [](const pb::Done&) { return Result<void>(); },
-      native::kFeatureGroups);
+  return impl_->ask<void, pb::Done>(FrameKind::delete_group, question, false, timeout,
+                                    [](const pb::Done&) { return Result<void>(); }, native::kFeatureGroups, {name});
 }
 
 Pending<void> Admin::delete_group_positions(std::string name, std::vector<std::string> topics, Timeout timeout) const {
@@ -370,9 +411,8 @@ Pending<void> Admin::delete_group_positions(std::string name, std::vector<std::s
   for (std::string& topic : topics) question->add_topics(std::move(topic));
   if (topics.empty())  // the node would delete the group
     return impl_->core->refuse<void>(make_error(ErrorCode::invalid_argument, "no topic is named"));
-  return impl_->ask<void, pb::Done>(
-      FrameKind::delete_group, question, false, timeout, [](const pb::Done&) { return Result<void>(); },
-      native::kFeatureGroups);
+  return impl_->ask<void, pb::Done>(FrameKind::delete_group, question, false, timeout,
+                                    [](const pb::Done&) { return Result<void>(); }, native::kFeatureGroups, {name});
 }
 
 Pending<ClusterInfo> Admin::cluster(Timeout timeout) const {

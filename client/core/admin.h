@@ -12,20 +12,19 @@ struct Admin::Impl {
   /// Asks `question` and makes the answer's `Reply` a T.
   template <class T, class Reply, class Convert>
   Pending<T> ask(native::FrameKind kind, std::shared_ptr<ProtoMessage> question, bool repeatable,
-                 std::chrono::milliseconds timeout, Convert convert, std::uint64_t features = 0) {
+                 std::chrono::milliseconds timeout, Convert convert, std::uint64_t features = 0,
+                 Cluster::Addressee to = {}) {
     auto pending = core->pending<T>();
-    core->post(
-        [on = core, kind, question, repeatable, timeout, convert, features, done = pending.finisher()]() mutable {
-          on->cluster.ask(
-              kind, std::move(question), repeatable, on->deadline(timeout),
-              [convert, done](Result<native::Frame> answer) {
-                if (!answer) return done(answer.error());
-                Reply reply;
-                if (auto parsed = parse_header(*answer, reply); !parsed) return done(to_public(parsed.error()));
-                done(convert(reply));
-              },
-              features);
-        });
+    core->post([on = core, kind, question, repeatable, timeout, convert, features, to = std::move(to),
+                done = pending.finisher()]() mutable {
+      on->cluster.ask(std::move(to), {kind, std::move(question), repeatable, on->deadline(timeout), features},
+                      [convert, done](Result<native::Frame> answer) {
+                        if (!answer) return done(answer.error());
+                        Reply reply;
+                        if (auto parsed = parse_header(*answer, reply); !parsed) return done(to_public(parsed.error()));
+                        done(convert(reply));
+                      });
+    });
     return pending;
   }
 

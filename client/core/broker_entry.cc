@@ -8,6 +8,7 @@
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
+#include <sstream>
 
 #include "client/core/broker_address.h"
 #include "client/core/errors.h"
@@ -85,8 +86,13 @@ Result<void> BrokerEntry::refresh() {
 
 Result<void> BrokerEntry::take_line(native::ConnectionLine line) {
   using Tls = native::ConnectionLine::Tls;
-  auto address = parse_broker_address(line.address);
-  if (!address) return wrong_entry("the connection line has no valid HOST or HOST:PORT");
+  std::vector<broker::HostPort> addresses;
+  std::istringstream list(line.address);
+  for (std::string one; std::getline(list, one, ',');) {
+    auto address = parse_broker_address(one);
+    if (!address) return wrong_entry("the connection line has no valid HOST or HOST:PORT");
+    addresses.push_back(std::move(*address));
+  }
   if (line.tls == Tls::file) line.ca = absolute_path(line.ca);
   if (line.tls == Tls::off) {
     tls_.reset();
@@ -95,7 +101,8 @@ Result<void> BrokerEntry::take_line(native::ConnectionLine line) {
     if (!made) return wrong_entry(made.error().message);
     tls_ = std::move(*made);
   }
-  address_ = std::move(*address);
+  address_ = addresses.front();
+  other_addresses_.assign(addresses.begin() + 1, addresses.end());
   line_ = std::move(line);
   return {};
 }

@@ -27,6 +27,8 @@ class BrokerEntry {
   /// Of the file or the socket.
   const std::string& path() const { return path_; }
   const broker::HostPort& address() const { return address_; }
+  /// The further nodes that a line names.
+  const std::vector<broker::HostPort>& other_addresses() const { return other_addresses_; }
   const native::ConnectionLine& line() const { return line_; }
   /// Null: the entry does not use TLS.
   const std::shared_ptr<broker::TlsClient>& tls() const { return tls_; }
@@ -37,6 +39,7 @@ class BrokerEntry {
   native::BrokerForm form_{};
   std::string path_;
   broker::HostPort address_;
+  std::vector<broker::HostPort> other_addresses_;
   native::ConnectionLine line_;
   std::shared_ptr<broker::TlsClient> tls_;
 };

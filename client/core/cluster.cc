@@ -3,6 +3,7 @@
 
 #include <fmt/core.h>
 
+#include "client/core/part_errors.h"
 #include "protocol/native/values.h"
 
 namespace sluice {
@@ -14,7 +15,21 @@ namespace {
 constexpr Nanos kLayoutTimeout = std::chrono::seconds(10);
 constexpr Nanos kLayoutAgain = std::chrono::milliseconds(100);
 constexpr Nanos kAskAgain = std::chrono::milliseconds(50);
+/// After this time without a connection, another node may be the coordinator.
+constexpr Nanos kCoordinatorPatience = std::chrono::milliseconds(500);
+/// After so long, an answer is passed on although some of its partitions have no leader.
+constexpr Nanos kElectionPatience = std::chrono::seconds(3);
+constexpr std::size_t kMostCoordinators = 1024;
 }  // namespace
+
+std::optional<Error> elsewhere(const Connection& connection, NodeId wanted) {
+  if (wanted == NodeId() || connection.node() == wanted) return std::nullopt;
+  return make_error(
+      ErrorCode::unsupported,
+      fmt::format(
+          "this needs node {}, and an admin socket reaches only its own node; use an address or a connection line",
+          wanted.value));
+}
 
 Cluster::Cluster(Runtime& runtime, const ClientOptions& options, const BrokerEntries& brokers)
     : runtime_(runtime), options_(options) {
@@ -26,6 +41,12 @@ Cluster::Cluster(Runtime& runtime, const ClientOptions& options, const BrokerEnt
     link->follows_entry = entry->has_line();
     link->entry = link->follows_entry || line == brokers.end() ? entry : *line;
     links_.push_back(std::move(link));
+    for (const broker::HostPort& other : entry->other_addresses()) {
+      Link& further = *links_.emplace_back(std::make_unique<Link>());
+      further.host = other.host;
+      further.port = other.port;
+      further.entry = entry;
+    }
   }
 }
 Cluster::~Cluster() { close(); }
@@ -58,12 +79,16 @@ void Cluster::close() {
 }
 
 Cluster::Link* Cluster::link_of(NodeId node) {
-  Link* fallback = nullptr;
+  Link *fallback = nullptr, *avoided = nullptr;
   for (auto& link : links_) {
     if (node.value != 0 && link->node != node && !link->is_socket()) continue;
-    if (link->connection && link->connection->ready()) return link.get();
+    if (link->connection && link->connection->ready()) {
+      if (link->node != avoided_) return link.get();
+      avoided = link.get();
+    }
     if (!fallback) fallback = link.get();
   }
+  if (avoided) return avoided;
   if (node.value != 0 || links_.empty()) return fallback;
   return links_[next_link_++ % links_.size()].get();
 }
@@ -75,6 +100,13 @@ ConnectionPtr Cluster::connection(NodeId node) {
   if (link->connection && link->connection->ready()) return link->connection;
   dial(*link);
   return nullptr;
+}
+
+std::vector<ConnectionPtr> Cluster::connections() const {
+  std::vector<ConnectionPtr> all;
+  for (const auto& link : links_)
+    if (link->connection && link->connection->ready()) all.push_back(link->connection);
+  return all;
 }
 
 void Cluster::connect(NodeId node, SteadyTime deadline, Connected done) {
@@ -109,10 +141,10 @@ void Cluster::welcomed(Connection& connection) {
   }
   log(LogLevel::info, fmt::format("connected to node {} at {}", connection.node().value, connection.peer()));
   take_nodes(connection.welcome().nodes());
-  watching_ = nullptr;
   // Others wait about as long as this client would before they try to connect again.
   if (std::exchange(lost_one_, false)) back_until_ = runtime_.clock().steady() + Nanos(options_.reconnect_most);
-  if (!topics_.empty()) ask_layout();
+  abandon_avoided_question();
+  if (follows_layout()) ask_layout();
   // Observers are told in a later step, and services are offered then. Requests that waited may ask one of these.
   tell_observers();
   runtime_.defer([this, weak = std::weak_ptr(alive_)] {
@@ -123,19 +155,32 @@ void Cluster::welcomed(Connection& connection) {
 bool Cluster::services_may_return() const { return !closed_ && runtime_.clock().steady() < back_until_; }
 
 void Cluster::take_nodes(const proto::Repeated<native::pb::Node>& nodes) {
+  nodes_.clear();
+  for (const auto& node : nodes) nodes_.emplace_back(node.id());
   // The socket makes its client an administrator. No address would do that.
   if (!last_entry_ || last_entry_->form() == native::BrokerForm::socket) return;
   for (const auto& node : nodes) {
-    bool known = false;
-    for (auto& link : links_) known |= link->node.value == node.id();
-    if (known) continue;
-    auto link = std::make_unique<Link>();
-    link->host = node.host();
-    link->port = static_cast<int>(node.port());
-    link->node = NodeId(node.id());
-    link->entry = last_entry_;
-    links_.push_back(std::move(link));
+    auto found = std::ranges::find(links_, NodeId(node.id()), &Link::node);
+    if (found == links_.end()) {
+      found = links_.insert(links_.end(), std::make_unique<Link>());
+      (*found)->learned = true;
+      (*found)->node = NodeId(node.id());
+      (*found)->entry = last_entry_;
+    }
+    if (!(*found)->learned) continue;
+    (*found)->host = node.host();
+    (*found)->port = static_cast<int>(node.port());
   }
+}
+
+void Cluster::follow_nodes() {
+  if (!std::exchange(follows_nodes_, true)) ask_layout();
+}
+
+NodeId Cluster::node_after(NodeId node) const {
+  if (nodes_.size() < 2) return {};
+  const auto next = std::ranges::upper_bound(nodes_, node);
+  return next == nodes_.end() ? nodes_.front() : *next;
 }
 
 void Cluster::serve_waiters() {
@@ -167,11 +212,14 @@ void Cluster::lost(Connection& connection, Error why) {
       runtime_.defer([held = std::exchange(link->connection, nullptr)] {});
       retry_later(*link);
     }
+  if (nodes_.size() > 1 && follows_layout()) ask_layout();
   tell_observers();
 }
 
 void Cluster::going_away(Connection& connection, const std::string& why) {
   log(LogLevel::info, fmt::format("node {} drains: {}", connection.node().value, why));
+  if (nodes_.size() > 1 && follows_layout()) ask_layout();
+  try_others();
   tell_observers();
 }
 
@@ -180,29 +228,47 @@ void Cluster::noticed(const native::pb::Notice& notice) {
   log(LogLevel::warn, fmt::format("{} ({} such failures)", notice.error().message(), notice.count()));
 }
 
-void Cluster::ask(FrameKind kind, std::shared_ptr<ProtoMessage> header, bool repeatable, SteadyTime deadline,
-                  Answer done, std::uint64_t features) {
-  connect(NodeId(0), deadline,
-          [this, kind, header, repeatable, deadline, done = std::move(done),
-           features](Result<ConnectionPtr> connection) mutable {
-            if (!connection) return done(connection.error());
-            if ((features & ~(*connection)->welcome().features()) != 0)
+void Cluster::ask(Addressee to, Question question, Answer done) {
+  const SteadyTime now = runtime_.clock().steady(), deadline = question.deadline;
+  question.first_asked = question.first_asked.value_or(now);
+  const bool waits_for_leaders = now - *question.first_asked < kElectionPatience;
+  const auto guess = coordinators_.find(to.group);
+  const bool guesses = guess != coordinators_.end() && guess->second != NodeId();
+  const NodeId node = guesses ? guess->second : to.node;
+  // Only `asked` is known not to be the coordinator. Other questions may have moved on to the next node meanwhile.
+  auto again = [this, to, question](NodeId asked, Answer then) {
+    if (!to.group.empty() && asked != NodeId()) {
+      if (coordinators_.size() >= kMostCoordinators) coordinators_.clear();
+      if (NodeId& next = coordinators_[to.group]; next == asked || next == NodeId()) next = node_after(asked);
+    }
+    runtime_.clock().call_after(kAskAgain,
+                                [this, weak = std::weak_ptr(alive_), to, question, then = std::move(then)]() mutable {
+                                  if (weak.expired())
+                                    return then(make_error(ErrorCode::closed, "the client was closed"));
+                                  ask(std::move(to), std::move(question), std::move(then));
+                                });
+  };
+  const auto has_time = [this, deadline] { return !closed_ && runtime_.clock().steady() + kAskAgain < deadline; };
+  connect(node, guesses ? std::min(deadline, now + kCoordinatorPatience) : deadline,
+          [=, this, done = std::move(done)](Result<ConnectionPtr> connection) mutable {
+            if (!connection) return guesses && has_time() ? again(node, std::move(done)) : done(connection.error());
+            if (const auto apart = elsewhere(**connection, node)) return done(*apart);
+            if ((question.features & ~(*connection)->welcome().features()) != 0)
               return done(make_error(ErrorCode::unsupported, "this broker is too old for it; upgrade the broker"));
             (*connection)
-                ->ask(kind, *header, {}, deadline,
-                      [this, kind, header, repeatable, deadline, done = std::move(done),
-                       features](Result<Frame> answer) mutable {
-                        const bool lost = !answer && answer.error().code == ErrorCode::connection_lost;
-                        const bool again = !answer && answer.error().retriable &&
-                                           answer.error().code != ErrorCode::timed_out && (!lost || repeatable) &&
-                                           runtime_.clock().steady() + kAskAgain < deadline && !closed_;
-                        if (!again) return done(std::move(answer));
-                        runtime_.clock().call_after(
-                            kAskAgain, [this, weak = std::weak_ptr(alive_), kind, header, repeatable, deadline,
-                                        done = std::move(done), features]() mutable {
-                              if (weak.expired()) return done(make_error(ErrorCode::closed, "the client was closed"));
-                              ask(kind, std::move(header), repeatable, deadline, std::move(done), features);
-                            });
+                ->ask(question.kind, *question.header, {}, deadline,
+                      [again, has_time, kind = question.kind, in_cluster = waits_for_leaders && nodes_.size() > 1,
+                       repeatable = question.repeatable, asked = (*connection)->node(),
+                       done = std::move(done)](Result<Frame> answer) mutable {
+                        if (answer && in_cluster && lacks_a_leader(kind, *answer) && has_time())
+                          return again(NodeId(), std::move(done));
+                        if (answer) return done(std::move(answer));
+                        const ErrorCode code = answer.error().code;
+                        if (!answer.error().retriable || code == ErrorCode::timed_out ||
+                            (code == ErrorCode::connection_lost && !repeatable) || !has_time())
+                          return done(std::move(answer));
+                        again(code == ErrorCode::not_leader || code == ErrorCode::connection_lost ? asked : NodeId(),
+                              std::move(done));
                       });
           });
 }
@@ -268,12 +334,13 @@ void Cluster::ask_layout() {
       });
     };
     if (!connection) return over();
+    layout_source_ = *connection;
     (*connection)
         ->ask(FrameKind::layout, *question, {}, runtime_.clock().steady() + kLayoutTimeout,
-              [this, over, question, others, create = question->create_missing(),
+              [this, over, question, others, round = layout_round_, create = question->create_missing(),
                held = *connection](Result<Frame> answer) {
                 native::pb::LayoutReply reply;
-                if (closed_) return;
+                if (closed_ || round != layout_round_) return;
                 if (!answer || !parse_header(*answer, reply)) return over();
                 asking_layout_ = false;
                 const std::uint64_t look = looks_ + 1;
@@ -281,6 +348,7 @@ void Cluster::ask_layout() {
                 if (create)
                   for (const auto& name : question->names()) create_.erase(std::string(name));
                 take_layout(reply, look, create);
+                judge_nodes(held->node());
                 if (watching_ != held.get() && held->ready()) {
                   watching_ = held.get();
                   const std::uint32_t id = held->new_id();
@@ -303,6 +371,8 @@ void Cluster::ask_layout() {
 
 void Cluster::take_layout(const native::pb::LayoutReply& reply, std::uint64_t look, bool made_missing) {
   take_nodes(reply.nodes());
+  group_leaders_.clear();
+  for (const std::int32_t leader : reply.group_leaders()) group_leaders_.emplace_back(leader);
   for (const auto& told : reply.topics()) {
     auto id = native::to_topic_id(told.topic_id());
     if (!id) continue;

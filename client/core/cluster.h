@@ -38,6 +38,9 @@ struct TopicRefusal {
 using ConnectionPtr = std::shared_ptr<Connection>;
 using Connected = UniqueFunction<void(Result<ConnectionPtr>)>;
 
+/// The error for a client of an admin socket that needs another node than the socket's.
+std::optional<Error> elsewhere(const Connection& connection, NodeId wanted);
+
 /// Hears of changes to connections and layouts.
 struct ClusterObserver {
   virtual ~ClusterObserver() = default;
@@ -55,10 +58,35 @@ class Cluster final : public Connection::Owner {
   void connect(NodeId node, SteadyTime deadline, Connected done);
   /// The same without waiting; null where there is none now, and then one is on its way.
   ConnectionPtr connection(NodeId node);
+  /// All connections that are ready.
+  std::vector<ConnectionPtr> connections() const;
   /// Asks any node, again while errors are retriable and time is left; after a lost connection only if `repeatable`.
   /// Errors: unsupported, where the node's WELCOME lacks one of `features`; then it was not asked.
   void ask(native::FrameKind kind, std::shared_ptr<ProtoMessage> header, bool repeatable, SteadyTime deadline,
-           Answer done, std::uint64_t features = 0);
+           Answer done, std::uint64_t features = 0) {
+    ask({}, {kind, std::move(header), repeatable, deadline, features}, std::move(done));
+  }
+  struct Question {
+    native::FrameKind kind{};
+    std::shared_ptr<ProtoMessage> header;
+    bool repeatable = false;
+    SteadyTime deadline{0};
+    std::uint64_t features = 0;
+    std::optional<SteadyTime> first_asked = {};
+  };
+  /// The node that has to answer: the coordinator of a consumer group, or else one node, or else any.
+  struct Addressee {
+    std::string group = {};
+    NodeId node = {};
+  };
+  void ask(Addressee to, Question question, Answer done);
+
+  /// The nodes that serve, as the last answer has listed them.
+  const std::vector<NodeId>& nodes() const { return nodes_; }
+  /// The leader of each Raft group; 0: it has none. Empty: the broker is a single node, or nobody has asked yet.
+  const std::vector<NodeId>& group_leaders() const { return group_leaders_; }
+  /// Keeps these two up to date from now on.
+  void follow_nodes();
 
   /// The known layout of a topic. If it is null, a node is asked, and creates the topic if `create` and the node's
   /// settings allow it. Observers hear of the answer.
@@ -109,6 +137,7 @@ class Cluster final : public Connection::Owner {
     std::string host;
     int port = 0;
     std::shared_ptr<BrokerEntry> entry;  ///< has the login and the trust for this broker
+    bool learned = false;                ///< a node has named it, so it follows that node's answers
     bool follows_entry = false;          ///< the address is the entry's, too
     std::optional<Error> refusal;        ///< of the last attempt, if it was about the login or the certificate
     NodeId node;                         ///< 0 until it was welcomed
@@ -138,11 +167,21 @@ class Cluster final : public Connection::Owner {
   void retry_later(Link& link);
   void try_others();
   void serve_waiters();
+  NodeId node_after(NodeId node) const;
+  bool follows_layout() const { return follows_nodes_ || !topics_.empty(); }
   void take_nodes(const proto::Repeated<native::pb::Node>& nodes);
   void watch(Connection& connection);
   void ask_layout();
   void take_layout(const native::pb::LayoutReply& reply, std::uint64_t look, bool made_missing);
   void tell_observers();
+  // cluster_failover.cc
+  /// Acts on the layout that `source` has just sent.
+  void judge_nodes(NodeId source);
+  void ping_source();
+  void unless_it_answers(const ConnectionPtr& connection, UniqueFunction<void(Connection&)> then);
+  void leave_node_without_controller(NodeId node);
+  void ask_another_than(NodeId node);
+  void abandon_avoided_question();
   bool wanted() const { return !waiters_.empty() || !observers_.empty(); }
 
   Runtime& runtime_;
@@ -164,6 +203,12 @@ class Cluster final : public Connection::Owner {
   std::map<std::string, TopicRefusal, std::less<>> refusals_;
   std::set<std::string> create_;             ///< missing topics that the next question asks the node to create
   std::vector<ClusterObserver*> observers_;  ///< told in this order: who came first
+  std::vector<NodeId> nodes_, group_leaders_;
+  std::map<std::string, NodeId> coordinators_;  ///< by consumer group: the node to try first
+  NodeId avoided_;                              ///< questions for any node go to it last
+  bool follows_nodes_ = false, asks_another_ = false, pings_source_ = false;
+  std::weak_ptr<Connection> layout_source_;  ///< was asked last
+  std::uint64_t layout_round_ = 0;           ///< answers of earlier rounds are ignored
   std::uint64_t looks_ = 0;
   bool lost_one_ = false;     ///< a connection, and none came since
   SteadyTime back_until_{0};  ///< others that lost theirs at the same time may not be back before

@@ -222,7 +222,11 @@ void Cluster::retry_later(Link& link) {
   const Nanos pause = link.pause / 2 + Nanos(static_cast<std::int64_t>(runtime_.random().below(half)));
   link.timer = runtime_.clock().call_after(pause, [this, &link] {
     link.timer = 0;
-    if (wanted()) dial(link);
+    // A node that is down is dialled again when somebody needs it.
+    const bool is_needless =
+        link.learned && std::ranges::find(nodes_, link.node) == nodes_.end() &&
+        std::ranges::any_of(links_, [](const auto& other) { return other->connection && other->connection->ready(); });
+    if (wanted() && !is_needless) dial(link);
   });
   link.failed = true;
   try_others();

@@ -43,6 +43,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void start(const std::string& name, const native::ConnectionLine& line, SteadyTime deadline);
   /// The owner closes it: questions fail, listeners are forgotten, the owner is not told.
   void close(const Error& why);
+  /// Closes the connection, and tells the owner that it is lost.
+  void give_up(Error why);
 
   bool ready() const { return welcomed_ && !closed_ && !going_away_; }
   bool closed() const { return closed_; }
@@ -91,7 +93,6 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void take(native::Frame frame);
   void flush();
   void flush_later();
-  void give_up(Error why);
   void keep_alive();
   void finish(std::uint32_t id, Result<native::Frame> outcome);
   bool takes_request(std::size_t bytes) const;

@@ -14,6 +14,7 @@ namespace pb = native::pb;
 
 namespace {
 
+constexpr Nanos kOtherNodesWithin = std::chrono::seconds(1);
 constexpr Nanos kOfferAgain = std::chrono::milliseconds(200);
 constexpr Nanos kLeastAskPause = std::chrono::milliseconds(20), kMostAskPause = std::chrono::milliseconds(250);
 constexpr std::int32_t kNotAnswered = 500;
@@ -102,16 +103,21 @@ struct Invocation::Impl {
   SharedBytes body;
   std::vector<OwnedHeader> headers;
   std::chrono::milliseconds left{0};
+  SteadyTime deadline{0};
   std::string caller;  ///< empty: kAnonymousPrincipal
   std::atomic<bool> answered{false};
+  std::weak_ptr<Responder::Impl> counted_by;  ///< for its max_in_flight
 
   void answer(pb::Reply reply, std::string_view with) {
     if (core->runtime->inherited() || answered.exchange(true)) return;
     reply.set_token(token);
     std::vector<std::byte> bytes(as_bytes(with).begin(), as_bytes(with).end());
-    auto send = [core = core, to = connection, on = id, reply = std::move(reply),
+    auto send = [core = core, counted = counted_by, to = connection, on = id, reply = std::move(reply),
                  payload = SharedBytes::take(std::move(bytes))] {
-      core->runtime->defer([core] { core->requests.answered(); });
+      core->runtime->defer([core, counted] {
+        if (const auto responder = counted.lock()) responder->answered();
+        core->requests.answered();
+      });
       auto open = to.lock();
       if (!open) return;
       if (const auto refused = open->too_large(FrameKind::reply, reply, std::span(&payload, 1))) {
@@ -215,84 +221,142 @@ void Responder::Impl::started(Result<void> outcome) {
 }
 
 void Responder::Impl::cluster_changed() {
-  if (!closing_.empty()) {
-    if (!connection_ || !connection_->ready()) closed();
-    return;
-  }
-  if (connection_ && !connection_->ready()) connection_.reset();
-  if (!connection_) offer();
+  const auto self = shared_from_this();
+  std::erase_if(offers_, [](const auto& entry) { return !entry.second.connection->ready(); });
+  if (closing_.empty()) return offer();
+  if (offers_.empty()) closed();
 }
 
 void Responder::Impl::offer() {
-  if (closed_) return;
-  connection_ = core->cluster.connection(NodeId(0));
-  if (!connection_) return;
-  id_ = connection_->new_id();
-  connection_->listen(id_, [self = shared_from_this()](const Frame& frame) { self->take(frame); });
-  pb::Serve serve;
-  serve.set_subject(options.subject);
-  serve.set_max_in_flight(options.max_in_flight);
-  connection_->send(FrameKind::serve, id_, serve);
+  if (closed_ || paused_) return;
+  std::vector<NodeId> nodes = core->cluster.nodes();
+  nodes.emplace_back();
+  for (const NodeId wanted : nodes) {
+    if (offers_.contains(wanted) || (wanted != NodeId() && nodes.size() <= 2)) continue;
+    const ConnectionPtr connection = core->cluster.connection(wanted);
+    if (!connection || offers_.contains(connection->node())) continue;
+    if ((connection->welcome().features() & native::kFeatureCluster) != 0) core->cluster.follow_nodes();
+    const Offer& made = offers_[connection->node()] = {connection, connection->new_id()};
+    connection->listen(made.id, [self = shared_from_this(), on = connection.get()](const Frame& frame) {
+      const auto found = self->offers_.find(on->node());
+      if (found != self->offers_.end() && found->second.connection.get() == on && found->second.id == frame.id)
+        self->take(on->node(), frame);
+      else if (frame.kind == FrameKind::invoke && !on->closed())  // the node drains, and waits for the answer
+        self->invoke({on->shared_from_this(), frame.id}, frame);
+    });
+    pb::Serve serve;
+    serve.set_subject(options.subject);
+    serve.set_max_in_flight(options.max_in_flight);
+    connection->send(FrameKind::serve, made.id, serve);
+  }
 }
 
-void Responder::Impl::take(const Frame& frame) {
-  if (frame.id != id_) return;
-  if (frame.kind == FrameKind::serving) return started({});
-  if (frame.kind == FrameKind::error) {
+void Responder::Impl::withdraw(NodeId node) {
+  if (auto offer = offers_.extract(node)) offer.mapped().connection->unlisten(offer.mapped().id);
+}
+
+void Responder::Impl::take(NodeId node, const Frame& frame) {
+  const auto self = shared_from_this();
+  if (frame.kind == FrameKind::invoke) return invoke(offers_.at(node), frame);
+  if (frame.kind == FrameKind::serving) {
+    // A caller may ask at any node as soon as the service has started.
+    offers_.at(node).serving = true;
+    const auto serving = std::ranges::count_if(offers_, [](const auto& entry) { return entry.second.serving; });
+    if (serving >= std::ssize(core->cluster.nodes())) return started({});
+    if (starting_) core->runtime->clock().call_after(kOtherNodesWithin, [self] { self->started({}); });
+  } else if (frame.kind == FrameKind::error) {
     pb::Error told;
     (void)parse_header(frame, told);
-    const Error error = to_public(told);
-    connection_->unlisten(id_);
-    if (!error.retriable) {
-      const auto on_end = starting_ || closed_ ? nullptr : options.on_end;
-      if (!on_end && !starting_)
-        core->cluster.log(LogLevel::error,
-                          fmt::format("'{}' is not served any more: {}", options.subject, error.message));
-      if (starting_) return started(error);
-      abandon();
-      if (on_end) on_end(error);
-      return;
-    }
-    core->runtime->clock().call_after(kOfferAgain, [self = shared_from_this()] {
-      if (!self->closing_.empty()) return self->closed();
-      self->connection_.reset();
-      self->offer();
-    });
+    refused(node, to_public(told));
+  } else if (frame.kind == FrameKind::unserved) {
+    withdraw(node);
+    if (offers_.empty()) closed();
+  }
+}
+
+void Responder::Impl::refused(NodeId node, const Error& error) {
+  withdraw(node);
+  if (!error.retriable) {
+    const auto on_end = starting_ || closed_ ? nullptr : options.on_end;
+    if (!on_end && !starting_)
+      core->cluster.log(LogLevel::error,
+                        fmt::format("'{}' is not served any more: {}", options.subject, error.message));
+    if (starting_) return started(error);
+    abandon();
+    if (on_end) on_end(error);
     return;
   }
-  if (frame.kind == FrameKind::unserved) return closed();
+  if (std::exchange(paused_, true)) return;
+  core->runtime->clock().call_after(kOfferAgain, [self = shared_from_this()] {
+    self->paused_ = false;
+    self->cluster_changed();
+  });
+}
+
+void Responder::Impl::invoke(const Offer& at, const Frame& frame) {
   pb::Invoke invoke;
-  if (frame.kind != FrameKind::invoke || !parse_header(frame, invoke)) return;
+  if (!parse_header(frame, invoke)) return;
   auto impl = std::make_shared<Invocation::Impl>();
   impl->core = core;
-  impl->connection = connection_;
-  impl->id = id_;
+  impl->connection = at.connection;
+  impl->id = at.id;
   impl->token = invoke.token();
   impl->body = frame.share(frame.payload);
   impl->headers = to_headers(invoke.headers());
   impl->caller = invoke.caller();
   impl->left = std::chrono::milliseconds(invoke.timeout_ms());
+  impl->deadline = core->runtime->clock().steady() + Nanos(impl->left);
   ++core->requests.count;
-  core->requests.until = std::max(core->requests.until, core->runtime->clock().steady() + Nanos(impl->left));
+  core->requests.until = std::max(core->requests.until, impl->deadline);
+  if (offers_.size() > 1) {
+    impl->counted_by = weak_from_this();
+    if (options.max_in_flight != 0 && in_flight_ >= options.max_in_flight) {
+      forget_late();
+      return waiting_.push_back(std::move(impl));
+    }
+    ++in_flight_;
+  }
   handler(Invocation(std::move(impl)));
+}
+
+/// The nodes have given these requests up, and may send others in their place.
+void Responder::Impl::forget_late() {
+  for (std::size_t late = std::erase_if(
+           waiting_, [this](const auto& one) { return one->deadline <= core->runtime->clock().steady(); });
+       late > 0; --late)
+    core->requests.answered();
+}
+
+void Responder::Impl::answered() {
+  forget_late();
+  if (waiting_.empty()) {
+    --in_flight_;
+    return;
+  }
+  auto next = std::move(waiting_.front());
+  waiting_.pop_front();
+  next->left = std::chrono::duration_cast<Millis>(next->deadline - core->runtime->clock().steady());
+  handler(Invocation(std::move(next)));
 }
 
 void Responder::Impl::close(UniqueFunction<void(Result<void>)> done) {
   closing_.push_back(std::move(done));
   if (closing_.size() > 1) return;
-  const bool serving = connection_ && connection_->ready() && !closed_;
-  closed_ = true;
-  if (serving)
-    connection_->send(FrameKind::unserve, id_, pb::Unserve());
-  else
-    closed();
+  if (std::exchange(closed_, true)) return closed();
+  for (const auto& [node, offer] : offers_)
+    if (offer.connection->ready()) offer.connection->send(FrameKind::unserve, offer.id, pb::Unserve());
+  cluster_changed();
 }
 
 /// Nothing of it comes any more: UNSERVED came, or the connection is gone.
 void Responder::Impl::closed() {
   const auto self = shared_from_this();
   closed_ = true;
-  if (connection_) std::exchange(connection_, nullptr)->unlisten(id_);
+  for (const auto& [node, offer] : std::exchange(offers_, {})) {
+    if (closing_.empty() && offer.connection->ready())
+      offer.connection->send(FrameKind::unserve, offer.id, pb::Unserve());
+    offer.connection->unlisten(offer.id);
+  }
   core->cluster.forget(this);
   {
     const std::lock_guard lock(core->mutex);
@@ -337,12 +401,16 @@ struct EndingServices : std::enable_shared_from_this<EndingServices> {
   }
   /// The node reads frames in order: when it answers a PING, it has read all replies before that.
   void answered() {
-    const ConnectionPtr connection = done ? core->cluster.connection(NodeId(0)) : nullptr;
-    if (!connection) return end();
+    const std::vector<ConnectionPtr> connections = done ? core->cluster.connections() : std::vector<ConnectionPtr>();
+    if (connections.empty()) return end();
     limit(deadline);
-    connection->ask(FrameKind::ping, pb::Ping(), {}, deadline,
-                    [self = shared_from_this()](const Result<Frame>&) { self->end(); });
+    open = connections.size();
+    for (const ConnectionPtr& connection : connections)
+      connection->ask(FrameKind::ping, pb::Ping(), {}, deadline, [self = shared_from_this()](const Result<Frame>&) {
+        if (--self->open == 0) self->end();
+      });
   }
+
   void end() {
     core->requests.when_answered = nullptr;
     if (timer != 0) core->runtime->clock().cancel(std::exchange(timer, 0));

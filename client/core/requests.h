@@ -1,5 +1,6 @@
-// Requests and services. A service is offered on every connection that comes after a lost one.
-// Invariant: max_in_flight is the node's to hold; an Invocation whose connection is gone is answered to nobody.
+// Requests and services. A service is offered at every node, and on every connection that comes after a lost one.
+// Invariants: each node keeps to max_in_flight, and requests beyond it wait here. An Invocation whose connection is gone
+// is answered to nobody.
 // Thread safety: the loop's thread, but for what Invocation and Responder offer.
 #pragma once
 
@@ -24,6 +25,8 @@ struct Responder::Impl final : ClusterObserver, std::enable_shared_from_this<Res
   void cluster_changed() override;
   void close(UniqueFunction<void(Result<void>)> done);
   void abandon();
+  /// One of its invocations was answered.
+  void answered();
   /// Nobody has it any more: it goes on until the client closes.
   void let_go() {}
 
@@ -32,13 +35,24 @@ struct Responder::Impl final : ClusterObserver, std::enable_shared_from_this<Res
   const Handler handler;
 
  private:
+  struct Offer {
+    ConnectionPtr connection;
+    std::uint32_t id = 0;
+    bool serving = false;
+  };
   void offer();
-  void take(const native::Frame& frame);
+  void take(NodeId node, const native::Frame& frame);
+  void refused(NodeId node, const Error& error);
+  void invoke(const Offer& at, const native::Frame& frame);
+  void forget_late();
+  void withdraw(NodeId node);
   void started(Result<void> outcome);
   void closed();
 
-  ConnectionPtr connection_;
-  std::uint32_t id_ = 0;
+  std::map<NodeId, Offer> offers_;
+  std::deque<std::shared_ptr<Invocation::Impl>> waiting_;
+  std::uint32_t in_flight_ = 0;  ///< only in a cluster
+  bool paused_ = false;          ///< after a refusal
   UniqueFunction<void(Result<void>)> starting_;
   std::vector<UniqueFunction<void(Result<void>)>> closing_;  ///< told once nothing more comes
   Clock::TimerId timer_ = 0;

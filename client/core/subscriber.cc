@@ -11,7 +11,6 @@
 
 namespace sluice {
 
-using native::FrameKind;
 namespace pb = native::pb;
 
 namespace {
@@ -78,20 +77,27 @@ void Subscriber::Impl::started(Result<void> outcome) {
 
 void Subscriber::Impl::cluster_changed() {
   if (!closing_.empty()) {
-    if (connection_ && connection_->ready()) return;
+    if (sessions_.ready()) return;
     if (!owes_claimed_) return closed();
   }
-  if (connection_ && !connection_->ready()) {
-    give_back(nullptr);
-    connection_->unlisten(id_);
-    connection_.reset();
-    by_handle_.clear();
-    opening_ = false;
-    for (auto& [name, part] : by_name_) part->handle = 0;
-    if (ever_open_ && !std::exchange(suspended_, true))
+  if (sessions_.connected() && (!sessions_.ready() || sessions_.is_outdated(core->cluster))) {
+    const bool lost = !sessions_.ready();
+    drop_sessions();
+    if (lost && ever_open_ && !std::exchange(suspended_, true))
       notice({.kind = SubscriptionNotice::Kind::suspended, .partition = {}, .why = {}});
   }
-  if (!connection_) open();
+  if (!sessions_.connected()) open();
+}
+
+/// A session has ended by itself. In a cluster the other nodes have to be told.
+void Subscriber::Impl::drop_sessions() {
+  pb::Unsubscribe unsubscribe;
+  give_back(sessions_.is_spread() ? &unsubscribe : nullptr);
+  sessions_.send(unsubscribe);
+  sessions_.drop();
+  opening_ = false;
+  by_handle_.clear();
+  for (auto& [name, part] : by_name_) part->handle = 0;
 }
 
 void Subscriber::Impl::open() {
@@ -102,8 +108,10 @@ void Subscriber::Impl::open() {
   if (opening_ || reopen_timer_ != 0) return;
   const auto is_read = [](const auto& entry) { return entry.second->leave_by == SteadyTime(0); };
   if (group_ && std::ranges::none_of(by_name_, is_read)) return;
-  connection_ = core->cluster.connection(NodeId(0));
-  if (!connection_) return;
+  const Result<bool> connected = sessions_.connect(core->cluster);
+  if (!connected) return end(connected.error());
+  if (!core->cluster.group_leaders().empty()) core->cluster.follow_nodes();
+  if (!*connected) return;
   opening_ = true;
   pb::Subscribe subscribe;
   // A name that is to be there, or what joins once it is there.
@@ -128,7 +136,7 @@ void Subscriber::Impl::open() {
     if (!by_name_.contains({start.partition.topic, start.partition.partition})) add(start.partition, start.from);
   std::vector<PartPtr> left_out;  // of the frame, which has a bound: they are sought once they have joined
   if (options.queue_group.empty()) {
-    const std::size_t most = connection_->welcome().max_header_bytes() - kSubscribeRoom;
+    const std::size_t most = sessions_.max_header_bytes() - kSubscribeRoom;
     std::size_t bytes = subscribe.ByteSizeLong();
     for (auto& [name, part] : by_name_) {
       if ((!part->sought && part->fetched < 0) || part->leave_by != SteadyTime(0)) continue;
@@ -139,7 +147,7 @@ void Subscriber::Impl::open() {
         add(part->name, part->sought ? *part->sought : Position::offset(part->fetched));
     }
   }
-  if (in_group()) fill_known(subscribe, connection_->welcome().max_header_bytes() - kSubscribeRoom);
+  if (in_group()) fill_known(subscribe, sessions_.max_header_bytes() - kSubscribeRoom);
   {
     const std::lock_guard lock(mutex_);
     const auto left = [](std::uint64_t window, std::uint64_t out) { return window > out ? window - out : 1; };
@@ -153,11 +161,7 @@ void Subscriber::Impl::open() {
     const std::int64_t from = begin_generation(*part);
     if (!part->sought) part->sought = Position::offset(from);
   }
-  if (auto refused = connection_->too_large(FrameKind::subscribe, subscribe, {})) return end(*refused);
-  id_ = connection_->new_id();
-  connection_->listen(id_,
-                      [self = shared_from_this(), session = id_](const Frame& frame) { self->take(session, frame); });
-  connection_->send(FrameKind::subscribe, id_, subscribe);
+  if (auto refused = sessions_.subscribe(std::move(subscribe), shared_from_this())) return end(*refused);
   back_to_leave_ = !closing_.empty();
 }
 
@@ -175,12 +179,11 @@ void Subscriber::Impl::reopen(Nanos pause) {
   opening_ = false;
   by_handle_.clear();
   for (auto& [name, part] : by_name_) part->handle = 0;
-  if (connection_) {
+  if (sessions_.connected()) {
     pb::Unsubscribe unsubscribe;
     give_back(&unsubscribe);
-    connection_->unlisten(id_);
-    if (connection_->ready()) connection_->send(FrameKind::unsubscribe, id_, unsubscribe);
-    connection_.reset();
+    sessions_.send(unsubscribe);
+    sessions_.drop();
   }
   if (reopen_timer_ != 0) return;
   reopen_timer_ = core->runtime->clock().call_after(pause, [self = shared_from_this()] {
@@ -189,38 +192,8 @@ void Subscriber::Impl::reopen(Nanos pause) {
   });
 }
 
-void Subscriber::Impl::take(std::uint32_t session, const Frame& frame) {
-  if (session != id_ || !connection_) return;
-  if (back_to_leave_) return frame.kind == FrameKind::subscribed || frame.kind == FrameKind::error ? closed() : void();
-  switch (frame.kind) {
-    case FrameKind::deliver: return deliver(frame);
-    case FrameKind::subscribed: {
-      pb::Subscribed told;
-      if (parse_header(frame, told)) subscribed(told);
-      return;
-    }
-    case FrameKind::subscription_event: {
-      pb::SubscriptionEvent told;
-      if (parse_header(frame, told)) event(told);
-      return;
-    }
-    case FrameKind::sought: {
-      pb::Sought told;
-      if (parse_header(frame, told)) sought(told);
-      return;
-    }
-    case FrameKind::claimed: return claimed();
-    case FrameKind::unsubscribed: return closed();
-    case FrameKind::error: {
-      pb::Error told;
-      if (parse_header(frame, told)) refused(to_public(told), told.topic());
-      return;
-    }
-    default: return;
-  }
-}
-
 void Subscriber::Impl::subscribed(const pb::Subscribed& told) {
+  if (back_to_leave_) return closed();
   opening_ = false;
   pause_ = Nanos(0);
   const bool again = std::exchange(ever_open_, true);
@@ -301,7 +274,7 @@ void Subscriber::Impl::join(const pb::Subscribed::Partition& told, bool by_itsel
   if (paused) {
     pb::Pause pause;
     pause.add_handles(told.handle());
-    connection_->send(FrameKind::pause, id_, pause);
+    sessions_.send(pause);
   }
   if (!known && by_itself)
     notice({.kind = SubscriptionNotice::Kind::joined, .partition = part->name, .to = told.offset(), .why = {}});
@@ -342,6 +315,7 @@ void Subscriber::Impl::event(const pb::SubscriptionEvent& told) {
   bool moved = false;
   std::map<std::string, Error> denied;
   for (const auto& gone : told.gone()) {
+    moved |= gone.handle() == 0 && to_public(gone.why()).code == ErrorCode::not_leader;
     auto node = by_handle_.extract(gone.handle());
     if (node.empty()) continue;
     const PartPtr part = node.mapped();
@@ -408,10 +382,10 @@ void Subscriber::Impl::close(UniqueFunction<void()> done, std::chrono::milliseco
   }
   closing_.push_back(std::move(done));
   if (closing_.size() == 1) {
-    const bool open = connection_ && connection_->ready();
+    const bool open = sessions_.ready();
     pb::Unsubscribe unsubscribe;
     give_back(&unsubscribe);
-    if (open) connection_->send(FrameKind::unsubscribe, id_, unsubscribe);
+    sessions_.send(unsubscribe);
     end(make_error(ErrorCode::closed, "the subscriber was closed"));
     if (!open && !owes_claimed_) return closed();
     if (!open) cluster_changed();  // subscribes once more, to give records back
@@ -424,9 +398,8 @@ void Subscriber::Impl::close(UniqueFunction<void()> done, std::chrono::milliseco
 /// Nothing of it comes any more: UNSUBSCRIBED came, or the connection is gone.
 void Subscriber::Impl::closed() {
   const auto self = shared_from_this();
-  if (std::exchange(back_to_leave_, false) && connection_)
-    connection_->send(FrameKind::unsubscribe, id_, pb::Unsubscribe());
-  if (connection_) std::exchange(connection_, nullptr)->unlisten(id_);
+  if (std::exchange(back_to_leave_, false)) sessions_.send(pb::Unsubscribe());
+  sessions_.drop();
   leave();
   for (auto& done : std::exchange(closing_, {})) done();
 }

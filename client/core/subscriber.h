@@ -31,6 +31,7 @@
 
 #include "client/core/core.h"
 #include "client/core/delivery_check.h"
+#include "client/core/subscriber_sessions.h"
 #include "protocol/base/record_batch.h"
 #include "protocol/native/batches.h"
 
@@ -43,7 +44,9 @@ namespace sluice {
 Pending<Subscriber> start_subscriber(const std::shared_ptr<Core>& core, SubscribeOptions options,
                                      std::chrono::milliseconds timeout);
 
-struct Subscriber::Impl final : ClusterObserver, std::enable_shared_from_this<Subscriber::Impl> {
+struct Subscriber::Impl final : ClusterObserver,
+                                SubscriberSessions::Events,
+                                std::enable_shared_from_this<Subscriber::Impl> {
   struct Part {
     TopicPartition name;
     TopicId id;
@@ -156,12 +159,13 @@ struct Subscriber::Impl final : ClusterObserver, std::enable_shared_from_this<Su
   void open();
   void reopen(Nanos pause);
   std::int64_t begin_generation(Part& part);
-  void take(std::uint32_t session, const Frame& frame);
-  void subscribed(const native::pb::Subscribed& told);
+  void drop_sessions();
+  void subscribed(const native::pb::Subscribed& told) override;
   void join(const native::pb::Subscribed::Partition& told, bool by_itself);
-  void event(const native::pb::SubscriptionEvent& told);
-  void sought(const native::pb::Sought& told);
-  void deliver(const Frame& frame);
+  void event(const native::pb::SubscriptionEvent& told) override;
+  void sought(const native::pb::Sought& told) override;
+  void delivered(const base::Result<std::vector<native::DeliveredPart>>& parts) override;
+  void unsubscribed() override { closed(); }
   bool accept(const native::DeliveredPart& told);
   void arrived(Part* part, const native::DeliveredPart& told, std::uint64_t records);
   void enqueue(const PartPtr& part, const native::DeliveredPart& told, const DeliveryCheck& seen);
@@ -170,13 +174,13 @@ struct Subscriber::Impl final : ClusterObserver, std::enable_shared_from_this<Su
   void moved(Part& part);
   void begin_again(Part& part, SubscriptionNotice told);
   void begun_again(Part& part, std::int64_t at);
-  void refused(const Error& error, const std::string& denied_topic);
+  void refused(const Error& error, const std::string& denied_topic) override;
   bool continue_without(const std::string& topic, const Error& denial);
   void send_seek(Part& part, Position to);
   void answer_seek(Part& part, Result<std::int64_t> outcome);
   void send_credit();
   void claim();
-  void claimed();
+  void claimed() override;
   void claim_corrupt(const Part& part, DeliveryCheck::Range range);
   void give_back(native::pb::Unsubscribe* also_claimed);
   static void came_again(Part& part, DeliveryCheck::Range range);
@@ -226,8 +230,7 @@ struct Subscriber::Impl final : ClusterObserver, std::enable_shared_from_this<Su
   Result<Batch> decode(Delivered delivered);
 
   SubscribeOptions options;
-  ConnectionPtr connection_;
-  std::uint32_t id_ = 0;
+  SubscriberSessions sessions_;
   bool opening_ = false, ever_open_ = false, suspended_ = false;
   std::map<std::pair<std::string, std::int32_t>, PartPtr> by_name_;  // lock to change, and off the loop's thread
   std::unordered_map<std::uint32_t, PartPtr> by_handle_;

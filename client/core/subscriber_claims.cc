@@ -8,7 +8,6 @@
 
 namespace sluice {
 
-using native::FrameKind;
 namespace pb = native::pb;
 
 namespace {
@@ -36,7 +35,7 @@ void Subscriber::Impl::claim() {
   {
     const std::lock_guard lock(mutex_);
     claim_posted_ = false;
-    if (ended_ || opening_ || !connection_ || !connection_->ready() || !claiming_.empty()) return;
+    if (ended_ || opening_ || !sessions_.ready() || !claiming_.empty()) return;
     if (queue_.empty() || queue_.front().ours) return;
     const bool at_once = core->runtime->clock().steady() - claimed_at_ < kAtOnce;
     claim_at_once_ = at_once ? std::min(2 * claim_at_once_, kMostAtOnce) : 1;
@@ -58,7 +57,7 @@ void Subscriber::Impl::claim() {
     }
   }
   ++claims_out_;
-  connection_->send(FrameKind::claim, id_, claim);
+  sessions_.send(claim);
 }
 
 /// CLAIMED came: the claimed deliveries are handed on as one batch.
@@ -93,7 +92,7 @@ void Subscriber::Impl::claim_corrupt(const Part& part, DeliveryCheck::Range rang
   into->set_from(range.from);
   into->set_to(range.to);
   ++claims_out_;
-  connection_->send(FrameKind::claim, id_, claim);
+  sessions_.send(claim);
 }
 
 /// The subscription at the node ends. Records that are not claimed go back to the group. `also_claimed` is the message

@@ -137,7 +137,8 @@ void Subscriber::Impl::commit_positions() {
     return;
   }
   group_->committing = true;
-  core->cluster.ask(FrameKind::group_commit, question, true, core->runtime->clock().steady() + kCommitLimit,
+  core->cluster.ask({options.group},
+                    {FrameKind::group_commit, question, true, core->runtime->clock().steady() + kCommitLimit},
                     [self = shared_from_this(), sent = std::move(sent)](Result<Frame> answer) {
                       self->committed(std::move(answer), sent);
                     });

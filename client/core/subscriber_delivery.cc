@@ -7,13 +7,9 @@
 
 namespace sluice {
 
-using native::FrameKind;
 namespace pb = native::pb;
 
-void Subscriber::Impl::deliver(const Frame& frame) {
-  pb::Deliver told;
-  if (!parse_header(frame, told)) return reopen(kLeastPause);
-  auto parts = native::read_deliver(frame, told);
+void Subscriber::Impl::delivered(const base::Result<std::vector<native::DeliveredPart>>& parts) {
   if (!parts) return reopen(kLeastPause);
   for (const native::DeliveredPart& part : *parts)
     if (!accept(part)) return reopen(kLeastPause);
@@ -139,8 +135,7 @@ void Subscriber::Impl::send_credit() {
     credit.set_bytes(std::exchange(owed_bytes_, 0));
   }
   // A session that is being opened was told so with its SUBSCRIBE or is told now: its frames come in order.
-  if (connection_ && connection_->ready() && (credit.records() != 0 || credit.bytes() != 0))
-    connection_->send(FrameKind::credit, id_, credit);
+  if (sessions_.ready() && (credit.records() != 0 || credit.bytes() != 0)) sessions_.send(credit);
 }
 
 // ---- Seeking, pausing ----
@@ -166,13 +161,13 @@ void Subscriber::Impl::begun_again(Part& part, std::int64_t at) {
 
 void Subscriber::Impl::send_seek(Part& part, Position to) {
   part.sought = to;
-  if (part.handle == 0 || !connection_ || !connection_->ready()) return;  // told with the next SUBSCRIBE
+  if (part.handle == 0 || !sessions_.ready()) return;  // told with the next SUBSCRIBE
   pb::Seek seek;
   auto* into = seek.add_parts();
   into->set_handle(part.handle);
   into->set_generation(part.generation - part.base_generation);
   fill_position(*into->mutable_to(), to);
-  connection_->send(FrameKind::seek, id_, seek);
+  sessions_.send(seek);
 }
 
 void Subscriber::Impl::answer_seek(Part& part, Result<std::int64_t> outcome) {
@@ -304,10 +299,7 @@ Result<void> Subscriber::Impl::pause(const std::vector<TopicPartition>& names, b
     if (found->second->handle != 0)
       paused ? pause.add_handles(found->second->handle) : resume.add_handles(found->second->handle);
   }
-  if (connection_ && connection_->ready()) {
-    if (pause.handles_size() != 0) connection_->send(FrameKind::pause, id_, pause);
-    if (resume.handles_size() != 0) connection_->send(FrameKind::resume, id_, resume);
-  }
+  if (sessions_.ready()) paused ? sessions_.send(pause) : sessions_.send(resume);
   if (paused) shed_paused();
   offer();
   return {};

@@ -84,8 +84,9 @@ void Subscriber::Impl::beat() {
   for (const auto& [name, part] : by_name_) own(*part);
   for (const PartPtr& part : group_->choosing) own(*part);
   core->cluster.ask(
-      FrameKind::group_beat, question, true, core->runtime->clock().steady() + kBeatLimit,
-      [self = shared_from_this()](Result<Frame> answer) { self->beaten(std::move(answer)); }, native::kFeatureGroups);
+      {options.group},
+      {FrameKind::group_beat, question, true, core->runtime->clock().steady() + kBeatLimit, native::kFeatureGroups},
+      [self = shared_from_this()](Result<Frame> answer) { self->beaten(std::move(answer)); });
 }
 
 /// Whether records have waited for max_hold, and the application has not asked for any.
@@ -211,7 +212,7 @@ void Subscriber::Impl::begin_at(std::vector<PartPtr> parts) {
           into->set_partition(parts[nth]->name.partition);
           into->set_offset(at.offset());
         }
-        self->core->cluster.ask(FrameKind::group_commit, commit, true, deadline,
+        self->core->cluster.ask({self->options.group}, {FrameKind::group_commit, commit, true, deadline},
                                 [self, parts = std::move(parts), again](Result<Frame> committed) {
                                   if (self->group_->left || self->group_->choosing != parts) return;
                                   if (!committed) return again(committed.error());
@@ -338,7 +339,7 @@ void Subscriber::Impl::tell_leaving(std::int32_t epoch, UniqueFunction<void()> d
   question->set_member(group_->id);
   question->set_instance(options.instance);
   question->set_epoch(epoch);
-  core->cluster.ask(FrameKind::group_beat, question, false, core->deadline({}),
+  core->cluster.ask({options.group}, {FrameKind::group_beat, question, false, core->deadline({})},
                     [done = std::move(done)](const Result<Frame>&) mutable { done(); });
 }
 

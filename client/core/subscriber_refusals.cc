@@ -8,12 +8,13 @@ using native::FrameKind;
 namespace pb = native::pb;
 
 void Subscriber::Impl::refused(const Error& error, const std::string& denied_topic) {
-  give_back(nullptr);
-  connection_->unlisten(id_);
-  connection_.reset();
-  opening_ = false;
-  by_handle_.clear();
-  for (auto& [name, part] : by_name_) part->handle = 0;
+  if (back_to_leave_) return closed();
+  drop_sessions();
+  if (error.code == ErrorCode::not_leader) {
+    core->cluster.follow_nodes();
+    core->cluster.refresh_layout();
+    return reopen(kLeastPause);
+  }
   if (error.code == ErrorCode::unauthorized && ever_open_ && continue_without(denied_topic, error))
     return reopen(kLeastPause);
   const bool missing = error.code == ErrorCode::unknown_topic && ever_open_;

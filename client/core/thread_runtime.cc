@@ -1,13 +1,11 @@
 // See runtime.h.
-#include <arpa/inet.h>
-#include <net/if.h>
-#include <netdb.h>
 #include <sluice/pending.h>
 
 #include <algorithm>
 #include <atomic>
 #include <filesystem>
 
+#include "broker/net/resolve.h"
 #include "broker/net/tcp.h"
 #include "broker/net/tls.h"
 #include "broker/net/unix_socket.h"
@@ -22,30 +20,6 @@ thread_local const CallsBack* calls_back = nullptr;
 
 using Addresses = base::Result<std::vector<std::string>>;
 using Resolved = UniqueFunction<void(Addresses)>;
-
-bool is_numeric(const std::string& host) {
-  unsigned char into[sizeof(in6_addr)];
-  return inet_pton(AF_INET, host.c_str(), into) == 1 || inet_pton(AF_INET6, host.c_str(), into) == 1;
-}
-
-/// Blocking. All addresses of `host`, in the order that the system prefers.
-Addresses look_up(const std::string& host) {
-  addrinfo hints{};
-  hints.ai_socktype = SOCK_STREAM;
-  addrinfo* found = nullptr;
-  if (const int status = getaddrinfo(host.c_str(), nullptr, &hints, &found); status != 0) {
-    return fail(Errc::config, "the name '" + host + "' does not resolve: " + gai_strerror(status));
-  }
-  std::vector<std::string> addresses;
-  for (const addrinfo* one = found; one != nullptr; one = one->ai_next) {
-    char text[INET6_ADDRSTRLEN + IF_NAMESIZE] = {};
-    if (getnameinfo(one->ai_addr, one->ai_addrlen, text, sizeof text, nullptr, 0, NI_NUMERICHOST) != 0) continue;
-    if (std::ranges::find(addresses, text) == addresses.end()) addresses.emplace_back(text);
-  }
-  freeaddrinfo(found);
-  if (addresses.empty()) return fail(Errc::config, "the name '" + host + "' has no address");
-  return addresses;
-}
 
 class ThreadRuntime final : public Runtime {
  public:
@@ -75,11 +49,12 @@ class ThreadRuntime final : public Runtime {
     return std::chrono::duration_cast<Millis>(std::chrono::system_clock::now().time_since_epoch()).count();
   }
   void resolve(const std::string& host, Resolved done) override {
-    if (is_numeric(host)) return done(std::vector<std::string>{host});
+    if (broker::is_numeric_host(host)) return done(std::vector<std::string>{host});
     const auto shared = std::make_shared<Resolved>(std::move(done));
     try {
       start_thread([loop = loop_, host, shared] {
-        loop->post([addresses = look_up(host), shared]() mutable { (*shared)(std::move(addresses)); });
+        loop->post(
+            [addresses = broker::resolve_to_connect(host), shared]() mutable { (*shared)(std::move(addresses)); });
       }).detach();
     } catch (const std::exception& error) {
       (*shared)(

@@ -79,6 +79,17 @@ bool is_line_address(std::string_view text) {
   return text.front() == ':' && std::from_chars(text.data() + 1, last, port).ptr == last && port != 0;
 }
 
+bool are_line_addresses(std::string_view text) {
+  constexpr int kMostAddresses = 16;
+  for (int count = 0; count < kMostAddresses; ++count) {
+    const std::size_t comma = text.find(',');
+    if (!is_line_address(text.substr(0, comma))) return false;
+    if (comma == std::string_view::npos) return true;
+    text.remove_prefix(comma + 1);
+  }
+  return false;
+}
+
 base::Result<void> read_ca(std::string_view value, ConnectionLine& line) {
   const std::string ca = percent_decoded(value).value_or("");
   if (ca.starts_with(kLineFile) && ca.size() > kLineFile.size()) {
@@ -148,7 +159,7 @@ base::Result<ConnectionLine> parse_connection_line(std::string_view text) {
     address.remove_prefix(sign + 1);
   }
   if (address.ends_with('/')) address.remove_suffix(1);
-  if (!is_line_address(address)) return bad_line("has no valid HOST or HOST:PORT; is it complete?");
+  if (!are_line_addresses(address)) return bad_line("has no valid HOST or HOST:PORT; is it complete?");
   line.address = address;
   if (question != std::string_view::npos)
     if (auto read = read_options(text.substr(question + 1), line); !read) return fail(read.error());

@@ -1,6 +1,6 @@
 // A connection line tells a client where a node is, how to recognise it, and who the client is. Pure.
 //
-//   sluice://[USER:SECRET@]HOST[:PORT][?ca=sha256:HEX | ?ca=file:PATH | ?tls=on]
+//   sluice://[USER:SECRET@]HOST[:PORT][,...][?ca=sha256:HEX | ?ca=file:PATH | ?tls=on]
 //
 // USER, SECRET and PATH may have %XX for any byte. A token may stand for the secret; USER may then be empty.
 // Invariant: no error quotes a part of a line. Owner: protocol/native.
@@ -26,7 +26,7 @@ struct ConnectionLine {
     file,    ///< `ca` is the path of a file with certificates of CAs
   };
   std::string user = {}, secret = {};  ///< an empty secret: the client does not log in
-  std::string address = {};            ///< HOST[:PORT]
+  std::string address = {};            ///< HOST[:PORT]; several by commas
   Tls tls = Tls::off;
   std::string ca = {};
   friend bool operator==(const ConnectionLine&, const ConnectionLine&) = default;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "protocol/native/auth.pb.h"
+#include "protocol/native/cluster.pb.h"
 #include "protocol/native/groups.pb.h"
 #include "protocol/native/instances.pb.h"
 #include "protocol/native/kinds.h"
@@ -102,6 +103,10 @@ bool visit_header(FrameKind kind, Visit&& visit) {
     case FrameKind::auth_status_reply: return visit(pb::AuthStatusReply()), true;
     case FrameKind::token: return visit(pb::Token()), true;
     case FrameKind::token_issued: return visit(pb::TokenIssued()), true;
+    case FrameKind::cluster_status: return visit(pb::ClusterStatus()), true;
+    case FrameKind::cluster_status_reply: return visit(pb::ClusterStatusReply()), true;
+    case FrameKind::change_cluster: return visit(pb::ChangeCluster()), true;
+    case FrameKind::cluster_changed: return visit(pb::ClusterChanged()), true;
   }
   return false;
 }

@@ -19,6 +19,7 @@ inline constexpr std::uint64_t kFeatureGroups = 2;        ///< the node serves c
 inline constexpr std::uint64_t kFeatureConfig = 4;        ///< the node has the table `_config`
 inline constexpr std::uint64_t kFeatureDiscovery = 8;     ///< the node has the table `_discovery`
 inline constexpr std::uint64_t kFeatureAuth = 16;         ///< the node has logins, tokens and the table `_auth`
+inline constexpr std::uint64_t kFeatureCluster = 32;      ///< the node can be a member of a cluster
 
 enum class FrameKind : std::uint16_t {
   hello = 1,
@@ -111,6 +112,11 @@ enum class FrameKind : std::uint16_t {
   auth_status_reply = 129,
   token = 130,
   token_issued = 131,
+
+  cluster_status = 136,
+  cluster_status_reply = 137,
+  change_cluster = 138,
+  cluster_changed = 139,
 };
 
 enum class Sender : std::uint8_t { client, node, both };
@@ -229,6 +235,11 @@ inline constexpr std::array kKinds = {
     KindInfo{FrameKind::auth_status_reply, "AUTH_STATUS_REPLY", Sender::node, IdOf::request},
     KindInfo{FrameKind::token, "TOKEN", Sender::client, IdOf::request},
     KindInfo{FrameKind::token_issued, "TOKEN_ISSUED", Sender::node, IdOf::request},
+
+    KindInfo{FrameKind::cluster_status, "CLUSTER_STATUS", Sender::client, IdOf::request},
+    KindInfo{FrameKind::cluster_status_reply, "CLUSTER_STATUS_REPLY", Sender::node, IdOf::request},
+    KindInfo{FrameKind::change_cluster, "CHANGE_CLUSTER", Sender::client, IdOf::request},
+    KindInfo{FrameKind::cluster_changed, "CLUSTER_CHANGED", Sender::node, IdOf::request},
 };
 
 namespace detail {

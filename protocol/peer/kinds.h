@@ -12,12 +12,16 @@
 
 namespace sluice::peer {
 
-inline constexpr native::FrameKind kHello{256};   ///< the first frame of each side
-inline constexpr native::FrameKind kBeat{257};    ///< every beat, even if it is empty
-inline constexpr native::FrameKind kRaft{258};    ///< inside pieces if it has entries, or has to stay behind entries
-inline constexpr native::FrameKind kAsk{259};     ///< its id is the question's number
+inline constexpr native::FrameKind kHello{256};  ///< the first frame of each side
+inline constexpr native::FrameKind kBeat{257};   ///< every beat, even if it is empty
+inline constexpr native::FrameKind kRaft{258};   ///< inside pieces if it has entries, or has to stay behind entries
+inline constexpr native::FrameKind kAsk{259};    ///< its id is the question's number; inside pieces if it has a payload
 inline constexpr native::FrameKind kAnswer{260};  ///< inside pieces, with the id of its question
 inline constexpr native::FrameKind kPiece{261};
+inline constexpr native::FrameKind kNode{262};  ///< after HELLO, and after each change
+/// In place of HELLO, from a node that has no id yet. The answer is another JOIN. Their payloads are `Join` and
+/// `Joined` of broker/service/questions.proto.
+inline constexpr native::FrameKind kJoin{263};
 
 inline constexpr std::uint32_t kVersion = 1;
 inline constexpr std::size_t kMostHelloBytes = 1U << 10;

@@ -124,6 +124,7 @@ Journal::Usage Journal::usage() const { return impl_->usage(); }
 std::uint64_t Journal::append_room() const { return impl_->append_room(); }
 std::uint64_t Journal::capacity_bytes() const { return impl_->files_.capacity_bytes(); }
 void Journal::set_small(bool small) { impl_->files_.set_small(small); }
+void Journal::set_overdraft(bool overdraft) { impl_->files_.set_overdraft(overdraft); }
 void Journal::maintain() { impl_->writer_.maintain(); }
 const JournalOptions& Journal::options() const { return impl_->options_; }
 const JournalStats& Journal::stats() const { return impl_->writer_.stats(); }

@@ -240,6 +240,8 @@ class Journal {
   /// Says that the disk is short of space, or no longer is. While it is, the capacity is
   /// four files, and files that nobody needs are deleted instead of kept for their next use.
   void set_small(bool small);
+  /// While this is set, appends may make files beyond the capacity, up to four times of it.
+  void set_overdraft(bool overdraft);
   /// Call it about once a second. It returns disk space if the journal has to be small, and makes the files for starts.
   void maintain();
   /// The number of bytes that can still be appended before the capacity is reached.

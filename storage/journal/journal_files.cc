@@ -102,7 +102,8 @@ Result<std::string> JournalFiles::source_of_next() {
     live_.pop_front();
     return name;
   }
-  if (allocated_bytes() + options_.file_bytes > capacity_bytes()) {
+  constexpr std::uint64_t kMostOverdrawn = 4;
+  if (allocated_bytes() + options_.file_bytes > capacity_bytes() * (overdraft_ ? kMostOverdrawn : 1)) {
     return fail(Errc::busy, fmt::format("{}: the journal's capacity of {} bytes is in use; checkpoints release it",
                                         options_.directory, capacity_bytes()));
   }

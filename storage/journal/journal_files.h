@@ -109,6 +109,7 @@ class JournalFiles {
   void retry(std::uint64_t sequence);
 
   void set_small(bool small) { small_ = small; }
+  void set_overdraft(bool overdraft) { overdraft_ = overdraft; }
   /// Goes on to the next file if the journal has to be small and that returns much
   /// disk space. Call it only while nothing is being written. Returns whether it did.
   bool shrink(std::uint64_t sequence);
@@ -176,7 +177,7 @@ class JournalFiles {
   std::vector<std::string> for_starts_;
   std::uint64_t start_number_ = 0;  ///< of the next file for a start; the numbers up to it are free for such files
   bool making_start_file_ = false;
-  bool small_ = false;
+  bool small_ = false, overdraft_ = false;
   bool readable_spares_ = false;
   std::string space_error_;
   std::uint64_t highest_number_ = 0;

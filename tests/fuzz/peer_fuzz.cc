@@ -17,8 +17,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   sim::SimClock clock(scheduler, scheduler.new_owner());
   RecordingHost host;
   host.copy = CopyAnswer{};
-  Links links({.cluster_id = "fuzz", .self = NodeId(1), .window_bytes = 100}, clock, host, {});
-  links.set_member(NodeId(2), "second", 1);
+  Links links({.cluster_id = "fuzz", .self = NodeId(1), .window_bytes = 100, .groups = {RaftGroupId(1)}}, {clock, host},
+              {});
+  links.set_peer({NodeId(2)});
   const auto listener = network.listen(clock.owner(), "first", 1);
   listener->start([&](std::unique_ptr<Stream> stream) { links.accept(std::move(stream)); });
 
@@ -28,6 +29,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   hello.set_cluster_id("fuzz");
   hello.set_node(2);
   hello.set_to_node(1);
+  hello.set_shards(1);
   hello.set_window_bytes(100);
   if (data[0] & 1) out.add(peer::kHello, 0, hello);
   const std::vector rest{SharedBytes::copy_of(std::as_bytes(std::span(data + 1, size - 1)))};
@@ -39,6 +41,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   });
   scheduler.run_for(std::chrono::milliseconds(60));
   for (const GroupMessage& each : host.received)
-    if (each.message.from != NodeId(2) || each.message.entry_count != each.message.entries.size()) std::abort();
+    if (each.message.from == NodeId(1) || each.message.entry_count != each.message.entries.size()) std::abort();
   return 0;
 }

@@ -11,7 +11,8 @@ import sys
 import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-FAMILIES = ("session", "layout", "publish", "subscribe", "request", "topics", "status", "rows", "instances", "groups", "auth")
+FAMILIES = ("session", "layout", "publish", "subscribe", "request", "topics", "status", "rows", "instances", "groups", "auth",
+            "cluster")
 KINDS = {
     "HELLO": 1, "WELCOME": 2, "ERROR": 3, "NOTICE": 4, "FLOW": 5, "PING": 6, "PONG": 7, "GOAWAY": 8, "DONE": 9,
     "LAYOUT": 16, "LAYOUT_REPLY": 17, "WATCH_LAYOUT": 18, "LAYOUT_CHANGED": 19,
@@ -28,7 +29,8 @@ KINDS = {
     "END_PRODUCER": 36, "CLAIM": 59, "CLAIMED": 60, "READ_CONFIG": 116, "CONFIG": 117,
     "GROUP_BEAT": 96, "GROUP_BEATEN": 97, "GROUP_COMMIT": 98, "GROUP_COMMITTED": 99, "LIST_GROUPS": 100, "GROUP_LIST": 101,
     "DESCRIBE_GROUP": 102, "GROUP_DESCRIPTION": 103, "DELETE_GROUP": 104,
-    "AUTH_STATUS": 128, "AUTH_STATUS_REPLY": 129, "TOKEN": 130, "TOKEN_ISSUED": 131}
+    "AUTH_STATUS": 128, "AUTH_STATUS_REPLY": 129, "TOKEN": 130, "TOKEN_ISSUED": 131,
+    "CLUSTER_STATUS": 136, "CLUSTER_STATUS_REPLY": 137, "CHANGE_CLUSTER": 138, "CLUSTER_CHANGED": 139}
 NAMES = {number: name for name, number in KINDS.items()}
 OTHER_NAMES = {"GOAWAY": "GoAway"}
 

@@ -119,6 +119,8 @@ def platform_rows(key):
         single("TOKEN", []),
         single("TOKEN, for a service", [call], audience=SERVICE),
         single("STATUS", [need("describe", "cluster")]),
+        single("CLUSTER_STATUS", [need("describe", "cluster")]),
+        single("CHANGE_CLUSTER", [need("alter", "cluster")], what="UNDRAIN", node=1),
         single("SERVE", [serve], more={"end": "UNSERVE"}, subject=f"{SERVICE}.refund", max_in_flight=1),
         single("REQUEST", [call], more={"passed": NO_RESPONDERS}, subject=f"{SERVICE}.unserved", timeout_ms=10_000),
         single("LIST_SERVERS", [listed], shows(SUBJECT)),

@@ -67,6 +67,23 @@ void LeaseBook::take(const std::string& key, const Instance* instance, SteadyTim
   schedule(place);
 }
 
+void LeaseBook::adopt(const std::string& key, const Instance& instance, SteadyTime steady) {
+  time_of(steady);
+  const auto place = entries_.find(key);
+  if (place == entries_.end()) return;
+  for (std::size_t nth = 0; nth < std::min(instance.checks.size(), place->second.leases.size()); ++nth) {
+    Lease& lease = place->second.leases[nth];
+    const CheckStatus status = instance.checks[nth].status;
+    if (lease.status == status) continue;
+    if (!is_failing(lease.status)) lease.before_silence = lease.status;
+    set_status(place, lease, status);
+    lease.silent = status == CheckStatus::suspect;
+    if (is_failing(status) || is_probe(lease.by)) continue;
+    lease.renewed = now_;
+    lease.closed = false;
+  }
+}
+
 void LeaseBook::begin(SteadyTime steady) {
   time_of(steady);
   begun_ = true;
@@ -126,6 +143,12 @@ bool LeaseBook::report(const std::string& key, std::size_t nth, CheckStatus stat
   return changes;
 }
 
+void LeaseBook::renew(const std::string& key, std::size_t nth, std::string output, SteadyTime steady) {
+  const auto place = entries_.find(key);
+  if (place != entries_.end() && nth < place->second.leases.size())
+    report(key, nth, place->second.leases[nth].status, std::move(output), steady);
+}
+
 void LeaseBook::probed(const DueProbe& probe, std::optional<CheckStatus> status, std::string output,
                        SteadyTime steady) {
   time_of(steady);
@@ -178,8 +201,9 @@ void LeaseBook::closed(const std::string& key, SteadyTime steady) {
 
 // ---- Time ----
 
-SteadyTime LeaseBook::due_of(const Lease& lease) {
+SteadyTime LeaseBook::due_of(const Lease& lease) const {
   if (is_probe(lease.by)) return lease.probing ? SteadyTime::max() : lease.renewed;
+  if (!decides_) return SteadyTime::max();
   if (lease.closed) return lease.status == CheckStatus::critical ? SteadyTime::max() : lease.renewed + kClosedGrace;
   return lease.silent || is_failing(lease.status) ? SteadyTime::max() : lease.renewed + lease.period;
 }
@@ -187,7 +211,7 @@ SteadyTime LeaseBook::due_of(const Lease& lease) {
 SteadyTime LeaseBook::forgotten_at(const Entry& entry) const {
   SteadyTime when = SteadyTime::max();
   for (const Lease& lease : entry.leases)
-    if (is_overdue(lease.by, lease.status) && !entry.forgotten && !holds())
+    if (is_overdue(lease.by, lease.status) && !entry.forgotten && !holds() && decides_)
       when = std::min(when, lease.failing_since + lease.forget);
   return when;
 }
@@ -295,6 +319,11 @@ bool LeaseBook::apply_statuses(const std::string& key, Instance& instance) const
     if (lease.definition == check.definition()) changes |= std::exchange(check.status, lease.status) != lease.status;
   }
   return changes;
+}
+
+bool LeaseBook::is_down(const std::string& key) const {
+  const auto place = entries_.find(key);
+  return place != entries_.end() && std::ranges::any_of(place->second.leases, is_failing, &Lease::status);
 }
 
 bool LeaseBook::is_forgotten(const std::string& key) const {

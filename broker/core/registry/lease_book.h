@@ -5,6 +5,7 @@
 // - An instance is forgotten when one of its checks has failed for that check's `forget` time.
 // - If more than half of the leases, and more than five, fall silent together, the cause is the network or this node.
 //   The book then *holds*: silence changes no status and nothing is forgotten, for ten minutes at most.
+// - In a cluster every node has a book, and hears of all signs of life. Only one book *decides* on silence.
 // - The book has its own time, which stands still while the thread is stopped.
 //
 // Owner: RegistryService.
@@ -33,6 +34,11 @@ class LeaseBook {
 
   /// Takes a row of the table; nullptr: it is gone. A check that has not changed keeps its lease.
   void take(const std::string& key, const Instance* instance, SteadyTime steady);
+  /// Gives the leases the statuses of a row that another node has written. Call it before take().
+  void adopt(const std::string& key, const Instance& instance, SteadyTime steady);
+  /// A book that does not decide only runs probes. One that begins to decide needs begin().
+  void set_decides(bool decides) { decides_ = decides; }
+  bool decides() const { return decides_; }
   /// Clients can reach the node from now on. Nothing is due before this call. All leases begin after kStartGrace.
   void begin(SteadyTime steady);
   /// The instance has registered. Its times begin again, and its probes run at once.
@@ -40,6 +46,8 @@ class LeaseBook {
 
   /// A heartbeat. Returns whether it changes the status of its check.
   bool report(const std::string& key, std::size_t nth, CheckStatus status, std::string output, SteadyTime steady);
+  /// The same at another node. A new status comes with that node's row.
+  void renew(const std::string& key, std::size_t nth, std::string output, SteadyTime steady);
   /// `status` is suspect if no response came, and nullopt if the node could not run the probe.
   void probed(const DueProbe& probe, std::optional<CheckStatus> status, std::string output, SteadyTime steady);
   /// These are about the lease of the instance's connection. heard() with a status sets it.
@@ -54,6 +62,8 @@ class LeaseBook {
 
   /// Gives the instance's checks the statuses of their leases. Returns whether one of them has changed.
   bool apply_statuses(const std::string& key, Instance& instance) const;
+  /// Whether a check fails. Another node may then forget the instance.
+  bool is_down(const std::string& key) const;
   bool is_forgotten(const std::string& key) const;
   /// The text of the check's last result.
   std::string_view output(const std::string& key, std::size_t nth) const;
@@ -90,7 +100,7 @@ class LeaseBook {
   Lease* connection_of(Place place);
   void set_status(Place place, Lease& lease, CheckStatus status);
   void fall_silent(Place place, Lease& lease);
-  static SteadyTime due_of(const Lease& lease);
+  SteadyTime due_of(const Lease& lease) const;
   SteadyTime forgotten_at(const Entry& entry) const;
   void schedule(Place place);
   void expire(Place place, std::vector<DueProbe>& probes);
@@ -100,7 +110,7 @@ class LeaseBook {
   Entries entries_;
   std::set<Place, Earlier> due_;
   std::set<std::string> changed_;
-  bool begun_ = false;
+  bool begun_ = false, decides_ = true;
   SteadyTime now_{0};  ///< the book's time at the last call
   Nanos stopped_{0};   ///< the steady time minus the book's
   bool fell_silent_ = false;

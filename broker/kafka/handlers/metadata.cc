@@ -34,15 +34,13 @@ kafka::MetadataResponsePartition describe_partition(const KafkaCall& call, const
   kafka::MetadataResponsePartition entry;
   entry.partition_index = index;
   const kafka::LeaderIdAndEpoch leader = known_leader(call, topic, index);
-  if (leader.leader_id.value < 0) {
-    entry.error_code = ErrorCode::leader_not_available;
-    entry.replica_nodes = {call.broker().self()};
-    return entry;
-  }
+  const bool is_led = leader.leader_id.value >= 0;
+  if (!is_led) entry.error_code = ErrorCode::leader_not_available;
   entry.leader_id = leader.leader_id;
   entry.leader_epoch = leader.leader_epoch;
-  entry.replica_nodes = {leader.leader_id};
-  entry.isr_nodes = {leader.leader_id};
+  GroupReplicas replicas = known_replicas(call, topic, index, is_led);
+  entry.replica_nodes = std::move(replicas.all);
+  entry.isr_nodes = std::move(replicas.in_sync);
   return entry;
 }
 
@@ -152,7 +150,7 @@ std::vector<CreateTopicRequest> topics_to_create(const kafka::MetadataRequest& r
 
 void handle_metadata(CallPtr call) {
   auto request = call->decode<kafka::MetadataRequest>();
-  if (!request) return;
+  if (!request || sends_elsewhere(*call)) return;
   if (request->topics) request->topics = without_repeats(std::move(*request->topics));
   BrokerApi& broker = call->broker();
   const CallerPtr caller = call->caller();

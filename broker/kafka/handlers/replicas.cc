@@ -1,5 +1,5 @@
 // ElectLeaders, AlterPartitionReassignments and ListPartitionReassignments, which move leaders and
-// replicas between nodes. A partition has one replica here. It is the preferred one, and it leads.
+// replicas between nodes. Partitions move only with their Raft groups, and groups move by themselves.
 #include <algorithm>
 
 #include "broker/kafka/handlers.h"
@@ -19,10 +19,32 @@ bool is_there(const KafkaCall& call, std::string_view topic, PartitionIndex part
 }
 Refusal unknown_partition() { return {ErrorCode::unknown_topic_or_partition, "there is no such partition"}; }
 
+RaftGroupId raft_group_of(const KafkaCall& call, std::string_view topic, PartitionIndex partition) {
+  return call.cluster().find(topic)->partitions[static_cast<std::size_t>(partition.value)].group;
+}
+
+Refusal elect(const KafkaCall& call, std::string_view topic, PartitionIndex partition, bool preferred) {
+  if (!is_there(call, topic, partition)) return unknown_partition();
+  const RaftGroupId group = raft_group_of(call, topic, partition);
+  const std::vector<NodeId> replicas = call.cluster().listed_replicas(group, call.broker().self()).all;
+  if (replicas.size() == 1) return {ErrorCode::election_not_needed, "its only replica leads"};
+  if (!preferred || call.cluster().leadership(group).leader == replicas.front())
+    return {ErrorCode::election_not_needed, "its replicas elect their leader by themselves"};
+  return {ErrorCode::preferred_leader_not_available,
+          fmt::format("node {} leads again when it has been in sync for 30 seconds, and is not drained",
+                      replicas.front().value)};
+}
+
 Refusal reassign(const KafkaCall& call, std::string_view topic, const kafka::ReassignablePartition& partition) {
   if (!is_there(call, topic, partition.partition_index)) return unknown_partition();
   if (!partition.replicas) return {ErrorCode::no_reassignment_in_progress, "its replicas are not being moved"};
-  if (*partition.replicas == std::vector{call.broker().self()}) return {};
+  const std::vector<NodeId> replicas =
+      call.cluster().listed_replicas(raft_group_of(call, topic, partition.partition_index), call.broker().self()).all;
+  if (std::ranges::is_permutation(*partition.replicas, replicas)) return {};
+  if (replicas.size() > 1)
+    return {ErrorCode::invalid_replica_assignment,
+            "a partition moves only with its Raft group: `sluice node drain` moves leaders, and `sluice node remove` "
+            "moves replicas"};
   return {ErrorCode::invalid_replica_assignment,
           fmt::format("a partition has one replica here, on node {}", call.broker().self().value)};
 }
@@ -50,10 +72,9 @@ void handle_elect_leaders(CallPtr call) {
     kafka::ElectLeadersResult& to = response.replica_election_results.emplace_back();
     to.topic = topic.topic;
     for (const PartitionIndex partition : topic.partitions) {
-      const Refusal refusal = response.error_code != ErrorCode::none ? Refusal{response.error_code, "not allowed"}
-                              : is_there(*call, topic.topic, partition)
-                                  ? Refusal{ErrorCode::election_not_needed, "its only replica leads"}
-                                  : unknown_partition();
+      const Refusal refusal = response.error_code != ErrorCode::none
+                                  ? Refusal{response.error_code, "not allowed"}
+                                  : elect(*call, topic.topic, partition, request->election_type == 0);
       to.partition_result.push_back({partition, refusal.code, refusal.message});
     }
   }

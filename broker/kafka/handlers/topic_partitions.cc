@@ -37,8 +37,9 @@ kafka::TopicPartitionDescription describe(const KafkaCall& call, const TopicInfo
   if (!is_led) entry.error_code = ErrorCode::leader_not_available;
   entry.leader_id = leader.leader_id;
   entry.leader_epoch = leader.leader_epoch;
-  entry.replica_nodes = {is_led ? leader.leader_id : call.broker().self()};
-  if (is_led) entry.isr_nodes = entry.replica_nodes;
+  GroupReplicas replicas = known_replicas(call, topic, partition, is_led);
+  entry.replica_nodes = std::move(replicas.all);
+  entry.isr_nodes = std::move(replicas.in_sync);
   return entry;
 }
 

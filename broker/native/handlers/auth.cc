@@ -50,8 +50,10 @@ void answer_auth_status(NativeCall& call, const CertificateInfo& certificate) {
   reply.set_requires_tls(access.view().policy().tls);
   reply.set_complete(call.allows({Resource::cluster, Operation::describe}, kClusterName));
   reply.set_node_time_ms(call.context().clock.wall().count());
-  if (const auto self = call.cluster().nodes().find(call.broker().self()); self != call.cluster().nodes().end())
-    reply.set_kafka_address(host_port_text(self->second.kafka_host, self->second.kafka_port));
+  std::string addresses;
+  for (const auto& [id, node] : call.cluster().nodes())
+    addresses += (addresses.empty() ? "" : ",") + host_port_text(node.kafka_host, node.kafka_port);
+  reply.set_kafka_address(addresses);
   reply.set_ca_pem(certificate.ca_pem);
   reply.set_ca_pin(certificate.ca_pin);
   reply.set_certificate_expiry_time_ms(certificate.expires.count());

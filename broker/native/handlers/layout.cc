@@ -62,6 +62,9 @@ void answer_layout(NativeCall& call, const native::pb::Layout& asked, const Crea
   native::pb::LayoutReply reply;
   reply.set_revision(broker.layout_revision());
   fill_nodes(call.cluster(), *reply.mutable_nodes());
+  if (call.cluster().node_rows().size() > 1)
+    for (const auto& [group, leadership] : call.cluster().groups())
+      reply.add_group_leaders(leadership.ready ? leadership.leader.value : 0);
   std::set<std::string_view> told;  // a small question could otherwise name a large topic a hundred thousand times
   for (const std::string& name : asked.names()) {
     if (!told.insert(name).second) continue;

@@ -30,6 +30,7 @@ Result<PartitionIndex> partition_of(const std::string& name, const std::string& 
 
 Result<ListOffsetsPart> read_part(const native::pb::Offsets::Part& part) {
   ListOffsetsPart out;
+  out.at_any_node = true;
   const auto partition = partition_of(part.topic(), part.topic_id(), part.partition(), out.topic);
   if (!partition) return fail(partition.error());
   out.partition = *partition;

@@ -105,7 +105,7 @@ Result<GroupCoordinator*> GroupService::coordinator(PartitionIndex index) {
   if (const auto at = coordinators_.find(index); at != coordinators_.end()) return at->second.get();
   for (const auto& replica : context_.shard->replicas()) {
     const Partition* const partition = replica->find(partition_of(index));
-    if (partition == nullptr) continue;
+    if (partition == nullptr || !replica->log().leads()) continue;
     if (!replica->ready()) return fail(Errc::not_ready, "the groups are being read; retry");
     time_.start();
     arm_expiry();
@@ -314,10 +314,13 @@ void GroupService::list(const CallerPtr&, UniqueFunction<void(GroupList)> done) 
   if (context_.view.find(kGroupsTopic) == nullptr)
     return context_.defer([done = std::move(done)]() mutable { done({}); });
   auto gather = Gather<GroupList>::begin(context_.clock, kCoordinatorPartitions, kMostWaitForList,
-                                         [done = std::move(done)](std::vector<GroupList> parts) mutable {
+                                         [alone = context_.view.node_rows().size() < 2 || context_.draining,
+                                          done = std::move(done)](std::vector<GroupList> parts) mutable {
                                            GroupList all;
                                            for (GroupList& part : parts) {
-                                             if (part.error) all.error = part.error;
+                                             // Each node lists the groups that it coordinates.
+                                             if (part.error && (alone || part.error->code != Errc::not_leader))
+                                               all.error = part.error;
                                              std::ranges::move(part.groups, std::back_inserter(all.groups));
                                            }
                                            done(std::move(all));

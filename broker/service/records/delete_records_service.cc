@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include "broker/service/ask_leaders.h"
+#include "broker/service/cluster/part_questions.h"
 
 namespace sluice::broker {
 namespace {
@@ -15,6 +16,7 @@ void remove_local(ServiceContext& owner, const PartitionRoute& to, const DeleteR
     done(std::move(result));
   };
   if (to.internal) return refuse({Errc::invalid_topic, "records of the broker's own topics can't be deleted"});
+  if (is_led_elsewhere(owner, to.group)) return forward_part(owner, to, part, std::move(done));
   const auto local = local_partition(*owner.shard, to.group, to.id);
   if (!local) return refuse(local.error());
   const PartitionState& state = local->partition->state;

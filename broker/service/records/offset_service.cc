@@ -1,6 +1,7 @@
 #include "broker/service/records/offset_service.h"
 
 #include "broker/service/ask_leaders.h"
+#include "broker/service/cluster/part_questions.h"
 #include "broker/service/records/time_lookup.h"
 
 namespace sluice::broker {
@@ -36,6 +37,7 @@ void OffsetService::epoch_end_local(ServiceContext& owner, const PartitionRoute&
 
 void OffsetService::list_local(ServiceContext& owner, const PartitionRoute& to, const ListOffsetsPart& part,
                                UniqueFunction<void(ListOffsetsResult)> done) {
+  if (part.at_any_node && is_led_elsewhere(owner, to.group)) return forward_part(owner, to, part, std::move(done));
   ListOffsetsResult result;
   auto local = local_partition(*owner.shard, to.group, to.id);
   if (!local && local.error().code == Errc::not_ready) local.error().code = Errc::offset_not_available;

@@ -41,11 +41,11 @@ void describe_producers(ServiceContext& owner, const PartitionRoute& to, Produce
 void describe_local(ServiceContext& owner, const PartitionRoute& to, const DescribePartitionPart& part,
                     UniqueFunction<void(PartitionDescription)> done) {
   PartitionDescription result;
-  if (const auto local = local_partition(*owner.shard, to.group, to.id)) {
-    result.log_start_offset = local->partition->state.start_offset();
-    result.high_watermark = local->partition->state.end_offset();
-    result.size_bytes = local->partition->size_bytes();
-    if (part.with_newest) result.newest_ms = newest_ms(*local->partition);
+  if (const auto local = replicated_partition(*owner.shard, to.group, to.id)) {
+    result.log_start_offset = (*local)->state.start_offset();
+    result.high_watermark = (*local)->state.end_offset();
+    result.size_bytes = (*local)->size_bytes();
+    if (part.with_newest) result.newest_ms = newest_ms(**local);
     if (part.with_producers) return describe_producers(owner, to, ProducerId(0), std::move(result), std::move(done));
   } else {
     result.error = local.error();

@@ -1,5 +1,7 @@
 #include "broker/service/records/produce_service.h"
 
+#include <algorithm>
+
 namespace sluice::broker {
 
 Result<ProduceService::Item> ProduceService::prepare(const ProduceRequest& request, std::size_t nth,
@@ -10,7 +12,7 @@ Result<ProduceService::Item> ProduceService::prepare(const ProduceRequest& reque
   if (route->topic->internal) return fail(Errc::invalid_topic, "internal topics are written by the broker alone");
   const TopicSettings& settings = route->topic->settings;
   BatchLimits limits;
-  limits.max_size_bytes = settings.max_message_bytes;
+  limits.max_size_bytes = std::min<std::uint64_t>(settings.max_message_bytes, context_.view.max_batch_bytes());
   limits.now_ms = settings.log_append_time ? 0 : context_.clock.wall().count();
   limits.max_ahead_ms = settings.timestamp_after_ms;
   limits.max_behind_ms = settings.timestamp_before_ms;

@@ -125,12 +125,20 @@ void InstanceWrites::write() {
   }
   WriteTableCommand command = draft.take_command();
   if (command.writes.empty()) return written(std::move(made), {});
+  if (context_.view.node_rows().size() > 1)
+    for (const TableWrite& write : command.writes) under_way_.emplace(write.key, write.value.value_or(""));
   platform_.submit(std::move(command), [this, made = std::move(made)](const Result<std::uint64_t>& revision) mutable {
     written(std::move(made), revision.map([](std::uint64_t) {}));
   });
 }
 
+bool InstanceWrites::is_own(const Row& row) const {
+  const auto found = under_way_.find(row.key);
+  return found != under_way_.end() && found->second == row.value;
+}
+
 void InstanceWrites::written(std::vector<Edit> edits, const Result<void>& result) {
+  under_way_.clear();
   const Errc why = result ? Errc::internal : result.error().code;
   // A full disk or table refuses only new instances.
   const bool lacks_room =

@@ -59,6 +59,8 @@ class InstanceWrites {
   InstanceWrites(ServiceContext& context, PlatformService& platform) : context_(context), platform_(platform) {}
   /// Errors for `done`: those of `make` and of a write, and busy.
   void add(Edit edit);
+  /// Whether this is a row of the write that is under way. Otherwise another node has written it.
+  bool is_own(const Row& row) const;
 
  private:
   void write_soon();
@@ -68,7 +70,8 @@ class InstanceWrites {
   ServiceContext& context_;
   PlatformService& platform_;
   std::deque<Edit> waiting_;
-  bool writing_ = false;  ///< or about to
+  std::map<std::string, std::string> under_way_;  ///< the values by key; only in a cluster
+  bool writing_ = false;                          ///< or about to
 };
 
 }  // namespace sluice::broker

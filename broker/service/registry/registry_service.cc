@@ -109,9 +109,13 @@ void RegistryService::registered(const Registration& asked) {
   std::optional<InstanceHolders::Hold> hold;
   if (asked.holder) hold = {*asked.holder, asked.held.token};
   if (holders_.give(asked.key, hold)) ++counts_.taken_over;
+  signs_.add({LeaseSign::What::registered, asked.key, hold ? std::optional(hold->token) : std::nullopt});
   if (asked.holder) {
     leases_.heard(asked.key, asked.held.instance.checks.front().status, now());
-    if (!holders_.is_open(*asked.holder)) leases_.closed(asked.key, now());
+    if (!holders_.is_open(*asked.holder)) {
+      leases_.closed(asked.key, now());
+      signs_.add({LeaseSign::What::closed, asked.key});
+    }
     const InstancePtr instance = stored(asked.key);
     holders_.tell({asked.key, InstanceNews::What::changed, instance->state(), instance->version});
   }
@@ -169,19 +173,50 @@ void RegistryService::report(CheckReport report, InstanceDone done) {
   if (check == instance->checks.end()) return done(no_instance());
   if (check->by != CheckKind::ttl)
     return done(fail(Errc::invalid_argument, "this check has no TTL, so it takes no heartbeats"));
-  const bool changes = leases_.report(report.key, static_cast<std::size_t>(check - instance->checks.begin()),
-                                      report.status, report.output.substr(0, kMostOutputBytes), now());
+  const auto nth = static_cast<std::size_t>(check - instance->checks.begin());
+  report.output.resize(std::min(report.output.size(), kMostOutputBytes));
+  if (signs_.wanted()) signs_.add({LeaseSign::What::reported, report.key, {}, nth, report.output});
+  const bool changes = leases_.report(report.key, nth, report.status, std::move(report.output), now());
   if (!changes && check->status == report.status) return done(std::move(report.key));
   write_state(std::move(report.key), std::move(done));
   advance_at(now());
 }
 
 void RegistryService::heard(HolderId holder) {
-  for (const std::string& key : holders_.keys_of(holder)) leases_.heard(key, std::nullopt, now());
+  for (const std::string& key : holders_.keys_of(holder)) {
+    leases_.heard(key, std::nullopt, now());
+    if (signs_.wanted()) signs_.add({LeaseSign::What::heard, key});
+  }
 }
 
 void RegistryService::closed(HolderId holder) {
-  for (const std::string& key : holders_.close(holder)) leases_.closed(key, now());
+  for (const std::string& key : holders_.close(holder)) {
+    leases_.closed(key, now());
+    signs_.add({LeaseSign::What::closed, key});
+  }
+}
+
+// ---- Other nodes ----
+
+void RegistryService::take_sign(const LeaseSign& sign) {
+  using enum LeaseSign::What;
+  if (sign.what == reported) return leases_.renew(sign.key, sign.check, sign.output.substr(0, kMostOutputBytes), now());
+  // The end of an old connection says nothing about the one that this node has.
+  if (sign.what == closed) return holders_.find(sign.key) == nullptr ? leases_.closed(sign.key, now()) : void();
+  if (sign.what == registered) {
+    leases_.registered(sign.key, now());
+    holders_.give(sign.key, sign.token ? std::optional(InstanceHolders::Hold{{}, *sign.token}) : std::nullopt);
+  }
+  if (sign.what == heard || sign.token) leases_.heard(sign.key, std::nullopt, now());
+}
+
+void RegistryService::nodes_changed(bool lost_one) {
+  const GroupLeadership controller = context_.view.leadership(kControllerGroup);
+  const bool decided = leases_.decides();
+  leases_.set_decides(!signs_.wanted() || (controller.ready && controller.leader == context_.options.node));
+  if (prober_ == nullptr || !leases_.decides() || (decided && !lost_one)) return;
+  leases_.begin(now());
+  advance_at(now());
 }
 
 // ---- The table ----
@@ -192,7 +227,13 @@ void RegistryService::take_instance(const Row& row, const Instance* instance) {
     if (instance != nullptr)
       holders_.tell({row.key, changed, instance->state(), instance->version});
     else
-      holders_.tell({row.key, leases_.is_forgotten(row.key) ? expired : removed});
+      holders_.tell({row.key, leases_.is_forgotten(row.key) || (signs_.wanted() && leases_.is_down(row.key))
+                                  ? expired
+                                  : removed});
+  }
+  if (signs_.wanted() && instance != nullptr && !writes_.is_own(row)) {
+    leases_.adopt(row.key, *instance, now());
+    advance_at(now());
   }
   leases_.take(row.key, instance, now());
 }
@@ -214,6 +255,7 @@ void RegistryService::take_routes(const TableChanges& changes) {
 // ---- Leases ----
 
 void RegistryService::begin(Prober& prober) {
+  nodes_changed(false);
   prober_ = &prober;
   leases_.begin(now());
   advance_at(now());
@@ -245,9 +287,24 @@ void RegistryService::advance() {
   if (const auto next = leases_.next_due()) advance_at(*next);
 }
 
+/// The node that has to run a probe of a loopback address. nullptr: any node can run the probe.
+const NodeInfo* RegistryService::home_of(const Instance& instance, const InstanceCheck& check) const {
+  const std::string& address = check.probe.address;
+  if (!signs_.wanted() || (!address.starts_with("127.") && address != "::1")) return nullptr;
+  static const NodeInfo gone{};
+  for (const auto& [id, node] : context_.view.nodes())
+    if (node_of(address, node.kafka_host) == instance.node) return &node;
+  return &gone;
+}
+
 void RegistryService::run_probe(LeaseBook::DueProbe probe) {
   const InstancePtr instance = stored(probe.key);
   const InstanceCheck& check = instance->checks[probe.nth];
+  const NodeInfo* const home = home_of(*instance, check);
+  if (home != nullptr && home->id == NodeId() && leases_.decides())
+    return leases_.probed(probe, CheckStatus::suspect, "the node that runs this check is down", now());
+  if (home != nullptr ? home->id != context_.options.node : !leases_.decides())
+    return leases_.probed(probe, std::nullopt, {}, now());
   prober_->probe(check, [this, probe = std::move(probe)](ProbeResult result) {
     leases_.probed(probe, result.status, std::move(result.output), now());
     advance_at(now());

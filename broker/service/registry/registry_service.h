@@ -5,6 +5,9 @@
 //                                              v
 //   heartbeats, probes, time --> LeaseBook --> InstanceWrites --> the table --> take_instance() --> LeaseBook, holders
 //
+// In a cluster every node writes the changes that its clients cause. The controller's node decides on silence, and runs
+// the probes. A probe of a loopback address runs on the node that took its registration.
+//
 // Owner: ShardServices. Thread safety: the platform's thread.
 #pragma once
 
@@ -14,6 +17,7 @@
 #include "broker/core/registry/lease_book.h"
 #include "broker/service/registry/instance_holders.h"
 #include "broker/service/registry/instance_writes.h"
+#include "broker/service/registry/lease_signs.h"
 #include "protocol/base/line_budget.h"
 
 namespace sluice::broker {
@@ -38,6 +42,10 @@ class RegistryService {
   void report(CheckReport report, InstanceDone done);
   void heard(HolderId holder);
   void closed(HolderId holder);
+
+  void take_sign(const LeaseSign& sign);
+  /// The controller has another leader, or a node is down or up. The clients of a lost node need time to find another.
+  void nodes_changed(bool lost_one);
 
   // PlatformService calls these before its view takes the changes.
   void take_instance(const Row& row, const Instance* instance);
@@ -64,6 +72,7 @@ class RegistryService {
   void draft_state(InstanceDraft& draft, const std::string& key);
   void advance_at(SteadyTime when);
   void advance();
+  const NodeInfo* home_of(const Instance& instance, const InstanceCheck& check) const;
   void run_probe(LeaseBook::DueProbe probe);
 
   ServiceContext& context_;
@@ -72,6 +81,7 @@ class RegistryService {
   InstanceHolders holders_;
   std::map<std::string, std::uint64_t> claims_;  ///< the tokens of the registrations in the current write, by key
   LeaseBook leases_;
+  LeaseSigns signs_{context_};
   Prober* prober_ = nullptr;  ///< between begin() and stop()
   Clock::TimerId timer_ = 0;
   SteadyTime timer_at_{0};

@@ -51,7 +51,6 @@ class RequestService {
   std::size_t servings() const { return responders_.count(); }
 
  private:
-  static constexpr std::size_t kMostShards = 256;
   struct Pending {
     UniqueFunction<void(Result<RequestReply>)> done;
     UniqueFunction<void()> delivered;

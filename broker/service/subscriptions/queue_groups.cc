@@ -14,8 +14,11 @@ constexpr std::size_t kMostWaitingGroups = 1000;    ///< groups without members
 constexpr Nanos kGather = std::chrono::seconds(2);  ///< the wait for members that come back to a group
 
 /// The identity of a group is its name, its principal and what it reads. The same name with other topics is another group.
-std::string identity_of(const SubscribeRequest& request) {
+/// In a cluster, each leader has a group of its own for each of its terms.
+std::string identity_of(const SubscribeRequest& request, const ClusterView& view) {
   std::vector<std::string> parts;
+  for (const RaftGroupId group : request.raft_groups)
+    parts.push_back(fmt::format("r {} {}", group.value, view.leadership(group).term.value));
   for (const std::string& name : request.names) parts.push_back("n " + name);
   for (const TopicPattern& pattern : request.patterns) parts.push_back("p " + pattern.text());
   for (const SubscribeRequest::Single& single : request.partitions) {
@@ -200,11 +203,13 @@ QueueGroups::~QueueGroups() {
 }
 
 void QueueGroups::subscribe(SubscribeRequest request, UniqueFunction<void(Result<SubscribeResult>)> done) {
-  if (auto room = subscriptions_.may_hold(memberships_.size() + 1); !room || context_.draining) {
+  if (auto room = subscriptions_.check_groups(request).and_then(
+          [this] { return subscriptions_.may_hold(memberships_.size() + 1); });
+      !room || context_.draining) {
     const Error error = room ? Error{Errc::shutting_down, "the node shuts down"} : room.error();
     return context_.defer([done = std::move(done), error]() mutable { done(fail(error)); });
   }
-  const std::string group = identity_of(request);
+  const std::string group = identity_of(request, context_.view);
   const ShardId home(static_cast<std::uint32_t>(std::hash<std::string>{}(group) % context_.shard_count));
   const MemberKey key{context_.id, next_number_++};
   auto membership = std::make_unique<Membership>(*this, home, key, Gift{request.credit_records, request.credit_bytes});

@@ -70,9 +70,11 @@ Result<void> ActiveSubscription::join_whole(const TopicInfo& topic, const StartP
   if (auto room = service_.may_hold(sharers * (topic.partitions.size() - joined)); !room) return room;
   for (std::size_t index = joined; index < topic.partitions.size(); ++index) {
     const PartitionIndex partition(static_cast<std::int32_t>(index));
-    if (!handles_.contains({topic.id, partition})) add_cursor(topic, partition, from);
+    if (reads(topic.partitions[index].group) && !handles_.contains({topic.id, partition}))
+      add_cursor(topic, partition, from);
   }
   topics_[topic.id].joined = topic.partitions.size();
+  ids_by_name_[topic.name] = topic.id;
   return {};
 }
 
@@ -97,7 +99,7 @@ Result<void> ActiveSubscription::resolve() {
       return fail(Errc::invalid_argument,
                   fmt::format("partition {} of '{}' is named twice", route->id.index.value, route->topic->name));
     if (auto room = service_.may_hold(1); !room) return room;
-    add_cursor(*route->topic, route->id.index, single.from);
+    if (reads(route->group)) add_cursor(*route->topic, route->id.index, single.from);
   }
   for (const std::string& name : request_.names) {
     const auto route = context_.route({name, {}}, PartitionIndex(0));
@@ -137,6 +139,11 @@ void ActiveSubscription::topic_changed(const TopicInfo* topic, const std::string
   std::vector<std::uint32_t> fresh;
   for (std::uint32_t handle = first; handle < next_handle_; ++handle) fresh.push_back(handle);
   place(std::move(fresh));
+}
+
+void ActiveSubscription::leaders_moved() {
+  leaders_moved_ = true;
+  if (sink_) sink_->gone(0, {Errc::not_leader, "the node leads other partitions from now on; subscribe again"});
 }
 
 Error ActiveSubscription::unreadable(const std::string& topic) const {

@@ -4,6 +4,7 @@
 
 #include <tsl/robin_map.h>
 
+#include <algorithm>
 #include <deque>
 #include <memory>
 #include <optional>
@@ -53,6 +54,8 @@ class ActiveSubscription final : public std::enable_shared_from_this<ActiveSubsc
   void topic_changed(const TopicInfo* topic, const std::string& name);
   /// Returns whether the caller's rules have changed. Topics have then joined or left, as if they were created or deleted.
   bool review_rights();
+  /// This node leads other groups than before. The subscriber has to subscribe again, at the new leaders.
+  void leaders_moved();
   void take_answer(std::uint32_t handle, std::uint32_t round, FeedAnswer answer);
   void retry();
 
@@ -98,6 +101,9 @@ class ActiveSubscription final : public std::enable_shared_from_this<ActiveSubsc
   };
 
   bool wants(const std::string& topic) const;
+  bool reads(RaftGroupId group) const {
+    return request_.raft_groups.empty() || std::ranges::binary_search(request_.raft_groups, group);
+  }
   bool may_read(const std::string& topic) const { return rights_.allows({Resource::topic, Operation::read}, topic); }
   Error unreadable(const std::string& topic) const;
   Result<void> join_whole(const TopicInfo& topic, const StartPosition& from);
@@ -133,7 +139,7 @@ class ActiveSubscription final : public std::enable_shared_from_this<ActiveSubsc
   const SubscribeRequest request_;
   Access rights_;  ///< of the caller, when they were last reviewed
   SubscriptionSink* sink_ = nullptr;
-  bool ended_ = false;
+  bool ended_ = false, leaders_moved_ = false;
   std::int64_t credit_records_, credit_bytes_;
   std::int64_t reserved_ = 0;
   std::size_t held_ = 0;           ///< its share of the service's held_

@@ -39,9 +39,10 @@ void SubscriptionService::subscribe(SubscribeRequest request, UniqueFunction<voi
     return context_.defer(
         [done = std::move(done)]() mutable { done(fail(Errc::shutting_down, "the node shuts down")); });
   const SubscriptionId id = next_id_++;
+  const Result<void> led = check_groups(request);
   auto active = std::make_shared<ActiveSubscription>(*this, id, std::move(request));
   subscriptions_[id] = active;
-  if (auto resolved = active->resolve(); !resolved) {
+  if (auto resolved = led ? active->resolve() : led; !resolved) {
     active->end();
     return context_.defer(
         [done = std::move(done), error = std::move(resolved.error())]() mutable { done(fail(std::move(error))); });
@@ -60,6 +61,21 @@ void SubscriptionService::topic_changed(const std::string& name) {
   all.reserve(subscriptions_.size());
   for (const auto& [id, active] : subscriptions_) all.push_back(active);
   for (const auto& active : all) active->topic_changed(topic, name);
+}
+
+Result<void> SubscriptionService::check_groups(const SubscribeRequest& request) const {
+  if (request.raft_groups.empty() && context_.view.node_rows().size() < 2) return {};
+  const std::vector<RaftGroupId> led = context_.view.led_by(context_.options.node);
+  if (request.raft_groups.empty() ? led.size() == context_.view.groups().size() : led == request.raft_groups) return {};
+  return fail(Errc::not_leader,
+              "other nodes lead some of the partitions: subscribe at each leader, with its Raft groups. "
+              "A C++ library that is older than clusters has to be upgraded");
+}
+
+void SubscriptionService::leaders_moved() {
+  std::vector<std::shared_ptr<ActiveSubscription>> all;
+  for (const auto& [id, active] : subscriptions_) all.push_back(active);
+  for (const auto& active : all) active->leaders_moved();
 }
 
 void SubscriptionService::rules_changed() {

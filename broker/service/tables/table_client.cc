@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "broker/service/cluster/leaders.h"
+
 namespace sluice::broker {
 namespace {
 constexpr int kMostConflicts = 16;
@@ -23,9 +25,9 @@ void TableClient::write(std::string_view table, std::vector<TableWrite> writes, 
 }
 
 void TableClient::write_here(WriteTableCommand command, Written done) {
-  Replica* const replica = context_.shard->replica(kControllerGroup);
-  if (replica == nullptr) return done(fail(Errc::not_leader, "the tables are not served here"));
-  replica->submit(std::move(command), std::move(done));
+  when_controller_is_led(context_, [this, command = std::move(command), done = std::move(done)]() mutable {
+    submit_to_leader(context_, kControllerGroup, std::move(command), std::move(done));
+  });
 }
 
 /// One current update, on the shard of the table.
@@ -39,7 +41,9 @@ struct TableClient::Attempt {
 
 void TableClient::update(std::string_view table, Change change, Written done) {
   if (home() == context_.id)
-    return attempt(std::make_shared<Attempt>(Attempt{*this, std::string(table), std::move(change), std::move(done)}));
+    return when_controller_is_led(
+        context_, [update = std::make_shared<Attempt>(
+                       Attempt{*this, std::string(table), std::move(change), std::move(done)})] { attempt(update); });
   context_.post_to<TableClient>(home(), [table = std::string(table), change = std::move(change), done = std::move(done),
                                          origin = context_.id](TableClient& there) mutable {
     there.update(
@@ -52,8 +56,10 @@ void TableClient::update(std::string_view table, Change change, Written done) {
 }
 
 void TableClient::attempt(const std::shared_ptr<Attempt>& update) {
-  Replica* const replica = update->client.context_.shard->replica(kControllerGroup);
-  if (replica == nullptr || !replica->ready())
+  ServiceContext& context = update->client.context_;
+  const Replica* const replica = context.shard->replica(kControllerGroup);
+  // A follower's rows may be old. Then the write has a conflict, and its answer comes with the newer rows.
+  if (replica == nullptr || !(replica->ready() || is_led_elsewhere(context, kControllerGroup)))
     return update->done(fail(Errc::not_ready, "the controller is starting; retry"));
   const TableState* const table = replica->table(update->table);
   if (table == nullptr) return update->done(fail(Errc::internal, "there is no table " + update->table));
@@ -64,13 +70,14 @@ void TableClient::attempt(const std::shared_ptr<Attempt>& update) {
     const TableRow* const row = table->find(write.key);
     write.expected_revision = row ? row->revision : 0;
   }
-  replica->submit(WriteTableCommand{update->table, std::move(*writes)}, [update](Result<std::uint64_t> written) {
-    if (!written && written.error().code == Errc::conflict) {
-      if (++update->conflicts < kMostConflicts) return attempt(update);
-      written.error().code = Errc::busy;
-    }
-    update->done(std::move(written));
-  });
+  submit_to_leader(context, kControllerGroup, WriteTableCommand{update->table, std::move(*writes)},
+                   [update](Result<std::uint64_t> written) {
+                     if (!written && written.error().code == Errc::conflict) {
+                       if (++update->conflicts < kMostConflicts) return attempt(update);
+                       written.error().code = Errc::busy;
+                     }
+                     update->done(std::move(written));
+                   });
 }
 
 // ---- Followers ----

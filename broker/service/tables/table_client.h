@@ -1,6 +1,6 @@
 // The services' access to tables. A table is a map of rows that every replica of its group
 // holds (broker/core/table_state.h). Any service on any shard can write to it under
-// conditions, and can follow its content. Only this class knows where the table's group leads.
+// conditions, and can follow its content.
 //
 // A typed view, for example ClusterView, is a class that a follower fills with rows. Every
 // shard has its own view, and reads it without asking others. Followers get the rows in the
@@ -58,7 +58,7 @@ class TableClient {
 
   void tell_followers(const std::string& table, const std::string& key, const std::optional<std::string>& value,
                       std::uint64_t revision);
-  /// The shard on which the table's group leads.
+  /// The shard of the table's group.
   ShardId home() const { return context_.shard_of(kControllerGroup); }
   void write_here(WriteTableCommand command, Written done);
   static void attempt(const std::shared_ptr<Attempt>& update);

@@ -5,6 +5,7 @@
 
 #include "broker/core/table_feed.h"
 #include "broker/service/access/access_service.h"
+#include "broker/service/cluster/leaders.h"
 #include "broker/service/tables/platform_service.h"
 
 namespace sluice::broker {
@@ -69,8 +70,6 @@ void TableHome::prepared(std::size_t table, const Result<void>& result) {
 }
 
 void TableHome::submit(std::uint64_t number, WriteTableCommand command) {
-  Replica* const replica = context_.shard->replica(kControllerGroup);
-  if (replica == nullptr) return answer(number, fail(Errc::not_leader, "the tables are not served here"));
   // The disk's reserve is for the changes that free space, for the states of the instances that are there, and for
   // access: an administrator must be able to disable the user that fills the disk.
   const bool is_auth = command.table == kAuthTable;
@@ -80,8 +79,11 @@ void TableHome::submit(std::uint64_t number, WriteTableCommand command) {
   };
   if (context_.shard->disk_full() && !is_auth && std::ranges::any_of(command.writes, needs_room))
     return answer(number, fail(Errc::no_space, "the broker's disk is full; try again once there is room"));
-  replica->submit(std::move(command), [this, number, is_auth](Result<std::uint64_t> revision) {
-    is_auth ? answer_when_spread(number, std::move(revision)) : answer(number, std::move(revision));
+  when_controller_is_led(context_, [this, number, is_auth, command = std::move(command)]() mutable {
+    submit_to_leader(context_, kControllerGroup, std::move(command),
+                     [this, number, is_auth](Result<std::uint64_t> revision) {
+                       is_auth ? answer_when_spread(number, std::move(revision)) : answer(number, std::move(revision));
+                     });
   });
 }
 

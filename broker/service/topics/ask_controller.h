@@ -1,4 +1,4 @@
-// Asks the controller's shard one request's questions, and puts the answers
+// Asks the controller one request's questions, on this node or another, and puts the answers
 // together where the request came in. Only the services' sources include this.
 #pragma once
 
@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "broker/service/cluster/topic_questions.h"
 #include "broker/service/gather.h"
 #include "broker/service/service_context.h"
 
@@ -26,15 +27,21 @@ class ControllerQuestions : public std::enable_shared_from_this<ControllerQuesti
 
   void ask_some() {
     for (; next_ < requests_.size() && waiting_ < kAskedOfController; ++next_, ++waiting_)
-      context_.post(context_.shard_of(kControllerGroup),
-                    [request = std::move(requests_[next_]), ask = ask_, self = this->shared_from_this(), nth = next_,
-                     origin = context_.id](ServiceContext& controller) mutable {
-                      ask(controller, std::move(request), [self, nth, origin, &controller](Outcome outcome) {
-                        controller.post(origin, [self, nth, outcome = std::move(outcome)](ServiceContext&) mutable {
-                          self->take(nth, std::move(outcome));
-                        });
-                      });
-                    });
+      context_.post(context_.shard_of(kControllerGroup), [request = std::move(requests_[next_]), ask = ask_,
+                                                          self = this->shared_from_this(), nth = next_,
+                                                          origin = context_.id](ServiceContext& controller) mutable {
+        UniqueFunction<void(Outcome)> answer = [self, nth, origin, &controller](Outcome outcome) {
+          controller.post(origin, [self, nth, outcome = std::move(outcome)](ServiceContext&) mutable {
+            self->take(nth, std::move(outcome));
+          });
+        };
+        when_controller_is_led(controller,
+                               [&controller, ask, request = std::move(request), answer = std::move(answer)]() mutable {
+                                 if (is_led_elsewhere(controller, kControllerGroup))
+                                   return forward_request(controller, request, std::move(answer));
+                                 ask(controller, std::move(request), std::move(answer));
+                               });
+      });
   }
 
  private:

@@ -82,7 +82,7 @@ Result<TopicInfo> TopicChangeService::plan_growth(const GrowTopicRequest& reques
     std::vector<std::pair<std::int32_t, std::vector<std::int32_t>>> assignments;
     for (const std::vector<std::int32_t>& nodes : *request.assignments)
       assignments.emplace_back(static_cast<std::int32_t>(have) + static_cast<std::int32_t>(assignments.size()), nodes);
-    if (auto ok = check_assignments(context_.options, have, assignments); !ok) return fail(ok.error());
+    if (auto ok = check_assignments(context_, have, assignments); !ok) return fail(ok.error());
   }
   if (request.validate_only) {
     if (auto room = jobs_.has_room_for(static_cast<std::size_t>(more)); !room) return fail(room.error());
@@ -99,6 +99,8 @@ Result<TopicInfo> TopicChangeService::plan_settings(const AlterTopicRequest& req
   if (!topic) return topic;
   auto settings = change_topic_settings(topic->settings, request.changes, request.replace);
   if (!settings) return fail(settings.error());
+  if (!topic->settings.needs_two_replicas)
+    if (auto enough = check_replicas_for(context_, *settings); !enough) return fail(enough.error());
   topic->altering = *settings != topic->settings;
   topic->settings = *settings;
   return topic;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "broker/service/cluster/leaders.h"
 #include "protocol/base/log.h"
 
 namespace sluice::broker {
@@ -219,9 +220,7 @@ void TopicJobs::send_command(const JobPtr& job, std::size_t nth) {
       owner.post(home,
                  [this, job, nth, result = std::move(result)](ServiceContext&) { take_answer(job, nth, result); });
     };
-    Replica* const replica = owner.shard->replica(step.group);
-    if (replica == nullptr) return answer(fail(Errc::not_leader, "the group is not served here"));
-    replica->submit(std::move(step.command), std::move(answer));
+    submit_to_leader(owner, step.group, std::move(step.command), std::move(answer));
   });
 }
 

@@ -1,8 +1,9 @@
 #include "broker/service/topics/topic_service.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "broker/core/commands.h"
 #include "broker/core/coordinator_topics.h"
@@ -17,10 +18,33 @@ std::string metric_name(std::string topic) {
   return topic;
 }
 
+/// All groups have their replicas on the same nodes.
+std::vector<NodeId> replica_nodes(const ServiceContext& context) {
+  return context.view.listed_replicas(kControllerGroup, context.options.node).all;
+}
+/// A node that has joined a moment ago counts, because its replicas follow by themselves.
+std::size_t replica_count(const ServiceContext& context) {
+  return std::clamp<std::size_t>(context.view.member_count(), 1, kMostVoters);
+}
+
 }  // namespace
 
-Result<void> check_assignments(const ServiceOptions& options, std::int64_t first,
+Result<void> check_replicas_for(const ServiceContext& context, const TopicSettings& settings) {
+  if (!settings.needs_two_replicas) return {};
+  if (replica_count(context) < kMostVoters)
+    return fail(Errc::config,
+                "min.insync.replicas: '2' needs a cluster of three nodes, since one replica acknowledges a write here: "
+                "leave this setting out");
+  for (const auto& [group, leadership] : context.view.groups())
+    if (context.view.replicas(group, context.options.node).voters.size() < 2)
+      return fail(Errc::not_ready, "min.insync.replicas=2 has to wait until the new nodes have their copies; retry");
+  return {};
+}
+
+Result<void> check_assignments(const ServiceContext& context, std::int64_t first,
                                const std::vector<std::pair<std::int32_t, std::vector<std::int32_t>>>& assignments) {
+  std::vector<std::int32_t> members;
+  for (const NodeId node : replica_nodes(context)) members.push_back(node.value);
   std::vector<bool> named(assignments.size());
   for (const auto& [index, nodes] : assignments) {
     const std::int64_t nth = index - first;
@@ -28,10 +52,15 @@ Result<void> check_assignments(const ServiceOptions& options, std::int64_t first
       return fail(Errc::invalid_argument, fmt::format("assignments must name partitions {} to {} once each", first,
                                                       first + static_cast<std::int64_t>(named.size()) - 1));
     named[static_cast<std::size_t>(nth)] = true;
-    if (nodes != std::vector<std::int32_t>{options.node.value})
+    if (std::ranges::is_permutation(nodes, members)) continue;
+    if (members.size() > 1)
       return fail(Errc::invalid_argument,
-                  fmt::format("partition {} is assigned to nodes that are not in the cluster; it has node {} alone",
-                              index, options.node.value));
+                  fmt::format("partition {} must be assigned to the nodes {}: every partition has "
+                              "a replica on each of them",
+                              index, fmt::join(members, ", ")));
+    return fail(Errc::invalid_argument,
+                fmt::format("partition {} is assigned to nodes that are not in the cluster; it has node {} alone",
+                            index, members.front()));
   }
   return {};
 }
@@ -64,10 +93,16 @@ Result<std::int32_t> TopicService::count_partitions(const CreateTopicRequest& re
     if (request.partitions != -1 || request.replication_factor != -1)
       return fail(Errc::invalid_argument, "give replica assignments, or counts of partitions and replicas, not both");
     partitions = static_cast<std::int64_t>(request.assignments.size());
-    if (auto ok = check_assignments(context_.options, 0, request.assignments); !ok) return fail(ok.error());
-  } else if (request.replication_factor != -1 && request.replication_factor != 1) {
-    return fail(Errc::invalid_replication,
-                fmt::format("replication factor {} can't be had: the cluster has 1 node", request.replication_factor));
+    if (auto ok = check_assignments(context_, 0, request.assignments); !ok) return fail(ok.error());
+  } else if (const std::size_t nodes = replica_count(context_);
+             request.replication_factor != -1 &&
+             (request.replication_factor < 1 || std::cmp_greater(request.replication_factor, nodes))) {
+    if (nodes == kMostVoters)
+      return fail(Errc::invalid_replication,
+                  fmt::format("replication factor {} can't be had: every partition has three replicas",
+                              request.replication_factor));
+    return fail(Errc::invalid_replication, fmt::format("replication factor {} can't be had: the cluster has {} node{}",
+                                                       request.replication_factor, nodes, nodes == 1 ? "" : "s"));
   }
   if (partitions == -1) partitions = context_.options.default_partitions;
   if (partitions < 1 || partitions > static_cast<std::int64_t>(kMaxPartitionsOfTopic))
@@ -107,7 +142,7 @@ Result<CreateTopicResult> TopicService::plan(const CreateTopicRequest& request) 
   CreateTopicResult planned;
   TopicInfo& topic = planned.topic;
   topic.name = request.name;
-  topic.replication_factor = 1;
+  topic.replication_factor = static_cast<std::int16_t>(replica_count(context_));
   const auto count = count_partitions(request);
   if (!count) return fail(count.error());
   planned.partitions = *count;
@@ -115,6 +150,7 @@ Result<CreateTopicResult> TopicService::plan(const CreateTopicRequest& request) 
     if (!value) return fail(Errc::config, fmt::format("{} has no value", name.substr(0, 100)));
     if (auto set = set_topic_setting(topic.settings, name, *value); !set) return fail(set.error());
   }
+  if (auto enough = check_replicas_for(context_, topic.settings); !enough) return fail(enough.error());
   auto first_offsets = check_first_offsets(request, *count, topic.settings.storage);
   if (!first_offsets) return fail(first_offsets.error());
   topic.first_offsets = std::move(*first_offsets);
@@ -162,6 +198,7 @@ void TopicService::create_now(const CreateTopicRequest& request, UniqueFunction<
 }
 
 void TopicService::create_coordinators(const std::string& name, UniqueFunction<void(Result<void>)> done) {
+  if (is_led_elsewhere(context_, kControllerGroup)) return forward_coordinators(context_, name, std::move(done));
   jobs_.when_free(name, [this, name, done = std::move(done)](const Result<void>& free) mutable {
     if (!free) return done(free);
     if (context_.view.find(name) != nullptr) return done({});

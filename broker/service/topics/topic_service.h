@@ -12,9 +12,13 @@
 
 namespace sluice::broker {
 
+/// Checks that all groups have as many voters as the settings demand. A group never goes back to fewer.
+/// Errors: config, not_ready.
+Result<void> check_replicas_for(const ServiceContext& context, const TopicSettings& settings);
+
 /// Checks replicas that a client has assigned. They must name partitions `first` to
-/// `first` + size - 1 once each, and nodes of the cluster. Errors: invalid_argument.
-Result<void> check_assignments(const ServiceOptions& options, std::int64_t first,
+/// `first` + size - 1 once each, and the nodes that have replicas. Errors: invalid_argument.
+Result<void> check_assignments(const ServiceContext& context, std::int64_t first,
                                const std::vector<std::pair<std::int32_t, std::vector<std::int32_t>>>& assignments);
 
 class TopicService {

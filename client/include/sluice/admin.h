@@ -3,6 +3,7 @@
 #pragma once
 
 #include <sluice/auth_types.h>
+#include <sluice/cluster_types.h>
 #include <sluice/config_types.h>
 #include <sluice/discovery_types.h>
 #include <sluice/pending.h>
@@ -271,6 +272,18 @@ class Admin {
   Pending<PlatformInfo> platform(Timeout timeout = {}) const;
   /// Returns the nodes of the cluster.
   Pending<ClusterInfo> cluster(Timeout timeout = {}) const;
+  /// Returns all members and the state of their replicas (sluice/cluster.h). This call and the next four fail with
+  /// `unsupported` if the node is of an earlier release.
+  Pending<sluice_cluster::ClusterStatus> cluster_status(Timeout timeout = {}) const;
+  /// Returns the line with which another node joins this one. It is a secret. Only an admin socket takes this call.
+  Pending<std::string> invite(Timeout timeout = {}) const;
+  /// Makes the connected node join a cluster, and returns its new id. The node loses its users and settings, and starts
+  /// again. Only an admin socket takes this call. Errors: invalid_argument.
+  Pending<std::int32_t> join(std::string invitation, Timeout timeout = {}) const;
+  /// Makes a node hand over all that it leads. `drain` false ends that. Errors: not_found, invalid_argument.
+  Pending<void> drain_node(std::int32_t node, bool drain = true, Timeout timeout = {}) const;
+  /// Begins to remove a node for good. Errors: not_found, invalid_argument (no other node can take its replicas).
+  Pending<void> remove_node(std::int32_t node, Timeout timeout = {}) const;
   /// Returns the state and the problems of the connected node.
   /// Errors: unsupported (its version is 0.1, or an early 0.2).
   Pending<BrokerStatus> status(Timeout timeout = {}) const;

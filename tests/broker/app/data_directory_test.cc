@@ -178,11 +178,12 @@ TEST(NewIdentity, IsSixteenRandomBytesInUrlBase64) {
 
 TEST(GroupsOf, EveryGroupHasOneShard) {
   for (const std::uint32_t shards : {1U, 2U, 3U, 7U, 16U, 256U}) {
-    const auto all = all_groups(shards);
+    const NodeIdentity identity{.cluster_id = {}, .shards = shards};
+    const auto all = all_groups(identity);
     EXPECT_EQ(all.size(), 4 * shards + 1) << "the controller's and four a shard";
     std::set<RaftGroupId> seen;
     for (std::uint32_t shard = 0; shard < shards; ++shard) {
-      const auto mine = groups_of(ShardId(shard), shards);
+      const auto mine = groups_of(ShardId(shard), identity);
       EXPECT_TRUE(std::ranges::is_sorted(mine));
       EXPECT_EQ(mine.size(), shard == 0 ? 5U : 4U);
       for (const RaftGroupId group : mine) {
@@ -191,7 +192,7 @@ TEST(GroupsOf, EveryGroupHasOneShard) {
       }
     }
     EXPECT_EQ(seen, std::set<RaftGroupId>(all.begin(), all.end()));
-    EXPECT_EQ(groups_of(ShardId(0), shards).front(), RaftGroupId(0)) << "the controller is on shard 0";
+    EXPECT_EQ(groups_of(ShardId(0), identity).front(), RaftGroupId(0)) << "the controller is on shard 0";
   }
 }
 

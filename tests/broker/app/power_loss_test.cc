@@ -218,7 +218,8 @@ void PowerLoss::read_partition(TopicOfTest& topic, std::int32_t index) {
   if (!range) return violate_here(range.error().message);
   violate_here(partition.log.begin_reading(range->start, topic.cut));
   if (topic.cut)  // retention may cut it while it is read
-    for (const RaftGroupId group : all_groups(kShards)) node_->replica(group).expire({.clock_trusted = true});
+    for (const RaftGroupId group : all_groups({.cluster_id = {}, .shards = kShards}))
+      node_->replica(group).expire({.clock_trusted = true});
   while (ok() && partition.log.position() < range->end) {
     FetchRequest request;
     request.max_wait = Millis(0);
@@ -372,7 +373,7 @@ void PowerLoss::send(TopicOfTest& topic, std::int32_t index, std::size_t number)
 }
 
 void PowerLoss::housekeep() {
-  const auto groups = all_groups(kShards);
+  const auto groups = all_groups({.cluster_id = {}, .shards = kShards});
   const RaftGroupId group = groups[random_.below(groups.size())];
   if (random_.one_in(2))
     node_->replica(group).expire({.clock_trusted = true});

@@ -79,7 +79,7 @@ TEST(TopicSettings, KafkasDefaultsAreTaken) {
 
 TEST(TopicSettings, WhatWouldPromiseSomethingElseIsRefused) {
   constexpr std::pair<std::string_view, std::string_view> kPromises[] = {{"cleanup.policy", "compact"},
-                                                                         {"min.insync.replicas", "2"},
+                                                                         {"min.insync.replicas", "3"},
                                                                          {"remote.storage.enable", "true"},
                                                                          {"unclean.leader.election.enable", "true"},
                                                                          {"message.downconversion.enable", "false"},
@@ -130,7 +130,7 @@ TEST(TopicSettings, RefusesValuesOutsideTheirRange) {
   for (const std::string_view bad : {"", " ", "1 1", "1x", "+1", "0x10", "9223372036854775808", "1e3"}) {
     set_error("retention.bytes", bad);
   }
-  EXPECT_NE(set_error("min.insync.replicas", "2").find("leave this setting out"), std::string::npos);
+  EXPECT_NE(set_error("min.insync.replicas", "3").find("'1' or '2'"), std::string::npos);
   set_error("message.timestamp.before.max.ms", "-1");
   set_error("message.timestamp.after.max.ms", "-1");
   EXPECT_EQ(set_error("segment.ms", "0"), "segment.ms can't be '0': allowed is a whole number from 1 up");

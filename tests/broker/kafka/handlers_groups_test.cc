@@ -1,6 +1,7 @@
 // The requests of consumer groups in every version: what the coordinator is asked, and what clients are told.
 #include <gtest/gtest.h>
 
+#include "broker/core/coordinator_topics.h"
 #include "protocol/kafka/messages.h"
 #include "tests/broker/kafka/harness.h"
 
@@ -34,6 +35,7 @@ class GroupHandlers : public ListenerTest {
 };
 
 TEST_F(GroupHandlers, FindCoordinator) {
+  broker_.add_topic(std::string(kGroupsTopic), kCoordinatorPartitions);
   for (std::int16_t version = 0; version <= 6; ++version) {
     SCOPED_TRACE(version);
     kafka::FindCoordinatorRequest request;

@@ -17,11 +17,11 @@ struct LinkedNode {
   LinkedNode(sim::SimNetwork& network, LinkOptions options)
       : owner(network.scheduler().new_owner()),
         clock(network.scheduler(), owner),
-        links(options, clock, host, [&network, this](const std::string& address, int port, auto done) {
+        links(options, {clock, host}, [&network, this](const std::string& address, int port, ShardId, auto done) {
           network.connect(owner, address, port, std::move(done));
           return UniqueFunction<void()>();
         }) {
-    links.set_member(NodeId(options.self == NodeId(1) ? 2 : 1), "first", 1);
+    links.set_peer(options.self == NodeId(1) ? PeerAddress{NodeId(2)} : PeerAddress{NodeId(1), 1, "first", 1});
   }
   const sim::OwnerId owner;
   sim::SimClock clock;
@@ -36,7 +36,7 @@ class TwoNodes : public ::testing::Test {
     run();
   }
   static LinkOptions options(int self, std::uint64_t life = 1) {
-    return {.cluster_id = "test", .self = NodeId(self), .life = life, .window_bytes = 1U << 20};
+    return {.cluster_id = "test", .self = NodeId(self), .life = life, .window_bytes = 1U << 20, .groups = {kShared}};
   }
   void run(Nanos time = 200ms) { scheduler_.run_for(time); }
   static RaftMessage message(Kind kind, int to) {
@@ -147,12 +147,12 @@ TEST_F(TwoNodes, ASilentConnectionEndsItsQuestionsAndIsDialledAgain) {
   network_.block(one_.owner, two_.owner);
   const auto answer = ask();
   run(1100ms);
-  EXPECT_FALSE(one_.links.reachable(NodeId(2)) || two_.links.reachable(NodeId(1)));
+  EXPECT_FALSE(one_.links.reachable(NodeId(2), kShared) || two_.links.reachable(NodeId(1), kShared));
   EXPECT_EQ(answer->value().error().code, Errc::io_error);
   run(20s);
   network_.unblock(one_.owner, two_.owner);
   run(1100ms);
-  EXPECT_TRUE(one_.links.reachable(NodeId(2)) && two_.links.reachable(NodeId(1)));
+  EXPECT_TRUE(one_.links.reachable(NodeId(2), kShared) && two_.links.reachable(NodeId(1), kShared));
 }
 
 TEST_F(TwoNodes, AProcessThatStoodStillTellsItsShard) {
@@ -165,20 +165,27 @@ TEST_F(TwoNodes, AProcessThatStoodStillTellsItsShard) {
 TEST_F(TwoNodes, ACopyOfANodeIsRefusedWhileTheNodeIsConnected) {
   LinkedNode copy(network_, options(2, 99));
   run(3s);
-  EXPECT_FALSE(copy.links.reachable(NodeId(1)));
-  EXPECT_TRUE(two_.links.reachable(NodeId(1)));
+  EXPECT_FALSE(copy.links.reachable(NodeId(1), kShared));
+  EXPECT_TRUE(two_.links.reachable(NodeId(1), kShared));
   network_.block(one_.owner, two_.owner);
   run(2s);
-  EXPECT_TRUE(copy.links.reachable(NodeId(1)));
+  EXPECT_TRUE(copy.links.reachable(NodeId(1), kShared));
 }
 
-TEST_F(TwoNodes, OtherClustersAndUnknownNodesAreRefused) {
+TEST_F(TwoNodes, OtherClustersAndRemovedNodesAreRefused) {
   LinkOptions foreign = options(2);
   foreign.cluster_id = "other";
-  LinkedNode stranger(network_, foreign), unknown(network_, options(3));
+  one_.links.set_peer({.id = NodeId(3), .removed = true});
+  LinkedNode stranger(network_, foreign), removed(network_, options(3));
   for (int look = 0; look < 100; ++look, run(10ms))
-    ASSERT_FALSE(stranger.links.reachable(NodeId(1)) || unknown.links.reachable(NodeId(1)));
-  EXPECT_TRUE(two_.links.reachable(NodeId(1)));
+    ASSERT_FALSE(stranger.links.reachable(NodeId(1), kShared) || one_.links.reachable(NodeId(3), kShared));
+  EXPECT_TRUE(two_.links.reachable(NodeId(1), kShared));
+}
+
+TEST_F(TwoNodes, ANewNodeMayBeFasterThanItsRow) {
+  LinkedNode joined(network_, options(3));
+  run();
+  EXPECT_TRUE(one_.links.reachable(NodeId(3), kShared));
 }
 
 }  // namespace

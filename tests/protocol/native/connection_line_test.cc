@@ -12,6 +12,8 @@ const std::string kSomePin = "sha256:" + std::string(64, 'a');
 TEST(ConnectionLine, HasALoginAnAddressAndACa) {
   EXPECT_EQ(parse_connection_line("sluice://billing:hush@broker.example:4150?ca=" + kSomePin),
             (ConnectionLine{"billing", "hush", "broker.example:4150", LineTls::pin, kSomePin}));
+  EXPECT_EQ(parse_connection_line("sluice://a,[::1]:7"), (ConnectionLine{"", "", "a,[::1]:7"}));
+  EXPECT_FALSE(parse_connection_line("sluice://a,"));
   EXPECT_EQ(parse_connection_line("sluice://[::1]/?tls=on"), (ConnectionLine{"", "", "[::1]", LineTls::system}));
   EXPECT_EQ(parse_connection_line("sluice://:a.b.c@h?tls=on&ca=file:/my%20ca.pem"),
             (ConnectionLine{"", "a.b.c", "h", LineTls::file, "/my ca.pem"}));

@@ -714,6 +714,33 @@ void add_auth(Samples& out) {
   });
 }
 
+void add_cluster(Samples& out) {
+  out.add<pb::ClusterStatus>(FrameKind::cluster_status, 35, [](pb::ClusterStatus&) {});
+  out.add<pb::ClusterStatusReply>(FrameKind::cluster_status_reply, 35, [](pb::ClusterStatusReply& m) {
+    auto& member = *m.add_members();
+    member.set_id(2);
+    member.set_address("m2:4151");
+    member.set_state("up");
+    member.set_drained(true);
+    member.set_leads(1);
+    member.set_votes(9);
+    member.set_in_sync(8);
+    m.set_groups(9);
+    m.set_groups_without_leader(1);
+    m.set_groups_without_failover(2);
+    m.set_whole(true);
+  });
+  out.add<pb::ChangeCluster>(FrameKind::change_cluster, 36, [](pb::ChangeCluster& m) {
+    m.set_what(pb::ChangeCluster::JOIN);
+    m.set_node(2);
+    m.set_invitation("line");
+  });
+  out.add<pb::ClusterChanged>(FrameKind::cluster_changed, 36, [](pb::ClusterChanged& m) {
+    m.set_invitation("line");
+    m.set_node(3);
+  });
+}
+
 }  // namespace
 
 std::vector<Sample> samples() {
@@ -730,6 +757,7 @@ std::vector<Sample> samples() {
   add_rows(out);
   add_instances(out);
   add_auth(out);
+  add_cluster(out);
   return out.take();
 }
 

@@ -126,16 +126,17 @@ void ClusterNode::connect() {
                             .self = id_,
                             .life = world_.random().next(),
                             .window_bytes = world_.random().one_in(2) ? 1'000U : 1U << 20,
+                            .groups = {kGroups[0]},
                             .beat = Millis(10),
                             .silence = Millis(200),
                             .answer_within = Millis(300)};
-  life_->links = std::make_unique<Links>(options, life_->clock, *life_->shard,
-                                         [this](const std::string& host, int port, auto done) {
+  life_->links = std::make_unique<Links>(options, LinkSeams{life_->clock, *life_->shard},
+                                         [this](const std::string& host, int port, ShardId, auto done) {
                                            world_.network().connect(owner(), host, port, std::move(done));
                                            return UniqueFunction<void()>();
                                          });
   for (std::int32_t other = 1; other <= static_cast<std::int32_t>(kNodes); ++other)
-    if (other != id_.value) life_->links->set_member(NodeId(other), fmt::format("node-{}", other), kPort);
+    if (other != id_.value) life_->links->set_peer({NodeId(other), 1, fmt::format("node-{}", other), kPort});
   life_->listener = world_.network().listen(owner(), fmt::format("node-{}", id_.value), kPort);
   life_->listener->start([this](std::unique_ptr<Stream> stream) { life_->links->accept(std::move(stream)); });
 }

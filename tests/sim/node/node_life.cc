@@ -11,6 +11,13 @@ constexpr std::uint64_t kTurnDelayNanos = 5'000;
 
 }  // namespace
 
+DialPeer dial_simulated(sluice::sim::SimNetwork& network, OwnerId owner) {
+  return [&network, owner](const std::string& host, int port, ShardId shard, auto done) {
+    network.connect(owner, host, port + static_cast<int>(shard.value), std::move(done));
+    return UniqueFunction<void()>();
+  };
+}
+
 NodeLife::NodeLife(SimScheduler& scheduler, SimStore& store, const Settings& settings, const NodeIdentity& identity,
                    std::uint64_t seed)
     : scheduler_(scheduler), owner_(scheduler.new_owner()), random_(seed) {
@@ -21,12 +28,15 @@ NodeLife::NodeLife(SimScheduler& scheduler, SimStore& store, const Settings& set
     ShardThread& shard = *shards_.back();
     for (std::uint32_t to = 0; to < identity.shards; ++to)
       shard.outgoing.push_back(std::make_unique<SimMailbox>(scheduler_, owner_, random_, slowest_message));
-    shard.unit = std::make_unique<ShardUnit>(
-        settings, identity, ShardId(nth),
-        UnitSeams{shard.disk, shard.clock, shard.random, producers, [this, &shard] { wake(shard); },
-                  [this](const Error& error) {
-                    if (!fatal_) fatal_ = error;
-                  }});
+    UnitSeams seams{shard.disk,
+                    shard.clock,
+                    shard.random,
+                    producers,
+                    [this, &shard] { wake(shard); },
+                    [this](const Error& error) {
+                      if (!fatal_) fatal_ = error;
+                    }};
+    shard.unit = std::make_unique<ShardUnit>(settings, identity, ShardId(nth), std::move(seams));
   }
   std::vector<ShardUnit*> units;
   for (auto& shard : shards_) units.push_back(shard->unit.get());
@@ -50,6 +60,20 @@ Result<void> NodeLife::start(bool format) {
   for (auto& shard : shards_)
     if (auto recovered = shard->unit->recover(); !recovered) return recovered;
   return {};
+}
+
+void NodeLife::connect_peers(sluice::sim::SimNetwork& network, const std::string& host) {
+  const std::uint64_t life = random_.next();
+  for (std::uint32_t nth = 0; nth < shard_count(); ++nth) {
+    ShardThread& shard = *shards_[nth];
+    shard.unit->connect_peers(
+        {dial_simulated(network, owner_), life, std::string(NodeAccess::kKeyBytes, 'k'), {}, [this](const Error&) {
+           dismissed_ = true;
+         }});
+    shard.peer_listener = network.listen(owner_, host, kSimPeerPort + static_cast<int>(nth));
+    shard.peer_listener->start(
+        [&shard](std::unique_ptr<Stream> stream) { shard.unit->accept_peer(std::move(stream)); });
+  }
 }
 
 bool NodeLife::ready() const {

@@ -13,6 +13,7 @@
 #include "broker/app/shard_unit.h"
 #include "storage/sim/sim_disk.h"
 #include "tests/sim/clock/sim_clock.h"
+#include "tests/sim/net/sim_network.h"
 
 namespace sluice::broker::sim {
 
@@ -21,6 +22,10 @@ using sluice::sim::SimClock;
 using sluice::sim::SimDisk;
 using sluice::sim::SimScheduler;
 using sluice::sim::SimStore;
+
+/// In a simulation each shard has its own port for other nodes: this one, plus its number.
+inline constexpr int kSimPeerPort = 4152;
+DialPeer dial_simulated(sluice::sim::SimNetwork& network, OwnerId owner);
 
 /// The mailbox from one shard to another: it delivers in the order of posting, after seeded delays.
 class SimMailbox final : public Mailbox {
@@ -49,6 +54,10 @@ class NodeLife {
 
   /// Does the blocking part of the process's start. `format` makes a new directory.
   Result<void> start(bool format);
+  /// Makes the node reachable for other nodes at `host`.
+  void connect_peers(sluice::sim::SimNetwork& network, const std::string& host);
+  /// Whether the node has learnt that it was removed from its cluster.
+  bool dismissed() const { return dismissed_; }
   /// Whether every group has its leader. The process waits for this before it listens.
   bool ready() const;
   /// The error with which the process would have exited. The node may still run for a moment, as threads do.
@@ -84,6 +93,7 @@ class NodeLife {
     SimDisk disk;
     std::vector<std::unique_ptr<SimMailbox>> outgoing;
     std::unique_ptr<ShardUnit> unit;
+    std::unique_ptr<Listener> peer_listener;
     bool turn_due = false;
   };
   void wake(ShardThread& shard);
@@ -93,6 +103,7 @@ class NodeLife {
   SeededRandom random_;
   std::vector<std::unique_ptr<ShardThread>> shards_;
   std::optional<Error> fatal_;
+  bool dismissed_ = false;
   std::size_t requests_drained_ = 0, shards_drained_ = 0;
 };
 

@@ -103,7 +103,7 @@ void NodeWorld::live() {
     scheduler_.run_for(kStep);
     if (scheduler_.now() >= room_again) store_.set_capacity(0);
     if (one_in(60)) {
-      const auto groups = all_groups(identity_.shards);
+      const auto groups = all_groups(identity_);
       const RaftGroupId group = groups[random_.below(groups.size())];
       life_->shard(group.value % identity_.shards).checkpoint(group);
     }

@@ -36,6 +36,7 @@ def compile_messages():
 
 compile_messages()
 from protocol.native.auth_pb2 import *  # noqa: E402,F403
+from protocol.native.cluster_pb2 import *  # noqa: E402,F403
 from protocol.native.groups_pb2 import *  # noqa: E402,F403
 from protocol.native.instances_pb2 import *  # noqa: E402,F403
 from protocol.native.layout_pb2 import *  # noqa: E402,F403
@@ -63,7 +64,8 @@ KINDS = {
     "DESCRIBE_GROUP": 102, "GROUP_DESCRIPTION": 103, "DELETE_GROUP": 104,
     "READ_ROWS": 112, "ROWS": 113, "WRITE_ROWS": 114, "ROWS_WRITTEN": 115, "READ_CONFIG": 116, "CONFIG": 117, "UNFOLLOW": 118,
     "REGISTER": 120, "REGISTERED": 121, "UPDATE_INSTANCE": 122, "DEREGISTER": 123, "INSTANCE_EVENT": 124, "LIST_SERVERS": 125, "SERVERS": 126,
-    "AUTH_STATUS": 128, "AUTH_STATUS_REPLY": 129, "TOKEN": 130, "TOKEN_ISSUED": 131}
+    "AUTH_STATUS": 128, "AUTH_STATUS_REPLY": 129, "TOKEN": 130, "TOKEN_ISSUED": 131,
+    "CLUSTER_STATUS": 136, "CLUSTER_STATUS_REPLY": 137, "CHANGE_CLUSTER": 138, "CLUSTER_CHANGED": 139}
 
 TOPIC_ID = bytes.fromhex("c0ffee00112233445566778899aabbcc")
 OTHER_ID = bytes.fromhex("0badcafe112233445566778899aabbcc")
@@ -276,6 +278,12 @@ def vectors():
                                             last_time_ms=NOON - 2)])),
         (p, "TOKEN", 34, Token(audience="payments")),
         (n, "TOKEN_ISSUED", 34, TokenIssued(token="a.b.c", lifetime_ms=900000)),
+        (p, "CLUSTER_STATUS", 35, ClusterStatus()),
+        (n, "CLUSTER_STATUS_REPLY", 35, ClusterStatusReply(
+            members=[ClusterStatusReply.Member(id=2, address="m2:4151", state="up", drained=True, leads=1, votes=9, in_sync=8)],
+            groups=9, groups_without_leader=1, groups_without_failover=2, whole=True)),
+        (p, "CHANGE_CLUSTER", 36, ChangeCluster(what=ChangeCluster.JOIN, node=2, invitation=b"line")),
+        (n, "CLUSTER_CHANGED", 36, ClusterChanged(invitation="line", node=3)),
     ]
 
 

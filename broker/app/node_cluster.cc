@@ -1,0 +1,295 @@
+// Node, as a member of a cluster: its peer port, its start, and the blocking work of `invite` and `join`.
+#include <fmt/core.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <future>
+#include <utility>
+
+#include "broker/app/auth_files.h"
+#include "broker/app/journal_directory.h"
+#include "broker/app/log_writer.h"
+#include "broker/app/node_certificates.h"
+#include "broker/app/node_thread.h"
+#include "protocol/base/log.h"
+#include "protocol/sasl/crypto.h"
+
+namespace sluice::broker {
+
+namespace {
+
+constexpr Millis kLookEvery{20};
+constexpr Nanos kSayWhyEvery = std::chrono::seconds(10);
+/// The old member at a rebuilt machine's address has to be silent for 10 seconds.
+constexpr Nanos kJoinWithin = std::chrono::seconds(20);
+
+[[noreturn]] void exit_dismissed(const Error& why) {
+  log_error("{}", why.message);
+  finish_log();
+  ::_exit(3);
+}
+
+}  // namespace
+
+// ---- The peer port ----
+
+Result<std::unique_ptr<Listener>> Node::listen_for_peers(EventLoop& loop) {
+  const auto self = std::ranges::find(identity_.peers, identity_.node, &PeerAddress::id);
+  const int last_port = peer_port_ != 0 || self == identity_.peers.end() ? peer_port_ : self->port;
+  const auto address = parse_host_port("peer.listen", peer_listen_address(settings_, last_port));
+  if (!address) return fail(address.error());
+  auto listener = listen_tcp(
+      loop, {.host = address->first, .port = address->second != 0 ? address->second : last_port, .reuse_port = false});
+  if (!listener) return fail("peer.listen", std::move(listener.error()));
+  peer_port_ = (*listener)->port();
+  return listener;
+}
+
+Result<void> Node::describe_peer(NodeInfo& self) const {
+  const auto listen = parse_host_port("peer.listen", peer_listen_address(settings_, 0));
+  if (!listen) return fail(listen.error());
+  std::string advertise = settings_.peer_advertise;
+  // An operator who names an interface for the nodes means that one.
+  const bool is_named =
+      settings_.peer_listen != "auto" && !listen->first.empty() && listen->first != "0.0.0.0" && listen->first != "::";
+  if (advertise.empty() && !is_named && !settings_.kafka_advertise.empty())
+    advertise = host_port_text(
+        advertised("kafka.advertise", settings_.kafka_advertise, {.host = {}, .port = 1, .address = {}})->first,
+        peer_port_);
+  const auto peer = advertised("peer.advertise", advertise, {listen->first, peer_port_, {}});
+  if (!peer) return fail(peer.error());
+  std::tie(self.peer_host, self.peer_port) = *peer;
+  self.shards = identity_.shards;
+  self.instance = key_.instance;
+  self.max_batch_bytes = settings_.kafka_max_request_bytes;
+  return {};
+}
+
+Result<void> Node::open_peers() {
+  auto stored = read_cluster_key(settings_.data_dir);
+  if (!stored) return fail(stored.error());
+  if (!settings_.cluster_key_file.empty() && key_of_setting(settings_).value_or("") != stored->key)
+    log_warn("cluster.key_file is ignored: this node keeps the key with which it has joined");
+  const auto key = TlsKey::make(stored->key);
+  if (!key) return fail(key.error());
+  // All nodes have to share one CA, so it has to exist before the first of them joins.
+  if (certificates_->offers_tls())
+    if (auto made = certificates_->ensure(); !made) return fail(made.error());
+  const auto auth_key = load_auth_key(settings_.data_dir);
+  if (!auth_key) return fail(auth_key.error());
+
+  Result<std::unique_ptr<Listener>> listener;
+  on_thread(*threads_.front(), [&](Thread& thread) { listener = listen_for_peers(thread.loop); });
+  if (!listener) return fail(listener.error());
+  key_ = std::move(*stored);
+  const auto names = std::make_shared<NameCache>();
+  const std::uint64_t life = os_seed();
+  const std::string authority = read_authority_file(settings_.data_dir);
+  std::vector<Thread*> shards;
+  for (const auto& thread : threads_) shards.push_back(thread.get());
+  return on_every_shard([&](Thread& thread) -> Result<void> {
+    thread.unit->connect_peers({dial_peers(thread.loop, *key, names), life, *auth_key, authority, exit_dismissed});
+    if (&thread != shards.front()) return {};
+    thread.peer_port = std::make_unique<PeerPort>(
+        thread.loop, std::move(*listener), [shards, key = *key](ShardId id, LooseSocket socket) {
+          if (id.value >= shards.size()) return;
+          shards[id.value]->loop.post([&to = *shards[id.value], key, socket = std::move(socket)]() mutable {
+            if (to.unit) to.unit->accept_peer(open_peer_socket(to.loop, *key, std::move(socket)));
+          });
+        });
+    return {};
+  });
+}
+
+// ---- The start ----
+
+Result<std::optional<pb::Joined>> Node::ask_to_join(const ClusterKey& key, NewcomerOptions options,
+                                                    std::optional<Nanos> patience) {
+  const auto tls = TlsKey::make(key.key);
+  if (!tls) return fail(tls.error());
+  EventLoop loop({.spin = Nanos(0)});
+  auto listener = listen_for_peers(loop);
+  if (!listener) return fail(listener.error());
+  const std::uint32_t shards = options.self.shards;
+  if (auto described = describe_peer(options.self); !described) return fail(described.error());
+  options.self.id = NodeId(1);
+  options.self.shards = shards;
+  options.self.instance = key.instance;
+
+  std::optional<Result<std::optional<pb::Joined>>> outcome;
+  Newcomer newcomer(loop, dial_peers(loop, *tls, std::make_shared<NameCache>()), std::move(options),
+                    [&](auto ended) { outcome = std::move(ended); });
+  const PeerPort port(loop, std::move(*listener), [&](ShardId, LooseSocket socket) {
+    if (auto stream = open_peer_socket(loop, **tls, std::move(socket))) newcomer.accept(std::move(stream));
+  });
+  const SteadyTime begun = loop.steady();
+  SteadyTime say_why = begun + std::chrono::seconds(2);
+  while (!outcome) {
+    bool due = false;
+    const Clock::TimerId timer = loop.call_after(kLookEvery, [&] { due = true; });
+    loop.run_while([&] { return !due && !outcome; });
+    if (!due) loop.cancel(timer);
+    if (outcome) break;
+    if (patience && loop.steady() - begun > *patience)
+      return fail(Errc::invalid_argument, "no node of the invitation has admitted this one. " + newcomer.waits_for());
+    if (patience) continue;
+    if (pause_(Millis(0))) return fail(Errc::shutting_down, "a signal has ended the wait for the cluster");
+    if (loop.steady() < say_why) continue;
+    say_why = loop.steady() + kSayWhyEvery;
+    log_info("this node waits for the nodes of cluster.join. {}", newcomer.waits_for());
+  }
+  return std::move(*outcome);
+}
+
+Result<void> Node::find_cluster(storage::Disk& disk, const std::optional<FoundIdentity>& found) {
+  if (found && found->identity.in_cluster()) return {};
+  const auto key = key_of_setting(settings_).and_then(
+      [&](std::string secret) { return store_cluster_key(settings_.data_dir, std::move(secret)); });
+  if (!key) return fail(key.error());
+  NewcomerOptions options{
+      {}, parse_peer_list("cluster.join", settings_.cluster_join).value(), {}, found && found->finished};
+  options.self.shards = found ? found->identity.shards : wanted_shards();
+  // A journal without its data directory has acknowledged records, and joining would remove it.
+  if (!options.has_data)
+    if (auto none = check_no_journals(disk, settings_); !none) return none;
+  const auto joined = ask_to_join(*key, std::move(options), std::nullopt);
+  if (!joined) return fail(joined.error());
+  if (*joined) return write_joining(settings_.data_dir, **joined);
+  log_info("this node founds the cluster");
+  founds_ = true;
+  if (!found) return {};
+  NodeIdentity identity = found->identity;
+  identity.add_need(kNeedsCluster);
+  return (found->finished ? write_identity : write_unfinished_identity)(disk, settings_.data_dir, identity);
+}
+
+Result<void> Node::await_cluster() {
+  if (auto opened = open_peers(); !opened) return opened;
+  const auto self = describe_self();
+  if (!self) return fail(self.error());
+  on_thread(*threads_.front(), [&](Thread& thread) {
+    open_admin_socket(thread);
+    thread.unit->announce_node(*self, [](const Result<void>&) {});
+  });
+  for (Nanos waited = kLookEvery;; waited += kLookEvery) {
+    bool may_serve = false;
+    on_thread(*threads_.front(), [&](Thread& thread) { may_serve = thread.unit->services().members().may_serve(); });
+    if (may_serve) return {};
+    if (pause_(kLookEvery)) return fail(Errc::shutting_down, "a signal has ended the wait for the cluster");
+    if (waited % kSayWhyEvery == Nanos(0))
+      log_warn(
+          "this node serves no clients until it has the cluster's newest rows; `sluice cluster status` shows which "
+          "nodes it reaches");
+  }
+}
+
+// ---- Invite and join ----
+
+decltype(UnitSeams::change_process) Node::chores_for(Thread& thread) {
+  return [this, &thread](ClusterChange change, UniqueFunction<void(Result<ClusterChanged>)> done) {
+    const std::lock_guard lock(chores_mutex_);
+    chores_.emplace_back([this, &thread, change = std::move(change), done = std::move(done)]() mutable {
+      auto outcome = change.what == ClusterChange::What::invite ? invite() : join(change.invitation);
+      on_thread(thread, [&](Thread&) { done(std::move(outcome)); });
+    });
+    wake_();
+  };
+}
+
+bool Node::do_chores() {
+  std::vector<UniqueFunction<void()>> chores;
+  {
+    const std::lock_guard lock(chores_mutex_);
+    chores.swap(chores_);
+  }
+  for (auto& chore : chores)
+    if (!admitted_) chore();
+  return admitted_.has_value();
+}
+
+Settings Node::next_settings() const {
+  Settings next = settings_;
+  const auto keep_port = [](std::string& setting, const std::string& address) {
+    if (setting.ends_with(":0") || (setting == "auto" && !address.empty())) setting = address;
+  };
+  keep_port(next.kafka_listen, kafka_.address);
+  keep_port(next.native_listen, native_.address);
+  keep_port(next.metrics_listen, metrics_address_);
+  keep_port(next.http_listen, http_address_);
+  keep_port(next.dns_listen, dns_address_);
+  return next;
+}
+
+Result<void> Node::check_reachable() const {
+  const auto host = advertised("kafka.advertise", settings_.kafka_advertise, kafka_);
+  if (!host) return fail(host.error());
+  const bool by_default = settings_.kafka_advertise.empty() && (host->first == "127.0.0.1" || host->first == "::1");
+  if (host->first != "localhost" && !by_default) return {};
+  return fail(Errc::invalid_argument,
+              fmt::format("this node is advertised as {}, so other machines can't reach it. Set kafka.listen to "
+                          "0.0.0.0:9092 and kafka.advertise to this machine's name, and restart it",
+                          host->first));
+}
+
+Result<ClusterChanged> Node::invite() {
+  if (key_.key.empty()) {
+    if (auto reachable = check_reachable(); !reachable) return fail(reachable.error());
+    sasl::SecureRandom random;
+    if (auto stored = store_cluster_key(settings_.data_dir, sasl::random_bytes(random, TlsKey::kBytes)); !stored)
+      return fail(stored.error());
+    // A directory that is marked needs its port at every start, so the port is tried first.
+    Result<void> marked;
+    on_thread(*threads_.front(),
+              [&](Thread& thread) { marked = listen_for_peers(thread.loop).map([](const auto&) {}); });
+    std::promise<Result<void>> written;
+    if (marked) {
+      on_thread(*threads_.front(), [&](Thread& thread) {
+        thread.unit->found_cluster([&](Result<void> outcome) { written.set_value(std::move(outcome)); });
+      });
+      marked = written.get_future().get();
+    }
+    if (auto opened = marked.and_then([this] { return open_peers(); }).and_then([this] { return announce(); }); !opened)
+      return fail(opened.error());
+  }
+  Invitation invitation{identity_.cluster_id, key_.key, {}};
+  on_thread(*threads_.front(), [&](Thread& thread) {
+    for (const auto& [id, row] : thread.unit->services().cluster().nodes())
+      if (row.state == NodeState::member && row.peer_port != 0)
+        invitation.nodes.push_back({row.peer_host, row.peer_port});
+  });
+  return ClusterChanged{invitation_text(invitation)};
+}
+
+bool Node::has_topics() {
+  bool found = false;
+  on_thread(*threads_.front(), [&](Thread& thread) {
+    found = std::ranges::any_of(thread.unit->services().cluster().topics(),
+                                [](const auto& topic) { return !topic.second.internal; });
+  });
+  return found;
+}
+
+Result<ClusterChanged> Node::join(const std::string& text) {
+  const auto invitation = parse_invitation(text);
+  if (!invitation) return fail(invitation.error());
+  if (invitation->cluster_id == identity_.cluster_id) return ClusterChanged{{}, identity_.node};
+  if (!key_.key.empty())
+    return fail(Errc::invalid_argument,
+                "this node is part of another cluster. To let it join this one, stop it and empty its data directory");
+  if (has_topics())
+    return fail(Errc::invalid_argument,
+                "this node has topics, which joining would erase. Let the node with the data invite the others, or "
+                "delete the topics");
+  if (auto reachable = check_reachable(); !reachable) return fail(reachable.error());
+  const auto key = store_cluster_key(settings_.data_dir, invitation->key);
+  if (!key) return fail(key.error());
+  NewcomerOptions options{{}, invitation->nodes, invitation->cluster_id};
+  options.self.shards = identity_.shards;
+  auto joined = ask_to_join(*key, std::move(options), kJoinWithin);
+  if (!joined) return fail(Errc::invalid_argument, joined.error().message);
+  if (auto sound = identity_of(joined->value(), identity_.shards); !sound) return fail(sound.error());
+  admitted_ = std::move(*joined);
+  return ClusterChanged{{}, NodeId(admitted_->node())};
+}
+
+}  // namespace sluice::broker

@@ -1,0 +1,69 @@
+// The part of ShardUnit that belongs to a cluster: its links, and the changes that operators ask for.
+#include <algorithm>
+#include <utility>
+
+#include "broker/app/shard_unit.h"
+#include "protocol/base/log.h"
+
+namespace sluice::broker {
+
+bool ShardUnit::ready() {
+  if (!links_) return !identity_.in_cluster() && shard_.ready();
+  return shard_.id() != ShardId(0) || services_.members().was_in_sync();
+}
+
+void ShardUnit::found_cluster(UniqueFunction<void(Result<void>)> done) {
+  identity_file_->change([](NodeIdentity& stored) { stored.add_need(kNeedsCluster); }, std::move(done));
+}
+
+void ShardUnit::connect_peers(ClusterSeams seams) {
+  constexpr std::uint64_t kLeastWindow = 1U << 20;
+  LinkOptions options{.cluster_id = identity_.cluster_id,
+                      .self = identity_.node,
+                      .shard = shard_.id(),
+                      .shards = identity_.shards,
+                      .life = seams.life,
+                      .groups = groups_of(shard_.id(), identity_)};
+  options.window_bytes = std::clamp<std::uint64_t>(kafka_settings(settings_, identity_).max_requests_memory / 4,
+                                                   kLeastWindow, options.window_bytes);
+  links_ = std::make_unique<Links>(std::move(options), LinkSeams{clock_, shard_, &services_.members()},
+                                   std::move(seams.dial));
+  shard_.connect_peers([this](RaftGroupId group, RaftMessage message) { links_->send(group, std::move(message)); },
+                       [this](NodeId node, const CopyQuestion& question, CopyAnswered done) {
+                         links_->ask(node, question, std::move(done));
+                       });
+  const auto remember = [this](const std::vector<PeerAddress>& peers) {
+    identity_file_->change([&](NodeIdentity& stored) { stored.peers = peers; },
+                           [](const Result<void>& written) {
+                             if (!written)
+                               log_warn("the addresses of the other nodes are not stored: {}", written.error().message);
+                           });
+  };
+  services_.members().connect(*links_, {identity_.peers, std::move(seams.auth_key), std::move(seams.authority),
+                                        remember, std::move(seams.dismissed)});
+}
+
+/// The answer stays on this shard, because it holds a connection's memory. Only its number travels.
+void ShardUnit::change_cluster(ClusterChange change, UniqueFunction<void(Result<ClusterChanged>)> done) {
+  using enum ClusterChange::What;
+  constexpr std::size_t kMostChanges = 16;
+  const bool of_process = change.what == invite || change.what == join;
+  if (of_process && !change_process_) return done(fail(Errc::unsupported, "this node can't be part of a cluster"));
+  if (changes_.size() >= kMostChanges)
+    return done(fail(Errc::busy, "many changes of the cluster are under way; retry"));
+  changes_.emplace(++last_change_, std::move(done));
+  const auto answer = [this, number = last_change_](Result<ClusterChanged> outcome) {
+    changes_.extract(number).mapped()(std::move(outcome));
+  };
+  if (of_process) return change_process_(std::move(change), answer);
+  services_.post(ShardId(0), [change, answer, origin = shard_.id()](ServiceContext& there) {
+    const auto changed = [&there, answer, origin](const Result<void>& outcome) {
+      there.post(origin, [answer, outcome](ServiceContext&) { answer(outcome.map([] { return ClusterChanged(); })); });
+    };
+    Members& members = there.service<Members>();
+    change.what == remove ? members.remove(change.node, changed)
+                          : members.drain(change.node, change.what == drain, changed);
+  });
+}
+
+}  // namespace sluice::broker

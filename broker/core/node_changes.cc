@@ -1,0 +1,79 @@
+#include "broker/core/node_changes.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace sluice::broker {
+
+namespace {
+
+/// The members that have finished joining.
+std::vector<NodeInfo> joined_members(const NodeRows& rows) {
+  std::vector<NodeInfo> members;
+  for (const auto& [id, row] : rows)
+    if (row.state == NodeState::member && !row.joining()) members.push_back(row);
+  return members;
+}
+
+tl::unexpected<Error> no_member(NodeId node) {
+  return fail(Errc::not_found,
+              fmt::format("the cluster has no member {}; `sluice cluster status` lists the nodes", node.value));
+}
+
+}  // namespace
+
+Result<std::vector<NodeInfo>> admit_node(const NodeRows& rows, NodeInfo node, const std::set<NodeId>& silent) {
+  node.id = rows.empty() ? NodeId(1) : rows.rbegin()->first.next();
+  std::vector<NodeInfo> changed;
+  std::size_t others = 0;
+  for (const auto& [id, row] : rows) {
+    if (row.state == NodeState::removed) continue;
+    if (row.state == NodeState::member && row.joining() && row.instance == node.instance) {
+      node.id = id;
+    } else if (row.peer_host != node.peer_host || row.peer_port != node.peer_port) {
+      ++others;
+    } else if (!silent.contains(id)) {
+      return fail(Errc::busy, fmt::format("node {} has the address {}:{}, and has not been silent for 10 seconds",
+                                          id.value, row.peer_host, row.peer_port));
+    } else {
+      NodeInfo& replaced = changed.emplace_back(row);
+      replaced.state = NodeState::leaving;
+      replaced.peer_port = 0;
+    }
+  }
+  if (others >= kMostNodes)
+    return fail(Errc::limit_reached,
+                fmt::format("a cluster has at most {} nodes; `sluice node remove` makes room", kMostNodes));
+  changed.insert(changed.begin(), std::move(node));
+  return changed;
+}
+
+Result<std::vector<NodeInfo>> drain_node(const NodeRows& rows, NodeId node, bool drained) {
+  const auto found = rows.find(node);
+  if (found == rows.end() || found->second.state != NodeState::member) return no_member(node);
+  const std::vector<NodeInfo> members = joined_members(rows);
+  if (drained && members.size() < kMostVoters)
+    return fail(Errc::invalid_argument, "leaders move only in a cluster of three nodes; let more nodes join first");
+  if (drained && std::ranges::all_of(members, [&](const NodeInfo& row) { return row.drained || row.id == node; }))
+    return fail(Errc::invalid_argument, "all other nodes are drained; `sluice node drain N --end` ends that");
+  NodeInfo row = found->second;
+  row.drained = drained;
+  return std::vector{std::move(row)};
+}
+
+Result<std::vector<NodeInfo>> remove_node(const NodeRows& rows, NodeId node) {
+  const auto found = rows.find(node);
+  if (found == rows.end()) return no_member(node);
+  NodeInfo row = found->second;
+  if (row.state != NodeState::member) return std::vector<NodeInfo>();
+  if (const std::size_t members = joined_members(rows).size();
+      !row.joining() && (members == 1 || members == kMostVoters))
+    return fail(Errc::invalid_argument,
+                fmt::format("no other node can take the replicas of node {}; let another node join first", node.value));
+  row.state = NodeState::leaving;
+  return std::vector{std::move(row)};
+}
+
+}  // namespace sluice::broker

@@ -1,0 +1,240 @@
+#include "broker/service/cluster/leaders.h"
+
+#include <fmt/core.h>
+
+#include <utility>
+
+#include "broker/service/cluster/members.h"
+#include "broker/service/cluster/part_questions.h"
+#include "broker/service/cluster/topic_questions.h"
+#include "broker/service/registry/lease_signs.h"
+
+namespace sluice::broker {
+namespace {
+
+/// A node that lags further behind the controller passes its answers on anyway.
+constexpr Nanos kMostWaitForOwnCopy = std::chrono::seconds(5);
+constexpr Nanos kMostWaitForLeader = std::chrono::seconds(3);
+/// A busy follower misses a beat now and then. That must not change what clients are told.
+constexpr Millis kListedInSyncFor{600};
+
+RaftGroupId group_of(const pb::Question& question) {
+  if (question.has_submit()) return RaftGroupId(question.submit().group());
+  if (question.has_offset()) return RaftGroupId(question.offset().group());
+  return question.has_delete_records() ? RaftGroupId(question.delete_records().group()) : kControllerGroup;
+}
+
+Error not_served(RaftGroupId group) {
+  return {Errc::not_leader, fmt::format("group {} is not served here", group.value)};
+}
+
+}  // namespace
+
+bool is_led_elsewhere(const ServiceContext& context, RaftGroupId group) {
+  const Replica* const replica = context.nodes == nullptr ? nullptr : context.shard->replica(group);
+  const NodeId leader = replica == nullptr ? NodeId() : replica->leadership().leader;
+  return leader != NodeId() && leader != context.options.node;
+}
+
+void when_controller_is_led(ServiceContext& context, UniqueFunction<void()> then) {
+  context.nodes == nullptr ? then() : context.service<Leaders>().when_led(std::move(then));
+}
+
+void submit_to_leader(ServiceContext& context, RaftGroupId group, Command command, Submitted done) {
+  if (!is_led_elsewhere(context, group)) {
+    Replica* const replica = context.shard->replica(group);
+    return replica == nullptr ? done(fail(not_served(group))) : replica->submit(std::move(command), std::move(done));
+  }
+  pb::Question question;
+  question.mutable_submit()->set_group(group.value);
+  question.mutable_submit()->set_entry(std::string(as_text(encode_entry(command, 0))));
+  context.service<Leaders>().ask(group, question, [done = std::move(done)](const pb::Answer& answer) mutable {
+    if (auto error = error_of(answer)) return done(fail(std::move(*error)));
+    done(answer.number());
+  });
+}
+
+void set_error(pb::Answer& answer, const Error& error) {
+  answer.set_error(std::string(errc_name(error.code)));
+  answer.set_why(error.message);
+}
+
+std::optional<Error> error_of(const pb::Answer& answer) {
+  if (answer.error().empty()) return std::nullopt;
+  auto code = Errc();
+  while (code != Errc::internal && errc_name(code) != answer.error()) code = Errc(static_cast<int>(code) + 1);
+  return Error{code, answer.why()};
+}
+
+Leaders::~Leaders() {
+  if (waiting_timer_ != 0) context_.clock.cancel(waiting_timer_);
+  for (const auto& [index, early] : early_) context_.clock.cancel(early.timer);
+}
+
+// ---- Who leads ----
+
+void Leaders::changed(RaftGroupId group, const GroupLeadership& own) {
+  Known& known = groups_[group];
+  known.own = own;
+  if (context_.nodes == nullptr) return tell_(group, own, std::nullopt);
+  if (own.ready) {
+    known.replicas = context_.shard->replica(group)->log().replicas(kListedInSyncFor);
+    context_.nodes->announce();
+  }
+  tell_views(group, known);
+}
+
+void Leaders::look_at_replicas() {
+  for (auto& [group, known] : groups_) {
+    if (!known.own.ready) continue;
+    GroupReplicas replicas = context_.shard->replica(group)->log().replicas(kListedInSyncFor);
+    if (replicas == known.replicas) continue;
+    known.replicas = std::move(replicas);
+    tell_views(group, known);
+    context_.nodes->announce();
+  }
+}
+
+void Leaders::begin_stop() {
+  stopping_.insert(context_.options.node);
+  context_.nodes->announce();
+}
+
+NodeReport Leaders::report() const {
+  NodeReport report{{}, is_stopping(context_.options.node)};
+  for (const auto& [group, known] : groups_)
+    if (known.own.ready)
+      report.groups.push_back({group, known.own.term, known.replicas, context_.shard->replica(group)->applied_index()});
+  return report;
+}
+
+void Leaders::take_report(NodeId node, NodeReport report) {
+  report.stopping ? void(stopping_.insert(node)) : void(stopping_.erase(node));
+  for (LedGroup& led : report.groups) {
+    if (context_.shard->replica(led.group) == nullptr) continue;
+    Known& known = groups_[led.group];
+    if (led.term < std::max(known.reported.term, known.own.term)) continue;
+    known.reported = {node, led.term, true};
+    known.replicas = std::move(led.replicas);
+    known.applied = led.applied;
+    tell_views(led.group, known);
+  }
+}
+
+bool Leaders::controller_is_led() const {
+  const auto known = groups_.find(kControllerGroup);
+  if (known == groups_.end()) return false;
+  const GroupLeadership& told = known->second.told.first;
+  return known->second.own.ready || (told.ready && context_.nodes->reachable(told.leader, kControllerGroup));
+}
+
+bool Leaders::has_caught_up() const {
+  return controller_is_led() &&
+         context_.shard->replica(kControllerGroup)->applied_index() >= groups_.at(kControllerGroup).applied;
+}
+
+/// The callers limit their requests under way, and so this list.
+void Leaders::when_led(UniqueFunction<void()> then) {
+  if (waiting_for_leader_.empty() && controller_is_led()) return then();
+  waiting_for_leader_.push_back(std::move(then));
+  if (waiting_timer_ == 0) look_for_leader(context_.clock.steady() + kMostWaitForLeader);
+}
+
+void Leaders::look_for_leader(SteadyTime until) {
+  waiting_timer_ = context_.clock.call_after(Millis(10), [this, until] {
+    if (!controller_is_led() && context_.clock.steady() < until && !context_.draining) return look_for_leader(until);
+    waiting_timer_ = 0;
+    for (auto& then : std::exchange(waiting_for_leader_, {})) then();
+  });
+}
+
+void Leaders::tell_views(RaftGroupId group, Known& known) {
+  const bool confirmed = known.reported.leader == known.own.leader && known.reported.term == known.own.term;
+  auto present = std::pair(confirmed ? known.reported : known.own, known.replicas);
+  if (present == known.told) return;
+  known.told = std::move(present);
+  tell_(group, known.told.first, known.replicas.all.empty() ? std::nullopt : std::optional(known.replicas));
+}
+
+// ---- Asking ----
+
+void Leaders::ask(RaftGroupId group, const pb::Question& question, Answered done) {
+  const NodeId leader = context_.shard->replica(group)->leadership().leader;
+  context_.nodes->ask(
+      leader, group, SharedBytes::copy_of(as_bytes(question.SerializeAsString())),
+      [this, group, leader, done = std::move(done)](const Result<SharedBytes>& bytes) mutable {
+        pb::Answer answer;
+        if (!bytes || !answer.ParseFromString(as_text(*bytes))) {
+          answer.Clear();
+          set_error(answer,
+                    {!bytes && bytes.error().code == Errc::busy ? Errc::busy : Errc::leadership_lost,
+                     fmt::format("node {} leads group {}, and has not answered; retry", leader.value, group.value)});
+        }
+        group == kControllerGroup ? when_applied(std::move(answer), std::move(done)) : done(answer);
+      });
+}
+
+void Leaders::when_applied(pb::Answer answer, Answered done) {
+  const LogIndex index(answer.applied());
+  const auto early = early_.emplace(index, Early{std::move(answer), std::move(done)});
+  early->second.timer = context_.clock.call_after(kMostWaitForOwnCopy, [this, early] {
+    Early late = std::move(early_.extract(early).mapped());
+    late.done(late.answer);
+  });
+  applied_more(kControllerGroup);
+}
+
+/// The answers go through the mailbox. So they come after the rows, which the tables have posted already.
+void Leaders::applied_more(RaftGroupId group) {
+  if (group != kControllerGroup || early_.empty()) return;
+  const Replica* const replica = context_.shard->replica(group);
+  while (!early_.empty() && replica != nullptr && early_.begin()->first <= replica->applied_index()) {
+    Early due = std::move(early_.extract(early_.begin()).mapped());
+    context_.clock.cancel(due.timer);
+    context_.defer([due = std::move(due)]() mutable { due.done(due.answer); });
+  }
+}
+
+// ---- Answering ----
+
+void Leaders::answer(const SharedBytes& bytes, UniqueFunction<void(SharedBytes)> done) {
+  pb::Question question;
+  const bool readable = question.ParseFromString(as_text(bytes));
+  if (question.has_signs()) {
+    take_lease_signs(context_, question.signs());
+    return done({});
+  }
+  const RaftGroupId group = group_of(question);
+  UniqueFunction<void(pb::Answer)> answered = [this, group, done = std::move(done)](pb::Answer answer) mutable {
+    if (const Replica* const replica = context_.shard->replica(group))
+      answer.set_applied(replica->applied_index().value);
+    done(SharedBytes::copy_of(as_bytes(answer.SerializeAsString())));
+  };
+  const Replica* const replica = context_.shard->replica(group);
+  pb::Answer refusal;
+  if (!readable)
+    set_error(refusal, {Errc::malformed, "another node's question can't be read"});
+  else if (replica == nullptr || !replica->log().leads() || context_.draining)
+    set_error(refusal, {question.has_submit() ? Errc::not_leader : Errc::not_ready, not_served(group).message});
+  if (!refusal.error().empty()) return answered(std::move(refusal));
+  if (question.has_submit()) return submit_here(question.submit(), std::move(answered));
+  if (question.has_offset() || question.has_delete_records())
+    return answer_part_question(context_, question, std::move(answered));
+  if (!question.admit().empty()) return context_.service<Members>().admit(question.admit(), std::move(answered));
+  answer_topic_question(context_, question, std::move(answered));
+}
+
+void Leaders::submit_here(const pb::Question::Submit& submit, UniqueFunction<void(pb::Answer)> done) {
+  auto reader = EntryReader::open(as_bytes(submit.entry()));
+  auto read = reader && !reader->done() ? reader->next() : fail(Errc::malformed, "it has no command");
+  Submitted submitted = [done = std::move(done)](const Result<std::uint64_t>& result) mutable {
+    pb::Answer answer;
+    result ? answer.set_number(*result) : set_error(answer, result.error());
+    done(std::move(answer));
+  };
+  Command* const command = read ? std::get_if<Command>(&*read) : nullptr;
+  if (command == nullptr) return submitted(fail(Errc::malformed, "another node's command can't be read"));
+  context_.shard->replica(RaftGroupId(submit.group()))->submit(std::move(*command), std::move(submitted));
+}
+
+}  // namespace sluice::broker

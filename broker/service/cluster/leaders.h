@@ -1,0 +1,93 @@
+// Knows who leads this shard's groups, tells that to the views of all threads, and takes commands to the leaders.
+//
+// A follower knows its leader, but not whether that one has passed its barrier. The leader reports that (LedGroup). A
+// report counts as long as the own replica follows that node in that term. So a silent leader drops out of the views
+// when the election timeout is over. A node without peers only passes its own leaderships on.
+// Owner: ShardServices. Thread safety: the shard's thread.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+
+#include "broker/service/questions.pb.h"
+#include "broker/service/service_context.h"
+
+namespace sluice::broker {
+
+using Submitted = UniqueFunction<void(Result<std::uint64_t>)>;
+
+/// Whether the group, which must be one of this shard's, has a known leader on another node.
+bool is_led_elsewhere(const ServiceContext& context, RaftGroupId group);
+/// Calls `then` when the controller has a leader, or after some seconds. A single node calls it at once.
+void when_controller_is_led(ServiceContext& context, UniqueFunction<void()> then);
+
+/// Submits a command to the leader of one of this shard's groups, as Replica::submit() does on this node. The outcome
+/// of a command to the controller comes when this node has applied it, too.
+void submit_to_leader(ServiceContext& context, RaftGroupId group, Command command, Submitted done);
+
+void set_error(pb::Answer& answer, const Error& error);
+std::optional<Error> error_of(const pb::Answer& answer);
+
+class Leaders {
+ public:
+  static constexpr ServiceName kName = ServiceName::leaders;
+
+  /// `tell` brings a change to the views of all threads. Without peers it gets no replicas.
+  using Tell = UniqueFunction<void(RaftGroupId, const GroupLeadership&, const std::optional<GroupReplicas>&)>;
+  Leaders(ServiceContext& context, Tell tell) : context_(context), tell_(std::move(tell)) { context.offer(*this); }
+  ~Leaders();
+  Leaders(const Leaders&) = delete;
+  Leaders& operator=(const Leaders&) = delete;
+
+  /// The own replica has another role, term or leader.
+  void changed(RaftGroupId group, const GroupLeadership& own);
+  void applied_more(RaftGroupId group);
+  /// Looks which replicas are in sync, and tells the changes.
+  void look_at_replicas();
+  /// This node is about to end, so the others must not hand groups over to it.
+  void begin_stop();
+  bool is_stopping(NodeId node) const { return stopping_.contains(node); }
+  /// Whether the controller's replica has applied what its leader had at the time of a report.
+  bool has_caught_up() const;
+  void when_led(UniqueFunction<void()> then);
+
+  /// Asks the group's leader, which is_led_elsewhere(). If the question is lost, the answer has leadership_lost.
+  using Answered = UniqueFunction<void(const pb::Answer&)>;
+  void ask(RaftGroupId group, const pb::Question& question, Answered done);
+
+  // As in PeerService.
+  NodeReport report() const;
+  void take_report(NodeId node, NodeReport report);
+  void answer(const SharedBytes& question, UniqueFunction<void(SharedBytes)> done);
+
+ private:
+  struct Known {
+    GroupLeadership own;       ///< as the own replica sees it
+    GroupLeadership reported;  ///< by the leader with the highest term
+    GroupReplicas replicas;
+    LogIndex applied;  ///< by that leader
+    std::pair<GroupLeadership, GroupReplicas> told;
+  };
+  /// An answer of the controller that waits until this node has applied as much.
+  struct Early {
+    pb::Answer answer;
+    Answered done;
+    Clock::TimerId timer = 0;
+  };
+  void tell_views(RaftGroupId group, Known& known);
+  bool controller_is_led() const;
+  void look_for_leader(SteadyTime until);
+  void when_applied(pb::Answer answer, Answered done);
+  void submit_here(const pb::Question::Submit& submit, UniqueFunction<void(pb::Answer)> done);
+
+  ServiceContext& context_;
+  Tell tell_;
+  std::map<RaftGroupId, Known> groups_;
+  std::multimap<LogIndex, Early> early_;
+  std::set<NodeId> stopping_;
+  std::vector<UniqueFunction<void()>> waiting_for_leader_;
+  Clock::TimerId waiting_timer_ = 0;
+};
+
+}  // namespace sluice::broker

@@ -1,0 +1,270 @@
+#include "broker/service/cluster/members.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/core/table_feed.h"
+#include "protocol/base/log.h"
+
+namespace sluice::broker {
+
+namespace {
+
+constexpr Nanos kMembersTick = std::chrono::milliseconds(100);
+/// A connection that is made again at once does not count.
+constexpr Nanos kDownAfter = std::chrono::milliseconds(250);
+constexpr Nanos kReplaceableAfter = std::chrono::seconds(10), kServesWithoutLeaderAfter = std::chrono::seconds(5);
+
+NodeRows node_rows_of(const TableState& table) {
+  NodeRows rows;
+  for (NodeId id(1); const TableRow* const row = table.find(node_row_key(id)); id = id.next())
+    if (auto node = decode_node_row(row->value)) rows.emplace(id, std::move(*node));
+  return rows;
+}
+
+SharedBytes bytes_of(const pb::Joined& joined) { return SharedBytes::copy_of(as_bytes(joined.SerializeAsString())); }
+
+}  // namespace
+
+Members::Members(ServiceContext& context, Leaders& leaders, TableClient& tables,
+                 UniqueFunction<void(NodeId, bool)> tell)
+    : context_(context), leaders_(leaders), tables_(tables), tell_(std::move(tell)) {
+  context.offer(*this);
+  tables.follow(kClusterTable, [this](const std::string& key, const auto& value, std::uint64_t revision) {
+    if (key.starts_with("node/")) take_row(value, revision);
+  });
+}
+
+Members::~Members() {
+  if (timer_ != 0) context_.clock.cancel(timer_);
+}
+
+void Members::connect(Peers& nodes, MemberSeams seams) {
+  context_.nodes = &nodes;
+  seams_ = std::move(seams);
+  connected_at_ = context_.clock.steady();
+  const auto from_rows = std::exchange(peers_, {});
+  for (const PeerAddress& peer : seams_.peers)
+    if (!from_rows.contains(peer.id) || from_rows.at(peer.id).revision <= peer.revision) take_peer(peer);
+  for (const auto& [id, peer] : from_rows) take_peer(peer);
+  remember();
+  tick();
+}
+
+// ---- Addresses ----
+
+void Members::take_row(const std::optional<std::string>& value, std::uint64_t revision) {
+  const auto node = decode_node_row(value.value_or(""));
+  if (!node || node->shards == 0) return;
+  take_peer({node->id, node->shards, node->peer_host, node->peer_port, node->state == NodeState::removed, revision});
+  remember();
+}
+
+void Members::take_peer(const PeerAddress& peer) {
+  const auto [known, added] = peers_.try_emplace(peer.id, peer);
+  if (!added && known->second.revision >= peer.revision) return;
+  known->second = peer;
+  if (context_.nodes == nullptr) return;
+  if (peer.id != context_.options.node) return context_.nodes->set_peer(peer);
+  if (peer.removed) dismissed(context_.view.leadership(kControllerGroup).leader);
+}
+
+void Members::remember() {
+  if (context_.nodes == nullptr || !on_controller_shard()) return;
+  std::vector<PeerAddress> all;
+  for (const auto& [id, peer] : peers_) all.push_back(peer);
+  if (all != seams_.peers) seams_.remember(seams_.peers = std::move(all));
+}
+
+void Members::dismissed(NodeId by) {
+  seams_.dismissed({Errc::in_use, fmt::format("node {} says that this node, {}, was removed from the cluster. Empty {} "
+                                              "before this machine joins again",
+                                              by.value, context_.options.node.value, context_.options.data_directory)});
+}
+
+// ---- Watching ----
+
+void Members::tick() {
+  timer_ = context_.clock.call_at((context_.clock.steady() / kMembersTick + 1) * kMembersTick, [this] { tick(); });
+  leaders_.look_at_replicas();
+  steering_.step();
+  if (!on_controller_shard() || context_.draining) return;
+  look_at_nodes();
+  end_removals();
+  if (announce_again_) std::exchange(announce_again_, nullptr)();
+}
+
+void Members::look_at_nodes() {
+  const SteadyTime now = context_.clock.steady();
+  const NodeId self = context_.options.node;
+  for (const auto& [id, peer] : peers_) {
+    const bool reachable = id == self || context_.nodes->reachable(id, kControllerGroup);
+    SteadyTime& reached = reached_.try_emplace(id, now).first->second;
+    if (reachable) reached = now;
+    const bool down = !reachable && (now - reached >= kDownAfter || context_.view.is_down(id));
+    if (down == context_.view.is_down(id)) continue;
+    if (down && !peer.removed) log_warn("node {} at {} is down, or can't be reached", id.value, peer.host);
+    if (!down) log_info("node {} at {} is up", id.value, peer.host);
+    tell_(id, down);
+  }
+  was_in_sync_ = was_in_sync_ || std::ranges::all_of(context_.view.groups(), [&](const auto& group) {
+                   return group.second.ready &&
+                          std::ranges::binary_search(context_.view.replicas(group.first, self).in_sync, self);
+                 });
+}
+
+bool Members::may_serve() const {
+  if (announced_ && leaders_.has_caught_up() &&
+      std::ranges::all_of(context_.view.groups(), [](const auto& group) { return group.second.ready; }))
+    return true;
+  // Entries that are not applied may have rules of access that clients must not get around.
+  const Replica& controller = *context_.shard->replica(kControllerGroup);
+  const bool is_newest =
+      controller.leadership().leader == NodeId() ? !controller.recovering() : leaders_.has_caught_up();
+  return context_.clock.steady() - connected_at_ >= kServesWithoutLeaderAfter && is_newest &&
+         context_.view.nodes().contains(context_.options.node);
+}
+
+/// A node is removed when no leader counts it as a server any more.
+void Members::end_removals() {
+  if (ends_removal_ || !context_.shard->replica(kControllerGroup)->ready()) return;
+  for (const auto& [id, row] : context_.view.node_rows()) {
+    const auto has_left = [&, node = id](const auto& group) {
+      return group.second.ready && !std::ranges::binary_search(context_.view.replicas(group.first, node).all, node);
+    };
+    if (row.state != NodeState::leaving || !std::ranges::all_of(context_.view.groups(), has_left)) continue;
+    ends_removal_ = true;
+    return change_rows(
+        [node = id](const NodeRows& rows) -> Result<std::vector<NodeInfo>> {
+          NodeInfo removed = rows.at(node);
+          removed.state = NodeState::removed;
+          return std::vector{std::move(removed)};
+        },
+        [this](const Result<void>&) { ends_removal_ = false; });
+  }
+}
+
+// ---- Rows ----
+
+void Members::announce(const NodeInfo& self, Done done) {
+  tables_.update(
+      kClusterTable,
+      [self](const TableState& table) -> Result<std::vector<TableWrite>> {
+        NodeInfo node = self;
+        const std::string key = node_row_key(self.id), feed = topic_row_key(kClusterTable);
+        const TableRow* const there = table.find(key);
+        if (there == nullptr && self.id != NodeId(1)) return fail(Errc::not_ready, "the rows are being copied");
+        if (const auto known = decode_node_row(there == nullptr ? "" : there->value)) {
+          node.state = known->state;
+          node.drained = known->drained;
+        }
+        std::vector<TableWrite> writes;
+        if (there == nullptr || there->value != encode_node_row(node))
+          writes.push_back({key, encode_node_row(node), {}});
+        if (table.find(feed) == nullptr)
+          writes.push_back({feed, encode_topic_row(table_feed_topic(kClusterTable, kControllerGroup)), {}});
+        return writes;
+      },
+      [this, self, done = std::move(done)](const Result<std::uint64_t>& written) mutable {
+        // Old rows of a follower may happen to be right.
+        announced_ = written && (context_.nodes == nullptr || leaders_.has_caught_up());
+        if (announced_ || context_.nodes == nullptr) return done(written.map([](std::uint64_t) {}));
+        announce_again_ = [this, self, done = std::move(done)]() mutable { announce(self, std::move(done)); };
+      });
+}
+
+/// The decision depends on the rows of all nodes. A row that each one writes makes two decisions conflict.
+void Members::change_rows(UniqueFunction<Result<std::vector<NodeInfo>>(const NodeRows&)> change, Done done) {
+  tables_.update(
+      kClusterTable,
+      [change = std::move(change)](const TableState& table) mutable -> Result<std::vector<TableWrite>> {
+        const auto changed = change(node_rows_of(table));
+        if (!changed) return fail(changed.error());
+        std::vector<TableWrite> writes;
+        for (const NodeInfo& node : *changed) writes.push_back({node_row_key(node.id), encode_node_row(node), {}});
+        if (!writes.empty())
+          writes.push_back(
+              {std::string(kNodeChangesKey), encode_number_row(static_cast<std::int64_t>(table.revision())), {}});
+        return writes;
+      },
+      [done = std::move(done)](const Result<std::uint64_t>& written) mutable {
+        done(written.map([](std::uint64_t) {}));
+      });
+}
+
+void Members::drain(NodeId node, bool drained, Done done) {
+  change_rows([=](const NodeRows& rows) { return drain_node(rows, node, drained); }, std::move(done));
+}
+
+void Members::remove(NodeId node, Done done) {
+  change_rows([=](const NodeRows& rows) { return remove_node(rows, node); }, std::move(done));
+}
+
+// ---- Newcomers ----
+
+void Members::admit(const std::string& row, UniqueFunction<void(pb::Answer)> done) {
+  auto node = decode_node_row(row);
+  if (node && (!node->joining() || node->state != NodeState::member))
+    node = fail(Errc::malformed, "the row is not that of a newcomer");
+  const auto id = std::make_shared<NodeId>();
+  change_rows(
+      [this, node, id](const NodeRows& rows) -> Result<std::vector<NodeInfo>> {
+        if (!node) return fail(node.error());
+        if (!announced_) return fail(Errc::not_ready, "the controller is starting");
+        std::set<NodeId> silent;
+        for (const auto& [other, reached] : reached_)
+          if (context_.clock.steady() - reached >= kReplaceableAfter) silent.insert(other);
+        auto changed = admit_node(rows, *node, silent);
+        if (changed) *id = changed->front().id;
+        return changed;
+      },
+      [id, done = std::move(done)](const Result<void>& written) mutable {
+        pb::Answer answer;
+        written ? answer.set_number(static_cast<std::uint64_t>(id->value)) : set_error(answer, written.error());
+        done(std::move(answer));
+      });
+}
+
+void Members::answer_newcomer(const SharedBytes& question, UniqueFunction<void(SharedBytes)> done) {
+  auto answer = [this, done = std::move(done)](const pb::Answer& admitted) mutable {
+    done(bytes_of(welcome(admitted)));
+  };
+  pb::Join join;
+  pb::Answer refusal;
+  if (!join.ParseFromString(as_text(question)) || join.node_row().empty() || !on_controller_shard())
+    set_error(refusal, {Errc::malformed, "the question of a newcomer can't be read"});
+  else if (!join.cluster_id().empty() && join.cluster_id() != context_.options.cluster_id)
+    set_error(refusal, {Errc::config, "this node belongs to another cluster than the invitation names"});
+  if (!refusal.error().empty() || join.only_looks()) return answer(refusal);
+  if (!is_led_elsewhere(context_, kControllerGroup)) return admit(join.node_row(), std::move(answer));
+  pb::Question forwarded;
+  forwarded.set_admit(join.node_row());
+  leaders_.ask(kControllerGroup, forwarded, std::move(answer));
+}
+
+pb::Joined Members::welcome(const pb::Answer& admitted) const {
+  pb::Joined joined;
+  joined.set_error(admitted.error());
+  joined.set_why(admitted.why());
+  joined.set_cluster_id(context_.options.cluster_id);
+  if (admitted.number() == 0) return joined;
+  joined.set_node(static_cast<std::int32_t>(admitted.number()));
+  joined.set_groups(static_cast<std::uint32_t>(context_.options.groups.size()));
+  for (const auto& [id, peer] : peers_) {
+    pb::Joined::Peer& to = *joined.add_peers();
+    to.set_node(id.value);
+    to.set_shards(peer.shards);
+    to.set_host(peer.host);
+    to.set_port(static_cast<std::uint32_t>(peer.port));
+    to.set_removed(peer.removed);
+    to.set_revision(peer.revision);
+  }
+  joined.set_guarded(context_.options.initial_policy.login);
+  joined.set_auth_key(seams_.auth_key);
+  joined.set_authority(seams_.authority);
+  return joined;
+}
+
+}  // namespace sluice::broker

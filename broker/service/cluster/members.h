@@ -1,0 +1,92 @@
+// The nodes of the cluster, as one shard sees them. Every shard tells its links where the nodes are. The controller's
+// shard also watches which nodes are down, writes this node's row, admits newcomers, and ends removals.
+// Owner: ShardServices. Thread safety: the shard's thread.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "broker/core/node_changes.h"
+#include "broker/service/cluster/leaders.h"
+#include "broker/service/cluster/steering.h"
+#include "broker/service/tables/table_client.h"
+
+namespace sluice::broker {
+
+/// The process gives these to the services of a member.
+struct MemberSeams {
+  std::vector<PeerAddress> peers;   ///< as `node.json` has them
+  std::string auth_key, authority;  ///< for newcomers, as in pb::Joined
+  /// Stores the addresses for the next start. It is called on the controller's shard.
+  UniqueFunction<void(std::vector<PeerAddress>)> remember;
+  UniqueFunction<void(const Error&)> dismissed;  ///< the process has to end
+};
+
+class Members final : public PeerService {
+ public:
+  static constexpr ServiceName kName = ServiceName::members;
+  using Done = UniqueFunction<void(Result<void>)>;
+
+  /// `tell` brings the news that a node is down, or up again, to the views of all threads.
+  Members(ServiceContext& context, Leaders& leaders, TableClient& tables, UniqueFunction<void(NodeId, bool)> tell);
+  ~Members();
+  Members(const Members&) = delete;
+  Members& operator=(const Members&) = delete;
+
+  /// Makes this shard part of a cluster. Call it after the recovery.
+  void connect(Peers& nodes, MemberSeams seams);
+  /// Gives the groups that this shard leads to other nodes. `done` is called when they lead, or after some seconds.
+  void hand_over(UniqueFunction<void()> done) { steering_.stop(std::move(done)); }
+
+  // ---- On the controller's shard ----
+
+  /// Writes this node's addresses into its row. In a new cluster it also adds `_cluster` as a topic that clients can
+  /// read. A member tries until that is done, so only a single node gets an error.
+  void announce(const NodeInfo& self, Done done);
+  /// Whether a member's views are new enough for clients. Without a leader it waits some seconds first.
+  bool may_serve() const;
+  /// Whether the leaders have counted all replicas of this node as in sync, at some time since its start.
+  bool was_in_sync() const { return was_in_sync_; }
+  /// Errors: those of node_changes.h and of a table's write.
+  void drain(NodeId node, bool drained, Done done);
+  void remove(NodeId node, Done done);
+  /// On the controller: gives an id to the node of this row. The answer's number is the id.
+  void admit(const std::string& row, UniqueFunction<void(pb::Answer)> done);
+
+  // PeerService
+  NodeReport report() override { return leaders_.report(); }
+  void take_report(NodeId node, NodeReport report) override { leaders_.take_report(node, std::move(report)); }
+  void answer(const SharedBytes& question, UniqueFunction<void(SharedBytes)> done) override {
+    leaders_.answer(question, std::move(done));
+  }
+  void answer_newcomer(const SharedBytes& question, UniqueFunction<void(SharedBytes)> done) override;
+  void dismissed(NodeId by) override;
+
+ private:
+  bool on_controller_shard() const { return context_.id == context_.shard_of(kControllerGroup); }
+  void take_row(const std::optional<std::string>& value, std::uint64_t revision);
+  void take_peer(const PeerAddress& peer);
+  void remember();
+  void tick();
+  void look_at_nodes();
+  void end_removals();
+  void change_rows(UniqueFunction<Result<std::vector<NodeInfo>>(const NodeRows&)> change, Done done);
+  pb::Joined welcome(const pb::Answer& admitted) const;
+
+  ServiceContext& context_;
+  Leaders& leaders_;
+  TableClient& tables_;
+  UniqueFunction<void(NodeId, bool)> tell_;
+  Steering steering_{context_, leaders_};
+  MemberSeams seams_;
+  std::map<NodeId, PeerAddress> peers_;   ///< this node is one of them
+  std::map<NodeId, SteadyTime> reached_;  ///< when there last was a link to each node
+  SteadyTime connected_at_{0};
+  Clock::TimerId timer_ = 0;
+  UniqueFunction<void()> announce_again_;
+  bool announced_ = false, was_in_sync_ = false, ends_removal_ = false;
+};
+
+}  // namespace sluice::broker

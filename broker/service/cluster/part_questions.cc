@@ -1,0 +1,80 @@
+#include "broker/service/cluster/part_questions.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "broker/core/stored_values.h"
+#include "broker/service/records/delete_records_service.h"
+#include "broker/service/records/offset_service.h"
+
+namespace sluice::broker {
+
+namespace {
+
+/// By their number in a question.
+constexpr std::array kQueries{OffsetQuery::earliest, OffsetQuery::latest, OffsetQuery::at_time,
+                              OffsetQuery::max_timestamp};
+constexpr Millis kPartLimit = std::chrono::seconds(30);
+
+void name_partition(pb::Question::Part& part, const PartitionRoute& to) {
+  part.set_group(to.group.value);
+  part.set_topic_id(store_topic_id(to.id.topic));
+  part.set_partition(to.id.index.value);
+}
+
+}  // namespace
+
+void forward_part(ServiceContext& context, const PartitionRoute& to, const ListOffsetsPart& part,
+                  UniqueFunction<void(ListOffsetsResult)> done) {
+  pb::Question question;
+  name_partition(*question.mutable_offset(), to);
+  question.mutable_offset()->set_query(
+      static_cast<std::uint32_t>(std::ranges::find(kQueries, part.query) - kQueries.begin()));
+  question.mutable_offset()->set_value(part.timestamp_ms);
+  context.service<Leaders>().ask(to.group, question, [done = std::move(done)](const pb::Answer& answer) mutable {
+    done({error_of(answer), Offset(answer.offset()), answer.timestamp_ms(), LeaderEpoch(answer.leader_epoch())});
+  });
+}
+
+void forward_part(ServiceContext& context, const PartitionRoute& to, const DeleteRecordsPart& part,
+                  UniqueFunction<void(DeleteRecordsResult)> done) {
+  pb::Question question;
+  name_partition(*question.mutable_delete_records(), to);
+  if (part.before) question.mutable_delete_records()->set_value(part.before->value);
+  context.service<Leaders>().ask(to.group, question, [done = std::move(done)](const pb::Answer& answer) mutable {
+    done({error_of(answer), Offset(answer.offset())});
+  });
+}
+
+void answer_part_question(ServiceContext& context, const pb::Question& question,
+                          UniqueFunction<void(pb::Answer)> done) {
+  const pb::Question::Part& part = question.has_offset() ? question.offset() : question.delete_records();
+  const TopicRef topic{{}, load_topic_id(part.topic_id()).value_or(TopicId())};
+  const PartitionIndex index(part.partition());
+  pb::Answer answer;
+  // This node may not have the topic's row yet.
+  if (!context.route(topic, index) || part.query() >= kQueries.size()) {
+    set_error(answer, {Errc::not_ready, "the leader does not know the partition yet; retry"});
+    return done(std::move(answer));
+  }
+  if (question.has_offset())
+    return context.service<OffsetService>().list(
+        {{topic, index, kQueries[part.query()], part.value(), {}}}, kPartLimit,
+        [answer, done = std::move(done)](const std::vector<ListOffsetsResult>& results) mutable {
+          if (results.front().error) set_error(answer, *results.front().error);
+          answer.set_offset(results.front().offset.value);
+          answer.set_timestamp_ms(results.front().timestamp_ms);
+          answer.set_leader_epoch(results.front().leader_epoch.value);
+          done(std::move(answer));
+        });
+  DeleteRecordsService(context).remove(
+      {{topic, index, part.has_value() ? std::optional(Offset(part.value())) : std::nullopt}}, kPartLimit,
+      [answer, done = std::move(done)](const std::vector<DeleteRecordsResult>& results) mutable {
+        if (results.front().error) set_error(answer, *results.front().error);
+        answer.set_offset(results.front().log_start_offset.value);
+        done(std::move(answer));
+      });
+}
+
+}  // namespace sluice::broker

@@ -1,0 +1,16 @@
+// Questions about one partition, on their way to a leader on another node. All functions run on the partition's shard.
+#pragma once
+
+#include "broker/service/cluster/leaders.h"
+
+namespace sluice::broker {
+
+void forward_part(ServiceContext& context, const PartitionRoute& to, const ListOffsetsPart& part,
+                  UniqueFunction<void(ListOffsetsResult)> done);
+void forward_part(ServiceContext& context, const PartitionRoute& to, const DeleteRecordsPart& part,
+                  UniqueFunction<void(DeleteRecordsResult)> done);
+
+/// Answers a question that has `offset` or `delete_records`.
+void answer_part_question(ServiceContext& context, const pb::Question& question, UniqueFunction<void(pb::Answer)> done);
+
+}  // namespace sluice::broker

@@ -1,0 +1,71 @@
+// The interface between the services of a shard and its links to other nodes. Thread safety: the shard's thread.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "broker/core/cluster_view.h"
+#include "protocol/base/bytes.h"
+#include "protocol/base/unique_function.h"
+
+namespace sluice::broker {
+
+/// The part of a node's row that links need. `node.json` has it, too: a start needs links before it can read rows.
+struct PeerAddress {
+  NodeId id;
+  std::uint32_t shards = 1;
+  std::string host = {};
+  int port = 0;  ///< 0 = it is not dialled
+  bool removed = false;
+  std::uint64_t revision = 0;  ///< of the row
+  bool is_sound() const { return id.value > 0 && shards > 0 && shards <= kMostShards && port >= 0 && port <= 65535; }
+  friend bool operator==(const PeerAddress&, const PeerAddress&) = default;
+};
+
+/// A group that a node leads, and whose barrier it has applied.
+struct LedGroup {
+  RaftGroupId group;
+  Term term;
+  GroupReplicas replicas;
+  LogIndex applied = {};
+};
+
+/// A shard tells this to the other nodes.
+struct NodeReport {
+  std::vector<LedGroup> groups;
+  bool stopping = false;
+};
+
+class Peers {
+ public:
+  /// Adds a node, or changes its address.
+  virtual void set_peer(const PeerAddress& peer) = 0;
+  /// Whether there is a link to the shard of `group` on `node`.
+  virtual bool reachable(NodeId node, RaftGroupId group) const = 0;
+  /// Takes a question (questions.proto) to the shard of `group` on `node`. The group must be one of this shard's. `done`
+  /// is called once, and never inside this call. Errors: io_error and timed_out (the outcome is unknown), busy.
+  virtual void ask(NodeId node, RaftGroupId group, SharedBytes question,
+                   UniqueFunction<void(Result<SharedBytes>)> done) = 0;
+  /// The result of PeerService::report() has changed, so the other nodes are told.
+  virtual void announce() = 0;
+
+ protected:
+  ~Peers() = default;
+};
+
+class PeerService {
+ public:
+  virtual NodeReport report() = 0;
+  virtual void take_report(NodeId node, NodeReport report) = 0;
+  /// `done` is called once, perhaps inside this call.
+  virtual void answer(const SharedBytes& question, UniqueFunction<void(SharedBytes)> done) = 0;
+  /// The same for a node that has the cluster's key and wants to join.
+  virtual void answer_newcomer(const SharedBytes& question, UniqueFunction<void(SharedBytes)> done) = 0;
+  /// Another node has said that this one was removed from the cluster.
+  virtual void dismissed(NodeId by) = 0;
+
+ protected:
+  ~PeerService() = default;
+};
+
+}  // namespace sluice::broker

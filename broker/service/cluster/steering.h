@@ -1,0 +1,43 @@
+// Makes the changes that plan_group() chooses, for the groups that this shard leads. A change that is refused is simply
+// chosen again. Owner: Members. Thread safety: the shard's thread.
+#pragma once
+
+#include <map>
+#include <set>
+
+#include "broker/core/group_plan.h"
+#include "broker/service/cluster/leaders.h"
+
+namespace sluice::broker {
+
+class Steering {
+ public:
+  Steering(ServiceContext& context, Leaders& leaders) : context_(context), leaders_(leaders) {}
+  ~Steering();
+  Steering(const Steering&) = delete;
+  Steering& operator=(const Steering&) = delete;
+
+  /// Begins at most one change for each group.
+  void step();
+  /// As Members::hand_over().
+  void stop(UniqueFunction<void()> done);
+
+ private:
+  struct Steered {
+    Term term;
+    std::map<NodeId, SteadyTime> in_sync_since;
+    std::uint64_t memory_appends = 0;
+    SteadyTime keeps_leader_until{0};
+  };
+  GroupFacts facts_of(const Replica& replica);
+  void make(Replica& replica, GroupChange change);
+  void continue_stop(std::set<RaftGroupId> led, SteadyTime until, UniqueFunction<void()> done);
+
+  ServiceContext& context_;
+  Leaders& leaders_;
+  std::map<RaftGroupId, Steered> groups_;
+  SteadyTime next_hand_back_{0};
+  Clock::TimerId stop_timer_ = 0;
+};
+
+}  // namespace sluice::broker

@@ -1,0 +1,21 @@
+// Requests about topics, on their way to a controller that another node leads. All functions run on the controller's
+// shard. A forwarded request is answered when this node's views have its outcome.
+#pragma once
+
+#include "broker/service/cluster/leaders.h"
+
+namespace sluice::broker {
+
+void forward_request(ServiceContext& context, const CreateTopicRequest& request,
+                     UniqueFunction<void(CreateTopicResult)> done);
+void forward_request(ServiceContext& context, const TopicRef& removed, UniqueFunction<void(DeleteTopicResult)> done);
+void forward_request(ServiceContext& context, const GrowTopicRequest& request, UniqueFunction<void(Result<void>)> done);
+void forward_request(ServiceContext& context, const AlterTopicRequest& request,
+                     UniqueFunction<void(Result<void>)> done);
+void forward_coordinators(ServiceContext& context, const std::string& topic, UniqueFunction<void(Result<void>)> done);
+
+/// Answers a request that another node has forwarded.
+void answer_topic_question(ServiceContext& context, const pb::Question& question,
+                           UniqueFunction<void(pb::Answer)> done);
+
+}  // namespace sluice::broker

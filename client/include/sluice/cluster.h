@@ -1,0 +1,9 @@
+// The answer of Admin::cluster_status(). A program that only uses a cluster does not need this header.
+#pragma once
+
+#include <sluice/client.h>
+#include <sluice/cluster_types.h>
+
+namespace sluice {
+using sluice_cluster::ClusterMember, sluice_cluster::ClusterStatus;
+}

@@ -1,0 +1,28 @@
+// The classes behind sluice/cluster.h. They have a namespace of their own, for the same reason as those of config_types.h.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+/// The classes of a cluster. sluice/cluster.h makes them `sluice::ClusterStatus` and so on.
+namespace sluice_cluster {
+
+/// A node of a cluster. The last three figures count Raft groups.
+struct ClusterMember {
+  std::int32_t id = 0;
+  std::string address = {};  ///< HOST:PORT for the other nodes; empty = it is a single node
+  std::string state = {};    ///< joining, up, down or leaving
+  bool drained = false;
+  std::uint32_t leads = 0, votes = 0, in_sync = 0;
+};
+
+/// The cluster, as the connected node sees it.
+struct ClusterStatus {
+  std::vector<ClusterMember> members = {};  ///< by id
+  std::uint32_t groups = 0, groups_without_leader = 0;
+  std::uint32_t groups_without_failover = 0;  ///< they would stop if one more node died
+  bool whole = false;                         ///< all members are up and in sync, and no change is under way
+};
+
+}  // namespace sluice_cluster

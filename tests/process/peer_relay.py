@@ -1,0 +1,52 @@
+"""Stands between the nodes of a cluster, and cuts one of them off without closing its connections."""
+import contextlib
+import os
+import pathlib
+import select
+import socket
+import threading
+
+
+def is_of_process(port, pid):
+    """Whether the TCP socket with this local port belongs to the process."""
+    rows = (line.split() for line in pathlib.Path("/proc/net/tcp").read_text().splitlines()[1:])
+    sockets = {f"socket:[{row[9]}]" for row in rows if int(row[1].split(":")[1], 16) == port}
+    for descriptor in pathlib.Path(f"/proc/{pid}/fd").iterdir():
+        with contextlib.suppress(OSError):
+            if os.readlink(descriptor) in sockets:
+                return True
+    return False
+
+
+class PeerRelay:
+    def __init__(self, test):
+        self.test = test
+        self.isolated = None  # a Broker
+
+    def address_for(self, target):
+        """Returns an address that leads to the peer address `target`."""
+        listener = socket.create_server(("127.0.0.1", 0))
+        self.test.addCleanup(listener.close)
+        self.test.addCleanup(listener.shutdown, socket.SHUT_RDWR)
+        threading.Thread(target=self._accept, args=(listener, target), daemon=True).start()
+        return f"127.0.0.1:{listener.getsockname()[1]}"
+
+    def _accept(self, listener, target):
+        with contextlib.suppress(OSError):
+            while True:
+                threading.Thread(target=self._relay, args=(*listener.accept(), target), daemon=True).start()
+
+    def _relay(self, near, source, target):
+        host, port = target.split(":")
+        with contextlib.suppress(OSError), near, socket.create_connection((host, int(port))) as far:
+            ends = [node for node in self.test.brokers
+                    if node.settings["peer.listen"] == target or node.running and is_of_process(source[1], node.process.pid)]
+            for side in (near, far):
+                side.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            while True:
+                side = select.select([near, far], [], [])[0][0]
+                data = side.recv(65536)
+                if not data:
+                    return
+                if self.isolated not in ends:
+                    (far if side is near else near).sendall(data)

@@ -1,0 +1,153 @@
+"""A node of three is killed, frozen, stopped or cut off, and the clients continue."""
+import subprocess
+import urllib.request
+
+import clients
+from broker import wait_until
+from confluent_kafka import Consumer
+from confluent_kafka.admin import NewTopic
+from consul import Consul
+from nodes import NOT_SERVED, NOT_WHOLE, Load, NodesTest
+from peer_relay import PeerRelay
+
+
+class Records(NodesTest):
+    def setUp(self):
+        super().setUp()
+        self.machine()
+        self.nodes = self.grow()
+        self.topic("t", "--partitions", "8")
+
+    def test_a_kafka_producer_and_a_group_outlive_each_node(self):
+        load, read, assigned = Load(self, self.node, "t", 8), [[] for _ in range(8)], []
+        reader = Consumer(clients.common(self.node) | {"group.id": "g", "auto.offset.reset": "earliest", "auto.commit.interval.ms": 100})
+        self.addCleanup(reader.close)
+        reader.subscribe(["t"], on_assign=lambda _, partitions: assigned.append(len(partitions)))
+
+        def has_read(count):
+            for message in reader.consume(1000, 0.05):
+                if not message.error():
+                    read[message.partition()].append(message.value())
+            return min(map(len, read)) >= count
+        for nth, node in enumerate(self.nodes):
+            wait_until(lambda sent=load.sent: has_read(sent + 1), "the group reads")
+            node.kill()
+            load.continues()
+            node.start()
+            self.await_whole(self.nodes[nth - 1], node)
+        expected = load.finish()
+        wait_until(lambda: has_read(len(expected)), "the group reads the rest")
+        self.assertEqual(read, [expected] * 8)
+        self.assertEqual(assigned, [8], "a new coordinator makes no rebalance")
+
+    def test_sluice_publishes_and_subscribes_while_each_node_fails(self):
+        reader = self.start("consume", "t", "--follow", "--format", r"%p %v\n")
+        member = self.start("consume", "t", "--follow", "--group", "g", "--format", r"%p %v\n")
+        writer = self.start("produce", "t", "--key-delimiter", ":", stdin=subprocess.PIPE)
+
+        def round_trip(name):
+            values = [f"{name}-{nth}" for nth in range(100)]
+            writer.stdin.write("".join(f"{value}:{value}\n" for value in values).encode())
+            writer.stdin.flush()
+            for process in (reader, member):
+                lines = [process.stdout.readline() or self.fail(process.stderr.read()) for _ in values]
+                self.assertCountEqual([line.split()[1].decode() for line in lines], values)
+        round_trip("first")
+        for nth, (fail, mend) in enumerate(((lambda node: node.kill(), lambda node: node.start()), (self.freeze, self.thaw),
+                                            (lambda node: node.terminate(), lambda node: node.start()))):
+            fail(self.nodes[nth])
+            round_trip(f"without-{nth}")
+            mend(self.nodes[nth])
+            self.await_whole(*self.nodes)
+            round_trip(f"with-{nth}")
+        writer.stdin.close()
+        self.assertEqual(writer.wait(60), 0)
+
+    def test_without_a_majority_nothing_is_acknowledged_and_afterwards_all_is_there(self):
+        self.ok("produce", "t", given=b"before\n")
+        for node in self.nodes[1:]:
+            node.kill()
+        wait_until(lambda: self.run_cli("cluster", "status").status == NOT_SERVED, "the status says so")
+        self.assertEqual(self.run_cli("produce", "t", "--timeout", "1", given=b"during\n").status, 1)
+        self.node.kill()
+        for node in self.nodes:
+            node.launch()
+        for node in self.nodes:
+            node.await_ready()
+        self.assertEqual(self.ok("consume", "t").out, b"before\n")
+
+
+class CutOff(NodesTest):
+    def machine(self, **options):
+        return super().machine({"peer.advertise": self.relay.address_for(self.peer_address(len(self.brokers) + 1))}, **options)
+
+    def test_clients_leave_a_node_that_answers_them_but_reaches_no_other(self):
+        self.relay = PeerRelay(self)
+        first = self.machine()
+        self.topic("t", "--partitions", "8")
+        self.topic("u", "--partitions", "8")
+        nodes = self.grow()
+        load = Load(self, first, "t", 8)
+        reader = self.start("consume", "u", "--follow")
+        writer = self.start("produce", "u", "--key-delimiter", ":", stdin=subprocess.PIPE)
+        for nth, self.relay.isolated in enumerate((None, first, None)):
+            values = [f"{nth}-{key}\n".encode() for key in range(50)]
+            writer.stdin.write(b"".join(value.strip() + b":" + value for value in values))
+            writer.stdin.flush()
+            self.assertCountEqual([reader.stdout.readline() for _ in values], values)
+            load.continues()
+        self.await_whole(*nodes)
+        load.check(first)
+
+
+class Platform(NodesTest):
+    def setUp(self):
+        super().setUp()
+        self.machine()
+        self.nodes = self.grow()
+
+    def consul(self, node):
+        client = Consul(node)
+        self.addCleanup(client.close)
+        return client
+
+    def test_any_node_answers_for_all_while_another_is_down(self):
+        self.nodes[0].kill()
+        self.await_leaders(self.nodes[1], without=1)
+        for nth, node in enumerate(self.nodes[1:]):
+            name, admin = f"t{nth}", clients.admin(node)
+            admin.create_topics([NewTopic(name, 8, 3, config={"min.insync.replicas": "2"})])[name].result(30)
+            partitions = admin.list_topics(timeout=30).topics[name].partitions.values()
+            self.assertEqual({(tuple(sorted(each.replicas)), tuple(sorted(each.isrs))) for each in partitions}, {((1, 2, 3), (2, 3))})
+            self.node = node
+            self.ok("produce", name, given=b"a\nb\n")
+            self.assertEqual(sorted(self.ok("consume", name, "--group", f"g{nth}").lines()), ["a", "b"])
+            self.ok("topic", "describe", name)
+            self.ok("config", "set", f"key{nth}=on")
+            self.assertEqual(self.ok("config", "get", "key0").lines(), ["on"])
+        for node in self.nodes[1:]:
+            self.node = node
+            self.assertEqual([line.split()[0] for line in self.ok("group", "list").lines()[1:]], ["g0", "g1"])
+        self.assertEqual(self.run_cli("cluster", "status").status, NOT_WHOLE)
+        self.assertIn("down", self.run_cli("status").out.decode())
+        with urllib.request.urlopen(f"http://{self.node.metrics_address}/metrics") as response:
+            metrics = response.read().decode()
+        self.assertIn('sluice_cluster_node_up{node="1"} 0\n', metrics)
+        self.assertIn('sluice_cluster_groups_lacking{what="replica"} 9\n', metrics)
+
+    def test_instances_and_responders_outlive_the_node_that_they_began_at(self):
+        service = self.start("reply", "orders.get", "--echo", "--register")
+        self.assertIn(b"serving", service.stderr.readline())
+        self.consul(self.nodes[1]).register("db", "db-1", Port=5432)
+        observers = [self.consul(node) for node in self.nodes[1:]]
+        wait_until(lambda: all(each.passing("orders") and each.passing("db") for each in observers), "all nodes list both")
+        instances = observers[0].passing("orders")
+        for self.node in self.nodes:
+            self.assertEqual(self.ok("request", "orders.get", "17").out, b"17")
+        self.nodes[0].kill()
+        self.await_leaders(self.node, without=1)
+        self.assertEqual(self.ok("request", "orders.get", "18").out, b"18")
+        for observer in observers:
+            self.assertEqual((observer.passing("orders"), observer.passing("db")), (instances, ["db-1"]))
+        service.terminate()
+        wait_until(lambda: not any(each.passing("orders") for each in observers), "all nodes see the instance leave")

@@ -1,0 +1,93 @@
+"""One node becomes three: by `sluice cluster invite` and `join`, or by the setting `cluster.join`."""
+import stat
+
+import clients
+from broker import run_to_end, wait_until
+from nodes import Load, NodesTest
+
+
+class Invitations(NodesTest):
+    def test_one_node_becomes_three_under_load_and_then_dies(self):
+        first = self.machine()
+        self.topic("t", "--partitions", "8")
+        load = Load(self, first, "t", 8)
+        load.continues()
+        self.assertIn("single node", self.ok("cluster", "status").out.decode())
+        second = self.join(self.machine(shards=1))
+        self.assertIn("a copy, but no failover", self.ok("cluster", "status", "--wait").out.decode())
+        third = self.join(self.machine(shards=3), inviter=second)
+        self.assertIn("Any one node may die", self.ok("cluster", "status", "--wait").out.decode())
+        self.assertEqual(stat.S_IMODE((third.data / "cluster.key").stat().st_mode), 0o600)
+        wait_until(lambda: len(load.producer.list_topics(timeout=10).brokers) == 3, "the producer knows all nodes")
+        first.kill()
+        load.continues()
+        load.check(third)
+
+    def test_what_is_refused(self):
+        first, second = self.machine(), self.machine()
+        join = ("cluster", "join", "--broker", str(second.data))
+        self.refused("cluster", "invite", status=78, says=["admin socket"])
+        self.refused("cluster", "invite", "--broker", str(self.broker().data), says=["kafka.advertise"])
+        line = self.at(first, "cluster", "invite").out
+        self.assertNotIn(line[30:60].decode(), self.refused(*join, given=line[:60], says=["no whole invitation"]).err)
+        self.at(second, "topic", "create", "mine")
+        self.refused(*join, given=line, says=["has topics"])
+        self.at(second, "topic", "delete", "mine", "--yes")
+        self.ok(*join, given=b"\xef\xbb\xbf  " + line.strip() + b"\r\n")
+        self.ok(*join, given=line)
+        self.assertEqual(len(self.await_whole(first)["nodes"]), 2)
+        other = self.machine()
+        self.refused(*join, given=self.at(other, "cluster", "invite").out, says=["another cluster"])
+        self.refused("node", "drain", "1", says=["three nodes"])
+        self.refused("node", "remove", "7", "--yes", says=["no member 7"])
+
+    def test_a_guarded_cluster_has_the_same_logins_and_ca_everywhere(self):
+        first = self.machine({"auth.new_directory": "guarded", "tls.names": "127.0.0.1"})
+        self.at(first, "topic", "create", "t")
+        self.at(first, "auth", "user", "add", "early", "--admin")
+        nodes = self.grow()
+        line = self.at(first, "auth", "user", "add", "late", "--admin").lines()[0]
+        self.ok("produce", "t", given=b"one\n", SLUICE_BROKER=line)
+        self.assertIn(",".join(node.address for node in nodes), self.at(first, "auth", "user", "add", "java", "--format", "java").out.decode())
+        first.kill()
+        self.assertEqual(self.ok("consume", "t", SLUICE_BROKER=line).out, b"one\n")
+        for node in nodes[1:]:
+            self.assertEqual(self.run_cli("topic", "list", "--broker", f"127.0.0.1:{node.native_port}").status, 77)
+            self.assertEqual((node.data / "auth.key").read_bytes(), (first.data / "auth.key").read_bytes())
+            self.assertIn("early", self.at(node, "auth", "user", "list").out.decode())
+
+
+class JoinBySetting(NodesTest):
+    def listed(self, secret="a secret of 32 characters or more\n"):
+        key = self.scratch / f"key-{len(self.brokers)}"
+        key.write_text(secret)
+        return self.machine({"cluster.join": ",".join(map(self.peer_address, (1, 2, 3))), "cluster.key_file": key}, start=False)
+
+    def test_three_start_together_and_a_rebuilt_founder_takes_its_old_place(self):
+        nodes = [self.listed() for _ in range(3)]
+        for node in reversed(nodes):
+            node.launch()
+        for node in nodes:
+            node.await_ready()
+        self.await_whole(*nodes)
+        self.topic("t")
+        clients.produce(nodes[2], "t", ["kept"])
+        self.rebuild(nodes[0])
+        nodes[0].start()
+        self.assertEqual([node["id"] for node in self.await_whole(*nodes)["nodes"]], [2, 3, 4])
+        nodes[1].kill()
+        self.assertEqual(self.ok("consume", "t").out, b"kept\n")
+
+    def test_a_node_with_another_key_says_what_it_waits_for(self):
+        nodes = [self.listed(), self.listed(), self.listed("another secret of 32 characters or more")]
+        for node in nodes:
+            node.launch()
+        wait_until(lambda: nodes[0].log_lines("waits for the nodes", self.peer_address(3), "key"), "the reason in the log")
+        self.assertEqual(nodes[0].terminate(), (0, ""))
+
+    def test_settings_that_cannot_work(self):
+        (self.scratch / "short").write_text("short")
+        for more, says in (([], "cluster.key_file"), (["--set", f"cluster.key_file={self.scratch}/short"], "32 characters")):
+            status, _, err = run_to_end("--data-dir", str(self.scratch / "data"), "--set", f"cluster.join={self.peer_address(1)}", *more)
+            self.assertEqual(status, 2)
+            self.assertIn(says, err)

@@ -1,0 +1,28 @@
+"""The data of a released version grows to three nodes. The two new ones then show all of it without the first."""
+import json
+
+from make_data import SETTINGS
+from nodes import NodesTest
+from observation import observe
+from test_data import HERE, unpack
+
+
+class ReleasedDataGrows(NodesTest):
+    maxDiff = None
+    SETTINGS = SETTINGS
+
+    def check(self, name):
+        first = self.machine(start=False)
+        unpack(HERE / f"data-{name}-killed.tar.zst", first.data)
+        first.start()
+        others = self.grow()[1:]
+        first.kill()
+        for node in others:
+            self.await_leaders(node, without=1)
+            self.assertEqual(observe(node), json.loads((HERE / f"{name}.json").read_text())["killed"])
+
+    def test_format_1(self):
+        self.check("7c7fb16")
+
+    def test_groups_settings_and_instances(self):
+        self.check("005a7dd")

@@ -1,0 +1,1 @@
+sluice_test(nodes_sim_test DEPENDS sluice_sim_seeds sluice_sim_node LABELS sim)

@@ -1,0 +1,166 @@
+#include "tests/sim/nodes/machine.h"
+
+#include <fmt/core.h>
+
+#include <utility>
+
+#include "broker/app/cluster_files.h"
+#include "protocol/base/log.h"
+
+namespace sluice::broker::sim {
+
+Machine::Machine(MachineSeams seams, std::string host, std::vector<HostPort> invitation)
+    : seams_(std::move(seams)), host_(std::move(host)) {
+  rebuild(std::move(invitation));
+  if (invitation_.empty()) store_identity({"simulated", NodeId(1), shards_});
+}
+
+void Machine::rebuild(std::vector<HostPort> invitation) {
+  CHECK(!is_on());
+  invitation_ = std::move(invitation);
+  store_ = std::make_unique<SimStore>(seams_.random.next());
+  store_->make_durable_dirs(seams_.settings.data_dir);
+  shards_ = static_cast<std::uint32_t>(1 + seams_.random.below(invitation_.empty() ? 2 : 3));
+  instance_ = fmt::format("{:032x}", seams_.random.next());
+  id_ = {};
+  formatted_ = dismissed_ = false;
+}
+
+NodeInfo Machine::row() const {
+  NodeInfo self{id_, host_, 9092};
+  if (!connected_ && !joining_) return self;
+  if (joining_) self = {NodeId(1), {}};
+  self.peer_host = host_;
+  self.peer_port = kSimPeerPort;
+  self.shards = shards_;
+  self.instance = instance_;
+  return self;
+}
+
+void Machine::with_disk(const std::function<void(storage::Disk&)>& work) {
+  SimClock clock(seams_.scheduler, seams_.scheduler.new_owner());
+  SimDisk disk(*store_, clock, seams_.random);
+  work(disk);
+}
+
+void Machine::store_identity(const NodeIdentity& identity) {
+  id_ = identity.node;
+  with_disk([&](storage::Disk& disk) { CHECK(write_identity(disk, seams_.settings.data_dir, identity).has_value()); });
+}
+
+// ---- Starting ----
+
+void Machine::boot() {
+  if (is_on() || dismissed_) return;
+  paused_until_ = {};
+  if (id_ == NodeId()) return ask_to_join();
+  log_info("---- node {} starts", id_.value);
+  NodeIdentity identity;
+  with_disk([&](storage::Disk& disk) { identity = read_identity(disk, seams_.settings.data_dir).value()->identity; });
+  life_ = std::make_unique<NodeLife>(seams_.scheduler, *store_, seams_.settings, identity, seams_.random.next());
+  phase_ = Phase::starting;
+  announced_ = marks_ = marked_ = false;
+  if (const auto started = life_->start(!std::exchange(formatted_, true)); !started) {
+    seams_.violate(fmt::format("node {} does not start: {}", id_.value, started.error().message));
+    return end_life();
+  }
+  connected_ = identity.in_cluster();
+  if (connected_) life_->connect_peers(seams_.network, host_);
+}
+
+void Machine::ask_to_join() {
+  joining_ = std::make_unique<Joining>(seams_.scheduler);
+  joining_->newcomer = std::make_unique<Newcomer>(
+      joining_->clock, dial_simulated(seams_.network, owner()), NewcomerOptions{row(), invitation_, "simulated"},
+      [this](Result<std::optional<pb::Joined>> answer) {
+        if (!answer) return seams_.violate(host_ + " is refused: " + answer.error().message);
+        joining_->answer = answer->value();
+      });
+}
+
+void Machine::announce() {
+  life_->unit(0).announce_node(row(), [this](const Result<void>& done) {
+    if (!done) seams_.violate(host_ + " does not announce itself: " + done.error().message);
+    announced_ = true;
+  });
+}
+
+void Machine::look() {
+  if (seams_.scheduler.now() < paused_until_) return;
+  if (joining_ && joining_->answer) {
+    const auto identity = identity_of(*joining_->answer, shards_);
+    end_life();
+    if (!identity) return seams_.violate(identity.error().message);
+    store_identity(*identity);
+    boot();
+  }
+  if (!life_) return;
+  if (life_->fatal()) return seams_.violate(fmt::format("node {} gave up: {}", id_.value, life_->fatal()->message));
+  dismissed_ = life_->dismissed();
+  if (dismissed_ || life_->drained()) {
+    store_->kill();
+    return end_life();
+  }
+  if (phase_ == Phase::starting && (connected_ || life_->ready())) {
+    phase_ = Phase::announcing;
+    announce();
+  } else if (phase_ == Phase::announcing && (connected_ ? life_->api(0).members().may_serve() : announced_)) {
+    phase_ = Phase::serving;
+  } else if (phase_ == Phase::handing_over && handed_over_ == life_->shard_count()) {
+    phase_ = Phase::draining;
+    life_->drain();
+  } else if (phase_ == Phase::serving && invites_ && !connected_ && !std::exchange(marks_, true)) {
+    life_->unit(0).found_cluster([this](const Result<void>& written) { marked_ = written.has_value(); });
+  } else if (phase_ == Phase::serving && marked_ && !std::exchange(connected_, true)) {
+    life_->connect_peers(seams_.network, host_);
+    announce();
+  }
+}
+
+void Machine::log_state() const {
+  for (std::uint32_t nth = 0; life_ && nth < life_->shard_count(); ++nth) {
+    const ShardReport report = life_->shard(nth).report();
+    log_info("node {}, shard {}: {} of {} bytes of the journal are in use", id_.value, nth, report.journal_used_bytes,
+             report.journal_capacity_bytes);
+    for (const auto& replica : life_->shard(nth).replicas())
+      log_info("  group {}: term {}, leader {}, checkpoint {}, applied {}, last {}{}{}{}", replica->group().value,
+               replica->log().term().value, replica->log().leader().value, replica->checkpoint_index().value,
+               replica->applied_index().value, replica->log().last_index().value, replica->held() ? ", held" : "",
+               replica->stopped() ? ", stopped" : "", replica->log().waits_for_journal() ? ", waits" : "");
+  }
+}
+
+// ---- Ending ----
+
+void Machine::pause(Nanos time) {
+  paused_until_ = seams_.scheduler.now() + time;
+  seams_.scheduler.pause(owner(), paused_until_);
+}
+
+void Machine::stop() {
+  if (!serves() || !connected_) return;
+  log_info("---- node {} stops", id_.value);
+  phase_ = Phase::handing_over;
+  handed_over_ = 0;
+  for (std::uint32_t shard = 0; shard < life_->shard_count(); ++shard)
+    life_->api(shard).members().hand_over([this] { ++handed_over_; });
+}
+
+void Machine::die(bool without_power) {
+  if (!is_on()) return;
+  log_info("---- node {} dies", id_.value);
+  without_power ? store_->crash(seams_.random) : store_->kill();
+  end_life();
+}
+
+void Machine::end_life() {
+  for (std::uint32_t shard = 0; life_ && shard < life_->shard_count(); ++shard)
+    copies_ += life_->shard(shard).report().counters.copies;
+  life_.reset();
+  if (!joining_) return;
+  const OwnerId ended = owner();
+  joining_.reset();
+  seams_.scheduler.cancel_owner(ended);
+}
+
+}  // namespace sluice::broker::sim

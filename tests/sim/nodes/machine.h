@@ -1,0 +1,85 @@
+// A simulated machine of a cluster, over all its lives. It takes the steps that the process takes on its main thread:
+// it asks to join, starts, announces itself, invites, and hands over before it stops.
+// Owner: NodesWorld, which calls look() often. Thread safety: one thread.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "broker/peer/newcomer.h"
+#include "tests/sim/node/node_life.h"
+
+namespace sluice::broker::sim {
+
+struct MachineSeams {
+  SimScheduler& scheduler;
+  sluice::sim::SimNetwork& network;
+  Random& random;
+  const Settings& settings;
+  std::function<void(const std::string&)> violate;
+};
+
+class Machine {
+ public:
+  /// With an empty `invitation` it is the first node.
+  Machine(MachineSeams seams, std::string host, std::vector<HostPort> invitation);
+  ~Machine() { die(false); }
+
+  void boot();
+  /// Lets the first node accept others, once it serves.
+  void invite() { invites_ = true; }
+  void look();
+  /// A machine without power loses what it has not synced.
+  void die(bool without_power);
+  /// Hands over, drains, and ends.
+  void stop();
+  void pause(Nanos time);
+  /// Gives a machine that is off a new disk, and a new invitation.
+  void rebuild(std::vector<HostPort> invitation);
+
+  NodeId id() const { return id_; }
+  const std::string& host() const { return host_; }
+  bool is_on() const { return life_ || joining_; }
+  bool dismissed() const { return dismissed_; }
+  OwnerId owner() const { return life_ ? life_->owner() : joining_->clock.owner(); }
+  NodeLife* life() const { return life_.get(); }
+  bool serves() const { return life_ && phase_ == Phase::serving && seams_.scheduler.now() >= paused_until_; }
+  /// Writes the state of each replica into the log.
+  void log_state() const;
+  std::uint64_t copies() const { return copies_; }
+
+ private:
+  enum class Phase : std::uint8_t { starting, announcing, serving, handing_over, draining };
+  struct Joining {
+    explicit Joining(SimScheduler& scheduler) : clock(scheduler, scheduler.new_owner()) {}
+    SimClock clock;
+    std::unique_ptr<Newcomer> newcomer;
+    std::optional<pb::Joined> answer;
+  };
+  NodeInfo row() const;
+  /// Runs blocking calls, as the process does before its shards start.
+  void with_disk(const std::function<void(storage::Disk&)>& work);
+  void ask_to_join();
+  void store_identity(const NodeIdentity& identity);
+  void announce();
+  void end_life();
+
+  const MachineSeams seams_;
+  const std::string host_;
+  std::vector<HostPort> invitation_;
+  std::unique_ptr<SimStore> store_;
+  std::uint32_t shards_ = 1;
+  std::string instance_;
+  NodeId id_;
+  std::unique_ptr<Joining> joining_;
+  std::unique_ptr<NodeLife> life_;
+  Phase phase_ = Phase::starting;
+  std::uint32_t handed_over_ = 0;  ///< shards
+  SteadyTime paused_until_{0};
+  std::uint64_t copies_ = 0;
+  bool formatted_ = false, invites_ = false, dismissed_ = false;
+  bool announced_ = false, marks_ = false, marked_ = false, connected_ = false;  ///< in this life
+};
+
+}  // namespace sluice::broker::sim

@@ -1,0 +1,35 @@
+// Runs a cluster of whole simulated nodes on many seeds (tests/sim/seeds/seeds.h).
+#include <fmt/core.h>
+#include <gtest/gtest.h>
+
+#include "tests/sim/nodes/nodes_world.h"
+#include "tests/sim/seeds/seeds.h"
+
+namespace sluice::broker::sim {
+namespace {
+
+struct NodesSimulation : sluice::sim::SeededSimulation {
+  NodesSimulation() : SeededSimulation("nodes_sim_test") {}
+};
+
+NodesWorld world_of(std::uint64_t seed) { return NodesWorld(seed); }
+
+TEST_F(NodesSimulation, KeepsItsPromisesUnderEverySeed) {
+  std::uint64_t answers = 0, copies = 0, slow_failovers = 0;
+  const std::uint64_t count = run_every_seed(world_of, [&](NodesWorld& world) {
+    answers += world.counts().answers;
+    copies += world.counts().copies;
+    slow_failovers += world.counts().failover >= std::chrono::seconds(1) ? 1 : 0;
+  });
+  if (count < 100) return;
+  fmt::print("{} answers, {} copies; {} of {} failovers took a second or more\n", answers, copies, slow_failovers,
+             count);
+  EXPECT_GT(answers, count * 100);
+  EXPECT_GT(copies, count);
+  EXPECT_LT(slow_failovers, count / 10) << "each is the slowest of up to nine groups";
+}
+
+TEST_F(NodesSimulation, IsTheSameForTheSameSeed) { run_twice(world_of); }
+
+}  // namespace
+}  // namespace sluice::broker::sim

@@ -1,0 +1,76 @@
+// A cluster of whole nodes, with their services and links, and with different numbers of shards. Clients ask any node,
+// while a nemesis kills nodes, stops them, pauses them and cuts them off. All follows from a seed.
+//
+// In a first storm one node grows to three. In a second one, a machine may be rebuilt, replaced by a fourth, or drained.
+// In the calm after each storm, all nodes must agree on topics, leaders and settings. Then the controller's node dies.
+// The other two must have new leaders in time, and everything that was acknowledged.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "tests/sim/nodes/machine.h"
+
+namespace sluice::broker::sim {
+
+class Users;
+
+class NodesWorld {
+ public:
+  explicit NodesWorld(std::uint64_t seed);
+  ~NodesWorld();
+
+  /// Returns what was violated; empty: nothing.
+  std::string run();
+  std::string summary();
+
+  SimScheduler& scheduler() { return scheduler_; }
+  Random& random() { return random_; }
+  void violate(const std::string& what);
+  /// The services of some shard of a node. nullptr: the node does not serve.
+  ShardServices* api_of(NodeId node);
+  ShardServices* any_api() { return api_of(any_machine().id()); }
+  /// The machines that run a node.
+  std::vector<Machine*> running() const;
+
+  struct Counts {
+    std::uint64_t deaths = 0, copies = 0, answers = 0, replaced = 0;
+    Nanos failover{0};  ///< from the last death until both other nodes know a leader of each group
+  };
+  Counts& counts() { return counts_; }
+
+ private:
+  bool ok() const { return violation_.empty(); }
+  Nanos up_to(Millis most) { return Nanos(1 + random_.below(static_cast<std::uint64_t>(Nanos(most).count()))); }
+  Machine& any_machine() { return *machines_[random_.below(machines_.size())]; }
+  std::vector<HostPort> invitation() const;
+  void add_machine();
+  void die(Machine& machine);
+  void step();
+  void storm();
+  void trouble();
+  void begin_maintenance();
+  void ask_for_change();
+  /// Runs until `missing()` returns an empty text. After `limit`, that text is the violation.
+  template <class Missing>
+  void run_until(Nanos limit, Missing missing);
+  std::string health_of_all();
+  std::string disagreement();
+  std::string leaderless();
+  void fail_over();
+
+  const std::uint64_t seed_;
+  SeededRandom random_;
+  SimScheduler scheduler_;
+  sluice::sim::SimNetwork network_;
+  Settings settings_;
+  std::vector<std::unique_ptr<Machine>> machines_;
+  std::unique_ptr<Users> users_;
+  NodeId to_remove_, to_drain_;  ///< the operator asks for these again and again
+  bool revives_ = false;         ///< machines that are off are switched on
+  std::string violation_;
+  Counts counts_;
+};
+
+}  // namespace sluice::broker::sim

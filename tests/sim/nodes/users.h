@@ -1,0 +1,57 @@
+// The clients of NodesWorld. Each has one request under way, at any node, and repeats it until it succeeds.
+//
+// - Producers get an id, and write numbered records to one partition at its leader.
+// - An operator creates, grows, alters and deletes a topic, again and again. The node that has answered shows the change.
+// - A consumer commits rising positions at its coordinator, and a program writes a rising setting.
+#pragma once
+
+#include <functional>
+#include <set>
+#include <vector>
+
+#include "tests/sim/nodes/nodes_world.h"
+
+namespace sluice::broker::sim {
+
+class Users {
+ public:
+  static const CallerPtr& caller();
+
+  explicit Users(NodesWorld& world) : world_(world) {}
+  void begin();
+  /// No client begins another request.
+  void wind_down() { winding_down_ = true; }
+  /// Reads back everything that was acknowledged.
+  void check_everything();
+  /// A request that has not succeeded yet; empty: there is none.
+  std::string waits_for() const { return under_way_.empty() ? "" : *under_way_.begin(); }
+
+ private:
+  struct Producer {
+    PartitionIndex partition;
+    ProducerId id{-1};
+    std::int32_t acknowledged = 0;
+  };
+  /// An attempt calls this with the error of its answer, or with none.
+  using Outcome = std::function<void(const std::optional<Error>&)>;
+  /// Makes attempts until one succeeds, and then calls `next`. An attempt may never call back.
+  void retry(const std::string& what, const std::function<void(Outcome)>& attempt, const std::function<void()>& next);
+  ShardServices* leader_of(std::string_view topic, PartitionIndex partition);
+
+  void create(const std::string& topic, const std::function<void()>& next);
+  void change_topic(int step);
+  void get_id(Producer& producer);
+  void produce(Producer& producer);
+  void commit();
+  void configure();
+  void check_records(const Producer& producer, Offset from);
+
+  NodesWorld& world_;
+  std::vector<Producer> producers_;
+  std::set<ProducerId> ids_;
+  std::multiset<std::string> under_way_;
+  std::int64_t position_ = 0, setting_ = 0;  ///< the last ones that were acknowledged
+  bool winding_down_ = false;
+};
+
+}  // namespace sluice::broker::sim
