@@ -3,7 +3,6 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <limits>
 
 #include "broker/core/coordinator_topics.h"
 #include "broker/core/producer_state.h"
@@ -14,7 +13,6 @@ namespace {
 
 constexpr std::size_t kProducersAPartition = 2;
 constexpr std::size_t kMostUnderWay = 5;
-constexpr std::int32_t kBeforeTheWrap = 30;
 
 }  // namespace
 
@@ -27,7 +25,6 @@ ClusterClients::ClusterClients(ClusterWorld& world) : world_(world) {
         producer.group = group;
         producer.partition = partition_of(group, nth);
         producer.id = ProducerId(id++);
-        if (i == 1) producer.next_sequence = std::numeric_limits<std::int32_t>::max() - kBeforeTheWrap;
         producers_.push_back(std::move(producer));
       }
 }

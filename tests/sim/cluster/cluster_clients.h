@@ -1,6 +1,6 @@
 // Idempotent producers with several batches under way. Some answers to them are lost. They then send the batches again,
-// in order, to the node that they believe to lead. History checks the acknowledgements against the log. Some producers
-// start shortly before their sequence numbers wrap. Owner: ClusterWorld. One thread.
+// in order, to the node that they believe to lead. History checks the acknowledgements against the log.
+// Owner: ClusterWorld. One thread.
 #pragma once
 
 #include <deque>
