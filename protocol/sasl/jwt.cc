@@ -55,7 +55,8 @@ Result<PublicKey> key_of_header(const Json& header, const TokenVerifier& verifie
 
 Result<Claims> claims_of_payload(const Json& payload, const TokenVerifier& verifier) {
   if (!payload.is_object()) return refuse_token("the token's claims are not a JSON object in base64url");
-  if (text_member(payload, "iss") != verifier.issuer) return refuse_token("the token comes from another issuer");
+  const std::string_view issuer = text_member(payload, "iss");
+  if (!verifier.issuer.empty() && issuer != verifier.issuer) return refuse_token("the token comes from another issuer");
   if (!names_audience(payload, verifier.audience)) return refuse_token("the token is for another audience");
   const auto expires = time_member_ms(payload, "exp", 1000);
   const auto issued =
@@ -69,7 +70,7 @@ Result<Claims> claims_of_payload(const Json& payload, const TokenVerifier& verif
   const auto valid_from = verifier.valid_from_ms(subject);
   if (!valid_from) return refuse_token("the token's user is unknown or disabled");
   if (*issued < *valid_from) return refuse_token("the token was revoked; get a new one");
-  return Claims{.issuer = std::string(verifier.issuer),
+  return Claims{.issuer = std::string(issuer),
                 .subject = std::string(subject),
                 .audience = std::string(verifier.audience),
                 .id = std::string(text_member(payload, "jti")),

@@ -39,7 +39,7 @@ Result<std::string> sign_token(const Claims& claims, std::string_view kid, std::
 
 /// A verifier's expectations.
 struct TokenVerifier {
-  std::string_view issuer;
+  std::string_view issuer;  ///< empty: any
   std::string_view audience;
   std::int64_t now_ms = 0;
   /// Returns nothing for an unknown `kid`.

@@ -49,9 +49,11 @@ class Invitations(NodesTest):
         line = self.at(first, "auth", "user", "add", "late", "--admin").lines()[0]
         self.ok("produce", "t", given=b"one\n", SLUICE_BROKER=line)
         self.assertIn(",".join(node.address for node in nodes), self.at(first, "auth", "user", "add", "java", "--format", "java").out.decode())
+        token = self.ok("auth", "token", SLUICE_BROKER=line).lines()[0]
         first.kill()
         self.assertEqual(self.ok("consume", "t", SLUICE_BROKER=line).out, b"one\n")
         for node in nodes[1:]:
+            self.ok("topic", "list", SLUICE_BROKER=f"sluice://:{token}@127.0.0.1:{node.native_port}")
             self.assertEqual(self.run_cli("topic", "list", "--broker", f"127.0.0.1:{node.native_port}").status, 77)
             self.assertEqual((node.data / "auth.key").read_bytes(), (first.data / "auth.key").read_bytes())
             self.assertIn("early", self.at(node, "auth", "user", "list").out.decode())

@@ -72,7 +72,8 @@ Result<IssuedToken> Tokens::sign(const Login& login, std::string audience) {
 
 Result<sasl::Claims> Tokens::verify(std::string_view token, WallTime now) const {
   const AuthView& view = context_.auth;
-  const std::string expected_issuer = issuer(), audience = own_audience();
+  // Each node of a cluster may have another URL. The signature shows that one of them has issued the token.
+  const std::string expected_issuer = context_.view.node_rows().size() > 1 ? "" : issuer(), audience = own_audience();
   return sasl::verify_token(token, {.issuer = expected_issuer,
                                     .audience = audience,
                                     .now_ms = now.count(),
