@@ -11,6 +11,12 @@ from nodes import NOT_SERVED, NOT_WHOLE, Load, NodesTest
 from peer_relay import PeerRelay
 
 
+def replicas_of(admin, topic):
+    """All pairs of replicas and those in sync."""
+    partitions = admin.list_topics(timeout=30).topics[topic].partitions.values()
+    return {(tuple(sorted(each.replicas)), tuple(sorted(each.isrs))) for each in partitions}
+
+
 class Records(NodesTest):
     def setUp(self):
         super().setUp()
@@ -117,8 +123,7 @@ class Platform(NodesTest):
         for nth, node in enumerate(self.nodes[1:]):
             name, admin = f"t{nth}", clients.admin(node)
             admin.create_topics([NewTopic(name, 8, 3, config={"min.insync.replicas": "2"})])[name].result(30)
-            partitions = admin.list_topics(timeout=30).topics[name].partitions.values()
-            self.assertEqual({(tuple(sorted(each.replicas)), tuple(sorted(each.isrs))) for each in partitions}, {((1, 2, 3), (2, 3))})
+            wait_until(lambda admin=admin, name=name: replicas_of(admin, name) == {((1, 2, 3), (2, 3))}, "node 1 is not in sync")
             self.node = node
             self.ok("produce", name, given=b"a\nb\n")
             self.assertEqual(sorted(self.ok("consume", name, "--group", f"g{nth}").lines()), ["a", "b"])
