@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "protocol/native/layout.pb.h"
 #include "protocol/native/topics.pb.h"
 
 namespace sluice {
@@ -26,6 +27,8 @@ bool lacks_a_leader(native::FrameKind question, const native::Frame& frame) {
   const auto parts = [](const auto& told) -> const auto& { return told.parts(); };
   const auto partitions = [](const auto& told) -> const auto& { return told.partitions(); };
   const auto topics = [](const auto& told) -> const auto& { return told.topics(); };
+  if (pb::LayoutReply told; question == layout)
+    return parse_header(frame, told) && std::ranges::count(told.group_leaders(), 0) > 0;
   return (question == offsets && has_part_without_leader<pb::OffsetsReply>(frame, parts)) ||
          (question == delete_records && has_part_without_leader<pb::RecordsDeleted>(frame, parts)) ||
          (question == describe_topic && has_part_without_leader<pb::TopicDescription>(frame, partitions)) ||
