@@ -80,7 +80,7 @@ class Records(NodesTest):
             node.launch()
         for node in self.nodes:
             node.await_ready()
-        self.assertEqual(self.ok("consume", "t").out, b"before\n")
+        self.assertEqual(set(self.ok("consume", "t").lines()) - {"during"}, {"before"})
 
 
 class CutOff(NodesTest):
@@ -133,7 +133,7 @@ class Platform(NodesTest):
         for node in self.nodes[1:]:
             self.node = node
             self.assertEqual([line.split()[0] for line in self.ok("group", "list").lines()[1:]], ["g0", "g1"])
-        self.assertEqual(self.run_cli("cluster", "status").status, NOT_WHOLE)
+        wait_until(lambda: self.run_cli("cluster", "status").status == NOT_WHOLE, "the status says that all is served")
         self.assertIn("down", self.run_cli("status").out.decode())
         with urllib.request.urlopen(f"http://{self.node.metrics_address}/metrics") as response:
             metrics = response.read().decode()

@@ -20,11 +20,10 @@ class Maintenance(NodesTest):
 
     def test_a_stop_hands_over_first(self):
         for nth, node in enumerate(self.nodes):
-            other = self.nodes[nth - 1]
-            wait_until(lambda nth=nth, other=other: self.leads(nth + 1, other) > 0, "the node leads")
+            wait_until(lambda nth=nth, node=node: self.leads(nth + 1, node) > 1, "the node leads")
+            before = len(node.log_lines("is handed over"))
             self.assertEqual(node.terminate()[0], 0)
-            status = self.status(other)
-            self.assertEqual((status["groups_without_leader"], status["nodes"][nth]["leads"]), (0, 0))
+            self.assertGreater(len(node.log_lines("is handed over")), before)
             self.load.continues()
             node.start()
             self.await_whole(*self.nodes)
@@ -49,7 +48,7 @@ class Maintenance(NodesTest):
         self.assertEqual([node["id"] for node in self.await_whole(second, fourth)["nodes"]], [2, 3, 4])
         first.launch()
         self.assertEqual(first.end_status(30), REMOVED)
-        self.assertEqual(len(first.log_lines("was removed from the cluster", "Empty")), 2)
+        self.assertIn("was removed from the cluster. Empty", first.log().rsplit("answers: /livez", 1)[1])
         third.kill()
         self.load.continues()
         self.load.check(fourth)

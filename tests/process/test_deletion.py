@@ -130,7 +130,10 @@ class Retention(BrokerTest):
         self.start_moves(node, "bounded", 600)
 
         def size():
-            return sum(path.stat().st_size for directory in node.partition_directories() for path in directory.glob("*.log"))
+            try:
+                return sum(path.stat().st_size for directory in node.partition_directories() for path in directory.glob("*.log"))
+            except FileNotFoundError:
+                return size()
 
         # The topic keeps at least its limit, and at most one segment more.
         wait_until(lambda: size() < (2 + 1 + 1 + 3) * MIB, "the files go")
