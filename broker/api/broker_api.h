@@ -283,6 +283,9 @@ class BrokerApi {
   /// the high watermark), and the errors of a partition that is not led here.
   virtual void delete_records(const CallerPtr& caller, std::vector<DeleteRecordsPart> parts, Millis timeout,
                               UniqueFunction<void(std::vector<DeleteRecordsResult>)> done) = 0;
+  /// Gives a Raft group to its preferred leader. `done` is called when that has begun. Errors: not_ready,
+  /// leadership_lost.
+  virtual void hand_back(const CallerPtr& caller, RaftGroupId group, UniqueFunction<void(Result<void>)> done) = 0;
   /// Returns where leader epochs end. Errors: fenced_leader_epoch, unknown_leader_epoch,
   /// and those of delete_records() for a partition that is not led here.
   virtual void epoch_ends(const CallerPtr& caller, std::vector<EpochEndPart> parts,

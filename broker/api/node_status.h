@@ -50,9 +50,9 @@ struct NodeStatus {
 };
 
 struct ClusterChange {
-  enum class What : std::uint8_t { invite, join, drain, undrain, remove };
+  enum class What : std::uint8_t { invite, join, drain, undrain, remove, finish_upgrade };
   What what = What::invite;
-  NodeId node = {};             ///< of the last three
+  NodeId node = {};             ///< of `drain`, `undrain` and `remove`
   std::string invitation = {};  ///< of `join`
 };
 struct ClusterChanged {

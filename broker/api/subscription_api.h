@@ -144,7 +144,7 @@ class Subscription {
   virtual void claim(std::vector<RecordRange>) {}
   /// The member is about to leave its queue group by itself.
   /// `unclaimed` are the records of its last claim that it did not use.
-  virtual void leave(std::vector<RecordRange>) {}
+  virtual void leave(std::vector<RecordRange>, bool /*comes_back*/) {}
 };
 
 struct SubscribeResult {

@@ -75,6 +75,13 @@ class TableViews {
   /// Calls `changed` whenever keys of the table with this prefix have changed. It may end any watch.
   virtual Watch watch(const CallerPtr& caller, std::string_view table, std::string prefix,
                       UniqueFunction<void()> changed) = 0;
+  /// Whether other nodes may have acknowledged writes that the views lack.
+  virtual bool may_lag() const = 0;
+  /// Calls `done` when the views have all writes that were acknowledged before the call. The callers limit their
+  /// requests under way. Errors: not_ready.
+  virtual void catch_up(UniqueFunction<void(Result<void>)> done) = 0;
+  /// Whether the tables have a leader that this node knows.
+  virtual bool has_leader() const = 0;
   virtual const RegistryView& registry(const CallerPtr& caller) const = 0;
   /// The text of the last result of an instance's check. It is not in the table.
   virtual std::string_view check_output(const Row& instance, std::size_t nth) const = 0;

@@ -96,6 +96,8 @@ Result<std::string> key_of_setting(const Settings& settings) {
   std::string_view text = *file;
   if (text.starts_with("\xef\xbb\xbf")) text.remove_prefix(3);
   text = text.substr(0, text.find_last_not_of(" \t\r\n") + 1);
+  if (text.find(kInvitationStart) != std::string_view::npos)
+    return parse_invitation(text).map([](const Invitation& invitation) { return invitation.key; });
   if (text.size() < kLeastKeyCharacters)
     return fail(Errc::config,
                 fmt::format("cluster.key_file: {} needs at least {} characters; `openssl rand -hex 32` makes them",

@@ -75,6 +75,7 @@ Result<std::optional<NodeIdentity>> read_file_of(storage::Disk& disk, const std:
     return bad("its groups or peers are missing or out of range");
   identity.groups = static_cast<std::uint32_t>(number("groups"));
   identity.peers = std::move(*peers);
+  identity.level = static_cast<std::uint32_t>(std::clamp<std::int64_t>(number("level"), 0, INT32_MAX));
   return std::optional(std::move(identity));
 }
 
@@ -88,6 +89,7 @@ std::string text_of(const NodeIdentity& identity) {
     json["posture"] = identity.guarded ? "guarded" : "open";
   if (identity.in_cluster()) {
     json["groups"] = all_groups(identity).size();
+    json["level"] = identity.level;
     json["peers"] = nlohmann::ordered_json::array();
     for (const PeerAddress& peer : identity.peers)
       json["peers"].push_back({{"node_id", peer.id.value},

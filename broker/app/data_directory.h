@@ -37,7 +37,7 @@ inline constexpr std::uint32_t kGroupsAShard = 4, kMostGroups = kGroupsAShard * 
 /// Format 2 also has "needs": ["groups"]. Programs that don't know one of these refuse the directory. It keeps
 /// format 1, which every release reads, until something is stored that not all of them can read. With the need "auth" it has
 /// "posture": "open" or "guarded", which applies while `_auth` has no policy.
-/// With the need "cluster" it has "groups", and "peers": the addresses of all nodes.
+/// With the need "cluster" it has "groups", "level", and "peers": the addresses of all nodes.
 struct NodeIdentity {
   std::string cluster_id;
   NodeId node{1};
@@ -46,6 +46,7 @@ struct NodeIdentity {
   bool guarded = false;
   std::uint32_t groups = 0;  ///< of the cluster; 0: they follow from `shards`
   std::vector<PeerAddress> peers = {};
+  std::uint32_t level = 0;  ///< of the cluster; 0: not known yet
 
   bool has_need(std::string_view need) const { return std::ranges::find(needs, need) != needs.end(); }
   void add_need(std::string_view need) {

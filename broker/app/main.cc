@@ -121,6 +121,9 @@ int main(int argc, char** argv) {
   }
 
   Settings settings;
+#ifdef SLUICE_NEXT_LEVEL  // the tests of upgrades need a newer release
+  ++settings.level;
+#endif
   sluice::broker::SettingPlaces places;
   std::vector<SettingProblem> problems;
   if (!config.empty()) problems = sluice::broker::read_whole_settings_file(settings, config, places);

@@ -135,6 +135,7 @@ Result<void> Node::prepare_directory() {
   const bool finished = *found && (*found)->finished;
   new_ = !finished;
   if (*found) identity_ = (*found)->identity;
+  if (auto known = check_level(identity_.level, settings_.level); !known) return known;
   if (auto taken = take_journals(*disk, finished); !taken) return taken;
   if (!*found) {
     SeededRandom random(os_seed());

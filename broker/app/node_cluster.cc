@@ -11,6 +11,8 @@
 #include "broker/app/log_writer.h"
 #include "broker/app/node_certificates.h"
 #include "broker/app/node_thread.h"
+#include "broker/net/resolve.h"
+#include "broker/net/tcp.h"
 #include "protocol/base/log.h"
 #include "protocol/sasl/crypto.h"
 
@@ -27,6 +29,18 @@ constexpr Nanos kJoinWithin = std::chrono::seconds(20);
   log_error("{}", why.message);
   finish_log();
   ::_exit(3);
+}
+
+/// Kubernetes restarts a pod that does not answer while it waits for the others. open_metrics() reports errors later.
+std::unique_ptr<OperatorServer> answer_probes(EventLoop& loop, const std::string& listen) {
+  const auto address = parse_host_port("metrics.listen", listen);
+  if (listen.empty() || !address) return nullptr;
+  auto listener = listen_tcp(loop, {.host = address->first, .port = address->second, .reuse_port = false});
+  if (!listener) return nullptr;
+  auto server = std::make_unique<OperatorServer>(loop, std::vector<Health::AskShard>(), loop, nullptr);
+  server->health().waits_for_cluster(false);
+  server->listen(std::move(*listener));
+  return server;
 }
 
 }  // namespace
@@ -61,6 +75,7 @@ Result<void> Node::describe_peer(NodeInfo& self) const {
   std::tie(self.peer_host, self.peer_port) = *peer;
   self.shards = identity_.shards;
   self.instance = key_.instance;
+  self.level = settings_.level;
   self.max_batch_bytes = settings_.kafka_max_request_bytes;
   return {};
 }
@@ -82,6 +97,9 @@ Result<void> Node::open_peers() {
   on_thread(*threads_.front(), [&](Thread& thread) { listener = listen_for_peers(thread.loop); });
   if (!listener) return fail(listener.error());
   key_ = std::move(*stored);
+  on_thread(*long_requests_, [](Thread& thread) {
+    if (thread.operators) thread.operators->health().is_member();
+  });
   const auto names = std::make_shared<NameCache>();
   const std::uint64_t life = os_seed();
   const std::string authority = read_authority_file(settings_.data_dir);
@@ -122,6 +140,7 @@ Result<std::optional<pb::Joined>> Node::ask_to_join(const ClusterKey& key, Newco
   const PeerPort port(loop, std::move(*listener), [&](ShardId, LooseSocket socket) {
     if (auto stream = open_peer_socket(loop, **tls, std::move(socket))) newcomer.accept(std::move(stream));
   });
+  const auto probes = patience ? nullptr : answer_probes(loop, settings_.metrics_listen);
   const SteadyTime begun = loop.steady();
   SteadyTime say_why = begun + std::chrono::seconds(2);
   while (!outcome) {
@@ -170,6 +189,10 @@ Result<void> Node::await_cluster() {
   on_thread(*threads_.front(), [&](Thread& thread) {
     open_admin_socket(thread);
     thread.unit->announce_node(*self, [](const Result<void>&) {});
+    thread.metrics = std::make_unique<MetricsPage>(*thread.unit, thread.loop);
+  });
+  on_thread(*long_requests_, [](Thread& thread) {
+    if (thread.operators) thread.operators->health().waits_for_cluster(true);
   });
   for (Nanos waited = kLookEvery;; waited += kLookEvery) {
     bool may_serve = false;
@@ -224,6 +247,12 @@ Result<void> Node::check_reachable() const {
   const auto host = advertised("kafka.advertise", settings_.kafka_advertise, kafka_);
   if (!host) return fail(host.error());
   const bool by_default = settings_.kafka_advertise.empty() && (host->first == "127.0.0.1" || host->first == "::1");
+  if (!resolve_to_connect(host->first))
+    return fail(
+        Errc::invalid_argument,
+        fmt::format("this node is advertised as {}, and that name does not resolve. Correct kafka.advertise, or "
+                    "add the name to /etc/hosts",
+                    host->first));
   if (host->first != "localhost" && !by_default) return {};
   return fail(Errc::invalid_argument,
               fmt::format("this node is advertised as {}, so other machines can't reach it. Set kafka.listen to "
@@ -275,7 +304,8 @@ Result<ClusterChanged> Node::join(const std::string& text) {
   if (invitation->cluster_id == identity_.cluster_id) return ClusterChanged{{}, identity_.node};
   if (!key_.key.empty())
     return fail(Errc::invalid_argument,
-                "this node is part of another cluster. To let it join this one, stop it and empty its data directory");
+                "this node has invited others, or is part of another cluster. To let it join this one, stop it and "
+                "empty its data directory");
   if (has_topics())
     return fail(Errc::invalid_argument,
                 "this node has topics, which joining would erase. Let the node with the data invite the others, or "

@@ -262,7 +262,7 @@ Result<void> Node::serve() {
     thread.unit->kafka().listen(std::move(thread.listener), thread.tls);
     if (thread.native_listener) thread.unit->native().listen(std::move(thread.native_listener), thread.tls);
     if (&thread == threads_.front().get() && !identity_.in_cluster()) open_admin_socket(thread);
-    if (&thread == threads_.front().get() && !metrics_address_.empty())
+    if (&thread == threads_.front().get() && !metrics_address_.empty() && !thread.metrics)
       thread.metrics = std::make_unique<MetricsPage>(*thread.unit, thread.loop);
     return {};
   });

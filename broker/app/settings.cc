@@ -255,6 +255,9 @@ const std::vector<Setting>& all_settings() {
        {set_key_file, text_of(&Settings::cluster_key_file)}},
       {"cluster.hand_back_ms", "30000", "a node leads its share again when it has been in sync for so long",
        number(&Settings::cluster_hand_back_ms, 0, 86'400'000)},
+      {"cluster.downgrade_ms", "86400000",
+       "a cluster can go back to the older release for so long after this node's upgrade",
+       number(&Settings::cluster_downgrade_ms, 0, 31'536'000'000)},
       {"metrics.listen", "",
        "address that serves /metrics to Prometheus, and the probes /livez and /readyz; port 0 picks a free one; empty: "
        "none are served",

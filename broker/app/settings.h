@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "broker/core/levels.h"
 #include "broker/core/topic_settings.h"
 #include "broker/net/address.h"
 #include "protocol/base/error.h"
@@ -35,6 +36,8 @@ struct Settings {
   std::string cluster_join;            ///< HOST[:PORT], by commas
   std::string cluster_key_file;
   std::int64_t cluster_hand_back_ms = 30'000;
+  std::int64_t cluster_downgrade_ms = 86'400'000;
+  std::uint32_t level = kLevel;  ///< no setting: tests raise it to get a newer release
   std::string environment = "default";
   std::string tls_cert, tls_key;   ///< paths; empty: the node has its own CA
   std::string tls_names;           ///< by commas

@@ -32,15 +32,19 @@ void ShardUnit::connect_peers(ClusterSeams seams) {
                        [this](NodeId node, const CopyQuestion& question, CopyAnswered done) {
                          links_->ask(node, question, std::move(done));
                        });
-  const auto remember = [this](const std::vector<PeerAddress>& peers) {
-    identity_file_->change([&](NodeIdentity& stored) { stored.peers = peers; },
-                           [](const Result<void>& written) {
-                             if (!written)
-                               log_warn("the addresses of the other nodes are not stored: {}", written.error().message);
-                           });
+  native().await_cluster();
+  const auto remember = [this](const std::vector<PeerAddress>& peers, std::uint32_t level) {
+    identity_file_->change(
+        [&](NodeIdentity& stored) {
+          stored.peers = peers;
+          stored.level = level;
+        },
+        [](const Result<void>& written) {
+          if (!written) log_warn("the addresses of the other nodes are not stored: {}", written.error().message);
+        });
   };
-  services_.members().connect(*links_, {identity_.peers, std::move(seams.auth_key), std::move(seams.authority),
-                                        remember, std::move(seams.dismissed)});
+  services_.members().connect(*links_, {identity_.peers, identity_.level, std::move(seams.auth_key),
+                                        std::move(seams.authority), remember, std::move(seams.dismissed)});
 }
 
 /// The answer stays on this shard, because it holds a connection's memory. Only its number travels.
@@ -61,6 +65,7 @@ void ShardUnit::change_cluster(ClusterChange change, UniqueFunction<void(Result<
       there.post(origin, [answer, outcome](ServiceContext&) { answer(outcome.map([] { return ClusterChanged(); })); });
     };
     Members& members = there.service<Members>();
+    if (change.what == finish_upgrade) return members.finish_upgrade(changed);
     change.what == remove ? members.remove(change.node, changed)
                           : members.drain(change.node, change.what == drain, changed);
   });

@@ -84,6 +84,8 @@ ServiceOptions service_options(const Settings& settings, const NodeIdentity& ide
   options.max_partitions = static_cast<std::int32_t>(settings.topics_max_partitions);
   options.groups = all_groups(identity);
   options.hand_back_after = Millis(settings.cluster_hand_back_ms);
+  options.level = settings.level;
+  options.downgrade_within = Millis(settings.cluster_downgrade_ms);
   options.data_directory = settings.data_dir;
   std::error_code none;
   if (const auto absolute = std::filesystem::absolute(settings.data_dir, none); !none)

@@ -158,6 +158,8 @@ std::string encode_node_row(const NodeInfo& node) {
   row.set_max_batch_bytes(node.max_batch_bytes);
   row.set_state(static_cast<std::uint32_t>(node.state));
   row.set_drained(node.drained);
+  row.set_level(node.level);
+  row.set_level_due_ms(node.level_due_ms);
   return serialized(row);
 }
 
@@ -189,7 +191,9 @@ Result<NodeInfo> decode_node_row(std::string_view value) {
                   row->instance(),
                   row->max_batch_bytes(),
                   static_cast<NodeState>(row->state()),
-                  row->drained()};
+                  row->drained(),
+                  row->level(),
+                  row->level_due_ms()};
 }
 
 std::string encode_number_row(std::int64_t value) {
@@ -204,6 +208,12 @@ Result<std::int64_t> decode_number_row(std::string_view value) {
   if (!row->has_value() || row->value() < 0)
     return fail(Errc::malformed, "a number's row holds none, or a negative one");
   return row->value();
+}
+
+Result<std::uint32_t> decode_level_row(std::string_view value) {
+  const std::int64_t level = decode_number_row(value).value_or(0);
+  if (level < 1 || level > INT32_MAX) return fail(Errc::malformed, "the row `level` holds no level");
+  return static_cast<std::uint32_t>(level);
 }
 
 }  // namespace sluice::broker

@@ -31,6 +31,7 @@ Result<void> ClusterView::apply_row(std::string_view key, std::optional<std::str
                                     std::uint64_t revision) {
   if (const auto topic = topic_of_row(key)) return apply_topic(*topic, value, revision);
   if (key.starts_with(kNodePrefix)) return apply_node(key, value);
+  if (key == kLevelKey && value) return decode_level_row(*value).map([this](std::uint32_t level) { level_ = level; });
   if (key == kEpochFloorKey) {
     std::int64_t floor = 0;
     if (value) {
@@ -122,6 +123,11 @@ void ClusterView::list_nodes() {
 std::size_t ClusterView::member_count() const {
   return static_cast<std::size_t>(
       std::ranges::count_if(node_rows_, [](const auto& row) { return row.second.state == NodeState::member; }));
+}
+
+bool ClusterView::is_cut_off() const {
+  const std::size_t members = member_count();
+  return members >= 2 && 2 * nodes_.size() <= members && !leadership(kControllerGroup).ready;
 }
 
 void ClusterView::set_leadership(RaftGroupId group, GroupLeadership leadership) { groups_[group] = leadership; }

@@ -7,6 +7,7 @@
 //   producer_ids     NumberRow       the next producer id that was not given to any node
 //   node/ID          NodeRow         its addresses and its state. The row of a removed node stays
 //   node_changes     NumberRow       the revision on which the last change of members was decided
+//   level            NumberRow       see levels.h; a single node has none
 #pragma once
 
 #include <cstdint>
@@ -27,6 +28,7 @@ inline constexpr std::string_view kClusterTable = "_cluster";
 inline constexpr std::string_view kEpochFloorKey = "epoch_floor";
 inline constexpr std::string_view kProducerIdsKey = "producer_ids";
 inline constexpr std::string_view kNodeChangesKey = "node_changes";
+inline constexpr std::string_view kLevelKey = "level";
 inline constexpr RaftGroupId kControllerGroup{0};
 inline constexpr std::size_t kMaxTopicNameSize = 249;
 inline constexpr std::size_t kMaxPartitionsOfTopic = 40'000;  ///< its row must fit into a table's largest row
@@ -78,7 +80,9 @@ struct NodeInfo {
   std::string instance = {};          ///< identifies its data directory
   std::uint64_t max_batch_bytes = 0;  ///< that its journal takes; 0 = unknown
   NodeState state = NodeState::member;
-  bool drained = false;  ///< it is to lead nothing
+  bool drained = false;           ///< it is to lead nothing
+  std::uint32_t level = 0;        ///< of its program; 0 = it is a single node
+  std::int64_t level_due_ms = 0;  ///< from this wall time on, the cluster may take that level
 
   /// Whether the node has got its id, but has not told its addresses for clients yet.
   bool joining() const { return kafka_port == 0 && peer_port != 0; }
@@ -90,6 +94,7 @@ Result<NodeInfo> decode_node_row(std::string_view value);
 
 std::string encode_number_row(std::int64_t value);  ///< epoch_floor, producer_ids; >= 0
 Result<std::int64_t> decode_number_row(std::string_view value);
+Result<std::uint32_t> decode_level_row(std::string_view value);
 
 struct GroupLeadership {
   NodeId leader;  ///< 0 = unknown
@@ -134,8 +139,11 @@ class ClusterView {
   /// The rows of all nodes, also of those that join, are down or were removed.
   const std::map<NodeId, NodeInfo>& node_rows() const { return node_rows_; }
   bool is_down(NodeId node) const { return down_.contains(node); }
+  const std::set<NodeId>& down() const { return down_; }
   /// The number of nodes in the state `member`.
   std::size_t member_count() const;
+  /// Whether this node reaches no majority of its cluster.
+  bool is_cut_off() const;
   /// The largest batch that the journals of all nodes take.
   std::uint64_t max_batch_bytes() const { return max_batch_bytes_; }
   GroupLeadership leadership(RaftGroupId group) const;
@@ -148,6 +156,8 @@ class ClusterView {
   const std::map<RaftGroupId, GroupLeadership>& groups() const { return groups_; }
   std::size_t partition_count() const { return partition_count_; }  ///< of all topics but internal ones
   std::size_t partitions_in(RaftGroupId group) const;
+  /// See levels.h. 0 = it is a single node.
+  std::uint32_t level() const { return level_; }
   std::int64_t epoch_floor() const { return epoch_floor_; }
   std::uint64_t epoch_floor_revision() const { return epoch_floor_revision_; }
 
@@ -168,6 +178,7 @@ class ClusterView {
   std::map<RaftGroupId, std::size_t> partitions_by_group_;  ///< groups without partitions are absent
   std::size_t partition_count_ = 0;
   std::uint64_t topics_revision_ = 1;
+  std::uint32_t level_ = 0;
   std::int64_t epoch_floor_ = 0;
   std::uint64_t epoch_floor_revision_ = 0;
 };

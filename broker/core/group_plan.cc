@@ -48,7 +48,7 @@ class GroupPlan {
   bool has_joined(NodeId node) const { return rows_.contains(node) && !rows_.at(node).joining(); }
   bool is_drained(NodeId node) const { return rows_.contains(node) && rows_.at(node).drained; }
   bool may_lead(const PlannedServer& server) const {
-    return !server.stopping && !leaves(server.id) && !is_drained(server.id);
+    return !server.stopping && !server.full && !leaves(server.id) && !is_drained(server.id);
   }
   std::size_t wanted_voters() const { return members_ >= kMostVoters ? kMostVoters : 1; }
 

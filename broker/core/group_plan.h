@@ -21,6 +21,7 @@ struct PlannedServer {
   bool in_sync = false;
   bool settled = false;   ///< it has been in sync for long enough to get its groups back
   bool stopping = false;  ///< its process is about to end
+  bool full = false;      ///< its disk
 };
 
 struct GroupFacts {

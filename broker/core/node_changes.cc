@@ -35,7 +35,8 @@ Result<std::vector<NodeInfo>> admit_node(const NodeRows& rows, NodeInfo node, co
     } else if (row.peer_host != node.peer_host || row.peer_port != node.peer_port) {
       ++others;
     } else if (!silent.contains(id)) {
-      return fail(Errc::busy, fmt::format("node {} has the address {}:{}, and has not been silent for 10 seconds",
+      return fail(Errc::busy, fmt::format("node {} has the address {}:{}, and has not been silent for 10 seconds; each "
+                                          "node needs a kafka.advertise of its own",
                                           id.value, row.peer_host, row.peer_port));
     } else {
       NodeInfo& replaced = changed.emplace_back(row);
@@ -63,7 +64,7 @@ Result<std::vector<NodeInfo>> drain_node(const NodeRows& rows, NodeId node, bool
   return std::vector{std::move(row)};
 }
 
-Result<std::vector<NodeInfo>> remove_node(const NodeRows& rows, NodeId node) {
+Result<std::vector<NodeInfo>> remove_node(const NodeRows& rows, NodeId node, const std::set<NodeId>& down) {
   const auto found = rows.find(node);
   if (found == rows.end()) return no_member(node);
   NodeInfo row = found->second;
@@ -72,6 +73,10 @@ Result<std::vector<NodeInfo>> remove_node(const NodeRows& rows, NodeId node) {
       !row.joining() && (members == 1 || members == kMostVoters))
     return fail(Errc::invalid_argument,
                 fmt::format("no other node can take the replicas of node {}; let another node join first", node.value));
+  for (const NodeInfo& other : joined_members(rows))
+    if (down.contains(other.id) && !down.contains(node))
+      return fail(Errc::invalid_argument,
+                  fmt::format("node {} is down; start or remove that one first", other.id.value));
   row.state = NodeState::leaving;
   return std::vector{std::move(row)};
 }

@@ -20,6 +20,6 @@ Result<std::vector<NodeInfo>> admit_node(const NodeRows& rows, NodeInfo node, co
 Result<std::vector<NodeInfo>> drain_node(const NodeRows& rows, NodeId node, bool drained);
 
 /// Makes a node leave. Errors: not_found, invalid_argument (no other node could take its replicas).
-Result<std::vector<NodeInfo>> remove_node(const NodeRows& rows, NodeId node);
+Result<std::vector<NodeInfo>> remove_node(const NodeRows& rows, NodeId node, const std::set<NodeId>& down = {});
 
 }  // namespace sluice::broker

@@ -200,6 +200,7 @@ class GroupLog final : private RaftOutput {
   void role_changed(RaftRole role, Term term, NodeId leader) override;
   void checkpoint_offered(NodeId leader, const SnapshotMeta& checkpoint) override;
 
+  bool passes_despite_loss(const RaftMessage& message);
   void depart(Outgoing& outgoing);
   bool leads_term(Term of) const { return !stopped_ && leads() && term() == of; }
   void offer_checkpoint(const RaftMessage& instead_of);
@@ -224,7 +225,8 @@ class GroupLog final : private RaftOutput {
   LogIndex read_to_;                       ///< up to here they were asked for
   std::size_t read_bytes_ = 0;             ///< of those asked for and not applied
   std::optional<Offer> offer_;
-  std::map<NodeId, Millis> answered_;  ///< when each follower last did
+  std::optional<std::pair<Term, LogIndex>> lost_;  ///< the last entry that this replica has acknowledged and lost
+  std::map<NodeId, Millis> answered_;              ///< when each follower last did
   Millis led_since_{0};
   LogIndex progress_;  ///< the highest index that some leader has committed, as far as this replica knows
   Millis progressed_at_{0};

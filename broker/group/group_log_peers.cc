@@ -21,22 +21,41 @@ void GroupLog::receive(RaftMessage message) {
   if (stopped_) return;
   // An empty replica begins with a checkpoint. It has no mark that would tell its entries from those of an earlier one.
   if (!raft_.checkpoint() && message.prev_index == LogIndex() && !message.entries.empty()) return;
-  // The leader counts this replica's acknowledgement towards a majority, and would never send the entries again.
-  if (message.acknowledged && message.term >= term() && raft_.checkpoint() &&
-      !raft_.has_entry(message.prev_index, message.prev_term))
-    return events_.log_failed(
-        {Errc::corrupt,
-         fmt::format("this replica has acknowledged entry {}, and has lost it. Its directory is an older "
-                     "copy, or its disk does not keep synced data",
-                     message.prev_index.value)},
-        false);
+  if (!passes_despite_loss(message)) return;
   if (message.kind == RaftMessage::Kind::append_result) answered_[message.from] = now();
   if (message.kind == RaftMessage::Kind::append) take_progress(message.leader_commit);
   raft_.receive(std::move(message), now());
   context_.wake();
 }
 
+/// A replica can lose entries that it has acknowledged, if its directory is an older copy. The leader would never send them
+/// again in its term, so the replica answers with a later term. Until it has them again, it votes as if it had them.
+bool GroupLog::passes_despite_loss(const RaftMessage& message) {
+  if (message.kind == RaftMessage::Kind::vote)
+    return !lost_ || std::pair(message.last_log_term, message.last_log_index) >= *lost_;
+  if (!message.acknowledged || message.term < term() || !raft_.checkpoint()) return true;
+  if (raft_.has_entry(message.prev_index, message.prev_term)) {
+    if (lost_ && std::pair(message.prev_term, message.prev_index) >= *lost_) lost_.reset();
+    return true;
+  }
+  if (!lost_)
+    log_error(
+        "group {}: this node has acknowledged entry {}, and has lost it. Its directory is an older copy, or its disk "
+        "does not keep synced data. It copies the entries again",
+        group_.value, message.prev_index.value);
+  lost_ = std::max(lost_, std::optional(std::pair(message.prev_term, message.prev_index)));
+  RaftMessage refusal;
+  refusal.kind = RaftMessage::Kind::append_result;
+  refusal.from = message.to;
+  refusal.to = message.from;
+  refusal.term = message.term.next();
+  refusal.rejected = message.prev_index;
+  send(std::move(refusal));
+  return false;
+}
+
 void GroupLog::send(RaftMessage message) {
+  if (lost_ && message.kind == RaftMessage::Kind::vote) return;
   if (!context_.send)
     return log_debug("group {}: a message for node {} has no way to leave", group_.value, message.to.value);
   const bool is_beat = message.kind == RaftMessage::Kind::append && message.entry_count == 0 &&

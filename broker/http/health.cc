@@ -16,13 +16,14 @@ Health::~Health() {
 }
 
 void Health::live(UniqueFunction<void(Verdict)> done) {
-  if (phase_ == Phase::starting) return done({true, "live: the broker starts", {}});
+  if (phase_ < Phase::serving) return done({true, "live: the broker starts", {}});
   if (phase_ == Phase::ending) return done({true, "live: the broker ends", {}});
   look([this, done = std::move(done)]() mutable { done(judge(false)); });
 }
 
 void Health::ready(UniqueFunction<void(Verdict)> done) {
   if (phase_ == Phase::starting) return done({false, "not ready: the broker starts, and reads its data", {}});
+  if (phase_ < Phase::serving) return done({false, "not ready: the node waits for the other nodes of its cluster", {}});
   if (phase_ == Phase::ending) return done({false, "not ready: the broker ends", {}});
   look([this, done = std::move(done)]() mutable { done(judge(true)); });
 }
@@ -64,11 +65,13 @@ Health::Verdict Health::judge(bool with_leaders) const {
   };
   for (std::size_t nth = 0; nth < shards_.size(); ++nth) {
     const Asked& shard = shards_[nth];
-    const char* state = "its loop turns and its groups are led";
+    const char* state = member_ ? "its loop turns" : "its loop turns and its groups are led";
     if (is_stuck(shard)) {
       const auto stuck_for = std::chrono::duration_cast<std::chrono::seconds>(clock_.steady() - *shard.since).count();
       blame(fmt::format("the loop of shard {} has not turned for {} s", nth, stuck_for));
       state = "its loop does not turn";
+    } else if (!shard.led.value_or(true) && member_) {
+      if (with_leaders) blame("some replicas have not been in sync since the start");
     } else if (!shard.led.value_or(true)) {
       if (with_leaders) blame(fmt::format("shard {} has groups without a leader", nth));
       state = "it has groups without a leader";

@@ -46,13 +46,17 @@ class Health {
 
   void serving() { phase_ = Phase::serving; }
   void ending() { phase_ = Phase::ending; }
-  bool is_starting() const { return phase_ == Phase::starting; }
+  /// The start has come so far that it waits for other nodes.
+  void waits_for_cluster(bool has_shards) { phase_ = has_shards ? Phase::waiting : Phase::joining; }
+  /// For a member, the shards' answers say whether its replicas have been in sync since the start.
+  void is_member() { member_ = true; }
+  bool is_starting() const { return phase_ == Phase::starting || phase_ == Phase::joining; }
 
   void live(UniqueFunction<void(Verdict)> done);
   void ready(UniqueFunction<void(Verdict)> done);
 
  private:
-  enum class Phase : std::uint8_t { starting, serving, ending };
+  enum class Phase : std::uint8_t { starting, joining, waiting, serving, ending };
   struct Asked {
     AskShard ask;
     std::optional<SteadyTime> since = {};  ///< when it was asked, if it still owes the answer
@@ -70,6 +74,7 @@ class Health {
 
   Clock& clock_;
   Phase phase_ = Phase::starting;
+  bool member_ = false;
   std::vector<Asked> shards_;
   std::vector<std::shared_ptr<Look>> looks_;
   std::shared_ptr<int> alive_ = std::make_shared<int>(0);

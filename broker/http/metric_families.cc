@@ -373,7 +373,7 @@ MetricFamily cluster_groups(const Source& source) {
   MetricFamily family{
       "sluice_cluster_groups_lacking", "Raft groups that lack a leader, a replica in sync, or failover.", kGauge, {}};
   const ClusterHealth& cluster = source.node.cluster;
-  if (cluster.members.empty()) return family;
+  if (cluster.groups == 0) return family;
   add(family, {{"what", "leader"}}, cluster.without_leader);
   add(family, {{"what", "replica"}}, cluster.lacking_replicas);
   add(family, {{"what", "failover"}}, cluster.without_failover);

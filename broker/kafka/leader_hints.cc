@@ -42,9 +42,7 @@ kafka::LeaderIdAndEpoch LeaderHints::hint(const TopicRef& ref, PartitionIndex pa
 }
 
 bool sends_elsewhere(KafkaCall& call) {
-  const ClusterView& cluster = call.cluster();
-  const std::size_t members = cluster.member_count();
-  if (members < 2 || 2 * cluster.nodes().size() > members || cluster.leadership(kControllerGroup).ready) return false;
+  if (!call.cluster().is_cut_off()) return false;
   call.hang_up("this node reaches no majority of its cluster");
   return true;
 }

@@ -32,6 +32,11 @@ NativeServer::NativeServer(BrokerApi& broker, Clock& clock, std::shared_ptr<Conn
   });
 }
 
+void NativeServer::await_cluster() {
+  awaits_cluster_ = true;
+  watch_layout();
+}
+
 void NativeServer::watch_layout() {
   if (std::exchange(watching_, true)) return;
   context_->broker.next_layout_change([this, alive = std::weak_ptr(alive_)] {
@@ -41,11 +46,15 @@ void NativeServer::watch_layout() {
 
 void NativeServer::layout_changed() {
   watching_ = false;
+  // Clients learn a new node's address when it has finished joining.
+  const bool grew = awaits_cluster_ && context_->broker.cluster(nullptr).nodes().size() > 1;
+  if (grew) awaits_cluster_ = false;
+  if (grew) tells_all_ = true;
   to_tell_layout_.clear();
   for (const auto& connection : connections_.snapshot())
-    if (static_cast<NativeSession&>(*connection).watches_layout()) to_tell_layout_.push_back(connection);
+    if (tells_all_ || static_cast<NativeSession&>(*connection).watches_layout()) to_tell_layout_.push_back(connection);
   std::ranges::reverse(to_tell_layout_);
-  if (!to_tell_layout_.empty()) watch_layout();
+  if (!to_tell_layout_.empty() || awaits_cluster_) watch_layout();
   if (!telling_layout_) tell_layout();
 }
 
@@ -58,7 +67,7 @@ void NativeServer::tell_layout() {
     if (connection) static_cast<NativeSession&>(*connection).layout_changed(revision);
   }
   telling_layout_ = !to_tell_layout_.empty();
-  if (!telling_layout_) return;
+  if (!telling_layout_) return void(tells_all_ = false);
   context_->clock.call_after(Nanos(0), [this, alive = std::weak_ptr(alive_)] {
     if (!alive.expired()) tell_layout();
   });

@@ -23,6 +23,8 @@ class NativeServer {
   void set_certificates(std::shared_ptr<CertificateSource> source) { context_->certificates = std::move(source); }
   void set_node_status(AskNodeStatus ask) { context_->ask_node_status = std::move(ask); }
   void set_change_cluster(ChangeCluster change) { context_->change_cluster = std::move(change); }
+  /// Tells all clients when a second node joins. Only a node with a peer port needs that.
+  void await_cluster();
   void listen(std::unique_ptr<Listener> listener, std::shared_ptr<TlsServer> tls = nullptr) {
     connections_.listen(std::move(listener), std::move(tls));
   }
@@ -49,9 +51,9 @@ class NativeServer {
   void spread_publish_windows(std::size_t connections);
 
   const std::shared_ptr<NativeContext> context_;
-  bool watching_ = false;
+  bool watching_ = false, awaits_cluster_ = false;
   std::vector<std::weak_ptr<Connection>> to_tell_layout_;  ///< in reverse order: the last one is told first
-  bool telling_layout_ = false;
+  bool telling_layout_ = false, tells_all_ = false;
   std::size_t publish_window_ = 0;
   const std::shared_ptr<int> alive_ = std::make_shared<int>(0);
   ConnectionServer connections_;

@@ -137,6 +137,9 @@ void NativeSession::greet(const native::Frame& frame) {
   welcome.set_cluster_id(broker.cluster_id());
   welcome.set_node_id(broker.self().value);
   fill_nodes(broker.cluster(caller_), *welcome.mutable_nodes());
+  welcome.set_in_cluster(broker.cluster(caller_).node_rows().size() > 1);
+  welcome.set_cut_off(broker.cluster(caller_).is_cut_off());
+  if (!welcome.in_cluster()) awaits_cluster_ = true;
   welcome.set_max_frame_bytes(static_cast<std::uint32_t>(settings.max_frame_bytes));
   welcome.set_max_header_bytes(static_cast<std::uint32_t>(settings.max_header_bytes));
   welcome.set_max_requests_in_flight(static_cast<std::uint32_t>(settings.max_requests_in_flight));
@@ -317,11 +320,12 @@ void NativeSession::watch_layout(std::uint32_t id, std::uint64_t known_revision)
 }
 
 void NativeSession::layout_changed(std::uint64_t revision) {
-  if (!watch_ || watch_->told == revision) return;
-  watch_->told = revision;
+  const bool grew = awaits_cluster_ && context_->broker.cluster(caller_).node_rows().size() > 1;
+  if (grew) awaits_cluster_ = false;
+  if (watch_ ? std::exchange(watch_->told, revision) == revision : !grew) return;
   native::pb::LayoutChanged message;
   message.set_revision(revision);
-  send(FrameKind::layout_changed, watch_->id, message);
+  send(FrameKind::layout_changed, watch_ ? watch_->id : 0, message);
   output_changed();
 }
 

@@ -44,7 +44,8 @@ class NativeSession final : public Connection, public NativeSink {
   /// Whether review_login() is about to end the connection. The client has no rights then. It must not hear of denials,
   /// because it would give up its subscriptions and services, instead of logging in again.
   bool loses_login();
-  /// The revision of the layout has changed. Tells the client if it watches the layout.
+  /// The revision of the layout has changed. Tells the client if it watches the layout, or if the single node
+  /// that has welcomed it has become a cluster.
   void layout_changed(std::uint64_t revision);
   bool watches_layout() const { return watch_.has_value(); }
   /// Begins the watch that question `id` asks for, or replaces the old one.
@@ -149,9 +150,10 @@ class NativeSession final : public Connection, public NativeSink {
   native::FrameWriter out_;
   std::optional<Note> note_;
   std::optional<LayoutWatch> watch_;
-  UnderWay questions_;         // all except REQUESTs
-  UnderWay requests_;          // only another client ends them
-  std::size_t publishes_ = 0;  // the PUBLISHes among the questions
+  bool awaits_cluster_ = false;  ///< the client was welcomed by a single node
+  UnderWay questions_;           // all except REQUESTs
+  UnderWay requests_;            // only another client ends them
+  std::size_t publishes_ = 0;    // the PUBLISHes among the questions
   std::optional<LongQuestion> to_pass_on_;
   std::optional<native::FrameKind> offloaded_;  // another thread answers a long question of this kind
   std::size_t publish_window_bytes_;

@@ -338,7 +338,8 @@ Result<void> NativeSubscriptions::unsubscribe(const native::Frame& frame) {
   if (found != entries_.end()) {
     const std::shared_ptr<Entry> entry = std::move(found->second);  // it may be sending an event at this moment
     entries_.erase(found);
-    if (Subscription* const subscription = entry->subscription()) subscription->leave(std::move(*unclaimed));
+    if (Subscription* const subscription = entry->subscription())
+      subscription->leave(std::move(*unclaimed), message.comes_back());
     entry->end();
   }
   session_.send(FrameKind::unsubscribed, frame.id, native::pb::Unsubscribed());

@@ -68,6 +68,7 @@ class Link final : private Channel::Events {
   Questions& questions() { return questions_; }
   /// Sends a NODE soon.
   void announce();
+  void send_beat();
   /// Call this once a beat. It sends a BEAT, and ends questions and the link if their time is over.
   void beat();
   void close(const Error& why);
@@ -90,7 +91,6 @@ class Link final : private Channel::Events {
   Result<void> take_beat(const native::Frame& frame);
   Result<void> take_messages(const native::Frame& frame);
   Result<void> take_node(const native::Frame& frame);
-  void send_beat();
   void deliver(GroupMessage item);
   void take_release(std::uint64_t bytes);
   SharedBytes held(const SharedBytes& payload);

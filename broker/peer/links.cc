@@ -114,6 +114,10 @@ void Links::announce() {
   for (Link& link : links_) link.announce();
 }
 
+void Links::tell_commits() {
+  for (Link& link : links_) link.send_beat();
+}
+
 /// An attempt that takes as long as a silent connection is given up. TCP would wait ever longer between its packets.
 void Links::dial(PeerShard to, Member& member) {
   const SteadyTime now = clock_.steady();

@@ -41,6 +41,7 @@ class Links final : public Peers {
   void ask(NodeId node, RaftGroupId group, SharedBytes question,
            UniqueFunction<void(Result<SharedBytes>)> done) override;
   void announce() override;
+  void tell_commits() override;
 
  private:
   struct Member {

@@ -175,6 +175,8 @@ std::string Newcomer::waits_for() const {
     if (!asked_[nth].trouble.empty())
       text += fmt::format("{}{}: {}", text.empty() ? "" : "; ",
                           host_port_text(options_.list[nth].host, options_.list[nth].port), asked_[nth].trouble);
+  if (text.empty() && !options_.cluster_id.empty())
+    return "none of them is a member; get a new invitation from a member";
   return text.empty() ? "the first node has not founded the cluster yet" : text;
 }
 

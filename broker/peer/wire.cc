@@ -132,6 +132,7 @@ GroupMessage decode_beat(const peer::pb::Beat::Group& beat) {
 peer::pb::Node encode_report(const NodeReport& report) {
   peer::pb::Node header;
   header.set_stopping(report.stopping);
+  header.set_full(report.full);
   for (const LedGroup& from : report.groups) {
     peer::pb::Node::Group& to = *header.add_groups();
     to.set_group(from.group.value);
@@ -151,7 +152,7 @@ NodeReport decode_report(const peer::pb::Node& header) {
     std::ranges::sort(nodes);
     return nodes;
   };
-  NodeReport report{{}, header.stopping()};
+  NodeReport report{{}, header.stopping(), header.full()};
   for (const auto& from : header.groups())
     report.groups.push_back({RaftGroupId(from.group()),
                              Term(from.term()),

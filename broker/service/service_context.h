@@ -40,6 +40,7 @@ enum class ServiceName : std::uint8_t {
   produce,
   producer_ids,
   queue_groups,
+  queue_notes,
   registrars,
   registry,
   requests,
@@ -84,6 +85,8 @@ struct ServiceOptions {
   std::function<void(StoredKind, UniqueFunction<void(Result<void>)>)> before_storing = {};
   std::shared_ptr<CertificateSource> certificates = {};  ///< null in simulators
   Millis hand_back_after = std::chrono::seconds(30);     ///< a node that was in sync for so long leads its groups again
+  std::uint32_t level = 0;                               ///< of this program
+  Millis downgrade_within{0};  ///< the cluster keeps its level for so long after this program's first start
 };
 
 /// The place of a partition.

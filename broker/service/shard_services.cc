@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 
+#include "broker/service/gather.h"
 #include "protocol/base/log.h"
 
 namespace sluice::broker {
@@ -109,6 +110,16 @@ void ShardServices::alter_topics(const CallerPtr&, std::vector<AlterTopicRequest
 void ShardServices::delete_records(const CallerPtr&, std::vector<DeleteRecordsPart> parts, Millis limit,
                                    UniqueFunction<void(std::vector<DeleteRecordsResult>)> done) {
   delete_records_.remove(std::move(parts), limit, std::move(done));
+}
+void ShardServices::hand_back(const CallerPtr&, RaftGroupId group, UniqueFunction<void(Result<void>)> done) {
+  const auto gather = Gather<Result<void>>::begin(
+      context_.clock, 1, std::chrono::seconds(5),
+      [done = std::move(done)](std::vector<Result<void>> begun) mutable { done(std::move(begun.front())); });
+  context_.post(context_.shard_of(group), [group, gather, origin = context_.id](ServiceContext& there) {
+    there.service<Members>().hand_back(group, [&there, gather, origin](const Result<void>& begun) {
+      there.post(origin, [gather, begun](ServiceContext&) { gather->take(0, begun); });
+    });
+  });
 }
 void ShardServices::epoch_ends(const CallerPtr&, std::vector<EpochEndPart> parts,
                                UniqueFunction<void(std::vector<EpochEndResult>)> done) {

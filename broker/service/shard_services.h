@@ -99,6 +99,7 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
                    UniqueFunction<void(std::vector<Result<void>>)> done) override;
   void alter_topics(const CallerPtr&, std::vector<AlterTopicRequest> topics, Millis timeout,
                     UniqueFunction<void(std::vector<Result<void>>)> done) override;
+  void hand_back(const CallerPtr&, RaftGroupId group, UniqueFunction<void(Result<void>)> done) override;
   void delete_records(const CallerPtr&, std::vector<DeleteRecordsPart> parts, Millis timeout,
                       UniqueFunction<void(std::vector<DeleteRecordsResult>)> done) override;
   void epoch_ends(const CallerPtr&, std::vector<EpochEndPart> parts,

@@ -79,7 +79,7 @@ bool Copier::step() {
 void Copier::ask(CopyQuestion question, void (Copier::*take)(Result<CopyAnswer>)) {
   if (const NodeId leader = replica_.log().leader(); leader != NodeId() && leader != context_.self) source_ = leader;
   question.max_bytes = context_.journal_is_shared() ? kCopiedBesideOthers : kMostCopiedAtOnce;
-  ask_(source_, std::move(question), resume([this, take](Result<CopyAnswer> answer) {
+  ask_(source_, question, resume([this, take](Result<CopyAnswer> answer) {
          if (!abandoned_) (this->*take)(std::move(answer));
        }));
 }

@@ -215,7 +215,8 @@ Command auth_require_verb(Session& session) {
           .summary = "refuse clients without a login, or without TLS",
           .details =
               {"It lists the clients of the last day that this cuts off, asks, and closes their connections. Without a "
-               "terminal it needs --yes if there are such clients. Clients on the broker's machine never need TLS."},
+               "terminal it needs --yes if there are such clients. Clients on the broker's machine never need TLS. In "
+               "a cluster it lists only the clients of one node: run it with --dry-run at each."},
           .arguments =
               {{.name = "WHAT", .help = "login, tls or both", .into = &given->switches, .choices = {"login", "tls"}}},
           .flags = {auth_yes_flag(given->yes), auth_dry_run_flag(given->dry_run)},

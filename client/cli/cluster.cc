@@ -7,6 +7,7 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
+#include "client/cli/moment.h"
 #include "client/cli/output.h"
 #include "client/cli/verbs.h"
 
@@ -19,7 +20,7 @@ constexpr std::chrono::milliseconds kClusterLookEvery{200};
 
 struct ClusterOptions {
   std::string output = "table";
-  bool wait = false, end = false, yes = false;
+  bool wait = false, end = false, yes = false, finish = false;
   std::int64_t node = 0;
 };
 
@@ -36,19 +37,33 @@ const ClusterMember* member_of(const ClusterStatus& status, std::int64_t node) {
 /// Says what the loss of a node would cost, or what the cluster waits for.
 std::string verdict_of(const ClusterStatus& status) {
   if (status.groups_without_leader > 0)
-    return fmt::format("{} of {} groups have no leader, so their partitions are not served.",
-                       status.groups_without_leader, status.groups);
+    return fmt::format(
+        "This node knows no leader for {} of {} groups. Their partitions are not served, unless other nodes know one.",
+        status.groups_without_leader, status.groups);
   std::string text;
   for (const ClusterMember& member : status.members) {
     if (member.state != "up")
       text += fmt::format("Node {} is {}. ", member.id, visible(member.state));
     else if (member.in_sync < status.groups)
-      text += fmt::format("Node {} has copied {} of {} groups. ", member.id, member.in_sync, status.groups);
+      text += fmt::format("Node {} is in sync in {} of {} groups. ", member.id, member.in_sync, status.groups);
   }
   if (status.groups_without_failover == 0) return text + "Any one node may die.";
   if (!status.whole) return text + "Stop no node until that is over.";
   if (status.members.size() == 1) return "This is a single node. `sluice cluster invite` lets others join.";
   return "There is a copy, but no failover. That needs a third node.";
+}
+
+/// Says how far an upgrade is. Empty: none is under way.
+std::string upgrade_of(const ClusterStatus& status) {
+  if (status.downgrade_until_ms != 0)
+    return fmt::format(
+        "All nodes are upgraded. A downgrade is possible until {}; `sluice cluster upgrade --finish` ends that.\n",
+        moment_text(status.downgrade_until_ms));
+  std::string text;
+  if (std::ranges::any_of(status.members, [&](const ClusterMember& member) { return member.level > status.level; }))
+    for (const ClusterMember& member : status.members)
+      if (member.level <= status.level) text += fmt::format("Node {} runs the older release.\n", member.id);
+  return text;
 }
 
 std::string cluster_table(const ClusterStatus& status, const Terminal& terminal) {
@@ -60,7 +75,7 @@ std::string cluster_table(const ClusterStatus& status, const Terminal& terminal)
                     std::to_string(member.leads)});
   return table({{"NODE", true}, {"ADDRESS"}, {"STATE"}, {"ROLE"}, {"IN SYNC", true}, {"LEADS", true}}, std::move(rows),
                terminal.colour_out) +
-         "\n" + verdict_of(status) + "\n";
+         "\n" + verdict_of(status) + "\n" + upgrade_of(status);
 }
 
 std::string cluster_json(const ClusterStatus& status) {
@@ -68,6 +83,8 @@ std::string cluster_json(const ClusterStatus& status) {
                               {"groups", status.groups},
                               {"groups_without_leader", status.groups_without_leader},
                               {"groups_without_failover", status.groups_without_failover},
+                              {"level", status.level},
+                              {"downgrade_until_ms", status.downgrade_until_ms},
                               {"nodes", nlohmann::ordered_json::array()}};
   for (const ClusterMember& member : status.members)
     json["nodes"].push_back({{"id", member.id},
@@ -76,7 +93,8 @@ std::string cluster_json(const ClusterStatus& status) {
                              {"drained", member.drained},
                              {"leads", member.leads},
                              {"votes", member.votes},
-                             {"in_sync", member.in_sync}});
+                             {"in_sync", member.in_sync},
+                             {"level", member.level}});
   return json.dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace) + "\n";
 }
 
@@ -106,6 +124,18 @@ int show_cluster(Session& session, const ClusterOptions& given) {
   const int printed =
       session.print(given.output == "json" ? cluster_json(*last) : cluster_table(*last, session.terminal));
   return printed != kDone || last->whole ? printed : last->groups_without_leader > 0 ? kNotServed : kNotWhole;
+}
+
+int upgrade_cluster(Session& session, const ClusterOptions& given) {
+  const auto client = connect_as_operator(session);
+  if (!client) return kFailed;
+  if (given.finish)
+    if (const auto finished = client->admin().finish_upgrade(session.timeout()).get(); !finished)
+      return session.complain("cannot finish the upgrade", finished.error());
+  const auto status = client->admin().cluster_status(session.timeout()).get();
+  if (!status) return session.complain("the node does not say how the cluster stands", status.error());
+  const std::string text = upgrade_of(*status);
+  return session.print(text.empty() ? "No upgrade is under way.\n" : text);
 }
 
 int invite_node(Session& session) {
@@ -198,10 +228,21 @@ Command cluster_verbs(Session& session) {
   join.examples = {{"sudo sluice cluster join", "paste the line that `sluice cluster invite` has printed"}};
   join.run = [&session] { return join_cluster(session); };
 
+  Command upgrade;
+  upgrade.name = "upgrade";
+  upgrade.summary = "show how far an upgrade is, or finish it";
+  upgrade.details = {
+      "A cluster keeps the formats of the older release for a day after its last node was upgraded. Until then each "
+      "node can be downgraded."};
+  upgrade.flags = {
+      {"--finish", "", "use the new formats at once; no downgrade is possible afterwards", &given->finish}};
+  upgrade.examples = {{"sluice cluster upgrade --finish", "after the last machine has the new release"}};
+  upgrade.run = [given, &session] { return upgrade_cluster(session, *given); };
+
   Command family;
   family.name = "cluster";
   family.summary = "grow from one node to three, and see how they are";
-  family.commands = {std::move(status), std::move(invite), std::move(join)};
+  family.commands = {std::move(status), std::move(invite), std::move(join), std::move(upgrade)};
   family.foreign = {{"info", "`sluice cluster status` shows the nodes, and `sluice status` tells how one of them is"}};
   family.examples = {{"sluice cluster status", "the nodes and their copies"}};
   return family;

@@ -166,22 +166,32 @@ struct AskingGroups : std::enable_shared_from_this<AskingGroups> {
       for (auto& [name, group] : groups) all.push_back(std::move(group));
       return done(std::move(all));
     }
-    core->cluster.ask(
-        {.node = nodes.extract(nodes.begin()).value()},
-        {FrameKind::list_groups, std::make_shared<pb::ListGroups>(), true, deadline, native::kFeatureGroups},
-        [self = shared_from_this()](Result<native::Frame> answer) {
-          if (!answer) return self->done(answer.error());
-          pb::GroupList reply;
-          if (auto parsed = parse_header(*answer, reply); !parsed) return self->done(to_public(parsed.error()));
-          for (const auto& told : reply.groups())
-            self->groups[told.name()] = {told.name(), told.state(), told.members()};
-          self->ask_next();
-        });
+    // The node may have died a moment ago. Then the list begins again, with the new coordinators.
+    const NodeId node = nodes.extract(nodes.begin()).value();
+    const SteadyTime until =
+        node == NodeId() ? deadline : std::min(deadline, core->runtime->clock().steady() + patience);
+    core->cluster.ask({.node = node},
+                      {FrameKind::list_groups, std::make_shared<pb::ListGroups>(), true, until, native::kFeatureGroups},
+                      [self = shared_from_this(), until](Result<native::Frame> answer) {
+                        if (!answer && answer.error().retriable && until < self->deadline) {
+                          self->patience *= 2;
+                          self->nodes.clear();
+                          return self->ask();
+                        }
+                        if (!answer) return self->done(answer.error());
+                        pb::GroupList reply;
+                        if (auto parsed = parse_header(*answer, reply); !parsed)
+                          return self->done(to_public(parsed.error()));
+                        for (const auto& told : reply.groups())
+                          self->groups[told.name()] = {told.name(), told.state(), told.members()};
+                        self->ask_next();
+                      });
   }
 
   std::shared_ptr<Core> core;
   SteadyTime deadline;
   UniqueFunction<void(Result<std::vector<GroupInfo>>)> done;
+  Nanos patience = std::chrono::seconds(1);
   std::set<NodeId> nodes = {};  ///< that are still to be asked
   std::map<std::string, GroupInfo> groups = {};
 };

@@ -14,10 +14,11 @@ using native::pb::ClusterChanged;
 constexpr NoHandle kNoClusterAdmin{"Admin", "Client::admin()"};
 
 Result<ClusterStatus> cluster_status_of(const native::pb::ClusterStatusReply& told) {
-  ClusterStatus status{{}, told.groups(), told.groups_without_leader(), told.groups_without_failover(), told.whole()};
+  ClusterStatus status{{},           told.groups(), told.groups_without_leader(), told.groups_without_failover(),
+                       told.whole(), told.level(),  told.downgrade_until_ms()};
   for (const auto& one : told.members())
     status.members.push_back(
-        {one.id(), one.address(), one.state(), one.drained(), one.leads(), one.votes(), one.in_sync()});
+        {one.id(), one.address(), one.state(), one.drained(), one.leads(), one.votes(), one.in_sync(), one.level()});
   return status;
 }
 
@@ -62,6 +63,10 @@ Pending<void> Admin::drain_node(std::int32_t node, bool drain, Timeout timeout) 
 
 Pending<void> Admin::remove_node(std::int32_t node, Timeout timeout) const {
   return change_cluster<void>(impl_.get(), ChangeCluster::REMOVE, node, {}, timeout, without_result);
+}
+
+Pending<void> Admin::finish_upgrade(Timeout timeout) const {
+  return change_cluster<void>(impl_.get(), ChangeCluster::FINISH_UPGRADE, 0, {}, timeout, without_result);
 }
 
 }  // namespace sluice

@@ -111,6 +111,13 @@ Result<BrokerEntries> read_broker_entries(const std::vector<std::string>& broker
   if (brokers.empty()) return wrong_entry("no broker is named to connect to");
   BrokerEntries entries;
   for (const std::string& text : brokers) {
+    if (const std::size_t comma = text.find(',');
+        comma != std::string::npos && text.find_first_of("/@") == std::string::npos && !text.starts_with("file:")) {
+      const auto parts = read_broker_entries({text.substr(0, comma), text.substr(comma + 1)});
+      if (!parts) return parts.error();
+      entries.insert(entries.end(), parts->begin(), parts->end());
+      continue;
+    }
     auto entry = BrokerEntry::make(text);
     if (!entry) return entry.error();
     if ((*entry)->form() == native::BrokerForm::socket && brokers.size() > 1)

@@ -88,7 +88,7 @@ Cluster::Link* Cluster::link_of(NodeId node) {
     }
     if (!fallback) fallback = link.get();
   }
-  if (avoided) return avoided;
+  if (avoided) return node.value == 0 && runtime_.clock().steady() < shunned_until_ ? nullptr : avoided;
   if (node.value != 0 || links_.empty()) return fallback;
   return links_[next_link_++ % links_.size()].get();
 }
@@ -143,6 +143,9 @@ void Cluster::welcomed(Connection& connection) {
   take_nodes(connection.welcome().nodes());
   // Others wait about as long as this client would before they try to connect again.
   if (std::exchange(lost_one_, false)) back_until_ = runtime_.clock().steady() + Nanos(options_.reconnect_most);
+  if (connection.welcome().cut_off()) shun(connection.node());
+  // An admin socket reaches no other node.
+  follows_nodes_ |= connection.welcome().in_cluster() && last_entry_->form() != native::BrokerForm::socket;
   abandon_avoided_question();
   if (follows_layout()) ask_layout();
   // Observers are told in a later step, and services are offered then. Requests that waited may ask one of these.

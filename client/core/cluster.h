@@ -125,6 +125,7 @@ class Cluster final : public Connection::Owner {
   void going_away(Connection& connection, const std::string& why) override;
   void noticed(const native::pb::Notice& notice) override;
   void window_grew(Connection&) override { tell_observers(); }
+  void cluster_grew() override { follow_nodes(); }
 
  private:
   struct Waiter {
@@ -177,6 +178,9 @@ class Cluster final : public Connection::Owner {
   // cluster_failover.cc
   /// Acts on the layout that `source` has just sent.
   void judge_nodes(NodeId source);
+  void leave_if_it_fails(const ConnectionPtr& connection);
+  /// Keeps questions away from a node for a moment, while the others are dialled.
+  void shun(NodeId node);
   void ping_source();
   void unless_it_answers(const ConnectionPtr& connection, UniqueFunction<void(Connection&)> then);
   void leave_node_without_controller(NodeId node);
@@ -206,6 +210,7 @@ class Cluster final : public Connection::Owner {
   std::vector<NodeId> nodes_, group_leaders_;
   std::map<std::string, NodeId> coordinators_;  ///< by consumer group: the node to try first
   NodeId avoided_;                              ///< questions for any node go to it last
+  SteadyTime shunned_until_{0};                 ///< until then they do not go to it at all
   bool follows_nodes_ = false, asks_another_ = false, pings_source_ = false;
   std::weak_ptr<Connection> layout_source_;  ///< was asked last
   std::uint64_t layout_round_ = 0;           ///< answers of earlier rounds are ignored

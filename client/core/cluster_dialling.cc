@@ -92,7 +92,7 @@ void Cluster::dial_next_broker() {
   for (auto& link : links_)
     if (link->connection && link->connection->ready()) return;
   for (auto& link : links_)
-    if (!link->attempt && !link->failed && link->timer == 0) return dial(*link);
+    if (!link->attempt && link->timer == 0) return dial(*link);
 }
 
 void Cluster::dial_next_address(Link& link) {
@@ -240,8 +240,7 @@ void Cluster::try_others() {
     if (link->connection && link->connection->ready()) return;
     all_failed &= link->failed;
   }
-  for (auto& link : links_)
-    if (!link->failed) dial(*link);
+  for (auto& link : links_) dial(*link);
   if (!all_failed || statistics_.connects != 0) return;
   const auto refused = std::ranges::find_if(links_, [](const auto& link) { return link->refusal.has_value(); });
   if (refused != links_.end())

@@ -21,11 +21,35 @@ void Cluster::judge_nodes(NodeId source) {
   if (group_leaders_.front() == NodeId()) return leave_node_without_controller(source);
   // A node that is only slow keeps its connection, because the other nodes still reach it.
   for (const ConnectionPtr& connection : connections())
-    if (std::ranges::count(nodes_, connection->node()) == 0)
-      unless_it_answers(connection, [](Connection& silent) {
-        silent.give_up(
-            make_error(ErrorCode::connection_lost, fmt::format("node {} is down", silent.node().value), true));
+    if (std::ranges::count(nodes_, connection->node()) == 0) leave_if_it_fails(connection);
+}
+
+/// A node fails if it is silent, or knows no controller.
+void Cluster::leave_if_it_fails(const ConnectionPtr& connection) {
+  connection->ask(
+      native::FrameKind::layout, native::pb::Layout(), {}, runtime_.clock().steady() + kPongOfNodeWithin,
+      [weak = std::weak_ptr(alive_), asked = std::weak_ptr(connection)](const Result<native::Frame>& answer) {
+        const ConnectionPtr failing = asked.lock();
+        native::pb::LayoutReply told;
+        const bool fails =
+            answer ? parse_header(*answer, told) && told.group_leaders_size() > 0 && told.group_leaders(0) == 0
+                   : answer.error().code == ErrorCode::timed_out;
+        if (fails && failing && !weak.expired())
+          failing->give_up(make_error(ErrorCode::connection_lost,
+                                      fmt::format("node {} is down, or cut off from the others", failing->node().value),
+                                      true));
       });
+}
+
+void Cluster::shun(NodeId node) {
+  if (links_.size() < 2) return;
+  shunned_until_ = runtime_.clock().steady() + kPongOfNodeWithin;
+  runtime_.clock().call_at(shunned_until_, [this, weak = std::weak_ptr(alive_)] {
+    if (weak.expired()) return;
+    tell_observers();
+    serve_waiters();
+  });
+  ask_another_than(node);
 }
 
 void Cluster::ping_source() {
@@ -58,7 +82,7 @@ void Cluster::leave_node_without_controller(NodeId node) {
 void Cluster::ask_another_than(NodeId node) {
   avoided_ = node;
   for (std::size_t nth = 0; nth < links_.size(); ++nth)
-    if (links_[nth]->node != node && links_[nth]->node != NodeId()) dial(*links_[nth]);
+    if (links_[nth]->node != node) dial(*links_[nth]);
   abandon_avoided_question();
   ask_layout();
 }

@@ -236,6 +236,9 @@ void Connection::take(Frame frame) {
       const SharedBytes payload = frame.share(frame.payload);
       return send(FrameKind::pong, frame.id, native::pb::Pong(), std::span(&payload, 1));
     }
+    case FrameKind::layout_changed:
+      if (frame.id == 0) return owner_.cluster_grew();
+      break;
     case FrameKind::go_away: {
       native::pb::GoAway bye;
       const bool parsed = parse_header(frame, bye).has_value();

@@ -35,6 +35,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
     virtual void going_away(Connection& connection, const std::string& why) = 0;
     virtual void noticed(const native::pb::Notice& notice) = 0;
     virtual void window_grew(Connection& connection) = 0;
+    /// The single node has become a cluster.
+    virtual void cluster_grew() = 0;
   };
 
   Connection(Runtime& runtime, Owner& owner, std::unique_ptr<broker::Stream> stream, ClientStatistics& statistics);

@@ -92,6 +92,7 @@ void Subscriber::Impl::cluster_changed() {
 /// A session has ended by itself. In a cluster the other nodes have to be told.
 void Subscriber::Impl::drop_sessions() {
   pb::Unsubscribe unsubscribe;
+  unsubscribe.set_comes_back(sessions_.is_spread());
   give_back(sessions_.is_spread() ? &unsubscribe : nullptr);
   sessions_.send(unsubscribe);
   sessions_.drop();
@@ -181,6 +182,7 @@ void Subscriber::Impl::reopen(Nanos pause) {
   for (auto& [name, part] : by_name_) part->handle = 0;
   if (sessions_.connected()) {
     pb::Unsubscribe unsubscribe;
+    unsubscribe.set_comes_back(sessions_.is_spread());
     give_back(&unsubscribe);
     sessions_.send(unsubscribe);
     sessions_.drop();

@@ -124,6 +124,7 @@ void SubscriberSessions::send(const pb::Claim& claim) {
 void SubscriberSessions::send(const pb::Unsubscribe& unsubscribe) {
   for (const Session& one : sessions_) {
     pb::Unsubscribe own;
+    own.set_comes_back(unsubscribe.comes_back());
     for (const auto& part : unsubscribe.unclaimed())
       if (&session_of(part.handle()) == &one) (*own.add_unclaimed() = part).set_handle(inner(part.handle()));
     if (one.id != 0 && one.connection->ready()) one.connection->send(FrameKind::unsubscribe, one.id, own);

@@ -52,6 +52,11 @@ def scratch_directory():
     return pathlib.Path(tempfile.mkdtemp(prefix="sluiced-", dir=parent))
 
 
+def next_release():
+    """The path of a sluiced that knows one more level."""
+    return str(pathlib.Path(os.environ["SLUICED"]).with_name("sluiced_next"))
+
+
 def run_to_end(*arguments, limit_s=20, cwd=None):
     """Runs sluiced to its end and returns (status, stdout, stderr). For starts that must fail."""
     done = subprocess.run([os.environ["SLUICED"], *arguments], capture_output=True, text=True, timeout=limit_s, cwd=cwd)
@@ -84,13 +89,14 @@ class Broker:
         self.log_path = self.directory / "stderr"
         self.flags, self.shards, self.io_engine, self.cpus = flags, shards, io_engine, cpus
         self.settings = SMALL | (settings or {})
+        self.program = os.environ["SLUICED"]
         self.port = 0
         self.native_port = 0
         self.process = None
         self.ready_line = None
 
     def command(self):
-        command = [os.environ["SLUICED"], "--data-dir", str(self.data), "--kafka-listen", f"127.0.0.1:{self.port}",
+        command = [self.program, "--data-dir", str(self.data), "--kafka-listen", f"127.0.0.1:{self.port}",
                    "--native-listen", f"127.0.0.1:{self.native_port}"]
         if self.shards:
             command += ["--shards", str(self.shards)]

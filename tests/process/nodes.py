@@ -1,4 +1,5 @@
 """A test case with several real nodes, and a producer that writes while they come and go."""
+import http.client
 import os
 import random
 import shutil
@@ -12,6 +13,19 @@ from confluent_kafka import Producer
 
 PEER_PORT = 4152
 NOT_WHOLE, NOT_SERVED = 3, 4
+
+
+def probe(address, path):
+    """Returns the status and the text of a GET, or None if nothing listens."""
+    connection = http.client.HTTPConnection(address, timeout=LIMIT_S)
+    try:
+        connection.request("GET", path)
+        response = connection.getresponse()
+        return response.status, response.read().decode()
+    except ConnectionError:
+        return None
+    finally:
+        connection.close()
 
 
 class NodesTest(CliTest):

@@ -7,7 +7,7 @@ from broker import wait_until
 from confluent_kafka import Consumer
 from confluent_kafka.admin import NewTopic
 from consul import Consul
-from nodes import NOT_SERVED, NOT_WHOLE, Load, NodesTest
+from nodes import NOT_SERVED, NOT_WHOLE, Load, NodesTest, probe
 from peer_relay import PeerRelay
 
 
@@ -76,7 +76,10 @@ class Records(NodesTest):
         wait_until(lambda: self.run_cli("cluster", "status").status == NOT_SERVED, "the status says so")
         self.assertEqual(self.run_cli("produce", "t", "--timeout", "1", given=b"during\n").status, 1)
         self.node.kill()
-        for node in self.nodes:
+        self.node.settings["metrics.listen"] = address = self.node.metrics_address
+        self.node.launch()
+        wait_until(lambda: 'lacking{what="leader"} 9' in (probe(address, "/metrics") or (0, ""))[1], "the lone node has metrics")
+        for node in self.nodes[1:]:
             node.launch()
         for node in self.nodes:
             node.await_ready()
@@ -104,6 +107,27 @@ class CutOff(NodesTest):
             load.continues()
         self.await_whole(*nodes)
         load.check(first)
+
+    def test_a_node_that_reaches_no_other_gives_old_settings_only_to_those_who_allow_it(self):
+        self.relay = PeerRelay(self)
+        first = self.machine()
+        nodes = self.grow()
+        self.ok("config", "set", "colour=red")
+        watch = self.start("config", "watch", "colour")
+        self.assertTrue(any(b"red" in line for line in watch.stdout))
+        self.relay.isolated = first
+        self.await_leaders(nodes[1], without=1)
+        self.at(nodes[1], "config", "set", "colour=blue")
+        self.assertTrue(any(b"blue" in line for line in watch.stdout))
+        wait_until(lambda: [node["state"] for node in self.status(first)["nodes"]] == ["up", "down", "down"], "the node knows that it is alone")
+        addresses = ",".join(f"127.0.0.1:{node.native_port}" for node in nodes)
+        wait_until(lambda: self.ok("config", "get", "colour", "--broker", addresses).lines() == ["blue"], "a new client prefers the majority")
+        consul = Consul(first)
+        self.addCleanup(consul.close)
+        for method in ("GET", "DELETE"):
+            self.assertEqual(consul.ask(method, "/v1/kv/config/application/colour").status, 503)
+        stale = consul.get("/v1/kv/config/application/colour?stale&raw")
+        self.assertEqual((stale.body, stale.headers["X-Consul-KnownLeader"]), (b"red", "false"))
 
 
 class Platform(NodesTest):
@@ -139,6 +163,26 @@ class Platform(NodesTest):
             metrics = response.read().decode()
         self.assertIn('sluice_cluster_node_up{node="1"} 0\n', metrics)
         self.assertIn('sluice_cluster_groups_lacking{what="replica"} 9\n', metrics)
+
+    def test_a_write_at_one_node_counts_at_the_next_one_at_once(self):
+        consuls = [self.consul(node) for node in self.nodes]
+        for nth in range(30):
+            one, other, third = (consuls[(nth + step) % 3] for step in range(3))
+            one.put("key", b"%d" % nth)
+            self.assertEqual(other.get("/v1/kv/key?raw").body, b"%d" % nth)
+            self.assertTrue(third.ask("DELETE", "/v1/kv/key").json())
+            self.assertEqual(one.get("/v1/kv/key").status, 404)
+            one.register("db", "db-1", Port=5432, Check={"TTL": "1h"})
+            for consul, verb, passing in ((other, "pass", ["db-1"]), (third, "fail", [])):
+                self.assertEqual(consul.ask("PUT", f"/v1/agent/check/{verb}/service:db-1").status, 200)
+                self.assertEqual(one.passing("db"), passing)
+
+    def test_groups_are_listed_right_after_a_node_has_died(self):
+        self.topic("t")
+        self.ok("produce", "t", given=b"a\n")
+        self.ok("consume", "t", "--group", "g")
+        self.nodes[1].kill()
+        self.assertEqual([line.split()[0] for line in self.ok("group", "list").lines()[1:]], ["g"])
 
     def test_instances_and_responders_outlive_the_node_that_they_began_at(self):
         service = self.start("reply", "orders.get", "--echo", "--register")

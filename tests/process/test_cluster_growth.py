@@ -3,7 +3,7 @@ import stat
 
 import clients
 from broker import run_to_end, wait_until
-from nodes import Load, NodesTest
+from nodes import Load, NodesTest, probe
 
 
 class Invitations(NodesTest):
@@ -59,6 +59,33 @@ class Invitations(NodesTest):
             self.assertIn("early", self.at(node, "auth", "user", "list").out.decode())
 
 
+class BeforeTheThird(NodesTest):
+    def test_a_name_that_does_not_resolve_is_refused(self):
+        self.machine({"kafka.advertise": "no..name"})
+        self.refused("cluster", "invite", "--broker", str(self.node.data), says=["does not resolve"])
+
+    def test_a_standby_says_that_nothing_is_served_without_its_leader(self):
+        first, second = self.machine(), self.join(self.machine())
+        self.await_whole(first, second)
+        first.kill()
+        wait_until(lambda: self.status(second)["groups_without_leader"] == 9, "the status says so")
+
+    def test_clients_of_the_single_node_learn_of_the_others(self):
+        first = self.machine({"cluster.hand_back_ms": "86400000"})
+        self.topic("t")
+        reader, service = self.start("consume", "t", "--follow"), self.start("reply", "orders.get", "--echo")
+        self.assertIn(b"serving", service.stderr.readline())
+        self.ok("produce", "t", given=b"before\n")
+        self.assertEqual(reader.stdout.readline(), b"before\n")
+        others = [self.join(self.machine()) for _ in range(2)]
+        self.await_whole(*others)
+        first.kill()
+        self.node = others[0]
+        self.ok("produce", "t", given=b"after\n")
+        self.assertEqual(reader.stdout.readline(), b"after\n")
+        wait_until(lambda: self.run_cli("request", "orders.get", "17").out == b"17", "the responder answers")
+
+
 class JoinBySetting(NodesTest):
     def listed(self, secret="a secret of 32 characters or more\n"):
         key = self.scratch / f"key-{len(self.brokers)}"
@@ -86,6 +113,19 @@ class JoinBySetting(NodesTest):
             node.launch()
         wait_until(lambda: nodes[0].log_lines("waits for the nodes", self.peer_address(3), "key"), "the reason in the log")
         self.assertEqual(nodes[0].terminate(), (0, ""))
+
+    def test_probes_are_answered_while_a_node_waits_for_the_others(self):
+        node = self.listed()
+        node.settings["metrics.listen"] = address = f"{self.network}.1:4151"
+        node.launch()
+        wait_until(lambda: probe(address, "/livez") == (200, "live: the broker starts\n"), "it is live")
+        self.assertEqual(probe(address, "/readyz"), (503, "not ready: the node waits for the other nodes of its cluster\n"))
+
+    def test_an_invitation_serves_as_the_key_file(self):
+        self.machine()
+        self.topic("t")
+        node = self.listed(self.at(self.node, "cluster", "invite").out.decode()).start()
+        self.assertEqual(len(self.await_whole(node)["nodes"]), 2)
 
     def test_settings_that_cannot_work(self):
         (self.scratch / "short").write_text("short")

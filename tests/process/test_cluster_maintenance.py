@@ -1,9 +1,12 @@
-"""Nodes are restarted, drained and replaced one by one while a producer writes."""
+"""Nodes are restarted, upgraded, drained and replaced one by one while a producer writes."""
+import shutil
+
 import clients
-from broker import wait_until
+from broker import next_release, wait_until
+from kafka_shapes import KafkaClient
 from nodes import Load, NodesTest
 
-REMOVED = 3
+REMOVED, PREFERRED_LEADER_NOT_AVAILABLE = 3, 80
 
 
 class Maintenance(NodesTest):
@@ -52,3 +55,65 @@ class Maintenance(NodesTest):
         third.kill()
         self.load.continues()
         self.load.check(fourth)
+
+    def test_an_upgrade_can_be_taken_back_until_it_is_finished(self):
+        def install(program, *nodes):
+            for node in nodes:
+                node.program = program
+                node.restart()
+                self.await_whole(*self.nodes)
+                self.load.continues()
+        first, second, third = self.nodes
+        older = first.program
+        install(next_release(), first, second)
+        self.assertIn("Node 3 runs the older release.", self.ok("cluster", "status", "--wait").lines())
+        self.refused("cluster", "upgrade", "--finish", says=["node 3 runs an older release"])
+        install(next_release(), third)
+        self.assertIn(b"A downgrade is possible until", self.ok("cluster", "status", "--wait").out)
+        install(older, *self.nodes)
+        self.assertEqual(self.ok("cluster", "upgrade").lines(), ["No upgrade is under way."])
+        install(next_release(), *self.nodes)
+        third.terminate()
+        self.ok("cluster", "upgrade", "--finish")
+        self.assertEqual(self.status(first)["level"], 2)
+        third.program = older
+        for _ in range(2):  # it learns of the level from the others, and then knows it
+            third.launch()
+            self.assertNotEqual(third.end_status(30), 0)
+            self.assertIn("install the release of the other nodes", third.log()[-300:])
+        self.refused("cluster", "join", "--broker", str(self.machine().data), given=self.at(first, "cluster", "invite").out, says=["knows only level 1"])
+        self.load.check(first)
+
+    def test_a_node_that_is_restored_from_an_old_copy_catches_up(self):
+        node, copy = self.nodes[1], self.scratch / "copy"
+        node.terminate()
+        shutil.copytree(node.data, copy)
+        node.start()
+        self.await_whole(*self.nodes)
+        self.load.continues()
+        node.terminate()
+        shutil.rmtree(node.data)
+        copy.rename(node.data)
+        node.start()
+        self.await_whole(*self.nodes)
+        self.assertTrue(node.log_lines("and has lost it"))
+        self.nodes[0].kill()
+        self.load.continues()
+        self.load.check(node)
+
+
+class Elections(NodesTest):
+    SETTINGS = {"cluster.hand_back_ms": "86400000"}
+
+    def test_elect_leaders_gives_groups_back_at_once(self):
+        nodes = [self.machine(), self.join(self.machine()), self.join(self.machine())]
+        self.topic("t", "--partitions", "8")
+        self.await_whole(*nodes)
+        self.ok("node", "drain", "3")
+        client = KafkaClient(nodes[1])
+        self.addCleanup(client.close)
+
+        def elect():
+            return sorted(part[1] for topic in client.ask("ElectLeaders", 0, None, 1000)[2] for part in topic[1])
+        self.assertEqual(elect(), [0] * 3 + [PREFERRED_LEADER_NOT_AVAILABLE] * 3)
+        wait_until(lambda: [node["leads"] for node in self.status(nodes[1])["nodes"]] == [6, 3, 0], "node 2 leads its groups")

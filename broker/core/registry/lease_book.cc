@@ -74,6 +74,7 @@ void LeaseBook::adopt(const std::string& key, const Instance& instance, SteadyTi
   for (std::size_t nth = 0; nth < std::min(instance.checks.size(), place->second.leases.size()); ++nth) {
     Lease& lease = place->second.leases[nth];
     const CheckStatus status = instance.checks[nth].status;
+    if (status != CheckStatus::starting && !is_failing(status)) lease.eager = false;
     if (lease.status == status) continue;
     if (!is_failing(lease.status)) lease.before_silence = lease.status;
     set_status(place, lease, status);

@@ -20,7 +20,7 @@ std::string address_json(const NodeInfo& node) {
 
 void answer_read(PlatformCall& call, std::string json) {
   HttpReply reply = json_reply(std::move(json));
-  reply.headers = index_headers(kEmptyRevision);
+  reply.headers = index_headers(kEmptyRevision, call.views);
   call.done(std::move(reply));
 }
 

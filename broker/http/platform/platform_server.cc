@@ -112,7 +112,7 @@ PlatformServer::PlatformServer(BrokerApi& broker, TableViews& views, Clock& cloc
       clock_(clock),
       names_(std::move(names)),
       server_(std::make_unique<HttpServer>(
-          clock, [this](const HttpRequest& request, HttpDone done) { handle(request, std::move(done)); }, settings)),
+          clock, [this](const HttpRequest& request, HttpDone done) { take(request, std::move(done)); }, settings)),
       queries_(views, clock, random, server_->memory()) {}
 
 HttpStats PlatformServer::stats() const { return {stats_->apis, server_->session_count(), server_->evictions()}; }
@@ -126,6 +126,29 @@ HttpDone PlatformServer::counted(std::string_view api, bool timed, HttpDone done
     reply.headers += "X-Content-Type-Options: nosniff\r\n";
     done(std::move(reply));
   };
+}
+
+void PlatformServer::take(const HttpRequest& request, HttpDone done) {
+  constexpr std::size_t kMostHeldBytes = 32U << 20, kBytesOfHead = 2U << 10;
+  const bool is_consuls = request.path.starts_with("/v1/");
+  const bool is_local = request.path.starts_with("/v1/status/") || request.path == "/v1/agent/self";
+  const bool is_read = request.method == "GET" || request.method == "HEAD";
+  if (!views_.may_lag() || is_local || (is_read && request.parameter("stale"))) return handle(request, std::move(done));
+  const std::size_t bytes = kBytesOfHead + request.query.size() + request.body.size();
+  if (held_bytes_ + bytes > kMostHeldBytes)
+    return counted("other", false,
+                   std::move(done))(http_error(503, "too many requests wait for the other nodes; retry"));
+  held_bytes_ += bytes;
+  HttpRequest held = request;
+  held.wait.reset();
+  views_.catch_up([this, alive = std::weak_ptr(alive_), held = std::move(held), wait = std::weak_ptr(request.wait),
+                   bytes, is_consuls, done = std::move(done)](const Result<void>& newest) mutable {
+    if (alive.expired()) return;
+    held_bytes_ -= bytes;
+    if (!newest && is_consuls) return counted("other", false, std::move(done))(http_error(503, newest.error().message));
+    held.wait = wait.lock();
+    if (held.wait) handle(held, std::move(done));
+  });
 }
 
 void PlatformServer::handle(const HttpRequest& request, HttpDone done) {

@@ -33,6 +33,8 @@ class PlatformServer {
  private:
   using Dispatch = std::function<void(const HttpRequest&, HttpDone)>;
 
+  /// In a cluster, a request waits until this node has what others have acknowledged, unless it allows stale data.
+  void take(const HttpRequest& request, HttpDone done);
   void handle(const HttpRequest& request, HttpDone done);
   /// Returns the caller of a request. nullptr: the request is refused, and `done` is used.
   CallerPtr log_in(const HttpRequest& request, HttpDone& done);
@@ -47,6 +49,7 @@ class PlatformServer {
   const std::shared_ptr<HttpStats> stats_ = std::make_shared<HttpStats>();  ///< writes may end after the server
   std::unique_ptr<HttpServer> server_;
   Queries queries_;
+  std::size_t held_bytes_ = 0;  ///< of the requests that wait in take()
   const std::shared_ptr<int> alive_ = std::make_shared<int>(0);
 };
 

@@ -23,8 +23,11 @@ void QueryResponse::add(std::string_view text) {
   }
 }
 
-std::string index_headers(std::uint64_t index) {
-  return fmt::format("X-Consul-Index: {}\r\nX-Consul-KnownLeader: true\r\nX-Consul-LastContact: 0\r\n", index);
+std::string index_headers(std::uint64_t index, const TableViews& views) {
+  // Clients compare the last contact with the age that they accept. Without a leader the age is unknown.
+  constexpr Millis kUnknownAge = std::chrono::hours(1);
+  return fmt::format("X-Consul-Index: {}\r\nX-Consul-KnownLeader: {}\r\nX-Consul-LastContact: {}\r\n", index,
+                     views.has_leader(), views.has_leader() ? 0 : kUnknownAge.count());
 }
 
 /// The requests that have the same query. It lives while one of them waits, or while its response is being sent.
@@ -33,6 +36,7 @@ class Queries::Group : public std::enable_shared_from_this<Group> {
   Group(Queries& owner, const CallerPtr& caller, Query query)
       : memory_(owner.memory_),
         groups_(owner.groups_),
+        views_(owner.views_),
         view_(owner.views_.table(caller, query.table)),
         query_(std::move(query)),
         watch_(owner.views_.watch(caller, query_.table, query_.prefix, [this] { changed(); })) {}
@@ -64,6 +68,7 @@ class Queries::Group : public std::enable_shared_from_this<Group> {
 
   HttpMemory& memory_;
   const std::shared_ptr<Groups> groups_;
+  const TableViews& views_;
   const TableView& view_;
   const Query query_;
   const TableViews::Watch watch_;
@@ -125,7 +130,7 @@ std::optional<HttpReply> Queries::Group::reply() {
   HttpReply reply;
   reply.status = made->response.status;
   reply.content_type = made->response.content_type;
-  reply.headers = index_headers(made->index).append(made->response.headers);
+  reply.headers = index_headers(made->index, views_).append(made->response.headers);
   for (const std::string& piece : made->response.pieces) reply.pieces.emplace_back(made, as_bytes(piece), piece.size());
   return reply;
 }

@@ -45,7 +45,7 @@ struct Query {
 };
 
 /// The fields that Consul's clients expect in the response to every read.
-std::string index_headers(std::uint64_t index);
+std::string index_headers(std::uint64_t index, const TableViews& views);
 
 class Queries {
  public:

@@ -120,6 +120,13 @@ Refusal describe_topic(const KafkaCall& call, const Describer& describer,
   return {};
 }
 
+/// Some of Kafka's settings describe what three nodes do.
+std::optional<std::string_view> value_in_cluster(std::string_view name, const ClusterView& cluster) {
+  if (cluster.member_count() < kMostVoters) return std::nullopt;
+  if (name == "auto.leader.rebalance.enable") return "true";
+  return name.ends_with(".replication.factor") ? std::optional("3") : std::nullopt;
+}
+
 /// Tools read these settings to learn whether a broker has logins and ACLs.
 std::string_view value_with_access(const NodeSetting& setting, const AuthView& auth) {
   if (!auth.written()) return setting.value;
@@ -139,7 +146,8 @@ Refusal describe_node(const KafkaCall& call, const Describer& describer, const k
     return {ErrorCode::invalid_request, "a broker describes its own settings: this is broker " + self};
   for (const NodeSetting& setting : call.broker().node_settings()) {
     if (!describer.wanted(resource, setting.name)) continue;
-    const std::string_view value = value_with_access(setting, call.broker().access().view());
+    const std::string_view value = value_in_cluster(setting.name, call.cluster())
+                                       .value_or(value_with_access(setting, call.broker().access().view()));
     configs.push_back(describer.describe({setting.name, value, setting.default_value, setting.help, setting.type,
                                           setting.is_default, setting.also_named},
                                          ConfigSource::static_broker, true));

@@ -1,6 +1,7 @@
 // ElectLeaders, AlterPartitionReassignments and ListPartitionReassignments, which move leaders and
-// replicas between nodes. Partitions move only with their Raft groups, and groups move by themselves.
+// replicas between nodes. Partitions move only with their Raft groups.
 #include <algorithm>
+#include <map>
 
 #include "broker/kafka/handlers.h"
 #include "protocol/kafka/elect_leaders.h"
@@ -23,16 +24,57 @@ RaftGroupId raft_group_of(const KafkaCall& call, std::string_view topic, Partiti
   return call.cluster().find(topic)->partitions[static_cast<std::size_t>(partition.value)].group;
 }
 
-Refusal elect(const KafkaCall& call, std::string_view topic, PartitionIndex partition, bool preferred) {
-  if (!is_there(call, topic, partition)) return unknown_partition();
-  const RaftGroupId group = raft_group_of(call, topic, partition);
+bool has_preferred_leader(const KafkaCall& call, RaftGroupId group) {
   const std::vector<NodeId> replicas = call.cluster().listed_replicas(group, call.broker().self()).all;
-  if (replicas.size() == 1) return {ErrorCode::election_not_needed, "its only replica leads"};
-  if (!preferred || call.cluster().leadership(group).leader == replicas.front())
-    return {ErrorCode::election_not_needed, "its replicas elect their leader by themselves"};
-  return {ErrorCode::preferred_leader_not_available,
-          fmt::format("node {} leads again when it has been in sync for 30 seconds, and is not drained",
-                      replicas.front().value)};
+  return replicas.size() == 1 || call.cluster().leadership(group).leader == replicas.front();
+}
+
+Refusal refuse_election(const KafkaCall& call, std::string_view topic, PartitionIndex partition, bool preferred) {
+  if (!is_there(call, topic, partition)) return unknown_partition();
+  if (!preferred) return {ErrorCode::election_not_needed, "its replicas elect their leader by themselves"};
+  if (has_preferred_leader(call, raft_group_of(call, topic, partition)))
+    return {ErrorCode::election_not_needed, "its preferred replica leads"};
+  return {};
+}
+
+/// If a request asks for all partitions, Kafka names only those that need an election.
+std::vector<kafka::ElectLeadersResult> needed_elections(const KafkaCall& call) {
+  std::vector<kafka::ElectLeadersResult> needed;
+  for (const auto& [name, topic] : call.cluster().topics()) {
+    if (topic.internal || topic.phase == TopicPhase::deleting) continue;
+    kafka::ElectLeadersResult of_topic;
+    of_topic.topic = name;
+    for (std::size_t nth = 0; nth < topic.partitions.size(); ++nth)
+      if (!has_preferred_leader(call, topic.partitions[nth].group))
+        of_topic.partition_result.push_back({PartitionIndex(static_cast<std::int32_t>(nth)), ErrorCode::none, {}});
+    if (!of_topic.partition_result.empty()) needed.push_back(std::move(of_topic));
+  }
+  return needed;
+}
+
+/// Hands back the groups of the partitions that have no error yet, one after the other.
+struct Elections {
+  CallPtr call;
+  kafka::ElectLeadersResponse response;
+  /// Where each group's partitions are in the response.
+  std::map<RaftGroupId, std::vector<std::pair<std::size_t, std::size_t>>> places = {};
+};
+
+void hold_elections(Elections elections) {
+  if (elections.places.empty()) return elections.call->reply(elections.response);
+  BrokerApi& broker = elections.call->broker();
+  const CallerPtr caller = elections.call->caller();
+  const RaftGroupId group = elections.places.begin()->first;
+  broker.hand_back(caller, group, [group, elections = std::move(elections)](const Result<void>& begun) mutable {
+    const auto of_group = elections.places.extract(group);
+    for (const auto& [topic, nth] : of_group.mapped()) {
+      if (begun) break;
+      auto& entry = elections.response.replica_election_results[topic].partition_result[nth];
+      entry.error_code = ErrorCode::preferred_leader_not_available;
+      entry.error_message = begun.error().message;
+    }
+    hold_elections(std::move(elections));
+  });
 }
 
 Refusal reassign(const KafkaCall& call, std::string_view topic, const kafka::ReassignablePartition& partition) {
@@ -66,19 +108,27 @@ void handle_elect_leaders(CallPtr call) {
   if (!request) return;
   kafka::ElectLeadersResponse response;
   response.error_code = refusal_without(*call, {Resource::cluster, Operation::alter}, kClusterName).code;
-  // If a request asks for all partitions, Kafka names only those that needed an election.
-  if (!request->topic_partitions) return call->reply(response);
-  for (const kafka::ElectLeadersTopic& topic : *request->topic_partitions) {
-    kafka::ElectLeadersResult& to = response.replica_election_results.emplace_back();
-    to.topic = topic.topic;
-    for (const PartitionIndex partition : topic.partitions) {
-      const Refusal refusal = response.error_code != ErrorCode::none
-                                  ? Refusal{response.error_code, "not allowed"}
-                                  : elect(*call, topic.topic, partition, request->election_type == 0);
-      to.partition_result.push_back({partition, refusal.code, refusal.message});
+  const bool allowed = response.error_code == ErrorCode::none, preferred = request->election_type == 0;
+  std::vector<kafka::ElectLeadersResult>& results = response.replica_election_results;
+  if (request->topic_partitions) {
+    for (const kafka::ElectLeadersTopic& topic : *request->topic_partitions) {
+      kafka::ElectLeadersResult& to = results.emplace_back();
+      to.topic = topic.topic;
+      for (const PartitionIndex partition : topic.partitions) {
+        const Refusal refusal = allowed ? refuse_election(*call, topic.topic, partition, preferred)
+                                        : Refusal{response.error_code, "not allowed"};
+        to.partition_result.push_back({partition, refusal.code, refusal.message});
+      }
     }
+  } else if (allowed && preferred) {
+    results = needed_elections(*call);
   }
-  call->reply(response);
+  decltype(Elections::places) places;
+  for (std::size_t topic = 0; topic < results.size(); ++topic)
+    for (std::size_t nth = 0; nth < results[topic].partition_result.size(); ++nth)
+      if (const auto& [partition, error, message] = results[topic].partition_result[nth]; error == ErrorCode::none)
+        places[raft_group_of(*call, results[topic].topic, partition)].emplace_back(topic, nth);
+  hold_elections({std::move(call), std::move(response), std::move(places)});
 }
 
 void handle_alter_partition_reassignments(CallPtr call) {

@@ -51,8 +51,9 @@ void answer_auth_status(NativeCall& call, const CertificateInfo& certificate) {
   reply.set_complete(call.allows({Resource::cluster, Operation::describe}, kClusterName));
   reply.set_node_time_ms(call.context().clock.wall().count());
   std::string addresses;
-  for (const auto& [id, node] : call.cluster().nodes())
-    addresses += (addresses.empty() ? "" : ",") + host_port_text(node.kafka_host, node.kafka_port);
+  for (const auto& [id, node] : call.cluster().node_rows())
+    if (node.state == NodeState::member && !node.joining())
+      addresses += (addresses.empty() ? "" : ",") + host_port_text(node.kafka_host, node.kafka_port);
   reply.set_kafka_address(addresses);
   reply.set_ca_pem(certificate.ca_pem);
   reply.set_ca_pin(certificate.ca_pin);

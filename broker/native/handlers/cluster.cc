@@ -1,5 +1,6 @@
 // CLUSTER_STATUS and CHANGE_CLUSTER: the nodes of the cluster.
 #include "broker/core/cluster_health.h"
+#include "broker/core/levels.h"
 #include "broker/native/handlers.h"
 #include "broker/net/address.h"
 #include "protocol/base/utf8.h"
@@ -23,11 +24,15 @@ void handle_cluster_status(NativeCallPtr call) {
     told.set_leads(member.leads);
     told.set_votes(member.votes);
     told.set_in_sync(member.in_sync);
+    told.set_level(member.row.level);
   }
   reply.set_groups(health.groups);
   reply.set_groups_without_leader(health.without_leader);
   reply.set_groups_without_failover(health.without_failover);
   reply.set_whole(health.whole);
+  reply.set_level(call->cluster().level());
+  if (const CommonLevel common = common_level(call->cluster().node_rows()); common.level > reply.level())
+    reply.set_downgrade_until_ms(common.due_ms);
   call->reply(native::FrameKind::cluster_status_reply, reply);
 }
 
@@ -37,7 +42,7 @@ void handle_change_cluster(NativeCallPtr call) {
   if (!asked) return;
   if (auto allowed = call->require({Resource::cluster, Operation::alter}, kClusterName); !allowed)
     return call->fail(allowed.error());
-  if (asked->what() < Asked::INVITE || asked->what() > Asked::REMOVE)
+  if (asked->what() < Asked::INVITE || asked->what() > Asked::FINISH_UPGRADE)
     return call->fail(Errc::invalid_argument, "CHANGE_CLUSTER: it names no change that this node knows");
   // The cluster's key opens all data, and a node that joins loses its own.
   if (asked->what() <= Asked::JOIN && call->caller()->login.kind != Login::Kind::owner)

@@ -117,6 +117,13 @@ void Gate::delete_records(const CallerPtr& caller, std::vector<DeleteRecordsPart
       [&](auto allowed, auto then) { services_.delete_records(caller, std::move(allowed), timeout, std::move(then)); });
 }
 
+void Gate::hand_back(const CallerPtr& caller, RaftGroupId group, UniqueFunction<void(Result<void>)> done) {
+  Sieve sieve(context_, *caller);
+  if (auto error = sieve.check({Resource::cluster, Operation::alter}, kClusterName))
+    return sieve.refuse(std::move(done), fail(std::move(*error)));
+  services_.hand_back(caller, group, std::move(done));
+}
+
 void Gate::describe_partitions(const CallerPtr& caller, std::vector<DescribePartitionPart> parts, Millis timeout,
                                UniqueFunction<void(std::vector<PartitionDescription>)> done) {
   Sieve sieve(context_, *caller);

@@ -35,6 +35,7 @@ class Gate final : public BrokerApi {
                    UniqueFunction<void(std::vector<Result<void>>)> done) override;
   void alter_topics(const CallerPtr& caller, std::vector<AlterTopicRequest> topics, Millis timeout,
                     UniqueFunction<void(std::vector<Result<void>>)> done) override;
+  void hand_back(const CallerPtr& caller, RaftGroupId group, UniqueFunction<void(Result<void>)> done) override;
   void delete_records(const CallerPtr& caller, std::vector<DeleteRecordsPart> parts, Millis timeout,
                       UniqueFunction<void(std::vector<DeleteRecordsResult>)> done) override;
   void epoch_ends(const CallerPtr& caller, std::vector<EpochEndPart> parts,

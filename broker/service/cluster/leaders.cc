@@ -8,6 +8,7 @@
 #include "broker/service/cluster/part_questions.h"
 #include "broker/service/cluster/topic_questions.h"
 #include "broker/service/registry/lease_signs.h"
+#include "broker/service/subscriptions/queue_notes.h"
 
 namespace sluice::broker {
 namespace {
@@ -20,6 +21,7 @@ constexpr Millis kListedInSyncFor{600};
 
 RaftGroupId group_of(const pb::Question& question) {
   if (question.has_submit()) return RaftGroupId(question.submit().group());
+  if (question.has_hand_back()) return RaftGroupId(question.hand_back().group());
   if (question.has_offset()) return RaftGroupId(question.offset().group());
   return question.has_delete_records() ? RaftGroupId(question.delete_records().group()) : kControllerGroup;
 }
@@ -54,6 +56,16 @@ void submit_to_leader(ServiceContext& context, RaftGroupId group, Command comman
   });
 }
 
+void tell_all_nodes(ServiceContext& context, const pb::Question& question) {
+  context.post(context.shard_of(kControllerGroup), [text = question.SerializeAsString()](ServiceContext& there) {
+    if (there.nodes == nullptr) return;
+    const SharedBytes bytes = SharedBytes::copy_of(as_bytes(text));
+    for (const auto& [node, row] : there.view.node_rows())
+      if (there.nodes->reachable(node, kControllerGroup))
+        there.nodes->ask(node, kControllerGroup, bytes, [](const Result<SharedBytes>&) {});
+  });
+}
+
 void set_error(pb::Answer& answer, const Error& error) {
   answer.set_error(std::string(errc_name(error.code)));
   answer.set_why(error.message);
@@ -85,9 +97,15 @@ void Leaders::changed(RaftGroupId group, const GroupLeadership& own) {
 }
 
 void Leaders::look_at_replicas() {
-  for (auto& [group, known] : groups_) {
-    if (!known.own.ready) continue;
-    GroupReplicas replicas = context_.shard->replica(group)->log().replicas(kListedInSyncFor);
+  for (const auto& replica : context_.shard->replicas()) {
+    const RaftGroupId group = replica->group();
+    Known& known = groups_[group];
+    if (!known.own.ready) {
+      if (known.reported.leader == NodeId()) known.replicas = replica->log().replicas(kListedInSyncFor);
+      tell_views(group, known);
+      continue;
+    }
+    GroupReplicas replicas = replica->log().replicas(kListedInSyncFor);
     if (replicas == known.replicas) continue;
     known.replicas = std::move(replicas);
     tell_views(group, known);
@@ -101,7 +119,7 @@ void Leaders::begin_stop() {
 }
 
 NodeReport Leaders::report() const {
-  NodeReport report{{}, is_stopping(context_.options.node)};
+  NodeReport report{{}, is_stopping(context_.options.node), context_.shard->disk_full()};
   for (const auto& [group, known] : groups_)
     if (known.own.ready)
       report.groups.push_back({group, known.own.term, known.replicas, context_.shard->replica(group)->applied_index()});
@@ -110,6 +128,7 @@ NodeReport Leaders::report() const {
 
 void Leaders::take_report(NodeId node, NodeReport report) {
   report.stopping ? void(stopping_.insert(node)) : void(stopping_.erase(node));
+  report.full ? void(full_.insert(node)) : void(full_.erase(node));
   for (LedGroup& led : report.groups) {
     if (context_.shard->replica(led.group) == nullptr) continue;
     Known& known = groups_[led.group];
@@ -151,6 +170,8 @@ void Leaders::look_for_leader(SteadyTime until) {
 void Leaders::tell_views(RaftGroupId group, Known& known) {
   const bool confirmed = known.reported.leader == known.own.leader && known.reported.term == known.own.term;
   auto present = std::pair(confirmed ? known.reported : known.own, known.replicas);
+  // A standby has no election timeout.
+  if (context_.view.is_down(present.first.leader)) present.first = {NodeId(), present.first.term, false};
   if (present == known.told) return;
   known.told = std::move(present);
   tell_(group, known.told.first, known.replicas.all.empty() ? std::nullopt : std::optional(known.replicas));
@@ -166,12 +187,32 @@ void Leaders::ask(RaftGroupId group, const pb::Question& question, Answered done
         pb::Answer answer;
         if (!bytes || !answer.ParseFromString(as_text(*bytes))) {
           answer.Clear();
-          set_error(answer,
-                    {!bytes && bytes.error().code == Errc::busy ? Errc::busy : Errc::leadership_lost,
-                     fmt::format("node {} leads group {}, and has not answered; retry", leader.value, group.value)});
+          set_error(
+              answer,
+              {!bytes && bytes.error().code == Errc::busy ? Errc::busy : Errc::leadership_lost,
+               fmt::format("node {} leads Raft group {}, and has not answered. A change may have been made; retry",
+                           leader.value, group.value)});
         }
         group == kControllerGroup ? when_applied(std::move(answer), std::move(done)) : done(answer);
       });
+}
+
+void Leaders::catch_up(UniqueFunction<void(Result<void>)> done) {
+  if (context_.nodes == nullptr) return done({});
+  const auto no_majority =
+      fail(Errc::not_ready, "this node reaches no majority of its cluster; retry, or ask another node");
+  if (context_.view.is_cut_off()) return done(no_majority);
+  when_led([this, no_majority, done = std::move(done)]() mutable {
+    if (context_.shard->replica(kControllerGroup)->ready()) return done({});
+    if (!is_led_elsewhere(context_, kControllerGroup)) return done(no_majority);
+    pb::Question question;
+    question.set_catch_up(true);
+    ask(kControllerGroup, question, [this, done = std::move(done)](const pb::Answer& answer) mutable {
+      const bool has_all = context_.shard->replica(kControllerGroup)->applied_index() >= LogIndex(answer.applied());
+      if (answer.error().empty() && has_all) return done({});
+      done(fail(Errc::not_ready, "this node's copy of the cluster's tables is behind; retry"));
+    });
+  });
 }
 
 void Leaders::when_applied(pb::Answer answer, Answered done) {
@@ -186,8 +227,9 @@ void Leaders::when_applied(pb::Answer answer, Answered done) {
 
 /// The answers go through the mailbox. So they come after the rows, which the tables have posted already.
 void Leaders::applied_more(RaftGroupId group) {
-  if (group != kControllerGroup || early_.empty()) return;
+  if (group != kControllerGroup || context_.nodes == nullptr) return;
   const Replica* const replica = context_.shard->replica(group);
+  if (replica != nullptr && replica->ready()) context_.nodes->tell_commits();
   while (!early_.empty() && replica != nullptr && early_.begin()->first <= replica->applied_index()) {
     Early due = std::move(early_.extract(early_.begin()).mapped());
     context_.clock.cancel(due.timer);
@@ -204,6 +246,10 @@ void Leaders::answer(const SharedBytes& bytes, UniqueFunction<void(SharedBytes)>
     take_lease_signs(context_, question.signs());
     return done({});
   }
+  if (question.has_queue_notes()) {
+    context_.service<QueueNotes>().take(question.queue_notes());
+    return done({});
+  }
   const RaftGroupId group = group_of(question);
   UniqueFunction<void(pb::Answer)> answered = [this, group, done = std::move(done)](pb::Answer answer) mutable {
     if (const Replica* const replica = context_.shard->replica(group))
@@ -217,9 +263,20 @@ void Leaders::answer(const SharedBytes& bytes, UniqueFunction<void(SharedBytes)>
   else if (replica == nullptr || !replica->log().leads() || context_.draining)
     set_error(refusal, {question.has_submit() ? Errc::not_leader : Errc::not_ready, not_served(group).message});
   if (!refusal.error().empty()) return answered(std::move(refusal));
+  if (question.catch_up()) {
+    if (!replica->ready()) set_error(refusal, {Errc::not_ready, "the controller is starting"});
+    return answered(std::move(refusal));
+  }
   if (question.has_submit()) return submit_here(question.submit(), std::move(answered));
   if (question.has_offset() || question.has_delete_records())
     return answer_part_question(context_, question, std::move(answered));
+  if (question.has_hand_back())
+    return context_.service<Members>().hand_back(group,
+                                                 [done = std::move(answered)](const Result<void>& begun) mutable {
+                                                   pb::Answer answer;
+                                                   if (!begun) set_error(answer, begun.error());
+                                                   done(std::move(answer));
+                                                 });
   if (!question.admit().empty()) return context_.service<Members>().admit(question.admit(), std::move(answered));
   answer_topic_question(context_, question, std::move(answered));
 }

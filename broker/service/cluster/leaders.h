@@ -26,6 +26,9 @@ void when_controller_is_led(ServiceContext& context, UniqueFunction<void()> then
 /// of a command to the controller comes when this node has applied it, too.
 void submit_to_leader(ServiceContext& context, RaftGroupId group, Command command, Submitted done);
 
+/// Sends a question that needs no answer to the controller's shard of each other node that is up.
+void tell_all_nodes(ServiceContext& context, const pb::Question& question);
+
 void set_error(pb::Answer& answer, const Error& error);
 std::optional<Error> error_of(const pb::Answer& answer);
 
@@ -48,9 +51,14 @@ class Leaders {
   /// This node is about to end, so the others must not hand groups over to it.
   void begin_stop();
   bool is_stopping(NodeId node) const { return stopping_.contains(node); }
+  bool has_full_disk(NodeId node) const {
+    return node == context_.options.node ? context_.shard->disk_full() : full_.contains(node);
+  }
   /// Whether the controller's replica has applied what its leader had at the time of a report.
   bool has_caught_up() const;
   void when_led(UniqueFunction<void()> then);
+  /// Calls `done` when the controller's replica has all that any node has acknowledged. Errors: not_ready.
+  void catch_up(UniqueFunction<void(Result<void>)> done);
 
   /// Asks the group's leader, which is_led_elsewhere(). If the question is lost, the answer has leadership_lost.
   using Answered = UniqueFunction<void(const pb::Answer&)>;
@@ -85,7 +93,7 @@ class Leaders {
   Tell tell_;
   std::map<RaftGroupId, Known> groups_;
   std::multimap<LogIndex, Early> early_;
-  std::set<NodeId> stopping_;
+  std::set<NodeId> stopping_, full_;
   std::vector<UniqueFunction<void()>> waiting_for_leader_;
   Clock::TimerId waiting_timer_ = 0;
 };

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/core/levels.h"
 #include "broker/core/table_feed.h"
 #include "protocol/base/log.h"
 
@@ -24,6 +25,16 @@ NodeRows node_rows_of(const TableState& table) {
   return rows;
 }
 
+std::uint32_t level_of(const TableState& table) {
+  const TableRow* const row = table.find(kLevelKey);
+  return row == nullptr ? 0 : decode_level_row(row->value).value_or(0);
+}
+
+/// A decision that depends on the rows of all nodes writes this row. So two of them conflict.
+TableWrite decided_on(const TableState& table) {
+  return {std::string(kNodeChangesKey), encode_number_row(static_cast<std::int64_t>(table.revision())), {}};
+}
+
 SharedBytes bytes_of(const pb::Joined& joined) { return SharedBytes::copy_of(as_bytes(joined.SerializeAsString())); }
 
 }  // namespace
@@ -34,6 +45,7 @@ Members::Members(ServiceContext& context, Leaders& leaders, TableClient& tables,
   context.offer(*this);
   tables.follow(kClusterTable, [this](const std::string& key, const auto& value, std::uint64_t revision) {
     if (key.starts_with("node/")) take_row(value, revision);
+    if (key == kLevelKey) take_level(value);
   });
 }
 
@@ -49,7 +61,7 @@ void Members::connect(Peers& nodes, MemberSeams seams) {
   for (const PeerAddress& peer : seams_.peers)
     if (!from_rows.contains(peer.id) || from_rows.at(peer.id).revision <= peer.revision) take_peer(peer);
   for (const auto& [id, peer] : from_rows) take_peer(peer);
-  remember();
+  take_level(std::nullopt);
   tick();
 }
 
@@ -60,6 +72,14 @@ void Members::take_row(const std::optional<std::string>& value, std::uint64_t re
   if (!node || node->shards == 0) return;
   take_peer({node->id, node->shards, node->peer_host, node->peer_port, node->state == NodeState::removed, revision});
   remember();
+}
+
+/// A node that was down while the level rose learns of it from the row.
+void Members::take_level(const std::optional<std::string>& value) {
+  level_ = std::max({level_, seams_.level, decode_level_row(value.value_or("")).value_or(0)});
+  remember();
+  if (context_.nodes != nullptr && level_ > context_.options.level)
+    seams_.dismissed(check_level(level_, context_.options.level).error());
 }
 
 void Members::take_peer(const PeerAddress& peer) {
@@ -75,7 +95,8 @@ void Members::remember() {
   if (context_.nodes == nullptr || !on_controller_shard()) return;
   std::vector<PeerAddress> all;
   for (const auto& [id, peer] : peers_) all.push_back(peer);
-  if (all != seams_.peers) seams_.remember(seams_.peers = std::move(all));
+  if (all != seams_.peers || level_ != seams_.level)
+    seams_.remember(seams_.peers = std::move(all), seams_.level = level_);
 }
 
 void Members::dismissed(NodeId by) {
@@ -93,6 +114,7 @@ void Members::tick() {
   if (!on_controller_shard() || context_.draining) return;
   look_at_nodes();
   end_removals();
+  raise_level_if_due();
   if (announce_again_) std::exchange(announce_again_, nullptr)();
 }
 
@@ -146,21 +168,68 @@ void Members::end_removals() {
   }
 }
 
+void Members::hand_back(RaftGroupId group, Done done) {
+  if (!is_led_elsewhere(context_, group)) return done(steering_.hand_back(group));
+  pb::Question question;
+  question.mutable_hand_back()->set_group(group.value);
+  leaders_.ask(group, question, [done = std::move(done)](const pb::Answer& answer) mutable {
+    const auto error = error_of(answer);
+    done(error ? fail(*error) : Result<void>());
+  });
+}
+
+// ---- The level ----
+
+void Members::raise_level_if_due() {
+  const auto due = [this](const NodeRows& rows) {
+    const CommonLevel common = common_level(rows);
+    return common.due_ms <= context_.clock.wall().count() ? common.level : 0;
+  };
+  if (raises_level_ || !context_.shard->replica(kControllerGroup)->ready() || due(context_.view.node_rows()) <= level_)
+    return;
+  raises_level_ = true;
+  raise_level([due](const NodeRows& rows) { return Result<std::uint32_t>(due(rows)); },
+              [this](const Result<void>&) { raises_level_ = false; });
+}
+
+void Members::finish_upgrade(Done done) { raise_level(finished_level, std::move(done)); }
+
+void Members::raise_level(UniqueFunction<Result<std::uint32_t>(const NodeRows&)> choose, Done done) {
+  tables_.update(
+      kClusterTable,
+      [choose = std::move(choose)](const TableState& table) mutable -> Result<std::vector<TableWrite>> {
+        const auto level = choose(node_rows_of(table));
+        if (!level) return fail(level.error());
+        if (*level <= level_of(table)) return std::vector<TableWrite>();
+        log_info("all nodes know level {}; older releases can't be members any more", *level);
+        return std::vector<TableWrite>{{std::string(kLevelKey), encode_number_row(*level), {}}, decided_on(table)};
+      },
+      [done = std::move(done)](const Result<std::uint64_t>& written) mutable {
+        done(written.map([](std::uint64_t) {}));
+      });
+}
+
 // ---- Rows ----
 
 void Members::announce(const NodeInfo& self, Done done) {
   tables_.update(
       kClusterTable,
-      [self](const TableState& table) -> Result<std::vector<TableWrite>> {
+      [this, self](const TableState& table) -> Result<std::vector<TableWrite>> {
         NodeInfo node = self;
         const std::string key = node_row_key(self.id), feed = topic_row_key(kClusterTable);
         const TableRow* const there = table.find(key);
         if (there == nullptr && self.id != NodeId(1)) return fail(Errc::not_ready, "the rows are being copied");
-        if (const auto known = decode_node_row(there == nullptr ? "" : there->value)) {
-          node.state = known->state;
-          node.drained = known->drained;
-        }
+        const NodeInfo known = decode_node_row(there == nullptr ? "" : there->value).value_or(NodeInfo());
+        node.state = known.state;
+        node.drained = known.drained;
+        node.level_due_ms = known.level_due_ms;
         std::vector<TableWrite> writes;
+        if (node.level != known.level) {
+          node.level_due_ms = (context_.clock.wall() + context_.options.downgrade_within).count();
+          writes.push_back(decided_on(table));
+        }
+        if (node.level != 0 && level_of(table) == 0 && self.id == NodeId(1))
+          writes.push_back({std::string(kLevelKey), encode_number_row(node.level), {}});
         if (there == nullptr || there->value != encode_node_row(node))
           writes.push_back({key, encode_node_row(node), {}});
         if (table.find(feed) == nullptr)
@@ -175,7 +244,6 @@ void Members::announce(const NodeInfo& self, Done done) {
       });
 }
 
-/// The decision depends on the rows of all nodes. A row that each one writes makes two decisions conflict.
 void Members::change_rows(UniqueFunction<Result<std::vector<NodeInfo>>(const NodeRows&)> change, Done done) {
   tables_.update(
       kClusterTable,
@@ -184,9 +252,7 @@ void Members::change_rows(UniqueFunction<Result<std::vector<NodeInfo>>(const Nod
         if (!changed) return fail(changed.error());
         std::vector<TableWrite> writes;
         for (const NodeInfo& node : *changed) writes.push_back({node_row_key(node.id), encode_node_row(node), {}});
-        if (!writes.empty())
-          writes.push_back(
-              {std::string(kNodeChangesKey), encode_number_row(static_cast<std::int64_t>(table.revision())), {}});
+        if (!writes.empty()) writes.push_back(decided_on(table));
         return writes;
       },
       [done = std::move(done)](const Result<std::uint64_t>& written) mutable {
@@ -199,7 +265,8 @@ void Members::drain(NodeId node, bool drained, Done done) {
 }
 
 void Members::remove(NodeId node, Done done) {
-  change_rows([=](const NodeRows& rows) { return remove_node(rows, node); }, std::move(done));
+  change_rows([this, node](const NodeRows& rows) { return remove_node(rows, node, context_.view.down()); },
+              std::move(done));
 }
 
 // ---- Newcomers ----
@@ -208,11 +275,13 @@ void Members::admit(const std::string& row, UniqueFunction<void(pb::Answer)> don
   auto node = decode_node_row(row);
   if (node && (!node->joining() || node->state != NodeState::member))
     node = fail(Errc::malformed, "the row is not that of a newcomer");
+  if (node) node->level_due_ms = (context_.clock.wall() + context_.options.downgrade_within).count();
   const auto id = std::make_shared<NodeId>();
   change_rows(
       [this, node, id](const NodeRows& rows) -> Result<std::vector<NodeInfo>> {
         if (!node) return fail(node.error());
         if (!announced_) return fail(Errc::not_ready, "the controller is starting");
+        if (auto known = check_level(level_, node->level); !known) return fail(Errc::config, known.error().message);
         std::set<NodeId> silent;
         for (const auto& [other, reached] : reached_)
           if (context_.clock.steady() - reached >= kReplaceableAfter) silent.insert(other);

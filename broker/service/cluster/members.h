@@ -1,5 +1,6 @@
 // The nodes of the cluster, as one shard sees them. Every shard tells its links where the nodes are. The controller's
-// shard also watches which nodes are down, writes this node's row, admits newcomers, and ends removals.
+// shard also watches which nodes are down, writes this node's row, admits newcomers, ends removals, and raises the
+// level.
 // Owner: ShardServices. Thread safety: the shard's thread.
 #pragma once
 
@@ -18,9 +19,10 @@ namespace sluice::broker {
 /// The process gives these to the services of a member.
 struct MemberSeams {
   std::vector<PeerAddress> peers;   ///< as `node.json` has them
+  std::uint32_t level = 0;          ///< the same
   std::string auth_key, authority;  ///< for newcomers, as in pb::Joined
-  /// Stores the addresses for the next start. It is called on the controller's shard.
-  UniqueFunction<void(std::vector<PeerAddress>)> remember;
+  /// Stores the addresses and the level for the next start. It is called on the controller's shard.
+  UniqueFunction<void(std::vector<PeerAddress>, std::uint32_t)> remember;
   UniqueFunction<void(const Error&)> dismissed;  ///< the process has to end
 };
 
@@ -40,6 +42,9 @@ class Members final : public PeerService {
   /// Gives the groups that this shard leads to other nodes. `done` is called when they lead, or after some seconds.
   void hand_over(UniqueFunction<void()> done) { steering_.stop(std::move(done)); }
 
+  /// Gives one of this shard's groups to its preferred leader at once. Errors: not_ready, leadership_lost.
+  void hand_back(RaftGroupId group, Done done);
+
   // ---- On the controller's shard ----
 
   /// Writes this node's addresses into its row. In a new cluster it also adds `_cluster` as a topic that clients can
@@ -52,6 +57,8 @@ class Members final : public PeerService {
   /// Errors: those of node_changes.h and of a table's write.
   void drain(NodeId node, bool drained, Done done);
   void remove(NodeId node, Done done);
+  /// Raises the level at once. Errors: those of finished_level() and of a table's write.
+  void finish_upgrade(Done done);
   /// On the controller: gives an id to the node of this row. The answer's number is the id.
   void admit(const std::string& row, UniqueFunction<void(pb::Answer)> done);
 
@@ -67,11 +74,15 @@ class Members final : public PeerService {
  private:
   bool on_controller_shard() const { return context_.id == context_.shard_of(kControllerGroup); }
   void take_row(const std::optional<std::string>& value, std::uint64_t revision);
+  void take_level(const std::optional<std::string>& value);
   void take_peer(const PeerAddress& peer);
   void remember();
   void tick();
   void look_at_nodes();
   void end_removals();
+  void raise_level_if_due();
+  /// `choose` returns a level that all nodes know.
+  void raise_level(UniqueFunction<Result<std::uint32_t>(const NodeRows&)> choose, Done done);
   void change_rows(UniqueFunction<Result<std::vector<NodeInfo>>(const NodeRows&)> change, Done done);
   pb::Joined welcome(const pb::Answer& admitted) const;
 
@@ -83,10 +94,11 @@ class Members final : public PeerService {
   MemberSeams seams_;
   std::map<NodeId, PeerAddress> peers_;   ///< this node is one of them
   std::map<NodeId, SteadyTime> reached_;  ///< when there last was a link to each node
+  std::uint32_t level_ = 0;               ///< of the cluster
   SteadyTime connected_at_{0};
   Clock::TimerId timer_ = 0;
   UniqueFunction<void()> announce_again_;
-  bool announced_ = false, was_in_sync_ = false, ends_removal_ = false;
+  bool announced_ = false, was_in_sync_ = false, ends_removal_ = false, raises_level_ = false;
 };
 
 }  // namespace sluice::broker

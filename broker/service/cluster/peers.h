@@ -34,6 +34,7 @@ struct LedGroup {
 struct NodeReport {
   std::vector<LedGroup> groups;
   bool stopping = false;
+  bool full = false;  ///< its disk
 };
 
 class Peers {
@@ -48,6 +49,8 @@ class Peers {
                    UniqueFunction<void(Result<SharedBytes>)> done) = 0;
   /// The result of PeerService::report() has changed, so the other nodes are told.
   virtual void announce() = 0;
+  /// Sends the heartbeats at once, so that followers apply what is committed.
+  virtual void tell_commits() = 0;
 
  protected:
   ~Peers() = default;

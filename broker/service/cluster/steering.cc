@@ -43,9 +43,9 @@ GroupFacts Steering::facts_of(const Replica& replica) {
                 [&](const auto& since) { return !std::ranges::binary_search(lately, since.first); });
   for (const NodeId node : replicas.all) {
     const SteadyTime since = steered.in_sync_since.try_emplace(node, now).first->second;
-    facts.servers.push_back({node, std::ranges::binary_search(replicas.voters, node),
-                             std::ranges::binary_search(replicas.in_sync, node),
-                             now - since >= context_.options.hand_back_after, leaders_.is_stopping(node)});
+    facts.servers.push_back(
+        {node, std::ranges::binary_search(replicas.voters, node), std::ranges::binary_search(replicas.in_sync, node),
+         now - since >= context_.options.hand_back_after, leaders_.is_stopping(node), leaders_.has_full_disk(node)});
   }
   for (const auto& [node, row] : context_.view.node_rows())
     if (context_.nodes->reachable(node, replica.group())) facts.reachable.push_back(node);
@@ -73,6 +73,23 @@ void Steering::make(Replica& replica, GroupChange change) {
              change.what == remove    ? "leaves"
              : change.what == promote ? "becomes a voter"
                                       : "becomes a standby");
+}
+
+Result<void> Steering::hand_back(RaftGroupId group) {
+  Replica* const replica = context_.nodes == nullptr ? nullptr : context_.shard->replica(group);
+  if (replica == nullptr || !replica->ready()) return fail(Errc::not_ready, "its replicas are electing a leader");
+  const GroupReplicas replicas = replica->log().replicas(kSettledDespite);
+  const NodeId preferred = preferred_leader(group, replicas.voters);
+  if (preferred == context_.options.node) return {};
+  GroupFacts facts = facts_of(*replica);
+  facts.keeps_leader = false;
+  for (PlannedServer& server : facts.servers)
+    server.settled = server.in_sync = std::ranges::binary_search(replicas.in_sync, server.id);
+  const GroupChange wanted{GroupChange::What::hand_over, preferred};
+  if (plan_group(context_.view.node_rows(), facts) != wanted)
+    return fail(Errc::not_ready, fmt::format("node {} is down, behind, drained or out of disk space", preferred.value));
+  make(*replica, wanted);
+  return {};
 }
 
 void Steering::stop(UniqueFunction<void()> done) {

@@ -19,6 +19,8 @@ class Steering {
 
   /// Begins at most one change for each group.
   void step();
+  /// As Members::hand_back(), on the group's leader.
+  Result<void> hand_back(RaftGroupId group);
   /// As Members::hand_over().
   void stop(UniqueFunction<void()> done);
 

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "broker/service/cluster/leaders.h"
 #include "broker/service/registry/registry_service.h"
 
 namespace sluice::broker {
@@ -34,13 +35,7 @@ void LeaseSigns::add(const LeaseSign& sign) {
 }
 
 void LeaseSigns::send() {
-  context_.post(context_.shard_of(kControllerGroup), [question = waiting_.SerializeAsString()](ServiceContext& there) {
-    if (there.nodes == nullptr) return;
-    const SharedBytes bytes = SharedBytes::copy_of(as_bytes(question));
-    for (const auto& [node, row] : there.view.node_rows())
-      if (there.nodes->reachable(node, kControllerGroup))
-        there.nodes->ask(node, kControllerGroup, bytes, [](const Result<SharedBytes>&) {});
-  });
+  tell_all_nodes(context_, waiting_);
   waiting_.Clear();
 }
 

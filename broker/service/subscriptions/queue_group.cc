@@ -14,13 +14,13 @@ constexpr std::size_t kMostRoom = 1U << 20;
 constexpr std::int64_t kMostSkipped = 1000;
 /// The number of separate unclaimed ranges that a member may have.
 constexpr std::size_t kMostUnclaimedRanges = 4096;
-constexpr std::size_t kMostAbsent = 1000;
 constexpr Nanos kLookAgainAfter = std::chrono::milliseconds(100);
 
 }  // namespace
 
 QueueGroups::Group::~Group() {
   if (open_) all_.split_bytes_ -= open_->batch.memory_bytes();
+  if (!all_.context_.ended) send_notes(false);
 }
 
 std::optional<OffsetRange> QueueGroups::Group::Partition::wanted(const OffsetRange& range) const {
@@ -31,7 +31,7 @@ std::optional<OffsetRange> QueueGroups::Group::Partition::wanted(const OffsetRan
 
 // ---- Members ----
 
-void QueueGroups::Group::begin(Result<SubscribeResult> result) {
+void QueueGroups::Group::begin(Result<SubscribeResult> result, const std::vector<QueueNote>& notes) {
   std::vector<MemberKey> waiting;
   waiting.reserve(members_.size());
   for (const auto& [key, member] : members_) waiting.push_back(key);
@@ -46,7 +46,8 @@ void QueueGroups::Group::begin(Result<SubscribeResult> result) {
       partition.about = std::move(about);
     }
     subscription_ = std::move(result->subscription);
-    learn(std::exchange(known_, {}));
+    learn_from_first_members(notes);
+    for (const auto& [handle, partition] : partitions_) changed(handle);
   }
   for (const MemberKey& key : waiting) answer(key);
   if (!subscription_) return;
@@ -63,7 +64,7 @@ void QueueGroups::Group::add(const MemberKey& key, std::uint64_t id, std::vector
   members_[key].id = id;
   *size_ = members_.size();
   if (!subscription_) {
-    known_.insert(known_.end(), std::make_move_iterator(known.begin()), std::make_move_iterator(known.end()));
+    known_.emplace(id, std::move(known));
     return;
   }
   const auto absent = absent_.extract(id);
@@ -121,6 +122,7 @@ void QueueGroups::Group::claim(const MemberKey& key, const std::vector<RecordRan
     const auto of = member.unclaimed.find(one.handle);
     if (of == member.unclaimed.end()) continue;
     for (const OffsetRange& part : of->second.within(one.range)) member.claimed[one.handle].add(part);
+    changed(one.handle);
     member.unclaimed_ranges -= of->second.size();
     of->second.remove(one.range);
     member.unclaimed_ranges += of->second.size();
@@ -229,6 +231,7 @@ void QueueGroups::Group::close_open_batch() {
 }
 
 void QueueGroups::Group::settle(Partition& partition, const OffsetRange& range) {
+  changed(partition.about.handle);
   partition.returned.remove(range);
   partition.end = std::max(partition.end, range.to);
 }
@@ -284,6 +287,7 @@ void QueueGroups::Group::give_back(std::uint32_t handle, const OffsetRange& rang
   const auto found = partitions_.find(handle);
   if (found == partitions_.end()) return;
   found->second.returned.add(range);
+  changed(handle);
   look_again(handle);
 }
 
@@ -325,6 +329,16 @@ QueueGroups::Group::Partition* QueueGroups::Group::find(const GroupPosition& pos
   return &partitions_.at(handle);
 }
 
+void QueueGroups::Group::learn_from_first_members(const std::vector<QueueNote>& notes) {
+  const auto by_member = std::exchange(known_, {});
+  std::vector<GroupPosition> all;
+  for (const auto& [id, known] : by_member) all.insert(all.end(), known.begin(), known.end());
+  learn(all);
+  inherit(notes);
+  for (const auto& [id, known] : by_member)
+    if (const auto absent = absent_.extract(id)) learn_late(absent.mapped().claimed, known);
+}
+
 /// The node has forgotten the group. It continues at the positions that its members know.
 void QueueGroups::Group::learn(const std::vector<GroupPosition>& known) {
   std::uint32_t handle = 0;
@@ -351,10 +365,11 @@ void QueueGroups::Group::learn_late(const RangesByHandle& claimed, const std::ve
     if (const auto last = claimed.find(handle); last != claimed.end())
       for (const OffsetRange& range : unclaimed.all())
         for (const OffsetRange& part : last->second.within(range)) partition->returned.add(part);
-    if (one.offset > partition->end) {
+    if (one.offset > partition->end && !partition->inherited) {
       for (const OffsetRange& range : unclaimed.within({partition->end, one.offset})) partition->returned.add(range);
       partition->end = one.offset;
     }
+    changed(handle);
     look_again(handle);
   }
 }
@@ -389,10 +404,15 @@ void QueueGroups::Group::joined(SubscribedPartition about) {
   partition.about = about;
   partition.end = partition.reads = about.offset;
   handles_[{about.topic_id, about.partition}] = about.handle;
+  changed(about.handle);
   tell([about](SubscriptionSink& sink) { sink.joined(about); });
 }
 
 void QueueGroups::Group::gone(std::uint32_t handle, const Error& why) {
+  if (handle == 0 && why.code == Errc::not_leader) {
+    superseded_ = true;
+    for (const auto& [each, partition] : partitions_) changed(each);
+  }
   if (const auto found = partitions_.find(handle); found != partitions_.end()) {
     const SubscribedPartition& about = found->second.about;
     handles_.erase({about.topic_id, about.partition});
@@ -424,6 +444,7 @@ void QueueGroups::Group::reset(std::uint32_t handle, Offset from, Offset to, con
     partition.end = std::max(partition.end, to);
     partition.returned.remove({Offset(0), to});
   }
+  changed(handle);
   look_again(handle);
   tell([handle, from, to, why](SubscriptionSink& sink) { sink.reset(handle, from, to, why); });
 }

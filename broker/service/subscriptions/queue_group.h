@@ -23,7 +23,9 @@ namespace sluice::broker {
 
 class QueueGroups::Group final : public SubscriptionSink, public std::enable_shared_from_this<Group> {
  public:
-  Group(QueueGroups& all, std::string name) : all_(all), name_(std::move(name)) {}
+  /// `lineage` names the group at all its leaders.
+  Group(QueueGroups& all, std::string name, std::string lineage)
+      : all_(all), name_(std::move(name)), lineage_(std::move(lineage)), born_(all.context_.clock.steady()) {}
   ~Group();
 
   const std::string& name() const { return name_; }
@@ -31,7 +33,9 @@ class QueueGroups::Group final : public SubscriptionSink, public std::enable_sha
   bool failed() const { return failed_.has_value(); }
   std::shared_ptr<const std::size_t> size() const { return size_; }
 
-  void begin(Result<SubscribeResult> result);
+  void begin(Result<SubscribeResult> result, const std::vector<QueueNote>& notes);
+  /// The last member has left, so no other leader is to continue the group.
+  void end_notes();
   /// `id` is the number that the member chose; 0: it does not claim
   /// records. `known` is its knowledge of the group's positions.
   void add(const MemberKey& key, std::uint64_t id, std::vector<GroupPosition> known);
@@ -53,6 +57,7 @@ class QueueGroups::Group final : public SubscriptionSink, public std::enable_sha
   void sought(std::vector<SeekResult> results) override;
 
  private:
+  static constexpr std::size_t kMostAbsent = 1000;
   using RangesByHandle = std::map<std::uint32_t, OffsetRanges>;
   struct Member {
     std::uint64_t id = 0;
@@ -79,6 +84,7 @@ class QueueGroups::Group final : public SubscriptionSink, public std::enable_sha
     Offset reads{-1};       ///< the next offset that the subscription reads; -1: not known
     std::uint32_t generation = 0;
     bool look_due = false;
+    bool inherited = false;  ///< from the note of another leader
 
     /// The offset of the first record that no member has.
     Offset first() const { return returned.empty() ? end : returned.first(); }
@@ -108,14 +114,24 @@ class QueueGroups::Group final : public SubscriptionSink, public std::enable_sha
   void seek(std::uint32_t handle);
   void give_back(std::uint32_t handle, const OffsetRange& range);
   void learn(const std::vector<GroupPosition>& known);
+  void learn_from_first_members(const std::vector<QueueNote>& notes);
   void learn_late(const RangesByHandle& claimed, const std::vector<GroupPosition>& known);
   Partition* find(const GroupPosition& position, std::uint32_t& handle);
   template <class Event>
   void tell(const Event& event);
   void answer(const MemberKey& key);
+  // queue_group_notes.cc
+  bool sends_notes() const { return all_.context_.view.node_rows().size() > 1; }
+  void changed(std::uint32_t handle);
+  void renew_notes();
+  void fill_note(std::uint32_t handle, const Partition& partition, QueueNote& note) const;
+  void send_notes(bool has_ended);
+  void inherit(const std::vector<QueueNote>& notes);
 
   QueueGroups& all_;
-  const std::string name_;
+  const std::string name_, lineage_;
+  const SteadyTime born_;
+  std::set<std::uint32_t> unnoted_;  ///< the handles that have changed since their last notes
   std::map<MemberKey, Member> members_;
   const std::shared_ptr<std::size_t> size_ = std::make_shared<std::size_t>(0);  ///< the size of members_
   std::set<Rank> ranks_;
@@ -123,7 +139,7 @@ class QueueGroups::Group final : public SubscriptionSink, public std::enable_sha
   std::map<std::uint32_t, Partition> partitions_;
   std::map<PartitionId, std::uint32_t> handles_;
   std::optional<Open> open_;
-  std::vector<GroupPosition> known_;  ///< from members, before the subscription began
+  std::multimap<std::uint64_t, std::vector<GroupPosition>> known_;  ///< by member, before the subscription began
   /// A member that claims records and lost its connection. It may not
   /// know whether its last claim arrived. It says so when it comes back.
   struct Absent {
@@ -133,7 +149,8 @@ class QueueGroups::Group final : public SubscriptionSink, public std::enable_sha
   std::map<std::uint64_t, Absent> absent_;
   std::unique_ptr<Subscription> subscription_;
   std::optional<Error> failed_;
-  bool blocked_ = false;
+  bool blocked_ = false, renews_ = false;
+  bool superseded_ = false;  ///< leaders have moved, so the members go on in another group
 };
 
 }  // namespace sluice::broker

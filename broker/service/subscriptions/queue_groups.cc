@@ -6,19 +6,18 @@
 #include <utility>
 
 #include "broker/service/subscriptions/queue_group.h"
+#include "protocol/sasl/crypto.h"
 
 namespace sluice::broker {
 namespace {
 
 constexpr std::size_t kMostWaitingGroups = 1000;    ///< groups without members
 constexpr Nanos kGather = std::chrono::seconds(2);  ///< the wait for members that come back to a group
+constexpr Nanos kLastNotesComeWithin = std::chrono::milliseconds(300);
 
 /// The identity of a group is its name, its principal and what it reads. The same name with other topics is another group.
-/// In a cluster, each leader has a group of its own for each of its terms.
-std::string identity_of(const SubscribeRequest& request, const ClusterView& view) {
+std::string identity_of(const SubscribeRequest& request) {
   std::vector<std::string> parts;
-  for (const RaftGroupId group : request.raft_groups)
-    parts.push_back(fmt::format("r {} {}", group.value, view.leadership(group).term.value));
   for (const std::string& name : request.names) parts.push_back("n " + name);
   for (const TopicPattern& pattern : request.patterns) parts.push_back("p " + pattern.text());
   for (const SubscribeRequest::Single& single : request.partitions) {
@@ -43,27 +42,51 @@ void QueueGroups::join(const MemberKey& member, const std::string& group, Subscr
     return found->second->add(member, request.member, std::move(request.known));
   }
   if (subscriptions_.crowded()) forget_waiting();
-  auto made = std::make_shared<Group>(*this, group);
+  const std::string lineage = sasl::digest(sasl::Hash::sha256, identity_of(request));
+  auto made = std::make_shared<Group>(*this, group, lineage);
   groups_[group] = group_of_[member] = made;
   const bool comes_back = !request.known.empty();
   made->add(member, request.member, std::exchange(request.known, {}));
   request.batch_by_batch = true;
   request.sharers = made->size();
   request.credit_records = request.credit_bytes = kMostCredit;
-  if (!comes_back) return subscribe_group(made, std::move(request));
   // The node has forgotten the group, for example after a restart. Partitions that this member does not
   // know joined in the meantime. Other members may know more, and come back at about the same time.
-  request.from = {StartAt::start, 0};
-  context_.clock.call_after(kGather, [this, weak = std::weak_ptr(made), request = std::move(request)]() mutable {
-    if (const auto waited = weak.lock()) subscribe_group(waited, std::move(request));
+  if (comes_back) request.from = {StartAt::start, 0};
+  with_notes(made, lineage,
+             [this, lineage, comes_back, request = std::move(request)](const auto& begun, const auto& early) mutable {
+               if (!comes_back && early.empty()) return subscribe_group(begun, std::move(request), {});
+               auto subscribe = [this, request = std::move(request)](const auto& waited,
+                                                                     std::vector<QueueNote> notes) mutable {
+                 subscribe_group(waited, std::move(request), std::move(notes));
+               };
+               context_.clock.call_after(
+                   early.empty() ? kGather : kLastNotesComeWithin,
+                   [this, lineage, weak = std::weak_ptr(begun), subscribe = std::move(subscribe)]() mutable {
+                     if (const auto waited = weak.lock()) with_notes(waited, lineage, std::move(subscribe));
+                   });
+             });
+}
+
+void QueueGroups::with_notes(const std::shared_ptr<Group>& group, const std::string& lineage,
+                             UniqueFunction<void(const std::shared_ptr<Group>&, std::vector<QueueNote>)> then) {
+  if (context_.view.node_rows().size() < 2) return then(group, {});
+  context_.post(context_.shard_of(kControllerGroup), [lineage, weak = std::weak_ptr(group), home = context_.id,
+                                                      then = std::move(then)](ServiceContext& there) mutable {
+    there.post(
+        home, [weak, notes = there.service<QueueNotes>().of(lineage), then = std::move(then)](ServiceContext&) mutable {
+          if (const auto waited = weak.lock()) then(waited, std::move(notes));
+        });
   });
 }
 
-void QueueGroups::subscribe_group(const std::shared_ptr<Group>& group, SubscribeRequest request) {
-  subscriptions_.subscribe(std::move(request), [this, weak = std::weak_ptr(group)](Result<SubscribeResult> result) {
+void QueueGroups::subscribe_group(const std::shared_ptr<Group>& group, SubscribeRequest request,
+                                  std::vector<QueueNote> notes) {
+  subscriptions_.subscribe(std::move(request), [this, weak = std::weak_ptr(group),
+                                                notes = std::move(notes)](Result<SubscribeResult> result) {
     const auto begun = weak.lock();
     if (!begun) return;  // all members have left
-    begun->begin(std::move(result));
+    begun->begin(std::move(result), notes);
     if (begun->failed()) end(begun->name());
   });
 }
@@ -93,6 +116,7 @@ void QueueGroups::leave(const MemberKey& member, bool by_itself, const std::vect
   if (known == groups_.end() || known->second != group) return;
   if (group->expects_members() && waiting_.size() < kMostWaitingGroups && !subscriptions_.crowded())
     return wait_for_members(group);
+  if (!group->expects_members()) group->end_notes();
   end(group->name());
 }
 
@@ -159,8 +183,8 @@ class QueueGroups::Membership final : public Subscription {
   void claim(std::vector<RecordRange> records) override {
     all_.at_home(home_, [key = key_, records = std::move(records)](QueueGroups& home) { home.claim(key, records); });
   }
-  void leave(std::vector<RecordRange> unclaimed) override {
-    leaves_ = true;
+  void leave(std::vector<RecordRange> unclaimed, bool comes_back) override {
+    leaves_ = !comes_back;
     unclaimed_ = std::move(unclaimed);
   }
 
@@ -209,7 +233,10 @@ void QueueGroups::subscribe(SubscribeRequest request, UniqueFunction<void(Result
     const Error error = room ? Error{Errc::shutting_down, "the node shuts down"} : room.error();
     return context_.defer([done = std::move(done), error]() mutable { done(fail(error)); });
   }
-  const std::string group = identity_of(request, context_.view);
+  // In a cluster, each leader has a group of its own for each of its terms.
+  std::string group = identity_of(request);
+  for (const RaftGroupId led : context_.view.led_by(context_.options.node))
+    group += fmt::format("\nr {} {}", led.value, context_.view.leadership(led).term.value);
   const ShardId home(static_cast<std::uint32_t>(std::hash<std::string>{}(group) % context_.shard_count));
   const MemberKey key{context_.id, next_number_++};
   auto membership = std::make_unique<Membership>(*this, home, key, Gift{request.credit_records, request.credit_bytes});

@@ -16,6 +16,7 @@
 #include <tuple>
 #include <vector>
 
+#include "broker/service/subscriptions/queue_notes.h"
 #include "broker/service/subscriptions/subscription_service.h"
 
 namespace sluice::broker {
@@ -74,12 +75,16 @@ class QueueGroups {
   };
   void at_home(ShardId home, UniqueFunction<void(QueueGroups&)> work);
   void at_member(const MemberKey& member, UniqueFunction<void(QueueGroups&)> work);
-  void subscribe_group(const std::shared_ptr<Group>& group, SubscribeRequest request);
+  /// Calls `then` on this shard, unless the group has ended. A single node calls it at once.
+  void with_notes(const std::shared_ptr<Group>& group, const std::string& lineage,
+                  UniqueFunction<void(const std::shared_ptr<Group>&, std::vector<QueueNote>)> then);
+  void subscribe_group(const std::shared_ptr<Group>& group, SubscribeRequest request, std::vector<QueueNote> notes);
   void wait_for_members(const std::shared_ptr<Group>& group);
   void end(const std::string& group);
 
   ServiceContext& context_;
   SubscriptionService& subscriptions_;
+  QueueNotes notes_{context_};
   std::size_t split_bytes_ = 0;                           ///< of batches that are being split
   std::map<std::string, std::shared_ptr<Group>> groups_;  ///< at home
   std::map<MemberKey, std::shared_ptr<Group>> group_of_;  ///< at home

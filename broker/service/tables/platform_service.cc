@@ -11,6 +11,25 @@
 
 namespace sluice::broker {
 
+// ---- Other nodes ----
+
+void PlatformService::catch_up(UniqueFunction<void(Result<void>)> done) {
+  if (!may_lag()) return done({});
+  catching_up_next_.push_back(std::move(done));
+  ask_for_newest();
+}
+
+void PlatformService::ask_for_newest() {
+  if (!catching_up_.empty() || catching_up_next_.empty()) return;
+  catching_up_.swap(catching_up_next_);
+  context_.post_to<TableHome>(context_.shard_of(kControllerGroup), [](TableHome& home) { home.catch_up(); });
+}
+
+void PlatformService::caught_up(const Result<void>& newest) {
+  for (auto& done : std::exchange(catching_up_, {})) done(newest);
+  ask_for_newest();
+}
+
 // ---- Writes ----
 
 void PlatformService::write(const Caller& caller, WriteRowsRequest request, Written done) {
@@ -18,12 +37,15 @@ void PlatformService::write(const Caller& caller, WriteRowsRequest request, Writ
   auto command = command_of(caller, std::move(request));
   if (!command) return done(fail(command.error()));
   if (auto room = check_route_count(*command); !room) return done(fail(room.error()));
-  if (command->table == kAuthTable) {
-    waiting_auth_.push_back({std::move(*command), std::move(done), validate_only});
-    return send_auth_writes();
-  }
-  if (validate_only) return done(validate(*command));
-  submit(std::move(*command), std::move(done));
+  if (command->table != kAuthTable && !validate_only) return submit(std::move(*command), std::move(done));
+  // These writes are judged by the view.
+  catch_up(
+      [this, write = Write{std::move(*command), std::move(done), validate_only}](const Result<void>& newest) mutable {
+        if (!newest) return write.done(fail(newest.error()));
+        if (write.command.table != kAuthTable) return write.done(validate(write.command));
+        waiting_auth_.push_back(std::move(write));
+        send_auth_writes();
+      });
 }
 
 void PlatformService::send_auth_writes() {
@@ -122,7 +144,9 @@ void PlatformService::open(ReaderId id, ReadRowsRequest request) {
                                 fmt::format("the clients of a node may follow {} prefixes, a fixed limit", most)));
     for (const std::string& prefix : cursor.prefixes()) table.read_prefixes.add(prefix, id);
   }
-  serve(id, readers_.emplace(id, Reader{&table, std::move(cursor), request.page_bytes, request.follow}).first->second);
+  readers_.emplace(id, Reader{&table, std::move(cursor), request.page_bytes, request.follow, false});
+  // Old rows are better than none: a program that starts needs its settings.
+  catch_up([this, id](const Result<void>&) { more(id); });
 }
 
 void PlatformService::more(ReaderId id) {

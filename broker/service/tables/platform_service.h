@@ -33,14 +33,18 @@ class PlatformService final : public TableViews {
   void open(ReaderId id, ReadRowsRequest request);
   void more(ReaderId id);
   void close(ReaderId id);
-  /// The message of TableHome.
+  // Messages of TableHome.
   void take(TableNews news);
+  void caught_up(const Result<void>& newest);
   /// Submits a write that the node has made itself.
   void submit(WriteTableCommand command, Written done);
 
   // TableViews
   const TableView& table(const CallerPtr&, std::string_view name) const override { return named(name).view; }
   Watch watch(const CallerPtr&, std::string_view table, std::string prefix, UniqueFunction<void()> changed) override;
+  bool may_lag() const override { return context_.view.node_rows().size() > 1; }
+  void catch_up(UniqueFunction<void(Result<void>)> done) override;
+  bool has_leader() const override { return !may_lag() || context_.view.leadership(kControllerGroup).ready; }
   const RegistryView& registry(const CallerPtr&) const override { return registry_; }
   std::string_view check_output(const Row& instance, std::size_t nth) const override;
 
@@ -68,6 +72,7 @@ class PlatformService final : public TableViews {
   const Table& named(std::string_view name) const { return tables_[platform_table_number(name)]; }
   Result<void> check_route_count(const WriteTableCommand& command) const;
   Result<std::uint64_t> validate(const WriteTableCommand& command) const;
+  void ask_for_newest();
   void send_writes();
   void send_auth_writes();
   void serve(ReaderId id, Reader& reader, std::optional<SteadyTime> committed_at = {});
@@ -81,6 +86,8 @@ class PlatformService final : public TableViews {
   std::unordered_map<std::uint64_t, std::shared_ptr<UniqueFunction<void()>>> watches_;
   std::deque<Write> waiting_, waiting_auth_;
   bool writes_auth_ = false;
+  /// One question to the controller is under way at a time. It serves those who came before it was sent.
+  std::vector<UniqueFunction<void(Result<void>)>> catching_up_, catching_up_next_;
   std::unordered_map<std::uint64_t, Written> in_flight_;
   std::uint64_t last_number_ = 0;  ///< of writes and watches
   const std::shared_ptr<int> alive_ = std::make_shared<int>(0);

@@ -40,10 +40,12 @@ struct TableClient::Attempt {
 };
 
 void TableClient::update(std::string_view table, Change change, Written done) {
+  if (home() == context_.id && context_.nodes == nullptr)
+    return attempt(std::make_shared<Attempt>(Attempt{*this, std::string(table), std::move(change), std::move(done)}));
   if (home() == context_.id)
-    return when_controller_is_led(
-        context_, [update = std::make_shared<Attempt>(
-                       Attempt{*this, std::string(table), std::move(change), std::move(done)})] { attempt(update); });
+    return context_.service<Leaders>().catch_up(
+        [update = std::make_shared<Attempt>(Attempt{*this, std::string(table), std::move(change), std::move(done)})](
+            const Result<void>& newest) { newest ? attempt(update) : update->done(fail(newest.error())); });
   context_.post_to<TableClient>(home(), [table = std::string(table), change = std::move(change), done = std::move(done),
                                          origin = context_.id](TableClient& there) mutable {
     there.update(
@@ -58,7 +60,7 @@ void TableClient::update(std::string_view table, Change change, Written done) {
 void TableClient::attempt(const std::shared_ptr<Attempt>& update) {
   ServiceContext& context = update->client.context_;
   const Replica* const replica = context.shard->replica(kControllerGroup);
-  // A follower's rows may be old. Then the write has a conflict, and its answer comes with the newer rows.
+  // A follower's rows may have become old. Then the write has a conflict, and its answer comes with the newer rows.
   if (replica == nullptr || !(replica->ready() || is_led_elsewhere(context, kControllerGroup)))
     return update->done(fail(Errc::not_ready, "the controller is starting; retry"));
   const TableState* const table = replica->table(update->table);

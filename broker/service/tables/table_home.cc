@@ -122,6 +122,14 @@ void TableHome::answer(std::uint64_t number, Result<std::uint64_t> revision) {
   flush_later();
 }
 
+void TableHome::catch_up() {
+  context_.service<Leaders>().catch_up([this](const Result<void>& newest) {
+    flush();
+    context_.post_to<PlatformService>(context_.platform,
+                                      [newest](PlatformService& platform) { platform.caught_up(newest); });
+  });
+}
+
 void TableHome::row_changed(std::string_view table, const std::string& key) {
   by_number_[platform_table_number(table)].changed.insert(key);
   flush_later();

@@ -40,6 +40,8 @@ class TableHome {
   /// Sends the tables as the recovery has found them.
   void start();
   void write(std::uint64_t number, WriteTableCommand command);
+  /// Answers PlatformService::catch_up(), behind the rows.
+  void catch_up();
   /// A row of a platform table was applied.
   void row_changed(std::string_view table, const std::string& key);
   /// Sends what is waiting for the end of the turn.

@@ -284,6 +284,9 @@ class Admin {
   Pending<void> drain_node(std::int32_t node, bool drain = true, Timeout timeout = {}) const;
   /// Begins to remove a node for good. Errors: not_found, invalid_argument (no other node can take its replicas).
   Pending<void> remove_node(std::int32_t node, Timeout timeout = {}) const;
+  /// Lets the cluster use the formats of its nodes' release at once, so that older releases can't come back.
+  /// Errors: invalid_argument (some node runs an older release).
+  Pending<void> finish_upgrade(Timeout timeout = {}) const;
   /// Returns the state and the problems of the connected node.
   /// Errors: unsupported (its version is 0.1, or an early 0.2).
   Pending<BrokerStatus> status(Timeout timeout = {}) const;

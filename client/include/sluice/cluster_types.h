@@ -8,13 +8,14 @@
 /// The classes of a cluster. sluice/cluster.h makes them `sluice::ClusterStatus` and so on.
 namespace sluice_cluster {
 
-/// A node of a cluster. The last three figures count Raft groups.
+/// A node of a cluster. `leads`, `votes` and `in_sync` count Raft groups.
 struct ClusterMember {
   std::int32_t id = 0;
   std::string address = {};  ///< HOST:PORT for the other nodes; empty = it is a single node
   std::string state = {};    ///< joining, up, down or leaving
   bool drained = false;
   std::uint32_t leads = 0, votes = 0, in_sync = 0;
+  std::uint32_t level = 0;  ///< of its release
 };
 
 /// The cluster, as the connected node sees it.
@@ -23,6 +24,9 @@ struct ClusterStatus {
   std::uint32_t groups = 0, groups_without_leader = 0;
   std::uint32_t groups_without_failover = 0;  ///< they would stop if one more node died
   bool whole = false;                         ///< all members are up and in sync, and no change is under way
+  std::uint32_t level = 0;                    ///< of the formats that the cluster uses; 0 = it is a single node
+  /// All members have a higher level, and the cluster takes it at this wall time. 0 = they have not.
+  std::int64_t downgrade_until_ms = 0;
 };
 
 }  // namespace sluice_cluster

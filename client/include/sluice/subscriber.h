@@ -92,6 +92,7 @@ struct SubscribeOptions {
   /// record goes to one of them, at most once. If a member leaves or loses its connection, records that
   /// poll() had not returned go to the others. After the last member lost its connection, the node
   /// keeps the group's position for a minute. It forgets the position when the last member closes.
+  /// In a cluster, the last records before a node's failure may come twice.
   std::string queue_group = {};
   /// Makes the subscriber a member of this consumer group. The members share the partitions of the topics, and Kafka's
   /// clients can be among them. The group keeps its position in each partition for a week after its last member: the

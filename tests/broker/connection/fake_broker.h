@@ -242,6 +242,10 @@ class FakeBroker final : public BrokerApi {
     last_timeout = timeout;
     record_deletions.push_back({std::move(parts), std::move(done)});
   }
+  void hand_back(const CallerPtr& caller, RaftGroupId, UniqueFunction<void(Result<void>)> done) override {
+    asked_by(caller);
+    done({});
+  }
   void epoch_ends(const CallerPtr& caller, std::vector<EpochEndPart> parts,
                   UniqueFunction<void(std::vector<EpochEndResult>)> done) override {
     asked_by(caller);

@@ -95,5 +95,13 @@ TEST_F(GroupPlanning, ANodeThatStopsHandsOverEvenToADrainedOne) {
   EXPECT_EQ(steps(), "lead3 ");
 }
 
+TEST_F(GroupPlanning, ALeaderWithAFullDiskHandsOverToANodeThatHasRoom) {
+  grow();
+  server(1).full = server(2).full = server(3).full = true;
+  EXPECT_EQ(steps(), "");
+  server(3).full = false;
+  EXPECT_EQ(steps(), "lead3 ");
+}
+
 }  // namespace
 }  // namespace sluice::broker

@@ -152,5 +152,16 @@ TEST_F(LeaseBookTest, MassSilenceEndsAfterTenMinutes) {
   EXPECT_EQ(count(suspect), 10);
 }
 
+TEST_F(LeaseBookTest, AProbeThatHasPassedAtAnotherNodeFailsWithinItsInterval) {
+  book_.begin(now_);
+  add("a", {.by = CheckKind::tcp, .period = 5s, .forget = 1h, .status = starting});
+  rows_["a"].checks[0].status = passing;
+  book_.adopt("a", rows_["a"], now_);
+  book_.take("a", &rows_["a"], now_);
+  probe_result_ = critical;
+  run(6s);
+  EXPECT_EQ(status("a"), critical);
+}
+
 }  // namespace
 }  // namespace sluice::broker

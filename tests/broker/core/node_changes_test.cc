@@ -51,7 +51,8 @@ TEST_F(NodeChanges, OneOfThreeLeavesOnlyWhenAFourthHasJoined) {
   admit("d", "d");
   EXPECT_EQ(write(remove_node(rows_, NodeId(2))), 0);
   rows_.at(NodeId(4)).kafka_port = 9092;
-  EXPECT_EQ(write(remove_node(rows_, NodeId(2))), 2);
+  EXPECT_EQ(write(remove_node(rows_, NodeId(2), {NodeId(3)})), 0);
+  EXPECT_EQ(write(remove_node(rows_, NodeId(2), {NodeId(2)})), 2);
   EXPECT_EQ(write(remove_node(rows_, NodeId(3))), 0);
 }
 

@@ -84,7 +84,7 @@ NodeSnapshot sample_node(std::uint32_t shards) {
   NodeSnapshot node;
   for (std::uint32_t id = 0; id < shards; ++id) node.shards.push_back(sample_shard(id));
   node.cluster.members = {{{NodeId(1), "one"}}, {{NodeId(2), "two"}, true}};
-  node.cluster.lacking_replicas = node.cluster.without_failover = 5;
+  node.cluster.groups = node.cluster.lacking_replicas = node.cluster.without_failover = 5;
   node.topics = 3;
   node.partitions = 12;
   node.producers = 7;

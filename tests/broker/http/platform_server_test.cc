@@ -17,6 +17,9 @@ using namespace std::chrono_literals;
 
 /// A view that the test writes to.
 struct WrittenViews final : TableViews {
+  bool may_lag() const override { return false; }
+  void catch_up(UniqueFunction<void(Result<void>)> done) override { done({}); }
+  bool has_leader() const override { return true; }
   const TableView& table(const CallerPtr&, std::string_view) const override { return view; }
   const RegistryView& registry(const CallerPtr&) const override { return instances; }
   std::string_view check_output(const Row&, std::size_t) const override { return {}; }

@@ -73,12 +73,34 @@ struct ShardFollows : ::testing::Test, ShardMachine {
   }
 };
 
-TEST_F(ShardFollows, AReplicaThatHasLostAnAcknowledgedEntryStops) {
-  EXPECT_EQ(leaderships[kGroup].leader, NodeId(2));
+TEST_F(ShardFollows, AReplicaThatHasLostAnAcknowledgedEntryEndsTheTermAndVotesAsIfItHadIt) {
+  std::vector<RaftMessage> sent;
+  shard().connect_peers(
+      [&](RaftGroupId group, RaftMessage message) {
+        if (group == kGroup) sent.push_back(std::move(message));
+      },
+      [](NodeId, const CopyQuestion&, CopyAnswered) {});
   beat(7, 2);
-  EXPECT_TRUE(replica().stopped());
-  EXPECT_EQ(leaderships[kGroup].leader, NodeId(0));
-  EXPECT_FALSE(fatal_error);
+  ASSERT_EQ(sent.size(), 1U);
+  EXPECT_EQ(sent[0].term, Term(3));
+  const auto votes_for = [&](std::uint64_t last_index) {
+    sent.clear();
+    run(std::chrono::seconds(2));
+    RaftMessage request;
+    request.kind = RaftMessage::Kind::vote;
+    request.from = NodeId(3);
+    request.to = NodeId(1);
+    request.term = Term(last_index);
+    request.last_log_term = Term(2);
+    request.last_log_index = LogIndex(last_index);
+    shard().receive(kGroup, request);
+    run(std::chrono::milliseconds(50));
+    EXPECT_EQ(std::ranges::count(sent, RaftMessage::Kind::vote, &RaftMessage::kind), 0) << "it must not lead";
+    return std::ranges::any_of(sent, &RaftMessage::granted);
+  };
+  EXPECT_FALSE(votes_for(6));
+  EXPECT_TRUE(votes_for(7));
+  shard().connect_peers({}, {});
 }
 
 TEST_F(ShardFollows, AfterAPauseItReadsHeartbeatsBeforeItStandsForElection) {

@@ -128,6 +128,8 @@ void add_session(Samples& out) {
     m.set_features(4);
     m.set_idle_timeout_ms(600'000);
     m.set_principal("User:billing");
+    m.set_in_cluster(true);
+    m.set_cut_off(true);
   });
   out.add<pb::Error>(FrameKind::error, 2, [](pb::Error& m) {
     fill_sample_error(m);
@@ -304,8 +306,10 @@ void add_subscribe(Samples& out) {
     part.set_from(42);
     part.set_to(to);
   };
-  out.add<pb::Unsubscribe>(FrameKind::unsubscribe, 9,
-                           [&](pb::Unsubscribe& m) { fill_records(*m.add_unclaimed(), 44); });
+  out.add<pb::Unsubscribe>(FrameKind::unsubscribe, 9, [&](pb::Unsubscribe& m) {
+    fill_records(*m.add_unclaimed(), 44);
+    m.set_comes_back(true);
+  });
   out.add<pb::Unsubscribed>(FrameKind::unsubscribed, 9);
   out.add<pb::Claim>(FrameKind::claim, 9, [&](pb::Claim& m) { fill_records(*m.add_parts(), 45); });
   out.add<pb::Claimed>(FrameKind::claimed, 9);
@@ -725,10 +729,13 @@ void add_cluster(Samples& out) {
     member.set_leads(1);
     member.set_votes(9);
     member.set_in_sync(8);
+    member.set_level(2);
     m.set_groups(9);
     m.set_groups_without_leader(1);
     m.set_groups_without_failover(2);
     m.set_whole(true);
+    m.set_level(1);
+    m.set_downgrade_until_ms(1700000000000);
   });
   out.add<pb::ChangeCluster>(FrameKind::change_cluster, 36, [](pb::ChangeCluster& m) {
     m.set_what(pb::ChangeCluster::JOIN);

@@ -1,6 +1,6 @@
 // Requests and replies: a service that answers at once, late or never, and a client that sends it requests. Each
 // request must end exactly once and by its deadline, with its own reply or with an error that requests can have.
-// Owner: ClientWorld. Thread safety: one thread.
+// Owner: Users. Thread safety: one thread.
 #pragma once
 
 #include <deque>

@@ -3,7 +3,7 @@
 //
 // Checks: each entry is processed. None is processed twice, unless a member gave a batch back or was cut off. At the
 // end, the group's positions are behind the last entries.
-// Owner: ClientWorld. Thread safety: one thread.
+// Owner: Users. Thread safety: one thread.
 #pragma once
 
 #include <deque>

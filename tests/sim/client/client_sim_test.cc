@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "tests/sim/client/client_world.h"
+#include "tests/sim/client/failover_world.h"
 #include "tests/sim/seeds/seeds.h"
 
 namespace sluice::client::sim {
@@ -36,7 +37,7 @@ TEST_F(ClientSimulation, KeepsItsPromisesUnderEverySeed) {
     world_counts.blocks += world.counts().blocks;
     world_counts.crashes += world.counts().crashes;
     world_counts.stops += world.counts().stops;
-    const Flow::Counts flowed = world.flow();
+    const Flow::Counts flowed = world.users().flow->counts();
     flow.acknowledged += flowed.acknowledged;
     flow.received += flowed.received;
     flow.loose += flowed.loose;
@@ -44,20 +45,20 @@ TEST_F(ClientSimulation, KeepsItsPromisesUnderEverySeed) {
     flow.sought += flowed.sought;
     flow.retries += flowed.retries;
     flow.reconnects += flowed.reconnects;
-    const Jobs::Counts worked = world.jobs();
+    const Jobs::Counts worked = world.users().jobs->counts();
     jobs.done += worked.done;
     jobs.left += worked.left;
     jobs.reconnects += worked.reconnects;
-    billed.processed += world.billing().processed;
-    billed.moved += world.billing().moved;
-    billed.left += world.billing().left;
-    billed.given_back += world.billing().given_back;
-    billed.lost += world.billing().lost;
-    asked.replies += world.asking().replies;
-    asked.unserved += world.asking().unserved;
-    asked.busy += world.asking().busy;
-    asked.gone += world.asking().gone;
-    asked.late += world.asking().late;
+    billed.processed += world.users().billing->counts().processed;
+    billed.moved += world.users().billing->counts().moved;
+    billed.left += world.users().billing->counts().left;
+    billed.given_back += world.users().billing->counts().given_back;
+    billed.lost += world.users().billing->counts().lost;
+    asked.replies += world.users().asking->counts().replies;
+    asked.unserved += world.users().asking->counts().unserved;
+    asked.busy += world.users().asking->counts().busy;
+    asked.gone += world.users().asking->counts().gone;
+    asked.late += world.users().asking->counts().late;
   });
   if (count < 100) return;
   // A simulation without any events proves nothing.
@@ -88,6 +89,23 @@ TEST_F(ClientSimulation, KeepsItsPromisesUnderEverySeed) {
 }
 
 TEST_F(ClientSimulation, IsTheSameForTheSameSeed) { run_twice(world_of); }
+
+FailoverWorld failover_world_of(std::uint64_t seed) { return FailoverWorld(seed); }
+
+TEST_F(ClientSimulation, KeepsItsPromisesWhileNodesFail) {
+  std::uint64_t failures = 0, received = 0, done = 0, processed = 0, replies = 0;
+  const std::uint64_t count = run_every_seed(failover_world_of, [&](FailoverWorld& world) {
+    failures += world.failures();
+    received += world.users().flow->counts().received;
+    done += world.users().jobs->counts().done;
+    processed += world.users().billing->counts().processed;
+    replies += world.users().asking->counts().replies;
+  });
+  EXPECT_GE(failures, count);
+  EXPECT_GT(std::min({received, done, processed, replies}), count * 50);
+}
+
+TEST_F(ClientSimulation, IsTheSameForTheSameSeedWhileNodesFail) { run_twice(failover_world_of); }
 
 }  // namespace
 }  // namespace sluice::client::sim

@@ -29,10 +29,7 @@ ClientWorld::ClientWorld(std::uint64_t seed)
       random_(seed * 104'729 + 7),
       scheduler_(TieBreak::seeded, seed),
       network_(scheduler_, seed + 3),
-      store_(seed + 5),
-      publisher_(scheduler_, network_, seed + 11, client_options()),
-      reader_(scheduler_, network_, seed + 13, client_options()),
-      server_(scheduler_, network_, seed + 17, client_options()) {
+      store_(seed + 5) {
   settings_.data_dir = kData;
   settings_.journal_file_bytes = kMiB;
   settings_.journal_capacity_bytes = 4 * kMiB;
@@ -51,78 +48,25 @@ ClientWorld::ClientWorld(std::uint64_t seed)
   identity_.cluster_id = "simulated";
   identity_.shards = static_cast<std::uint32_t>(1 + random_.below(3));
   store_.make_durable_dirs(std::string(kData));
-  flow_.emplace(scheduler_, promises_, seed + 23, publisher_, reader_, server_);
-  asking_.emplace(scheduler_, promises_, seed + 29, publisher_, server_);
-  std::vector<Process*> workers;
-  for (std::uint64_t count = one_in(4) ? 2 + random_.below(3) : 1; count > 0; --count) {
-    workers_.push_back(std::make_unique<Process>(scheduler_, network_, seed + 31 + 2 * count, client_options()));
-    workers.push_back(workers_.back().get());
-  }
-  jobs_.emplace(scheduler_, promises_, seed + 41, publisher_, workers);
-  std::vector<Process*> members;
-  for (std::uint64_t count = 1 + random_.below(4); count > 0; --count) {
-    members_.push_back(std::make_unique<Process>(scheduler_, network_, seed + 43 + 2 * count, client_options()));
-    members.push_back(members_.back().get());
-  }
-  billing_.emplace(scheduler_, promises_, seed + 53, publisher_, members);
-}
-
-std::vector<Process*> ClientWorld::processes() {
-  std::vector<Process*> all = {&publisher_, &reader_, &server_};
-  for (const auto& worker : workers_) all.push_back(worker.get());
-  for (const auto& member : members_) all.push_back(member.get());
-  return all;
+  users_.emplace(scheduler_, network_, random_, promises_, fmt::format("{}:{}", kHost, kPort));
 }
 
 ClientWorld::~ClientWorld() {
-  // The handles go first: they belong to the clients, which end with their processes.
-  billing_.reset();
-  jobs_.reset();
-  asking_.reset();
-  flow_.reset();
-  for (Process* process : processes()) {
-    process->client = Client();
-    scheduler_.run_for(1ms);
-    scheduler_.cancel_owner(process->owner());
-  }
+  users_.reset();
   store_.kill();
   node_.reset();
 }
 
-ClientOptions ClientWorld::client_options() {
-  ClientOptions options;
-  options.brokers = {fmt::format("{}:{}", kHost, kPort)};
-  options.log = [](LogLevel, std::string_view) {};
-  options.connect_timeout = millis(50, 3'000);
-  options.reconnect_least = millis(1, 30);
-  options.reconnect_most = options.reconnect_least + millis(10, 500);
-  return options;
-}
-
 std::string ClientWorld::summary() const {
-  const Flow::Counts flow = flow_->counts();
-  const Asking::Counts& asked = asking_->counts();
-  const Jobs::Counts jobs = jobs_->counts();
-  const Billing::Counts& billed = billing_->counts();
   return fmt::format(
-      "seed {}: {} shards, {} lives ({} power losses, {} kills, {} stops), {} cuts, {} blocks; {} published, {} "
-      "acknowledged, {} sent again, {} not taken; "
-      "{} read, {} loose, {} in memory, {} resets, {} pauses, {} seeks, {} subscriptions made again; {} replies, {} "
-      "unserved, {} busy, {} gone, {} late, {} refused, "
-      "{} lost; {} jobs, {} done by {} workers, {} left, {} came back; {} entries, {} processed by {} members, {} "
-      "again, "
-      "{} left, {} given back, {} partitions moved, {} lost; {} ms, hash {:016x}",
+      "seed {}: {} shards, {} lives ({} power losses, {} kills, {} stops), {} cuts, {} blocks; {}; {} ms, hash {:016x}",
       seed_, identity_.shards, counts_.lives, counts_.crashes, counts_.kills, counts_.stops, counts_.cuts,
-      counts_.blocks, flow.published, flow.acknowledged, flow.retries, flow.refused, flow.received, flow.loose,
-      flow.in_memory, flow.resets, flow.pauses, flow.sought, flow.reconnects, asked.replies, asked.unserved, asked.busy,
-      asked.gone, asked.late, asked.refused, asked.lost, jobs.published, jobs.done, workers_.size(), jobs.left,
-      jobs.reconnects, billed.published, billed.processed, members_.size(), billed.repeated, billed.left,
-      billed.given_back, billed.moved, billed.lost, std::chrono::duration_cast<Millis>(scheduler_.now()).count(),
+      counts_.blocks, users_->summary(), std::chrono::duration_cast<Millis>(scheduler_.now()).count(),
       promises_.hash());
 }
 
 std::string ClientWorld::run() {
-  const std::uint64_t lives = workers_.size() > 1 ? 1 : 2 + random_.below(4);
+  const std::uint64_t lives = users_->worker_count() > 1 ? 1 : 2 + random_.below(4);
   for (std::uint64_t nth = 0; nth < lives && promises_.kept(); ++nth) {
     step_until([] { return false; }, true, millis(0, 300));  // the node is down
     start_node();
@@ -139,10 +83,7 @@ void ClientWorld::step(bool busy) {
   scheduler_.run_for(kStep);
   if (blocked_ && scheduler_.now() >= blocked_until_) unblock();
   if (busy) disturb();
-  flow_->step(busy);
-  asking_->step(busy);
-  jobs_->step(busy);
-  billing_->step(busy);
+  users_->step(busy);
   if (node_ && node_->fatal()) promises_.broken("the node gave up: " + node_->fatal()->message);
 }
 
@@ -204,11 +145,10 @@ void ClientWorld::end_node() {
 void ClientWorld::disturb() {
   if (one_in(120) && network_.cut_one()) ++counts_.cuts;
   if (!blocked_ && node_ && one_in(500)) {
-    const std::vector<Process*> all = processes();
-    blocked_.emplace(all[random_.below(all.size())]->owner(), node_->owner());
+    blocked_.emplace(users_->any_process().owner(), node_->owner());
     network_.block(blocked_->first, blocked_->second);
     blocked_until_ = scheduler_.now() + millis(5, one_in(10) ? 30'000 : 800);
-    if (blocked_until_ > scheduler_.now() + kMemberMayBeGone) billing_->cut_off();
+    if (blocked_until_ > scheduler_.now() + kMemberMayBeGone) users_->billing->cut_off();
     ++counts_.blocks;
   }
 }
@@ -220,13 +160,13 @@ void ClientWorld::unblock() {
 
 /// Others have to take the member's place. It comes back and has to notice that.
 void ClientWorld::cut_member_off() {
-  blocked_.emplace(members_.front()->owner(), node_->owner());
+  blocked_.emplace(users_->first_member().owner(), node_->owner());
   network_.block(blocked_->first, blocked_->second);
-  billing_->cut_off();
+  users_->billing->cut_off();
   const SteadyTime end = scheduler_.now() + kMemberIsGone;
   while (promises_.kept() && scheduler_.now() < end) {
     scheduler_.run_for(50ms);
-    billing_->step(true);
+    users_->billing->step(true);
   }
   unblock();
 }
@@ -237,21 +177,14 @@ void ClientWorld::calm_down() {
   // A look goes through all records, so it is not taken after every step.
   const auto settled = [this, steps = 0]() mutable {
     if (steps++ % kStepsBetweenLooks != 0) return false;
-    return flow_->settled() && asking_->settled() && jobs_->settled() && billing_->settled();
+    return users_->unsettled().empty();
   };
   if (!step_until(settled, false, kCalmLimit) && promises_.kept())
-    return promises_.broken("the world is calm, and not all comes right: " +
-                            (!flow_->settled()      ? flow_->unsettled()
-                             : !jobs_->settled()    ? jobs_->unsettled()
-                             : !billing_->settled() ? billing_->unsettled()
-                                                    : "requests are under way or unanswered"));
+    return promises_.broken("the world is calm, and not all comes right: " + users_->unsettled());
   if (!promises_.kept()) return;
-  flow_->close();
-  asking_->close();
-  jobs_->close();
-  billing_->close();
-  const auto closed = [this] { return flow_->closed() && asking_->closed() && jobs_->closed() && billing_->closed(); };
-  if (!step_until(closed, false, 10s)) promises_.broken("a producer, subscriber or service does not close");
+  users_->close();
+  if (!step_until([this] { return users_->closed(); }, false, 10s))
+    promises_.broken("a producer, subscriber or service does not close");
 }
 
 }  // namespace sluice::client::sim

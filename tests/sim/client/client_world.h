@@ -7,10 +7,7 @@
 // Owner: the test. Thread safety: one thread.
 #pragma once
 
-#include "tests/sim/client/asking.h"
-#include "tests/sim/client/billing.h"
-#include "tests/sim/client/flow.h"
-#include "tests/sim/client/jobs.h"
+#include "tests/sim/client/users.h"
 #include "tests/sim/node/node_life.h"
 
 namespace sluice::client::sim {
@@ -28,16 +25,11 @@ class ClientWorld {
     std::uint64_t lives = 0, cuts = 0, blocks = 0, crashes = 0, kills = 0, stops = 0;
   };
   const Counts& counts() const { return counts_; }
-  Flow::Counts flow() const { return flow_->counts(); }
-  const Asking::Counts& asking() const { return asking_->counts(); }
-  Jobs::Counts jobs() const { return jobs_->counts(); }
-  const Billing::Counts& billing() const { return billing_->counts(); }
+  const Users& users() const { return *users_; }
 
  private:
   bool one_in(std::uint64_t n) { return random_.one_in(n); }
   Millis millis(std::uint64_t least, std::uint64_t most) { return Millis(least + random_.below(most - least)); }
-  ClientOptions client_options();
-  std::vector<Process*> processes();
   void step(bool busy);
   /// Steps until `condition` holds, for at most `limit`. Returns whether it holds.
   template <class Condition>
@@ -58,12 +50,7 @@ class ClientWorld {
   broker::NodeIdentity identity_;
   std::unique_ptr<broker::sim::NodeLife> node_;
   Promises promises_;
-  Process publisher_, reader_, server_;
-  std::optional<Flow> flow_;
-  std::vector<std::unique_ptr<Process>> workers_, members_;
-  std::optional<Asking> asking_;
-  std::optional<Jobs> jobs_;
-  std::optional<Billing> billing_;
+  std::optional<Users> users_;
   std::optional<std::pair<OwnerId, OwnerId>> blocked_;
   SteadyTime blocked_until_{0};
   bool formatted_ = false;

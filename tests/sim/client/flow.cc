@@ -220,7 +220,7 @@ void Flow::take(const Record& record) {
   // The node may deliver a message and crash before it acknowledges it. The message is then published again in the next
   // life, whose memory topic is empty.
   const bool new_life = &stream == &memory_ && record.offset / kOffsetsOfALife != offset / kOffsetsOfALife;
-  if (!new_life) right = right && number >= due;
+  if (!new_life && (memory_in_order_ || &stream != &memory_)) right = right && number >= due;
   if (!right)
     return promises_.broken(fmt::format("{} {}: got {} at offset {} where {} at {} is due", record.topic,
                                         record.partition, number, record.offset, due, offset));

@@ -5,7 +5,7 @@
 // is its offset, so any lost, duplicated or swapped message is detected at once. `flow.loose`
 // has no acknowledgements: its numbers only increase. `flow.memory` is acknowledged and kept
 // in memory: its offsets only increase, and its numbers increase within one life of the node.
-// Owner: ClientWorld. Thread safety: one thread.
+// Owner: Users. Thread safety: one thread.
 #pragma once
 
 #include <deque>
@@ -31,6 +31,8 @@ class Flow {
        Process& leaper);
   ~Flow();
 
+  /// A new leader knows no producer of a memory topic, so batches that are sent again may overtake each other.
+  void allow_disorder_in_memory() { memory_in_order_ = false; }
   /// Does the next step of the simulation: publishes, reads, pauses, seeks.
   void step(bool publish);
   /// Whether every published message is acknowledged and read.
@@ -68,6 +70,7 @@ class Flow {
   std::int64_t number_of(const Record& record);
   std::uint64_t below(std::uint64_t n) { return random_.below(n); }
 
+  bool memory_in_order_ = true;
   SimScheduler& scheduler_;
   Promises& promises_;
   SeededRandom random_;

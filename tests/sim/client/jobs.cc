@@ -127,7 +127,8 @@ void Jobs::take(Worker& worker, Batch batch) {
     std::vector<int>& done = done_[record.partition];
     if (number >= done.size() || static_cast<std::int64_t>(number) != record.offset)
       return promises_.broken(fmt::format("job {} of {} is at offset {}", number, record.partition, record.offset));
-    if (++done[number] > 1)
+    if (++done[number] > 1 && may_repeat_) continue;
+    if (done[number] > 1)
       return promises_.broken(fmt::format("job {} of partition {} comes twice", number, record.partition));
     ++counts_.done;
     promises_.note(4, number);

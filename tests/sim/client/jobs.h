@@ -3,7 +3,7 @@
 // have little credit and keep their jobs for some time. Some leave and come back.
 //
 // A single worker continues over several lives of the node. With several workers, the node has only one life, because
-// only the node knows which worker had which jobs. Owner: ClientWorld. Thread safety: one thread.
+// only the node knows which worker had which jobs. Owner: Users. Thread safety: one thread.
 #pragma once
 
 #include <deque>
@@ -26,6 +26,8 @@ class Jobs {
        std::vector<Process*> workers);
   ~Jobs();
 
+  /// The leader after a crash does not know of the last claims.
+  void allow_repeats() { may_repeat_ = true; }
   void step(bool publish);
   /// Whether every job was done.
   bool settled() const { return unsettled().empty(); }
@@ -55,7 +57,7 @@ class Jobs {
   Process& publisher_;
   Producer producer_;
   const bool from_start_;
-  bool making_ = false, made_ = false;
+  bool making_ = false, made_ = false, may_repeat_ = false;
   std::deque<Worker> workers_;          ///< a deque, because the workers must keep their addresses
   std::vector<int> done_[kPartitions];  ///< how often each job was done, by number
   std::uint64_t acknowledged_ = 0;

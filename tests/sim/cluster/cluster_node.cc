@@ -278,22 +278,4 @@ std::string ClusterNode::describe() {
   return text;
 }
 
-std::map<std::string, std::string> ClusterNode::state_of(RaftGroupId group) {
-  const Replica& replica = this->replica(group);
-  std::map<std::string, std::string> state;
-  state["time"] = std::to_string(replica.group_time_ms());
-  state["controller"] = std::to_string(replica.controller_term().value);
-  for (const auto& [id, partition] : replica.partitions()) {
-    state["partition " + id.text()] = partition->state.encode();
-    if (!partition->latest) continue;
-    partition->latest->for_each("", "", [&](std::string_view key, const LatestRecord& record) {
-      state[fmt::format("latest record {}", key)] = record.value;
-      return true;
-    });
-  }
-  if (const TableState* const table = replica.table(kClusterTable))
-    for (const auto& [key, row] : table->rows()) state["row " + key] = fmt::format("{}@{}", row.value, row.revision);
-  return state;
-}
-
 }  // namespace sluice::broker::sim

@@ -65,9 +65,6 @@ class ClusterNode final : public ApplyObserver {
   bool leads(RaftGroupId group) { return has(group) && replica(group).ready(); }
   const SimStore& store() const { return store_; }
   std::string describe();
-  /// Describes a group's state at its applied index. Nodes with the same applied index give the same text. The map has
-  /// one text for each partition and table, and one for the group.
-  std::map<std::string, std::string> state_of(RaftGroupId group);
 
   void partition_changed(const PartitionId& partition, bool) override { life_->waiting_fetches.erase(partition); }
   void table_row_changed(const std::string&, const std::string&, const std::optional<std::string>&,

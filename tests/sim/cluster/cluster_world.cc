@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "tests/sim/node/replica_state.h"
+
 namespace sluice::broker::sim {
 namespace {
 
@@ -121,15 +123,9 @@ bool ClusterWorld::come_right() {
 /// All nodes have applied the same entries of the group, so they have the same state. The records are checked as they
 /// are read.
 void ClusterWorld::check_equal(RaftGroupId group) {
-  const auto first = nodes_.front()->state_of(group);
   for (auto& node : nodes_) {
-    const auto other = node->state_of(group);
-    if (other == first) continue;
-    std::string differs;
-    for (const auto& [what, state] : first)
-      if (const auto at = other.find(what); at == other.end() || at->second != state) differs += " " + what + ",";
-    for (const auto& [what, state] : other)
-      if (!first.contains(what)) differs += " " + what + ",";
+    const std::string differs = difference_of(nodes_.front()->replica(group), node->replica(group));
+    if (differs.empty()) continue;
     return history_.violate(fmt::format("nodes {} and {} have applied the same of group {} and differ in{}",
                                         nodes_.front()->id().value, node->id().value, group.value, differs));
   }

@@ -59,7 +59,7 @@ class GroupMembers::Member final : public SubscriptionSink {
     return back;
   }
   void leave_by_itself() {
-    subscription->leave(give_back());
+    subscription->leave(give_back(), false);
     leave();
   }
   void lose_connection() {

@@ -10,7 +10,7 @@
 namespace sluice::broker::sim {
 
 Machine::Machine(MachineSeams seams, std::string host, std::vector<HostPort> invitation)
-    : seams_(std::move(seams)), host_(std::move(host)) {
+    : seams_(std::move(seams)), host_(std::move(host)), settings_(seams_.settings) {
   rebuild(std::move(invitation));
   if (invitation_.empty()) store_identity({"simulated", NodeId(1), shards_});
 }
@@ -27,13 +27,14 @@ void Machine::rebuild(std::vector<HostPort> invitation) {
 }
 
 NodeInfo Machine::row() const {
-  NodeInfo self{id_, host_, 9092};
+  NodeInfo self{id_, host_, 9092, host_, kSimNativePort};
   if (!connected_ && !joining_) return self;
   if (joining_) self = {NodeId(1), {}};
   self.peer_host = host_;
   self.peer_port = kSimPeerPort;
   self.shards = shards_;
   self.instance = instance_;
+  self.level = settings_.level;
   return self;
 }
 
@@ -57,7 +58,7 @@ void Machine::boot() {
   log_info("---- node {} starts", id_.value);
   NodeIdentity identity;
   with_disk([&](storage::Disk& disk) { identity = read_identity(disk, seams_.settings.data_dir).value()->identity; });
-  life_ = std::make_unique<NodeLife>(seams_.scheduler, *store_, seams_.settings, identity, seams_.random.next());
+  life_ = std::make_unique<NodeLife>(seams_.scheduler, *store_, settings_, identity, seams_.random.next());
   phase_ = Phase::starting;
   announced_ = marks_ = marked_ = false;
   if (const auto started = life_->start(!std::exchange(formatted_, true)); !started) {
@@ -106,6 +107,8 @@ void Machine::look() {
     announce();
   } else if (phase_ == Phase::announcing && (connected_ ? life_->api(0).members().may_serve() : announced_)) {
     phase_ = Phase::serving;
+    for (std::uint32_t nth = 0; nth < life_->shard_count(); ++nth)
+      life_->unit(nth).native().listen(seams_.network.listen(owner(), host_, kSimNativePort));
   } else if (phase_ == Phase::handing_over && handed_over_ == life_->shard_count()) {
     phase_ = Phase::draining;
     life_->drain();

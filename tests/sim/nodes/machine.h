@@ -12,6 +12,8 @@
 
 namespace sluice::broker::sim {
 
+inline constexpr int kSimNativePort = 4150;
+
 struct MachineSeams {
   SimScheduler& scheduler;
   sluice::sim::SimNetwork& network;
@@ -37,6 +39,12 @@ class Machine {
   void pause(Nanos time);
   /// Gives a machine that is off a new disk, and a new invitation.
   void rebuild(std::vector<HostPort> invitation);
+  /// Copies the disk, as a snapshot of a running machine does.
+  void back_up() { backup_ = store_->clone(); }
+  /// Puts that copy into a machine that is off.
+  void restore() { store_ = std::move(backup_); }
+  /// The next start runs a program of this level.
+  void install(std::uint32_t level) { settings_.level = level; }
 
   NodeId id() const { return id_; }
   const std::string& host() const { return host_; }
@@ -68,7 +76,8 @@ class Machine {
   const MachineSeams seams_;
   const std::string host_;
   std::vector<HostPort> invitation_;
-  std::unique_ptr<SimStore> store_;
+  Settings settings_;
+  std::unique_ptr<SimStore> store_, backup_;
   std::uint32_t shards_ = 1;
   std::string instance_;
   NodeId id_;

@@ -6,6 +6,7 @@
 
 #include "broker/core/cluster_health.h"
 #include "protocol/base/log.h"
+#include "tests/sim/node/replica_state.h"
 #include "tests/sim/nodes/users.h"
 
 namespace sluice::broker::sim {
@@ -33,6 +34,7 @@ NodesWorld::NodesWorld(std::uint64_t seed)
   settings_.disk_reserve_bytes = 64U << 10;
   settings_.checkpoint_idle_ms = 200;
   settings_.cluster_hand_back_ms = 500;
+  settings_.cluster_downgrade_ms = 1'000;
   users_ = std::make_unique<Users>(*this);
 }
 
@@ -71,8 +73,10 @@ std::string NodesWorld::run() {
   for (int joins = 0; joins < 2; ++joins) scheduler_.schedule_after(up_to(2s), 0, [this] { add_machine(); });
   storm();
   run_until(kCalm, [this] { return health_of_all(); });
+  if (ok()) inequality();
   if (ok()) begin_maintenance();
   storm();
+  end_maintenance();
   users_->wind_down();
   run_until(kCalm, [this] { return users_->waits_for(); });
   run_until(kCalm, [this] { return disagreement(); });
@@ -118,7 +122,7 @@ void NodesWorld::add_machine() {
 
 void NodesWorld::begin_maintenance() {
   Machine& chosen = any_machine();
-  switch (random_.below(4)) {
+  switch (random_.below(6)) {
     case 0:
       log_info("---- the machine of node {} is rebuilt", chosen.id().value);
       die(chosen);
@@ -132,8 +136,38 @@ void NodesWorld::begin_maintenance() {
       ++counts_.replaced;
       break;
     case 2: to_drain_ = chosen.id(); break;
+    case 3:
+      to_restore_ = &chosen;
+      chosen.back_up();
+      break;
+    case 4: upgrades_ = true; break;
     default:;
   }
+}
+
+/// A node that has forgotten acknowledged entries is safe only while no other node fails.
+void NodesWorld::end_maintenance() {
+  const auto whole = [this] { return health_of_all(); };
+  if (to_restore_ != nullptr) {
+    run_until(kCalm, whole);
+    log_info("---- node {} is restored from an old copy", to_restore_->id().value);
+    revives_ = false;
+    die(*to_restore_);
+    run_until(kCalm, [this] { return leaderless(); });
+    to_restore_->restore();
+    revives_ = true;
+  }
+  if (!upgrades_) return;
+  const auto level_at = [](const Machine& machine) { return machine.life()->api(0).cluster().level(); };
+  for (const auto& machine : machines_) {
+    run_until(kCalm, whole);
+    if (ok() && level_at(*machine) != kLevel) violate("the level has risen before the last upgrade");
+    random_.one_in(2) ? machine->stop() : die(*machine);
+    run_until(kCalm, [&] { return machine->is_on() ? "the node still runs" : ""; });
+    machine->install(kLevel + 1);
+  }
+  run_until(kCalm, whole);
+  run_until(kCalm, [&] { return level_at(any_machine()) == kLevel + 1 ? "" : "the level does not rise"; });
 }
 
 void NodesWorld::ask_for_change() {
@@ -204,9 +238,28 @@ std::string NodesWorld::health_of_all() {
   return {};
 }
 
+/// Compares the replicas that have applied the same entries. Names a group whose replicas have not.
+std::string NodesWorld::inequality() {
+  const std::vector<Machine*> nodes = running();
+  std::string apart;
+  for (const auto& [group, leadership] : nodes.front()->life()->api(0).cluster().groups()) {
+    const Replica& first = nodes.front()->life()->replica(group);
+    for (const Machine* const node : nodes) {
+      const Replica& other = node->life()->replica(group);
+      if (other.applied_index() != first.applied_index() || first.held() || other.held())
+        apart = fmt::format("the replicas of group {} stay apart", group.value);
+      else if (const std::string differs = difference_of(first, other); !differs.empty())
+        violate(fmt::format("nodes {} and {} have applied the same of group {} and differ in{}",
+                            nodes.front()->id().value, node->id().value, group.value, differs));
+    }
+  }
+  return apart;
+}
+
 /// Names the first thing that differs between the views of any two threads, or that is not whole.
 std::string NodesWorld::disagreement() {
   if (std::string lack = health_of_all(); !lack.empty()) return lack;
+  if (std::string apart = inequality(); !apart.empty()) return apart;
   const std::vector<Machine*> nodes = running();
   const ClusterView& first = nodes.front()->life()->api(0).cluster();
   for (const auto& [name, topic] : first.topics())

@@ -1,8 +1,9 @@
 // A cluster of whole nodes, with their services and links, and with different numbers of shards. Clients ask any node,
 // while a nemesis kills nodes, stops them, pauses them and cuts them off. All follows from a seed.
 //
-// In a first storm one node grows to three. In a second one, a machine may be rebuilt, replaced by a fourth, or drained.
-// In the calm after each storm, all nodes must agree on topics, leaders and settings. Then the controller's node dies.
+// In a first storm one node grows to three. In a second one, a machine may be rebuilt, replaced by a fourth, drained,
+// or restored from an old copy, or all get a newer release. In the calm after each storm, all replicas must be equal, and
+// all nodes must agree on topics, leaders and settings. Then the controller's node dies.
 // The other two must have new leaders in time, and everything that was acknowledged.
 #pragma once
 
@@ -51,11 +52,13 @@ class NodesWorld {
   void storm();
   void trouble();
   void begin_maintenance();
+  void end_maintenance();
   void ask_for_change();
   /// Runs until `missing()` returns an empty text. After `limit`, that text is the violation.
   template <class Missing>
   void run_until(Nanos limit, Missing missing);
   std::string health_of_all();
+  std::string inequality();
   std::string disagreement();
   std::string leaderless();
   void fail_over();
@@ -68,7 +71,9 @@ class NodesWorld {
   std::vector<std::unique_ptr<Machine>> machines_;
   std::unique_ptr<Users> users_;
   NodeId to_remove_, to_drain_;  ///< the operator asks for these again and again
-  bool revives_ = false;         ///< machines that are off are switched on
+  Machine* to_restore_ = nullptr;
+  bool upgrades_ = false;
+  bool revives_ = false;  ///< machines that are off are switched on
   std::string violation_;
   Counts counts_;
 };

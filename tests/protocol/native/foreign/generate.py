@@ -133,7 +133,7 @@ def vectors():
         (n, "WELCOME", 1, Welcome(version=1, cluster_id="c-1", node_id=1, nodes=NODES, max_frame_bytes=64 << 20,
                                   max_header_bytes=256 << 10, max_requests_in_flight=64, publish_window_bytes=16 << 20,
                                   server_software="sluiced/0.1.0", features=4, idle_timeout_ms=600000,
-                                  principal="User:billing")),
+                                  principal="User:billing", in_cluster=True, cut_off=True)),
         (n, "ERROR", 2, an_error(retriable=True, retry_after_ms=250, topic="orders.paid", partition=0)),
         (n, "NOTICE", 0, Notice(error=an_error(), count=17)),
         (n, "FLOW", 0, Flow(publish_window_bytes=1 << 20)),
@@ -180,7 +180,7 @@ def vectors():
                                        Sought.Part(handle=4, generation=1, error=an_error())])),
         (p, "PAUSE", 9, Pause(handles=[3, 4])),
         (p, "RESUME", 9, Resume(handles=[300])),
-        (p, "UNSUBSCRIBE", 9, Unsubscribe(unclaimed=[Claim.Part(handle=3, **{"from": 42}, to=44)])),
+        (p, "UNSUBSCRIBE", 9, Unsubscribe(unclaimed=[Claim.Part(handle=3, **{"from": 42}, to=44)], comes_back=True)),
         (n, "UNSUBSCRIBED", 9, Unsubscribed()),
         (p, "CLAIM", 9, Claim(parts=[Claim.Part(handle=3, **{"from": 42}, to=45)])),
         (n, "CLAIMED", 9, Claimed()),
@@ -280,8 +280,8 @@ def vectors():
         (n, "TOKEN_ISSUED", 34, TokenIssued(token="a.b.c", lifetime_ms=900000)),
         (p, "CLUSTER_STATUS", 35, ClusterStatus()),
         (n, "CLUSTER_STATUS_REPLY", 35, ClusterStatusReply(
-            members=[ClusterStatusReply.Member(id=2, address="m2:4151", state="up", drained=True, leads=1, votes=9, in_sync=8)],
-            groups=9, groups_without_leader=1, groups_without_failover=2, whole=True)),
+            members=[ClusterStatusReply.Member(id=2, address="m2:4151", state="up", drained=True, leads=1, votes=9, in_sync=8, level=2)],
+            groups=9, groups_without_leader=1, groups_without_failover=2, whole=True, level=1, downgrade_until_ms=1700000000000)),
         (p, "CHANGE_CLUSTER", 36, ChangeCluster(what=ChangeCluster.JOIN, node=2, invitation=b"line")),
         (n, "CLUSTER_CHANGED", 36, ClusterChanged(invitation="line", node=3)),
     ]

@@ -1,0 +1,33 @@
+// The level of a cluster is the version of the formats that all its members understand: frames, commands, rows,
+// checkpoints and segments. Code that writes something new must check ClusterView::level() first. Constants that affect
+// the result of an apply change only with a level. Pure.
+//
+// A program knows its own level and the one before. The row of each node has the level of its program. The cluster's
+// level follows when all of them have had the higher one for a while. Until then the older program can come back.
+#pragma once
+
+#include <cstdint>
+#include <map>
+
+#include "broker/core/cluster_view.h"
+
+namespace sluice::broker {
+
+/// The level of this release.
+inline constexpr std::uint32_t kLevel = 1;
+
+/// Whether a program of level `own` can be a member. A cluster's level of 0 is not known yet. Errors: unsupported.
+Result<void> check_level(std::uint32_t cluster, std::uint32_t own);
+
+/// The level that the programs of all nodes understand.
+struct CommonLevel {
+  std::uint32_t level = 0;
+  NodeId of;                ///< a node whose program has no higher one
+  std::int64_t due_ms = 0;  ///< the wall time at which the cluster takes this level
+};
+CommonLevel common_level(const std::map<NodeId, NodeInfo>& rows);
+
+/// The level that an operator means by finishing the upgrade. Errors: invalid_argument (the programs differ).
+Result<std::uint32_t> finished_level(const std::map<NodeId, NodeInfo>& rows);
+
+}  // namespace sluice::broker

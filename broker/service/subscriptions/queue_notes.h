@@ -1,0 +1,52 @@
+// Where the queue groups of a cluster stand. A leader sends a note to all nodes a moment after each change of a group in
+// one of its partitions. The next leader continues from that note. So a hand-over loses and repeats no record, and
+// after a crash only the records of the last moment come again.
+//
+// Notes are only in memory, and end like a group whose members have lost their connections. A group without a note
+// continues from what its members know. Only the object on the controller's shard is used.
+// Owner: QueueGroups. Thread safety: the shard's thread.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "broker/core/offset_ranges.h"
+#include "broker/service/questions.pb.h"
+#include "broker/service/service_context.h"
+
+namespace sluice::broker {
+
+using QueueNote = pb::Question::QueueNotes::Note;
+
+void store_ranges(const OffsetRanges& ranges, std::vector<std::int64_t>& into);
+OffsetRanges load_ranges(const std::vector<std::int64_t>& pairs);
+
+class QueueNotes {
+ public:
+  static constexpr ServiceName kName = ServiceName::queue_notes;
+  static constexpr Nanos kKeptFor = std::chrono::seconds(60);
+  static constexpr std::size_t kMostBytes = 32U << 20;
+
+  explicit QueueNotes(ServiceContext& context) : context_(context) { context.offer(*this); }
+
+  /// Keeps the notes, unless a later leader or a younger group has sent others.
+  void take(const pb::Question::QueueNotes& notes);
+  std::vector<QueueNote> of(const std::string& group) const;
+
+ private:
+  struct Kept {
+    QueueNote note;
+    std::int64_t born = 0;
+    SteadyTime taken{0};
+    std::size_t bytes = 0;
+  };
+  void forget_old();
+
+  ServiceContext& context_;
+  std::map<std::pair<std::string, PartitionId>, Kept> kept_;
+  std::size_t bytes_ = 0;
+  SteadyTime next_sweep_{0};
+};
+
+}  // namespace sluice::broker
