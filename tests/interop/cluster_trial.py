@@ -2,20 +2,22 @@
 
 Each client is a service with a producer and a group of two, over TLS with a login (access_programs.py). It starts with the
 address of one node. Each failure strikes all three nodes in turn, so it meets the leaders and the coordinator. During
-each failure the service must get new records acknowledged, and consume all that were acknowledged.
+each failure the service must get new records acknowledged, and consume all that were acknowledged. cluster_platform.py has
+other services for the same scenario.
 """
 import collections
 import contextlib
 
 from access_clients import Login
-from access_pages import with_rows
+from access_pages import with_block
 from access_programs import Program
-from access_site import LIMIT_S, output
 from access_trial import PASSED, step, user_name, wait_until
-from cluster_site import NAMES
+from cluster_site import LIMIT_S, NAMES, Site, as_router, output
 
-GROWTH, KILLS, STOPS, CUTS, RECORDS = "one node grows to three", "kill -9", "stop and start", "cut off", "records"
-STEPS = (GROWTH, KILLS, STOPS, CUTS)
+GROWTH, KILLS, STOPS, CUTS, UPGRADE = STEPS = "one node grows to three", "kill -9", "stop and start", "cut off", "upgrade"
+RECORDS = "records"
+GUARDED = {"auth.new_directory": "guarded", "groups.session_timeout_ms": "10000"}
+NOBODY_AWAY = None, None  # site.away has the step, and the node that fails in it
 NOT_RUN = "not run"
 
 
@@ -38,10 +40,17 @@ class Service:
         due = set(acknowledged)
         wait_until(lambda: due <= self.programs[0].consumed | self.programs[1].consumed, "all acknowledged records are consumed")
 
+    def said(self):
+        return self.programs[0].said()
+
+    def end(self):
+        for program in self.programs:
+            program.end()
+
     def stored(self):
         """Describes the topic's records, all of which must be there in their order."""
         acknowledged = set(self.programs[0].acknowledged)
-        read = output([*self.site.remote, "env", f"SLUICE_BROKER={self.line}", self.site.program, "consume", self.name, "--format", r"%p %v\n"])
+        read = output(["env", f"SLUICE_BROKER={self.line}", self.site.program, "consume", self.name, "--format", r"%p %v\n"])
         partitions = collections.defaultdict(list)
         for partition, value in map(str.split, read.splitlines()):
             partitions[partition].append(value)
@@ -55,47 +64,58 @@ class Service:
         return "all, once" if len(values) == len(set(values)) else "all, some twice"
 
 
-def strike_each(title, site, services, fail, mend):
-    for nth in range(len(NAMES)):
-        fail(nth)
+def grow(site, services):
+    step(GROWTH, services)
+    site.join()
+    with site.drained(site.nodes[0]):  # a client whose leaders stay learns of new nodes only after minutes
+        step(GROWTH, services)
+    site.await_balance()
+
+
+def go_through(site, services, steps, victims):
+    faults = {KILLS: site.killed, STOPS: site.stopped, CUTS: site.cut_off, UPGRADE: site.upgraded}
+    results = {service.title: dict.fromkeys((*STEPS, RECORDS), NOT_RUN) for service in services}
+    for title in steps:
+        going = [service for service in services if not service.problem]
+        if title == GROWTH:
+            grow(site, services)
+        for node in site.nodes[:victims] if title != GROWTH else []:
+            with faults[title](node):
+                site.away = title, node
+                step(title, services)
+            site.away = NOBODY_AWAY
+            site.await_balance()
+        if title == UPGRADE:
+            site.sluice("cluster", "upgrade", "--finish")
         step(title, services)
-        mend(nth)
-        site.await_balance()
+        for service in going:
+            results[service.title][title] = "failed" if service.problem else PASSED
+    return results
 
 
-def run(site, commands):
-    """Takes {client: command}. Returns {title: {column: text}}, and {title: problems}."""
-    failures = {KILLS: (lambda nth: site.nodes[nth].kill(), lambda nth: site.nodes[nth].start()),
-                STOPS: (lambda nth: site.nodes[nth].terminate(), lambda nth: site.nodes[nth].start()),
-                CUTS: (site.cut, site.mend)}
-    services: list = []
-    results = {client.title: dict.fromkeys((*STEPS, RECORDS), NOT_RUN) for client in commands}
-    with contextlib.ExitStack() as stack:
-        stack.callback(lambda: [program.end() for service in services for program in service.programs])
-        services += (Service(site, client, command) for client, command in commands.items())
-        for title in STEPS:
-            going = [service for service in services if not service.problem]
-            if title == GROWTH:
-                step(title, services)
-                site.join()
-                site.sluice("node", "drain", "1")  # a client whose leaders stay learns of new nodes only after minutes
-                step(title, services)
-                site.sluice("node", "drain", "1", "--end")
-                site.await_balance()
-            else:
-                strike_each(title, site, services, *failures[title])
-            for service in going:
-                results[service.title][title] = "failed" if service.problem else PASSED
-    problems = {}
-    for service in services:
-        try:
-            results[service.title][RECORDS] = service.stored()
-        except AssertionError as error:
-            results[service.title][RECORDS], service.problem = "failed", (RECORDS, str(error))
-        problems[service.title] = [": ".join(service.problem), service.programs[0].said(), site.said()] if service.problem else []
-    return results, problems
+def run(makers, settings, steps=STEPS, victims=len(NAMES)):
+    """Each of `makers` takes the site and returns a service. Returns {title: {column: text}}, and {title: problems}."""
+    def trial():
+        with Site(**settings) as site, contextlib.ExitStack() as stack:
+            services, problems, site.away = [], {}, NOBODY_AWAY
+            for make in makers:
+                services.append(make(site))
+                stack.callback(services[-1].end)
+            results = go_through(site, services, steps, victims)
+            for service in services:
+                try:
+                    results[service.title][RECORDS] = service.stored()
+                except AssertionError as error:
+                    results[service.title][RECORDS], service.problem = "failed", (RECORDS, str(error))
+                problems[service.title] = [": ".join(service.problem), service.said(), site.said()] if service.problem else []
+            return results, problems
+    return as_router(trial)
 
 
 def with_results(page, results):
     """The page with these results in its table. The rows of other clients stay."""
-    return with_rows(page, "cluster", (*STEPS, RECORDS), {title: cells.values() for title, cells in results.items()})
+    def table(old):
+        lines = {line.split("|")[1].strip(): line for line in old.splitlines()[2:]}
+        lines |= {title: f"| {title} | {' | '.join(cells.values())} |" for title, cells in results.items()}
+        return "\n".join([f"| client | {' | '.join(STEPS)} | {RECORDS} |", "|---" * (len(STEPS) + 2) + "|", *lines.values()]) + "\n"
+    return with_block(page, "cluster", table)

@@ -233,10 +233,13 @@ def prometheus(trial, _, program, folder):
     return count
 
 
+def manual_block(page, language):
+    return re.search(rf"```{language}\n(.*?)```", page.read_text(), re.DOTALL)[1]
+
+
 def example(page, language, trial, port):
     """The settings that the manual shows, with this trial's addresses."""
-    text = re.search(rf"```{language}\n(.*?)```", page.read_text(), re.DOTALL)[1]
-    return text.replace("127.0.0.1:8600", trial.node.dns_address).replace("127.0.0.1:8000", f"127.0.0.1:{port}")
+    return manual_block(page, language).replace("127.0.0.1:8600", trial.node.dns_address).replace("127.0.0.1:8000", f"127.0.0.1:{port}")
 
 
 @tool()

@@ -83,7 +83,7 @@ def record_batch(values, producer=-1, sequence=-1, codec=0, records=None, count=
 
 class Connection:
     def __init__(self, broker, limit_s=20):
-        self.socket = socket.create_connection(("127.0.0.1", broker.port), timeout=limit_s)
+        self.socket = socket.create_connection((getattr(broker, "ip", "127.0.0.1"), broker.port), timeout=limit_s)
 
     def send(self, data):
         self.socket.sendall(data)
