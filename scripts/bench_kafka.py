@@ -77,20 +77,26 @@ def free_ports(count: int) -> list[int]:
     return ports
 
 
+def new_cluster_id() -> str:
+    return base64.urlsafe_b64encode(uuid.uuid4().bytes).decode().rstrip("=")
+
+
 class Kafka:
     """A node that serves when this returns."""
 
     def __init__(self, directory: pathlib.Path) -> None:
         self.port, controller = free_ports(2)
-        settings = directory / "server.properties"
-        settings.write_text(SETTINGS.format(directory=directory, port=self.port, controller=controller))
+        self.launch(directory, SETTINGS.format(directory=directory, port=self.port, controller=controller), new_cluster_id(), "--standalone")
+        servers.process.wait_until(self.answers, "Kafka serves", 60)
+
+    def launch(self, directory: pathlib.Path, settings: str, cluster: str, *flags: str) -> None:
+        file = directory / "server.properties"
+        file.write_text(settings)
         run = [java(), *JAVA_FLAGS, "-cp", class_path()]
-        cluster = base64.urlsafe_b64encode(uuid.uuid4().bytes).decode().rstrip("=")
-        subprocess.run([*run, "kafka.tools.StorageTool", "format", "--standalone", "-t", cluster, "-c", str(settings)],
+        subprocess.run([*run, "kafka.tools.StorageTool", "format", *flags, f"--cluster-id={cluster}", "-c", str(file)],
                        check=True, stdout=subprocess.DEVNULL)
         with open(directory / "log", "wb") as log:
-            self.process = servers.process.spawn([*run, "kafka.Kafka", str(settings)], log)
-        servers.process.wait_until(self.answers, "Kafka serves", 60)
+            self.process = servers.process.spawn([*run, "kafka.Kafka", str(file)], log)
 
     def answers(self) -> bool:
         if self.process.poll() is not None:

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 import bench_servers as servers
 
-LIMIT_S = 120
+LIMIT_S = 600
 Node = servers.process.Broker
 
 
