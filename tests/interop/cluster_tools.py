@@ -89,7 +89,7 @@ def verifiable(tools):
     dead = next(node for node in site.nodes if not node.running)
     other = next(node for node in site.nodes if node.running)
     commands = (tools.command(PRODUCER, f"--topic v --max-messages {RECORDS} --throughput 200 --repeating-keys 64"),
-                tools.command(CONSUMER, f"--topic v --group-id v --verbose"))
+                tools.command(CONSUMER, "--topic v --group-id v --verbose"))
     with open(site.directory / "consumed", "w") as consumed, open(site.directory / "verifiable.log", "w") as log:
         producer = broker.spawn(list(map(str, commands[0])), log)
         consumer = subprocess.Popen(["setpriv", "--pdeathsig=KILL", *commands[1]], stdout=consumed, stderr=log)
