@@ -57,6 +57,13 @@ Result<void> Replica::start() {
 
 // ---- Look-ups ----
 
+namespace {
+bool has_majority(const GroupReplicas& replicas) {
+  const auto is_in_sync = [&](NodeId node) { return std::ranges::binary_search(replicas.in_sync, node); };
+  return 2 * std::ranges::count_if(replicas.voters, is_in_sync) > std::ssize(replicas.voters);
+}
+}  // namespace
+
 bool Replica::ready() const { return !group_.stopped && log_.ready(); }
 
 GroupLeadership Replica::leadership() const {
@@ -75,6 +82,9 @@ void Replica::read(const PartitionId& id, Offset offset, std::size_t max_bytes,
   if (partition->failed)
     return done(fail(Errc::io_error, "partition " + id.text() + " stopped serving after a disk error; see the log"));
   const Offset start = partition->state.start_offset(), end = partition->state.end_offset();
+  // 'Out of range' makes a consumer lose its position. It may have read further at a leader that this one does not know of.
+  if (offset > end && !has_majority(log_.replicas(Millis(context_.raft_options.election_timeout_ms / 2))))
+    return done(fail(Errc::not_leader, fmt::format("group {} may have another leader", group_.id.value)));
   if (offset < start || offset > end)
     return done(fail(Errc::offset_out_of_range,
                      fmt::format("offset {} is outside of [{}, {}]", offset.value, start.value, end.value)));

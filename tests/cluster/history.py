@@ -3,6 +3,7 @@
 - An idempotent producer writes rising numbers. Each acknowledged one must be in its partition once, and in order.
 - A consumer in a group must read exactly these, and its group must not rebalance without a reason.
 - An observer asks each node. A partition has one leader in an epoch. Its epoch and its end never go back.
+  No node says that an acknowledged offset is out of range.
 - An operator writes settings at any node. All nodes must end with the last one that was acknowledged.
 """
 import contextlib
@@ -14,7 +15,7 @@ from confluent_kafka import Consumer, Producer
 from consul import Consul
 from kafka_shapes import KafkaClient
 
-TOPIC, PARTITIONS, LATEST = "numbers", 8, -1
+TOPIC, PARTITIONS, LATEST, OUT_OF_RANGE = "numbers", 8, -1, 1
 PATIENCE = {"socket.timeout.ms": 1000, "topic.metadata.refresh.interval.ms": 250, "reconnect.backoff.max.ms": 200, "log_level": 0}
 
 
@@ -86,6 +87,9 @@ class History:
                 assert self.leaders.setdefault((partition, epoch), leader) == leader, f"partition {partition} has two leaders in epoch {epoch}"
                 assert epoch >= epochs.get(partition, 0), f"the epoch of partition {partition} has gone back"
                 epochs[partition] = epoch
+        behind = [(partition, -1, count, -1, 1) for partition, count in enumerate(self.acknowledged)]
+        fetched = client.ask("Fetch", -1, 0, 0, 1, 0, 0, -1, [(TOPIC, behind)], [], "")["topics"][0]["parts"]
+        assert all(part["error"] != OUT_OF_RANGE for part in fetched), f"an acknowledged offset is out of range: {behind}, {fetched}"
         ends = list(self.ends)
         for part in client.ask("ListOffsets", -1, [(TOPIC, [(partition, LATEST) for partition in range(PARTITIONS)])])["topics"][0]["parts"]:
             if part["error"] == 0:

@@ -24,14 +24,11 @@ void PartitionFeeds::ask(FeedQuestion question) {
   result.high_watermark = state.end_offset();
   result.leader_epoch = local->epoch;
   if (question.offset == state.end_offset()) return wait(std::move(question));
-  if (question.offset < state.start_offset() || question.offset > state.end_offset()) {
-    result.error = Error{Errc::offset_out_of_range,
-                         fmt::format("offset {} is not there: the log has {} to {}", question.offset.value,
-                                     state.start_offset().value, state.end_offset().value)};
-    return answer(question, std::move(result));
-  }
+  // The replica refuses an offset that is not there, without reading.
+  const bool is_there = question.offset >= state.start_offset() && question.offset < state.end_offset();
   const std::size_t unreserved = question.reserved ? 0 : question.max_bytes;
-  if (question.max_bytes == 0 || unreserved_ + unreserved > kMostUnreserved) return answer(question, std::move(result));
+  if (is_there && (question.max_bytes == 0 || unreserved_ + unreserved > kMostUnreserved))
+    return answer(question, std::move(result));
   local->replica->read(question.partition, question.offset, question.max_bytes,
                        [this, question, reading = Unreserved(*this, unreserved),
                         result = std::move(result)](Result<ReadResult> read) mutable {

@@ -162,9 +162,11 @@ void NodesWorld::end_maintenance() {
   for (const auto& machine : machines_) {
     run_until(kCalm, whole);
     if (ok() && level_at(*machine) != kLevel) violate("the level has risen before the last upgrade");
+    revives_ = false;
     random_.one_in(2) ? machine->stop() : die(*machine);
     run_until(kCalm, [&] { return machine->is_on() ? "the node still runs" : ""; });
     machine->install(kLevel + 1);
+    revives_ = true;
   }
   run_until(kCalm, whole);
   run_until(kCalm, [&] { return level_at(any_machine()) == kLevel + 1 ? "" : "the level does not rise"; });

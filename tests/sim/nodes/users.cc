@@ -166,8 +166,21 @@ void Users::produce(Producer& producer) {
       },
       [this, &producer] {
         ++producer.acknowledged;
+        read_behind(producer);
         world_.random().one_in(20) ? get_id(producer) : produce(producer);
       });
+}
+
+/// A consumer that has read everything asks any node. 'Out of range' would make it lose its position.
+void Users::read_behind(const Producer& producer) {
+  ShardServices* const api = world_.any_api();
+  if (api == nullptr) return;
+  FetchRequest request;
+  request.parts.push_back({{kOrders, {}}, producer.partition, Offset(producer.acknowledged), 1, {}, {}});
+  api->fetch(caller(), std::move(request), [this](const std::vector<FetchPartResult>& results) {
+    if (const auto& error = results.front().error; error && error->code == Errc::offset_out_of_range)
+      world_.violate("a deposed leader makes a consumer lose its position: " + error->message);
+  });
 }
 
 void Users::check_records(const Producer& producer, Offset from) {

@@ -44,6 +44,7 @@ class Users {
   void produce(Producer& producer);
   void commit();
   void configure();
+  void read_behind(const Producer& producer);
   void check_records(const Producer& producer, Offset from);
 
   NodesWorld& world_;
