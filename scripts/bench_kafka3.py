@@ -43,7 +43,7 @@ def measure(nodes: list) -> tuple[float, float]:
         def is_created() -> bool:
             return client.ask("CreateTopics", [("bench", -1, -1, [(0, [1, 2, 3])], [])], 60_000, False)["topics"][0]["error"] == 0
         servers.process.wait_until(is_created, "the topic is created", 60)
-        servers.process.wait_until(lambda: client.answers("Produce", None, -1, 60_000, [("bench", [(0, load.batch(10))])]) == {"bench": 0}, "it takes records")
+        servers.process.wait_until(lambda: client.answers("Produce", None, -1, 60_000, [("bench", [(0, load.batch(100))])]) == {"bench": 0}, "it takes records")
     produce(nodes[:1], mib=WARM_MIB, **servers.BULK)
     before = sum(node.cpu_seconds() for node in nodes)
     bulk = produce(nodes[:1], mib=BULK_MIB, **servers.BULK)[0]
