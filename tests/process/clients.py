@@ -1,9 +1,11 @@
 """Calls of a broker through foreign clients: confluent_kafka (librdkafka) and kcat."""
+import contextlib
 import subprocess
 
 from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
 
+TRIES_FOR_ENDS = 5
 LIMIT_S = 30
 
 
@@ -86,11 +88,20 @@ def watermarks(broker, topic, partition=0):
         reader.close()
 
 
+def ends_of(reader, topic, partition):
+    """librdkafka does not repeat this question if it meets the move of a leader."""
+    for _ in range(TRIES_FOR_ENDS):
+        with contextlib.suppress(KafkaException):
+            return reader.get_watermark_offsets(TopicPartition(topic, partition), timeout=LIMIT_S / TRIES_FOR_ENDS)
+        reader.poll(0.1)
+    return reader.get_watermark_offsets(TopicPartition(topic, partition), timeout=LIMIT_S)
+
+
 def messages(broker, topic, partition=0, start=None):
     """All messages of a partition from its start, or from `start`, to its end at the time of the call."""
     reader = consumer(broker)
     try:
-        low, end = reader.get_watermark_offsets(TopicPartition(topic, partition), timeout=LIMIT_S)
+        low, end = ends_of(reader, topic, partition)
         position = low if start is None else start
         reader.assign([TopicPartition(topic, partition, position)])
         got = []

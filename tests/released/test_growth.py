@@ -9,13 +9,14 @@ from test_data import HERE, unpack
 
 class ReleasedDataGrows(NodesTest):
     maxDiff = None
-    SETTINGS = SETTINGS
+    SETTINGS = SETTINGS | {"cluster.hand_back_ms": "86400000"}  # no leader moves while the data is compared
 
     def check(self, name):
         first = self.machine(start=False)
         unpack(HERE / f"data-{name}-killed.tar.zst", first.data)
         first.start()
-        others = self.grow()[1:]
+        others = [self.join(self.machine(shards=shards)) for shards in (1, 3)]
+        self.await_whole(first, *others)
         first.kill()
         for node in others:
             self.await_leaders(node, without=1)
