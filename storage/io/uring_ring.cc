@@ -98,6 +98,7 @@ class KernelRing final : public Ring {
       wake();
       return;
     }
+    signal_leftovers();
   }
 
   void reap(std::vector<RingCompletion>& into) override {
@@ -109,6 +110,7 @@ class KernelRing final : public Ring {
     if (idle_reaps_ % kIdleReaps == 0) empty_event();
     if (deferred_work() || io_uring_cq_has_overflow(&ring_)) io_uring_get_events(&ring_);
     take_completions(into);
+    signal_leftovers();
     idle_reaps_ = into.size() != before ? 0 : idle_reaps_ + 1;
   }
 
@@ -173,6 +175,11 @@ class KernelRing final : public Ring {
   }
 
   bool deferred_work() const { return (IO_URING_READ_ONCE(*ring_.sq.kflags) & IORING_SQ_TASKRUN) != 0; }
+
+  /// One call runs a limited part of the deferred work. Some kernels signal neither the rest, nor work that comes behind it.
+  void signal_leftovers() {
+    if (deferred_work()) wake();
+  }
 
   void empty_event() {
     std::uint64_t count = 0;
