@@ -19,20 +19,21 @@ ClusterHealth health_of(const ClusterView& view, NodeId self) {
                  std::ranges::all_of(health.members, [](const auto& member) { return member.state() == "up"; });
   for (const auto& [group, leadership] : view.groups()) {
     const GroupReplicas replicas = view.replicas(group, self);
+    const bool is_led = leadership.ready && !view.is_down(leadership.leader);
     std::size_t sound_voters = 0;
     bool lacks = false;
     for (ClusterHealth::Member& member : health.members) {
       const NodeId id = member.row.id;
       const bool votes = std::ranges::binary_search(replicas.voters, id);
-      const bool in_sync = leadership.ready && !member.down && std::ranges::binary_search(replicas.in_sync, id);
-      member.leads += leadership.ready && leadership.leader == id ? 1 : 0;
+      const bool in_sync = is_led && !member.down && std::ranges::binary_search(replicas.in_sync, id);
+      member.leads += is_led && leadership.leader == id ? 1 : 0;
       member.votes += votes ? 1 : 0;
       member.in_sync += in_sync ? 1 : 0;
       sound_voters += votes && in_sync ? 1 : 0;
       lacks |= !in_sync && member.row.state == NodeState::member;
     }
     ++health.groups;
-    health.without_leader += leadership.ready ? 0 : 1;
+    health.without_leader += is_led ? 0 : 1;
     health.without_failover += sound_voters < replicas.voters.size() / 2 + 2 ? 1 : 0;
     health.lacking_replicas += lacks ? 1 : 0;
     health.whole &= !lacks && replicas.voters.size() == wanted_voters;
