@@ -30,6 +30,7 @@ class QueueGroups::Group final : public SubscriptionSink, public std::enable_sha
 
   const std::string& name() const { return name_; }
   bool empty() const { return members_.empty(); }
+  bool superseded() const { return superseded_; }
   bool failed() const { return failed_.has_value(); }
   std::shared_ptr<const std::size_t> size() const { return size_; }
 

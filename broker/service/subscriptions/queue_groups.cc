@@ -37,7 +37,7 @@ std::string identity_of(const SubscribeRequest& request) {
 
 void QueueGroups::join(const MemberKey& member, const std::string& group, SubscribeRequest request) {
   if (const auto waits = waiting_.extract(group); !waits.empty()) context_.clock.cancel(waits.mapped());
-  if (const auto found = groups_.find(group); found != groups_.end()) {
+  if (const auto found = groups_.find(group); found != groups_.end() && !found->second->superseded()) {
     group_of_[member] = found->second;
     return found->second->add(member, request.member, std::move(request.known));
   }
@@ -233,10 +233,13 @@ void QueueGroups::subscribe(SubscribeRequest request, UniqueFunction<void(Result
     const Error error = room ? Error{Errc::shutting_down, "the node shuts down"} : room.error();
     return context_.defer([done = std::move(done), error]() mutable { done(fail(error)); });
   }
-  // In a cluster, each leader has a group of its own for each of its terms.
+  // In a cluster, each leader has a group of its own for each of its terms. The group of a single node continues until
+  // the first leader moves.
   std::string group = identity_of(request);
-  for (const RaftGroupId led : context_.view.led_by(context_.options.node))
-    group += fmt::format("\nr {} {}", led.value, context_.view.leadership(led).term.value);
+  const std::vector<RaftGroupId> all_led = context_.view.led_by(context_.options.node);
+  if (context_.view.node_rows().size() > 1 && all_led.size() < context_.view.groups().size())
+    for (const RaftGroupId led : all_led)
+      group += fmt::format("\nr {} {}", led.value, context_.view.leadership(led).term.value);
   const ShardId home(static_cast<std::uint32_t>(std::hash<std::string>{}(group) % context_.shard_count));
   const MemberKey key{context_.id, next_number_++};
   auto membership = std::make_unique<Membership>(*this, home, key, Gift{request.credit_records, request.credit_bytes});

@@ -1,6 +1,6 @@
 // Where the queue groups of a cluster stand. A leader sends a note to all nodes a moment after each change of a group in
-// one of its partitions. The next leader continues from that note. So a hand-over loses and repeats no record, and
-// after a crash only the records of the last moment come again.
+// one of its partitions. The next leader continues from that note. So no record is lost, and only
+// those behind the last note that has arrived come again.
 //
 // Notes are only in memory, and end like a group whose members have lost their connections. A group without a note
 // continues from what its members know. Only the object on the controller's shard is used.

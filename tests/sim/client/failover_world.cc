@@ -47,6 +47,7 @@ std::string FailoverWorld::run() {
     run_for(Millis(1'100 + random_.below(600)));
     if (!promises_.kept()) return promises_.violation();
     ++failures_;
+    users_->jobs->allow_repeats();
     Machine& victim = *machines_[random_.below(machines_.size())];
     if (more == 0) {
       kill(victim);
@@ -74,7 +75,7 @@ void FailoverWorld::add_machine() {
 void FailoverWorld::step() {
   scheduler_.run_for(kFailoverStep);
   for (const auto& machine : machines_) machine->look();
-  if (busy_ && random_.one_in(200)) network_.cut_one();
+  if (busy_ && random_.one_in(200) && network_.cut_one()) users_->jobs->allow_repeats();
   users_->step(busy_);
 }
 
@@ -108,7 +109,6 @@ void FailoverWorld::set_cut(OwnerId owner, bool cut) {
 
 /// A machine without power closes no connection.
 void FailoverWorld::kill(Machine& machine) {
-  users_->jobs->allow_repeats();
   const bool without_power = random_.one_in(2);
   if (without_power) set_cut(machine.owner(), true);
   machine.die(without_power);
@@ -124,14 +124,10 @@ void FailoverWorld::strike(Machine& machine) {
       run_until([&] { return machine.is_on() ? "the node does not stop" : ""; });
       break;
     case 2:
-      users_->jobs->allow_repeats();
       log_info("---- node {} hangs", machine.id().value);
       machine.pause(time);
       break;
-    default:
-      users_->jobs->allow_repeats();
-      log_info("---- node {} is cut off", machine.id().value);
-      set_cut(owner, true);
+    default: log_info("---- node {} is cut off", machine.id().value); set_cut(owner, true);
   }
   run_for(time);
   machine.is_on() ? set_cut(owner, false) : machine.boot();
