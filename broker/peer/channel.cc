@@ -6,6 +6,14 @@
 #include "protocol/peer/peer.pb.h"
 
 namespace sluice::broker {
+namespace {
+
+/// A header grows when it is decoded. That of an answer has a size for each small batch.
+Result<native::Frame> parse_peer_frame(SharedBytes bytes) {
+  return native::parse_frame(std::move(bytes), peer::kMostUrgentBytes);
+}
+
+}  // namespace
 
 Channel::Channel(std::unique_ptr<Stream> stream, Clock& clock, Events& events)
     : stream_(std::move(stream)), clock_(clock), events_(events), heard_(clock.steady()) {
@@ -15,7 +23,7 @@ Channel::Channel(std::unique_ptr<Stream> stream, Clock& clock, Events& events)
 void Channel::greeted() {
   frames_.set_max_frame_bytes(peer::kMostUrgentBytes);
   frames_.allow_bulk(true);
-  long_frames_.set_max_frame_bytes(peer::kMostLongBytes);
+  most_long_bytes_ = peer::kMostLongBytes;
 }
 
 Nanos Channel::silent_for() const { return !closed_ && stream_->has_unread() ? Nanos(0) : clock_.steady() - heard_; }
@@ -41,22 +49,32 @@ void Channel::read() {
     if (*size == 0) return fail_with({Errc::io_error, "the other side has closed it"});
     heard_ = clock_.steady();
     frames_.commit(*size);
-    if (const auto taken = take_frames(frames_); !taken) return fail_with(taken.error());
+    if (const auto taken = take_frames(); !taken) return fail_with(taken.error());
     if (!closed_) read();
   });
 }
 
-Result<void> Channel::take_frames(native::FrameReader& from) {
+Result<void> Channel::take_frames() {
   while (!closed_) {
-    auto bytes = from.next();
+    auto bytes = frames_.next();
     if (!bytes) return fail(std::move(bytes.error()));
     if (!*bytes) break;
-    // A header grows when it is decoded. That of an answer has a size for each small batch.
-    const auto frame = native::parse_frame(std::move(**bytes), peer::kMostUrgentBytes);
+    const auto frame = parse_peer_frame(std::move(**bytes));
     if (!frame) return fail(frame.error());
-    const bool is_piece = frame->kind == peer::kPiece && &from == &frames_;
-    if (is_piece) long_frames_.feed(frame->payload);
-    if (auto taken = is_piece ? take_frames(long_frames_) : events_.received(*frame); !taken) return taken;
+    if (auto taken = frame->kind == peer::kPiece ? take_piece(frame->payload) : events_.received(*frame); !taken)
+      return taken;
+  }
+  return {};
+}
+
+Result<void> Channel::take_piece(ByteSpan piece) {
+  while (!closed_ && !piece.empty()) {
+    auto bytes = long_frames_.take(piece, most_long_bytes_);
+    if (!bytes) return fail(std::move(bytes.error()));
+    if (!*bytes) break;
+    const auto frame = parse_peer_frame(std::move(**bytes));
+    if (!frame) return fail(frame.error());
+    if (auto taken = events_.received(*frame); !taken) return taken;
   }
   return {};
 }

@@ -9,6 +9,7 @@
 #include <memory>
 
 #include "broker/net/stream.h"
+#include "broker/peer/long_frames.h"
 #include "protocol/native/frame.h"
 #include "protocol/peer/kinds.h"
 
@@ -49,7 +50,8 @@ class Channel {
 
  private:
   void read();
-  Result<void> take_frames(native::FrameReader& from);
+  Result<void> take_frames();
+  Result<void> take_piece(ByteSpan piece);
   void write();
   std::vector<SharedBytes> next_piece();
   void fail_with(const Error& why);
@@ -57,7 +59,9 @@ class Channel {
   const std::unique_ptr<Stream> stream_;
   Clock& clock_;
   Events& events_;
-  native::FrameReader frames_{peer::kMostHelloBytes}, long_frames_{peer::kMostHelloBytes};
+  native::FrameReader frames_{peer::kMostHelloBytes};
+  LongFrames long_frames_;
+  std::size_t most_long_bytes_ = peer::kMostHelloBytes;
   std::deque<SharedBytes> long_;
   std::size_t long_bytes_ = 0;
   SteadyTime heard_;
