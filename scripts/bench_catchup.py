@@ -10,7 +10,7 @@ import bench_servers as servers
 from bench_cluster import produce
 from bench_figures import Figure, Table
 
-FAR_MIB, NEAR_MIB, FLOOR_MIB, PACED_S = 9537, 1536, 2048, 4
+FAR_MIB, NEAR_MIB, FLOOR_MIB, PACED_S = 9537, 768, 2048, 4
 PACED = {"records": 1, "in_flight": 64, "per_s": 1000, "seconds": PACED_S}
 
 
@@ -34,13 +34,13 @@ def run(options: argparse.Namespace) -> Table:
             subprocess.run(["sync"], check=True)
         bench_nodes.command(leader, "topic", "create", "bench", "--partitions", "1")
         for _ in range(options.rounds):
+            produce([leader], **PACED)  # the nodes are still writing their segments and checkpoints
             alone = produce([leader], **PACED)[0]["p99_us"]
             fall_behind(NEAR_MIB)
             follower.start()
             latency.add(alone, produce([leader], **PACED)[0]["p99_us"])
             bench_nodes.leads(leader)
-            bench_nodes.command(leader, "topic", "delete", "bench", "--yes")
-            bench_nodes.command(leader, "topic", "create", "bench", "--partitions", "1")
+            subprocess.run(["sync"], check=True)
         fall_behind(FAR_MIB)
         floor, begun = disk_rate(directory), time.monotonic()
         follower.start()
