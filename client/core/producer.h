@@ -26,8 +26,8 @@
 
 #include "client/core/core.h"
 #include "client/core/outgoing_batch.h"
-#include "client/core/partitioner.h"
 #include "protocol/base/line_budget.h"
+#include "protocol/base/partitioner.h"
 
 namespace sluice {
 

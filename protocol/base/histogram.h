@@ -33,6 +33,20 @@ class BasicHistogram {
     sum_ += value;
   }
 
+  void add(const BasicHistogram& other) {
+    for (std::size_t i = 0; i < kBuckets; ++i) counts_[i] += other.counts_[i];
+    count_ += other.count_;
+    sum_ += other.sum_;
+  }
+  /// The values that were recorded since `earlier` was copied from this histogram.
+  BasicHistogram since(const BasicHistogram& earlier) const {
+    BasicHistogram rest = *this;
+    for (std::size_t i = 0; i < kBuckets; ++i) rest.counts_[i] -= earlier.counts_[i];
+    rest.count_ -= earlier.count_;
+    rest.sum_ -= earlier.sum_;
+    return rest;
+  }
+
   std::uint64_t count() const { return count_; }
   std::uint64_t sum() const { return sum_; }  ///< exact
   /// The number of values that were at most 2^bit; `bit` >= kStepBits.

@@ -4,7 +4,7 @@
 //
 // Invariant: a reader holds its codec's window and one piece. A window has at most kMostWindow
 // bytes. Data that needs a larger one is refused with too_large, and never read in part.
-// Thread safety: one thread. Owner: RecordTimes.
+// Thread safety: one thread. Owner: RecordTimes or RecordStream.
 #pragma once
 
 #include <memory>

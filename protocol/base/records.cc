@@ -15,6 +15,7 @@
 
 #include "protocol/base/compression.h"
 #include "protocol/base/record_batch.h"
+#include "protocol/base/record_stream.h"
 
 namespace sluice {
 namespace {
@@ -101,6 +102,52 @@ base::Result<void> for_each_record(ByteSpan batch, std::vector<std::byte>& scrat
                                              header->record_count, header->base_offset.value));
   }
   return {};
+}
+
+base::Result<void> RecordStream::open() {
+  const ByteSpan records = batch_.span().subspan(kBatchHeaderSize);
+  if (header_.codec() != Codec::none)
+    return read_in_pieces(header_.codec(), records).map([this](auto reader) { pieces_ = std::move(reader); });
+  rest_ = records;
+  return {};
+}
+
+base::Result<void> RecordStream::unpack(std::size_t bytes) {
+  while (pieces_ && rest_.size() < bytes) {
+    buffer_.erase(buffer_.begin(), buffer_.end() - std::ssize(rest_));
+    const auto piece = pieces_->next();
+    if (!piece) return fail(piece.error());
+    buffer_.insert(buffer_.end(), piece->begin(), piece->end());
+    rest_ = buffer_;
+    if (piece->empty()) pieces_.reset();
+  }
+  return {};
+}
+
+base::Result<bool> RecordStream::next(RecordView& record) {
+  constexpr std::size_t kMostLengthBytes = 5;
+  if (read_ >= header_.record_count) return false;
+  if (auto opened = read_ == 0 ? open() : base::Result<void>(); !opened) return fail(opened.error());
+  if (pieces_) {
+    if (auto unpacked = unpack(kMostLengthBytes); !unpacked) return fail(unpacked.error());
+    ByteReader length(rest_);
+    const auto size = static_cast<std::size_t>(std::max(length.zigzag32(), 0));
+    if (size > kMostRecordBytes)
+      return fail(Errc::too_large,
+                  fmt::format("a record unpacks to {} bytes, and {} can be read", size, kMostRecordBytes));
+    if (auto unpacked = unpack(length.position() + size); !unpacked) return fail(unpacked.error());
+  }
+  ByteReader in(rest_);
+  std::int32_t delta = 0;
+  record = read_record(in, header_, delta);
+  if (in.failed() || delta <= last_delta_ || delta > header_.last_offset_delta)
+    return fail(Errc::malformed, fmt::format("record {} of the batch does not follow its format", read_));
+  ++read_;
+  last_delta_ = delta;
+  record.offset = header_.base_offset.plus(delta);
+  rest_ = rest_.subspan(in.position());
+  unpacked_bytes_ += in.position();
+  return true;
 }
 
 base::Result<std::vector<RecordHeader>> parse_record_headers(const RecordView& record) {

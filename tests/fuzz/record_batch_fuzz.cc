@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "protocol/base/crc32c.h"
-#include "protocol/base/record_batch.h"
+#include "protocol/base/record_stream.h"
 
 namespace {
 
@@ -19,7 +19,9 @@ void walk(ByteSpan batch) {
   std::uint64_t sum = 0;
   std::int64_t last = -1;
   const auto header = sluice::parse_batch_header(batch);
-  static_cast<void>(sluice::for_each_record(batch, scratch, kMostDecompressed, [&](const sluice::RecordView& record) {
+  std::int32_t count = 0;
+  const auto walked = sluice::for_each_record(batch, scratch, kMostDecompressed, [&](const sluice::RecordView& record) {
+    ++count;
     for (const auto& field : {record.key, record.value}) {
       if (!field) continue;
       for (std::byte byte : *field) sum += static_cast<std::uint64_t>(byte);
@@ -29,7 +31,13 @@ void walk(ByteSpan batch) {
     last = delta;
     if (auto headers = sluice::parse_record_headers(record)) sum += headers->size();
     return true;
-  }));
+  });
+  if (header && header->size_bytes == batch.size()) {
+    sluice::RecordStream stream(sluice::SharedBytes::copy_of(batch), *header);
+    for (sluice::RecordView record; stream.unpacked_bytes() < kMostDecompressed && stream.next(record).value_or(false);)
+      --count;
+    if (walked && count != 0) std::abort();
+  }
   if (scratch.capacity() > kMostDecompressed) std::abort();
   [[maybe_unused]] volatile std::uint64_t sink = sum;
 }

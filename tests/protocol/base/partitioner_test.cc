@@ -1,9 +1,9 @@
 // Golden vectors of Java's murmur2 and default partitioner, as Kafka's own test (UtilsTest.testMurmur2) has them.
-#include "client/core/partitioner.h"
+#include "protocol/base/partitioner.h"
 
 #include <gtest/gtest.h>
 
-namespace sluice::client {
+namespace sluice {
 namespace {
 
 TEST(PartitionerTest, HashesAsJavaDoes) {
@@ -21,4 +21,4 @@ TEST(PartitionerTest, HashesAsJavaDoes) {
 }
 
 }  // namespace
-}  // namespace sluice::client
+}  // namespace sluice

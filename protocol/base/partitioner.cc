@@ -1,5 +1,5 @@
 // See partitioner.h.
-#include "client/core/partitioner.h"
+#include "protocol/base/partitioner.h"
 
 #include "protocol/base/bytes.h"
 
