@@ -5,6 +5,7 @@ project(sluice VERSION 0.2.0 LANGUAGES C CXX DESCRIPTION "A log-structured messa
 # by tests/structure. Sources are globbed, so adding a file needs no change here.
 # Inside another project (add_subdirectory, FetchContent) only the client library is built: Sluice::sluice.
 option(SLUICE_BROKER "Build the broker and the command line (needs clang 19)" ${PROJECT_IS_TOP_LEVEL})
+option(SLUICE_CONSOLE "Build the console's pages into sluiced (needs npm)" ${PROJECT_IS_TOP_LEVEL})
 option(SLUICE_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
 option(SLUICE_FUZZ "Build the libFuzzer targets (clang only)" OFF)
 option(SLUICE_BENCH "Build the benchmarks" ${PROJECT_IS_TOP_LEVEL})
@@ -35,7 +36,8 @@ endif()
 if(SLUICE_BROKER)
   add_subdirectory(protocol/sasl)
   add_subdirectory(protocol/peer)
-  foreach(folder core raft group shard service connection kafka native peer http dns app)
+  foreach(folder core core/console raft group shard service service/search service/console connection kafka native peer http
+      http/api dns console app)
     add_subdirectory(broker/${folder})
   endforeach()
   add_subdirectory(client/cli)

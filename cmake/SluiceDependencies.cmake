@@ -23,6 +23,7 @@ if(SLUICE_BROKER)
   find_package(tomlplusplus REQUIRED)
   find_package(CLI11 REQUIRED)
   find_package(nlohmann_json REQUIRED)
+  find_package(simdjson REQUIRED)
   # The broker's allocator. mimalloc 3.0 never reuses memory that another thread freed, so glibc's takes its place.
   find_package(mimalloc QUIET)
   add_library(sluice_allocator INTERFACE)

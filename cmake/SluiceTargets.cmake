@@ -88,6 +88,18 @@ function(sluice_library name)
   endif()
 endfunction()
 
+# sluice_embed(TARGET FUNCTION [file...]): adds a function that returns these files (broker/http/api/embedded_files.h).
+function(sluice_embed target function)
+  set(source ${CMAKE_CURRENT_BINARY_DIR}/${function}.cc)
+  set(maker ${PROJECT_SOURCE_DIR}/scripts/embed_files)
+  list(JOIN ARGN "\n" names)
+  file(CONFIGURE OUTPUT ${source}.names CONTENT "${names}")  # changes when the list does
+  add_custom_command(OUTPUT ${source} COMMAND Python3::Interpreter ${maker} ${source} ${function} ${ARGN}
+    DEPENDS ${ARGN} ${maker} ${source}.names VERBATIM)
+  target_sources(${target} PRIVATE ${source})
+  set_source_files_properties(${source} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+endfunction()
+
 # sluice_test(NAME DEPENDS target... [LABELS label...]): a GoogleTest executable of the current folder's *.cc files.
 # Labels: sim (runs seeds of a simulator), threads (has several threads: worth the thread sanitizer).
 function(sluice_test name)

@@ -28,6 +28,7 @@ struct Credential {
   std::string_view text;
   std::string_view user = {};  ///< if not empty, the credential must be this user's
   std::string_view mechanism;  ///< a constant, for the log and for metrics
+  bool renews = false;         ///< an expired token of a session passes. The login is only for issue_session()
 };
 
 enum class SaslMechanism : std::uint8_t { scram_sha_512, scram_sha_256, plain, oauthbearer };
@@ -69,6 +70,7 @@ struct AccessStats {
   std::map<std::string_view, std::uint64_t> denials;        ///< by operation
 };
 
+inline constexpr Millis kSessionLife = std::chrono::hours(12);
 struct IssuedToken {
   std::string token;
   Millis lifetime{0};
@@ -119,6 +121,9 @@ class AccessApi {
   /// Errors: unauthenticated, unauthorized, and those of TableApi::write_rows().
   virtual void issue_token(const CallerPtr& caller, std::string audience,
                            UniqueFunction<void(Result<IssuedToken>)> done) = 0;
+  /// Returns a token of the console's session, which begins with this call unless the login belongs to one. Its tokens
+  /// can be renewed until kSessionLife after that beginning. Errors: as issue_token().
+  virtual void issue_session(const CallerPtr& caller, UniqueFunction<void(Result<IssuedToken>)> done) = 0;
   /// Returns the content of `jwks.json`. It needs no login. A node with users first makes a key if it has none.
   virtual void published_keys(UniqueFunction<void(Result<std::string>)> done) = 0;
   /// The claim `iss` of the tokens. It is the URL of the node's HTTP address, if there is one.

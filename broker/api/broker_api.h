@@ -19,6 +19,7 @@
 #include "broker/api/table_api.h"
 #include "broker/core/cluster_view.h"
 #include "broker/core/producer_table.h"
+#include "broker/core/row_attributes.h"
 #include "protocol/base/bytes.h"
 #include "protocol/base/clock.h"
 #include "protocol/base/error.h"
@@ -124,6 +125,7 @@ struct CreateTopicRequest {
   std::vector<std::pair<std::string, std::optional<std::string>>> settings;
   bool validate_only = false;
   std::vector<std::int64_t> first_offsets = {};  ///< the first offset of each partition; empty: all begin at 0
+  RowAttributes attributes = {};  ///< for the history. A listener may give a comment; the broker adds the caller
 };
 struct CreateTopicResult {
   std::optional<Error> error;
@@ -142,12 +144,14 @@ struct GrowTopicRequest {
   /// The replicas of each new partition, if the client assigned them: node ids.
   std::optional<std::vector<std::vector<std::int32_t>>> assignments;
   bool validate_only = false;
+  RowAttributes attributes = {};  ///< as in CreateTopicRequest
 };
 struct AlterTopicRequest {
   std::string name;
   std::vector<TopicSettingChange> changes;
   bool replace = false;  ///< settings that are not named go back to their defaults
   bool validate_only = false;
+  RowAttributes attributes = {};  ///< as in CreateTopicRequest
 };
 
 struct DeleteRecordsPart {

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "protocol/base/clock.h"
+#include "protocol/base/histogram.h"
 #include "protocol/base/ids.h"
 #include "protocol/base/unique_function.h"
 #include "storage/io/disk.h"
@@ -47,6 +48,11 @@ struct NodeStatus {
   std::string http_address = {};  ///< empty: HTTP is not served
   std::string dns_address = {};
   std::vector<NodeProblem> problems;  ///< errors first
+  // The console shows the rest.
+  std::uint64_t fetched_bytes = 0;
+  Histogram write_ns = {};  ///< of the journals
+  std::optional<Millis> certificate_left = {};
+  bool on_network = false;  ///< other machines can reach a port for clients
 };
 
 struct ClusterChange {

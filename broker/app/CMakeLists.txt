@@ -1,9 +1,10 @@
 # The node is a library, so that tests can build whole nodes from their own seams. main.cc is the process.
-sluice_library(sluice_app DEPENDS sluice_peer sluice_kafka_listener sluice_native_listener sluice_http tomlplusplus::tomlplusplus CLI11::CLI11
+sluice_library(sluice_app DEPENDS sluice_peer sluice_kafka_listener sluice_native_listener sluice_http_api sluice_console
+  tomlplusplus::tomlplusplus CLI11::CLI11
   PkgConfig::PROMETHEUS EXCLUDE main.cc)
 if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/main.cc)
   add_executable(sluiced main.cc)
-  target_link_libraries(sluiced PRIVATE sluice_app sluice_allocator)
+  target_link_libraries(sluiced PRIVATE sluice_app sluice_pages sluice_allocator)
   include(GNUInstallDirs)
   set(manual ${PROJECT_BINARY_DIR}/sluiced.8)
   add_custom_command(TARGET sluiced POST_BUILD COMMAND sluiced __manual ${manual} VERBATIM)

@@ -12,6 +12,7 @@
 
 #include "broker/kafka/long_requests.h"
 #include "broker/native/long_questions.h"
+#include "broker/service/search/search_service.h"
 #include "broker/service/shard_services.h"
 
 namespace sluice::broker {
@@ -41,6 +42,7 @@ class LongRequestUnit {
   ShardServices services_;
   LongRequestServer requests_;
   LongQuestionServer questions_;
+  SearchService search_{services_.context()};
 };
 
 /// A shard's way to that thread. The callbacks that take the outcomes stay on the shard.

@@ -121,6 +121,7 @@ int main(int argc, char** argv) {
   }
 
   Settings settings;
+  settings.pages = sluice::broker::page_files();
 #ifdef SLUICE_NEXT_LEVEL  // the tests of upgrades need a newer release
   ++settings.level;
 #endif

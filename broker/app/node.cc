@@ -278,6 +278,9 @@ Result<void> Node::open_threads(bool new_directory) {
     thread.platform = std::make_unique<PlatformUnit>(service_options(settings_, identity_, certificates_, access_),
                                                      thread.id, identity_.shards, thread.loop, thread.random,
                                                      host_names(settings_), http, dial_on(thread.loop), probes);
+    if (settings_.http_console && !settings_.http_listen.empty())
+      thread.platform->add_console(long_requests_->id, host_names(settings_),
+                                   Pages(settings_.pages, settings_.http_console_dir));
     peers.push_back(&thread.platform->services());
     thread.platform->connect(peers, mailboxes_of(thread));
     thread.loop.set_turn_hook([&thread] { return thread.turn(); });

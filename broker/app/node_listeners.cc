@@ -255,7 +255,7 @@ Result<void> Node::serve() {
     if (thread.listener) thread.platform->http().server().listen(std::move(thread.listener), thread.tls);
     if (thread.dns_listener) thread.platform->dns().listen(std::move(thread.dns_listener));
     for (auto& socket : std::exchange(thread.dns_sockets, {})) thread.platform->dns().listen(std::move(socket));
-    thread.platform->begin_leases();
+    thread.platform->begin();
   });
   return on_every_shard([&](Thread& thread) -> Result<void> {
     thread.unit->set_platform_addresses(http_address_, dns_address_);

@@ -9,8 +9,10 @@
 #include <vector>
 
 #include "broker/dns/server.h"
+#include "broker/http/api/console_server.h"
 #include "broker/http/platform/health_checks.h"
 #include "broker/http/platform/platform_server.h"
+#include "broker/service/console/console_service.h"
 #include "broker/service/shard_services.h"
 
 namespace sluice::broker {
@@ -30,12 +32,24 @@ class PlatformUnit {
   void connect(const std::vector<ShardServices*>& peers, std::vector<Mailbox*> mailboxes) {
     services_.connect(nullptr, peers, std::move(mailboxes), id_);
   }
+  /// The console searches on the thread of long requests.
+  void add_console(ShardId long_requests, std::vector<std::string> names, Pages pages) {
+    ConsoleService& service = console_.emplace(services_.context(), services_.access(), long_requests);
+    console_server_.emplace(services_.gate(), service, services_.views(), services_.context().clock,
+                            http_.server().memory(), std::move(names), std::move(pages));
+    http_.serve_console(
+        [this](const HttpRequest& request, HttpDone done) { console_server_->handle(request, std::move(done)); });
+  }
+
   ShardId id() const { return id_; }
   ShardServices& services() { return services_; }
   PlatformServer& http() { return http_; }
   DnsServer& dns() { return dns_; }
   /// Clients can reach the node from now on.
-  void begin_leases() { services_.registry().begin(checks_); }
+  void begin() {
+    services_.registry().begin(checks_);
+    if (console_) console_->begin();
+  }
 
  private:
   const ShardId id_;
@@ -43,6 +57,8 @@ class PlatformUnit {
   PlatformServer http_;
   DnsServer dns_;
   HealthChecks checks_;
+  std::optional<ConsoleService> console_;
+  std::optional<ConsoleServer> console_server_;
 };
 
 }  // namespace sluice::broker

@@ -267,6 +267,11 @@ const std::vector<Setting>& all_settings() {
        "empty: none "
        "are served; auto: 127.0.0.1:8500, or a free port if that one is taken",
        address_auto_or_none(&Settings::http_listen)},
+      {"http.console", "true", "the console's pages and its API are served at http.listen",
+       flag(&Settings::http_console)},
+      {"http.console_dir", "",
+       "directory from which the console's pages are served, for work on them; empty: the program's own",
+       text(&Settings::http_console_dir)},
       {"dns.listen", "auto",
        "address that answers DNS queries for SERVICE.service.sluice, by UDP and TCP; port 0 picks a free one; empty: "
        "none are answered; auto: 127.0.0.1:8600, or a free port if that one is taken",
@@ -310,6 +315,8 @@ const std::vector<Setting>& all_settings() {
        number(&Settings::topics_default_partitions, 1, 10'000)},
       {"topics.max_partitions", "20000", "partitions of all topics",
        number(&Settings::topics_max_partitions, 1, 1'000'000)},
+      {"groups.stuck_ms", "60000", "a partition counts as stuck if its group has not moved past a record for so long",
+       number(&Settings::groups_stuck_ms, 1'000, 86'400'000)},
       {"groups.initial_delay_ms", "200", "a new consumer group waits so long for more members after each one",
        number(&Settings::groups_initial_delay_ms, 0, 60'000)},
       {"groups.min_session_timeout_ms", "6000", "shortest session that a member of a consumer group may ask for",

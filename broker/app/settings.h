@@ -13,6 +13,7 @@
 
 #include "broker/core/levels.h"
 #include "broker/core/topic_settings.h"
+#include "broker/http/api/embedded_files.h"
 #include "broker/net/address.h"
 #include "protocol/base/error.h"
 #include "protocol/base/log.h"
@@ -30,10 +31,13 @@ struct Settings {
   std::string native_advertise;        ///< like kafka_advertise; empty: the host of kafka_advertise
   std::string metrics_listen;          ///< empty: no metrics are served
   std::string http_listen = "auto";    ///< see http_listen_address(); empty: Consul's API is not served
-  std::string dns_listen = "auto";     ///< see dns_listen_address(); empty: DNS is not served
-  std::string peer_listen = "auto";    ///< see peer_listen_address()
-  std::string peer_advertise;          ///< like native_advertise
-  std::string cluster_join;            ///< HOST[:PORT], by commas
+  bool http_console = true;
+  std::string http_console_dir;
+  EmbeddedFiles pages = {};          ///< no setting: the program has them
+  std::string dns_listen = "auto";   ///< see dns_listen_address(); empty: DNS is not served
+  std::string peer_listen = "auto";  ///< see peer_listen_address()
+  std::string peer_advertise;        ///< like native_advertise
+  std::string cluster_join;          ///< HOST[:PORT], by commas
   std::string cluster_key_file;
   std::int64_t cluster_hand_back_ms = 30'000;
   std::int64_t cluster_downgrade_ms = 86'400'000;
@@ -56,6 +60,7 @@ struct Settings {
   std::int64_t topics_max_partitions = 20'000;
 
   std::int64_t groups_initial_delay_ms = 200;
+  std::int64_t groups_stuck_ms = 60'000;
   std::int64_t groups_min_session_timeout_ms = 6'000;
   std::int64_t groups_max_session_timeout_ms = 1'800'000;
   std::int64_t groups_session_timeout_ms = 45'000;

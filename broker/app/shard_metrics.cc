@@ -55,14 +55,14 @@ NodeSnapshot ShardUnit::node_snapshot() {
   return node;
 }
 
-void ShardUnit::collect(UniqueFunction<void(NodeSnapshot)> done) {
+void ShardUnit::collect(bool with_groups, UniqueFunction<void(NodeSnapshot)> done) {
   struct Call {
     NodeSnapshot node;
     std::uint32_t waiting = 0;
     UniqueFunction<void(NodeSnapshot)> done;
   };
   auto call = std::make_shared<Call>();
-  call->waiting = identity_.shards + 1;
+  call->waiting = identity_.shards + (with_groups ? 1 : 0);
   call->done = std::move(done);
   call->node = node_snapshot();
   call->node.shards.resize(identity_.shards);
@@ -86,6 +86,7 @@ void ShardUnit::collect(UniqueFunction<void(NodeSnapshot)> done) {
       });
     });
   }
+  if (!with_groups) return;
   services_.group_service().lags([call](GroupLags lags) {
     call->node.groups = std::move(lags);
     if (--call->waiting == 0) call->done(std::move(call->node));

@@ -12,11 +12,11 @@
 #include "broker/app/node_problems.h"
 #include "broker/app/shard_unit.h"
 #include "broker/http/metrics_text.h"
+#include "broker/net/address.h"
 
 namespace sluice::broker {
 namespace {
 
-constexpr std::int64_t kStuckAfterMs = 60'000;
 constexpr Millis kStuckLimit{1'000};
 constexpr long kTmpfs = 0x01021994, kRamfs = 0x858458f6;  // linux/magic.h
 
@@ -24,6 +24,11 @@ bool is_in_memory(const std::string& directory) {
   struct statfs system{};
   return !directory.empty() && ::statfs(directory.c_str(), &system) == 0 &&
          (system.f_type == kTmpfs || system.f_type == kRamfs);
+}
+
+bool is_on_network(const std::string& listen) {
+  const auto address = parse_host_port(listen);
+  return address && !address->host.starts_with("127.") && address->host != "::1" && address->host != "localhost";
 }
 
 NodeFacts facts_behind(const NodeStatus& status, const Settings& settings) {
@@ -56,6 +61,8 @@ NodeStatus ShardUnit::status_of(const NodeSnapshot& node) const {
     status.journal->capacity_bytes += shard.shard.journal_capacity_bytes;
     status.connections->kafka += shard.connections;
     status.connections->native += shard.native_connections;
+    status.fetched_bytes += shard.services.fetched_bytes;
+    status.write_ns.add(shard.shard.journal.write_ns);
   }
   status.max_connections = settings_.kafka_max_connections;
   status.max_partitions = settings_.topics_max_partitions;
@@ -63,12 +70,15 @@ NodeStatus ShardUnit::status_of(const NodeSnapshot& node) const {
   status.memory_budget_bytes =
       settings_.memory_budget_bytes != 0 ? settings_.memory_budget_bytes : default_memory_budget();
   status.environment = settings_.environment;
+  status.certificate_left = node.tls.certificate_left;
+  status.on_network = std::ranges::any_of(
+      std::array{settings_.kafka_listen, native_listen_address(settings_), http_address_}, is_on_network);
   status.http_address = http_address_;
   status.dns_address = dns_address_;
   return status;
 }
 
-void ShardUnit::status(UniqueFunction<void(NodeStatus)> done) {
+void ShardUnit::status(UniqueFunction<void(NodeStatus)> done, bool with_groups) {
   struct Call {
     UniqueFunction<void(NodeStatus)> done;
     Clock::TimerId timer = 0;
@@ -86,7 +96,7 @@ void ShardUnit::status(UniqueFunction<void(NodeStatus)> done) {
   call->timer = clock_.call_after(kStatusLimit, [this, alive = std::weak_ptr(alive_), call, answer] {
     if (!alive.expired() && call->done) answer(node_snapshot());
   });
-  collect([this, call, answer](NodeSnapshot node) {
+  collect(with_groups, [this, call, answer](NodeSnapshot node) {
     find_stuck_groups(std::move(node), [this, call, answer](const NodeSnapshot& whole) {
       if (!call->done) return;
       clock_.cancel(call->timer);
@@ -95,7 +105,7 @@ void ShardUnit::status(UniqueFunction<void(NodeStatus)> done) {
   });
 }
 
-/// A position that has not moved is stuck only if the next record has waited for a minute, too: on a quiet topic it may
+/// A position that has not moved is stuck only if the next record has waited as long: on a quiet topic it may
 /// have come just now.
 void ShardUnit::find_stuck_groups(NodeSnapshot node, UniqueFunction<void(const NodeSnapshot&)> done) {
   std::vector<ListOffsetsPart> questions;
@@ -103,7 +113,7 @@ void ShardUnit::find_stuck_groups(NodeSnapshot node, UniqueFunction<void(const N
     questions.push_back({{unmoved.topic, {}},
                          unmoved.partition,
                          OffsetQuery::at_time,
-                         clock_.wall().count() - kStuckAfterMs,
+                         clock_.wall().count() - settings_.groups_stuck_ms,
                          std::nullopt});
   if (questions.empty()) return done(node);
   services_.list_offsets(nullptr, std::move(questions), Isolation::read_uncommitted, kStuckLimit,

@@ -97,6 +97,7 @@ ServiceOptions service_options(const Settings& settings, const NodeIdentity& ide
   options.consumer_groups.limits.least_session = Millis(settings.groups_min_session_timeout_ms);
   options.consumer_groups.limits.most_session = Millis(settings.groups_max_session_timeout_ms);
   options.consumer_groups.limits.consumer_session = Millis(settings.groups_session_timeout_ms);
+  options.consumer_groups.stuck_after = Millis(settings.groups_stuck_ms);
   options.consumer_groups.offsets_retention_ms = settings.groups_offsets_retention_ms;
   return options;
 }

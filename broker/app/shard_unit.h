@@ -18,6 +18,7 @@
 #include "broker/kafka/server.h"
 #include "broker/native/server.h"
 #include "broker/peer/links.h"
+#include "broker/service/console/console_answers.h"
 #include "broker/service/shard_services.h"
 #include "broker/shard/shard.h"
 
@@ -93,9 +94,9 @@ class ShardUnit final : public MetricsSource {
 
   /// Reports how the node is, and its problems. It asks all shards.
   /// If one does not answer in kStatusLimit, the report says so.
-  void status(UniqueFunction<void(NodeStatus)> done);
+  void status(UniqueFunction<void(NodeStatus)> done, bool with_groups = true);
   // MetricsSource
-  void collect(UniqueFunction<void(NodeSnapshot)> done) override;
+  void collect(UniqueFunction<void(NodeSnapshot)> done) override { collect(true, std::move(done)); }
   void partition_values(const PartitionCursor& from, std::size_t most, PartitionFigure figure,
                         UniqueFunction<void(PartitionPage)> done) override;
 
@@ -118,6 +119,7 @@ class ShardUnit final : public MetricsSource {
   ShardSeams shard_seams(UnitSeams& seams);
   void tell_starved();
   void change_cluster(ClusterChange change, UniqueFunction<void(Result<ClusterChanged>)> done);
+  void collect(bool with_groups, UniqueFunction<void(NodeSnapshot)> done);
   ShardSnapshot snapshot();
   /// The facts about the node that this shard knows without asking others.
   NodeSnapshot node_snapshot();
@@ -147,6 +149,8 @@ class ShardUnit final : public MetricsSource {
   std::unique_ptr<ToLongRequests> to_long_requests_;
   KafkaServer kafka_;
   NativeServer native_;
+  ConsoleAnswers console_{services_.context(),
+                          [this](UniqueFunction<void(NodeStatus)> done) { status(std::move(done), false); }};
   const std::shared_ptr<int> alive_ = std::make_shared<int>(0);
 };
 

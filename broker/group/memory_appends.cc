@@ -65,6 +65,7 @@ bool MemoryAppends::take(Partition& partition, AppendRequest& request) {
   request.header.leader_epoch = *epoch;
   const auto applied = state.apply_append(request.header, std::max(now_ms, group_.time_ms));
   CHECK(applied, "what was checked can be applied");
+  partition.appended_bytes += request.batch.size();
   ++group_.context.counters.appended_batches;
   group_.context.counters.appended_records += static_cast<std::uint64_t>(request.header.record_count);
   group_.context.counters.appended_bytes += request.batch.size();

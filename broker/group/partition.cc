@@ -19,6 +19,19 @@ void Partition::set_memory_bound() {
   memory->log.set_bound(bytes < 0 ? std::numeric_limits<std::uint64_t>::max() : static_cast<std::uint64_t>(bytes));
 }
 
+/// Retention knows the largest timestamp of each segment.
+std::int64_t Partition::newest_ms() const {
+  const Offset end = state.end_offset();
+  std::int64_t newest = -1;
+  if (state.start_offset() == end) return newest;
+  if (!memory) {
+    for (const auto& segment : log->segments()) newest = std::max(newest, segment.max_timestamp_ms);
+  } else if (const auto last = memory->log.read(Offset(end.value - 1), 1)) {
+    for (const SharedBytes& batch : last->batches) newest = parse_batch_header(batch)->max_timestamp_ms;
+  }
+  return newest;
+}
+
 void Partition::read(Offset offset, std::size_t max_bytes, Offset limit,
                      UniqueFunction<void(Result<storage::LogRead>)> done) {
   if (memory) return done(memory->log.read(offset, max_bytes));

@@ -54,6 +54,8 @@ struct Partition {
   /// Of a memory topic: its settings changed.
   void set_memory_bound();
   std::uint64_t size_bytes() const { return memory ? memory->log.size_bytes() : log->size_bytes(); }
+  /// The approximate time of the newest record; -1: there is none. No file is read.
+  std::int64_t newest_ms() const;
   // As the functions of PartitionLog. All that a log in memory has may be seen: it needs no limit.
   void read(Offset offset, std::size_t max_bytes, Offset limit, UniqueFunction<void(Result<storage::LogRead>)> done);
   void find_time(std::int64_t timestamp_ms, Offset from, Offset limit,
@@ -70,8 +72,9 @@ struct Partition {
   bool settling = false;                       ///< it is spilled so that a run can be applied
   std::size_t pending_bytes = 0;               ///< of appends that wait, or are submitted and not applied
   std::size_t pending_batches = 0;
-  bool dirty = false;              ///< in the replica's list of logs to spill
-  std::size_t unspilled_seen = 0;  ///< what of it the replica's sum counts
+  std::uint64_t appended_bytes = 0;  ///< since this object was made
+  bool dirty = false;                ///< in the replica's list of logs to spill
+  std::size_t unspilled_seen = 0;    ///< what of it the replica's sum counts
   std::size_t unspilled_batches_seen = 0;
   std::uint64_t garbage_seen = 0;  ///< what of its segments below the start the replica's sum counts
   std::uint64_t captured = 0;      ///< number of the last Capture that has it, or that it is younger than

@@ -26,6 +26,7 @@ Result<void> PartitionMachine::apply_append(const AppendCommand& append, const S
   if (partition->latest)
     if (auto kept = partition->latest->apply(append.batch); !kept) return kept;
   partition->log->append(payload.slice(append.batch_offset, append.batch.size()), time_ms);
+  partition->appended_bytes += append.batch.size();
   spill_.count(*partition);
   group_.context.observer.partition_changed(append.partition, false);
   if (pending) {
@@ -53,6 +54,7 @@ Result<void> PartitionMachine::apply_run(const AppendRunCommand& run, std::int64
           partition->log->append_run({run.segment, run.position, run.opened_ms}, run.batches, bytes, time_ms);
       !appended)
     return appended;
+  partition->appended_bytes += run.size_bytes();
   spill_.count(*partition);
   group_.context.observer.partition_changed(run.partition, false);
   CHECK(appends == 0 || appends == run.batches.size());

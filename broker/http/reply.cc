@@ -34,6 +34,8 @@ int status_for(Errc code) {
 std::string_view http_reason(int status) {
   switch (status) {
     case 200: return "OK";
+    case 302: return "Found";
+    case 304: return "Not Modified";
     case 400: return "Bad Request";
     case 401: return "Unauthorized";
     case 403: return "Forbidden";

@@ -206,6 +206,7 @@ std::string HttpSession::head_of(const HttpReply& reply) const {
                                  reply.content_type);
   if (last_ || !chunked_) head += last_ ? "Connection: close\r\n" : "Connection: keep-alive\r\n";
   head += reply.headers;
+  if (reply.status == 304) return head + "\r\n";
   if (!reply.body)
     head += fmt::format("Content-Length: {}\r\n", reply.text.size() + bytes_in(reply.pieces));
   else if (chunked_)

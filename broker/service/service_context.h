@@ -19,6 +19,7 @@
 #include "broker/core/cluster_view.h"
 #include "broker/service/cluster/peers.h"
 #include "broker/service/groups/group_options.h"
+#include "broker/service/records/topic_clients.h"
 #include "broker/service/service_stats.h"
 #include "broker/shard/mailbox.h"
 #include "broker/shard/shard.h"
@@ -30,6 +31,7 @@ namespace sluice::broker {
 enum class ServiceName : std::uint8_t {
   access,
   cluster,
+  console_answers,
   feeds,
   fetch,
   groups,
@@ -45,6 +47,7 @@ enum class ServiceName : std::uint8_t {
   registry,
   requests,
   rows,
+  search,
   subscriptions,
   table_home,
   tables,
@@ -115,6 +118,9 @@ struct ServiceContext {
   bool draining = false;
   bool ended = false;  ///< the services are being destroyed, and must not send messages any more
   ServiceStats stats = {};
+  TopicClients clients = {};
+  /// Answers a question of another node's console. Empty: this thread has no such service.
+  UniqueFunction<void(const std::string&, UniqueFunction<void(SharedBytes)>)> answer_console = {};
 
   /// The constructors of services call this.
   template <class Service>

@@ -3,12 +3,21 @@
 #include <fmt/core.h>
 
 #include "broker/service/gather.h"
+#include "broker/service/tables/row_checks.h"
 #include "protocol/base/log.h"
 
 namespace sluice::broker {
 namespace {
 constexpr Nanos kSweepEvery = std::chrono::seconds(1);
+
+template <class Request>
+std::vector<Request> signed_by(const CallerPtr& caller, std::vector<Request> requests) {
+  for (const RowAttribute& attribute : caller ? attributes_of(*caller) : RowAttributes())
+    for (Request& request : requests) add_attribute(request.attributes, attribute.name, attribute.value);
+  return requests;
 }
+
+}  // namespace
 
 ShardServices::ShardServices(ServiceOptions options, ShardId id, unsigned shard_count, Clock& clock, Random& random)
     : context_{.options = std::move(options), .id = id, .shard_count = shard_count, .clock = clock, .random = random},
@@ -80,32 +89,34 @@ void ShardServices::drain() {
 
 void ShardServices::produce(const CallerPtr& caller, ProduceRequest request,
                             UniqueFunction<void(std::vector<ProducePartResult>)> done) {
-  produce_.produce(std::move(request), caller->login.is_user() && context_.auth.policy().login ? caller : nullptr,
-                   std::move(done));
+  produce_.produce(std::move(request), caller, std::move(done));
 }
-void ShardServices::fetch(const CallerPtr&, FetchRequest request,
+void ShardServices::fetch(const CallerPtr& caller, FetchRequest request,
                           UniqueFunction<void(std::vector<FetchPartResult>)> done) {
-  fetch_.fetch(std::move(request), std::move(done));
+  fetch_.fetch(caller, std::move(request), std::move(done));
 }
 void ShardServices::list_offsets(const CallerPtr&, std::vector<ListOffsetsPart> parts, Isolation, Millis limit,
                                  UniqueFunction<void(std::vector<ListOffsetsResult>)> done) {
   offsets_.list(std::move(parts), limit, std::move(done));
 }
-void ShardServices::create_topics(const CallerPtr&, std::vector<CreateTopicRequest> topics, Millis limit,
+void ShardServices::create_topics(const CallerPtr& caller, std::vector<CreateTopicRequest> topics, Millis limit,
                                   UniqueFunction<void(std::vector<CreateTopicResult>)> done) {
-  topics_.create(std::move(topics), limit, std::move(done));
+  topics_.create(signed_by(caller, std::move(topics)), limit, std::move(done));
 }
-void ShardServices::delete_topics(const CallerPtr&, std::vector<TopicRef> topics, Millis limit,
+void ShardServices::delete_topics(const CallerPtr& caller, std::vector<TopicRef> topics, Millis limit,
                                   UniqueFunction<void(std::vector<DeleteTopicResult>)> done) {
-  topics_.remove(std::move(topics), limit, std::move(done));
+  std::vector<RemoveTopicRequest> requests;
+  requests.reserve(topics.size());
+  for (TopicRef& topic : topics) requests.push_back({std::move(topic)});
+  topics_.remove(signed_by(caller, std::move(requests)), limit, std::move(done));
 }
-void ShardServices::grow_topics(const CallerPtr&, std::vector<GrowTopicRequest> topics, Millis limit,
+void ShardServices::grow_topics(const CallerPtr& caller, std::vector<GrowTopicRequest> topics, Millis limit,
                                 UniqueFunction<void(std::vector<Result<void>>)> done) {
-  topic_changes_.grow(std::move(topics), limit, std::move(done));
+  topic_changes_.grow(signed_by(caller, std::move(topics)), limit, std::move(done));
 }
-void ShardServices::alter_topics(const CallerPtr&, std::vector<AlterTopicRequest> topics, Millis limit,
+void ShardServices::alter_topics(const CallerPtr& caller, std::vector<AlterTopicRequest> topics, Millis limit,
                                  UniqueFunction<void(std::vector<Result<void>>)> done) {
-  topic_changes_.alter(std::move(topics), limit, std::move(done));
+  topic_changes_.alter(signed_by(caller, std::move(topics)), limit, std::move(done));
 }
 void ShardServices::delete_records(const CallerPtr&, std::vector<DeleteRecordsPart> parts, Millis limit,
                                    UniqueFunction<void(std::vector<DeleteRecordsResult>)> done) {

@@ -124,6 +124,7 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
 
   /// For the node itself, which is no caller.
   const ClusterView& cluster() const { return context_.view; }
+  ServiceContext& context() { return context_; }
   TableClient& tables() { return tables_; }
   Members& members() { return members_; }
   /// These two are only for the platform's thread.

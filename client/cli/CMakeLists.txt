@@ -3,7 +3,7 @@
 file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cc)
 list(REMOVE_ITEM sources ${CMAKE_CURRENT_SOURCE_DIR}/main.cc)
 add_library(sluice_cli STATIC ${sources})
-target_link_libraries(sluice_cli PUBLIC sluice_flags sluice_client sluice_core fmt::fmt
+target_link_libraries(sluice_cli PUBLIC sluice_flags sluice_client sluice_figures fmt::fmt
   PRIVATE sluice_native sluice_sasl CLI11::CLI11 nlohmann_json::nlohmann_json)
 add_executable(sluice main.cc)
 target_link_libraries(sluice PRIVATE sluice_cli)

@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "client/cli/config.h"
+#include "client/cli/feed.h"
 #include "client/cli/moment.h"
 #include "client/cli/output.h"
 
@@ -50,29 +51,8 @@ Result<void> read_history(const Session& session, const Client& client,
                           const std::function<bool(PastChange, bool)>& take) {
   // An older broker has no such topic either, and must not seem to have an empty history.
   if (auto keys = client.admin().read_config({".sluice/"}, session.timeout()).get(); !keys) return keys.error();
-  const TopicPartition feed{kHistoryTopic, 0};
-  const auto ends =
-      client.admin().offsets({{feed, Position::start()}, {feed, Position::end()}}, session.timeout()).get();
-  if (!ends) return ends.error();
-  for (const OffsetAnswer& answer : *ends)
-    if (answer.error) return answer.error->code == ErrorCode::unknown_topic ? Result<void>() : *answer.error;
-  const std::int64_t start = ends->front().offset, end = ends->back().offset;
-  if (start == end) return {};
-  SubscribeOptions options;
-  options.partitions = {{feed, Position::offset(start)}};
-  const auto subscriber = client.subscribe(std::move(options), session.timeout()).get();
-  if (!subscriber) return subscriber.error();
-  for (std::int64_t next = start; next < end;) {
-    const auto batch = subscriber->poll(session.timeout());
-    if (!batch) return batch.error();
-    if (batch->empty()) return Error{ErrorCode::timed_out, "the history did not come in time", true, 0};
-    for (const Record& record : *batch) {
-      if (record.offset != next++)
-        return Error{ErrorCode::offset_out_of_range, "a part of the history is missing", true, 0};
-      if (!take(past_change(record), start == 0)) return {};
-    }
-  }
-  return {};
+  return read_feed(session, client, kHistoryTopic,
+                   [&](const Record& record, bool complete) { return take(past_change(record), complete); });
 }
 
 struct HistoryOptions {

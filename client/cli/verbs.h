@@ -26,6 +26,8 @@ Command request_verb(Session& session);
 Command reply_verb(Session& session);
 Command bench_verbs(Session& session);
 Command status_verb(Session& session);
+Command changes_verb(Session& session);
+Command console_verb(Session& session);
 Command cluster_verbs(Session& session);
 Command node_verbs(Session& session);
 Command backup_verb(Session& session);

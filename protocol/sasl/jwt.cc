@@ -63,7 +63,11 @@ Result<Claims> claims_of_payload(const Json& payload, const TokenVerifier& verif
       payload.contains("iat_ms") ? time_member_ms(payload, "iat_ms", 1) : time_member_ms(payload, "iat", 1000);
   const auto not_before = payload.contains("nbf") ? time_member_ms(payload, "nbf", 1000) : issued;
   if (!expires || !issued || !not_before) return refuse_token("a time in the token is missing or not valid");
-  if (verifier.now_ms >= *expires + kTokenToleranceMs) return refuse_token("the token has expired; get a new one");
+  const std::int64_t login_ms = time_member_ms(payload, "auth_time", 1000).value_or(0);
+  const bool is_renewable =
+      login_ms != 0 && verifier.renewable_ms != 0 && verifier.now_ms < login_ms + verifier.renewable_ms;
+  if (verifier.now_ms >= *expires + kTokenToleranceMs && !is_renewable)
+    return refuse_token("the token has expired; get a new one");
   if (verifier.now_ms < std::max(*issued, *not_before) - kTokenToleranceMs)
     return refuse_token("the token is not valid yet; compare the clocks of the nodes");
   const std::string_view subject = text_member(payload, "sub");
@@ -75,7 +79,8 @@ Result<Claims> claims_of_payload(const Json& payload, const TokenVerifier& verif
                 .audience = std::string(verifier.audience),
                 .id = std::string(text_member(payload, "jti")),
                 .issued_ms = *issued,
-                .expires_ms = *expires};
+                .expires_ms = *expires,
+                .login_ms = login_ms};
 }
 
 }  // namespace
@@ -90,6 +95,7 @@ Result<std::string> sign_token(const Claims& claims, std::string_view kid, std::
   payload["exp"] = claims.expires_ms / 1000;
   payload["iat"] = claims.issued_ms / 1000;
   payload["iat_ms"] = claims.issued_ms;
+  if (claims.login_ms != 0) payload["auth_time"] = claims.login_ms / 1000;
   return sign_jws(private_key, kid, kTokenType, payload.dump(-1, ' ', false, Json::error_handler_t::replace));
 }
 

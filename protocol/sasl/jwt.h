@@ -30,6 +30,7 @@ struct Claims {
   std::string id;
   std::int64_t issued_ms = 0;
   std::int64_t expires_ms = 0;  ///< a token holds whole seconds, so this is rounded down
+  std::int64_t login_ms = 0;    ///< `auth_time`, in whole seconds; 0: the token is not one of the console
 
   bool operator==(const Claims&) const = default;
 };
@@ -46,6 +47,8 @@ struct TokenVerifier {
   std::function<std::optional<PublicKey>(std::string_view kid)> key;
   /// The time before which the subject's tokens are void. Returns nothing if none of its tokens is valid.
   std::function<std::optional<std::int64_t>(std::string_view subject)> valid_from_ms;
+  /// A token with `auth_time` passes until so long after that time, even if it has expired.
+  std::int64_t renewable_ms = 0;
 };
 
 /// Checks size, key, algorithm, header, issuer, audience, times, revocation and signature. The order begins with the

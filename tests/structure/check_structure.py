@@ -42,12 +42,14 @@ ALONE = {"raft.h": "broker/raft", "asio.hpp": "broker/net", "asio/": "broker/net
          "openssl/ssl.h": "broker/net",
          "CLI/": ("broker/app", "client/cli"), "cjose/": "protocol/sasl",
          "nlohmann/": ("protocol/sasl", "broker/core", "broker/app", "broker/http", "client/cli"), "toml++/": "broker/app",
-         "prometheus/": "broker/http", "re2/": "broker/core", "http_parser.h": "broker/http", "ldns/": "broker/dns"}
+         "prometheus/": "broker/http", "re2/": ("broker/core", "broker/service"), "simdjson.h": "broker/service",
+         "http_parser.h": "broker/http", "ldns/": "broker/dns"}
 BEHIND_THE_API = ("broker/raft", "broker/group", "broker/shard", "broker/service")
 LISTENERS = ("broker/connection", "broker/dns", "broker/kafka", "broker/native")
 PUBLIC = "client/include/"
 CLI = "client/cli"
 CLI_SEES = (CLI + "/", "protocol/sasl/", "protocol/native/connection_line.h", "broker/core/access/rows.h",
+            "broker/core/console/changes.h",
             "protocol/base/base64.h", "protocol/base/crc32c.h", "protocol/base/histogram.h", "protocol/base/record_batch.h",
             "protocol/base/route_choice.h", "protocol/base/shell_word.h", "protocol/base/topic_pattern.h",
             "protocol/base/utf8.h", "protocol/base/words.h")

@@ -64,6 +64,7 @@ struct Login {
   std::int64_t user_created_ms = 0;                        ///< tells the user from a later one with the same name
   std::int64_t token_issued_ms = 0, token_expires_ms = 0;  ///< 0: the client has shown a secret
   std::shared_ptr<UserBudget> budget = {};
+  std::int64_t began_ms = 0;  ///< of a session in the console; 0: the login is none
 
   bool is_user() const { return kind == Kind::user; }
   bool is_anonymous() const { return kind == Kind::anonymous; }

@@ -24,11 +24,13 @@ GroupDescription ClassicGroup::describe() const {
   const bool stable = state_ == State::stable;
   if (stable) description.protocol = protocol_;
   for (const auto& [id, member] : members_)
-    description.members.push_back({{id, member.instance},
-                                   member.client_id,
-                                   member.client_host,
-                                   stable ? metadata_of(member) : std::string(),
-                                   member.assignment});
+    description.members.push_back(
+        {{id, member.instance},
+         member.client_id,
+         member.client_host,
+         stable ? metadata_of(member) : std::string(),
+         member.assignment,
+         state_ == State::preparing ? !member.joining : state_ == State::completing && id == leader_});
   return description;
 }
 

@@ -133,6 +133,7 @@ struct GroupDescription {
     MemberName name;
     std::string client_id, client_host;
     std::string metadata, assignment;
+    bool awaited = false;  ///< a rebalance waits for this member
   };
   std::optional<Error> error;
   std::string group;

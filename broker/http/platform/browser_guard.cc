@@ -29,12 +29,39 @@ bool is_of_browser(const HttpRequest& request) {
   return request.header("Accept-Language") || request.header("Sec-Fetch-Site") || request.header("Origin");
 }
 
-std::optional<HttpReply> refusal_of_page(const HttpRequest& request, const std::vector<std::string>& names) {
+std::optional<std::string> objection_to_host(const HttpRequest& request, const std::vector<std::string>& names) {
   const std::string_view host = request.header("Host").value_or("");
-  if (request.header("Accept-Language") && !request.header("Sec-Fetch-Mode") && !is_known_host(host, names))
-    return http_error(421, fmt::format("a browser may not use this name of the node. If it is the node's own, start "
-                                       "sluiced with the setting tls.names = \"{}\"",
-                                       host.substr(0, host.find(':'))));
+  if (!request.header("Accept-Language") || request.header("Sec-Fetch-Mode") || is_known_host(host, names))
+    return std::nullopt;
+  return fmt::format(
+      "a browser may not use this name of the node. If it is the node's own, start sluiced with the setting tls.names "
+      "= \"{}\"",
+      host.substr(0, host.find(':')));
+}
+
+std::optional<std::string> objection_to_site(const HttpRequest& request, const std::vector<std::string>& names) {
+  if (const auto site = request.header("Sec-Fetch-Site"))
+    return site == "same-origin" || site == "none"
+               ? std::nullopt
+               : std::optional<std::string>("only the console's own pages may call this API");
+  const auto origin = request.header("Origin");
+  if (!origin) return std::nullopt;
+  const std::size_t scheme = origin->find("://");
+  const std::string_view address = scheme == std::string_view::npos ? "" : origin->substr(scheme + 3);
+  const std::string_view name =
+      address.starts_with('[') ? address.substr(1, address.find(']') - 1) : address.substr(0, address.find(':'));
+  // A proxy may have replaced the field Host.
+  if (!name.empty() &&
+      (same_word(address, request.header("Host").value_or("")) || find_word(names, name) != names.end()))
+    return std::nullopt;
+  return fmt::format(
+      "the page's Origin is not this node's Host. If a proxy has that name, start sluiced with the setting tls.names = "
+      "\"{}\"",
+      name);
+}
+
+std::optional<HttpReply> refusal_of_page(const HttpRequest& request, const std::vector<std::string>& names) {
+  if (const auto why = objection_to_host(request, names)) return http_error(421, *why);
   if (request.header("Origin") && request.method != "GET" && request.method != "HEAD")
     return http_error(403, "a web page may not change anything here; other programs send no Origin");
   return std::nullopt;

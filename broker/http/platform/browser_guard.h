@@ -15,6 +15,9 @@ namespace sluice::broker {
 
 /// Returns the refusal of a request that may come from a foreign page. `names` are the host names of this node.
 std::optional<HttpReply> refusal_of_page(const HttpRequest& request, const std::vector<std::string>& names);
+/// These two return the reason to refuse a request to the console's API. It takes changes from its own pages.
+std::optional<std::string> objection_to_host(const HttpRequest& request, const std::vector<std::string>& names);
+std::optional<std::string> objection_to_site(const HttpRequest& request, const std::vector<std::string>& names);
 /// Whether the request has a field that browsers send, and that pages can't remove.
 bool is_of_browser(const HttpRequest& request);
 

@@ -1,48 +1,16 @@
 // PlatformServer, its logins. Every request brings its own credential.
-#include <fmt/core.h>
-
 #include "broker/http/platform/credentials.h"
 #include "broker/http/platform/platform_server.h"
 
 namespace sluice::broker {
-namespace {
-
-/// Returns the reply for a client that may not stay; nullopt: it may.
-std::optional<HttpReply> objection_reply(const AuthView& view, const Login& login, bool confidential) {
-  const std::string_view objection = view.objection(login, confidential);
-  if (objection.empty()) return std::nullopt;
-  if (view.policy().tls && !confidential) return http_error(403, fmt::format("{}: use https", objection));
-  if (login.is_user()) return http_error(401, objection);
-  return http_error(
-      401, fmt::format("{}: send a user's secret as `Authorization: Bearer SECRET`, or as Consul's token", objection));
-}
-
-}  // namespace
 
 CallerPtr PlatformServer::log_in(const HttpRequest& request, HttpDone& done) {
-  AccessApi& access = broker_.access();
-  CallerPtr caller = caller_named(nullptr, request.header("User-Agent").value_or(""), request.peer, request.wait);
-  // On an open node, a client that still sends the token of its Consul stays anonymous.
-  const auto credential = access.view().written() ? credential_of(request) : std::nullopt;
-  if (credential && (access.view().policy().login || access.is_own(credential->view()))) {
-    if (!request.confidential) {
-      done(http_error(403, "a client on another machine may send its secret or token only over TLS: use https"));
-      return nullptr;
-    }
-    auto login = access.log_in(credential->view(), request.peer);
-    if (!login) {
-      clock_.call_after(kFailedLoginDelay,
-                        [alive = std::weak_ptr(alive_), done = std::move(done), why = login.error()]() mutable {
-                          if (!alive.expired()) done(http_error(why));
-                        });
-      return nullptr;
-    }
-    caller = caller_as(*caller, std::move(*login));
-  }
-  access.note_client(*caller, "http", {}, request.confidential);
-  auto refusal = objection_reply(access.view(), caller->login, request.confidential);
-  if (!refusal) return caller;
-  done(std::move(*refusal));
+  auto caller = caller_of(broker_.access(), request);
+  if (caller) return std::move(*caller);
+  auto refuse = [alive = std::weak_ptr(alive_), done = std::move(done), refusal = caller.error()]() mutable {
+    if (!alive.expired()) done(http_error(refusal.status, refusal.why));
+  };
+  caller.error().delay == Nanos(0) ? refuse() : void(clock_.call_after(caller.error().delay, std::move(refuse)));
   return nullptr;
 }
 
@@ -65,8 +33,8 @@ void PlatformServer::handle_waiting(const HttpRequest& request, const CallerPtr&
              if (alive.expired()) return;
              waiting->watch.reset();
              const Login& login = waiting->caller->login;
-             if (auto refusal = objection_reply(access.view(), login, waiting->confidential))
-               return done(std::move(*refusal));
+             if (const auto refusal = refusal_of_login(access.view(), login, waiting->confidential))
+               return done(http_error(refusal->status, refusal->why));
              if (!waiting->again || waiting->rights.has_rules_of(access.of(*waiting->caller)))
                return done(std::move(reply));
              // The request is answered anew, without a wait.

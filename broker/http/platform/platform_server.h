@@ -27,6 +27,8 @@ class PlatformServer {
   PlatformServer(const PlatformServer&) = delete;
   PlatformServer& operator=(const PlatformServer&) = delete;
 
+  /// `console` gets the requests for /, /ui/ and /api/.
+  void serve_console(HttpHandler console) { console_ = std::move(console); }
   HttpServer& server() { return *server_; }
   HttpStats stats() const;
 
@@ -49,6 +51,7 @@ class PlatformServer {
   const std::shared_ptr<HttpStats> stats_ = std::make_shared<HttpStats>();  ///< writes may end after the server
   std::unique_ptr<HttpServer> server_;
   Queries queries_;
+  HttpHandler console_;
   std::size_t held_bytes_ = 0;  ///< of the requests that wait in take()
   const std::shared_ptr<int> alive_ = std::make_shared<int>(0);
 };

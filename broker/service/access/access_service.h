@@ -38,6 +38,9 @@ class AccessService final : public AccessApi {
                    UniqueFunction<void(Result<IssuedToken>)> done) override {
     tokens_.issue(caller, std::move(audience), std::move(done));
   }
+  void issue_session(const CallerPtr& caller, UniqueFunction<void(Result<IssuedToken>)> done) override {
+    tokens_.issue_session(caller->login, std::move(done));
+  }
   void published_keys(UniqueFunction<void(Result<std::string>)> done) override {
     tokens_.published_keys(std::move(done));
   }

@@ -58,7 +58,7 @@ Result<Login> Logins::by_secret(const Credential& credential) {
 }
 
 Result<Login> Logins::by_token(const Credential& credential) {
-  Result<Login> login = tokens_.check(credential.text);
+  Result<Login> login = tokens_.check(credential.text, credential.renews);
   if (!login) return login;
   if (!credential.user.empty() && credential.user != login->user)
     return login_refused(fmt::format("user '{}': the client names another user than its token", login->user));

@@ -50,7 +50,19 @@ void Tokens::issue(const CallerPtr& caller, std::string audience, UniqueFunction
       });
 }
 
-Result<IssuedToken> Tokens::sign(const Login& login, std::string audience) {
+void Tokens::issue_session(Login login, UniqueFunction<void(Result<IssuedToken>)> done) {
+  if (!login.is_user())
+    return done(fail(Errc::unauthenticated, "send a user's secret or token as `Authorization: Bearer SECRET`"));
+  const std::int64_t now_ms = context_.clock.wall().count();
+  if (login.began_ms == 0) login.began_ms = login.token_issued_ms != 0 ? login.token_issued_ms : now_ms;
+  if (now_ms >= login.began_ms + kSessionLife.count())
+    return done(fail(Errc::unauthenticated, "the login is 12 hours old; log in again"));
+  need_signer([this, login = std::move(login), done = std::move(done)](const Result<void>& prepared) mutable {
+    done(prepared.and_then([&] { return sign(login, own_audience(), login.began_ms); }));
+  });
+}
+
+Result<IssuedToken> Tokens::sign(const Login& login, std::string audience, std::int64_t began_ms) {
   if (const std::string_view objection = context_.auth.objection(login, true); !objection.empty())
     return fail(Errc::unauthenticated, std::string(objection));
   const WallTime now = context_.clock.wall();
@@ -64,13 +76,14 @@ Result<IssuedToken> Tokens::sign(const Login& login, std::string audience) {
       .id = sasl::to_base64url(sasl::random_bytes(node_.random_or(context_.random), kTokenIdBytes)),
       // A revocation reaches a millisecond ahead, and the clock may have been set back since.
       .issued_ms = std::max(now.count(), context_.auth.user(login.user)->valid_from_ms),
-      .expires_ms = expires.count()};
+      .expires_ms = began_ms == 0 ? expires.count() : std::min(expires.count(), began_ms + kSessionLife.count()),
+      .login_ms = began_ms};
   return sasl::sign_token(claims, signer->id, signer->private_key).map([&](std::string token) {
     return IssuedToken{std::move(token), context_.options.token_lifetime};
   });
 }
 
-Result<sasl::Claims> Tokens::verify(std::string_view token, WallTime now) const {
+Result<sasl::Claims> Tokens::verify(std::string_view token, WallTime now, bool renews) const {
   const AuthView& view = context_.auth;
   // Each node of a cluster may have another URL. The signature shows that one of them has issued the token.
   const std::string expected_issuer = context_.view.node_rows().size() > 1 ? "" : issuer(), audience = own_audience();
@@ -83,15 +96,16 @@ Result<sasl::Claims> Tokens::verify(std::string_view token, WallTime now) const 
                                           const User* const user = view.user(name);
                                           return user && user->enabled ? std::optional(user->valid_from_ms)
                                                                        : std::nullopt;
-                                        }});
+                                        },
+                                    .renewable_ms = renews ? kSessionLife.count() : 0});
 }
 
-Result<Login> Tokens::check(std::string_view token) {
+Result<Login> Tokens::check(std::string_view token, bool renews) {
   const WallTime now = context_.clock.wall();
   std::string hash = sasl::digest(sasl::Hash::sha256, token);
   auto passed = passed_.find(hash);
   if (passed == passed_.end() || passed->second.expires_ms <= now.count()) {
-    auto claims = verify(token, now);
+    auto claims = verify(token, now, renews);
     if (!claims) return fail(claims.error());
     if (passed_.size() >= kMostPassedTokens) passed_.clear();
     passed = passed_.insert_or_assign(std::move(hash), std::move(*claims)).first;
@@ -99,7 +113,10 @@ Result<Login> Tokens::check(std::string_view token) {
   const sasl::Claims& claims = passed->second;
   // A token that passes only by the tolerance lasts to the end of the tolerance.
   const std::int64_t ends_ms = claims.expires_ms + (claims.expires_ms > now.count() ? 0 : sasl::kTokenToleranceMs);
-  return Login{.user = claims.subject, .token_issued_ms = claims.issued_ms, .token_expires_ms = ends_ms};
+  return Login{.user = claims.subject,
+               .token_issued_ms = claims.issued_ms,
+               .token_expires_ms = ends_ms,
+               .began_ms = claims.login_ms};
 }
 
 // ---- Keys ----

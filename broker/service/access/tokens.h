@@ -3,8 +3,9 @@
 // The platform's thread also keeps the signing keys (signing_keys.h). It makes the first one when somebody needs it,
 // and from then on looks after them every hour. Another thread that finds no key asks there.
 //
-// Invariants: a node that has issued no token has no key and no timer. A token for this cluster never yields another
-// one, so a stolen token is worthless after its lifetime. Owner: AccessService. Thread safety: its thread.
+// Invariants: a node that has issued no token has no key and no timer. A token for this cluster yields another one only
+// in a session of the console. So a stolen token is worthless after kSessionLife.
+// Owner: AccessService. Thread safety: its thread.
 #pragma once
 
 #include <memory>
@@ -29,11 +30,13 @@ class Tokens {
 
   // As in AccessApi.
   void issue(const CallerPtr& caller, std::string audience, UniqueFunction<void(Result<IssuedToken>)> done);
+  void issue_session(Login login, UniqueFunction<void(Result<IssuedToken>)> done);
   void published_keys(UniqueFunction<void(Result<std::string>)> done);
   std::string issuer() const;
 
-  /// Returns the user and the times of a token for this cluster. Errors: unauthenticated, with the reason for the log.
-  Result<Login> check(std::string_view token);
+  /// Returns the user and the times of a token for this cluster. `renews` is as in Credential.
+  /// Errors: unauthenticated, with the reason for the log.
+  Result<Login> check(std::string_view token, bool renews);
 
   /// The view of `_auth` has changed.
   void rows_changed();
@@ -43,8 +46,8 @@ class Tokens {
 
   std::string own_audience() const { return "sluice:" + context_.options.cluster_id; }
   Result<void> check_request(const Caller& caller, const std::string& audience);
-  Result<IssuedToken> sign(const Login& login, std::string audience);
-  Result<sasl::Claims> verify(std::string_view token, WallTime now) const;
+  Result<IssuedToken> sign(const Login& login, std::string audience, std::int64_t began_ms = 0);
+  Result<sasl::Claims> verify(std::string_view token, WallTime now, bool renews) const;
   /// Calls `done` when this thread's view has a key that signs. It is called inside this call if there is one already.
   void need_signer(Prepared done);
   // These two run on the platform's thread.

@@ -23,6 +23,7 @@ RaftGroupId group_of(const pb::Question& question) {
   if (question.has_submit()) return RaftGroupId(question.submit().group());
   if (question.has_hand_back()) return RaftGroupId(question.hand_back().group());
   if (question.has_offset()) return RaftGroupId(question.offset().group());
+  if (question.has_read()) return RaftGroupId(question.read().group());
   return question.has_delete_records() ? RaftGroupId(question.delete_records().group()) : kControllerGroup;
 }
 
@@ -250,6 +251,8 @@ void Leaders::answer(const SharedBytes& bytes, UniqueFunction<void(SharedBytes)>
     context_.service<QueueNotes>().take(question.queue_notes());
     return done({});
   }
+  if (!question.console().empty() && context_.answer_console)
+    return context_.answer_console(question.console(), std::move(done));
   const RaftGroupId group = group_of(question);
   UniqueFunction<void(pb::Answer)> answered = [this, group, done = std::move(done)](pb::Answer answer) mutable {
     if (const Replica* const replica = context_.shard->replica(group))
@@ -268,7 +271,7 @@ void Leaders::answer(const SharedBytes& bytes, UniqueFunction<void(SharedBytes)>
     return answered(std::move(refusal));
   }
   if (question.has_submit()) return submit_here(question.submit(), std::move(answered));
-  if (question.has_offset() || question.has_delete_records())
+  if (question.has_offset() || question.has_delete_records() || question.has_read())
     return answer_part_question(context_, question, std::move(answered));
   if (question.has_hand_back())
     return context_.service<Members>().hand_back(group,

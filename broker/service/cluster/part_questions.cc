@@ -23,6 +23,23 @@ void name_partition(pb::Question::Part& part, const PartitionRoute& to) {
   part.set_partition(to.id.index.value);
 }
 
+void answer_read(ServiceContext& context, const TopicRef& topic, const pb::Question::Part& part,
+                 UniqueFunction<void(pb::Answer)> done) {
+  constexpr std::size_t kMostReadBytes = 1U << 20;
+  read_batches(context,
+               {{topic, PartitionIndex(part.partition()), Offset(part.value()),
+                 std::min<std::size_t>(part.max_bytes(), kMostReadBytes)}},
+               kPartLimit, [done = std::move(done)](const std::vector<BatchesRead>& results) mutable {
+                 pb::Answer answer;
+                 if (results.front().error) set_error(answer, *results.front().error);
+                 answer.set_offset(results.front().start.value);
+                 answer.set_number(static_cast<std::uint64_t>(results.front().end.value));
+                 for (const SharedBytes& batch : results.front().batches)
+                   answer.add_batches(std::string(as_text(batch)));
+                 done(std::move(answer));
+               });
+}
+
 }  // namespace
 
 void forward_part(ServiceContext& context, const PartitionRoute& to, const ListOffsetsPart& part,
@@ -47,9 +64,24 @@ void forward_part(ServiceContext& context, const PartitionRoute& to, const Delet
   });
 }
 
+void forward_part(ServiceContext& context, const PartitionRoute& to, const BatchRead& part,
+                  UniqueFunction<void(BatchesRead)> done) {
+  pb::Question question;
+  name_partition(*question.mutable_read(), to);
+  question.mutable_read()->set_value(part.offset.value);
+  question.mutable_read()->set_max_bytes(static_cast<std::uint32_t>(part.max_bytes));
+  context.service<Leaders>().ask(to.group, question, [done = std::move(done)](const pb::Answer& answer) mutable {
+    BatchesRead read{error_of(answer), Offset(answer.offset()), Offset(static_cast<std::int64_t>(answer.number()))};
+    for (const std::string& batch : answer.batches()) read.batches.push_back(SharedBytes::copy_of(as_bytes(batch)));
+    done(std::move(read));
+  });
+}
+
 void answer_part_question(ServiceContext& context, const pb::Question& question,
                           UniqueFunction<void(pb::Answer)> done) {
-  const pb::Question::Part& part = question.has_offset() ? question.offset() : question.delete_records();
+  const pb::Question::Part& part = question.has_offset() ? question.offset()
+                                   : question.has_read() ? question.read()
+                                                         : question.delete_records();
   const TopicRef topic{{}, load_topic_id(part.topic_id()).value_or(TopicId())};
   const PartitionIndex index(part.partition());
   pb::Answer answer;
@@ -58,6 +90,7 @@ void answer_part_question(ServiceContext& context, const pb::Question& question,
     set_error(answer, {Errc::not_ready, "the leader does not know the partition yet; retry"});
     return done(std::move(answer));
   }
+  if (question.has_read()) return answer_read(context, topic, part, std::move(done));
   if (question.has_offset())
     return context.service<OffsetService>().list(
         {{topic, index, kQueries[part.query()], part.value(), {}}}, kPartLimit,

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "broker/service/cluster/leaders.h"
+#include "broker/service/records/batch_reads.h"
 
 namespace sluice::broker {
 
@@ -10,7 +11,9 @@ void forward_part(ServiceContext& context, const PartitionRoute& to, const ListO
 void forward_part(ServiceContext& context, const PartitionRoute& to, const DeleteRecordsPart& part,
                   UniqueFunction<void(DeleteRecordsResult)> done);
 
-/// Answers a question that has `offset` or `delete_records`.
+void forward_part(ServiceContext& context, const PartitionRoute& to, const BatchRead& part,
+                  UniqueFunction<void(BatchesRead)> done);
+/// Answers a question that has `offset`, `delete_records` or `read`.
 void answer_part_question(ServiceContext& context, const pb::Question& question, UniqueFunction<void(pb::Answer)> done);
 
 }  // namespace sluice::broker

@@ -54,6 +54,7 @@ void answer_create(ServiceContext& context, const AskedTopic& asked, TopicAnswer
   CreateTopicRequest request{
       asked.name(), asked.partitions(),    static_cast<std::int16_t>(asked.replication_factor()),       {},
       {},           asked.validate_only(), {asked.first_offsets().begin(), asked.first_offsets().end()}};
+  request.attributes = load_attributes(asked);
   for (const auto& each : asked.assignments())
     request.assignments.emplace_back(each.partition(), std::vector(each.nodes().begin(), each.nodes().end()));
   for (const auto& each : asked.settings()) request.settings.emplace_back(each.name(), value_of(each));
@@ -73,7 +74,7 @@ void answer_create(ServiceContext& context, const AskedTopic& asked, TopicAnswer
 
 void answer_remove(ServiceContext& context, const AskedTopic& asked, TopicAnswered done) {
   context.service<TopicService>().remove(
-      {{asked.name(), load_topic_id(asked.id()).value_or(TopicId())}}, kForwardedLimit,
+      {{{asked.name(), load_topic_id(asked.id()).value_or(TopicId())}, load_attributes(asked)}}, kForwardedLimit,
       [done = std::move(done)](const std::vector<DeleteTopicResult>& results) mutable {
         pb::Answer answer;
         if (results.front().error) set_error(answer, *results.front().error);
@@ -89,7 +90,7 @@ void answer_change(ServiceContext& context, const pb::Question& question, TopicA
   };
   if (question.has_grow()) {
     const AskedTopic& asked = question.grow();
-    GrowTopicRequest request{asked.name(), asked.partitions(), {}, asked.validate_only()};
+    GrowTopicRequest request{asked.name(), asked.partitions(), {}, asked.validate_only(), load_attributes(asked)};
     if (asked.assigned()) {
       auto& assignments = request.assignments.emplace();
       for (const auto& each : asked.assignments()) assignments.emplace_back(each.nodes().begin(), each.nodes().end());
@@ -97,7 +98,7 @@ void answer_change(ServiceContext& context, const pb::Question& question, TopicA
     return context.service<TopicChangeService>().grow({std::move(request)}, kForwardedLimit, std::move(changed));
   }
   const AskedTopic& asked = question.alter();
-  AlterTopicRequest request{asked.name(), {}, asked.replace(), asked.validate_only()};
+  AlterTopicRequest request{asked.name(), {}, asked.replace(), asked.validate_only(), load_attributes(asked)};
   for (const auto& each : asked.settings()) {
     if (each.operation() > static_cast<std::uint32_t>(TopicSettingChange::Operation::subtract))
       return changed({fail(Errc::unsupported, "the controller does not know this change of a setting")});
@@ -119,6 +120,7 @@ void forward_request(ServiceContext& context, const CreateTopicRequest& request,
   for (const auto& [partition, nodes] : request.assignments) add_assignment(to, partition, nodes);
   for (const auto& [name, value] : request.settings) add_setting(to, {.name = name, .value = value});
   to.set_validate_only(request.validate_only);
+  store_attributes(request.attributes, to);
   for (const std::int64_t offset : request.first_offsets) to.add_first_offsets(offset);
   context.service<Leaders>().ask(kControllerGroup, question,
                                  [name = request.name, validated = request.validate_only,
@@ -131,10 +133,12 @@ void forward_request(ServiceContext& context, const CreateTopicRequest& request,
                                  });
 }
 
-void forward_request(ServiceContext& context, const TopicRef& removed, UniqueFunction<void(DeleteTopicResult)> done) {
+void forward_request(ServiceContext& context, const RemoveTopicRequest& removed,
+                     UniqueFunction<void(DeleteTopicResult)> done) {
   pb::Question question;
   question.mutable_remove()->set_name(removed.name);
   question.mutable_remove()->set_id(bytes_of(removed.id));
+  store_attributes(removed.attributes, *question.mutable_remove());
   context.service<Leaders>().ask(kControllerGroup, question,
                                  [removed, done = std::move(done)](const pb::Answer& answer) mutable {
                                    done({error_of(answer), answer.name().empty() ? removed.name : answer.name(),
@@ -152,6 +156,7 @@ void forward_request(ServiceContext& context, const GrowTopicRequest& request,
   if (request.assignments)
     for (const std::vector<std::int32_t>& nodes : *request.assignments) add_assignment(to, 0, nodes);
   to.set_validate_only(request.validate_only);
+  store_attributes(request.attributes, to);
   ask_for_outcome(context, question, std::move(done));
 }
 
@@ -163,6 +168,7 @@ void forward_request(ServiceContext& context, const AlterTopicRequest& request,
   for (const TopicSettingChange& change : request.changes) add_setting(to, change);
   to.set_replace(request.replace);
   to.set_validate_only(request.validate_only);
+  store_attributes(request.attributes, to);
   ask_for_outcome(context, question, std::move(done));
 }
 

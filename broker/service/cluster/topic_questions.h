@@ -6,9 +6,14 @@
 
 namespace sluice::broker {
 
+struct RemoveTopicRequest : TopicRef {
+  RowAttributes attributes = {};
+};
+
 void forward_request(ServiceContext& context, const CreateTopicRequest& request,
                      UniqueFunction<void(CreateTopicResult)> done);
-void forward_request(ServiceContext& context, const TopicRef& removed, UniqueFunction<void(DeleteTopicResult)> done);
+void forward_request(ServiceContext& context, const RemoveTopicRequest& removed,
+                     UniqueFunction<void(DeleteTopicResult)> done);
 void forward_request(ServiceContext& context, const GrowTopicRequest& request, UniqueFunction<void(Result<void>)> done);
 void forward_request(ServiceContext& context, const AlterTopicRequest& request,
                      UniqueFunction<void(Result<void>)> done);

@@ -60,6 +60,7 @@ class GroupCoordinator final : private GroupHost {
   OffsetsReply offsets(const OffsetsRequest& request);
   std::vector<ListedGroup> list() const;
   GroupLags lags(const LogRanges& ranges);
+  std::vector<GroupStanding> standings();
   GroupDescription describe(const std::string& group);
   ConsumerGroupDescription describe_consumers(const std::string& group);
   void remove(const std::string& group, UniqueFunction<void(Result<void>)> done);

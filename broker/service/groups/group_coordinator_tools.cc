@@ -35,8 +35,8 @@ GroupDescription to_classic_description(const ConsumerGroupDescription& told) {
       if (std::ranges::find(topics, name) == topics.end()) topics.push_back(name);
       assigned.push_back(std::move(partitions));
     }
-    description.members.push_back(
-        {member.name, member.client_id, member.client_host, encode_subscription(topics), encode_assignment(assigned)});
+    description.members.push_back({member.name, member.client_id, member.client_host, encode_subscription(topics),
+                                   encode_assignment(assigned), member.epoch < told.target_epoch});
   }
   return description;
 }
@@ -71,7 +71,7 @@ std::vector<ListedGroup> GroupCoordinator::list() const {
 }
 
 GroupLags GroupCoordinator::lags(const LogRanges& ranges) {
-  LagSum sum(wall_ms());
+  LagSum sum(wall_ms(), shard_.options.stuck_after);
   std::string group, topic;
   std::size_t members = 0;
   bool is_read = false;
@@ -93,6 +93,29 @@ GroupLags GroupCoordinator::lags(const LogRanges& ranges) {
     return true;
   });
   return sum.take();
+}
+
+std::vector<GroupStanding> GroupCoordinator::standings() {
+  std::vector<GroupStanding> all;
+  for (ListedGroup& listed : list()) {
+    const auto there = groups_.find(listed.id);
+    const bool has_members = there != groups_.end() && there->second.member_count() > 0;
+    GroupStanding& standing = all.emplace_back();
+    if (has_members) standing.members = describe(listed.id).members;
+    std::string topic;
+    bool is_read = false;
+    records_->for_each(offset_prefix(listed.id), "", [&](std::string_view key, const LatestRecord& record) {
+      const auto of = parse_offset_key(key);
+      auto offset = decode_offset(record.value, record.headers);
+      if (!of || !offset || !is_current(of->topic, *offset)) return true;
+      if (of->topic != topic) is_read = !has_members || there->second.reads(of->topic);
+      topic = of->topic;
+      if (is_read) standing.positions.push_back({topic, of->partition, std::move(*offset)});
+      return true;
+    });
+    standing.group = std::move(listed);
+  }
+  return all;
 }
 
 GroupDescription GroupCoordinator::describe(const std::string& group) {

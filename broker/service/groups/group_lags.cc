@@ -10,7 +10,6 @@
 namespace sluice::broker {
 namespace {
 
-constexpr std::int64_t kUnmovedMs = 60'000;
 /// A group that has been without members for longer may have been given up on purpose.
 constexpr std::int64_t kLeftMs = 3'600'000;
 
@@ -83,7 +82,7 @@ void LagSum::add(const OffsetKey& key, const CommittedOffset& offset, const LogR
   if (position >= range.end) return;
   of_topic_ += static_cast<std::uint64_t>(range.end.value - position.value);
   if (offset.since_ms >= 0) unmoved_ms_ = std::max(unmoved_ms_, now_ms_ - offset.since_ms);
-  if (members != 0 && offset.since_ms >= 0 && offset.since_ms <= now_ms_ - kUnmovedMs)
+  if (members != 0 && offset.since_ms >= 0 && offset.since_ms <= now_ms_ - stuck_after_.count())
     lags_.unmoved.push_back({group_, topic_, key.partition, position, offset.since_ms});
 }
 

@@ -5,12 +5,24 @@
 #include <map>
 #include <memory>
 
+#include "broker/api/group_api.h"
 #include "broker/api/group_lags.h"
 #include "broker/core/groups/group_rows.h"
 #include "broker/service/service_context.h"
 #include "protocol/base/unique_function.h"
 
 namespace sluice::broker {
+
+/// A group with its members, and its positions in the topics that it reads.
+struct GroupStanding {
+  ListedGroup group;
+  std::vector<GroupDescription::Member> members;
+  std::vector<OffsetsReply::Part> positions;
+};
+struct GroupStandings {
+  std::optional<Error> error;
+  std::vector<GroupStanding> groups;
+};
 
 struct LogRange {
   Offset start, end;
@@ -23,7 +35,7 @@ void collect_log_ranges(ServiceContext& context, UniqueFunction<void(std::shared
 /// Adds up the positions of one coordinator. They come by group, and in a group by topic.
 class LagSum {
  public:
-  explicit LagSum(std::int64_t now_ms) : now_ms_(now_ms) {}
+  LagSum(std::int64_t now_ms, Millis stuck_after) : now_ms_(now_ms), stuck_after_(stuck_after) {}
 
   void add(const OffsetKey& key, const CommittedOffset& offset, const LogRange& range, std::size_t members);
   GroupLags take();
@@ -33,6 +45,7 @@ class LagSum {
   void end_group();
 
   const std::int64_t now_ms_;
+  const Millis stuck_after_;
   GroupLags lags_;
   std::string group_, topic_;
   std::uint64_t of_topic_ = 0, of_group_ = 0;

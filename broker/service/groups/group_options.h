@@ -16,6 +16,7 @@ struct GroupOptions {
   std::size_t most_metadata = 4'096;           ///< bytes of the text beside a position
   Millis least_beat_interval{1'000};           ///< of members whose partitions the broker assigns
   Millis most_beat_interval{5'000};
+  Millis stuck_after{60'000};  ///< a position is stuck if it and its next record have waited for so long
   std::int64_t offsets_retention_ms = 7LL * 24 * 3600 * 1000;
 };
 

@@ -352,6 +352,15 @@ void GroupService::lags(UniqueFunction<void(GroupLags)> done) {
   });
 }
 
+void GroupService::standings(PartitionIndex partition, UniqueFunction<void(GroupStandings)> done) {
+  ask_partition<GroupStandings>(
+      partition,
+      [](GroupCoordinator& there, UniqueFunction<void(GroupStandings)> answer) {
+        answer({std::nullopt, there.standings()});
+      },
+      std::move(done));
+}
+
 template <class Description, class Describe>
 void GroupService::describe_each(std::vector<std::string> groups, Describe describe,
                                  UniqueFunction<void(std::vector<Description>)> done) {

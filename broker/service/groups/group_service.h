@@ -33,6 +33,8 @@ class GroupService final : public GroupApi {
   void drain();
   /// How far all groups are behind, for operators.
   void lags(UniqueFunction<void(GroupLags)> done);
+  /// The groups of one partition of `__consumer_offsets`, which this node leads.
+  void standings(PartitionIndex partition, UniqueFunction<void(GroupStandings)> done);
 
   // GroupApi
   void find_coordinators(const CallerPtr&, std::vector<std::string> groups, Millis timeout,

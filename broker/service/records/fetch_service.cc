@@ -19,9 +19,11 @@ FetchService::~FetchService() {
     if (call->timer != 0) context_.clock.cancel(call->timer);
 }
 
-void FetchService::fetch(FetchRequest request, UniqueFunction<void(std::vector<FetchPartResult>)> done) {
+void FetchService::fetch(const CallerPtr& caller, FetchRequest request,
+                         UniqueFunction<void(std::vector<FetchPartResult>)> done) {
   const CallId id = next_call_++;
   auto call = std::make_shared<Call>();
+  call->caller = caller;
   call->request = std::move(request);
   call->done = std::move(done);
   call->deadline = context_.clock.steady() + call->request.max_wait;
@@ -155,8 +157,20 @@ void FetchService::answer(CallId id) {
           ShardId(shard), [origin = context_.id, id](FetchService& owner) { owner.remove_watch(origin, id); });
   }
   trim(call->request.parts, call->round_bytes, call->results);
-  for (const FetchPartResult& result : call->results) context_.stats.fetched_bytes += result.bytes;
+  count(*call);
   call->done(std::move(call->results));
+}
+
+void FetchService::count(const Call& call) {
+  for (std::size_t nth = 0; nth < call.results.size(); ++nth) {
+    const std::size_t bytes = call.results[nth].bytes;
+    if (bytes == 0) continue;
+    context_.stats.fetched_bytes += bytes;
+    const TopicRef& topic = call.request.parts[nth].topic;
+    const TopicInfo* const named = topic.name.empty() ? nullptr : context_.view.find(topic.name);
+    if (call.caller)
+      context_.clients.note(call.caller, named ? named->id : topic.id, Traffic::fetch, bytes, call.round_began);
+  }
 }
 
 void FetchService::trim(const std::vector<FetchPart>& parts, std::size_t max_bytes,

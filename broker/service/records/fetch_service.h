@@ -24,7 +24,7 @@ class FetchService {
   explicit FetchService(ServiceContext& context) : context_(context) { context.offer(*this); }
   ~FetchService();
 
-  void fetch(FetchRequest request, UniqueFunction<void(std::vector<FetchPartResult>)> done);
+  void fetch(const CallerPtr& caller, FetchRequest request, UniqueFunction<void(std::vector<FetchPartResult>)> done);
   /// Answers every waiting call with the data that it has.
   void drain();
 
@@ -34,6 +34,7 @@ class FetchService {
  private:
   using CallId = std::uint64_t;
   struct Call {
+    CallerPtr caller;
     FetchRequest request;
     std::vector<FetchPartResult> results;
     UniqueFunction<void(std::vector<FetchPartResult>)> done;
@@ -87,6 +88,7 @@ class FetchService {
   /// Cuts the results to the limits, in the order of the request. Each shard
   /// has read in its own order. The first batch of the request is always kept.
   static void trim(const std::vector<FetchPart>& parts, std::size_t max_bytes, std::vector<FetchPartResult>& results);
+  void count(const Call& call);
   void woken(CallId id);
 
   // On the owning shard.

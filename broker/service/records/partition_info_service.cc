@@ -8,19 +8,6 @@
 namespace sluice::broker {
 namespace {
 
-/// Retention knows the largest timestamp of each segment, so no file is read.
-std::int64_t newest_ms(const Partition& partition) {
-  const Offset end = partition.state.end_offset();
-  std::int64_t newest = -1;
-  if (partition.state.start_offset() == end) return newest;
-  if (!partition.memory) {
-    for (const auto& segment : partition.log->segments()) newest = std::max(newest, segment.max_timestamp_ms);
-  } else if (const auto last = partition.memory->log.read(Offset(end.value - 1), 1)) {
-    for (const SharedBytes& batch : last->batches) newest = parse_batch_header(batch)->max_timestamp_ms;
-  }
-  return newest;
-}
-
 /// The number of producers that one step of the shard's loop looks at.
 constexpr std::size_t kProducersAtOnce = 1024;
 
@@ -45,7 +32,7 @@ void describe_local(ServiceContext& owner, const PartitionRoute& to, const Descr
     result.log_start_offset = (*local)->state.start_offset();
     result.high_watermark = (*local)->state.end_offset();
     result.size_bytes = (*local)->size_bytes();
-    if (part.with_newest) result.newest_ms = newest_ms(**local);
+    if (part.with_newest) result.newest_ms = (*local)->newest_ms();
     if (part.with_producers) return describe_producers(owner, to, ProducerId(0), std::move(result), std::move(done));
   } else {
     result.error = local.error();

@@ -23,8 +23,10 @@ Result<ProduceService::Item> ProduceService::prepare(const ProduceRequest& reque
   return Item{nth, route->group, {route->id, *header, part.batch, request.acks == Acks::leader, {}}};
 }
 
-void ProduceService::produce(ProduceRequest request, const CallerPtr& user,
+void ProduceService::produce(ProduceRequest request, const CallerPtr& caller,
                              UniqueFunction<void(std::vector<ProducePartResult>)> done) {
+  // Only the producers of users count towards a share of the node.
+  const CallerPtr user = caller->login.is_user() && context_.auth.policy().login ? caller : nullptr;
   auto call = std::make_shared<Call>();
   call->results.resize(request.parts.size());
   call->answered.resize(request.parts.size());
@@ -38,10 +40,13 @@ void ProduceService::produce(ProduceRequest request, const CallerPtr& user,
   for (std::size_t nth = 0; nth < request.parts.size(); ++nth) {
     ShardId shard;
     auto item = prepare(request, nth, shard);
-    if (item)
-      by_shard[shard.value].push_back(std::move(*item));
-    else
+    if (!item) {
       refused.push_back({nth, fail(item.error())});
+      continue;
+    }
+    context_.clients.note(caller, item->append.partition.topic, Traffic::produce, item->append.batch.size(),
+                          call->began);
+    by_shard[shard.value].push_back(std::move(*item));
   }
   for (std::uint32_t shard = 0; shard < by_shard.size(); ++shard) {
     if (by_shard[shard].empty()) continue;

@@ -16,8 +16,7 @@ class ProduceService {
 
   explicit ProduceService(ServiceContext& context) : context_(context) { context.offer(*this); }
 
-  /// `user` is the caller if its producers count towards a share of the node; otherwise nullptr.
-  void produce(ProduceRequest request, const CallerPtr& user,
+  void produce(ProduceRequest request, const CallerPtr& caller,
                UniqueFunction<void(std::vector<ProducePartResult>)> done);
   /// Answers requests whose time is over with timed_out; their outcome is unknown. Called about once a second.
   void sweep();

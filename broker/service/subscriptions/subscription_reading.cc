@@ -173,6 +173,8 @@ void ActiveSubscription::consume(Cursor& cursor, FeedAnswer answer) {
     }
   }
   if (request_.batch_by_batch) sink_->delivered();
+  if (bytes > 0)
+    context_.clients.note(request_.caller, cursor.id.topic, Traffic::fetch, bytes, context_.clock.steady());
   if (records > 0)
     bytes_per_record_ += (static_cast<double>(bytes) / static_cast<double>(records) - bytes_per_record_) / 8;
   if (cursor.offset < answer.high_watermark) {

@@ -44,12 +44,13 @@ void TopicChangeService::change_here(Request request,
                     auto topic = (this->*plan)(request);
                     if (!topic) return answer(fail(topic.error()));
                     if (request.validate_only || (topic->growing.empty() && !topic->altering)) return answer({});
-                    jobs_.change(std::move(*topic), [answer = std::move(answer)](std::optional<Error> error) mutable {
-                      if (!error) return answer({});
-                      // Somebody else has changed the topic's row. The client only has to try again.
-                      if (error->code == Errc::conflict) error->code = Errc::not_ready;
-                      answer(fail(std::move(*error)));
-                    });
+                    jobs_.change(std::move(*topic), request.attributes,
+                                 [answer = std::move(answer)](std::optional<Error> error) mutable {
+                                   if (!error) return answer({});
+                                   // Somebody else has changed the topic's row. The client only has to try again.
+                                   if (error->code == Errc::conflict) error->code = Errc::not_ready;
+                                   answer(fail(std::move(*error)));
+                                 });
                   });
 }
 

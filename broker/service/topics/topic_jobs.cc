@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "broker/core/coordinator_topics.h"
+#include "broker/core/tables.h"
 #include "broker/service/cluster/leaders.h"
 #include "protocol/base/log.h"
 
@@ -91,29 +93,29 @@ TopicJobs::JobPtr TopicJobs::begin(Kind kind, TopicInfo topic, std::size_t plann
   return job;
 }
 
-void TopicJobs::create(TopicInfo topic, Done done) {
+void TopicJobs::create(TopicInfo topic, const RowAttributes& attributes, Done done) {
   topic.phase = TopicPhase::creating;
   topic.revision = 0;
   const std::size_t planned = topic.partitions.size();
   const JobPtr job = begin(Kind::create, std::move(topic), planned, std::move(done));
-  write(job, {row_of(*job)}, &TopicJobs::send_commands);
+  write(job, {first_row_of(*job, attributes)}, &TopicJobs::send_commands);
 }
 
-void TopicJobs::change(TopicInfo topic, Done done) {
+void TopicJobs::change(TopicInfo topic, const RowAttributes& attributes, Done done) {
   CHECK(topic.phase == TopicPhase::live);
   const std::size_t planned = topic.growing.size();
   const JobPtr job = begin(Kind::change, std::move(topic), planned, std::move(done));
-  write(job, {row_of(*job)}, &TopicJobs::send_commands);
+  write(job, {first_row_of(*job, attributes)}, &TopicJobs::send_commands);
 }
 
-void TopicJobs::remove(TopicInfo topic, Done done) {
+void TopicJobs::remove(TopicInfo topic, const RowAttributes& attributes, Done done) {
   topic.phase = TopicPhase::deleting;
   topic.partitions.insert(topic.partitions.end(), topic.growing.begin(), topic.growing.end());
   topic.growing.clear();
   topic.altering = false;
   topic.first_offsets.clear();
   const JobPtr job = begin(Kind::remove, std::move(topic), 0, std::move(done));
-  write(job, {row_of(*job)}, &TopicJobs::send_commands);
+  write(job, {first_row_of(*job, attributes)}, &TopicJobs::send_commands);
 }
 
 void TopicJobs::resume() {
@@ -141,6 +143,18 @@ void TopicJobs::resume() {
 
 TableWrite TopicJobs::row_of(const Job& job) const {
   return {topic_row_key(job.topic.name), encode_topic_row(job.topic), job.topic.revision};
+}
+
+/// The release of format 1 drops attributes, and would build another feed from the same entry. So they are stored only
+/// if the data directory has something else that makes it format 2.
+TableWrite TopicJobs::first_row_of(const Job& job, const RowAttributes& attributes) const {
+  const Replica& controller = *context_.shard->replica(kControllerGroup);
+  const bool has_format_2 =
+      context_.nodes != nullptr || context_.view.find(kGroupsTopic) != nullptr ||
+      std::ranges::any_of(kPlatformTables, [&](std::string_view table) { return controller.table(table) != nullptr; });
+  TableWrite row = row_of(job);
+  if (has_format_2) row.attributes = attributes;
+  return row;
 }
 
 void TopicJobs::write(const JobPtr& job, std::vector<TableWrite> writes, void (TopicJobs::*then)(const JobPtr&)) {

@@ -44,10 +44,11 @@ class TopicJobs {
   Result<std::vector<PartitionPlacement>> place(std::size_t count, bool internal = false) const;
 
   // These functions begin a job. The topic must have none. create() takes a new topic, the others one from the view.
-  void create(TopicInfo topic, Done done);
+  // `attributes` say who asks, and why.
+  void create(TopicInfo topic, const RowAttributes& attributes, Done done);
   /// `topic.growing` and `topic.altering` describe the change.
-  void change(TopicInfo topic, Done done);
-  void remove(TopicInfo topic, Done done);
+  void change(TopicInfo topic, const RowAttributes& attributes, Done done);
+  void remove(TopicInfo topic, const RowAttributes& attributes, Done done);
 
   /// Continues unfinished jobs. Called when the controller's group begins to lead.
   void resume();
@@ -75,6 +76,7 @@ class TopicJobs {
   JobPtr begin(Kind kind, TopicInfo topic, std::size_t planned, Done done);
   void write(const JobPtr& job, std::vector<TableWrite> writes, void (TopicJobs::*then)(const JobPtr&));
   TableWrite row_of(const Job& job) const;
+  TableWrite first_row_of(const Job& job, const RowAttributes& attributes) const;
   void send_commands(const JobPtr& job);
   void send_command(const JobPtr& job, std::size_t nth);
   void take_answer(const JobPtr& job, std::size_t nth, const Result<std::uint64_t>& answer);

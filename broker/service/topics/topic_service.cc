@@ -75,11 +75,11 @@ void TopicService::create(std::vector<CreateTopicRequest> topics, Millis limit,
       std::move(done));
 }
 
-void TopicService::remove(std::vector<TopicRef> topics, Millis limit,
+void TopicService::remove(std::vector<RemoveTopicRequest> topics, Millis limit,
                           UniqueFunction<void(std::vector<DeleteTopicResult>)> done) {
-  ask_controller<TopicRef, DeleteTopicResult>(
+  ask_controller<RemoveTopicRequest, DeleteTopicResult>(
       context_, std::move(topics), limit,
-      [](ServiceContext& controller, TopicRef topic, UniqueFunction<void(DeleteTopicResult)> answer) {
+      [](ServiceContext& controller, RemoveTopicRequest topic, UniqueFunction<void(DeleteTopicResult)> answer) {
         controller.service<TopicService>().remove_here(topic, std::move(answer));
       },
       std::move(done));
@@ -188,7 +188,7 @@ void TopicService::create_now(const CreateTopicRequest& request, UniqueFunction<
   if (request.validate_only) return done(std::move(*planned));
   TopicInfo topic = planned->topic;
   metric_names_.emplace(metric_name(topic.name), topic.name);
-  jobs_.create(std::move(topic),
+  jobs_.create(std::move(topic), request.attributes,
                [this, result = std::move(*planned), done = std::move(done)](std::optional<Error> error) mutable {
                  result.error = std::move(error);
                  if (result.error) topic_changed(result.topic.name);  // there may be no row of the topic
@@ -225,7 +225,7 @@ void TopicService::create_coordinators_now(const std::string& name, UniqueFuncti
   const auto disk = context_.shard->disk_space();
   topic.settings = disk ? coordinator_topic_settings(disk->total_bytes) : coordinator_topic_settings();
   topic.partitions = std::move(*placed);
-  jobs_.create(std::move(topic), [done = std::move(done)](std::optional<Error> error) mutable {
+  jobs_.create(std::move(topic), {}, [done = std::move(done)](std::optional<Error> error) mutable {
     if (error && error->code == Errc::conflict) error->code = Errc::not_ready;
     done(error ? Result<void>(fail(std::move(*error))) : Result<void>());
   });
@@ -238,7 +238,7 @@ void TopicService::topic_changed(const std::string& name) {
     metric_names_.erase({metric_name(name), name});
 }
 
-void TopicService::remove_here(const TopicRef& ref, UniqueFunction<void(DeleteTopicResult)> done) {
+void TopicService::remove_here(const RemoveTopicRequest& ref, UniqueFunction<void(DeleteTopicResult)> done) {
   const TopicInfo* const topic = ref.name.empty() ? context_.view.find(ref.id) : context_.view.find(ref.name);
   const std::string name = topic == nullptr ? ref.name : topic->name;
   jobs_.when_free(name, [this, ref, done = std::move(done)](Result<void> ok) mutable {
@@ -247,7 +247,7 @@ void TopicService::remove_here(const TopicRef& ref, UniqueFunction<void(DeleteTo
   });
 }
 
-void TopicService::remove_now(const TopicRef& ref, UniqueFunction<void(DeleteTopicResult)> done) {
+void TopicService::remove_now(const RemoveTopicRequest& ref, UniqueFunction<void(DeleteTopicResult)> done) {
   DeleteTopicResult result{std::nullopt, ref.name, ref.id};
   const TopicInfo* const topic = ref.name.empty() ? context_.view.find(ref.id) : context_.view.find(ref.name);
   if (const auto ready = jobs_.controller_ready(); !ready)
@@ -260,11 +260,13 @@ void TopicService::remove_now(const TopicRef& ref, UniqueFunction<void(DeleteTop
   if (result.error) return done(std::move(result));
   result.name = topic->name;
   result.id = topic->id;
-  jobs_.remove(*topic, [result = std::move(result), done = std::move(done)](std::optional<Error> error) mutable {
-    result.error = std::move(error);
-    if (result.error && result.error->code == Errc::conflict) result.error->code = Errc::busy;  // a retry may succeed
-    done(std::move(result));
-  });
+  jobs_.remove(*topic, ref.attributes,
+               [result = std::move(result), done = std::move(done)](std::optional<Error> error) mutable {
+                 result.error = std::move(error);
+                 if (result.error && result.error->code == Errc::conflict)
+                   result.error->code = Errc::busy;  // a retry may succeed
+                 done(std::move(result));
+               });
 }
 
 }  // namespace sluice::broker

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "broker/service/cluster/topic_questions.h"
 #include "broker/service/service_context.h"
 #include "broker/service/topics/topic_jobs.h"
 
@@ -29,7 +30,8 @@ class TopicService {
 
   void create(std::vector<CreateTopicRequest> topics, Millis limit,
               UniqueFunction<void(std::vector<CreateTopicResult>)> done);
-  void remove(std::vector<TopicRef> topics, Millis limit, UniqueFunction<void(std::vector<DeleteTopicResult>)> done);
+  void remove(std::vector<RemoveTopicRequest> topics, Millis limit,
+              UniqueFunction<void(std::vector<DeleteTopicResult>)> done);
 
   /// On the controller's shard: makes the topic of a kind of coordinators (coordinator_topics.h), unless it is there.
   void create_coordinators(const std::string& name, UniqueFunction<void(Result<void>)> done);
@@ -46,8 +48,8 @@ class TopicService {
   void create_here(CreateTopicRequest request, UniqueFunction<void(CreateTopicResult)> done);
   void create_now(const CreateTopicRequest& request, UniqueFunction<void(CreateTopicResult)> done);
   void create_coordinators_now(const std::string& name, UniqueFunction<void(Result<void>)> done);
-  void remove_now(const TopicRef& ref, UniqueFunction<void(DeleteTopicResult)> done);
-  void remove_here(const TopicRef& topic, UniqueFunction<void(DeleteTopicResult)> done);
+  void remove_now(const RemoveTopicRequest& ref, UniqueFunction<void(DeleteTopicResult)> done);
+  void remove_here(const RemoveTopicRequest& ref, UniqueFunction<void(DeleteTopicResult)> done);
 
   ServiceContext& context_;
   TopicJobs& jobs_;

@@ -17,7 +17,7 @@ struct Place {
 };
 
 GroupLags sum_of(const std::vector<Place>& places, std::size_t members, std::int64_t committed_ms = kNow) {
-  LagSum sum(kNow);
+  LagSum sum(kNow, std::chrono::minutes(1));
   for (const Place& place : places) {
     CommittedOffset offset;
     offset.offset = Offset(place.position);

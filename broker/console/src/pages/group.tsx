@@ -1,0 +1,104 @@
+// One consumer group: why it is behind, its positions and its members.
+import { useState } from "preact/hooks";
+import { count, decimal, duration, number, visible, word } from "../format";
+import { ChangeDialog, type Closes, Opens, useTarget } from "../parts/change";
+import { ChangeList, useChanges } from "../parts/change_list";
+import { Choice, Field } from "../parts/dialog";
+import { Graphs } from "../parts/graph";
+import { Badge, Notice, Page, Tile } from "../parts/page";
+import { Table } from "../parts/table";
+import { usePoll } from "../poll";
+import { href, parameter } from "../route";
+import type { Group, Member, Position } from "../types";
+import { kindOf } from "./groups";
+
+const nameOf = (member?: Member): string => (member ? visible(member.instance ?? (member.client || member.id), 100) : "-");
+const recordLink = (group: string, topic: string, partition: number, offset: number): string =>
+  href("records", { topic, partition, record: `${partition}:${offset}`, group });
+
+function MovePosition({ group, onClose }: Closes & { group: Group }) {
+  const [fields, target] = useTarget("Move to", true);
+  const topics = [...new Set(group.partitions.map((position) => position.topic))];
+  const [topic, setTopic] = useState(topics.length === 1 ? topics[0] : "");
+  const [partition, setPartition] = useState("");
+  const body = target && { id: group.group, topic: topic || null, partition: (topic && partition) || null, ...target };
+  return (
+    <ChangeDialog title={"Move the position of " + group.group} call="group/reset" body={body} action="Move" name={group.group} onClose={onClose}>
+      <div class="fields">
+        {fields}
+        <Choice label="Topic" value={topic} options={[["", "all"], ...topics.map((name) => [name])]} onChange={setTopic} />
+        {topic && <Field label="Partition" kind="number" hint="all" value={partition} onChange={setPartition} />}
+      </div>
+    </ChangeDialog>
+  );
+}
+
+function Positions({ group }: { group: Group }) {
+  const members = new Map(group.members.map((member) => [member.id as string | null, member]));
+  const position = ({ topic, partition, position, start, lag }: Position) =>
+    position === null ? "none" : lag ? <a href={recordLink(group.group, topic, partition, Math.max(position, start ?? 0))}>{number(position)}</a> : number(position);
+  const rows = [...group.partitions].sort((one, other) => Number(other.stuck) - Number(one.stuck));
+  return (
+    <Table label="Positions" most={24} rows={rows} keyOf={(row) => `${row.topic} ${row.partition}`} columns={[
+      { name: "Partition", cell: (row) => <><a href={href("topic", { name: row.topic })}>{visible(row.topic, 250)}</a> {row.partition} {row.stuck && <Badge kind="problem">stuck</Badge>}</> },
+      { name: "Position", figure: true, cell: position },
+      { name: "End", figure: true, cell: (row) => number(row.end) },
+      { name: "Lag", figure: true, cell: (row) => number(row.lag) },
+      { name: "Waits for", figure: true, cell: (row) => (row.lag && row.behind_ms !== null ? duration(row.behind_ms) : "-") },
+      { name: "Member", cell: (row) => nameOf(members.get(row.member)) },
+      { name: "Host", cell: (row) => visible(members.get(row.member)?.host ?? "-") },
+    ]} />
+  );
+}
+
+function Details({ group }: { group: Group }) {
+  const { cause } = group;
+  const changes = useChanges({ limit: 20 }).data?.items ?? [];
+  const oldestMs = group.partitions.reduce((most, position) => Math.max(most, position.behind_ms ?? 0), 0);
+  return (
+    <>
+      {cause ? (
+        <Notice kind={kindOf(cause)} label={cause.code.replace("_", " ")}>
+          <p>
+            {visible(cause.text)}{" "}
+            {cause.offset !== null && <a href={recordLink(group.group, cause.topic, cause.partition, cause.offset)}>Show the record at {number(cause.offset)}</a>}
+          </p>
+          <p class="quiet">{cause.advice}</p>
+        </Notice>
+      ) : <Notice kind="good" label="OK">The group is not behind.</Notice>}
+      <div class="tiles">
+        <Tile label="State" note={count(group.members.length, "member")}>{group.state}</Tile>
+        <Tile label="Lag">{count(group.lag, "record")}</Tile>
+        <Tile label="The oldest record waits for">{group.lag ? duration(oldestMs) : "-"}</Tile>
+      </div>
+      <section><h2>Positions</h2><Positions group={group} /></section>
+      <Graphs of={"group:" + group.group} timeMs={group.time_ms} changes={changes} figures={[{ series: "lag", title: "Lag, records", format: decimal, present: group.lag }]} />
+      {group.members.length > 0 && (
+        <section>
+          <h2>Members</h2>
+          <Table label="Members" most={24} rows={group.members} keyOf={(member) => member.id} columns={[
+            { name: "Member", cell: (member) => <>{nameOf(member)} {member.awaited && <Badge kind="warning">the rebalance waits for it</Badge>}</> },
+            { name: "Host", cell: (member) => visible(member.host) },
+            { name: "Id", cell: (member) => <span class="quiet">{visible(member.id, 100)}</span> },
+            { name: "Partitions", figure: true, cell: (member) => group.partitions.filter((position) => position.member === member.id).length },
+          ]} />
+        </section>
+      )}
+      {changes.length > 0 && <section><h2>Latest changes to the cluster</h2><ChangeList changes={changes.slice(0, 5)} /></section>}
+    </>
+  );
+}
+
+export function GroupPage() {
+  const id = parameter("id") ?? "";
+  const { data: group, error } = usePoll<Group>("group", { id });
+  const actions = group && (
+    <>
+      <Opens label="Move position">{(close) => <MovePosition group={group} onClose={close} />}</Opens>
+      <Opens label="Delete the group">
+        {(close) => <ChangeDialog title={"Delete the group " + id} call="group/delete" body={{ id }} action="Delete" name={id} then={href("groups")} onClose={close} />}
+      </Opens>
+    </>
+  );
+  return <Page title={"Group " + id} command={"sluice group describe " + word(id)} error={error} actions={actions}>{group && <Details group={group} />}</Page>;
+}

@@ -1,0 +1,54 @@
+// The nodes, and whether each of them may stop.
+import { useState } from "preact/hooks";
+import { duration, number, size, visible } from "../format";
+import { ChangeDialog, Opens } from "../parts/change";
+import { Badge, Empty, Notice, Page } from "../parts/page";
+import { usePoll } from "../poll";
+import type { ClusterNode, List } from "../types";
+
+function NodeCard({ node, groups, mayDrain }: { node: ClusterNode; groups: number; mayDrain: boolean }) {
+  const { id, disk, memory, connections } = node;
+  const verb = node.drained ? "End the drain" : "Drain";
+  const state = node.state === "up" && !node.answers ? "silent" : node.state;
+  return (
+    <section class="record" aria-label={"Node " + id}>
+      <div class="heading">
+        <h2>Node {id} <span class="quiet">{visible(node.host)}</span> <Badge kind={state === "up" ? "good" : "problem"}>{state}</Badge> {node.drained && <Badge kind="warning">drained</Badge>}</h2>
+        {mayDrain && (
+          <Opens label={verb} about={"node " + id}>
+            {(close) => <Drain id={id} ends={node.drained} onClose={close} />}
+          </Opens>
+        )}
+      </div>
+      <Notice kind={node.may_stop ? "good" : "warning"} label={node.may_stop ? "May stop: yes" : "May stop: no"}>{node.reason.replaceAll("`", "")}</Notice>
+      <dl class="facts">
+        <dt>Raft groups</dt><dd>leads {node.leads}, in sync in {node.in_sync} of {groups}</dd>
+        <dt>Address</dt><dd>{visible(node.address)}</dd>
+        {node.answers && <><dt>Version</dt><dd>{visible(node.version ?? "?")}, up for {duration(node.uptime_ms ?? 0)}</dd></>}
+        {disk && <><dt>Disk</dt><dd>{size(disk.free_bytes)} of {size(disk.total_bytes)} free</dd></>}
+        {memory && <><dt>Memory</dt><dd>{size(memory.used_bytes)}</dd></>}
+        {connections && <><dt>Connections</dt><dd>{number(connections.kafka)} Kafka, {number(connections.native)} native</dd></>}
+      </dl>
+    </section>
+  );
+}
+
+/** It keeps what it was opened for, although the node's state changes meanwhile. */
+function Drain({ id, ends, onClose }: { id: number; ends: boolean; onClose: () => void }) {
+  const [end] = useState(ends);
+  return <ChangeDialog title={`${end ? "End the drain of" : "Drain"} node ${id}`} call="node/drain" body={{ node: id, end }} action={end ? "End the drain" : "Drain"} onClose={onClose} />;
+}
+
+export function NodesPage() {
+  const { data: nodes, error } = usePoll<List<ClusterNode> & { groups: number }>("nodes");
+  return (
+    <Page title="Nodes" command="sluice cluster status" error={error}>
+      {nodes && (
+        <>
+          <div class="cards">{nodes.items.map((node) => <NodeCard key={node.id} node={node} groups={nodes.groups} mayDrain={nodes.total >= 3} />)}</div>
+          {nodes.total < 3 && <Empty command="sudo sluice cluster invite | ssh m2 sudo sluice cluster join">With three nodes, any one of them may stop. This adds a machine:</Empty>}
+        </>
+      )}
+    </Page>
+  );
+}

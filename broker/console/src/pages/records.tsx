@@ -1,0 +1,100 @@
+// The records of a topic: the live view, and the search back in time.
+import { useEffect, useState } from "preact/hooks";
+import { count, fieldOfTime, moment, number, size, timeOfField, visible, word } from "../format";
+import { Field } from "../parts/dialog";
+import { Badge, Empty, Failure, Page } from "../parts/page";
+import { Table } from "../parts/table";
+import { Preview } from "../parts/value";
+import { href, hrefWith, parameter, withQuery } from "../route";
+import { MOST_RECORDS, type Search, placeOf, useSearch } from "../search";
+import { bytesOf } from "../values/bytes";
+import { RecordDetails } from "./record";
+
+interface Asked {
+  [name: string]: string | undefined;
+  topic: string;
+  text?: string;
+  where?: string;
+  partition?: string;
+  to?: string;
+}
+
+function commandOf({ topic, text, where, partition, to }: Asked, isLive: boolean): string {
+  if (where) return "curl " + word(new URL("../api/v1/" + withQuery("records", { topic, text, where, partition, to }), location.href).href);
+  const flags = [partition && "--partition " + word(partition), text && "--grep " + word(text), to && "--to " + word("@" + to), isLive && "--from -10 --follow"];
+  return ["sluice consume", word(topic), ...flags.filter(Boolean), "--format json"].join(" ");
+}
+
+function progress(search: Search, isLive: boolean, isFiltered: boolean): string {
+  if (isLive) {
+    const skipped = search.skipped > 0 ? ` ${count(search.skipped, "record")} skipped.` : "";
+    return (search.state === "running" ? "Live: new records appear here." : "Stopped.") + skipped;
+  }
+  const reach = search.state === "over" ? "Searched back to the start" : search.searchedFromMs === null ? "Searching the newest records" : "Searched back to " + moment(search.searchedFromMs);
+  const found = isFiltered ? ` ${number(search.matches)} ${search.matches === 1 ? "match" : "matches"}.` : "";
+  const kept = search.matches > MOST_RECORDS ? ` The page keeps ${number(MOST_RECORDS)} of them.` : "";
+  return `${reach}: ${count(search.searchedRecords, "record")}, ${size(search.searchedBytes)}.${found}${kept}`;
+}
+
+function SearchForm({ asked, onAsk }: { asked: Asked; onAsk: () => void }) {
+  const fieldsOf = () => ({ text: asked.text ?? "", where: asked.where ?? "", partition: asked.partition ?? "", to: fieldOfTime(asked.to) });
+  const [fields, setFields] = useState(fieldsOf);
+  useEffect(() => setFields(fieldsOf()), [withQuery("", asked)]);
+  const bind = (name: keyof typeof fields) => ({ value: fields[name], onChange: (value: string) => setFields((last) => ({ ...last, [name]: value })) });
+  const ask = (view: string) => (event: Event) => {
+    event.preventDefault();
+    const to = view === "live" ? null : timeOfField(fields.to);
+    const address = href("records", { topic: asked.topic, text: fields.text || null, where: fields.where.trim() || null, partition: fields.partition || null, to, view });
+    location.hash === address ? onAsk() : (location.hash = address);
+  };
+  return (
+    <form class="fields" role="search" onSubmit={ask("back")}>
+      <Field label="Text" hint="in key, value or header" {...bind("text")} />
+      <Field label="Where" hint="key = 17 and value.total < 0" {...bind("where")} />
+      <Field label="Partition" kind="number" hint="all" {...bind("partition")} />
+      <Field label="Back from (empty: now)" kind="time" {...bind("to")} />
+      <div class="actions"><button class="primary">Search</button><button type="button" onClick={ask("live")}>Live</button></div>
+    </form>
+  );
+}
+
+export function RecordsPage() {
+  const asked: Asked = { topic: parameter("topic") ?? "", text: parameter("text"), where: parameter("where"), partition: parameter("partition"), to: parameter("to") };
+  const isFiltered = Boolean(asked.text || asked.where);
+  const isLive = !asked.to && (parameter("view") ?? (isFiltered ? "back" : "live")) === "live";
+  const [restarts, setRestarts] = useState(0);
+  const [search, { stop, goOn }] = useSearch(asked, isLive, restarts);
+  const chosen = parameter("record");
+  const group = parameter("group");
+  const isEmpty = search.records.length === 0 && search.hasAnswer && (isLive || search.state === "over");
+  return (
+    <Page title={"Records of " + asked.topic} command={commandOf(asked, isLive)} actions={<a href={href("topic", { name: asked.topic })}>The topic</a>}>
+      {chosen && <RecordDetails key={chosen} topic={asked.topic} place={chosen} group={group} />}
+      <SearchForm asked={asked} onAsk={() => setRestarts(restarts + 1)} />
+      <Failure error={search.error} />
+      {(search.hasAnswer || search.state !== "over") && (
+        <p class="actions">
+          <span role="status" class="progress">{progress(search, isLive, isFiltered)}</span>
+          {search.state !== "over" && <button onClick={search.state === "running" ? stop : goOn}>{search.state === "running" ? "Stop" : isLive ? "Go on" : "Search further back"}</button>}
+          {isLive && <a href={hrefWith({ view: "back" })}>Older records</a>}
+        </p>
+      )}
+      {isEmpty && (isFiltered || asked.to ? <Empty>{isLive ? "No new record matches so far." : "No record matches."}</Empty> : <Empty command={`echo hello | sluice produce ${word(asked.topic)}`}>There are no records.</Empty>)}
+      {search.records.length > 0 && (
+        <Table label="Records" most={isLive ? 100 : 200} rows={search.records} keyOf={placeOf} columns={[
+          { name: "Time", cell: (record) => record.unreadable ? moment(record.timestamp_ms) : <a class="whole" href={hrefWith({ record: placeOf(record), group: null })}>{moment(record.timestamp_ms, true)}</a> },
+          { name: "Partition", figure: true, cell: (record) => record.partition },
+          { name: "Offset", figure: true, cell: (record) => number(record.offset) + (record.unreadable ? " to " + number(record.last_offset) : "") },
+          { name: "Key", cell: (record) => !record.unreadable && <Preview bytes={bytesOf(record, "key")} most={40} /> },
+          { name: "Value", cell: (record) => record.unreadable ? <><Badge kind="problem">unreadable</Badge> {visible(record.unreadable)}</> : <Preview bytes={bytesOf(record, "value")} most={160} /> },
+          { name: "Size", figure: true, cell: (record) => !record.unreadable && size(record.value_bytes) },
+        ]} />
+      )}
+      {asked.to && (
+        <p class="quiet">
+          A search back from a past time misses records that arrived late, or behind one whose clock was ahead. <a href={hrefWith({ to: null, view: "back" })}>Search back from now</a>
+        </p>
+      )}
+    </Page>
+  );
+}

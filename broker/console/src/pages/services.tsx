@@ -1,0 +1,89 @@
+// Services, and the instances of one.
+import { useState } from "preact/hooks";
+import { ago, number, visible, word } from "../format";
+import { ChangeDialog } from "../parts/change";
+import { Badge, Empty, Notice, Page, Tile } from "../parts/page";
+import { Filter, Pager, Table, listParameters } from "../parts/table";
+import { usePoll } from "../poll";
+import { href, parameter } from "../route";
+import type { Instance, List, ServiceSums } from "../types";
+
+const NOT_UP = ["starting", "draining", "suspect", "down"] as const;
+
+const versionsOf = (service: ServiceSums): string =>
+  visible(Object.entries(service.versions).map(([version, up]) => `${version || "no version"} (${number(up)})`).join(", ") || "-", 300);
+const notUpOf = (service: ServiceSums): string => NOT_UP.filter((state) => service[state]).map((state) => `${number(service[state])} ${state}`).join(", ") || "-";
+
+function splitOf({ split }: ServiceSums): string {
+  const sum = split.reduce((all, part) => all + part.weight, 0);
+  return visible(split.map((part) => `${part.versions}: ${number((100 * part.weight) / sum)} %`).join(", ") || "-");
+}
+
+export function ServicesPage() {
+  const { data: services, error } = usePoll<List<ServiceSums>>("services", listParameters());
+  const upOf = ({ up, first_up }: ServiceSums) => (up === 0 ? <Badge kind="problem">none</Badge> : visible(first_up.join(", "), 300) + (up > first_up.length ? ` and ${number(up - first_up.length)} more` : ""));
+  return (
+    <Page title="Services" command="sluice service list" error={error} actions={<Filter label="Filter by name" />}>
+      {services && (
+        <>
+          {services.total === 0 && (parameter("find") ? <Empty>No service has such a name.</Empty> : <Empty command="sluice service run orders --port 8080 -- ./orders">No service that you may see has registered.</Empty>)}
+          {services.total > 0 && (
+            <Table label="Services" rows={services.items} keyOf={(service) => service.name} columns={[
+              { name: "Service", cell: ({ name }) => <a href={href("service", { name })}>{visible(name)}</a> },
+              { name: "Instances that are up", cell: upOf },
+              { name: "Their versions", cell: versionsOf },
+              { name: "Not up", cell: notUpOf },
+              { name: "Split", cell: splitOf },
+            ]} />
+          )}
+          <Pager total={services.total} />
+        </>
+      )}
+    </Page>
+  );
+}
+
+function Checks({ instance }: { instance: Instance }) {
+  return (
+    <>
+      {instance.checks.map((check) => <div>{check.by}: {check.status} <span class="quiet">{visible(check.output, 300)}</span></div>)}
+      {instance.drain_reason !== null && <div>drained <span class="quiet">{visible(instance.drain_reason, 300)}</span></div>}
+    </>
+  );
+}
+
+export function ServicePage() {
+  const name = parameter("name") ?? "";
+  const { data: service, error } = usePoll<ServiceSums & { instances: Instance[]; total: number }>("service", { name, ...listParameters() });
+  const [drained, setDrained] = useState<Instance>();
+  const verbOf = (instance: Instance) => (instance.drain_reason === null ? "Drain" : "End the drain");
+  const actions = <><Filter label="Filter by id or host" /><a href={href("settings", { service: name })}>Its settings</a></>;
+  return (
+    <Page title={"Service " + name} command={"sluice service show " + word(name)} error={error} actions={actions}>
+      {service && (
+        <>
+          {service.up === 0 && <Notice kind="problem">No instance is up, so calls to this service fail.</Notice>}
+          <div class="tiles">
+            <Tile label="Up" note={"not up: " + notUpOf(service)}>{number(service.up)}</Tile>
+            <Tile label="Versions that are up">{versionsOf(service)}</Tile>
+            <Tile label="Split">{splitOf(service)}</Tile>
+          </div>
+          <Table label="Instances" rows={service.instances} keyOf={(instance) => `${instance.node} ${instance.id}`} columns={[
+            { name: "Instance", cell: (instance) => <>{visible(instance.id)} <span class="quiet">{visible(instance.tags.join(", "), 200)}</span></> },
+            { name: "State", cell: ({ state }) => <Badge kind={state === "up" ? "good" : state === "down" ? "problem" : "warning"}>{state}</Badge> },
+            { name: "Address", cell: (instance) => visible(instance.endpoints.map(({ host, port }) => `${host}:${port}`).join(", ") || instance.node) },
+            { name: "Version", cell: (instance) => visible(instance.version || "-") },
+            { name: "Checks", cell: (instance) => <Checks instance={instance} /> },
+            { name: "Changed", figure: true, cell: (instance) => ago(instance.changed_ms) },
+            { name: "Calls", cell: (instance) => <button class="link" aria-label={`${verbOf(instance)} ${visible(instance.id)}`} onClick={() => setDrained(instance)}>{verbOf(instance)}…</button> },
+          ]} />
+          <Pager total={service.total} />
+          {drained && (
+            <ChangeDialog title={`${verbOf(drained)}: ${drained.id}`} call="service/drain" action={verbOf(drained)} onClose={() => setDrained(undefined)}
+              body={{ name, id: drained.id, node: drained.node, end: drained.drain_reason !== null }} />
+          )}
+        </>
+      )}
+    </Page>
+  );
+}

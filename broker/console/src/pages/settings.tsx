@@ -1,0 +1,87 @@
+// The configuration: the values that a service gets with their origins, or all keys.
+import { useEffect, useState } from "preact/hooks";
+import { type ApiError, get } from "../api";
+import { moment, size, visible, word } from "../format";
+import { ChangeDialog, type Closes, Opens } from "../parts/change";
+import { ChangeList, author, useChanges } from "../parts/change_list";
+import { Choice, Field } from "../parts/dialog";
+import { Empty, Failure, Page } from "../parts/page";
+import { Filter, Pager, Table, listParameters } from "../parts/table";
+import { Preview } from "../parts/value";
+import { usePoll } from "../poll";
+import { href, hrefWith, parameter, replaceRoute } from "../route";
+import type { SettingRow, Settings } from "../types";
+import { bytesOf } from "../values/bytes";
+
+function NewSetting({ prefix, onClose }: Closes & { prefix: string }) {
+  const [key, setKey] = useState(prefix);
+  const [value, setValue] = useState("");
+  return (
+    <ChangeDialog title="Add a setting" call="settings/write" body={key && !key.endsWith("/") ? { key: key.trim(), value } : undefined} action="Write" withComment onClose={onClose}>
+      <Field label="Key: config/SERVICE/NAME, or config/SERVICE,PROFILE/NAME" value={key} onChange={setKey} />
+      <Field label="Value" kind="lines" value={value} onChange={setValue} />
+    </ChangeDialog>
+  );
+}
+
+/** A list has only the beginning of a value, so the dialog asks for all of it. */
+function EditSetting({ name, onClose }: Closes & { name: string }) {
+  const [stored, setStored] = useState<string>();
+  const [value, setValue] = useState<string>();
+  const [action, setAction] = useState("Write");
+  const [error, setError] = useState<ApiError>();
+  useEffect(() => void get<Settings>("settings", { key: name }).then(({ items }) => setStored(items[0]?.value ?? ""), setError), []);
+  // A text area turns CR LF into LF.
+  const written = stored?.includes("\r\n") ? value?.replace(/\r?\n/g, "\r\n") : value;
+  const body = action === "Remove" ? { key: name, value: null } : written === undefined ? undefined : { key: name, value: written };
+  return (
+    <ChangeDialog title={"Change " + name} call="settings/write" body={body} action={action} withComment onClose={onClose}>
+      <Failure error={error} always />
+      {action === "Write" && <Field label="Value" kind="lines" value={value ?? stored ?? ""} onChange={setValue} />}
+      <Choice label="What to do" value={action} options={[["Write", "write this value"], ["Remove", "remove the key"]]} onChange={setAction} />
+    </ChangeDialog>
+  );
+}
+
+function SettingValue({ row }: { row: SettingRow }) {
+  return <><Preview bytes={bytesOf(row, "value")} most={200} /> {row.value_bytes > 200 && <span class="quiet">{size(row.value_bytes)}</span>}</>;
+}
+
+export function SettingsPage() {
+  const service = parameter("service");
+  const profile = parameter("profile");
+  const { data: settings, error } = usePoll<Settings>("settings", { service, profile, ...listParameters() });
+  const changes = useChanges({ service, profile, find: parameter("find"), limit: 20 }).data?.items.filter((change) => change.kind === "setting") ?? [];
+  const [edited, setEdited] = useState<string>();
+  const flags = (service ? " --service " + word(service) : "") + (profile ? " --profile " + word(profile) : "");
+  const services = [...new Set([...(settings?.services ?? []), ...(service ? [service] : [])])];
+  const actions = <><Filter label="Filter by name" /><Opens label="Add a setting">{(close) => <NewSetting prefix={`config/${service ?? "application"}/`} onClose={close} />}</Opens></>;
+  return (
+    <Page title={service ? "Settings of " + service : "Settings"} command={service ? "sluice config explain" + flags : "sluice config export"} error={error} actions={actions}>
+      {settings && (
+        <>
+          <div class="fields">
+            <Choice label="As this service gets them" value={service ?? ""} options={[["", "all keys"], ...services.map((name) => [name])]}
+              onChange={(name) => (location.hash = href("settings", { service: name || null, profile }))} />
+            {service && <Field label="Profile" hint="the environment" value={profile ?? ""} onChange={(name) => replaceRoute(hrefWith({ profile: name || null }))} />}
+          </div>
+          {settings.total === 0 && (parameter("find") ? <Empty>No setting has such a name.</Empty> : <Empty command={`sluice config set db.pool=16${flags || " --service orders"}`}>There are no settings that you may see.</Empty>)}
+          {settings.total > 0 && (
+            <Table label="Settings" rows={settings.items} keyOf={(row) => row.name} columns={[
+              { name: service ? "Setting" : "Key", cell: (row) => visible(row.name, 300) },
+              { name: "Value", cell: (row) => <><SettingValue row={row} /> <button class="link" aria-label={"Change " + visible(row.name, 100)} onClick={() => setEdited(row.key)}>Change…</button></> },
+              ...(!service ? [] : [{
+                name: "From",
+                cell: (row: Settings["items"][0]) => <>{visible(row.key, 300)}{row.overrides.map((other) => <div class="quiet">overrides {visible(other.key, 300)}: <SettingValue row={other} /></div>)}</>,
+              }]),
+              { name: "Changed", cell: (row) => <>{moment(row.changed_ms)} by {author(row)} {row.comment && <q>{visible(row.comment, 300)}</q>}</> },
+            ]} />
+          )}
+          <Pager total={settings.total} />
+          {changes.length > 0 && <section><h2>History</h2><ChangeList changes={changes} /></section>}
+          {edited !== undefined && <EditSetting name={edited} onClose={() => setEdited(undefined)} />}
+        </>
+      )}
+    </Page>
+  );
+}

@@ -1,0 +1,65 @@
+// Finds a topic, group, service or setting by a part of its name.
+import { useEffect, useRef, useState } from "preact/hooks";
+import { get } from "../api";
+import { visible } from "../format";
+import { href } from "../route";
+import type { List } from "../types";
+import { Dialog, Field } from "./dialog";
+
+interface Found {
+  kind: string;
+  name: string;
+  link: string;
+}
+
+async function findAll(find: string): Promise<Found[]> {
+  const names = async (call: string, field: string): Promise<string[]> =>
+    get<List<Record<string, string>>>(call, { find, limit: 6 }).then((list) => list.items.map((item) => item[field]), () => []);
+  const [topics, groups, services, settings] = await Promise.all([names("topics", "name"), names("groups", "group"), names("services", "name"), names("settings", "key")]);
+  const all = [
+    ...topics.flatMap((name) => [{ kind: "topic", name, link: href("topic", { name }) }, { kind: "records of", name, link: href("records", { topic: name }) }]),
+    ...groups.map((name) => ({ kind: "group", name, link: href("group", { id: name }) })),
+    ...services.map((name) => ({ kind: "service", name, link: href("service", { name }) })),
+    ...settings.map((name) => ({ kind: "setting", name, link: href("settings", { find: name }) })),
+  ];
+  return all.sort((one, other) => Number(other.name === find) - Number(one.name === find));
+}
+
+export function Finder({ onClose }: { onClose: () => void }) {
+  const [text, setText] = useState("");
+  const [found, setFound] = useState<Found[]>();
+  const form = useRef<HTMLFormElement>(null);
+  useEffect(() => {
+    let isOld = false;
+    const timer = setTimeout(() => findAll(text.trim()).then((all) => isOld || setFound(all)), found ? 120 : 0);
+    return () => {
+      isOld = true;
+      clearTimeout(timer);
+    };
+  }, [text]);
+  const openFirst = async (event: Event) => {
+    event.preventDefault();
+    const [first] = await findAll(text.trim());
+    if (!first) return;
+    onClose();
+    location.hash = first.link;
+  };
+  const onKeyDown = (event: KeyboardEvent) => {
+    const step = event.key === "ArrowDown" ? 1 : event.key === "ArrowUp" ? -1 : 0;
+    if (step === 0) return;
+    event.preventDefault();
+    const stops = [...form.current!.querySelectorAll<HTMLElement>("input, a")];
+    stops[stops.indexOf(event.target as HTMLElement) + step]?.focus();
+  };
+  return (
+    <Dialog title="Find" onClose={onClose}>
+      <form ref={form} onSubmit={openFirst} onKeyDown={onKeyDown}>
+        <Field label="A part of a name" value={text} onChange={setText} />
+        {found?.length === 0 && <p>Nothing has such a name.</p>}
+        <ul class="found">
+          {found?.map(({ kind, name, link }) => <li key={link}><a href={link} onClick={onClose}><span class="quiet">{kind}</span> {visible(name, 200)}</a></li>)}
+        </ul>
+      </form>
+    </Dialog>
+  );
+}

@@ -1,0 +1,251 @@
+// The answers of the API, as far as the pages use them. broker/http/api/openapi.json has all fields.
+
+export interface List<T> {
+  items: T[];
+  total: number;
+}
+
+export interface Plan {
+  effects: string[];
+  command: string;
+  expect: string;
+}
+
+export interface Me {
+  user: string | null;
+  sees_cluster: boolean;
+  environment: string;
+}
+
+export interface Disk {
+  free_bytes: number;
+  total_bytes: number;
+}
+
+export interface Problem {
+  code: string;
+  severity: "error" | "warning";
+  text: string;
+  advice: string;
+  page: string;
+  subject: string;
+}
+
+export interface Totals {
+  complete: true;
+  topics: number;
+  groups: number;
+  lag: number;
+  records_in_per_second: number;
+  bytes_in_per_second: number;
+  bytes_out_per_second: number;
+  write_p99_ms: number | null;
+  disk: Disk | null;
+  nodes: number;
+  missing: number[];
+}
+
+export type Status = { problems: Problem[]; time_ms: number } & (Totals | { complete: false });
+
+export interface History {
+  from_ms: number;
+  step_ms: number;
+  series: Record<string, (number | null)[]>;
+}
+
+export interface Change {
+  time_ms: number;
+  kind: string;
+  subject: string;
+  text: string;
+  knows_before: boolean;
+  by: string;
+  from: string;
+  comment: string;
+  revision: number;
+}
+
+export interface TopicSums {
+  name: string;
+  storage: string;
+  internal: boolean;
+  records: number | null;
+  bytes: number | null;
+  newest_ms: number | null;
+  records_per_second: number;
+  bytes_per_second: number;
+  growth_bytes_per_day: number;
+}
+
+export interface Topics extends List<TopicSums & { partitions: number; groups: number }> {
+  disk?: Disk & { growth_bytes_per_day: number; watched_ms: number; full_ms: number | null };
+}
+
+export interface GroupSums {
+  group: string;
+  state: string;
+  members: number;
+  lag: number;
+}
+
+export interface TopicSetting {
+  value: string;
+  default: string;
+  is_default: boolean;
+  help: string;
+}
+
+export interface Topic extends TopicSums {
+  time_ms: number;
+  partitions: { partition: number; leader: number | null; start: number | null; end: number | null; bytes: number; newest_ms: number | null }[];
+  groups: GroupSums[];
+  settings: Record<string, TopicSetting> | null;
+}
+
+export interface Client {
+  client_id: string;
+  principal: string;
+  address: string;
+  direction: string;
+  bytes: number;
+  bytes_per_second: number;
+  last_ms: number;
+  connected: boolean;
+}
+
+export interface Cause {
+  code: string;
+  text: string;
+  advice: string;
+  topic: string;
+  partition: number;
+  offset: number | null;
+}
+
+export interface Member {
+  id: string;
+  instance: string | null;
+  client: string;
+  host: string;
+  awaited: boolean;
+}
+
+export interface Position {
+  topic: string;
+  partition: number;
+  position: number | null;
+  start: number | null;
+  end: number | null;
+  lag: number | null;
+  behind_ms: number | null;
+  member: string | null;
+  stuck: boolean;
+}
+
+export interface Group {
+  group: string;
+  state: string;
+  lag: number;
+  time_ms: number;
+  cause: Cause | null;
+  members: Member[];
+  partitions: Position[];
+}
+
+/** Bytes stand under NAME if they are UTF-8, and else under NAME_base64. */
+export type Bytes<Name extends string> = { [key in Name]?: string | null } & { [key in `${Name}_base64`]?: string };
+
+export interface StoredRecord extends Bytes<"key" | "value"> {
+  topic: string;
+  partition: number;
+  offset: number;
+  timestamp_ms: number;
+  headers?: Bytes<"name" | "value">[];
+  has_all_headers?: boolean;
+  key_bytes?: number;
+  value_bytes?: number;
+  unreadable?: string;
+  last_offset?: number;
+}
+
+export interface SearchStep {
+  items: StoredRecord[];
+  cursor: string | null;
+  searched_from_ms: number | null;
+  searched_records: number;
+  searched_bytes: number;
+  skipped: number;
+}
+
+export interface ServiceSums {
+  name: string;
+  up: number;
+  starting: number;
+  draining: number;
+  suspect: number;
+  down: number;
+  first_up: string[];
+  versions: Record<string, number>;
+  split: { versions: string; weight: number }[];
+}
+
+export interface Instance {
+  id: string;
+  node: string;
+  version: string;
+  state: string;
+  changed_ms: number;
+  tags: string[];
+  endpoints: { host: string; port: number }[];
+  checks: { id: string; by: string; status: string; output: string }[];
+  drain_reason: string | null;
+}
+
+export interface SettingRow extends Bytes<"value"> {
+  key: string;
+  value_bytes: number;
+  changed_ms: number;
+  by: string;
+  from: string;
+  comment: string;
+}
+
+export interface Settings extends List<SettingRow & { name: string; overrides: SettingRow[] }> {
+  services: string[];
+  layers: string[];
+}
+
+export interface Rule {
+  principal: string;
+  resource: string;
+  name: string;
+  prefixed: boolean;
+  operation: string;
+  deny: boolean;
+}
+
+export interface Access extends List<{ name: string; enabled: boolean; comment: string; roles: string[]; rules?: Rule[] }> {
+  requires_login: boolean;
+  requires_tls: boolean;
+  complete: boolean;
+  denials: { principal: string; operation: string; resource: string; name: string; command: string; count: number; last_ms: number }[];
+  clients: { address: string; client_id: string; software: string; protocol: string; anonymous: boolean; plaintext: boolean; last_ms: number }[];
+}
+
+export interface ClusterNode {
+  id: number;
+  host: string;
+  address: string;
+  state: string;
+  drained: boolean;
+  leads: number;
+  in_sync: number;
+  may_stop: boolean;
+  reason: string;
+  answers: boolean;
+  version?: string;
+  uptime_ms?: number;
+  disk?: Disk | null;
+  memory?: { used_bytes: number };
+  connections?: { kafka: number; native: number };
+}

@@ -1,0 +1,1 @@
+sluice_library(sluice_figures DEPENDS sluice_core)

@@ -1,0 +1,168 @@
+#include "broker/core/console/changes.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+
+#include "broker/core/access/rows.h"
+#include "broker/core/cluster_view.h"
+#include "broker/core/console/phrases.h"
+#include "broker/core/registry/instance_json.h"
+#include "broker/core/row_attributes.h"
+#include "broker/core/table_feed.h"
+#include "broker/core/tables.h"
+#include "protocol/base/utf8.h"
+
+namespace sluice::broker {
+namespace {
+
+constexpr std::string_view kBetweenFacts = "; ";
+
+std::string cut_value(std::string_view value) {
+  if (value.size() <= Change::kMostValueBytes) return to_utf8(value);
+  std::size_t size = Change::kMostValueBytes;
+  while (size > 0 && (static_cast<unsigned char>(value[size]) & 0xc0) == 0x80) --size;
+  return to_utf8(value.substr(0, size)) + fmt::format("... ({})", phrase::size(static_cast<double>(value.size())));
+}
+
+std::optional<Change> cluster_change(const FeedRecord& record) {
+  if (const auto name = topic_of_row(record.key)) {
+    Change change{"topic", std::string(*name)};
+    if (is_reserved_topic_name(*name)) return std::nullopt;
+    const auto topic = decode_topic_row(*name, record.value.value_or(""));
+    if (!topic || topic->phase == TopicPhase::deleting) return change;
+    change.after = phrase::count(topic->partitions.size() + topic->growing.size(), "partition");
+    for (const TopicSettingText& setting : describe_topic_settings(topic->settings))
+      if (!setting.is_default) *change.after += fmt::format("{}{}={}", kBetweenFacts, setting.name, setting.value);
+    return change;
+  }
+  const auto node =
+      record.key.starts_with("node/") ? decode_node_row(record.value.value_or("")) : fail(Errc::not_found, "");
+  if (!node || node->peer_host.empty()) return std::nullopt;
+  Change change{"node", std::to_string(node->id.value)};
+  if (node->state != NodeState::removed)
+    change.after = fmt::format("{}{}{}{}level {}", node->peer_host, kBetweenFacts,
+                               node->state == NodeState::leaving ? "leaving"
+                               : node->drained                   ? "drained"
+                                                                 : "member",
+                               kBetweenFacts, node->level);
+  return change;
+}
+
+std::string rule_text(const Rule& rule) {
+  return fmt::format("{} {} to {} {} {}{}", rule.deny ? "deny" : "allow", rule.principal,
+                     operation_name(rule.operation), resource_name(rule.resource), rule.name, rule.prefixed ? ">" : "");
+}
+
+std::optional<Change> auth_change(const FeedRecord& record) {
+  using Kind = AuthKey::Kind;
+  const auto key = parse_auth_key(record.key);
+  if (!key) return std::nullopt;
+  const std::string_view value = record.value.value_or("");
+  const auto change = [&](std::string_view kind, std::string after) {
+    return Change{kind, std::string(key->name), {}, record.value ? std::optional(std::move(after)) : std::nullopt};
+  };
+  switch (key->kind) {
+    case Kind::policy: {
+      const Policy policy = decode_policy(value).value_or(Policy());
+      return change("policy", fmt::format("login {}{}TLS {}", policy.login ? "required" : "optional", kBetweenFacts,
+                                          policy.tls ? "required" : "optional"));
+    }
+    case Kind::user: return change("user", decode_user(value).value_or(User()).enabled ? "enabled" : "disabled");
+    case Kind::secret: return change("secret", "");
+    case Kind::role: return change("role", std::string(key->role));
+    case Kind::rule:
+      return Change{
+          "rule", "", {}, record.value ? std::optional(decode_rule(value).map(rule_text).value_or("?")) : std::nullopt};
+    case Kind::limit: return change("limit", std::string(value));
+    default: return std::nullopt;
+  }
+}
+
+std::vector<std::string_view> facts_of(std::string_view text) {
+  std::vector<std::string_view> facts;
+  for (std::size_t end = 0; !text.empty(); text.remove_prefix(std::min(end + kBetweenFacts.size(), text.size()))) {
+    end = std::min(text.find(kBetweenFacts), text.size());
+    facts.push_back(text.substr(0, end));
+  }
+  return facts;
+}
+
+/// The facts that only `one` has.
+std::string facts_beyond(std::string_view one, std::string_view other) {
+  std::vector<std::string_view> own = facts_of(one);
+  for (const std::string_view shared : facts_of(other)) std::erase(own, shared);
+  return own.empty() ? "(default)" : fmt::format("{}", fmt::join(own, kBetweenFacts));
+}
+
+}  // namespace
+
+std::string Change::text() const {
+  if (kind == "setting")
+    return fmt::format("{}: {} -> {}", subject.starts_with("config/") ? subject.substr(7) : subject,
+                       before.value_or(knows_before ? "(unset)" : "(unknown)"), after.value_or("(unset)"));
+  if (kind == "version") return fmt::format("service {} has the new version {}", subject, after.value_or(""));
+  if (kind == "secret") return fmt::format("{} a secret of {}", after ? "set" : "removed", subject);
+  const std::string what =
+      subject.empty()
+          ? std::string(kind)
+          : fmt::format("{} {}{}", kind, kind == "role" || kind == "limit" || kind == "route" ? "of " : "", subject);
+  if (!after) return fmt::format("removed {} ({})", what, before.value_or("unknown"));
+  if (!before) return fmt::format("{} {} ({})", knows_before ? "created" : "set", what, *after);
+  return fmt::format("{}: {} -> {}", what, facts_beyond(*before, *after), facts_beyond(*after, *before));
+}
+
+std::optional<Change> ChangeReader::take(const FeedRecord& record) {
+  if (!has_first_record_) has_first_record_ = record.offset == 0;
+  const auto value = record.value ? std::optional(std::string(*record.value)) : std::nullopt;
+  std::optional<Change> change;
+  if (table_ == kClusterTable)
+    change = cluster_change(record);
+  else if (table_ == kAuthTable)
+    change = auth_change(record);
+  else if (table_ == kConfigTable && !record.key.starts_with(".sluice/"))
+    change = Change{"setting", std::string(record.key), {}, value};
+  else if (table_ == kDiscoveryTable && record.key.starts_with(kRouteKeys))
+    change = Change{"route", std::string(record.key.substr(kRouteKeys.size())), {}, value};
+  if (change && !compare(record, *change)) return std::nullopt;
+  if (table_ == kDiscoveryTable && !change) change = new_version(record);
+  if (!change) return std::nullopt;
+
+  change->table = table_;
+  change->time_ms = record.time_ms;
+  change->offset = record.offset;
+  for (const RecordHeader& header : record.headers) {
+    const std::string text = header.value.value_or("");
+    if (header.key == kRevisionHeader) std::from_chars(text.data(), text.data() + text.size(), change->revision);
+    if (header.key == attribute::kBy) change->by = text;
+    if (header.key == attribute::kFrom) change->from = text;
+    if (header.key == attribute::kComment) change->comment = cut_value(text);
+  }
+  return change;
+}
+
+bool ChangeReader::compare(const FeedRecord& record, Change& change) {
+  if (change.after) change.after = cut_value(*change.after);
+  const auto last = rows_.find(record.key);
+  change.knows_before = last != rows_.end() || has_first_record_ == true;
+  if (last != rows_.end()) {
+    change.before = std::move(last->second.value);
+    change.before_offset = last->second.offset;
+    rows_.erase(last);
+  }
+  if (change.after) rows_.emplace(record.key, Last{*change.after, record.offset});
+  // Only a part of these values is shown, but each of their records is a change.
+  return change.before != change.after || change.kind == "setting" || change.kind == "secret";
+}
+
+std::optional<Change> ChangeReader::new_version(const FeedRecord& record) {
+  const auto instance = decode_instance(record.value.value_or(""));
+  if (!instance || instance->version.empty()) return std::nullopt;
+  if (versions_.size() >= kMostInstances) versions_.clear();
+  std::string service(instance_name(record.key).service);
+  if (!versions_.emplace(service, instance->version).second) return std::nullopt;
+  return Change{"version", std::move(service), {}, instance->version};
+}
+
+}  // namespace sluice::broker

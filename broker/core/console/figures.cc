@@ -1,0 +1,131 @@
+#include "broker/core/console/figures.h"
+
+#include <algorithm>
+
+namespace sluice::broker {
+namespace {
+
+/// Retention deletes whole segments, so a shorter mean of the growth would jump.
+constexpr Millis kLongestMean = std::chrono::hours(6);
+
+template <class Item>
+const Item* find_sorted(const std::vector<Item>& items, std::string Item::* key, std::string_view wanted) {
+  const auto found =
+      std::ranges::lower_bound(items, wanted, {}, [key](const Item& item) { return std::string_view(item.*key); });
+  return found != items.end() && (*found).*key == wanted ? &*found : nullptr;
+}
+
+double increase(std::uint64_t earlier, std::uint64_t later) {
+  return later > earlier ? static_cast<double>(later - earlier) : 0;
+}
+
+}  // namespace
+
+std::optional<std::uint64_t> PositionFigures::lag() const {
+  if (position < 0 || end < 0) return std::nullopt;
+  return static_cast<std::uint64_t>(std::max<std::int64_t>(end - next(), 0));
+}
+
+GroupFigures GroupFigures::seen_by(const Access& rights) const {
+  GroupFigures seen = *this;
+  std::erase_if(seen.positions, [&](const PositionFigures& one) { return !may_see_topic(rights, one.topic); });
+  return seen;
+}
+
+std::uint64_t GroupFigures::lag() const {
+  std::uint64_t sum = 0;
+  for (const PositionFigures& one : positions) sum += one.lag().value_or(0);
+  return sum;
+}
+
+const TopicFigures* Figures::topic(std::string_view name) const {
+  return find_sorted(topics, &TopicFigures::name, name);
+}
+const GroupFigures* Figures::group(std::string_view id) const { return find_sorted(groups, &GroupFigures::id, id); }
+const pb::NodeFigures* Figures::node(NodeId id) const {
+  const auto found = std::ranges::find(nodes, id.value, &pb::NodeFigures::id);
+  return found == nodes.end() ? nullptr : &*found;
+}
+
+void Figures::add_up() {
+  for (TopicFigures& sum : topics)
+    for (const PartitionFigures& one : partitions_of(sum)) {
+      sum.known &= one.end >= 0;
+      if (one.end < 0) continue;
+      sum.records += static_cast<std::uint64_t>(one.end - one.start);
+      sum.ends += static_cast<std::uint64_t>(one.end);
+      sum.bytes += one.bytes;
+      sum.appended_bytes += one.appended_bytes;
+      sum.newest_ms = std::max(sum.newest_ms, one.newest_ms);
+    }
+  for (GroupFigures& reader : groups) {
+    const TopicFigures* read = nullptr;
+    for (PositionFigures& one : reader.positions) {
+      if (read == nullptr || read->name != one.topic) {
+        read = topic(one.topic);
+        if (read == nullptr) continue;
+        ++topics[static_cast<std::size_t>(read - topics.data())].groups;
+      }
+      if (one.partition < 0 || static_cast<std::uint32_t>(one.partition) >= read->partitions) continue;
+      const PartitionFigures& range = partitions_of(*read)[static_cast<std::size_t>(one.partition)];
+      one.start = range.start;
+      one.end = range.end;
+    }
+  }
+}
+
+void Figures::compare_with(const Figures& earlier) {
+  const Millis passed = std::max(std::chrono::duration_cast<Millis>(taken - earlier.taken), Millis(1));
+  const double seconds = std::chrono::duration<double>(passed).count();
+  const TopicFigures empty;
+  auto old = earlier.topics.begin();
+  for (TopicFigures& one : topics) {
+    while (old != earlier.topics.end() && old->id != one.id && old->name < one.name) ++old;
+    const TopicFigures& then = old != earlier.topics.end() && old->id == one.id ? *old : empty;
+    one.growth_a_second = then.growth_a_second;
+    one.watched = then.watched;
+    if (!one.known || !then.known) continue;
+    // Offsets also move without records: a restored topic may begin anywhere, and a memory topic skips some at a start.
+    const double bytes = increase(then.appended_bytes, one.appended_bytes);
+    one.records_a_second = std::min(increase(then.ends, one.ends), bytes) / seconds;
+    one.bytes_a_second = bytes / seconds;
+    one.watched = std::min(then.watched + passed, std::max(kLongestMean, passed));
+    const double growth = (static_cast<double>(one.bytes) - static_cast<double>(then.bytes)) / seconds;
+    one.growth_a_second +=
+        (growth - then.growth_a_second) * seconds / std::chrono::duration<double>(one.watched).count();
+  }
+  fetched_a_second = 0;
+  for (const pb::NodeFigures& one : nodes)
+    if (const pb::NodeFigures* const then = earlier.node(NodeId(one.id())))
+      fetched_a_second += increase(then->fetched_bytes(), one.fetched_bytes()) / seconds;
+}
+
+std::optional<Millis> Totals::until_full() const {
+  constexpr double kMostSeconds = 100 * 365 * 86'400.0;
+  if (fullest == nullptr || growth_a_second * kMostSeconds <= static_cast<double>(fullest->disk_free_bytes()))
+    return std::nullopt;
+  return Millis(static_cast<std::int64_t>(static_cast<double>(fullest->disk_free_bytes()) / growth_a_second * 1000));
+}
+
+Totals totals_of(const Figures& figures) {
+  Totals totals;
+  for (const TopicFigures& topic : figures.topics) {
+    if (topic.internal) continue;
+    ++totals.topics;
+    totals.partitions += topic.partitions;
+    totals.records_a_second += topic.records_a_second;
+    totals.bytes_a_second += topic.bytes_a_second;
+    if (topic.memory) continue;
+    totals.growth_a_second += topic.growth_a_second;
+    if (topic.growth_a_second > (totals.fastest ? totals.fastest->growth_a_second : 0)) totals.fastest = &topic;
+  }
+  for (const pb::NodeFigures& node : figures.nodes) {
+    totals.write_p99_us = std::max(totals.write_p99_us, node.write_p99_us());
+    if (node.disk_total_bytes() != 0 &&
+        (totals.fullest == nullptr || node.disk_free_bytes() < totals.fullest->disk_free_bytes()))
+      totals.fullest = &node;
+  }
+  return totals;
+}
+
+}  // namespace sluice::broker

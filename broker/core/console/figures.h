@@ -1,0 +1,126 @@
+// The figures of the whole cluster at one time: topics, consumer groups and nodes. Plain values. They are not filtered by
+// anybody's rights. Owner: Survey (broker/service/console), which shares them with all requests.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "broker/core/access/access.h"
+#include "broker/core/console/figures.pb.h"
+#include "protocol/base/clock.h"
+#include "protocol/base/ids.h"
+
+namespace sluice::broker {
+
+struct PartitionFigures {
+  std::int64_t start = -1, end = -1;  ///< -1: unknown
+  std::uint64_t bytes = 0, appended_bytes = 0;
+  std::int64_t newest_ms = -1;
+};
+
+struct TopicFigures {
+  std::string name;
+  TopicId id;
+  bool internal = false, memory = false;
+  std::uint32_t first = 0, partitions = 0;  ///< its place in Figures::partitions
+  bool known = true;                        ///< false: the sums below lack a partition
+  std::uint64_t records = 0, bytes = 0;
+  std::uint64_t ends = 0, appended_bytes = 0;  ///< the counters behind the rates
+  std::int64_t newest_ms = -1;
+  std::uint32_t groups = 0;
+  double records_a_second = 0, bytes_a_second = 0;
+  double growth_a_second = 0;  ///< of `bytes`: the mean over `watched`
+  Millis watched{0};
+};
+
+struct MemberFigures {
+  std::string id, instance, client, host;
+  bool awaited = false;
+
+  const std::string& name() const { return !instance.empty() ? instance : !client.empty() ? client : id; }
+};
+
+struct PositionFigures {
+  std::string topic;
+  std::int32_t partition = 0;
+  // In these, -1 means unknown.
+  std::int64_t position = -1, start = -1, end = -1;
+  std::int64_t committed_ms = -1, since_ms = -1;
+  std::int64_t next_ms = -1;  ///< the time of the next record to process
+  std::optional<std::size_t> member = {};
+  bool stuck = false;
+
+  /// Records that were deleted unread are no lag. Otherwise an empty topic would have one.
+  std::int64_t next() const { return std::max(position, start); }
+  std::optional<std::uint64_t> lag() const;
+  std::uint64_t missed() const {
+    return position < 0 || start <= position ? 0 : static_cast<std::uint64_t>(start - position);
+  }
+};
+
+struct GroupFigures {
+  std::string id, state;
+  std::vector<MemberFigures> members = {};
+  std::vector<PositionFigures> positions = {};  ///< by topic and partition
+  std::uint32_t growing_minutes = 0;            ///< for which its lag has been growing
+
+  /// The same group without the topics that the reader may not describe.
+  GroupFigures seen_by(const Access& rights) const;
+  std::uint64_t lag() const;
+};
+
+struct Figures {
+  std::int64_t time_ms = 0;
+  SteadyTime taken{0};
+  std::vector<TopicFigures> topics;  ///< by name
+  std::vector<PartitionFigures> partitions;
+  std::vector<GroupFigures> groups;  ///< by id
+  bool has_all_groups = true;
+  std::vector<pb::NodeFigures> nodes;  ///< by id
+  std::vector<NodeId> missing;         ///< the nodes that have not answered
+  double fetched_a_second = 0;         ///< bytes
+  /// The users with a secret that expires, and the time of that.
+  std::vector<std::pair<std::string, std::int64_t>> ending_secrets;
+  bool requires_login = false;
+
+  const TopicFigures* topic(std::string_view name) const;
+  const GroupFigures* group(std::string_view id) const;
+  const pb::NodeFigures* node(NodeId id) const;
+  std::span<const PartitionFigures> partitions_of(const TopicFigures& topic) const {
+    return std::span(partitions).subspan(topic.first, topic.partitions);
+  }
+
+  /// Sums up the partitions of each topic, and gives each position the range of its partition.
+  void add_up();
+  /// Sets the rates from an earlier time on, and continues the growth.
+  void compare_with(const Figures& earlier);
+};
+using FiguresPtr = std::shared_ptr<const Figures>;
+
+/// The sums over all topics of clients, and over all nodes.
+struct Totals {
+  std::size_t topics = 0, partitions = 0;
+  double records_a_second = 0, bytes_a_second = 0, growth_a_second = 0;
+  const TopicFigures* fastest = nullptr;     ///< the topic that grows fastest on the disk
+  const pb::NodeFigures* fullest = nullptr;  ///< the node with the least free space
+  std::uint64_t write_p99_us = 0;
+
+  /// Every node has every topic, so the fullest one decides. nullopt: the topics don't grow.
+  std::optional<Millis> until_full() const;
+};
+Totals totals_of(const Figures& figures);
+
+inline bool may_see_topic(const Access& rights, std::string_view name) {
+  return rights.allows({Resource::topic, Operation::describe}, name);
+}
+inline bool may_see_cluster(const Access& rights) {
+  return rights.allows({Resource::cluster, Operation::describe}, kClusterName);
+}
+inline bool may_see_group(const Access& rights, std::string_view id) {
+  return rights.allows({Resource::group, Operation::describe}, id);
+}
+
+}  // namespace sluice::broker

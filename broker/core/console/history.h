@@ -1,0 +1,64 @@
+// Series of figures over time: one value a minute for an hour, and one every 15 minutes for a day. Pure.
+//
+// A series that gets no value in a sample has 0 there, so quiet topics take no memory. Invariant: all series together take
+// at most `most_bytes`. Beyond that, those that changed least recently are dropped. Owner: Survey.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "broker/core/console/figures.h"
+
+namespace sluice::broker {
+
+class History {
+ public:
+  static constexpr std::size_t kMinutes = 60, kQuarters = 96;
+  enum class Span : std::uint8_t { hour, day };
+  struct Points {
+    std::int64_t from_ms = 0, step_ms = 0;
+    std::vector<std::optional<double>> values;  ///< nullopt: no sample was taken
+  };
+
+  explicit History(std::size_t most_bytes = 16U << 20) : most_bytes_(most_bytes) {}
+
+  /// Takes the rates of `figures` as the sample of their minute. A second sample of a minute is ignored, and a clock that
+  /// has gone back begins a new history.
+  void record(const Figures& figures);
+  /// The sum of some series. The last value is that of the minute, or the quarter, of `now_ms`.
+  Points points(std::span<const std::string> names, Span span, std::int64_t now_ms) const;
+  std::size_t bytes() const { return bytes_; }
+
+  /// The figures of the cluster have these names.
+  static constexpr std::array<std::string_view, 8> kOfCluster = {
+      "records_in", "bytes_in", "bytes_out", "write_p99_ms", "lag", "disk_used_bytes", "memory_bytes", "connections"};
+  /// `figure` is records_in or bytes_in.
+  static std::string of_topic(std::string_view topic, std::string_view figure);
+  static std::string of_lag(std::string_view group, std::string_view topic);
+
+ private:
+  /// The sums of each minute and quarter. Both are rings, and have nothing that is older than their length.
+  struct Series {
+    std::array<float, kMinutes> minutes = {};
+    std::array<float, kQuarters> quarters = {};
+    std::int64_t minute = 0, changed = 0;  ///< of the last value, and of the last one that differed
+
+    void add(std::int64_t at, float value);
+    float sum(Span span, std::int64_t step) const;
+  };
+  void add(std::string_view name, double value);
+  void drop_oldest();
+
+  const std::size_t most_bytes_;
+  Series samples_;  ///< has 1 for each sample
+  std::map<std::string, Series, std::less<>> series_;
+  std::size_t bytes_ = 0;
+  bool has_dropped_ = false;
+};
+
+}  // namespace sluice::broker

@@ -1,0 +1,35 @@
+#include "broker/core/console/phrases.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <array>
+
+namespace sluice::broker::phrase {
+
+std::string number(std::int64_t value) {
+  std::string text = std::to_string(value);
+  for (auto at = std::ssize(text) - 3; at > (value < 0 ? 1 : 0); at -= 3)
+    text.insert(static_cast<std::size_t>(at), ",");
+  return text;
+}
+
+std::string count(std::uint64_t value, std::string_view thing) {
+  return fmt::format("{} {}{}", number(static_cast<std::int64_t>(value)), thing, value == 1 ? "" : "s");
+}
+
+std::string size(double bytes) {
+  constexpr std::array kUnits = {"B", "KiB", "MiB", "GiB", "TiB"};
+  std::size_t unit = 0;
+  for (; bytes >= 1024 && unit + 1 < kUnits.size(); ++unit) bytes /= 1024;
+  return fmt::format("{:.{}f} {}", bytes, unit == 0 || bytes >= 100 ? 0 : 1, kUnits[unit]);
+}
+
+std::string duration(std::int64_t ms) {
+  using Unit = std::pair<std::int64_t, std::string_view>;
+  for (const auto& [length, name] : {Unit{86'400'000, "days"}, Unit{3'600'000, "hours"}, Unit{60'000, "min"}})
+    if (ms >= 2 * length) return fmt::format("{} {}", number(ms / length), name);
+  return fmt::format("{} s", std::max<std::int64_t>(ms, 0) / 1000);
+}
+
+}  // namespace sluice::broker::phrase

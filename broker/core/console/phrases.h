@@ -1,0 +1,19 @@
+// Numbers, sizes and durations as the console's sentences have them. Pure.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+namespace sluice::broker::phrase {
+
+/// `4,120`
+std::string number(std::int64_t value);
+/// `1 record`, `4,120 records`
+std::string count(std::uint64_t value, std::string_view thing);
+/// `4.1 GiB`
+std::string size(double bytes);
+/// `40 min`, in the largest unit of which there are two.
+std::string duration(std::int64_t ms);
+
+}  // namespace sluice::broker::phrase

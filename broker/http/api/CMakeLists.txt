@@ -1,0 +1,2 @@
+sluice_library(sluice_http_api DEPENDS sluice_http sluice_figures)
+sluice_embed(sluice_http_api api_files ${CMAKE_CURRENT_SOURCE_DIR}/openapi.json)

@@ -1,0 +1,93 @@
+#include "broker/http/api/api_call.h"
+
+#include <fmt/core.h>
+
+#include "broker/http/platform/call.h"
+#include "protocol/base/words.h"
+
+namespace sluice::broker {
+namespace {
+
+/// The errors that are not listed may pass by themselves.
+int api_status_of(Errc code) {
+  switch (code) {
+    case Errc::malformed:
+    case Errc::unsupported:
+    case Errc::invalid_argument:
+    case Errc::invalid_topic:
+    case Errc::invalid_partitions:
+    case Errc::invalid_replication:
+    case Errc::invalid_timestamp:
+    case Errc::invalid_record:
+    case Errc::invalid_group:
+    case Errc::offset_out_of_range:
+    case Errc::config: return 400;
+    case Errc::unauthenticated: return 401;
+    case Errc::unauthorized:
+    case Errc::topic_unauthorized:
+    case Errc::group_unauthorized: return 403;
+    case Errc::not_found:
+    case Errc::unknown_topic:
+    case Errc::unknown_topic_id:
+    case Errc::unknown_group: return 404;
+    case Errc::conflict:
+    case Errc::topic_exists:
+    case Errc::unknown_member:
+    case Errc::group_not_empty: return 409;
+    case Errc::too_large: return 413;
+    case Errc::limit_reached: return 429;
+    default: return 503;
+  }
+}
+
+HttpReply api_reply(const JsonText& json, int status) {
+  HttpReply reply = json_reply(json.text() + "\n");
+  reply.status = status;
+  // For Basic, a browser would open a dialog of its own.
+  if (status == 401) reply.headers = "WWW-Authenticate: Bearer realm=\"sluice\"\r\n";
+  if (status == 503) reply.headers = "Retry-After: 1\r\n";
+  return reply;
+}
+
+}  // namespace
+
+JsonText error_json(std::string_view code, std::string_view message, std::string_view command) {
+  return JsonText::object(
+      {{"error", code}, {"message", message}, {"command", command.empty() ? JsonText() : JsonText(command)}});
+}
+
+HttpReply api_error(int status, std::string_view code, std::string_view message) {
+  return api_reply(error_json(code, message), status);
+}
+
+void ApiCall::reply(const JsonText& json, int status) { done(api_reply(json, status)); }
+void ApiCall::fail(const Error& error, std::string_view command) {
+  if (error.code == Errc::unknown_topic) command = "sluice topic list";
+  if (error.code == Errc::unknown_group) command = "sluice group list";
+  reply(error_json(errc_name(error.code), error.message, command), api_status_of(error.code));
+}
+
+bool ApiCall::lacks(Resource resource, Operation operation, std::string_view name) {
+  const auto allowed = broker.access().require(*caller, {resource, operation}, name);
+  if (!allowed) fail(allowed.error(), Denial::of(caller->login, rights(), {resource, operation}, name).command);
+  return !allowed;
+}
+
+const TopicInfo* ApiCall::topic_for(Operation operation, std::string_view name) {
+  if (lacks(Resource::topic, operation, name)) return nullptr;
+  const TopicInfo* const topic = broker.cluster(caller).find(name);
+  if (topic != nullptr && topic->phase == TopicPhase::live) return topic;
+  fail({Errc::unknown_topic, fmt::format("there is no topic '{}'", name)});
+  return nullptr;
+}
+
+ListPage::ListPage(Arguments& given)
+    : find(lower_cased(given.optional_text("find").value_or(""))),
+      offset(static_cast<std::size_t>(given.optional_number("offset", 0, INT32_MAX).value_or(0))),
+      limit(static_cast<std::size_t>(given.optional_number("limit", 1, 500).value_or(50))) {}
+
+bool ListPage::finds(std::string_view text) const {
+  return find.empty() || !std::ranges::search(text, find, {}, lower_case).empty();
+}
+
+}  // namespace sluice::broker

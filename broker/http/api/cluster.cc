@@ -1,0 +1,178 @@
+// The cluster as a whole: its problems, its nodes, and its history.
+#include <fmt/core.h>
+
+#include "broker/core/cluster_health.h"
+#include "broker/core/console/phrases.h"
+#include "broker/core/console/problems.h"
+#include "broker/core/node_changes.h"
+#include "broker/http/api/plan.h"
+#include "broker/net/address.h"
+#include "protocol/base/version.h"
+
+namespace sluice::broker {
+namespace {
+
+JsonText problem_json(const ShownProblem& problem) {
+  return JsonText::object({{"code", problem.code},
+                           {"severity", problem.is_problem ? "error" : "warning"},
+                           {"text", problem.text},
+                           {"advice", problem.advice},
+                           {"page", problem.page},
+                           {"subject", problem.subject}});
+}
+
+JsonText disk_json(const pb::NodeFigures* node) {
+  if (node == nullptr || node->disk_total_bytes() == 0) return nullptr;
+  return JsonText::object({{"free_bytes", node->disk_free_bytes()}, {"total_bytes", node->disk_total_bytes()}});
+}
+
+void add_totals(const Figures& figures, JsonText& into) {
+  const Totals totals = totals_of(figures);
+  const auto left = totals.until_full();
+  std::uint64_t lag = 0;
+  for (const GroupFigures& group : figures.groups) lag += group.lag();
+  into.add({{"topics", totals.topics},
+            {"partitions", totals.partitions},
+            {"groups", figures.groups.size()},
+            {"lag", lag},
+            {"records_in_per_second", totals.records_a_second},
+            {"bytes_in_per_second", totals.bytes_a_second},
+            {"bytes_out_per_second", figures.fetched_a_second},
+            {"write_p99_ms",
+             totals.write_p99_us == 0 ? JsonText() : JsonText(static_cast<double>(totals.write_p99_us) / 1000)},
+            {"disk", disk_json(totals.fullest)},
+            {"disk_full_ms", left ? JsonText(figures.time_ms + left->count()) : JsonText()},
+            {"nodes", figures.nodes.size() + figures.missing.size()},
+            {"missing", ids_json(figures.missing)}});
+}
+
+JsonText node_json(const ApiCall& call, const ClusterHealth::Member& member, const pb::NodeFigures* told) {
+  const NodeInfo& row = member.row;
+  const StopVerdict verdict = may_stop(call.broker.cluster(call.caller), call.broker.self(), row.id);
+  JsonText json = JsonText::object({{"id", row.id.value},
+                                    {"address", row.peer_port != 0 ? host_port_text(row.peer_host, row.peer_port)
+                                                                   : host_port_text(row.kafka_host, row.kafka_port)},
+                                    {"host", row.kafka_host},
+                                    {"state", member.state()},
+                                    {"drained", row.drained},
+                                    {"leads", member.leads},
+                                    {"votes", member.votes},
+                                    {"in_sync", member.in_sync},
+                                    {"level", row.level},
+                                    {"may_stop", verdict.may_stop},
+                                    {"reason", verdict.reason},
+                                    {"answers", told != nullptr}});
+  if (told == nullptr) return json;
+  return json.add({{"version", told->version()},
+                   {"uptime_ms", told->uptime_ms()},
+                   {"shards", told->shards()},
+                   {"disk", disk_json(told)},
+                   {"memory", JsonText::object({{"used_bytes", told->memory_bytes()},
+                                                {"budget_bytes", told->memory_budget_bytes()}})},
+                   {"connections", JsonText::object({{"kafka", told->kafka_connections()},
+                                                     {"native", told->native_connections()},
+                                                     {"limit", told->max_connections()}})}});
+}
+
+void reply_with_series(ApiCall& call, std::span<const std::pair<std::string_view, std::vector<std::string>>> figures,
+                       History::Span span) {
+  const auto points = [&](std::span<const std::string> names) {
+    return call.console.history().points(names, span, call.clock.wall().count());
+  };
+  JsonText series = JsonText::object();
+  for (const auto& [figure, names] : figures) series.add(figure, JsonText::list(points(names).values));
+  call.reply(JsonText::object({{"from_ms", points({}).from_ms}, {"step_ms", points({}).step_ms}, {"series", series}}));
+}
+
+}  // namespace
+
+/// A caller without Describe on the cluster gets the problems of its own groups.
+void get_status(const ApiCallPtr& call) {
+  if (call->refuses_arguments()) return;
+  call->console.figures(false, [call](const FiguresPtr& figures) {
+    const std::vector<ShownProblem> problems = problems_of(*figures, call->rights());
+    const bool complete = may_see_cluster(call->rights());
+    JsonText json = JsonText::object({{"status", problems.empty()              ? "ok"
+                                                 : problems.front().is_problem ? "error"
+                                                                               : "warning"},
+                                      {"complete", complete},
+                                      {"time_ms", figures->time_ms},
+                                      {"version", kVersion},
+                                      {"cluster_id", call->broker.cluster_id()},
+                                      {"node", call->broker.self().value},
+                                      {"environment", call->broker.rows().environment()},
+                                      {"problems", JsonText::list(problems, problem_json)}});
+    if (complete) add_totals(*figures, json);
+    call->reply(json);
+  });
+}
+
+void get_nodes_of_cluster(const ApiCallPtr& call) {
+  const ListPage page(call->given);
+  if (call->refuses_arguments() || call->lacks(Resource::cluster, Operation::describe, kClusterName)) return;
+  call->console.figures(false, [call, page](const FiguresPtr& figures) {
+    const ClusterHealth health = health_of(call->broker.cluster(call->caller), call->broker.self());
+    std::vector<ClusterHealth::Member> members = health.members;
+    std::erase_if(members, [&](const auto& one) { return !page.finds(one.row.kafka_host); });
+    call->reply(page.of(
+                        std::move(members),
+                        [](const auto& one, const auto& other) { return one.row.id < other.row.id; },
+                        [&](const auto& one) { return node_json(*call, one, figures->node(one.row.id)); })
+                    .add({{"whole", health.whole},
+                          {"groups", health.groups},
+                          {"groups_without_leader", health.without_leader},
+                          {"groups_without_failover", health.without_failover},
+                          {"missing", ids_json(figures->missing)}}));
+  });
+}
+
+void get_history(const ApiCallPtr& call) {
+  constexpr std::array<std::string_view, 2> kSpans = {"1h", "1d"};
+  const std::string of = call->given.optional_text("of").value_or("cluster"), name = of.substr(of.find(':') + 1);
+  const auto span = call->given.choice("span", kSpans) == "1h" ? History::Span::hour : History::Span::day;
+  if (of != "cluster" && !of.starts_with("topic:") && !of.starts_with("group:"))
+    call->given.refuse("`of` is cluster, topic:NAME or group:NAME");
+  if (call->refuses_arguments()) return;
+  if (of.starts_with("group:")) {
+    if (call->lacks(Resource::group, Operation::describe, name)) return;
+    return call->console.group(call->caller, name, false, [call, span](const Result<GroupFigures>& group) {
+      if (call->refuses(group)) return;
+      std::set<std::string> names;
+      for (const PositionFigures& position : group->positions) names.insert(History::of_lag(group->id, position.topic));
+      const std::pair<std::string_view, std::vector<std::string>> lag("lag", {names.begin(), names.end()});
+      reply_with_series(*call, std::span(&lag, 1), span);
+    });
+  }
+  std::vector<std::pair<std::string_view, std::vector<std::string>>> figures;
+  if (of == "cluster") {
+    if (call->lacks(Resource::cluster, Operation::describe, kClusterName)) return;
+    for (const std::string_view figure : History::kOfCluster) figures.push_back({figure, {std::string(figure)}});
+  } else {
+    if (call->topic_for(Operation::describe, name) == nullptr) return;
+    for (const std::string_view figure : {"records_in", "bytes_in"})
+      figures.push_back({figure, {History::of_topic(name, figure)}});
+  }
+  reply_with_series(*call, figures, span);
+}
+
+void post_node_drain(const ApiCallPtr& call) {
+  const auto plan = std::make_shared<Plan>(call->given);
+  const NodeId node(static_cast<std::int32_t>(call->given.number("node", 1, INT32_MAX)));
+  const bool ends = call->given.flag("end");
+  if (call->refuses_arguments() || call->lacks(Resource::cluster, Operation::alter, kClusterName)) return;
+  const ClusterView& view = call->broker.cluster(call->caller);
+  if (call->refuses(drain_node(view.node_rows(), node, !ends))) return;
+  plan->command = fmt::format("sluice node drain {}{}", node.value, ends ? " --end" : "");
+  plan->depends_on(plan->command + encode_node_row(view.node_rows().at(node)));
+  if (ends)
+    plan->effects = {fmt::format("Node {} leads its share of the partitions again.", node.value)};
+  else
+    plan->effects = {fmt::format("Node {} hands {} over to the other nodes, and leads nothing.", node.value,
+                                 phrase::count(view.led_by(node).size(), "Raft group")),
+                     "It keeps its replicas and its votes."};
+  if (plan->goes_ahead(*call))
+    call->console.drain_node(call->caller, node, !ends,
+                             [call, plan](const Result<void>& outcome) { plan->report(*call, outcome); });
+}
+
+}  // namespace sluice::broker

@@ -1,0 +1,119 @@
+#include "broker/http/api/console_server.h"
+
+#include <fmt/core.h>
+
+#include "broker/core/tables.h"
+#include "broker/http/platform/browser_guard.h"
+#include "broker/http/platform/credentials.h"
+
+namespace sluice::broker {
+namespace {
+
+constexpr std::string_view kApiPath = "/api/v1/", kPagesPath = "/ui/";
+
+struct ApiRoute {
+  std::string_view method, name;
+  void (*handler)(const ApiCallPtr&);
+};
+/// Names are arguments and no parts of a path, because browsers resolve `..` there.
+constexpr std::array kApiRoutes = {
+    ApiRoute{"GET", "status", get_status},
+    ApiRoute{"GET", "nodes", get_nodes_of_cluster},
+    ApiRoute{"GET", "history", get_history},
+    ApiRoute{"GET", "changes", get_changes},
+    ApiRoute{"GET", "topics", get_topics},
+    ApiRoute{"GET", "topic", get_topic},
+    ApiRoute{"GET", "clients", get_clients},
+    ApiRoute{"GET", "records", get_records},
+    ApiRoute{"GET", "record", get_record},
+    ApiRoute{"GET", "groups", get_groups},
+    ApiRoute{"GET", "group", get_group},
+    ApiRoute{"GET", "services", get_service_list},
+    ApiRoute{"GET", "service", get_service},
+    ApiRoute{"GET", "settings", get_settings},
+    ApiRoute{"GET", "access", get_access},
+    ApiRoute{"GET", "me", get_me},
+    ApiRoute{"POST", "login", post_login},
+    ApiRoute{"POST", "topics/create", post_topic_create},
+    ApiRoute{"POST", "topic/settings", post_topic_settings},
+    ApiRoute{"POST", "topic/trim", post_topic_trim},
+    ApiRoute{"POST", "topic/delete", post_topic_delete},
+    ApiRoute{"POST", "records/send", post_records_send},
+    ApiRoute{"POST", "records/copy", post_records_copy},
+    ApiRoute{"POST", "group/reset", post_group_reset},
+    ApiRoute{"POST", "group/delete", post_group_delete},
+    ApiRoute{"POST", "service/drain", post_service_drain},
+    ApiRoute{"POST", "node/drain", post_node_drain},
+    ApiRoute{"POST", "settings/write", post_settings_write},
+    ApiRoute{"POST", "settings/rollback", post_settings_rollback},
+};
+
+}  // namespace
+
+void ConsoleServer::handle(const HttpRequest& request, HttpDone done) {
+  const std::string_view path = request.path;
+  if (path.starts_with("/api/"))
+    return call_api(request, path.starts_with(kApiPath) ? path.substr(kApiPath.size()) : path,
+                    [this, alive = std::weak_ptr(alive_), is_change = request.method == "POST",
+                     done = std::move(done)](HttpReply reply) mutable {
+                      if (!alive.expired()) done(completed(std::move(reply), is_change));
+                    });
+  if (auto refusal = refusal_of_page(request, names_)) return done(std::move(*refusal));
+  if (path.starts_with(kPagesPath)) return done(pages_.get(request, path.substr(kPagesPath.size())));
+  // The address is relative, so that it works behind a proxy with any prefix.
+  HttpReply reply = http_error(302, "the console is at ui/");
+  reply.headers = "Location: ui/\r\n";
+  done(std::move(reply));
+}
+
+void ConsoleServer::call_api(const HttpRequest& request, std::string_view name, HttpDone done) {
+  if (const auto why = objection_to_host(request, names_)) return done(api_error(421, "unknown_host", *why));
+  if (const auto why = objection_to_site(request, names_)) return done(api_error(403, "cross_site", *why));
+  if (name == "openapi.json") return done(embedded_reply(request, api_files(), name));
+  const auto* const route = std::ranges::find(kApiRoutes, name, &ApiRoute::name);
+  if (route == kApiRoutes.end())
+    return done(api_error(404, "not_found", "there is no such call; /api/v1/openapi.json lists them"));
+  if (route->method != (request.method == "HEAD" ? "GET" : request.method)) {
+    HttpReply reply = api_error(405, "wrong_method", fmt::format("this call takes {}", route->method));
+    reply.headers = fmt::format("Allow: {}\r\n", route->method);
+    return done(std::move(reply));
+  }
+  AccessApi& access = broker_.access();
+  if (!request.confidential && access.view().policy().login)
+    return done(api_error(403, "https_required",
+                          "a client on another machine may log in only over TLS: use https, on the same port"));
+  auto caller =
+      caller_of(access, request, {.client_id = is_of_browser(request) ? "console" : "", .renews = name == "login"});
+  if (caller)
+    return route->handler(
+        std::make_shared<ApiCall>(request, std::move(*caller), broker_, console_, views_, clock_, std::move(done)));
+  const LoginRefusal& refusal = caller.error();
+  clock_.call_after(
+      refusal.delay,
+      [reply = api_error(refusal.status, refusal.status == 401 ? "unauthenticated" : "https_required", refusal.why),
+       done = std::move(done)]() mutable { done(std::move(reply)); });
+}
+
+HttpReply ConsoleServer::completed(HttpReply reply, bool is_change) {
+  if (reply.text.size() > HttpMemory::kSmallBytes) {
+    // A change has been made, so its answer goes out in any case.
+    if (!is_change && !memory_.has_room(reply.text.size()))
+      return completed(api_error(503, "busy", "other large answers have not been read yet; retry"), false);
+    struct Held {
+      std::string text;
+      HttpMemory::Held memory;
+    };
+    const std::size_t size = reply.text.size();
+    const auto held = std::make_shared<const Held>(std::exchange(reply.text, {}), memory_.charge(size));
+    reply.pieces = {SharedBytes(held, as_bytes(held->text), size)};
+  }
+  // A page asks for the list of changes again when the revision moves.
+  const std::uint64_t revision = broker_.cluster(nullptr).topics_revision() +
+                                 views_.table(nullptr, kConfigTable).revision() + broker_.access().view().changes();
+  if (reply.headers.find("Cache-Control") == std::string::npos) reply.headers += "Cache-Control: no-store\r\n";
+  reply.headers += fmt::format("Sluice-Build: {}\r\n", pages_.build());
+  if (reply.status == 200) reply.headers += fmt::format("Sluice-Revision: {}\r\n", revision);
+  return reply;
+}
+
+}  // namespace sluice::broker

@@ -1,0 +1,141 @@
+// Services and their instances.
+#include <fmt/core.h>
+
+#include "broker/core/console/phrases.h"
+#include "broker/core/registry/instance_json.h"
+#include "broker/core/tables.h"
+#include "broker/http/api/plan.h"
+#include "protocol/base/shell_word.h"
+#include "protocol/base/words.h"
+
+namespace sluice::broker {
+namespace {
+
+JsonText service_json(const ApiCall& call, const ServiceSummary& service) {
+  const RegistryView& registry = call.views.registry(call.caller);
+  JsonText json = JsonText::object({{"name", service.name}});
+  for (std::size_t state = 0; state < kStateNames.size(); ++state)
+    json.add(kStateNames[state], service.by_state[state]);
+  std::map<std::string, std::size_t> up;
+  std::vector<std::string> first_up;
+  registry.for_each(instance_keys(service.name), [&](const Row&, const Instance& instance) {
+    constexpr std::size_t kMostNamed = 5;
+    if (instance.state() != InstanceState::up) return;
+    ++up[instance.version];
+    if (first_up.size() < kMostNamed) first_up.push_back(instance.id);
+  });
+  JsonText versions = JsonText::object();
+  for (const auto& [version, count] : up) versions.add(version, count);
+  const Row* const route = registry.table().find(route_key(service.name));
+  const Split split = route ? decode_split(route->value).value_or(Split()) : Split();
+  return json.add({{"first_up", JsonText::list(first_up)},
+                   {"versions", versions},
+                   {"split", JsonText::list(split, [](const SplitPart& part) {
+                      return JsonText::object({{"versions", part.versions}, {"weight", part.weight}});
+                    })}});
+}
+
+JsonText instance_json(const ApiCall& call, const Row& row, const Instance& instance) {
+  JsonText meta = JsonText::object(), checks = JsonText::list();
+  for (const auto& [name, value] : instance.meta) meta.add(name, value);
+  for (std::size_t nth = 0; nth < instance.checks.size(); ++nth) {
+    const InstanceCheck& check = instance.checks[nth];
+    checks.add(JsonText::object({{"id", check.id},
+                                 {"by", name_of(check.by)},
+                                 {"status", name_of(check.status)},
+                                 {"output", call.views.check_output(row, nth)}}));
+  }
+  const auto endpoint_json = [](const InstanceEndpoint& one) {
+    return JsonText::object({{"name", one.name}, {"host", one.host}, {"port", one.port}});
+  };
+  return JsonText::object({{"service", instance.service},
+                           {"id", instance.id},
+                           {"node", instance.node},
+                           {"version", instance.version},
+                           {"state", name_of(instance.state())},
+                           {"changed_ms", row.changed_ms},
+                           {"weight", instance.weight},
+                           {"tags", JsonText::list(instance.tags)},
+                           {"meta", meta},
+                           {"endpoints", JsonText::list(instance.endpoints, endpoint_json)},
+                           {"checks", checks},
+                           {"drain_reason", instance.drain}});
+}
+
+const ServiceSummary* service_for(ApiCall& call, Operation operation, const std::string& name) {
+  if (call.lacks(Resource::service, operation, lower_cased(name))) return nullptr;
+  const ServiceSummary* const service = call.views.registry(call.caller).service(name);
+  if (service == nullptr)
+    call.fail({Errc::not_found, fmt::format("the service '{}' has no instance", name)}, "sluice service list");
+  return service;
+}
+
+}  // namespace
+
+void get_service_list(const ApiCallPtr& call) {
+  const ListPage page(call->given);
+  if (call->refuses_arguments()) return;
+  std::vector<std::pair<std::string_view, const ServiceSummary*>> shown;
+  for (const auto& [name, service] : call->views.registry(call->caller).services())
+    if (page.finds(name) && call->rights().allows({Resource::service, Operation::call}, name))
+      shown.emplace_back(name, &service);
+  call->reply(
+      page.of(std::move(shown), std::less(), [&](const auto& one) { return service_json(*call, *one.second); }));
+}
+
+void get_service(const ApiCallPtr& call) {
+  const std::string name = call->given.text("name");
+  const ListPage page(call->given);
+  const ServiceSummary* const service = call->refuses_arguments() ? nullptr : service_for(*call, Operation::call, name);
+  if (service == nullptr) return;
+  const RegistryView& registry = call->views.registry(call->caller);
+  JsonText instances = JsonText::list();
+  std::size_t total = 0;
+  registry.for_each(instance_keys(name), [&](const Row& row, const Instance& instance) {
+    if (page.finds(row.key) && total++ >= page.offset && total <= page.offset + page.limit)
+      instances.add(instance_json(*call, row, instance));
+  });
+  call->reply(service_json(*call, *service).add({{"instances", instances}, {"total", total}}));
+}
+
+void post_service_drain(const ApiCallPtr& call) {
+  const auto plan = std::make_shared<Plan>(call->given);
+  const std::string name = call->given.text("name"), id = call->given.text("id"),
+                    reason = call->given.optional_text("comment").value_or("");
+  const std::optional<std::string> node = call->given.optional_text("node");
+  const bool ends = call->given.flag("end");
+  const ServiceSummary* const service =
+      call->refuses_arguments() ? nullptr : service_for(*call, Operation::serve, name);
+  if (service == nullptr) return;
+  std::vector<Instance> named;
+  call->views.registry(call->caller).for_each(instance_keys(name), [&](const Row&, const Instance& one) {
+    if (one.id == id && one.node == node.value_or(one.node)) named.push_back(one);
+  });
+  if (named.size() != 1)
+    return call->fail(named.empty()
+                          ? Error{Errc::not_found, fmt::format("the service has no instance '{}'", id)}
+                          : Error{Errc::invalid_argument, "several hosts have an instance with this id; give `node`"},
+                      "sluice service show " + shell_word(name));
+  const Instance& instance = named.front();
+  plan->command = fmt::format("sluice service drain{} --node {} -- {} {}", ends ? " --undo" : "",
+                              shell_word(instance.node), shell_word(name), shell_word(id));
+  plan->effects = {fmt::format("Instance {} on {} gets {}.", id, instance.node,
+                               ends ? "calls again, if its checks pass" : "no more calls")};
+  const std::uint32_t others =
+      service->by_state[static_cast<std::size_t>(InstanceState::up)] - (instance.state() == InstanceState::up ? 1 : 0);
+  if (!ends)
+    plan->effects.push_back(others == 0
+                                ? "No other instance is up, so calls to the service fail."
+                                : fmt::format("The service keeps {}.", phrase::count(others, "other instance")));
+  plan->depends_on(plan->command + plan->effects.back());
+  if (plan->goes_ahead(*call))
+    call->broker.instances().change_instance(
+        call->caller,
+        {instance.key(), ends ? InstanceChange::What::undrain : InstanceChange::What::drain,
+         ends             ? ""
+         : reason.empty() ? "drained in the console"
+                          : reason},
+        [call, plan](const Result<std::string>& key) { plan->report(*call, key.map([](const std::string&) {})); });
+}
+
+}  // namespace sluice::broker

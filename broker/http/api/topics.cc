@@ -1,0 +1,154 @@
+// Topics, and their clients.
+#include <fmt/core.h>
+
+#include "broker/http/api/api_call.h"
+
+namespace sluice::broker {
+namespace {
+
+JsonText topic_json(const TopicFigures& topic) {
+  const auto sum = [&](std::uint64_t value) { return topic.known ? JsonText(value) : JsonText(); };
+  return JsonText::object({{"name", topic.name},
+                           {"id", topic.id.hex()},
+                           {"storage", topic.memory ? "memory" : "log"},
+                           {"internal", topic.internal},
+                           {"records", sum(topic.records)},
+                           {"bytes", sum(topic.bytes)},
+                           {"newest_ms", JsonText::known(topic.newest_ms)},
+                           {"records_per_second", topic.records_a_second},
+                           {"bytes_per_second", topic.bytes_a_second},
+                           {"growth_bytes_per_day", std::round(topic.growth_a_second * 86'400)}});
+}
+
+double sort_key_of(const TopicFigures& topic, std::string_view sort) {
+  if (sort == "size") return static_cast<double>(topic.bytes);
+  if (sort == "records") return static_cast<double>(topic.records);
+  if (sort == "age") return static_cast<double>(topic.newest_ms);
+  return sort == "rate" ? topic.records_a_second : sort == "growth" ? topic.growth_a_second : 0;
+}
+
+JsonText partitions_json(const ApiCall& call, const TopicInfo& topic, std::span<const PartitionFigures> partitions) {
+  const ClusterView& view = call.broker.cluster(call.caller);
+  JsonText all = JsonText::list();
+  for (std::size_t nth = 0; nth < std::min(partitions.size(), topic.partitions.size()); ++nth) {
+    const PartitionFigures& one = partitions[nth];
+    const GroupLeadership leadership = view.leadership(topic.partitions[nth].group);
+    all.add(JsonText::object({{"partition", nth},
+                              {"leader", JsonText::known(leadership.ready ? leadership.leader.value : -1)},
+                              {"start", JsonText::known(one.start)},
+                              {"end", JsonText::known(one.end)},
+                              {"records", one.end - one.start},
+                              {"bytes", one.bytes},
+                              {"newest_ms", JsonText::known(one.newest_ms)}}));
+  }
+  return all;
+}
+
+JsonText readers_json(const ApiCall& call, const Figures& figures, const std::string& topic) {
+  constexpr std::size_t kMostReaders = 500;
+  JsonText all = JsonText::list();
+  std::size_t count = 0;
+  for (const GroupFigures& group : figures.groups) {
+    const auto own = std::ranges::equal_range(group.positions, topic, {}, &PositionFigures::topic);
+    if (own.empty() || !may_see_group(call.rights(), group.id) || ++count > kMostReaders) continue;
+    std::uint64_t lag = 0;
+    for (const PositionFigures& position : own) lag += position.lag().value_or(0);
+    all.add(JsonText::object(
+        {{"group", group.id}, {"state", group.state}, {"members", group.members.size()}, {"lag", lag}}));
+  }
+  return all;
+}
+
+JsonText topic_settings_json(const ApiCall& call, const TopicInfo& topic) {
+  if (!call.rights().allows({Resource::topic, Operation::describe_configs}, topic.name)) return nullptr;
+  JsonText all = JsonText::object();
+  for (const TopicSettingText& one : describe_topic_settings(topic.settings))
+    all.add(one.name, JsonText::object({{"value", one.value},
+                                        {"default", one.default_value},
+                                        {"is_default", one.is_default},
+                                        {"help", one.help}}));
+  return all;
+}
+
+void reply_with_topic(const ApiCallPtr& call, const std::string& name, bool fresh) {
+  call->console.figures(fresh, [call, name, fresh](const FiguresPtr& figures) {
+    const TopicInfo* const topic = call->topic_for(Operation::describe, name);
+    if (topic == nullptr) return;
+    const TopicFigures* const sums = figures->topic(name);
+    if (sums == nullptr || sums->id != topic->id)
+      return fresh ? call->fail({Errc::not_ready, "the topic is being created; retry"})
+                   : reply_with_topic(call, name, true);
+    call->reply(topic_json(*sums).add({{"time_ms", figures->time_ms},
+                                       {"partitions", partitions_json(*call, *topic, figures->partitions_of(*sums))},
+                                       {"groups", readers_json(*call, *figures, name)},
+                                       {"settings", topic_settings_json(*call, *topic)}}));
+  });
+}
+
+}  // namespace
+
+void get_topics(const ApiCallPtr& call) {
+  static constexpr std::array<std::string_view, 6> kSorts = {"name", "size", "records", "age", "rate", "growth"};
+  const ListPage page(call->given);
+  const std::string_view sort = call->given.choice("sort", kSorts);
+  const bool with_internal = call->given.flag("internal");
+  if (call->refuses_arguments()) return;
+  call->console.figures(false, [call, page, sort, with_internal](const FiguresPtr& figures) {
+    const Access& rights = call->rights();
+    // The figures are in the order of the names, so the addresses decide between equal keys.
+    std::vector<std::pair<double, const TopicFigures*>> shown;
+    for (const TopicFigures& topic : figures->topics)
+      if ((with_internal || !topic.internal) && page.finds(topic.name) && may_see_topic(rights, topic.name))
+        shown.emplace_back(-sort_key_of(topic, sort), &topic);
+    JsonText json = page.of(std::move(shown), std::less(), [](const auto& one) {
+      return topic_json(*one.second).add({{"partitions", one.second->partitions}, {"groups", one.second->groups}});
+    });
+    if (const Totals totals = totals_of(*figures); may_see_cluster(rights) && totals.fullest != nullptr) {
+      const auto left = totals.until_full();
+      json.add("disk", JsonText::object({{"free_bytes", totals.fullest->disk_free_bytes()},
+                                         {"total_bytes", totals.fullest->disk_total_bytes()},
+                                         {"growth_bytes_per_day", std::round(totals.growth_a_second * 86'400)},
+                                         {"watched_ms", totals.fastest ? totals.fastest->watched.count() : 0},
+                                         {"full_ms", left ? JsonText(figures->time_ms + left->count()) : JsonText()}}));
+    }
+    call->reply(json);
+  });
+}
+
+void get_topic(const ApiCallPtr& call) {
+  const std::string name = call->given.text("name");
+  if (!call->refuses_arguments() && call->topic_for(Operation::describe, name) != nullptr)
+    reply_with_topic(call, name, false);
+}
+
+void get_clients(const ApiCallPtr& call) {
+  const std::string topic = call->given.text("topic");
+  const ListPage page(call->given);
+  if (call->refuses_arguments() || call->topic_for(Operation::describe, topic) == nullptr) return;
+  call->console.clients(call->caller, topic, [call, page](Result<TopicClientList> list) {
+    if (call->refuses(list)) return;
+    std::erase_if(list->clients, [&](const pb::TopicClient& one) {
+      return !page.finds(one.client_id()) && !page.finds(one.principal()) && !page.finds(one.address());
+    });
+    const auto order = [](const pb::TopicClient& one) {
+      return std::tuple(!one.connected(), ~one.bytes_a_second(), one.idle_ms());
+    };
+    call->reply(page.of(
+                        std::move(list->clients),
+                        [&](const auto& one, const auto& other) { return order(one) < order(other); },
+                        [now_ms = call->clock.wall().count()](const pb::TopicClient& one) {
+                          return JsonText::object({{"client_id", one.client_id()},
+                                                   {"principal", one.principal()},
+                                                   {"address", one.address()},
+                                                   {"node", one.node()},
+                                                   {"direction", one.writes() ? "writes" : "reads"},
+                                                   {"bytes", one.bytes()},
+                                                   {"bytes_per_second", one.bytes_a_second()},
+                                                   {"last_ms", now_ms - static_cast<std::int64_t>(one.idle_ms())},
+                                                   {"connected", one.connected()}});
+                        })
+                    .add("missing", ids_json(list->missing)));
+  });
+}
+
+}  // namespace sluice::broker

@@ -1,0 +1,1 @@
+sluice_library(sluice_console DEPENDS sluice_search)

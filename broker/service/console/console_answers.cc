@@ -1,0 +1,306 @@
+#include "broker/service/console/console_answers.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include "broker/core/groups/consumer_protocol.h"
+#include "broker/core/stored_values.h"
+#include "broker/service/cluster/leaders.h"
+#include "broker/service/gather.h"
+#include "broker/service/shard_services.h"
+#include "protocol/base/version.h"
+
+namespace sluice::broker {
+namespace {
+
+constexpr std::size_t kMostOfAList = 200;  ///< denials, clients without a login, and the clients of a thread
+
+pb::ConsoleAnswer answer_with(const std::optional<Error>& error) {
+  pb::ConsoleAnswer answer;
+  if (!error) return answer;
+  answer.set_error(std::string(errc_name(error->code)));
+  answer.set_why(error->message);
+  return answer;
+}
+
+void ask_from(ServiceContext& context, RaftGroupId group, std::optional<NodeId> node, pb::ConsoleQuestion question,
+              Millis limit, ConsoleAnswered done) {
+  struct Outcome {
+    std::optional<Error> error;
+    pb::ConsoleAnswer answer;
+  };
+  const auto gather =
+      Gather<Outcome>::begin(context.clock, 1, limit, [done = std::move(done)](std::vector<Outcome> one) mutable {
+        done(one.front().error ? answer_with(one.front().error) : std::move(one.front().answer));
+      });
+  context.post(context.shard_of(group), [gather, group, node, origin = context.id,
+                                         question = std::move(question)](ServiceContext& there) {
+    there.service<ConsoleAnswers>().ask(group, node, question, [gather, origin, &there](pb::ConsoleAnswer answer) {
+      there.post(origin, [gather, answer = std::move(answer)](ServiceContext&) mutable {
+        gather->take(0, {std::nullopt, std::move(answer)});
+      });
+    });
+  });
+}
+
+/// A partition that a member reads is listed, even if nothing was committed there.
+void describe_group(GroupStanding standing, pb::CoordinatedGroup& into) {
+  into.set_id(standing.group.id);
+  into.set_state(standing.group.state);
+  struct Place {
+    const CommittedOffset* committed = nullptr;
+    std::uint32_t member = 0;
+  };
+  std::map<std::pair<std::string, PartitionIndex>, Place> places;
+  for (OffsetsReply::Part& part : standing.positions)
+    places[{std::move(part.topic), part.partition}].committed = part.committed ? &*part.committed : nullptr;
+  for (const GroupDescription::Member& member : standing.members) {
+    pb::CoordinatedGroup::Member& told = *into.add_members();
+    told.set_id(member.name.member);
+    told.set_instance(member.name.instance.value_or(""));
+    told.set_client(member.client_id);
+    told.set_host(member.client_host.substr(member.client_host.starts_with('/') ? 1 : 0));
+    told.set_awaited(member.awaited);
+    const auto assigned =
+        standing.group.protocol_type == kConsumers ? parse_assignment(member.assignment) : std::nullopt;
+    for (const TopicPartitions& topic : assigned.value_or(std::vector<TopicPartitions>()))
+      for (const PartitionIndex partition : topic.partitions)
+        places[{topic.topic, partition}].member = static_cast<std::uint32_t>(into.members_size());
+  }
+  std::string_view topic;
+  for (const auto& [name, place] : places) {
+    pb::CoordinatedGroup::Position& told = *into.add_positions();
+    if (std::exchange(topic, name.first) != name.first) told.set_topic(name.first);
+    told.set_partition(name.second.value);
+    told.set_member(place.member);
+    told.set_offset(place.committed ? place.committed->offset.value : -1);
+    told.set_committed_ms(place.committed ? place.committed->committed_ms : -1);
+    told.set_since_ms(place.committed ? place.committed->since_ms : -1);
+  }
+}
+
+void describe_access(AccessReport report, pb::NodeFigures& into) {
+  report.denials.resize(std::min(report.denials.size(), kMostOfAList));
+  report.clients.resize(std::min(report.clients.size(), kMostOfAList));
+  for (const auto& [denial, count, last_ms] : report.denials) {
+    pb::NodeFigures::Denial& told = *into.add_denials();
+    told.set_principal(denial.principal);
+    told.set_operation(std::string(operation_name(denial.right.operation)));
+    told.set_resource(std::string(resource_name(denial.right.resource)));
+    told.set_name(denial.name);
+    told.set_command(denial.command);
+    told.set_count(count);
+    told.set_last_ms(last_ms);
+  }
+  for (const ExposedClient& client : report.clients) {
+    pb::NodeFigures::Client& told = *into.add_clients();
+    told.set_address(client.host);
+    told.set_client_id(client.client_id);
+    told.set_software(client.software);
+    told.set_protocol(std::string(client.protocol));
+    told.set_principal(client.principal);
+    told.set_anonymous(client.anonymous);
+    told.set_plaintext(client.plaintext);
+    told.set_last_ms(client.last_ms);
+  }
+}
+
+}  // namespace
+
+void ask_leader_of(ServiceContext& context, RaftGroupId group, pb::ConsoleQuestion question, Millis limit,
+                   ConsoleAnswered done) {
+  ask_from(context, group, std::nullopt, std::move(question), limit, std::move(done));
+}
+
+void ask_node(ServiceContext& context, NodeId node, pb::ConsoleQuestion question, Millis limit, ConsoleAnswered done) {
+  ask_from(context, kControllerGroup, node, std::move(question), limit, std::move(done));
+}
+
+Result<void> outcome_of(const pb::ConsoleAnswer& answer) {
+  if (answer.error().empty()) return {};
+  pb::Answer general;
+  general.set_error(answer.error());
+  general.set_why(answer.why());
+  return fail(error_of(general).value_or(Error()));
+}
+
+PartitionFigures figures_of_partition(ServiceContext& context, RaftGroupId group, const PartitionId& id) {
+  Replica* const replica = context.shard->replica(group);
+  const Partition* const partition = replica == nullptr ? nullptr : replica->find(id);
+  if (partition == nullptr || (partition->memory && !replica->ready())) return {};
+  return {partition->state.start_offset().value, partition->state.end_offset().value, partition->size_bytes(),
+          partition->appended_bytes, partition->newest_ms()};
+}
+
+ConsoleAnswers::ConsoleAnswers(ServiceContext& context, AskNodeStatus status)
+    : context_(context), status_(std::move(status)) {
+  context.offer(*this);
+  context.answer_console = [this](const std::string& bytes, UniqueFunction<void(SharedBytes)> done) {
+    pb::ConsoleQuestion question;
+    if (!question.ParseFromString(bytes)) question.Clear();
+    answer(question, [done = std::move(done)](const pb::ConsoleAnswer& told) mutable {
+      done(SharedBytes::copy_of(as_bytes(told.SerializeAsString())));
+    });
+  };
+}
+
+void ConsoleAnswers::ask(RaftGroupId group, std::optional<NodeId> node, const pb::ConsoleQuestion& question,
+                         ConsoleAnswered done) {
+  const NodeId self = context_.options.node;
+  const NodeId asked =
+      node.value_or(is_led_elsewhere(context_, group) ? context_.shard->replica(group)->leadership().leader : self);
+  if (asked == self) return answer(question, std::move(done));
+  const Error silent{Errc::not_ready,
+                     fmt::format("node {} has not answered. A change may have been made; retry", asked.value)};
+  if (context_.nodes == nullptr || !context_.nodes->reachable(asked, group)) return done(answer_with(silent));
+  pb::Question wrapped;
+  wrapped.set_console(question.SerializeAsString());
+  context_.nodes->ask(asked, group, SharedBytes::copy_of(as_bytes(wrapped.SerializeAsString())),
+                      [silent, done = std::move(done)](const Result<SharedBytes>& bytes) mutable {
+                        pb::ConsoleAnswer told;
+                        done(bytes && told.ParseFromString(as_text(*bytes)) ? std::move(told) : answer_with(silent));
+                      });
+}
+
+void ConsoleAnswers::answer(const pb::ConsoleQuestion& question, ConsoleAnswered done) {
+  if (question.node())
+    return status_([this, done = std::move(done)](const NodeStatus& status) mutable {
+      pb::ConsoleAnswer told;
+      describe_node(status, *told.mutable_node());
+      done(std::move(told));
+    });
+  if (const auto topic = load_topic_id(question.clients_of())) return list_clients(*topic, std::move(done));
+  if (question.has_memory_of()) return done(memory_figures(RaftGroupId(question.memory_of())));
+  if (!question.has_groups_of()) return change(question, std::move(done));
+  context_.service<GroupService>().standings(PartitionIndex(question.groups_of()),
+                                             [done = std::move(done)](GroupStandings standings) mutable {
+                                               pb::ConsoleAnswer told = answer_with(standings.error);
+                                               for (GroupStanding& standing : standings.groups)
+                                                 describe_group(std::move(standing), *told.add_groups());
+                                               done(std::move(told));
+                                             });
+}
+
+void ConsoleAnswers::describe_node(const NodeStatus& status, pb::NodeFigures& into) {
+  into.set_id(context_.options.node.value);
+  into.set_version(std::string(kVersion));
+  into.set_uptime_ms(static_cast<std::uint64_t>(status.uptime.count()));
+  into.set_shards(status.shards);
+  into.set_disk_total_bytes(status.disk ? status.disk->total_bytes : 0);
+  into.set_disk_free_bytes(status.disk ? status.disk->free_bytes : 0);
+  into.set_memory_bytes(status.memory_bytes);
+  into.set_memory_budget_bytes(status.memory_budget_bytes);
+  into.set_kafka_connections(status.connections ? status.connections->kafka : 0);
+  into.set_native_connections(status.connections ? status.connections->native : 0);
+  into.set_max_connections(status.max_connections);
+  into.set_fetched_bytes(status.fetched_bytes);
+  into.set_on_network(status.on_network);
+  if (status.certificate_left) into.set_certificate_left_ms(status.certificate_left->count());
+  // Several nodes may ask at nearly the same time. A status without connections lacks a shard.
+  if (const SteadyTime now = context_.clock.steady();
+      status.connections && (!writes_before_ || now - writes_compared_ >= std::chrono::seconds(1))) {
+    write_p99_us_ = writes_before_ ? status.write_ns.since(*writes_before_).quantile(0.99) / 1000 : 0;
+    writes_before_ = std::make_unique<Histogram>(status.write_ns);
+    writes_compared_ = now;
+  }
+  into.set_write_p99_us(write_p99_us_);
+  for (const NodeProblem& problem : status.problems) {
+    pb::NodeFigures::Problem& told = *into.add_problems();
+    told.set_code(std::string(problem.code));
+    told.set_is_error(problem.severity == NodeProblem::Severity::error);
+    told.set_text(problem.text);
+    told.set_advice(problem.advice);
+  }
+  describe_access(context_.service<AccessService>().node().report(context_.clock.wall().count()), into);
+}
+
+void ConsoleAnswers::list_clients(const TopicId& topic, ConsoleAnswered done) {
+  struct OfThread {
+    std::optional<Error> error;
+    std::vector<TopicClients::Client> clients;
+  };
+  const auto gather = Gather<OfThread>::begin(
+      context_.clock, context_.peers.size(), Millis(500),
+      [node = context_.options.node, done = std::move(done)](const std::vector<OfThread>& threads) mutable {
+        pb::ConsoleAnswer answer;
+        for (const OfThread& thread : threads)
+          for (const TopicClients::Client& client : thread.clients) {
+            pb::TopicClient& told = *answer.add_clients();
+            told.set_client_id(client.client_id);
+            told.set_principal(client.principal);
+            told.set_address(client.address);
+            told.set_writes(client.traffic == Traffic::produce);
+            told.set_bytes(client.bytes);
+            told.set_bytes_a_second(client.bytes_a_second);
+            told.set_idle_ms(static_cast<std::uint64_t>(std::chrono::duration_cast<Millis>(client.idle).count()));
+            told.set_connected(client.connected);
+            told.set_node(node.value);
+          }
+        done(std::move(answer));
+      });
+  for (std::uint32_t thread = 0; thread < context_.peers.size(); ++thread)
+    context_.post(ShardId(thread), [gather, topic, origin = context_.id](ServiceContext& there) {
+      std::vector<TopicClients::Client> clients = there.clients.of(topic, there.clock.steady());
+      std::ranges::sort(clients, std::greater(),
+                        [](const auto& one) { return std::pair(one.bytes_a_second, -one.idle); });
+      clients.resize(std::min(clients.size(), kMostOfAList));
+      there.post(origin, [gather, nth = there.id.value, clients = std::move(clients)](ServiceContext&) mutable {
+        gather->take(nth, {std::nullopt, std::move(clients)});
+      });
+    });
+}
+
+pb::ConsoleAnswer ConsoleAnswers::memory_figures(RaftGroupId group) {
+  pb::ConsoleAnswer answer;
+  const Replica* const replica = context_.shard->replica(group);
+  if (replica == nullptr || !replica->ready()) return answer;
+  for (const auto& [id, partition] : replica->partitions()) {
+    if (!partition->memory) continue;
+    const PartitionFigures figures = figures_of_partition(context_, group, id);
+    pb::MemoryFigures& told = *answer.add_memory();
+    told.set_topic_id(store_topic_id(id.topic));
+    told.set_partition(id.index.value);
+    told.set_start(figures.start);
+    told.set_end(figures.end);
+    told.set_bytes(figures.bytes);
+    told.set_appended_bytes(figures.appended_bytes);
+    told.set_newest_ms(figures.newest_ms);
+  }
+  return answer;
+}
+
+void ConsoleAnswers::change(const pb::ConsoleQuestion& question, ConsoleAnswered done) {
+  const Login login{question.user().empty() ? Login::Kind::anonymous : Login::Kind::user, question.user()};
+  const auto caller = std::make_shared<const Caller>(Caller{login, question.address(), "console"});
+  ShardServices& services = context_.service<ShardServices>();
+  if (question.has_send()) {
+    const ProducePart part{{{}, load_topic_id(question.send().topic_id()).value_or(TopicId())},
+                           PartitionIndex(question.send().partition()),
+                           SharedBytes::copy_of(as_bytes(question.send().batch()))};
+    return services.produce(caller, {.parts = {part}},
+                            [done = std::move(done)](const std::vector<ProducePartResult>& results) mutable {
+                              pb::ConsoleAnswer told = answer_with(results.front().error);
+                              told.set_offset(results.front().base_offset.value);
+                              done(std::move(told));
+                            });
+  }
+  if (question.has_remove_group())
+    return services.groups().remove(
+        caller, {question.remove_group()}, [done = std::move(done)](const std::vector<Result<void>>& results) mutable {
+          done(answer_with(results.front() ? std::nullopt : std::optional(results.front().error())));
+        });
+  if (!question.has_move())
+    return done(answer_with(Error{Errc::unsupported, "the node does not know this question of the console"}));
+  CommitRequest request;
+  request.group = question.move().group();
+  for (const auto& one : question.move().positions())
+    request.parts.push_back({one.topic(), PartitionIndex(one.partition()), Offset(one.offset()), LeaderEpoch(-1), {}});
+  services.groups().commit(caller, std::move(request), [done = std::move(done)](CommitReply reply) mutable {
+    for (std::optional<Error>& error : reply.errors)
+      if (!reply.error) reply.error = std::move(error);
+    done(answer_with(reply.error));
+  });
+}
+
+}  // namespace sluice::broker

@@ -1,0 +1,192 @@
+#include "broker/service/console/console_service.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include "broker/core/coordinator_topics.h"
+#include "broker/core/stored_values.h"
+#include "broker/service/cluster/members.h"
+#include "broker/service/search/search_service.h"
+
+namespace sluice::broker {
+namespace {
+
+constexpr Millis kChangeLimit{15'000}, kClientsLimit{1'000};
+constexpr Right kToReadTopic{Resource::topic, Operation::read};
+
+Error unknown_group(std::string_view id) { return {Errc::unknown_group, fmt::format("there is no group '{}'", id)}; }
+
+}  // namespace
+
+template <class Outcome, class Work>
+void ConsoleService::on_thread(ShardId thread, Work work, UniqueFunction<void(Outcome)> done) {
+  context_.post(thread,
+                [work = std::move(work), origin = context_.id, done = std::move(done)](ServiceContext& there) mutable {
+                  work(there, [&there, origin, done = std::move(done)](Outcome outcome) mutable {
+                    there.post(origin, [outcome = std::move(outcome), done = std::move(done)](ServiceContext&) mutable {
+                      done(std::move(outcome));
+                    });
+                  });
+                });
+}
+
+// ---- Questions ----
+
+void ConsoleService::figures(bool fresh, UniqueFunction<void(FiguresPtr)> done) {
+  survey_.figures(std::exchange(has_changed_, false) || fresh, std::move(done));
+}
+
+void ConsoleService::group(const CallerPtr& caller, std::string id, bool fresh,
+                           UniqueFunction<void(Result<GroupFigures>)> done) {
+  if (auto allowed = access_.require(*caller, {Resource::group, Operation::describe}, id); !allowed)
+    return done(fail(allowed.error()));
+  figures(fresh, [this, caller, id = std::move(id), fresh, done = std::move(done)](const FiguresPtr& all) mutable {
+    constexpr std::size_t kMostTimed = 8;
+    const GroupFigures* const found = all->group(id);
+    if (found == nullptr && !fresh) return group(caller, std::move(id), true, std::move(done));
+    if (found == nullptr)
+      return done(fail(all->has_all_groups
+                           ? unknown_group(id)
+                           : Error{Errc::not_ready, "some groups have no coordinator at the moment; retry"}));
+    const auto seen = std::make_shared<GroupFigures>(found->seen_by(access_.of(*caller)));
+    std::vector<std::pair<const GroupFigures*, PositionFigures*>> behind;
+    for (PositionFigures& position : seen->positions)
+      if (position.lag().value_or(0) > 0 && position.next_ms < 0) behind.emplace_back(seen.get(), &position);
+    std::ranges::sort(behind, std::greater(), [](const auto& one) { return one.second->lag(); });
+    behind.resize(std::min(behind.size(), kMostTimed));
+    survey_.time_positions(std::move(behind), [seen, done = std::move(done)]() mutable { done(std::move(*seen)); });
+  });
+}
+
+void ConsoleService::clients(const CallerPtr& caller, std::string_view topic,
+                             UniqueFunction<void(Result<TopicClientList>)> done) {
+  const auto route = access_.require(*caller, {Resource::topic, Operation::describe}, topic).and_then([&] {
+    return context_.route({std::string(topic), {}}, PartitionIndex(0));
+  });
+  if (!route) return done(fail(route.error()));
+  struct Call {
+    UniqueFunction<void(Result<TopicClientList>)> done;
+    TopicClientList list = {};
+    std::size_t waiting = 0;
+  };
+  const auto call = std::make_shared<Call>(std::move(done));
+  pb::ConsoleQuestion question;
+  question.set_clients_of(store_topic_id(route->id.topic));
+  for (const auto& [id, row] : context_.view.node_rows()) {
+    if (row.state == NodeState::removed) continue;
+    ++call->waiting;
+    ask_node(context_, id, question, kClientsLimit,
+             [call, id, alive = std::weak_ptr(alive_)](const pb::ConsoleAnswer& answer) {
+               if (!answer.error().empty()) call->list.missing.push_back(id);
+               for (const pb::TopicClient& client : answer.clients()) call->list.clients.push_back(client);
+               if (--call->waiting == 0 && !alive.expired()) call->done(std::move(call->list));
+             });
+  }
+}
+
+void ConsoleService::search(const CallerPtr& caller, SearchRequest request,
+                            UniqueFunction<void(Result<SearchStep>)> done) {
+  if (auto allowed = access_.require(*caller, kToReadTopic, request.topic); !allowed)
+    return done(fail(allowed.error()));
+  const std::string topic = request.topic;
+  on_thread<Result<SearchStep>>(
+      search_thread_,
+      [request = std::move(request)](ServiceContext& there, auto answer) mutable {
+        there.service<SearchService>().search(std::move(request), std::move(answer));
+      },
+      // The caller may have lost its right meanwhile.
+      [this, caller, topic, done = std::move(done)](Result<SearchStep> step) mutable {
+        done(access_.require(*caller, kToReadTopic, topic).and_then([&] { return std::move(step); }));
+      });
+}
+
+void ConsoleService::changes(const CallerPtr& caller, ChangeQuery query,
+                             UniqueFunction<void(Result<ChangePage>)> done) {
+  if (query.tables.empty()) query.tables.assign(kChangeFeeds.begin(), kChangeFeeds.end());
+  std::erase_if(query.tables, [&](std::string_view table) { return !access_.allows(*caller, kToReadTopic, table); });
+  if (query.tables.empty()) return done(ChangePage());
+  on_thread(
+      search_thread_,
+      [query = std::move(query)](ServiceContext& there, auto answer) mutable {
+        there.service<SearchService>().changes().ask(std::move(query), std::move(answer));
+      },
+      std::move(done));
+}
+
+// ---- Changes ----
+
+void ConsoleService::ask_for_change(const Caller& caller, RaftGroupId group, pb::ConsoleQuestion question,
+                                    ConsoleAnswered done) {
+  question.set_user(caller.login.user);
+  question.set_address(caller.address);
+  ask_leader_of(context_, group, std::move(question), kChangeLimit,
+                [this, alive = std::weak_ptr(alive_), done = std::move(done)](pb::ConsoleAnswer answer) mutable {
+                  if (alive.expired()) return;
+                  has_changed_ = true;
+                  done(std::move(answer));
+                });
+}
+
+void ConsoleService::send(const CallerPtr& caller, ProducePart part, UniqueFunction<void(Result<Offset>)> done) {
+  const auto route = access_.require(*caller, {Resource::topic, Operation::write}, part.topic.name).and_then([&] {
+    return context_.route(part.topic, part.partition);
+  });
+  if (!route) return done(fail(route.error()));
+  if (access_.throttle(*caller, Traffic::produce, context_.clock.steady()) > Nanos(0))
+    return done(fail(Errc::limit_reached, "the user has sent more than its limit allows; retry later"));
+  access_.count(*caller, Traffic::produce, part.batch.size(), context_.clock.steady());
+  pb::ConsoleQuestion question;
+  question.mutable_send()->set_topic_id(store_topic_id(route->id.topic));
+  question.mutable_send()->set_partition(part.partition.value);
+  question.mutable_send()->set_batch(std::string(as_text(part.batch)));
+  ask_for_change(*caller, route->group, std::move(question),
+                 [done = std::move(done)](const pb::ConsoleAnswer& answer) mutable {
+                   done(outcome_of(answer).map([&] { return Offset(answer.offset()); }));
+                 });
+}
+
+void ConsoleService::ask_coordinator(const Caller& caller, std::string_view group, pb::ConsoleQuestion question,
+                                     UniqueFunction<void(Result<void>)> done) {
+  const auto route = context_.route({std::string(kGroupsTopic), {}}, coordinator_partition(group));
+  if (!route) return done(fail(route.error().code == Errc::unknown_topic ? unknown_group(group) : route.error()));
+  ask_for_change(caller, route->group, std::move(question),
+                 [done = std::move(done)](const pb::ConsoleAnswer& answer) mutable { done(outcome_of(answer)); });
+}
+
+void ConsoleService::move_group(const CallerPtr& caller, CommitRequest request,
+                                UniqueFunction<void(Result<void>)> done) {
+  Result<void> allowed = access_.require(*caller, {Resource::group, Operation::read}, request.group);
+  pb::ConsoleQuestion question;
+  question.mutable_move()->set_group(request.group);
+  for (const CommitPart& part : request.parts) {
+    if (allowed) allowed = access_.require(*caller, kToReadTopic, part.topic);
+    pb::CoordinatedGroup::Position& position = *question.mutable_move()->add_positions();
+    position.set_topic(part.topic);
+    position.set_partition(part.partition.value);
+    position.set_offset(part.offset.value);
+  }
+  if (!allowed) return done(std::move(allowed));
+  ask_coordinator(*caller, request.group, std::move(question), std::move(done));
+}
+
+void ConsoleService::remove_group(const CallerPtr& caller, std::string group, UniqueFunction<void(Result<void>)> done) {
+  if (auto allowed = access_.require(*caller, {Resource::group, Operation::remove}, group); !allowed)
+    return done(std::move(allowed));
+  pb::ConsoleQuestion question;
+  question.set_remove_group(group);
+  ask_coordinator(*caller, group, std::move(question), std::move(done));
+}
+
+void ConsoleService::drain_node(const CallerPtr& caller, NodeId node, bool drained,
+                                UniqueFunction<void(Result<void>)> done) {
+  if (auto allowed = access_.require_on_cluster(*caller, Operation::alter); !allowed) return done(std::move(allowed));
+  on_thread(
+      context_.shard_of(kControllerGroup),
+      [node, drained](ServiceContext& there, auto answer) {
+        there.service<Members>().drain(node, drained, std::move(answer));
+      },
+      std::move(done));
+}
+
+}  // namespace sluice::broker

@@ -1,0 +1,296 @@
+#include "broker/service/console/survey.h"
+
+#include <algorithm>
+#include <set>
+
+#include "broker/core/console/lag_cause.h"
+#include "broker/core/coordinator_topics.h"
+#include "broker/core/stored_values.h"
+#include "broker/service/ask_leaders.h"
+#include "broker/service/records/batch_reads.h"
+
+namespace sluice::broker {
+namespace {
+
+constexpr Millis kGoodFor{1'800}, kGoodDespiteNewTopics{250}, kRoundLimit{1'000};
+constexpr std::size_t kMostTimesARound = 32, kMostRecordTimes = 20'000;
+
+/// The partitions of one shard. It goes there and back, so one thread uses it at a time.
+struct ShardPart {
+  struct Item {
+    std::size_t place;
+    RaftGroupId group;
+    PartitionId id;
+    PartitionFigures figures = {};
+  };
+  std::vector<Item> items;
+  ShardId origin;
+  UniqueFunction<void(std::vector<Item>)> done;
+
+  static void look_from(std::size_t first, ServiceContext& shard, std::unique_ptr<ShardPart> part) {
+    const std::size_t end = std::min(first + kAskedAtOnce, part->items.size());
+    for (Item& item : std::span(part->items).subspan(first, end - first))
+      item.figures = figures_of_partition(shard, item.group, item.id);
+    const ShardId next = end < part->items.size() ? shard.id : part->origin;
+    shard.post(next, [end, part = std::move(part)](ServiceContext& there) mutable {
+      end < part->items.size() ? look_from(end, there, std::move(part)) : part->done(std::move(part->items));
+    });
+  }
+};
+
+GroupFigures group_of(const pb::CoordinatedGroup& told) {
+  GroupFigures group{told.id(), told.state()};
+  for (const auto& member : told.members())
+    group.members.push_back({member.id(), member.instance(), member.client(), member.host(), member.awaited()});
+  group.positions.reserve(static_cast<std::size_t>(told.positions_size()));
+  std::string_view topic;
+  for (const auto& one : told.positions()) {
+    if (!one.topic().empty()) topic = one.topic();
+    group.positions.push_back({.topic = std::string(topic),
+                               .partition = one.partition(),
+                               .position = one.offset(),
+                               .committed_ms = one.committed_ms(),
+                               .since_ms = one.since_ms()});
+    if (one.member() > 0 && one.member() <= group.members.size()) group.positions.back().member = one.member() - 1;
+  }
+  return group;
+}
+
+}  // namespace
+
+struct Survey::Round {
+  Figures figures;
+  std::set<RaftGroupId> with_memory;  ///< groups that other nodes lead
+  std::size_t missing = 0;
+  Clock::TimerId timer = 0;
+  bool is_over = false;
+};
+
+void Survey::begin() {
+  figures(true, [this](FiguresPtr first) {
+    sampled_ = std::move(first);
+    await_minute();
+  });
+}
+
+void Survey::figures(bool fresh, Done done) {
+  const bool has_same_topics = topics_revision_ == context_.view.topics_revision();
+  if (!fresh && has_groups_ &&
+      context_.clock.steady() - latest_->taken < (has_same_topics ? kGoodFor : kGoodDespiteNewTopics))
+    return done(latest_);
+  if (!fresh && !in_round_.empty()) return in_round_.push_back(std::move(done));
+  next_.push_back(std::move(done));
+  if (in_round_.empty()) begin_round();
+}
+
+// ---- A round ----
+
+template <class Take>
+auto Survey::part_of(const RoundPtr& round, Take take) {
+  ++round->missing;
+  return [this, alive = std::weak_ptr(alive_), round, take](const auto& answer) {
+    if (alive.expired() || round->is_over) return;
+    take(round->figures, answer);
+    if (--round->missing == 0) add_up(round);
+  };
+}
+
+void Survey::begin_round() {
+  in_round_ = std::exchange(next_, {});
+  topics_revision_ = context_.view.topics_revision();
+  const auto round = std::make_shared<Round>();
+  round->figures.time_ms = context_.clock.wall().count();
+  round->figures.taken = context_.clock.steady();
+  round->timer = context_.clock.call_after(kRoundLimit + Millis(100), [this, alive = std::weak_ptr(alive_), round] {
+    if (!alive.expired()) add_up(round);
+  });
+  ask_shards(round);
+  ask_leaders(round);
+  ask_nodes(round);
+}
+
+void Survey::ask_shards(const RoundPtr& round) {
+  Figures& figures = round->figures;
+  std::vector<std::vector<ShardPart::Item>> by_shard(context_.shard_count);
+  figures.topics.reserve(context_.view.topics().size());
+  std::uint32_t place = 0;
+  for (const auto& [name, topic] : context_.view.topics()) {
+    if (topic.phase != TopicPhase::live) continue;
+    const bool memory = topic.settings.storage == TopicStorage::memory;
+    figures.topics.push_back(
+        {name, topic.id, topic.internal, memory, place, static_cast<std::uint32_t>(topic.partitions.size())});
+    PartitionIndex index(0);
+    for (const PartitionPlacement& partition : topic.partitions) {
+      if (memory && context_.view.leadership(partition.group).leader != context_.options.node)
+        round->with_memory.insert(partition.group);
+      else
+        by_shard[context_.shard_of(partition.group).value].push_back({place, partition.group, {topic.id, index}});
+      ++place;
+      index = index.next();
+    }
+  }
+  figures.partitions.resize(place);
+  for (std::uint32_t shard = 0; shard < context_.shard_count; ++shard) {
+    auto part =
+        std::make_unique<ShardPart>(std::move(by_shard[shard]), context_.id,
+                                    part_of(round, [](Figures& into, const std::vector<ShardPart::Item>& items) {
+                                      for (const ShardPart::Item& item : items)
+                                        into.partitions[item.place] = item.figures;
+                                    }));
+    context_.post(ShardId(shard), [part = std::move(part)](ServiceContext& there) mutable {
+      ShardPart::look_from(0, there, std::move(part));
+    });
+  }
+}
+
+void Survey::ask_leaders(const RoundPtr& round) {
+  for (const RaftGroupId group : round->with_memory) {
+    pb::ConsoleQuestion question;
+    question.set_memory_of(group.value);
+    ask_leader_of(
+        context_, group, std::move(question), kRoundLimit,
+        part_of(round, [this](Figures& into, const pb::ConsoleAnswer& answer) {
+          for (const pb::MemoryFigures& told : answer.memory()) {
+            const TopicInfo* const named = context_.view.find(load_topic_id(told.topic_id()).value_or(TopicId()));
+            const TopicFigures* const topic = named == nullptr ? nullptr : into.topic(named->name);
+            const auto index = static_cast<std::uint32_t>(told.partition());
+            if (topic != nullptr && index < topic->partitions && told.start() >= 0 && told.start() <= told.end())
+              into.partitions[topic->first + index] = {told.start(), told.end(), told.bytes(), told.appended_bytes(),
+                                                       told.newest_ms()};
+          }
+        }));
+  }
+  const TopicInfo* const coordinators = context_.view.find(kGroupsTopic);
+  if (coordinators == nullptr || coordinators->phase != TopicPhase::live) return;
+  for (std::size_t index = 0; index < coordinators->partitions.size(); ++index) {
+    pb::ConsoleQuestion question;
+    question.set_groups_of(static_cast<std::int32_t>(index));
+    ask_leader_of(context_, coordinators->partitions[index].group, std::move(question), kRoundLimit,
+                  part_of(round, [](Figures& into, const pb::ConsoleAnswer& answer) {
+                    into.has_all_groups &= answer.error().empty();
+                    for (const pb::CoordinatedGroup& group : answer.groups()) into.groups.push_back(group_of(group));
+                  }));
+  }
+}
+
+void Survey::ask_nodes(const RoundPtr& round) {
+  pb::ConsoleQuestion question;
+  question.set_node(true);
+  for (const auto& [id, row] : context_.view.node_rows()) {
+    if (row.state == NodeState::removed) continue;
+    round->figures.missing.push_back(id);
+    ask_node(context_, id, question, kRoundLimit, part_of(round, [id](Figures& into, const pb::ConsoleAnswer& answer) {
+               if (answer.node().id() != id.value) return;
+               into.nodes.push_back(answer.node());
+               std::erase(into.missing, id);
+             }));
+  }
+}
+
+void Survey::add_up(const RoundPtr& round) {
+  round->is_over = true;
+  context_.clock.cancel(round->timer);
+  Figures& figures = round->figures;
+  figures.has_all_groups &= round->missing == 0;
+  std::ranges::sort(figures.nodes, {}, &pb::NodeFigures::id);
+  std::ranges::sort(figures.groups, {}, &GroupFigures::id);
+  figures.add_up();
+  if (latest_) figures.compare_with(*latest_);
+  figures.requires_login = context_.auth.policy().login;
+  for (const auto& [name, user] : context_.auth.users())
+    for (std::size_t slot = 0; slot < kSecretsAUser; ++slot)
+      if (const Secret* const secret = context_.auth.secret(name, slot);
+          secret != nullptr && secret->expires_ms > figures.time_ms)
+        figures.ending_secrets.emplace_back(name, secret->expires_ms);
+
+  const std::int64_t unmoved_since_ms = figures.time_ms - context_.options.consumer_groups.stuck_after.count();
+  std::vector<std::pair<const GroupFigures*, PositionFigures*>> unmoved;
+  for (GroupFigures& group : figures.groups) {
+    if (const auto trend = trends_.find(group.id); trend != trends_.end())
+      group.growing_minutes = trend->second.growing_minutes;
+    for (PositionFigures& position : group.positions)
+      if (!group.members.empty() && position.since_ms <= unmoved_since_ms && position.lag().value_or(0) > 0)
+        unmoved.emplace_back(&group, &position);
+  }
+  time_positions(std::move(unmoved), [this, round] { end_round(std::move(round->figures)); });
+}
+
+void Survey::time_positions(std::vector<std::pair<const GroupFigures*, PositionFigures*>> positions,
+                            UniqueFunction<void()> done) {
+  const auto place_of = [this](const PositionFigures& position) {
+    const TopicInfo* const topic = context_.view.find(position.topic);
+    return Place(topic ? topic->id : TopicId(), position.partition, position.next());
+  };
+  if (record_times_.size() >= kMostRecordTimes) record_times_.clear();
+  std::vector<BatchRead> reads;
+  std::vector<Place> places;
+  for (const auto& [group, position] : positions) {
+    const Place place = place_of(*position);
+    if (record_times_.contains(place) || reads.size() == kMostTimesARound) continue;
+    places.push_back(place);
+    reads.push_back({{{}, std::get<TopicId>(place)}, PartitionIndex(position->partition), Offset(position->next())});
+  }
+  read_batches(
+      context_, std::move(reads), kRoundLimit,
+      [this, alive = std::weak_ptr(alive_), place_of, places = std::move(places), positions = std::move(positions),
+       done = std::move(done)](const std::vector<BatchesRead>& read) mutable {
+        if (alive.expired()) return;
+        for (std::size_t nth = 0; nth < read.size(); ++nth)
+          if (const auto header =
+                  parse_batch_header(read[nth].batches.empty() ? ByteSpan() : read[nth].batches.front().span()))
+            record_times_[places[nth]] = header->max_timestamp_ms;
+        for (const auto& [group, position] : positions) {
+          if (const auto time = record_times_.find(place_of(*position)); time != record_times_.end())
+            position->next_ms = time->second;
+          position->stuck =
+              is_stuck(*group, *position, context_.clock.wall().count(), context_.options.consumer_groups.stuck_after);
+        }
+        done();
+      });
+}
+
+void Survey::end_round(Figures figures) {
+  latest_ = std::make_shared<const Figures>(std::move(figures));
+  has_groups_ = true;
+  const FiguresPtr shared = latest_;
+  for (Done& done : std::exchange(in_round_, {})) done(shared);
+  if (in_round_.empty() && !next_.empty()) begin_round();
+}
+
+// ---- The history ----
+
+void Survey::await_minute() {
+  constexpr Millis kMinute = std::chrono::minutes(1), kBehindItsBeginning{500};
+  context_.clock.call_after(kMinute - context_.clock.wall() % kMinute + kBehindItsBeginning,
+                            [this, alive = std::weak_ptr(alive_)] {
+                              if (alive.expired() || context_.draining) return;
+                              figures(true, [this](const FiguresPtr& taken) {
+                                sample(*taken);
+                                await_minute();
+                              });
+                            });
+}
+
+void Survey::sample(const Figures& figures) {
+  decltype(trends_) trends;
+  for (const GroupFigures& group : figures.groups) {
+    const std::uint64_t lag = group.lag();
+    if (lag == 0) continue;
+    const auto before = trends_.find(group.id);
+    trends.emplace(
+        group.id,
+        Trend{lag, before != trends_.end() && lag > before->second.lag ? before->second.growing_minutes + 1 : 0});
+  }
+  trends_ = std::move(trends);
+  // The rates of a sample are those of its whole minute.
+  const auto minute = std::make_shared<Figures>(figures);
+  minute->compare_with(*sampled_);
+  history_.record(*minute);
+  minute->groups = {};
+  minute->partitions = {};
+  // While nobody looks, only the counters stay in memory.
+  latest_ = sampled_ = minute;
+  has_groups_ = false;
+}
+
+}  // namespace sluice::broker

@@ -1,0 +1,63 @@
+// Collects the figures of the cluster: when somebody asks and the last ones are old, and once a minute for the history.
+//
+// Every node has every partition, so topics are looked at here, 256 partitions a turn. Leaders tell their consumer groups
+// and memory topics, and each node tells its own state. Invariants: one round runs at a time, and all viewers share it.
+// A part that is missing after a second is left out. Owner: ConsoleService. Thread safety: the platform's thread.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <vector>
+
+#include "broker/core/console/history.h"
+#include "broker/service/console/console_answers.h"
+
+namespace sluice::broker {
+
+class Survey {
+ public:
+  using Done = UniqueFunction<void(FiguresPtr)>;
+
+  explicit Survey(ServiceContext& context) : context_(context) {}
+  /// Begins the history. The node serves.
+  void begin();
+  /// As in ConsoleApi. The connections of HTTP limit the callers that wait.
+  void figures(bool fresh, Done done);
+  const History& history() const { return history_; }
+  /// Sets the time of the next record of these positions, and whether they are stuck. `done` may be called inside this call.
+  void time_positions(std::vector<std::pair<const GroupFigures*, PositionFigures*>> positions,
+                      UniqueFunction<void()> done);
+
+ private:
+  struct Round;
+  using RoundPtr = std::shared_ptr<Round>;
+  struct Trend {
+    std::uint64_t lag = 0;
+    std::uint32_t growing_minutes = 0;
+  };
+  using Place = std::tuple<TopicId, std::int32_t, std::int64_t>;
+
+  void begin_round();
+  void ask_shards(const RoundPtr& round);
+  void ask_leaders(const RoundPtr& round);
+  void ask_nodes(const RoundPtr& round);
+  /// Returns the callback for one more part of the round.
+  template <class Take>
+  auto part_of(const RoundPtr& round, Take take);
+  void add_up(const RoundPtr& round);
+  void end_round(Figures figures);
+  void await_minute();
+  void sample(const Figures& figures);
+
+  ServiceContext& context_;
+  History history_;
+  FiguresPtr latest_, sampled_;
+  std::uint64_t topics_revision_ = 0;  ///< of `latest_`
+  std::vector<Done> in_round_, next_;
+  std::map<std::string, Trend, std::less<>> trends_;  ///< of the groups with lag
+  std::map<Place, std::int64_t> record_times_;
+  bool has_groups_ = false;  ///< `latest_` has kept them
+  const std::shared_ptr<int> alive_ = std::make_shared<int>(0);
+};
+
+}  // namespace sluice::broker

@@ -1,0 +1,35 @@
+#include "broker/service/records/batch_reads.h"
+
+#include <algorithm>
+
+#include "broker/service/ask_leaders.h"
+#include "broker/service/cluster/leaders.h"
+#include "broker/service/cluster/part_questions.h"
+
+namespace sluice::broker {
+namespace {
+
+void read_at_leader(ServiceContext& owner, const PartitionRoute& to, const BatchRead& part,
+                    UniqueFunction<void(BatchesRead)> done) {
+  if (is_led_elsewhere(owner, to.group)) return forward_part(owner, to, part, std::move(done));
+  const auto local = local_partition(*owner.shard, to.group, to.id);
+  if (!local) return done({local.error()});
+  const PartitionState& state = local->partition->state;
+  local->replica->read(to.id, std::clamp(part.offset, state.start_offset(), state.end_offset()),
+                       std::max<std::size_t>(part.max_bytes, 1),
+                       [header_only = part.max_bytes == 0, done = std::move(done)](Result<ReadResult> read) mutable {
+                         if (!read) return done({read.error()});
+                         if (header_only && !read->batches.empty())
+                           read->batches = {SharedBytes::copy_of(read->batches.front().span().first(kBatchHeaderSize))};
+                         done({std::nullopt, read->log_start_offset, read->high_watermark, std::move(read->batches)});
+                       });
+}
+
+}  // namespace
+
+void read_batches(ServiceContext& context, std::vector<BatchRead> reads, Millis limit,
+                  UniqueFunction<void(std::vector<BatchesRead>)> done) {
+  ask_leaders<BatchRead, BatchesRead>(context, std::move(reads), limit, read_at_leader, std::move(done));
+}
+
+}  // namespace sluice::broker

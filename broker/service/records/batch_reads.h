@@ -1,0 +1,25 @@
+// Reads batches for the node itself, from the leaders on any node. Nothing waits for records, and the reads do not count
+// as fetches. The caller has checked the rights.
+#pragma once
+
+#include "broker/service/service_context.h"
+
+namespace sluice::broker {
+
+struct BatchRead {
+  TopicRef topic;
+  PartitionIndex partition;
+  Offset offset;              ///< below the log's start, the read begins at the start
+  std::size_t max_bytes = 0;  ///< the first batch is read whole; 0: only its header is wanted
+};
+struct BatchesRead {
+  std::optional<Error> error;
+  Offset start = {}, end = {};  ///< of the log
+  std::vector<SharedBytes> batches = {};
+};
+
+/// The results are in the order of the reads. `done` is called on this thread, and never inside this call.
+void read_batches(ServiceContext& context, std::vector<BatchRead> reads, Millis limit,
+                  UniqueFunction<void(std::vector<BatchesRead>)> done);
+
+}  // namespace sluice::broker

@@ -1,0 +1,224 @@
+#include "broker/service/search/record_filter.h"
+
+#include <fmt/core.h>
+#include <re2/re2.h>
+#include <simdjson.h>
+
+#include <algorithm>
+#include <charconv>
+#include <cmath>
+#include <cstring>
+
+#include "protocol/base/words.h"
+
+namespace sluice::broker {
+namespace {
+
+enum class Source : std::uint8_t { key, value, header };
+
+struct Condition {
+  Source source = Source::key;
+  std::string header = {};
+  std::string pointer = {};  ///< into the JSON (RFC 6901); empty: the field is all bytes
+  bool if_less = false, if_equal = false, if_greater = false;
+  std::string operand = {};
+  std::optional<long double> number = {};
+  std::unique_ptr<re2::RE2> expression = {};
+};
+
+template <class Number>
+std::optional<long double> whole_text_as(std::string_view text) {
+  Number number{};
+  const auto read = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (read.ec != std::errc() || read.ptr != text.data() + text.size() || !std::isfinite(number)) return std::nullopt;
+  return static_cast<long double>(number);
+}
+
+/// Whole numbers of 64 bits stay exact. As doubles, neighbouring ids would be equal.
+std::optional<long double> number_in(std::string_view text) {
+  if (const auto number = whole_text_as<std::int64_t>(text)) return number;
+  if (const auto number = whole_text_as<std::uint64_t>(text)) return number;
+  return whole_text_as<double>(text);
+}
+
+bool holds(const Condition& condition, std::partial_ordering order) {
+  return order < 0 ? condition.if_less : order > 0 ? condition.if_greater : condition.if_equal;
+}
+
+bool holds(const Condition& condition, std::string_view field) {
+  if (condition.expression) return re2::RE2::PartialMatch({field.data(), field.size()}, *condition.expression);
+  const auto number = condition.number ? number_in(field) : std::nullopt;
+  return number && condition.number ? holds(condition, *number <=> *condition.number)
+                                    : holds(condition, field <=> condition.operand);
+}
+
+bool holds(const Condition& condition, simdjson::dom::element field) {
+  std::string_view text;
+  std::int64_t whole = 0;
+  if (field.get(text) == simdjson::SUCCESS) return holds(condition, text);
+  if (condition.number && field.get(whole) == simdjson::SUCCESS)
+    return holds(condition, static_cast<long double>(whole) <=> *condition.number);
+  return holds(condition, simdjson::minify(field));
+}
+
+class ConditionParser {
+ public:
+  explicit ConditionParser(std::string_view text) : rest_(text) {}
+
+  Result<std::vector<Condition>> all() {
+    std::vector<Condition> conditions;
+    while (skip_spaces()) {
+      if (!conditions.empty() && !same_word(word(kSpaces), "and"))
+        return wrong("conditions are joined by `and`. Put an operand with spaces into quotes");
+      if (conditions.size() == RecordFilter::kMostConditions)
+        return wrong(fmt::format("a search has at most {} conditions", RecordFilter::kMostConditions));
+      Condition& condition = conditions.emplace_back();
+      if (auto read = field(condition).and_then([&] { return comparison(condition); }); !read)
+        return fail(read.error());
+    }
+    return conditions;
+  }
+
+ private:
+  static constexpr std::string_view kSpaces = " \t\r\n";
+
+  tl::unexpected<Error> wrong(std::string_view why) const {
+    return fail(Errc::invalid_argument,
+                fmt::format("`where` can't be read {}: {}",
+                            rest_.empty() ? "at its end" : fmt::format("before '{}'", rest_.substr(0, 20)), why));
+  }
+  bool skip_spaces() {
+    rest_.remove_prefix(std::min(rest_.find_first_not_of(kSpaces), rest_.size()));
+    return !rest_.empty();
+  }
+  std::string_view take(std::size_t size) {
+    const std::string_view taken = rest_.substr(0, size);
+    rest_.remove_prefix(taken.size());
+    return taken;
+  }
+  std::string_view word(std::string_view ends) {
+    skip_spaces();
+    return take(rest_.find_first_of(ends));
+  }
+
+  Result<void> field(Condition& into) {
+    const std::string_view name = word(" \t\r\n=!<>~");
+    const std::string_view source = name.substr(0, name.find_first_of(".[")), path = name.substr(source.size());
+    if (source == "header" && path.size() > 1) {
+      into.source = Source::header;
+      into.header = path.substr(1);
+      return {};
+    }
+    if (source != "key" && source != "value")
+      return wrong("a condition begins with key, value, value.FIELD or header.NAME, as in `value.total < 0`");
+    into.source = source == "key" ? Source::key : Source::value;
+    for (const char c : path)
+      if (c != ']') into.pointer += c == '.' || c == '[' ? "/" : c == '/' ? "~1" : std::string(1, c);
+    return {};
+  }
+
+  Result<void> comparison(Condition& into) {
+    skip_spaces();
+    const std::string_view sign = take(rest_.find_first_not_of("=!<>~"));
+    into.if_less = sign == "<" || sign == "<=" || sign == "!=";
+    into.if_equal = sign == "=" || sign == "==" || sign == "<=" || sign == ">=";
+    into.if_greater = sign == ">" || sign == ">=" || sign == "!=";
+    if (!into.if_less && !into.if_equal && !into.if_greater && sign != "~")
+      return wrong("the operators are = != < <= > >= and ~");
+    if (auto read = operand(into); !read || sign != "~") return read;
+    re2::RE2::Options options;
+    options.set_log_errors(false);
+    options.set_max_mem(1 << 20);
+    into.number.reset();
+    into.expression = std::make_unique<re2::RE2>(into.operand, options);
+    if (!into.expression->ok()) return wrong("this is no regular expression: " + into.expression->error());
+    return {};
+  }
+
+  Result<void> operand(Condition& into) {
+    if (!skip_spaces()) return wrong("the operator needs an operand. Write \"\" for an empty one");
+    const char quote = rest_.front();
+    if (quote != '"' && quote != '\'') {
+      into.operand = word(kSpaces);
+      into.number = number_in(into.operand);
+      return {};
+    }
+    for (take(1); !rest_.starts_with(quote); into.operand += take(1)) {
+      if (rest_.empty()) return wrong("a quote is not closed");
+      if (rest_.size() > 1 && rest_[0] == '\\' && rest_[1] == quote) take(1);
+    }
+    take(1);
+    return {};
+  }
+
+  std::string_view rest_;
+};
+
+}  // namespace
+
+struct RecordFilter::Conditions {
+  std::vector<Condition> all;
+  simdjson::dom::parser parser = simdjson::dom::parser();
+  const std::byte* parsed = nullptr;  ///< the bytes of this record that `root` is of
+  std::optional<simdjson::dom::element> root = {};
+
+  void parse(ByteSpan bytes) {
+    constexpr std::size_t kRegistryFrame = 5;
+    parsed = bytes.data();
+    if (bytes.size() > kRegistryFrame && bytes.front() == std::byte{0}) bytes = bytes.subspan(kRegistryFrame);
+    simdjson::dom::element element;
+    root = parser.parse(as_text(bytes).data(), bytes.size()).get(element) == simdjson::SUCCESS ? std::optional(element)
+                                                                                               : std::nullopt;
+  }
+
+  bool is_met(const Condition& condition, const RecordView& record) {
+    if (condition.source == Source::header)
+      return std::ranges::any_of(
+          parse_record_headers(record).value_or(std::vector<RecordHeader>()), [&](const RecordHeader& header) {
+            return header.key == condition.header && header.value && holds(condition, *header.value);
+          });
+    const std::optional<ByteSpan>& bytes = condition.source == Source::key ? record.key : record.value;
+    if (!bytes) return false;
+    if (condition.pointer.empty()) return holds(condition, as_text(*bytes));
+    if (parsed != bytes->data()) parse(*bytes);
+    simdjson::dom::element field;
+    return root && root->at_pointer(condition.pointer).get(field) == simdjson::SUCCESS && holds(condition, field);
+  }
+};
+
+RecordFilter::RecordFilter() = default;
+RecordFilter::RecordFilter(RecordFilter&&) noexcept = default;
+RecordFilter& RecordFilter::operator=(RecordFilter&&) noexcept = default;
+RecordFilter::~RecordFilter() = default;
+
+Result<RecordFilter> RecordFilter::parse(std::string text, std::string_view where) {
+  auto conditions = ConditionParser(where).all();
+  if (!conditions) return fail(conditions.error());
+  RecordFilter filter;
+  filter.text_ = std::move(text);
+  if (!conditions->empty()) filter.conditions_ = std::make_unique<Conditions>(std::move(*conditions));
+  return filter;
+}
+
+bool RecordFilter::matches(const RecordView& record) {
+  const auto has_text = [this](const std::optional<ByteSpan>& bytes) {
+    return bytes && bytes->size() >= text_.size() &&
+           ::memmem(bytes->data(), bytes->size(), text_.data(), text_.size()) != nullptr;
+  };
+  // The encoded headers also have the bytes of their lengths.
+  const auto in_headers = [&] {
+    return std::ranges::any_of(
+        parse_record_headers(record).value_or(std::vector<RecordHeader>()), [&](const RecordHeader& header) {
+          return has_text(as_bytes(header.key)) || (header.value && has_text(as_bytes(*header.value)));
+        });
+  };
+  if (!text_.empty() && !has_text(record.value) && !has_text(record.key) && !(has_text(record.headers) && in_headers()))
+    return false;
+  if (!conditions_) return true;
+  conditions_->parsed = nullptr;
+  conditions_->root.reset();
+  return std::ranges::all_of(conditions_->all,
+                             [&](const Condition& condition) { return conditions_->is_met(condition, record); });
+}
+
+}  // namespace sluice::broker

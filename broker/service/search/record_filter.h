@@ -1,0 +1,40 @@
+// Decides which records a search returns. A filter is data, and never a program.
+//
+//   text    bytes in the key, the value or a header
+//   where   CONDITION [and CONDITION]...      key = 17 and value.customer.name != "A B" and header.trace ~ ^00-4b
+//
+// A field is key, value, a path into their JSON, or header.NAME. The operators are = != < <= > >= and ~ (RE2, anywhere in
+// the field). Two numbers compare as numbers, and all else as text. A quoted operand is text. A missing field never
+// matches. Thread safety: one thread.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "protocol/base/record_batch.h"
+
+namespace sluice::broker {
+
+class RecordFilter {
+ public:
+  static constexpr std::size_t kMostConditions = 16;
+
+  /// Errors: invalid_argument.
+  static Result<RecordFilter> parse(std::string text, std::string_view where);
+  RecordFilter(RecordFilter&&) noexcept;
+  RecordFilter& operator=(RecordFilter&&) noexcept;
+  ~RecordFilter();
+
+  bool takes_all() const { return text_.empty() && !conditions_; }
+  bool matches(const RecordView& record);
+
+ private:
+  struct Conditions;
+  RecordFilter();
+
+  std::string text_;
+  std::unique_ptr<Conditions> conditions_;  ///< null: there are none
+};
+
+}  // namespace sluice::broker

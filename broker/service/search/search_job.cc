@@ -1,0 +1,101 @@
+#include "broker/service/search/search_job.h"
+
+#include <algorithm>
+
+#include "broker/service/records/offset_service.h"
+#include "protocol/base/utf8.h"
+
+namespace sluice::broker {
+namespace {
+
+/// Text stays text, so the cut is not inside a character.
+std::string first_bytes(std::string_view bytes, std::size_t most) {
+  if (bytes.size() <= most) return std::string(bytes);
+  for (std::size_t size = most; size > 0 && size + 4 > most; --size)
+    if (is_utf8(bytes.substr(0, size))) return std::string(bytes.substr(0, size));
+  return std::string(bytes.substr(0, most));
+}
+
+}  // namespace
+
+void SearchJob::keep(std::int32_t partition, const RecordView& record) {
+  constexpr std::size_t kBytesOfARow = 192, kBytesOfAHeader = 32;
+  const std::size_t most = request.shown_bytes;
+  FoundRecord found{partition, record.offset.value, record.timestamp_ms};
+  if (record.key) found.key = first_bytes(as_text(*record.key), most);
+  if (record.value) found.value = first_bytes(as_text(*record.value), most);
+  found.key_bytes = record.key.value_or(ByteSpan()).size();
+  found.value_bytes = record.value.value_or(ByteSpan()).size();
+  std::size_t header_bytes = 0;
+  for (RecordHeader& header : parse_record_headers(record).value_or(std::vector<RecordHeader>())) {
+    const std::size_t bytes = kBytesOfAHeader + header.key.size() + (header.value ? header.value->size() : 0);
+    if (header_bytes + bytes > 2 * most) continue;
+    header_bytes += bytes;
+    found.headers.push_back(std::move(header));
+  }
+  found.has_all_headers = std::ssize(found.headers) == record.header_count;
+  found_bytes += kBytesOfARow + std::min(found.key_bytes, most) + std::min(found.value_bytes, most) + header_bytes;
+  step.records.push_back(std::move(found));
+}
+
+void SearchJob::keep_unreadable(const ScanRange& offsets, std::int64_t time_ms, const Error& why) {
+  step.records.push_back({.partition = offsets.partition,
+                          .offset = offsets.from,
+                          .timestamp_ms = time_ms,
+                          .unreadable = why.message,
+                          .last_offset = offsets.to - 1});
+  found_bytes += request.shown_bytes;
+}
+
+void SearchJob::sort() {
+  std::ranges::sort(step.records, std::greater(),
+                    [](const FoundRecord& one) { return std::tuple(one.timestamp_ms, one.offset, one.partition); });
+}
+
+void SearchJob::finish(Result<void> outcome) {
+  sort();
+  std::exchange(done, nullptr)(outcome.map([this] { return std::move(step); }));
+}
+
+void look_up(const SearchJobPtr& job, const std::vector<SearchJob::Question>& questions,
+             UniqueFunction<void(std::vector<std::int64_t>)> then) {
+  constexpr Millis kLookUpLimit{20'000};
+  std::vector<ListOffsetsPart> parts;
+  parts.reserve(questions.size());
+  for (const SearchJob::Question& one : questions)
+    parts.push_back({{{}, job->topic}, PartitionIndex(one.partition), one.query, one.time_ms, {}, true});
+  job->thread.context.service<OffsetService>().list(
+      std::move(parts), kLookUpLimit,
+      job->thread.while_alive([job, then = std::move(then)](const std::vector<ListOffsetsResult>& results) mutable {
+        std::vector<std::int64_t> offsets;
+        for (const ListOffsetsResult& result : results) {
+          if (result.error) return job->finish(fail(*result.error));
+          offsets.push_back(result.offset.value);
+        }
+        then(std::move(offsets));
+      }));
+}
+
+void scan_for(const SearchJobPtr& job, std::vector<ScanRange> ranges, SteadyTime until,
+              std::function<bool()> wants_more, UniqueFunction<void(ScanEnd)> then) {
+  ScanVisitor visitor;
+  visitor.record = [job, wants_more](std::int32_t partition, const RecordView& record) {
+    if (!job->filter.matches(record)) return true;
+    job->keep(partition, record);
+    return wants_more();
+  };
+  visitor.unreadable = [job, wants_more = std::move(wants_more)](const ScanRange& offsets, std::int64_t time_ms,
+                                                                 const Error& why) {
+    job->keep_unreadable(offsets, time_ms, why);
+    return wants_more();
+  };
+  Scan::begin(job->thread, job->topic, std::move(ranges), until, std::move(visitor),
+              [job, then = std::move(then)](ScanEnd end) mutable {
+                if (end.error) return job->finish(fail(std::move(*end.error)));
+                job->step.searched_records += end.records;
+                job->step.searched_bytes += end.bytes;
+                then(std::move(end));
+              });
+}
+
+}  // namespace sluice::broker
