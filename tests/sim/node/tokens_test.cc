@@ -115,6 +115,30 @@ TEST_F(NodeTokens, ATokenThatHasPassedBeforeStillExpires) {
   EXPECT_FALSE(log_in(issued));
 }
 
+TEST_F(NodeTokens, TheConsoleRenewsAnExpiredTokenForTwelveHoursAfterTheLogin) {
+  add_anna();
+  const auto renew = [this](std::string_view credential) {
+    return access().log_in({credential, {}, "test", true}, "client").and_then([this](const Login& login) {
+      return answer_to<IssuedToken>([&](auto done) { access().issue_session(caller_as({}, login), done); });
+    });
+  };
+  const std::string ordinary = token(), first = renew("secret").value().token;
+  skip(11h);
+  scheduler_.run_for(2min);
+  EXPECT_FALSE(log_in(first)) << "it has expired for all other calls";
+  EXPECT_FALSE(renew(ordinary));
+  const std::string second = renew(first).value().token;
+  EXPECT_EQ(log_in(second).value().user, "anna");
+  write({{user_key("anna"), encode_row(User{.enabled = false})}});
+  EXPECT_FALSE(renew(second));
+  add_anna();
+  const std::string third = renew("secret").value().token;
+  skip(11h);
+  const std::string fourth = renew(third).value().token;
+  skip(1h + 1min);
+  EXPECT_FALSE(renew(fourth));
+}
+
 TEST_F(NodeTokens, ATokenThatHasPassedBeforeEndsWithItsKey) {
   add_anna();
   const std::string issued = token();

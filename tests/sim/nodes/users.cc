@@ -77,6 +77,7 @@ void Users::begin() {
   });
   change_topic(0);
   configure();
+  begin_searches();
 }
 
 // ---- Topics ----

@@ -3,12 +3,15 @@
 // - Producers get an id, and write numbered records to one partition at its leader.
 // - An operator creates, grows, alters and deletes a topic, again and again. The node that has answered shows the change.
 // - A consumer commits rising positions at its coordinator, and a program writes a rising setting.
+// - A person searches a topic whose oldest records are being deleted (users_search.cc).
 #pragma once
 
 #include <functional>
+#include <map>
 #include <set>
 #include <vector>
 
+#include "broker/service/search/search_service.h"
 #include "tests/sim/nodes/nodes_world.h"
 
 namespace sluice::broker::sim {
@@ -46,6 +49,9 @@ class Users {
   void configure();
   void read_behind(const Producer& producer);
   void check_records(const Producer& producer, Offset from);
+  void begin_searches();
+  void write_searched();
+  void search(const std::string& cursor);
 
   NodesWorld& world_;
   std::vector<Producer> producers_;
@@ -53,6 +59,10 @@ class Users {
   std::multiset<std::string> under_way_;
   std::int64_t position_ = 0, setting_ = 0;  ///< the last ones that were acknowledged
   bool winding_down_ = false;
+  using Place = std::pair<std::int32_t, std::int64_t>;
+  std::set<Place> remaining_, unfound_;  ///< the records that a search has to find, and those that it has not found yet
+  std::map<PartitionIndex, std::int64_t> last_written_;
+  std::unique_ptr<SearchService> search_;
 };
 
 }  // namespace sluice::broker::sim

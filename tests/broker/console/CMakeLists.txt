@@ -1,0 +1,1 @@
+sluice_test(console_test DEPENDS sluice_search)

@@ -1,0 +1,61 @@
+#include "broker/core/console/history.h"
+
+#include <gtest/gtest.h>
+
+#include "tests/broker/console/samples.h"
+
+namespace sluice::broker {
+namespace {
+
+using Values = std::vector<std::optional<double>>;
+
+void record_lag(History& history, std::int64_t minute, std::int64_t lag, std::string group = "billing") {
+  Figures figures = figures_with(billing());
+  figures.time_ms += minute * kOneMinuteMs;
+  figures.groups[0].id = std::move(group);
+  figures.groups[0].positions[0].end = figures.groups[0].positions[0].position + lag;
+  history.record(figures);
+}
+
+Values last_three(const History& history, std::int64_t minute, History::Span span = History::Span::hour,
+                  std::string_view group = "billing") {
+  const std::string name = History::of_lag(group, "payments");
+  const Values all = history.points(std::span(&name, 1), span, kSampleNowMs + minute * kOneMinuteMs).values;
+  return {all.end() - 3, all.end()};
+}
+
+TEST(History, TellsAGapFromAZero) {
+  History history;
+  record_lag(history, 0, 7);
+  record_lag(history, 0, 9);
+  record_lag(history, 2, 0);
+  EXPECT_EQ(last_three(history, 2), (Values{7, std::nullopt, 0}));
+  record_lag(history, 61, 5);
+  EXPECT_EQ(last_three(history, 62), (Values{std::nullopt, 5, std::nullopt}))
+      << "the ring has forgotten the first hour";
+}
+
+TEST(History, ADayHasTheMeansOfItsQuarters) {
+  History history;
+  for (std::int64_t minute = 0; minute < 17; ++minute) record_lag(history, minute, minute);
+  EXPECT_EQ(last_three(history, 16, History::Span::day), (Values{std::nullopt, 7, 15.5}));
+}
+
+TEST(History, AClockThatGoesBackBeginsANewOne) {
+  History history;
+  record_lag(history, 2, 7);
+  record_lag(history, 1, 3);
+  EXPECT_EQ(last_three(history, 2), (Values{std::nullopt, 3, std::nullopt}));
+}
+
+TEST(History, DropsTheSeriesThatChangedLeastRecently) {
+  constexpr std::size_t kMostBytes = 16'000;
+  History history(kMostBytes);
+  for (std::int64_t minute = 0; minute < 50; ++minute) record_lag(history, minute, 1, std::to_string(minute));
+  EXPECT_LE(history.bytes(), kMostBytes);
+  EXPECT_EQ(last_three(history, 49, History::Span::hour, "48"), (Values{0, 1, 0}));
+  EXPECT_EQ(last_three(history, 49, History::Span::hour, "0"), Values(3)) << "a dropped series is unknown, and not 0";
+}
+
+}  // namespace
+}  // namespace sluice::broker

@@ -1,0 +1,40 @@
+"""/api/v1/ at each node of a cluster."""
+import clients
+from broker import wait_until
+from console_api import ConsoleSetUp
+from nodes import NodesTest
+
+PARTITIONS = 6
+
+
+class ConsoleOfCluster(ConsoleSetUp, NodesTest):
+    def test_any_node_answers_for_all_and_names_the_one_that_is_missing(self):
+        self.machine()
+        nodes = self.grow()
+        apis = [self.api_of(node) for node in nodes]
+        apis[1].post("topics/create", name="t", partitions=PARTITIONS)
+        apis[2].post("topics/create", name="quick", partitions=PARTITIONS, settings={"storage": "memory"})
+        for partition in range(PARTITIONS):
+            clients.produce(self.node, "t", ["old", "new"], partition, [1000 + partition, 2_000_000 * (partition + 1)], client_id="writer")
+            wait_until(lambda: apis[0].call("POST", "records/send", topic="quick", partition=partition, value="x")[0] == 200, "the record is sent")
+        self.ok("consume", "t", "--group", "g")
+        for nth, api in enumerate(apis):
+            api.post("group/reset", id="g", to=("start", "end")[nth % 2])
+            self.assertEqual(api.read("group", id="g")["lag"], (2 * PARTITIONS, 0)[nth % 2])
+            self.assertEqual([one["records"] for one in api.read("topics")["items"]], [PARTITIONS, 2 * PARTITIONS])
+            self.assertEqual(len(api.search(topic="quick")), PARTITIONS)
+            self.assertEqual(sum(one["client_id"] == "writer" for one in api.read("clients", topic="t")["items"]), PARTITIONS)
+            wait_until(lambda: all(one["may_stop"] for one in api.read("nodes")["items"]), "each node may stop")
+        apis[2].post("node/drain", node=2)
+        wait_until(lambda: apis[0].read("nodes")["items"][1]["leads"] == 0, "node 2 is drained")
+        apis[1].post("node/drain", node=2, end=True)
+
+        first = apis[0].read("records", topic="t", limit=1)
+        nodes[0].kill()
+        self.await_leaders(nodes[1], without=1)
+        rest = apis[1].read("records", topic="t", cursor=first["cursor"])
+        self.assertEqual(len({(one["partition"], one["offset"]) for one in first["items"] + rest["items"]}), 2 * PARTITIONS)
+        wait_until(lambda: apis[1].read("status")["missing"] == [1], "the status names the node")
+        self.assertEqual(apis[1].read("status")["status"], "error")
+        self.assertEqual([one["may_stop"] for one in apis[1].read("nodes")["items"]], [True, False, False])
+        apis[2].post("group/delete", id="g")
