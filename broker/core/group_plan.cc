@@ -66,11 +66,16 @@ class GroupPlan {
 
   /// A live voter leaves after its successor was promoted, because four voters tolerate a loss. A dead one leaves first.
   /// Otherwise the group would need three live servers.
+  ///
+  /// A node stays a standby while it votes in another group. Without the controller's entries it may never learn that it
+  /// leaves, and would go on leading. And the last entries of a group that it has left would keep its journal full.
   std::optional<GroupChange> next_removal() const {
-    for (const PlannedServer& server : facts_.servers)
-      if (leaves(server.id) && server.id != facts_.leader &&
-          (!server.voter || !server.in_sync || staying_voters_ >= wanted_voters()))
-        return GroupChange{remove, server.id};
+    for (const PlannedServer& server : facts_.servers) {
+      if (!leaves(server.id) || server.id == facts_.leader) continue;
+      if (server.voter && (!server.in_sync || staying_voters_ >= wanted_voters()))
+        return GroupChange{demote, server.id};
+      if (!server.voter && std::ranges::count(facts_.voting, server.id) == 0) return GroupChange{remove, server.id};
+    }
     return std::nullopt;
   }
 

@@ -29,6 +29,7 @@ struct GroupFacts {
   NodeId leader;
   std::vector<PlannedServer> servers;  ///< by id
   std::vector<NodeId> reachable = {};  ///< the other nodes to which the leader has a connection
+  std::vector<NodeId> voting = {};     ///< the leaving nodes that still vote in some group
   bool keeps_leader = false;           ///< only a drain, a stop or a removal moves the leader
 };
 

@@ -47,8 +47,14 @@ GroupFacts Steering::facts_of(const Replica& replica) {
         {node, std::ranges::binary_search(replicas.voters, node), std::ranges::binary_search(replicas.in_sync, node),
          now - since >= context_.options.hand_back_after, leaders_.is_stopping(node), leaders_.has_full_disk(node)});
   }
-  for (const auto& [node, row] : context_.view.node_rows())
+  for (const auto& [node, row] : context_.view.node_rows()) {
+    const auto votes_in = [&](const auto& group) {
+      return std::ranges::binary_search(context_.view.replicas(group.first, context_.options.node).voters, node);
+    };
     if (context_.nodes->reachable(node, replica.group())) facts.reachable.push_back(node);
+    if (row.state == NodeState::leaving && std::ranges::any_of(context_.view.groups(), votes_in))
+      facts.voting.push_back(node);
+  }
   return facts;
 }
 

@@ -59,7 +59,10 @@ TEST_F(GroupPlanning, ALiveVoterLeavesAfterItsSuccessorVotes) {
   join(4);
   steps();
   rows_[NodeId(2)].state = NodeState::leaving;
-  EXPECT_EQ(steps(), "promote4 remove2 ");
+  facts_.voting = {NodeId(2)};
+  EXPECT_EQ(steps(), "promote4 demote2 ");
+  facts_.voting = {};
+  EXPECT_EQ(steps(), "remove2 ") << "it gets entries until it votes in no group";
 }
 
 TEST_F(GroupPlanning, ADeadVoterLeavesFirst) {
@@ -67,7 +70,7 @@ TEST_F(GroupPlanning, ADeadVoterLeavesFirst) {
   join(4);
   server(2).in_sync = false;
   rows_[NodeId(2)].state = NodeState::leaving;
-  EXPECT_EQ(steps(), "remove2 add4 promote4 ");
+  EXPECT_EQ(steps(), "demote2 remove2 add4 promote4 ");
 }
 
 TEST_F(GroupPlanning, OldRowsRemoveNobody) {
