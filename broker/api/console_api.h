@@ -48,6 +48,7 @@ struct SearchStep {
   /// Everything from this time on has been searched. nullopt: the newest window is not finished.
   std::optional<std::int64_t> searched_from_ms;
   std::uint64_t searched_records = 0, searched_bytes = 0;  ///< in this step
+  std::uint64_t without_json = 0;                          ///< records that a path could not look into
   std::uint64_t skipped = 0;                               ///< by the live view
 };
 
@@ -62,7 +63,8 @@ struct ChangeQuery {
 struct ChangePage {
   std::vector<Change> changes;  ///< the newest first
   std::size_t total = 0;
-  bool complete = true;  ///< false: a feed is still being read, or can't be read
+  std::vector<std::string_view> denied = {};  ///< the tables that the caller may not read
+  bool complete = true;                       ///< false: a feed is still being read, or can't be read
 };
 
 struct TopicClientList {

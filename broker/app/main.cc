@@ -99,7 +99,8 @@ int main(int argc, char** argv) {
   shorthand("--metrics-listen", "metrics.listen",
             "HOST:PORT that serves /metrics, /livez and /readyz by HTTP; port 0 picks one [none]");
   shorthand("--http-listen", "http.listen",
-            "HOST:PORT for clients of Consul and Spring; port 0 picks one; '' for none [auto: 127.0.0.1:8500]");
+            "HOST:PORT for the console, and for clients of Consul and Spring; port 0 picks one; '' for none [auto: "
+            "127.0.0.1:8500]");
   shorthand("--dns-listen", "dns.listen",
             "HOST:PORT for DNS queries about services; port 0 picks one; '' for none [auto: 127.0.0.1:8600]");
   shorthand("--environment", "environment", "the profile of the configuration that services get [default]");

@@ -263,9 +263,8 @@ const std::vector<Setting>& all_settings() {
        "none are served",
        address_or_none(&Settings::metrics_listen)},
       {"http.listen", "auto",
-       "address that serves configuration and discovery to clients of Consul and Spring; port 0 picks a free one; "
-       "empty: none "
-       "are served; auto: 127.0.0.1:8500, or a free port if that one is taken",
+       "address of the console, and of configuration and discovery for clients of Consul and Spring; port 0 picks a "
+       "free one; empty: none are served; auto: 127.0.0.1:8500, or a free port if that one is taken",
        address_auto_or_none(&Settings::http_listen)},
       {"http.console", "true", "the console's pages and its API are served at http.listen",
        flag(&Settings::http_console)},

@@ -68,9 +68,14 @@ int list_changes(Session& session, const ChangesOptions& given) {
   std::size_t denied = 0;
   for (const std::string_view table : broker::kChangeFeeds) {
     const auto read = read_changes(session, *client, table, {*from, *to}, changes);
-    if (!read && (read.error().code != ErrorCode::unauthorized || ++denied == broker::kChangeFeeds.size()))
+    if (!read && read.error().code != ErrorCode::unauthorized)
       return session.complain("cannot read the changes", read.error());
+    denied += read ? 0 : 1;
   }
+  if (denied == broker::kChangeFeeds.size())
+    return session.complain(
+        "you may read none of the topics that have the changes",
+        "ask an administrator. Read on `_cluster` shows topics and nodes; `_config` has the settings of all services");
   if (denied > 0) session.note("some kinds of changes are left out, because you may not read their topics");
   std::ranges::sort(changes, {},
                     [](const broker::Change& one) { return std::tie(one.time_ms, one.table, one.offset); });

@@ -88,15 +88,21 @@ class ByMouse(PageTest):
         self.page.sees("Done", "521 records")
         self.assertEqual((self.page.clicks, self.api.read("group", id="billing")["lag"]), (3, 521))
 
+    def test_7_skip_the_broken_record(self):
+        self.open("group?id=billing")
+        self.page.click("Skip one record")
+        self.page.sees("Partition 3 of payments moves from 120 to 121, and skips 1 record.", without=["Partition 0 of payments"])
+
     def test_7_process_a_dead_letter_again(self):
-        self.send_records("orders.dead", {"value": "once more", "headers": [{"name": "kafka_dlt-original-topic", "value": "orders"}]})
+        self.send_records("orders.dead", {"value": "once more", "headers": [{"name": "kafka_dlt-original-topic", "value": "payments"},
+                                                                          {"name": "kafka_dlt-original-partition", "value_base64": "AAAAAg=="}]})
         self.open("records?topic=orders.dead", "once more")
         self.page.click("", "tbody a")
         self.page.click("Send again")
-        self.page.sees("came from orders", "One record is added to partition 0 of orders")
+        self.page.sees("came from payments", "One record is added to partition 2 of payments")
         self.page.click("Send")
         self.page.sees("Done")
-        self.assertEqual((self.page.clicks, self.ok("consume", "orders", "--grep", "once").lines()), (3, ["once more"]))
+        self.assertEqual((self.page.clicks, self.ok("consume", "payments", "--grep", "once").lines()), (3, ["once more"]))
 
     def test_8_who_writes_and_who_reads(self):
         clients.produce(self.node, "orders", ["x"], client_id="nightly-import")

@@ -54,6 +54,36 @@ class Values(PageTest):
             self.page.find("input[type=file]").send_keys(str(self.scratch / name))
             self.page.sees(f"({name}", ID)
 
+    def test_imports_options_and_googles_types(self):
+        files = {"order.proto": """syntax = "proto3"; import "common/price.proto"; option (a.b) = { c: ["];"] }; // don't
+                     message Order { common.Price price = 1 [(meta) = { params: [{ key: "a" }, { key: "b" }] }]; bool paid = 2; optional int32 unset = 3;
+                         google.protobuf.DoubleValue rate = 4; google.protobuf.Timestamp at = 5; google.protobuf.Any more = 6; }""",
+                 "price.proto": 'edition = "2023"; package common; message Price { sint64 units = 1; }'}
+        for name, text in files.items():
+            (self.scratch / name).write_text(text)
+        price = b"\x08" + varint(-5)
+        self.show(b"\x0a\x02" + price + b"\x22\x09\x09" + struct.pack("<d", 12.5) + b"\x2a\x04\x08\x3c\x10\x01" + b"\x32\x14\x0a\x0ex/common.Price\x12\x02" + price)
+        self.page.find("input[type=file]").send_keys(str(self.scratch / "order.proto"))
+        self.page.sees("lacks common.Price")
+        self.page.find("input[type=file]").clear()
+        self.page.find("input[type=file]").send_keys(f"{self.scratch}/price.proto\n{self.scratch}/order.proto")
+        self.page.sees('{"paid":false,"price":{"units":-5},"rate":12.5,"at":"1970-01-01T00:01:00.000000001Z","more":{"common.Price":{"units":-5}}}', without=["lacks"])
+
+    def test_lists_decode_the_beginning_of_a_value(self):
+        events = [{"type": "record", "name": name, "fields": [{"name": "at", "type": {"type": "long", "logicalType": "timestamp-micros"}},
+                                                               {"name": "text", "type": "string"}]} for name in ("Created", "Deleted")]
+        self.send_records("_schemas", {"value": json.dumps({"id": 1, "schema": json.dumps(events)})})
+        clients.produce(self.node, "t", [framed(1, varint(1) + varint(-1) + varint(2000) + b"x" * 2000), json.dumps({"name": "Müller \u202e"}),
+                                         gzip.compress(" ".join(map(str, range(2000))).encode()), struct.pack(">q", 1234)])
+        self.open("records?topic=t", '{"Deleted":{"at":"1969-12-31T23:59:59.999999Z","text":"xxx', "Müller \\u202e", "0 1 2 3 4")
+        self.page.fill("Where", "value.name ~ Müller")
+        self.page.fill("Open offset", "2\n")
+        self.page.sees("1 match", "can't look into 3 records")
+        self.page.click("Next")
+        self.page.sees("offset 3")
+        self.page.click("number")
+        self.page.sees("integer 1234")
+
     def test_gzip_and_large_values(self):
         self.show(gzip.compress(b'{"a": 1}'), "gzip (guessed, JSON inside)", '"a": 1')
         self.show(gzip.compress(b"line\n" * (20 << 20)), "the first 10 MiB")

@@ -78,6 +78,13 @@ class Lists(ApiTest):
         self.assertEqual(self.api.read("group", id="billing")["cause"]["code"], "deleted_unread")
         self.assertEqual(set(self.api.read("history", of="group:billing")["series"]), {"lag"})
 
+    def test_the_age_of_a_lag_is_that_of_its_next_record(self):
+        self.topic("t", "--partitions", "1")
+        now = self.api.read("status")["time_ms"]
+        clients.produce(self.node, "t", list("abcde"), 0, [now - hours * 3_600_000 for hours in (4, 3, 2, 1, 0)], linger_ms=200, compression_codec="lz4")
+        self.set_position("g", "t", 1)
+        self.assertEqual(self.api.read("group", id="g")["partitions"][0]["behind_ms"] // 3_600_000, 3)
+
     def test_writers_and_readers_are_listed_after_they_have_gone(self):
         self.topic("t", "--partitions", "1")
         clients.produce(self.node, "t", [b"x" * 1000], client_id="hourly")
@@ -205,7 +212,7 @@ class Plans(ApiTest):
         self.assertEqual((plan["effects"], self.position()), (["Partition 0 of t moves from 1 to 5, and skips 4 records."], 1))
         self.send_lines("t", "f")
         self.api.post("group/reset", id="g", to="end", expect=plan["expect"])
-        self.assertEqual(self.position(), 5)
+        self.assertEqual((self.position(), len(self.node.log_lines("User:ANONYMOUS at 127.0.0.1", "moves from 1 to 5"))), (5, 1))
         status, answer = self.api.call("POST", "group/reset", id="g", to="end", expect=plan["expect"])
         self.assertEqual((status, answer["plan"]["effects"], self.position()), (409, ["Partition 0 of t moves from 5 to 6, and skips 1 record."], 5))
 
@@ -227,6 +234,13 @@ class Plans(ApiTest):
         self.assertEqual(self.api.call("POST", "settings/write", key=key, value="16", expect=plan["expect"])[0], 409)
         self.api.post("settings/rollback", revision=revision)
         self.assertEqual(self.api.read("settings", key=key)["items"][0]["value"], long)
+
+    def test_the_plan_of_a_setting_shows_the_lines_that_differ_and_whom_it_concerns(self):
+        key, lines = "config/application/data", "".join(f"line {nth}\n" for nth in range(1, 400))
+        first = self.api.post("settings/write", key=key, value=lines)["revision"]
+        self.assertEqual(self.api.post("settings/write", key=key, value=lines.replace("line 200", "line 2"))["effects"][:2],
+                         [f"{key}, line 200: line 200 -> line 2", "All services get this key, unless they override it."])
+        self.assertIn("changed again later", self.api.post("settings/rollback", revision=first, plan=True)["effects"][2])
 
     def test_a_record_is_sent_again_byte_for_byte(self):
         sent = {"key_base64": "/wA=", "value": None, "headers": [{"name": "a", "value": None}, {"name": "a", "value_base64": "gA=="}]}

@@ -38,3 +38,6 @@ class ConsoleOfCluster(ConsoleSetUp, NodesTest):
         self.assertEqual(apis[1].read("status")["status"], "error")
         self.assertEqual([one["may_stop"] for one in apis[1].read("nodes")["items"]], [True, False, False])
         apis[2].post("group/delete", id="g")
+        nodes[2].kill()
+        wait_until(lambda: apis[1].read("status")["lag"] is None, "the lag is unknown")
+        wait_until(lambda: "2 of the nodes are down" in apis[1].call("GET", "records", topic="t")[1].get("message", ""), "the error names its cause")

@@ -76,6 +76,10 @@ class ConsoleRights(RightsTest):
         self.assertEqual([self.api(user).call("POST", "settings/rollback", revision=revision)[0] for user in ("reader", "writer", "both")], [403, 403, 200])
         self.assertEqual(self.api("root").read("changes", limit=1)["items"][0]["by"], "User:both")
 
+    def test_answers_say_what_they_hide(self):
+        self.users(anna=[allow("describe", "group", GROUP)])
+        self.assertEqual((self.api("anna").read("group", id=GROUP)["hidden_partitions"], len(self.api("anna").read("changes")["denied"])), (1, 4))
+
     def test_a_denial_has_its_command_and_others_do_not_see_it(self):
         self.users(anna=[], bob=[])
         command = self.api("anna").call("GET", "records", topic=TOPIC)[1]["command"]

@@ -7,6 +7,7 @@ declare module "protocol-buffers-schema" {
     type: string;
     tag: number;
     repeated: boolean;
+    oneof: string | null;
     map: { from: string; to: string } | null;
   }
   export interface Scope {
@@ -17,5 +18,5 @@ declare module "protocol-buffers-schema" {
     name: string;
     fields: Field[];
   }
-  export function parse(text: string): Scope & { package: string | null };
+  export function parse(text: string): Scope & { package: string | null; syntax: number };
 }

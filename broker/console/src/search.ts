@@ -17,6 +17,7 @@ export interface Search {
   cursor: string;
   matches: number;
   skipped: number;
+  withoutJson: number;
   searchedRecords: number;
   searchedBytes: number;
   searchedFromMs: number | null;
@@ -24,7 +25,7 @@ export interface Search {
   error?: ApiError;
 }
 
-const BEGINNING: Search = { state: "running", records: [], cursor: "", matches: 0, skipped: 0, searchedRecords: 0, searchedBytes: 0, searchedFromMs: null, hasAnswer: false };
+const BEGINNING: Search = { state: "running", records: [], cursor: "", matches: 0, skipped: 0, withoutJson: 0, searchedRecords: 0, searchedBytes: 0, searchedFromMs: null, hasAnswer: false };
 
 export const placeOf = (record: StoredRecord): string => `${record.partition}:${record.offset}`;
 
@@ -43,6 +44,7 @@ function withStep(search: Search, step: SearchStep, isLive: boolean): Search {
     cursor: step.cursor ?? "",
     matches: search.matches + fresh.length,
     skipped: search.skipped + step.skipped,
+    withoutJson: search.withoutJson + step.without_json,
     searchedRecords: search.searchedRecords + step.searched_records,
     searchedBytes: search.searchedBytes + step.searched_bytes,
     searchedFromMs: step.searched_from_ms,

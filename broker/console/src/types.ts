@@ -35,7 +35,7 @@ export interface Totals {
   complete: true;
   topics: number;
   groups: number;
-  lag: number;
+  lag: number | null;
   records_in_per_second: number;
   bytes_in_per_second: number;
   bytes_out_per_second: number;
@@ -86,6 +86,7 @@ export interface GroupSums {
   state: string;
   members: number;
   lag: number;
+  hidden_partitions?: number;
 }
 
 export interface TopicSetting {
@@ -146,6 +147,7 @@ export interface Group {
   group: string;
   state: string;
   lag: number;
+  hidden_partitions: number;
   time_ms: number;
   cause: Cause | null;
   members: Member[];
@@ -174,6 +176,7 @@ export interface SearchStep {
   searched_from_ms: number | null;
   searched_records: number;
   searched_bytes: number;
+  without_json: number;
   skipped: number;
 }
 
@@ -196,6 +199,7 @@ export interface Instance {
   state: string;
   changed_ms: number;
   tags: string[];
+  meta: Record<string, string>;
   endpoints: { host: string; port: number }[];
   checks: { id: string; by: string; status: string; output: string }[];
   drain_reason: string | null;
@@ -244,6 +248,7 @@ export interface ClusterNode {
   reason: string;
   answers: boolean;
   version?: string;
+  problems?: string[];
   uptime_ms?: number;
   disk?: Disk | null;
   memory?: { used_bytes: number };

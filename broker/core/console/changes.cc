@@ -99,6 +99,9 @@ std::string facts_beyond(std::string_view one, std::string_view other) {
 }  // namespace
 
 std::string Change::text() const {
+  if (kind == "setting" && (before == "" || after == ""))
+    return Change{kind, subject, before == "" ? "(empty)" : before, after == "" ? "(empty)" : after, knows_before}
+        .text();
   if (kind == "setting")
     return fmt::format("{}: {} -> {}", subject.starts_with("config/") ? subject.substr(7) : subject,
                        before.value_or(knows_before ? "(unset)" : "(unknown)"), after.value_or("(unset)"));

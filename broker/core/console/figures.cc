@@ -28,7 +28,8 @@ std::optional<std::uint64_t> PositionFigures::lag() const {
 
 GroupFigures GroupFigures::seen_by(const Access& rights) const {
   GroupFigures seen = *this;
-  std::erase_if(seen.positions, [&](const PositionFigures& one) { return !may_see_topic(rights, one.topic); });
+  seen.hidden_positions =
+      std::erase_if(seen.positions, [&](const PositionFigures& one) { return !may_see_topic(rights, one.topic); });
   return seen;
 }
 

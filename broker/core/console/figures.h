@@ -67,6 +67,7 @@ struct GroupFigures {
   std::vector<PositionFigures> positions = {};  ///< by topic and partition
   std::uint32_t growing_minutes = 0;            ///< for which its lag has been growing
 
+  std::size_t hidden_positions = 0;  ///< that seen_by() has left out
   /// The same group without the topics that the reader may not describe.
   GroupFigures seen_by(const Access& rights) const;
   std::uint64_t lag() const;

@@ -40,6 +40,10 @@ std::string as_sentence(std::string text) {
   return text + ".";
 }
 
+bool lacks_leaders(const pb::NodeFigures& node) {
+  return std::ranges::count(node.problems(), "groups_without_leader", &pb::NodeFigures::Problem::code) > 0;
+}
+
 struct ProblemList {
   const Figures& figures;
   std::vector<ShownProblem> found = {};
@@ -153,6 +157,9 @@ std::vector<ShownProblem> problems_of(const Figures& figures, const Access& righ
     list.silent_nodes();
     list.disk();
     list.access();
+  } else if (!figures.has_all_groups || std::ranges::any_of(figures.nodes, lacks_leaders)) {
+    list.found.push_back({"not_served", true, "Some topics or groups are not served, so figures are missing.",
+                          "Tell an administrator.", "groups"});
   }
   list.groups(rights);
   std::vector<ShownProblem> sorted;

@@ -64,7 +64,17 @@ void ApiCall::reply(const JsonText& json, int status) { done(api_reply(json, sta
 void ApiCall::fail(const Error& error, std::string_view command) {
   if (error.code == Errc::unknown_topic) command = "sluice topic list";
   if (error.code == Errc::unknown_group) command = "sluice group list";
-  reply(error_json(errc_name(error.code), error.message, command), api_status_of(error.code));
+  const int status = api_status_of(error.code);
+  const ClusterView& view = broker.cluster(caller);
+  const auto down = std::ranges::count_if(view.node_rows(), [&](const auto& row) {
+    return row.second.state != NodeState::removed && view.is_down(row.first);
+  });
+  if (status != 503 || down == 0 || error.code == Errc::busy)
+    return reply(error_json(errc_name(error.code), error.message, command), status);
+  reply(error_json(errc_name(error.code),
+                   fmt::format("{} of the nodes {} down ({})", down, down == 1 ? "is" : "are", error.message),
+                   "sluice cluster status"),
+        status);
 }
 
 bool ApiCall::lacks(Resource resource, Operation operation, std::string_view name) {

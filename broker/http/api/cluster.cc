@@ -34,7 +34,7 @@ void add_totals(const Figures& figures, JsonText& into) {
   into.add({{"topics", totals.topics},
             {"partitions", totals.partitions},
             {"groups", figures.groups.size()},
-            {"lag", lag},
+            {"lag", figures.has_all_groups ? JsonText(lag) : JsonText()},
             {"records_in_per_second", totals.records_a_second},
             {"bytes_in_per_second", totals.bytes_a_second},
             {"bytes_out_per_second", figures.fetched_a_second},
@@ -63,7 +63,9 @@ JsonText node_json(const ApiCall& call, const ClusterHealth::Member& member, con
                                     {"reason", verdict.reason},
                                     {"answers", told != nullptr}});
   if (told == nullptr) return json;
+  const auto text_of = [](const pb::NodeFigures::Problem& problem) { return problem.text(); };
   return json.add({{"version", told->version()},
+                   {"problems", JsonText::list(told->problems(), text_of)},
                    {"uptime_ms", told->uptime_ms()},
                    {"shards", told->shards()},
                    {"disk", disk_json(told)},
@@ -162,6 +164,7 @@ void post_node_drain(const ApiCallPtr& call) {
   if (call->refuses_arguments() || call->lacks(Resource::cluster, Operation::alter, kClusterName)) return;
   const ClusterView& view = call->broker.cluster(call->caller);
   if (call->refuses(drain_node(view.node_rows(), node, !ends))) return;
+  plan->is_logged = true;
   plan->command = fmt::format("sluice node drain {}{}", node.value, ends ? " --end" : "");
   plan->depends_on(plan->command + encode_node_row(view.node_rows().at(node)));
   if (ends)

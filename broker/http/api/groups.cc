@@ -120,6 +120,7 @@ void get_groups(const ApiCallPtr& call) {
                                                    {"state", group.state},
                                                    {"members", group.members.size()},
                                                    {"lag", group.lag()},
+                                                   {"hidden_partitions", group.hidden_positions},
                                                    {"cause", cause_json(group, figures->time_ms)}});
                         })
                     .add("complete", figures->has_all_groups));
@@ -142,6 +143,7 @@ void get_group(const ApiCallPtr& call) {
     call->reply(JsonText::object({{"group", group->id},
                                   {"state", group->state},
                                   {"lag", group->lag()},
+                                  {"hidden_partitions", group->hidden_positions},
                                   {"time_ms", now_ms},
                                   {"cause", cause_json(*group, now_ms)},
                                   {"members", JsonText::list(group->members, member_json)},
@@ -161,6 +163,7 @@ void post_group_reset(const ApiCallPtr& call) {
   if (call->refuses_arguments() || call->lacks(Resource::group, Operation::read, id)) return;
   const std::string only =
       !topic ? "" : " --topic " + shell_word(partition ? fmt::format("{}:{}", *topic, *partition) : *topic);
+  plan->is_logged = true;
   plan->command = fmt::format("sluice group reset {} --to {}{}", shell_word(id), target.text(), only);
   with_idle_group(call, plan, id, [call, plan, topic, partition, target](GroupFigures group) {
     // A partition without a position is moved, too. Otherwise its consumer would begin wherever its own settings say.
@@ -189,6 +192,7 @@ void post_group_delete(const ApiCallPtr& call) {
   const auto plan = std::make_shared<Plan>(call->given);
   const std::string id = call->given.text("id");
   if (call->refuses_arguments() || call->lacks(Resource::group, Operation::remove, id)) return;
+  plan->is_logged = true;
   plan->command = "sluice group delete " + shell_word(id);
   with_idle_group(call, plan, id, [call, plan](const GroupFigures& group) {
     plan->effects = {fmt::format("Group {} is deleted for good, with {}.", group.id,

@@ -2,12 +2,13 @@
 
 #include <fmt/core.h>
 
+#include "protocol/base/log.h"
 #include "protocol/sasl/base64url.h"
 #include "protocol/sasl/crypto.h"
 
 namespace sluice::broker {
 namespace {
-constexpr std::size_t kStateHashBytes = 12;
+constexpr std::size_t kStateHashBytes = 12, kMostLoggedEffects = 12;
 }
 
 void Plan::depends_on(std::string_view fact) {
@@ -46,7 +47,12 @@ bool Plan::goes_ahead(ApiCall& call) const {
 }
 
 void Plan::report(ApiCall& call, const Result<void>& outcome, std::initializer_list<JsonText::Member> more) const {
-  if (!call.refuses(outcome)) call.reply(json(true).add(more));
+  if (call.refuses(outcome)) return;
+  if (is_logged)
+    log_info(
+        "{} at {} has made a change in the console: {}", call.caller->login.principal(), call.caller->address,
+        JsonText::list(std::span(effects).first(std::min(effects.size(), kMostLoggedEffects))).add(command).text());
+  call.reply(json(true).add(more));
 }
 
 Target::Target(Arguments& given)

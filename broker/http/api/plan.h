@@ -28,6 +28,7 @@ struct Plan {
   std::vector<std::string> effects = {};
   std::string command = {};  ///< that does the same
   std::vector<std::int64_t> offsets = {};
+  bool is_logged = false;  ///< no table records who makes this change
 
  private:
   std::string expect() const;

@@ -109,6 +109,7 @@ void get_records(const ApiCallPtr& call) {
          {"searched_from_ms", step->searched_from_ms},
          {"searched_records", step->searched_records},
          {"searched_bytes", step->searched_bytes},
+         {"without_json", step->without_json},
          {"skipped", step->skipped}}));
   });
 }

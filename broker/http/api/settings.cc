@@ -14,11 +14,29 @@ namespace {
 constexpr std::size_t kShownSettingBytes = 4096, kMostUndone = 100;
 constexpr std::string_view kLayersRoot = "config/";
 
-std::string shown_setting(const std::optional<std::string>& value, std::size_t most) {
-  if (!value) return "(unset)";
-  return value->size() <= most
-             ? to_utf8(*value)
-             : fmt::format("{}... ({})", value->substr(0, most), phrase::size(static_cast<double>(value->size())));
+std::string shown_setting(const std::optional<std::string>& value) {
+  constexpr std::size_t kMostBytes = 512;
+  if (!value || value->empty()) return value ? "(empty)" : "(unset)";
+  return value->size() <= kMostBytes ? to_utf8(*value)
+                                     : fmt::format("{}... ({})", value->substr(0, kMostBytes),
+                                                   phrase::size(static_cast<double>(value->size())));
+}
+
+/// Leaves out the lines that both values begin and end with.
+std::string difference_text(std::string where, std::optional<std::string> before, std::optional<std::string> after) {
+  if (before && after && before != after && before->find('\n') != std::string::npos) {
+    const auto same = static_cast<std::size_t>(std::ranges::mismatch(*before, *after).in1 - before->begin());
+    const std::size_t begin = std::string_view(*before).substr(0, same).rfind('\n') + 1;
+    where += fmt::format(", line {}", std::ranges::count(std::string_view(*before).substr(0, begin), '\n') + 1);
+    before->erase(0, begin);
+    after->erase(0, begin);
+    const auto tail =
+        before->rend() - std::mismatch(before->rbegin(), before->rend(), after->rbegin(), after->rend()).first;
+    const std::size_t end = std::min(before->find('\n', static_cast<std::size_t>(tail)), before->size());
+    after->resize(after->size() - (before->size() - end));
+    before->resize(end);
+  }
+  return fmt::format("{}: {} -> {}", where, shown_setting(before), shown_setting(after));
 }
 
 JsonText row_json(const Row& row, std::size_t most_bytes) {
@@ -74,8 +92,8 @@ std::string command_to_write(const RowChange& row) {
 }
 
 /// Each row is written only if it is still the one that the plan shows.
-void write_settings(const ApiCallPtr& call, const PlanPtr& plan, WriteRowsRequest request) {
-  constexpr std::size_t kInEffects = 512;
+void write_settings(const ApiCallPtr& call, const PlanPtr& plan, WriteRowsRequest request,
+                    std::optional<std::uint64_t> undone = {}) {
   for (RowChange& change : request.rows) {
     if (call->lacks(Resource::config, Operation::alter, change.key)) return;
     const Row* const row = call->views.table(call->caller, kConfigTable).find(change.key);
@@ -85,9 +103,12 @@ void write_settings(const ApiCallPtr& call, const PlanPtr& plan, WriteRowsReques
     plan->depends_on(
         fmt::format("{}\n{} {}", change.key, *change.expected_revision, change.value ? "=" + *change.value : ""));
     plan->effects.push_back(
-        fmt::format("{}: {} -> {}", change.key,
-                    may_read ? shown_setting(row ? std::optional(row->value) : std::nullopt, kInEffects) : "(hidden)",
-                    shown_setting(change.value, kInEffects)));
+        may_read ? difference_text(change.key, row ? std::optional(row->value) : std::nullopt, change.value)
+                 : fmt::format("{}: (hidden) -> {}", change.key, shown_setting(change.value)));
+    if (config_words(change.key).value_or("--service").find("--service") != 0)
+      plan->effects.emplace_back("All services get this key, unless they override it.");
+    if (row != nullptr && undone && row->revision != undone)
+      plan->effects.emplace_back("The key was changed again later. That change is lost, too.");
   }
   plan->effects.emplace_back("Services that follow their settings get this at once.");
   request.validate_only = plan->only_plans;
@@ -98,23 +119,25 @@ void write_settings(const ApiCallPtr& call, const PlanPtr& plan, WriteRowsReques
 }
 
 /// The history has only the beginnings of values, so each one is read from the feed.
-void undo_changes(const ApiCallPtr& call, const PlanPtr& plan, std::vector<Change> changes, WriteRowsRequest request) {
+void undo_changes(const ApiCallPtr& call, const PlanPtr& plan, std::uint64_t revision, std::vector<Change> changes,
+                  WriteRowsRequest request) {
   for (; !changes.empty() && !changes.back().before; changes.pop_back())
     request.rows.push_back({changes.back().subject, std::nullopt});
-  if (changes.empty()) return write_settings(call, plan, std::move(request));
+  if (changes.empty()) return write_settings(call, plan, std::move(request), revision);
   SearchRequest earlier{.kind = SearchRequest::Kind::one,
                         .topic = std::string(kConfigTable),
                         .offset = changes.back().before_offset,
                         .shown_bytes = kMostValueBytes};
   call->console.search(
       call->caller, std::move(earlier),
-      [call, plan, changes = std::move(changes), request = std::move(request)](Result<SearchStep> step) mutable {
+      [call, plan, revision, changes = std::move(changes),
+       request = std::move(request)](Result<SearchStep> step) mutable {
         if (call->refuses(step)) return;
         if (!step->records.front().value)
           return call->fail({Errc::not_found, "the history has lost the earlier value; write it anew"});
         request.rows.push_back({changes.back().subject, std::move(step->records.front().value)});
         changes.pop_back();
-        undo_changes(call, plan, std::move(changes), std::move(request));
+        undo_changes(call, plan, revision, std::move(changes), std::move(request));
       });
 }
 
@@ -177,6 +200,7 @@ void get_changes(const ApiCallPtr& call) {
     if (!call->refuses(found))
       call->reply(JsonText::object({{"items", JsonText::list(found->changes, change_json)},
                                     {"total", found->total},
+                                    {"denied", JsonText::list(found->denied)},
                                     {"complete", found->complete}}));
   });
 }
@@ -218,7 +242,7 @@ void post_settings_rollback(const ApiCallPtr& call) {
                    "revision {} is not among the latest changes, has more than {} keys, or its earlier values are lost",
                    revision, kMostUndone)},
               "sluice config history --all");
-        undo_changes(call, plan, std::move(found->changes), std::move(request));
+        undo_changes(call, plan, revision, std::move(found->changes), std::move(request));
       });
 }
 

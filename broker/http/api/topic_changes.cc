@@ -163,6 +163,7 @@ void post_topic_trim(const ApiCallPtr& call) {
     partitions.emplace_back(name, only.value_or(nth));
     parts.push_back({{{}, topic->id}, PartitionIndex(only.value_or(nth)), {}});
   }
+  plan->is_logged = true;
   plan->command = fmt::format("sluice topic trim {} --before {}{}", shell_word(name), target.text(),
                               only ? fmt::format(" --partition {}", *only) : "");
   plan->depends_on(fmt::format("{} {} {}", plan->command, topic->id.hex(), parts.size()));

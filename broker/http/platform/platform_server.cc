@@ -131,8 +131,11 @@ HttpDone PlatformServer::counted(std::string_view api, bool timed, HttpDone done
 void PlatformServer::take(const HttpRequest& request, HttpDone done) {
   // The console has to answer at once at a node that is cut off, too. Its changes are conditional.
   if (const std::string& path = request.path;
-      console_ && (path == "/" || path == "/ui" || path.starts_with("/ui/") || path.starts_with("/api/")))
-    return console_(request, counted("console", false, std::move(done)));
+      path == "/" || path == "/ui" || path.starts_with("/ui/") || path.starts_with("/api/")) {
+    done = counted("console", false, std::move(done));
+    return console_ ? console_(request, std::move(done))
+                    : done(http_error(404, "the console is turned off on this node, by http.console = false"));
+  }
   constexpr std::size_t kMostHeldBytes = 32U << 20, kBytesOfHead = 2U << 10;
   const bool is_consuls = request.path.starts_with("/v1/");
   const bool is_local = request.path.starts_with("/v1/status/") || request.path == "/v1/agent/self";

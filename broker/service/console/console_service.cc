@@ -104,14 +104,20 @@ void ConsoleService::search(const CallerPtr& caller, SearchRequest request,
 void ConsoleService::changes(const CallerPtr& caller, ChangeQuery query,
                              UniqueFunction<void(Result<ChangePage>)> done) {
   if (query.tables.empty()) query.tables.assign(kChangeFeeds.begin(), kChangeFeeds.end());
-  std::erase_if(query.tables, [&](std::string_view table) { return !access_.allows(*caller, kToReadTopic, table); });
-  if (query.tables.empty()) return done(ChangePage());
-  on_thread(
+  const auto is_denied = [&](std::string_view table) { return !access_.allows(*caller, kToReadTopic, table); };
+  ChangePage none;
+  std::ranges::copy_if(query.tables, std::back_inserter(none.denied), is_denied);
+  std::erase_if(query.tables, is_denied);
+  if (query.tables.empty()) return done(std::move(none));
+  on_thread<Result<ChangePage>>(
       search_thread_,
       [query = std::move(query)](ServiceContext& there, auto answer) mutable {
         there.service<SearchService>().changes().ask(std::move(query), std::move(answer));
       },
-      std::move(done));
+      [denied = std::move(none.denied), done = std::move(done)](Result<ChangePage> page) mutable {
+        if (page) page->denied = std::move(denied);
+        done(std::move(page));
+      });
 }
 
 // ---- Changes ----

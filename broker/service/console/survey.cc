@@ -8,6 +8,7 @@
 #include "broker/core/stored_values.h"
 #include "broker/service/ask_leaders.h"
 #include "broker/service/records/batch_reads.h"
+#include "protocol/base/record_stream.h"
 
 namespace sluice::broker {
 namespace {
@@ -37,6 +38,17 @@ struct ShardPart {
     });
   }
 };
+
+/// The newest time of the batch stands in for a record that is damaged, or far inside it.
+std::optional<std::int64_t> time_of_record(const std::vector<SharedBytes>& batches, std::int64_t offset) {
+  constexpr std::size_t kMostUnpacked = 1U << 20;
+  const auto header = parse_batch_header(batches.empty() ? ByteSpan() : batches.front().span());
+  if (!header || header->size_bytes != batches.front().size()) return std::nullopt;
+  RecordStream stream(batches.front(), *header);
+  for (RecordView record; stream.unpacked_bytes() < kMostUnpacked && stream.next(record).value_or(false);)
+    if (record.offset.value >= offset) return record.timestamp_ms;
+  return header->max_timestamp_ms;
+}
 
 GroupFigures group_of(const pb::CoordinatedGroup& told) {
   GroupFigures group{told.id(), told.state()};
@@ -236,9 +248,8 @@ void Survey::time_positions(std::vector<std::pair<const GroupFigures*, PositionF
        done = std::move(done)](const std::vector<BatchesRead>& read) mutable {
         if (alive.expired()) return;
         for (std::size_t nth = 0; nth < read.size(); ++nth)
-          if (const auto header =
-                  parse_batch_header(read[nth].batches.empty() ? ByteSpan() : read[nth].batches.front().span()))
-            record_times_[places[nth]] = header->max_timestamp_ms;
+          if (const auto time = time_of_record(read[nth].batches, std::get<std::int64_t>(places[nth])))
+            record_times_[places[nth]] = *time;
         for (const auto& [group, position] : positions) {
           if (const auto time = record_times_.find(place_of(*position)); time != record_times_.end())
             position->next_ms = time->second;

@@ -17,10 +17,8 @@ void read_at_leader(ServiceContext& owner, const PartitionRoute& to, const Batch
   const PartitionState& state = local->partition->state;
   local->replica->read(to.id, std::clamp(part.offset, state.start_offset(), state.end_offset()),
                        std::max<std::size_t>(part.max_bytes, 1),
-                       [header_only = part.max_bytes == 0, done = std::move(done)](Result<ReadResult> read) mutable {
+                       [done = std::move(done)](Result<ReadResult> read) mutable {
                          if (!read) return done({read.error()});
-                         if (header_only && !read->batches.empty())
-                           read->batches = {SharedBytes::copy_of(read->batches.front().span().first(kBatchHeaderSize))};
                          done({std::nullopt, read->log_start_offset, read->high_watermark, std::move(read->batches)});
                        });
 }

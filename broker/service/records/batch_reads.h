@@ -10,7 +10,7 @@ struct BatchRead {
   TopicRef topic;
   PartitionIndex partition;
   Offset offset;              ///< below the log's start, the read begins at the start
-  std::size_t max_bytes = 0;  ///< the first batch is read whole; 0: only its header is wanted
+  std::size_t max_bytes = 0;  ///< the first batch is read whole
 };
 struct BatchesRead {
   std::optional<Error> error;

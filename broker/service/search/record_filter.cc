@@ -5,10 +5,13 @@
 #include <simdjson.h>
 
 #include <algorithm>
+#include <bit>
 #include <charconv>
 #include <cmath>
 #include <cstring>
+#include <utility>
 
+#include "protocol/base/utf8.h"
 #include "protocol/base/words.h"
 
 namespace sluice::broker {
@@ -23,6 +26,7 @@ struct Condition {
   bool if_less = false, if_equal = false, if_greater = false;
   std::string operand = {};
   std::optional<long double> number = {};
+  bool if_null = false;
   std::unique_ptr<re2::RE2> expression = {};
 };
 
@@ -45,9 +49,18 @@ bool holds(const Condition& condition, std::partial_ordering order) {
   return order < 0 ? condition.if_less : order > 0 ? condition.if_greater : condition.if_equal;
 }
 
-bool holds(const Condition& condition, std::string_view field) {
+/// Ids such as `01234` and `0e12` are text.
+bool is_decimal(std::string_view text) {
+  return text.find_first_not_of("-.0123456789") == std::string_view::npos &&
+         (text.size() < 2 || text[0] != '0' || text[1] == '.');
+}
+
+bool holds(const Condition& condition, std::string_view field, bool is_number = false) {
   if (condition.expression) return re2::RE2::PartialMatch({field.data(), field.size()}, *condition.expression);
-  const auto number = condition.number ? number_in(field) : std::nullopt;
+  const auto number = condition.number && (is_number || is_decimal(field)) ? number_in(field) : std::nullopt;
+  // Whole numbers beyond 64 bits are rounded, so their digits decide.
+  if (number == condition.number && field.size() >= 20 && field.size() == condition.operand.size() && field[0] != '-')
+    return holds(condition, field <=> condition.operand);
   return number && condition.number ? holds(condition, *number <=> *condition.number)
                                     : holds(condition, field <=> condition.operand);
 }
@@ -58,7 +71,24 @@ bool holds(const Condition& condition, simdjson::dom::element field) {
   if (field.get(text) == simdjson::SUCCESS) return holds(condition, text);
   if (condition.number && field.get(whole) == simdjson::SUCCESS)
     return holds(condition, static_cast<long double>(whole) <=> *condition.number);
-  return holds(condition, simdjson::minify(field));
+  return holds(condition, simdjson::minify(field), field.is_number());
+}
+
+/// The text as JSON has it if its writer escapes all letters beyond ASCII, as Python does.
+std::string with_escaped_letters(std::string_view text, bool in_capitals) {
+  std::string escaped;
+  const auto add = [&](unsigned unit) {
+    escaped += in_capitals ? fmt::format("\\u{:04X}", unit) : fmt::format("\\u{:04x}", unit);
+  };
+  for (std::size_t at = 0; at < text.size();) {
+    const auto first = static_cast<unsigned char>(text[at++]);
+    const int length = std::countl_one(first);
+    unsigned code = first & (0x7fU >> length);
+    for (int nth = 1; nth < length; ++nth) code = code << 6 | (static_cast<unsigned char>(text[at++]) & 0x3fU);
+    if (code > 0xffff) add(0xd7c0 + (code >> 10));
+    length == 0 ? escaped.push_back(static_cast<char>(code)) : add(code > 0xffff ? 0xdc00 + (code & 0x3ff) : code);
+  }
+  return escaped;
 }
 
 class ConditionParser {
@@ -112,8 +142,13 @@ class ConditionParser {
     if (source != "key" && source != "value")
       return wrong("a condition begins with key, value, value.FIELD or header.NAME, as in `value.total < 0`");
     into.source = source == "key" ? Source::key : Source::value;
+    bool is_quoted = false;  // as in value["a.b"]
     for (const char c : path)
-      if (c != ']') into.pointer += c == '.' || c == '[' ? "/" : c == '/' ? "~1" : std::string(1, c);
+      if (c == '"' || c == '\'')
+        is_quoted = !is_quoted;
+      else if (is_quoted || c != ']')
+        into.pointer += !is_quoted && (c == '.' || c == '[') ? "/" : c == '/' ? "~1" : std::string(1, c);
+    if (is_quoted) return wrong("a quote is not closed. The name of a field can't have spaces or operators");
     return {};
   }
 
@@ -141,6 +176,7 @@ class ConditionParser {
     if (quote != '"' && quote != '\'') {
       into.operand = word(kSpaces);
       into.number = number_in(into.operand);
+      into.if_null = into.operand == "null" && into.if_equal;
       return {};
     }
     for (take(1); !rest_.starts_with(quote); into.operand += take(1)) {
@@ -159,16 +195,26 @@ class ConditionParser {
 struct RecordFilter::Conditions {
   std::vector<Condition> all;
   simdjson::dom::parser parser = simdjson::dom::parser();
+  simdjson::ondemand::parser lenient_parser = simdjson::ondemand::parser();
   const std::byte* parsed = nullptr;  ///< the bytes of this record that `root` is of
   std::optional<simdjson::dom::element> root = {};
+  std::uint64_t without_json = 0;
 
-  void parse(ByteSpan bytes) {
-    constexpr std::size_t kRegistryFrame = 5;
-    parsed = bytes.data();
-    if (bytes.size() > kRegistryFrame && bytes.front() == std::byte{0}) bytes = bytes.subspan(kRegistryFrame);
-    simdjson::dom::element element;
-    root = parser.parse(as_text(bytes).data(), bytes.size()).get(element) == simdjson::SUCCESS ? std::optional(element)
-                                                                                               : std::nullopt;
+  /// The strict parser refuses a whole document for one number beyond 64 bits, or one NaN. This one reads only the field.
+  bool holds_leniently(const Condition& condition, std::string_view json) {
+    const std::size_t first = json.find_first_not_of(" \t\r\n");
+    const bool has_fields = first != std::string_view::npos && (json[first] == '{' || json[first] == '[');
+    const simdjson::padded_string padded(has_fields ? json : std::string_view());
+    simdjson::ondemand::document document;
+    simdjson::ondemand::value field;
+    if (lenient_parser.iterate(padded).get(document) != simdjson::SUCCESS) {
+      ++without_json;
+      return false;
+    }
+    if (document.at_pointer(condition.pointer).get(field) != simdjson::SUCCESS) return false;
+    std::string_view text = field.raw_json_token();
+    if (text.starts_with('"')) return field.get(text) == simdjson::SUCCESS && holds(condition, text);
+    return holds(condition, text.substr(0, text.find_first_of(" \t\r\n")), true);
   }
 
   bool is_met(const Condition& condition, const RecordView& record) {
@@ -178,11 +224,17 @@ struct RecordFilter::Conditions {
             return header.key == condition.header && header.value && holds(condition, *header.value);
           });
     const std::optional<ByteSpan>& bytes = condition.source == Source::key ? record.key : record.value;
-    if (!bytes) return false;
+    if (!bytes) return condition.if_null && condition.pointer.empty();
     if (condition.pointer.empty()) return holds(condition, as_text(*bytes));
-    if (parsed != bytes->data()) parse(*bytes);
+    constexpr std::size_t kRegistryFrame = 5;
+    const bool has_frame = bytes->size() > kRegistryFrame && bytes->front() == std::byte{0};
+    const std::string_view json = as_text(*bytes).substr(has_frame ? kRegistryFrame : 0);
     simdjson::dom::element field;
-    return root && root->at_pointer(condition.pointer).get(field) == simdjson::SUCCESS && holds(condition, field);
+    if (std::exchange(parsed, bytes->data()) != bytes->data())
+      root =
+          parser.parse(json.data(), json.size()).get(field) == simdjson::SUCCESS ? std::optional(field) : std::nullopt;
+    if (!root) return holds_leniently(condition, json);
+    return root->at_pointer(condition.pointer).get(field) == simdjson::SUCCESS && holds(condition, field);
   }
 };
 
@@ -195,15 +247,21 @@ Result<RecordFilter> RecordFilter::parse(std::string text, std::string_view wher
   auto conditions = ConditionParser(where).all();
   if (!conditions) return fail(conditions.error());
   RecordFilter filter;
-  filter.text_ = std::move(text);
+  if (is_utf8(text)) filter.texts_ = {with_escaped_letters(text, false), with_escaped_letters(text, true)};
+  filter.texts_.insert(std::move(text));
+  filter.texts_.erase("");
   if (!conditions->empty()) filter.conditions_ = std::make_unique<Conditions>(std::move(*conditions));
   return filter;
 }
 
+std::uint64_t RecordFilter::without_json() const { return conditions_ ? conditions_->without_json : 0; }
+
 bool RecordFilter::matches(const RecordView& record) {
   const auto has_text = [this](const std::optional<ByteSpan>& bytes) {
-    return bytes && bytes->size() >= text_.size() &&
-           ::memmem(bytes->data(), bytes->size(), text_.data(), text_.size()) != nullptr;
+    return bytes && std::ranges::any_of(texts_, [&](const std::string& text) {
+             return bytes->size() >= text.size() &&
+                    ::memmem(bytes->data(), bytes->size(), text.data(), text.size()) != nullptr;
+           });
   };
   // The encoded headers also have the bytes of their lengths.
   const auto in_headers = [&] {
@@ -212,7 +270,8 @@ bool RecordFilter::matches(const RecordView& record) {
           return has_text(as_bytes(header.key)) || (header.value && has_text(as_bytes(*header.value)));
         });
   };
-  if (!text_.empty() && !has_text(record.value) && !has_text(record.key) && !(has_text(record.headers) && in_headers()))
+  if (!texts_.empty() && !has_text(record.value) && !has_text(record.key) &&
+      !(has_text(record.headers) && in_headers()))
     return false;
   if (!conditions_) return true;
   conditions_->parsed = nullptr;

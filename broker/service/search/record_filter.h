@@ -9,6 +9,7 @@
 #pragma once
 
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -26,14 +27,16 @@ class RecordFilter {
   RecordFilter& operator=(RecordFilter&&) noexcept;
   ~RecordFilter();
 
-  bool takes_all() const { return text_.empty() && !conditions_; }
+  bool takes_all() const { return texts_.empty() && !conditions_; }
   bool matches(const RecordView& record);
+  /// The number of records so far that a path did not match, because they are no JSON.
+  std::uint64_t without_json() const;
 
  private:
   struct Conditions;
   RecordFilter();
 
-  std::string text_;
+  std::set<std::string> texts_;             ///< the text, also as JSON may escape it
   std::unique_ptr<Conditions> conditions_;  ///< null: there are none
 };
 

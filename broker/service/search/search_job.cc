@@ -53,6 +53,7 @@ void SearchJob::sort() {
 }
 
 void SearchJob::finish(Result<void> outcome) {
+  step.without_json = filter.without_json();
   sort();
   std::exchange(done, nullptr)(outcome.map([this] { return std::move(step); }));
 }

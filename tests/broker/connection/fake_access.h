@@ -31,6 +31,9 @@ struct FakeAccess final : FakeAuthView, AccessApi {
   void issue_token(const CallerPtr&, std::string, UniqueFunction<void(Result<IssuedToken>)> done) override {
     done(fail(Errc::unauthenticated, "only users get tokens"));
   }
+  void issue_session(const CallerPtr& caller, UniqueFunction<void(Result<IssuedToken>)> done) override {
+    issue_token(caller, {}, std::move(done));
+  }
   void published_keys(UniqueFunction<void(Result<std::string>)> done) override { done(R"({"keys":[]})"); }
   std::string token_issuer() const override { return "https://issuer.example"; }
   void note_client(const Caller&, std::string_view, std::string_view, bool) override {}

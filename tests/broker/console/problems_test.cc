@@ -103,7 +103,7 @@ TEST(Problems, ProblemsComeBeforeWarningsAndThoseOfTheClusterComeOnce) {
   figures.missing.emplace_back(3);
   EXPECT_EQ(problem_codes(figures),
             "groups_without_leader! writes_slow! nodes_silent! certificate_expires open_on_network ");
-  EXPECT_EQ(problem_codes(figures, Access()), "");
+  EXPECT_EQ(problem_codes(figures, Access()), "not_served! ");
 }
 
 }  // namespace

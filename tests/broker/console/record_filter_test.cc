@@ -45,8 +45,20 @@ TEST(RecordFilter, AMissingFieldNeverMatches) {
   for (const char* const where : {"value.none != 1", "header.none != 1", "header.empty != 1", "key.id != 1"})
     EXPECT_FALSE(finds("", where)) << where;
   EXPECT_FALSE(finds("", "value != 1", std::nullopt));
-  EXPECT_FALSE(finds("", "value.total != 1", "{\"total\": 2"));
+  EXPECT_FALSE(finds("", "value.total != 1", "total: 2"));
   EXPECT_TRUE(finds("", "value.total = 2", std::string_view("\0\0\0\0\7{\"total\": 2}", 17))) << "a registry's frame";
+}
+
+TEST(RecordFilter, ReadsJsonAsProgramsReallyWriteIt) {
+  constexpr std::string_view kOdd =
+      R"({"a": NaN, "big": 23958446825181076828 , "a.b": "01234", "name": "M\u00fc \ud83d\ude00"})";
+  for (const char* const where :
+       {"value.big = 23958446825181076828", "value.big > 5", "value[\"a.b\"] = 01234", "value.name ~ ü"})
+    EXPECT_TRUE(finds("", where, kOdd)) << where;
+  for (const char* const where : {"value.big = 23958446825181076829", "value['a.b'] = 1234", "value = null"})
+    EXPECT_FALSE(finds("", where, kOdd)) << where;
+  EXPECT_TRUE(finds("Mü 😀", "", kOdd));
+  EXPECT_TRUE(finds("", "value = null", std::nullopt));
 }
 
 TEST(RecordFilter, SaysWhatIsWrongWithACondition) {

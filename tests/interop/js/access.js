@@ -41,7 +41,7 @@ async function kafkajs() {
   const { default: { Kafka, logLevel } } = await import("kafkajs");
   // settings of kafkajs
   const oauthBearerProvider = async () => ({ value: await fetchToken() });
-  const settings = { brokers: [address], ssl: { ca }, sasl: { mechanism, username, password, oauthBearerProvider } };
+  const settings = { brokers: address.split(","), ssl: { ca }, sasl: { mechanism, username, password, oauthBearerProvider } };
   // end settings
   if (!ca) delete settings.ssl;
   if (!mechanism) delete settings.sasl;

@@ -18,11 +18,12 @@ export function ChangesPage() {
   return (
     <Page title="Changes" command={command} error={error} actions={<Filter label="Filter by text or author" />}>
       <div class="fields"><Field label="From" kind="time" {...bind("from")} /><Field label="To" kind="time" {...bind("to")} /></div>
-      {changes && !changes.complete && <Notice kind="note">A part of the history is still being read.</Notice>}
+      {changes && !changes.complete && <Notice kind="note">A part of the history is still being read, or is not served.</Notice>}
+      {changes && changes.denied.length > 0 && <Notice kind="note" label="Hidden">Some kinds of changes need Read on these topics: {changes.denied.join(", ")}.</Notice>}
       {changes?.total === 0 && <Empty command="sluice config set db.pool=16 --service orders --comment 'first try'">There are no such changes that you may see.</Empty>}
       {changes && changes.total > 0 && <ChangeList changes={changes.items} />}
       {changes && <Pager total={changes.total} />}
-      <p class="quiet">The page has the latest 5,000 changes each of topics, settings, rights and services. The command has all.</p>
+      <p class="quiet">The page has the latest 5,000 changes each of topics, settings, rights and services. The command has all. Moved positions and deleted records are in the broker's log.</p>
     </Page>
   );
 }

@@ -9,18 +9,19 @@ import { Badge, Notice, Page, Tile } from "../parts/page";
 import { Table } from "../parts/table";
 import { usePoll } from "../poll";
 import { href, parameter } from "../route";
-import type { Group, Member, Position } from "../types";
+import type { Cause, Group, Member, Position } from "../types";
 import { kindOf } from "./groups";
 
 const nameOf = (member?: Member): string => (member ? visible(member.instance ?? (member.client || member.id), 100) : "-");
 const recordLink = (group: string, topic: string, partition: number, offset: number): string =>
   href("records", { topic, partition, record: `${partition}:${offset}`, group });
 
-function MovePosition({ group, onClose }: Closes & { group: Group }) {
-  const [fields, target] = useTarget("Move to", true);
+/** With `skipped`, the dialog begins behind that record. */
+function MovePosition({ group, skipped, onClose }: Closes & { group: Group; skipped?: Cause }) {
+  const [fields, target] = useTarget("Move to", true, skipped && skipped.offset! + 1);
   const topics = [...new Set(group.partitions.map((position) => position.topic))];
-  const [topic, setTopic] = useState(topics.length === 1 ? topics[0] : "");
-  const [partition, setPartition] = useState("");
+  const [topic, setTopic] = useState(skipped?.topic ?? (topics.length === 1 ? topics[0] : ""));
+  const [partition, setPartition] = useState(String(skipped?.partition ?? ""));
   const body = target && { id: group.group, topic: topic || null, partition: (topic && partition) || null, ...target };
   return (
     <ChangeDialog title={"Move the position of " + group.group} call="group/reset" body={body} action="Move" name={group.group} onClose={onClose}>
@@ -37,10 +38,12 @@ function Positions({ group }: { group: Group }) {
   const members = new Map(group.members.map((member) => [member.id as string | null, member]));
   const position = ({ topic, partition, position, start, lag }: Position) =>
     position === null ? "none" : lag ? <a href={recordLink(group.group, topic, partition, Math.max(position, start ?? 0))}>{number(position)}</a> : number(position);
+  const lost = ({ position, start }: Position) =>
+    position !== null && start !== null && start > position && <Badge kind="warning">{number(start - position)} deleted unread</Badge>;
   const rows = [...group.partitions].sort((one, other) => Number(other.stuck) - Number(one.stuck));
   return (
     <Table label="Positions" most={24} rows={rows} keyOf={(row) => `${row.topic} ${row.partition}`} columns={[
-      { name: "Partition", cell: (row) => <><a href={href("topic", { name: row.topic })}>{visible(row.topic, 250)}</a> {row.partition} {row.stuck && <Badge kind="problem">stuck</Badge>}</> },
+      { name: "Partition", cell: (row) => <><a href={href("topic", { name: row.topic })}>{visible(row.topic, 250)}</a> {row.partition} {row.stuck && <Badge kind="problem">stuck</Badge>} {lost(row)}</> },
       { name: "Position", figure: true, cell: position },
       { name: "End", figure: true, cell: (row) => number(row.end) },
       { name: "Lag", figure: true, cell: (row) => number(row.lag) },
@@ -54,6 +57,7 @@ function Positions({ group }: { group: Group }) {
 function Details({ group }: { group: Group }) {
   const { cause } = group;
   const changes = useChanges({ limit: 20 }).data?.items ?? [];
+  const isKnown = group.hidden_partitions === 0 && group.partitions.every(({ lag, start, end }) => lag !== null || (end !== null && start === end));
   const oldestMs = group.partitions.reduce((most, position) => Math.max(most, position.behind_ms ?? 0), 0);
   return (
     <>
@@ -65,10 +69,13 @@ function Details({ group }: { group: Group }) {
           </p>
           <p class="quiet">{cause.advice}</p>
         </Notice>
-      ) : <Notice kind="good" label="OK">The group is not behind.</Notice>}
+      ) : isKnown && <Notice kind="good" label="OK">The group is not behind.</Notice>}
+      {group.hidden_partitions > 0 && (
+        <Notice kind="warning" label="Hidden">The lag leaves out {count(group.hidden_partitions, "partition")}. You lack the right to describe their topics.</Notice>
+      )}
       <div class="tiles">
         <Tile label="State" note={count(group.members.length, "member")}>{group.state}</Tile>
-        <Tile label="Lag">{count(group.lag, "record")}</Tile>
+        <Tile label="Lag">{isKnown ? count(group.lag, "record") : group.lag ? "at least " + number(group.lag) : "unknown"}</Tile>
         <Tile label="The oldest record waits for">{group.lag ? duration(oldestMs) : "-"}</Tile>
       </div>
       <section><h2>Positions</h2><Positions group={group} /></section>
@@ -94,6 +101,7 @@ export function GroupPage() {
   const { data: group, error } = usePoll<Group>("group", { id });
   const actions = group && (
     <>
+      {group.cause?.offset != null && <Opens label="Skip one record">{(close) => <MovePosition group={group} skipped={group.cause!} onClose={close} />}</Opens>}
       <Opens label="Move position">{(close) => <MovePosition group={group} onClose={close} />}</Opens>
       <Opens label="Delete the group">
         {(close) => <ChangeDialog title={"Delete the group " + id} call="group/delete" body={{ id }} action="Delete" name={id} then={href("groups")} onClose={close} />}

@@ -22,7 +22,7 @@ export function GroupsPage() {
               { name: "Group", sort: "name", cell: ({ group }) => <a href={href("group", { id: group })}>{visible(group || '""', 200)}</a> },
               { name: "State", cell: (group) => <span class="whole">{group.state}</span> },
               { name: "Members", figure: true, cell: (group) => number(group.members) },
-              { name: "Lag", sort: "lag", figure: true, cell: (group) => number(group.lag) },
+              { name: "Lag", sort: "lag", figure: true, cell: (group) => (group.hidden_partitions && !group.lag ? "hidden" : number(group.lag)) },
               { name: "Why", cell: ({ cause }) => cause && <><Badge kind={kindOf(cause)}>{cause.code.replace("_", " ")}</Badge> {visible(cause.text, 400)}</> },
             ]} />
           )}

@@ -1,6 +1,6 @@
 // The nodes, and whether each of them may stop.
 import { useState } from "preact/hooks";
-import { duration, number, size, visible } from "../format";
+import { duration, number, sentence, size, visible } from "../format";
 import { ChangeDialog, Opens } from "../parts/change";
 import { Badge, Empty, Notice, Page } from "../parts/page";
 import { usePoll } from "../poll";
@@ -21,6 +21,7 @@ function NodeCard({ node, groups, mayDrain }: { node: ClusterNode; groups: numbe
         )}
       </div>
       <Notice kind={node.may_stop ? "good" : "warning"} label={node.may_stop ? "May stop: yes" : "May stop: no"}>{node.reason.replaceAll("`", "")}</Notice>
+      {node.problems?.map((text) => <p><Badge kind="warning">reports</Badge> {sentence(text)}</p>)}
       <dl class="facts">
         <dt>Raft groups</dt><dd>leads {node.leads}, in sync in {node.in_sync} of {groups}</dd>
         <dt>Address</dt><dd>{visible(node.address)}</dd>

@@ -29,7 +29,7 @@ function Tiles({ totals }: { totals: Totals }) {
     <div class="tiles">
       <Tile label="In" link={href("topics", { sort: "rate" })} note={size(totals.bytes_in_per_second) + "/s"}>{decimal(totals.records_in_per_second)} records/s</Tile>
       <Tile label="Out">{size(totals.bytes_out_per_second)}/s</Tile>
-      <Tile label="Lag" link={href("groups", { sort: "lag" })} note={count(totals.groups, "group")}>{count(totals.lag, "record")}</Tile>
+      <Tile label="Lag" link={href("groups", { sort: "lag" })} note={totals.lag === null ? "groups are not served" : count(totals.groups, "group")}>{totals.lag === null ? "unknown" : count(totals.lag, "record")}</Tile>
       <Tile label="Durable write, p99">{totals.write_p99_ms === null ? "no writes" : decimal(totals.write_p99_ms) + " ms"}</Tile>
       <Tile label="Disk" link={href("topics", { sort: "size" })} note={disk ? size(disk.free_bytes) + " free" : undefined}>
         {disk ? number(100 - (100 * disk.free_bytes) / disk.total_bytes) + " % used" : "?"}
@@ -49,7 +49,7 @@ export function OverviewPage() {
           <section aria-label="Problems">
             {status.problems.map((problem, nth) => <ProblemNotice key={problem.code + (problem.subject || nth)} problem={problem} />)}
             {status.problems.length === 0 && (
-              <Notice kind="good" label="OK">{status.complete ? "All is well." : "Your groups have no problems. The state of the cluster needs the right to describe it."}</Notice>
+              <Notice kind="good" label="OK">{status.complete ? "All is well." : "The groups and topics that you may see have no problems. The state of the cluster needs the right to describe it."}</Notice>
             )}
           </section>
           {status.complete && <Tiles totals={status} />}

@@ -2,7 +2,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { count, fieldOfTime, moment, number, size, timeOfField, visible, word } from "../format";
 import { Field } from "../parts/dialog";
-import { Badge, Empty, Failure, Page } from "../parts/page";
+import { Badge, Empty, Failure, Notice, Page } from "../parts/page";
 import { Table } from "../parts/table";
 import { Preview } from "../parts/value";
 import { href, hrefWith, parameter, withQuery } from "../route";
@@ -37,14 +37,15 @@ function progress(search: Search, isLive: boolean, isFiltered: boolean): string 
 }
 
 function SearchForm({ asked, onAsk }: { asked: Asked; onAsk: () => void }) {
-  const fieldsOf = () => ({ text: asked.text ?? "", where: asked.where ?? "", partition: asked.partition ?? "", to: fieldOfTime(asked.to) });
+  const fieldsOf = () => ({ text: asked.text ?? "", where: asked.where ?? "", partition: asked.partition ?? "", to: fieldOfTime(asked.to), offset: "" });
   const [fields, setFields] = useState(fieldsOf);
   useEffect(() => setFields(fieldsOf()), [withQuery("", asked)]);
   const bind = (name: keyof typeof fields) => ({ value: fields[name], onChange: (value: string) => setFields((last) => ({ ...last, [name]: value })) });
   const ask = (view: string) => (event: Event) => {
     event.preventDefault();
     const to = view === "live" ? null : timeOfField(fields.to);
-    const address = href("records", { topic: asked.topic, text: fields.text || null, where: fields.where.trim() || null, partition: fields.partition || null, to, view });
+    const address = href("records", { topic: asked.topic, text: fields.text || null, where: fields.where.trim() || null, partition: fields.partition || null, to, view,
+      record: fields.offset ? `${fields.partition || 0}:${fields.offset}` : null });
     location.hash === address ? onAsk() : (location.hash = address);
   };
   return (
@@ -52,6 +53,7 @@ function SearchForm({ asked, onAsk }: { asked: Asked; onAsk: () => void }) {
       <Field label="Text" hint="in key, value or header" {...bind("text")} />
       <Field label="Where" hint="key = 17 and value.total < 0" {...bind("where")} />
       <Field label="Partition" kind="number" hint="all" {...bind("partition")} />
+      <Field label="Open offset" kind="number" hint="none" {...bind("offset")} />
       <Field label="Back from (empty: now)" kind="time" {...bind("to")} />
       <div class="actions"><button class="primary">Search</button><button type="button" onClick={ask("live")}>Live</button></div>
     </form>
@@ -66,6 +68,8 @@ export function RecordsPage() {
   const [search, { stop, goOn }] = useSearch(asked, isLive, restarts);
   const chosen = parameter("record");
   const group = parameter("group");
+  // A record that is closed returns to its row.
+  useEffect(() => () => void (chosen && !parameter("record") && document.getElementById(chosen)?.focus()), [chosen]);
   const isEmpty = search.records.length === 0 && search.hasAnswer && (isLive || search.state === "over");
   return (
     <Page title={"Records of " + asked.topic} command={commandOf(asked, isLive)} actions={<a href={href("topic", { name: asked.topic })}>The topic</a>}>
@@ -79,17 +83,23 @@ export function RecordsPage() {
           {isLive && <a href={hrefWith({ view: "back" })}>Older records</a>}
         </p>
       )}
+      {search.withoutJson > 0 && (
+        <Notice kind="warning" label="Left out">
+          A path can't look into {count(search.withoutJson, "record")} without JSON. Search Avro and Protobuf by text.
+        </Notice>
+      )}
       {isEmpty && (isFiltered || asked.to ? <Empty>{isLive ? "No new record matches so far." : "No record matches."}</Empty> : <Empty command={`echo hello | sluice produce ${word(asked.topic)}`}>There are no records.</Empty>)}
       {search.records.length > 0 && (
-        <Table label="Records" most={isLive ? 100 : 200} rows={search.records} keyOf={placeOf} columns={[
-          { name: "Time", cell: (record) => record.unreadable ? moment(record.timestamp_ms) : <a class="whole" href={hrefWith({ record: placeOf(record), group: null })}>{moment(record.timestamp_ms, true)}</a> },
+        <Table label="Records" most={isLive ? 100 : MOST_RECORDS} rows={search.records} keyOf={placeOf} columns={[
+          { name: "Time", cell: (record) => record.unreadable ? moment(record.timestamp_ms) : <a class="whole" id={placeOf(record)} href={hrefWith({ record: placeOf(record), group: null })}>{moment(record.timestamp_ms, true)}</a> },
           { name: "Partition", figure: true, cell: (record) => record.partition },
           { name: "Offset", figure: true, cell: (record) => number(record.offset) + (record.unreadable ? " to " + number(record.last_offset) : "") },
-          { name: "Key", cell: (record) => !record.unreadable && <Preview bytes={bytesOf(record, "key")} most={40} /> },
-          { name: "Value", cell: (record) => record.unreadable ? <><Badge kind="problem">unreadable</Badge> {visible(record.unreadable)}</> : <Preview bytes={bytesOf(record, "value")} most={160} /> },
+          { name: "Key", cell: (record) => !record.unreadable && <Preview bytes={bytesOf(record, "key")} of={asked.topic + " key"} size={record.key_bytes} most={40} /> },
+          { name: "Value", cell: (record) => record.unreadable ? <><Badge kind="problem">unreadable</Badge> {visible(record.unreadable)}</> : <Preview bytes={bytesOf(record, "value")} of={asked.topic + " value"} size={record.value_bytes} most={160} /> },
           { name: "Size", figure: true, cell: (record) => !record.unreadable && size(record.value_bytes) },
         ]} />
       )}
+      {!isLive && search.state === "stopped" && search.records.length > 10 && <p><button onClick={goOn}>Search further back</button></p>}
       {asked.to && (
         <p class="quiet">
           A search back from a past time misses records that arrived late, or behind one whose clock was ahead. <a href={hrefWith({ to: null, view: "back" })}>Search back from now</a>

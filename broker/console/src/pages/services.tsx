@@ -11,7 +11,7 @@ import type { Instance, List, ServiceSums } from "../types";
 const NOT_UP = ["starting", "draining", "suspect", "down"] as const;
 
 const versionsOf = (service: ServiceSums): string =>
-  visible(Object.entries(service.versions).map(([version, up]) => `${version || "no version"} (${number(up)})`).join(", ") || "-", 300);
+  visible(Object.entries(service.versions).sort(([one], [other]) => one.localeCompare(other, "en", { numeric: true })).map(([version, up]) => `${version || "no version"} (${number(up)})`).join(", ") || "-", 300);
 const notUpOf = (service: ServiceSums): string => NOT_UP.filter((state) => service[state]).map((state) => `${number(service[state])} ${state}`).join(", ") || "-";
 
 function splitOf({ split }: ServiceSums): string {
@@ -69,7 +69,7 @@ export function ServicePage() {
             <Tile label="Split">{splitOf(service)}</Tile>
           </div>
           <Table label="Instances" rows={service.instances} keyOf={(instance) => `${instance.node} ${instance.id}`} columns={[
-            { name: "Instance", cell: (instance) => <>{visible(instance.id)} <span class="quiet">{visible(instance.tags.join(", "), 200)}</span></> },
+            { name: "Instance", cell: (instance) => <>{visible(instance.id)} <span class="quiet">{visible([...instance.tags, ...Object.entries(instance.meta).filter(([key]) => key !== "version").map((pair) => pair.join("="))].join(", "), 200)}</span></> },
             { name: "State", cell: ({ state }) => <Badge kind={state === "up" ? "good" : state === "down" ? "problem" : "warning"}>{state}</Badge> },
             { name: "Address", cell: (instance) => visible(instance.endpoints.map(({ host, port }) => `${host}:${port}`).join(", ") || instance.node) },
             { name: "Version", cell: (instance) => visible(instance.version || "-") },
@@ -77,6 +77,7 @@ export function ServicePage() {
             { name: "Changed", figure: true, cell: (instance) => ago(instance.changed_ms) },
             { name: "Calls", cell: (instance) => <button class="link" aria-label={`${verbOf(instance)} ${visible(instance.id)}`} onClick={() => setDrained(instance)}>{verbOf(instance)}…</button> },
           ]} />
+          {service.total === 0 && <Empty>No instance has such an id or host.</Empty>}
           <Pager total={service.total} />
           {drained && (
             <ChangeDialog title={`${verbOf(drained)}: ${drained.id}`} call="service/drain" action={verbOf(drained)} onClose={() => setDrained(undefined)}

@@ -5,7 +5,7 @@ import { moment, size, visible, word } from "../format";
 import { ChangeDialog, type Closes, Opens } from "../parts/change";
 import { ChangeList, author, useChanges } from "../parts/change_list";
 import { Choice, Field } from "../parts/dialog";
-import { Empty, Failure, Page } from "../parts/page";
+import { Empty, Failure, Notice, Page } from "../parts/page";
 import { Filter, Pager, Table, listParameters } from "../parts/table";
 import { Preview } from "../parts/value";
 import { usePoll } from "../poll";
@@ -24,8 +24,9 @@ function NewSetting({ prefix, onClose }: Closes & { prefix: string }) {
   );
 }
 
-/** A list has only the beginning of a value, so the dialog asks for all of it. */
-function EditSetting({ name, onClose }: Closes & { name: string }) {
+/** A list has only the beginning of a value, so the dialog asks for all of it. `own` is the key that overrides a shared one. */
+function EditSetting({ name, own, onClose }: Closes & { name: string; own?: string }) {
+  const [key, setKey] = useState(own ?? name);
   const [stored, setStored] = useState<string>();
   const [value, setValue] = useState<string>();
   const [action, setAction] = useState("Write");
@@ -33,11 +34,12 @@ function EditSetting({ name, onClose }: Closes & { name: string }) {
   useEffect(() => void get<Settings>("settings", { key: name }).then(({ items }) => setStored(items[0]?.value ?? ""), setError), []);
   // A text area turns CR LF into LF.
   const written = stored?.includes("\r\n") ? value?.replace(/\r?\n/g, "\r\n") : value;
-  const body = action === "Remove" ? { key: name, value: null } : written === undefined ? undefined : { key: name, value: written };
+  const body = action === "Remove" ? { key: name, value: null } : written === undefined ? undefined : { key, value: written };
   return (
     <ChangeDialog title={"Change " + name} call="settings/write" body={body} action={action} withComment onClose={onClose}>
       <Failure error={error} always />
       {action === "Write" && <Field label="Value" kind="lines" value={value ?? stored ?? ""} onChange={setValue} />}
+      {action === "Write" && own && <Choice label="For" value={key} options={[[own, "only this service"], [name, "all services"]]} onChange={setKey} />}
       <Choice label="What to do" value={action} options={[["Write", "write this value"], ["Remove", "remove the key"]]} onChange={setAction} />
     </ChangeDialog>
   );
@@ -51,11 +53,13 @@ export function SettingsPage() {
   const service = parameter("service");
   const profile = parameter("profile");
   const { data: settings, error } = usePoll<Settings>("settings", { service, profile, ...listParameters() });
-  const changes = useChanges({ service, profile, find: parameter("find"), limit: 20 }).data?.items.filter((change) => change.kind === "setting") ?? [];
-  const [edited, setEdited] = useState<string>();
+  const history = useChanges({ service, profile, find: parameter("find"), limit: 20 }).data;
+  const changes = history?.items.filter((change) => change.kind === "setting") ?? [];
+  const [edited, setEdited] = useState<Settings["items"][0]>();
   const flags = (service ? " --service " + word(service) : "") + (profile ? " --profile " + word(profile) : "");
+  const layer = `config/${service ?? "application"}${service && profile ? "," + profile : ""}/`;
   const services = [...new Set([...(settings?.services ?? []), ...(service ? [service] : [])])];
-  const actions = <><Filter label="Filter by name" /><Opens label="Add a setting">{(close) => <NewSetting prefix={`config/${service ?? "application"}/`} onClose={close} />}</Opens></>;
+  const actions = <><Filter label="Filter by name" /><Opens label="Add a setting">{(close) => <NewSetting prefix={layer} onClose={close} />}</Opens></>;
   return (
     <Page title={service ? "Settings of " + service : "Settings"} command={service ? "sluice config explain" + flags : "sluice config export"} error={error} actions={actions}>
       {settings && (
@@ -69,7 +73,7 @@ export function SettingsPage() {
           {settings.total > 0 && (
             <Table label="Settings" rows={settings.items} keyOf={(row) => row.name} columns={[
               { name: service ? "Setting" : "Key", cell: (row) => visible(row.name, 300) },
-              { name: "Value", cell: (row) => <><SettingValue row={row} /> <button class="link" aria-label={"Change " + visible(row.name, 100)} onClick={() => setEdited(row.key)}>Change…</button></> },
+              { name: "Value", cell: (row) => <><SettingValue row={row} /> <button class="link" aria-label={"Change " + visible(row.name, 100)} onClick={() => setEdited(row)}>Change…</button></> },
               ...(!service ? [] : [{
                 name: "From",
                 cell: (row: Settings["items"][0]) => <>{visible(row.key, 300)}{row.overrides.map((other) => <div class="quiet">overrides {visible(other.key, 300)}: <SettingValue row={other} /></div>)}</>,
@@ -78,8 +82,13 @@ export function SettingsPage() {
             ]} />
           )}
           <Pager total={settings.total} />
+          {history?.denied.includes("_config") && (
+            <Notice kind="note" label="Hidden">
+              You see only the keys that you may read; a service may get more. History and Undo need Read on the topic _config, which has the settings of all services.
+            </Notice>
+          )}
           {changes.length > 0 && <section><h2>History</h2><ChangeList changes={changes} /></section>}
-          {edited !== undefined && <EditSetting name={edited} onClose={() => setEdited(undefined)} />}
+          {edited !== undefined && <EditSetting name={edited.key} own={service && /^config\/application[,/]/.test(edited.key) ? layer + edited.name : undefined} onClose={() => setEdited(undefined)} />}
         </>
       )}
     </Page>

@@ -5,7 +5,7 @@ import { ChangeDialog, type Closes, Opens, useTarget } from "../parts/change";
 import { useChanges } from "../parts/change_list";
 import { Field } from "../parts/dialog";
 import { Graphs } from "../parts/graph";
-import { Badge, Empty, Page, Tile } from "../parts/page";
+import { Badge, Empty, Notice, Page, Tile } from "../parts/page";
 import { Table } from "../parts/table";
 import { usePoll } from "../poll";
 import { href, parameter } from "../route";
@@ -58,11 +58,12 @@ function Settings({ topic }: { topic: Topic }) {
 }
 
 function Clients({ topic }: { topic: string }) {
-  const clients = usePoll<List<Client>>("clients", { topic, limit: 500 }).data;
+  const clients = usePoll<List<Client> & { missing: number[] }>("clients", { topic, limit: 500 }).data;
   return (
     <section>
       <h2>Writers and readers</h2>
-      {clients?.total === 0 && <Empty command={`echo hello | sluice produce ${word(topic)}`}>No client has written or read records since the broker started.</Empty>}
+      {clients && clients.missing.length > 0 && <Notice kind="warning">The clients of node {clients.missing.join(" and ")} are missing, because it does not answer.</Notice>}
+      {clients?.total === 0 && clients.missing.length === 0 && <Empty command={`echo hello | sluice produce ${word(topic)}`}>No client has written or read records since the broker started.</Empty>}
       {clients && clients.total > 0 && (
         <Table label="Writers and readers" most={10} rows={clients.items} columns={[
           { name: "Client", cell: (client) => <>{visible(client.client_id || "-", 100)} {!client.connected && <Badge kind="note">gone</Badge>}</> },
@@ -82,6 +83,7 @@ function Details({ topic }: { topic: Topic }) {
   const changes = useChanges({}).data?.items;
   return (
     <>
+      {topic.partitions.some(({ leader }) => leader === null) && <Notice kind="problem">Some partitions have no leader, so they are not served. <a href="#nodes">Show nodes</a></Notice>}
       <div class="tiles">
         <Tile label="Records" link={href("records", { topic: topic.name })} note={"in " + count(topic.partitions.length, "partition")}>{number(topic.records)}</Tile>
         <Tile label={topic.storage === "memory" ? "Size, in memory" : "Size"} note={size(topic.growth_bytes_per_day) + " more a day"}>{size(topic.bytes)}</Tile>
@@ -109,7 +111,7 @@ function Details({ topic }: { topic: Topic }) {
         <Table label="Partitions" most={24} rows={topic.partitions} columns={[
           { name: "Partition", cell: ({ partition }) => <a href={href("records", { topic: topic.name, partition })} aria-label={`Records of partition ${partition}`}>{partition}</a> },
           { name: "Leader", cell: ({ leader }) => (leader === null ? <Badge kind="problem">none</Badge> : "node " + leader) },
-          { name: "Start", figure: true, cell: (partition) => number(partition.start) },
+          { name: "Start", figure: true, cell: ({ partition, start, end }) => (start === end ? number(start) : <a href={href("records", { topic: topic.name, partition, record: `${partition}:${start}` })}>{number(start)}</a>) },
           { name: "End", figure: true, cell: (partition) => number(partition.end) },
           { name: "Size", figure: true, cell: (partition) => size(partition.bytes) },
           { name: "Newest record", figure: true, cell: (partition) => ago(partition.newest_ms, topic.time_ms) },

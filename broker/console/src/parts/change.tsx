@@ -43,6 +43,7 @@ export function ChangeDialog({ title, call, body, action, name, withComment, the
     };
   }, [asked, tries]);
 
+  const isDenied = shown.error?.status === 403;
   const isConfirmed = name === undefined || typed === name || typed === visible(name);
   const isReady = shown.plan && shown.asked === asked && isConfirmed && !isSending;
   const send = async (event: Event) => {
@@ -67,8 +68,8 @@ export function ChangeDialog({ title, call, body, action, name, withComment, the
         {body && <Failure error={shown.error} always />}
         {body && shown.error && !shown.plan && <p><button type="button" onClick={() => setTries(tries + 1)}>Plan again</button></p>}
         {effects && <Notice kind="note" label="Plan">{effects}<Command text={shown.plan!.command} /></Notice>}
-        {withComment && <Field label="Comment" hint="why, for the history" value={comment} onChange={setComment} />}
-        {name !== undefined && <Field label={`Type the name to confirm: ${visible(name)}`} value={typed} onChange={setTyped} />}
+        {withComment && !isDenied && <Field label="Comment" hint="why, for the history" value={comment} onChange={setComment} />}
+        {name !== undefined && !isDenied && <Field label={`Type the name to confirm: ${visible(name)}`} value={typed} onChange={setTyped} />}
         <p><button class={name === undefined ? "primary" : "danger"} disabled={!isReady}>{action}</button></p>
       </form>
     </Dialog>

@@ -8,7 +8,7 @@ import type { Change, List } from "../types";
 import { ChangeDialog } from "./change";
 import { Table } from "./table";
 
-export type Changes = List<Change> & { complete: boolean };
+export type Changes = List<Change> & { complete: boolean; denied: string[] };
 
 /** Asks again when the broker's revision moves. New versions of services don't move it. */
 export function useChanges(parameters: Parameters): Polled<Changes> {

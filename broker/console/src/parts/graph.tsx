@@ -18,7 +18,7 @@ export interface Figure {
   title: string;
   format: (value: number) => string;
   /** The value of the page's last answer. */
-  present: number;
+  present: number | null;
 }
 
 interface PlotProps {
@@ -43,7 +43,7 @@ function options(element: HTMLElement, shown: { current: PlotProps }): uPlot.Opt
     cursor: { show: false },
     scales: {
       x: { range: ({ data: [times] }) => [Math.min(times[0], times[times.length - 1] - 30_000), times[times.length - 1]] },
-      y: { range: (_, __, most) => [0, most > 0 ? most * 1.1 : 1] },
+      y: { range: (_, __, most) => [0, Math.max(most * 1.1, 4)] },
     },
     axes: [
       { ...axis, size: 28, space: 90, values: (_, times, __, ___, step) => times.map((ms) => localText(ms).slice(11, step < 60_000 ? 19 : 16)) },
@@ -78,7 +78,7 @@ function Plot(props: PlotProps) {
   return (
     <figure>
       <figcaption>{figure.title}</figcaption>
-      <div ref={element} class="plot" role="img" aria-label={`${figure.title}: ${figure.format(figure.present)} at present`} />
+      <div ref={element} class="plot" role="img" aria-label={`${figure.title}: ${figure.present === null ? "unknown" : figure.format(figure.present)} at present`} />
       <details onToggle={(event) => setShowsTable(event.currentTarget.open)}>
         <summary>As a table</summary>
         {showsTable && (
@@ -96,7 +96,7 @@ function Plot(props: PlotProps) {
 export function Graphs({ of, figures, timeMs, changes = [] }: { of: string; figures: Figure[]; timeMs: number; changes?: Change[] }) {
   const span = parameter("span") ?? "1h";
   const history = usePoll<History>("history", { of, span }, { everyMs: 60_000 }).data;
-  const own = useRef<[ms: number, values: number[] | null][]>([]).current;
+  const own = useRef<[ms: number, values: (number | null)[] | null][]>([]).current;
   const lastMs = own.at(-1)?.[0] ?? timeMs - 1;
   if (timeMs > lastMs) {
     // After a pause, the broker's history is more complete than the page's own.

@@ -47,7 +47,7 @@ export function Failure({ error, always }: { error?: ApiError; always?: boolean 
   return (
     <div role="alert">
       <Notice kind={error.mayPass ? "warning" : "problem"} label={error.status === 403 ? "Denied" : error.status === 404 ? "Not found" : "Error"}>
-        <p>{sentence(error.message)}</p>
+        <p>{sentence(error.command ? error.message.replace("`" + error.command + "`", "the command below") : error.message)}</p>
         {error.command && <Command text={error.command} />}
       </Notice>
     </div>

@@ -4,9 +4,9 @@ import { useEffect, useMemo, useState } from "preact/hooks";
 import type { ApiError } from "../api";
 import { sentence, size as sizeText, visible, visibleLines } from "../format";
 import { hexOf, textOf } from "../values/bytes";
-import { type Decoded, FORMATS, type Format, type SchemaFile, decode, formatOfFile, hasLikelyFrame, plainFormat } from "../values/decode";
-import { layOut } from "../values/json";
-import { ProtoSchema } from "../values/protobuf";
+import { type Decoded, FORMATS, type Format, type SchemaFile, decode, formatOfFile, hasLikelyFrame, isGzip, openFiles, plainFormat } from "../values/decode";
+import { layOut, withLetters } from "../values/json";
+import { ProtoSchema } from "../values/proto_schema";
 import { Choice } from "./dialog";
 import { Copy, Failure, Notice } from "./page";
 
@@ -29,10 +29,14 @@ function useDecoded(bytes: Uint8Array | null, isWhole: boolean, format?: Format,
 /** Null, an empty value and the text 'null' look different. */
 const Nothing = ({ bytes }: { bytes: Uint8Array | null }) => <em class="quiet">{bytes ? "(empty)" : "(null)"}</em>;
 
-export function Preview({ bytes, most }: { bytes: Uint8Array | null; most: number }) {
-  const decoded = useDecoded(bytes && hasLikelyFrame(bytes) ? bytes : null, false);
+/** `of` is the topic and the part, for the schema that the reader has opened. `size` is that before the broker has cut it. */
+export function Preview({ bytes, most, of = "", size = bytes?.length }: { bytes: Uint8Array | null; most: number; of?: string; size?: number }) {
+  const file = files.value.get(of);
+  const decoded = useDecoded(bytes && (file || hasLikelyFrame(bytes) || isGzip(bytes)) ? bytes : null, bytes?.length === size, undefined, file);
   if (!bytes?.length) return <Nothing bytes={bytes} />;
-  const text = decoded?.isJson ? decoded.text : plainFormat(bytes, false) === "hex" ? undefined : textOf(bytes);
+  const format = plainFormat(bytes, false);
+  const plain = format === "hex" ? undefined : textOf(bytes);
+  const text = decoded && decoded.format !== "hex" ? decoded.text : plain && format === "JSON" ? withLetters(plain) : plain;
   if (text !== undefined) return <code>{visible(text.slice(0, most))}{text.length > most && "…"}</code>;
   const shown = Math.min(most / 4, 32);
   return <><span class="quiet">hex</span> <code>{hexOf(bytes.subarray(0, shown))}{bytes.length > shown && "…"}</code></>;
@@ -56,7 +60,7 @@ function Content({ name, decoded }: { name: string; decoded: Decoded }) {
 
 function messagesOf(file?: SchemaFile): string[] {
   try {
-    return file && formatOfFile(file) === "Protobuf" ? [...new ProtoSchema([file.text]).messages.keys()] : [];
+    return file && formatOfFile(file) === "Protobuf" ? [...new ProtoSchema(file.texts).messages.keys()].filter((name) => !/^(google|confluent)\./.test(name)) : [];
   } catch {
     return []; // the value shows the reason
   }
@@ -82,7 +86,7 @@ export function Value({ name, topic, bytes, size, onDownload }: ValueProps) {
     files.value = new Map(files.value).set(`${topic} ${name}`, chosen);
     setFormat(undefined);
   };
-  const open = async (picked?: File) => picked && useFile({ name: picked.name, text: await picked.text() });
+  const open = async (picked: File[]) => picked.length > 0 && useFile(await openFiles(picked));
   return (
     <div>
       <div class="actions formats" role="group" aria-label={"Format of the " + name}>
@@ -91,12 +95,12 @@ export function Value({ name, topic, bytes, size, onDownload }: ValueProps) {
             {one}{one === decoded?.format && decoded.note && ` (${visible(decoded.note, 200)})`}
           </button>
         ))}
-        <label class="link file">Open a schema<input type="file" accept=".avsc,.proto,.json" onChange={(event) => open(event.currentTarget.files?.[0])} /></label>
+        <label class="link file">Open a schema<input type="file" multiple accept=".avsc,.proto,.json" onChange={(event) => open([...(event.currentTarget.files ?? [])])} /></label>
         <span class="quiet">{bytes.length < size ? `first ${sizeText(bytes.length)} of ${sizeText(size)}` : sizeText(size)}</span>
         {decoded && <Copy text={decoded.text} />}
         <button class="link" onClick={() => onDownload().catch(setError)}>Download</button>
       </div>
-      {messages.length > 2 && <Choice label="Message" value={file!.message ?? ""} options={[["", "the first"], ...messages.map((one) => [one])]} onChange={(message) => useFile({ ...file!, message })} />}
+      {messages.length > 1 && <Choice label="Message" value={file!.message ?? ""} options={[["", "the first"], ...messages.map((one) => [one])]} onChange={(message) => useFile({ ...file!, message })} />}
       <Failure error={error} always />
       {decoded?.error && <Notice kind="warning" label="Not decoded">{sentence(decoded.error)}</Notice>}
       {decoded && <Content name={name} decoded={decoded} />}

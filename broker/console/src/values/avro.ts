@@ -1,6 +1,6 @@
 // Reads Avro's binary encoding into JSON text. Libraries generate code for that, which the pages' policy forbids.
 // Source: the Apache Avro specification, "Binary Encoding" and "Logical Types".
-import { Budget, Reader, floatJson, hexOf, shortFloat } from "./bytes";
+import { Budget, Reader, floatJson, hexOf, shortFloat, timeText } from "./bytes";
 
 type Schema = string | Schema[] | Complex;
 
@@ -17,7 +17,7 @@ interface Complex {
   scale?: number;
 }
 
-const MS_A_UNIT: Record<string, number> = { "timestamp-millis": 1, "timestamp-micros": 1e-3, "timestamp-nanos": 1e-6, date: 86_400_000 };
+const DIGITS: Record<string, number> = { millis: 3, micros: 6, nanos: 9 };
 
 const fullName = (name: string, space: string): string => (name.includes(".") || !space ? name : `${space}.${name}`);
 const spaceOf = (name: string): string => name.slice(0, Math.max(name.lastIndexOf("."), 0));
@@ -29,10 +29,11 @@ function decimalJson(bytes: Uint8Array, scale: number): string {
   return (value < 0n ? "-" : "") + (scale ? `${digits.slice(0, -scale)}.${digits.slice(-scale)}` : digits);
 }
 
-function timeJson(value: bigint, logicalType: string): string {
-  const time = new Date(Number(value) * MS_A_UNIT[logicalType]);
-  if (isNaN(time.getTime())) return String(value);
-  return JSON.stringify(logicalType === "date" ? time.toISOString().split("T")[0] : time.toISOString());
+function logicalJson(value: bigint, logicalType: string): string {
+  const [, kind, unit] = /^(timestamp|local-timestamp|time)-(millis|micros|nanos)$/.exec(logicalType) ?? [];
+  const text = logicalType === "date" ? timeText(value * 86_400n, 0)?.split("T")[0] : kind && timeText(value, DIGITS[unit]);
+  if (!text) return String(value);
+  return JSON.stringify(kind === "time" ? text.split("T")[1] : kind === "timestamp" ? text + "Z" : text);
 }
 
 class AvroReader {
@@ -53,7 +54,8 @@ class AvroReader {
   read(schema: Schema | undefined, space: string, depth: number): string {
     this.budget.spend(depth);
     if (schema === undefined) throw new Error("it names a branch that the schema lacks");
-    if (Array.isArray(schema)) return this.read(schema[this.count()], space, depth + 1);
+    if (this.input.isCut && this.input.isAtEnd) return "…";
+    if (Array.isArray(schema)) return this.union(schema, space, depth);
     if (typeof schema === "string") return this.primitive(schema) ?? this.read(this.lookUp(schema, space), space, depth + 1);
     const { type, logicalType = "" } = schema;
     if (type === "record" || type === "error") return `{${(schema.fields ?? []).map((field) => this.member(field.name, field.type, spaceOf(schema.name ?? ""), depth))}}`;
@@ -62,10 +64,19 @@ class AvroReader {
     if (type === "map") return `{${this.blocks(() => this.member(this.text(), schema.values, space, depth))}}`;
     if (type === "fixed" || type === "bytes") {
       const bytes = this.input.take(type === "fixed" ? Number(schema.size) : this.count());
+      if (logicalType === "uuid") return this.quoted(hexOf(bytes, "").replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-"));
       return logicalType === "decimal" ? decimalJson(bytes, schema.scale ?? 0) : this.quoted(hexOf(bytes));
     }
-    if ((type === "long" || type === "int") && Object.hasOwn(MS_A_UNIT, logicalType)) return timeJson(this.input.zigzag(), logicalType);
+    if (type === "long" || type === "int") return logicalJson(this.input.zigzag(), logicalType);
     return this.read(type, space, depth + 1);
+  }
+
+  /** Records with the same fields can mean different things, so a choice among named types shows the name. */
+  private union(branches: Schema[], space: string, depth: number): string {
+    const nameOf = (branch: Schema) => (typeof branch === "string" ? this.named.get(fullName(branch, space))?.name : (branch as Complex).name);
+    const branch = branches[this.count()];
+    const name = branch && branches.filter(nameOf).length > 1 && nameOf(branch);
+    return name ? `{${this.member(name, branch, space, depth)}}` : this.read(branch, space, depth + 1);
   }
 
   private count(): number {
@@ -87,7 +98,7 @@ class AvroReader {
 
   private lookUp(name: string, space: string): Complex {
     const schema = this.named.get(fullName(name, space)) ?? this.named.get(name);
-    if (!schema) throw new Error(`the schema lacks the type ${name}`);
+    if (!schema) throw new Error(`the schema lacks the type ${name}; open all its files together`);
     return schema;
   }
 
@@ -116,9 +127,8 @@ class AvroReader {
 }
 
 /** `schemas` are the texts of the value's schema, and then of those that it refers to. */
-export function readAvro(bytes: Uint8Array, schemas: string[]): string {
+export function readAvro(input: Reader, schemas: string[]): string {
   const parsed = schemas.map((text): Schema => JSON.parse(text));
-  const input = new Reader(bytes);
   const reader = new AvroReader(input);
   for (const schema of parsed) reader.declare(schema, "");
   const json = reader.read(parsed[0], "", 0);

@@ -38,6 +38,14 @@ export const floatJson = (value: number): string => (Number.isFinite(value) ? St
 /** The shortest text that gives the same 32 bits. */
 export const shortFloat = (value: number): number => [6, 7, 8, 9].map((digits) => Number(value.toPrecision(digits))).find((short) => Math.fround(short) === value) ?? value;
 
+/** A time in UTC with all its digits, from a number of units since 1970. A second has 10 ** digits units. */
+export function timeText(value: bigint, digits: number): string | undefined {
+  const units = 10n ** BigInt(digits);
+  const part = ((value % units) + units) % units;
+  const time = new Date(Number((value - part) / units) * 1000);
+  return isNaN(time.getTime()) ? undefined : time.toISOString().slice(0, -5) + (part ? "." + String(part).padStart(digits, "0") : "");
+}
+
 /** Limits the work that a hostile value or schema can cause. All readers of one value share it. */
 export class Budget {
   private items = 1_000_000;
@@ -52,30 +60,32 @@ export class Budget {
 export class Reader {
   private at = 0;
 
-  constructor(private readonly bytes: Uint8Array) {}
+  /** With `isCut`, the bytes are only the beginning of a value. What is missing reads as nothing, or as 0. */
+  constructor(private readonly bytes: Uint8Array, readonly isCut = false) {}
 
   get isAtEnd(): boolean {
     return this.at >= this.bytes.length;
   }
 
   take(count: number): Uint8Array {
-    if (!(count >= 0 && this.at + count <= this.bytes.length)) throw new Error("it ends too early");
+    if (!(count >= 0 && (this.isCut || this.at + count <= this.bytes.length))) throw new Error("it ends too early");
     return this.bytes.subarray(this.at, (this.at += count));
   }
 
   rest(): Uint8Array {
-    return this.take(this.bytes.length - this.at);
+    return this.take(Math.max(this.bytes.length - this.at, 0));
   }
 
   view(count: number): DataView {
-    const bytes = this.take(count);
-    return new DataView(bytes.buffer, bytes.byteOffset, count);
+    const bytes = new Uint8Array(count);
+    bytes.set(this.take(count));
+    return new DataView(bytes.buffer);
   }
 
   varint(): bigint {
     let value = 0n;
     for (let shift = 0n; shift < 70n; shift += 7n) {
-      const [byte] = this.take(1);
+      const [byte = 0] = this.take(1);
       value |= BigInt(byte & 0x7f) << shift;
       if (byte < 0x80) return BigInt.asUintN(64, value);
     }

@@ -16,6 +16,11 @@ export function isJson(text: string): boolean {
   }
 }
 
+/** Some writers escape all letters beyond ASCII. */
+export const withLetters = (json: string): string =>
+  json.replace(/\\\\|\\u(d[89ab]..)\\u(d[c-f]..)|\\u(?!00[0-9]|d[89a-f])([0-9a-f]{4})/gi, (found, ...units: (string | undefined)[]) =>
+    found.length === 2 ? found : String.fromCharCode(...units.slice(0, 3).filter(Boolean).map((unit) => parseInt(unit!, 16))));
+
 /** A loop, because a regular expression runs out of stack in a string with many escapes. */
 function endOfString(text: string, begin: number): number {
   let at = begin + 1;
@@ -34,7 +39,7 @@ export function layOut(text: string): Token[] {
     if (word === '"') {
       const begin = next.lastIndex - 1;
       next.lastIndex = endOfString(text, begin);
-      tokens.push({ kind: "string", text: text.slice(begin, next.lastIndex) });
+      tokens.push({ kind: "string", text: withLetters(text.slice(begin, next.lastIndex)) });
     } else if (word === ":") {
       if (tokens.at(-1)?.kind === "string") tokens.at(-1)!.kind = "name";
       tokens.push({ kind: "plain", text: ": " });

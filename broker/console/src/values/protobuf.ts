@@ -1,12 +1,14 @@
 // Reads Protobuf's encoding into JSON text, with a schema or with field numbers. Libraries generate code for that, which
 // the pages' policy forbids. Source: the Protocol Buffers documentation, "Encoding".
-import { type Field, type Message, type Scope, parse } from "protocol-buffers-schema";
-import { Budget, Reader, floatJson, hexOf, shortFloat, textOf } from "./bytes";
+import type { Field } from "protocol-buffers-schema";
+import { Budget, Reader, floatJson, hexOf, shortFloat, textOf, timeText } from "./bytes";
+import type { ProtoSchema } from "./proto_schema";
 
 const VARINT = 0;
 const FIXED_64 = 1;
 const LENGTH = 2;
 const FIXED_32 = 5;
+const GOOGLES = "google.protobuf.";
 
 const signed = (bits: number) => (input: Reader) => String(BigInt.asIntN(bits, input.varint()));
 
@@ -28,62 +30,19 @@ const SCALARS = new Map<string, [number, (input: Reader) => string]>([
 ]);
 const UNKNOWN_AS = new Map([[VARINT, "int64"], [FIXED_64, "fixed64"], [FIXED_32, "fixed32"]]);
 
-/** A registry does not store Google's own files. Events often use this one. */
-const WELL_KNOWN = 'syntax = "proto3"; package google.protobuf; message Timestamp { int64 seconds = 1; int32 nanos = 2; }';
-
-const plainField = (name: string, tag: number, type: string): Field => ({ name, tag, type, repeated: false, map: null });
-
-export class ProtoSchema {
-  readonly messages = new Map<string, Message>();
-  readonly enums = new Map<string, Map<string, string>>();
-  private readonly root: ReturnType<typeof parse>;
-
-  /** `files` are the texts of the value's file, and then of those that it imports. */
-  constructor(files: string[]) {
-    const parsed = [...files, WELL_KNOWN].map((text) => parse(text.replace(/^\ufeff/, "")));
-    for (const file of parsed) this.declare(file, file.package ? file.package + "." : "");
-    this.root = parsed[0];
-  }
-
-  private declare(scope: Scope, prefix: string): void {
-    for (const { name, values } of scope.enums) this.enums.set(prefix + name, new Map(Object.entries(values).map(([word, { value }]) => [String(value), word])));
-    for (const message of scope.messages) {
-      this.messages.set(prefix + message.name, message);
-      this.declare(message, prefix + message.name + ".");
-    }
-  }
-
-  /** The full name of a type, as the message `from` names it. */
-  resolve(type: string, from: string): string {
-    if (type.startsWith(".")) return type.slice(1);
-    for (const scope = from.split("."); scope.length > 0; scope.pop()) {
-      const name = `${scope.join(".")}.${type}`;
-      if (this.messages.has(name) || this.enums.has(name)) return name;
-    }
-    return type;
-  }
-
-  /** A registry's frame names its message by the places of it and its parents in the file. */
-  messageAt(places: number[]): string {
-    let scope: Scope = this.root;
-    const names = places.map((place) => {
-      const message = scope.messages[place];
-      if (!message) throw new Error("the schema lacks its message");
-      return (scope = message).name;
-    });
-    return [this.root.package, ...names].filter(Boolean).join(".");
-  }
-}
+const plainField = (name: string, tag: number, type: string): Field => ({ name, tag, type, repeated: false, map: null, oneof: null });
 
 class ProtoReader {
   private readonly budget = new Budget();
+  /** The types of fields that no file has. */
+  readonly missing = new Set<string>();
 
-  constructor(private readonly schema?: ProtoSchema) {}
+  constructor(private readonly isCut: boolean, private readonly schema?: ProtoSchema) {}
 
   /** The values of each field, in the order of their first appearance. */
   private fields(bytes: Uint8Array, known: Field[], scope: string, depth: number): Map<number, string[]> {
     const values = new Map<number, string[]>();
-    for (const input = new Reader(bytes); !input.isAtEnd; ) {
+    for (const input = new Reader(bytes, this.isCut); !input.isAtEnd; ) {
       const key = Number(input.varint());
       const tag = Math.floor(key / 8);
       if (tag === 0 || tag >= 2 ** 29) throw new Error("it has a field without a number");
@@ -99,6 +58,7 @@ class ProtoReader {
     const words = this.schema?.enums.get(type);
     const scalar = SCALARS.get(words ? "int32" : field?.type ?? "");
     const named = (value: string) => (words?.has(value) ? this.quoted(words.get(value)!) : value);
+    if (field && !scalar && !field.map && !/^(string|bytes)$/.test(field.type) && !this.schema?.messages.has(type)) this.missing.add(type);
     if (scalar?.[0] === wire) return void into.push(named(scalar[1](input)));
     if (wire !== LENGTH) {
       const unknown = SCALARS.get(UNKNOWN_AS.get(wire) ?? "");
@@ -107,14 +67,14 @@ class ProtoReader {
     }
     const bytes = input.take(Number(input.varint()));
     if (!scalar) return void into.push(this.delimited(bytes, field, type, scope, depth + 1));
-    for (const packed = new Reader(bytes); !packed.isAtEnd; this.budget.spend(depth)) into.push(named(scalar[1](packed)));
+    for (const packed = new Reader(bytes, this.isCut); !packed.isAtEnd; this.budget.spend(depth)) into.push(named(scalar[1](packed)));
   }
 
   private delimited(bytes: Uint8Array, field: Field | undefined, type: string, scope: string, depth: number): string {
     if (field?.map) {
       const entry = this.fields(bytes, [plainField("key", 1, field.map.from), plainField("value", 2, field.map.to)], scope, depth);
-      const key = entry.get(1)?.at(-1) ?? '""';
-      return `${key.startsWith('"') ? key : JSON.stringify(key)}:${entry.get(2)?.at(-1) ?? "null"}`;
+      const key = entry.get(1)?.at(-1) ?? this.defaultOf(field.map.from, scope) ?? "";
+      return `${key.startsWith('"') ? key : JSON.stringify(key)}:${entry.get(2)?.at(-1) ?? this.defaultOf(field.map.to, scope) ?? "null"}`;
     }
     if (this.schema?.messages.has(type)) return this.message(bytes, type, depth);
     const text = field?.type === "bytes" ? undefined : textOf(bytes);
@@ -132,18 +92,46 @@ class ProtoReader {
     return JSON.stringify(text);
   }
 
+  private defaultOf(type: string, scope: string): string | undefined {
+    const word = this.schema?.enums.get(this.schema.resolve(type, scope))?.get("0");
+    return word ? this.quoted(word) : type === "bool" ? "false" : SCALARS.has(type) ? "0" : /^(string|bytes)$/.test(type) ? '""' : undefined;
+  }
+
+  /** Google's types look as in Protobuf's own mapping to JSON. `values` has the JSON of each field. */
+  private wellKnown(name: string, values: Map<string, string>, depth: number): string | undefined {
+    if (name === "Timestamp") return JSON.stringify(timeText(BigInt(values.get("seconds") ?? 0) * 10n ** 9n + BigInt(values.get("nanos") ?? 0), 9)?.concat("Z"));
+    if (name === "Value") return values.has("1") ? "null" : [...values.values()][0];
+    if (name === "Struct" || name.endsWith("Value")) return [...values.values()][0];
+    const type = name === "Any" ? (JSON.parse(values.get("type_url") ?? '""') as string).split("/").at(-1) : undefined;
+    if (!type) return undefined;
+    if (!this.schema?.messages.has(type)) return void this.missing.add(type);
+    const bytes = Uint8Array.from(values.get("value")?.match(/\w\w/g) ?? [], (pair) => parseInt(pair, 16));
+    return `{${this.quoted(type)}:${this.message(bytes, type, depth + 1)}}`;
+  }
+
   message(bytes: Uint8Array, name: string, depth: number): string {
     const known = this.schema?.messages.get(name)?.fields ?? [];
-    const members = [...this.fields(bytes, known, name, depth)].map(([tag, values]) => {
+    const members = new Map<string, string>();
+    const read = this.fields(bytes, known, name, depth);
+    for (const field of this.schema?.withDefaults.has(name) && !this.isCut ? known : []) {
+      const value = field.repeated ? "[]" : field.map ? "{}" : field.oneof ? undefined : this.defaultOf(field.type, name);
+      if (value !== undefined) members.set(field.name, value);
+    }
+    for (const [tag, values] of read) {
       const field = known.find((one) => one.tag === tag);
       const isList = field ? field.repeated : values.length > 1;
-      return `${this.quoted(field?.name ?? String(tag))}:${field?.map ? `{${values}}` : isList ? `[${values}]` : values.at(-1) ?? "null"}`;
-    });
-    return `{${members}}`;
+      members.set(field?.name ?? String(tag), field?.map ? `{${values}}` : isList ? `[${values}]` : values.at(-1) ?? "null");
+    }
+    const special = name.startsWith(GOOGLES) ? this.wellKnown(name.slice(GOOGLES.length), members, depth) : undefined;
+    return special ?? `{${[...members].map(([key, value]) => `${this.quoted(key)}:${value}`)}}`;
   }
 }
 
-export const readProtobuf = (bytes: Uint8Array, schema?: ProtoSchema, message = ""): string => new ProtoReader(schema).message(bytes, message, 0);
+/** Returns the JSON, and the types that the schema lacks. */
+export function readProtobuf(input: Reader, schema?: ProtoSchema, message = ""): [string, string[]] {
+  const reader = new ProtoReader(input.isCut, schema);
+  return [reader.message(input.rest(), message, 0), [...reader.missing]];
+}
 
 /** The list behind a registry's frame. An empty list stands for the first message. */
 export function readMessagePlaces(input: Reader): number[] {

@@ -6,7 +6,7 @@ const TOPIC = "_schemas";
 const MOST_STEPS = 40;
 const MOST_FILES = 50;
 const MOST_KEPT = 200;
-const ASK_AGAIN_MS = 30_000;
+const ASK_AGAIN_MS = 5_000;
 
 interface Stored {
   schema: string;
