@@ -58,8 +58,9 @@ def fill(broker: process.Broker) -> None:
                 if nth < GROUPS:
                     client.publish(f"t{nth}", wire.record_batch([b"x"]))
                     client.ask("GROUP_COMMIT", group=f"g{nth}", parts=[{"topic": f"t{nth}", "offset": 0}])
+    create(0)  # the first commit creates the coordinators
     with ThreadPoolExecutor(16) as pool:
-        list(pool.map(create, range(16)))
+        list(pool.map(create, range(1, 16)))
 
 
 def fill_searched(broker: process.Broker) -> None:
@@ -92,7 +93,8 @@ def lists(broker: process.Broker, note: Note) -> None:
         http.ask(one, http.request("GET", "/api/v1/topics?sort=size"))
         note("topics by size, first answer", "ms", 200, (time.monotonic() - begun) * 1000)
     time.sleep(POLL_S)
-    note("CPU with one page of the costliest kind", "% of a core", 1, max(cpu_of_pages(broker, [calls]) for calls in PAGES.values()))
+    for kind, calls in PAGES.items():
+        note(f"CPU with the page '{kind}'", "% of a core", 1, cpu_of_pages(broker, [calls]))
     note("CPU with 20 pages", "% of a core", 5, cpu_of_pages(broker, list(PAGES.values()) * 4))
 
 
@@ -124,18 +126,20 @@ def searches(broker: process.Broker, note: Note) -> None:
             seconds, megabytes = whole(**wanted)
             note(f"search for {name} in the page cache", "MB/s", bound, megabytes / seconds)
             note(f"job 4: the only match in 1 GB, by {name}", "s", 5, seconds)
+        p99(False)  # the first writes after a start or a pause take longer
         alone = p99(False)
         note("p99 of a producer during a search in the page cache", "us", 1.2, p99(True), alone)
         forget_cache(broker)
+        p99(False)  # a virtual machine pauses when so much memory is freed
         alone = p99(False)
         note("p99 of a producer during a search on the disk", "us", 2, p99(True), alone)
 
 
 def in_browser(broker: process.Broker, page: Any, note: Note) -> None:
-    def seconds(action: Callable[[], object], *texts: str, without: tuple[str, ...] = ()) -> float:
+    def seconds(action: Callable[[], object], text: str) -> float:
         begun = time.monotonic()
         action()
-        page.sees(*texts, without=without)
+        page.sees(text)
         return time.monotonic() - begun
 
     def load_first_page() -> float:
@@ -152,14 +156,15 @@ def in_browser(broker: process.Broker, page: Any, note: Note) -> None:
     note("content visible, with 150 ms and 1.6 Mbit/s", "s", 2, load_first_page())
     page.driver.delete_network_conditions()
 
-    name = f"s{time.monotonic_ns()}"
-    for view, running, gone, job, bound in (("", "1 of 1 up", f"{name}a", "job 1: a service without an instance is a problem", 5),
-                                            (f"services?find={name}b", "-1", "1 down", "job 10: a killed instance is gone", 4)):
-        program = subprocess.Popen(sluice(broker, "service", "run", name + ("b" if view else "a"), "--port", "1", "--cache-dir", "", "--", "sleep", "600"))
-        page.open(address + f"services?find={name}", name + ("b-1" if view else "a-1"))
-        page.open(address + view, running)
+    for view, running, gone, job, bound in (("", "1 of 1 up", "no instance", "job 1: a service without an instance is a problem", 5),
+                                            ("services", "orders-1", "1 down", "job 10: a killed instance is gone", 4)):
+        program = subprocess.Popen(sluice(broker, "service", "run", "orders", "--port", "1", "--cache-dir", "", "--", "sleep", "600"))
+        page.open(address + "services", "orders-1")
+        page.open(address + view)
+        page.sees(running, without=["no instance"])
         note(job, "s", bound, seconds(program.kill, gone))
         program.wait()
+    name = time.monotonic_ns()
     with NativeClient(broker.native_port) as client:
         page.open(address + "records?topic=t7", "Live")
         for nth in range(5):
@@ -189,15 +194,16 @@ def run(options: argparse.Namespace) -> Table:
         broker = stack.enter_context(serving(directory / "watched"))
         fill_searched(broker)
         broker.restart()
+        subprocess.run(["sync"], check=True)
         before, begun = list(map(busy_s, quiet)), time.monotonic()
-        for _ in range(options.rounds):
-            lists(broker, note)
-            searches(broker, note)
         with contextlib.closing(Browser()) as page:
             page.devtools("Page.addScriptToEvaluateOnNewDocument", source="new MutationObserver(() => document.querySelector('.tile') && "
                           "(window.firstContent ??= performance.now())).observe(document, { subtree: true, childList: true })")
             for _ in range(options.rounds):
                 in_browser(broker, page, note)
+        for _ in range(options.rounds):
+            lists(broker, note)
+            searches(broker, note)
         note("CPU without a page", "% of a core", None, *((busy_s(one) - then) / (time.monotonic() - begun) * 100 for one, then in zip(quiet, before)))
         note("resident without a page", "MiB", None, *(one.rss_bytes() / 2**20 for one in quiet))
     return Table("console", "the console", [

@@ -1,11 +1,12 @@
 #include "broker/service/search/scan.h"
 
 #include <algorithm>
+#include <thread>
 
 namespace sluice::broker {
 namespace {
 
-constexpr std::size_t kReadBytes = 256U << 10, kBytesATurn = 1U << 20;
+constexpr std::size_t kReadBytes = 256U << 10, kBytesATurn = 64U << 10;
 constexpr std::uint64_t kMostBatchBytes = 256U << 20;
 constexpr Millis kReadLimit{10'000}, kQuickRead{1};
 
@@ -97,6 +98,8 @@ void Scan::work() {
     }
     if (stream_ ? !visit_some(*stream_) : !begin_item()) return end();
   }
+  // Despite its low priority, this thread would keep its core for a whole time slice while a shard waits for it.
+  std::this_thread::yield();
   later(Nanos(0), &Scan::work);
 }
 

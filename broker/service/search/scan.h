@@ -1,7 +1,7 @@
 // Shows the records of some ranges of one topic to a visitor, in order, without holding up the thread or the disk.
 //
 // It reads 256 KiB at a time, and asks for the next bytes while it looks at the last ones. After a read that took more
-// than 1 ms it pauses for as long, so that the journal keeps half of the disk. A turn unpacks about 1 MiB.
+// than 1 ms it pauses for as long, so that the journal keeps half of the disk. A turn unpacks about 64 KiB.
 // Owner: its reads and timers. Thread safety: one thread.
 #pragma once
 
