@@ -1,4 +1,4 @@
-// Who the caller is, and who may do what. Users and rights are only shown.
+// The caller, its login, and the rights of all users. Users and rights are only shown.
 #include "broker/http/api/api_call.h"
 
 namespace sluice::broker {

@@ -58,6 +58,7 @@ struct ListPage {
   explicit ListPage(Arguments& given);
   /// Whether the text contains `find`, in any letter case.
   bool finds(std::string_view text) const;
+  bool has(std::size_t nth) const { return nth >= offset && nth < offset + limit; }
   /// `{"items", "total"}` of the items in the order of `before`.
   template <class Item, class Before, class Convert>
   JsonText of(std::vector<Item> items, Before before, Convert convert) const {

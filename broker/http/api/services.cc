@@ -92,8 +92,7 @@ void get_service(const ApiCallPtr& call) {
   JsonText instances = JsonText::list();
   std::size_t total = 0;
   registry.for_each(instance_keys(name), [&](const Row& row, const Instance& instance) {
-    if (page.finds(row.key) && total++ >= page.offset && total <= page.offset + page.limit)
-      instances.add(instance_json(*call, row, instance));
+    if (page.finds(row.key) && page.has(total++)) instances.add(instance_json(*call, row, instance));
   });
   call->reply(service_json(*call, *service).add({{"instances", instances}, {"total", total}}));
 }

@@ -167,7 +167,7 @@ void get_settings(const ApiCallPtr& call) {
   JsonText items = JsonText::list();
   std::size_t total = 0;
   for (auto& [name, rows] : by_name) {
-    if (total++ < page.offset || total > page.offset + page.limit) continue;
+    if (!page.has(total++)) continue;
     std::ranges::sort(rows, {}, [&](const Row* row) {
       return std::pair(layers.name_of(row->key).value_or(LayeredName()).layer, std::string_view(row->key));
     });
