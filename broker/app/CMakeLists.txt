@@ -5,6 +5,11 @@ sluice_library(sluice_app DEPENDS sluice_peer sluice_kafka_listener sluice_nativ
 if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/main.cc)
   add_executable(sluiced main.cc)
   target_link_libraries(sluiced PRIVATE sluice_app sluice_pages sluice_allocator)
+  # The kernel maps nearly all of the program, so unused and identical functions would cost memory.
+  target_link_options(sluiced PRIVATE $<$<CONFIG:Release>:LINKER:--gc-sections>)
+  if(SLUICE_MOLD)
+    target_link_options(sluiced PRIVATE $<$<CONFIG:Release>:LINKER:--icf=safe>)
+  endif()
   include(GNUInstallDirs)
   set(manual ${PROJECT_BINARY_DIR}/sluiced.8)
   add_custom_command(TARGET sluiced POST_BUILD COMMAND sluiced __manual ${manual} VERBATIM)
