@@ -5,7 +5,7 @@
 #include "broker/core/console/changes.h"
 #include "broker/service/search/cursors.h"
 #include "broker/service/search/record_filter.h"
-#include "protocol/sasl/crypto.h"
+#include "protocol/sasl/base64url.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace sluice;

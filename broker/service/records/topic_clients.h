@@ -5,6 +5,7 @@
 // Owner: ServiceContext. Thread safety: its thread.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <unordered_map>
 #include <vector>
