@@ -36,7 +36,8 @@ void walk(ByteSpan batch) {
     sluice::RecordStream stream(sluice::SharedBytes::copy_of(batch), *header);
     for (sluice::RecordView record; stream.unpacked_bytes() < kMostDecompressed && stream.next(record).value_or(false);)
       --count;
-    if (walked && count != 0) std::abort();
+    // A stream refuses compressed data with a huge window, which the other reader may take.
+    if (walked && count != 0 && header->codec() == sluice::Codec::none) std::abort();
   }
   if (scratch.capacity() > kMostDecompressed) std::abort();
   [[maybe_unused]] volatile std::uint64_t sink = sum;
