@@ -20,7 +20,8 @@ constexpr const char* kSetting = "config/application/level";
 /// The errors that clients retry. A node that is behind does not know the newest topics.
 bool may_be_retried(Errc code) {
   return code == Errc::not_leader || code == Errc::not_ready || code == Errc::leadership_lost || code == Errc::busy ||
-         code == Errc::timed_out || code == Errc::shutting_down || code == Errc::unknown_topic;
+         code == Errc::timed_out || code == Errc::shutting_down || code == Errc::unknown_topic ||
+         code == Errc::offset_not_available;
 }
 
 Error unreachable() { return {Errc::not_leader, "no node is known that could answer"}; }
