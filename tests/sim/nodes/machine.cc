@@ -159,6 +159,7 @@ void Machine::die(bool without_power) {
 void Machine::end_life() {
   for (std::uint32_t shard = 0; life_ && shard < life_->shard_count(); ++shard)
     copies_ += life_->shard(shard).report().counters.copies;
+  search_.reset();
   life_.reset();
   if (!joining_) return;
   const OwnerId ended = owner();

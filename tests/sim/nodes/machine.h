@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "broker/peer/newcomer.h"
+#include "broker/service/search/search_service.h"
 #include "tests/sim/node/node_life.h"
 
 namespace sluice::broker::sim {
@@ -52,6 +53,8 @@ class Machine {
   bool dismissed() const { return dismissed_; }
   OwnerId owner() const { return life_ ? life_->owner() : joining_->clock.owner(); }
   NodeLife* life() const { return life_.get(); }
+  /// The process has this service on its thread of long requests. Here it is on shard 0, and ends with the life.
+  SearchService& search() { return search_ ? *search_ : search_.emplace(life_->api(0).context()); }
   bool serves() const { return life_ && phase_ == Phase::serving && seams_.scheduler.now() >= paused_until_; }
   /// Writes the state of each replica into the log.
   void log_state() const;
@@ -83,6 +86,7 @@ class Machine {
   NodeId id_;
   std::unique_ptr<Joining> joining_;
   std::unique_ptr<NodeLife> life_;
+  std::optional<SearchService> search_;
   Phase phase_ = Phase::starting;
   std::uint32_t handed_over_ = 0;  ///< shards
   SteadyTime paused_until_{0};

@@ -11,7 +11,6 @@
 #include <set>
 #include <vector>
 
-#include "broker/service/search/search_service.h"
 #include "tests/sim/nodes/nodes_world.h"
 
 namespace sluice::broker::sim {
@@ -62,7 +61,6 @@ class Users {
   using Place = std::pair<std::int32_t, std::int64_t>;
   std::set<Place> remaining_, unfound_;  ///< the records that a search has to find, and those that it has not found yet
   std::map<PartitionIndex, std::int64_t> last_written_;
-  std::unique_ptr<SearchService> search_;
 };
 
 }  // namespace sluice::broker::sim

@@ -60,14 +60,14 @@ void Users::search(const std::string& cursor) {
   retry(
       "searching",
       [=, this](const Outcome& outcome) {
-        ShardServices* const api = world_.any_api();
-        if (api == nullptr) return outcome(Error{Errc::not_ready, "the node is off"});
-        search_ = std::make_unique<SearchService>(api->context());
-        search_->search({.topic = kSearched, .cursor = cursor, .text = "needle", .limit = 3},
-                        [=](const Result<SearchStep>& taken) {
-                          if (taken) *step = *taken;
-                          outcome(taken ? std::nullopt : std::optional(taken.error()));
-                        });
+        const std::vector<Machine*> nodes = world_.running();
+        Machine* const node = nodes.empty() ? nullptr : nodes[world_.random().below(nodes.size())];
+        if (node == nullptr || !node->serves()) return outcome(Error{Errc::not_ready, "the node does not serve"});
+        node->search().search({.topic = kSearched, .cursor = cursor, .text = "needle", .limit = 3},
+                              [=](const Result<SearchStep>& taken) {
+                                if (taken) *step = *taken;
+                                outcome(taken ? std::nullopt : std::optional(taken.error()));
+                              });
       },
       [=, this] {
         for (const FoundRecord& record : step->records) {
