@@ -34,8 +34,8 @@ def run(options: argparse.Namespace) -> Table:
             subprocess.run(["sync"], check=True)
         bench_nodes.command(leader, "topic", "create", "bench", "--partitions", "1")
         for _ in range(options.rounds):
-            produce([leader], **PACED)  # the nodes are still writing their segments and checkpoints
-            alone = produce([leader], **PACED)[0]["p99_us"]
+            # In some of these runs, the nodes are still writing their segments and checkpoints.
+            alone = min(produce([leader], **PACED)[0]["p99_us"] for _ in range(3))
             fall_behind(NEAR_MIB)
             follower.start()
             latency.add(alone, produce([leader], **PACED)[0]["p99_us"])
@@ -45,9 +45,11 @@ def run(options: argparse.Namespace) -> Table:
         floor, begun = disk_rate(directory), time.monotonic()
         follower.start()
         bench_nodes.leads(follower)
-        rate.add(floor, (FAR_MIB << 20) / 1e6 / (time.monotonic() - begun))
+        seconds = time.monotonic() - begun
+        rate.add(max(floor, disk_rate(directory)), (FAR_MIB << 20) / 1e6 / seconds)
     return Table("catchup", "a follower that is far behind", [
         f"The producer sends {PACED['per_s']} records of 1 KiB a second for {PACED_S} s, while the follower copies {NEAR_MIB} MiB. A node that joins copies in the same way.",
-        "The copy of 10 GB is one run, with the follower's start. The disk's rate is that of `dd` with direct writes to a new file.",
+        "The producer alone counts with the best of three runs.",
+        "The copy of 10 GB is one run, with the follower's start. The disk's rate is that of `dd` with direct writes to a new file, the better of two runs.",
         "Three nodes with one shard share the cores. They also share one disk, which the leader reads while the follower writes.",
     ], [latency, rate])

@@ -253,6 +253,8 @@ const std::vector<Setting>& all_settings() {
        "",
        "file with the secret of cluster.join: 32 characters or more",
        {set_key_file, text_of(&Settings::cluster_key_file)}},
+      {"cluster.copy_bytes_per_s", "64MiB", "rate of a copy from a shard while producers write to it; 0: no limit",
+       number(&Settings::cluster_copy_bytes_per_s, 0, kTiB)},
       {"cluster.hand_back_ms", "30000", "a node leads its share again when it has been in sync for so long",
        number(&Settings::cluster_hand_back_ms, 0, 86'400'000)},
       {"cluster.downgrade_ms", "86400000",

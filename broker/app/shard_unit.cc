@@ -54,6 +54,7 @@ ShardOptions shard_options(const Settings& settings, const NodeIdentity& identit
   options.max_tail_bytes = memory.tail_bytes;
   options.max_memory_topic_bytes =
       settings.memory_topic_bytes != 0 ? settings.memory_topic_bytes : memory.memory_topic_bytes;
+  options.copy_bytes_per_s = settings.cluster_copy_bytes_per_s;
   options.spill_bytes = settings.memory_spill_bytes != 0 ? settings.memory_spill_bytes : memory.spill_bytes;
   options.max_unspilled_bytes =
       settings.memory_max_unspilled_bytes != 0 ? settings.memory_max_unspilled_bytes : memory.max_unspilled_bytes;

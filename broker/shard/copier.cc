@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/shard/copy_pace.h"
 #include "protocol/base/log.h"
 
 namespace sluice::broker {
@@ -14,7 +15,8 @@ constexpr Nanos kAskAgainAfter = std::chrono::milliseconds(100);
 /// While others wait for the journal, a copy leaves the disk to them.
 constexpr std::size_t kCopiedBesideOthers = 1U << 20;
 constexpr std::int64_t kLargestCheckpoint = std::int64_t{2} << 30;
-constexpr std::size_t kCopiedPartitionsATurn = 64;
+/// A partition that is up to date takes two steps.
+constexpr std::size_t kCopyStepsATurn = 128;
 
 tl::unexpected<Error> bad_answer(std::string why) { return fail(Errc::malformed, std::move(why)); }
 
@@ -66,35 +68,50 @@ bool Copier::step() {
       stage_ = Stage::fetching;
       return true;
     case Stage::fetching:
-      ask({.group = group(), .checkpoint = fetched_index_, .from = static_cast<std::int64_t>(file_.size())},
-          &Copier::take_piece);
+      if (asks_) return false;
+      if (answer_)
+        take_piece(take_answer());
+      else
+        ask({.group = group(), .checkpoint = fetched_index_, .from = static_cast<std::int64_t>(file_.size())});
       return true;
     default:
-      for (std::size_t i = 0; i < kCopiedPartitionsATurn && !waits_ && !abandoned_ && stage_ == Stage::copying; ++i)
-        copy_partition();
-      return true;
+      std::size_t steps = 0;
+      while (steps < kCopyStepsATurn && !waits_ && stage_ == Stage::copying && copy_partition()) ++steps;
+      return steps > 0;
   }
 }
 
-void Copier::ask(CopyQuestion question, void (Copier::*take)(Result<CopyAnswer>)) {
+void Copier::ask(CopyQuestion question) {
   if (const NodeId leader = replica_.log().leader(); leader != NodeId() && leader != context_.self) source_ = leader;
   question.max_bytes = context_.journal_is_shared() ? kCopiedBesideOthers : kMostCopiedAtOnce;
-  ask_(source_, question, resume([this, take](Result<CopyAnswer> answer) {
-         if (!abandoned_) (this->*take)(std::move(answer));
-       }));
+  asks_ = true;
+  asked_at_ = context_.clock.steady();
+  ask_(source_, question, [this, alive = std::weak_ptr(alive_)](Result<CopyAnswer> answer) {
+    if (alive.expired()) return;
+    asks_ = false;
+    answer_ = std::move(answer);
+    context_.wake();
+  });
 }
+
+Result<CopyAnswer> Copier::take_answer() { return *std::exchange(answer_, std::nullopt); }
 
 void Copier::try_later(const Error& why) {
   const bool damaged = why.code == Errc::malformed || why.code == Errc::corrupt;
   log_debug("group {} asks node {} again: {}", group().value, source_.value, why.message);
   if (damaged) log_warn("group {} can't use an answer of node {}: {}", group().value, source_.value, why.message);
+  pause_until(context_.clock.steady() +
+              (damaged || why.code == Errc::no_space ? kPauseWhenDiskIsFull : kAskAgainAfter));
+}
+
+void Copier::pause_until(SteadyTime time) {
+  if (time <= context_.clock.steady()) return;
   waits_ = true;
-  timer_ =
-      context_.clock.call_after(damaged || why.code == Errc::no_space ? kPauseWhenDiskIsFull : kAskAgainAfter, [this] {
-        timer_ = 0;
-        waits_ = false;
-        context_.wake();
-      });
+  timer_ = context_.clock.call_at(time, [this] {
+    timer_ = 0;
+    waits_ = false;
+    context_.wake();
+  });
 }
 
 void Copier::disk_failed(const Error& why) {
@@ -141,26 +158,39 @@ Result<void> Copier::take_checkpoint(LogIndex index) {
 
 // ---- The partitions ----
 
-void Copier::copy_partition() {
+/// Returns false if it has to wait for an answer.
+bool Copier::copy_partition() {
   if (next_ == checkpoint_.partitions.size()) {
     stage_ = Stage::closing;
-    return;
+    return true;
   }
   CheckpointedPartition& wanted = checkpoint_.partitions[next_];
   if (log_ == nullptr) {
-    const auto opened = open_log(wanted);
-    if (!opened) return try_later(opened.error());
-    log_ = *opened;
-    if (log_ == nullptr) return next_partition(true);
-  }
-  if (log_->unspilled_bytes() > 0)
-    return log_->spill(resume([this](const Result<void>& spilled) {
+    begin_partition(wanted);
+  } else if (!asks_ && !answer_ && log_->end_offset() < wanted.log.end_offset) {
+    ask({group(), checkpoint_.snapshot.last_index, wanted.id, log_->end_offset().value, wanted.log.end_offset.value});
+  } else if (log_->unspilled_bytes() > 0) {
+    log_->spill(resume([this](const Result<void>& spilled) {
       if (!spilled) disk_failed(spilled.error());
     }));
-  if (log_->end_offset() < wanted.log.end_offset)
-    return ask(
-        {group(), checkpoint_.snapshot.last_index, wanted.id, log_->end_offset().value, wanted.log.end_offset.value},
-        &Copier::take_batches);
+  } else if (answer_) {
+    take_batches(take_answer());
+  } else if (!asks_) {
+    end_partition(wanted);
+  } else {
+    return false;
+  }
+  return true;
+}
+
+void Copier::begin_partition(const CheckpointedPartition& wanted) {
+  const auto opened = open_log(wanted);
+  if (!opened) return try_later(opened.error());
+  log_ = *opened;
+  if (log_ == nullptr) next_partition(true);
+}
+
+void Copier::end_partition(CheckpointedPartition& wanted) {
   log_->advance_start(std::min(wanted.log.start_offset, log_->end_offset()));
   log_->mark();
   log_->sync(resume([this, &wanted](Result<storage::LogState> synced) {
@@ -187,10 +217,11 @@ Result<storage::PartitionLog*> Copier::open_log(const CheckpointedPartition& wan
   return own->log.get();
 }
 
-void Copier::take_batches(Result<CopyAnswer> answer) {
+void Copier::take_batches(const Result<CopyAnswer>& answer) {
   if (!answer && answer.error().code == Errc::unknown_topic) return next_partition(false);
   if (const Result<void> appended = answer ? append(*answer) : fail(answer.error()); !appended)
-    try_later(appended.error());
+    return try_later(appended.error());
+  pause_until(asked_at_ + std::min(answer->pause, CopyStep::kLongestPause));
 }
 
 Result<void> Copier::append(const CopyAnswer& answer) {

@@ -11,8 +11,9 @@
 // when its checkpoint has its name. After a crash, and after a copy that was abandoned, the logs are cut back to the old
 // checkpoint. If the leader has moved on meanwhile, it offers a newer checkpoint, and the next copy takes only the rest.
 //
-// Invariants: one question or disk operation is under way at a time. A copy is abandoned if the Raft log grows, or has
-// the checkpoint's last entry, or if somebody else closes the replica.
+// Invariants: one question and one disk operation are under way at most. The next batches arrive while the last ones
+// are written. A copy is abandoned if the Raft log grows, or has the checkpoint's last entry, or if somebody else closes
+// the replica.
 // Owner: Shard, whose turn calls step(). Thread safety: the shard's thread.
 #pragma once
 
@@ -50,15 +51,19 @@ class Copier {
   /// Wraps a callback that ends the operation under way. It is dropped if the copier is gone.
   template <class Then>
   auto resume(Then then);
-  void ask(CopyQuestion question, void (Copier::*take)(Result<CopyAnswer>));
+  void ask(CopyQuestion question);
+  Result<CopyAnswer> take_answer();
   void try_later(const Error& why);
+  void pause_until(SteadyTime time);
   void disk_failed(const Error& why);
 
   void take_piece(Result<CopyAnswer> answer);
   Result<void> take_checkpoint(LogIndex index);
-  void copy_partition();
+  bool copy_partition();
+  void begin_partition(const CheckpointedPartition& wanted);
+  void end_partition(CheckpointedPartition& wanted);
   Result<storage::PartitionLog*> open_log(const CheckpointedPartition& wanted);
-  void take_batches(Result<CopyAnswer> answer);
+  void take_batches(const Result<CopyAnswer>& answer);
   Result<void> append(const CopyAnswer& answer);
   void next_partition(bool exists);
   bool close();
@@ -74,7 +79,10 @@ class Copier {
   Stage stage_ = Stage::applying;
   std::optional<Outcome> outcome_;
   bool abandoned_ = false;
-  bool waits_ = false;  ///< for an answer, the disk or the timer
+  bool waits_ = false;  ///< for the disk or the timer
+  bool asks_ = false;
+  SteadyTime asked_at_{0};
+  std::optional<Result<CopyAnswer>> answer_;  ///< it waits here until the batches before it are written
   Clock::TimerId timer_ = 0;
   const LogIndex last_index_;  ///< of the Raft log when the copy began
 

@@ -24,6 +24,7 @@ struct CopyAnswer {
   /// Of a file: its size. Of a partition: its first offset, which may be beyond `from`.
   std::int64_t bound = 0;
   std::vector<SharedBytes> pieces;  ///< of the file, or whole batches
+  Nanos pause{0};                   ///< the least time from this question to the next one (copy_pace.h)
 };
 
 inline constexpr std::size_t kMostCopiedAtOnce = 8U << 20;

@@ -22,6 +22,7 @@
 #include "broker/group/replica.h"
 #include "broker/shard/append_pace.h"
 #include "broker/shard/copier.h"
+#include "broker/shard/copy_pace.h"
 #include "broker/shard/peer_host.h"
 #include "broker/shard/shard_report.h"
 #include "broker/shard/space_guard.h"
@@ -47,6 +48,7 @@ struct ShardOptions {
   std::size_t max_memory_topic_bytes = 64U << 20;  ///< what memory topics hold
   std::size_t spill_bytes = 16U << 20;             ///< unspilled memory that starts the spill
   std::size_t max_unspilled_bytes = 96U << 20;     ///< of one group; applying waits for the spill beyond it
+  std::uint64_t copy_bytes_per_s = 64U << 20;      ///< see CopyPace
   std::uint64_t checkpoint_entries = 10'000;       ///< entries retained by a group that start a checkpoint
   std::size_t checkpoint_logs_at_once = 64;        ///< that a checkpoint syncs
   Millis idle_checkpoint{10'000};  ///< quiet time after which a group is checkpointed and frees its tails
@@ -195,6 +197,7 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   SteadyTime next_checkpoint_{0};                  ///< none begins before
   std::unique_ptr<Checkpointer> checkpointer_;
   std::unique_ptr<Checkpointer> finished_checkpointer_;  ///< destroyed in the next turn, not inside its own callback
+  CopyPace copy_pace_{options_.copy_bytes_per_s};        ///< of the copies that other nodes take
   std::unique_ptr<Copier> copier_;                       ///< one copy at a time
   struct Leaving {
     LogIndex left_at;

@@ -30,7 +30,18 @@ void Shard::attach(RaftGroupId group, RaftMessage append, std::size_t max_bytes,
 void Shard::answer(const CopyQuestion& question, CopyAnswered done) {
   Replica* const replica = dead_ ? nullptr : this->replica(question.group);
   if (replica == nullptr) return done(fail(Errc::not_ready, fmt::format("group {} is not here", question.group.value)));
-  answer_copy_question(*replica, seams_.disk, question, std::move(done));
+  const CopyStep step = copy_pace_.next(question.max_bytes, context_.journal_is_shared(), journal_->stats().bytes);
+  CopyQuestion bounded = question;
+  if (question.partition) bounded.max_bytes = step.most_bytes;
+  answer_copy_question(*replica, seams_.disk, bounded,
+                       [step, done = std::move(done)](Result<CopyAnswer> answer) mutable {
+                         if (answer) {
+                           std::size_t bytes = 0;
+                           for (const SharedBytes& piece : answer->pieces) bytes += piece.size();
+                           answer->pause = step.pause_after(bytes);
+                         }
+                         done(std::move(answer));
+                       });
 }
 
 }  // namespace sluice::broker

@@ -124,12 +124,13 @@ TEST_F(TwoNodes, EntriesWaitForMemoryAndEndWithTheirTerm) {
 }
 
 TEST_F(TwoNodes, AQuestionGetsItsAnswerOrItsError) {
-  two_.host.copy =
-      CopyAnswer{LogIndex(5), 8, {SharedBytes::copy_of(as_bytes("ab")), SharedBytes::copy_of(as_bytes("c"))}};
+  two_.host.copy = CopyAnswer{
+      LogIndex(5), 8, {SharedBytes::copy_of(as_bytes("ab")), SharedBytes::copy_of(as_bytes("c"))}, Millis(3)};
   const auto answer = ask();
   run();
   EXPECT_EQ(two_.host.questions.at(0).partition.value().topic.bytes[15], 9);
   EXPECT_EQ(answer->value().value().bound, 8);
+  EXPECT_EQ(answer->value()->pause, Millis(3));
   EXPECT_EQ(as_text(answer->value()->pieces.at(1)), "c");
   for (const Errc code : {Errc::unknown_topic, Errc::not_ready, Errc::corrupt}) {
     two_.host.copy = fail(code, "why");

@@ -33,6 +33,7 @@ NodesWorld::NodesWorld(std::uint64_t seed)
   settings_.disk_min_free_bytes = 1U << 20;
   settings_.disk_reserve_bytes = 64U << 10;
   settings_.checkpoint_idle_ms = 200;
+  settings_.cluster_copy_bytes_per_s = 256U << 10;
   settings_.cluster_hand_back_ms = 500;
   settings_.cluster_downgrade_ms = 1'000;
   users_ = std::make_unique<Users>(*this);
