@@ -14,6 +14,7 @@
 #include "broker/core/access/denial.h"
 #include "broker/core/access/row_rights.h"
 #include "broker/core/tables.h"
+#include "protocol/base/ids.h"
 #include "protocol/base/unique_function.h"
 
 namespace sluice::broker {
@@ -49,9 +50,7 @@ class SaslExchange {
 
 /// A client that `require login` or `require tls` would cut off.
 struct ExposedClient {
-  std::string host, client_id, software;
-  std::string_view protocol;  ///< a constant
-  std::string principal;
+  std::string host, client_id, software, protocol, principal;
   bool anonymous = false, plaintext = false;
   std::int64_t last_ms = 0;
 };
@@ -64,6 +63,7 @@ struct CountedDenial {
 struct AccessReport {
   std::vector<ExposedClient> clients;
   std::vector<CountedDenial> denials;
+  std::vector<NodeId> silent_nodes;  ///< the lists lack their entries
 };
 struct AccessStats {
   std::map<std::string_view, std::uint64_t> failed_logins;  ///< by mechanism
@@ -132,8 +132,9 @@ class AccessApi {
   /// Remembers the client if it is anonymous, or if its connection is not `confidential`.
   virtual void note_client(const Caller& caller, std::string_view protocol, std::string_view software,
                            bool confidential) = 0;
-  /// A caller without Describe on the cluster gets only its own denials.
-  virtual AccessReport report(const Caller& caller) const = 0;
+  /// Covers all nodes. A caller without Describe on the cluster gets only its own denials. `done` may be called inside
+  /// this call.
+  virtual void report(const Caller& caller, UniqueFunction<void(AccessReport)> done) = 0;
 
   /// Counts bytes against the limit of the caller's user. The gate does this for produce() and fetch().
   void count(const Caller& caller, Traffic traffic, std::size_t bytes, SteadyTime now) const {

@@ -38,6 +38,11 @@ std::string clients_table(const std::vector<UnguardedClient>& clients, std::int6
   return table({{"ADDRESS"}, {"PROTOCOL"}, {"CLIENT ID"}, {"SOFTWARE"}, {"LACKS"}, {"SEEN"}}, std::move(rows), colour);
 }
 
+void note_silent_nodes(const Session& session, const AuthStatus& status) {
+  for (const std::int32_t node : status.silent_nodes)
+    session.note(fmt::format("node {} does not answer, so its clients and denials are not listed", node));
+}
+
 std::string auth_status_text(const Session& session, const AuthStatus& status, const std::vector<Expiry>& expiries) {
   std::string text =
       fmt::format("you      {}{}\n", visible(status.principal), status.administrator ? ", an administrator" : "");
@@ -94,6 +99,7 @@ nlohmann::ordered_json auth_status_json(const AuthStatus& status, const std::vec
           {"complete", status.complete},
           {"clients", std::move(clients)},
           {"denials", std::move(denials)},
+          {"silent_nodes", status.silent_nodes},
           {"expiring", std::move(expiring)}};
 }
 
@@ -118,6 +124,7 @@ int show_auth_status(Session& session, const PostureOptions& given) {
           expiries.push_back({secret.expires_ms, fmt::format("the old secret of '{}'", name)});
   }
   std::ranges::sort(expiries);
+  note_silent_nodes(session, *status);
   return session.print(given.output == "json" ? config_json(auth_status_json(*status, expiries))
                                               : auth_status_text(session, *status, expiries));
 }
@@ -156,6 +163,7 @@ int require_switches(Session& session, const PostureOptions& given) {
   const bool login = wanted.login && !status->requires_login, tls = wanted.tls && !status->requires_tls;
   std::erase_if(status->clients,
                 [&](const UnguardedClient& one) { return !(login && one.anonymous) && !(tls && one.plaintext); });
+  note_silent_nodes(session, *status);
   const std::size_t cut_off = status->clients.size();
   if (cut_off != 0)
     say("These clients connected during the last day, and will be cut off:\n" +
@@ -215,8 +223,7 @@ Command auth_require_verb(Session& session) {
           .summary = "refuse clients without a login, or without TLS",
           .details =
               {"It lists the clients of the last day that this cuts off, asks, and closes their connections. Without a "
-               "terminal it needs --yes if there are such clients. Clients on the broker's machine never need TLS. In "
-               "a cluster it lists only the clients of one node: run it with --dry-run at each."},
+               "terminal it needs --yes if there are such clients. Clients on the broker's machine never need TLS."},
           .arguments =
               {{.name = "WHAT", .help = "login, tls or both", .into = &given->switches, .choices = {"login", "tls"}}},
           .flags = {auth_yes_flag(given->yes), auth_dry_run_flag(given->dry_run)},

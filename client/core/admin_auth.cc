@@ -10,16 +10,16 @@ namespace {
 constexpr NoHandle kNoAuthAdmin{"Admin", "Client::admin()"};
 
 Result<AuthStatus> auth_status_of(const native::pb::AuthStatusReply& told) {
-  AuthStatus status{
-      .principal = told.principal(),
-      .administrator = told.administrator(),
-      .roles = {told.roles().begin(), told.roles().end()},
-      .requires_login = told.requires_login(),
-      .requires_tls = told.requires_tls(),
-      .complete = told.complete(),
-      .broker_time_ms = told.node_time_ms(),
-      .kafka_address = told.kafka_address(),
-      .certificate = {told.offers_tls(), told.ca_pem(), told.ca_pin(), told.certificate_expiry_time_ms()}};
+  AuthStatus status{.principal = told.principal(),
+                    .administrator = told.administrator(),
+                    .roles = {told.roles().begin(), told.roles().end()},
+                    .requires_login = told.requires_login(),
+                    .requires_tls = told.requires_tls(),
+                    .complete = told.complete(),
+                    .broker_time_ms = told.node_time_ms(),
+                    .kafka_address = told.kafka_address(),
+                    .certificate = {told.offers_tls(), told.ca_pem(), told.ca_pin(), told.certificate_expiry_time_ms()},
+                    .silent_nodes = {told.silent_nodes().begin(), told.silent_nodes().end()}};
   for (const auto& one : told.clients())
     status.clients.push_back({one.address(), one.client_id(), one.software(), one.protocol(), one.principal(),
                               one.anonymous(), one.plaintext(), one.last_time_ms()});

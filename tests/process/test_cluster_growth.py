@@ -58,6 +58,25 @@ class Invitations(NodesTest):
             self.assertEqual((node.data / "auth.key").read_bytes(), (first.data / "auth.key").read_bytes())
             self.assertIn("early", self.at(node, "auth", "user", "list").out.decode())
 
+    def test_auth_lists_the_clients_and_denials_of_all_nodes(self):
+        first = self.machine()
+        self.at(first, "topic", "create", "t")
+        _, second, third = self.grow()
+        secrets = {name: self.at(first, "auth", "user", "add", name).lines()[0].split("@")[0] for name in ("ben", "eve")}
+        self.ok("topic", "list", SLUICE_BROKER=f"127.0.0.1:{third.native_port}")
+        for node in second, third:
+            wait_until(lambda node=node: "eve" in self.at(node, "auth", "user", "list").out.decode(), "the node knows the users")
+            self.refused("status", status=78, SLUICE_BROKER=f"{secrets['ben']}@127.0.0.1:{node.native_port}")
+
+        def denied(broker):
+            return [(one["principal"], one["count"]) for one in self.ok("auth", "status", "-o", "json", SLUICE_BROKER=broker).json()["denials"]]
+        self.assertEqual(denied(str(first.data)), [("User:ben", 2)])
+        self.assertEqual(denied(f"{secrets['ben']}@127.0.0.1:{first.native_port}"), [("User:ben", 2)])
+        self.assertEqual(denied(f"{secrets['eve']}@127.0.0.1:{first.native_port}"), [])
+        self.refused("auth", "require", "login", "--broker", str(first.data), says=["libsluice", "Cut off 1 client?"])
+        third.kill()
+        self.assertIn("node 3 does not answer", self.at(first, "auth", "status").err)
+
 
 class BeforeTheThird(NodesTest):
     def test_a_name_that_does_not_resolve_is_refused(self):

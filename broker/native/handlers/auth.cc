@@ -8,6 +8,7 @@ namespace {
 
 /// The lists are cut so that they fit into `room`.
 void add_report(const AccessReport& report, std::size_t room, native::pb::AuthStatusReply& reply) {
+  for (const NodeId node : report.silent_nodes) reply.add_silent_nodes(node.value);
   std::size_t bytes = 0;
   for (const ExposedClient& client : report.clients) {
     if (bytes > room / 3) break;
@@ -15,7 +16,7 @@ void add_report(const AccessReport& report, std::size_t room, native::pb::AuthSt
     told.set_address(client.host);
     told.set_client_id(client.client_id);
     told.set_software(client.software);
-    told.set_protocol(std::string(client.protocol));
+    told.set_protocol(client.protocol);
     told.set_principal(client.principal);
     told.set_anonymous(client.anonymous);
     told.set_plaintext(client.plaintext);
@@ -36,7 +37,7 @@ void add_report(const AccessReport& report, std::size_t room, native::pb::AuthSt
   }
 }
 
-void answer_auth_status(NativeCall& call, const CertificateInfo& certificate) {
+void answer_auth_status(NativeCall& call, const CertificateInfo& certificate, const AccessReport& report) {
   const auto connection = call.connection();
   if (!connection) return;
   const AccessApi& access = call.broker().access();
@@ -59,8 +60,16 @@ void answer_auth_status(NativeCall& call, const CertificateInfo& certificate) {
   reply.set_ca_pin(certificate.ca_pin);
   reply.set_certificate_expiry_time_ms(certificate.expires.count());
   reply.set_offers_tls(certificate.expires.count() != 0);
-  add_report(access.report(caller), connection->max_frame_bytes(), reply);
+  add_report(report, connection->max_frame_bytes(), reply);
   call.reply(native::FrameKind::auth_status_reply, reply);
+}
+
+void collect_auth_status(NativeCallPtr call, const CertificateInfo& certificate) {
+  AccessApi& access = call->broker().access();
+  const CallerPtr caller = call->caller();
+  access.report(*caller, [call = std::move(call), certificate](const AccessReport& report) {
+    answer_auth_status(*call, certificate, report);
+  });
 }
 
 }  // namespace
@@ -69,11 +78,12 @@ void handle_auth_status(NativeCallPtr call) {
   const auto asked = call->parse<native::pb::AuthStatus>();
   if (!asked) return;
   NativeContext& context = call->context();
-  if (!asked->with_ca() || !context.certificates) return answer_auth_status(*call, {});
-  context.certificates->describe(context.clock, [call = std::move(call)](const Result<CertificateInfo>& certificate) {
-    if (!call->connection()) return;
-    certificate ? answer_auth_status(*call, *certificate) : call->fail(certificate.error());
-  });
+  if (!asked->with_ca() || !context.certificates) return collect_auth_status(std::move(call), {});
+  context.certificates->describe(
+      context.clock, [call = std::move(call)](const Result<CertificateInfo>& certificate) mutable {
+        if (!call->connection()) return;
+        certificate ? collect_auth_status(std::move(call), *certificate) : call->fail(certificate.error());
+      });
 }
 
 void handle_token(NativeCallPtr call) {

@@ -1,5 +1,6 @@
 #include "broker/service/access/access_service.h"
 
+#include "broker/service/access/access_reports.h"
 #include "protocol/base/utf8.h"
 
 namespace sluice::broker {
@@ -66,17 +67,14 @@ void AccessService::note_client(const Caller& caller, std::string_view protocol,
   if (confidential && !caller.login.is_anonymous()) return;
   node_->note_client(
       {std::string(caller.host()), to_utf8(caller.client_id), to_utf8(software.substr(0, Caller::kMostClientIdBytes)),
-       protocol, caller.login.principal(), caller.login.is_anonymous(), !confidential, context_.clock.wall().count()},
+       std::string(protocol), caller.login.principal(), caller.login.is_anonymous(), !confidential,
+       context_.clock.wall().count()},
       caller.connection);
 }
 
-AccessReport AccessService::report(const Caller& caller) const {
-  AccessReport report = node_->report(context_.clock.wall().count());
-  if (allows(caller, {Resource::cluster, Operation::describe}, kClusterName)) return report;
-  report.clients.clear();
-  std::erase_if(report.denials,
-                [own = caller.login.principal()](const CountedDenial& one) { return one.denial.principal != own; });
-  return report;
+void AccessService::report(const Caller& caller, UniqueFunction<void(AccessReport)> done) {
+  const bool sees_all = allows(caller, {Resource::cluster, Operation::describe}, kClusterName);
+  collect_access_reports(context_, sees_all ? std::nullopt : std::optional(caller.login.principal()), std::move(done));
 }
 
 }  // namespace sluice::broker

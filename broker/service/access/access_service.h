@@ -47,7 +47,7 @@ class AccessService final : public AccessApi {
   std::string token_issuer() const override { return tokens_.issuer(); }
   void note_client(const Caller& caller, std::string_view protocol, std::string_view software,
                    bool confidential) override;
-  AccessReport report(const Caller& caller) const override;
+  void report(const Caller& caller, UniqueFunction<void(AccessReport)> done) override;
 
  private:
   using Watchers = std::map<std::uint64_t, std::shared_ptr<UniqueFunction<void()>>>;

@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "broker/service/access/access_reports.h"
 #include "broker/service/cluster/members.h"
 #include "broker/service/cluster/part_questions.h"
 #include "broker/service/cluster/topic_questions.h"
@@ -251,6 +252,9 @@ void Leaders::answer(const SharedBytes& bytes, UniqueFunction<void(SharedBytes)>
     context_.service<QueueNotes>().take(question.queue_notes());
     return done({});
   }
+  if (question.has_access())
+    return done(
+        SharedBytes::copy_of(as_bytes(answer_access_question(context_, question.access()).SerializeAsString())));
   if (!question.console().empty() && context_.answer_console)
     return context_.answer_console(question.console(), std::move(done));
   const RaftGroupId group = group_of(question);

@@ -98,7 +98,7 @@ void describe_access(AccessReport report, pb::NodeFigures& into) {
     told.set_address(client.host);
     told.set_client_id(client.client_id);
     told.set_software(client.software);
-    told.set_protocol(std::string(client.protocol));
+    told.set_protocol(client.protocol);
     told.set_principal(client.principal);
     told.set_anonymous(client.anonymous);
     told.set_plaintext(client.plaintext);

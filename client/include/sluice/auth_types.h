@@ -48,6 +48,8 @@ struct AuthStatus {
   std::int64_t broker_time_ms = 0;
   std::string kafka_address = {};      ///< HOST:PORT
   BrokerCertificate certificate = {};  ///< only if it was asked for
+  /// The nodes of a cluster that have not answered. The two lists lack their entries.
+  std::vector<std::int32_t> silent_nodes = {};
 };
 
 }  // namespace sluice_auth

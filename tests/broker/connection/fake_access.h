@@ -37,7 +37,7 @@ struct FakeAccess final : FakeAuthView, AccessApi {
   void published_keys(UniqueFunction<void(Result<std::string>)> done) override { done(R"({"keys":[]})"); }
   std::string token_issuer() const override { return "https://issuer.example"; }
   void note_client(const Caller&, std::string_view, std::string_view, bool) override {}
-  AccessReport report(const Caller&) const override { return {}; }
+  void report(const Caller&, UniqueFunction<void(AccessReport)> done) override { done({}); }
 };
 
 }  // namespace sluice::broker
