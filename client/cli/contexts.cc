@@ -67,6 +67,7 @@ Result<void> Contexts::set(const std::string& name, std::string broker) {
   if (brokers.size() >= kMostContexts && !brokers.contains(name))
     return invalid_argument(fmt::format("there are {} contexts, which are the most", kMostContexts));
   brokers[name] = std::move(broker);
+  members.erase(name);
   return {};
 }
 
@@ -105,6 +106,8 @@ Result<Contexts> read_contexts() {
     if (!context.is_object() || !context.contains("broker") || !context["broker"].is_string())
       return damaged(path, fmt::format("the context '{}' has no broker", name));
     contexts.brokers[name] = context["broker"];
+    if (context.value("cluster_id", json()).is_string() && context.value("members", json()).is_string())
+      contexts.members[name] = {context["cluster_id"], context["members"]};
   }
   return contexts;
 }
@@ -120,7 +123,11 @@ Result<void> change_contexts(const std::function<Result<void>(Contexts&)>& chang
   if (!contexts) return contexts.error();
   if (auto changed = change(*contexts); !changed) return changed;
   json written = {{"current", contexts->current}, {"contexts", json::object()}};
-  for (const auto& [name, broker] : contexts->brokers) written["contexts"][name] = {{"broker", broker}};
+  for (const auto& [name, broker] : contexts->brokers) {
+    json& context = written["contexts"][name] = {{"broker", broker}};
+    if (const ClusterMembers& members = contexts->members[name]; !members.addresses.empty())
+      context.update({{"cluster_id", members.cluster_id}, {"members", members.addresses}});
+  }
   return replace(path, written.dump(2) + "\n");
 }
 

@@ -1,5 +1,6 @@
 // Named brokers, kept in $XDG_CONFIG_HOME/sluice/contexts.json (~/.config without that variable):
 //   {"current": "staging", "contexts": {"staging": {"broker": "10.0.0.1:4150"}}}
+// The context of a cluster also has "cluster_id" and "members" (context_members.h).
 // Invariants: only its owner can read the file, because connection lines contain secrets. The file is replaced as a
 // whole, so that a reader never sees half of it. A process that changes it holds a lock.
 #pragma once
@@ -10,11 +11,14 @@
 #include <map>
 #include <string>
 
+#include "client/cli/broker_choice.h"
+
 namespace sluice::cli {
 
 struct Contexts {
   std::string current;
-  std::map<std::string, std::string> brokers;  ///< addresses or connection lines, by name
+  std::map<std::string, std::string> brokers;     ///< addresses or connection lines, by name
+  std::map<std::string, ClusterMembers> members;  ///< by name
 
   /// Errors: invalid_argument (there are too many).
   Result<void> set(const std::string& name, std::string broker);

@@ -10,6 +10,7 @@
 #include <thread>
 #include <utility>
 
+#include "client/cli/context_members.h"
 #include "client/cli/contexts.h"
 #include "client/cli/errors.h"
 #include "client/cli/output.h"
@@ -31,7 +32,10 @@ Result<BrokerChoice> from_context(const std::string& name, std::string source) {
     return Error{ErrorCode::invalid_argument,
                  fmt::format("there is no context '{}'; `sluice context list` shows those that there are", name), false,
                  0};
-  return broker_choice(found->second, std::move(source));
+  BrokerChoice chosen = broker_choice(found->second, std::move(source));
+  chosen.context = name;
+  chosen.members = contexts->members[name];
+  return chosen;
 }
 
 /// The library reports a failure of TLS as `unauthenticated`, but no new login cures it. Empty: it is about the login.
@@ -132,6 +136,19 @@ Result<Client> Session::connect_to(const BrokerChoice& broker, std::string name,
   }
 }
 
+std::optional<Client> Session::connect_to_members(const BrokerChoice& lost, std::string name, std::string cache_dir) {
+  const auto members = at_remembered_members(lost);
+  if (!members) return std::nullopt;
+  std::string text = broker_text_;
+  auto client = connect_to(*members, std::move(name), std::move(cache_dir), false);
+  if (!client || !is_remembered_cluster(lost, *client)) {
+    broker_text_ = std::move(text);
+    return std::nullopt;
+  }
+  note(fmt::format("{} does not answer, so another node of its cluster is used", lost.text));
+  return std::move(*client);
+}
+
 std::optional<Client> Session::connect(std::string name, std::string cache_dir) {
   auto chosen = choose_broker();
   if (!chosen) {
@@ -147,8 +164,13 @@ std::optional<Client> Session::connect(std::string name, std::string cache_dir) 
   }
   const native::BrokerForm form = native::form_of_broker(chosen->addresses.empty() ? "" : chosen->addresses.front());
   const bool by_socket = form == native::BrokerForm::socket;
-  auto client = connect_to(*chosen, std::move(name), std::move(cache_dir), administers && by_socket);
-  if (client) return std::move(*client);
+  auto client = connect_to(*chosen, name, cache_dir, administers && by_socket);
+  if (!client && client.error().code == ErrorCode::not_connected)
+    if (auto other = connect_to_members(*chosen, std::move(name), std::move(cache_dir))) client = std::move(*other);
+  if (client) {
+    remember_members(*chosen, *client);
+    return std::move(*client);
+  }
   const Error& why = client.error();
   if (why.code == ErrorCode::invalid_argument) {
     complain(why.message, form == native::BrokerForm::address ? "--broker takes HOST or HOST:PORT"

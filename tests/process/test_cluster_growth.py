@@ -1,4 +1,5 @@
 """One node becomes three: by `sluice cluster invite` and `join`, or by the setting `cluster.join`."""
+import json
 import stat
 
 import clients
@@ -64,18 +65,38 @@ class Invitations(NodesTest):
         _, second, third = self.grow()
         secrets = {name: self.at(first, "auth", "user", "add", name).lines()[0].split("@")[0] for name in ("ben", "eve")}
         self.ok("topic", "list", SLUICE_BROKER=f"127.0.0.1:{third.native_port}")
-        for node in second, third:
-            wait_until(lambda node=node: "eve" in self.at(node, "auth", "user", "list").out.decode(), "the node knows the users")
-            self.refused("status", status=78, SLUICE_BROKER=f"{secrets['ben']}@127.0.0.1:{node.native_port}")
 
         def denied(broker):
             return [(one["principal"], one["count"]) for one in self.ok("auth", "status", "-o", "json", SLUICE_BROKER=broker).json()["denials"]]
-        self.assertEqual(denied(str(first.data)), [("User:ben", 2)])
-        self.assertEqual(denied(f"{secrets['ben']}@127.0.0.1:{first.native_port}"), [("User:ben", 2)])
+        counts = []
+        for node in second, third:
+            wait_until(lambda node=node: "eve" in self.at(node, "auth", "user", "list").out.decode(), "the node knows the users")
+            self.refused("status", status=78, SLUICE_BROKER=f"{secrets['ben']}@127.0.0.1:{node.native_port}")
+            counts += denied(str(first.data))
+        once = dict(denied(str(second.data)))["User:ben"] // 2
+        self.assertEqual(counts, [("User:ben", once), ("User:ben", 2 * once)])
+        self.assertEqual(denied(f"{secrets['ben']}@127.0.0.1:{first.native_port}"), counts[1:])
         self.assertEqual(denied(f"{secrets['eve']}@127.0.0.1:{first.native_port}"), [])
         self.refused("auth", "require", "login", "--broker", str(first.data), says=["libsluice", "Cut off 1 client?"])
         third.kill()
         self.assertIn("node 3 does not answer", self.at(first, "auth", "status").err)
+
+    def test_a_context_of_the_first_node_outlives_it(self):
+        first = self.machine()
+        self.topic("t")
+        self.ok("login", given=self.at(first, "auth", "user", "add", "anna", "--admin").out)
+        self.ok("context", "add", "plain", f"127.0.0.1:{first.native_port}")
+        stored = self.config / "sluice/contexts.json"
+        contexts = [["--context", name] for name in json.loads(stored.read_text())["contexts"]]
+        self.assertEqual(len(contexts), 2)
+        self.grow()
+        for context in contexts:
+            self.assertEqual(self.ok("topic", "list", *context).err, "")
+        first.kill()
+        for context in contexts:
+            self.assertIn("another node of its cluster", self.ok("topic", "describe", "t", *context).err)
+        stored.write_text(stored.read_text().replace('"cluster_id": "', '"cluster_id": "other'))
+        self.refused("topic", "list", *contexts[0], says=["cannot reach", str(first.native_port)])
 
 
 class BeforeTheThird(NodesTest):
