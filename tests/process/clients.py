@@ -94,6 +94,7 @@ def ends_of(reader, topic, partition):
         with contextlib.suppress(KafkaException):
             return reader.get_watermark_offsets(TopicPartition(topic, partition), timeout=LIMIT_S / TRIES_FOR_ENDS)
         reader.poll(0.1)
+        reader.list_topics(topic, timeout=LIMIT_S)  # its cache may have the partition without a leader
     return reader.get_watermark_offsets(TopicPartition(topic, partition), timeout=LIMIT_S)
 
 
