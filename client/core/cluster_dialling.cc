@@ -119,7 +119,9 @@ void Cluster::dial_next_address(Link& link) {
 
 Error Cluster::says_nothing(const Link& link) {
   return not_connected(
-      fmt::format("{} accepts connections and does not answer: is it the native address of a broker?", link.name()));
+      fmt::format("{} accepts connections and does not answer: is it the native address of a broker? "
+                  "A node of a cluster answers only when a majority has started",
+                  link.name()));
 }
 
 void Cluster::reached(Link& link, std::unique_ptr<broker::Stream> stream) {
