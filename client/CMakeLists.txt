@@ -1,5 +1,5 @@
 # libsluice. Its public headers are in include/sluice.
-file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/core/*.cc)
+file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/core/*.cc)
 add_library(sluice_client STATIC ${sources})
 target_link_libraries(sluice_client PRIVATE sluice_flags sluice_native sluice_net)
 target_include_directories(sluice_client PUBLIC ${CMAKE_CURRENT_SOURCE_DIR}/include)

@@ -1,5 +1,6 @@
 # The node is a library, so that tests can build whole nodes from their own seams. main.cc is the process.
-sluice_library(sluice_app DEPENDS sluice_peer sluice_kafka_listener sluice_native_listener sluice_http_api sluice_console
+sluice_library(sluice_app FOLDERS settings directory process status
+  DEPENDS sluice_peer sluice_kafka_listener sluice_native_listener sluice_http_api sluice_console
   tomlplusplus::tomlplusplus CLI11::CLI11
   PkgConfig::PROMETHEUS EXCLUDE main.cc)
 if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/main.cc)

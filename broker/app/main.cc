@@ -11,14 +11,14 @@
 #include <fstream>
 #include <optional>
 
-#include "broker/app/log_writer.h"
-#include "broker/app/manual_page.h"
 #include "broker/app/node.h"
-#include "broker/app/open_files.h"
-#include "broker/app/process_signals.h"
-#include "broker/app/service_manager.h"
-#include "broker/app/settings.h"
-#include "broker/app/settings_check.h"
+#include "broker/app/process/log_writer.h"
+#include "broker/app/process/process_signals.h"
+#include "broker/app/process/service_manager.h"
+#include "broker/app/settings/manual_page.h"
+#include "broker/app/settings/open_files.h"
+#include "broker/app/settings/settings.h"
+#include "broker/app/settings/settings_check.h"
 #include "protocol/base/last_words.h"
 #include "protocol/base/version.h"
 

@@ -14,13 +14,13 @@
 #include <mutex>
 #include <thread>
 
-#include "broker/app/control_group.h"
-#include "broker/app/journal_directory.h"
-#include "broker/app/log_writer.h"
-#include "broker/app/memory_plan.h"
+#include "broker/app/directory/journal_directory.h"
 #include "broker/app/node_certificates.h"
 #include "broker/app/node_thread.h"
-#include "broker/app/open_files.h"
+#include "broker/app/process/control_group.h"
+#include "broker/app/process/log_writer.h"
+#include "broker/app/settings/memory_plan.h"
+#include "broker/app/settings/open_files.h"
 #include "broker/net/resolve.h"
 #include "broker/net/tcp.h"
 #include "protocol/base/log.h"

@@ -9,10 +9,10 @@
 #include <string>
 #include <vector>
 
-#include "broker/app/await_addresses.h"
-#include "broker/app/cluster_files.h"
-#include "broker/app/data_directory.h"
-#include "broker/app/settings.h"
+#include "broker/app/directory/cluster_files.h"
+#include "broker/app/directory/data_directory.h"
+#include "broker/app/process/await_addresses.h"
+#include "broker/app/settings/settings.h"
 #include "broker/app/shard_unit.h"
 #include "broker/net/event_loop.h"
 #include "broker/net/stream.h"

@@ -12,8 +12,8 @@
 #include <optional>
 #include <thread>
 
-#include "broker/app/certificate_faults.h"
-#include "broker/app/certificate_files.h"
+#include "broker/app/directory/certificate_faults.h"
+#include "broker/app/directory/certificate_files.h"
 
 namespace sluice::broker {
 

@@ -6,11 +6,11 @@
 #include <future>
 #include <utility>
 
-#include "broker/app/auth_files.h"
-#include "broker/app/journal_directory.h"
-#include "broker/app/log_writer.h"
+#include "broker/app/directory/auth_files.h"
+#include "broker/app/directory/journal_directory.h"
 #include "broker/app/node_certificates.h"
 #include "broker/app/node_thread.h"
+#include "broker/app/process/log_writer.h"
 #include "broker/net/resolve.h"
 #include "broker/net/tcp.h"
 #include "protocol/base/log.h"

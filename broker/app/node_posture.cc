@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <future>
 
-#include "broker/app/auth_files.h"
+#include "broker/app/directory/auth_files.h"
 #include "broker/app/node_certificates.h"
 #include "broker/app/node_thread.h"
 #include "protocol/base/log.h"

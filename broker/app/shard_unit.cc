@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "broker/app/journal_directory.h"
-#include "broker/app/memory_plan.h"
+#include "broker/app/directory/journal_directory.h"
 #include "broker/app/node_certificates.h"
-#include "broker/app/node_settings.h"
+#include "broker/app/settings/memory_plan.h"
+#include "broker/app/settings/node_settings.h"
 #include "protocol/base/version.h"
 
 namespace sluice::broker {

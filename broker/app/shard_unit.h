@@ -10,10 +10,10 @@
 #include <string>
 #include <vector>
 
-#include "broker/app/data_directory.h"
+#include "broker/app/directory/data_directory.h"
 #include "broker/app/long_request_unit.h"
 #include "broker/app/platform_unit.h"
-#include "broker/app/settings.h"
+#include "broker/app/settings/settings.h"
 #include "broker/http/metrics_source.h"
 #include "broker/kafka/server.h"
 #include "broker/native/server.h"

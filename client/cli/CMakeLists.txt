@@ -1,6 +1,6 @@
 # The command line. It uses libsluice through its public headers; sluice_cli is all of it but main(), for the tests.
 # `sluice auth` shares the rows of `_auth` and the hashing of secrets with the broker.
-file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cc)
+file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cc)
 list(REMOVE_ITEM sources ${CMAKE_CURRENT_SOURCE_DIR}/main.cc)
 add_library(sluice_cli STATIC ${sources})
 target_link_libraries(sluice_cli PUBLIC sluice_flags sluice_client sluice_figures fmt::fmt

@@ -10,10 +10,10 @@
 #include <filesystem>
 #include <fstream>
 
-#include "client/cli/completion.h"
-#include "client/cli/help.h"
-#include "client/cli/manual.h"
-#include "client/cli/parse.h"
+#include "client/cli/base/completion.h"
+#include "client/cli/base/help.h"
+#include "client/cli/base/manual.h"
+#include "client/cli/base/parse.h"
 #include "client/cli/verbs.h"
 
 namespace {

@@ -1,8 +1,8 @@
 // The verb families, each in its own file, and the whole table.
 #pragma once
 
-#include "client/cli/command.h"
-#include "client/cli/session.h"
+#include "client/cli/base/command.h"
+#include "client/cli/base/session.h"
 
 namespace sluice::cli {
 

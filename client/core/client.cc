@@ -1,14 +1,14 @@
 // Client: connecting, closing, and what makes the rest. See sluice/client.h.
 #include <fmt/core.h>
 
-#include "client/core/admin.h"
-#include "client/core/config.h"
 #include "client/core/no_handle.h"
-#include "client/core/producer.h"
-#include "client/core/registration.h"
+#include "client/core/platform/admin.h"
+#include "client/core/platform/config.h"
+#include "client/core/platform/registration.h"
+#include "client/core/platform/table_read.h"
+#include "client/core/producer/producer.h"
 #include "client/core/requests.h"
-#include "client/core/subscriber.h"
-#include "client/core/table_read.h"
+#include "client/core/subscriber/subscriber.h"
 #include "protocol/base/utf8.h"
 
 namespace sluice {

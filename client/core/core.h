@@ -8,7 +8,7 @@
 #include <mutex>
 
 #include "client/core/cluster.h"
-#include "client/core/tokens.h"
+#include "client/core/platform/tokens.h"
 
 namespace sluice {
 

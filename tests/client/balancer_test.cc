@@ -1,4 +1,4 @@
-#include "client/core/balancer.h"
+#include "client/core/platform/balancer.h"
 
 #include <gtest/gtest.h>
 

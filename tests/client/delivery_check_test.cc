@@ -1,5 +1,5 @@
 // A subscriber's reaction to deliveries that are damaged, out of order, or have gaps.
-#include "client/core/delivery_check.h"
+#include "client/core/subscriber/delivery_check.h"
 
 #include <gtest/gtest.h>
 

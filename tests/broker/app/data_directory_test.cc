@@ -1,5 +1,5 @@
 // The data directory: its lock, a damaged node.json, and the shard of each group.
-#include "broker/app/data_directory.h"
+#include "broker/app/directory/data_directory.h"
 
 #include <fmt/core.h>
 #include <gtest/gtest.h>

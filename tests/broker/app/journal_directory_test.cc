@@ -1,5 +1,5 @@
 // Journals outside their data directory. Only one broker at a time can use them, and only the one that owns them.
-#include "broker/app/journal_directory.h"
+#include "broker/app/directory/journal_directory.h"
 
 #include <gtest/gtest.h>
 

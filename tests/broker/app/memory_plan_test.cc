@@ -1,4 +1,4 @@
-#include "broker/app/memory_plan.h"
+#include "broker/app/settings/memory_plan.h"
 
 #include <gtest/gtest.h>
 

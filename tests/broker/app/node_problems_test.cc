@@ -1,5 +1,5 @@
 // Each test crosses the threshold of one problem. A value just below the threshold reports no problem.
-#include "broker/app/node_problems.h"
+#include "broker/app/status/node_problems.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // The settings of a node as Kafka's tools see them.
-#include "broker/app/node_settings.h"
+#include "broker/app/settings/node_settings.h"
 
 #include <gtest/gtest.h>
 

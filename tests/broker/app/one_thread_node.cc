@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "broker/app/data_directory.h"
+#include "broker/app/directory/data_directory.h"
 
 namespace sluice::broker {
 namespace {

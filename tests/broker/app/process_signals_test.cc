@@ -1,11 +1,11 @@
 // The log is written before the process ends, whatever ends it. Each test ends a child process of its own.
-#include "broker/app/process_signals.h"
+#include "broker/app/process/process_signals.h"
 
 #include <gtest/gtest.h>
 
 #include <csignal>
 
-#include "broker/app/log_writer.h"
+#include "broker/app/process/log_writer.h"
 #include "protocol/base/check.h"
 #include "protocol/base/log.h"
 

@@ -1,5 +1,5 @@
 // Settings: every name, its limits, and every error message for a wrong value.
-#include "broker/app/settings.h"
+#include "broker/app/settings/settings.h"
 
 #include <fmt/core.h>
 #include <gtest/gtest.h>

@@ -1,12 +1,12 @@
 // The options of `sluice auth allow` and their rules, and the settings that new users get.
-#include "client/cli/auth_rights.h"
+#include "client/cli/auth/auth_rights.h"
 
 #include <gtest/gtest.h>
 
 #include "broker/core/access/access.h"
 #include "broker/core/config_layers.h"
-#include "client/cli/auth_handout.h"
-#include "client/cli/broker_choice.h"
+#include "client/cli/auth/auth_handout.h"
+#include "client/cli/base/broker_choice.h"
 
 namespace sluice::cli {
 namespace {

@@ -4,8 +4,8 @@
 #include <filesystem>
 #include <fstream>
 
-#include "client/cli/backup_check.h"
-#include "client/cli/backup_partition.h"
+#include "client/cli/backup/backup_check.h"
+#include "client/cli/backup/backup_partition.h"
 
 namespace sluice::cli {
 namespace {

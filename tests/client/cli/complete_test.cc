@@ -1,5 +1,5 @@
 // The completions of a partly typed word.
-#include "client/cli/complete.h"
+#include "client/cli/base/complete.h"
 
 #include <gtest/gtest.h>
 

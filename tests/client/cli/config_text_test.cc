@@ -1,5 +1,5 @@
 // The files of `config import` as people save them, and the variables of `config get --format env`.
-#include "client/cli/config_text.h"
+#include "client/cli/config/config_text.h"
 
 #include <gtest/gtest.h>
 

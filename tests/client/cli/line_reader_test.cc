@@ -1,5 +1,5 @@
 // Reading lines as bytes, from pipes that deliver them in any pieces.
-#include "client/cli/line_reader.h"
+#include "client/cli/base/line_reader.h"
 
 #include <gtest/gtest.h>
 #include <unistd.h>

@@ -1,5 +1,5 @@
 // Load with a fixed due time for each message. Latencies count from that time.
-#include "client/cli/load.h"
+#include "client/cli/bench/load.h"
 
 #include <gtest/gtest.h>
 

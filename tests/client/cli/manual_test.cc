@@ -1,12 +1,12 @@
 // Help and manual pages: they must contain everything that is in the table of verbs.
-#include "client/cli/manual.h"
+#include "client/cli/base/manual.h"
 
 #include <gtest/gtest.h>
 
 #include <set>
 #include <sstream>
 
-#include "client/cli/help.h"
+#include "client/cli/base/help.h"
 #include "client/cli/verbs.h"
 
 namespace sluice::cli {

@@ -1,5 +1,5 @@
 // Times and positions in the formats that people write.
-#include "client/cli/moment.h"
+#include "client/cli/base/moment.h"
 
 #include <gtest/gtest.h>
 

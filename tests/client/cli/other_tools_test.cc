@@ -1,13 +1,13 @@
 // The commands that users of kcat, rpk, nats and Kafka's own tools
 // type first, and their results. The program's name is omitted.
-#include "client/cli/other_tools.h"
+#include "client/cli/base/other_tools.h"
 
 #include <gtest/gtest.h>
 
 #include <iterator>
 #include <sstream>
 
-#include "client/cli/parse.h"
+#include "client/cli/base/parse.h"
 #include "client/cli/verbs.h"
 
 namespace sluice::cli {

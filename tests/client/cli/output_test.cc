@@ -1,9 +1,9 @@
 // Tables that fit the width of the terminal, and the columns that are shortened for it.
-#include "client/cli/output.h"
+#include "client/cli/base/output.h"
 
 #include <gtest/gtest.h>
 
-#include "client/cli/topic_facts.h"
+#include "client/cli/topics/topic_facts.h"
 
 namespace sluice::cli {
 namespace {

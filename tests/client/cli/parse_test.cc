@@ -1,9 +1,9 @@
 // Parsing of argv into values, and the help text from the same table.
-#include "client/cli/parse.h"
+#include "client/cli/base/parse.h"
 
 #include <gtest/gtest.h>
 
-#include "client/cli/help.h"
+#include "client/cli/base/help.h"
 
 namespace sluice::cli {
 namespace {

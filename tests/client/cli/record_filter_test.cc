@@ -1,5 +1,5 @@
 // The records that --key, --grep and -i select.
-#include "client/cli/record_filter.h"
+#include "client/cli/records/record_filter.h"
 
 #include <gtest/gtest.h>
 

@@ -4,9 +4,9 @@
 #include <nlohmann/json.hpp>
 #include <random>
 
-#include "client/cli/record_format.h"
-#include "client/cli/record_json.h"
-#include "client/cli/terminal.h"
+#include "client/cli/base/terminal.h"
+#include "client/cli/records/record_format.h"
+#include "client/cli/records/record_json.h"
 #include "protocol/base/base64.h"
 #include "protocol/base/utf8.h"
 

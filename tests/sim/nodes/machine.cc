@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "broker/app/cluster_files.h"
+#include "broker/app/directory/cluster_files.h"
 #include "protocol/base/log.h"
 
 namespace sluice::broker::sim {

@@ -1,0 +1,137 @@
+// `sluice auth limit`: the rates at which users may produce and fetch.
+#include <fmt/core.h>
+
+#include <charconv>
+#include <cmath>
+#include <memory>
+#include <nlohmann/json.hpp>
+
+#include "client/cli/auth/auth.h"
+#include "client/cli/base/output.h"
+#include "client/cli/config/config.h"
+#include "protocol/base/words.h"
+
+namespace sluice::cli {
+namespace {
+
+struct LimitOptions {
+  std::optional<std::string> who, produce, fetch;
+  std::string output = "table";
+  bool remove = false, dry_run = false;
+};
+
+constexpr double kMostRate = 0x1p50;
+
+/// Reads `500`, `10MiB`, `1.5GB/s` or `none` into `rate`. Returns whether the text is one of these.
+bool parse_rate(std::string_view text, std::optional<double>& rate) {
+  constexpr std::pair<std::string_view, double> kUnits[] = {
+      {"", 1}, {"b", 1}, {"kib", 0x1p10}, {"mib", 0x1p20}, {"gib", 0x1p30}, {"kb", 1e3}, {"mb", 1e6}, {"gb", 1e9}};
+  rate.reset();
+  if (same_word(text, "none")) return true;
+  if (text.ends_with("/s")) text.remove_suffix(2);
+  double number = 0;
+  const auto read = std::from_chars(text.data(), text.data() + text.size(), number, std::chars_format::fixed);
+  std::string_view unit = text.substr(static_cast<std::size_t>(read.ptr - text.data()));
+  if (unit.starts_with(' ')) unit.remove_prefix(1);
+  const auto* const found = std::ranges::find_if(kUnits, [&](const auto& one) { return same_word(one.first, unit); });
+  if (read.ec != std::errc() || found == std::end(kUnits)) return false;
+  rate = std::round(number * found->second);
+  return *rate >= 1 && *rate <= kMostRate;
+}
+
+int list_limits(Session& session, const LimitOptions& given, const std::optional<std::string>& only) {
+  const auto auth = open_auth(session);
+  if (!auth) return kFailed;
+  const auto rows = auth->read({std::string(broker::auth_key::kLimits)});
+  if (!rows) return complain_of_auth(session, "cannot list the limits", rows.error());
+  nlohmann::ordered_json all = nlohmann::ordered_json::array();
+  std::vector<std::vector<std::string>> lines;
+  for (const auto& [name, limits] : rows->limits) {
+    if (only && name != *only && name != broker::kEveryName) continue;
+    all.push_back({{"user", name}});
+    all.back().update(limits_json(limits));
+    lines.push_back({name, rate_text(limits.produce), rate_text(limits.fetch)});
+  }
+  if (given.output == "json") return session.print(config_json(all));
+  if (!lines.empty())
+    return session.print(
+        table({{"USER"}, {"PRODUCE", true}, {"FETCH", true}}, std::move(lines), session.terminal.colour_out));
+  if (session.terminal.err) session.note("there is no limit; `sluice auth limit NAME --produce 10MiB` sets one");
+  return kDone;
+}
+
+int limit_rates(Session& session, const LimitOptions& given) {
+  std::optional<std::string> name;
+  if (given.who == broker::kEveryName || given.who == broker::kEveryUser)
+    name = broker::kEveryName;
+  else if (given.who)
+    name = user_named(session, *given.who);
+  if (given.who && !name) return kUsage;
+  const bool sets = given.produce || given.fetch;
+  if (!sets && !given.remove) return list_limits(session, given, name);
+  if (!name) return session.misused("no user is named", "name one, or '*' for each user without a limit of its own");
+  if (sets && given.remove)
+    return session.misused("--remove removes both limits", "write --produce none to remove only one");
+  broker::RateLimits wanted, limits;
+  if (!parse_rate(given.produce.value_or("none"), wanted.produce) ||
+      !parse_rate(given.fetch.value_or("none"), wanted.fetch))
+    return session.misused("a rate is a number of bytes a second from 1 on, or none",
+                           "for example 500KiB, 10MiB or 1.5GB");
+  const auto auth = open_auth(session);
+  if (!auth) return kFailed;
+  bool unknown = false;
+  const auto plan = [&](const AuthRows& rows) -> Result<AuthWrites> {
+    unknown = *name != broker::kEveryName && !rows.users.contains(*name);
+    limits = rows.limits.contains(*name) && !given.remove ? rows.limits.at(*name) : broker::RateLimits();
+    if (given.produce) limits.produce = wanted.produce;
+    if (given.fetch) limits.fetch = wanted.fetch;
+    const bool stays = limits.produce || limits.fetch;
+    return AuthWrites{
+        rows.write(broker::limit_key(*name), stays ? std::optional(broker::encode_row(limits)) : std::nullopt)};
+  };
+  const auto written = auth->change({broker::limit_key(*name), broker::user_key(*name)}, plan, given.dry_run);
+  if (!written) return complain_of_auth(session, "cannot change the limits", written.error());
+  if (unknown) session.note(fmt::format("warning: there is no user '{}'", *name));
+  return report_change(session, given.dry_run,
+                       fmt::format("the limits of '{}' are: produce {}, fetch {}", *name, rate_text(limits.produce),
+                                   rate_text(limits.fetch)));
+}
+
+}  // namespace
+
+std::string rate_text(std::optional<double> bytes_a_second) {
+  return bytes_a_second ? size_text(static_cast<std::uint64_t>(std::clamp(*bytes_a_second, 0.0, kMostRate))) + "/s"
+                        : "none";
+}
+
+nlohmann::ordered_json limits_json(const broker::RateLimits& limits) {
+  const auto rate = [](std::optional<double> value) {
+    return value ? nlohmann::ordered_json(*value) : nlohmann::ordered_json();
+  };
+  return {{"produce_bytes_a_second", rate(limits.produce)}, {"fetch_bytes_a_second", rate(limits.fetch)}};
+}
+
+Command auth_limit_verb(Session& session) {
+  auto given = std::make_shared<LimitOptions>();
+  Command verb;
+  verb.name = "limit";
+  verb.also = {"limits"};
+  verb.summary = "limit the rates at which a user produces and fetches, or list the limits";
+  verb.details = {
+      "All connections of a user share its limit. The broker slows down a client that is too fast; the client gets no "
+      "error. These are Kafka's quotas producer_byte_rate and consumer_byte_rate."};
+  verb.arguments = {
+      {"NAME", "the user, or '*' for each user without a limit of its own", &given->who, false, Completes::users}};
+  verb.flags = {{"--produce", "RATE", "bytes a second, such as 10MiB; none removes the limit", &given->produce},
+                {"--fetch", "RATE", "the same for reading", &given->fetch},
+                {"--remove", "", "remove both limits", &given->remove},
+                auth_dry_run_flag(given->dry_run),
+                output_flag(given->output)};
+  verb.examples = {{"sluice auth limit shop --produce 10MiB --fetch 50MiB", "a noisy neighbour"},
+                   {"sluice auth limit '*' --produce 5MiB", "the default for all users"},
+                   {"sluice auth limit", "list them"}};
+  verb.run = [given, &session] { return limit_rates(session, *given); };
+  return verb;
+}
+
+}  // namespace sluice::cli

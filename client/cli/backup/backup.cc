@@ -1,0 +1,277 @@
+// `sluice backup`: copies topics with all their records into a directory.
+#include <fmt/core.h>
+#include <sluice/config.h>
+
+#include <algorithm>
+#include <memory>
+#include <nlohmann/json.hpp>
+
+#include "broker/core/access/rows.h"
+#include "client/cli/backup/backup_check.h"
+#include "client/cli/backup/backup_copy.h"
+#include "client/cli/backup/backup_groups.h"
+#include "client/cli/backup/backup_json.h"
+#include "client/cli/base/moment.h"
+#include "client/cli/verbs.h"
+
+namespace sluice::cli {
+namespace {
+
+using nlohmann::ordered_json;
+
+struct BackupOptions {
+  std::string directory, output = "table";
+  std::vector<std::string> names;
+  bool verify = false;
+};
+
+// ---- The topics ----
+
+/// Gets the present start and end of each partition.
+Outcome ask_offsets(const Session& session, const Admin& admin, Backup& backup) {
+  std::vector<OffsetQuery> queries;
+  std::vector<std::int64_t*> into;
+  for (BackupTopic& topic : backup.topics)
+    for (std::size_t index = 0; index < topic.partitions.size() && !topic.memory; ++index)
+      for (const bool at_end : {false, true}) {
+        queries.push_back(
+            {{topic.name, static_cast<std::int32_t>(index)}, at_end ? Position::end() : Position::start()});
+        into.push_back(at_end ? &topic.partitions[index].end : &topic.partitions[index].start);
+      }
+  if (queries.empty()) return {};
+  auto answers = admin.offsets(std::move(queries), session.timeout()).get();
+  if (!answers)
+    return Problem{"cannot ask for offsets: " + answers.error().message, std::string(answers.error().advice())};
+  for (std::size_t at = 0; at < answers->size(); ++at) {
+    const OffsetAnswer& answer = (*answers)[at];
+    if (answer.error)
+      return Problem{fmt::format("'{}' partition {} cannot be read: {}", answer.partition.topic,
+                                 answer.partition.partition, answer.error->message),
+                     "back up the other topics by name, and look at the broker's log"};
+    *into[at] = answer.offset;
+  }
+  for (BackupTopic& topic : backup.topics)
+    for (BackupPartition& partition : topic.partitions)
+      partition.end = std::max(partition.start, partition.end);  // retention may have come between the requests
+  return {};
+}
+
+/// Gets the retention of each topic: its own setting, or the broker's default.
+Outcome ask_retention(const Session& session, const Admin& admin, Backup& backup) {
+  std::optional<std::int64_t> usual;
+  for (BackupTopic& topic : backup.topics) {
+    const auto set = std::ranges::find(topic.settings, "retention.ms", &Setting::name);
+    if (set != topic.settings.end()) {
+      topic.retention_ms = std::strtoll(set->value.c_str(), nullptr, 10);
+      continue;
+    }
+    if (!usual) {
+      auto told = admin.describe_topic(topic.name, session.timeout()).get();
+      if (!told)
+        return Problem{fmt::format("cannot read the settings of '{}': {}", topic.name, told.error().message),
+                       std::string(told.error().advice())};
+      for (const SettingInfo& setting : told->settings)
+        if (setting.name == "retention.ms") usual = std::strtoll(setting.default_value.c_str(), nullptr, 10);
+    }
+    topic.retention_ms = usual.value_or(-1);
+  }
+  return {};
+}
+
+// ---- The directory ----
+
+/// The directory of the backup, which contains nothing else. The
+/// destructor removes the written files unless keep() was called.
+class Destination {
+ public:
+  explicit Destination(std::filesystem::path path) : path_(std::move(path)) {}
+  ~Destination() {
+    if (!backup_) return;
+    std::error_code error;  // ignored: the problem that led here is reported
+    for (const BackupTopic& topic : backup_->topics) remove(topic);
+    if (made_) std::filesystem::remove(path_, error);
+  }
+  Destination(const Destination&) = delete;
+  Destination& operator=(const Destination&) = delete;
+
+  Outcome make(const Backup& of) {
+    std::error_code error;
+    const bool there = std::filesystem::exists(path_, error);
+    if (there && !std::filesystem::is_empty(path_, error) && !error)
+      return Problem{fmt::format("{} is there already, and not empty", path_text(path_)),
+                     "name a directory that is new or empty: each backup has its own"};
+    if (!error) std::filesystem::create_directories(path_, error);
+    if (error) return file_problem("make", path_, error.value());
+    made_ = !there;
+    backup_ = &of;
+    return {};
+  }
+  void remove(const BackupTopic& topic) const {
+    std::error_code error;
+    for (std::size_t index = 0; index < topic.partitions.size(); ++index)
+      std::filesystem::remove_all(partition_file(path_, topic.name, index, 0).parent_path(), error);
+  }
+  Outcome keep() {
+    if (auto problem = sync_directory(path_)) return problem;
+    if (made_)
+      if (auto problem = sync_directory(std::filesystem::absolute(path_).lexically_normal().parent_path()))
+        return problem;
+    if (auto problem = write_manifest(path_, *backup_)) return problem;
+    backup_ = nullptr;
+    return {};
+  }
+
+ private:
+  const std::filesystem::path path_;
+  const Backup* backup_ = nullptr;
+  bool made_ = false;
+};
+
+// ---- The verb ----
+
+Outcome drop_gone(const Session& session, const Admin& admin, const std::vector<TopicInfo>& before,
+                  std::set<std::string> gone, const Destination& target, Backup& backup) {
+  auto now = admin.list_topics({}, session.timeout()).get();
+  if (!now) return Problem{"cannot list the topics: " + now.error().message, std::string(now.error().advice())};
+  for (const TopicInfo& topic : before) {
+    const auto found = std::ranges::lower_bound(*now, topic.name, {}, &TopicInfo::name);
+    if (found != now->end() && found->name == topic.name && found->id != topic.id) gone.insert(topic.name);
+  }
+  std::erase_if(backup.topics, [&](const BackupTopic& topic) {
+    if (!gone.contains(topic.name)) return false;
+    target.remove(topic);
+    session.note(fmt::format("'{}' was deleted meanwhile, and is not in the backup", topic.name));
+    return true;
+  });
+  return {};
+}
+
+int finish(const Session& session, const BackupOptions& given, const Backup& backup) {
+  const auto in_memory = std::ranges::count_if(backup.topics, &BackupTopic::memory);
+  if (in_memory != 0)
+    session.note(fmt::format("of {} only the settings are in it, and no records",
+                             count_of(static_cast<std::uint64_t>(in_memory), "memory topic")));
+  if (given.output == "json") return session.print(json_text(backup_json(given.directory, backup)));
+  return session.print(fmt::format("{} with {} {} in {} ({}, checked){}\n", count_of(backup.topics.size(), "topic"),
+                                   count_of(backup.records(), "record"), backup.topics.size() == 1 ? "is" : "are",
+                                   path_text(given.directory), size_text(backup.bytes()), groups_text(backup)));
+}
+
+/// A client that has logged in is a user itself. It is not asked to read rows, since it may lack the right.
+bool has_users_or_rules(const Session& session, const Client& client) {
+  const std::string principal = client.principal();
+  if (!principal.empty() && principal != broker::kAnonymous && principal != broker::kOwner) return true;
+  const auto rows =
+      client.admin()
+          .read_auth({std::string(broker::auth_key::kUsers), std::string(broker::auth_key::kRules)}, session.timeout())
+          .get();
+  return rows && !rows->entries.empty();
+}
+
+int back_up(Session& session, const BackupOptions& given) {
+  auto client = session.connect();
+  if (!client) return kFailed;
+  const Interrupt interrupt;
+  const Admin admin = client->admin();
+  const auto cluster = admin.cluster(session.timeout()).get();
+  if (!cluster) return session.complain("cannot ask the broker", cluster.error());
+  const auto topics = admin.list_topics(given.names, session.timeout()).get();
+  if (!topics) return session.complain("cannot list the topics", topics.error());
+  if (topics->empty() && !given.names.empty())
+    return session.complain("no topic is named so", "`sluice topic list` shows all");
+  // A restore could not write this topic: only the broker does.
+  if (std::ranges::any_of(*topics, [](const TopicInfo& topic) { return topic.name == "_config"; }))
+    return session.complain("a backup can't hold '_config'", "leave it out, and run `sluice config export`");
+  if (std::ranges::any_of(*topics, [](const TopicInfo& topic) { return topic.name == "_discovery"; }))
+    return session.complain("a backup can't hold '_discovery'", "leave it out; instances register again");
+  Backup backup{cluster->cluster_id, wall_ms(), {}, {}};
+  for (const TopicInfo& topic : *topics) {
+    BackupTopic& into = backup.topics.emplace_back();
+    into.name = topic.name;
+    into.memory = topic.memory;
+    into.settings = topic.settings;
+    into.partitions.resize(topic.partitions.size());
+  }
+  Destination target(given.directory);
+  Progress progress(session.terminal.err, "backed up");
+  Crew crew(interrupt, progress);
+  BackupCopy copy(*client, given.directory, backup, session.timeout(), crew);
+  const auto failed = [&](const Problem& problem) {
+    progress.clear();
+    return session.complain(problem.what + "; there is no backup", problem.next);
+  };
+  if (auto problem = ask_groups(session, admin, backup)) return failed(*problem);
+  if (auto problem = ask_offsets(session, admin, backup)) return failed(*problem);
+  if (auto problem = ask_retention(session, admin, backup)) return failed(*problem);
+  if (auto problem = target.make(backup)) return failed(*problem);
+  if (auto problem = copy.copy()) return failed(*problem);
+  progress.clear();
+  if (interrupt.raised()) {
+    session.note("interrupted; there is no backup");
+    return kInterrupted;
+  }
+  if (auto problem = drop_gone(session, admin, *topics, copy.gone(), target, backup)) return failed(*problem);
+  // This prefix and this service have no rows, so each answer is only a revision. It is 1 until the first change.
+  if (const auto keys = admin.read_config({".sluice/"}, session.timeout()).get();
+      keys && keys->revision > 1 && given.names.empty())
+    session.note("the configuration is not in the backup; `sluice config export` prints it");
+  if (const auto catalog = admin.catalog("application", session.timeout()).get();
+      catalog && catalog->revision > 1 && given.names.empty())
+    session.note("instances and splits of services are not in the backup; `sluice service list` shows them");
+  if (given.names.empty() && has_users_or_rules(session, *client))
+    session.note("users and rules are not in the backup; only a copy of the data directory has them");
+  for (const auto& [name, records] : copy.deleted())
+    if (!copy.gone().contains(name))
+      session.note(fmt::format("{} of '{}' {} deleted meanwhile, and {} not in the backup", count_of(records, "record"),
+                               name, records == 1 ? "was" : "were", records == 1 ? "is" : "are"));
+  if (auto problem = target.keep()) return failed(*problem);
+  return finish(session, given, backup);
+}
+
+int verify(Session& session, const BackupOptions& given) {
+  const Interrupt interrupt;
+  Backup backup;
+  if (auto problem = read_manifest(given.directory, given.names, backup))
+    return session.complain(problem->what, problem->next);
+  Progress progress(session.terminal.err, "checked");
+  Crew crew(interrupt, progress);
+  const BackupCheck found = check_backup(given.directory, backup, wall_ms(), crew);
+  progress.clear();
+  if (interrupt.raised()) return kInterrupted;
+  for (const Problem& problem : found.problems) (void)session.complain(problem.what, problem.next);
+  if (!found.problems.empty()) return kFailed;
+  if (given.output == "json") return session.print(json_text(backup_json(given.directory, backup)));
+  if (session.terminal.err)
+    session.note(fmt::format("the backup of {} is whole{}", moment_text(backup.time_ms), groups_text(backup)));
+  return session.print(backup_table(backup, session.terminal.colour_out));
+}
+
+}  // namespace
+
+Command backup_verb(Session& session) {
+  auto given = std::make_shared<BackupOptions>();
+  Command verb;
+  verb.name = "backup";
+  verb.summary = "copy topics into a directory, while the broker serves";
+  verb.details = {
+      "Each topic is copied with its settings and all records that it has when the backup begins, at their offsets, "
+      "with "
+      "their times and headers. `sluice restore` makes the topics anew. The records are compressed, synced to the "
+      "disk, "
+      "and read back to check them. A backup that fails leaves nothing behind.",
+      "Of memory topics only the settings are copied. The positions that consumer groups have in the copied topics "
+      "are part of the backup."};
+  verb.arguments = {{"DIR", "a directory that is new or empty", &given->directory, true, Completes::files},
+                    {"TOPIC", "names or patterns: `orders.*` one token, `orders.>` one or more [all]", &given->names,
+                     false, Completes::topics}};
+  verb.flags = {
+      {"--verify", "", "check the backup that is in DIR, and list its topics; needs no broker", &given->verify},
+      output_flag(given->output)};
+  verb.examples = {{"sluice backup /backup/monday", "all topics"},
+                   {"sluice backup /backup/orders 'orders.>'", "those below orders"},
+                   {"sluice backup /backup/monday --verify", "is it whole, and what is in it?"}};
+  verb.run = [given, &session] { return given->verify ? verify(session, *given) : back_up(session, *given); };
+  return verb;
+}
+
+}  // namespace sluice::cli

@@ -1,0 +1,23 @@
+// Reads and checks a whole backup before it is used.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <vector>
+
+#include "client/cli/backup/backup_manifest.h"
+#include "client/cli/base/crew.h"
+
+namespace sluice::cli {
+
+struct BackupCheck {
+  std::vector<Problem> problems;       ///< one for each damaged partition
+  std::vector<std::uint64_t> too_old;  ///< for each topic: the number of records that are older than its retention
+};
+/// `now_ms` is the time from which the age of records counts.
+BackupCheck check_backup(const std::filesystem::path& directory, const Backup& backup, std::int64_t now_ms, Crew& crew);
+
+/// Returns a table of the backup's topics for people.
+std::string backup_table(const Backup& backup, bool colour);
+
+}  // namespace sluice::cli

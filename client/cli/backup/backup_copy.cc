@@ -1,0 +1,234 @@
+// Each thread has its own subscription to a share of the partitions. So memory and open files are
+// limited, whatever the number of partitions, and one long partition does not hold up the others.
+#include "client/cli/backup/backup_copy.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <map>
+#include <memory>
+
+#include "client/cli/backup/backup_partition.h"
+#include "client/cli/base/terminal.h"
+
+namespace sluice::cli {
+namespace {
+
+constexpr std::size_t kPartitionsOfShare = 32;
+constexpr std::uint64_t kRecordsOfShare = 100'000;
+constexpr auto kPollWait = std::chrono::milliseconds(200);
+
+bool is_gone(const Error& why) {
+  return why.code == ErrorCode::unknown_topic || why.code == ErrorCode::unknown_topic_id;
+}
+
+Problem broker_problem(std::string_view attempt, const Error& error) {
+  return {fmt::format("{}: {}", attempt, error.message), std::string(error.advice())};
+}
+
+}  // namespace
+
+struct BackupCopy::Part {
+  Part(const BackupCopy& of, std::size_t topic_at, std::size_t index)
+      : topic(topic_at),
+        name{of.backup_.topics[topic_at].name, static_cast<std::int32_t>(index)},
+        end(of.backup_.topics[topic_at].partitions[index].end),
+        file(of.directory_, name.topic, index, of.backup_.topics[topic_at].partitions[index].start) {}
+  const std::size_t topic;
+  const TopicPartition name;
+  const std::int64_t end;
+  PartitionWriter file;
+  bool done = false;
+};
+
+/// The partitions of one subscription.
+struct BackupCopy::Parts {
+  /// Returns the partition if it is still being read; otherwise nullptr.
+  Part* find(const TopicPartition& name) const {
+    const auto found = all.find({name.topic, name.partition});
+    return found == all.end() || found->second->done ? nullptr : found->second.get();
+  }
+  struct Gone {
+    std::mutex mutex;
+    std::vector<SubscriptionNotice> notices;
+  };
+  std::map<std::pair<std::string, std::int32_t>, std::unique_ptr<Part>> all;
+  std::size_t left = 0;  ///< the number that is still being read
+  std::shared_ptr<Gone> gone = std::make_shared<Gone>();
+};
+
+/// The partitions that one subscription has to read, as indexes into the backup.
+struct BackupCopy::Share {
+  std::vector<std::pair<std::size_t, std::size_t>> partitions;
+  std::uint64_t records = 0;
+};
+
+std::vector<BackupCopy::Share> BackupCopy::shares() const {
+  std::vector<Share> all;
+  for (std::size_t topic = 0; topic < backup_.topics.size(); ++topic)
+    for (std::size_t index = 0; index < backup_.topics[topic].partitions.size(); ++index) {
+      const std::uint64_t records = backup_.topics[topic].partitions[index].records();
+      if (records == 0) continue;
+      if (all.empty() || all.back().partitions.size() == kPartitionsOfShare ||
+          all.back().records + records > kRecordsOfShare)
+        all.emplace_back();
+      all.back().partitions.emplace_back(topic, index);
+      all.back().records += records;
+    }
+  std::ranges::sort(all, std::greater(), &Share::records);  // the longest first, so that no long one is left at the end
+  return all;
+}
+
+void BackupCopy::fail(Problem problem) {
+  const std::lock_guard lock(mutex_);
+  if (!problem_) problem_ = std::move(problem);
+  crew_.stop();
+}
+
+Outcome BackupCopy::copy() {
+  const std::vector<Share> all = shares();
+  crew_.run(all.size(), [&](std::size_t nth) {
+    if (auto problem = copy_share(all[nth])) fail(std::move(*problem));
+  });
+  return problem_;
+}
+
+Outcome BackupCopy::copy_share(const Share& share) {
+  Parts parts;
+  for (const auto& [topic, index] : share.partitions) {
+    auto part = std::make_unique<Part>(*this, topic, index);
+    parts.all.emplace(std::pair(part->name.topic, part->name.partition), std::move(part));
+  }
+  parts.left = parts.all.size();
+  Subscriber subscriber;
+  if (auto problem = subscribe(parts, subscriber)) return problem;
+  auto heard = std::chrono::steady_clock::now();
+  while (parts.left != 0 && !crew_.stopped()) {
+    auto batch = subscriber.poll(kPollWait);
+    if (!batch) return broker_problem("cannot read the records", batch.error());
+    if (batch->empty()) {
+      if (auto problem = look_at_silent(parts, subscriber)) return problem;
+      if (std::chrono::steady_clock::now() - heard < timeout_) continue;
+      return Problem{fmt::format("the broker has sent nothing for {} s, and {} not whole",
+                                 std::chrono::duration_cast<std::chrono::seconds>(timeout_).count(),
+                                 count_of(parts.left, "partition") + (parts.left == 1 ? " is" : " are")),
+                     "look at the broker's log, or give it more time with --timeout"};
+    }
+    Part* const part = parts.find({std::string(batch->begin()->topic), batch->begin()->partition});
+    if (part == nullptr) continue;
+    if (auto problem = take(*part, *batch)) return problem;
+    if (part->file.next() >= part->end) {
+      if (auto problem = end_of(parts, *part)) return problem;
+      if (parts.left != 0) (void)subscriber.pause({part->name}).get();  // others may keep writing to this partition
+    }
+    heard = std::chrono::steady_clock::now();
+  }
+  (void)subscriber.close().get();
+  return {};
+}
+
+/// Subscribes to the partitions. Topics that were deleted meanwhile are left out.
+Outcome BackupCopy::subscribe(Parts& parts, Subscriber& into) {
+  while (parts.left != 0) {
+    SubscribeOptions options;
+    options.credit_bytes = std::uint64_t{4} << 20;
+    options.on_notice = [gone = parts.gone](const SubscriptionNotice& notice) {
+      if (notice.kind != SubscriptionNotice::Kind::gone) return;
+      const std::lock_guard lock(gone->mutex);
+      gone->notices.push_back(notice);
+    };
+    for (const auto& [name, part] : parts.all)
+      if (!part->done) options.partitions.push_back({part->name, Position::offset(part->file.next())});
+    auto subscriber = client_.subscribe(std::move(options), timeout_).get();
+    if (subscriber) {
+      into = std::move(*subscriber);
+      return {};
+    }
+    const std::size_t before = parts.left;
+    if (is_gone(subscriber.error())) {
+      auto topics = client_.admin().list_topics({}, timeout_).get();
+      if (!topics) return broker_problem("cannot list the topics", topics.error());
+      for (const auto& [name, part] : parts.all)
+        if (!std::ranges::binary_search(*topics, part->name.topic, {}, &TopicInfo::name)) end_gone(parts, *part);
+    }
+    if (parts.left == before) return broker_problem("cannot read the records", subscriber.error());
+  }
+  return {};
+}
+
+/// Handles partitions that sent nothing for a moment, and may never send more.
+Outcome BackupCopy::look_at_silent(Parts& parts, const Subscriber& subscriber) {
+  // The last records may have been deleted meanwhile.
+  for (const PartitionPosition& at : subscriber.positions()) {
+    Part* const part = parts.find(at.partition);
+    if (part == nullptr || at.position < part->end) continue;
+    if (auto problem = skip_to(*part, part->end)) return problem;
+    if (auto problem = end_of(parts, *part)) return problem;
+  }
+  std::vector<SubscriptionNotice> notices;
+  {
+    const std::lock_guard lock(parts.gone->mutex);
+    notices.swap(parts.gone->notices);
+  }
+  for (const SubscriptionNotice& notice : notices) {
+    Part* const part = parts.find(notice.partition);
+    if (part == nullptr) continue;
+    if (notice.why && !is_gone(*notice.why))
+      return broker_problem(
+          fmt::format("cannot read '{}' partition {}", notice.partition.topic, notice.partition.partition),
+          *notice.why);
+    end_gone(parts, *part);
+  }
+  return {};
+}
+
+Outcome BackupCopy::take(Part& part, const Batch& batch) const {
+  const std::uint64_t before = part.file.written().bytes;
+  std::uint64_t records = 0;
+  for (const Record& record : batch) {
+    if (record.offset >= part.end) {
+      if (auto problem = skip_to(part, part.end)) return problem;
+      break;
+    }
+    if (record.offset < part.file.next()) continue;
+    if (auto problem = skip_to(part, record.offset)) return problem;
+    if (auto problem = part.file.add(record)) return problem;
+    ++records;
+  }
+  crew_.did(records, part.file.written().bytes - std::min(before, part.file.written().bytes));
+  return {};
+}
+
+/// The next record has this offset. If records before it were deleted, the file has to begin there.
+Outcome BackupCopy::skip_to(Part& part, std::int64_t offset) const {
+  if (offset == part.file.next()) return {};
+  auto start = client_.admin().offsets({{part.name, Position::start()}}, timeout_).get();
+  if (!start) return broker_problem("cannot read the records", start.error());
+  if (start->front().offset < offset)
+    return Problem{fmt::format("'{}' partition {} is damaged at the broker: its records {} to {} cannot be read",
+                               part.name.topic, part.name.partition, part.file.next(), offset - 1),
+                   "back up the other topics by name, and look at the broker's log"};
+  return part.file.begin_anew(offset);
+}
+
+void BackupCopy::end_gone(Parts& parts, Part& part) {
+  if (std::exchange(part.done, true)) return;
+  --parts.left;
+  const std::lock_guard lock(mutex_);
+  gone_.insert(part.name.topic);
+}
+
+Outcome BackupCopy::end_of(Parts& parts, Part& part) {
+  part.done = true;
+  --parts.left;
+  if (auto problem = part.file.finish()) return problem;
+  BackupPartition& known = backup_.topics[part.topic].partitions[static_cast<std::size_t>(part.name.partition)];
+  if (part.file.written().start != known.start) {
+    const std::lock_guard lock(mutex_);
+    deleted_[part.name.topic] += static_cast<std::uint64_t>(part.file.written().start - known.start);
+  }
+  known = part.file.written();
+  return {};
+}
+
+}  // namespace sluice::cli

@@ -1,0 +1,236 @@
+#include "client/cli/backup/backup_manifest.h"
+
+#include <fcntl.h>
+#include <fmt/core.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <charconv>
+#include <cstring>
+#include <fstream>
+#include <nlohmann/json.hpp>
+#include <numeric>
+
+#include "client/cli/base/output.h"
+#include "client/cli/base/terminal.h"
+#include "protocol/base/topic_pattern.h"
+
+namespace sluice::cli {
+namespace {
+
+using nlohmann::json;
+using nlohmann::ordered_json;
+
+constexpr std::int64_t kFormat = 1;
+constexpr std::uintmax_t kMostManifest = std::uintmax_t{1} << 30;
+constexpr const char* kManifest = "manifest.json";
+
+template <class Parts, class Count>
+std::uint64_t sum_of(const Parts& parts, Count count) {
+  return std::accumulate(parts.begin(), parts.end(), std::uint64_t{0},
+                         [&](std::uint64_t sum, const auto& part) { return sum + count(part); });
+}
+
+ordered_json to_json(const BackupTopic& topic) {
+  ordered_json settings = ordered_json::object(), partitions = ordered_json::array();
+  for (const Setting& setting : topic.settings) settings[setting.name] = setting.value;
+  for (const BackupPartition& partition : topic.partitions)
+    partitions.push_back({{"start", partition.start},
+                          {"end", partition.end},
+                          {"bytes", partition.bytes},
+                          {"crc32c", fmt::format("{:08x}", partition.crc)}});
+  return {{"name", topic.name},
+          {"storage", topic.memory ? "memory" : "log"},
+          {"retention_ms", topic.retention_ms},
+          {"settings", std::move(settings)},
+          {"partitions", std::move(partitions)}};
+}
+
+ordered_json to_json(const BackupGroup& group) {
+  ordered_json positions = ordered_json::array();
+  for (const GroupPosition& position : group.positions)
+    positions.push_back({{"topic", position.partition.topic},
+                         {"partition", position.partition.partition},
+                         {"offset", position.offset}});
+  return {{"name", group.name}, {"positions", std::move(positions)}};
+}
+
+/// Checks a topic's name, since it becomes a part of file names.
+bool is_topic_name(std::string_view name) {
+  const auto legal = [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' || c == '_' ||
+           c == '-';
+  };
+  return !name.empty() && name.size() <= TopicPattern::kMostBytes && std::ranges::all_of(name, legal);
+}
+
+/// Throws errors: a json::exception, or a std::string for people.
+BackupPartition partition_from(const json& from) {
+  BackupPartition partition;
+  partition.start = from.at("start").get<std::int64_t>();
+  partition.end = from.at("end").get<std::int64_t>();
+  partition.bytes = from.at("bytes").get<std::uint64_t>();
+  const auto crc = from.at("crc32c").get<std::string>();
+  const auto read = std::from_chars(crc.data(), crc.data() + crc.size(), partition.crc, 16);
+  if (read.ec != std::errc() || read.ptr != crc.data() + crc.size()) throw "'" + crc + "' is no CRC";
+  if (partition.start < 0 || partition.end < partition.start)
+    throw fmt::format("a partition can't reach from {} to {}", partition.start, partition.end);
+  return partition;
+}
+BackupTopic topic_from(const json& from) {
+  BackupTopic topic;
+  topic.name = from.at("name").get<std::string>();
+  if (!is_topic_name(topic.name)) throw std::string("a topic has an impossible name");
+  topic.memory = from.at("storage").get<std::string>() == "memory";
+  topic.retention_ms = from.at("retention_ms").get<std::int64_t>();
+  for (const auto& [name, value] : from.at("settings").items())
+    topic.settings.push_back({name, value.get<std::string>()});
+  for (const json& partition : from.at("partitions")) topic.partitions.push_back(partition_from(partition));
+  if (topic.partitions.empty()) throw "'" + topic.name + "' has no partition";
+  return topic;
+}
+
+BackupGroup group_from(const json& from) {
+  BackupGroup group{from.at("name").get<std::string>(), {}};
+  for (const json& position : from.at("positions"))
+    group.positions.push_back({{position.at("topic").get<std::string>(), position.at("partition").get<std::int32_t>()},
+                               position.at("offset").get<std::int64_t>()});
+  return group;
+}
+
+Outcome parse(const std::filesystem::path& path, Backup& into) {
+  const auto damaged = [&](std::string_view why) {
+    return Problem{fmt::format("{} is damaged: {}", path_text(path), why), "use another backup"};
+  };
+  try {
+    std::ifstream file(path, std::ios::binary);
+    const json read = json::parse(file);
+    if (const auto format = read.at("format").get<std::int64_t>(); format != kFormat)
+      return Problem{fmt::format("{} has format {}, and this program knows {}", path_text(path), format, kFormat),
+                     "use a newer `sluice`"};
+    into.cluster_id = read.at("cluster_id").get<std::string>();
+    into.time_ms = read.at("time_ms").get<std::int64_t>();
+    for (const json& topic : read.at("topics")) into.topics.push_back(topic_from(topic));
+    if (read.contains("groups"))
+      for (const json& group : read.at("groups")) into.groups.push_back(group_from(group));
+  } catch (const json::exception& error) {
+    return damaged(error.what());
+  } catch (const std::string& why) {
+    return damaged(why);
+  }
+  std::ranges::sort(into.topics, {}, &BackupTopic::name);
+  const auto twice = std::ranges::adjacent_find(into.topics, {}, &BackupTopic::name);
+  if (twice != into.topics.end()) return damaged("it has '" + twice->name + "' twice");
+  return {};
+}
+
+Outcome choose(const std::vector<std::string>& names_and_patterns, Backup& from) {
+  std::vector<TopicPattern> patterns;
+  for (const std::string& text : names_and_patterns) {
+    auto pattern = TopicPattern::parse(text);
+    if (!pattern) return Problem{pattern.error().message, "name topics, or patterns such as 'orders.*'"};
+    if (std::ranges::none_of(from.topics, [&](const BackupTopic& topic) { return pattern->matches(topic.name); }))
+      return Problem{fmt::format("the backup has no topic '{}'", text),
+                     "`sluice backup DIR --verify` lists its topics"};
+    patterns.push_back(std::move(*pattern));
+  }
+  if (patterns.empty()) return {};
+  std::erase_if(from.topics, [&](const BackupTopic& topic) {
+    return std::ranges::none_of(patterns, [&](const TopicPattern& pattern) { return pattern.matches(topic.name); });
+  });
+  return {};
+}
+
+}  // namespace
+
+std::uint64_t BackupTopic::records() const {
+  return sum_of(partitions, [](const auto& part) { return part.records(); });
+}
+std::uint64_t BackupTopic::bytes() const {
+  return sum_of(partitions, [](const auto& part) { return part.bytes; });
+}
+std::uint64_t Backup::records() const {
+  return sum_of(topics, [](const auto& topic) { return topic.records(); });
+}
+std::uint64_t Backup::bytes() const {
+  return sum_of(topics, [](const auto& topic) { return topic.bytes(); });
+}
+
+std::string path_text(const std::filesystem::path& path) { return visible(path.string()); }
+
+Problem file_problem(std::string_view attempt, const std::filesystem::path& path, int reason) {
+  const char* const next = reason == ENOSPC || reason == EDQUOT
+                               ? "free some space, or choose a directory on another disk"
+                           : reason == EACCES || reason == EPERM ? "choose a directory that you may use"
+                                                                 : "look at the directory and its disk";
+  return {fmt::format("cannot {} {}: {}", attempt, path_text(path), std::strerror(reason)), next};
+}
+
+std::filesystem::path partition_file(const std::filesystem::path& directory, std::string_view topic,
+                                     std::size_t partition, std::int64_t start) {
+  return directory / fmt::format("{}-{}", topic, partition) / fmt::format("{:020}.log", start);
+}
+
+Outcome sync_directory(const std::filesystem::path& directory) {
+  const int fd = open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  int reason = fd < 0 ? errno : 0;
+  if (fd >= 0 && fsync(fd) != 0 && errno != EINVAL) reason = errno;  // EINVAL: the file system cannot sync a directory
+  if (fd >= 0) close(fd);
+  if (reason == 0) return {};
+  return file_problem("sync", directory, reason);
+}
+
+Outcome write_manifest(const std::filesystem::path& directory, const Backup& backup) {
+  ordered_json topics = ordered_json::array(), groups = ordered_json::array();
+  for (const BackupTopic& topic : backup.topics) topics.push_back(to_json(topic));
+  for (const BackupGroup& group : backup.groups) groups.push_back(to_json(group));
+  const ordered_json manifest = {{"format", kFormat},
+                                 {"cluster_id", backup.cluster_id},
+                                 {"time_ms", backup.time_ms},
+                                 {"topics", std::move(topics)},
+                                 {"groups", std::move(groups)}};
+  const std::filesystem::path path = directory / kManifest, unfinished = directory / "manifest.json.unfinished";
+  const int fd = open(unfinished.c_str(), O_CREAT | O_EXCL | O_WRONLY | O_CLOEXEC, 0666);
+  if (fd < 0) return file_problem("make", unfinished, errno);
+  int reason = write_whole(fd, manifest.dump(1, ' ', false, ordered_json::error_handler_t::replace) + "\n");
+  if (reason == 0 && fsync(fd) != 0) reason = errno;
+  close(fd);
+  if (reason == 0 && rename(unfinished.c_str(), path.c_str()) != 0) reason = errno;
+  if (reason != 0) {
+    (void)unlink(unfinished.c_str());
+    return file_problem("write", path, reason);
+  }
+  if (auto problem = sync_directory(directory)) {
+    (void)unlink(path.c_str());
+    return problem;
+  }
+  return {};
+}
+
+Outcome read_manifest(const std::filesystem::path& directory, const std::vector<std::string>& names_and_patterns,
+                      Backup& into) {
+  const std::filesystem::path path = directory / kManifest;
+  std::error_code error;
+  const std::uintmax_t size = std::filesystem::file_size(path, error);
+  if (error == std::errc::no_such_file_or_directory)
+    return Problem{fmt::format("{} is no backup: it has no {}", path_text(directory), kManifest),
+                   "name the directory that `sluice backup` wrote; one that did not end is worth nothing"};
+  if (error) return file_problem("read", path, error.value());
+  if (size > kMostManifest)
+    return Problem{fmt::format("{} is too large for a manifest", path_text(path)), "use another backup"};
+  if (auto problem = parse(path, into)) return problem;
+  if (auto problem = choose(names_and_patterns, into)) return problem;
+  drop_other_positions(into);
+  return {};
+}
+
+void drop_other_positions(Backup& backup) {
+  for (BackupGroup& group : backup.groups)
+    std::erase_if(group.positions, [&](const GroupPosition& position) {
+      return std::ranges::find(backup.topics, position.partition.topic, &BackupTopic::name) == backup.topics.end();
+    });
+  std::erase_if(backup.groups, [](const BackupGroup& group) { return group.positions.empty(); });
+}
+
+}  // namespace sluice::cli

@@ -1,0 +1,279 @@
+// `sluice restore`: creates the topics of a backup again. It checks everything before it changes anything.
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <memory>
+#include <mutex>
+#include <nlohmann/json.hpp>
+#include <numeric>
+
+#include "client/cli/backup/backup_check.h"
+#include "client/cli/backup/backup_groups.h"
+#include "client/cli/backup/backup_json.h"
+#include "client/cli/backup/restore_topic.h"
+#include "client/cli/base/moment.h"
+#include "client/cli/verbs.h"
+
+namespace sluice::cli {
+namespace {
+
+struct RestoreOptions {
+  std::string directory, output = "table";
+  std::vector<std::string> names, set;
+  bool skip_existing = false, dry_run = false, without_groups = false;
+};
+
+/// `'a', 'b' and 7 more`
+std::string names_text(const std::vector<std::string>& names) {
+  constexpr std::size_t kShown = 4;
+  std::string text;
+  const std::size_t shown = names.size() > kShown + 1 ? kShown : names.size();
+  for (std::size_t at = 0; at < shown; ++at)
+    text += (at == 0 ? "'" : at + 1 == names.size() ? " and '" : ", '") + names[at] + "'";
+  return shown == names.size() ? text : fmt::format("{} and {} more", text, count_text(names.size() - shown));
+}
+/// The command with which the user can delete these topics.
+std::string delete_command(const std::vector<std::string>& names) {
+  std::string command = "`sluice topic delete";
+  for (std::size_t at = 0; at < std::min<std::size_t>(names.size(), 8); ++at) command += " " + names[at];
+  return command + (names.size() > 8 ? " ...`" : "`");
+}
+
+// ---- Checks ----
+
+Outcome change_settings(const RestoreOptions& given, Backup& backup) {
+  for (const std::string& text : given.set) {
+    const std::size_t equals = text.find('=');
+    if (equals == std::string::npos || equals == 0)
+      return Problem{fmt::format("'{}' is no setting", text), "--set takes NAME=VALUE, for example retention.ms=-1"};
+    const Setting setting{text.substr(0, equals), text.substr(equals + 1)};
+    if (setting.name == "storage")
+      return Problem{"a restore does not change where records are kept", "leave --set storage out"};
+    for (BackupTopic& topic : backup.topics) {
+      std::erase_if(topic.settings, [&](const Setting& old) { return old.name == setting.name; });
+      topic.settings.push_back(setting);
+      if (setting.name == "retention.ms") topic.retention_ms = std::strtoll(setting.value.c_str(), nullptr, 10);
+    }
+  }
+  return {};
+}
+
+/// Refuses topics that already exist, or removes them from `backup`.
+Outcome meet_existing(const Session& session, const Admin& admin, const RestoreOptions& given, Backup& backup) {
+  const auto there = admin.list_topics({}, session.timeout()).get();
+  if (!there) return Problem{"cannot list the topics: " + there.error().message, std::string(there.error().advice())};
+  std::vector<std::string> existing, unfinished;
+  for (const BackupTopic& topic : backup.topics) {
+    const auto found = std::ranges::lower_bound(*there, topic.name, {}, &TopicInfo::name);
+    if (found == there->end() || found->name != topic.name) continue;
+    (is_unfinished(*found) ? unfinished : existing).push_back(topic.name);
+  }
+  if (!unfinished.empty())
+    return Problem{fmt::format("{} {} left by a restore that did not end", names_text(unfinished),
+                               unfinished.size() == 1 ? "is" : "are"),
+                   delete_command(unfinished) + ", then restore again"};
+  if (!existing.empty() && !given.skip_existing)
+    return Problem{fmt::format("{} {} already", names_text(existing), existing.size() == 1 ? "exists" : "exist"),
+                   "delete what is to be replaced, name the topics to restore, or leave those that exist as they are "
+                   "with --skip-existing"};
+  std::erase_if(backup.topics,
+                [&](const BackupTopic& topic) { return std::ranges::binary_search(existing, topic.name); });
+  drop_other_positions(backup);
+  return {};
+}
+
+/// Checks that the broker has room for all topics together.
+Outcome ask_for_room(const Session& session, const Admin& admin, const Backup& backup) {
+  const auto status = admin.status(session.timeout()).get();
+  if (!status) return {};  // an earlier release does not support status(); each topic is still checked below
+  for (const BrokerProblem& problem : status->problems)
+    if (problem.code == "disk_full") return Problem{problem.text, problem.advice};
+  std::uint64_t partitions = 0;
+  for (const BackupTopic& topic : backup.topics) partitions += topic.partitions.size();
+  if (status->max_partitions == 0 || status->partitions + partitions <= status->max_partitions) return {};
+  return Problem{fmt::format("the backup has {}, and the broker has {} and takes {}", count_of(partitions, "partition"),
+                             count_text(status->partitions), count_text(status->max_partitions)),
+                 "raise topics.max_partitions of the broker, or restore fewer topics by name"};
+}
+
+/// Asks the broker whether it would create the topics.
+Outcome ask_broker(const Session& session, const Admin& admin, const Backup& backup, Crew& crew) {
+  std::mutex mutex;
+  Outcome problem;
+  crew.run(backup.topics.size(), [&](std::size_t nth) {
+    const BackupTopic& topic = backup.topics[nth];
+    TopicSpec spec = spec_of(topic, false);
+    spec.validate_only = true;
+    const auto told = admin.create_topic(std::move(spec), session.timeout()).get();
+    if (told) return;
+    const std::lock_guard lock(mutex);
+    crew.begin_no_more();
+    problem = told.error().code == ErrorCode::unsupported
+                  ? Problem{fmt::format("'{}' does not begin at offset 0, and this broker is too old for such topics",
+                                        topic.name),
+                            "upgrade the broker"}
+                  : Problem{fmt::format("'{}' cannot be made: {}", topic.name, told.error().message),
+                            std::string(told.error().advice())};
+  });
+  return problem;
+}
+
+void warn_of_old(const Session& session, const BackupCheck& found) {
+  const std::uint64_t records = std::accumulate(found.too_old.begin(), found.too_old.end(), std::uint64_t{0});
+  const auto topics = std::ranges::count_if(found.too_old, [](std::uint64_t count) { return count != 0; });
+  if (records == 0) return;
+  session.note(
+      fmt::format("{} of {} {} older than the retention: the broker deletes {} soon after the restore.\n"
+                  "  next:   keep them with --set retention.ms=-1",
+                  count_of(records, "record"), count_of(static_cast<std::uint64_t>(topics), "topic"),
+                  records == 1 ? "is" : "are", records == 1 ? "it" : "them"));
+}
+
+// ---- The restore ----
+
+using State = RestoreState;
+
+int finish(const Session& session, const RestoreOptions& given, const Backup& backup, const std::vector<State>& states,
+           bool interrupted) {
+  constexpr const char* kNames[] = {"not_begun", "unfinished", "restored"};
+  std::vector<std::string> unfinished;
+  for (std::size_t at = 0; at < states.size(); ++at)
+    if (states[at] == State::unfinished) unfinished.push_back(backup.topics[at].name);
+  const auto whole = static_cast<std::uint64_t>(std::ranges::count(states, State::restored));
+  const bool all = whole == states.size();
+  if (!all) {
+    const std::string then = fmt::format("`sluice restore {} --skip-existing`", path_text(given.directory));
+    (void)session.complain(fmt::format("{} of {} restored{}{}", whole, count_of(states.size(), "topic"),
+                                       unfinished.empty() ? "" : "; not whole: ", names_text(unfinished)),
+                           unfinished.empty() ? then : delete_command(unfinished) + ", then " + then);
+  }
+  const int status = all ? kDone : interrupted ? kInterrupted : kFailed;
+  if (given.output == "json") {
+    nlohmann::ordered_json told = backup_json(given.directory, backup);
+    for (std::size_t at = 0; at < states.size(); ++at)
+      told["topics"][at]["state"] = kNames[static_cast<std::size_t>(states[at])];
+    const int printed = session.print(json_text(told));
+    return status == kDone ? printed : status;
+  }
+  if (!all) return status;
+  return session.print(fmt::format("{} with {} {} restored{}\n", count_of(states.size(), "topic"),
+                                   count_of(backup.records(), "record"), states.size() == 1 ? "is" : "are",
+                                   groups_text(backup)));
+}
+
+std::vector<State> restore_all(Session& session, const RestoreOptions& given, const Backup& backup, Crew& crew,
+                               std::vector<Problem>& problems) {
+  // A client that publishes checks all topics that it ever used
+  // whenever a topic is created. So each client gets only a few.
+  constexpr std::size_t kTopicsOfClient = 32, kLeastClients = 8;
+  std::vector<std::size_t> order(backup.topics.size());  // the longest first, so that no long one is left at the end
+  std::iota(order.begin(), order.end(), std::size_t{0});
+  std::ranges::sort(order, std::greater(), [&](std::size_t at) { return backup.topics[at].records(); });
+  const std::size_t clients = std::min(order.size(), std::max(kLeastClients, order.size() / kTopicsOfClient));
+  std::vector<State> states(order.size());
+  std::mutex mutex;
+  crew.run(clients, [&](std::size_t first) {
+    std::unique_lock lock(mutex);
+    const auto client = session.connect();
+    lock.unlock();
+    if (!client) return crew.begin_no_more();
+    const RestoreContext context{*client, given.directory, session.timeout(), crew};
+    for (std::size_t nth = first; nth < order.size() && crew.goes_on(); nth += clients) {
+      if (auto problem = restore_topic(context, backup.topics[order[nth]], states[order[nth]])) {
+        crew.begin_no_more();
+        lock.lock();
+        problems.push_back(std::move(*problem));
+        lock.unlock();
+      }
+    }
+  });
+  return states;
+}
+
+int restore(Session& session, const RestoreOptions& given) {
+  Backup backup;
+  if (auto problem = read_manifest(given.directory, given.names, backup))
+    return session.complain(problem->what, problem->next);
+  if (auto problem = change_settings(given, backup)) return session.misused(problem->what, problem->next);
+  auto client = session.connect();
+  if (!client) return kFailed;
+  const Interrupt interrupt;
+  const Admin admin = client->admin();
+  const auto refused = [&](const Problem& problem) {
+    return session.complain(problem.what + "; nothing was changed", problem.next);
+  };
+  if (auto problem = meet_existing(session, admin, given, backup)) return refused(*problem);
+  if (given.without_groups) backup.groups.clear();
+  if (auto problem = check_groups(session, admin, backup)) return refused(*problem);
+  if (auto problem = ask_for_room(session, admin, backup)) return refused(*problem);
+  BackupCheck found;
+  {
+    Progress progress(session.terminal.err, "checked");
+    Crew crew(interrupt, progress);
+    if (auto problem = ask_broker(session, admin, backup, crew)) return refused(*problem);
+  }
+  {
+    Progress progress(session.terminal.err, "checked");
+    Crew crew(interrupt, progress);
+    found = check_backup(given.directory, backup, wall_ms(), crew);
+  }
+  if (interrupt.raised()) {
+    session.note("interrupted; nothing was changed");
+    return kInterrupted;
+  }
+  if (!found.problems.empty()) return refused(found.problems.front());
+  warn_of_old(session, found);
+  if (given.dry_run) {
+    if (given.output == "json") return session.print(json_text(backup_json(given.directory, backup)));
+    session.note(fmt::format("this would be restored{}:", groups_text(backup)));
+    return session.print(backup_table(backup, session.terminal.colour_out));
+  }
+
+  Progress progress(session.terminal.err, "restored");
+  Crew crew(interrupt, progress);
+  std::vector<Problem> problems;
+  const std::vector<State> states = restore_all(session, given, backup, crew, problems);
+  progress.clear();
+  for (const Problem& problem : problems) (void)session.complain(problem.what, problem.next);
+  std::set<std::string> restored;
+  for (std::size_t at = 0; at < states.size(); ++at)
+    if (states[at] == State::restored) restored.insert(backup.topics[at].name);
+  const bool has_groups = restore_groups(session, admin, backup, restored);
+  const int status = finish(session, given, backup, states, interrupt.raised());
+  return status == kDone && !has_groups ? kFailed : status;
+}
+
+}  // namespace
+
+Command restore_verb(Session& session) {
+  auto given = std::make_shared<RestoreOptions>();
+  Command verb;
+  verb.name = "restore";
+  verb.summary = "make topics anew from a backup";
+  verb.details = {
+      "Topics come back with their settings and their records, at their old offsets, with their times and headers. "
+      "First the backup is checked, and whether the broker takes its topics: a topic that exists is refused before "
+      "anything is changed.",
+      "A topic gets its own settings when all its records are there. The broker then deletes records that are older "
+      "than "
+      "its retention: `--set retention.ms=-1` keeps them.",
+      "Consumer groups get their positions in these topics back. They must have no members meanwhile.",
+      "Let nobody write to a topic while it is restored: its records would get other offsets. The restore notices it "
+      "and names the topic."};
+  verb.arguments = {{"DIR", "what `sluice backup` wrote", &given->directory, true, Completes::files},
+                    {"TOPIC", "names or patterns: `orders.*` one token, `orders.>` one or more [all]", &given->names,
+                     false, Completes::topics}};
+  verb.flags = {known_as("-c,--config",
+                         {"--set", "NAME=VALUE", "another setting for all topics, as often as needed", &given->set}),
+                {"--skip-existing", "", "leave topics as they are that exist already", &given->skip_existing},
+                {"--without-groups", "", "leave out the positions of consumer groups", &given->without_groups},
+                {"--dry-run", "", "check everything, and change nothing", &given->dry_run},
+                output_flag(given->output)};
+  verb.examples = {{"sluice restore /backup/monday", "all topics"},
+                   {"sluice restore /backup/monday orders --set retention.ms=-1", "one topic, with its old records"},
+                   {"sluice restore /backup/monday --dry-run", "could it be restored, and what is in it?"}};
+  verb.run = [given, &session] { return restore(session, *given); };
+  return verb;
+}
+
+}  // namespace sluice::cli

@@ -1,0 +1,188 @@
+// `sluice completion`, and the command that its scripts call.
+#include "client/cli/base/completion.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <memory>
+
+#include "client/cli/auth/auth_table.h"
+#include "client/cli/base/complete.h"
+#include "client/cli/base/contexts.h"
+#include "client/cli/base/output.h"
+#include "client/cli/verbs.h"
+
+namespace sluice::cli {
+namespace {
+
+/// A person is waiting for the completion.
+constexpr auto kPatience = std::chrono::milliseconds(400);
+constexpr std::size_t kMostCandidates = 1000;
+
+constexpr std::string_view kBash = R"(# sluice: completion for bash.
+_sluice() {
+  local tool=${COMP_WORDS[0]/#\~/$HOME} line word rest=${COMP_LINE:0:COMP_POINT} trimmed fixed
+  local -a words=()
+  [[ -n ${BASH_ALIASES[$tool]-} ]] && tool=${BASH_ALIASES[$tool]}
+  type -P -- "$tool" >/dev/null || tool=sluice
+  # bash breaks words at : = and @ as well: what no blank parts is one, HOST:PORT for example.
+  for word in "${COMP_WORDS[@]:0:COMP_CWORD+1}"; do
+    trimmed=${rest#"${rest%%[![:space:]]*}"}
+    if (( ${#words[@]} == 0 )) || [[ $trimmed != "$rest" ]]; then words+=("$word"); else words[-1]+=$word; fi
+    rest=${trimmed#"$word"}
+  done
+  for word in "${!words[@]}"; do
+    words[word]=${words[word]#[\"\']}
+    words[word]=${words[word]%[\"\']}
+  done
+  # What stands before the last break stays as it is on the line.
+  word=${COMP_WORDS[COMP_CWORD]#[\"\']}
+  [[ $word == [:=@] ]] && word=
+  fixed=${words[-1]%"$word"}
+  COMPREPLY=()
+  while IFS= read -r line; do
+    if [[ $line == :files ]]; then
+      compopt -o default
+      COMPREPLY=()
+      return
+    fi
+    line=${line%%$'\t'*}
+    COMPREPLY+=("${line#"$fixed"}")
+  done < <("$tool" __complete "${words[@]:1}" 2>/dev/null)
+}
+complete -F _sluice sluice
+)";
+
+constexpr std::string_view kZsh = R"(#compdef sluice
+# sluice: completion for zsh.
+_sluice() {
+  local line
+  local -a lines candidates
+  lines=("${(@f)$(${words[1]} __complete "${(@)words[2,CURRENT]}" 2>/dev/null)}")
+  if [[ ${lines[1]} == :files ]]; then
+    _files
+    return
+  fi
+  for line in $lines; do
+    candidates+=("${${line%%$'\t'*}//:/\\:}:${line#*$'\t'}")
+  done
+  (( $#candidates )) && _describe -t values sluice candidates
+}
+if [[ ${funcstack[1]} == _sluice ]]; then
+  _sluice "$@"
+else
+  compdef _sluice sluice
+fi
+)";
+
+constexpr std::string_view kFish = R"(# sluice: completion for fish.
+function __sluice_complete
+  set -l words (commandline -opc)
+  set -l current (commandline -ct)
+  test -z "$current"; and set current ""
+  set -l lines ($words[1] __complete $words[2..-1] "$current" 2>/dev/null)
+  if test "$lines[1]" = :files
+    __fish_complete_path "$current"
+    return
+  end
+  for line in $lines
+    echo $line
+  end
+end
+complete -c sluice -f -a '(__sluice_complete)'
+)";
+
+/// Connects to the broker that the typed flags name. Returns nothing if it does not answer at once.
+std::optional<Client> broker_now(const Names::Flags& flags) {
+  Session session;
+  for (const auto& [name, value] : flags) {
+    if (name == "--broker") session.options.broker = value;
+    if (name == "--context") session.options.context = value;
+  }
+  const auto broker = session.choose_broker();
+  if (!broker) return std::nullopt;
+  auto client = Client::connect({.brokers = broker->addresses,
+                                 .name = "sluice completion",
+                                 .timeout = kPatience,
+                                 .connect_timeout = kPatience,
+                                 .wait_for_broker = false,
+                                 .log = [](LogLevel, std::string_view) {}})
+                    .get();
+  if (!client) return std::nullopt;
+  return std::move(*client);
+}
+
+std::vector<std::string> topics_now(const Names::Flags& flags) {
+  const auto client = broker_now(flags);
+  if (!client) return {};
+  auto topics = client->admin().list_topics({}, kPatience).get();
+  std::vector<std::string> names;
+  if (topics)
+    for (const TopicInfo& topic : *topics) names.push_back(topic.name);
+  return names;
+}
+
+std::vector<std::string> groups_now(const Names::Flags& flags) {
+  const auto client = broker_now(flags);
+  if (!client) return {};
+  auto groups = client->admin().list_groups(kPatience).get();
+  std::vector<std::string> names;
+  if (groups)
+    for (const GroupInfo& group : *groups) names.push_back(group.name);
+  return names;
+}
+
+std::vector<std::string> users_now(const Names::Flags& flags) {
+  const auto client = broker_now(flags);
+  if (!client) return {};
+  const auto rows = AuthTable(*client, kPatience).read({std::string(broker::auth_key::kUsers)});
+  std::vector<std::string> names;
+  if (rows)
+    for (const auto& [name, user] : rows->users) names.push_back(name);
+  return names;
+}
+
+std::vector<std::string> contexts_now(const Names::Flags&) {
+  std::vector<std::string> names;
+  if (const auto contexts = read_contexts())
+    for (const auto& [name, broker] : contexts->brokers) names.push_back(name);
+  return names;
+}
+
+}  // namespace
+
+std::string_view completion_script(std::string_view shell) {
+  return shell == "bash" ? kBash : shell == "zsh" ? kZsh : kFish;
+}
+
+int print_completion(const Command& root, const std::vector<std::string>& words) {
+  const Completion found = complete(root, words, {topics_now, groups_now, contexts_now, users_now});
+  Output output;
+  if (found.files) output.write(":files\n");
+  for (std::size_t at = 0; at < std::min(found.candidates.size(), kMostCandidates); ++at)
+    output.write(found.candidates[at].text + "\t" + found.candidates[at].help + "\n");
+  return kDone;
+}
+
+Command completion_verb(Session& session) {
+  auto shell = std::make_shared<std::string>();
+  Command verb;
+  verb.name = "completion";
+  verb.summary = "write the script by which a shell completes verbs, flags and topics";
+  verb.details = {
+      "The names of topics, groups and users are asked from the broker that the words typed so far name, within half a "
+      "second."};
+  verb.arguments = {
+      {.name = "SHELL", .help = "bash, zsh or fish", .into = shell.get(), .choices = {"bash", "zsh", "fish"}}};
+  verb.examples = {{"source <(sluice completion bash)", "for this bash; in ~/.bashrc for all"},
+                   {"sluice completion zsh >\"${fpath[1]}/_sluice\"", "for zsh, from its next start on"},
+                   {"sluice completion fish >~/.config/fish/completions/sluice.fish", "for fish"}};
+  verb.run = [shell, &session] {
+    if (*shell != "bash" && *shell != "zsh" && *shell != "fish")
+      return session.misused(fmt::format("there is no completion for '{}'", *shell), "bash, zsh and fish have one");
+    return session.print(completion_script(*shell));
+  };
+  return verb;
+}
+
+}  // namespace sluice::cli

@@ -1,0 +1,72 @@
+#include "client/cli/base/line_reader.h"
+
+#include <poll.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+
+namespace sluice::cli {
+
+namespace {
+constexpr std::size_t kRead = std::size_t{64} << 10;
+constexpr int kIdleMs = 200;
+}  // namespace
+
+LineReader::Got LineReader::next() {
+  while (true) {
+    const std::size_t feed = buffer_.find('\n', scanned_);
+    if (feed != std::string::npos) {
+      line_ = std::string_view(buffer_).substr(at_, feed - at_);
+      at_ = scanned_ = feed + 1;
+      ++number_;
+      return line_.size() > most_ ? Got::too_long : Got::line;
+    }
+    scanned_ = buffer_.size();
+    if (scanned_ - at_ > most_) {
+      ++number_;
+      return Got::too_long;
+    }
+    if (ended_) {
+      if (at_ == buffer_.size()) return Got::end;
+      line_ = std::string_view(buffer_).substr(at_);
+      at_ = buffer_.size();
+      ++number_;
+      return Got::line;
+    }
+    if (const Got got = fill(); got != Got::line) return got;
+  }
+}
+
+LineReader::Got LineReader::fill() {
+  buffer_.erase(0, at_);
+  scanned_ -= at_;
+  at_ = 0;
+  while (true) {
+    pollfd waited[] = {{fd_, POLLIN, 0}, {interrupt_fd_, POLLIN, 0}};
+    if (poll(waited, 2, goes_on_ ? kIdleMs : -1) < 0 && errno != EINTR) {
+      failure_ = errno;
+      return Got::failed;
+    }
+    if (waited[1].revents != 0) return Got::interrupted;
+    if (waited[0].revents == 0) {
+      if (goes_on_ && !goes_on_()) return Got::stopped;
+      continue;
+    }
+    // For long lines, read larger and larger pieces.
+    const std::size_t before = buffer_.size();
+    buffer_.resize(before + std::clamp(before, kRead, std::size_t{1} << 20));
+    const ssize_t got = read(fd_, buffer_.data() + before, buffer_.size() - before);
+    buffer_.resize(before + static_cast<std::size_t>(std::max<ssize_t>(got, 0)));
+    if (got > 0) return Got::line;
+    if (got == 0) {
+      ended_ = true;
+      return Got::line;
+    }
+    if (errno == EINTR || errno == EAGAIN) continue;
+    failure_ = errno;
+    return Got::failed;
+  }
+}
+
+}  // namespace sluice::cli

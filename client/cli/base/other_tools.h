@@ -1,0 +1,15 @@
+// Translates the words of other tools to those of our own table before parsing: kcat's `-C -t
+// orders -e` becomes `consume orders`. The table has the words: see Alias in command.h. Pure.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "client/cli/base/command.h"
+
+namespace sluice::cli {
+
+/// Unknown words are not changed: parse() reports them.
+std::vector<std::string> in_our_words(const Command& root, std::vector<std::string> words);
+
+}  // namespace sluice::cli

@@ -1,0 +1,244 @@
+// The only file of the command line that uses CLI11.
+#include "client/cli/base/parse.h"
+
+#include <CLI/CLI.hpp>
+#include <algorithm>
+#include <charconv>
+
+#include "client/cli/base/other_tools.h"
+
+namespace sluice::cli {
+namespace {
+
+constexpr int kMostWords = 1 << 20;  ///< more than the system passes to a program
+
+/// The data that the parser needs for each command besides the table.
+struct Level {
+  const Command* command = nullptr;
+  std::string path;
+  CLI::App* app = nullptr;
+};
+
+template <class Values>
+void restrict(CLI::Option* option, const Values& choices) {
+  if (!choices.empty()) option->transform(CLI::IsMember(choices, CLI::ignore_case));  // into the table's case
+}
+
+/// Reads a whole number. CLI11 itself reads 010 as 8.
+template <class Value>
+CLI::callback_t decimal_into(Value* value) {
+  return [value](const CLI::results_t& words) {
+    const std::string& word = words.front();
+    std::int64_t number = 0;
+    const auto read = std::from_chars(word.data(), word.data() + word.size(), number);
+    if (read.ec != std::errc() || read.ptr != word.data() + word.size()) return false;
+    *value = number;
+    return true;
+  };
+}
+
+CLI::Option* bind(CLI::App& app, const std::string& name, const std::string& help, const Target& into) {
+  return std::visit(
+      [&](auto* value) -> CLI::Option* {
+        using Value = std::remove_pointer_t<decltype(value)>;
+        if constexpr (std::is_same_v<Value, bool>)
+          return app.add_flag(name, *value, help);
+        else if constexpr (std::is_same_v<Value, std::int64_t> || std::is_same_v<Value, std::optional<std::int64_t>>)
+          return app.add_option(name, decimal_into(value), help);
+        else
+          return app.add_option(name, *value, help);
+      },
+      into);
+}
+
+void build(CLI::App& app, const Command& command, const std::string& path, std::vector<Level>& levels) {
+  levels.push_back({&command, path, &app});
+  app.set_help_flag();  // --help is a flag of the root's table
+  for (const Flag& flag : command.flags) {
+    const std::string names = flag.also.empty() ? flag.name : flag.name + "," + flag.also;
+    CLI::Option* option = bind(app, names, flag.help, flag.into);
+    if (repeats(flag.into)) option->allow_extra_args(false)->take_all();
+    restrict(option, flag.choices);
+  }
+  for (const Argument& argument : command.arguments) {
+    CLI::Option* option = bind(app, argument.name, argument.help, argument.into);
+    if (argument.required) option->required();
+    // If extra arguments are allowed, CLI11 splits `[a,b]` into the
+    // words a and b. So this option expects many arguments instead.
+    if (repeats(argument.into)) option->take_all()->allow_extra_args(false)->expected(kMostWords);
+  }
+  for (const Command& sub : command.commands) {
+    CLI::App* made = app.add_subcommand(sub.name, sub.summary);
+    made->fallthrough();
+    for (const std::string& name : sub.also) made->alias(name);
+    build(*made, sub, path + " " + sub.name, levels);
+  }
+}
+
+/// CLI11's error about a flag's value, in the wording of our other messages.
+std::string in_our_words(const CLI::ParseError& told) {
+  const std::string text = told.what(), kind = told.get_name();
+  const std::string flag = text.substr(0, text.find(':'));
+  if (kind == "ArgumentMismatch")
+    return flag + (text.ends_with(" missing") ? " wants a value" : " is given more than once");
+  const std::size_t said = text.find(": "), choices = text.find(" not in {"), equals = text.find(" = ");
+  if (kind == "ValidationError" && choices != std::string::npos && said < choices)
+    return flag + " is one of " + text.substr(choices + 8) + ", not '" + text.substr(said + 2, choices - said - 2) +
+           "'";
+  if (kind == "ConversionError" && said < equals && equals != std::string::npos)
+    return text.substr(said + 2, equals - said - 2) + " takes a number, not '" + text.substr(equals + 3) + "'";
+  return text;
+}
+
+/// Lists the unexpected words.
+std::string unexpected(const std::vector<std::string>& words) {
+  std::string text = "this was not expected:";
+  for (const std::string& word : words) text += " " + word;
+  return text;
+}
+
+/// Whether `word` is the flag, possibly with its value: `-K` is also in `-K:`.
+bool is_flag_in(const std::string& flag, const std::string& word) {
+  const bool is_short = flag.size() == 2 && flag[0] == '-';
+  return flag == word.substr(0, is_short ? 2 : word.find('='));
+}
+
+/// Returns advice for words of other tools. The verb's own advice comes first, then that of the root for all verbs.
+std::string instead_of(const Command& root, const Command& command, const std::vector<std::string>& words) {
+  for (const Command* from : {&command, &root})
+    for (const std::string& word : words)
+      for (const Foreign& foreign : from->foreign)
+        if (is_flag_in(foreign.word, word)) return foreign.instead;
+  return "";
+}
+
+/// Returns the long flags that a short one like `-f` may mean, since other tools have short ones.
+std::string long_flags(const Command& command, const std::string& word) {
+  std::string found;
+  if (word.size() < 2 || word[0] != '-' || word[1] == '-') return found;
+  for (const Flag& flag : command.flags)
+    if (flag.name.starts_with("-" + word.substr(0, 2))) found += (found.empty() ? "" : " or ") + flag.name;
+  return found;
+}
+
+/// Returns the command that was named. The levels are listed from the root
+/// down, with a verb behind its family, so it is the last one that was parsed.
+const Level& named(const std::vector<Level>& levels) {
+  const Level* found = &levels.front();
+  for (const Level& level : levels)
+    if (level.app->parsed()) found = &level;
+  return *found;
+}
+
+std::string needs_verb(const Command& command, const std::string& path, const std::string& unknown) {
+  std::string verbs;
+  for (const Command& sub : command.commands) verbs += (verbs.empty() ? "" : ", ") + sub.name;
+  if (!unknown.empty()) return "`" + path + "` has no verb '" + unknown + "'; it has " + verbs;
+  return "`" + path + "` wants a verb: " + verbs;
+}
+
+/// Whether the user asks for help with a word instead of a verb: `help consume` or `topic help`.
+bool asks_by_a_word(const Command& root, int argc, const char* const* argv) {
+  const Command* at = &root;
+  for (int word = 1; word < argc && at && !at->commands.empty(); ++word) {
+    if (std::string_view(argv[word]) == "help") return true;
+    at = verb_of(*at, argv[word]);
+  }
+  return false;
+}
+
+bool asks_for_help(const Command& root, int argc, const char* const* argv) {
+  if (asks_by_a_word(root, argc, argv)) return true;
+  for (int at = 1; at < argc; ++at) {
+    const std::string_view word = argv[at];
+    if (word == "--") return false;
+    if (word == "--help" || word == "-h") return true;
+  }
+  return false;
+}
+
+/// Explains the verb that precedes the request for help, however incomplete the rest is.
+Parsed explain(const Command& root, int argc, const char* const* argv) {
+  Parsed parsed{&root, root.name, true, {}, {}};
+  bool names_verb = false;  // whether the words behind `help` name a verb
+  for (int at = 1; at < argc; ++at) {
+    const std::string word = argv[at];
+    if (const Command* sub = verb_of(*parsed.command, word)) {
+      parsed.command = sub;
+      parsed.path += " " + sub->name;
+    } else if (word == "help") {
+      names_verb = true;
+    } else if (names_verb && !word.starts_with('-') && !parsed.command->commands.empty()) {
+      return {parsed.command, parsed.path, false, needs_verb(*parsed.command, parsed.path, word), {}};
+    }
+  }
+  return parsed;
+}
+
+bool has_value_flag(const Command& command, std::string_view name) {
+  for (const Flag& flag : command.flags)
+    if (is_called(flag, name) && takes_value(flag)) return true;
+  return std::ranges::any_of(command.commands, [&](const Command& sub) { return has_value_flag(sub, name); });
+}
+
+/// Returns the words from the last to the first, as CLI11 expects them. CLI11 would read `--key=` as
+/// `--key`, with the next word as its value. So this function splits a flag and its value into two words.
+std::vector<std::string> reversed_words(const Command& root, int argc, const char* const* argv) {
+  std::vector<std::string> words;
+  bool flags = true;
+  for (int at = 1; at < argc; ++at) {
+    const std::string_view word = argv[at];
+    flags = flags && word != "--";
+    const std::size_t equals = word.find('=');
+    const bool split = flags && word.starts_with("--") && equals != std::string_view::npos &&
+                       has_value_flag(root, word.substr(0, equals));
+    words.emplace_back(split ? word.substr(0, equals) : word);
+    if (split) words.emplace_back(word.substr(equals + 1));
+  }
+  std::ranges::reverse(words);
+  return words;
+}
+
+Parsed parse_ours(const Command& root, int argc, const char* const* argv) {
+  if (asks_for_help(root, argc, argv)) return explain(root, argc, argv);
+  CLI::App app;
+  std::vector<Level> levels;
+  build(app, root, root.name, levels);
+  std::string error;
+  try {
+    app.parse(reversed_words(root, argc, argv));
+  } catch (const CLI::ExtrasError&) {
+    error = unexpected(app.remaining(true));
+  } catch (const CLI::ParseError& told) {
+    error = in_our_words(told);
+  }
+  const Level& level = named(levels);
+  Parsed parsed{level.command, level.path, false, error, ""};
+  if (error.empty() && !level.command->run) {
+    if (argc <= 1)
+      parsed.help = true;
+    else
+      parsed.error = needs_verb(*level.command, level.path, "");
+  }
+  // CLI11 reports an unknown verb together with all words behind it.
+  if (const auto rest = app.remaining(true); !error.empty() && !level.command->run && !rest.empty())
+    if (!rest.front().starts_with('-')) parsed.error = needs_verb(*level.command, level.path, rest.front());
+  if (const auto rest = app.remaining(true); !rest.empty()) {
+    const std::string meant = long_flags(*level.command, rest.front());
+    parsed.advice = instead_of(root, *level.command, rest);
+    if (parsed.advice.empty() && level.command->run)
+      parsed.advice = meant.empty() ? level.command->instead : "flags are written out: " + meant;
+  }
+  return parsed;
+}
+
+}  // namespace
+
+Parsed parse(const Command& root, int argc, const char* const* argv) {
+  const std::vector<std::string> words = in_our_words(root, {argv + std::min(argc, 1), argv + argc});
+  std::vector<const char*> ours = {root.name.c_str()};
+  for (const std::string& word : words) ours.push_back(word.c_str());
+  return parse_ours(root, static_cast<int>(ours.size()), ours.data());
+}
+
+}  // namespace sluice::cli

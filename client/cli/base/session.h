@@ -1,0 +1,83 @@
+// The common code of all verbs: the choice of the broker, the timeout, and the output of errors.
+#pragma once
+
+#include <sluice/client.h>
+
+#include <atomic>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "client/cli/base/broker_choice.h"
+#include "client/cli/base/terminal.h"
+
+namespace sluice::cli {
+
+/// Exit statuses. `request` has some additional ones.
+inline constexpr int kDone = 0, kFailed = 1, kUsage = 2, kInterrupted = 130;
+/// They replace kFailed after the errors of these names.
+inline constexpr int kUnauthenticated = 77, kUnauthorized = 78;
+
+struct GlobalOptions {
+  std::optional<std::string> broker;   ///< as broker_choice() takes it
+  std::optional<std::string> context;  ///< the name of a context
+  double timeout_s = 30;
+  bool verbose = false;
+  bool help = false, version = false;
+};
+
+class Session {
+ public:
+  GlobalOptions options;
+  bool administers = false;  ///< connect() uses the admin socket if no broker is named, and waits for a socket
+  const Terminal terminal = Terminal::look();
+
+  /// Whether the timeout is a valid number of seconds. The other functions require that.
+  bool timeout_is_sound() const;
+  std::chrono::milliseconds timeout() const;
+  /// Connects to the broker. If that fails, it reports the reason and returns nothing.
+  std::optional<Client> connect(std::string name = "sluice", std::string cache_dir = {});
+  /// The same for a given broker, without a report. With `waits`, the broker has 5 seconds to start.
+  Result<Client> connect_to(const BrokerChoice& broker, std::string name, std::string cache_dir, bool waits);
+  /// The first of these that is given names the broker: --broker, --context, SLUICE_BROKER, the current context.
+  Result<BrokerChoice> choose_broker() const;
+  /// The exit status of the program, for the status that its verb has returned.
+  int exit_status(int status) const { return status == kFailed && refused_ != kDone ? refused_.load() : status; }
+
+  /// Prints a problem to stderr: the attempt, the reason, the broker, and advice. Returns kFailed.
+  int complain(std::string_view attempt, const Error& error) const;
+  int complain(std::string_view problem, std::string_view advice) const;
+  /// The same for wrong usage. Returns kUsage.
+  int misused(std::string_view problem, std::string_view advice) const;
+  /// Writes data to standard output, and reports a failure. Returns the exit status.
+  int print(std::string_view text) const;
+  /// Prints a note to stderr.
+  void note(std::string_view text) const;
+  /// Whether a destructive verb may continue: --yes was given, or the user agrees. If not, it has reported the reason.
+  bool may_destroy(bool yes, std::string_view question) const;
+
+ private:
+  /// Tries the nodes that the context of `lost` remembers.
+  std::optional<Client> connect_to_members(const BrokerChoice& lost, std::string name, std::string cache_dir);
+
+  std::string broker_text_;
+  mutable std::atomic<int> refused_ = kDone;  ///< the exit status for the last refusal that was reported
+};
+
+/// Reports to people when the connection is lost and when it is back, for verbs that wait for it.
+class ConnectionNotes {
+ public:
+  ConnectionNotes(const Session& session, Client client)
+      : session_(session), client_(std::move(client)), disconnects_(client_.statistics().disconnects) {}
+  /// Call this from time to time. It asks the library at most a few times a second.
+  void look(Progress& progress);
+
+ private:
+  const Session& session_;
+  const Client client_;
+  std::chrono::steady_clock::time_point looked_{};
+  std::uint64_t disconnects_;
+  bool lost_ = false;
+};
+
+}  // namespace sluice::cli

@@ -1,0 +1,110 @@
+// `sluice changes`: the changes of topics, nodes, settings, rights and services, from the feeds of the cluster's tables.
+#include "broker/core/console/changes.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "client/cli/base/feed.h"
+#include "client/cli/base/moment.h"
+#include "client/cli/base/output.h"
+#include "client/cli/verbs.h"
+
+namespace sluice::cli {
+namespace {
+
+struct ChangesOptions {
+  std::string from = "@-1d", output = "table";
+  std::optional<std::string> to;
+};
+
+Result<std::int64_t> limit_in_time(std::string_view text) {
+  return text == "start" ? 0 : parse_moment(text.substr(text.starts_with('@') ? 1 : 0), wall_ms());
+}
+
+/// The earlier value of a row may be of any age, so a feed is read from its start.
+Result<void> read_changes(const Session& session, const Client& client, std::string_view table,
+                          std::pair<std::int64_t, std::int64_t> times, std::vector<broker::Change>& into) {
+  broker::ChangeReader reader(table);
+  return read_feed(session, client, std::string(table), [&](const Record& record, bool) {
+    broker::FeedRecord row{record.offset, record.timestamp_ms, record.key.value_or(""), record.value, {}};
+    for (const Header& header : record.headers())
+      row.headers.push_back({std::string(header.key), std::string(header.value.value_or(""))});
+    if (auto change = reader.take(row); change && change->time_ms >= times.first && change->time_ms <= times.second)
+      into.push_back(std::move(*change));
+    return true;
+  });
+}
+
+std::string changes_json(const std::vector<broker::Change>& changes) {
+  using nlohmann::ordered_json;
+  const auto value = [](const std::optional<std::string>& text) { return text ? ordered_json(*text) : ordered_json(); };
+  ordered_json all = ordered_json::array();
+  for (const broker::Change& one : changes)
+    all.push_back({{"time_ms", one.time_ms},
+                   {"kind", one.kind},
+                   {"subject", one.subject},
+                   {"text", one.text()},
+                   {"before", value(one.before)},
+                   {"after", value(one.after)},
+                   {"knows_before", one.knows_before},
+                   {"by", one.by},
+                   {"from", one.from},
+                   {"comment", one.comment},
+                   {"table", one.table},
+                   {"revision", one.revision}});
+  return all.dump(2, ' ', false, ordered_json::error_handler_t::replace) + "\n";
+}
+
+int list_changes(Session& session, const ChangesOptions& given) {
+  const auto from = limit_in_time(given.from), to = given.to ? limit_in_time(*given.to) : INT64_MAX;
+  if (!from || !to)
+    return session.misused((from ? to : from).error().message,
+                           "for example --from @-2h, --from @2026-12-22T12:00Z or --from start");
+  const auto client = session.connect();
+  if (!client) return kFailed;
+  std::vector<broker::Change> changes;
+  std::size_t denied = 0;
+  for (const std::string_view table : broker::kChangeFeeds) {
+    const auto read = read_changes(session, *client, table, {*from, *to}, changes);
+    if (!read && read.error().code != ErrorCode::unauthorized)
+      return session.complain("cannot read the changes", read.error());
+    denied += read ? 0 : 1;
+  }
+  if (denied == broker::kChangeFeeds.size())
+    return session.complain(
+        "you may read none of the topics that have the changes",
+        "ask an administrator. Read on `_cluster` shows topics and nodes; `_config` has the settings of all services");
+  if (denied > 0) session.note("some kinds of changes are left out, because you may not read their topics");
+  std::ranges::sort(changes, {},
+                    [](const broker::Change& one) { return std::tie(one.time_ms, one.table, one.offset); });
+  if (given.output == "json") return session.print(changes_json(changes));
+  if (changes.empty()) session.note("there is no change in that time; --from start shows all");
+  std::string text;
+  for (const broker::Change& one : changes)
+    text += fmt::format("{}  {}  {}{}\n", moment_text(one.time_ms),
+                        visible(!one.by.empty()     ? one.by
+                                : !one.from.empty() ? one.from
+                                                    : "-"),
+                        visible(one.text()), one.comment.empty() ? "" : "  # " + visible(one.comment));
+  return session.print(text);
+}
+
+}  // namespace
+
+Command changes_verb(Session& session) {
+  auto given = std::make_shared<ChangesOptions>();
+  Command verb;
+  verb.name = "changes";
+  verb.summary = "list who changed topics, settings, rights and services, the oldest first";
+  verb.details = {"Values are cut to 512 bytes; `sluice config history` has whole ones. A secret is never shown."};
+  verb.flags = {{"--from", "TIME", "start, or @TIME as for `sluice consume` [@-1d]", &given->from},
+                {"--to", "TIME", "the last time to show [now]", &given->to},
+                output_flag(given->output)};
+  verb.examples = {{"sluice changes --from @-2h", "what changed before it broke"}};
+  verb.run = [given, &session] { return list_changes(session, *given); };
+  return verb;
+}
+
+}  // namespace sluice::cli

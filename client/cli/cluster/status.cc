@@ -1,0 +1,208 @@
+// `sluice status`: reports the state of the broker, and advice for its problems.
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <memory>
+#include <nlohmann/json.hpp>
+
+#include "client/cli/base/help.h"
+#include "client/cli/topics/topic_facts.h"
+#include "client/cli/verbs.h"
+
+namespace sluice::cli {
+namespace {
+
+using nlohmann::ordered_json;
+
+// Exit statuses besides those of all verbs.
+constexpr int kWarnings = 3, kErrors = 4, kNotKnown = 5;
+constexpr std::size_t kColumns = 79;
+
+struct StatusOptions {
+  std::string output = "table";
+};
+
+/// Every broker tells clients its version and cluster. Newer ones also answer the status request.
+struct ToldStatus {
+  ClusterInfo cluster;
+  std::optional<BrokerStatus> status;  ///< none: the broker is too old for the request
+  PlatformInfo platform = {};
+};
+
+/// `sluiced/0.2.0` is version 0.2.0.
+std::string version_of(const ToldStatus& told) {
+  if (told.status) return told.status->version;
+  const std::string& software = told.cluster.server_software;
+  return software.substr(software.find('/') + 1);
+}
+
+int exit_status(const ToldStatus& told) {
+  if (!told.status) return kNotKnown;
+  if (told.status->problems.empty()) return kDone;
+  const auto is_error = [](const BrokerProblem& problem) { return problem.is_error; };
+  return std::ranges::any_of(told.status->problems, is_error) ? kErrors : kWarnings;
+}
+
+/// The uptime in its two largest units: `3 days 4 hours`.
+std::string uptime_text(std::chrono::milliseconds uptime) {
+  constexpr std::int64_t kUnits[] = {86'400'000, 3'600'000, 60'000, 1'000};
+  const std::int64_t ms = std::max<std::int64_t>(uptime.count(), 1'000);
+  const auto* const unit = std::ranges::find_if(kUnits, [&](std::int64_t one) { return ms >= one; });
+  std::string text = duration_text(ms / *unit * *unit);
+  const std::int64_t rest = ms % *unit;
+  if (unit + 1 != std::end(kUnits) && rest >= unit[1]) text += " " + duration_text(rest / unit[1] * unit[1]);
+  return text;
+}
+
+std::string disk_text(const std::optional<DiskRoom>& disk) {
+  if (!disk) return "not known";
+  return fmt::format("{} of {} free", size_text(disk->free_bytes), size_text(disk->total_bytes));
+}
+
+std::string facts_text(const BrokerStatus& status) {
+  std::string text;
+  const auto line = [&](std::string_view name, std::string_view value) {
+    text += fmt::format("{:<12} {}\n", name, value);
+  };
+  line("topics", fmt::format("{}, with {}", count_text(status.topics), count_of(status.partitions, "partition")));
+  line("disk", disk_text(status.disk));
+  if (status.journal_disk) line("journal disk", disk_text(status.journal_disk));
+  line("journal", status.journal ? fmt::format("{} of {} used", size_text(status.journal->used_bytes),
+                                               size_text(status.journal->capacity_bytes))
+                                 : "not known");
+  line("memory", fmt::format("{} used; the budget for data is {}", size_text(status.memory_bytes),
+                             size_text(status.memory_budget_bytes)));
+  line("connections",
+       status.connections
+           ? fmt::format("{} by Kafka clients, {} by native ones; at most {}", count_text(status.connections->kafka),
+                         count_text(status.connections->native), count_text(status.max_connections))
+           : "not known");
+  return text;
+}
+
+/// Returns `head` and then the text. Further lines are aligned with the first.
+std::string paragraph(std::string_view head, const std::string& text) {
+  std::string lines = wrapped(visible(text), head.size(), kColumns);
+  return lines.replace(0, head.size(), head);
+}
+
+std::string as_text(const ToldStatus& told) {
+  std::string text = fmt::format("broker       {}, node {}\n", told.status ? "alive" : "alive, and too old to say more",
+                                 told.cluster.connected_node);
+  text += fmt::format("cluster      {}\n", visible(told.cluster.cluster_id));
+  text += fmt::format("version      {}", visible(version_of(told)));
+  if (!told.status)
+    return text + "\n\n" +
+           wrapped(
+               "This broker is older than `sluice status`: it does not tell how it stands. Upgrade it, or read its "
+               "metrics (--metrics-listen).",
+               0, kColumns);
+  text += fmt::format(", up for {}\n", uptime_text(told.status->uptime)) + facts_text(*told.status);
+  if (!told.platform.environment.empty())
+    text += fmt::format("environment  {}\nhttp         {}\n", visible(told.platform.environment),
+                        told.platform.http_address.empty() ? "not served" : visible(told.platform.http_address));
+  if (!told.platform.dns_address.empty()) text += fmt::format("dns          {}\n", visible(told.platform.dns_address));
+  text += "\n";
+  if (told.status->problems.empty()) return text + "All is well.\n";
+  for (const BrokerProblem& problem : told.status->problems)
+    text +=
+        paragraph(problem.is_error ? "ERROR    " : "WARNING  ", problem.text) + paragraph("  next:  ", problem.advice);
+  return text;
+}
+
+ordered_json disk_json(const std::optional<DiskRoom>& disk) {
+  if (!disk) return nullptr;
+  return {{"free_bytes", disk->free_bytes}, {"total_bytes", disk->total_bytes}};
+}
+
+ordered_json as_json(const ToldStatus& told) {
+  ordered_json json = {{"alive", true},
+                       {"status", nullptr},
+                       {"version", version_of(told)},
+                       {"cluster_id", told.cluster.cluster_id},
+                       {"node", told.cluster.connected_node}};
+  if (!told.status) {
+    json["status"] = "unknown";
+    return json;
+  }
+  const BrokerStatus& status = *told.status;
+  const int outcome = exit_status(told);
+  json["status"] = outcome == kDone ? "ok" : outcome == kWarnings ? "warning" : "error";
+  json["uptime_ms"] = status.uptime.count();
+  json["shards"] = status.shards;
+  json["topics"] = status.topics;
+  json["partitions"] = status.partitions;
+  json["disk"] = disk_json(status.disk);
+  if (status.journal_disk) json["journal_disk"] = disk_json(status.journal_disk);
+  json["journal"] = nullptr;
+  if (status.journal)
+    json["journal"] = {{"used_bytes", status.journal->used_bytes}, {"capacity_bytes", status.journal->capacity_bytes}};
+  json["memory"] = {{"used_bytes", status.memory_bytes}, {"budget_bytes", status.memory_budget_bytes}};
+  json["connections"] = nullptr;
+  if (status.connections)
+    json["connections"] = {{"kafka", status.connections->kafka},
+                           {"native", status.connections->native},
+                           {"limit", status.max_connections}};
+  if (!told.platform.environment.empty()) {
+    json["environment"] = told.platform.environment;
+    json["http"] = told.platform.http_address.empty() ? ordered_json() : ordered_json(told.platform.http_address);
+    json["dns"] = told.platform.dns_address.empty() ? ordered_json() : ordered_json(told.platform.dns_address);
+  }
+  json["problems"] = ordered_json::array();
+  for (const BrokerProblem& problem : status.problems)
+    json["problems"].push_back({{"code", problem.code},
+                                {"severity", problem.is_error ? "error" : "warning"},
+                                {"text", problem.text},
+                                {"advice", problem.advice}});
+  return json;
+}
+
+/// Replaces invalid bytes, since a broker's texts may not be UTF-8.
+std::string dump(const ordered_json& json) {
+  return json.dump(2, ' ', false, ordered_json::error_handler_t::replace) + "\n";
+}
+
+int status(Session& session, const StatusOptions& given) {
+  const bool json = given.output == "json";
+  const auto fails = [&] {
+    if (json) session.print(dump({{"alive", false}, {"status", "unreachable"}}));
+    return kFailed;
+  };
+  auto client = session.connect();
+  if (!client) return fails();
+  auto cluster = client->admin().cluster(session.timeout()).get();
+  const auto platform = client->admin().platform(session.timeout());
+  auto answer = client->admin().status(session.timeout()).get();
+  if (!cluster || (!answer && answer.error().code != ErrorCode::unsupported)) {
+    session.complain("the broker does not say how it stands", cluster ? answer.error() : cluster.error());
+    return fails();
+  }
+  ToldStatus told{std::move(*cluster), {}};
+  if (answer) told.status = std::move(*answer);
+  if (auto offered = platform.get()) told.platform = std::move(*offered);
+  const int printed = session.print(json ? dump(as_json(told)) : as_text(told));
+  return printed == kDone ? exit_status(told) : printed;
+}
+
+}  // namespace
+
+Command status_verb(Session& session) {
+  auto given = std::make_shared<StatusOptions>();
+  Command verb;
+  verb.name = "status";
+  verb.also = {"health"};
+  verb.summary = "say whether the broker is well, and what to do if it is not";
+  verb.details = {
+      "The exit status is for scripts: 0 all is well; 1 no broker answers; 3 there are warnings, and everything is "
+      "served; 4 there are errors, and something is not served; 5 the broker is alive, and too old to say more.",
+      "A broker that just started answers once it has read its data. /livez and /readyz answer before "
+      "(`sluiced --metrics-listen`)."};
+  verb.flags = {output_flag(given->output)};
+  verb.examples = {{"sluice status", "version, topics, disk, memory, journal, connections, and what is wrong"},
+                   {"sluice status --output json | jq -r '.problems[].code'", "what is wrong, for a program"},
+                   {"sluice status --timeout 5 >/dev/null || echo look", "in a script"}};
+  verb.run = [given, &session] { return status(session, *given); };
+  return verb;
+}
+
+}  // namespace sluice::cli

@@ -1,0 +1,232 @@
+// `sluice config get`, `explain` and `watch`: the settings that a service gets.
+#include <fmt/core.h>
+
+#include <condition_variable>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <nlohmann/json.hpp>
+
+#include "client/cli/base/moment.h"
+#include "client/cli/base/output.h"
+#include "client/cli/config/config.h"
+#include "client/cli/config/config_text.h"
+#include "protocol/base/shell_word.h"
+
+namespace sluice::cli {
+namespace {
+
+using nlohmann::ordered_json;
+
+struct ConfigReadOptions {
+  ConfigScope scope;
+  std::optional<std::string> name;
+  std::string output = "table";
+};
+
+/// Connects, reads the configuration, and returns the status of `use(client, config)`.
+template <class Use>
+int with_config(Session& session, const ConfigReadOptions& given, bool follow, Use use) {
+  if (!given.scope.layer(session)) return kUsage;
+  if (given.name == "") return session.misused("the name is empty", "give a name, or none for all settings");
+  auto client = session.connect();
+  if (!client) return kFailed;
+  const auto config =
+      client->config(given.scope.service.value_or(""), {given.scope.profile.value_or(""), follow}, session.timeout())
+          .get();
+  if (!config) return complain_of_config(session, "cannot read the configuration", config.error());
+  return use(*client, *config);
+}
+
+int complain_of_missing(const Session& session, const Config& config, const std::string& name) {
+  return session.complain(
+      visible(config.get(name).error().message),
+      fmt::format("`sluice config history {}` shows where it has had one", shell_word(visible(name))));
+}
+
+void note_nothing_set(const Session& session, const ConfigReadOptions& given) {
+  session.note(given.scope.service ? "this service has no settings; `sluice config set NAME=VALUE` makes one"
+                                   : "nothing is set for all services; --service NAME shows the settings of one");
+}
+
+ordered_json entry_json(const ConfigEntry& entry) {
+  ordered_json json = {{"name", entry.name}};
+  put_bytes(json, "value", entry.value);
+  json.update({{"key", entry.key},
+               {"revision", entry.revision},
+               {"time", moment_text(entry.changed_ms)},
+               {"by", entry.by},
+               {"from", entry.from},
+               {"comment", entry.comment}});
+  return json;
+}
+
+/// A terminal gets no control characters except line feeds and tabs.
+std::string for_output(const Session& session, std::string_view bytes) {
+  if (!session.terminal.out) return std::string(bytes);
+  std::string text;
+  while (!bytes.empty()) {
+    const std::string_view part = bytes.substr(0, bytes.find_first_of("\n\t"));
+    text.append(visible(part)).append(bytes.substr(part.size(), 1));
+    bytes.remove_prefix(std::min(part.size() + 1, bytes.size()));
+  }
+  return text;
+}
+
+int print_variables(const Session& session, const std::vector<ConfigEntry>& entries) {
+  std::string text;
+  for (const auto& [name, value] : variables_of(session, entries))
+    text += name + "=" + (value.empty() ? "" : shell_word(value)) + "\n";
+  return session.print(for_output(session, text));
+}
+
+int print_settings(const Session& session, const ConfigReadOptions& given, const Config& config) {
+  std::vector<ConfigEntry> entries = config.entries();
+  if (given.name) {
+    const auto entry = config.find(*given.name);
+    if (!entry) return complain_of_missing(session, config, *given.name);
+    if (given.output == "table")
+      return session.print(for_output(session, entry->value) + (entry->value.ends_with('\n') ? "" : "\n"));
+    entries = {*entry};
+  }
+  if (given.output == "env") return print_variables(session, entries);
+  if (given.output == "json") {
+    nlohmann::json values = nlohmann::json::object();
+    for (const ConfigEntry& entry : entries) values[entry.name] = entry.value;
+    return session.print(values.dump(2, ' ', false, nlohmann::json::error_handler_t::replace) + "\n");
+  }
+  if (entries.empty()) note_nothing_set(session, given);
+  std::vector<std::vector<std::string>> rows;
+  rows.reserve(entries.size());
+  for (const ConfigEntry& entry : entries) rows.push_back({visible(entry.name), value_text(entry.value)});
+  return rows.empty() ? kDone
+                      : session.print(table({{"NAME"}, {"VALUE"}}, std::move(rows), session.terminal.colour_out));
+}
+
+int print_layers(const Session& session, const ConfigReadOptions& given, const Config& config) {
+  const std::vector<ConfigEntry> entries = config.explain(given.name.value_or(""));
+  if (entries.empty() && given.name) return complain_of_missing(session, config, *given.name);
+  ordered_json all = ordered_json::array();
+  std::string text;
+  for (std::size_t nth = 0; nth < entries.size(); ++nth) {
+    const ConfigEntry& entry = entries[nth];
+    const bool wins = nth == 0 || entries[nth - 1].name != entry.name;
+    all.emplace_back(entry_json(entry))["wins"] = wins;
+    if (wins) text += fmt::format("{}{} = {}\n", nth == 0 ? "" : "\n", visible(entry.name), value_text(entry.value));
+    text += wins ? fmt::format("  from      {}\n", visible(entry.key))
+                 : fmt::format("  overrides {} = {}\n", visible(entry.key), value_text(entry.value));
+    text += fmt::format("            revision {}, {}, by {}\n", entry.revision, moment_text(entry.changed_ms),
+                        visible(entry.by.empty() ? entry.from : entry.by));
+    if (!entry.comment.empty()) text += fmt::format("            {}\n", visible(entry.comment));
+  }
+  if (entries.empty() && given.output != "json") note_nothing_set(session, given);
+  return session.print(given.output == "json" ? config_json(all) : text);
+}
+
+/// The latest change of each setting that is not printed yet. A slow reader of the output misses steps in between.
+struct UnprintedChanges {
+  std::mutex mutex;
+  std::condition_variable added;
+  std::map<std::string, ConfigChange> by_name;
+};
+
+std::string change_line(const ConfigChange& change, bool json) {
+  if (!json)
+    return change.after ? fmt::format("{}={}\n", visible(change.name), visible(change.after->value))
+                        : fmt::format("{} is unset\n", visible(change.name));
+  return config_json(change.after
+                         ? entry_json(*change.after)
+                         : ordered_json{{"name", change.name}, {"value", nullptr}, {"revision", change.revision}},
+                     -1);
+}
+
+int print_changes(const Session& session, const ConfigReadOptions& given, const Client& client, const Config& config) {
+  const Interrupt interrupt;
+  const auto unprinted = std::make_shared<UnprintedChanges>();
+  config.watch(given.name.value_or(""), [unprinted](const ConfigChange& change) {
+    const std::lock_guard lock(unprinted->mutex);
+    unprinted->by_name[change.name] = change;
+    unprinted->added.notify_one();
+  });
+  Output output;
+  for (const ConfigEntry& entry : config.entries())
+    if (!given.name || entry.name == setting_name(*given.name))
+      output.write(change_line({entry.name, {}, entry}, given.output == "json"));
+  ConnectionNotes notes(session, client);
+  Progress none(false, "");
+  for (output.flush(); output.usable() && !interrupt.raised(); output.flush()) {
+    std::unique_lock lock(unprinted->mutex);
+    unprinted->added.wait_for(lock, std::chrono::milliseconds(100), [&] { return !unprinted->by_name.empty(); });
+    const auto changes = std::exchange(unprinted->by_name, {});
+    lock.unlock();
+    if (const auto why = config.failure(); why && changes.empty())
+      return session.complain("cannot follow the settings", *why);
+    for (const auto& [name, change] : changes) output.write(change_line(change, given.output == "json"));
+    output.look();
+    notes.look(none);
+  }
+  return output.failure() == 0 ? kDone : session.complain("cannot write to standard output", "look at where it goes");
+}
+
+Command read_verb(std::string name, std::string summary, ConfigReadOptions& given) {
+  Command verb;
+  verb.name = std::move(name);
+  verb.summary = std::move(summary);
+  verb.arguments = {{"NAME", "a setting [all]", &given.name, false}};
+  verb.flags = given.scope.flags();
+  return verb;
+}
+
+}  // namespace
+
+Command config_get_verb(Session& session) {
+  auto given = std::make_shared<ConfigReadOptions>();
+  Command verb = read_verb("get", "show the settings that a service gets, or print one value", *given);
+  verb.also = {"list", "ls", "show"};
+  verb.details = {
+      "With a NAME it prints the value alone, and fails if there is none. json is {NAME: VALUE}; bytes that are not "
+      "UTF-8 are replaced there.",
+      "env prints DB_POOL=64 for db.pool, quoted for a shell where that is needed. Dots become _, dashes are removed, "
+      "and letters become capitals."};
+  verb.flags.push_back(known_as(
+      "-o", {"--output,--format", "FORMAT", "table, json or env [table]", &given->output, {"table", "json", "env"}}));
+  verb.examples = {{"sluice config get db.pool --service orders", "one value"},
+                   {"set -a; eval \"$(sluice config get --service orders --format env)\"; ./orders",
+                    "start a program with its settings as variables"}};
+  verb.run = [given, &session] {
+    return with_config(session, *given, false,
+                       [&](const Client&, const Config& config) { return print_settings(session, *given, config); });
+  };
+  return verb;
+}
+
+Command config_explain_verb(Session& session) {
+  auto given = std::make_shared<ConfigReadOptions>();
+  Command verb = read_verb("explain", "show where each value comes from, and which values it overrides", *given);
+  verb.details = {R"(json is [{"name", "value", "key", "revision", "time", "by", "from", "comment", "wins"}].)"};
+  verb.flags.push_back(output_flag(given->output));
+  verb.examples = {{"sluice config explain db.pool --service orders", "why the service has this value"}};
+  verb.run = [given, &session] {
+    return with_config(session, *given, false,
+                       [&](const Client&, const Config& config) { return print_layers(session, *given, config); });
+  };
+  return verb;
+}
+
+Command config_watch_verb(Session& session) {
+  auto given = std::make_shared<ConfigReadOptions>();
+  Command verb = read_verb("watch", "print the settings of a service, and then each change", *given);
+  verb.details = {
+      "It goes on over restarts of the broker, until Ctrl-C. json is one object a line, as in `explain`. "
+      "A setting that was removed has the value null."};
+  verb.flags.push_back(output_flag(given->output));
+  verb.examples = {{"sluice config watch --service orders", "see changes as the service does"}};
+  verb.run = [given, &session] {
+    return with_config(session, *given, true, [&](const Client& client, const Config& config) {
+      return print_changes(session, *given, client, config);
+    });
+  };
+  return verb;
+}
+
+}  // namespace sluice::cli

@@ -1,0 +1,268 @@
+#include "client/cli/config/config_text.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <charconv>
+#include <map>
+#include <nlohmann/json.hpp>
+
+#include "client/cli/base/errors.h"
+#include "protocol/base/base64.h"
+#include "protocol/base/utf8.h"
+
+namespace sluice::cli {
+namespace {
+
+using WritesByKey = std::map<std::string, ConfigWrite>;
+
+bool is_letter_or_digit(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9'); }
+
+constexpr std::string_view kWhitespace = " \t\r\n";
+
+std::string_view from_first_word(std::string_view text) {
+  return text.substr(std::min(text.find_first_not_of(kWhitespace), text.size()));
+}
+std::string_view without_spaces(std::string_view text) {
+  return from_first_word(text.substr(0, text.find_last_not_of(kWhitespace) + 1));
+}
+
+bool is_high_surrogate(char32_t unit) { return (unit & 0xfc00) == 0xd800; }
+char32_t of_surrogates(char32_t high, char32_t low) { return 0x10000 + ((high & 0x3ff) << 10) + (low & 0x3ff); }
+
+void append_utf8(std::string& text, char32_t code) {
+  const int more = code < 0x80 ? 0 : code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
+  text += static_cast<char>(more == 0 ? code : (0xff80U >> more) | (code >> (6 * more)));
+  for (int left = more - 1; left >= 0; --left) text += static_cast<char>(0x80 | ((code >> (6 * left)) & 0x3f));
+}
+
+/// Windows' PowerShell writes UTF-16 when it redirects a program's output.
+std::string without_byte_order_mark(std::string_view bytes) {
+  if (bytes.starts_with("\xef\xbb\xbf")) return std::string(bytes.substr(3));
+  const bool little = bytes.starts_with("\xff\xfe");
+  if (!little && !bytes.starts_with("\xfe\xff")) return std::string(bytes);
+  const auto unit = [&](std::size_t at) {
+    return static_cast<char32_t>(static_cast<unsigned char>(bytes[at + (little ? 1 : 0)]) << 8 |
+                                 static_cast<unsigned char>(bytes[at + (little ? 0 : 1)]));
+  };
+  std::string text;
+  for (std::size_t at = 2; at + 1 < bytes.size(); at += 2) {
+    char32_t code = unit(at);
+    if (is_high_surrogate(code) && at + 3 < bytes.size()) {
+      at += 2;
+      code = of_surrogates(code, unit(at));
+    }
+    append_utf8(text, code);
+  }
+  return text;
+}
+
+/// Reads a text line by line. A line ends with LF or CRLF, or with CR in a text that has no LF.
+class Lines {
+ public:
+  explicit Lines(std::string_view text) : rest_(text), end_(text.find('\n') == std::string_view::npos ? '\r' : '\n') {}
+
+  std::optional<std::string_view> next() {
+    if (rest_.empty()) return std::nullopt;
+    std::string_view line = rest_.substr(0, rest_.find(end_));
+    rest_.remove_prefix(std::min(line.size() + 1, rest_.size()));
+    if (line.ends_with('\r')) line.remove_suffix(1);
+    ++number_;
+    return line;
+  }
+  /// Skips empty lines and comments, and the spaces at the beginning of the line.
+  std::optional<std::string_view> next_setting() {
+    while (const auto line = next())
+      if (const auto text = from_first_word(*line); !text.empty() && text.front() != '#' && text.front() != '!')
+        return text;
+    return std::nullopt;
+  }
+  std::size_t number() const { return number_; }
+
+ private:
+  std::string_view rest_;
+  const char end_;
+  std::size_t number_ = 0;
+};
+
+Error line_error(std::size_t number, std::string_view why) {
+  return invalid_argument(fmt::format("line {} {}", number, why));
+}
+
+// ---- Variables, as in a .env file ----
+
+/// Reads a value that begins with a quote. It may go on in the next lines. `'\''` is a quote, as in shell_word().
+Result<std::string> quoted_value(std::string_view text, Lines& lines) {
+  constexpr std::string_view kInnerQuote = "'\\''";
+  const std::size_t first = lines.number();
+  const char quote = text.front();
+  text.remove_prefix(1);
+  for (std::string value;;) {
+    if (text.empty()) {
+      const auto line = lines.next();
+      if (!line) return line_error(first, "has a quote that never ends");
+      value += '\n';
+      text = *line;
+    } else if (quote == '\'' ? text.starts_with(kInnerQuote) : text.starts_with("\\\"") || text.starts_with("\\\\")) {
+      value += quote == '\'' ? quote : text[1];
+      text.remove_prefix(quote == '\'' ? kInnerQuote.size() : 2);
+    } else if (text.front() != quote) {
+      value += text.front();
+      text.remove_prefix(1);
+    } else {
+      const std::string_view behind = from_first_word(text.substr(1));
+      if (behind.empty() || behind.front() == '#') return value;
+      return line_error(lines.number(), "has text behind the closing quote; put the whole value in other quotes");
+    }
+  }
+}
+
+Result<std::string> variable_value(std::string_view text, Lines& lines) {
+  if (const auto word = from_first_word(text); word.starts_with('"') || word.starts_with('\''))
+    return quoted_value(word, lines);
+  text = without_spaces(text.substr(0, std::min(text.find(" #"), text.find("\t#"))));
+  if (text.ends_with('\\'))
+    return line_error(lines.number(), "ends with a backslash; quote the value, or name the file NAME.properties");
+  return std::string(text);
+}
+
+Result<WritesByKey> parse_variables(std::string_view text) {
+  constexpr std::string_view kExport = "export ";
+  WritesByKey writes;
+  Lines lines(text);
+  while (auto line = lines.next_setting()) {
+    if (line->starts_with(kExport) && !from_first_word(line->substr(kExport.size())).starts_with('='))
+      line->remove_prefix(kExport.size());
+    const std::size_t equals = line->find('=');
+    const std::string name(without_spaces(line->substr(0, equals)));
+    if (equals == std::string_view::npos || name.empty() || name.find_first_of(" \t\"'{<") != std::string::npos)
+      return line_error(lines.number(), "is not NAME=VALUE");
+    auto value = variable_value(line->substr(equals + 1), lines);
+    if (!value) return value.error();
+    writes[name] = {name, std::move(*value)};
+  }
+  return writes;
+}
+
+// ---- Java's properties ----
+
+/// Takes `\uXXXX` from the beginning of the text.
+std::optional<char32_t> take_code_unit(std::string_view& text) {
+  constexpr std::size_t kLength = 6;
+  std::uint16_t unit = 0;
+  if (text.size() < kLength || !text.starts_with("\\u")) return std::nullopt;
+  if (std::from_chars(text.data() + 2, text.data() + kLength, unit, 16).ptr != text.data() + kLength)
+    return std::nullopt;
+  text.remove_prefix(kLength);
+  return unit;
+}
+
+/// Takes the text up to the first of `ends` without a backslash, and resolves its escapes.
+std::optional<std::string> take_unescaped(std::string_view& text, std::string_view ends) {
+  constexpr std::string_view kLetters = "tnrf", kControls = "\t\n\r\f";
+  std::string plain;
+  while (!text.empty() && ends.find(text.front()) == std::string_view::npos) {
+    if (text.starts_with("\\u")) {
+      std::optional<char32_t> code = take_code_unit(text);
+      if (code && is_high_surrogate(*code)) {
+        const auto low = take_code_unit(text);
+        code = low ? std::optional(of_surrogates(*code, *low)) : std::nullopt;
+      }
+      if (!code) return std::nullopt;
+      append_utf8(plain, *code);
+      continue;
+    }
+    const bool escaped = text.front() == '\\' && text.size() > 1;
+    const std::size_t letter = escaped ? kLetters.find(text[1]) : std::string_view::npos;
+    plain += letter != std::string_view::npos ? kControls[letter] : text[escaped ? 1 : 0];
+    text.remove_prefix(escaped ? 2 : 1);
+  }
+  return plain;
+}
+
+bool is_continued(std::string_view line) { return (line.size() - (line.find_last_not_of('\\') + 1)) % 2 == 1; }
+
+Result<WritesByKey> parse_properties(std::string_view bytes) {
+  const std::string utf8 = to_utf8(bytes);  // older files are Latin-1
+  WritesByKey writes;
+  Lines lines(utf8);
+  while (auto line = lines.next_setting()) {
+    const std::size_t first = lines.number();
+    std::string joined;
+    for (; is_continued(*line); line = from_first_word(lines.next().value_or("")))
+      joined += line->substr(0, line->size() - 1);
+    joined += *line;
+    std::string_view text = joined;
+    const auto name = take_unescaped(text, "=: \t");
+    text = from_first_word(text);
+    if (text.starts_with('=') || text.starts_with(':')) text = from_first_word(text.substr(1));
+    auto value = take_unescaped(text, "");
+    if (!name || !value) return line_error(first, "has a \\u without four hexadecimal digits");
+    if (name->empty()) return line_error(first, "has no name");
+    writes[*name] = {*name, std::move(value)};
+  }
+  return writes;
+}
+
+// ---- Consul's export ----
+
+Result<WritesByKey> parse_export(std::string_view text) {
+  nlohmann::json all;
+  try {
+    all = nlohmann::json::parse(text);
+  } catch (const nlohmann::json::exception& error) {
+    const std::string_view why = error.what();
+    return invalid_argument(fmt::format("it begins like JSON, and is none:{}", why.substr(why.find(']') + 1)));
+  }
+  WritesByKey writes;
+  std::size_t number = 0;
+  for (const nlohmann::json& entry : all) {
+    const auto wrong = [&, nth = ++number](std::string_view why) {
+      return invalid_argument(fmt::format("entry {} {}", nth, why));
+    };
+    // The export has `key`, and the answers of Consul's API have `Key`.
+    const auto member = [&](const char* lower, const char* upper) -> const nlohmann::json* {
+      const auto found = entry.contains(lower) ? entry.find(lower) : entry.find(upper);
+      return found == entry.end() || found->is_null() ? nullptr : &*found;
+    };
+    const auto *const key = member("key", "Key"), *const value = member("value", "Value");
+    const auto* const flags = member("flags", "Flags");
+    if (key == nullptr || !key->is_string()) return wrong("has no \"key\"");
+    if (!entry.contains("value") && !entry.contains("Value")) return wrong("has no \"value\"");
+    if (flags != nullptr && !flags->is_number_unsigned()) return wrong("has \"flags\" that are not a whole number");
+    std::optional<std::string> bytes = std::string();
+    if (value != nullptr) bytes = value->is_string() ? from_base64(value->get_ref<const std::string&>()) : std::nullopt;
+    if (!bytes) return wrong("has a \"value\" that is not base64");
+    writes[*key] = {*key, std::move(bytes), {}, flags != nullptr ? flags->get<std::uint64_t>() : 0};
+  }
+  return writes;
+}
+
+}  // namespace
+
+Result<ConfigFile> parse_config_file(std::string_view bytes, std::string_view file_name) {
+  const std::string text = without_byte_order_mark(bytes);
+  const std::string_view content = without_spaces(text);
+  // A failed export leaves an empty file, and its import must not look like a success.
+  if (content.empty()) return invalid_argument("it is empty");
+  ConfigFile file{content.starts_with('['), {}};
+  auto writes = file.whole_keys                      ? parse_export(text)
+                : file_name.ends_with(".properties") ? parse_properties(text)
+                                                     : parse_variables(text);
+  if (!writes) return writes.error();
+  for (auto& [key, write] : *writes) file.writes.push_back(std::move(write));
+  return file;
+}
+
+std::optional<std::string> variable_name(std::string_view setting) {
+  std::string name;
+  for (const char c : setting) {
+    if (c == '-' || c == ']') continue;
+    if (!is_letter_or_digit(c) && c != '.' && c != '_' && c != '[') return std::nullopt;
+    name += c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c == '.' || c == '[' ? '_' : c;
+  }
+  if (name.empty() || (name.front() >= '0' && name.front() <= '9')) return std::nullopt;
+  return name;
+}
+
+}  // namespace sluice::cli

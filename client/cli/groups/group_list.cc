@@ -1,0 +1,101 @@
+// `sluice group list`: shows all consumer groups with their lag.
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <deque>
+#include <functional>
+#include <limits>
+#include <memory>
+#include <nlohmann/json.hpp>
+
+#include "client/cli/base/output.h"
+#include "client/cli/groups/group_view.h"
+#include "client/cli/verbs.h"
+
+namespace sluice::cli {
+namespace {
+
+using nlohmann::ordered_json;
+
+constexpr std::size_t kAtOnce = 64;  ///< requests that are under way
+
+struct ListedGroup {
+  GroupInfo group;
+  std::optional<std::uint64_t> lag;  ///< none: unknown
+};
+
+/// Asks for the lag of each group. A group may have been deleted since the list was made.
+Result<std::vector<ListedGroup>> with_lag(const Session& session, const Admin& admin, std::vector<GroupInfo> groups) {
+  std::vector<ListedGroup> list;
+  std::deque<Pending<GroupDescription>> asked;
+  for (std::size_t nth = 0; nth < groups.size(); ++nth) {
+    for (std::size_t next = nth + asked.size(); asked.size() < kAtOnce && next < groups.size(); ++next)
+      asked.push_back(admin.describe_group(groups[next].name, session.timeout()));
+    const auto told = asked.front().get();
+    asked.pop_front();
+    if (!told && told.error().code == ErrorCode::unknown_group) continue;
+    if (!told) return told.error();
+    list.push_back({std::move(groups[nth]), lag_of(*told)});
+  }
+  return list;
+}
+
+struct GroupListOptions {
+  std::string output = "table", sort = "name";
+};
+
+int list(Session& session, const GroupListOptions& given) {
+  auto client = session.connect();
+  if (!client) return kFailed;
+  const Admin admin = client->admin();
+  auto groups = admin.list_groups(session.timeout()).get();
+  if (!groups) return session.complain("cannot list the groups", groups.error());
+  auto listed = with_lag(session, admin, std::move(*groups));
+  if (!listed) return session.complain("cannot tell how far the groups are behind", listed.error());
+  if (given.sort == "lag")  // the largest first; a lag that is not known may be large
+    std::ranges::sort(*listed, std::greater(), [](const ListedGroup& one) {
+      return std::pair(one.lag.value_or(std::numeric_limits<std::uint64_t>::max()), one.group.name);
+    });
+  if (given.output == "json") {
+    ordered_json all = ordered_json::array();
+    for (const auto& [group, lag] : *listed)
+      all.push_back({{"group", group.name},
+                     {"state", group.state},
+                     {"members", group.members},
+                     {"lag", lag ? ordered_json(*lag) : ordered_json(nullptr)}});
+    return session.print(all.dump(2, ' ', false, ordered_json::error_handler_t::replace) + "\n");
+  }
+  if (listed->empty()) {
+    session.note("no groups yet; `sluice consume TOPIC --group NAME` makes one, and so do Kafka's consumers");
+    return kDone;
+  }
+  std::vector<std::vector<std::string>> rows;
+  for (const auto& [group, lag] : *listed)
+    rows.push_back({visible(group.name), visible(group.state), std::to_string(group.members), lag_text(lag)});
+  return session.print(table({{"GROUP", false, session.terminal.out ? Cut::middle : Cut::nothing},
+                              {"STATE"},
+                              {"MEMBERS", true},
+                              {"LAG", true}},
+                             std::move(rows), session.terminal.colour_out, session.terminal.columns_out));
+}
+
+}  // namespace
+
+Command group_list_verb(Session& session) {
+  auto given = std::make_shared<GroupListOptions>();
+  Command verb;
+  verb.name = "list";
+  verb.also = {"ls"};
+  verb.summary = "show all groups, with their members and their lag";
+  verb.details = {
+      "LAG is the number of records that the group has not processed, over all partitions where it has a position. "
+      "It is `?` if a member has committed nothing yet in a partition that has records.",
+      "json is [{\"group\", \"state\", \"members\", \"lag\"}]."};
+  verb.flags = {{"--sort", "BY", "name or lag, the largest first [name]", &given->sort, {"name", "lag"}},
+                output_flag(given->output)};
+  verb.examples = {{"sluice group list --sort lag", "who is behind, and by how much"}};
+  verb.run = [given, &session] { return list(session, *given); };
+  return verb;
+}
+
+}  // namespace sluice::cli

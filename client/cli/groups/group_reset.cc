@@ -1,0 +1,227 @@
+// `sluice group reset`: sets the positions of a consumer group that has no members.
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <charconv>
+#include <memory>
+#include <nlohmann/json.hpp>
+#include <set>
+
+#include "client/cli/base/moment.h"
+#include "client/cli/base/output.h"
+#include "client/cli/base/ranges.h"
+#include "client/cli/verbs.h"
+
+namespace sluice::cli {
+namespace {
+
+using nlohmann::ordered_json;
+
+constexpr std::size_t kResetsAtOnce = 500;  ///< this many partitions with the longest names fit into one request
+
+struct ResetOptions {
+  std::string group, to, output = "table";
+  std::vector<std::string> topics;
+  bool dry_run = false, execute = false;
+  bool changes() const { return !dry_run || execute; }
+};
+
+/// The partitions of a topic to reset. None are named: all of them.
+using Chosen = std::map<std::string, std::set<std::int32_t>>;
+
+struct Move {
+  TopicPartition partition;
+  std::int64_t old_position = -1, position = 0;
+};
+
+/// Reads `orders`, `orders:3` and `orders:0,1`. Returns false if it is none of these.
+bool choose(const std::string& text, Chosen& into) {
+  const std::size_t colon = text.find(':');
+  if (colon == 0 || text.empty()) return false;
+  auto& partitions = into[text.substr(0, colon)];
+  for (std::size_t at = colon; at != std::string::npos;) {
+    const std::size_t end = text.find(',', ++at);
+    const std::string number = text.substr(at, end == std::string::npos ? end : end - at);
+    std::int32_t partition = -1;
+    const auto read = std::from_chars(number.data(), number.data() + number.size(), partition);
+    if (read.ec != std::errc() || read.ptr != number.data() + number.size() || partition < 0) return false;
+    partitions.insert(partition);
+    at = end;
+  }
+  return true;
+}
+
+class Resetting {
+ public:
+  Resetting(Session& session, const ResetOptions& given) : session_(session), given_(given) {}
+  int run();
+
+ private:
+  int check_flags();
+  int find_moves(const Admin& admin, const std::string& topic, const std::set<std::int32_t>& partitions);
+  int set(const Admin& admin);
+  int report() const;
+
+  Session& session_;
+  const ResetOptions& given_;
+  const std::string attempt_ = fmt::format("cannot reset the group '{}'", given_.group);
+  From to_;
+  Chosen chosen_;
+  GroupDescription told_;
+  std::vector<Move> moves_;
+};
+
+int Resetting::check_flags() {
+  constexpr const char* kPlaces = "for example --to end, --to @-2h, or an offset with --topic";
+  if (given_.to.empty()) return session_.misused("--to is missing: it says where the group goes on", kPlaces);
+  const auto to = parse_from(given_.to, wall_ms());
+  if (!to) return session_.misused(to.error().message, kPlaces);
+  to_ = *to;
+  for (const std::string& text : given_.topics)
+    if (!choose(text, chosen_))
+      return session_.misused(fmt::format("--topic takes TOPIC or TOPIC:PARTITION, not '{}'", text),
+                              "for example --topic orders, or --topic orders:0,1");
+  if (to_.at == From::At::offset && chosen_.empty())
+    return session_.misused("an offset needs --topic, since it means another record in each topic",
+                            "for example --topic orders:0 --to " + given_.to);
+  return kDone;
+}
+
+int Resetting::find_moves(const Admin& admin, const std::string& topic, const std::set<std::int32_t>& partitions) {
+  const auto found = admin.list_topics({topic}, session_.timeout()).get();
+  if (!found) return session_.complain(attempt_, found.error());
+  if (found->size() != 1 || found->front().name != topic)
+    return session_.misused(fmt::format("'{}' is a pattern, and --topic takes names", topic),
+                            "name each topic with a --topic of its own");
+  const auto count = static_cast<std::int32_t>(found->front().partitions.size());
+  std::vector<std::int32_t> wanted(partitions.begin(), partitions.end());
+  if (!wanted.empty() && wanted.back() >= count)
+    return session_.complain(fmt::format("'{}' has no partition {}", topic, wanted.back()),
+                             fmt::format("its partitions are 0 to {}", count - 1));
+  for (std::int32_t partition = 0; partitions.empty() && partition < count; ++partition) wanted.push_back(partition);
+  if (given_.topics.empty() && wanted.size() < static_cast<std::size_t>(count))
+    session_.note(fmt::format("partitions without a position are left out; --topic {} sets all", topic));
+  const auto ranges = ranges_of(admin, topic, wanted, session_.timeout());
+  if (!ranges) return session_.complain(attempt_, ranges.error());
+  const auto places = places_in(admin, topic, *ranges, to_, session_.timeout());
+  if (!places) return session_.complain(attempt_, places.error());
+  for (const auto& [partition, range] : *ranges) {
+    const std::int64_t place = places->at(partition);
+    if (place > range.end)
+      return session_.complain(fmt::format("offset {} is behind the end of '{}' partition {}, which is {}", place,
+                                           topic, partition, range.end),
+                               fmt::format("choose the partitions with --topic {}:PARTITION, or use --to end", topic));
+    Move move{{topic, partition}, -1, std::max(place, range.start)};
+    for (const GroupPartition& known : told_.partitions)
+      if (known.partition.topic == topic && known.partition.partition == partition) move.old_position = known.position;
+    moves_.push_back(std::move(move));
+  }
+  return kDone;
+}
+
+int Resetting::set(const Admin& admin) {
+  std::vector<GroupPosition> positions;
+  for (const Move& move : moves_) positions.push_back({move.partition, move.position});
+  for (std::size_t at = 0; at < positions.size(); at += kResetsAtOnce) {
+    const auto from = positions.begin() + static_cast<std::ptrdiff_t>(at);
+    const auto size = static_cast<std::ptrdiff_t>(std::min(kResetsAtOnce, positions.size() - at));
+    const auto done = admin.set_group_positions(given_.group, {from, from + size}, session_.timeout()).get();
+    if (!done) return session_.complain(at == 0 ? attempt_ : attempt_ + " further; some are done", done.error());
+  }
+  return kDone;
+}
+
+int Resetting::report() const {
+  const auto known = [](std::int64_t offset) { return offset < 0 ? ordered_json(nullptr) : ordered_json(offset); };
+  if (given_.output == "json") {
+    ordered_json partitions = ordered_json::array();
+    for (const Move& move : moves_)
+      partitions.push_back({{"topic", move.partition.topic},
+                            {"partition", move.partition.partition},
+                            {"old_position", known(move.old_position)},
+                            {"position", move.position}});
+    const ordered_json all = {
+        {"group", given_.group}, {"reset", given_.changes()}, {"partitions", std::move(partitions)}};
+    return session_.print(all.dump(2, ' ', false, ordered_json::error_handler_t::replace) + "\n");
+  }
+  std::vector<std::vector<std::string>> rows;
+  for (const Move& move : moves_)
+    rows.push_back({move.partition.topic, std::to_string(move.partition.partition),
+                    move.old_position < 0 ? "-" : std::to_string(move.old_position), std::to_string(move.position)});
+  return session_.print(table({{"TOPIC"}, {"PARTITION", true}, {"OLD POSITION", true}, {"NEW POSITION", true}},
+                              std::move(rows), session_.terminal.colour_out));
+}
+
+int Resetting::run() {
+  if (const int wrong = check_flags(); wrong != kDone) return wrong;
+  auto client = session_.connect();
+  if (!client) return kFailed;
+  const Admin admin = client->admin();
+  auto told = admin.describe_group(given_.group, session_.timeout()).get();
+  // A group may get positions before its first member comes.
+  if (!told && (told.error().code != ErrorCode::unknown_group || chosen_.empty()))
+    return session_.complain(attempt_, told.error());
+  const bool is_new = !told;
+  if (told) told_ = std::move(*told);
+  if (!told_.members.empty())
+    return session_.complain(
+        fmt::format("{}: it has {}, which would go on where they are", attempt_,
+                    count_of(told_.members.size(), "member")),
+        "stop them first; `sluice group describe GROUP` names them. A static member stays until its session ends");
+  if (chosen_.empty())
+    for (const GroupPartition& partition : told_.partitions)
+      chosen_[partition.partition.topic].insert(partition.partition.partition);
+  for (const auto& [topic, partitions] : chosen_)
+    if (const int wrong = find_moves(admin, topic, partitions); wrong != kDone) return wrong;
+  if (given_.changes())
+    if (const int wrong = set(admin); wrong != kDone) return wrong;
+  const int told_so = report();
+  if (!given_.changes())
+    session_.note("nothing was changed; leave out --dry-run to set these positions");
+  else if (is_new)
+    session_.note(fmt::format("'{}' is a new group", visible(given_.group)));
+  return told_so;
+}
+
+}  // namespace
+
+Command group_reset_verb(Session& session) {
+  auto given = std::make_shared<ResetOptions>();
+  Command verb;
+  verb.name = "reset";
+  verb.also = {"seek"};
+  verb.summary = "set where a group without members goes on";
+  verb.details = {
+      "Without --topic, it is for all partitions where the group has a position. The old and the new positions are "
+      "shown.",
+      "json is {\"group\", \"reset\", \"partitions\": [{\"topic\", \"partition\", \"old_position\", \"position\"}]}. "
+      "\"reset\" is false with --dry-run."};
+  verb.arguments = {group_argument("its name", &given->group)};
+  verb.flags = {
+      known_as("--to-offset",
+               {"--to", "WHERE", "start, end, @TIME as for `sluice consume`, -N for the last N records, or an offset",
+                &given->to}),
+      known_as("-t,--topics", {"--topic",
+                               "TOPIC[:PARTITION]",
+                               "only this topic or partition, as often as needed",
+                               &given->topics,
+                               {},
+                               Completes::topics}),
+      {"--dry-run", "", "only show what would change", &given->dry_run},
+      {"--execute", "", "change it, although --dry-run is there: Kafka's --reset-offsets means that flag, too",
+       &given->execute},
+      output_flag(given->output)};
+  verb.aliases = {{"--to-earliest", "--to start"}, {"--to-latest", "--to end"}, {"--all-topics", ""}};
+  verb.foreign = {{"--to-datetime", "--to @2026-11-24T12:00 goes to a time"},
+                  {"--by-duration", "--to @-2h goes back by two hours"},
+                  {"--shift-by", "--to takes the new offset; `sluice group describe GROUP` shows the present ones"},
+                  {"--to-current", "the positions stay as they are without a reset"},
+                  {"--to-group", "`sluice group describe GROUP` shows the other group's positions for --to"}};
+  verb.examples = {{"sluice group reset billing --to @-2h --dry-run", "where the group was to go on two hours ago"},
+                   {"sluice group reset billing --topic orders --to start", "process the whole topic again"},
+                   {"sluice group reset billing --topic orders:3 --to 1729", "skip to one record"}};
+  verb.run = [given, &session] { return Resetting(session, *given).run(); };
+  return verb;
+}
+
+}  // namespace sluice::cli

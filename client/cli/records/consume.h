@@ -1,0 +1,24 @@
+// The flags of `sluice consume`, for its two ways to read: to a place (consume.cc), or in a group (consume_group.cc).
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "client/cli/base/session.h"
+#include "client/cli/records/record_filter.h"
+
+namespace sluice::cli {
+
+struct ConsumeOptions {
+  std::string topic, from = "start", format = "%v\\n";
+  std::optional<std::string> since, to, group;
+  std::optional<std::int64_t> partition, count;
+  RecordFilter filter = {};
+  bool follow = false;
+};
+
+/// Reads as a member of the consumer group `given.group`. Returns the exit status.
+int consume_in_group(Session& session, const ConsumeOptions& given);
+
+}  // namespace sluice::cli

@@ -1,0 +1,140 @@
+// `sluice consume --group`: reads as a member of a consumer group, which keeps its position in each partition.
+// A record counts as processed once it is written out. Without --follow it ends when the group has
+// processed everything that was there at the start, whichever member has read it.
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include "client/cli/base/moment.h"
+#include "client/cli/base/ranges.h"
+#include "client/cli/records/consume.h"
+#include "client/cli/records/reading.h"
+
+namespace sluice::cli {
+namespace {
+
+constexpr auto kPositionsEvery = std::chrono::milliseconds(500);  ///< between two looks at the group's positions
+
+class GroupConsuming {
+ public:
+  GroupConsuming(Session& session, const ConsumeOptions& given) : session_(session), given_(given) {}
+  int run();
+
+ private:
+  int check_flags();
+  int find_ends(const Admin& admin);
+  bool take(Reading& reading, const Batch& batch);
+  bool has_processed_all(Reading& reading, const Admin& admin);
+
+  Session& session_;
+  const ConsumeOptions& given_;
+  const std::string attempt_ = fmt::format("cannot consume '{}' in the group '{}'", given_.topic, *given_.group);
+  RecordFormat format_;
+  Position from_;
+  Ranges ranges_;  ///< of all partitions at the start
+  std::int64_t left_ = -1;
+  std::chrono::steady_clock::time_point looked_{};
+};
+
+int GroupConsuming::check_flags() {
+  auto format = RecordFormat::parse(given_.format);
+  if (!format) return session_.misused(format.error().message, "for example --format '%k %v\\n', or json");
+  format_ = std::move(*format);
+  if (given_.group->empty()) return session_.misused("--group is empty", "name the group, for example --group billing");
+  if (given_.partition || given_.to)
+    return session_.misused(fmt::format("{} and --group exclude each other", given_.partition ? "--partition" : "--to"),
+                            "a group shares the partitions among its members, and reads on where it was");
+  if (given_.since && given_.from != "start")
+    return session_.misused("--from and --since exclude each other", "choose one");
+  auto from = given_.since ? parse_since(*given_.since, wall_ms()) : parse_from(given_.from, wall_ms());
+  if (!from) return session_.misused(from.error().message, "for example --from @-5m");
+  const auto place = place_in_all(*from);
+  if (!place)
+    return session_.misused(fmt::format("'{}' is a place in one partition, and a group reads all", given_.from),
+                            "--from takes start, end or @TIME here; `sluice group reset` sets other positions");
+  from_ = *place;
+  if (given_.filter.ignore_case && !given_.filter.text)
+    return session_.misused("--ignore-case is for --grep", "add --grep TEXT; a key is compared as it is");
+  if (given_.count && *given_.count <= 0)
+    return session_.misused("--count is a number from 1 on", "leave it out for all");
+  left_ = given_.count.value_or(-1);
+  return kDone;
+}
+
+int GroupConsuming::find_ends(const Admin& admin) {
+  auto topics = admin.list_topics({given_.topic}, session_.timeout()).get();
+  if (!topics) return session_.complain(attempt_, topics.error());
+  if (topics->size() != 1 || topics->front().name != given_.topic)
+    return session_.misused(fmt::format("'{}' is a pattern, and consume reads one topic", given_.topic),
+                            "`sluice tail` takes patterns");
+  std::vector<std::int32_t> partitions;
+  for (std::size_t nth = 0; nth < topics->front().partitions.size(); ++nth)
+    partitions.push_back(static_cast<std::int32_t>(nth));
+  const auto ranges = ranges_of(admin, given_.topic, partitions, session_.timeout());
+  if (!ranges) return session_.complain(attempt_, ranges.error());
+  ranges_ = *ranges;
+  return kDone;
+}
+
+/// Returns false after the last record of --count. The rest of the batch remains for the group.
+bool GroupConsuming::take(Reading& reading, const Batch& batch) {
+  for (const Record& record : batch) {
+    if (!given_.filter.takes(record)) continue;
+    reading.write(format_, record);
+    if (left_ < 0) continue;
+    if (--left_ != 0) continue;
+    reading.processed_before(record.offset + 1);
+    return false;
+  }
+  return true;
+}
+
+bool GroupConsuming::has_processed_all(Reading& reading, const Admin& admin) {
+  const auto now = std::chrono::steady_clock::now();
+  if (now - looked_ < kPositionsEvery) return false;
+  looked_ = now;
+  if (!reading.commit()) return false;  // it lost its partitions, and gets others
+  const auto told = admin.describe_group(*given_.group, session_.timeout()).get();
+  if (!told) {
+    if (!told.error().retriable) reading.fail(told.error());
+    return false;
+  }
+  std::size_t over = 0;
+  for (const GroupPartition& partition : told->partitions) {
+    const auto range = ranges_.find(partition.partition.partition);
+    if (partition.partition.topic == given_.topic && range != ranges_.end() &&
+        partition.position >= range->second.end && partition.position <= partition.end_offset)
+      ++over;
+  }
+  return over == ranges_.size();
+}
+
+int GroupConsuming::run() {
+  if (const int wrong = check_flags(); wrong != kDone) return wrong;
+  auto client = session_.connect();
+  if (!client) return kFailed;
+  const Admin admin = client->admin();
+  if (const int wrong = find_ends(admin); wrong != kDone) return wrong;
+  if (given_.filter.text || given_.filter.key)
+    session_.note("records that do not match count as processed by the group, too");
+  Reading reading(
+      session_, attempt_,
+      {.by_itself = !given_.follow, .counted = given_.count.has_value(), .with_a_topic = false, .in_group = true});
+  SubscribeOptions options;
+  options.topics = {given_.topic};
+  options.group = *given_.group;
+  options.from = from_;
+  if (!reading.start(*client, std::move(options))) return kFailed;
+  while (reading.goes_on()) {
+    const Batch* batch = reading.next();
+    if (batch && !take(reading, *batch)) break;
+    if (!batch && !given_.follow && reading.goes_on() && has_processed_all(reading, admin)) break;
+  }
+  return reading.finish();
+}
+
+}  // namespace
+
+int consume_in_group(Session& session, const ConsumeOptions& given) { return GroupConsuming(session, given).run(); }
+
+}  // namespace sluice::cli

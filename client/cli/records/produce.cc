@@ -1,0 +1,485 @@
+// `sluice produce`: publishes lines, or records as JSON, to a topic. The exit status tells whether all records
+// were acknowledged. The verb stops at the first record that was not, so that later records do not overtake it.
+#include <fcntl.h>
+#include <fmt/core.h>
+#include <unistd.h>
+
+#include <atomic>
+#include <cstring>
+#include <memory>
+#include <mutex>
+#include <thread>
+
+#include "client/cli/base/headers.h"
+#include "client/cli/base/line_reader.h"
+#include "client/cli/base/moment.h"
+#include "client/cli/records/record_format.h"
+#include "client/cli/records/record_json.h"
+#include "client/cli/topics/topic_facts.h"
+#include "client/cli/verbs.h"
+
+namespace sluice::cli {
+namespace {
+
+constexpr std::size_t kMostValue = std::size_t{64} << 20;      ///< the library's limit for a message
+constexpr std::size_t kMostJsonLine = std::size_t{256} << 20;  ///< such a message with escapes
+constexpr std::size_t kBatchBytes = std::size_t{256} << 10;
+constexpr auto kTurn = std::chrono::milliseconds(100);
+constexpr auto kLookAgain = std::chrono::milliseconds(20);
+
+struct ProduceOptions {
+  std::string topic, file = "-", acks = "all", compression = "none", format = "lines";
+  std::optional<std::string> key_delimiter, key;
+  std::vector<std::string> headers;
+  std::optional<std::int64_t> partition;
+  bool create = false, crlf = false;
+};
+
+bool is_blank(std::string_view line) { return line.find_first_not_of(" \t\r") == std::string_view::npos; }
+
+/// The outcomes of the records. The library's thread writes them, and the verb's thread reads them.
+class Outcomes {
+ public:
+  void tell(const DeliveryReport& report) {
+    if (report.memory) memory_ = true;
+    if (!report.error) return;
+    const std::lock_guard lock(mutex_);
+    failed_ += report.count;
+    if (report.error->code == ErrorCode::outcome_unknown) unknown_ += report.count;
+    const std::uint64_t line = report.tags.empty() ? 0 : report.tags.front();
+    if (!first_ || line < first_line_) {
+      first_ = *report.error;
+      first_line_ = line;
+    }
+    any_ = true;
+  }
+  bool any() const { return any_; }
+  bool memory() const { return memory_; }
+  std::uint64_t failed() const { return locked(failed_); }
+  std::uint64_t unknown() const { return locked(unknown_); }
+  std::optional<Error> first() const { return locked(first_); }
+  std::uint64_t first_line() const { return locked(first_line_); }
+
+ private:
+  template <class T>
+  T locked(const T& value) const {
+    const std::lock_guard lock(mutex_);
+    return value;
+  }
+  mutable std::mutex mutex_;
+  std::uint64_t failed_ = 0, unknown_ = 0, first_line_ = 0;
+  std::optional<Error> first_;
+  std::atomic<bool> any_{false}, memory_{false};
+};
+
+/// The input. The destructor closes a file that this object opened.
+class Input {
+ public:
+  explicit Input(const std::string& path)
+      : own_(path != "-"), fd_(own_ ? open(path.c_str(), O_RDONLY | O_CLOEXEC) : STDIN_FILENO) {}
+  ~Input() {
+    if (own_ && fd_ >= 0) close(fd_);
+  }
+  int fd() const { return fd_; }
+
+ private:
+  const bool own_;
+  const int fd_;
+};
+
+/// The sum of the end offsets of all partitions.
+std::uint64_t ends_of(const TopicDescription& told) {
+  std::uint64_t ends = 0;
+  for (const PartitionDescription& partition : told.partitions)
+    ends += static_cast<std::uint64_t>(partition.end_offset);
+  return ends;
+}
+
+/// One run of the verb.
+class Producing {
+ public:
+  Producing(Session& session, const ProduceOptions& given) : session_(session), given_(given) {}
+  int run();
+
+ private:
+  enum class Step : std::uint8_t { go_on, stop };
+  bool goes_on();
+  int check_flags();
+  int look_at_topic(Client& client);
+  Step take(const LineReader& reader);
+  Step look_at_start(std::string_view& line);
+  void look_at_returns(std::string_view line, std::uint64_t number);
+  void look_at_time(std::int64_t time_ms, std::uint64_t number);
+  Step take_line(std::string_view line, std::uint64_t number);
+  Step take_json(std::string_view line, std::uint64_t number);
+  Step publish(const Message& message, std::uint64_t number);
+  Step broken(std::uint64_t number, std::string_view why, std::string_view advice);
+  void read(int fd);
+  int finish(Client& client);
+  std::optional<std::uint64_t> missing(Client& client);
+  int report(std::uint64_t lost_notices);
+
+  Session& session_;
+  const ProduceOptions& given_;
+  std::string delimiter_;
+  std::vector<Header> headers_;  ///< views into given_
+  std::size_t batch_bytes_ = kBatchBytes;
+  std::size_t most_message_ = kMostValue;  ///< the topic's limit, uncompressed
+  Retention retention_;
+  Producer producer_;
+  const std::shared_ptr<Outcomes> outcomes_ = std::make_shared<Outcomes>();
+  std::optional<Interrupt> interrupt_;
+  std::optional<Progress> progress_;
+  std::optional<ConnectionNotes> connection_;
+  std::chrono::steady_clock::time_point start_;
+  bool json_ = false, interrupted_ = false, input_broken_ = false;
+  std::uint64_t bytes_ = 0;
+  std::uint64_t last_line_ = 0;  ///< number of the last line that was sent
+  std::uint64_t too_old_ = 0;    ///< records that retention will delete soon
+  bool told_unknown_ = false, told_returns_ = false;
+  std::uint64_t end_before_ = 0;
+};
+
+int Producing::check_flags() {
+  json_ = given_.format == "json";
+  if (given_.key_delimiter && given_.key)
+    return session_.misused("--key and --key-delimiter exclude each other", "choose one");
+  if (json_ && given_.crlf) return session_.misused("--crlf is for --format lines", "JSON needs no such flag");
+  if (json_ && (given_.key_delimiter || given_.key))
+    return session_.misused("with --format json the key stands in the record", "leave --key and --key-delimiter out");
+  if (given_.key_delimiter) {
+    auto delimiter = unescaped(*given_.key_delimiter);
+    if (!delimiter) return session_.misused(delimiter.error().message, "for example --key-delimiter '\\t'");
+    if (delimiter->empty()) return session_.misused("--key-delimiter is empty", "for example --key-delimiter :");
+    delimiter_ = *delimiter;
+  }
+  for (const std::string& text : given_.headers) {
+    auto header = header_of(text);
+    if (!header) return wants_header(session_, text);
+    headers_.push_back(*header);
+  }
+  if (given_.partition && (*given_.partition < 0 || *given_.partition > INT32_MAX))
+    return session_.misused("--partition is a number from 0 on", "`sluice topic describe TOPIC` shows the partitions");
+  return kDone;
+}
+
+/// Checks that the topic exists and has the partition, and limits the size of batches to the topic's limit.
+int Producing::look_at_topic(Client& client) {
+  Admin admin = client.admin();
+  auto told = admin.describe_topic(given_.topic, session_.timeout()).get();
+  if (!told && told.error().code == ErrorCode::unknown_topic && given_.create) {
+    auto made = admin.create_topic({.name = given_.topic}, session_.timeout()).get();
+    if (!made && made.error().code != ErrorCode::topic_exists)
+      return session_.complain(fmt::format("cannot create the topic '{}'", given_.topic), made.error());
+    told = admin.describe_topic(given_.topic, session_.timeout()).get();
+  }
+  if (!told) {
+    if (told.error().code == ErrorCode::unknown_topic)
+      return session_.complain(fmt::format("there is no topic '{}'", given_.topic),
+                               fmt::format("`sluice topic create {}` makes it, or give --create", given_.topic));
+    return session_.complain(fmt::format("cannot produce to '{}'", given_.topic), told.error());
+  }
+  if (given_.partition && *given_.partition >= static_cast<std::int64_t>(told->partitions.size()))
+    return session_.complain(fmt::format("'{}' has no partition {}", given_.topic, *given_.partition),
+                             fmt::format("its partitions are 0 to {}", told->partitions.size() - 1));
+  end_before_ = ends_of(*told);
+  retention_ = retention_of(*told);
+  for (const SettingInfo& setting : told->settings)
+    if (setting.name == "max.message.bytes") {
+      const std::size_t most = std::strtoull(setting.value.c_str(), nullptr, 10);
+      batch_bytes_ = std::min(kBatchBytes, most);
+      if (given_.compression == "none") most_message_ = most;
+    }
+  return kDone;
+}
+
+Producing::Step Producing::broken(std::uint64_t number, std::string_view why, std::string_view advice) {
+  progress_->clear();
+  session_.complain(fmt::format("line {} was not sent, and nothing behind it: {}", number, why), advice);
+  input_broken_ = true;
+  return Step::stop;
+}
+
+/// Shows the progress. Returns false after a record has failed.
+bool Producing::goes_on() {
+  connection_->look(*progress_);
+  progress_->update(producer_.statistics().delivered, bytes_);
+  return !outcomes_->any();
+}
+
+Producing::Step Producing::publish(const Message& message, std::uint64_t number) {
+  const std::size_t size = (message.value ? message.value->size() : 0) + (message.key ? message.key->size() : 0);
+  if (size > most_message_)
+    return broken(
+        number,
+        fmt::format("it has {}, and '{}' takes {} at once", size_text(size), given_.topic, size_text(most_message_)),
+        fmt::format("split it, or `sluice topic alter {} --set max.message.bytes=BYTES`", given_.topic));
+  while (true) {
+    auto taken = producer_.try_send(given_.topic, message, number);
+    if (taken) break;
+    if (taken.error().code != ErrorCode::buffer_full)
+      return broken(number, taken.error().message, taken.error().advice());
+    (void)producer_.room(kTurn).get();
+    if (!goes_on()) return Step::stop;
+    if (interrupt_->raised()) {
+      interrupted_ = true;
+      return Step::stop;
+    }
+  }
+  last_line_ = number;
+  bytes_ += message.value ? message.value->size() : 0;
+  return Step::go_on;
+}
+
+Producing::Step Producing::take_line(std::string_view line, std::uint64_t number) {
+  Message message{.value = line, .headers = headers_};
+  if (given_.key) message.key = *given_.key;
+  if (!delimiter_.empty()) {
+    const std::size_t at = line.find(delimiter_);
+    if (at == std::string_view::npos && is_blank(line)) return Step::go_on;
+    if (at == std::string_view::npos)
+      return broken(number, fmt::format("the key delimiter '{}' is not in it", visible(delimiter_)),
+                    "put it behind the key, which may be empty, or leave --key-delimiter out");
+    message.key = line.substr(0, at);
+    message.value = line.substr(at + delimiter_.size());
+  }
+  if (given_.partition) message.partition = static_cast<std::int32_t>(*given_.partition);
+  return publish(message, number);
+}
+
+Producing::Step Producing::take_json(std::string_view line, std::uint64_t number) {
+  if (is_blank(line)) return Step::go_on;
+  auto read = read_json(line);
+  if (read && !read->unknown.empty() && !std::exchange(told_unknown_, true)) {
+    progress_->clear();
+    session_.note(fmt::format("line {}: {}; it is left out", number, read->unknown));
+  }
+  if (read) look_at_time(read->timestamp_ms, number);
+  if (!read) return broken(number, read.error().message, "`sluice consume TOPIC --format json` writes such lines");
+  std::vector<Header> headers = headers_;
+  for (const RecordToPublish::Field& field : read->headers)
+    headers.push_back({field.name, field.value ? std::optional<std::string_view>(*field.value) : std::nullopt});
+  Message message{.headers = headers, .timestamp_ms = read->timestamp_ms};
+  if (read->key) message.key = *read->key;
+  if (read->value) message.value = *read->value;
+  if (given_.partition) message.partition = static_cast<std::int32_t>(*given_.partition);
+  return publish(message, number);
+}
+
+/// Warns about records with old times: they are acknowledged, but soon deleted.
+void Producing::look_at_time(std::int64_t time_ms, std::uint64_t number) {
+  if (time_ms < 0 || retention_.ms < 0 || retention_.by_append_time || wall_ms() - time_ms < retention_.ms) return;
+  if (++too_old_ != 1) return;
+  progress_->clear();
+  session_.note(fmt::format(
+      "line {} has the time {}, and '{}' keeps records for {}: it will be deleted soon. `sluice topic alter {} --set "
+      "retention.ms=-1` keeps them all",
+      number, moment_text(time_ms), given_.topic, duration_text(retention_.ms), given_.topic));
+}
+
+/// Warns about lines that end with CR, as on Windows and old Macs: the CR is sent as data unless --crlf is given.
+void Producing::look_at_returns(std::string_view line, std::uint64_t number) {
+  const bool at_end = line.ends_with('\r');
+  const bool inside =
+      number == 1 && line.substr(0, line.size() - (at_end ? 1 : 0)).find('\r') != std::string_view::npos;
+  if ((!at_end && !inside) || std::exchange(told_returns_, true)) return;
+  session_.note(
+      inside ? "line 1 has a CR in it, which is sent, too; if lines end there, `tr '\\r' '\\n'` mends them"
+             : fmt::format("line {} ends with CR LF, as on Windows, and the CR is sent, too; --crlf leaves it out",
+                           number));
+}
+
+/// Handles a byte-order mark or another encoding at the beginning of a text file.
+Producing::Step Producing::look_at_start(std::string_view& line) {
+  constexpr std::string_view kMark = "\xef\xbb\xbf";
+  if (line.starts_with(kMark)) {
+    line.remove_prefix(kMark.size());
+    session_.note("the input begins with a byte-order mark, which is left out");
+  }
+  const bool utf16 = (line.starts_with("\xff\xfe") || line.starts_with("\xfe\xff")) && line.find('\0') < line.size();
+  if (utf16 && (json_ || !delimiter_.empty()))
+    return broken(1, "the input is UTF-16, and UTF-8 is expected", "`iconv -f UTF-16 -t UTF-8 FILE` converts it");
+  if (utf16) session_.note("the input looks like UTF-16; its bytes are sent as they are");
+  return Step::go_on;
+}
+
+Producing::Step Producing::take(const LineReader& reader) {
+  std::string_view line = reader.line();
+  if (reader.number() == 1 && look_at_start(line) == Step::stop) return Step::stop;
+  if (given_.crlf && line.ends_with('\r')) line.remove_suffix(1);
+  if (json_) return take_json(line, reader.number());
+  look_at_returns(line, reader.number());
+  return take_line(line, reader.number());
+}
+
+void Producing::read(int fd) {
+  LineReader reader(fd, interrupt_->fd(), json_ ? kMostJsonLine : kMostValue, [this] { return goes_on(); });
+  while (!outcomes_->any()) {
+    const LineReader::Got got = reader.next();
+    if (got == LineReader::Got::end || got == LineReader::Got::stopped) return;
+    if (got == LineReader::Got::interrupted) {
+      interrupted_ = true;
+      return;
+    }
+    if (got == LineReader::Got::failed) {
+      broken(reader.number() + 1, fmt::format("the input cannot be read: {}", std::strerror(reader.failure())),
+             "look at the input");
+      return;
+    }
+    if (got == LineReader::Got::too_long) {
+      broken(reader.number(),
+             fmt::format("it is longer than {}, the most that a message may have", size_text(kMostValue)), "split it");
+      return;
+    }
+    if (take(reader) == Step::stop) return;
+    if (reader.number() % 256 == 0 && !goes_on()) return;
+  }
+}
+
+int Producing::report(std::uint64_t lost_notices) {
+  const ProducerStatistics counts = producer_.statistics();
+  const bool waits = given_.acks != "none";
+  const std::uint64_t delivered = counts.delivered - std::min(lost_notices, counts.delivered);
+  const std::uint64_t lost = counts.sent - delivered;
+  const double seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - start_).count();
+  if (too_old_ != 0)
+    session_.note(fmt::format("{} of {} were older than '{}' keeps them", count_text(too_old_),
+                              count_of(counts.sent, "record"), given_.topic));
+  if (lost != 0) {
+    std::string problem = fmt::format("{} of {} {} not acknowledged by '{}'", count_text(lost),
+                                      count_of(counts.sent, "record"), lost == 1 ? "was" : "were", given_.topic);
+    if (!waits) problem = fmt::format("{} of {} did not come in", count_text(lost), count_of(counts.sent, "record"));
+    if (const std::uint64_t unknown = outcomes_->unknown())
+      problem += fmt::format(" ({} may have been taken all the same)", count_text(unknown));
+    const std::optional<Error> first = outcomes_->first();
+    if (first)
+      return session_.complain(fmt::format("{}; the first is line {}, and nothing behind line {} was sent", problem,
+                                           outcomes_->first_line(), last_line_),
+                               *first);
+    return session_.complain(problem,
+                             waits ? "send them again" : "the broker's log and `--acks all` tell what is wrong");
+  }
+  if (session_.terminal.err || interrupted_)
+    session_.note(fmt::format("{} ({}) {} in {:.2f} s{}", count_of(delivered, "record"), size_text(bytes_),
+                              !waits                ? "sent without acknowledgement"
+                              : outcomes_->memory() ? "acknowledged, in memory and not on disk,"
+                                                    : "acknowledged",
+                              seconds, interrupted_ ? ", then interrupted" : ""));
+  if (interrupted_) return kInterrupted;
+  return input_broken_ ? kFailed : kDone;
+}
+
+/// Returns the number of missing records after publishing without acknowledgement. Notices report
+/// failures. The ends of the topic's partitions tell how many records arrived; others may write too, so
+/// that is an upper limit. If the number is unknown, this function reports that and returns nothing.
+std::optional<std::uint64_t> Producing::missing(Client& client) {
+  const std::uint64_t sent = producer_.statistics().delivered;
+  const auto deadline = std::chrono::steady_clock::now() + session_.timeout();
+  while (true) {
+    const std::uint64_t notices = client.statistics().notices;
+    auto told = client.admin().describe_topic(given_.topic, session_.timeout()).get();
+    if (!told) {
+      session_.complain(fmt::format("it is not known whether all {} came in", count_of(sent, "record")), told.error());
+      return std::nullopt;
+    }
+    const std::uint64_t came = ends_of(*told) - end_before_;
+    if (came + notices >= sent) return notices;
+    if (std::chrono::steady_clock::now() >= deadline) return sent - came;
+    std::this_thread::sleep_for(kLookAgain);
+  }
+}
+
+int Producing::finish(Client& client) {
+  // Every record has an outcome by the delivery timeout at the latest.
+  while (true) {
+    auto flushed = producer_.flush(kTurn).get();
+    if (flushed || flushed.error().code != ErrorCode::timed_out) break;
+    goes_on();
+  }
+  progress_->clear();
+  if (given_.acks != "none") return report(0);
+  const auto lost = missing(client);
+  return lost ? report(*lost) : kFailed;
+}
+
+int Producing::run() {
+  if (const int wrong = check_flags(); wrong != kDone) return wrong;
+  const Input input(given_.file);
+  if (input.fd() < 0)
+    return session_.complain(fmt::format("cannot open '{}': {}", given_.file, std::strerror(errno)), "look at --file");
+  auto client = session_.connect();
+  if (!client) return kFailed;
+  if (const int wrong = look_at_topic(*client); wrong != kDone) return wrong;
+  ProducerOptions options;
+  options.acks = given_.acks == "none" ? Acks::none : given_.acks == "leader" ? Acks::leader : Acks::all;
+  options.compression = given_.compression == "lz4"    ? Compression::lz4
+                        : given_.compression == "zstd" ? Compression::zstd
+                                                       : Compression::none;
+  options.batch_bytes = batch_bytes_;
+  options.delivery_timeout = session_.timeout();
+  options.create_topics = false;
+  options.on_delivery = [told = outcomes_](const DeliveryReport& report) { told->tell(report); };
+  interrupt_.emplace();
+  progress_.emplace(session_.terminal.err && !(given_.file == "-" && session_.terminal.in), "acknowledged");
+  connection_.emplace(session_, *client);
+  start_ = std::chrono::steady_clock::now();
+  producer_ = client->producer(std::move(options));
+  read(input.fd());
+  return finish(*client);
+}
+
+}  // namespace
+
+Command produce_verb(Session& session) {
+  auto given = std::make_shared<ProduceOptions>();
+  Command verb;
+  verb.name = "produce";
+  verb.also = {"pub", "publish"};
+  verb.summary = "publish lines, or records as JSON, to a topic";
+  verb.details = {
+      "Every line is a record's value, without its line feed: an empty line is an empty value, the last line needs no "
+      "line feed, and NUL bytes and all others stand for themselves. Only a byte-order mark at the start is left out. "
+      "Values with line feeds in them, records without a value and headers of their own come with --format json, as "
+      "`sluice consume --format json` writes them; blank lines between them are skipped.",
+      "It ends once a record is refused, and tells how many were not acknowledged, which was the first, and up to "
+      "which "
+      "line the others were sent; the exit status is 0 only if all were."};
+  verb.arguments = {topic_argument("where to", &given->topic)};
+  verb.flags = {
+      {"--file", "F", "what to read, - for standard input [-]", &given->file, {}, Completes::files},
+      {"--format",
+       "FORMAT",
+       "lines, or json: one record a line, as consume writes it [lines]",
+       &given->format,
+       {"lines", "json"}},
+      {"--crlf", "", "lines end with CR LF, as on Windows", &given->crlf},
+      known_as("-K,--key-separator",
+               {"--key-delimiter", "D", "what stands between key and value in each line, as : or \\t",
+                &given->key_delimiter}),
+      known_as("-k", {"--key", "KEY", "the key of all records", &given->key}),
+      known_as("-H", {"--header", "NAME=VALUE", "a header of all records, as often as needed", &given->headers}),
+      {"--acks",
+       "WHO",
+       "all: on stable storage of a majority; leader; none: the broker answers nothing, and the topic's end tells "
+       "whether all came in [all]",
+       &given->acks,
+       {"all", "leader", "none"}},
+      known_as("-z",
+               {"--compression", "CODEC", "none, lz4 or zstd [none]", &given->compression, {"none", "lz4", "zstd"}}),
+      known_as("-p", {"--partition", "N", "the partition of all records [by the key's hash; without a key any]",
+                      &given->partition}),
+      {"--create", "", "make the topic if it is not there", &given->create}};
+  verb.examples = {{"sluice produce orders --file events.txt", "every line of a file"},
+                   {"echo '17:paid' | sluice produce orders --key-delimiter :", "the key 17 and the value paid"},
+                   {"sluice consume orders --format json | sluice produce copy --create --format json",
+                    "copy a topic, keys and headers too"}};
+  verb.aliases = {{"-l", "--file"}, {"-q", ""}};
+  verb.foreign = {{"--property", "--key-delimiter says what stands between key and value: --key-delimiter :"},
+                  {"-D", "each line is a record; --format json takes values with line feeds in them"},
+                  {"--output", "--format says how the input is read"}};
+  verb.instead = "records are lines of standard input or of --file: `echo hello | sluice produce TOPIC`";
+  verb.run = [given, &session] { return Producing(session, *given).run(); };
+  return verb;
+}
+
+}  // namespace sluice::cli

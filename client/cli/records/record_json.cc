@@ -1,0 +1,195 @@
+#include "client/cli/records/record_json.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <array>
+#include <cctype>
+#include <nlohmann/json.hpp>
+#include <numeric>
+
+#include "protocol/base/base64.h"
+#include "protocol/base/utf8.h"
+
+namespace sluice::cli {
+namespace {
+
+using nlohmann::json;
+
+Error wrong(std::string message) { return {ErrorCode::malformed, std::move(message), false, 0}; }
+
+/// Returns the bytes under `name` or `name_base64`. A missing field is null.
+Result<std::optional<std::string>> read_bytes(const json& object, const std::string& name) {
+  const std::string other = name + "_base64";
+  const auto plain = object.find(name), packed = object.find(other);
+  if (plain != object.end() && packed != object.end())
+    return wrong(fmt::format("it has both \"{}\" and \"{}\"", name, other));
+  if (packed != object.end()) {
+    auto bytes = packed->is_string() ? from_base64(packed->get_ref<const std::string&>()) : std::nullopt;
+    if (!bytes) return wrong(fmt::format("\"{}\" is not base64", other));
+    return bytes;
+  }
+  if (plain == object.end() || plain->is_null()) return std::optional<std::string>();
+  if (!plain->is_string())
+    return wrong(fmt::format("\"{}\" is neither a string nor null; a JSON value in it has to be quoted", name));
+  return std::optional(plain->get<std::string>());
+}
+
+Result<std::vector<RecordToPublish::Field>> read_headers(const json& headers) {
+  std::vector<RecordToPublish::Field> fields;
+  if (!headers.is_array()) return wrong("\"headers\" is not a list of {\"name\":...,\"value\":...}");
+  for (const json& header : headers) {
+    if (!header.is_object()) return wrong("\"headers\" is not a list of {\"name\":...,\"value\":...}");
+    auto name = read_bytes(header, "name");
+    auto value = read_bytes(header, "value");
+    if (!name) return name.error();
+    if (!value) return value.error();
+    if (!*name) return wrong("a header has no \"name\"");
+    fields.push_back({std::move(**name), std::move(*value)});
+  }
+  return fields;
+}
+
+constexpr std::array<std::string_view, 9> kFields{"topic", "partition",    "offset",  "timestamp_ms", "key",
+                                                  "value", "value_base64", "headers", "key_base64"};
+
+/// Whether one name is a misspelling of the other: one letter is wrong, extra or missing, or letters are swapped.
+bool is_misspelt(std::string_view one, std::string_view other) {
+  if (std::ranges::is_permutation(one, other)) return true;
+  std::vector<std::size_t> row(other.size() + 1);
+  std::iota(row.begin(), row.end(), std::size_t{0});
+  for (std::size_t i = 1; i <= one.size(); ++i) {
+    std::size_t corner = std::exchange(row[0], i);
+    for (std::size_t j = 1; j <= other.size(); ++j) {
+      const std::size_t changed = corner + (one[i - 1] == other[j - 1] ? 0 : 1);
+      corner = std::exchange(row[j], std::min({row[j] + 1, row[j - 1] + 1, changed}));
+    }
+  }
+  return row.back() <= 1;
+}
+
+/// Returns the field that a misspelt name means, or a word of other tools.
+std::string_view meant_by(std::string name) {
+  std::ranges::transform(name, name.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+  constexpr std::pair<std::string_view, std::string_view> kOthers[] = {
+      {"timestamp", "timestamp_ms"}, {"ts", "timestamp_ms"}, {"time", "timestamp_ms"}, {"timestampms", "timestamp_ms"},
+      {"payload", "value"},          {"message", "value"},   {"header", "headers"}};
+  for (const auto& [other, field] : kOthers)
+    if (name == other) return field;
+  for (const std::string_view field : kFields)
+    if (name.size() > 2 && is_misspelt(name, field)) return field;
+  return {};
+}
+
+std::string unknown_field(const json& record) {
+  for (const auto& [name, value] : record.items()) {
+    if (std::ranges::find(kFields, name) != kFields.end()) continue;
+    const std::string_view meant = meant_by(name);
+    if (!meant.empty()) return fmt::format("\"{}\" is no field of a record; \"{}\" is", name, meant);
+  }
+  return {};
+}
+
+Error no_record(const json& read) {
+  if (read.is_array())
+    return wrong("it is a list and no object; each record stands on a line of its own: `jq -c '.[]'` writes it so");
+  return wrong(
+      "it is no record, which has \"key\", \"value\" and \"headers\"; with --format lines the whole line becomes the "
+      "value");
+}
+
+}  // namespace
+
+void write_json_string(std::string_view utf8, std::string& into) {
+  into += '"';
+  std::size_t plain = 0;
+  for (std::size_t at = 0; at < utf8.size(); ++at) {
+    const auto byte = static_cast<unsigned char>(utf8[at]);
+    if (byte >= 0x20 && byte != '"' && byte != '\\' && byte != 0x7f) continue;
+    into += utf8.substr(plain, at - plain);
+    plain = at + 1;
+    switch (byte) {
+      case '"': into += "\\\""; break;
+      case '\\': into += "\\\\"; break;
+      case '\n': into += "\\n"; break;
+      case '\r': into += "\\r"; break;
+      case '\t': into += "\\t"; break;
+      default: into += fmt::format("\\u{:04x}", byte);
+    }
+  }
+  into += utf8.substr(plain);
+  into += '"';
+}
+
+void write_json_bytes(std::string_view name, const std::optional<std::string_view>& bytes, std::string& into) {
+  into += '"';
+  into += name;
+  if (!bytes) {
+    into += "\":null";
+  } else if (is_utf8(*bytes)) {
+    into += "\":";
+    write_json_string(*bytes, into);
+  } else {
+    into += "_base64\":\"" + to_base64(*bytes) + '"';
+  }
+}
+
+void write_json(const Record& record, std::string& into) {
+  into += "{\"topic\":";
+  write_json_string(record.topic, into);
+  into += fmt::format(",\"partition\":{},\"offset\":{},\"timestamp_ms\":{},", record.partition, record.offset,
+                      record.timestamp_ms);
+  write_json_bytes("key", record.key, into);
+  into += ',';
+  write_json_bytes("value", record.value, into);
+  into += ",\"headers\":[";
+  bool first = true;
+  for (const Header& header : record.headers()) {
+    into += std::exchange(first, false) ? "{" : ",{";
+    write_json_bytes("name", header.key, into);
+    into += ',';
+    write_json_bytes("value", header.value, into);
+    into += '}';
+  }
+  into += "]}";
+}
+
+Result<RecordToPublish> read_json(std::string_view line) {
+  json read;
+  try {
+    read = json::parse(line);
+  } catch (const json::exception& error) {  // also for a number that is too large
+    if (line.find_first_not_of(" \t\r", 1) == std::string_view::npos && line.find_first_of("{[") == 0)
+      return wrong("a record stands on one line: `jq -c .` writes it so");
+    return wrong(fmt::format("it is not JSON: {}", error.what()));
+  }
+  if (!read.is_object()) return no_record(read);
+  RecordToPublish record;
+  record.unknown = unknown_field(read);
+  auto key = read_bytes(read, "key");
+  if (!key) return key.error();
+  auto value = read_bytes(read, "value");
+  if (!value) return value.error();
+  if (!read.contains("value") && !read.contains("value_base64")) {
+    if (!record.unknown.empty()) return wrong("it has no \"value\"; " + record.unknown);
+    if (!read.contains("key") && !read.contains("key_base64")) return no_record(read);
+    return wrong("it has no \"value\"; a record without one is written \"value\":null");
+  }
+  record.key = std::move(*key);
+  record.value = std::move(*value);
+  if (read.contains("headers")) {
+    auto headers = read_headers(read["headers"]);
+    if (!headers) return headers.error();
+    record.headers = std::move(*headers);
+  }
+  if (read.contains("timestamp_ms")) {
+    const json& time = read["timestamp_ms"];
+    if (!time.is_number_integer()) return wrong("\"timestamp_ms\" is not a whole number");
+    record.timestamp_ms = time.get<std::int64_t>();  // a number that is too large becomes negative
+    if (record.timestamp_ms < (time.is_number_unsigned() ? 0 : -1))
+      return wrong(fmt::format("its \"timestamp_ms\" {} is no time since 1970", time.dump()));
+  }
+  return record;
+}
+
+}  // namespace sluice::cli

@@ -1,0 +1,83 @@
+#include "client/cli/services/child_process.h"
+
+#include <fcntl.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <array>
+#include <cerrno>
+#include <csignal>
+#include <cstdlib>
+#include <cstring>
+
+namespace sluice::cli {
+namespace {
+
+constexpr int kCannotRun = 126, kNoSuchProgram = 127, kBySignal = 128;
+
+Error cannot_run(int reason) {
+  return {ErrorCode::io_error, std::strerror(reason), false, reason == ENOENT ? kNoSuchProgram : kCannotRun};
+}
+
+std::vector<char*> pointers_to(std::vector<std::string>& words) {
+  std::vector<char*> pointers;
+  pointers.reserve(words.size() + 1);
+  for (std::string& word : words) pointers.push_back(word.data());
+  pointers.push_back(nullptr);
+  return pointers;
+}
+
+}  // namespace
+
+Result<void> ChildProcess::start(std::vector<std::string> command,
+                                 const std::map<std::string, std::string>& variables) {
+  std::vector<std::string> environment;
+  for (char** one = environ; *one != nullptr; ++one) environment.emplace_back(*one);
+  for (const auto& [name, value] : variables)
+    if (std::getenv(name.c_str()) == nullptr) environment.emplace_back(name).append("=").append(value);
+  const std::vector<char*> words = pointers_to(command), pairs = pointers_to(environment);
+  sigfillset(&awaited_);
+  for (const int number : {SIGTSTP, SIGTTIN, SIGTTOU, SIGCONT, SIGPIPE}) sigdelset(&awaited_, number);
+  sigset_t before;
+  pthread_sigmask(SIG_BLOCK, &awaited_, &before);
+  std::signal(SIGCHLD, SIG_DFL);
+  std::array<int, 2> failure{};  // the pipe has a reason if exec fails, and is closed otherwise
+  if (pipe2(failure.data(), O_CLOEXEC) != 0) return cannot_run(errno);
+  const pid_t parent = getpid();
+  pid_ = fork();
+  if (pid_ == 0) {
+    prctl(PR_SET_PDEATHSIG, SIGKILL);
+    std::signal(SIGPIPE, SIG_DFL);
+    sigprocmask(SIG_SETMASK, &before, nullptr);
+    if (getppid() == parent) execvpe(words[0], words.data(), pairs.data());
+    const int reason = errno;
+    (void)!write(failure[1], &reason, sizeof reason);
+    _exit(kCannotRun);
+  }
+  int reason = pid_ < 0 ? errno : 0;
+  close(failure[1]);
+  if (pid_ > 0) (void)!read(failure[0], &reason, sizeof reason);
+  close(failure[0]);
+  if (reason != 0) return cannot_run(reason);
+  return {};
+}
+
+std::optional<ChildProcess::Signal> ChildProcess::next_signal(std::chrono::milliseconds limit) {
+  const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(limit);
+  const timespec time{seconds.count(), std::chrono::nanoseconds(limit - seconds).count()};
+  siginfo_t info{};
+  const int number = sigtimedwait(&awaited_, &info, &time);
+  if (number > 0 && number != SIGCHLD) return Signal{number, info.si_code == SI_KERNEL && number != SIGHUP};
+  // As the first process of a container, this one also inherits the program's orphans.
+  int status = 0;
+  for (pid_t ended = 0; (ended = waitpid(-1, &status, WNOHANG)) > 0;)
+    if (ended == pid_) status_ = WIFSIGNALED(status) ? kBySignal + WTERMSIG(status) : WEXITSTATUS(status);
+  return std::nullopt;
+}
+
+void ChildProcess::send(int signal) const {
+  if (!status_) kill(pid_, signal);
+}
+
+}  // namespace sluice::cli

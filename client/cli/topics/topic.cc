@@ -1,0 +1,226 @@
+// `sluice topic`: create, alter, delete. The other verbs have their own files.
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <memory>
+
+#include "client/cli/base/output.h"
+#include "client/cli/base/ranges.h"
+#include "client/cli/topics/topic_facts.h"
+#include "client/cli/verbs.h"
+
+namespace sluice::cli {
+namespace {
+
+struct TopicOptions {
+  std::string name;
+  std::vector<std::string> names, set, unset;
+  std::optional<std::int64_t> partitions, replication;
+  bool yes = false, if_missing = false, dry_run = false;
+};
+using Shared = std::shared_ptr<TopicOptions>;
+
+/// Returns NAME=VALUE as a setting, or nothing if the text is not one.
+std::optional<Setting> setting_of(const std::string& text) {
+  const std::size_t equals = text.find('=');
+  if (equals == 0 || equals == std::string::npos) return std::nullopt;
+  return Setting{text.substr(0, equals), text.substr(equals + 1)};
+}
+
+int wants_setting(const Session& session, const std::string& text) {
+  return session.misused(fmt::format("--set takes NAME=VALUE, not '{}'", text),
+                         "for example --set retention.ms=3600000");
+}
+
+bool is_no_count(const std::optional<std::int64_t>& given) { return given && (*given < 1 || *given > UINT32_MAX); }
+
+// ---- create ----
+
+int create(Session& session, const TopicOptions& given) {
+  TopicSpec spec{.name = given.name, .validate_only = given.dry_run};
+  if (is_no_count(given.partitions) || is_no_count(given.replication))
+    return session.misused("--partitions and --replication are positive numbers",
+                           "leave them out for the broker's default");
+  spec.partitions = static_cast<std::uint32_t>(given.partitions.value_or(0));
+  spec.replication = static_cast<std::uint32_t>(given.replication.value_or(0));
+  for (const std::string& text : given.set) {
+    auto setting = setting_of(text);
+    if (!setting) return wants_setting(session, text);
+    spec.settings.push_back(std::move(*setting));
+  }
+  auto client = session.connect();
+  if (!client) return kFailed;
+  auto made = client->admin().create_topic(spec, session.timeout()).get();
+  const bool was_there = !made && made.error().code == ErrorCode::topic_exists;
+  if (!made && !(was_there && given.if_missing))
+    return session.complain(fmt::format("cannot create the topic '{}'", given.name), made.error());
+  if (session.terminal.err)
+    session.note(was_there ? fmt::format("'{}' was there already", given.name)
+                 : given.dry_run
+                     ? fmt::format("'{}' could be made", given.name)
+                     : fmt::format("'{}' is made, with {}{}", given.name,
+                                   count_of(made->partitions.size(), "partition"), made->memory ? " in memory" : ""));
+  return kDone;
+}
+
+Command create_verb(Session& session) {
+  auto given = std::make_shared<TopicOptions>();
+  Command verb;
+  verb.name = "create";
+  verb.also = {"add", "new"};
+  verb.summary = "make a topic";
+  verb.arguments = {topic_argument("its name: letters, digits, '.', '_', '-'", &given->name, Completes::nothing)};
+  verb.flags = {
+      known_as("-p", {"--partitions", "N", "how many [the broker's default]", &given->partitions}),
+      known_as("-r,--replicas,--replication-factor",
+               {"--replication", "N", "on how many nodes [the broker's default]", &given->replication}),
+      known_as(
+          "-c,--config,--topic-config",
+          {"--set", "NAME=VALUE", "a setting, as often as needed; storage=memory makes a memory topic", &given->set}),
+      known_as("--if-not-exists",
+               {"--if-missing", "", "a topic of this name that is there already is no error", &given->if_missing}),
+      {"--dry-run", "", "only say whether it could be made", &given->dry_run}};
+  verb.examples = {
+      {"sluice topic create orders --partitions 3 --set retention.ms=86400000", "three partitions, kept for a day"},
+      {"sluice topic create prices --set storage=memory", "records that live in the broker's memory only"}};
+  verb.run = [given, &session] { return create(session, *given); };
+  return verb;
+}
+
+// ---- alter ----
+
+/// Warns that a lower retention deletes records within seconds, with their number if the broker can tell it.
+void note_of_old(const Session& session, const Admin& admin, const TopicOptions& given,
+                 const std::vector<SettingChange>& changes) {
+  const auto change = std::ranges::find(changes, "retention.ms", &SettingChange::name);
+  const std::int64_t ms =
+      change == changes.end() || !change->value ? -1 : std::strtoll(change->value->c_str(), nullptr, 10);
+  if (ms < 0) return;
+  const auto told = admin.describe_topic(given.name, session.timeout()).get();
+  if (!told || told->topic.memory) return;
+  Ranges ranges;
+  for (std::size_t at = 0; at < told->partitions.size(); ++at)
+    ranges[static_cast<std::int32_t>(at)] = {told->partitions[at].start_offset, told->partitions[at].end_offset};
+  const auto places = places_in(admin, given.name, ranges, {From::At::time, wall_ms() - ms}, session.timeout());
+  if (!places) return;
+  std::uint64_t records = 0;
+  for (const auto& [partition, range] : ranges)
+    records += static_cast<std::uint64_t>(std::max<std::int64_t>(0, places->at(partition) - range.start));
+  if (records != 0)
+    session.note(fmt::format("{} of '{}' {} older than {}: the broker {} {} soon", count_of(records, "record"),
+                             given.name, records == 1 ? "is" : "are", duration_text(ms),
+                             given.dry_run ? "would delete" : "deletes", records == 1 ? "it" : "them"));
+}
+
+int alter(Session& session, const TopicOptions& given) {
+  std::vector<SettingChange> changes;
+  for (const std::string& text : given.set) {
+    auto setting = setting_of(text);
+    if (!setting) return wants_setting(session, text);
+    changes.push_back({setting->name, setting->value});
+  }
+  for (const std::string& name : given.unset) changes.push_back({name, std::nullopt});
+  if (changes.empty() && !given.partitions)
+    return session.misused("there is nothing to change", "give --set, --unset or --partitions");
+  if (is_no_count(given.partitions))
+    return session.misused("--partitions is a positive number", "partitions can be added, not taken away");
+  auto client = session.connect();
+  if (!client) return kFailed;
+  const Admin admin = client->admin();
+  const std::string attempt = fmt::format("cannot change the topic '{}'", given.name);
+  if (given.partitions) {
+    auto grown =
+        Admin(admin)
+            .grow_topic(given.name, static_cast<std::uint32_t>(*given.partitions), given.dry_run, session.timeout())
+            .get();
+    if (!grown) return session.complain(attempt, grown.error());
+  }
+  if (!changes.empty()) {
+    auto changed = Admin(admin).alter_topic(given.name, changes, given.dry_run, session.timeout()).get();
+    if (!changed)
+      return session.complain(
+          given.partitions && !given.dry_run ? attempt + " further, which has its new partitions" : attempt,
+          changed.error());
+    note_of_old(session, admin, given, changes);
+  }
+  if (session.terminal.err)
+    session.note(fmt::format("'{}' {}", given.name, given.dry_run ? "could be changed" : "is changed"));
+  return kDone;
+}
+
+Command alter_verb(Session& session) {
+  auto given = std::make_shared<TopicOptions>();
+  Command verb;
+  verb.name = "alter";
+  verb.also = {"edit", "update", "alter-config"};
+  verb.summary = "change a topic's settings, or give it more partitions";
+  verb.arguments = {topic_argument("its name", &given->name)};
+  verb.flags = {
+      known_as("-c,--config,--add-config", {"--set", "NAME=VALUE", "a setting, as often as needed", &given->set}),
+      known_as("--delete-config", {"--unset", "NAME", "back to the default", &given->unset}),
+      {"--partitions", "N", "how many it is to have; keys go to other partitions then", &given->partitions},
+      {"--dry-run", "", "only say whether it could be changed", &given->dry_run}};
+  verb.examples = {
+      {"sluice topic alter orders --set max.message.bytes=8388608", "take messages of up to 8 MiB"},
+      {"sluice topic alter orders --unset retention.ms --partitions 6", "the default retention, and six partitions"}};
+  verb.run = [given, &session] { return alter(session, *given); };
+  return verb;
+}
+
+// ---- delete ----
+
+int remove(Session& session, const TopicOptions& given) {
+  auto client = session.connect();
+  if (!client) return kFailed;
+  Admin admin = client->admin();
+  // Check all topics first, so that a wrong name among them deletes none.
+  std::string question;
+  for (const std::string& name : given.names) {
+    auto told = admin.describe_topic(name, session.timeout()).get();
+    if (!told) return session.complain(fmt::format("cannot delete the topic '{}'", name), told.error());
+    question +=
+        fmt::format("{}'{}' with {}", question.empty() ? "Delete " : ", ", name, count_of(records_of(*told), "record"));
+  }
+  if (!session.may_destroy(given.yes, question + "?")) return kFailed;
+  for (const std::string& name : given.names) {
+    if (auto gone = admin.delete_topic(name, session.timeout()).get(); !gone)
+      return session.complain(fmt::format("cannot delete the topic '{}'", name), gone.error());
+    if (session.terminal.err) session.note(fmt::format("'{}' is deleted", name));
+  }
+  return kDone;
+}
+
+Command delete_verb(Session& session) {
+  auto given = std::make_shared<TopicOptions>();
+  Command verb;
+  verb.name = "delete";
+  verb.also = {"rm", "remove", "del"};
+  verb.summary = "delete topics with all their records";
+  verb.arguments = {topic_argument("their names", &given->names)};
+  verb.flags = {known_as("-y", {"--yes", "", "do not ask", &given->yes})};
+  verb.examples = {{"sluice topic delete orders", "asks first"},
+                   {"sluice topic delete orders prices --yes", "for scripts"}};
+  verb.run = [given, &session] { return remove(session, *given); };
+  return verb;
+}
+
+}  // namespace
+
+Command topic_verbs(Session& session) {
+  Command family;
+  family.name = "topic";
+  family.also = {"topics"};
+  family.summary = "create, list, describe, alter, trim and delete topics";
+  family.aliases = {{"produce", "produce"},       {"consume", "consume"},           {"--list", "topic list"},
+                    {"--create", "topic create"}, {"--describe", "topic describe"}, {"--alter", "topic alter"},
+                    {"--delete", "topic delete"}};
+  family.foreign = {
+      {"add-partitions", "`sluice topic alter TOPIC --partitions N`, where N is how many the topic is to have in all"},
+      {"describe-storage", "`sluice topic describe TOPIC` shows its size"}};
+  family.commands = {create_verb(session), topic_list_verb(session), topic_describe_verb(session),
+                     alter_verb(session),  topic_trim_verb(session), delete_verb(session)};
+  return family;
+}
+
+}  // namespace sluice::cli

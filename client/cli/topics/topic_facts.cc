@@ -1,0 +1,70 @@
+#include "client/cli/topics/topic_facts.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <cstdlib>
+
+#include "client/cli/base/terminal.h"
+
+namespace sluice::cli {
+
+Retention retention_of(const TopicDescription& told) {
+  Retention found;
+  for (const SettingInfo& setting : told.settings) {
+    if (setting.name == "message.timestamp.type") found.by_append_time = setting.value == "LogAppendTime";
+    if (setting.name != "retention.ms" && setting.name != "retention.bytes") continue;
+    (setting.name == "retention.ms" ? found.ms : found.bytes) = std::strtoll(setting.value.c_str(), nullptr, 10);
+    found.is_default &= setting.is_default;
+  }
+  return found;
+}
+
+std::string duration_text(std::int64_t ms) {
+  constexpr std::pair<std::int64_t, const char*> kUnits[] = {
+      {86'400'000, "day"}, {3'600'000, "hour"}, {60'000, "minute"}, {1'000, "second"}};
+  for (const auto& [unit, name] : kUnits)
+    if (ms >= unit && ms % unit == 0) return count_of(static_cast<std::uint64_t>(ms / unit), name);
+  return fmt::format("{} ms", ms);
+}
+
+std::string age_text(std::int64_t ms) {
+  constexpr std::pair<std::int64_t, char> kUnits[] = {{86'400'000, 'd'}, {3'600'000, 'h'}, {60'000, 'm'}, {1'000, 's'}};
+  for (const auto& [unit, letter] : kUnits)
+    if (ms >= unit) return fmt::format("{}{}", ms / unit, letter);
+  return "now";
+}
+
+std::string retention_text(const TopicDescription& told) {
+  const Retention kept = retention_of(told);
+  const std::string time = kept.ms < 0 ? "for ever" : duration_text(kept.ms);
+  const std::string size = kept.bytes < 0
+                               ? "of any size"
+                               : fmt::format("up to {} a partition", size_text(static_cast<std::uint64_t>(kept.bytes)));
+  return fmt::format("{}, {}{}", time, size, kept.is_default ? " (the default)" : "");
+}
+
+std::string retention_meaning(const TopicDescription& told) {
+  const Retention kept = retention_of(told);
+  std::string deleted;
+  if (kept.ms >= 0)
+    deleted = fmt::format("records {} older than {}", kept.by_append_time ? "that are" : "with timestamps",
+                          duration_text(kept.ms));
+  if (kept.bytes >= 0)
+    deleted += fmt::format("{}the oldest segments of a partition while the others have at least {}",
+                           deleted.empty() ? "" : ", and ", size_text(static_cast<std::uint64_t>(kept.bytes)));
+  if (deleted.empty()) return "The broker deletes no records by itself.";
+  return fmt::format("The broker deletes {}.{}", deleted,
+                     kept.ms >= 0 ? " retention.ms=-1 keeps records of any age." : "");
+}
+
+const char* storage_of(const TopicInfo& topic) { return topic.memory ? "memory" : "log"; }
+
+std::uint64_t records_of(const TopicDescription& told) {
+  std::uint64_t records = 0;
+  for (const PartitionDescription& partition : told.partitions)
+    records += static_cast<std::uint64_t>(std::max<std::int64_t>(0, partition.end_offset - partition.start_offset));
+  return records;
+}
+
+}  // namespace sluice::cli

@@ -1,0 +1,468 @@
+// See sluice/admin.h.
+#include "client/core/platform/admin.h"
+
+#include <algorithm>
+
+#include "client/core/no_handle.h"
+#include "client/core/positions.h"
+#include "protocol/base/topic_pattern.h"
+#include "protocol/native/groups.pb.h"
+#include "protocol/native/status.pb.h"
+#include "protocol/native/values.h"
+
+namespace sluice {
+
+using native::FrameKind;
+namespace pb = native::pb;
+
+namespace {
+
+std::uint32_t timeout_field(const Core& core, std::chrono::milliseconds timeout) {
+  return static_cast<std::uint32_t>(core.limit(timeout).count());
+}
+
+TopicInfo to_info(const pb::TopicLayout& told) {
+  TopicInfo info;
+  info.name = told.name();
+  if (auto id = native::to_topic_id(told.topic_id())) info.id = id->hex();
+  info.memory = told.storage() == pb::STORAGE_MEMORY;
+  for (const auto& partition : told.partitions())
+    info.partitions.push_back({partition.leader_node(), partition.leader_epoch()});
+  for (const auto& setting : told.settings()) info.settings.push_back({setting.name(), setting.value()});
+  return info;
+}
+
+template <class Told>
+std::optional<Error> error_of(const Told& told) {
+  if (!told.has_error()) return std::nullopt;
+  return to_public(told.error());
+}
+
+DiskRoom to_room(const pb::StatusReply::Disk& told) { return {told.free_bytes(), told.total_bytes()}; }
+
+BrokerStatus to_status(const pb::StatusReply& told) {
+  BrokerStatus status;
+  status.version = told.version();
+  status.uptime = std::chrono::milliseconds(told.uptime_ms());
+  status.shards = told.shards();
+  status.topics = told.topics();
+  status.partitions = told.partitions();
+  if (told.has_disk()) status.disk = to_room(told.disk());
+  if (told.has_journal_disk()) status.journal_disk = to_room(told.journal_disk());
+  if (told.has_journal()) status.journal = {told.journal().used_bytes(), told.journal().capacity_bytes()};
+  if (told.has_connections()) status.connections = {told.connections().kafka(), told.connections().native()};
+  status.max_connections = told.max_connections();
+  status.max_partitions = told.max_partitions();
+  status.memory_bytes = told.memory_bytes();
+  status.memory_budget_bytes = told.memory_budget_bytes();
+  for (const auto& problem : told.problems())
+    status.problems.push_back(
+        {problem.code(), problem.severity() == pb::StatusReply::ERROR, problem.text(), problem.advice()});
+  return status;
+}
+
+constexpr NoHandle kNoAdmin{"Admin", "Client::admin()"};
+constexpr std::size_t kOffsetsPart = 32;  ///< of a part of OFFSETS, at most, beside its topic's name
+
+/// One offsets() call: as many questions at a time as a node takes in one header. The loop's thread.
+struct AskingOffsets : std::enable_shared_from_this<AskingOffsets> {
+  void ask() {
+    core->cluster.connect(NodeId(0), deadline, [self = shared_from_this()](Result<ConnectionPtr> connection) {
+      if (!connection) return self->done(connection.error());
+      self->ask_next((*connection)->welcome().max_header_bytes());
+    });
+  }
+  void ask_next(std::size_t most_header) {
+    auto question = std::make_shared<pb::Offsets>();
+    std::size_t header = 0;
+    for (std::size_t at = answers.size(); at < queries.size(); ++at) {
+      const OffsetQuery& query = queries[at];
+      header += query.partition.topic.size() + kOffsetsPart;
+      if (header > most_header && question->parts_size() != 0) break;
+      auto* into = question->add_parts();
+      into->set_topic(query.partition.topic);
+      into->set_partition(query.partition.partition);
+      fill_position(*into->mutable_position(), query.position);
+    }
+    core->cluster.ask(FrameKind::offsets, question, true, deadline,
+                      [self = shared_from_this(), asked = question->parts_size()](Result<native::Frame> answer) {
+                        if (!answer) return self->done(answer.error());
+                        self->take(*answer, asked);
+                      });
+  }
+  void take(const native::Frame& answer, int asked) {
+    pb::OffsetsReply reply;
+    if (auto parsed = parse_header(answer, reply); !parsed) return done(to_public(parsed.error()));
+    if (reply.parts_size() != asked)
+      return done(make_error(ErrorCode::malformed, "OFFSETS_REPLY does not answer what was asked"));
+    for (const auto& told : reply.parts()) {
+      OffsetAnswer& found = answers.emplace_back();
+      found.partition = queries[answers.size() - 1].partition;
+      found.error = error_of(told);
+      if (found.error) continue;
+      found.offset = told.offset();
+      found.timestamp_ms = told.timestamp_ms();
+    }
+    if (answers.size() < queries.size()) return ask();
+    done(std::move(answers));
+  }
+
+  std::shared_ptr<Core> core;
+  std::vector<OffsetQuery> queries;
+  SteadyTime deadline;
+  UniqueFunction<void(Result<std::vector<OffsetAnswer>>)> done;
+  std::vector<OffsetAnswer> answers = {};
+};
+
+/// One topic_usage() call: page after page. The loop's thread.
+struct AskingUsage : std::enable_shared_from_this<AskingUsage> {
+  void ask() {
+    core->cluster.ask(FrameKind::topic_usage, question, true, deadline,
+                      [self = shared_from_this()](Result<native::Frame> answer) {
+                        if (!answer) return self->done(answer.error());
+                        self->take(*answer);
+                      });
+  }
+  void take(const native::Frame& answer) {
+    pb::TopicUsageReply reply;
+    if (auto parsed = parse_header(answer, reply); !parsed) return done(to_public(parsed.error()));
+    for (const auto& told : reply.topics()) {
+      // Names that ascend also bound how many pages there can be.
+      if (told.name() <= question->after() || told.name().size() > TopicPattern::kMostBytes)
+        return done(make_error(ErrorCode::malformed, "TOPIC_USAGE_REPLY is out of order"));
+      question->set_after(told.name());
+      topics.push_back({told.name(), told.records(), told.size_bytes(), told.newest_ms(), error_of(told)});
+    }
+    if (reply.more() && reply.topics_size() != 0) return ask();
+    done(std::move(topics));
+  }
+
+  std::shared_ptr<Core> core;
+  std::shared_ptr<pb::TopicUsage> question;
+  SteadyTime deadline;
+  UniqueFunction<void(Result<std::vector<TopicUsage>>)> done;
+  std::vector<TopicUsage> topics = {};
+};
+
+/// One list_groups() call. Each node lists the groups that it coordinates. The loop's thread.
+struct AskingGroups : std::enable_shared_from_this<AskingGroups> {
+  void ask() {
+    core->cluster.ask(
+        FrameKind::layout, std::make_shared<pb::Layout>(), true, deadline,
+        [self = shared_from_this()](Result<native::Frame> answer) {
+          if (!answer) return self->done(answer.error());
+          pb::LayoutReply reply;
+          if (auto parsed = parse_header(*answer, reply); !parsed) return self->done(to_public(parsed.error()));
+          for (const std::int32_t leader : reply.group_leaders()) self->nodes.emplace(leader);
+          if (self->nodes.contains(NodeId()))
+            return self->done(make_error(ErrorCode::not_ready, "some groups have no coordinator at the moment", true));
+          if (self->nodes.empty()) self->nodes.emplace();
+          self->ask_next();
+        });
+  }
+  void ask_next() {
+    if (nodes.empty()) {
+      std::vector<GroupInfo> all;
+      for (auto& [name, group] : groups) all.push_back(std::move(group));
+      return done(std::move(all));
+    }
+    // The node may have died a moment ago. Then the list begins again, with the new coordinators.
+    const NodeId node = nodes.extract(nodes.begin()).value();
+    const SteadyTime until =
+        node == NodeId() ? deadline : std::min(deadline, core->runtime->clock().steady() + patience);
+    core->cluster.ask({.node = node},
+                      {FrameKind::list_groups, std::make_shared<pb::ListGroups>(), true, until, native::kFeatureGroups},
+                      [self = shared_from_this(), until](Result<native::Frame> answer) {
+                        if (!answer && answer.error().retriable && until < self->deadline) {
+                          self->patience *= 2;
+                          self->nodes.clear();
+                          return self->ask();
+                        }
+                        if (!answer) return self->done(answer.error());
+                        pb::GroupList reply;
+                        if (auto parsed = parse_header(*answer, reply); !parsed)
+                          return self->done(to_public(parsed.error()));
+                        for (const auto& told : reply.groups())
+                          self->groups[told.name()] = {told.name(), told.state(), told.members()};
+                        self->ask_next();
+                      });
+  }
+
+  std::shared_ptr<Core> core;
+  SteadyTime deadline;
+  UniqueFunction<void(Result<std::vector<GroupInfo>>)> done;
+  Nanos patience = std::chrono::seconds(1);
+  std::set<NodeId> nodes = {};  ///< that are still to be asked
+  std::map<std::string, GroupInfo> groups = {};
+};
+
+}  // namespace
+
+Pending<TopicInfo> Admin::create_topic(TopicSpec spec, Timeout timeout) const {
+  if (!impl_) return kNoAdmin;
+  auto question = std::make_shared<pb::CreateTopic>();
+  question->set_name(spec.name);
+  question->set_partitions(spec.partitions);
+  question->set_replication_factor(spec.replication);
+  question->set_validate_only(spec.validate_only);
+  question->set_timeout_ms(timeout_field(*impl_->core, timeout));
+  for (const Setting& setting : spec.settings) {
+    auto* into = question->add_settings();
+    into->set_name(setting.name);
+    into->set_value(setting.value);
+  }
+  const auto read = [](const pb::TopicCreated& reply) { return Result<TopicInfo>(to_info(reply.topic())); };
+  if (std::ranges::all_of(spec.first_offsets, [](std::int64_t offset) { return offset == 0; }))
+    return impl_->ask<TopicInfo, pb::TopicCreated>(FrameKind::create_topic, question, false, timeout, read);
+  *question->mutable_first_offsets() = spec.first_offsets;
+  return impl_->ask<TopicInfo, pb::TopicCreated>(FrameKind::create_topic, question, false, timeout, read,
+                                                 native::kFeatureFirstOffsets);
+}
+
+Pending<std::vector<TopicInfo>> Admin::list_topics(std::vector<std::string> names_and_patterns, Timeout timeout) const {
+  if (!impl_) return kNoAdmin;
+  auto question = std::make_shared<pb::Layout>();
+  question->set_all(names_and_patterns.empty());
+  question->set_with_settings(true);
+  for (const std::string& text : names_and_patterns) {
+    auto pattern = TopicPattern::parse(text);
+    if (!pattern) return impl_->core->refuse<std::vector<TopicInfo>>(to_public(pattern.error()));
+    pattern->is_literal() ? question->add_names(text) : question->add_patterns(text);
+  }
+  return impl_->ask<std::vector<TopicInfo>, pb::LayoutReply>(
+      FrameKind::layout, question, true, timeout, [](const pb::LayoutReply& reply) -> Result<std::vector<TopicInfo>> {
+        if (reply.errors_size() != 0) return to_public(reply.errors(0));
+        std::vector<TopicInfo> topics;
+        for (const auto& topic : reply.topics()) topics.push_back(to_info(topic));
+        std::ranges::sort(topics, {}, &TopicInfo::name);
+        return topics;
+      });
+}
+
+Pending<TopicDescription> Admin::describe_topic(std::string name, Timeout timeout) const {
+  if (!impl_) return kNoAdmin;
+  auto question = std::make_shared<pb::DescribeTopic>();
+  question->set_name(name);
+  return impl_->ask<TopicDescription, pb::TopicDescription>(
+      FrameKind::describe_topic, question, true, timeout,
+      [](const pb::TopicDescription& reply) -> Result<TopicDescription> {
+        TopicDescription description;
+        description.topic = to_info(reply.topic());
+        description.replication = reply.replication_factor();
+        for (const auto& told : reply.settings())
+          description.settings.push_back(
+              {told.name(), told.value(), told.default_value(), told.help(), told.is_default()});
+        for (const auto& told : reply.partitions())
+          description.partitions.push_back({told.start_offset(), told.end_offset(), told.size_bytes(), error_of(told)});
+        return description;
+      });
+}
+
+Pending<std::vector<TopicUsage>> Admin::topic_usage(std::vector<std::string> names_and_patterns,
+                                                    Timeout timeout) const {
+  if (!impl_) return kNoAdmin;
+  auto asking = std::make_shared<AskingUsage>();
+  asking->question = std::make_shared<pb::TopicUsage>();
+  for (std::string& text : names_and_patterns) asking->question->add_topics(std::move(text));
+  auto pending = impl_->core->pending<std::vector<TopicUsage>>();
+  impl_->core->post([core = impl_->core, asking, timeout, done = pending.finisher()] {
+    asking->core = core;
+    asking->deadline = core->deadline(timeout);
+    asking->done = done;
+    asking->ask();
+  });
+  return pending;
+}
+
+Pending<void> Admin::alter_topic(std::string name, std::vector<SettingChange> changes, bool validate_only,
+                                 Timeout timeout) const {
+  if (!impl_) return kNoAdmin;
+  auto question = std::make_shared<pb::AlterTopic>();
+  question->set_name(name);
+  question->set_validate_only(validate_only);
+  question->set_timeout_ms(timeout_field(*impl_->core, timeout));
+  for (const SettingChange& change : changes) {
+    auto* into = question->add_changes();
+    into->set_name(change.name);
+    if (change.value) into->set_value(*change.value);
+  }
+  return impl_->ask<void, pb::Done>(FrameKind::alter_topic, question, true, timeout,
+                                    [](const pb::Done&) { return Result<void>(); });
+}
+
+Pending<void> Admin::grow_topic(std::string name, std::uint32_t partitions, bool validate_only, Timeout timeout) const {
+  if (!impl_) return kNoAdmin;
+  auto question = std::make_shared<pb::GrowTopic>();
+  question->set_name(name);
+  question->set_partitions(partitions);
+  question->set_validate_only(validate_only);
+  question->set_timeout_ms(timeout_field(*impl_->core, timeout));
+  return impl_->ask<void, pb::Done>(FrameKind::grow_topic, question, false, timeout,
+                                    [](const pb::Done&) { return Result<void>(); });
+}
+
+Pending<void> Admin::delete_topic(std::string name, Timeout timeout) const {
+  if (!impl_) return kNoAdmin;
+  auto question = std::make_shared<pb::DeleteTopic>();
+  question->set_name(name);
+  question->set_timeout_ms(timeout_field(*impl_->core, timeout));
+  return impl_->ask<void, pb::Done>(FrameKind::delete_topic, question, false, timeout,
+                                    [](const pb::Done&) { return Result<void>(); });
+}
+
+Pending<std::vector<RecordsDeleted>> Admin::delete_records(std::vector<DeleteBefore> parts, Timeout timeout) const {
+  if (!impl_) return kNoAdmin;
+  auto question = std::make_shared<pb::DeleteRecords>();
+  question->set_timeout_ms(timeout_field(*impl_->core, timeout));
+  for (const DeleteBefore& part : parts) {
+    auto* into = question->add_parts();
+    into->set_topic(part.partition.topic);
+    into->set_partition(part.partition.partition);
+    if (part.offset) into->set_before(*part.offset);
+  }
+  return impl_->ask<std::vector<RecordsDeleted>, pb::RecordsDeleted>(
+      FrameKind::delete_records, question, true, timeout,
+      [parts = std::move(parts)](const pb::RecordsDeleted& reply) -> Result<std::vector<RecordsDeleted>> {
+        std::vector<RecordsDeleted> answers;
+        for (std::size_t i = 0; i < std::min(parts.size(), static_cast<std::size_t>(reply.parts_size())); ++i) {
+          const auto& told = reply.parts(static_cast<int>(i));
+          answers.push_back({parts[i].partition, told.start_offset(), error_of(told)});
+        }
+        return answers;
+      });
+}
+
+Pending<std::vector<OffsetAnswer>> Admin::offsets(std::vector<OffsetQuery> queries, Timeout timeout) const {
+  if (!impl_) return kNoAdmin;
+  auto pending = impl_->core->pending<std::vector<OffsetAnswer>>();
+  impl_->core->post([core = impl_->core, queries = std::move(queries), timeout, done = pending.finisher()]() mutable {
+    auto asking = std::make_shared<AskingOffsets>();
+    asking->core = core;
+    asking->queries = std::move(queries);
+    asking->deadline = core->deadline(timeout);
+    asking->done = done;
+    asking->ask();
+  });
+  return pending;
+}
+
+Pending<std::vector<GroupInfo>> Admin::list_groups(Timeout timeout) const {
+  if (!impl_) return kNoAdmin;
+  auto pending = impl_->core->pending<std::vector<GroupInfo>>();
+  impl_->core->post([core = impl_->core, timeout, done = pending.finisher()] {
+    const auto asking = std::make_shared<AskingGroups>();
+    asking->core = core;
+    asking->deadline = core->deadline(timeout);
+    asking->done = done;
+    asking->ask();
+  });
+  return pending;
+}
+
+Pending<GroupDescription> Admin::describe_group(std::string name, Timeout timeout) const {
+  if (!impl_) return kNoAdmin;
+  auto question = std::make_shared<pb::DescribeGroup>();
+  question->set_name(name);
+  return impl_->ask<GroupDescription, pb::GroupDescription>(
+      FrameKind::describe_group, question, true, timeout,
+      [](const pb::GroupDescription& reply) -> Result<GroupDescription> {
+        GroupDescription group;
+        group.state = reply.state();
+        for (const auto& told : reply.members())
+          group.members.push_back({told.id(), told.instance(), told.client(), told.host()});
+        for (const auto& told : reply.partitions()) {
+          GroupPartition& entry = group.partitions.emplace_back();
+          entry.partition = {told.topic(), told.partition()};
+          if (told.member() >= 0 && told.member() < reply.members_size())
+            entry.member = static_cast<std::size_t>(told.member());
+          entry.position = told.position();
+          entry.committed_ms = told.committed_ms();
+          entry.since_ms = told.since_ms();
+          entry.start_offset = told.start_offset();
+          entry.end_offset = told.end_offset();
+        }
+        return group;
+      },
+      native::kFeatureGroups, {name});
+}
+
+Pending<void> Admin::set_group_positions(std::string name, std::vector<GroupPosition> positions,
+                                         Timeout timeout) const {
+  if (!impl_) return kNoAdmin;
+  auto question = std::make_shared<pb::GroupCommit>();
+  question->set_group(name);
+  for (const GroupPosition& position : positions) {
+    auto* into = question->add_parts();
+    into->set_topic(position.partition.topic);
+    into->set_partition(position.partition.partition);
+    into->set_offset(position.offset);
+  }
+  return impl_->ask<void, pb::GroupCommitted>(FrameKind::group_commit, question, true, timeout,
+                                              [](const pb::GroupCommitted& reply) -> Result<void> {
+                                                for (const auto& part : reply.parts())
+                                                  if (part.has_error()) return to_public(part.error());
+                                                return {};
+                                              },
+                                              native::kFeatureGroups, {name});
+}
+
+Pending<void> Admin::delete_group(std::string name, Timeout timeout) const {
+  if (!impl_) return kNoAdmin;
+  auto question = std::make_shared<pb::DeleteGroup>();
+  question->set_name(name);
+  return impl_->ask<void, pb::Done>(FrameKind::delete_group, question, false, timeout,
+                                    [](const pb::Done&) { return Result<void>(); }, native::kFeatureGroups, {name});
+}
+
+Pending<void> Admin::delete_group_positions(std::string name, std::vector<std::string> topics, Timeout timeout) const {
+  if (!impl_) return kNoAdmin;
+  auto question = std::make_shared<pb::DeleteGroup>();
+  question->set_name(name);
+  for (std::string& topic : topics) question->add_topics(std::move(topic));
+  if (topics.empty())  // the node would delete the group
+    return impl_->core->refuse<void>(make_error(ErrorCode::invalid_argument, "no topic is named"));
+  return impl_->ask<void, pb::Done>(FrameKind::delete_group, question, false, timeout,
+                                    [](const pb::Done&) { return Result<void>(); }, native::kFeatureGroups, {name});
+}
+
+Pending<ClusterInfo> Admin::cluster(Timeout timeout) const {
+  if (!impl_) return kNoAdmin;
+  auto pending = impl_->core->pending<ClusterInfo>();
+  impl_->core->post([core = impl_->core, timeout, done = pending.finisher()] {
+    core->cluster.connect(NodeId(0), core->deadline(timeout), [done](Result<ConnectionPtr> connection) {
+      if (!connection) return done(connection.error());
+      const pb::Welcome& welcome = (*connection)->welcome();
+      ClusterInfo info{welcome.cluster_id(), welcome.node_id(), welcome.server_software(), {}};
+      for (const auto& node : welcome.nodes()) info.nodes.push_back({node.id(), node.host(), node.port()});
+      done(std::move(info));
+    });
+  });
+  return pending;
+}
+
+Pending<BrokerStatus> Admin::status(Timeout timeout) const {
+  if (!impl_) return kNoAdmin;
+  return impl_->ask<BrokerStatus, pb::StatusReply>(
+      FrameKind::status, std::make_shared<pb::Status>(), true, timeout,
+      [](const pb::StatusReply& reply) { return Result<BrokerStatus>(to_status(reply)); });
+}
+
+Pending<std::chrono::nanoseconds> Admin::ping(Timeout timeout) const {
+  if (!impl_) return kNoAdmin;
+  auto pending = impl_->core->pending<std::chrono::nanoseconds>();
+  impl_->core->post([core = impl_->core, timeout, done = pending.finisher()] {
+    core->cluster.connect(NodeId(0), core->deadline(timeout), [core, timeout, done](Result<ConnectionPtr> connection) {
+      if (!connection) return done(connection.error());
+      const auto before = core->runtime->clock().steady();
+      (*connection)
+          ->ask(FrameKind::ping, pb::Ping(), {}, core->deadline(timeout),
+                [core, before, done](Result<native::Frame> pong) {
+                  if (!pong) return done(pong.error());
+                  done(core->runtime->clock().steady() - before);
+                });
+    });
+  });
+  return pending;
+}
+
+}  // namespace sluice

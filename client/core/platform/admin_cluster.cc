@@ -1,0 +1,72 @@
+// Admin, the nodes of a cluster. See sluice/admin.h.
+#include <sluice/cluster.h>
+
+#include "client/core/no_handle.h"
+#include "client/core/platform/admin.h"
+
+namespace sluice {
+
+namespace {
+
+using native::pb::ChangeCluster;
+using native::pb::ClusterChanged;
+
+constexpr NoHandle kNoClusterAdmin{"Admin", "Client::admin()"};
+
+Result<ClusterStatus> cluster_status_of(const native::pb::ClusterStatusReply& told) {
+  ClusterStatus status{{},           told.groups(), told.groups_without_leader(), told.groups_without_failover(),
+                       told.whole(), told.level(),  told.downgrade_until_ms()};
+  for (const auto& one : told.members())
+    status.members.push_back(
+        {one.id(), one.address(), one.state(), one.drained(), one.leads(), one.votes(), one.in_sync(), one.level()});
+  return status;
+}
+
+/// Every change may be made twice.
+template <class T, class Convert>
+Pending<T> change_cluster(Admin::Impl* admin, ChangeCluster::What what, std::int32_t node, std::string invitation,
+                          Admin::Timeout timeout, Convert convert) {
+  if (admin == nullptr) return kNoClusterAdmin;
+  auto question = std::make_shared<ChangeCluster>();
+  question->set_what(what);
+  question->set_node(node);
+  question->set_invitation(std::move(invitation));
+  return admin->ask<T, ClusterChanged>(native::FrameKind::change_cluster, question, true, timeout, convert,
+                                       native::kFeatureCluster);
+}
+
+Result<void> without_result(const ClusterChanged&) { return {}; }
+
+}  // namespace
+
+Pending<ClusterStatus> Admin::cluster_status(Timeout timeout) const {
+  if (!impl_) return kNoClusterAdmin;
+  return impl_->ask<ClusterStatus, native::pb::ClusterStatusReply>(native::FrameKind::cluster_status,
+                                                                   std::make_shared<native::pb::ClusterStatus>(), true,
+                                                                   timeout, cluster_status_of, native::kFeatureCluster);
+}
+
+Pending<std::string> Admin::invite(Timeout timeout) const {
+  return change_cluster<std::string>(impl_.get(), ChangeCluster::INVITE, 0, {}, timeout,
+                                     [](const ClusterChanged& told) { return Result<std::string>(told.invitation()); });
+}
+
+Pending<std::int32_t> Admin::join(std::string invitation, Timeout timeout) const {
+  return change_cluster<std::int32_t>(impl_.get(), ChangeCluster::JOIN, 0, std::move(invitation), timeout,
+                                      [](const ClusterChanged& told) { return Result<std::int32_t>(told.node()); });
+}
+
+Pending<void> Admin::drain_node(std::int32_t node, bool drain, Timeout timeout) const {
+  return change_cluster<void>(impl_.get(), drain ? ChangeCluster::DRAIN : ChangeCluster::UNDRAIN, node, {}, timeout,
+                              without_result);
+}
+
+Pending<void> Admin::remove_node(std::int32_t node, Timeout timeout) const {
+  return change_cluster<void>(impl_.get(), ChangeCluster::REMOVE, node, {}, timeout, without_result);
+}
+
+Pending<void> Admin::finish_upgrade(Timeout timeout) const {
+  return change_cluster<void>(impl_.get(), ChangeCluster::FINISH_UPGRADE, 0, {}, timeout, without_result);
+}
+
+}  // namespace sluice

@@ -1,0 +1,125 @@
+#include "client/core/platform/balancer.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace sluice {
+namespace {
+
+constexpr std::uint32_t kFailuresToEject = 5;
+constexpr Nanos kFirstEjection = std::chrono::seconds(10), kLongestEjection = std::chrono::minutes(5);
+constexpr double kNewShare = 0.2;     ///< of a call's duration in the moving average
+constexpr double kMostSlowness = 20;  ///< so that the slowest instance keeps getting some calls
+constexpr std::size_t kMostCandidateLists = 64;
+
+}  // namespace
+
+std::optional<Instance> Balancer::put(Instance instance) {
+  candidates_.clear();
+  MemberPtr& member = members_[instance.key];
+  if (member) return std::exchange(member->instance, std::move(instance));
+  member = std::make_shared<Member>(Member{std::move(instance)});
+  return std::nullopt;
+}
+
+std::optional<Instance> Balancer::remove(const std::string& key) {
+  candidates_.clear();
+  const auto node = members_.extract(key);
+  return node.empty() ? std::nullopt : std::optional(node.mapped()->instance);
+}
+
+void Balancer::set_split(Split split) {
+  candidates_.clear();
+  split_ = check_split(split) ? std::move(split) : Split();
+}
+
+const Endpoint* Balancer::endpoint_of(const Instance& instance, const std::string& name) {
+  const auto& all = instance.endpoints;
+  const auto found = name.empty() ? all.begin() : std::ranges::find(all, name, &Endpoint::name);
+  return found == all.end() || found->port == 0 ? nullptr : &*found;
+}
+
+const Balancer::Candidates& Balancer::candidates_for(const PickOptions& options) {
+  if (candidates_.size() > kMostCandidateLists) candidates_.clear();
+  const auto [place, is_new] = candidates_.try_emplace({options.endpoint, options.versions});
+  Candidates& found = place->second;
+  if (!is_new) return found;
+  found.by_part.resize(split_.size());
+  found.empty_parts.set();
+  for (const auto& [key, member] : members_) {
+    const Instance& instance = member->instance;
+    if (instance.state != InstanceState::up || endpoint_of(instance, options.endpoint) == nullptr ||
+        !has_version(options.versions, instance.version))
+      continue;
+    found.all.push_back(member);
+    if (const auto part = part_of(split_, instance.version)) {
+      found.by_part[*part].push_back(member);
+      found.empty_parts.reset(*part);
+    }
+  }
+  return found;
+}
+
+/// Returns `except`, or an ejected one, only if there is no other.
+std::size_t Balancer::draw(const std::vector<MemberPtr>& from, std::optional<std::size_t> except, SteadyTime now) {
+  constexpr std::size_t kDraws = 8;
+  std::size_t nth = 0;
+  for (std::size_t tried = 0; tried < kDraws + from.size(); ++tried) {
+    nth = tried < kDraws ? random_.below(from.size()) : (nth + 1) % from.size();
+    if (nth != except && from[nth]->ejected_until <= now) return nth;
+  }
+  return except.value_or(nth);
+}
+
+Balancer::MemberPtr Balancer::choose(const PickOptions& options, SteadyTime now) {
+  const Candidates& candidates = candidates_for(options);
+  if (candidates.all.empty()) return nullptr;
+  const std::uint64_t point = options.key.empty() ? random_.next() : point_of(options.key);
+  const auto is_ejected = [now](const MemberPtr& one) { return one->ejected_until > now; };
+  SplitParts empty = candidates.empty_parts;
+  std::optional<std::size_t> part;
+  while ((part = choose_part(split_, point, empty)) && std::ranges::all_of(candidates.by_part[*part], is_ejected))
+    empty.set(*part);
+  if (part != choose_part(split_, point)) ++fallbacks_;
+  const std::vector<MemberPtr>& from = part ? candidates.by_part[*part] : candidates.all;
+  const std::size_t first = draw(from, std::nullopt, now);
+  const MemberPtr &a = from[first], &b = from[draw(from, first, now)];
+  const double fastest = std::min(a->latency_ns, b->latency_ns);
+  const auto cost = [&](const Member& one) {
+    return (fastest > 0 ? std::min(one.latency_ns / fastest, kMostSlowness) : 1) * (one.under_way + 1) /
+           one.instance.weight;
+  };
+  const double luck = static_cast<double>(random_.next() >> 11) * 0x1p-53;
+  const MemberPtr& chosen = luck * (cost(*a) + cost(*b)) < cost(*b) ? a : b;
+  ++chosen->under_way;
+  return chosen;
+}
+
+void Balancer::finish(Member& member, std::optional<bool> succeeded, Nanos took, SteadyTime now) {
+  --member.under_way;
+  if (!succeeded) return;
+  // A quick failure must not attract calls.
+  const double sample = std::max({1.0, static_cast<double>(took.count()), *succeeded ? 0 : member.latency_ns});
+  if (member.latency_ns > 0)
+    member.latency_ns += kNewShare * (sample - member.latency_ns);
+  else if (*succeeded)
+    member.latency_ns = sample;
+  if (now < member.ejected_until) return;
+  member.failures = *succeeded ? 0 : member.failures + 1;
+  if (member.failures >= kFailuresToEject) eject(member, now);
+}
+
+void Balancer::eject(Member& member, SteadyTime now) {
+  std::size_t up = 0, ejected = 0;
+  for (const auto& [key, one] : members_)
+    if (one->instance.state == InstanceState::up) {
+      ++up;
+      ejected += one->ejected_until > now ? 1 : 0;
+    }
+  member.failures = 0;
+  if (3 * (ejected + 1) > up) return;
+  if (now - member.ejected_until > kLongestEjection) member.ejections = 0;
+  member.ejected_until = now + std::min(kLongestEjection, kFirstEjection * (1 << std::min(member.ejections++, 5U)));
+}
+
+}  // namespace sluice

@@ -1,0 +1,271 @@
+// The node says which setting and layer each key belongs to (broker/core/config_layers.h). A Config keeps all layers
+// of a setting, so a change of one key costs one row.
+#include "client/core/platform/config.h"
+
+#include <fmt/core.h>
+
+#include <array>
+#include <atomic>
+#include <map>
+
+#include "client/core/no_handle.h"
+#include "client/core/platform/table_read.h"
+#include "protocol/base/label.h"
+#include "protocol/base/utf8.h"
+#include "protocol/base/words.h"
+
+namespace sluice_config {
+
+using namespace sluice;
+
+namespace {
+
+constexpr NoHandle kNoConfig{"Config", "Client::config()"};
+
+std::string dotted(std::string_view name) {
+  std::string plain(name);
+  std::ranges::replace(plain, '/', '.');
+  return plain;
+}
+
+}  // namespace
+
+struct Config::Impl : std::enable_shared_from_this<Config::Impl> {
+  /// The entries of one setting by layer and key. The last one wins.
+  using Layers = std::map<std::pair<std::uint32_t, std::string>, ConfigEntry>;
+  using Changed = Callback<void(const ConfigChange&)>;
+
+  Impl(std::shared_ptr<Core> on, std::string name) : core(std::move(on)), service(std::move(name)) {}
+  void let_go() {
+    muted = true;
+    core->post([self = shared_from_this()] { self->end(); });
+  }
+  /// In the child of a fork(), the lock may be held for ever, and no other thread writes.
+  std::unique_lock<std::mutex> locked() const {
+    return core->runtime->inherited() ? std::unique_lock<std::mutex>() : std::unique_lock(mutex);
+  }
+  std::optional<ConfigEntry> winner(const std::string& name) const {
+    const auto found = settings.find(name);
+    return found == settings.end() ? std::nullopt : std::optional(found->second.rbegin()->second);
+  }
+
+  // On the loop's thread.
+  void take(const ChangedRows& rows, bool follows, bool cached);
+  std::vector<ConfigChange> merge(const ChangedRows& rows);
+  void end();
+
+  const std::shared_ptr<Core> core;
+  const std::string service;
+  std::weak_ptr<TableRead> read;    ///< the loop's thread
+  std::atomic<bool> muted = false;  ///< the application has ended the watches, and end() is on its way
+
+  mutable std::mutex mutex;  ///< guards the rest
+  std::map<std::string, Layers> settings;
+  std::multimap<std::string, Changed> watchers;
+  std::uint64_t revision = 0;
+  std::string profile;
+  bool stale = true, ended = false;
+  std::optional<Error> failure;
+};
+
+std::vector<ConfigChange> Config::Impl::merge(const ChangedRows& rows) {
+  std::map<std::string, std::optional<ConfigEntry>> before;
+  if (rows.whole) {
+    for (const auto& [name, layers] : settings) before[name] = layers.rbegin()->second;
+    settings.clear();
+  }
+  for (const auto& [key, told] : rows.by_key) {
+    const std::string& name = told.name();
+    if (!before.contains(name)) before[name] = winner(name);
+    Layers& layers = settings[name];
+    if (told.row().removed())
+      layers.erase({told.layer(), key});
+    else
+      layers[{told.layer(), key}] = entry_of(told);
+    if (layers.empty()) settings.erase(name);
+  }
+  revision = rows.revision;
+  profile = rows.profile;
+  std::vector<ConfigChange> changes;
+  for (auto& [name, old] : before) {
+    std::optional<ConfigEntry> after = winner(name);
+    if (old && after ? old->value != after->value : old || after)
+      changes.push_back({name, std::move(old), std::move(after), revision});
+  }
+  return changes;
+}
+
+void Config::Impl::take(const ChangedRows& rows, bool follows, bool cached) {
+  std::vector<ConfigChange> changes;
+  std::vector<std::pair<Changed, const ConfigChange*>> calls;
+  {
+    const auto lock = locked();
+    changes = merge(rows);
+    ended = !follows;
+    stale = ended || cached;
+    for (const ConfigChange& change : changes)
+      for (const std::string& name : {change.name, std::string()})
+        for (auto [at, last] = watchers.equal_range(name); at != last; ++at) calls.emplace_back(at->second, &change);
+  }
+  for (const auto& [changed, change] : calls)
+    if (!muted) changed(*change);
+}
+
+void Config::Impl::end() {
+  if (const auto reading = read.lock()) reading->end();
+  std::multimap<std::string, Changed> dropped;  // they may hold handles, and are destroyed without the lock
+  const auto lock = locked();
+  dropped.swap(watchers);
+  stale = ended = true;
+}
+
+Result<std::string> config_layer(std::string_view service, std::string_view profile) {
+  for (const auto& [what, name] : {std::pair("a service", service), std::pair("a profile", profile)})
+    if (const auto legal = check_label(what, name); !name.empty() && !legal) return to_public(legal.error());
+  return fmt::format("config/{}{}{}/", service.empty() ? "application" : service, profile.empty() ? "" : ",", profile);
+}
+
+// ---- The handle ----
+
+std::optional<ConfigEntry> Config::find(std::string_view name) const {
+  if (!impl_) return std::nullopt;
+  const auto lock = impl_->locked();
+  return impl_->winner(dotted(name));
+}
+
+std::vector<ConfigEntry> Config::entries() const {
+  std::vector<ConfigEntry> all;
+  if (!impl_) return all;
+  const auto lock = impl_->locked();
+  for (const auto& [name, layers] : impl_->settings) all.push_back(layers.rbegin()->second);
+  return all;
+}
+
+std::vector<ConfigEntry> Config::explain(std::string_view name) const {
+  std::vector<ConfigEntry> all;
+  if (!impl_) return all;
+  const auto lock = impl_->locked();
+  auto& settings = impl_->settings;
+  for (auto [at, last] = name.empty() ? std::pair(settings.begin(), settings.end())
+                                      : settings.equal_range(dotted(name));
+       at != last; ++at)
+    for (auto layer = at->second.rbegin(); layer != at->second.rend(); ++layer) all.push_back(layer->second);
+  return all;
+}
+
+void Config::watch(std::string name, Callback<void(const ConfigChange&)> changed) const {
+  if (!impl_) return;
+  std::ranges::replace(name, '/', '.');
+  const auto lock = impl_->locked();
+  if (!impl_->ended) impl_->watchers.emplace(std::move(name), std::move(changed));
+}
+
+std::uint64_t Config::revision() const {
+  if (!impl_) return 0;
+  const auto lock = impl_->locked();
+  return impl_->revision;
+}
+
+std::string Config::profile() const {
+  if (!impl_) return {};
+  const auto lock = impl_->locked();
+  return impl_->profile;
+}
+
+bool Config::stale() const {
+  if (!impl_ || impl_->core->runtime->inherited()) return true;
+  const auto lock = impl_->locked();
+  return impl_->stale;
+}
+
+std::optional<Error> Config::failure() const {
+  if (!impl_) return std::nullopt;
+  const auto lock = impl_->locked();
+  return impl_->failure;
+}
+
+Pending<void> Config::close() const {
+  if (!impl_) return kNoConfig;
+  auto pending = impl_->core->pending<void>();
+  if (impl_->core->runtime->inherited()) return pending;
+  impl_->muted = true;
+  impl_->core->post([impl = impl_->shared_from_this(), done = pending.finisher()] {
+    impl->end();
+    done(Result<void>());
+  });
+  return pending;
+}
+
+// ---- Values ----
+
+Error Config::missing(std::string_view name) const {
+  if (!impl_) return kNoConfig.error();
+  return make_error(ErrorCode::not_found,
+                    fmt::format("the setting '{}' has no value for {} in the profile '{}'", name,
+                                impl_->service.empty() ? "all services" : "'" + impl_->service + "'", profile()));
+}
+
+Error Config::undecodable(const ConfigEntry& entry, std::string_view wanted) {
+  constexpr std::size_t kShown = 60;
+  return make_error(ErrorCode::decode_failed, fmt::format("the key {} has the value {:?}, which is not {}", entry.key,
+                                                          to_utf8(entry.value.substr(0, kShown)), wanted));
+}
+
+std::string_view Config::trimmed(std::string_view text) {
+  constexpr std::string_view kSpaces = " \t\r\n";
+  text.remove_prefix(std::min(text.find_first_not_of(kSpaces), text.size()));
+  return text.substr(0, text.find_last_not_of(kSpaces) + 1);
+}
+
+Result<bool> Config::to_bool(const ConfigEntry& entry) {
+  constexpr std::array<std::string_view, 8> kWords = {"false", "true", "no", "yes", "off", "on", "0", "1"};
+  const auto* const word = find_word(kWords, trimmed(entry.value));
+  if (word == kWords.end()) return undecodable(entry, "true or false");
+  return (word - kWords.begin()) % 2 == 1;
+}
+
+}  // namespace sluice_config
+
+namespace sluice {
+
+Pending<Config> start_config(const std::shared_ptr<Core>& core, std::string service, ConfigOptions options,
+                             std::chrono::milliseconds timeout) {
+  if (core->runtime->inherited()) return core->pending<Config>();
+  if (const auto layer = config_layer(service, options.profile); !layer) return core->refuse<Config>(layer.error());
+  auto pending = core->pending<Config>();
+  core->post([config = std::make_shared<Config::Impl>(core, std::move(service)), options = std::move(options), timeout,
+              done = pending.finisher()] {
+    auto question = std::make_unique<native::pb::ReadConfig>();
+    question->set_service(config->service);
+    question->set_profile(options.profile);
+    question->set_follow(options.follow);
+    const auto starting = std::make_shared<UniqueFunction<void(Result<Config>)>>(done);
+    TableRead::Events events;
+    events.synced = [config, starting, follows = options.follow](const ChangedRows& rows, bool cached) {
+      config->take(rows, follows, cached);
+      if (*starting) std::exchange(*starting, nullptr)(Config(handle_of(*config->core, config)));
+    };
+    events.interrupted = [config] {
+      const auto lock = config->locked();
+      config->stale = true;
+    };
+    events.ended = [config, starting](const Error& why) {
+      config->end();
+      if (*starting) return std::exchange(*starting, nullptr)(why);
+      if (why.code == ErrorCode::closed) return;
+      config->core->cluster.log(LogLevel::error, "the configuration is not followed any more: " + why.message);
+      const auto lock = config->locked();
+      config->failure = why;
+    };
+    const auto read = std::make_shared<TableRead>(
+        config->core,
+        TableRead::Question{native::FrameKind::read_config, std::move(question), native::kFeatureConfig, options.follow,
+                            fmt::format("config-{},{}", config->service, options.profile)},
+        std::move(events));
+    config->read = read;
+    read->start(config->core->deadline(timeout));
+  });
+  return pending;
+}
+
+}  // namespace sluice

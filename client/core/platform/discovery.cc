@@ -1,0 +1,92 @@
+#include "client/core/platform/discovery.h"
+
+#include <fmt/core.h>
+
+#include <array>
+
+#include "protocol/base/label.h"
+#include "protocol/base/utf8.h"
+#include "protocol/base/words.h"
+
+std::string_view sluice_discovery::state_name(InstanceState state) {
+  constexpr std::array<std::string_view, 5> kNames = {"starting", "up", "draining", "suspect", "down"};
+  return kNames[std::min(static_cast<std::size_t>(state), kNames.size() - 1)];
+}
+
+namespace sluice {
+
+Result<native::pb::Register> registration_of(const RegisterOptions& options) {
+  if (const auto legal = check_label("a service", options.name); !legal) return to_public(legal.error());
+  if (same_word(options.name, "application"))
+    return make_error(ErrorCode::invalid_argument, "the name 'application' stands for all services: choose another");
+  if (options.weight == 0) return make_error(ErrorCode::invalid_argument, "the weight of an instance is at least 1");
+  native::pb::Register asked;
+  native::pb::Instance& instance = *asked.mutable_instance();
+  instance.set_service(options.name);
+  instance.set_id(to_utf8(options.id));
+  instance.set_version(to_utf8(options.version));
+  instance.set_state(options.starting ? native::pb::STARTING : native::pb::UP);
+  instance.set_weight(options.weight);
+  for (const std::string& tag : options.tags) instance.add_tags(to_utf8(tag));
+  for (const auto& [key, value] : options.meta) {
+    auto& meta = *instance.add_meta();
+    meta.set_key(to_utf8(key));
+    meta.set_value(to_utf8(value));
+  }
+  std::vector<Endpoint> endpoints = options.endpoints;
+  if (options.port != 0) endpoints.insert(endpoints.begin(), {"http", {}, options.port});
+  for (const Endpoint& one : endpoints) {
+    if (one.port < 1 || one.port > UINT16_MAX)
+      return make_error(ErrorCode::invalid_argument, fmt::format("{} is no port: ports are 1 to 65535", one.port));
+    auto& endpoint = *instance.add_endpoints();
+    endpoint.set_name(to_utf8(one.name));
+    endpoint.set_host(to_utf8(one.host.empty() ? options.host : one.host));
+    endpoint.set_port(static_cast<std::uint32_t>(one.port));
+  }
+  if (options.id.empty() && !endpoints.empty())
+    instance.set_id(fmt::format("{}-{}", options.name, endpoints.front().port));
+  asked.set_check_path(to_utf8(options.check_path));
+  asked.set_check_interval_ms(
+      static_cast<std::uint32_t>(std::clamp<std::int64_t>(options.check_interval.count(), 0, INT32_MAX)));
+  constexpr std::size_t kMostInstanceBytes = 8U << 10;
+  if (asked.ByteSizeLong() > kMostInstanceBytes)
+    return make_error(ErrorCode::too_large, "an instance has at most 8 KiB: give it fewer tags or less metadata");
+  return asked;
+}
+
+std::string route_key_of(const std::string& service) { return "route/" + lower_cased(service); }
+
+Result<std::unique_ptr<native::pb::ReadRows>> read_of_service(const std::string& service) {
+  if (const auto legal = check_label("a service", service); !legal && !service.empty()) return to_public(legal.error());
+  auto question = std::make_unique<native::pb::ReadRows>();
+  question->set_table(kTableOfDiscovery);
+  question->add_prefixes(fmt::format("instance/{}{}", lower_cased(service), service.empty() ? "" : "/"));
+  question->add_prefixes(route_key_of(service));
+  return question;
+}
+
+InstanceState state_of(native::pb::InstanceState told) {
+  return told >= native::pb::STARTING && told <= native::pb::DOWN ? static_cast<InstanceState>(told)
+                                                                  : InstanceState::down;
+}
+
+Instance instance_of(const native::pb::Row& row) {
+  const native::pb::Instance& told = row.instance();
+  Instance instance{.key = row.key(),
+                    .service = told.service(),
+                    .id = told.id(),
+                    .node = told.node(),
+                    .version = told.version(),
+                    .state = state_of(told.state()),
+                    .weight = std::max(told.weight(), 1U),
+                    .tags = {told.tags().begin(), told.tags().end()},
+                    .drain_reason = told.drain_reason(),
+                    .changed_ms = row.changed_time_ms()};
+  for (const auto& meta : told.meta()) instance.meta[meta.key()] = meta.value();
+  for (const auto& one : told.endpoints())
+    instance.endpoints.push_back({one.name(), one.host(), static_cast<int>(one.port())});
+  for (const auto& one : told.checks()) instance.checks.push_back({one.id(), one.by(), one.status(), one.target()});
+  return instance;
+}
+
+}  // namespace sluice

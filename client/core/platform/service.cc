@@ -1,0 +1,267 @@
+// A Service follows the rows of one service, and gives them to its Balancer. See sluice/discovery.h.
+#include <fmt/core.h>
+
+#include <atomic>
+
+#include "client/core/no_handle.h"
+#include "client/core/platform/balancer.h"
+#include "client/core/platform/discovery.h"
+#include "client/core/platform/table_read.h"
+#include "protocol/base/words.h"
+
+namespace sluice_discovery {
+
+using namespace sluice;
+
+namespace {
+constexpr NoHandle kNoService{"Service", "Client::service()"};
+}
+
+struct Service::Impl : std::enable_shared_from_this<Service::Impl> {
+  using Changed = Callback<void(const InstanceChange&)>;
+  struct Waiter {
+    Callback<void(Result<void>)> done;
+    Clock::TimerId timer = 0;
+  };
+
+  Impl(std::shared_ptr<Core> on, std::string service) : core(std::move(on)), name(std::move(service)) {}
+  void let_go() {
+    muted = true;
+    core->post([self = shared_from_this()] { self->end(make_error(ErrorCode::closed, "the Service was closed")); });
+  }
+
+  // On the loop's thread.
+  void start();
+  void take(const ChangedRows& rows, bool cached);
+  std::vector<InstanceChange> merge(const ChangedRows& rows);
+  void await_list(SteadyTime deadline, Callback<void(Result<void>)> done);
+  void tell_waiters(const Result<void>& outcome);
+  void end(const Error& why);
+
+  const std::shared_ptr<Core> core;
+  const std::string name;
+  std::atomic<bool> muted = false;  ///< the application has ended the watches, and end() is on its way
+  std::atomic<bool> has_list = false, stale = true, closed = false;
+
+  std::weak_ptr<TableRead> read;  ///< this and the next belong to the loop's thread
+  std::vector<Changed> watchers;
+  std::map<std::uint64_t, Waiter> waiters;
+  std::uint64_t last_waiter = 0;
+  std::optional<Error> ended;
+
+  mutable std::mutex mutex;
+  Balancer balancer{0};          ///< guarded by mutex
+  std::optional<Error> failure;  ///< likewise
+};
+
+void Service::Impl::start() {
+  auto question = read_of_service(name);
+  if (!question) return end(question.error());
+  (*question)->set_follow(true);
+  {
+    const std::lock_guard lock(mutex);
+    balancer = Balancer(core->runtime->random().next());
+  }
+  const auto self = shared_from_this();
+  TableRead::Events events{[self](const ChangedRows& rows, bool cached) { self->take(rows, cached); },
+                           [self] { self->stale = true; }, [self](const Error& why) { self->end(why); }};
+  const auto reading =
+      std::make_shared<TableRead>(core,
+                                  TableRead::Question{native::FrameKind::read_rows, std::move(*question),
+                                                      native::kFeatureDiscovery, true, "service-" + lower_cased(name)},
+                                  std::move(events));
+  read = reading;
+  reading->start(std::nullopt);
+}
+
+std::vector<InstanceChange> Service::Impl::merge(const ChangedRows& rows) {
+  std::vector<InstanceChange> changes;
+  std::vector<std::string> gone;
+  const std::lock_guard lock(mutex);
+  if (rows.whole) {
+    balancer.set_split({});
+    for (const auto& [key, member] : balancer.members())
+      if (!rows.by_key.contains(key)) gone.push_back(key);
+  }
+  for (const auto& [key, told] : rows.by_key) {
+    if (key == route_key_of(name)) {
+      Split split;
+      for (const auto& part : told.row().route().split()) split.push_back({part.versions(), part.weight()});
+      balancer.set_split(std::move(split));
+    } else if (!told.row().has_instance()) {
+      gone.push_back(key);
+    } else {
+      Instance after = instance_of(told.row());
+      std::optional<Instance> before = balancer.put(after);
+      // After a lost connection all rows come again.
+      if (!rows.whole || !before || before->changed_ms != after.changed_ms || before->state != after.state)
+        changes.push_back({std::move(before), std::move(after)});
+    }
+  }
+  for (const std::string& key : gone)
+    if (auto before = balancer.remove(key)) changes.push_back({std::move(before), std::nullopt});
+  return changes;
+}
+
+void Service::Impl::take(const ChangedRows& rows, bool cached) {
+  const std::vector<InstanceChange> changes = merge(rows);
+  stale = cached;
+  has_list = true;
+  for (const Changed& changed : std::vector(watchers))
+    for (const InstanceChange& change : changes)
+      if (!muted) changed(change);
+  tell_waiters({});
+}
+
+void Service::Impl::await_list(SteadyTime deadline, Callback<void(Result<void>)> done) {
+  if (ended && (closed || !has_list)) return done(*ended);
+  if (has_list) return done({});
+  const Clock::TimerId timer = core->runtime->clock().call_at(deadline, [self = shared_from_this(),
+                                                                         number = ++last_waiter] {
+    Cluster& cluster = self->core->cluster;
+    self->waiters.extract(number).mapped().done(
+        cluster.connection(NodeId(0)) ? make_error(ErrorCode::timed_out, "the instances were not read in time", true)
+                                      : make_error(ErrorCode::not_connected, cluster.last_error().message, true));
+  });
+  waiters[last_waiter] = {std::move(done), timer};
+}
+
+void Service::Impl::tell_waiters(const Result<void>& outcome) {
+  for (const auto& [number, waiter] : std::exchange(waiters, {})) {
+    core->runtime->clock().cancel(waiter.timer);
+    waiter.done(outcome);
+  }
+}
+
+void Service::Impl::end(const Error& why) {
+  if (ended) return;
+  ended = why;
+  closed = why.code == ErrorCode::closed;
+  if (!closed) {
+    const std::lock_guard lock(mutex);
+    failure = why;
+  }
+  stale = true;
+  if (const auto reading = read.lock()) reading->end();
+  if (has_list && why.code != ErrorCode::closed)
+    core->cluster.log(LogLevel::error,
+                      fmt::format("the instances of '{}' are not followed any more: {}", name, why.message));
+  watchers.clear();
+  tell_waiters(why);
+}
+
+// ---- Choices ----
+
+struct Choice::Impl {
+  Impl(std::shared_ptr<Service::Impl> of, Balancer::MemberPtr chosen, SteadyTime now)
+      : service(std::move(of)), member(std::move(chosen)), began(now) {}
+  Impl(const Impl&) = delete;
+  Impl& operator=(const Impl&) = delete;
+  ~Impl() { finish(std::nullopt); }
+
+  void finish(std::optional<bool> succeeded) {
+    if (finished.exchange(true) || service->core->runtime->inherited()) return;
+    const SteadyTime now = service->core->runtime->any_steady();
+    const std::lock_guard lock(service->mutex);
+    service->balancer.finish(*member, succeeded, now - began, now);
+  }
+
+  const std::shared_ptr<Service::Impl> service;
+  const Balancer::MemberPtr member;
+  const SteadyTime began;
+  std::atomic<bool> finished = false;
+};
+
+void Choice::done(bool succeeded) const {
+  if (impl_) impl_->finish(succeeded);
+}
+
+Result<Choice> Service::pick(const PickOptions& options) const {
+  if (!impl_) return kNoService;
+  if (impl_->core->runtime->inherited()) return inherited_error();
+  if (impl_->closed) return make_error(ErrorCode::closed, "the Service or its client was closed");
+  if (impl_->name.empty()) return make_error(ErrorCode::invalid_argument, "this Service has no name to pick for");
+  if (const auto sound = check_versions(options.versions); !sound) return to_public(sound.error());
+  if (!impl_->has_list)
+    if (const auto listed = ready().get(); !listed) return listed.error();
+  const SteadyTime now = impl_->core->runtime->any_steady();
+  Choice choice;
+  const std::lock_guard lock(impl_->mutex);
+  if (impl_->failure && impl_->failure->code == ErrorCode::unauthorized) return *impl_->failure;
+  Balancer::MemberPtr member = impl_->balancer.choose(options, now);
+  if (!member)
+    return make_error(
+        ErrorCode::not_found,
+        fmt::format("'{}' has no instance that is up{}{}", impl_->name,
+                    options.endpoint.empty() ? " and has a port" : " and has the endpoint '" + options.endpoint + "'",
+                    options.versions.empty() ? "" : ", in the versions " + options.versions),
+        true);
+  const Endpoint& endpoint = *Balancer::endpoint_of(member->instance, options.endpoint);
+  choice.host = endpoint.host;
+  choice.port = endpoint.port;
+  choice.id = member->instance.id;
+  choice.version = member->instance.version;
+  choice.impl_ = std::make_shared<Choice::Impl>(impl_->shared_from_this(), std::move(member), now);
+  return choice;
+}
+
+// ---- The handle ----
+
+Pending<void> Service::ready(std::chrono::milliseconds timeout) const {
+  if (!impl_) return kNoService;
+  auto pending = impl_->core->pending<void>();
+  if (impl_->core->runtime->inherited()) return pending;
+  impl_->core->post([self = impl_->shared_from_this(), timeout, done = pending.finisher()] {
+    self->await_list(self->core->deadline(timeout), done);
+  });
+  return pending;
+}
+
+std::vector<Instance> Service::instances() const {
+  std::vector<Instance> all;
+  if (!impl_ || impl_->core->runtime->inherited()) return all;
+  const std::lock_guard lock(impl_->mutex);
+  for (const auto& [key, member] : impl_->balancer.members()) all.push_back(member->instance);
+  return all;
+}
+
+void Service::watch(Callback<void(const InstanceChange&)> changed) const {
+  if (!impl_ || impl_->core->runtime->inherited()) return;
+  impl_->core->post([self = impl_->shared_from_this(), changed = std::move(changed)] {
+    if (self->ended) return;
+    self->watchers.push_back(changed);
+    for (Instance& instance : Service(self).instances())
+      if (!self->muted) changed({std::nullopt, std::move(instance)});
+  });
+}
+
+bool Service::stale() const { return !impl_ || impl_->core->runtime->inherited() || impl_->stale; }
+
+std::optional<Error> Service::failure() const {
+  if (!impl_ || impl_->core->runtime->inherited()) return std::nullopt;
+  const std::lock_guard lock(impl_->mutex);
+  return impl_->failure;
+}
+
+std::uint64_t Service::fallbacks() const {
+  if (!impl_ || impl_->core->runtime->inherited()) return 0;
+  const std::lock_guard lock(impl_->mutex);
+  return impl_->balancer.fallbacks();
+}
+
+Pending<void> Service::close() const {
+  if (!impl_) return kNoService;
+  auto pending = impl_->core->pending<void>();
+  if (impl_->core->runtime->inherited()) return pending;
+  impl_->let_go();
+  impl_->core->post([done = pending.finisher()] { done(Result<void>()); });
+  return pending;
+}
+
+}  // namespace sluice_discovery
+
+sluice::Service sluice::start_service(const std::shared_ptr<Core>& core, std::string name) {
+  auto impl = std::make_shared<Service::Impl>(core, std::move(name));
+  if (!core->runtime->inherited()) core->post([impl] { impl->start(); });
+  return Service(handle_of(*core, std::move(impl)));
+}

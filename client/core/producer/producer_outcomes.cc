@@ -1,0 +1,179 @@
+// The producer tells the outcomes of messages: to callbacks, or else to the log. See producer.h.
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include "client/core/producer/producer.h"
+
+namespace sluice {
+namespace {
+constexpr std::size_t kMostSpare = 64;
+}  // namespace
+
+void Producer::Impl::tell_dropped() {
+  std::vector<std::pair<Partition*, OutgoingBatchPtr>> dropped;
+  std::vector<std::pair<Topic*, std::unique_ptr<Unplaced>>> unplaced;
+  {
+    const std::lock_guard lock(mutex_);
+    dropped.swap(dropped_);
+    unplaced.swap(dropped_unplaced_);
+  }
+  const Error error = make_error(ErrorCode::dropped, "newer messages pushed it out of the full buffer");
+  for (auto& [partition, batch] : dropped) report(*partition->topic, partition->index, *batch, nullptr, &error);
+  for (auto& [topic, held] : unplaced) {
+    std::deque<std::unique_ptr<Unplaced>> one;
+    one.push_back(std::move(held));
+    fail(*topic, std::move(one), error);
+  }
+}
+
+/// Gives up what could not be published in time; everything, once the partition is gone.
+void Producer::Impl::expire(Partition& partition, SteadyTime now, const std::optional<Error>& gone) {
+  const Nanos limit = options_.delivery_timeout;
+  const auto late = [&](const OutgoingBatch& batch) {
+    return abandoned_ || gone || (batch.first_at != SteadyTime(0) && now - batch.first_at >= limit);
+  };
+  std::vector<OutgoingBatchPtr> unknown, failed;
+  if (!partition.in_flight.empty() && (abandoned_ || partition.outstanding == 0) &&
+      late(*partition.in_flight.front())) {
+    partition.must_renew = true;
+    for (const OutgoingBatchPtr& batch : partition.in_flight) {
+      if (std::exchange(batch->outstanding, false)) {
+        --partition.outstanding;
+        batch->ambiguous = true;
+      }
+      if (batch->ambiguous)
+        unknown.push_back(batch);
+      else if (late(*batch))
+        failed.push_back(batch);
+    }
+  }
+  std::vector<OutgoingBatchPtr> never_sent;
+  {
+    const std::lock_guard lock(mutex_);
+    for (const OutgoingBatchPtr& batch : partition.waiting)
+      if (batch->first_at == SteadyTime(0)) batch->first_at = now;
+    while (!partition.waiting.empty() && late(*partition.waiting.front())) {
+      never_sent.push_back(std::move(partition.waiting.front()));
+      partition.waiting.pop_front();
+    }
+    if (!partition.waiting.empty()) wake_at(partition.waiting.front()->first_at + limit);
+  }
+  const std::string where = fmt::format("'{}' partition {}", partition.topic->name, partition.index);
+  const std::string why = partition.trouble.empty() ? "" : ": " + partition.trouble;
+  const Error in_doubt = make_error(ErrorCode::outcome_unknown,
+                                    fmt::format("messages for {} were sent and not answered in time{}", where, why));
+  const Error in_vain =
+      gone ? *gone
+      : abandoned_
+          ? make_error(ErrorCode::closed, "the producer was closed before messages for " + where + " were published")
+          : make_error(partition.disk_is_full ? ErrorCode::no_space : ErrorCode::timed_out,
+                       fmt::format("messages for {} could not be published in time{}", where, why), true);
+  for (const OutgoingBatchPtr& batch : unknown) resolve(partition, batch, nullptr, &in_doubt);
+  for (const OutgoingBatchPtr& batch : failed) resolve(partition, batch, nullptr, &in_vain);
+  for (const OutgoingBatchPtr& batch : never_sent) report(*partition.topic, partition.index, *batch, nullptr, &in_vain);
+}
+
+void Producer::Impl::resolve(Partition& partition, const OutgoingBatchPtr& finished,
+                             const native::pb::PublishedPart* part, const Error* error) {
+  // `finished` may be in the queue that it leaves.
+  const OutgoingBatchPtr batch = finished;  // NOLINT(performance-unnecessary-copy-initialization)
+  std::erase(partition.in_flight, batch);
+  report(*partition.topic, partition.index, *batch, part, error);
+  // The connection may still hold its bytes: then it is not used again.
+  if (batch.use_count() <= 3 && options_.acks != Acks::none) {
+    std::weak_ptr<OutgoingBatch> weak = batch;
+    core_->runtime->defer([self = shared_from_this(), held = OutgoingBatchPtr(batch)]() mutable {
+      if (held.use_count() != 1) return;
+      held->reuse();
+      const std::lock_guard lock(self->mutex_);
+      if (self->spare_.size() < kMostSpare) self->spare_.push_back(std::move(held));
+    });
+  }
+}
+
+void Producer::Impl::report(const Topic& topic, std::int32_t partition, OutgoingBatch& batch,
+                            const native::pb::PublishedPart* part, const Error* error) {
+  DeliveryReport report;
+  report.topic = topic.name;
+  report.partition = partition;
+  report.count = static_cast<std::size_t>(batch.count());
+  report.tags = batch.tags;
+  report.error = error;
+  if (part && !error) {
+    report.first_offset = part->base_offset();
+    report.append_time_ms = part->append_time_ms();
+    report.memory = part->memory();
+  }
+  {
+    // First the figures, so that a callback sees itself counted.
+    const std::lock_guard lock(mutex_);
+    (error ? counts_.failed : counts_.delivered) += report.count;
+    counts_.waiting -= report.count;
+    if (batch.charged) buffered_ -= batch.bytes();
+    ended(batch.generation);
+  }
+  has_room_.notify_all();
+  if (options_.on_delivery)
+    options_.on_delivery(report);
+  else if (error)
+    complain(topic, report.count - batch.calls.size(), *error);
+  for (auto& [place, call] : batch.calls) {
+    if (error)
+      call(*error);
+    else
+      call(Published{partition, report.first_offset < 0 ? -1 : report.first_offset + place, report.append_time_ms,
+                     report.memory});
+  }
+}
+
+void Producer::Impl::fail_unplaced(Topic& topic, const Error& error) {
+  std::deque<std::unique_ptr<Unplaced>> held;
+  {
+    const std::lock_guard lock(mutex_);
+    held.swap(topic.unplaced);
+  }
+  fail(topic, std::move(held), error);
+}
+
+void Producer::Impl::fail(const Topic& topic, std::deque<std::unique_ptr<Unplaced>> held, const Error& error) {
+  {
+    const std::lock_guard lock(mutex_);
+    for (auto& one : held) {
+      if (one->charged) buffered_ -= OutgoingBatch::most_bytes(one->message);
+      ++counts_.failed;
+      --counts_.waiting;
+      ended(one->generation);
+    }
+  }
+  has_room_.notify_all();
+  if (!options_.on_delivery) {
+    const auto untold = std::ranges::count_if(held, [](const auto& one) { return !one->call; });
+    complain(topic, static_cast<std::size_t>(untold), error);
+  }
+  for (auto& one : held) {
+    if (options_.on_delivery) {
+      DeliveryReport report{
+          .topic = topic.name, .partition = -1, .count = 1, .tags = std::span(&one->tag, 1), .error = &error};
+      options_.on_delivery(report);
+    }
+    if (one->call) one->call(error);
+  }
+}
+
+/// Messages failed, and the program asked to hear of none of them. The log says so, and close() counts them.
+void Producer::Impl::complain(const Topic& topic, std::size_t messages, const Error& error) {
+  if (messages == 0 || error.code == ErrorCode::dropped) return;  // which is what WhenFull::drop_oldest asks for
+  {
+    const std::lock_guard lock(mutex_);
+    untold_ += messages;
+  }
+  unlogged_ += messages;
+  if (complaints_.take(core_->runtime->clock().steady()))
+    core_->cluster.log(
+        LogLevel::warn,
+        fmt::format("messages were not published ({} since the last such line). The last was for '{}': {}",
+                    std::exchange(unlogged_, 0), topic.name, error.text()));
+}
+
+}  // namespace sluice

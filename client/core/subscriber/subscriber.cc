@@ -1,0 +1,446 @@
+// See subscriber.h: the subscription with a node, as it begins, comes back and ends, and which partitions it holds.
+// subscriber_delivery.cc is what comes over it, subscriber_polling.cc what callers do.
+#include "client/core/subscriber/subscriber.h"
+
+#include <fmt/core.h>
+
+#include "client/core/positions.h"
+#include "protocol/base/topic_pattern.h"
+#include "protocol/base/utf8.h"
+#include "protocol/native/values.h"
+
+namespace sluice {
+
+namespace pb = native::pb;
+
+namespace {
+
+/// Of a SUBSCRIBE: for what stands beside the partitions, and of each of these beside its topic's name.
+constexpr std::size_t kSubscribeRoom = 1024, kPartitionStartBytes = 32;
+
+std::optional<Error> optional_error(const pb::Error& told) {
+  if (told.code() == 0) return std::nullopt;
+  return to_public(told);
+}
+
+}  // namespace
+
+Pending<Subscriber> start_subscriber(const std::shared_ptr<Core>& core, SubscribeOptions options,
+                                     std::chrono::milliseconds timeout) {
+  if (core->runtime->inherited()) return core->pending<Subscriber>();
+  const auto refuse = [&](std::string why) {
+    return core->refuse<Subscriber>(make_error(ErrorCode::invalid_argument, std::move(why)));
+  };
+  if (options.topics.empty() && options.partitions.empty()) return refuse("a subscription names no topic");
+  for (const std::string& text : options.topics)
+    if (auto pattern = TopicPattern::parse(text); !pattern) return core->refuse<Subscriber>(to_public(pattern.error()));
+  if (!options.group.empty() && (!options.partitions.empty() || !options.queue_group.empty() || options.topics.empty()))
+    return refuse(
+        "a member of a consumer group names topics; the group decides about partitions, and is no queue group");
+  if (!is_utf8(options.group) || !is_utf8(options.instance))
+    return refuse("the names of a group and of an instance are UTF-8 text");
+  if (options.credit_records == 0 || options.credit_bytes == 0)
+    return refuse("a subscription without credit gets nothing");
+  auto pending = core->pending<Subscriber>();
+  auto subscriber = std::make_shared<Subscriber::Impl>(core, std::move(options));
+  {
+    const std::lock_guard lock(core->mutex);
+    core->subscribers.push_back(subscriber);
+  }
+  core->post([subscriber, timeout, done = pending.finisher()] {
+    subscriber->start(subscriber->core->deadline(timeout), [subscriber, done](Result<void> outcome) {
+      if (outcome)
+        done(Subscriber(handle_of(*subscriber->core, subscriber)));
+      else
+        done(outcome.error());
+    });
+  });
+  return pending;
+}
+
+void Subscriber::Impl::start(SteadyTime deadline, UniqueFunction<void(Result<void>)> done) {
+  starting_ = std::move(done);
+  start_timer_ = core->runtime->clock().call_at(deadline, [self = shared_from_this()] {
+    self->start_timer_ = 0;
+    self->end(make_error(ErrorCode::timed_out, "the subscription did not stand in time", true));
+  });
+  if (core->cluster.closed()) return abandon();
+  core->cluster.observe(this);
+  if (!options.group.empty()) return join_group();
+  open();
+}
+
+void Subscriber::Impl::started(Result<void> outcome) {
+  if (start_timer_ != 0) core->runtime->clock().cancel(std::exchange(start_timer_, 0));
+  if (starting_) std::exchange(starting_, nullptr)(std::move(outcome));
+}
+
+void Subscriber::Impl::cluster_changed() {
+  if (!closing_.empty()) {
+    if (sessions_.ready()) return;
+    if (!owes_claimed_) return closed();
+  }
+  if (sessions_.connected() && (!sessions_.ready() || sessions_.is_outdated(core->cluster))) {
+    const bool lost = !sessions_.ready();
+    drop_sessions();
+    if (lost && ever_open_ && !std::exchange(suspended_, true))
+      notice({.kind = SubscriptionNotice::Kind::suspended, .partition = {}, .why = {}});
+  }
+  if (!sessions_.connected()) open();
+}
+
+/// A session has ended by itself. In a cluster the other nodes have to be told.
+void Subscriber::Impl::drop_sessions() {
+  pb::Unsubscribe unsubscribe;
+  unsubscribe.set_comes_back(sessions_.is_spread());
+  give_back(sessions_.is_spread() ? &unsubscribe : nullptr);
+  sessions_.send(unsubscribe);
+  sessions_.drop();
+  opening_ = false;
+  by_handle_.clear();
+  for (auto& [name, part] : by_name_) part->handle = 0;
+}
+
+void Subscriber::Impl::open() {
+  {
+    const std::lock_guard lock(mutex_);
+    if (ended_ && closing_.empty()) return;
+  }
+  if (opening_ || reopen_timer_ != 0) return;
+  const auto is_read = [](const auto& entry) { return entry.second->leave_by == SteadyTime(0); };
+  if (group_ && std::ranges::none_of(by_name_, is_read)) return;
+  const Result<bool> connected = sessions_.connect(core->cluster);
+  if (!connected) return end(connected.error());
+  if (!core->cluster.group_leaders().empty()) core->cluster.follow_nodes();
+  if (!*connected) return;
+  opening_ = true;
+  pb::Subscribe subscribe;
+  // A name that is to be there, or what joins once it is there.
+  for (const std::string& text : options.topics) {
+    if (group_) break;  // it reads the partitions that it was assigned
+    TopicPattern::parse(text)->is_literal() && !deleted_.contains(text) ? subscribe.add_names(text)
+                                                                        : subscribe.add_patterns(text);
+  }
+  subscribe.set_queue_group(options.queue_group);
+  while (in_group() && member_ == 0) member_ = core->runtime->random().next();
+  subscribe.set_member(member_);
+  subscribe.set_max_deliver_bytes(options.max_deliver_bytes);
+  fill_position(*subscribe.mutable_from(),
+                ever_open_ && options.queue_group.empty() ? Position::start() : options.from);
+  const auto add = [&](const TopicPartition& name, Position from) {
+    auto* into = subscribe.add_partitions();
+    into->set_topic(name.topic);
+    into->set_partition(name.partition);
+    fill_position(*into->mutable_from(), from);
+  };
+  for (const PartitionStart& start : options.partitions)
+    if (!by_name_.contains({start.partition.topic, start.partition.partition})) add(start.partition, start.from);
+  std::vector<PartPtr> left_out;  // of the frame, which has a bound: they are sought once they have joined
+  if (options.queue_group.empty()) {
+    const std::size_t most = sessions_.max_header_bytes() - kSubscribeRoom;
+    std::size_t bytes = subscribe.ByteSizeLong();
+    for (auto& [name, part] : by_name_) {
+      if ((!part->sought && part->fetched < 0) || part->leave_by != SteadyTime(0)) continue;
+      bytes += part->name.topic.size() + kPartitionStartBytes;
+      if (bytes > most)
+        left_out.push_back(part);
+      else
+        add(part->name, part->sought ? *part->sought : Position::offset(part->fetched));
+    }
+  }
+  if (in_group()) fill_known(subscribe, sessions_.max_header_bytes() - kSubscribeRoom);
+  {
+    const std::lock_guard lock(mutex_);
+    const auto left = [](std::uint64_t window, std::uint64_t out) { return window > out ? window - out : 1; };
+    subscribe.set_credit_records(left(options.credit_records, out_records_));
+    subscribe.set_credit_bytes(left(options.credit_bytes, out_bytes_));
+    owed_records_ = owed_bytes_ = 0;
+    if (ever_open_) ++counts_.reconnects;
+    for (auto& [name, part] : by_name_) part->base_generation = part->generation;
+  }
+  for (const PartPtr& part : left_out) {
+    const std::int64_t from = begin_generation(*part);
+    if (!part->sought) part->sought = Position::offset(from);
+  }
+  if (auto refused = sessions_.subscribe(std::move(subscribe), shared_from_this())) return end(*refused);
+  back_to_leave_ = !closing_.empty();
+}
+
+/// Makes the partition's queued records invalid. Returns the position from which they come again, or -1 if none is
+/// known.
+std::int64_t Subscriber::Impl::begin_generation(Part& part) {
+  const std::lock_guard lock(mutex_);
+  const auto first = std::ranges::find_if(
+      queue_, [&](const Delivered& one) { return one.part.get() == &part && one.generation == part.generation; });
+  ++part.generation;
+  return first == queue_.end() ? part.fetched : first->from;
+}
+
+void Subscriber::Impl::reopen(Nanos pause) {
+  opening_ = false;
+  by_handle_.clear();
+  for (auto& [name, part] : by_name_) part->handle = 0;
+  if (sessions_.connected()) {
+    pb::Unsubscribe unsubscribe;
+    unsubscribe.set_comes_back(sessions_.is_spread());
+    give_back(&unsubscribe);
+    sessions_.send(unsubscribe);
+    sessions_.drop();
+  }
+  if (reopen_timer_ != 0) return;
+  reopen_timer_ = core->runtime->clock().call_after(pause, [self = shared_from_this()] {
+    self->reopen_timer_ = 0;
+    self->open();
+  });
+}
+
+void Subscriber::Impl::subscribed(const pb::Subscribed& told) {
+  if (back_to_leave_) return closed();
+  opening_ = false;
+  pause_ = Nanos(0);
+  const bool again = std::exchange(ever_open_, true);
+  owes_claimed_ = false;
+  claims_out_ = 0;
+  {
+    const std::lock_guard lock(mutex_);
+    claims_ = told.claims();
+    claim_posted_ = false;
+  }
+  for (const auto& partition : told.partitions()) join(partition, again);
+  if (again && std::exchange(suspended_, false))
+    notice({.kind = SubscriptionNotice::Kind::resumed, .partition = {}, .why = {}});
+  started({});
+}
+
+void Subscriber::Impl::join(const pb::Subscribed::Partition& told, bool by_itself) {
+  const auto id = native::to_topic_id(told.topic_id());
+  if (!id) return;
+  PartPtr part;
+  bool known = true, paused = false;
+  {
+    const std::lock_guard lock(mutex_);
+    PartPtr& place = by_name_[{told.topic(), told.partition()}];
+    if (!place) {
+      known = false;
+      place = std::make_shared<Part>();
+      place->name = {told.topic(), told.partition()};
+      place->id = *id;
+    }
+    part = place;
+    part->handle = told.handle();
+    part->high_watermark = told.high_watermark();
+    paused = part->paused;
+    if (!known) part->taken = told.offset();
+  }
+  part->streaming = false;
+  // Dropped since the SUBSCRIBE that this answers, which named a later place: it goes back there when it is resumed.
+  part->behind = part->behind && part->id == *id && told.offset() > part->fetched;
+  by_handle_[told.handle()] = part;
+  if (part->id != *id) {
+    // Made anew under the same name: positions in the old one mean nothing.
+    notice(
+        {.kind = SubscriptionNotice::Kind::reset,
+         .partition = part->name,
+         .from = part->fetched,
+         .to = 0,
+         .why = make_error(ErrorCode::unknown_topic_id, fmt::format("'{}' was deleted and made anew", told.topic()))});
+    part->id = *id;
+    part->fetched = in_group() ? told.offset() : -1;
+    {
+      const std::lock_guard lock(mutex_);
+      part->forget_held();
+      part->committed = -1;
+      if (in_group()) part->base_generation = part->generation;
+    }
+    if (!in_group()) send_seek(*part, Position::start());
+  } else if (part->sought && part->generation != part->base_generation) {
+    send_seek(*part, *part->sought);  // wanted since the SUBSCRIBE that this answers
+  } else if (told.awaits_seek()) {
+    const std::int64_t from = begin_generation(*part);
+    send_seek(*part, part->sought ? *part->sought : from >= 0 ? Position::offset(from) : Position::start());
+  } else {
+    // A queue group tells its end. Records that it still has to give again lie below that: a member that comes back
+    // goes by what it has seen itself, in case the node forgets the group before they come.
+    const bool knows_better = in_group() && part->fetched >= 0 && part->fetched < told.offset();
+    if (told.offset() >= 0 && !part->behind && !knows_better) part->fetched = told.offset();
+    if (part->sought && told.offset() >= 0) {
+      part->sought.reset();
+      {
+        const std::lock_guard lock(mutex_);
+        part->taken = told.offset();
+      }
+      begun_again(*part, told.offset());
+    }
+    if (!part->sought) answer_seek(*part, part->fetched);
+  }
+  if (paused) {
+    pb::Pause pause;
+    pause.add_handles(told.handle());
+    sessions_.send(pause);
+  }
+  if (!known && by_itself)
+    notice({.kind = SubscriptionNotice::Kind::joined, .partition = part->name, .to = told.offset(), .why = {}});
+}
+
+void Subscriber::Impl::event(const pb::SubscriptionEvent& told) {
+  for (const auto& partition : told.joined()) join(partition, true);
+  for (const auto& reset : told.reset()) {
+    const auto found = by_handle_.find(reset.handle());
+    if (found == by_handle_.end()) continue;
+    const PartPtr part = found->second;
+    if (part->behind && reset.from() >= 0) continue;  // it is told again when it goes back
+    const std::int64_t from = reset.from() >= 0 ? std::max(reset.from(), part->fetched) : part->fetched;
+    if (reset.from() > reset.to() && !part->read && !in_group() && options.from.at != Position::At::end) {
+      begin_again(*part, {.kind = SubscriptionNotice::Kind::reset,
+                          .partition = part->name,
+                          .from = from,
+                          .why = optional_error(reset.why())});
+      continue;
+    }
+    // A queue group may read again what members gave back, and find its beginning deleted: it does not go back for
+    // that.
+    const bool onwards = in_group() && reset.from() <= reset.to();
+    part->fetched = onwards ? std::max(part->fetched, reset.to()) : reset.to();
+    part->streaming = false;
+    moved(*part);
+    if (reset.from() >= 0) {
+      const std::lock_guard lock(mutex_);
+      ++counts_.resets;
+    }
+    if (reset.from() >= 0)
+      notice({.kind = SubscriptionNotice::Kind::reset,
+              .partition = part->name,
+              .from = from,
+              .to = reset.to(),
+              .why = optional_error(reset.why())});
+  }
+  bool moved = false;
+  std::map<std::string, Error> denied;
+  for (const auto& gone : told.gone()) {
+    moved |= gone.handle() == 0 && to_public(gone.why()).code == ErrorCode::not_leader;
+    auto node = by_handle_.extract(gone.handle());
+    if (node.empty()) continue;
+    const PartPtr part = node.mapped();
+    part->handle = 0;
+    const Error why = to_public(gone.why());
+    if (why.code == ErrorCode::not_leader) {
+      moved = true;
+      continue;
+    }
+    {
+      const std::lock_guard lock(mutex_);
+      by_name_.erase({part->name.topic, part->name.partition});
+    }
+    answer_seek(*part, why);
+    notice({.kind = SubscriptionNotice::Kind::gone, .partition = part->name, .why = why});
+    if (why.code == ErrorCode::unauthorized) denied[part->name.topic] = why;
+  }
+  for (const auto& [topic, why] : denied) {
+    if (continue_without(topic, why)) continue;
+    end(why);
+    return reopen(Nanos(0));  // only unsubscribes
+  }
+  if (moved) {
+    core->cluster.refresh_layout();
+    reopen(kLeastPause);
+  } else if (told.gone_size() > 0 && options.topics.empty() && by_name_.empty()) {
+    end(to_public(told.gone(told.gone_size() - 1).why()));  // partitions alone do not come back
+  }
+}
+
+// ---- Ending ----
+
+void Subscriber::Impl::end(Error why) {
+  const auto self = shared_from_this();
+  {
+    const std::lock_guard lock(mutex_);
+    if (ended_) return;
+    ended_ = why;
+  }
+  changed_.notify_all();
+  if (closing_.empty()) leave();
+  if (reopen_timer_ != 0) core->runtime->clock().cancel(std::exchange(reopen_timer_, 0));
+  for (auto& [name, part] : by_name_) answer_seek(*part, why);
+  started(why);
+  offer();
+  // Nobody reads the partitions of a member that has ended.
+  if (group_) leave_group();
+}
+
+void Subscriber::Impl::leave() {
+  core->cluster.forget(this);
+  {
+    const std::lock_guard lock(core->mutex);
+    Core::drop(core->subscribers, this);
+  }
+}
+
+void Subscriber::Impl::close(UniqueFunction<void()> done, std::chrono::milliseconds limit) {
+  if (group_ && !group_->gone) {
+    group_->leavers.emplace_back(
+        [self = shared_from_this(), done = std::move(done), limit]() mutable { self->close(std::move(done), limit); });
+    core->runtime->clock().call_after(Nanos(core->limit(limit)), [self = shared_from_this()] { self->left_group(); });
+    return leave_group();
+  }
+  closing_.push_back(std::move(done));
+  if (closing_.size() == 1) {
+    const bool open = sessions_.ready();
+    pb::Unsubscribe unsubscribe;
+    give_back(&unsubscribe);
+    sessions_.send(unsubscribe);
+    end(make_error(ErrorCode::closed, "the subscriber was closed"));
+    if (!open && !owes_claimed_) return closed();
+    if (!open) cluster_changed();  // subscribes once more, to give records back
+  }
+  core->runtime->clock().call_after(Nanos(core->limit(limit)), [weak = weak_from_this()] {
+    if (const auto self = weak.lock(); self && !self->closing_.empty()) self->closed();
+  });
+}
+
+/// Nothing of it comes any more: UNSUBSCRIBED came, or the connection is gone.
+void Subscriber::Impl::closed() {
+  const auto self = shared_from_this();
+  if (std::exchange(back_to_leave_, false)) sessions_.send(pb::Unsubscribe());
+  sessions_.drop();
+  leave();
+  for (auto& done : std::exchange(closing_, {})) done();
+}
+
+void Subscriber::Impl::let_go() {
+  {
+    const std::lock_guard lock(mutex_);
+    if (ended_ || options.on_batch) return;
+  }
+  core->post([self = shared_from_this()] { self->close([] {}); });
+}
+
+void Subscriber::Impl::abandon() {
+  end(make_error(ErrorCode::closed, "the client was closed"));
+  if (group_) left_group();
+  closed();
+}
+
+namespace {
+std::string place_of(const SubscriptionNotice& told) {
+  using Kind = SubscriptionNotice::Kind;
+  if (told.kind == Kind::suspended || told.kind == Kind::resumed) return "";
+  std::string place = fmt::format(" '{}' partition {}", told.partition.topic, told.partition.partition);
+  if (told.kind == Kind::joined && told.to >= 0) place += fmt::format(", from {}", told.to);
+  if (told.kind == Kind::reset || told.kind == Kind::corrupt)
+    place += fmt::format(", from {} to {}", told.from, told.to);
+  return place;
+}
+}  // namespace
+
+void Subscriber::Impl::notice(SubscriptionNotice told) {
+  if (!closing_.empty()) return;
+  if (options.on_notice) return options.on_notice(told);
+  constexpr std::string_view kWhat[] = {"joined", "gone", "reset", "corrupt", "suspended", "resumed", "leaving"};
+  core->cluster.log(told.kind == SubscriptionNotice::Kind::joined || told.kind == SubscriptionNotice::Kind::resumed
+                        ? LogLevel::info
+                        : LogLevel::warn,
+                    fmt::format("subscription: {}{}{}{}", kWhat[static_cast<std::size_t>(told.kind)], place_of(told),
+                                told.why ? ": " : "", told.why ? told.why->message : ""));
+}
+
+}  // namespace sluice

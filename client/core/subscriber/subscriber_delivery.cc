@@ -1,0 +1,308 @@
+// The subscriber's deliveries, its credit, and its position after a lost connection (subscriber.h).
+#include <fmt/core.h>
+
+#include "client/core/positions.h"
+#include "client/core/subscriber/delivery_check.h"
+#include "client/core/subscriber/subscriber.h"
+
+namespace sluice {
+
+namespace pb = native::pb;
+
+void Subscriber::Impl::delivered(const base::Result<std::vector<native::DeliveredPart>>& parts) {
+  if (!parts) return reopen(kLeastPause);
+  for (const native::DeliveredPart& part : *parts)
+    if (!accept(part)) return reopen(kLeastPause);
+  offer();
+}
+
+/// Checks and queues what came for one partition. False: some of it is to be asked for again.
+bool Subscriber::Impl::accept(const native::DeliveredPart& told) {
+  const auto found = by_handle_.find(told.handle);
+  const PartPtr part = found == by_handle_.end() ? nullptr : found->second;
+  bool wanted = part && !part->sought && !part->behind;
+  if (wanted) {
+    const std::lock_guard lock(mutex_);
+    wanted = told.generation == part->generation - part->base_generation;
+  }
+  if (!wanted) {
+    const auto records = count_records(told.batches.span());
+    if (!records) return false;
+    arrived(part.get(), told, *records);
+    release(*records, told.batches.size());
+    return true;
+  }
+  // Records that members of a queue group gave back come in any order.
+  const bool any_order = claims_;
+  const DeliveryCheck seen = check_delivery(
+      told.batches.span(),
+      {any_order ? -1 : part->fetched, part->streaming && !any_order, part->corrupt_at, options.check_crc, in_group()});
+  if (!seen.readable) return false;
+  if (seen.damaged_at >= 0) {
+    part->corrupt_at = seen.damaged_at;
+    if (seen.bad_crc)
+      core->cluster.log(LogLevel::warn,
+                        fmt::format("a batch of '{}' partition {} at offset {} came damaged; it is asked for again",
+                                    part->name.topic, part->name.partition, seen.damaged_at));
+    if (seen.good_bytes == 0) return false;
+  }
+  arrived(part.get(), told, seen.records);
+  enqueue(part, told, seen);
+  shed_paused();
+  if (seen.gap) lost(*part, *seen.gap);
+  if (seen.corrupt) {
+    if (claims_) claim_corrupt(*part, *seen.corrupt);
+    corrupt(*part, *seen.corrupt);
+    return false;  // go on behind it
+  }
+  return seen.damaged_at < 0;
+}
+
+void Subscriber::Impl::arrived(Part* part, const native::DeliveredPart& told, std::uint64_t records) {
+  const std::lock_guard lock(mutex_);
+  if (part) part->high_watermark = std::max(part->high_watermark, told.high_watermark.value);
+  out_records_ += records;
+  out_bytes_ += told.batches.size();
+  counts_.bytes += told.batches.size();
+}
+
+void Subscriber::Impl::enqueue(const PartPtr& part, const native::DeliveredPart& told, const DeliveryCheck& seen) {
+  const std::int64_t from = claims_ ? 0 : part->fetched;
+  if (seen.good_bytes == 0 || seen.next <= from) return release(seen.records, told.batches.size());
+  if (claims_) came_again(*part, {told.base_offset.value, seen.next});
+  part->fetched = std::max(part->fetched, seen.next);
+  part->streaming = part->read = true;
+  const std::lock_guard lock(mutex_);
+  Delivered one;
+  one.part = part;
+  one.generation = part->generation;
+  one.batches = told.batches.slice(0, seen.good_bytes);
+  one.from = from;
+  one.high_watermark = told.high_watermark.value;
+  one.records = seen.records;
+  if (claims_) {
+    one.ours = false;
+    one.handle = told.handle;
+    one.ranges = {{told.base_offset.value, seen.next}};
+  }
+  queue_.push_back(std::move(one));
+  // The rest of the delivery is not queued, so its credit is free.
+  out_bytes_ -= told.batches.size() - seen.good_bytes;
+  owed_bytes_ += told.batches.size() - seen.good_bytes;
+}
+
+void Subscriber::Impl::lost(const Part& part, DeliveryCheck::Range range) {
+  {
+    const std::lock_guard lock(mutex_);
+    ++counts_.resets;
+  }
+  notice({.kind = SubscriptionNotice::Kind::reset,
+          .partition = part.name,
+          .from = range.from,
+          .to = range.to,
+          .why = make_error(ErrorCode::offset_out_of_range, "the node left these records out without saying why")});
+}
+
+void Subscriber::Impl::corrupt(Part& part, DeliveryCheck::Range range) {
+  part.fetched = std::max(part.fetched, range.to);
+  moved(part);
+  {
+    const std::lock_guard lock(mutex_);
+    ++counts_.corrupt_batches;
+  }
+  notice({.kind = SubscriptionNotice::Kind::corrupt,
+          .partition = part.name,
+          .from = range.from,
+          .to = range.to,
+          .why = make_error(ErrorCode::corrupt, "a batch's CRC does not hold, twice: it is damaged where it is kept")});
+}
+
+/// Reading goes on at `fetched`, which is not where the last batch ended: for who polls once that is taken.
+void Subscriber::Impl::moved(Part& part) {
+  const std::lock_guard lock(mutex_);
+  const auto last = std::find_if(queue_.rbegin(), queue_.rend(), [&](const Delivered& one) {
+    return one.part.get() == &part && one.generation == part.generation;
+  });
+  (last == queue_.rend() ? part.taken : last->then) = part.fetched;
+}
+
+void Subscriber::Impl::send_credit() {
+  pb::Credit credit;
+  {
+    const std::lock_guard lock(mutex_);
+    credit_posted_ = false;
+    credit.set_records(std::exchange(owed_records_, 0));
+    credit.set_bytes(std::exchange(owed_bytes_, 0));
+  }
+  // A session that is being opened was told so with its SUBSCRIBE or is told now: its frames come in order.
+  if (sessions_.ready() && (credit.records() != 0 || credit.bytes() != 0)) sessions_.send(credit);
+}
+
+// ---- Seeking, pausing ----
+
+/// The program chose a position beyond the end, probably one of a topic that was deleted and created again. Reading
+/// begins at the subscription's `from` instead.
+void Subscriber::Impl::begin_again(Part& part, SubscriptionNotice told) {
+  {
+    const std::lock_guard lock(mutex_);
+    ++part.generation;
+    ++counts_.resets;
+  }
+  part.moves = std::move(told);
+  send_seek(part, options.from);
+}
+
+void Subscriber::Impl::begun_again(Part& part, std::int64_t at) {
+  if (!part.moves) return;
+  SubscriptionNotice told = *std::exchange(part.moves, std::nullopt);
+  told.to = at;
+  notice(std::move(told));
+}
+
+void Subscriber::Impl::send_seek(Part& part, Position to) {
+  part.sought = to;
+  if (part.handle == 0 || !sessions_.ready()) return;  // told with the next SUBSCRIBE
+  pb::Seek seek;
+  auto* into = seek.add_parts();
+  into->set_handle(part.handle);
+  into->set_generation(part.generation - part.base_generation);
+  fill_position(*into->mutable_to(), to);
+  sessions_.send(seek);
+}
+
+void Subscriber::Impl::answer_seek(Part& part, Result<std::int64_t> outcome) {
+  if (part.seek_timer != 0) core->runtime->clock().cancel(std::exchange(part.seek_timer, 0));
+  if (part.seek_done) std::exchange(part.seek_done, nullptr)(std::move(outcome));
+}
+
+namespace {
+/// Why nothing can be read from there: the node would end the whole subscription over it.
+std::optional<Error> no_place(Position to) {
+  using At = Position::At;
+  if (to.at == At::max_time)
+    return make_error(ErrorCode::invalid_argument,
+                      "Position::max_time() is for Admin::offsets(), which tells the offset to seek");
+  if ((to.at == At::offset || to.at == At::time) && to.value < 0)
+    return make_error(ErrorCode::invalid_argument, fmt::format("{} is no {} to seek: they begin at 0", to.value,
+                                                               to.at == At::offset ? "offset" : "time"));
+  return std::nullopt;
+}
+}  // namespace
+
+void Subscriber::Impl::seek(const TopicPartition& name, Position to, SteadyTime deadline,
+                            UniqueFunction<void(Result<std::int64_t>)> done) {
+  std::optional<Error> ended;
+  {
+    const std::lock_guard lock(mutex_);
+    ended = ended_;
+  }
+  if (ended) return done(std::move(*ended));
+  if (auto refused = no_place(to)) return done(std::move(*refused));
+  const auto found = by_name_.find({name.topic, name.partition});
+  if (found == by_name_.end())
+    return done(make_error(ErrorCode::unknown_topic,
+                           fmt::format("'{}' partition {} is not subscribed to", name.topic, name.partition)));
+  if (!options.queue_group.empty())
+    return done(make_error(ErrorCode::unsupported, "members of a queue group share a position, and cannot seek"));
+  const PartPtr part = found->second;
+  answer_seek(*part, make_error(ErrorCode::closed, "another seek took this one's place"));
+  part->seek_done = std::move(done);
+  part->seek_timer = core->runtime->clock().call_at(deadline, [self = shared_from_this(), part] {
+    part->seek_timer = 0;
+    self->answer_seek(*part,
+                      make_error(ErrorCode::timed_out, "the node did not say in time where reading goes on", true));
+  });
+  part->corrupt_at = -1;
+  part->behind = part->read = false;
+  part->moves.reset();
+  {
+    const std::lock_guard lock(mutex_);
+    part->forget_held();
+  }
+  send_seek(*part, to);
+}
+
+void Subscriber::Impl::sought(const pb::Sought& told) {
+  for (const auto& answer : told.parts()) {
+    const auto found = by_handle_.find(answer.handle());
+    if (found == by_handle_.end()) continue;
+    const PartPtr part = found->second;
+    {
+      const std::lock_guard lock(mutex_);
+      if (answer.generation() != part->generation - part->base_generation) continue;  // a later one is under way
+      if (!answer.has_error()) part->taken = answer.offset();
+    }
+    part->sought.reset();
+    part->streaming = false;
+    if (!answer.has_error()) {
+      part->fetched = answer.offset();
+      begun_again(*part, answer.offset());
+    }
+    if (answer.has_error())
+      answer_seek(*part, to_public(answer.error()));
+    else
+      answer_seek(*part, answer.offset());
+    if (answer.has_error()) reopen(kLeastPause);  // what was dropped meanwhile comes again
+  }
+}
+
+/// Drops the queued records of paused partitions if they keep the other partitions from their credit.
+void Subscriber::Impl::shed_paused() {
+  if (!options.queue_group.empty()) return;  // nobody else would get it
+  std::uint64_t records = 0, bytes = 0;
+  {
+    const std::lock_guard lock(mutex_);
+    if (std::ranges::none_of(queue_, [](const Delivered& one) { return one.part->paused; })) return;
+    for (const Delivered& one : queue_) {
+      if (!one.part->paused) continue;
+      records += one.records;
+      bytes += one.batches.size();
+    }
+    if (records <= options.credit_records / 2 && bytes <= options.credit_bytes / 2) return;
+    std::erase_if(queue_, [&](const Delivered& one) {
+      if (!one.part->paused) return false;
+      if (!one.part->behind && one.generation == one.part->generation) {
+        one.part->behind = true;
+        one.part->fetched = one.from;
+      }
+      return true;
+    });
+  }
+  release(records, bytes);
+}
+
+/// A partition is resumed of which something was dropped meanwhile.
+void Subscriber::Impl::go_back(Part& part) {
+  if (!std::exchange(part.behind, false) || part.sought) return;
+  {
+    const std::lock_guard lock(mutex_);
+    ++part.generation;
+  }
+  send_seek(part, Position::offset(part.fetched));
+}
+
+Result<void> Subscriber::Impl::pause(const std::vector<TopicPartition>& names, bool paused) {
+  if (!options.queue_group.empty())
+    return make_error(ErrorCode::unsupported,
+                      "a member of a queue group would keep records from the others: poll less, with less credit");
+  pb::Pause pause;
+  pb::Resume resume;
+  for (const TopicPartition& name : names) {
+    const auto found = by_name_.find({name.topic, name.partition});
+    if (found == by_name_.end() && group_ && !paused) continue;  // another member has got it since the pause
+    if (found == by_name_.end())
+      return make_error(ErrorCode::unknown_topic,
+                        fmt::format("'{}' partition {} is not subscribed to", name.topic, name.partition));
+    if (!paused) go_back(*found->second);
+    const std::lock_guard lock(mutex_);
+    found->second->paused = paused;
+    if (found->second->handle != 0)
+      paused ? pause.add_handles(found->second->handle) : resume.add_handles(found->second->handle);
+  }
+  if (sessions_.ready()) paused ? sessions_.send(pause) : sessions_.send(resume);
+  if (paused) shed_paused();
+  offer();
+  return {};
+}
+
+}  // namespace sluice

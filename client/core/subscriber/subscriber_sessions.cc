@@ -1,0 +1,194 @@
+#include "client/core/subscriber/subscriber_sessions.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "client/core/subscriber/delivery_check.h"
+
+namespace sluice {
+
+using native::FrameKind;
+namespace pb = native::pb;
+
+Result<bool> SubscriberSessions::connect(Cluster& cluster) {
+  const std::vector<NodeId>& leaders = cluster.group_leaders();
+  std::map<NodeId, std::vector<std::uint32_t>> groups;
+  for (std::uint32_t group = 0; group < leaders.size(); ++group) groups[leaders[group]].push_back(group);
+  if (groups.contains(NodeId())) return false;
+  if (groups.empty()) groups[NodeId()] = {};
+  std::vector<Session> sessions;
+  for (auto& [node, led] : groups) {
+    ConnectionPtr connection = cluster.connection(node);
+    if (!connection) continue;
+    if (auto apart = elsewhere(*connection, node)) return *apart;
+    sessions.push_back({std::move(connection), std::move(led)});
+  }
+  if (sessions.size() < groups.size()) return false;
+  sessions_ = std::move(sessions);
+  leaders_ = leaders;
+  return true;
+}
+
+bool SubscriberSessions::ready() const {
+  return connected() && std::ranges::all_of(sessions_, [](const Session& one) { return one.connection->ready(); });
+}
+
+std::size_t SubscriberSessions::max_header_bytes() const {
+  constexpr std::size_t kGroupBytes = 2;
+  std::size_t most = SIZE_MAX;
+  for (const Session& one : sessions_) most = std::min<std::size_t>(most, one.connection->welcome().max_header_bytes());
+  return most - kGroupBytes * leaders_.size();
+}
+
+void SubscriberSessions::drop() {
+  ++round_;
+  subscribed_.Clear();
+  early_.clear();
+  leaders_.clear();
+  for (const Session& one : std::exchange(sessions_, {})) one.connection->unlisten(one.id);
+}
+
+// ---- To the nodes ----
+
+std::optional<Error> SubscriberSessions::subscribe(pb::Subscribe subscribe, const std::shared_ptr<Events>& events) {
+  subscribe.set_credit_records(std::max<std::uint64_t>(subscribe.credit_records() / sessions_.size(), 1));
+  subscribe.set_credit_bytes(std::max<std::uint64_t>(subscribe.credit_bytes() / sessions_.size(), 1));
+  for (std::size_t nth = 0; nth < sessions_.size(); ++nth) {
+    Session& one = sessions_[nth];
+    *subscribe.mutable_raft_groups() = one.groups;
+    if (auto refused = one.connection->too_large(FrameKind::subscribe, subscribe, {})) return refused;
+    one.id = one.connection->new_id();
+    one.connection->listen(one.id, [this, events, nth, round = round_](const native::Frame& frame) {
+      if (round == round_) take(nth, frame, *std::shared_ptr(events));
+    });
+    one.connection->send(FrameKind::subscribe, one.id, subscribe);
+  }
+  return std::nullopt;
+}
+
+/// Credit goes back to the nodes that have used it. The rest is of earlier sessions, and is shared out.
+void SubscriberSessions::send(const pb::Credit& credit) {
+  std::uint64_t records = credit.records(), bytes = credit.bytes();
+  const auto take_from = [](std::uint64_t& left, std::uint64_t& used) {
+    const std::uint64_t taken = std::min(left, used);
+    left -= taken;
+    used -= taken;
+    return taken;
+  };
+  if (sessions_.size() == 1) return sessions_[0].connection->send(FrameKind::credit, sessions_[0].id, credit);
+  std::vector<pb::Credit> shares(sessions_.size());
+  for (std::size_t step = 0; step < sessions_.size(); ++step) {
+    const std::size_t nth = (first_repaid_ + step) % sessions_.size();
+    shares[nth].set_records(take_from(records, sessions_[nth].used_records));
+    shares[nth].set_bytes(take_from(bytes, sessions_[nth].used_bytes));
+  }
+  ++first_repaid_;
+  for (std::size_t nth = 0; nth < sessions_.size(); ++nth) {
+    shares[nth].set_records(shares[nth].records() + records / sessions_.size());
+    shares[nth].set_bytes(shares[nth].bytes() + bytes / sessions_.size());
+    if (shares[nth].records() != 0 || shares[nth].bytes() != 0)
+      sessions_[nth].connection->send(FrameKind::credit, sessions_[nth].id, shares[nth]);
+  }
+}
+
+void SubscriberSessions::send(const pb::Seek& seek) {
+  for (const auto& part : seek.parts()) {
+    pb::Seek own;
+    auto& into = *own.add_parts() = part;
+    into.set_handle(inner(part.handle()));
+    const Session& to = session_of(part.handle());
+    to.connection->send(FrameKind::seek, to.id, own);
+  }
+}
+
+template <class Message>
+void SubscriberSessions::send_handles(FrameKind kind, const Message& message) {
+  for (const Session& one : sessions_) {
+    Message own;
+    for (const std::uint32_t handle : message.handles())
+      if (&session_of(handle) == &one) own.add_handles(inner(handle));
+    if (own.handles_size() != 0) one.connection->send(kind, one.id, own);
+  }
+}
+
+void SubscriberSessions::send(const pb::Pause& pause) { send_handles(FrameKind::pause, pause); }
+void SubscriberSessions::send(const pb::Resume& resume) { send_handles(FrameKind::resume, resume); }
+
+void SubscriberSessions::send(const pb::Claim& claim) {
+  pb::Claim own = claim;
+  for (auto& part : *own.mutable_parts()) part.set_handle(inner(part.handle()));
+  const Session& to = session_of(claim.parts(0).handle());
+  to.connection->send(FrameKind::claim, to.id, own);
+}
+
+void SubscriberSessions::send(const pb::Unsubscribe& unsubscribe) {
+  for (const Session& one : sessions_) {
+    pb::Unsubscribe own;
+    own.set_comes_back(unsubscribe.comes_back());
+    for (const auto& part : unsubscribe.unclaimed())
+      if (&session_of(part.handle()) == &one) (*own.add_unclaimed() = part).set_handle(inner(part.handle()));
+    if (one.id != 0 && one.connection->ready()) one.connection->send(FrameKind::unsubscribe, one.id, own);
+  }
+}
+
+// ---- From the nodes ----
+
+void SubscriberSessions::take(std::size_t nth, const native::Frame& frame, Events& events) {
+  if (frame.kind == FrameKind::error) {
+    pb::Error told;
+    if (!parse_header(frame, told)) return;
+    sessions_[nth].connection->unlisten(std::exchange(sessions_[nth].id, 0));
+    return events.refused(to_public(told), told.topic());
+  }
+  if (frame.kind == FrameKind::subscribed) return take_subscribed(nth, frame, events);
+  if (frame.kind == FrameKind::unsubscribed) {
+    sessions_[nth].unsubscribed = true;
+    return std::ranges::all_of(sessions_, &Session::unsubscribed) ? events.unsubscribed() : void();
+  }
+  if (!std::ranges::all_of(sessions_, &Session::subscribed)) return early_.push_back({nth, frame});
+  if (frame.kind == FrameKind::deliver) return take_delivery(nth, frame, events);
+  if (frame.kind == FrameKind::subscription_event) return take_event(nth, frame, events);
+  if (frame.kind == FrameKind::claimed) return events.claimed();
+  if (pb::Sought told; frame.kind == FrameKind::sought && parse_header(frame, told)) {
+    for (auto& part : *told.mutable_parts()) part.set_handle(outer(nth, part.handle()));
+    events.sought(told);
+  }
+}
+
+void SubscriberSessions::take_subscribed(std::size_t nth, const native::Frame& frame, Events& events) {
+  pb::Subscribed told;
+  if (!parse_header(frame, told)) return;
+  for (const auto& partition : told.partitions())
+    (*subscribed_.add_partitions() = partition).set_handle(outer(nth, partition.handle()));
+  subscribed_.set_claims(told.claims());
+  sessions_[nth].subscribed = true;
+  if (!std::ranges::all_of(sessions_, &Session::subscribed)) return;
+  const std::uint64_t round = round_;
+  const auto early = std::exchange(early_, {});
+  events.subscribed(std::exchange(subscribed_, {}));
+  for (const auto& [from, waiting] : early)
+    if (round == round_) take(from, waiting, events);
+}
+
+void SubscriberSessions::take_event(std::size_t nth, const native::Frame& frame, Events& events) {
+  pb::SubscriptionEvent told;
+  if (!parse_header(frame, told)) return;
+  for (auto& one : *told.mutable_joined()) one.set_handle(outer(nth, one.handle()));
+  for (auto& one : *told.mutable_gone()) one.set_handle(outer(nth, one.handle()));
+  for (auto& one : *told.mutable_reset()) one.set_handle(outer(nth, one.handle()));
+  events.event(told);
+}
+
+void SubscriberSessions::take_delivery(std::size_t nth, const native::Frame& frame, Events& events) {
+  pb::Deliver told;
+  auto parts = parse_header(frame, told).and_then([&] { return native::read_deliver(frame, told); });
+  if (parts && sessions_.size() > 1)
+    for (native::DeliveredPart& part : *parts) {
+      part.handle = outer(nth, part.handle);
+      sessions_[nth].used_records += count_records(part.batches.span()).value_or(0);
+      sessions_[nth].used_bytes += part.batches.size();
+    }
+  events.delivered(parts);
+}
+
+}  // namespace sluice
