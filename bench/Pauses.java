@@ -1,4 +1,4 @@
-// A producer with Kafka's defaults, for scripts/bench_pauses.py: Pauses ADDRESSES PARTITIONS.
+// A producer with Kafka's defaults, for bench/families/bench_pauses.py: Pauses ADDRESSES PARTITIONS.
 // It writes to each partition of `bench` every 20 ms, and prints the partition of each acknowledged record.
 import java.util.Map;
 import org.apache.kafka.clients.producer.KafkaProducer;

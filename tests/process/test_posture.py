@@ -144,6 +144,6 @@ class OtherMachines(LoginTest):
         (self.scratch / "remote").mkdir()
         done = subprocess.run(["unshare", "--net", "sh", "-ec", addresses + '; exec "$@"', "sh", sys.executable, "-c",
                                textwrap.dedent(self.CLIENT), self.scratch / "remote"], capture_output=True, text=True,
-                              env=os.environ | {"PYTHONPATH": str(pathlib.Path(__file__).parent)}, timeout=120)
+                              env=os.environ | {"PYTHONPATH": str(pathlib.Path(__file__).parent / "harness")}, timeout=120)
         self.assertEqual(done.stdout.splitlines(), [
             "1", "(33, ['SCRAM-SHA-512', 'SCRAM-SHA-256'])", "0 0", "200 403", "3 True", "True True 3 3 403"], done.stderr)

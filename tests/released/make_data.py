@@ -21,7 +21,7 @@ import time
 from confluent_kafka import Producer, TopicPartition
 
 HERE = pathlib.Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE.parent / "process"))
+sys.path.insert(0, str(HERE.parent / "process" / "harness"))
 sys.dont_write_bytecode = True
 import clients  # noqa: E402
 import wire  # noqa: E402

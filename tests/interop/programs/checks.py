@@ -19,7 +19,7 @@ import kafka
 from confluent_kafka import TopicPartition
 
 HERE = pathlib.Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE.parents[1] / "process"))
+sys.path.insert(0, str(HERE.parents[1] / "process" / "harness"))
 import clients  # noqa: E402
 from broker import wait_until  # noqa: E402
 

@@ -47,7 +47,7 @@ def wait_until(condition, what, limit_s=30.0):
 def scratch_directory():
     """Makes a new directory on a real disk."""
     root = os.environ.get("SLUICE_TEST_DIR") or os.environ.get("TMPDIR")
-    parent = pathlib.Path(root) if root else pathlib.Path(__file__).resolve().parents[2] / "build" / "process-tests"
+    parent = pathlib.Path(root) if root else pathlib.Path(__file__).resolve().parents[3] / "build" / "process-tests"
     parent.mkdir(parents=True, exist_ok=True)
     return pathlib.Path(tempfile.mkdtemp(prefix="sluiced-", dir=parent))
 

@@ -259,6 +259,6 @@ def run(options: argparse.Namespace) -> Table:
                 cpu.add(None, idle_cpu(broker, newer=cpu is idle_newer))
                 broker.kill()
     return Table("groups", "consumer groups", [
-        "Members are raw connections that keep Kafka's default intervals (`scripts/bench_members.py`). Memory is the growth of "
+        "Members are raw connections that keep Kafka's default intervals (`bench/families/bench_members.py`). Memory is the growth of "
         "the resident set between two times of rest. The first record is read with librdkafka. Every commit is durable.",
     ], [first, classic, newer, rate, latency, fetches, memory, back, idle, idle_newer])

@@ -1,5 +1,5 @@
 """What clients that behave feel of those who send, ask for or hold too much: the tests of the bounds
-(`tests/process/test_bounds_*`) at full size, one after the other.
+(`tests/process/bounds`) at full size, one after the other.
 
 Memory is judged by the tests themselves, and one that fails ends the family. Here is p99, alone and beside; and beside it
 what the disk alone takes for a small durable write at the same time, which no broker could better.
@@ -43,6 +43,6 @@ def run(options):
     return Table("bounds", "clients that behave, beside those that don't", [
         "The broker has one shard and a core of its own. All clients are on another core. Two of them behave well: they write "
         "and read back a record of 1 KiB at a time, and the abusive ones give way to them. Budgets and sizes are those of "
-        "`tests/process/test_bounds_*`. 'The disk alone' is a process without a broker that writes 4 KiB durably over an old "
+        "`tests/process/bounds`. 'The disk alone' is a process without a broker that writes 4 KiB durably over an old "
         "block at the same time.",
     ], list(figures.values()), list(peaks.values()))

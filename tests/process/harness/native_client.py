@@ -10,7 +10,7 @@ import subprocess
 import sys
 import tempfile
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+ROOT = pathlib.Path(__file__).resolve().parents[3]
 FAMILIES = ("session", "layout", "publish", "subscribe", "request", "topics", "status", "rows", "instances", "groups", "auth",
             "cluster")
 KINDS = {

@@ -1,6 +1,6 @@
 """The servers that benchmarks measure, pinned to the server's core, and the load that is pinned to the other one.
 
-The broker is started as the tests of real processes start it (tests/process/broker.py). Ends only processes that it
+The broker is started as the tests of real processes start it (tests/process/harness/broker.py). Ends only processes that it
 started.
 """
 import json
@@ -14,10 +14,10 @@ import sys
 
 import bench_machine
 
-ROOT = pathlib.Path(__file__).resolve().parent.parent
+ROOT = pathlib.Path(__file__).resolve().parents[2]
 BUILD = ROOT / "build" / "release"
 os.environ.setdefault("SLUICED", str(BUILD / "sluiced"))
-sys.path.insert(0, str(ROOT / "tests" / "process"))
+sys.path.insert(0, str(ROOT / "tests" / "process" / "harness"))
 sys.dont_write_bytecode = True
 import broker as process  # noqa: E402
 import clients  # noqa: E402
