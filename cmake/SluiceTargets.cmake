@@ -76,7 +76,7 @@ function(sluice_library name)
       string(REGEX REPLACE "\\.proto$" "" stem ${PROJECT_BINARY_DIR}/${stem})
       add_custom_command(
         OUTPUT ${stem}.pb.cc ${stem}.pb.h
-        COMMAND Python3::Interpreter ${maker} ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR} ${proto}
+        COMMAND protoc --plugin=protoc-gen-sluice=${maker} --sluice_out=${PROJECT_BINARY_DIR} -I ${PROJECT_SOURCE_DIR} ${proto}
         DEPENDS ${protos} ${maker}
         COMMENT "Generating ${stem}.pb.h"
         VERBATIM)

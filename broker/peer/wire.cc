@@ -4,6 +4,8 @@
 #include <array>
 #include <cstring>
 
+#include "protocol/base/utf8.h"
+
 namespace sluice::broker {
 namespace {
 
@@ -193,7 +195,7 @@ peer::pb::Answer encode_answer(const Result<CopyAnswer>& answer) {
   if (!answer) {
     const auto known = std::ranges::find(kAnswerErrors, answer.error().code);
     header.set_error(1 + static_cast<std::uint32_t>(known == kAnswerErrors.end() ? 0 : known - kAnswerErrors.begin()));
-    if (proto::is_utf8(answer.error().message)) header.set_why(answer.error().message);  // it may have a path
+    if (is_utf8(answer.error().message)) header.set_why(answer.error().message);  // it may have a path
     return header;
   }
   header.set_checkpoint(answer->checkpoint.value);

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "protocol/base/proto_message.h"
+#include "protocol/base/utf8.h"
 
 namespace sluice::proto {
 

@@ -1,4 +1,4 @@
-// Protobuf messages without Google's runtime. scripts/proto_messages
+// Protobuf messages without Google's runtime. scripts/proto_messages, a plugin of protoc,
 // generates classes from *.proto files, which use this header.
 //
 // One program cannot contain two versions of Google's runtime, and libsluice must not choose the
@@ -45,8 +45,6 @@ class Input {
   const std::uint8_t* at_;
   const std::uint8_t* end_;
 };
-
-bool is_utf8(std::string_view text);
 
 }  // namespace proto
 
