@@ -1,16 +1,16 @@
 // See subscriber.h: the subscription with a node, as it begins, comes back and ends, and which partitions it holds.
-// subscriber_delivery.cc is what comes over it, subscriber_polling.cc what callers do.
+// subscriber_delivery.cc is what comes over it.
 #include "client/core/subscriber/subscriber.h"
 
 #include <fmt/core.h>
 
 #include "client/core/positions.h"
 #include "protocol/base/topic_pattern.h"
-#include "protocol/base/utf8.h"
 #include "protocol/native/values.h"
 
 namespace sluice {
 
+using native::FrameKind;
 namespace pb = native::pb;
 
 namespace {
@@ -25,39 +25,6 @@ std::optional<Error> optional_error(const pb::Error& told) {
 
 }  // namespace
 
-Pending<Subscriber> start_subscriber(const std::shared_ptr<Core>& core, SubscribeOptions options,
-                                     std::chrono::milliseconds timeout) {
-  if (core->runtime->inherited()) return core->pending<Subscriber>();
-  const auto refuse = [&](std::string why) {
-    return core->refuse<Subscriber>(make_error(ErrorCode::invalid_argument, std::move(why)));
-  };
-  if (options.topics.empty() && options.partitions.empty()) return refuse("a subscription names no topic");
-  for (const std::string& text : options.topics)
-    if (auto pattern = TopicPattern::parse(text); !pattern) return core->refuse<Subscriber>(to_public(pattern.error()));
-  if (!options.group.empty() && (!options.partitions.empty() || !options.queue_group.empty() || options.topics.empty()))
-    return refuse(
-        "a member of a consumer group names topics; the group decides about partitions, and is no queue group");
-  if (!is_utf8(options.group) || !is_utf8(options.instance))
-    return refuse("the names of a group and of an instance are UTF-8 text");
-  if (options.credit_records == 0 || options.credit_bytes == 0)
-    return refuse("a subscription without credit gets nothing");
-  auto pending = core->pending<Subscriber>();
-  auto subscriber = std::make_shared<Subscriber::Impl>(core, std::move(options));
-  {
-    const std::lock_guard lock(core->mutex);
-    core->subscribers.push_back(subscriber);
-  }
-  core->post([subscriber, timeout, done = pending.finisher()] {
-    subscriber->start(subscriber->core->deadline(timeout), [subscriber, done](Result<void> outcome) {
-      if (outcome)
-        done(Subscriber(handle_of(*subscriber->core, subscriber)));
-      else
-        done(outcome.error());
-    });
-  });
-  return pending;
-}
-
 void Subscriber::Impl::start(SteadyTime deadline, UniqueFunction<void(Result<void>)> done) {
   starting_ = std::move(done);
   start_timer_ = core->runtime->clock().call_at(deadline, [self = shared_from_this()] {
@@ -66,8 +33,16 @@ void Subscriber::Impl::start(SteadyTime deadline, UniqueFunction<void(Result<voi
   });
   if (core->cluster.closed()) return abandon();
   core->cluster.observe(this);
-  if (!options.group.empty()) return join_group();
-  open();
+  if (options.group.empty()) return open();
+  group_ = std::make_unique<ConsumerGroupMember>(*this, *core, options, inbox_);
+  poller_.report_to(*group_);
+  group_->join();
+}
+
+void Subscriber::Impl::commit(UniqueFunction<void(Result<void>)> done) {
+  if (!group_)
+    return done(make_error(ErrorCode::unsupported, "the subscriber is in no consumer group (SubscribeOptions::group)"));
+  group_->commit(std::move(done));
 }
 
 void Subscriber::Impl::started(Result<void> outcome) {
@@ -78,7 +53,7 @@ void Subscriber::Impl::started(Result<void> outcome) {
 void Subscriber::Impl::cluster_changed() {
   if (!closing_.empty()) {
     if (sessions_.ready()) return;
-    if (!owes_claimed_) return closed();
+    if (!claims_.owes_claimed()) return closed();
   }
   if (sessions_.connected() && (!sessions_.ready() || sessions_.is_outdated(core->cluster))) {
     const bool lost = !sessions_.ready();
@@ -98,17 +73,21 @@ void Subscriber::Impl::drop_sessions() {
   sessions_.drop();
   opening_ = false;
   by_handle_.clear();
-  for (auto& [name, part] : by_name_) part->handle = 0;
+  for (const auto& [name, part] : inbox_.parts()) part->handle = 0;
+}
+
+void Subscriber::Impl::give_back(pb::Unsubscribe* also_claimed) {
+  if (claims_.give_back(also_claimed)) poller_.answer_overdue();
 }
 
 void Subscriber::Impl::open() {
   {
-    const std::lock_guard lock(mutex_);
-    if (ended_ && closing_.empty()) return;
+    const MutexLock lock(inbox_.mutex);
+    if (inbox_.ended && closing_.empty()) return;
   }
   if (opening_ || reopen_timer_ != 0) return;
-  const auto is_read = [](const auto& entry) { return entry.second->leave_by == SteadyTime(0); };
-  if (group_ && std::ranges::none_of(by_name_, is_read)) return;
+  const auto is_read = [](const auto& entry) { return !entry.second->is_leaving(); };
+  if (group_ && std::ranges::none_of(inbox_.parts(), is_read)) return;
   const Result<bool> connected = sessions_.connect(core->cluster);
   if (!connected) return end(connected.error());
   if (!core->cluster.group_leaders().empty()) core->cluster.follow_nodes();
@@ -122,8 +101,7 @@ void Subscriber::Impl::open() {
                                                                         : subscribe.add_patterns(text);
   }
   subscribe.set_queue_group(options.queue_group);
-  while (in_group() && member_ == 0) member_ = core->runtime->random().next();
-  subscribe.set_member(member_);
+  subscribe.set_member(in_group() ? claims_.member() : 0);
   subscribe.set_max_deliver_bytes(options.max_deliver_bytes);
   fill_position(*subscribe.mutable_from(),
                 ever_open_ && options.queue_group.empty() ? Position::start() : options.from);
@@ -134,13 +112,13 @@ void Subscriber::Impl::open() {
     fill_position(*into->mutable_from(), from);
   };
   for (const PartitionStart& start : options.partitions)
-    if (!by_name_.contains({start.partition.topic, start.partition.partition})) add(start.partition, start.from);
+    if (!inbox_.parts().contains({start.partition.topic, start.partition.partition})) add(start.partition, start.from);
   std::vector<PartPtr> left_out;  // of the frame, which has a bound: they are sought once they have joined
   if (options.queue_group.empty()) {
     const std::size_t most = sessions_.max_header_bytes() - kSubscribeRoom;
     std::size_t bytes = subscribe.ByteSizeLong();
-    for (auto& [name, part] : by_name_) {
-      if ((!part->sought && part->fetched < 0) || part->leave_by != SteadyTime(0)) continue;
+    for (const auto& [name, part] : inbox_.parts()) {
+      if ((!part->sought && part->fetched < 0) || part->is_leaving()) continue;
       bytes += part->name.topic.size() + kPartitionStartBytes;
       if (bytes > most)
         left_out.push_back(part);
@@ -148,38 +126,28 @@ void Subscriber::Impl::open() {
         add(part->name, part->sought ? *part->sought : Position::offset(part->fetched));
     }
   }
-  if (in_group()) fill_known(subscribe, sessions_.max_header_bytes() - kSubscribeRoom);
+  if (in_group()) claims_.fill_known(subscribe, sessions_.max_header_bytes() - kSubscribeRoom);
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(inbox_.mutex);
     const auto left = [](std::uint64_t window, std::uint64_t out) { return window > out ? window - out : 1; };
-    subscribe.set_credit_records(left(options.credit_records, out_records_));
-    subscribe.set_credit_bytes(left(options.credit_bytes, out_bytes_));
-    owed_records_ = owed_bytes_ = 0;
-    if (ever_open_) ++counts_.reconnects;
-    for (auto& [name, part] : by_name_) part->base_generation = part->generation;
+    subscribe.set_credit_records(left(options.credit_records, inbox_.out_records));
+    subscribe.set_credit_bytes(left(options.credit_bytes, inbox_.out_bytes));
+    inbox_.owed_records = inbox_.owed_bytes = 0;
+    if (ever_open_) ++inbox_.counts.reconnects;
+    for (const auto& [name, part] : inbox_.parts()) part->base_generation = part->generation;
   }
   for (const PartPtr& part : left_out) {
-    const std::int64_t from = begin_generation(*part);
+    const std::int64_t from = inbox_.begin_generation(*part);
     if (!part->sought) part->sought = Position::offset(from);
   }
   if (auto refused = sessions_.subscribe(std::move(subscribe), shared_from_this())) return end(*refused);
   back_to_leave_ = !closing_.empty();
 }
 
-/// Makes the partition's queued records invalid. Returns the position from which they come again, or -1 if none is
-/// known.
-std::int64_t Subscriber::Impl::begin_generation(Part& part) {
-  const std::lock_guard lock(mutex_);
-  const auto first = std::ranges::find_if(
-      queue_, [&](const Delivered& one) { return one.part.get() == &part && one.generation == part.generation; });
-  ++part.generation;
-  return first == queue_.end() ? part.fetched : first->from;
-}
-
 void Subscriber::Impl::reopen(Nanos pause) {
   opening_ = false;
   by_handle_.clear();
-  for (auto& [name, part] : by_name_) part->handle = 0;
+  for (const auto& [name, part] : inbox_.parts()) part->handle = 0;
   if (sessions_.connected()) {
     pb::Unsubscribe unsubscribe;
     unsubscribe.set_comes_back(sessions_.is_spread());
@@ -199,13 +167,7 @@ void Subscriber::Impl::subscribed(const pb::Subscribed& told) {
   opening_ = false;
   pause_ = Nanos(0);
   const bool again = std::exchange(ever_open_, true);
-  owes_claimed_ = false;
-  claims_out_ = 0;
-  {
-    const std::lock_guard lock(mutex_);
-    claims_ = told.claims();
-    claim_posted_ = false;
-  }
+  claims_.subscribed(told.claims());
   for (const auto& partition : told.partitions()) join(partition, again);
   if (again && std::exchange(suspended_, false))
     notice({.kind = SubscriptionNotice::Kind::resumed, .partition = {}, .why = {}});
@@ -218,8 +180,8 @@ void Subscriber::Impl::join(const pb::Subscribed::Partition& told, bool by_itsel
   PartPtr part;
   bool known = true, paused = false;
   {
-    const std::lock_guard lock(mutex_);
-    PartPtr& place = by_name_[{told.topic(), told.partition()}];
+    const MutexLock lock(inbox_.mutex);
+    PartPtr& place = inbox_.by_name[{told.topic(), told.partition()}];
     if (!place) {
       known = false;
       place = std::make_shared<Part>();
@@ -247,16 +209,17 @@ void Subscriber::Impl::join(const pb::Subscribed::Partition& told, bool by_itsel
     part->id = *id;
     part->fetched = in_group() ? told.offset() : -1;
     {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(inbox_.mutex);
       part->forget_held();
       part->committed = -1;
       if (in_group()) part->base_generation = part->generation;
     }
     if (!in_group()) send_seek(*part, Position::start());
-  } else if (part->sought && part->generation != part->base_generation) {
+  } else if (part->sought && without_lock(part->generation) != part->base_generation) {
+    // Another thread may raise `generation` meanwhile, as in send_seek().
     send_seek(*part, *part->sought);  // wanted since the SUBSCRIBE that this answers
   } else if (told.awaits_seek()) {
-    const std::int64_t from = begin_generation(*part);
+    const std::int64_t from = inbox_.begin_generation(*part);
     send_seek(*part, part->sought ? *part->sought : from >= 0 ? Position::offset(from) : Position::start());
   } else {
     // A queue group tells its end. Records that it still has to give again lie below that: a member that comes back
@@ -266,7 +229,7 @@ void Subscriber::Impl::join(const pb::Subscribed::Partition& told, bool by_itsel
     if (part->sought && told.offset() >= 0) {
       part->sought.reset();
       {
-        const std::lock_guard lock(mutex_);
+        const MutexLock lock(inbox_.mutex);
         part->taken = told.offset();
       }
       begun_again(*part, told.offset());
@@ -302,10 +265,10 @@ void Subscriber::Impl::event(const pb::SubscriptionEvent& told) {
     const bool onwards = in_group() && reset.from() <= reset.to();
     part->fetched = onwards ? std::max(part->fetched, reset.to()) : reset.to();
     part->streaming = false;
-    moved(*part);
+    inbox_.moved(*part);
     if (reset.from() >= 0) {
-      const std::lock_guard lock(mutex_);
-      ++counts_.resets;
+      const MutexLock lock(inbox_.mutex);
+      ++inbox_.counts.resets;
     }
     if (reset.from() >= 0)
       notice({.kind = SubscriptionNotice::Kind::reset,
@@ -328,8 +291,8 @@ void Subscriber::Impl::event(const pb::SubscriptionEvent& told) {
       continue;
     }
     {
-      const std::lock_guard lock(mutex_);
-      by_name_.erase({part->name.topic, part->name.partition});
+      const MutexLock lock(inbox_.mutex);
+      inbox_.by_name.erase({part->name.topic, part->name.partition});
     }
     answer_seek(*part, why);
     notice({.kind = SubscriptionNotice::Kind::gone, .partition = part->name, .why = why});
@@ -343,9 +306,82 @@ void Subscriber::Impl::event(const pb::SubscriptionEvent& told) {
   if (moved) {
     core->cluster.refresh_layout();
     reopen(kLeastPause);
-  } else if (told.gone_size() > 0 && options.topics.empty() && by_name_.empty()) {
+  } else if (told.gone_size() > 0 && options.topics.empty() && inbox_.parts().empty()) {
     end(to_public(told.gone(told.gone_size() - 1).why()));  // partitions alone do not come back
   }
+}
+
+// ---- Refusals: a topic is gone, or the user may not read it ----
+
+void Subscriber::Impl::refused(const Error& error, const std::string& denied_topic) {
+  if (back_to_leave_) return closed();
+  drop_sessions();
+  if (error.code == ErrorCode::not_leader) {
+    core->cluster.follow_nodes();
+    core->cluster.refresh_layout();
+    return reopen(kLeastPause);
+  }
+  if (error.code == ErrorCode::unauthorized && ever_open_ && continue_without(denied_topic, error))
+    return reopen(kLeastPause);
+  const bool missing = error.code == ErrorCode::unknown_topic && ever_open_;
+  if (!error.retriable && !missing) return end(error);
+  if (missing) {
+    // Topics were deleted while the connection was lost. The subscription continues with the other topics.
+    auto layout = std::make_shared<pb::Layout>();
+    layout->set_all(true);
+    core->cluster.ask(FrameKind::layout, layout, true, core->deadline({}),
+                      [self = shared_from_this(), error](Result<Frame> answer) {
+                        pb::LayoutReply reply;
+                        if (!answer || !parse_header(*answer, reply)) return self->reopen(kMostPause);
+                        std::set<std::string> there;
+                        for (const auto& topic : reply.topics()) there.insert(topic.name());
+                        std::vector<TopicPartition> gone;
+                        {
+                          const MutexLock lock(self->inbox_.mutex);
+                          std::erase_if(self->inbox_.by_name, [&](const auto& entry) {
+                            if (there.contains(entry.first.first)) return false;
+                            gone.push_back(entry.second->name);
+                            return true;
+                          });
+                        }
+                        for (const std::string& text : self->options.topics)
+                          if (TopicPattern::parse(text)->is_literal() && !there.contains(text))
+                            self->deleted_.insert(text);
+                        std::erase_if(self->options.partitions,
+                                      [&](const PartitionStart& one) { return !there.contains(one.partition.topic); });
+                        for (const TopicPartition& name : gone)
+                          self->notice({.kind = SubscriptionNotice::Kind::gone, .partition = name, .why = error});
+                        if (self->options.topics.empty() && self->options.partitions.empty()) return self->end(error);
+                        self->reopen(kLeastPause);
+                      });
+    return;
+  }
+  pause_ = std::clamp(2 * pause_, kLeastPause, kMostPause);
+  reopen(pause_);
+}
+
+/// Drops the topic. It joins again like a new one if the right comes back. Returns false if the subscription has to
+/// end: nothing else is left to read, or a member of a consumer group would keep the topic from other members.
+bool Subscriber::Impl::continue_without(const std::string& topic, const Error& denial) {
+  if (group_ || topic.empty()) return false;
+  std::vector<PartPtr> gone;
+  {
+    const MutexLock lock(inbox_.mutex);
+    std::erase_if(inbox_.by_name, [&](const auto& entry) {
+      if (entry.first.first == topic) gone.push_back(entry.second);
+      return entry.first.first == topic;
+    });
+  }
+  for (const PartPtr& part : gone) {
+    by_handle_.erase(std::exchange(part->handle, 0));
+    answer_seek(*part, denial);
+    notice({.kind = SubscriptionNotice::Kind::gone, .partition = part->name, .why = denial});
+  }
+  deleted_.insert(topic);  // the next SUBSCRIBE names it as a pattern
+  std::erase_if(options.partitions, [&](const PartitionStart& one) { return one.partition.topic == topic; });
+  return !inbox_.parts().empty() || std::ranges::any_of(options.topics, [](const std::string& text) {
+    return !TopicPattern::parse(text)->is_literal();
+  });
 }
 
 // ---- Ending ----
@@ -353,18 +389,18 @@ void Subscriber::Impl::event(const pb::SubscriptionEvent& told) {
 void Subscriber::Impl::end(Error why) {
   const auto self = shared_from_this();
   {
-    const std::lock_guard lock(mutex_);
-    if (ended_) return;
-    ended_ = why;
+    const MutexLock lock(inbox_.mutex);
+    if (inbox_.ended) return;
+    inbox_.ended = why;
   }
-  changed_.notify_all();
+  inbox_.changed.notify_all();
   if (closing_.empty()) leave();
   if (reopen_timer_ != 0) core->runtime->clock().cancel(std::exchange(reopen_timer_, 0));
-  for (auto& [name, part] : by_name_) answer_seek(*part, why);
+  for (const auto& [name, part] : inbox_.parts()) answer_seek(*part, why);
   started(why);
   offer();
   // Nobody reads the partitions of a member that has ended.
-  if (group_) leave_group();
+  if (group_) group_->leave_group();
 }
 
 void Subscriber::Impl::leave() {
@@ -376,11 +412,12 @@ void Subscriber::Impl::leave() {
 }
 
 void Subscriber::Impl::close(UniqueFunction<void()> done, std::chrono::milliseconds limit) {
-  if (group_ && !group_->gone) {
-    group_->leavers.emplace_back(
+  if (group_ && !group_->is_gone()) {
+    group_->when_gone(
         [self = shared_from_this(), done = std::move(done), limit]() mutable { self->close(std::move(done), limit); });
-    core->runtime->clock().call_after(Nanos(core->limit(limit)), [self = shared_from_this()] { self->left_group(); });
-    return leave_group();
+    core->runtime->clock().call_after(Nanos(core->limit(limit)),
+                                      [self = shared_from_this()] { self->group_->left_group(); });
+    return group_->leave_group();
   }
   closing_.push_back(std::move(done));
   if (closing_.size() == 1) {
@@ -389,7 +426,7 @@ void Subscriber::Impl::close(UniqueFunction<void()> done, std::chrono::milliseco
     give_back(&unsubscribe);
     sessions_.send(unsubscribe);
     end(make_error(ErrorCode::closed, "the subscriber was closed"));
-    if (!open && !owes_claimed_) return closed();
+    if (!open && !claims_.owes_claimed()) return closed();
     if (!open) cluster_changed();  // subscribes once more, to give records back
   }
   core->runtime->clock().call_after(Nanos(core->limit(limit)), [weak = weak_from_this()] {
@@ -408,15 +445,15 @@ void Subscriber::Impl::closed() {
 
 void Subscriber::Impl::let_go() {
   {
-    const std::lock_guard lock(mutex_);
-    if (ended_ || options.on_batch) return;
+    const MutexLock lock(inbox_.mutex);
+    if (inbox_.ended || options.on_batch) return;
   }
   core->post([self = shared_from_this()] { self->close([] {}); });
 }
 
 void Subscriber::Impl::abandon() {
   end(make_error(ErrorCode::closed, "the client was closed"));
-  if (group_) left_group();
+  if (group_) group_->left_group();
   closed();
 }
 

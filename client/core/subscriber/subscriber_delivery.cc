@@ -1,4 +1,4 @@
-// The subscriber's deliveries, its credit, and its position after a lost connection (subscriber.h).
+// The subscriber's deliveries, and its position after a lost connection (subscriber.h).
 #include <fmt/core.h>
 
 #include "client/core/positions.h"
@@ -22,18 +22,18 @@ bool Subscriber::Impl::accept(const native::DeliveredPart& told) {
   const PartPtr part = found == by_handle_.end() ? nullptr : found->second;
   bool wanted = part && !part->sought && !part->behind;
   if (wanted) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(inbox_.mutex);
     wanted = told.generation == part->generation - part->base_generation;
   }
   if (!wanted) {
     const auto records = count_records(told.batches.span());
     if (!records) return false;
-    arrived(part.get(), told, *records);
-    release(*records, told.batches.size());
+    inbox_.arrived(part.get(), told, *records);
+    inbox_.release(*records, told.batches.size());
     return true;
   }
   // Records that members of a queue group gave back come in any order.
-  const bool any_order = claims_;
+  const bool any_order = claims_.active();
   const DeliveryCheck seen = check_delivery(
       told.batches.span(),
       {any_order ? -1 : part->fetched, part->streaming && !any_order, part->corrupt_at, options.check_crc, in_group()});
@@ -46,33 +46,25 @@ bool Subscriber::Impl::accept(const native::DeliveredPart& told) {
                                     part->name.topic, part->name.partition, seen.damaged_at));
     if (seen.good_bytes == 0) return false;
   }
-  arrived(part.get(), told, seen.records);
+  inbox_.arrived(part.get(), told, seen.records);
   enqueue(part, told, seen);
   shed_paused();
   if (seen.gap) lost(*part, *seen.gap);
   if (seen.corrupt) {
-    if (claims_) claim_corrupt(*part, *seen.corrupt);
+    if (claims_.active()) claims_.claim_corrupt(*part, *seen.corrupt);
     corrupt(*part, *seen.corrupt);
     return false;  // go on behind it
   }
   return seen.damaged_at < 0;
 }
 
-void Subscriber::Impl::arrived(Part* part, const native::DeliveredPart& told, std::uint64_t records) {
-  const std::lock_guard lock(mutex_);
-  if (part) part->high_watermark = std::max(part->high_watermark, told.high_watermark.value);
-  out_records_ += records;
-  out_bytes_ += told.batches.size();
-  counts_.bytes += told.batches.size();
-}
-
 void Subscriber::Impl::enqueue(const PartPtr& part, const native::DeliveredPart& told, const DeliveryCheck& seen) {
-  const std::int64_t from = claims_ ? 0 : part->fetched;
-  if (seen.good_bytes == 0 || seen.next <= from) return release(seen.records, told.batches.size());
-  if (claims_) came_again(*part, {told.base_offset.value, seen.next});
+  const std::int64_t from = claims_.active() ? 0 : part->fetched;
+  if (seen.good_bytes == 0 || seen.next <= from) return inbox_.release(seen.records, told.batches.size());
+  if (claims_.active()) QueueGroupClaims::came_again(*part, {told.base_offset.value, seen.next});
   part->fetched = std::max(part->fetched, seen.next);
   part->streaming = part->read = true;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(inbox_.mutex);
   Delivered one;
   one.part = part;
   one.generation = part->generation;
@@ -80,21 +72,25 @@ void Subscriber::Impl::enqueue(const PartPtr& part, const native::DeliveredPart&
   one.from = from;
   one.high_watermark = told.high_watermark.value;
   one.records = seen.records;
-  if (claims_) {
+  if (claims_.active()) {
     one.ours = false;
     one.handle = told.handle;
     one.ranges = {{told.base_offset.value, seen.next}};
   }
-  queue_.push_back(std::move(one));
+  inbox_.queue.push_back(std::move(one));
   // The rest of the delivery is not queued, so its credit is free.
-  out_bytes_ -= told.batches.size() - seen.good_bytes;
-  owed_bytes_ += told.batches.size() - seen.good_bytes;
+  inbox_.out_bytes -= told.batches.size() - seen.good_bytes;
+  inbox_.owed_bytes += told.batches.size() - seen.good_bytes;
+}
+
+void Subscriber::Impl::claimed() {
+  if (claims_.claimed()) offer();
 }
 
 void Subscriber::Impl::lost(const Part& part, DeliveryCheck::Range range) {
   {
-    const std::lock_guard lock(mutex_);
-    ++counts_.resets;
+    const MutexLock lock(inbox_.mutex);
+    ++inbox_.counts.resets;
   }
   notice({.kind = SubscriptionNotice::Kind::reset,
           .partition = part.name,
@@ -105,10 +101,10 @@ void Subscriber::Impl::lost(const Part& part, DeliveryCheck::Range range) {
 
 void Subscriber::Impl::corrupt(Part& part, DeliveryCheck::Range range) {
   part.fetched = std::max(part.fetched, range.to);
-  moved(part);
+  inbox_.moved(part);
   {
-    const std::lock_guard lock(mutex_);
-    ++counts_.corrupt_batches;
+    const MutexLock lock(inbox_.mutex);
+    ++inbox_.counts.corrupt_batches;
   }
   notice({.kind = SubscriptionNotice::Kind::corrupt,
           .partition = part.name,
@@ -117,36 +113,15 @@ void Subscriber::Impl::corrupt(Part& part, DeliveryCheck::Range range) {
           .why = make_error(ErrorCode::corrupt, "a batch's CRC does not hold, twice: it is damaged where it is kept")});
 }
 
-/// Reading goes on at `fetched`, which is not where the last batch ended: for who polls once that is taken.
-void Subscriber::Impl::moved(Part& part) {
-  const std::lock_guard lock(mutex_);
-  const auto last = std::find_if(queue_.rbegin(), queue_.rend(), [&](const Delivered& one) {
-    return one.part.get() == &part && one.generation == part.generation;
-  });
-  (last == queue_.rend() ? part.taken : last->then) = part.fetched;
-}
-
-void Subscriber::Impl::send_credit() {
-  pb::Credit credit;
-  {
-    const std::lock_guard lock(mutex_);
-    credit_posted_ = false;
-    credit.set_records(std::exchange(owed_records_, 0));
-    credit.set_bytes(std::exchange(owed_bytes_, 0));
-  }
-  // A session that is being opened was told so with its SUBSCRIBE or is told now: its frames come in order.
-  if (sessions_.ready() && (credit.records() != 0 || credit.bytes() != 0)) sessions_.send(credit);
-}
-
 // ---- Seeking, pausing ----
 
 /// The program chose a position beyond the end, probably one of a topic that was deleted and created again. Reading
 /// begins at the subscription's `from` instead.
 void Subscriber::Impl::begin_again(Part& part, SubscriptionNotice told) {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(inbox_.mutex);
     ++part.generation;
-    ++counts_.resets;
+    ++inbox_.counts.resets;
   }
   part.moves = std::move(told);
   send_seek(part, options.from);
@@ -165,7 +140,8 @@ void Subscriber::Impl::send_seek(Part& part, Position to) {
   pb::Seek seek;
   auto* into = seek.add_parts();
   into->set_handle(part.handle);
-  into->set_generation(part.generation - part.base_generation);
+  // Another thread may give a batch back meanwhile, and so raise `generation`. go_back_to() then seeks again.
+  into->set_generation(without_lock(part.generation) - part.base_generation);
   fill_position(*into->mutable_to(), to);
   sessions_.send(seek);
 }
@@ -193,13 +169,13 @@ void Subscriber::Impl::seek(const TopicPartition& name, Position to, SteadyTime 
                             UniqueFunction<void(Result<std::int64_t>)> done) {
   std::optional<Error> ended;
   {
-    const std::lock_guard lock(mutex_);
-    ended = ended_;
+    const MutexLock lock(inbox_.mutex);
+    ended = inbox_.ended;
   }
   if (ended) return done(std::move(*ended));
   if (auto refused = no_place(to)) return done(std::move(*refused));
-  const auto found = by_name_.find({name.topic, name.partition});
-  if (found == by_name_.end())
+  const auto found = inbox_.parts().find({name.topic, name.partition});
+  if (found == inbox_.parts().end())
     return done(make_error(ErrorCode::unknown_topic,
                            fmt::format("'{}' partition {} is not subscribed to", name.topic, name.partition)));
   if (!options.queue_group.empty())
@@ -216,7 +192,7 @@ void Subscriber::Impl::seek(const TopicPartition& name, Position to, SteadyTime 
   part->behind = part->read = false;
   part->moves.reset();
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(inbox_.mutex);
     part->forget_held();
   }
   send_seek(*part, to);
@@ -228,7 +204,7 @@ void Subscriber::Impl::sought(const pb::Sought& told) {
     if (found == by_handle_.end()) continue;
     const PartPtr part = found->second;
     {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(inbox_.mutex);
       if (answer.generation() != part->generation - part->base_generation) continue;  // a later one is under way
       if (!answer.has_error()) part->taken = answer.offset();
     }
@@ -251,15 +227,17 @@ void Subscriber::Impl::shed_paused() {
   if (!options.queue_group.empty()) return;  // nobody else would get it
   std::uint64_t records = 0, bytes = 0;
   {
-    const std::lock_guard lock(mutex_);
-    if (std::ranges::none_of(queue_, [](const Delivered& one) { return one.part->paused; })) return;
-    for (const Delivered& one : queue_) {
+    const MutexLock lock(inbox_.mutex);
+    if (std::ranges::none_of(inbox_.queue,
+                             [](const Delivered& one) REQUIRES(&Inbox::mutex) { return one.part->paused; }))
+      return;
+    for (const Delivered& one : inbox_.queue) {
       if (!one.part->paused) continue;
       records += one.records;
       bytes += one.batches.size();
     }
     if (records <= options.credit_records / 2 && bytes <= options.credit_bytes / 2) return;
-    std::erase_if(queue_, [&](const Delivered& one) {
+    std::erase_if(inbox_.queue, [&](const Delivered& one) REQUIRES(&Inbox::mutex) {
       if (!one.part->paused) return false;
       if (!one.part->behind && one.generation == one.part->generation) {
         one.part->behind = true;
@@ -268,14 +246,14 @@ void Subscriber::Impl::shed_paused() {
       return true;
     });
   }
-  release(records, bytes);
+  inbox_.release(records, bytes);
 }
 
 /// A partition is resumed of which something was dropped meanwhile.
 void Subscriber::Impl::go_back(Part& part) {
   if (!std::exchange(part.behind, false) || part.sought) return;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(inbox_.mutex);
     ++part.generation;
   }
   send_seek(part, Position::offset(part.fetched));
@@ -288,13 +266,13 @@ Result<void> Subscriber::Impl::pause(const std::vector<TopicPartition>& names, b
   pb::Pause pause;
   pb::Resume resume;
   for (const TopicPartition& name : names) {
-    const auto found = by_name_.find({name.topic, name.partition});
-    if (found == by_name_.end() && group_ && !paused) continue;  // another member has got it since the pause
-    if (found == by_name_.end())
+    const auto found = inbox_.parts().find({name.topic, name.partition});
+    if (found == inbox_.parts().end() && group_ && !paused) continue;  // another member has got it since the pause
+    if (found == inbox_.parts().end())
       return make_error(ErrorCode::unknown_topic,
                         fmt::format("'{}' partition {} is not subscribed to", name.topic, name.partition));
     if (!paused) go_back(*found->second);
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(inbox_.mutex);
     found->second->paused = paused;
     if (found->second->handle != 0)
       paused ? pause.add_handles(found->second->handle) : resume.add_handles(found->second->handle);

@@ -1,9 +1,9 @@
-// See subscriber.h: a member of a queue group claims records before the application gets them, and gives back the rest.
-//
-// A CLAIM covers one delivery, as long as the application takes its time with each. If it comes back at once, the next
-// CLAIM covers twice as many deliveries of a partition, and they are polled as one batch: so small records do not cost
-// a round trip each, and a worker that dies takes no more with it than it would have done in a moment.
-#include "client/core/subscriber/subscriber.h"
+// See queue_group_claims.h.
+#include "client/core/subscriber/queue_group_claims.h"
+
+#include <algorithm>
+#include <span>
+
 #include "protocol/native/values.h"
 
 namespace sluice {
@@ -18,30 +18,42 @@ constexpr Nanos kAtOnce = std::chrono::milliseconds(1);
 constexpr std::size_t kPositionBytes = 48, kRangeBytes = 24;
 }  // namespace
 
-std::deque<Subscriber::Impl::Delivered>::iterator Subscriber::Impl::next_ready() {
-  if (claims_) return !queue_.empty() && queue_.front().ours ? queue_.begin() : queue_.end();
-  if (group_ && group_->left) return queue_.end();  // the others get what was not polled
-  return std::ranges::find_if(queue_, [](const Delivered& one) { return !one.part->paused && !one.part->rests; });
+std::uint64_t QueueGroupClaims::member() {
+  while (member_ == 0) member_ = core_.runtime->random().next();
+  return member_;
 }
 
-bool Subscriber::Impl::claims_under_way() const {
-  return claims_ && (!claiming_.empty() || (!queue_.empty() && !queue_.back().ours));
+void QueueGroupClaims::subscribed(bool node_takes_claims) {
+  owes_claimed_ = false;
+  claims_out_ = 0;
+  const MutexLock lock(inbox_.mutex);
+  claims_ = node_takes_claims;
+  claim_posted_ = false;
+}
+
+bool QueueGroupClaims::under_way() const {
+  return claims_ && (!claiming_.empty() || (!inbox_.queue.empty() && !inbox_.queue.back().ours));
+}
+
+void QueueGroupClaims::post_claim() {
+  if (claiming_.empty() && !std::exchange(claim_posted_, true))
+    core_.post([self = inbox_.share(this)] { self->claim(); });
 }
 
 /// Somebody waits for records: claims the next ones, unless some are ready or being claimed.
-void Subscriber::Impl::claim() {
-  if (!claims_) return;
+void QueueGroupClaims::claim() {
+  if (!active()) return;
   pb::Claim claim;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(inbox_.mutex);
     claim_posted_ = false;
-    if (ended_ || opening_ || !sessions_.ready() || !claiming_.empty()) return;
-    if (queue_.empty() || queue_.front().ours) return;
-    const bool at_once = core->runtime->clock().steady() - claimed_at_ < kAtOnce;
+    if (inbox_.ended || !owner_.is_subscribed() || !claiming_.empty()) return;
+    if (inbox_.queue.empty() || inbox_.queue.front().ours) return;
+    const bool at_once = core_.runtime->clock().steady() - claimed_at_ < kAtOnce;
     claim_at_once_ = at_once ? std::min(2 * claim_at_once_, kMostAtOnce) : 1;
-    const PartPtr part = queue_.front().part;
-    for (std::size_t at = 0; at < queue_.size() && at < kLookedAt && claiming_.size() < claim_at_once_;) {
-      const auto next = queue_.begin() + static_cast<std::ptrdiff_t>(at);
+    const PartPtr part = inbox_.queue.front().part;
+    for (std::size_t at = 0; at < inbox_.queue.size() && at < kLookedAt && claiming_.size() < claim_at_once_;) {
+      const auto next = inbox_.queue.begin() + static_cast<std::ptrdiff_t>(at);
       if (next->part != part) {
         ++at;
         continue;
@@ -53,21 +65,21 @@ void Subscriber::Impl::claim() {
         into->set_to(range.to);
       }
       claiming_.push_back(std::move(*next));
-      queue_.erase(next);
+      inbox_.queue.erase(next);
     }
   }
   ++claims_out_;
-  sessions_.send(claim);
+  owner_.send_claim(claim);
 }
 
 /// CLAIMED came: the claimed deliveries are handed on as one batch.
-void Subscriber::Impl::claimed() {
-  if (claims_out_ == 0) return;
+bool QueueGroupClaims::claimed() {
+  if (claims_out_ == 0) return false;
   --claims_out_;
-  if (claims_out_ > 0) return;
+  if (claims_out_ > 0) return false;
   {
-    const std::lock_guard lock(mutex_);
-    if (claiming_.empty()) return;
+    const MutexLock lock(inbox_.mutex);
+    if (claiming_.empty()) return false;
     Delivered all = std::move(claiming_.front());
     for (Delivered& one : std::span(claiming_).subspan(1)) {
       all.records += one.records;
@@ -77,28 +89,28 @@ void Subscriber::Impl::claimed() {
     }
     claiming_.clear();
     all.ours = true;
-    queue_.push_front(std::move(all));
-    claimed_at_ = core->runtime->clock().steady();
-    changed_.notify_all();
+    inbox_.queue.push_front(std::move(all));
+    claimed_at_ = core_.runtime->clock().steady();
+    inbox_.changed.notify_all();
   }
-  offer();
+  return true;
 }
 
 /// Damaged where it is kept: no member could read it, so it is not given back.
-void Subscriber::Impl::claim_corrupt(const Part& part, DeliveryCheck::Range range) {
+void QueueGroupClaims::claim_corrupt(const Part& part, DeliveryCheck::Range range) {
   pb::Claim claim;
   auto* into = claim.add_parts();
   into->set_handle(part.handle);
   into->set_from(range.from);
   into->set_to(range.to);
   ++claims_out_;
-  sessions_.send(claim);
+  owner_.send_claim(claim);
 }
 
 /// The subscription at the node ends. Records that are not claimed go back to the group. `also_claimed` is the message
 /// that ends it: it names the records that were claimed and not polled, and they go back too. nullptr: the connection
 /// is gone. Then confirmed records stay to be polled, and the next SUBSCRIBE names the others.
-void Subscriber::Impl::give_back(pb::Unsubscribe* also_claimed) {
+bool QueueGroupClaims::give_back(pb::Unsubscribe* also_claimed) {
   std::uint64_t records = 0, bytes = 0;
   const auto let_go = [&](const Delivered& one, bool claimed) {
     records += one.records;
@@ -115,24 +127,24 @@ void Subscriber::Impl::give_back(pb::Unsubscribe* also_claimed) {
     }
   };
   {
-    const std::lock_guard lock(mutex_);
-    if (!claims_) return;
+    const MutexLock lock(inbox_.mutex);
+    if (!claims_) return false;
     for (const Delivered& one : claiming_) let_go(one, true);
     claiming_.clear();
-    std::erase_if(queue_, [&](const Delivered& one) {
+    std::erase_if(inbox_.queue, [&](const Delivered& one) {
       if (one.ours && also_claimed == nullptr) return false;
       let_go(one, one.ours);
       return true;
     });
-    changed_.notify_all();
+    inbox_.changed.notify_all();
   }
-  release(records, bytes);
-  if (std::exchange(overdue_, false) && waiting_) std::exchange(waiting_, nullptr)(Batch());
+  inbox_.release(records, bytes);
+  return true;
 }
 
 /// The group gives out what members gave back before anything new. So once something new comes, nothing is left of what
 /// this member gave back.
-void Subscriber::Impl::came_again(Part& part, DeliveryCheck::Range range) {
+void QueueGroupClaims::came_again(Part& part, DeliveryCheck::Range range) {
   if (part.unclaimed.empty()) return;
   std::vector<DeliveryCheck::Range> left;
   if (range.from < part.fetched)
@@ -144,9 +156,9 @@ void Subscriber::Impl::came_again(Part& part, DeliveryCheck::Range range) {
 }
 
 /// For a node that has forgotten the group meanwhile.
-void Subscriber::Impl::fill_known(pb::Subscribe& subscribe, std::size_t most_bytes) {
+void QueueGroupClaims::fill_known(pb::Subscribe& subscribe, std::size_t most_bytes) {
   std::size_t bytes = subscribe.ByteSizeLong();
-  for (const auto& [name, part] : by_name_) {
+  for (const auto& [name, part] : inbox_.parts()) {
     bytes += kPositionBytes + kRangeBytes * part->unclaimed.size();
     if (part->fetched < 0 || bytes > most_bytes) continue;
     auto* known = subscribe.add_known();

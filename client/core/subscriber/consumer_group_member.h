@@ -1,0 +1,141 @@
+// A subscriber as a member of a consumer group.
+//
+// The node assigns partitions in its answers to heartbeats. The subscriber reads them from the group's position on. The
+// position that it commits is the beginning of the first batch that the application still has, or the end of the last
+// one that it polled. So a released batch counts as processed, whatever the order and the threads.
+//
+// The states of the member:
+//
+//   join() --> joining (epoch 0) --the node answers--> member --leave_group()--> left --left_group()--> gone
+//               ^   ^                                   |  |
+//               |   +--------the node puts it out-------+  | records wait for max_hold without a poll
+//               +-----------a poll-------- resigned <------+
+//
+// A member that is joining or has resigned can leave too. The states of a partition:
+//
+//   assigned --> (a position is committed if the group had none) --> read --> leaving --> given up
+//
+// A partition that another member is to read is leaving: nothing more of it is polled. Once the application has
+// released its batches, or after max_hold, the position is committed. The next heartbeat gives the partition up, and
+// the other member begins exactly there.
+//
+// Invariants:
+// - Until the member leaves, at most one heartbeat is under way. At most one commit of processed records is under way.
+// - A partition is in `choosing_` or in the inbox, never in both. A heartbeat names both kinds as owned.
+// - A member that is put out, or resigns, loses all its partitions at once.
+// - `left_` and `gone_` are set once. Nothing is polled after `left_`.
+//
+// Thread safety: the loop's thread. processed() and the functions with REQUIRES run on every thread.
+// Owner: Subscriber::Impl.
+#pragma once
+
+#include "client/core/subscriber/inbox.h"
+
+namespace sluice::native::pb {
+class GroupBeaten;
+}
+
+namespace sluice {
+
+class ConsumerGroupMember {
+ public:
+  using Part = Inbox::Part;
+
+  /// The subscription that reads the member's partitions.
+  class Owner {
+   public:
+    virtual void started(Result<void> outcome) = 0;
+    virtual void end(Error why) = 0;
+    virtual void notice(SubscriptionNotice told) = 0;
+    /// Subscribes again, to the partitions that are in the inbox then.
+    virtual void reopen(Nanos pause) = 0;
+    virtual void send_seek(Part& part, Position to) = 0;
+    virtual void answer_seek(Part& part, Result<std::int64_t> outcome) = 0;
+    /// Hands queued batches to the application.
+    virtual void offer() = 0;
+    /// Whether a call of poll() or next() waits.
+    virtual bool is_waited_for() const REQUIRES(&Inbox::mutex) = 0;
+    /// Whether the queue has a delivery that may be polled.
+    virtual bool has_ready() const REQUIRES(&Inbox::mutex) = 0;
+
+   protected:
+    ~Owner() = default;
+  };
+
+  ConsumerGroupMember(Owner& owner, Core& core, const SubscribeOptions& options, Inbox& inbox)
+      : owner_(owner), core_(core), options_(options), inbox_(inbox) {}
+
+  void join();
+  /// The application asks for records.
+  void polled() REQUIRES(&Inbox::mutex) { polled_ = true; }
+  void processed(const Inbox::Delivered& delivered, std::int64_t redeliver, int exceptions) EXCLUDES(inbox_.mutex);
+  void commit(UniqueFunction<void(Result<void>)> done);
+
+  /// Commits, gives all partitions up, and tells the node.
+  void leave_group();
+  /// The node knows that the member has left, or the time for that is over.
+  void left_group();
+  /// Whether it is leaving, or has left. On the loop's thread, or under the lock.
+  bool has_left() const { return without_lock(left_); }
+  bool is_gone() const { return gone_; }
+  /// Only before is_gone().
+  void when_gone(UniqueFunction<void()> then) { leavers_.push_back(std::move(then)); }
+  /// The outcome of the commit in leave_group().
+  const Result<void>& last_commit() const { return last_commit_; }
+
+ private:
+  using PartPtr = Inbox::PartPtr;
+  using Delivered = Inbox::Delivered;
+  using Frame = native::Frame;
+  static constexpr Nanos kCommitLimit = std::chrono::seconds(10);
+  /// A member that gets one of these has lost its partitions, and joins again.
+  static bool is_out(const Error& error) {
+    return error.code == ErrorCode::unknown_member || error.code == ErrorCode::fenced_member_epoch;
+  }
+  std::shared_ptr<ConsumerGroupMember> shared_from_this() { return inbox_.share(this); }
+  std::weak_ptr<ConsumerGroupMember> weak_from_this() { return shared_from_this(); }
+
+  void beat();
+  void beat_after(Nanos pause);
+  bool stalled() EXCLUDES(inbox_.mutex);
+  void resign();
+  void tell_leaving(std::int32_t epoch, UniqueFunction<void()> done);
+  void beaten(Result<Frame> answer);
+  void assigned(const native::pb::GroupBeaten& told);
+  void begin_at(std::vector<PartPtr> parts);
+  void read_too(const std::vector<PartPtr>& parts);
+  void begin_leaving(Part& part);
+  void leave_partitions();
+  void leave_partitions_at(SteadyTime when);
+  void lose_partitions(const Error& why);
+  // consumer_group_member_commits.cc
+  void go_back_to(const PartPtr& part, std::int64_t offset, std::uint32_t round);
+  std::int64_t next_of(const Part& part) const EXCLUDES(inbox_.mutex);
+  void commit_later();
+  void commit_positions();
+  void committed(Result<Frame> answer, const std::vector<std::pair<PartPtr, std::int64_t>>& sent);
+
+  Owner& owner_;
+  Core& core_;
+  const SubscribeOptions& options_;
+  Inbox& inbox_;
+  std::string id_;
+  std::int32_t epoch_ = 0;
+  std::optional<std::uint64_t> topics_revision_;  ///< when it first joined
+  Result<void> last_commit_;
+  bool beating_ = false, beat_again_ = false;  ///< a GROUP_BEAT is under way; another one is to follow at once
+  std::vector<PartPtr> choosing_;              ///< assigned partitions that are getting their first positions
+  /// The application has asked for records since the last heartbeat.
+  bool polled_ GUARDED_BY(&Inbox::mutex) = false;
+  std::optional<SteadyTime> unpolled_since_;  ///< records wait, and the application does not ask for them
+  bool resigned_ = false;                     ///< it has left the group until the application polls again
+  bool committing_ = false, commit_again_ = false;
+  bool left_ GUARDED_BY(&Inbox::mutex) = false;  ///< only the loop's thread changes it
+  bool gone_ = false;
+  bool missed_ GUARDED_BY(&Inbox::mutex) = false;  ///< a batch was released too late to count
+  std::vector<UniqueFunction<void()>> leavers_;    ///< that wait until it is gone
+  Clock::TimerId beat_timer_ = 0, commit_timer_ = 0;
+  std::vector<UniqueFunction<void(Result<void>)>> commits_, next_commits_;  ///< calls of commit()
+};
+
+}  // namespace sluice

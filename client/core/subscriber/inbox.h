@@ -1,0 +1,148 @@
+// A subscriber's loop shares the inbox with the threads that poll. It holds the partitions, the queue and the credit.
+//
+//   at the node --arrived()--> queued --polled--> in a Batch --release()--> owed --CREDIT--> at the node
+//
+// Invariants:
+// - A partition has two positions. `fetched` is the end of the queued records, where a new connection continues.
+//   `taken` is the end of the polled records.
+// - `generation` counts all seeks. On the wire it is counted from `base_generation`, where the session began. A queued
+//   delivery of an earlier generation is never polled.
+// - The credit at the node is the window minus the bytes in the queue and in the caller's batches. Up to an eighth of
+//   the window may not be returned yet.
+// - `ended` is set once.
+//
+// Thread safety: `mutex` is the subscriber's only lock, and guards members of its other classes too. Members without
+// GUARDED_BY belong to the loop's thread. Owner: Subscriber::Impl.
+#pragma once
+
+#include <condition_variable>
+#include <deque>
+#include <map>
+#include <set>
+
+#include "client/core/core.h"
+#include "client/core/mutex.h"
+#include "client/core/subscriber/delivery_check.h"
+#include "client/core/subscriber/subscriber_sessions.h"
+#include "protocol/native/batches.h"
+
+namespace sluice {
+
+class Inbox {
+ public:
+  mutable Mutex mutex;
+
+  struct Part {
+    TopicPartition name;
+    TopicId id;
+    std::uint32_t handle = 0;  ///< 0 = not in this session
+    std::int64_t fetched = -1;
+    std::int64_t corrupt_at = -1;  ///< where something came damaged once
+    bool streaming = false;        ///< something came since the session, a seek or a reset began
+    bool behind = false;           ///< paused: what came behind `fetched` was dropped, and is to come again
+    std::uint32_t base_generation = 0;
+    std::optional<Position> sought;           ///< where a seek wants to go that is not answered
+    bool read = false;                        ///< a record came since the program chose the position
+    std::optional<SubscriptionNotice> moves;  ///< the notice that waits until the seek tells where reading continues
+    UniqueFunction<void(Result<std::int64_t>)> seek_done;
+    Clock::TimerId seek_timer = 0;
+    std::uint32_t generation GUARDED_BY(&Inbox::mutex) = 0;
+    std::int64_t taken GUARDED_BY(&Inbox::mutex) = -1;
+    std::int64_t high_watermark GUARDED_BY(&Inbox::mutex) = -1;
+    bool paused GUARDED_BY(&Inbox::mutex) = false;
+
+    // In a queue group (queue_group_claims.h):
+    std::vector<DeliveryCheck::Range> unclaimed;  ///< given back to a queue group since the last session
+
+    // In a consumer group (consumer_group_member.h):
+    /// The first offsets of batches that the application has.
+    std::multiset<std::int64_t> held GUARDED_BY(&Inbox::mutex);
+    std::uint32_t held_round GUARDED_BY(&Inbox::mutex) = 0;  ///< counts the calls of forget_held()
+    std::int64_t committed = -1;
+    bool from_start = false;                      ///< it came after the group, so `from` does not count
+    bool may_go = false;                          ///< the application knows that it leaves, and has committed
+    std::optional<SteadyTime> commit_by;          ///< it is leaving, and waits for a commit() until then
+    bool lost GUARDED_BY(&Inbox::mutex) = false;  ///< others read it now
+    /// Nothing of it is polled for a moment, since a batch was given back.
+    bool rests GUARDED_BY(&Inbox::mutex) = false;
+    std::int64_t failed_at = -1;  ///< where it was given back last, and how often
+    int failures = 0;
+    /// Another member reads it from then on at the latest; 0: it stays. Only the loop's thread changes it.
+    SteadyTime leave_by GUARDED_BY(&Inbox::mutex) = SteadyTime(0);
+
+    /// On the loop's thread, or under the lock.
+    bool is_leaving() const { return without_lock(leave_by) != SteadyTime(0); }
+    /// Only before the partition is in `by_name`: no other thread knows it then.
+    void set_first_position(std::int64_t offset) NO_THREAD_SAFETY_ANALYSIS { fetched = taken = committed = offset; }
+    /// Drops the queued batches. Those that the application has stop counting for the position.
+    void forget_held() REQUIRES(&Inbox::mutex) {
+      ++generation;
+      ++held_round;
+      held.clear();
+    }
+  };
+  using PartPtr = std::shared_ptr<Part>;
+  using Parts = std::map<std::pair<std::string, std::int32_t>, PartPtr>;
+  struct Delivered {
+    PartPtr part;
+    std::uint32_t generation = 0;
+    SharedBytes batches;
+    std::int64_t from = 0;  ///< records below are skipped
+    std::int64_t high_watermark = 0;
+    std::uint64_t records = 0;
+    std::int64_t then = -1;        ///< where reading goes on behind it, if not where it ends
+    std::uint32_t held_round = 0;  ///< the partition's, when this was polled
+    // In a queue group whose node takes claims:
+    bool ours = true;  ///< the node confirmed that it is ours
+    std::uint32_t handle = 0;
+    std::vector<DeliveryCheck::Range> ranges;  ///< its offsets
+    std::vector<SharedBytes> more;             ///< claimed together with `batches`
+    std::size_t size_bytes() const {
+      std::size_t size = batches.size();
+      for (const SharedBytes& one : more) size += one.size();
+      return size;
+    }
+  };
+
+  Inbox(std::enable_shared_from_this<Subscriber::Impl>& owner, Core& core, const SubscribeOptions& options,
+        SubscriberSessions& sessions)
+      : owner_(owner), core_(core), options_(options), sessions_(sessions) {}
+
+  /// Points to a member of the subscriber, and keeps the whole subscriber alive. From every thread.
+  template <class T>
+  std::shared_ptr<T> share(T* member) const {
+    return std::shared_ptr<T>(owner_.shared_from_this(), member);
+  }
+  /// `by_name`, on the loop's thread.
+  const Parts& parts() const { return without_lock(by_name); }
+
+  std::int64_t begin_generation(Part& part) EXCLUDES(mutex);
+  void arrived(Part* part, const native::DeliveredPart& told, std::uint64_t records) EXCLUDES(mutex);
+  void moved(Part& part) EXCLUDES(mutex);
+
+  // From every thread:
+  void release(std::uint64_t records, std::uint64_t bytes) EXCLUDES(mutex);
+  std::vector<PartitionPosition> positions() const EXCLUDES(mutex);
+  SubscriberStatistics statistics() const EXCLUDES(mutex);
+
+  std::condition_variable changed;                ///< poll() waits for it
+  Parts by_name GUARDED_BY(mutex);                ///< only the loop's thread changes it
+  std::deque<Delivered> queue GUARDED_BY(mutex);  ///< what is to be claimed stands behind all else
+  std::optional<Error> ended GUARDED_BY(mutex);
+  /// In the queue or held.
+  std::uint64_t out_records GUARDED_BY(mutex) = 0, out_bytes GUARDED_BY(mutex) = 0;
+  /// Credit to be given back.
+  std::uint64_t owed_records GUARDED_BY(mutex) = 0, owed_bytes GUARDED_BY(mutex) = 0;
+  SubscriberStatistics counts GUARDED_BY(mutex);
+
+ private:
+  void send_credit() EXCLUDES(mutex);
+
+  std::enable_shared_from_this<Subscriber::Impl>& owner_;
+  Core& core_;
+  const SubscribeOptions& options_;
+  SubscriberSessions& sessions_;
+  bool credit_posted_ GUARDED_BY(mutex) = false;
+};
+
+}  // namespace sluice
