@@ -24,7 +24,7 @@ class InZone {
     tzset();
   }
   ~InZone() {
-    unsetenv("TZ");
+    setenv("TZ", "UTC", 1);
     tzset();
   }
 };
