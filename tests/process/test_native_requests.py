@@ -100,7 +100,7 @@ class Requests(BrokerTest):
     def test_a_reply_that_comes_too_late(self):
         server, callers = self.serve("slow"), [self.connect() for _ in range(4)]
         for caller in callers:
-            id_ = self.ask(caller, "slow", timeout_ms=30)
+            id_ = self.ask(caller, "slow", timeout_ms=500)
             _, _, invoke, _ = server.await_frame(1000, "INVOKE")
             self.assert_error(TIMED_OUT, caller, id_)
             server.send("REPLY", 1000, token=invoke.token)

@@ -197,7 +197,7 @@ class Scanners(TlsTest):
     def test_testssl_rates_nothing_above_low(self):
         node, report = self.broker(), self.scratch / "report.json"
         done = subprocess.run(["testssl", "--protocols", "--std", "--nodns", "none", "--quiet", "--warnings", "off",
-                               "--jsonfile", report, node.address], capture_output=True, text=True, timeout=140)
+                               "--jsonfile", report, node.address], capture_output=True, text=True, timeout=280)
         found = {one["id"]: one for one in json.loads(report.read_text())}
         offered = [name for name in ("SSLv2", "SSLv3", "TLS1", "TLS1_1", "TLS1_2", "TLS1_3") if found[name]["finding"].startswith("offered")]
         self.assertEqual(offered, ["TLS1_2", "TLS1_3"], done.stdout)

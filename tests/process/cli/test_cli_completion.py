@@ -16,6 +16,8 @@ def beside(*parts):
 
 
 class Completion(CliTest):
+    runs_alone = True  # the completion gives a broker only 400 ms to answer
+
     def setUp(self):
         super().setUp()
         for name in ("orders.new", "orders.paid", "prices"):

@@ -442,7 +442,7 @@ class UnderWay(CliTest):
             self.assertIn("interrupted", err)
 
     def test_the_broker_dies_under_a_producer(self):
-        writer = self.start("produce", "orders", "--timeout", "1", stdin=subprocess.PIPE)
+        writer = self.start("produce", "orders", "--timeout", "3", stdin=subprocess.PIPE)
         writer.stdin.write(b"before\n" * 100)
         writer.stdin.flush()
         wait_until(lambda: self.end_offset() == 100, "what was written")

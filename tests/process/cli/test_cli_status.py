@@ -1,4 +1,5 @@
 """`sluice status`: its output and its exit status for a broker that is healthy, full, crowded, stuck, gone or old."""
+import json
 import shutil
 import socket
 import struct
@@ -69,9 +70,10 @@ class Status(CliTest):
     def test_a_shard_that_is_stuck_is_told_of(self):
         resume = test_probes.Probes.stop_shard(self, self.node, 1)
         try:
-            # If a connection belongs to the stopped shard, nobody answers it.
-            said = wait_until(lambda: (told := self.run_cli("status", "--output", "json", "--timeout", "8")).status == ERRORS and told.json(),
-                              "a connection of the other shard", limit_s=100)
+            # Nobody answers a connection that belongs to the stopped shard. So many ask at once, and some reach the other shard.
+            asking = [self.start("status", "--output", "json", "--timeout", "60") for _ in range(20)]
+            answered = wait_until(lambda: [one for one in asking if one.poll() == ERRORS], "a connection of the other shard", limit_s=100)
+            said = json.loads(answered[0].stdout.read())
         finally:
             resume()
         self.assertEqual([problem["code"] for problem in said["problems"]], ["shard_stuck"])
