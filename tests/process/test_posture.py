@@ -10,6 +10,7 @@ from broker import run_to_end
 from consul import ConfigTest
 from logins import LoginTest, last_words
 from native_client import Messages, NativeError
+from surroundings import unshare
 
 SECRET = "0123456789abcdef" * 2
 
@@ -139,10 +140,10 @@ class OtherMachines(LoginTest):
 
     def test_they_send_secrets_only_over_tls_and_can_be_made_to_use_it(self):
         addresses = "ip link set lo up; ip address add 10.1.1.1/32 dev lo; ip address add 10.1.1.2/32 dev lo"
-        if subprocess.run(["unshare", "--net", "true"], capture_output=True).returncode:
+        if subprocess.run([*unshare("--net"), "true"], capture_output=True).returncode:
             self.skipTest("this user may not make network namespaces")
         (self.scratch / "remote").mkdir()
-        done = subprocess.run(["unshare", "--net", "sh", "-ec", addresses + '; exec "$@"', "sh", sys.executable, "-c",
+        done = subprocess.run([*unshare("--net"), "sh", "-ec", addresses + '; exec "$@"', "sh", sys.executable, "-c",
                                textwrap.dedent(self.CLIENT), self.scratch / "remote"], capture_output=True, text=True,
                               env=os.environ | {"PYTHONPATH": str(pathlib.Path(__file__).parent / "harness")}, timeout=120)
         self.assertEqual(done.stdout.splitlines(), [

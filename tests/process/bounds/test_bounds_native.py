@@ -3,7 +3,7 @@ within its limit, and no other client is delayed."""
 import time
 
 import wire
-from bounds import NOISE, BoundsTest, MemoryWatch, scaled
+from bounds import FULL, NOISE, BoundsTest, MemoryWatch, scaled
 from native_client import Messages, NativeClient, NativeError, Subscriber
 
 AT = Messages.Position
@@ -86,6 +86,8 @@ class LongQuestions(Native):
 
 
 class SlowResponders(Native):
+    runs_alone = FULL  # at the small size it mostly waits for time-outs
+
     def test_responders_that_read_nothing(self):
         servers = [self.lazy() for _ in range(scaled(200, 40))]
         for server in servers:

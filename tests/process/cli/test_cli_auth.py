@@ -9,6 +9,7 @@ import subprocess
 from broker import wait_until
 from certificates import make_pair
 from cli import LIMIT_S, CliTest, OnTerminal, binary
+from surroundings import unshare
 
 UNAUTHENTICATED, UNAUTHORIZED = 77, 78
 GUARDED = {"settings": {"auth.new_directory": "guarded"}}
@@ -47,14 +48,14 @@ class AuthTest(CliTest):
 
     def in_namespace(self, script, *flags):
         """Starts a shell with a network and a /var/lib of its own. Its /var/lib/sluice is the broker's directory."""
-        probe = subprocess.run(["unshare", "--mount", "--net", "true"], capture_output=True, text=True)
+        probe = subprocess.run([*unshare("--mount", "--net"), "true"], capture_output=True, text=True)
         if probe.returncode != 0:
             self.skipTest(f"this needs namespaces: {probe.stderr.strip()}")
         self.node.data.mkdir(exist_ok=True)
         setup = f"mount -t tmpfs none /var/lib; ln -s {self.node.data} /var/lib/sluice; ip link set lo up\n"
         environment = self.environment(SLUICE_BROKER="", PATH=os.path.dirname(binary()) + ":" + os.environ["PATH"])
         return subprocess.run([
-            "unshare", "--mount", "--net", "--pid", "--fork", "--kill-child", "sh", "-e", "-c", setup + script, "sh",
+            *unshare("--mount", "--net", "--pid"), "--fork", "--kill-child", "sh", "-e", "-c", setup + script, "sh",
             *flags
         ], env=environment, capture_output=True, text=True, timeout=LIMIT_S)
 
@@ -298,7 +299,8 @@ class Users(AuthTest):
 
     def test_names_of_users_are_completed(self):
         self.add("web")
-        self.assertEqual(self.ok("__complete", "auth", "user", "show", "w").lines(), ["web\tuser"])
+        # The completion gives a broker only 400 ms to answer.
+        self.assertEqual(wait_until(lambda: self.ok("__complete", "auth", "user", "show", "w").lines(), "a name"), ["web\tuser"])
 
 
 class Rights(AuthTest):

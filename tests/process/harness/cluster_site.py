@@ -17,11 +17,12 @@ import subprocess
 import traceback
 
 import broker
+from surroundings import NEW_NETWORK, NEW_USER
 
 NAMES = ("m1.example", "m2.example", "m3.example")
 ALL_NODES = "sluice.example"  # it has the addresses of the members
 NODES_NETWORK, CLIENTS_IP, NOBODY = "192.0.2.0/25", "192.0.2.129", "02:00:00:00:00:00"
-NEW_USER, NEW_NETWORK, NEW_MOUNTS = 0x10000000, 0x40000000, 0x20000
+NEW_MOUNTS = 0x20000
 LIMIT_S = 120
 
 
