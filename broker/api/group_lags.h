@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "protocol/base/error.h"
-#include "protocol/base/ids.h"
 
 namespace sluice::broker {
 
@@ -17,28 +16,13 @@ struct TopicLag {
   std::uint64_t records = 0;
   std::int64_t unmoved_ms = 0;  ///< the longest time that a partition with lag has kept its position
 };
-/// A position that has not changed for a while, with records behind it.
-struct UnmovedPosition {
-  std::string group, topic;
-  PartitionIndex partition;
-  Offset position;
-  std::int64_t since_ms = 0;
-};
-/// A group that has lag and no members. It committed a position not long ago.
-struct LeftGroup {
-  std::string group;
-  std::uint64_t records = 0;
-};
 
 struct GroupLags {
   static constexpr std::size_t kMostTopics = 1'000;  ///< in `topics`
-  static constexpr std::size_t kMostNamed = 20;      ///< in each of the other lists
 
-  std::optional<Error> error;            ///< some groups are missing
-  std::vector<TopicLag> topics;          ///< the largest first
-  std::uint64_t other_records = 0;       ///< the lag of all that are not in `topics`
-  std::vector<UnmovedPosition> unmoved;  ///< the oldest first
-  std::vector<LeftGroup> left;           ///< the largest first
+  std::optional<Error> error;       ///< some groups are missing
+  std::vector<TopicLag> topics;     ///< the largest first
+  std::uint64_t other_records = 0;  ///< the lag of all that are not in `topics`
 
   /// Adds the groups of another coordinator.
   void add(GroupLags more);

@@ -6,9 +6,9 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
+#include "broker/core/console/problem.h"
 #include "protocol/base/clock.h"
 #include "protocol/base/histogram.h"
 #include "protocol/base/ids.h"
@@ -17,16 +17,7 @@
 
 namespace sluice::broker {
 
-struct NodeProblem {
-  enum class Severity : std::uint8_t {
-    warning,  ///< the node serves, and somebody should look at it
-    error,    ///< something is not served
-  };
-  std::string_view code;  ///< for programs; a problem's code never changes
-  Severity severity = Severity::warning;
-  std::string text;    ///< what is wrong
-  std::string advice;  ///< what to do about it
-};
+class Access;
 
 struct NodeStatus {
   struct Journal {
@@ -47,7 +38,7 @@ struct NodeStatus {
   std::string environment = {};
   std::string http_address = {};  ///< empty: HTTP is not served
   std::string dns_address = {};
-  std::vector<NodeProblem> problems;  ///< errors first
+  std::vector<Problem> problems;  ///< errors first
   // The console shows the rest.
   std::uint64_t fetched_bytes = 0;
   Histogram write_ns = {};  ///< of the journals
@@ -70,5 +61,7 @@ using ChangeCluster = UniqueFunction<void(ClusterChange, UniqueFunction<void(Res
 
 /// Calls `done` once, on the same thread.
 using AskNodeStatus = UniqueFunction<void(UniqueFunction<void(NodeStatus)> done)>;
+/// The same with all problems of the cluster that a caller with these rights may see.
+using AskStatus = UniqueFunction<void(const Access& rights, UniqueFunction<void(NodeStatus)> done)>;
 
 }  // namespace sluice::broker

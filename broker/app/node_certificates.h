@@ -12,8 +12,8 @@
 #include <optional>
 #include <thread>
 
-#include "broker/app/directory/certificate_faults.h"
 #include "broker/app/directory/certificate_files.h"
+#include "broker/core/console/certificate_faults.h"
 
 namespace sluice::broker {
 

@@ -34,7 +34,7 @@ class PlatformUnit {
   }
   /// The console searches on the thread of long requests.
   void add_console(ShardId long_requests, std::vector<std::string> names, Pages pages) {
-    ConsoleService& service = console_.emplace(services_.context(), services_.access(), long_requests);
+    ConsoleService& service = console_.emplace(services_.context(), services_.access(), survey_, long_requests);
     console_server_.emplace(services_.gate(), service, services_.views(), services_.context().clock,
                             http_.server().memory(), std::move(names), std::move(pages));
     http_.serve_console(
@@ -44,6 +44,7 @@ class PlatformUnit {
   ShardId id() const { return id_; }
   ShardServices& services() { return services_; }
   PlatformServer& http() { return http_; }
+  Survey& survey() { return survey_; }
   DnsServer& dns() { return dns_; }
   /// Clients can reach the node from now on.
   void begin() {
@@ -57,6 +58,7 @@ class PlatformUnit {
   PlatformServer http_;
   DnsServer dns_;
   HealthChecks checks_;
+  Survey survey_{services_.context()};
   std::optional<ConsoleService> console_;
   std::optional<ConsoleServer> console_server_;
 };

@@ -25,6 +25,7 @@
 namespace sluice::broker {
 
 class NodeCertificates;
+struct NodeFacts;
 
 /// What the shards of a member need to reach other nodes.
 struct ClusterSeams {
@@ -60,7 +61,7 @@ NativeSettings native_settings(const Settings& settings, const NodeIdentity& ide
 
 class ShardUnit final : public MetricsSource {
  public:
-  static constexpr Nanos kStatusLimit = std::chrono::seconds(5);
+  static constexpr Millis kStatusLimit = std::chrono::seconds(5);
 
   ShardUnit(const Settings& settings, const NodeIdentity& identity, ShardId id, UnitSeams seams);
 
@@ -92,11 +93,11 @@ class ShardUnit final : public MetricsSource {
   void drain_requests(UniqueFunction<void()> done);
   void drain_storage(UniqueFunction<void()> done);
 
-  /// Reports how the node is, and its problems. It asks all shards.
-  /// If one does not answer in kStatusLimit, the report says so.
-  void status(UniqueFunction<void(NodeStatus)> done, bool with_groups = true);
+  /// Reports how the node is, and the problems of the cluster that `rights` allow. It asks all shards and all nodes.
+  /// If a shard does not answer in kStatusLimit, the report says so.
+  void status(const Access& rights, UniqueFunction<void(NodeStatus)> done);
   // MetricsSource
-  void collect(UniqueFunction<void(NodeSnapshot)> done) override { collect(true, std::move(done)); }
+  void collect(UniqueFunction<void(NodeSnapshot)> done) override;
   void partition_values(const PartitionCursor& from, std::size_t most, PartitionFigure figure,
                         UniqueFunction<void(PartitionPage)> done) override;
 
@@ -116,15 +117,24 @@ class ShardUnit final : public MetricsSource {
   }
 
  private:
+  enum class Asker : std::uint8_t { status, metrics };
+
   ShardSeams shard_seams(UnitSeams& seams);
   void tell_starved();
   void change_cluster(ClusterChange change, UniqueFunction<void(Result<ClusterChanged>)> done);
-  void collect(bool with_groups, UniqueFunction<void(NodeSnapshot)> done);
+  /// Asks the threads of this node.
+  void ask_threads(bool with_lags, UniqueFunction<void(NodeSnapshot)> done);
+  /// Asks the survey, too. `done` gets the snapshot and the status, which has the problems of the whole cluster.
+  void ask_cluster(Asker asker, const Access& rights, UniqueFunction<void(NodeSnapshot, NodeStatus)> done);
+  /// Only for the first shard of a node without the platform's thread.
+  Survey& own_survey();
+  /// The status with only the problems that this node finds by itself.
+  void own_status(UniqueFunction<void(NodeStatus)> done);
   ShardSnapshot snapshot();
   /// The facts about the node that this shard knows without asking others.
   NodeSnapshot node_snapshot();
-  NodeStatus status_of(const NodeSnapshot& node) const;
-  void find_stuck_groups(NodeSnapshot node, UniqueFunction<void(const NodeSnapshot&)> done);
+  NodeStatus status_of(const NodeSnapshot& node);
+  NodeFacts facts_behind(const NodeSnapshot& node, const NodeStatus& status);
   std::optional<double> partition_value(RaftGroupId group, const PartitionId& id, PartitionFigure figure);
 
   const Settings settings_;
@@ -150,7 +160,8 @@ class ShardUnit final : public MetricsSource {
   KafkaServer kafka_;
   NativeServer native_;
   ConsoleAnswers console_{services_.context(),
-                          [this](UniqueFunction<void(NodeStatus)> done) { status(std::move(done), false); }};
+                          [this](UniqueFunction<void(NodeStatus)> done) { own_status(std::move(done)); }};
+  std::unique_ptr<Survey> survey_;  ///< made by own_survey()
   const std::shared_ptr<int> alive_ = std::make_shared<int>(0);
 };
 

@@ -279,6 +279,17 @@ MetricFamily group_unmoved(const Source& source) {
   return family;
 }
 
+MetricFamily problems(const Source& source) {
+  MetricFamily family{"sluice_problem", "1 for each problem that `sluice status` shows.", kGauge, {}};
+  for (const Problem& problem : source.node.problems)
+    add(family,
+        {{"code", problem.code},
+         {"subject", problem.public_subject()},
+         {"severity", std::string(problem.severity_name())}},
+        1);
+  return family;
+}
+
 MetricFamily memory(const Source& source) {
   MetricFamily family{"sluice_memory_bytes", "Memory in use, by what for.", kGauge, {}};
   for (const ShardSnapshot& shard : source.node.shards) {
@@ -423,7 +434,7 @@ MetricFamily denials(const Source& source) {
   return family;
 }
 
-constexpr std::array<MetricFamily (*)(const Source&), 27> kOthers{build_info,
+constexpr std::array<MetricFamily (*)(const Source&), 28> kOthers{build_info,
                                                                   disk_space,
                                                                   journal_disk_space,
                                                                   requests,
@@ -449,7 +460,8 @@ constexpr std::array<MetricFamily (*)(const Source&), 27> kOthers{build_info,
                                                                   unauthenticated_connections,
                                                                   unauthenticated_closed,
                                                                   failed_logins,
-                                                                  denials};
+                                                                  denials,
+                                                                  problems};
 
 constexpr struct {
   const char* name;

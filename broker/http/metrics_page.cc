@@ -11,6 +11,8 @@ namespace {
 
 constexpr std::size_t kEnoughForAPiece = 4U << 10;  // a turn of the loop makes one piece, in about 0.2 ms
 
+HttpReply too_late() { return http_error(503, "a shard did not say in time how it stands"); }
+
 class MetricsBody final : public HttpBody, public std::enable_shared_from_this<MetricsBody> {
  public:
   MetricsBody(MetricsSource& source, NodeSnapshot node, ProcessStats process, bool with_partitions)
@@ -21,7 +23,10 @@ class MetricsBody final : public HttpBody, public std::enable_shared_from_this<M
     const auto figure = static_cast<PartitionFigure>(figure_);
     source_.partition_values(cursor_, MetricsPage::kPartitionsAtOnce, figure,
                              [weak = weak_from_this(), done = std::move(done)](PartitionPage page) mutable {
-                               if (const auto self = weak.lock()) done(self->partitions(std::move(page)));
+                               const auto self = weak.lock();
+                               if (!self) return;
+                               if (page.error) return done(fail(std::move(*page.error)));
+                               done(self->partitions(std::move(page)));
                              });
   }
 
@@ -78,13 +83,14 @@ void MetricsPage::get(const HttpRequest& request, UniqueFunction<void(HttpReply)
   auto call = std::make_shared<Call>();
   call->done = std::move(done);
   call->timer = clock_.call_after(kAnswerLimit, [call] {
-    if (call->done) std::exchange(call->done, nullptr)(http_error(503, "a shard did not say in time how it stands"));
+    if (call->done) std::exchange(call->done, nullptr)(too_late());
   });
   // The page may be gone when the shards answer. Its source and clock still exist.
   source_.collect([&source = source_, &clock = clock_, start_time_ms = start_time_ms_, call,
                    with_partitions = (request.parameter("partitions") == "1")](NodeSnapshot node) {
     if (!call->done) return;
     clock.cancel(call->timer);
+    if (node.shards.empty()) return std::exchange(call->done, nullptr)(too_late());
     HttpReply reply;
     reply.content_type = "text/plain; version=0.0.4; charset=utf-8";
     reply.body = std::make_unique<SharedBody>(

@@ -11,6 +11,7 @@
 #include "broker/api/group_lags.h"
 #include "broker/api/registry_stats.h"
 #include "broker/core/cluster_health.h"
+#include "broker/core/console/problem.h"
 #include "broker/dns/responder.h"
 #include "broker/http/platform/stats.h"
 #include "broker/kafka/stats.h"
@@ -50,13 +51,14 @@ struct UnauthenticatedStats {
 };
 
 struct NodeSnapshot {
-  std::vector<ShardSnapshot> shards;       ///< by id
+  std::vector<ShardSnapshot> shards;       ///< by id; empty: a thread of the node did not answer in time
   std::size_t topics = 0, partitions = 0;  ///< of clients
   std::size_t producers = 0, max_producers = 0;
   std::uint64_t dropped_log_lines = 0;
   GroupLags groups = {};  ///< consumer groups
   HttpStats http = {};    ///< of `http.listen`
   RegistryStats registry = {};
+  std::vector<Problem> problems = {};
   DnsStats dns = {};
   AccessStats access = {};
   ClusterHealth cluster = {};  ///< without members on a single node
@@ -83,6 +85,7 @@ struct PartitionCursor {
 struct PartitionPage {
   std::vector<PartitionValue> values;  ///< may be empty before the end
   PartitionCursor next;
+  std::optional<Error> error = {};  ///< a shard did not answer in time
 };
 
 }  // namespace sluice::broker

@@ -9,7 +9,7 @@ namespace sluice::broker {
 class MetricsSource {
  public:
   virtual ~MetricsSource() = default;
-  /// Collects the figures of all shards. `done` is called once, when all have answered, and never inside this call.
+  /// Collects the figures of all shards. `done` is called once, and never inside this call.
   virtual void collect(UniqueFunction<void(NodeSnapshot)> done) = 0;
   /// Reads one figure of up to `most` partitions, beginning at `from`. It covers the live topics of all shards.
   virtual void partition_values(const PartitionCursor& from, std::size_t most, PartitionFigure figure,

@@ -37,7 +37,7 @@ struct NativeContext {
   NativeStats stats = {};
   UniqueFunction<void()> layout_watched = {};            ///< called when a client begins to watch the layout
   LongQuestions* long_questions = nullptr;               ///< answers long questions; nullptr: they are answered here
-  AskNodeStatus ask_node_status = {};                    ///< nullptr: STATUS is not offered
+  AskStatus ask_node_status = {};                        ///< nullptr: STATUS is not offered
   ChangeCluster change_cluster = {};                     ///< nullptr: CHANGE_CLUSTER is not offered
   std::shared_ptr<CertificateSource> certificates = {};  ///< nullptr: the node has no TLS
   // Messages of the most frequent questions. They are used again and again, each within one call of a handler.

@@ -1,7 +1,7 @@
 // Collects the answers to one request's questions on the shard where the request came in. It is
 // complete when all answers have come, or when the request's time is over. Missing answers are
-// then timed_out, and the work for them may still be done. Only the services' sources include
-// this. Owner: the parties that still have to answer. Thread safety: the shard's thread.
+// then timed_out, and the work for them may still be done. Only the sources of the services and
+// of ShardUnit include this. Owner: the parties that still have to answer. Thread safety: the shard's thread.
 #pragma once
 
 #include <memory>

@@ -51,7 +51,8 @@ CLI = "client/cli"
 CLI_SEES = (CLI + "/", "protocol/sasl/", "protocol/native/connection_line.h", "broker/core/access/rows.h",
             "broker/core/console/changes.h",
             "protocol/base/base64.h", "protocol/base/crc32c.h", "protocol/base/histogram.h", "protocol/base/record_batch.h",
-            "protocol/base/route_choice.h", "protocol/base/shell_word.h", "protocol/base/topic_pattern.h",
+            "protocol/base/route_choice.h", "protocol/base/shell_word.h", "protocol/base/size_text.h",
+            "protocol/base/topic_pattern.h",
             "protocol/base/utf8.h", "protocol/base/words.h")
 PUBLIC_WITH_ASIO = PUBLIC + "sluice/awaitable.h"
 

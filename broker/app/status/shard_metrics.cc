@@ -6,6 +6,7 @@
 #include "broker/app/node_certificates.h"
 #include "broker/app/process/log_writer.h"
 #include "broker/app/shard_unit.h"
+#include "broker/service/gather.h"
 
 namespace sluice::broker {
 
@@ -55,41 +56,58 @@ NodeSnapshot ShardUnit::node_snapshot() {
   return node;
 }
 
-void ShardUnit::collect(bool with_groups, UniqueFunction<void(NodeSnapshot)> done) {
-  struct Call {
-    NodeSnapshot node;
-    std::uint32_t waiting = 0;
-    UniqueFunction<void(NodeSnapshot)> done;
+void ShardUnit::collect(UniqueFunction<void(NodeSnapshot)> done) {
+  ask_cluster(Asker::metrics, Access::of_administrator(),
+              [done = std::move(done)](NodeSnapshot node, NodeStatus status) mutable {
+                node.problems = std::move(status.problems);
+                done(std::move(node));
+              });
+}
+
+void ShardUnit::ask_threads(bool with_lags, UniqueFunction<void(NodeSnapshot)> done) {
+  struct Part {
+    std::optional<Error> error;
+    UniqueFunction<void(NodeSnapshot&)> add_to;
   };
-  auto call = std::make_shared<Call>();
-  call->waiting = identity_.shards + (with_groups ? 1 : 0);
-  call->done = std::move(done);
-  call->node = node_snapshot();
-  call->node.shards.resize(identity_.shards);
+  // The parts are those of the shards, then that of the platform, then the lags.
+  const std::size_t of_platform = identity_.shards, of_lags = of_platform + (platform_ != nullptr ? 1 : 0);
+  const auto gather = Gather<Part>::begin(
+      clock_, of_lags + (with_lags ? 1 : 0), kStatusLimit,
+      [this, alive = std::weak_ptr(alive_), done = std::move(done)](std::vector<Part> parts) mutable {
+        if (alive.expired()) return;
+        NodeSnapshot node = node_snapshot();
+        node.shards.reserve(identity_.shards);
+        if (std::ranges::none_of(parts, [](const Part& part) { return part.error.has_value(); }))
+          for (Part& part : parts) part.add_to(node);
+        done(std::move(node));
+      });
+  const auto answer = [gather, asker = shard_.id()](ServiceContext& there, std::size_t nth,
+                                                    UniqueFunction<void(NodeSnapshot&)> add_to) {
+    there.post(asker, [gather, nth, add_to = std::move(add_to)](ServiceContext&) mutable {
+      gather->take(nth, {std::nullopt, std::move(add_to)});
+    });
+  };
   for (std::uint32_t shard = 0; shard < identity_.shards; ++shard)
-    services_.post(ShardId(shard), [call, asker = shard_.id(), unit = units_[shard]](ServiceContext& there) {
+    services_.post(ShardId(shard), [answer, shard, unit = units_[shard]](ServiceContext& there) {
       // A snapshot is tens of KiB, so it is passed by pointer.
-      there.post(asker, [call, told = std::make_unique<ShardSnapshot>(unit->snapshot())](ServiceContext&) {
-        call->node.shards[told->id.value] = std::move(*told);
-        if (--call->waiting == 0) call->done(std::move(call->node));
+      answer(there, shard, [told = std::make_unique<ShardSnapshot>(unit->snapshot())](NodeSnapshot& node) {
+        node.shards.push_back(std::move(*told));
       });
     });
-  if (platform_ != nullptr) {
-    ++call->waiting;
-    services_.post(platform_->id(), [call, asker = shard_.id(), unit = platform_](ServiceContext& there) {
-      there.post(asker, [call, http = unit->http().stats(), registry = unit->services().registry().stats(),
-                         dns = unit->dns().stats()](ServiceContext&) mutable {
-        call->node.http = std::move(http);
-        call->node.registry = std::move(registry);
-        call->node.dns = std::move(dns);
-        if (--call->waiting == 0) call->done(std::move(call->node));
-      });
+  if (platform_ != nullptr)
+    services_.post(platform_->id(), [answer, of_platform, unit = platform_](ServiceContext& there) {
+      answer(there, of_platform,
+             [http = unit->http().stats(), registry = unit->services().registry().stats(),
+              dns = unit->dns().stats()](NodeSnapshot& node) mutable {
+               node.http = std::move(http);
+               node.registry = std::move(registry);
+               node.dns = std::move(dns);
+             });
     });
-  }
-  if (!with_groups) return;
-  services_.group_service().lags([call](GroupLags lags) {
-    call->node.groups = std::move(lags);
-    if (--call->waiting == 0) call->done(std::move(call->node));
+  if (!with_lags) return;
+  services_.group_service().lags([gather, of_lags](GroupLags lags) {
+    gather->take(of_lags, {std::nullopt,
+                           [lags = std::move(lags)](NodeSnapshot& node) mutable { node.groups = std::move(lags); }});
   });
 }
 
@@ -113,15 +131,11 @@ void ShardUnit::partition_values(const PartitionCursor& from, std::size_t most, 
     PartitionId id;
     std::optional<double> value;
   };
-  struct Call {
-    std::vector<PartitionValue> values;
-    std::vector<bool> known;
-    PartitionCursor next;
-    std::uint32_t waiting = 0;
-    UniqueFunction<void(PartitionPage)> done;
+  struct OfShard {
+    std::optional<Error> error;
+    std::vector<Asked> items;
   };
-  auto call = std::make_shared<Call>();
-  call->done = std::move(done);
+  PartitionPage asked;
   std::vector<std::vector<Asked>> by_shard(identity_.shards);
   const auto& topics = services_.cluster().topics();
   auto topic = topics.lower_bound(from.topic);
@@ -129,33 +143,36 @@ void ShardUnit::partition_values(const PartitionCursor& from, std::size_t most, 
   for (; topic != topics.end(); ++topic, index = 0) {
     const TopicInfo& info = topic->second;
     if (info.phase != TopicPhase::live) continue;
-    for (; index < info.partitions.size() && call->values.size() < most; ++index) {
+    for (; index < info.partitions.size() && asked.values.size() < most; ++index) {
       const PartitionIndex partition(static_cast<std::int32_t>(index));
       const RaftGroupId group = info.partitions[index].group;
-      by_shard[group.value % identity_.shards].push_back({call->values.size(), group, {info.id, partition}, {}});
-      call->values.push_back({info.name, partition.value, 0});
+      by_shard[group.value % identity_.shards].push_back({asked.values.size(), group, {info.id, partition}, {}});
+      asked.values.push_back({info.name, partition.value, 0});
     }
     if (index == info.partitions.size()) continue;
-    call->next = {info.name, index};
+    asked.next = {info.name, index};
     break;
   }
-  call->known.resize(call->values.size());
-  call->waiting = identity_.shards;
-  for (std::uint32_t shard = 0; shard < identity_.shards; ++shard)
-    services_.post(ShardId(shard), [call, items = std::move(by_shard[shard]), asker = shard_.id(), unit = units_[shard],
-                                    figure](ServiceContext& there) mutable {
-      for (Asked& item : items) item.value = unit->partition_value(item.group, item.id, figure);
-      there.post(asker, [call, items = std::move(items)](ServiceContext&) {
-        for (const Asked& item : items) {
-          call->known[item.nth] = item.value.has_value();
-          call->values[item.nth].value = item.value.value_or(0);
+  const auto gather = Gather<OfShard>::begin(
+      clock_, identity_.shards, kStatusLimit,
+      [asked = std::move(asked), done = std::move(done)](const std::vector<OfShard>& shards) mutable {
+        PartitionPage page{{}, std::move(asked.next)};
+        std::vector<std::optional<double>> values(asked.values.size());
+        for (const OfShard& shard : shards) {
+          if (shard.error) page.error = shard.error;
+          for (const Asked& item : shard.items) values[item.nth] = item.value;
         }
-        if (--call->waiting > 0) return;
-        PartitionPage page;
-        page.next = std::move(call->next);
-        for (std::size_t nth = 0; nth < call->values.size(); ++nth)
-          if (call->known[nth]) page.values.push_back(std::move(call->values[nth]));
-        call->done(std::move(page));
+        for (std::size_t nth = 0; nth < values.size(); ++nth)
+          if (const std::optional<double> value = values[nth])
+            page.values.emplace_back(std::move(asked.values[nth])).value = *value;
+        done(std::move(page));
+      });
+  for (std::uint32_t shard = 0; shard < identity_.shards; ++shard)
+    services_.post(ShardId(shard), [gather, shard, items = std::move(by_shard[shard]), asker = shard_.id(),
+                                    unit = units_[shard], figure](ServiceContext& there) mutable {
+      for (Asked& item : items) item.value = unit->partition_value(item.group, item.id, figure);
+      there.post(asker, [gather, shard, items = std::move(items)](ServiceContext&) mutable {
+        gather->take(shard, {std::nullopt, std::move(items)});
       });
     });
 }

@@ -1,5 +1,5 @@
-// This part of ShardUnit adds up the figures of all shards for `sluice status`. It measures nothing before somebody
-// asks.
+// This part of ShardUnit adds up the figures of all shards for `sluice status`, and hands them to the rules of the
+// problems (broker/core/console). It measures nothing before somebody asks.
 #include <sys/vfs.h>
 
 #include <algorithm>
@@ -10,14 +10,17 @@
 #include "broker/app/process/log_writer.h"
 #include "broker/app/settings/memory_plan.h"
 #include "broker/app/shard_unit.h"
-#include "broker/app/status/node_problems.h"
+#include "broker/core/console/node_problems.h"
+#include "broker/core/console/problems.h"
 #include "broker/http/metrics_text.h"
 #include "broker/net/address.h"
+#include "broker/service/gather.h"
 
 namespace sluice::broker {
 namespace {
 
-constexpr Millis kStuckLimit{1'000};
+/// A survey leaves out late parts by itself. This limit ends before that of the page `/metrics`.
+constexpr Millis kSurveyLimit{4'500};
 constexpr long kTmpfs = 0x01021994, kRamfs = 0x858458f6;  // linux/magic.h
 
 bool is_in_memory(const std::string& directory) {
@@ -31,20 +34,45 @@ bool is_on_network(const std::string& listen) {
   return address && !address->host.starts_with("127.") && address->host != "::1" && address->host != "localhost";
 }
 
-NodeFacts facts_behind(const NodeStatus& status, const Settings& settings) {
+}  // namespace
+
+NodeFacts ShardUnit::facts_behind(const NodeSnapshot& node, const NodeStatus& status) {
   NodeFacts facts;
   facts.uptime = status.uptime;
-  facts.resident_bytes = status.memory_bytes;
-  facts.memory_limit_bytes = usable_memory();
-  facts.log_dropped_ago = log_dropped_ago();
-  for (const std::string& directory : {settings.data_dir, settings.journal_dir})
+  for (const ShardSnapshot& one : node.shards) {
+    facts.shards.push_back({.journal_bytes = {one.shard.journal_used_bytes, one.shard.journal_capacity_bytes},
+                            .raft_groups = one.shard.groups,
+                            .raft_groups_led = one.shard.groups_led,
+                            .stopped_partitions = one.shard.counters.stopped_partitions,
+                            .disk_full = one.shard.disk_full,
+                            .clock_trusted = one.shard.clock_trusted});
+    facts.connections.used += one.connections + one.native_connections;
+  }
+  facts.connections.limit = status.max_connections;
+  facts.cluster = node.cluster;
+  facts.data_dir = settings_.data_dir;
+  facts.journal_dir = settings_.journal_dir;
+  for (const std::string& directory : {settings_.data_dir, settings_.journal_dir})
     if (facts.in_memory.empty() && is_in_memory(directory)) facts.in_memory = directory;
+  facts.disk = node.disk;
+  facts.journal_disk = node.journal_disk;
+  facts.min_free_bytes = settings_.disk_min_free_bytes;
+  facts.memory_bytes = {status.memory_bytes, usable_memory()};
+  facts.partitions = {node.partitions, status.max_partitions};
+  facts.producers = {node.producers, node.max_producers};
+  facts.log_dropped_ago = log_dropped_ago();
+  facts.tls = {.cert_file = settings_.tls_cert,
+               .key_file = settings_.tls_key,
+               .is_off = settings_.tls_cert == kNoTls,
+               .is_required = services_.access().view().policy().tls,
+               .connections = {node.tls.connections, node.tls.max_connections},
+               .certificate_left = node.tls.certificate_left,
+               .faults = certificates_ ? certificates_->faults() : CertificateFaults()};
+  facts.services = {node.registry.unavailable, node.registry.unavailable_count, node.registry.holds};
   return facts;
 }
 
-}  // namespace
-
-NodeStatus ShardUnit::status_of(const NodeSnapshot& node) const {
+NodeStatus ShardUnit::status_of(const NodeSnapshot& node) {
   NodeStatus status;
   status.uptime = std::chrono::duration_cast<Millis>(clock_.steady() - started_at_);
   status.shards = identity_.shards;
@@ -75,59 +103,65 @@ NodeStatus ShardUnit::status_of(const NodeSnapshot& node) const {
       std::array{settings_.kafka_listen, native_listen_address(settings_), http_address_}, is_on_network);
   status.http_address = http_address_;
   status.dns_address = dns_address_;
+  status.problems = find_problems(facts_behind(node, status));
   return status;
 }
 
-void ShardUnit::status(UniqueFunction<void(NodeStatus)> done, bool with_groups) {
-  struct Call {
-    UniqueFunction<void(NodeStatus)> done;
-    Clock::TimerId timer = 0;
-  };
-  auto call = std::make_shared<Call>();
-  call->done = std::move(done);
-  const auto answer = [this, call](const NodeSnapshot& node) {
-    NodeStatus status = status_of(node);
-    NodeFacts facts = facts_behind(status, settings_);
-    facts.requires_tls = services_.access().view().policy().tls;
-    if (certificates_) facts.certificate = certificates_->faults();
-    status.problems = find_problems(node, facts, settings_);
-    std::exchange(call->done, nullptr)(std::move(status));
-  };
-  call->timer = clock_.call_after(kStatusLimit, [this, alive = std::weak_ptr(alive_), call, answer] {
-    if (!alive.expired() && call->done) answer(node_snapshot());
-  });
-  collect(with_groups, [this, call, answer](NodeSnapshot node) {
-    find_stuck_groups(std::move(node), [this, call, answer](const NodeSnapshot& whole) {
-      if (!call->done) return;
-      clock_.cancel(call->timer);
-      answer(whole);
-    });
-  });
+void ShardUnit::own_status(UniqueFunction<void(NodeStatus)> done) {
+  ask_threads(false, [this, done = std::move(done)](const NodeSnapshot& node) mutable { done(status_of(node)); });
 }
 
-/// A position that has not moved is stuck only if the next record has waited as long: on a quiet topic it may
-/// have come just now.
-void ShardUnit::find_stuck_groups(NodeSnapshot node, UniqueFunction<void(const NodeSnapshot&)> done) {
-  std::vector<ListOffsetsPart> questions;
-  for (const UnmovedPosition& unmoved : node.groups.unmoved)
-    questions.push_back({{unmoved.topic, {}},
-                         unmoved.partition,
-                         OffsetQuery::at_time,
-                         clock_.wall().count() - settings_.groups_stuck_ms,
-                         std::nullopt});
-  if (questions.empty()) return done(node);
-  services_.list_offsets(nullptr, std::move(questions), Isolation::read_uncommitted, kStuckLimit,
-                         [node = std::move(node), done = std::move(done)](const auto& answers) mutable {
-                           std::vector<UnmovedPosition> stuck;
-                           for (std::size_t nth = 0; nth < answers.size(); ++nth) {
-                             const Offset recent = answers[nth].offset;
-                             UnmovedPosition& unmoved = node.groups.unmoved[nth];
-                             if (!answers[nth].error && (recent.value < 0 || recent > unmoved.position))
-                               stuck.push_back(std::move(unmoved));
-                           }
-                           node.groups.unmoved = std::move(stuck);
-                           done(node);
-                         });
+void ShardUnit::status(const Access& rights, UniqueFunction<void(NodeStatus)> done) {
+  ask_cluster(Asker::status, rights,
+              [done = std::move(done)](const NodeSnapshot&, NodeStatus whole) mutable { done(std::move(whole)); });
+}
+
+Survey& ShardUnit::own_survey() {
+  if (!survey_) survey_ = std::make_unique<Survey>(services_.context());
+  return *survey_;
+}
+
+/// The threads and the survey are asked side by side, and each has its own limit. So one that hangs does not hide the other.
+void ShardUnit::ask_cluster(Asker asker, const Access& rights, UniqueFunction<void(NodeSnapshot, NodeStatus)> done) {
+  struct Surveyed {
+    std::optional<Error> error;
+    FiguresPtr figures;
+  };
+  struct Call {
+    Access rights;
+    UniqueFunction<void(NodeSnapshot, NodeStatus)> done;
+    std::optional<NodeSnapshot> node = {};
+    FiguresPtr figures = {};
+  };
+  const auto call = std::make_shared<Call>(rights, std::move(done));
+  const auto answer_if_whole = [this, call] {
+    if (!call->node || !call->figures) return;
+    NodeStatus whole = status_of(*call->node);
+    whole.problems = problems_of(*std::exchange(call->figures, nullptr), call->rights, &whole.problems);
+    std::exchange(call->done, nullptr)(std::move(*call->node), std::move(whole));
+  };
+  ask_threads(asker == Asker::metrics, [call, answer_if_whole](NodeSnapshot node) {
+    call->node = std::move(node);
+    answer_if_whole();
+  });
+  const auto gather = Gather<Surveyed>::begin(
+      clock_, 1, kSurveyLimit,
+      [self = identity_.node, alive = std::weak_ptr(alive_), call, answer_if_whole](const std::vector<Surveyed>& one) {
+        if (alive.expired()) return;
+        Figures none;
+        none.self = self;
+        call->figures = one.front().error ? std::make_shared<const Figures>(std::move(none)) : one.front().figures;
+        answer_if_whole();
+      });
+  // A person asks after a change, and expects to see it. Scrapes may share the figures of the last two seconds.
+  services_.post(services_.context().platform, [gather, fresh = asker == Asker::status, origin = shard_.id(),
+                                                platform = platform_, first = units_.front()](ServiceContext& there) {
+    Survey& survey = platform != nullptr ? platform->survey() : first->own_survey();
+    survey.watch(fresh, [gather, origin, &there](FiguresPtr figures) {
+      there.post(origin,
+                 [gather, figures = std::move(figures)](ServiceContext&) { gather->take(0, {std::nullopt, figures}); });
+    });
+  });
 }
 
 }  // namespace sluice::broker

@@ -12,6 +12,7 @@
 #include "broker/core/row_attributes.h"
 #include "broker/core/table_feed.h"
 #include "broker/core/tables.h"
+#include "protocol/base/size_text.h"
 #include "protocol/base/utf8.h"
 
 namespace sluice::broker {
@@ -23,7 +24,7 @@ std::string cut_value(std::string_view value) {
   if (value.size() <= Change::kMostValueBytes) return to_utf8(value);
   std::size_t size = Change::kMostValueBytes;
   while (size > 0 && (static_cast<unsigned char>(value[size]) & 0xc0) == 0x80) --size;
-  return to_utf8(value.substr(0, size)) + fmt::format("... ({})", phrase::size(static_cast<double>(value.size())));
+  return to_utf8(value.substr(0, size)) + fmt::format("... ({})", size_text(value.size()));
 }
 
 std::optional<Change> cluster_change(const FeedRecord& record) {

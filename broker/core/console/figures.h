@@ -80,6 +80,7 @@ struct Figures {
   std::vector<PartitionFigures> partitions;
   std::vector<GroupFigures> groups;  ///< by id
   bool has_all_groups = true;
+  NodeId self = {};                    ///< the node that has collected them
   std::vector<pb::NodeFigures> nodes;  ///< by id
   std::vector<NodeId> missing;         ///< the nodes that have not answered
   double fetched_a_second = 0;         ///< bytes

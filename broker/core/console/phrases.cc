@@ -3,7 +3,6 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <array>
 
 namespace sluice::broker::phrase {
 
@@ -16,13 +15,6 @@ std::string number(std::int64_t value) {
 
 std::string count(std::uint64_t value, std::string_view thing) {
   return fmt::format("{} {}{}", number(static_cast<std::int64_t>(value)), thing, value == 1 ? "" : "s");
-}
-
-std::string size(double bytes) {
-  constexpr std::array kUnits = {"B", "KiB", "MiB", "GiB", "TiB"};
-  std::size_t unit = 0;
-  for (; bytes >= 1024 && unit + 1 < kUnits.size(); ++unit) bytes /= 1024;
-  return fmt::format("{:.{}f} {}", bytes, unit == 0 || bytes >= 100 ? 0 : 1, kUnits[unit]);
 }
 
 std::string duration(std::int64_t ms) {

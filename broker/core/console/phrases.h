@@ -1,4 +1,4 @@
-// Numbers, sizes and durations as the console's sentences have them. Pure.
+// Numbers and durations as the console's sentences and the problems have them. Pure.
 #pragma once
 
 #include <cstdint>
@@ -11,8 +11,6 @@ namespace sluice::broker::phrase {
 std::string number(std::int64_t value);
 /// `1 record`, `4,120 records`
 std::string count(std::uint64_t value, std::string_view thing);
-/// `4.1 GiB`
-std::string size(double bytes);
 /// `40 min`, in the largest unit of which there are two.
 std::string duration(std::int64_t ms);
 

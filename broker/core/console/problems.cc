@@ -7,19 +7,23 @@
 #include <set>
 
 #include "broker/core/console/lag_cause.h"
+#include "broker/core/console/node_problems.h"
 #include "broker/core/console/phrases.h"
 #include "protocol/base/shell_word.h"
+#include "protocol/base/size_text.h"
+#include "protocol/base/utf8.h"
+#include "protocol/base/words.h"
 
 namespace sluice::broker {
 namespace {
 
 constexpr std::int64_t kMinuteMs = 60'000, kHourMs = 60 * kMinuteMs, kDayMs = 24 * kHourMs;
-constexpr std::size_t kMostGroupProblems = 20;
+constexpr std::size_t kMostGroupProblems = 20, kMostTextBytes = 1'000;
 constexpr std::uint64_t kSlowWriteUs = 1'000'000;
 
 struct KnownProblem {
   std::string_view code, page;
-  bool is_problem = false;  ///< although `sluice status` calls it a warning
+  bool is_urgent = false;   ///< although it may be a warning
   bool of_cluster = false;  ///< all nodes report the same
 };
 constexpr std::array kKnownProblems = {
@@ -29,15 +33,36 @@ constexpr std::array kKnownProblems = {
     KnownProblem{"service_without_instances", "services", true, true},
     KnownProblem{"instances_silent", "services", false, true},
     KnownProblem{"partitions_nearly_used_up", "topics", false, true},
+    KnownProblem{"writes_slow", "nodes", true},
     KnownProblem{"disk_full", "topics"},
     KnownProblem{"disk_nearly_full", "topics"},
 };
 
-/// The texts of `sluice status` begin in lower case, and have no full stop.
-std::string as_sentence(std::string text) {
-  if (!text.empty() && text.front() >= 'a' && text.front() <= 'z')
-    text.front() = static_cast<char>(text.front() - 'a' + 'A');
-  return text + ".";
+/// The causes of a lag are whole sentences.
+std::string as_clause(std::string sentence) {
+  if (sentence.ends_with('.')) sentence.pop_back();
+  if (!sentence.empty()) sentence.front() = lower_case(sentence.front());
+  return sentence;
+}
+
+/// Clients choose the names of groups and members, so these may be long, and need not be UTF-8.
+std::string bounded_text(std::string_view text) {
+  if (text.size() <= kMostTextBytes) return to_utf8(text);
+  std::size_t size = kMostTextBytes;
+  while (size > 0 && (static_cast<unsigned char>(text[size]) & 0xc0) == 0x80) --size;
+  return to_utf8(text.substr(0, size)) + "...";
+}
+
+std::vector<Problem> told_by(const pb::NodeFigures& node) {
+  using enum Problem::Severity;
+  std::vector<Problem> problems;
+  for (const pb::NodeFigures::Problem& told : node.problems())
+    problems.push_back({told.code(),
+                        told.is_error()    ? error
+                        : told.is_notice() ? notice
+                                           : warning,
+                        told.text(), told.advice()});
+  return problems;
 }
 
 bool lacks_leaders(const pb::NodeFigures& node) {
@@ -45,37 +70,52 @@ bool lacks_leaders(const pb::NodeFigures& node) {
 }
 
 struct ProblemList {
+  using Severity = Problem::Severity;
+
   const Figures& figures;
-  std::vector<ShownProblem> found = {};
+  const Access& rights;
+  std::vector<Problem> found = {};
 
-  bool has(std::string_view code) const { return std::ranges::find(found, code, &ShownProblem::code) != found.end(); }
+  bool has(std::string_view code) const { return std::ranges::find(found, code, &Problem::code) != found.end(); }
 
-  void node(const pb::NodeFigures& node) {
-    const std::string where =
-        figures.nodes.size() + figures.missing.size() > 1 ? fmt::format("node {}: ", node.id()) : "";
-    for (const pb::NodeFigures::Problem& told : node.problems()) {
-      const auto* const found_code = std::ranges::find(kKnownProblems, told.code(), &KnownProblem::code);
+  void of_node(NodeId id, std::vector<Problem> problems) {
+    for (Problem& problem : problems) {
+      const auto* const found_code = std::ranges::find(kKnownProblems, problem.code, &KnownProblem::code);
       const KnownProblem known = found_code == kKnownProblems.end() ? KnownProblem{{}, "nodes"} : *found_code;
-      if (known.of_cluster && has(told.code())) continue;
-      found.push_back({told.code(), told.is_error() || known.is_problem,
-                       as_sentence((known.of_cluster ? "" : where) + told.text()), as_sentence(told.advice()),
-                       known.page});
+      if (known.of_cluster && has(problem.code)) continue;
+      problem.page = known.page;
+      problem.is_urgent = problem.severity == Severity::error || known.is_urgent;
+      if (id != figures.self) problem.severity = std::min(problem.severity, Severity::warning);
+      if (!known.of_cluster) problem.node = id;
+      if (!known.of_cluster && figures.nodes.size() + figures.missing.size() > 1)
+        problem.text = fmt::format("node {}: {}", id.value, problem.text);
+      found.push_back(std::move(problem));
     }
-    if (node.write_p99_us() >= kSlowWriteUs)
-      found.push_back(
-          {"writes_slow", true,
-           as_sentence(fmt::format("{}durable writes take {}", where,
-                                   phrase::duration(static_cast<std::int64_t>(node.write_p99_us() / 1000)))),
-           "Look at the disk, and at other programs that use it.", "nodes"});
-    // `sluice status` reports the last 7 days itself.
-    if (node.certificate_left_ms() > 7 * kDayMs && node.certificate_left_ms() <= 14 * kDayMs)
-      found.push_back({"certificate_expires", false,
-                       as_sentence(fmt::format("{}the certificate expires in {}", where,
-                                               phrase::duration(node.certificate_left_ms()))),
-                       "Replace the files of tls.cert and tls.key. The broker reads them within 30 s.", "nodes"});
-    if (node.on_network() && !figures.requires_login && !has("open_on_network"))
-      found.push_back({"open_on_network", false, "Other machines can connect, and need no login.",
-                       "Give the clients secrets, and then run `sluice auth require login`.", "access"});
+  }
+
+  /// This node comes first, so it is the one that describes the problems of the cluster.
+  void nodes(const std::vector<Problem>* own) {
+    const bool is_silent = std::ranges::count(figures.missing, figures.self) > 0;
+    if (own != nullptr)
+      of_node(figures.self, *own);
+    else if (const pb::NodeFigures* const self = figures.node(figures.self))
+      of_node(figures.self, told_by(*self));
+    else if (is_silent)
+      of_node(figures.self, {stuck_shard()});
+    for (const pb::NodeFigures& node : figures.nodes) {
+      if (NodeId(node.id()) != figures.self) of_node(NodeId(node.id()), told_by(node));
+      writes(node);
+    }
+    // A node that hangs can't tell whether the others answer.
+    if (!is_silent) silent_nodes();
+  }
+
+  void writes(const pb::NodeFigures& node) {
+    if (node.write_p99_us() < kSlowWriteUs) return;
+    of_node(NodeId(node.id()),
+            {{"writes_slow", Severity::warning,
+              "durable writes take " + phrase::duration(static_cast<std::int64_t>(node.write_p99_us() / 1000)),
+              "look at the disk, and at other programs that use it"}});
   }
 
   void silent_nodes() {
@@ -83,8 +123,9 @@ struct ProblemList {
     std::vector<std::int32_t> ids;
     ids.reserve(figures.missing.size());
     for (const NodeId id : figures.missing) ids.push_back(id.value);
-    found.push_back({"nodes_silent", true, fmt::format("These nodes don't answer: {}.", fmt::join(ids, ", ")),
-                     "Look at their logs. Stop no other node meanwhile.", "nodes"});
+    found.push_back({"nodes_silent", Severity::warning,
+                     fmt::format("these nodes don't answer: {}", fmt::join(ids, ", ")),
+                     "look at their logs; stop no other node meanwhile", true, "nodes"});
   }
 
   void disk() {
@@ -94,49 +135,62 @@ struct ProblemList {
     if (!left || left->count() > 7 * kDayMs || totals.fastest == nullptr ||
         totals.fastest->watched.count() < 10 * kMinuteMs)
       return;
-    found.push_back({"disk_fills", false,
-                     fmt::format("The disk is full in {} at this rate. Topic {} grows fastest: {} a day.",
-                                 phrase::duration(left->count()), totals.fastest->name,
-                                 phrase::size(totals.fastest->growth_a_second * 86'400)),
-                     "Lower the retention of large topics, or make the disk larger.", "topics"});
+    std::string text = fmt::format("the disk is full in {} at this rate", phrase::duration(left->count()));
+    if (may_see_topic(rights, totals.fastest->name))
+      text += fmt::format(". Topic {} grows fastest: {} a day", totals.fastest->name,
+                          size_text(static_cast<std::uint64_t>(totals.fastest->growth_a_second * 86'400)));
+    found.push_back({"disk_fills", Severity::notice, std::move(text),
+                     "lower the retention of large topics, or make the disk larger", false, "topics"});
   }
 
   void access() {
+    if (!figures.requires_login && std::ranges::any_of(figures.nodes, &pb::NodeFigures::on_network))
+      found.push_back({"open_on_network", Severity::notice, "other machines can connect, and need no login",
+                       "give the clients secrets, and then run `sluice auth require login`", false, "access"});
     std::set<std::string_view> denied;
     for (const pb::NodeFigures& node : figures.nodes)
       for (const pb::NodeFigures::Denial& denial : node.denials())
         if (denial.last_ms() > figures.time_ms - 10 * kMinuteMs) denied.insert(denial.principal());
     if (!denied.empty())
-      found.push_back({"clients_denied", false,
-                       fmt::format("{}{} lacked a right within the last 10 minutes.", *denied.begin(),
+      found.push_back({"clients_denied", Severity::notice,
+                       fmt::format("{}{} lacked a right within the last 10 minutes", *denied.begin(),
                                    denied.size() > 1 ? fmt::format(" and {} more", denied.size() - 1) : ""),
-                       "Each denial is listed with the command that permits it.", "access"});
+                       "`sluice auth status` lists each denial with the command that permits it", false, "access"});
     for (const auto& [user, ends_ms] : figures.ending_secrets)
       if (ends_ms <= figures.time_ms + 14 * kDayMs && !has("secret_expires"))
         found.push_back(
-            {"secret_expires", false,
-             fmt::format("A replaced secret of {} ends in {}.", user, phrase::duration(ends_ms - figures.time_ms)),
-             fmt::format("Give all its clients the new one. `sluice auth list {}` shows the user.", shell_word(user)),
-             "access", user});
+            {"secret_expires", Severity::notice,
+             fmt::format("a replaced secret of {} ends in {}", user, phrase::duration(ends_ms - figures.time_ms)),
+             fmt::format("give all its clients the new one; `sluice auth list {}` shows the user", shell_word(user)),
+             false, "access", user});
   }
 
   void group(const GroupFigures& group) {
-    const std::string lags = fmt::format("Group {} lags by {}.", group.id, phrase::count(group.lag(), "record"));
+    // A group that has been without members for longer may have been given up on purpose.
     const auto is_recent = [&](const PositionFigures& one) { return one.committed_ms > figures.time_ms - kHourMs; };
     const bool is_left = group.members.empty() && std::ranges::any_of(group.positions, is_recent);
     const bool has_stuck = std::ranges::any_of(group.positions, &PositionFigures::stuck);
     const bool grows = !group.members.empty() && group.growing_minutes >= 10;
-    const auto cause =
-        group.lag() > 0 && (is_left || has_stuck || grows) ? cause_of_lag(group, figures.time_ms) : std::nullopt;
-    if (cause)
-      found.push_back({is_left     ? "group_without_members"
-                       : has_stuck ? "group_stuck"
-                                   : "lag_grows",
-                       is_left || has_stuck, lags + " " + cause->text, cause->advice, "group", group.id});
+    if (group.lag() == 0 || !(is_left || has_stuck || grows)) return;
+    const std::string lag = phrase::count(group.lag(), "record");
+    if (is_left)
+      return found.push_back(
+          {"group_without_members", Severity::warning,
+           fmt::format("the consumer group '{}' has no members, and is {} behind", group.id, lag),
+           "start its members again; if the group is not needed any more, `sluice group delete` removes it", true,
+           "group", group.id});
+    auto cause = cause_of_lag(group, figures.time_ms);
+    if (!cause) return;
+    cause->text.pop_back();  // the full stop
+    found.push_back({has_stuck ? "group_stuck" : "lag_grows", has_stuck ? Severity::warning : Severity::notice,
+                     fmt::format("the consumer group '{}' is {}{} behind. {}", group.id,
+                                 has_stuck ? "stuck, and is " : "", lag, cause->text),
+                     as_clause(cause->advice) + "; `sluice group describe GROUP` shows more", has_stuck, "group",
+                     group.id});
   }
 
   /// The groups with members come first, and then those with the largest lag.
-  void groups(const Access& rights) {
+  void groups() {
     std::vector<std::tuple<bool, std::uint64_t, const GroupFigures*>> behind;
     for (const GroupFigures& one : figures.groups)
       if (const std::uint64_t lag = one.lag(); lag > 0 && may_see_group(rights, one.id))
@@ -150,22 +204,25 @@ struct ProblemList {
 
 }  // namespace
 
-std::vector<ShownProblem> problems_of(const Figures& figures, const Access& rights) {
-  ProblemList list{figures};
+std::vector<Problem> problems_of(const Figures& figures, const Access& rights, const std::vector<Problem>* own) {
+  ProblemList list{figures, rights};
   if (may_see_cluster(rights)) {
-    for (const pb::NodeFigures& node : figures.nodes) list.node(node);
-    list.silent_nodes();
+    list.nodes(own);
     list.disk();
     list.access();
   } else if (!figures.has_all_groups || std::ranges::any_of(figures.nodes, lacks_leaders)) {
-    list.found.push_back({"not_served", true, "Some topics or groups are not served, so figures are missing.",
-                          "Tell an administrator.", "groups"});
+    list.found.push_back({"not_served", Problem::Severity::error,
+                          "some topics or groups are not served, so figures are missing", "tell an administrator", true,
+                          "groups"});
   }
-  list.groups(rights);
-  std::vector<ShownProblem> sorted;
-  for (const bool is_problem : {true, false})
-    for (const ShownProblem& one : list.found)
-      if (one.is_problem == is_problem) sorted.push_back(one);
+  list.groups();
+  const auto gravity = [](const Problem& one) { return std::pair(one.severity, one.is_urgent); };
+  std::vector<Problem> sorted;
+  for (Problem& problem : list.found) {
+    problem.text = bounded_text(problem.text);
+    const auto milder = std::ranges::upper_bound(sorted, gravity(problem), std::greater(), gravity);
+    sorted.insert(milder, std::move(problem));
+  }
   return sorted;
 }
 

@@ -1,22 +1,18 @@
-// The problems and warnings that the console shows: those of `sluice status` on each node, and those that need the
-// figures of the whole cluster or their history. Pure.
+// The one list of problems for `sluice status`, the console and the metrics. It has the problems that each node has found
+// (node_problems.h), and those that need the figures of the whole cluster or their history. Pure.
 #pragma once
 
 #include "broker/core/cluster_view.h"
 #include "broker/core/console/figures.h"
+#include "broker/core/console/problem.h"
 
 namespace sluice::broker {
 
-struct ShownProblem {
-  std::string code;
-  bool is_problem = false;  ///< false: it is a warning
-  std::string text, advice;
-  std::string_view page = {};  ///< of the console, with the details
-  std::string subject = {};    ///< on that page
-};
-
-/// Returns those that the reader may see, the problems first. At most 20 are about groups.
-std::vector<ShownProblem> problems_of(const Figures& figures, const Access& rights);
+/// Returns the problems that the reader may see, the gravest first. At most 20 are about consumer groups. No two have the
+/// same code and public_subject(). An error of another node is only a warning here, because this node still serves.
+/// `own` replaces the problems of this node in `figures`, which lack a node that is slow to answer.
+std::vector<Problem> problems_of(const Figures& figures, const Access& rights,
+                                 const std::vector<Problem>* own = nullptr);
 
 struct StopVerdict {
   bool may_stop = false;

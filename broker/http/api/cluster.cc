@@ -12,9 +12,9 @@
 namespace sluice::broker {
 namespace {
 
-JsonText problem_json(const ShownProblem& problem) {
+JsonText problem_json(const Problem& problem) {
   return JsonText::object({{"code", problem.code},
-                           {"severity", problem.is_problem ? "error" : "warning"},
+                           {"severity", problem.is_urgent ? "error" : "warning"},
                            {"text", problem.text},
                            {"advice", problem.advice},
                            {"page", problem.page},
@@ -92,11 +92,11 @@ void reply_with_series(ApiCall& call, std::span<const std::pair<std::string_view
 void get_status(const ApiCallPtr& call) {
   if (call->refuses_arguments()) return;
   call->console.figures(false, [call](const FiguresPtr& figures) {
-    const std::vector<ShownProblem> problems = problems_of(*figures, call->rights());
+    const std::vector<Problem> problems = problems_of(*figures, call->rights());
     const bool complete = may_see_cluster(call->rights());
-    JsonText json = JsonText::object({{"status", problems.empty()              ? "ok"
-                                                 : problems.front().is_problem ? "error"
-                                                                               : "warning"},
+    JsonText json = JsonText::object({{"status", problems.empty()             ? "ok"
+                                                 : problems.front().is_urgent ? "error"
+                                                                              : "warning"},
                                       {"complete", complete},
                                       {"time_ms", figures->time_ms},
                                       {"version", kVersion},

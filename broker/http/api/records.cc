@@ -6,6 +6,7 @@
 #include "protocol/base/partitioner.h"
 #include "protocol/base/record_stream.h"
 #include "protocol/base/shell_word.h"
+#include "protocol/base/size_text.h"
 
 namespace sluice::broker {
 namespace {
@@ -68,12 +69,11 @@ void send_record(const ApiCallPtr& call, const PlanPtr& plan, const std::string&
   batch.add(call->clock.wall().count(), bytes_of(record.key), bytes_of(record.value), record.headers);
   plan->command += fmt::format(" | sluice produce {} --format json --partition {}", shell_word(name), index);
   plan->depends_on(plan->command + topic->id.hex());
-  plan->effects = {
-      fmt::format("One record is added to partition {} of {}, with the present time.", index, name),
-      fmt::format("It has {}, {} and {}.", record.key ? "a key" : "no key",
-                  record.value ? "a value of " + phrase::size(static_cast<double>(record.value->size())) : "no value",
-                  phrase::count(record.headers.size(), "header")),
-      "Every group and subscriber of the topic gets it."};
+  plan->effects = {fmt::format("One record is added to partition {} of {}, with the present time.", index, name),
+                   fmt::format("It has {}, {} and {}.", record.key ? "a key" : "no key",
+                               record.value ? "a value of " + size_text(record.value->size()) : "no value",
+                               phrase::count(record.headers.size(), "header")),
+                   "Every group and subscriber of the topic gets it."};
   if (plan->goes_ahead(*call))
     call->console.send(call->caller, {{name, {}}, PartitionIndex(index), SharedBytes::take(batch.build())},
                        [call, plan, index](const Result<Offset>& offset) {

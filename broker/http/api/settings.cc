@@ -2,10 +2,10 @@
 #include <fmt/core.h>
 
 #include "broker/core/config_layers.h"
-#include "broker/core/console/phrases.h"
 #include "broker/core/tables.h"
 #include "broker/http/api/plan.h"
 #include "protocol/base/shell_word.h"
+#include "protocol/base/size_text.h"
 #include "protocol/base/utf8.h"
 
 namespace sluice::broker {
@@ -17,9 +17,9 @@ constexpr std::string_view kLayersRoot = "config/";
 std::string shown_setting(const std::optional<std::string>& value) {
   constexpr std::size_t kMostBytes = 512;
   if (!value || value->empty()) return value ? "(empty)" : "(unset)";
-  return value->size() <= kMostBytes ? to_utf8(*value)
-                                     : fmt::format("{}... ({})", value->substr(0, kMostBytes),
-                                                   phrase::size(static_cast<double>(value->size())));
+  return value->size() <= kMostBytes
+             ? to_utf8(*value)
+             : fmt::format("{}... ({})", value->substr(0, kMostBytes), size_text(value->size()));
 }
 
 /// Leaves out the lines that both values begin and end with.

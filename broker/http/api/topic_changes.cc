@@ -4,6 +4,7 @@
 #include "broker/core/console/phrases.h"
 #include "broker/http/api/plan.h"
 #include "protocol/base/shell_word.h"
+#include "protocol/base/size_text.h"
 
 namespace sluice::broker {
 namespace {
@@ -187,7 +188,7 @@ void post_topic_delete(const ApiCallPtr& call) {
     plan->command = "sluice topic delete " + shell_word(name);
     plan->depends_on(topic->id.hex());
     plan->effects = {fmt::format("Topic {} is deleted for good, with {} ({}).", name,
-                                 phrase::count(sums.records, "record"), phrase::size(static_cast<double>(sums.bytes)))};
+                                 phrase::count(sums.records, "record"), size_text(sums.bytes))};
     add_readers(*call, *figures, name, *plan, [](const PositionFigures& one) { return one.lag().value_or(0); });
     if (sums.newest_ms >= 0)
       plan->effects.push_back(

@@ -35,11 +35,12 @@ native::pb::StatusReply reply_of(const NodeStatus& status) {
   reply.set_max_connections(status.max_connections);
   reply.set_memory_bytes(status.memory_bytes);
   reply.set_memory_budget_bytes(status.memory_budget_bytes);
-  for (const NodeProblem& problem : status.problems) {
-    native::pb::StatusReply::Problem& told = *reply.add_problems();
-    told.set_code(std::string(problem.code));
-    told.set_severity(problem.severity == NodeProblem::Severity::error ? native::pb::StatusReply::ERROR
-                                                                       : native::pb::StatusReply::WARNING);
+  for (const Problem& problem : status.problems) {
+    native::pb::StatusReply::Problem& told =
+        problem.severity == Problem::Severity::notice ? *reply.add_notices() : *reply.add_problems();
+    told.set_code(problem.code);
+    told.set_severity(problem.severity == Problem::Severity::error ? native::pb::StatusReply::ERROR
+                                                                   : native::pb::StatusReply::WARNING);
     told.set_text(problem.text);
     told.set_advice(problem.advice);
   }
@@ -52,9 +53,10 @@ void handle_status(NativeCallPtr call) {
   if (!call->parse<native::pb::Status>()) return;
   if (auto allowed = call->require({Resource::cluster, Operation::describe}, kClusterName); !allowed)
     return call->fail(allowed.error());
-  AskNodeStatus& ask = call->context().ask_node_status;
+  AskStatus& ask = call->context().ask_node_status;
   if (!ask) return call->fail(Errc::unsupported, "this node does not tell its status");
-  ask([call = std::move(call)](const NodeStatus& status) {
+  const Access& rights = call->broker().access().of(*call->caller());
+  ask(rights, [call = std::move(call)](const NodeStatus& status) {
     call->reply(native::FrameKind::status_reply, reply_of(status));
   });
 }

@@ -205,10 +205,11 @@ void ConsoleAnswers::describe_node(const NodeStatus& status, pb::NodeFigures& in
     writes_compared_ = now;
   }
   into.set_write_p99_us(write_p99_us_);
-  for (const NodeProblem& problem : status.problems) {
+  for (const Problem& problem : status.problems) {
     pb::NodeFigures::Problem& told = *into.add_problems();
-    told.set_code(std::string(problem.code));
-    told.set_is_error(problem.severity == NodeProblem::Severity::error);
+    told.set_code(problem.code);
+    told.set_is_error(problem.severity == Problem::Severity::error);
+    told.set_is_notice(problem.severity == Problem::Severity::notice);
     told.set_text(problem.text);
     told.set_advice(problem.advice);
   }

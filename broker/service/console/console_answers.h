@@ -23,7 +23,7 @@ class ConsoleAnswers {
  public:
   static constexpr ServiceName kName = ServiceName::console_answers;
 
-  /// `status` leaves out the consumer groups.
+  /// `status` has only the problems that this node finds by itself.
   ConsoleAnswers(ServiceContext& context, AskNodeStatus status);
   /// `group` is one of this shard's. Without a node, the question goes to its leader.
   void ask(RaftGroupId group, std::optional<NodeId> node, const pb::ConsoleQuestion& question, ConsoleAnswered done);

@@ -10,8 +10,8 @@ namespace sluice::broker {
 class ConsoleService final : public ConsoleApi {
  public:
   /// `search_thread` has the SearchService.
-  ConsoleService(ServiceContext& context, AccessApi& access, ShardId search_thread)
-      : context_(context), access_(access), search_thread_(search_thread) {}
+  ConsoleService(ServiceContext& context, AccessApi& access, Survey& survey, ShardId search_thread)
+      : context_(context), access_(access), survey_(survey), search_thread_(search_thread) {}
   /// The node serves.
   void begin() { survey_.begin(); }
 
@@ -38,8 +38,8 @@ class ConsoleService final : public ConsoleApi {
 
   ServiceContext& context_;
   AccessApi& access_;
+  Survey& survey_;
   const ShardId search_thread_;
-  Survey survey_{context_};
   bool has_changed_ = false;  ///< something, since the last figures
   const std::shared_ptr<int> alive_ = std::make_shared<int>(0);
 };

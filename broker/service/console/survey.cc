@@ -14,6 +14,7 @@ namespace sluice::broker {
 namespace {
 
 constexpr Millis kGoodFor{1'800}, kGoodDespiteNewTopics{250}, kRoundLimit{1'000};
+constexpr Millis kWatchedFor = std::chrono::minutes(15);
 constexpr std::size_t kMostTimesARound = 32, kMostRecordTimes = 20'000;
 
 /// The partitions of one shard. It goes there and back, so one thread uses it at a time.
@@ -79,9 +80,18 @@ struct Survey::Round {
 };
 
 void Survey::begin() {
-  figures(true, [this](FiguresPtr first) {
-    sampled_ = std::move(first);
-    await_minute();
+  keeps_history_ = true;
+  watch(true, [](const FiguresPtr&) {});
+}
+
+void Survey::watch(bool fresh, Done done) {
+  watched_ = context_.clock.steady();
+  figures(fresh, [this, done = std::move(done)](const FiguresPtr& taken) mutable {
+    if (!sampled_) {
+      sampled_ = taken;
+      await_minute();
+    }
+    done(taken);
   });
 }
 
@@ -111,6 +121,7 @@ void Survey::begin_round() {
   in_round_ = std::exchange(next_, {});
   topics_revision_ = context_.view.topics_revision();
   const auto round = std::make_shared<Round>();
+  round->figures.self = context_.options.node;
   round->figures.time_ms = context_.clock.wall().count();
   round->figures.taken = context_.clock.steady();
   round->timer = context_.clock.call_after(kRoundLimit + Millis(100), [this, alive = std::weak_ptr(alive_), round] {
@@ -275,11 +286,20 @@ void Survey::await_minute() {
   context_.clock.call_after(kMinute - context_.clock.wall() % kMinute + kBehindItsBeginning,
                             [this, alive = std::weak_ptr(alive_)] {
                               if (alive.expired() || context_.draining) return;
+                              if (!keeps_history_ && context_.clock.steady() - watched_ > kWatchedFor)
+                                return stop_watching();
                               figures(true, [this](const FiguresPtr& taken) {
                                 sample(*taken);
                                 await_minute();
                               });
                             });
+}
+
+void Survey::stop_watching() {
+  latest_ = sampled_ = nullptr;
+  has_groups_ = false;
+  trends_.clear();
+  record_times_.clear();
 }
 
 void Survey::sample(const Figures& figures) {
@@ -296,7 +316,7 @@ void Survey::sample(const Figures& figures) {
   // The rates of a sample are those of its whole minute.
   const auto minute = std::make_shared<Figures>(figures);
   minute->compare_with(*sampled_);
-  history_.record(*minute);
+  if (keeps_history_) history_.record(*minute);
   minute->groups = {};
   minute->partitions = {};
   // While nobody looks, only the counters stay in memory.

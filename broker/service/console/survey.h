@@ -2,7 +2,8 @@
 //
 // Every node has every partition, so topics are looked at here, 256 partitions a turn. Leaders tell their consumer groups
 // and memory topics, and each node tells its own state. Invariants: one round runs at a time, and all viewers share it.
-// A part that is missing after a second is left out. Owner: ConsoleService. Thread safety: the platform's thread.
+// A part that is missing after a second is left out. Owner: PlatformUnit, or the first shard of a node without one.
+// Thread safety: its owner's thread.
 #pragma once
 
 #include <map>
@@ -23,6 +24,9 @@ class Survey {
   void begin();
   /// As in ConsoleApi. The connections of HTTP limit the callers that wait.
   void figures(bool fresh, Done done);
+  /// The same for `sluice status` and the metrics. Some of their problems need a round each minute. Without a history,
+  /// these rounds begin with this call, and end 15 minutes after the last one.
+  void watch(bool fresh, Done done);
   const History& history() const { return history_; }
   /// Sets the time of the next record of these positions, and whether they are stuck. `done` may be called inside this call.
   void time_positions(std::vector<std::pair<const GroupFigures*, PositionFigures*>> positions,
@@ -47,15 +51,19 @@ class Survey {
   void add_up(const RoundPtr& round);
   void end_round(Figures figures);
   void await_minute();
+  void stop_watching();
   void sample(const Figures& figures);
 
   ServiceContext& context_;
   History history_;
-  FiguresPtr latest_, sampled_;
+  FiguresPtr latest_;
+  FiguresPtr sampled_;                 ///< null: there are no rounds each minute
   std::uint64_t topics_revision_ = 0;  ///< of `latest_`
   std::vector<Done> in_round_, next_;
   std::map<std::string, Trend, std::less<>> trends_;  ///< of the groups with lag
   std::map<Place, std::int64_t> record_times_;
+  SteadyTime watched_{0};  ///< the last call of watch()
+  bool keeps_history_ = false;
   bool has_groups_ = false;  ///< `latest_` has kept them
   const std::shared_ptr<int> alive_ = std::make_shared<int>(0);
 };

@@ -71,9 +71,8 @@ std::vector<ListedGroup> GroupCoordinator::list() const {
 }
 
 GroupLags GroupCoordinator::lags(const LogRanges& ranges) {
-  LagSum sum(wall_ms(), shard_.options.stuck_after);
+  LagSum sum(wall_ms());
   std::string group, topic;
-  std::size_t members = 0;
   bool is_read = false;
   records_->for_each(all_offsets_prefix(), "", [&](std::string_view key, const LatestRecord& record) {
     const auto of = parse_offset_key(key);
@@ -85,11 +84,10 @@ GroupLags GroupCoordinator::lags(const LogRanges& ranges) {
       group = of->group;
       topic = of->topic;
       const auto there = groups_.find(group);
-      members = there == groups_.end() ? 0 : there->second.member_count();
-      is_read = members == 0 || there->second.reads(topic);
+      is_read = there == groups_.end() || there->second.member_count() == 0 || there->second.reads(topic);
     }
     // A group that has left a topic is not behind in it.
-    if (is_read) sum.add(*of, *offset, range->second, members);
+    if (is_read) sum.add(*of, *offset, range->second);
     return true;
   });
   return sum.take();

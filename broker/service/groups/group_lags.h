@@ -35,23 +35,19 @@ void collect_log_ranges(ServiceContext& context, UniqueFunction<void(std::shared
 /// Adds up the positions of one coordinator. They come by group, and in a group by topic.
 class LagSum {
  public:
-  LagSum(std::int64_t now_ms, Millis stuck_after) : now_ms_(now_ms), stuck_after_(stuck_after) {}
+  explicit LagSum(std::int64_t now_ms) : now_ms_(now_ms) {}
 
-  void add(const OffsetKey& key, const CommittedOffset& offset, const LogRange& range, std::size_t members);
+  void add(const OffsetKey& key, const CommittedOffset& offset, const LogRange& range);
   GroupLags take();
 
  private:
   void end_topic();
-  void end_group();
 
   const std::int64_t now_ms_;
-  const Millis stuck_after_;
   GroupLags lags_;
   std::string group_, topic_;
-  std::uint64_t of_topic_ = 0, of_group_ = 0;
+  std::uint64_t of_topic_ = 0;
   std::int64_t unmoved_ms_ = 0;  ///< of the topic
-  std::int64_t committed_ms_ = 0;
-  std::size_t members_ = 0;
 };
 
 }  // namespace sluice::broker

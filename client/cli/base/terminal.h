@@ -8,6 +8,8 @@
 #include <string>
 #include <string_view>
 
+#include "protocol/base/size_text.h"
+
 namespace sluice::cli {
 
 struct Terminal {
@@ -65,8 +67,6 @@ class Progress {
   bool on_screen_ = false;
 };
 
-/// `3.4 MiB`
-std::string size_text(std::uint64_t bytes);
 /// `12,345`
 std::string count_text(std::uint64_t count);
 /// `1 record`, `2 records`

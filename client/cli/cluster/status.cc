@@ -27,6 +27,7 @@ struct ToldStatus {
   ClusterInfo cluster;
   std::optional<BrokerStatus> status;  ///< none: the broker is too old for the request
   PlatformInfo platform = {};
+  std::vector<BrokerProblem> notices = {};  ///< they do not change the exit status
 };
 
 /// `sluiced/0.2.0` is version 0.2.0.
@@ -103,10 +104,12 @@ std::string as_text(const ToldStatus& told) {
                         told.platform.http_address.empty() ? "not served" : visible(told.platform.http_address));
   if (!told.platform.dns_address.empty()) text += fmt::format("dns          {}\n", visible(told.platform.dns_address));
   text += "\n";
-  if (told.status->problems.empty()) return text + "All is well.\n";
+  if (told.status->problems.empty()) text += "All is well.\n";
   for (const BrokerProblem& problem : told.status->problems)
     text +=
         paragraph(problem.is_error ? "ERROR    " : "WARNING  ", problem.text) + paragraph("  next:  ", problem.advice);
+  for (const BrokerProblem& notice : told.notices)
+    text += paragraph("NOTICE   ", notice.text) + paragraph("  next:  ", notice.advice);
   return text;
 }
 
@@ -149,11 +152,12 @@ ordered_json as_json(const ToldStatus& told) {
     json["dns"] = told.platform.dns_address.empty() ? ordered_json() : ordered_json(told.platform.dns_address);
   }
   json["problems"] = ordered_json::array();
-  for (const BrokerProblem& problem : status.problems)
-    json["problems"].push_back({{"code", problem.code},
-                                {"severity", problem.is_error ? "error" : "warning"},
-                                {"text", problem.text},
-                                {"advice", problem.advice}});
+  const auto add = [&](const BrokerProblem& problem, const char* severity) {
+    json["problems"].push_back(
+        {{"code", problem.code}, {"severity", severity}, {"text", problem.text}, {"advice", problem.advice}});
+  };
+  for (const BrokerProblem& problem : status.problems) add(problem, problem.is_error ? "error" : "warning");
+  for (const BrokerProblem& notice : told.notices) add(notice, "notice");
   return json;
 }
 
@@ -172,13 +176,16 @@ int status(Session& session, const StatusOptions& given) {
   if (!client) return fails();
   auto cluster = client->admin().cluster(session.timeout()).get();
   const auto platform = client->admin().platform(session.timeout());
-  auto answer = client->admin().status(session.timeout()).get();
+  auto answer = client->admin().report(session.timeout()).get();
   if (!cluster || (!answer && answer.error().code != ErrorCode::unsupported)) {
     session.complain("the broker does not say how it stands", cluster ? answer.error() : cluster.error());
     return fails();
   }
   ToldStatus told{std::move(*cluster), {}};
-  if (answer) told.status = std::move(*answer);
+  if (answer) {
+    told.status = std::move(answer->status);
+    told.notices = std::move(answer->notices);
+  }
   if (auto offered = platform.get()) told.platform = std::move(*offered);
   const int printed = session.print(json ? dump(as_json(told)) : as_text(told));
   return printed == kDone ? exit_status(told) : printed;
@@ -194,7 +201,8 @@ Command status_verb(Session& session) {
   verb.summary = "say whether the broker is well, and what to do if it is not";
   verb.details = {
       "The exit status is for scripts: 0 all is well; 1 no broker answers; 3 there are warnings, and everything is "
-      "served; 4 there are errors, and something is not served; 5 the broker is alive, and too old to say more.",
+      "served; 4 there are errors, and something is not served; 5 the broker is alive, and too old to say more. A "
+      "notice does not change it.",
       "A broker that just started answers once it has read its data. /livez and /readyz answer before "
       "(`sluiced --metrics-listen`)."};
   verb.flags = {output_flag(given->output)};

@@ -40,6 +40,10 @@ std::optional<Error> error_of(const Told& told) {
 
 DiskRoom to_room(const pb::StatusReply::Disk& told) { return {told.free_bytes(), told.total_bytes()}; }
 
+BrokerProblem to_problem(const pb::StatusReply::Problem& told) {
+  return {told.code(), told.severity() == pb::StatusReply::ERROR, told.text(), told.advice()};
+}
+
 BrokerStatus to_status(const pb::StatusReply& told) {
   BrokerStatus status;
   status.version = told.version();
@@ -55,9 +59,7 @@ BrokerStatus to_status(const pb::StatusReply& told) {
   status.max_partitions = told.max_partitions();
   status.memory_bytes = told.memory_bytes();
   status.memory_budget_bytes = told.memory_budget_bytes();
-  for (const auto& problem : told.problems())
-    status.problems.push_back(
-        {problem.code(), problem.severity() == pb::StatusReply::ERROR, problem.text(), problem.advice()});
+  for (const auto& problem : told.problems()) status.problems.push_back(to_problem(problem));
   return status;
 }
 
@@ -445,6 +447,17 @@ Pending<BrokerStatus> Admin::status(Timeout timeout) const {
   return impl_->ask<BrokerStatus, pb::StatusReply>(
       FrameKind::status, std::make_shared<pb::Status>(), true, timeout,
       [](const pb::StatusReply& reply) { return Result<BrokerStatus>(to_status(reply)); });
+}
+
+Pending<BrokerReport> Admin::report(Timeout timeout) const {
+  if (!impl_) return kNoAdmin;
+  return impl_->ask<BrokerReport, pb::StatusReply>(FrameKind::status, std::make_shared<pb::Status>(), true, timeout,
+                                                   [](const pb::StatusReply& reply) {
+                                                     BrokerReport report{to_status(reply)};
+                                                     for (const auto& notice : reply.notices())
+                                                       report.notices.push_back(to_problem(notice));
+                                                     return Result<BrokerReport>(std::move(report));
+                                                   });
 }
 
 Pending<std::chrono::nanoseconds> Admin::ping(Timeout timeout) const {

@@ -179,6 +179,12 @@ struct BrokerStatus {
   std::uint64_t memory_bytes = 0, memory_budget_bytes = 0;
   std::vector<BrokerProblem> problems = {};  ///< errors first; empty: no problems
 };
+/// The state of a broker, and its notices.
+struct BrokerReport {
+  BrokerStatus status = {};
+  std::vector<BrokerProblem> notices =
+      {};  ///< forecasts and hints, such as `open_on_network`; the broker is still well
+};
 
 /// The facts of a node that services need for their configuration.
 struct PlatformInfo {
@@ -287,9 +293,11 @@ class Admin {
   /// Lets the cluster use the formats of its nodes' release at once, so that older releases can't come back.
   /// Errors: invalid_argument (some node runs an older release).
   Pending<void> finish_upgrade(Timeout timeout = {}) const;
-  /// Returns the state and the problems of the connected node.
+  /// Returns the state of the connected node, and the problems that it sees in its cluster.
   /// Errors: unsupported (its version is 0.1, or an early 0.2).
   Pending<BrokerStatus> status(Timeout timeout = {}) const;
+  /// The same as status(), with the notices.
+  Pending<BrokerReport> report(Timeout timeout = {}) const;
   /// Measures the time that a node takes to answer.
   Pending<std::chrono::nanoseconds> ping(Timeout timeout = {}) const;
 

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "broker/core/console/lag_cause.h"
+#include "protocol/base/utf8.h"
 #include "tests/broker/console/samples.h"
 
 namespace sluice::broker {
@@ -15,8 +16,7 @@ std::string_view cause_code(const GroupFigures& group) {
 
 std::string problem_codes(const Figures& figures, const Access& rights = Access::of_administrator()) {
   std::string codes;
-  for (const ShownProblem& problem : problems_of(figures, rights))
-    codes += problem.code + (problem.is_problem ? "! " : " ");
+  for (const Problem& problem : problems_of(figures, rights)) codes += problem.code + (problem.is_urgent ? "! " : " ");
   return codes;
 }
 
@@ -86,24 +86,111 @@ TEST(Problems, ADiskFillsOnlyAfterTenMinutesOfGrowth) {
   figures.topics.push_back({.name = "payments", .id = {}, .growth_a_second = (1 << 30) / 86'401.0});
   EXPECT_EQ(problem_codes(figures), "");
   figures.topics[0].watched = Millis(10 * kOneMinuteMs);
-  EXPECT_TRUE(problems_of(figures, Access::of_administrator()).at(0).text.starts_with("The disk is full in 3 days"));
+  EXPECT_TRUE(problems_of(figures, Access::of_administrator()).at(0).text.starts_with("the disk is full in 3 days"));
   figures.nodes[0].set_disk_free_bytes(8ULL << 30);
   EXPECT_EQ(problem_codes(figures), "");
 }
 
 TEST(Problems, ProblemsComeBeforeWarningsAndThoseOfTheClusterComeOnce) {
   Figures figures = figures_with(billing());
-  for (int nth = 0; nth < 2; ++nth) {
+  figures.self = NodeId(1);
+  for (int id = 1; id <= 2; ++id) {
     pb::NodeFigures& node = figures.nodes.emplace_back();
+    node.set_id(id);
     node.set_on_network(true);
     node.add_problems()->set_code("groups_without_leader");
   }
-  figures.nodes[0].set_certificate_left_ms(kOneMinuteMs * 60 * 24 * 10);
+  pb::NodeFigures::Problem& notice = *figures.nodes[0].add_problems();
+  notice.set_code("certificate_expires");
+  notice.set_is_notice(true);
   figures.nodes[1].set_write_p99_us(2'000'000);
   figures.missing.emplace_back(3);
   EXPECT_EQ(problem_codes(figures),
             "groups_without_leader! writes_slow! nodes_silent! certificate_expires open_on_network ");
   EXPECT_EQ(problem_codes(figures, Access()), "not_served! ");
+}
+
+/// Node 1 asks. The disks of the nodes 1 and 2 are full.
+Figures two_full_disks() {
+  Figures figures = figures_with(billing());
+  figures.self = NodeId(1);
+  for (int id = 1; id <= 2; ++id) {
+    figures.nodes.emplace_back().set_id(id);
+    pb::NodeFigures::Problem& full = *figures.nodes.back().add_problems();
+    full.set_code("disk_full");
+    full.set_is_error(true);
+    full.set_text("it is full");
+  }
+  return figures;
+}
+
+TEST(Problems, AnErrorOfAnotherNodeIsAWarningHere) {
+  const auto found = problems_of(two_full_disks(), Access::of_administrator());
+  ASSERT_EQ(found.size(), 2U);
+  EXPECT_EQ(found[0].severity_name(), "error");
+  EXPECT_EQ(found[0].public_subject(), "1");
+  EXPECT_EQ(found[1].severity_name(), "warning");
+  EXPECT_EQ(found[1].public_subject(), "2");
+  EXPECT_EQ(found[1].text, "node 2: it is full");
+  EXPECT_TRUE(found[1].is_urgent);
+}
+
+TEST(Problems, TheOwnListReplacesThatInTheFigures) {
+  const std::vector<Problem> none;
+  const auto found = problems_of(two_full_disks(), Access::of_administrator(), &none);
+  ASSERT_EQ(found.size(), 1U);
+  EXPECT_EQ(found[0].public_subject(), "2");
+}
+
+TEST(Problems, ANodeThatHangsDoesNotBlameTheOthers) {
+  Figures figures = figures_with(billing());
+  figures.self = NodeId(1);
+  figures.missing = {NodeId(1), NodeId(2)};
+  EXPECT_EQ(problem_codes(figures), "shard_stuck! ");
+  const std::vector<Problem> none;
+  EXPECT_TRUE(problems_of(figures, Access::of_administrator(), &none).empty()) << "it was only slow";
+}
+
+TEST(Problems, HintsAboutAccessAreNoticesAndTheirPublicSubjectsNameNoUser) {
+  Figures figures = figures_with(billing());
+  pb::NodeFigures& node = figures.nodes.emplace_back();
+  node.set_on_network(true);
+  pb::NodeFigures::Denial& denial = *node.add_denials();
+  denial.set_principal("User:ben");
+  denial.set_last_ms(kSampleNowMs);
+  figures.ending_secrets = {{"ann", kSampleNowMs + kOneMinuteMs}};
+  EXPECT_EQ(problem_codes(figures), "open_on_network clients_denied secret_expires ");
+  for (const Problem& problem : problems_of(figures, Access::of_administrator())) {
+    EXPECT_EQ(problem.severity_name(), "notice") << problem.code;
+    EXPECT_EQ(problem.public_subject(), "") << problem.code;
+  }
+  EXPECT_EQ(problem_codes(figures, Access()), "");
+}
+
+TEST(Problems, NamesGroupsThatLostTheirMembersNotLongAgo) {
+  Figures figures = figures_with(billing());
+  GroupFigures& group = figures.groups[0];
+  group.members.clear();
+  const auto found = problems_of(figures, Access::of_administrator());
+  ASSERT_EQ(found.size(), 1U);
+  EXPECT_EQ(found[0].text, "the consumer group 'billing' has no members, and is 4,120 records behind");
+  EXPECT_EQ(found[0].severity_name(), "warning");
+  EXPECT_EQ(found[0].public_subject(), "billing");
+  group.positions[0].position = group.positions[0].end;
+  EXPECT_EQ(problem_codes(figures), "") << "it is not behind";
+}
+
+TEST(Problems, TheListAndItsTextsAreBounded) {
+  GroupFigures group = billing();
+  group.positions[0].stuck = true;
+  group.members[0].client = "\xff" + std::string(30'000, 'x');
+  Figures figures = figures_with(group);
+  for (int nth = 0; nth < 30; ++nth) figures.groups.emplace_back(group).id += std::to_string(nth);
+  const auto found = problems_of(figures, Access::of_administrator());
+  ASSERT_EQ(found.size(), 20U);
+  EXPECT_LT(found[0].text.size(), 1'100U);
+  EXPECT_TRUE(is_utf8(found[0].text));
+  EXPECT_NE(found[0].text.find("' is stuck, and is 4,120 records behind. Partition 3 of payments"), std::string::npos);
 }
 
 }  // namespace

@@ -121,6 +121,7 @@ TEST(MetricsText, EveryFamilyIsThereOnceWithHelpAndTypeAndUnitsLast) {
   node.registry.services = {{"orders"}};
   node.dns[{"A", "NOERROR"}] = 1;
   node.access = {{{"PLAIN", 1}}, {{"read", 1}}};
+  node.problems.resize(1);
   std::istringstream lines(whole_text(node, kProcess));
   std::set<std::string> families;
   std::string line, name, type;
@@ -142,6 +143,16 @@ TEST(MetricsText, EveryFamilyIsThereOnceWithHelpAndTypeAndUnitsLast) {
   }
   EXPECT_EQ(families.size(), family_count());
   EXPECT_GT(samples, 3 * family_count());
+}
+
+TEST(MetricsText, AProblemNamesItsGroupButNoUser) {
+  NodeSnapshot node = sample_node(1);
+  node.problems = {{"group_stuck", Problem::Severity::warning, "", "", true, "group", "billing"},
+                   {"secret_expires", Problem::Severity::notice, "", "", false, "access", "ann"}};
+  EXPECT_NE(whole_text(node, kProcess)
+                .find("sluice_problem{code=\"group_stuck\",subject=\"billing\",severity=\"warning\"} 1\n"
+                      "sluice_problem{code=\"secret_expires\",subject=\"\",severity=\"notice\"} 1\n"),
+            std::string::npos);
 }
 
 TEST(MetricsText, StaysSmallForManyShards) { EXPECT_LT(whole_text(sample_node(64), kProcess).size(), 1U << 20); }

@@ -1,4 +1,4 @@
-// The sum of the groups' lag has every record once. The lists name the worst places and stay short.
+// The sum of the groups' lag has every record once. The list names the largest lags and stays short.
 #include "broker/service/groups/group_lags.h"
 
 #include <fmt/core.h>
@@ -16,14 +16,13 @@ struct Place {
   std::int64_t position, since_ms;
 };
 
-GroupLags sum_of(const std::vector<Place>& places, std::size_t members, std::int64_t committed_ms = kNow) {
-  LagSum sum(kNow, std::chrono::minutes(1));
+GroupLags sum_of(const std::vector<Place>& places) {
+  LagSum sum(kNow);
   for (const Place& place : places) {
     CommittedOffset offset;
     offset.offset = Offset(place.position);
     offset.since_ms = place.since_ms;
-    offset.committed_ms = committed_ms;
-    sum.add({place.group, place.topic, PartitionIndex(place.partition)}, offset, {Offset(10), Offset(100)}, members);
+    sum.add({place.group, place.topic, PartitionIndex(place.partition)}, offset, {Offset(10), Offset(100)});
   }
   return sum.take();
 }
@@ -36,37 +35,23 @@ std::string topics(const GroupLags& lags) {
 
 TEST(GroupLags, AddsPartitionsUpByGroupAndTopic) {
   const GroupLags lags =
-      sum_of({{"a", "x", 0, 100, kNow}, {"a", "x", 1, 70, kNow}, {"a", "y", 0, 100, kNow}, {"b", "y", 0, 60, kNow}}, 1);
+      sum_of({{"a", "x", 0, 100, kNow}, {"a", "x", 1, 70, kNow}, {"a", "y", 0, 100, kNow}, {"b", "y", 0, 60, kNow}});
   EXPECT_EQ(topics(lags), "b/y 40; a/x 30; a/y 0; ");
-  EXPECT_TRUE(lags.unmoved.empty() && lags.left.empty());
 }
 
 TEST(GroupLags, DeletedRecordsAndLaterEndsDoNotCount) {
-  EXPECT_EQ(topics(sum_of({{"a", "x", 0, 0, kNow}}, 1)), "a/x 90; ") << "the log begins at 10";
-  EXPECT_EQ(topics(sum_of({{"a", "x", 0, 120, kNow}}, 1)), "a/x 0; ") << "the position moved after the end was read";
+  EXPECT_EQ(topics(sum_of({{"a", "x", 0, 0, kNow}})), "a/x 90; ") << "the log begins at 10";
+  EXPECT_EQ(topics(sum_of({{"a", "x", 0, 120, kNow}})), "a/x 0; ") << "the position moved after the end was read";
 }
 
-TEST(GroupLags, NamesPositionsThatHaveNotMovedForAMinute) {
+TEST(GroupLags, HasTheLongestTimeThatAPositionWithLagHasNotMoved) {
   const GroupLags lags = sum_of({{"a", "x", 0, 20, kNow - kMinute},
-                                 {"a", "x", 1, 20, kNow - kMinute + 1},
                                  {"a", "x", 2, 100, kNow - 5 * kMinute},
-                                 {"a", "x", 3, 30, kNow - 2 * kMinute}},
-                                1);
-  ASSERT_EQ(lags.unmoved.size(), 2U);
-  EXPECT_EQ(lags.unmoved[0].partition.value, 3) << "the oldest first";
-  EXPECT_EQ(lags.unmoved[0].position.value, 30);
-  EXPECT_EQ(lags.unmoved[1].partition.value, 0);
-}
-
-TEST(GroupLags, NamesGroupsThatLostTheirMembersNotLongAgo) {
-  const std::vector<Place> places = {{"a", "x", 0, 20, 0}, {"a", "y", 0, 90, 0}, {"b", "x", 0, 100, 0}};
-  const GroupLags lags = sum_of(places, 0, kNow - 60 * kMinute);
-  ASSERT_EQ(lags.left.size(), 1U) << "b is not behind";
-  EXPECT_EQ(lags.left[0].group, "a");
-  EXPECT_EQ(lags.left[0].records, 90U);
-  EXPECT_TRUE(lags.unmoved.empty()) << "nobody reads them";
-  EXPECT_TRUE(sum_of(places, 0, kNow - 60 * kMinute - 1).left.empty());
-  EXPECT_TRUE(sum_of(places, 1).left.empty());
+                                 {"a", "x", 3, 30, kNow - 2 * kMinute},
+                                 {"b", "x", 0, 99, kNow - 1}});
+  ASSERT_EQ(topics(lags), "a/x 150; b/x 1; ");
+  EXPECT_EQ(lags.topics[0].unmoved_ms, 2 * kMinute);
+  EXPECT_EQ(lags.topics[1].unmoved_ms, 1);
 }
 
 TEST(GroupLags, KeepsTheLargestAndAddsUpTheRest) {
@@ -75,12 +60,10 @@ TEST(GroupLags, KeepsTheLargestAndAddsUpTheRest) {
     GroupLags part;
     for (std::size_t nth = 0; nth < GroupLags::kMostTopics; ++nth)
       part.topics.push_back({fmt::format("group-{}-{}", coordinator, nth), "x", nth % 500 + 1});
-    part.left.assign(GroupLags::kMostNamed, {"left", 1});
     all.add(std::move(part));
   }
   EXPECT_EQ(all.topics.size(), GroupLags::kMostTopics);
   EXPECT_EQ(all.topics.front().records, 500U);
-  EXPECT_EQ(all.left.size(), GroupLags::kMostNamed);
   std::uint64_t records = all.other_records;
   for (const TopicLag& lag : all.topics) records += lag.records;
   EXPECT_EQ(records, 3U * 2U * 500U * 501U / 2U) << "none is lost";

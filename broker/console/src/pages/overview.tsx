@@ -13,12 +13,15 @@ function linkOf({ page, subject }: Problem): [address: string, label: string] {
   return [href(page, { who: subject || null }), "Show " + page];
 }
 
+/** The texts of problems begin in lower case, and have no full stop. */
+const sentence = (text: string): string => visible(text.charAt(0).toUpperCase() + text.slice(1)) + ".";
+
 function ProblemNotice({ problem }: { problem: Problem }) {
   const [address, label] = linkOf(problem);
   return (
     <Notice kind={problem.severity === "error" ? "problem" : "warning"}>
-      <p>{visible(problem.text)} <a href={address}>{label}</a></p>
-      <p class="quiet">{visible(problem.advice).split("`").map((part, nth) => (nth % 2 ? <code>{part}</code> : part))}</p>
+      <p>{sentence(problem.text)} <a href={address}>{label}</a></p>
+      <p class="quiet">{sentence(problem.advice).split("`").map((part, nth) => (nth % 2 ? <code>{part}</code> : part))}</p>
     </Notice>
   );
 }

@@ -1,100 +1,89 @@
-#include "broker/app/status/node_problems.h"
+#include "broker/core/console/node_problems.h"
 
 #include <fmt/core.h>
 
 #include <algorithm>
 #include <functional>
-#include <set>
 
+#include "broker/core/console/phrases.h"
 #include "protocol/base/byte_sizes.h"
+#include "protocol/base/size_text.h"
 
 namespace sluice::broker {
 namespace {
-
-using Severity = NodeProblem::Severity;
 
 constexpr std::uint64_t kMostSpareBytes = 10 * kGiB;  ///< a tenth of a large disk lasts for long
 constexpr std::uint64_t kFewFiles = 1000;
 /// The clocks are compared during the first seconds of each start.
 constexpr Nanos kClocksAreKnownAfter = std::chrono::seconds(30);
 constexpr Nanos kNewsOfTheLog = std::chrono::hours(1);
-constexpr std::chrono::days kCertificateEndsSoon{7};
-constexpr std::size_t kMostGroupsNamed = 5;
+constexpr std::chrono::days kCertificateEndsSoon{7}, kCertificateIsNoticed{14};
 
-bool is_nearly(std::uint64_t used, std::uint64_t limit) { return limit > 0 && used >= limit - limit / 10; }
-
-std::string size(std::uint64_t bytes) {
-  return bytes >= 10 * kGiB ? fmt::format("{} GiB", bytes / kGiB) : fmt::format("{} MiB", bytes / kMiB);
-}
-/// `1 partition`, `2 partitions`
-std::string count(std::uint64_t number, std::string_view thing) {
-  return fmt::format("{} {}{}", number, thing, number == 1 ? "" : "s");
-}
-
-std::uint64_t sum(const NodeSnapshot& node, const std::function<std::uint64_t(const ShardSnapshot&)>& of) {
-  std::uint64_t total = 0;
-  for (const ShardSnapshot& shard : node.shards) total += of(shard);
-  return total;
-}
+bool is_nearly(NodeFacts::Use use) { return use.limit > 0 && use.used >= use.limit - use.limit / 10; }
 
 struct Finder {
-  const NodeSnapshot& node;
-  const NodeFacts& facts;
-  const Settings& settings;
-  std::vector<NodeProblem> found = {};
+  using Severity = Problem::Severity;
+
+  const NodeFacts& node;
+  std::vector<Problem> found = {};
 
   void add(Severity severity, std::string_view code, std::string text, std::string advice) {
-    const auto warning = std::ranges::find(found, Severity::warning, &NodeProblem::severity);
-    found.insert(severity == Severity::error ? warning : found.end(),
-                 {code, severity, std::move(text), std::move(advice)});
+    const auto milder = std::ranges::upper_bound(found, severity, std::greater(), &Problem::severity);
+    found.insert(milder, Problem{std::string(code), severity, std::move(text), std::move(advice)});
+  }
+
+  std::uint64_t sum(std::uint64_t NodeFacts::Shard::* figure) const {
+    std::uint64_t total = 0;
+    for (const NodeFacts::Shard& shard : node.shards) total += shard.*figure;
+    return total;
   }
 
   bool is_scarce(const storage::DiskSpace& disk) const {
     const std::uint64_t spare = std::min(disk.total_bytes / 10, kMostSpareBytes);
-    return disk.free_bytes < std::max(spare, 2 * settings.disk_min_free_bytes) || disk.free_files < kFewFiles;
+    return disk.free_bytes < std::max(spare, 2 * node.min_free_bytes) || disk.free_files < kFewFiles;
   }
 
   void disks() {
-    const bool apart = !settings.journal_dir.empty();
+    const bool apart = !node.journal_dir.empty();
     const storage::DiskSpace* fullest = node.disk ? &*node.disk : nullptr;
-    std::string name = settings.data_dir;
+    std::string name = node.data_dir;
     if (apart && node.journal_disk && (fullest == nullptr || node.journal_disk->free_bytes < fullest->free_bytes)) {
       fullest = &*node.journal_disk;
-      name = settings.journal_dir;
+      name = node.journal_dir;
     }
     std::string room;
     if (fullest != nullptr)
       room = fullest->free_files < kFewFiles
-                 ? fmt::format(" ({} can be made)", count(fullest->free_files, "more file"))
-                 : fmt::format(" ({} of {} are free)", size(fullest->free_bytes), size(fullest->total_bytes));
+                 ? fmt::format(" ({} can be made)", phrase::count(fullest->free_files, "more file"))
+                 : fmt::format(" ({} of {} are free)", size_text(fullest->free_bytes), size_text(fullest->total_bytes));
     const char* const remedy =
         "delete topics or old records (`sluice topic delete`, `sluice topic trim`), or make the disk larger";
-    if (std::ranges::any_of(node.shards, [](const ShardSnapshot& shard) { return shard.shard.disk_full; }))
+    if (std::ranges::any_of(node.shards, &NodeFacts::Shard::disk_full))
       add(Severity::error, "disk_full",
           fmt::format("the disk of {} is full{}: producing is refused, reading goes on", name, room),
           fmt::format("{}; producing resumes by itself with {} free (disk.min_free_bytes)", remedy,
-                      size(settings.disk_min_free_bytes)));
+                      size_text(node.min_free_bytes)));
     else if (fullest != nullptr && is_scarce(*fullest))
       add(Severity::warning, "disk_nearly_full", fmt::format("the disk of {} is nearly full{}", name, room), remedy);
   }
 
   void partitions() {
-    if (const auto stopped = sum(node, [](const auto& shard) { return shard.shard.counters.stopped_partitions; }))
+    if (const auto stopped = sum(&NodeFacts::Shard::stopped_partitions))
       add(Severity::error, "partitions_stopped",
           fmt::format("{} not served, since the disk failed or a file is damaged",
-                      stopped == 1 ? "1 partition is" : count(stopped, "partition") + " are"),
+                      stopped == 1 ? "1 partition is" : phrase::count(stopped, "partition") + " are"),
           "the broker's log names them; restart the broker after the repair");
-    const auto groups = sum(node, [](const auto& shard) { return shard.shard.groups; });
-    const auto led = sum(node, [](const auto& shard) { return shard.shard.groups_led; });
+    const auto groups = sum(&NodeFacts::Shard::raft_groups);
+    const auto led = sum(&NodeFacts::Shard::raft_groups_led);
     if (!node.cluster.members.empty())
       cluster();
     else if (led < groups)
       add(Severity::error, "groups_without_leader",
           fmt::format("{} of {} Raft groups have no leader: their partitions are not served", groups - led, groups),
           "wait some seconds; if it lasts, the broker's log says why");
-    if (is_nearly(node.partitions, static_cast<std::uint64_t>(settings.topics_max_partitions)))
+    if (is_nearly(node.partitions))
       add(Severity::warning, "partitions_nearly_used_up",
-          fmt::format("there are {} partitions, and {} are allowed", node.partitions, settings.topics_max_partitions),
+          fmt::format("there are {} partitions, and {} are allowed", node.partitions.used, node.partitions.limit),
           "raise topics.max_partitions, or delete topics");
   }
 
@@ -119,58 +108,30 @@ struct Finder {
   }
 
   void journal() {
-    for (const ShardSnapshot& shard : node.shards) {
-      if (!is_nearly(shard.shard.journal_used_bytes, shard.shard.journal_capacity_bytes)) continue;
-      return add(
-          Severity::warning, "journal_nearly_full",
-          fmt::format("{} of {} of the journal of shard {} are in use: producers wait while it is full",
-                      size(shard.shard.journal_used_bytes), size(shard.shard.journal_capacity_bytes), shard.id.value),
-          "if it lasts, the disk is too slow for what is produced; raise journal.capacity_bytes for bursts");
+    for (std::size_t shard = 0; shard < node.shards.size(); ++shard) {
+      const NodeFacts::Use bytes = node.shards[shard].journal_bytes;
+      if (!is_nearly(bytes)) continue;
+      return add(Severity::warning, "journal_nearly_full",
+                 fmt::format("{} of {} of the journal of shard {} are in use: producers wait while it is full",
+                             size_text(bytes.used), size_text(bytes.limit), shard),
+                 "if it lasts, the disk is too slow for what is produced; raise journal.capacity_bytes for bursts");
     }
   }
 
   void memory() {
-    if (is_nearly(facts.resident_bytes, facts.memory_limit_bytes))
+    if (is_nearly(node.memory_bytes))
       add(Severity::warning, "memory_nearly_full",
           fmt::format("the broker uses {} of the {} that it may have: the system ends it when it needs more",
-                      size(facts.resident_bytes), size(facts.memory_limit_bytes)),
+                      size_text(node.memory_bytes.used), size_text(node.memory_bytes.limit)),
           "give it more memory, or lower memory.budget_bytes");
-    if (!facts.in_memory.empty())
+    if (!node.in_memory.empty())
       add(Severity::warning, "data_not_on_disk",
-          fmt::format("{} is in memory: its records are lost when the machine ends", facts.in_memory),
+          fmt::format("{} is in memory: its records are lost when the machine ends", node.in_memory),
           "name a directory on a disk with data_dir and journal_dir");
   }
 
-  void consumers() {
-    // A few names are enough. `sluice group list` has all groups.
-    const auto others = [](const auto& list) {
-      std::set<std::string> names;
-      for (const auto& one : list) names.insert(one.group);
-      names.erase(list.front().group);
-      std::string text;
-      std::size_t named = 0;
-      for (const std::string& name : names) text += ++named > kMostGroupsNamed ? "" : fmt::format(", '{}'", name);
-      if (named > kMostGroupsNamed) text += fmt::format(" and {} more", named - kMostGroupsNamed);
-      return text.empty() ? text : "; so " + std::string(named == 1 ? "is" : "are") + text.substr(1);
-    };
-    if (!node.groups.unmoved.empty()) {
-      const UnmovedPosition& first = node.groups.unmoved.front();
-      add(Severity::warning, "group_stuck",
-          fmt::format("the consumer group '{}' is stuck at offset {} of '{}' partition {}{}", first.group,
-                      first.position.value, first.topic, first.partition.value, others(node.groups.unmoved)),
-          "look at the record there, and at the member that reads it (`sluice group describe GROUP`)");
-    }
-    if (!node.groups.left.empty()) {
-      const LeftGroup& first = node.groups.left.front();
-      add(Severity::warning, "group_without_members",
-          fmt::format("the consumer group '{}' has no members, and is {} behind{}", first.group,
-                      count(first.records, "record"), others(node.groups.left)),
-          "start its members again; if the group is not needed any more, `sluice group delete` removes it");
-    }
-  }
-
   void services() {
-    const RegistryStats& registry = node.registry;
+    const NodeFacts::Services& registry = node.services;
     std::string names;
     for (const std::string& name : registry.unavailable)
       names += fmt::format("{}'{}'", names.empty() ? "" : ", ", name);
@@ -180,42 +141,40 @@ struct Finder {
       add(Severity::warning, "service_without_instances", "no instance is up of " + names,
           "`sluice service show NAME` has their checks; `sluice service remove` removes instances that are gone for "
           "good");
-    if (registry.holds)
+    if (registry.are_silent)
       add(Severity::warning, "instances_silent",
           "most instances have fallen silent at once, so all keep their states for up to 10 minutes",
           "look at the network between the broker and the services");
   }
 
   void clients() {
-    const auto connections = sum(node, [](const auto& shard) { return shard.connections + shard.native_connections; });
-    if (is_nearly(connections, settings.kafka_max_connections))
+    if (is_nearly(node.connections))
       add(Severity::warning, "connections_nearly_used_up",
-          fmt::format("{} of {} connections are open, and more are refused", connections,
-                      settings.kafka_max_connections),
+          fmt::format("{} of {} connections are open, and more are refused", node.connections.used,
+                      node.connections.limit),
           "raise kafka.max_connections, and the limit of open files with it (LimitNOFILE=)");
-    if (is_nearly(node.producers, node.max_producers))
+    if (is_nearly(node.producers))
       add(Severity::warning, "producers_nearly_used_up",
-          fmt::format("{} of {} idempotent producers are remembered, and new ones wait", node.producers,
-                      node.max_producers),
+          fmt::format("{} of {} idempotent producers are remembered, and new ones wait", node.producers.used,
+                      node.producers.limit),
           "close producers that are done, or raise log.max_producers");
   }
 
   void tls() {
-    if (is_nearly(node.tls.connections, node.tls.max_connections))
+    if (is_nearly(node.tls.connections))
       add(Severity::warning, "tls_connections_nearly_used_up",
-          fmt::format("{} of {} TLS connections are open, and more are refused", node.tls.connections,
-                      node.tls.max_connections),
+          fmt::format("{} of {} TLS connections are open, and more are refused", node.tls.connections.used,
+                      node.tls.connections.limit),
           "give the broker more memory: TLS connections may use an eighth of it");
   }
 
   void certificate_faults() {
-    const CertificateFaults& faults = facts.certificate;
-    const bool own = settings.tls_cert.empty();
-    const std::string mend =
-        own ? fmt::format("repair {}/tls; the broker looks at it again within 30 s", settings.data_dir)
-            : fmt::format("put a valid pair into {} and {}; the broker reads them within 30 s", settings.tls_cert,
-                          settings.tls_key);
-    if (facts.requires_tls && settings.tls_cert == kNoTls)
+    const CertificateFaults& faults = node.tls.faults;
+    const bool own = node.tls.cert_file.empty();
+    const std::string mend = own ? fmt::format("repair {}/tls; the broker looks at it again within 30 s", node.data_dir)
+                                 : fmt::format("put a valid pair into {} and {}; the broker reads them within 30 s",
+                                               node.tls.cert_file, node.tls.key_file);
+    if (node.tls.is_required && node.tls.is_off)
       add(Severity::error, "tls_unusable",
           "TLS is required, but tls.cert is \"none\": no client on another machine can connect",
           "remove that setting and restart the broker");
@@ -234,28 +193,30 @@ struct Finder {
 
   void certificate_expiry() {
     const std::optional<Millis>& left = node.tls.certificate_left;
-    if (!left || *left > kCertificateEndsSoon) return;
+    if (!left || *left > kCertificateIsNoticed) return;
     const std::string advice =
-        settings.tls_cert.empty()
+        node.tls.cert_file.empty()
             ? fmt::format("its CA ends: remove {}/tls, restart the broker, and give the clients the new CA",
-                          settings.data_dir)
-            : fmt::format("replace {} and {}; the broker reads them within 30 s", settings.tls_cert, settings.tls_key);
+                          node.data_dir)
+            : fmt::format("replace {} and {}; the broker reads them within 30 s", node.tls.cert_file,
+                          node.tls.key_file);
     if (*left <= Millis(0))
       return add(Severity::error, "certificate_expired", "the broker's certificate has expired", advice);
+    if (*left > kCertificateEndsSoon)
+      return add(Severity::notice, "certificate_expires",
+                 "the broker's certificate expires in " + phrase::duration(left->count()), advice);
     const auto hours = static_cast<std::uint64_t>(std::chrono::ceil<std::chrono::hours>(*left).count());
-    add(Severity::warning, "certificate_expires", "the broker's certificate expires within " + count(hours, "hour"),
-        advice);
+    add(Severity::warning, "certificate_expires",
+        "the broker's certificate expires within " + phrase::count(hours, "hour"), advice);
   }
 
   void process() {
-    if (node.shards.empty())
-      add(Severity::error, "shard_stuck", "a shard of the broker does not answer: its partitions are not served",
-          "if it lasts, look at the disks and at the broker's log, then restart the broker");
-    if (facts.log_dropped_ago && *facts.log_dropped_ago < kNewsOfTheLog)
+    if (node.shards.empty()) found.insert(found.begin(), stuck_shard());
+    if (node.log_dropped_ago && *node.log_dropped_ago < kNewsOfTheLog)
       add(Severity::warning, "log_lines_lost", "lines of the broker's log were lost during the last hour",
           "see that whatever reads its standard error keeps up, and that its disk has room");
-    const auto in_doubt = [](const ShardSnapshot& shard) { return !shard.shard.clock_trusted; };
-    if (facts.uptime >= kClocksAreKnownAfter && std::ranges::any_of(node.shards, in_doubt))
+    const auto in_doubt = [](const NodeFacts::Shard& shard) { return !shard.clock_trusted; };
+    if (node.uptime >= kClocksAreKnownAfter && std::ranges::any_of(node.shards, in_doubt))
       add(Severity::warning, "clock_not_trusted",
           "the system's clock was set within the last seconds: no record expires by its age until it holds",
           "nothing, unless it comes again; then look at the time service (`timedatectl`)");
@@ -264,8 +225,14 @@ struct Finder {
 
 }  // namespace
 
-std::vector<NodeProblem> find_problems(const NodeSnapshot& node, const NodeFacts& facts, const Settings& settings) {
-  Finder finder{node, facts, settings};
+Problem stuck_shard() {
+  return {"shard_stuck", Problem::Severity::error,
+          "a shard of the broker does not answer: its partitions are not served",
+          "if it lasts, look at the disks and at the broker's log, then restart the broker"};
+}
+
+std::vector<Problem> find_problems(const NodeFacts& node) {
+  Finder finder{node};
   finder.process();
   finder.disks();
   finder.partitions();
@@ -275,7 +242,6 @@ std::vector<NodeProblem> find_problems(const NodeSnapshot& node, const NodeFacts
   finder.tls();
   finder.certificate_faults();
   finder.certificate_expiry();
-  finder.consumers();
   finder.services();
   return std::move(finder.found);
 }

@@ -1,0 +1,61 @@
+// The rules for the problems that a node finds without asking other nodes. They have the thresholds, and the advice for
+// operators. problems.h joins the lists of all nodes. Invariants: each code occurs at most once; errors come first. Pure.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "broker/core/cluster_health.h"
+#include "broker/core/console/certificate_faults.h"
+#include "broker/core/console/problem.h"
+#include "protocol/base/clock.h"
+#include "storage/io/disk.h"
+
+namespace sluice::broker {
+
+/// Everything that the rules look at.
+struct NodeFacts {
+  struct Use {
+    std::uint64_t used = 0;
+    std::uint64_t limit = 0;  ///< 0: unknown
+  };
+  struct Shard {
+    Use journal_bytes;
+    std::uint64_t raft_groups = 0, raft_groups_led = 0, stopped_partitions = 0;
+    bool disk_full = false, clock_trusted = true;
+  };
+  struct Tls {
+    std::string cert_file, key_file;  ///< empty: the node makes its own certificate
+    bool is_off = false;              ///< by the settings
+    bool is_required = false;         ///< by the policy
+    Use connections;
+    std::optional<Millis> certificate_left;  ///< nullopt: none is in use
+    CertificateFaults faults;
+  };
+  struct Services {
+    std::vector<std::string> unavailable;  ///< the first ones without an instance that is up
+    std::size_t unavailable_count = 0;
+    bool are_silent = false;  ///< most instances have fallen silent at once
+  };
+
+  Nanos uptime{0};
+  std::vector<Shard> shards;  ///< by id; empty: one of them did not answer
+  ClusterHealth cluster;      ///< without members on a single node
+  std::string data_dir;
+  std::string journal_dir;  ///< empty: the journals are in `data_dir`
+  std::string in_memory;    ///< a directory of the data that is in memory; empty: none
+  std::optional<storage::DiskSpace> disk, journal_disk;
+  std::uint64_t min_free_bytes = 0;
+  Use memory_bytes;  ///< the limit is that of the machine, or less if a control group says so
+  Use partitions, connections, producers;
+  std::optional<Nanos> log_dropped_ago;  ///< time since the log last lost a line
+  Tls tls;
+  Services services;
+};
+
+std::vector<Problem> find_problems(const NodeFacts& node);
+/// The problem of a node with a shard that does not answer.
+Problem stuck_shard();
+
+}  // namespace sluice::broker

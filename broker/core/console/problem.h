@@ -1,0 +1,38 @@
+// A problem of a node or of the cluster. `sluice status`, the console and the metrics show the same ones. A plain value.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "protocol/base/ids.h"
+
+namespace sluice::broker {
+
+struct Problem {
+  enum class Severity : std::uint8_t {
+    notice,   ///< a forecast or a hint; the node counts as well
+    warning,  ///< the node serves, and somebody should look at it
+    error,    ///< something is not served
+  };
+  std::string code;  ///< for programs; a problem's code never changes
+  Severity severity = Severity::warning;
+  // These two begin in lower case, and have no full stop at their end.
+  std::string text;    ///< what is wrong
+  std::string advice;  ///< what to do about it
+
+  // problems_of() sets the rest.
+  bool is_urgent = false;           ///< the console shows it as an error; some warnings are urgent, too
+  std::string_view page = {};       ///< of the console, with the details
+  std::string subject = {};         ///< on that page: a consumer group or a user
+  std::optional<NodeId> node = {};  ///< nullopt: it is not the problem of one node
+
+  std::string_view severity_name() const {
+    return severity == Severity::error ? "error" : severity == Severity::warning ? "warning" : "notice";
+  }
+  /// The consumer group or the node, but never a user. It tells the problems of one code apart.
+  std::string public_subject() const { return page == "group" ? subject : node ? std::to_string(node->value) : ""; }
+};
+
+}  // namespace sluice::broker
