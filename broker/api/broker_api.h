@@ -2,6 +2,9 @@
 // more. There is one BrokerApi per shard. Calls and callbacks are on that shard's thread. Every callback
 // is called exactly once, and never inside the call itself, unless the BrokerApi is destroyed first. The
 // caller may be gone by then, so everything that a callback holds must outlive it or be weak.
+//
+// Each subject has a header of its own, such as topic_api.h. This header only declares the subjects' classes, so that a
+// change of one subject rebuilds only its users.
 #pragma once
 
 #include <cstdint>
@@ -10,16 +13,10 @@
 #include <string>
 #include <vector>
 
-#include "broker/api/access_api.h"
 #include "broker/api/caller.h"
-#include "broker/api/group_api.h"
-#include "broker/api/registry_api.h"
-#include "broker/api/request_api.h"
-#include "broker/api/subscription_api.h"
-#include "broker/api/table_api.h"
 #include "broker/core/cluster_view.h"
 #include "broker/core/producer_table.h"
-#include "broker/core/row_attributes.h"
+#include "broker/core/topic_ref.h"
 #include "protocol/base/bytes.h"
 #include "protocol/base/clock.h"
 #include "protocol/base/error.h"
@@ -27,6 +24,21 @@
 #include "protocol/base/unique_function.h"
 
 namespace sluice::broker {
+
+class AccessApi;
+class GroupApi;
+class RegistryApi;
+class TableApi;
+class TopicApi;
+// request_api.h
+class Responder;
+class ResponderSink;
+struct RequestCall;
+struct RequestReply;
+struct ServerInfo;
+// subscription_api.h
+struct SubscribeRequest;
+struct SubscribeResult;
 
 enum class Acks : std::int8_t { none = 0, leader = 1, all = -1 };
 
@@ -114,54 +126,6 @@ struct ListOffsetsResult {
   Offset offset{-1};  ///< -1 = no record matches
   std::int64_t timestamp_ms = -1;
   LeaderEpoch leader_epoch{-1};  ///< of the record at `offset`; with `latest` the leader's own; -1 = none or unknown
-};
-
-struct CreateTopicRequest {
-  std::string name;
-  std::int32_t partitions = -1;          ///< -1 = the default
-  std::int16_t replication_factor = -1;  ///< -1 = the default
-  /// The replicas of each partition, if the client assigned them: partition -> node ids.
-  std::vector<std::pair<std::int32_t, std::vector<std::int32_t>>> assignments;
-  std::vector<std::pair<std::string, std::optional<std::string>>> settings;
-  bool validate_only = false;
-  std::vector<std::int64_t> first_offsets = {};  ///< the first offset of each partition; empty: all begin at 0
-  RowAttributes attributes = {};  ///< for the history. A listener may give a comment; the broker adds the caller
-};
-struct CreateTopicResult {
-  std::optional<Error> error;
-  TopicInfo topic;              ///< as created; without its partitions if it was only validated
-  std::int32_t partitions = 0;  ///< the number that it has, or would have
-};
-struct DeleteTopicResult {
-  std::optional<Error> error;
-  std::string name;
-  TopicId id;
-};
-
-struct GrowTopicRequest {
-  std::string name;
-  std::int32_t count = 0;  ///< the new number of partitions, including the old ones
-  /// The replicas of each new partition, if the client assigned them: node ids.
-  std::optional<std::vector<std::vector<std::int32_t>>> assignments;
-  bool validate_only = false;
-  RowAttributes attributes = {};  ///< as in CreateTopicRequest
-};
-struct AlterTopicRequest {
-  std::string name;
-  std::vector<TopicSettingChange> changes;
-  bool replace = false;  ///< settings that are not named go back to their defaults
-  bool validate_only = false;
-  RowAttributes attributes = {};  ///< as in CreateTopicRequest
-};
-
-struct DeleteRecordsPart {
-  TopicRef topic;
-  PartitionIndex partition;
-  std::optional<Offset> before;  ///< the new start; nullopt: the high watermark
-};
-struct DeleteRecordsResult {
-  std::optional<Error> error;
-  Offset log_start_offset{-1};
 };
 
 struct DescribePartitionPart {
@@ -255,6 +219,7 @@ class BrokerApi {
 
   virtual AccessApi& access() = 0;
   virtual GroupApi& groups() = 0;
+  virtual TopicApi& topics() = 0;
   virtual TableApi& rows() = 0;
   virtual RegistryApi& instances() = 0;
 
@@ -272,26 +237,11 @@ class BrokerApi {
   /// Calls `changed` once, after the next of these changes, or after several that came together.
   virtual void next_layout_change(UniqueFunction<void()> changed) = 0;
 
-  virtual void create_topics(const CallerPtr& caller, std::vector<CreateTopicRequest> topics, Millis timeout,
-                             UniqueFunction<void(std::vector<CreateTopicResult>)> done) = 0;
-  virtual void delete_topics(const CallerPtr& caller, std::vector<TopicRef> topics, Millis timeout,
-                             UniqueFunction<void(std::vector<DeleteTopicResult>)> done) = 0;
-  /// Adds partitions to topics. The results are in the order of the requests. Errors: unknown_topic, invalid_partitions
-  /// (not more than there are), invalid_argument (assignments), limit_reached, invalid_topic (internal), not_ready.
-  virtual void grow_topics(const CallerPtr& caller, std::vector<GrowTopicRequest> topics, Millis timeout,
-                           UniqueFunction<void(std::vector<Result<void>>)> done) = 0;
-  /// Changes the settings of topics. Errors: unknown_topic, config, invalid_topic (internal), not_ready.
-  virtual void alter_topics(const CallerPtr& caller, std::vector<AlterTopicRequest> topics, Millis timeout,
-                            UniqueFunction<void(std::vector<Result<void>>)> done) = 0;
-  /// Moves the starts of logs. Errors: offset_out_of_range (negative, or beyond
-  /// the high watermark), and the errors of a partition that is not led here.
-  virtual void delete_records(const CallerPtr& caller, std::vector<DeleteRecordsPart> parts, Millis timeout,
-                              UniqueFunction<void(std::vector<DeleteRecordsResult>)> done) = 0;
   /// Gives a Raft group to its preferred leader. `done` is called when that has begun. Errors: not_ready,
   /// leadership_lost.
   virtual void hand_back(const CallerPtr& caller, RaftGroupId group, UniqueFunction<void(Result<void>)> done) = 0;
   /// Returns where leader epochs end. Errors: fenced_leader_epoch, unknown_leader_epoch,
-  /// and those of delete_records() for a partition that is not led here.
+  /// and those of a partition that is not led here.
   virtual void epoch_ends(const CallerPtr& caller, std::vector<EpochEndPart> parts,
                           UniqueFunction<void(std::vector<EpochEndResult>)> done) = 0;
   /// Describes partitions. Errors: those of a partition that is not led here.

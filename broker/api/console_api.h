@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "broker/api/broker_api.h"
+#include "broker/api/group_api.h"
 #include "broker/core/console/changes.h"
 #include "broker/core/console/figures.h"
 #include "broker/core/console/history.h"

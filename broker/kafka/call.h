@@ -11,6 +11,7 @@
 #include <string>
 #include <utility>
 
+#include "broker/api/access_api.h"
 #include "broker/api/broker_api.h"
 #include "broker/connection/connection_memory.h"
 #include "broker/connection/short_list.h"

@@ -10,6 +10,7 @@
 #include <string>
 #include <utility>
 
+#include "broker/api/access_api.h"
 #include "broker/api/broker_api.h"
 #include "broker/api/certificate_source.h"
 #include "broker/api/node_status.h"

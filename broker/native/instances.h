@@ -9,6 +9,8 @@
 #include <memory>
 #include <string>
 
+#include "broker/api/registry_api.h"
+#include "broker/api/request_api.h"
 #include "broker/native/call.h"
 #include "protocol/native/instances.pb.h"
 

@@ -10,6 +10,7 @@
 #include <memory>
 #include <optional>
 
+#include "broker/api/table_api.h"
 #include "broker/core/config_layers.h"
 #include "broker/native/call.h"
 

@@ -2,6 +2,8 @@
 
 #include <fmt/core.h>
 
+#include "broker/shard/shard.h"
+
 namespace sluice::broker {
 
 Result<PartitionRoute> ServiceContext::route(const TopicRef& topic, PartitionIndex partition) const {

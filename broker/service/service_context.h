@@ -16,14 +16,15 @@
 
 #include "broker/api/broker_api.h"
 #include "broker/api/certificate_source.h"
+#include "broker/core/access/auth_view.h"
 #include "broker/core/cluster_view.h"
 #include "broker/service/cluster/peers.h"
 #include "broker/service/groups/group_options.h"
 #include "broker/service/records/topic_clients.h"
 #include "broker/service/service_stats.h"
 #include "broker/shard/mailbox.h"
-#include "broker/shard/shard.h"
 #include "protocol/base/check.h"
+#include "protocol/base/random.h"
 
 namespace sluice::broker {
 
@@ -61,6 +62,9 @@ inline constexpr std::size_t kServiceNames = static_cast<std::size_t>(ServiceNam
 enum class StoredKind : std::uint8_t { groups, platform, discovery, auth };
 
 class NodeAccess;
+class Replica;
+class Shard;
+struct Partition;
 
 struct ServiceOptions {
   NodeId node{1};

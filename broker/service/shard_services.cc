@@ -3,20 +3,12 @@
 #include <fmt/core.h>
 
 #include "broker/service/gather.h"
-#include "broker/service/tables/row_checks.h"
+#include "broker/shard/shard.h"
 #include "protocol/base/log.h"
 
 namespace sluice::broker {
 namespace {
 constexpr Nanos kSweepEvery = std::chrono::seconds(1);
-
-template <class Request>
-std::vector<Request> signed_by(const CallerPtr& caller, std::vector<Request> requests) {
-  for (const RowAttribute& attribute : caller ? attributes_of(*caller) : RowAttributes())
-    for (Request& request : requests) add_attribute(request.attributes, attribute.name, attribute.value);
-  return requests;
-}
-
 }  // namespace
 
 ShardServices::ShardServices(ServiceOptions options, ShardId id, unsigned shard_count, Clock& clock, Random& random)
@@ -98,29 +90,6 @@ void ShardServices::fetch(const CallerPtr& caller, FetchRequest request,
 void ShardServices::list_offsets(const CallerPtr&, std::vector<ListOffsetsPart> parts, Isolation, Millis limit,
                                  UniqueFunction<void(std::vector<ListOffsetsResult>)> done) {
   offsets_.list(std::move(parts), limit, std::move(done));
-}
-void ShardServices::create_topics(const CallerPtr& caller, std::vector<CreateTopicRequest> topics, Millis limit,
-                                  UniqueFunction<void(std::vector<CreateTopicResult>)> done) {
-  topics_.create(signed_by(caller, std::move(topics)), limit, std::move(done));
-}
-void ShardServices::delete_topics(const CallerPtr& caller, std::vector<TopicRef> topics, Millis limit,
-                                  UniqueFunction<void(std::vector<DeleteTopicResult>)> done) {
-  std::vector<RemoveTopicRequest> requests;
-  requests.reserve(topics.size());
-  for (TopicRef& topic : topics) requests.push_back({std::move(topic)});
-  topics_.remove(signed_by(caller, std::move(requests)), limit, std::move(done));
-}
-void ShardServices::grow_topics(const CallerPtr& caller, std::vector<GrowTopicRequest> topics, Millis limit,
-                                UniqueFunction<void(std::vector<Result<void>>)> done) {
-  topic_changes_.grow(signed_by(caller, std::move(topics)), limit, std::move(done));
-}
-void ShardServices::alter_topics(const CallerPtr& caller, std::vector<AlterTopicRequest> topics, Millis limit,
-                                 UniqueFunction<void(std::vector<Result<void>>)> done) {
-  topic_changes_.alter(signed_by(caller, std::move(topics)), limit, std::move(done));
-}
-void ShardServices::delete_records(const CallerPtr&, std::vector<DeleteRecordsPart> parts, Millis limit,
-                                   UniqueFunction<void(std::vector<DeleteRecordsResult>)> done) {
-  delete_records_.remove(std::move(parts), limit, std::move(done));
 }
 void ShardServices::hand_back(const CallerPtr&, RaftGroupId group, UniqueFunction<void(Result<void>)> done) {
   const auto gather = Gather<Result<void>>::begin(

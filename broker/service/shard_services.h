@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "broker/api/broker_api.h"
+#include "broker/group/apply_observer.h"
 #include "broker/service/access/access_service.h"
 #include "broker/service/access/gate.h"
 #include "broker/service/cluster/members.h"
@@ -33,6 +34,7 @@
 #include "broker/service/tables/row_service.h"
 #include "broker/service/tables/table_client.h"
 #include "broker/service/tables/table_home.h"
+#include "broker/service/topics/topic_admin.h"
 #include "broker/service/topics/topic_change_service.h"
 #include "broker/service/topics/topic_jobs.h"
 #include "broker/service/topics/topic_service.h"
@@ -81,6 +83,7 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
   }
   AccessService& access() override { return access_; }
   GroupApi& groups() override { return groups_; }
+  TopicApi& topics() override { return topic_admin_; }
   TableApi& rows() override { return rows_; }
   RegistryApi& instances() override { return registrars_; }
   GroupService& group_service() { return groups_; }
@@ -91,17 +94,7 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
   std::optional<LeaderEpoch> leader_epoch(const TopicInfo& topic, PartitionIndex partition) const override;
   std::uint64_t layout_revision() const override { return layout_revision_; }
   void next_layout_change(UniqueFunction<void()> changed) override { layout_watchers_.push_back(std::move(changed)); }
-  void create_topics(const CallerPtr&, std::vector<CreateTopicRequest> topics, Millis timeout,
-                     UniqueFunction<void(std::vector<CreateTopicResult>)> done) override;
-  void delete_topics(const CallerPtr&, std::vector<TopicRef> topics, Millis timeout,
-                     UniqueFunction<void(std::vector<DeleteTopicResult>)> done) override;
-  void grow_topics(const CallerPtr&, std::vector<GrowTopicRequest> topics, Millis timeout,
-                   UniqueFunction<void(std::vector<Result<void>>)> done) override;
-  void alter_topics(const CallerPtr&, std::vector<AlterTopicRequest> topics, Millis timeout,
-                    UniqueFunction<void(std::vector<Result<void>>)> done) override;
   void hand_back(const CallerPtr&, RaftGroupId group, UniqueFunction<void(Result<void>)> done) override;
-  void delete_records(const CallerPtr&, std::vector<DeleteRecordsPart> parts, Millis timeout,
-                      UniqueFunction<void(std::vector<DeleteRecordsResult>)> done) override;
   void epoch_ends(const CallerPtr&, std::vector<EpochEndPart> parts,
                   UniqueFunction<void(std::vector<EpochEndResult>)> done) override;
   void describe_partitions(const CallerPtr&, std::vector<DescribePartitionPart> parts, Millis timeout,
@@ -171,6 +164,7 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
   TopicJobs topic_jobs_;
   TopicService topics_;
   TopicChangeService topic_changes_;
+  TopicAdmin topic_admin_{topics_, topic_changes_, delete_records_};
   ProducerIdService producer_ids_;
   GroupService groups_;
   Gate gate_{context_, *this};

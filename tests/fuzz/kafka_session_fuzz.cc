@@ -33,8 +33,8 @@ bool answer_all(FakeBroker& broker, int& count) {
   each(broker.produces, [&](auto& r) { return with_errors(std::vector<ProducePartResult>(r.parts.size())); });
   each(broker.fetches, [&](auto& r) { return with_errors(std::vector<FetchPartResult>(r.parts.size())); });
   each(broker.offsets, [&](auto& r) { return with_errors(std::vector<ListOffsetsResult>(r.parts.size())); });
-  each(broker.creates, [&](auto& r) { return with_errors(std::vector<CreateTopicResult>(r.size())); });
-  each(broker.deletes, [&](auto& r) { return with_errors(std::vector<DeleteTopicResult>(r.size())); });
+  each(broker.fake_topics.creates, [&](auto& r) { return with_errors(std::vector<CreateTopicResult>(r.size())); });
+  each(broker.fake_topics.deletes, [&](auto& r) { return with_errors(std::vector<DeleteTopicResult>(r.size())); });
   each(broker.identities, [](auto&) { return Result<ProducerIdentity>(ProducerIdentity{ProducerId(1), 0}); });
   return any;
 }

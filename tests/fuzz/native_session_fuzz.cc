@@ -175,11 +175,12 @@ bool FuzzedBroker::answer_all() {
   };
   each(broker.produces, [&](auto& r) { return with_errors(std::vector<ProducePartResult>(r.parts.size())); });
   each(broker.offsets, [&](auto& r) { return with_errors(std::vector<ListOffsetsResult>(r.parts.size())); });
-  each(broker.creates, [&](auto& r) { return with_errors(std::vector<CreateTopicResult>(r.size())); });
-  each(broker.deletes, [&](auto& r) { return with_errors(std::vector<DeleteTopicResult>(r.size())); });
-  each(broker.growths, [&](auto& r) { return done_or_error(r.size()); });
-  each(broker.alterations, [&](auto& r) { return done_or_error(r.size()); });
-  each(broker.record_deletions, [&](auto& r) { return with_errors(std::vector<DeleteRecordsResult>(r.size())); });
+  each(broker.fake_topics.creates, [&](auto& r) { return with_errors(std::vector<CreateTopicResult>(r.size())); });
+  each(broker.fake_topics.deletes, [&](auto& r) { return with_errors(std::vector<DeleteTopicResult>(r.size())); });
+  each(broker.fake_topics.growths, [&](auto& r) { return done_or_error(r.size()); });
+  each(broker.fake_topics.alterations, [&](auto& r) { return done_or_error(r.size()); });
+  each(broker.fake_topics.record_deletions,
+       [&](auto& r) { return with_errors(std::vector<DeleteRecordsResult>(r.size())); });
   each(broker.descriptions, [&](auto& r) { return with_errors(std::vector<PartitionDescription>(r.size())); });
   each(broker.identities, [&](auto&) { return value_or_error(ProducerIdentity{ProducerId(1), 0}); });
   each(broker.requests, [&](auto&) { return value_or_error(RequestReply{}); });

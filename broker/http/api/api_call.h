@@ -5,7 +5,9 @@
 #include <algorithm>
 #include <memory>
 
+#include "broker/api/access_api.h"
 #include "broker/api/console_api.h"
+#include "broker/api/table_api.h"
 #include "broker/http/api/arguments.h"
 #include "broker/http/api/json_text.h"
 #include "broker/http/reply.h"

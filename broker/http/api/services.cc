@@ -1,6 +1,7 @@
 // Services and their instances.
 #include <fmt/core.h>
 
+#include "broker/api/registry_api.h"
 #include "broker/core/console/phrases.h"
 #include "broker/core/registry/instance_json.h"
 #include "broker/core/tables.h"

@@ -1,6 +1,7 @@
 // Topics are created, changed, trimmed and deleted.
 #include <fmt/core.h>
 
+#include "broker/api/topic_api.h"
 #include "broker/core/console/phrases.h"
 #include "broker/http/api/plan.h"
 #include "protocol/base/shell_word.h"
@@ -68,10 +69,10 @@ void trim_to(const ApiCallPtr& call, const PlanPtr& plan, const std::string& nam
                  : static_cast<std::uint64_t>(std::max<std::int64_t>(starts[one.partition] - one.next(), 0));
     });
     if (plan->goes_ahead(*call))
-      call->broker.delete_records(call->caller, std::move(parts), kApiLimit,
-                                  [call, plan](const std::vector<DeleteRecordsResult>& results) {
-                                    plan->report(*call, first_outcome(results));
-                                  });
+      call->broker.topics().delete_records(call->caller, std::move(parts), kApiLimit,
+                                           [call, plan](const std::vector<DeleteRecordsResult>& results) {
+                                             plan->report(*call, first_outcome(results));
+                                           });
   });
 }
 
@@ -87,7 +88,7 @@ void post_topic_create(const ApiCallPtr& call) {
   std::ranges::copy(call->given.settings(), std::back_inserter(request.settings));
   request.validate_only = true;
   if (call->refuses_arguments()) return;
-  call->broker.create_topics(
+  call->broker.topics().create_topics(
       call->caller, {request}, kApiLimit, [call, plan, request](const std::vector<CreateTopicResult>& checked) mutable {
         if (call->refuses(first_outcome(checked))) return;
         plan->command =
@@ -102,10 +103,10 @@ void post_topic_create(const ApiCallPtr& call) {
         plan->depends_on(plan->command);
         request.validate_only = false;
         if (plan->goes_ahead(*call))
-          call->broker.create_topics(call->caller, {request}, kApiLimit,
-                                     [call, plan](const std::vector<CreateTopicResult>& results) {
-                                       plan->report(*call, first_outcome(results));
-                                     });
+          call->broker.topics().create_topics(call->caller, {request}, kApiLimit,
+                                              [call, plan](const std::vector<CreateTopicResult>& results) {
+                                                plan->report(*call, first_outcome(results));
+                                              });
       });
 }
 
@@ -143,7 +144,7 @@ void post_topic_settings(const ApiCallPtr& call) {
     plan->effects.emplace_back("Records beyond the new retention are deleted for good.");
   if (plan->effects.empty()) plan->effects = {"No value changes."};
   if (plan->goes_ahead(*call))
-    call->broker.alter_topics(
+    call->broker.topics().alter_topics(
         call->caller, {request}, kApiLimit,
         [call, plan](const std::vector<Result<void>>& results) { plan->report(*call, results.front()); });
 }
@@ -198,7 +199,7 @@ void post_topic_delete(const ApiCallPtr& call) {
           fmt::format("The positions of {} in it are deleted, too.", phrase::count(sums.groups, "group")));
     // By its id, so that a new topic of the same name stays.
     if (plan->goes_ahead(*call))
-      call->broker.delete_topics(
+      call->broker.topics().delete_topics(
           call->caller, {{{}, topic->id}}, kApiLimit,
           [call, plan](const std::vector<DeleteTopicResult>& results) { plan->report(*call, first_outcome(results)); });
   });

@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "broker/api/access_api.h"
 #include "broker/api/broker_api.h"
 #include "broker/http/platform/queries.h"
 

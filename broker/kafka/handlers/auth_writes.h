@@ -9,6 +9,7 @@
 #include <tl/expected.hpp>
 #include <vector>
 
+#include "broker/api/table_api.h"
 #include "broker/core/access/auth_view.h"
 #include "broker/kafka/handlers.h"
 

@@ -6,6 +6,7 @@
 #include <map>
 #include <set>
 
+#include "broker/api/topic_api.h"
 #include "broker/kafka/handlers.h"
 #include "broker/net/address.h"
 
@@ -258,7 +259,7 @@ void alter(CallPtr call, bool replace) {
   const Millis timeout = call->settings().alter_timeout;
   BrokerApi& broker = call->broker();
   const CallerPtr caller = call->caller();
-  broker.alter_topics(
+  broker.topics().alter_topics(
       caller, std::move(work), timeout,
       [call = std::move(call), response = std::move(response)](std::vector<Result<void>> results) mutable {
         std::size_t next = 0;

@@ -1,4 +1,5 @@
 // ConsumerGroupHeartbeat and ConsumerGroupDescribe: groups whose partitions the broker assigns (KIP-848).
+#include "broker/api/group_api.h"
 #include "broker/kafka/authorized_operations.h"
 #include "broker/kafka/client_host.h"
 #include "broker/kafka/handlers.h"

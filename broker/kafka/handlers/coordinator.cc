@@ -3,6 +3,7 @@
 // A node coordinates the groups of the partitions that it leads. There are no transactions yet. A transactional producer
 // can do nothing without a coordinator. So it gets an error that its client takes as final: nobody may use a transactional
 // id here.
+#include "broker/api/group_api.h"
 #include "broker/core/coordinator_topics.h"
 #include "broker/kafka/handlers.h"
 #include "broker/kafka/leader_hints.h"

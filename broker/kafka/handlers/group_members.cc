@@ -1,6 +1,7 @@
 // JoinGroup, SyncGroup, Heartbeat and LeaveGroup: the members of a consumer group.
 #include <algorithm>
 
+#include "broker/api/group_api.h"
 #include "broker/kafka/client_host.h"
 #include "broker/kafka/handlers.h"
 #include "protocol/kafka/heartbeat.h"

@@ -3,6 +3,7 @@
 #include <iterator>
 #include <memory>
 
+#include "broker/api/group_api.h"
 #include "broker/kafka/handlers.h"
 #include "protocol/kafka/offset_commit.h"
 #include "protocol/kafka/offset_delete.h"

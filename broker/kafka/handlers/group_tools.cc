@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "broker/api/group_api.h"
 #include "broker/kafka/authorized_operations.h"
 #include "broker/kafka/handlers.h"
 #include "protocol/kafka/delete_groups.h"

@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 
+#include "broker/api/topic_api.h"
 #include "broker/kafka/authorized_operations.h"
 #include "broker/kafka/handlers.h"
 #include "broker/kafka/leader_hints.h"
@@ -163,15 +164,15 @@ void handle_metadata(CallPtr call) {
   // The client is told to ask again for the rest, which is created then.
   if (wanted.size() > kMostCreatedAtOnce) wanted.resize(kMostCreatedAtOnce);
   const Millis timeout = call->settings().auto_create_timeout;
-  broker.create_topics(caller, std::move(wanted), timeout,
-                       [call = std::move(call), request = std::move(*request),
-                        names = std::move(names)](std::vector<CreateTopicResult> results) {
-                         CHECK(results.size() <= names.size(), "one result a topic");
-                         Created outcome;
-                         for (std::size_t i = 0; i < names.size(); ++i)
-                           outcome[names[i]] = i < results.size() ? results[i].error : std::nullopt;
-                         call->reply(make_reply(request, outcome, *call));
-                       });
+  broker.topics().create_topics(caller, std::move(wanted), timeout,
+                                [call = std::move(call), request = std::move(*request),
+                                 names = std::move(names)](std::vector<CreateTopicResult> results) {
+                                  CHECK(results.size() <= names.size(), "one result a topic");
+                                  Created outcome;
+                                  for (std::size_t i = 0; i < names.size(); ++i)
+                                    outcome[names[i]] = i < results.size() ? results[i].error : std::nullopt;
+                                  call->reply(make_reply(request, outcome, *call));
+                                });
 }
 
 }  // namespace sluice::broker

@@ -3,6 +3,7 @@
 #include <set>
 #include <utility>
 
+#include "broker/api/topic_api.h"
 #include "broker/kafka/handlers.h"
 #include "protocol/kafka/create_partitions.h"
 #include "protocol/kafka/delete_records.h"
@@ -66,7 +67,7 @@ void handle_create_partitions(CallPtr call) {
   const Millis timeout = call->change_wait(request->timeout_ms);
   BrokerApi& broker = call->broker();
   const CallerPtr caller = call->caller();
-  broker.grow_topics(
+  broker.topics().grow_topics(
       caller, std::move(work), timeout,
       [call = std::move(call), response = std::move(response)](std::vector<Result<void>> results) mutable {
         std::size_t next = 0;
@@ -101,7 +102,7 @@ void handle_delete_records(CallPtr call) {
   const Millis timeout = call->change_wait(request->timeout_ms);
   BrokerApi& broker = call->broker();
   const CallerPtr caller = call->caller();
-  broker.delete_records(
+  broker.topics().delete_records(
       caller, std::move(parts), timeout,
       [call = std::move(call), response = std::move(response)](std::vector<DeleteRecordsResult> results) mutable {
         std::size_t next = 0;

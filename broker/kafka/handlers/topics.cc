@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "broker/api/topic_api.h"
 #include "broker/kafka/handlers.h"
 #include "protocol/kafka/configs.h"
 #include "protocol/kafka/create_topics.h"
@@ -147,7 +148,7 @@ void handle_create_topics(CallPtr call) {
   }
   if (work.empty()) return call->reply(response);
   const Millis timeout = call->change_wait(request->timeout_ms);
-  broker.create_topics(
+  broker.topics().create_topics(
       caller, std::move(work), timeout,
       [call = std::move(call), response = std::move(response)](std::vector<CreateTopicResult> results) mutable {
         std::size_t next = 0;
@@ -183,7 +184,7 @@ void handle_delete_topics(CallPtr call) {
   }
   if (work.empty()) return call->reply(response);
   const Millis timeout = call->change_wait(request->timeout_ms);
-  broker.delete_topics(
+  broker.topics().delete_topics(
       caller, std::move(work), timeout,
       [call = std::move(call), response = std::move(response)](std::vector<DeleteTopicResult> results) mutable {
         std::size_t next = 0;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 
+#include "broker/api/group_api.h"
 #include "broker/core/coordinator_topics.h"
 #include "broker/core/groups/consumer_protocol.h"
 #include "broker/native/handlers.h"

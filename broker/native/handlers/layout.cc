@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "broker/api/topic_api.h"
 #include "broker/native/handlers.h"
 #include "broker/native/session.h"
 #include "protocol/base/topic_pattern.h"
@@ -142,13 +143,14 @@ void handle_layout(NativeCallPtr call) {
   for (const CreateTopicRequest& topic : missing) names.push_back(topic.name);
   BrokerApi& broker = call->broker();
   const CallerPtr caller = call->caller();
-  broker.create_topics(caller, std::move(missing), kCreateTimeout,
-                       [call = std::move(call), asked = std::move(*asked),
-                        names = std::move(names)](std::vector<CreateTopicResult> results) {
-                         Created created;
-                         for (std::size_t nth = 0; nth < names.size(); ++nth) created[names[nth]] = results[nth].error;
-                         answer_layout(*call, asked, created);
-                       });
+  broker.topics().create_topics(caller, std::move(missing), kCreateTimeout,
+                                [call = std::move(call), asked = std::move(*asked),
+                                 names = std::move(names)](std::vector<CreateTopicResult> results) {
+                                  Created created;
+                                  for (std::size_t nth = 0; nth < names.size(); ++nth)
+                                    created[names[nth]] = results[nth].error;
+                                  answer_layout(*call, asked, created);
+                                });
 }
 
 void handle_watch_layout(NativeSession& session, NativeCallPtr call) {

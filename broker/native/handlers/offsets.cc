@@ -2,6 +2,8 @@
 // by part. A malformed part gets its own error, and the others go on.
 #include <utility>
 
+#include "broker/api/group_api.h"
+#include "broker/api/topic_api.h"
 #include "broker/native/handlers.h"
 #include "protocol/native/topics.pb.h"
 
@@ -116,20 +118,20 @@ void handle_delete_records(NativeCallPtr call) {
   const Millis timeout = call->timeout(asked->timeout_ms());
   BrokerApi& broker = call->broker();
   const CallerPtr caller = call->caller();
-  broker.delete_records(caller, std::move(plan.parts), timeout,
-                        [call = std::move(call), reply = std::move(reply),
-                         places = std::move(plan.places)](std::vector<DeleteRecordsResult> results) mutable {
-                          CHECK(results.size() == places.size(), "one result a part");
-                          for (std::size_t i = 0; i < results.size(); ++i) {
-                            auto& entry = *reply.mutable_parts(places[i]);
-                            if (results[i].error) {
-                              call->fill(*entry.mutable_error(), *results[i].error);
-                            } else {
-                              entry.set_start_offset(results[i].log_start_offset.value);
-                            }
-                          }
-                          call->reply(FrameKind::records_deleted, reply);
-                        });
+  broker.topics().delete_records(caller, std::move(plan.parts), timeout,
+                                 [call = std::move(call), reply = std::move(reply),
+                                  places = std::move(plan.places)](std::vector<DeleteRecordsResult> results) mutable {
+                                   CHECK(results.size() == places.size(), "one result a part");
+                                   for (std::size_t i = 0; i < results.size(); ++i) {
+                                     auto& entry = *reply.mutable_parts(places[i]);
+                                     if (results[i].error) {
+                                       call->fill(*entry.mutable_error(), *results[i].error);
+                                     } else {
+                                       entry.set_start_offset(results[i].log_start_offset.value);
+                                     }
+                                   }
+                                   call->reply(FrameKind::records_deleted, reply);
+                                 });
 }
 
 }  // namespace sluice::broker

@@ -1,6 +1,7 @@
 // WRITE_ROWS. The reads of tables belong to the connection (reads.h).
 #include <fmt/core.h>
 
+#include "broker/api/table_api.h"
 #include "broker/native/handlers.h"
 #include "protocol/native/rows.pb.h"
 

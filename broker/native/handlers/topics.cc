@@ -4,6 +4,7 @@
 #include <limits>
 #include <utility>
 
+#include "broker/api/topic_api.h"
 #include "broker/native/handlers.h"
 #include "protocol/native/topics.pb.h"
 
@@ -75,14 +76,14 @@ void handle_create_topic(NativeCallPtr call) {
   const Millis timeout = call->timeout(asked->timeout_ms());
   BrokerApi& broker = call->broker();
   const CallerPtr caller = call->caller();
-  broker.create_topics(caller, {std::move(topic)}, timeout,
-                       [call = std::move(call)](std::vector<CreateTopicResult> results) {
-                         const CreateTopicResult result = only(std::move(results));
-                         if (result.error) return call->fail(*result.error, result.topic.name);
-                         native::pb::TopicCreated reply;
-                         fill_topic(*call, result.topic, true, *reply.mutable_topic());
-                         call->reply(FrameKind::topic_created, reply);
-                       });
+  broker.topics().create_topics(caller, {std::move(topic)}, timeout,
+                                [call = std::move(call)](std::vector<CreateTopicResult> results) {
+                                  const CreateTopicResult result = only(std::move(results));
+                                  if (result.error) return call->fail(*result.error, result.topic.name);
+                                  native::pb::TopicCreated reply;
+                                  fill_topic(*call, result.topic, true, *reply.mutable_topic());
+                                  call->reply(FrameKind::topic_created, reply);
+                                });
 }
 
 void handle_delete_topic(NativeCallPtr call) {
@@ -93,12 +94,12 @@ void handle_delete_topic(NativeCallPtr call) {
   const Millis timeout = call->timeout(asked->timeout_ms());
   BrokerApi& broker = call->broker();
   const CallerPtr caller = call->caller();
-  broker.delete_topics(caller, {std::move(*topic)}, timeout,
-                       [call = std::move(call)](std::vector<DeleteTopicResult> results) {
-                         const DeleteTopicResult result = only(std::move(results));
-                         if (result.error) return call->fail(*result.error, result.name);
-                         call->reply(FrameKind::done, native::pb::Done());
-                       });
+  broker.topics().delete_topics(caller, {std::move(*topic)}, timeout,
+                                [call = std::move(call)](std::vector<DeleteTopicResult> results) {
+                                  const DeleteTopicResult result = only(std::move(results));
+                                  if (result.error) return call->fail(*result.error, result.name);
+                                  call->reply(FrameKind::done, native::pb::Done());
+                                });
 }
 
 void handle_alter_topic(NativeCallPtr call) {
@@ -116,10 +117,10 @@ void handle_alter_topic(NativeCallPtr call) {
   const Millis timeout = call->timeout(asked->timeout_ms());
   BrokerApi& broker = call->broker();
   const CallerPtr caller = call->caller();
-  broker.alter_topics(caller, {std::move(topic)}, timeout,
-                      [call = std::move(call), name = asked->name()](std::vector<Result<void>> results) {
-                        reply_done(*call, only(std::move(results)), name);
-                      });
+  broker.topics().alter_topics(caller, {std::move(topic)}, timeout,
+                               [call = std::move(call), name = asked->name()](std::vector<Result<void>> results) {
+                                 reply_done(*call, only(std::move(results)), name);
+                               });
 }
 
 void handle_grow_topic(NativeCallPtr call) {
@@ -136,10 +137,10 @@ void handle_grow_topic(NativeCallPtr call) {
   const Millis timeout = call->timeout(asked->timeout_ms());
   BrokerApi& broker = call->broker();
   const CallerPtr caller = call->caller();
-  broker.grow_topics(caller, {std::move(topic)}, timeout,
-                     [call = std::move(call), name = asked->name()](std::vector<Result<void>> results) {
-                       reply_done(*call, only(std::move(results)), name);
-                     });
+  broker.topics().grow_topics(caller, {std::move(topic)}, timeout,
+                              [call = std::move(call), name = asked->name()](std::vector<Result<void>> results) {
+                                reply_done(*call, only(std::move(results)), name);
+                              });
 }
 
 void handle_describe_topic(NativeCallPtr call) {

@@ -8,14 +8,6 @@
 namespace sluice::broker {
 namespace {
 
-/// These two are checks for Sieve::sift().
-auto on_its_topic(Sieve& sieve, Operation operation) {
-  return [&sieve, operation](const auto& part) { return sieve.check(operation, part.topic); };
-}
-auto on_its_name(Sieve& sieve, Operation operation) {
-  return [&sieve, operation](const auto& topic) { return sieve.check({Resource::topic, operation}, topic.name); };
-}
-
 constexpr Right kToServe{Resource::service, Operation::serve}, kToCall{Resource::service, Operation::call};
 constexpr Right kToBeIdempotent{Resource::cluster, Operation::idempotent_write};
 
@@ -109,14 +101,6 @@ void Gate::epoch_ends(const CallerPtr& caller, std::vector<EpochEndPart> parts,
              [&](auto allowed, auto then) { services_.epoch_ends(caller, std::move(allowed), std::move(then)); });
 }
 
-void Gate::delete_records(const CallerPtr& caller, std::vector<DeleteRecordsPart> parts, Millis timeout,
-                          UniqueFunction<void(std::vector<DeleteRecordsResult>)> done) {
-  Sieve sieve(context_, *caller);
-  sieve.sift(
-      std::move(parts), std::move(done), on_its_topic(sieve, Operation::remove), RefusedAs<DeleteRecordsResult>(),
-      [&](auto allowed, auto then) { services_.delete_records(caller, std::move(allowed), timeout, std::move(then)); });
-}
-
 void Gate::hand_back(const CallerPtr& caller, RaftGroupId group, UniqueFunction<void(Result<void>)> done) {
   Sieve sieve(context_, *caller);
   if (auto error = sieve.check({Resource::cluster, Operation::alter}, kClusterName))
@@ -140,45 +124,6 @@ void Gate::describe_log_directory(const CallerPtr& caller, UniqueFunction<void(L
   if (auto error = sieve.check({Resource::cluster, Operation::describe}, kClusterName))
     return sieve.refuse(std::move(done), RefusedAs<LogDirectory>()(kClusterName, *error));
   services_.describe_log_directory(caller, std::move(done));
-}
-
-// ---- Topics ----
-
-void Gate::create_topics(const CallerPtr& caller, std::vector<CreateTopicRequest> parts, Millis timeout,
-                         UniqueFunction<void(std::vector<CreateTopicResult>)> done) {
-  Sieve sieve(context_, *caller);
-  const bool may_create_all = sieve.allows({Resource::cluster, Operation::create}, kClusterName);
-  const auto check = [&](const CreateTopicRequest& topic) {
-    return may_create_all ? std::nullopt : sieve.check({Resource::topic, Operation::create}, topic.name);
-  };
-  sieve.sift(std::move(parts), std::move(done), check, RefusedAs<CreateTopicResult>(), [&](auto allowed, auto then) {
-    services_.create_topics(caller, std::move(allowed), timeout, std::move(then));
-  });
-}
-
-void Gate::delete_topics(const CallerPtr& caller, std::vector<TopicRef> parts, Millis timeout,
-                         UniqueFunction<void(std::vector<DeleteTopicResult>)> done) {
-  Sieve sieve(context_, *caller);
-  const auto check = [&](const TopicRef& topic) { return sieve.check(Operation::remove, topic); };
-  sieve.sift(std::move(parts), std::move(done), check, RefusedAs<DeleteTopicResult>(), [&](auto allowed, auto then) {
-    services_.delete_topics(caller, std::move(allowed), timeout, std::move(then));
-  });
-}
-
-void Gate::grow_topics(const CallerPtr& caller, std::vector<GrowTopicRequest> parts, Millis timeout,
-                       UniqueFunction<void(std::vector<Result<void>>)> done) {
-  Sieve sieve(context_, *caller);
-  sieve.sift(
-      std::move(parts), std::move(done), on_its_name(sieve, Operation::alter), RefusedAs<Result<void>>(),
-      [&](auto allowed, auto then) { services_.grow_topics(caller, std::move(allowed), timeout, std::move(then)); });
-}
-
-void Gate::alter_topics(const CallerPtr& caller, std::vector<AlterTopicRequest> parts, Millis timeout,
-                        UniqueFunction<void(std::vector<Result<void>>)> done) {
-  Sieve sieve(context_, *caller);
-  sieve.sift(
-      std::move(parts), std::move(done), on_its_name(sieve, Operation::alter_configs), RefusedAs<Result<void>>(),
-      [&](auto allowed, auto then) { services_.alter_topics(caller, std::move(allowed), timeout, std::move(then)); });
 }
 
 // ---- Producers ----

@@ -1,19 +1,27 @@
 // The one gate between all listeners and the services. It checks the rights of each call, and passes on what is allowed.
-// A new call of BrokerApi does not compile until it is here. docs/access.md lists the rights.
+// A new call of BrokerApi does not compile until it is here, and a new call of a subject until it is in the subject's
+// gate. docs/access.md lists the rights.
 //
 // Invariants: a request whose parts are all allowed is passed on unchanged. Work that waits is checked again when rules
 // change, or before it answers. Owner: ShardServices. Thread safety: its thread.
 #pragma once
 
+#include "broker/api/request_api.h"
+#include "broker/api/subscription_api.h"
 #include "broker/service/access/group_gate.h"
 #include "broker/service/access/platform_gate.h"
+#include "broker/service/access/topic_gate.h"
 
 namespace sluice::broker {
 
 class Gate final : public BrokerApi {
  public:
   Gate(ServiceContext& context, BrokerApi& services)
-      : context_(context), services_(services), groups_(context, services), platform_(context, services) {}
+      : context_(context),
+        services_(services),
+        groups_(context, services),
+        topics_(context, services),
+        platform_(context, services) {}
 
   void produce(const CallerPtr& caller, ProduceRequest request,
                UniqueFunction<void(std::vector<ProducePartResult>)> done) override;
@@ -27,17 +35,7 @@ class Gate final : public BrokerApi {
   std::unique_ptr<Responder> connect_responder(const CallerPtr& caller, ResponderSink& sink) override;
   void list_servers(const CallerPtr& caller, std::string service,
                     UniqueFunction<void(std::vector<ServerInfo>)> done) override;
-  void create_topics(const CallerPtr& caller, std::vector<CreateTopicRequest> topics, Millis timeout,
-                     UniqueFunction<void(std::vector<CreateTopicResult>)> done) override;
-  void delete_topics(const CallerPtr& caller, std::vector<TopicRef> topics, Millis timeout,
-                     UniqueFunction<void(std::vector<DeleteTopicResult>)> done) override;
-  void grow_topics(const CallerPtr& caller, std::vector<GrowTopicRequest> topics, Millis timeout,
-                   UniqueFunction<void(std::vector<Result<void>>)> done) override;
-  void alter_topics(const CallerPtr& caller, std::vector<AlterTopicRequest> topics, Millis timeout,
-                    UniqueFunction<void(std::vector<Result<void>>)> done) override;
   void hand_back(const CallerPtr& caller, RaftGroupId group, UniqueFunction<void(Result<void>)> done) override;
-  void delete_records(const CallerPtr& caller, std::vector<DeleteRecordsPart> parts, Millis timeout,
-                      UniqueFunction<void(std::vector<DeleteRecordsResult>)> done) override;
   void epoch_ends(const CallerPtr& caller, std::vector<EpochEndPart> parts,
                   UniqueFunction<void(std::vector<EpochEndResult>)> done) override;
   void describe_partitions(const CallerPtr& caller, std::vector<DescribePartitionPart> parts, Millis timeout,
@@ -50,6 +48,7 @@ class Gate final : public BrokerApi {
   void end_producer(const CallerPtr& caller, ProducerIdentity producer) override;
 
   GroupApi& groups() override { return groups_; }
+  TopicApi& topics() override { return topics_; }
   TableApi& rows() override { return platform_; }
   RegistryApi& instances() override { return platform_; }
 
@@ -76,6 +75,7 @@ class Gate final : public BrokerApi {
   ServiceContext& context_;
   BrokerApi& services_;
   GroupGate groups_;
+  TopicGate topics_;
   PlatformGate platform_;
 };
 

@@ -1,6 +1,7 @@
 // The part of the gate for consumer groups (gate.h). Owner: Gate.
 #pragma once
 
+#include "broker/api/group_api.h"
 #include "broker/service/service_context.h"
 
 namespace sluice::broker {

@@ -6,6 +6,7 @@
 #include "broker/core/tables.h"
 #include "broker/service/access/sieve.h"
 #include "broker/service/tables/row_checks.h"
+#include "protocol/base/words.h"
 
 namespace sluice::broker {
 namespace {

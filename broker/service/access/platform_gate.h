@@ -1,6 +1,8 @@
 // The part of the gate for the platform's tables and for instances (gate.h). Owner: Gate.
 #pragma once
 
+#include "broker/api/registry_api.h"
+#include "broker/api/table_api.h"
 #include "broker/service/service_context.h"
 
 namespace sluice::broker {

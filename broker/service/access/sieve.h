@@ -1,4 +1,4 @@
-// The checks of one request, which the three parts of the gate share. Owner: the call. Thread safety: its thread.
+// The checks of one request, which the parts of the gate share. Owner: the call. Thread safety: its thread.
 #pragma once
 
 #include <optional>
@@ -78,6 +78,14 @@ class Sieve {
   std::size_t repeated_ = 0, recorded_ = 0;
   std::optional<std::pair<std::string, Error>> last_;  ///< the partitions of a topic are one denial
 };
+
+/// These two are checks for Sieve::sift().
+inline auto on_its_topic(Sieve& sieve, Operation operation) {
+  return [&sieve, operation](const auto& part) { return sieve.check(operation, part.topic); };
+}
+inline auto on_its_name(Sieve& sieve, Operation operation) {
+  return [&sieve, operation](const auto& topic) { return sieve.check({Resource::topic, operation}, topic.name); };
+}
 
 /// A refusal for sift(): an outcome that has nothing but its error.
 template <class Outcome>

@@ -10,6 +10,7 @@
 #include "broker/service/cluster/topic_questions.h"
 #include "broker/service/registry/lease_signs.h"
 #include "broker/service/subscriptions/queue_notes.h"
+#include "broker/shard/shard.h"
 
 namespace sluice::broker {
 namespace {
@@ -118,6 +119,10 @@ void Leaders::look_at_replicas() {
 void Leaders::begin_stop() {
   stopping_.insert(context_.options.node);
   context_.nodes->announce();
+}
+
+bool Leaders::has_full_disk(NodeId node) const {
+  return node == context_.options.node ? context_.shard->disk_full() : full_.contains(node);
 }
 
 NodeReport Leaders::report() const {

@@ -10,6 +10,7 @@
 #include <optional>
 #include <set>
 
+#include "broker/core/commands.h"
 #include "broker/service/questions.pb.h"
 #include "broker/service/service_context.h"
 
@@ -51,9 +52,7 @@ class Leaders {
   /// This node is about to end, so the others must not hand groups over to it.
   void begin_stop();
   bool is_stopping(NodeId node) const { return stopping_.contains(node); }
-  bool has_full_disk(NodeId node) const {
-    return node == context_.options.node ? context_.shard->disk_full() : full_.contains(node);
-  }
+  bool has_full_disk(NodeId node) const;
   /// Whether the controller's replica has applied what its leader had at the time of a report.
   bool has_caught_up() const;
   void when_led(UniqueFunction<void()> then);

@@ -7,6 +7,7 @@
 
 #include "broker/core/levels.h"
 #include "broker/core/table_feed.h"
+#include "broker/shard/shard.h"
 #include "protocol/base/log.h"
 
 namespace sluice::broker {

@@ -1,6 +1,7 @@
 // Questions about one partition, on their way to a leader on another node. All functions run on the partition's shard.
 #pragma once
 
+#include "broker/api/topic_api.h"
 #include "broker/service/cluster/leaders.h"
 #include "broker/service/records/batch_reads.h"
 

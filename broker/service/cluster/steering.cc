@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/shard/shard.h"
 #include "protocol/base/log.h"
 
 namespace sluice::broker {

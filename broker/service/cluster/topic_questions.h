@@ -2,6 +2,7 @@
 // shard. A forwarded request is answered when this node's views have its outcome.
 #pragma once
 
+#include "broker/api/topic_api.h"
 #include "broker/service/cluster/leaders.h"
 
 namespace sluice::broker {

@@ -9,6 +9,7 @@
 #include "broker/service/cluster/leaders.h"
 #include "broker/service/gather.h"
 #include "broker/service/shard_services.h"
+#include "broker/shard/shard.h"
 #include "protocol/base/version.h"
 
 namespace sluice::broker {

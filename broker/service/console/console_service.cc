@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "broker/api/access_api.h"
 #include "broker/core/coordinator_topics.h"
 #include "broker/core/stored_values.h"
 #include "broker/service/cluster/members.h"

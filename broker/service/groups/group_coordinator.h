@@ -19,6 +19,7 @@
 #include "broker/core/groups/classic_group.h"
 #include "broker/core/groups/consumer_group.h"
 #include "broker/core/latest_records.h"
+#include "broker/group/replica.h"
 #include "broker/service/groups/group_lags.h"
 #include "broker/service/groups/group_time.h"
 #include "broker/service/groups/row_writer.h"

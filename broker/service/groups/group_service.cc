@@ -7,6 +7,7 @@
 #include "broker/core/coordinator_topics.h"
 #include "broker/service/gather.h"
 #include "broker/service/topics/topic_service.h"
+#include "broker/shard/shard.h"
 #include "protocol/base/utf8.h"
 
 namespace sluice::broker {

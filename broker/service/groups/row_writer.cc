@@ -4,6 +4,7 @@
 #include <unordered_map>
 #include <utility>
 
+#include "broker/group/replica.h"
 #include "protocol/base/check.h"
 
 namespace sluice::broker {

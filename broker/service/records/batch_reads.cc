@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "broker/group/replica.h"
 #include "broker/service/ask_leaders.h"
 #include "broker/service/cluster/leaders.h"
 #include "broker/service/cluster/part_questions.h"

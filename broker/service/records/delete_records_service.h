@@ -4,6 +4,7 @@
 
 #include <vector>
 
+#include "broker/api/topic_api.h"
 #include "broker/service/service_context.h"
 
 namespace sluice::broker {

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/group/replica.h"
+
 namespace sluice::broker {
 namespace {
 /// The number of a fetch's partitions that are looked at in one turn.

@@ -1,5 +1,7 @@
 #include "broker/service/records/log_directory_service.h"
 
+#include "broker/shard/shard.h"
+
 namespace sluice::broker {
 namespace {
 

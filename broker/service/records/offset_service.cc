@@ -1,5 +1,6 @@
 #include "broker/service/records/offset_service.h"
 
+#include "broker/group/replica.h"
 #include "broker/service/ask_leaders.h"
 #include "broker/service/cluster/part_questions.h"
 #include "broker/service/records/time_lookup.h"

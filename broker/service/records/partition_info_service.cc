@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "broker/group/replica.h"
 #include "broker/service/ask_leaders.h"
 #include "protocol/base/record_batch.h"
 

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "broker/shard/shard.h"
+
 namespace sluice::broker {
 
 Result<ProduceService::Item> ProduceService::prepare(const ProduceRequest& request, std::size_t nth,

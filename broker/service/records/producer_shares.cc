@@ -2,6 +2,8 @@
 
 #include <fmt/core.h>
 
+#include "broker/shard/shard.h"
+
 namespace sluice::broker {
 namespace {
 constexpr std::size_t kPlacesASweep = 2'000;

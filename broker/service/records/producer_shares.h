@@ -9,6 +9,7 @@
 #include <map>
 #include <memory>
 
+#include "broker/group/partition.h"
 #include "broker/service/service_context.h"
 
 namespace sluice::broker {

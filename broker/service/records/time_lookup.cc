@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/group/replica.h"
 #include "broker/service/ask_leaders.h"
 
 namespace sluice::broker {

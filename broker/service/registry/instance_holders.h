@@ -8,6 +8,7 @@
 #include <string>
 #include <unordered_map>
 
+#include "broker/api/registry_api.h"
 #include "broker/service/service_context.h"
 
 namespace sluice::broker {

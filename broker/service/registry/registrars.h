@@ -5,6 +5,7 @@
 #include <memory>
 #include <unordered_map>
 
+#include "broker/api/registry_api.h"
 #include "broker/service/service_context.h"
 
 namespace sluice::broker {

@@ -4,6 +4,8 @@
 
 #include <utility>
 
+#include "broker/shard/shard.h"
+
 namespace sluice::broker {
 namespace {
 

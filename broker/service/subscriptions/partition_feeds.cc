@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "broker/group/replica.h"
 #include "broker/service/subscriptions/subscription_service.h"
 
 namespace sluice::broker {

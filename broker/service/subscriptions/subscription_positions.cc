@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/group/replica.h"
 #include "broker/service/ask_leaders.h"
 #include "broker/service/records/offset_service.h"
 #include "broker/service/subscriptions/subscription.h"

@@ -13,6 +13,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "broker/api/table_api.h"
 #include "broker/core/prefix_index.h"
 #include "broker/service/tables/table_home.h"
 

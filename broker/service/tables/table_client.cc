@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "broker/service/cluster/leaders.h"
+#include "broker/shard/shard.h"
 
 namespace sluice::broker {
 namespace {

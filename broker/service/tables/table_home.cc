@@ -7,6 +7,7 @@
 #include "broker/service/access/access_service.h"
 #include "broker/service/cluster/leaders.h"
 #include "broker/service/tables/platform_service.h"
+#include "broker/shard/shard.h"
 
 namespace sluice::broker {
 

@@ -15,6 +15,7 @@
 #include <string>
 #include <vector>
 
+#include "broker/core/table_view.h"
 #include "broker/service/tables/table_client.h"
 
 namespace sluice::broker {

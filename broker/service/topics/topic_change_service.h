@@ -5,6 +5,7 @@
 
 #include <vector>
 
+#include "broker/api/topic_api.h"
 #include "broker/service/service_context.h"
 #include "broker/service/topics/topic_jobs.h"
 

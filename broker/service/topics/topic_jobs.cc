@@ -7,6 +7,7 @@
 #include "broker/core/coordinator_topics.h"
 #include "broker/core/tables.h"
 #include "broker/service/cluster/leaders.h"
+#include "broker/shard/shard.h"
 #include "protocol/base/log.h"
 
 namespace sluice::broker {

@@ -8,6 +8,7 @@
 #include "broker/core/commands.h"
 #include "broker/core/coordinator_topics.h"
 #include "broker/service/topics/ask_controller.h"
+#include "broker/shard/shard.h"
 
 namespace sluice::broker {
 namespace {

@@ -42,10 +42,11 @@ class MetricsPageTest : public ::testing::Test {
     CreateTopicRequest topic;
     topic.name = name;
     topic.partitions = partitions;
-    node_->api(0).create_topics(kSomebody, {topic}, Millis(30'000), [&](const std::vector<CreateTopicResult>& results) {
-      EXPECT_FALSE(results[0].error) << results[0].error->message;
-      made = true;
-    });
+    node_->api(0).topics().create_topics(kSomebody, {topic}, Millis(30'000),
+                                         [&](const std::vector<CreateTopicResult>& results) {
+                                           EXPECT_FALSE(results[0].error) << results[0].error->message;
+                                           made = true;
+                                         });
     ASSERT_TRUE(node_->turn_until([&] { return made; }));
   }
 

@@ -276,23 +276,23 @@ void PowerLoss::topic_step() {
       request.partitions = kPartitions;
       request.settings = {{"segment.bytes", std::to_string(kMiB)}, {"retention.ms", "-1"}};
       if (topic.cut) request.settings.push_back({"retention.bytes", std::to_string(kCutTopicBytes)});
-      return any_api().create_topics(
+      return any_api().topics().create_topics(
           kSomebody, {request}, Millis(30'000),
           [this, &topic](const std::vector<CreateTopicResult>& results) { take_created(topic, results[0]); });
     }
     if (topic.phase == TopicOfTest::Phase::deleting) {
       topic.under_way = true;
-      return any_api().delete_topics(kSomebody, {{topic.name, {}}}, Millis(30'000),
-                                     [this, &topic](const std::vector<DeleteTopicResult>& results) {
-                                       topic.under_way = false;
-                                       const auto& error = results[0].error;
-                                       if (error && (draining_ || error->code == Errc::not_ready))
-                                         return;  // the request of an earlier life is still in progress
-                                       if (error && error->code != Errc::unknown_topic)
-                                         return violate("delete_topics: " + error->message);
-                                       topic.phase = TopicOfTest::Phase::gone;
-                                       ++deleted_;
-                                     });
+      return any_api().topics().delete_topics(kSomebody, {{topic.name, {}}}, Millis(30'000),
+                                              [this, &topic](const std::vector<DeleteTopicResult>& results) {
+                                                topic.under_way = false;
+                                                const auto& error = results[0].error;
+                                                if (error && (draining_ || error->code == Errc::not_ready))
+                                                  return;  // the request of an earlier life is still in progress
+                                                if (error && error->code != Errc::unknown_topic)
+                                                  return violate("delete_topics: " + error->message);
+                                                topic.phase = TopicOfTest::Phase::gone;
+                                                ++deleted_;
+                                              });
     }
   }
   if (kept < kTopics) {

@@ -110,7 +110,7 @@ class OverlappingTopics : public ::testing::Test {
   }
   void create(CreateTopicRequest topic) {
     ++asked_;
-    node_->api(asked_ % 2).create_topics(kSomebody, {std::move(topic)}, Millis(30'000), [this](auto results) {
+    node_->api(asked_ % 2).topics().create_topics(kSomebody, {std::move(topic)}, Millis(30'000), [this](auto results) {
       told_ += "create " + text_of(results[0].error) + "; ";
       last_created_ = results[0];
       --asked_;
@@ -118,14 +118,14 @@ class OverlappingTopics : public ::testing::Test {
   }
   void remove(TopicRef topic) {
     ++asked_;
-    node_->api(1).delete_topics(kSomebody, {std::move(topic)}, Millis(30'000), [this](auto results) {
+    node_->api(1).topics().delete_topics(kSomebody, {std::move(topic)}, Millis(30'000), [this](auto results) {
       told_ += "delete " + text_of(results[0].error) + "; ";
       --asked_;
     });
   }
   void grow(const std::string& topic, std::int32_t count, bool validate_only = false) {
     ++asked_;
-    node_->api(1).grow_topics(
+    node_->api(1).topics().grow_topics(
         kSomebody, {{topic, count, std::nullopt, validate_only}}, Millis(30'000), [this](auto results) {
           told_ += "grow " + (results[0] ? "ok" : std::string(errc_name(results[0].error().code))) + "; ";
           --asked_;
@@ -172,7 +172,7 @@ TEST_F(OverlappingTopics, ATopicThatExistsCanBeUsed) {
   int waiting = 4;
   for (int nth = 0; nth < 4; ++nth) {
     ShardServices& api = node_->api(static_cast<std::uint32_t>(nth % 2));
-    api.create_topics(kSomebody, {topic("t", 4)}, Millis(30'000), [&](const auto& results) {
+    api.topics().create_topics(kSomebody, {topic("t", 4)}, Millis(30'000), [&](const auto& results) {
       const TopicInfo* const there = api.cluster().find("t");
       told += text_of(results[0].error) + (there && there->phase == TopicPhase::live ? ", it is there; " : "; ");
       --waiting;

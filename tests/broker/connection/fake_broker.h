@@ -8,126 +8,44 @@
 #include <vector>
 
 #include "broker/api/broker_api.h"
+#include "broker/api/request_api.h"
+#include "broker/api/subscription_api.h"
 #include "protocol/base/check.h"
+#include "tests/broker/connection/asked_call.h"
 #include "tests/broker/connection/fake_access.h"
+#include "tests/broker/connection/fake_groups.h"
 #include "tests/broker/connection/fake_registry.h"
 #include "tests/broker/connection/fake_rows.h"
+#include "tests/broker/connection/fake_topics.h"
 
 namespace sluice::broker {
 
-/// A coordinator that records the requests of groups, for the test to answer.
-class FakeGroups final : public GroupApi {
- public:
-  template <class Request, class Outcome>
-  struct Asked {
-    std::string group;
-    Request request;
-    UniqueFunction<void(Outcome)> done;
-  };
-  struct Beat {
-    MemberName member;
-    std::int32_t generation;
-  };
-  struct Nothing {};
-  using Results = std::vector<Result<void>>;
-  std::deque<Asked<std::vector<std::string>, Results>> finds, removals;
-  std::deque<Asked<JoinRequest, JoinReply>> joins;
-  std::deque<Asked<SyncRequest, SyncReply>> syncs;
-  std::deque<Asked<Beat, Result<void>>> beats;
-  std::deque<Asked<std::vector<MemberName>, Results>> leaves;
-  std::deque<Asked<ConsumerBeat, ConsumerBeatReply>> consumer_beats;
-  std::deque<Asked<std::vector<std::string>, std::vector<ConsumerGroupDescription>>> consumer_descriptions;
-  std::deque<Asked<CommitRequest, CommitReply>> commits;
-  std::deque<Asked<OffsetsRequest, OffsetsReply>> questions;
-  std::deque<Asked<Nothing, GroupList>> lists;
-  std::deque<Asked<std::vector<std::string>, std::vector<GroupDescription>>> descriptions;
-  std::deque<Asked<std::vector<OffsetsRequest::Part>, CommitReply>> offset_removals;
-
-  void find_coordinators(const CallerPtr&, std::vector<std::string> groups, Millis,
-                         UniqueFunction<void(Results)> done) override {
-    finds.push_back({"", std::move(groups), std::move(done)});
-  }
-  void join(const CallerPtr&, std::string group, JoinRequest request, UniqueFunction<void(JoinReply)> done) override {
-    joins.push_back({std::move(group), std::move(request), std::move(done)});
-  }
-  void sync(const CallerPtr&, std::string group, SyncRequest request, UniqueFunction<void(SyncReply)> done) override {
-    syncs.push_back({std::move(group), std::move(request), std::move(done)});
-  }
-  void heartbeat(const CallerPtr&, std::string group, MemberName member, std::int32_t generation,
-                 UniqueFunction<void(Result<void>)> done) override {
-    beats.push_back({std::move(group), {std::move(member), generation}, std::move(done)});
-  }
-  void leave(const CallerPtr&, std::string group, std::vector<MemberName> members,
-             UniqueFunction<void(Results)> done) override {
-    leaves.push_back({std::move(group), std::move(members), std::move(done)});
-  }
-  void beat(const CallerPtr&, std::string group, ConsumerBeat request,
-            UniqueFunction<void(ConsumerBeatReply)> done) override {
-    consumer_beats.push_back({std::move(group), std::move(request), std::move(done)});
-  }
-  void describe_consumers(const CallerPtr&, std::vector<std::string> groups,
-                          UniqueFunction<void(std::vector<ConsumerGroupDescription>)> done) override {
-    consumer_descriptions.push_back({"", std::move(groups), std::move(done)});
-  }
-  void commit(const CallerPtr&, CommitRequest request, UniqueFunction<void(CommitReply)> done) override {
-    commits.push_back({request.group, std::move(request), std::move(done)});
-  }
-  void offsets(const CallerPtr&, OffsetsRequest request, UniqueFunction<void(OffsetsReply)> done) override {
-    questions.push_back({request.group, std::move(request), std::move(done)});
-  }
-  void list(const CallerPtr&, UniqueFunction<void(GroupList)> done) override {
-    lists.push_back({"", {}, std::move(done)});
-  }
-  void describe(const CallerPtr&, std::vector<std::string> groups,
-                UniqueFunction<void(std::vector<GroupDescription>)> done) override {
-    descriptions.push_back({"", std::move(groups), std::move(done)});
-  }
-  void remove(const CallerPtr&, std::vector<std::string> groups, UniqueFunction<void(Results)> done) override {
-    removals.push_back({"", std::move(groups), std::move(done)});
-  }
-  void remove_offsets(const CallerPtr&, std::string group, std::vector<OffsetsRequest::Part> parts,
-                      UniqueFunction<void(CommitReply)> done) override {
-    offset_removals.push_back({std::move(group), std::move(parts), std::move(done)});
-  }
-};
-
 class FakeBroker final : public BrokerApi {
  public:
-  /// A call that waits for its answer.
-  template <class Request, class Outcome>
-  struct Asked {
-    Request request;
-    UniqueFunction<void(Outcome)> done;
-  };
-
-  std::deque<Asked<ProduceRequest, std::vector<ProducePartResult>>> produces;
-  std::deque<Asked<FetchRequest, std::vector<FetchPartResult>>> fetches;
-  std::deque<Asked<SubscribeRequest, Result<SubscribeResult>>> subscribes;
-  std::deque<Asked<RequestCall, Result<RequestReply>>> requests;
+  std::deque<AskedCall<ProduceRequest, std::vector<ProducePartResult>>> produces;
+  std::deque<AskedCall<FetchRequest, std::vector<FetchPartResult>>> fetches;
+  std::deque<AskedCall<SubscribeRequest, Result<SubscribeResult>>> subscribes;
+  std::deque<AskedCall<RequestCall, Result<RequestReply>>> requests;
   UniqueFunction<std::unique_ptr<Responder>(ResponderSink&)> make_responder;
   struct OffsetsQuestion {
     std::vector<ListOffsetsPart> parts;
     Isolation isolation;
   };
-  std::deque<Asked<OffsetsQuestion, std::vector<ListOffsetsResult>>> offsets;
-  std::deque<Asked<std::vector<CreateTopicRequest>, std::vector<CreateTopicResult>>> creates;
-  std::deque<Asked<std::vector<TopicRef>, std::vector<DeleteTopicResult>>> deletes;
-  std::deque<Asked<std::vector<GrowTopicRequest>, std::vector<Result<void>>>> growths;
-  std::deque<Asked<std::vector<AlterTopicRequest>, std::vector<Result<void>>>> alterations;
-  std::deque<Asked<std::vector<DeleteRecordsPart>, std::vector<DeleteRecordsResult>>> record_deletions;
-  std::deque<Asked<std::vector<EpochEndPart>, std::vector<EpochEndResult>>> epoch_questions;
-  std::deque<Asked<std::vector<DescribePartitionPart>, std::vector<PartitionDescription>>> descriptions;
+  std::deque<AskedCall<OffsetsQuestion, std::vector<ListOffsetsResult>>> offsets;
+  std::deque<AskedCall<std::vector<EpochEndPart>, std::vector<EpochEndResult>>> epoch_questions;
+  std::deque<AskedCall<std::vector<DescribePartitionPart>, std::vector<PartitionDescription>>> descriptions;
   std::vector<UniqueFunction<void()>> layout_watchers;
   struct NoQuestion {};
-  std::deque<Asked<NoQuestion, LogDirectory>> directory_questions;
+  std::deque<AskedCall<NoQuestion, LogDirectory>> directory_questions;
   std::vector<NodeSetting> settings;
-  std::deque<Asked<std::optional<ProducerIdentity>, Result<ProducerIdentity>>> identities;
+  std::deque<AskedCall<std::optional<ProducerIdentity>, Result<ProducerIdentity>>> identities;
   FakeGroups fake_groups;
   FakeAccess fake_access;
   FakeRows fake_rows;
   FakeRegistry fake_registry;
   CallerPtr last_caller;
   Millis last_timeout{0};
+  FakeTopics fake_topics{last_caller, last_timeout};
 
   ClusterView view;
   std::map<std::pair<std::string, std::int32_t>, LeaderEpoch> epochs;  ///< of partitions with a ready leader
@@ -197,6 +115,7 @@ class FakeBroker final : public BrokerApi {
     offsets.push_back({{std::move(parts), isolation}, std::move(done)});
   }
   GroupApi& groups() override { return fake_groups; }
+  TopicApi& topics() override { return fake_topics; }
   AccessApi& access() override { return fake_access; }
   TableApi& rows() override { return fake_rows; }
   RegistryApi& instances() override { return fake_registry; }
@@ -211,36 +130,6 @@ class FakeBroker final : public BrokerApi {
     const auto found = epochs.find({topic.name, partition.value});
     if (found == epochs.end()) return std::nullopt;
     return found->second;
-  }
-  void create_topics(const CallerPtr& caller, std::vector<CreateTopicRequest> topics, Millis timeout,
-                     UniqueFunction<void(std::vector<CreateTopicResult>)> done) override {
-    asked_by(caller);
-    last_timeout = timeout;
-    creates.push_back({std::move(topics), std::move(done)});
-  }
-  void delete_topics(const CallerPtr& caller, std::vector<TopicRef> topics, Millis timeout,
-                     UniqueFunction<void(std::vector<DeleteTopicResult>)> done) override {
-    asked_by(caller);
-    last_timeout = timeout;
-    deletes.push_back({std::move(topics), std::move(done)});
-  }
-  void grow_topics(const CallerPtr& caller, std::vector<GrowTopicRequest> topics, Millis timeout,
-                   UniqueFunction<void(std::vector<Result<void>>)> done) override {
-    asked_by(caller);
-    last_timeout = timeout;
-    growths.push_back({std::move(topics), std::move(done)});
-  }
-  void alter_topics(const CallerPtr& caller, std::vector<AlterTopicRequest> topics, Millis timeout,
-                    UniqueFunction<void(std::vector<Result<void>>)> done) override {
-    asked_by(caller);
-    last_timeout = timeout;
-    alterations.push_back({std::move(topics), std::move(done)});
-  }
-  void delete_records(const CallerPtr& caller, std::vector<DeleteRecordsPart> parts, Millis timeout,
-                      UniqueFunction<void(std::vector<DeleteRecordsResult>)> done) override {
-    asked_by(caller);
-    last_timeout = timeout;
-    record_deletions.push_back({std::move(parts), std::move(done)});
   }
   void hand_back(const CallerPtr& caller, RaftGroupId, UniqueFunction<void(Result<void>)> done) override {
     asked_by(caller);
@@ -290,7 +179,7 @@ class FakeBroker final : public BrokerApi {
 
   /// Answers the oldest call in a queue.
   template <class Request, class Outcome>
-  static void answer(std::deque<Asked<Request, Outcome>>& questions, Outcome outcome) {
+  static void answer(std::deque<AskedCall<Request, Outcome>>& questions, Outcome outcome) {
     CHECK(!questions.empty(), "nothing was asked");
     auto done = std::move(questions.front().done);
     questions.pop_front();

@@ -36,8 +36,8 @@ TEST_F(AdminHandlers, CreatePartitionsInEveryVersion) {
     request.validate_only = true;
     client_->send(1, version, request);
     settle();
-    ASSERT_EQ(broker_.growths.size(), 1U);
-    const auto& asked = broker_.growths[0].request;
+    ASSERT_EQ(broker_.fake_topics.growths.size(), 1U);
+    const auto& asked = broker_.fake_topics.growths[0].request;
     ASSERT_EQ(asked.size(), 2U);
     EXPECT_EQ(asked[0].name, "orders");
     EXPECT_EQ(asked[0].count, 6);
@@ -45,7 +45,7 @@ TEST_F(AdminHandlers, CreatePartitionsInEveryVersion) {
     EXPECT_FALSE(asked[0].assignments);
     EXPECT_EQ(asked[1].assignments, (std::vector<std::vector<std::int32_t>>{{1}}));
     EXPECT_EQ(broker_.last_timeout, Millis(700));
-    FakeBroker::answer(broker_.growths,
+    FakeBroker::answer(broker_.fake_topics.growths,
                        std::vector<Result<void>>{{}, fail(Errc::invalid_partitions, "it has 2 already")});
     const auto response = client_->take<kafka::CreatePartitionsResponse>(1, version);
     ASSERT_EQ(response.results.size(), 2U);
@@ -67,9 +67,9 @@ TEST_F(AdminHandlers, CreatePartitionsRefusesShapesWithTheirOwnCodes) {
                     {"many", 1000, std::nullopt}};
   client_->send(1, 3, request);
   settle();
-  ASSERT_EQ(broker_.growths.size(), 1U);
-  ASSERT_EQ(broker_.growths[0].request.size(), 2U);
-  FakeBroker::answer(broker_.growths,
+  ASSERT_EQ(broker_.fake_topics.growths.size(), 1U);
+  ASSERT_EQ(broker_.fake_topics.growths[0].request.size(), 2U);
+  FakeBroker::answer(broker_.fake_topics.growths,
                      std::vector<Result<void>>{fail(Errc::invalid_argument, ""), fail(Errc::limit_reached, "")});
   std::vector<ErrorCode> codes;
   for (const auto& entry : client_->take<kafka::CreatePartitionsResponse>(1, 3).results)
@@ -91,8 +91,8 @@ TEST_F(AdminHandlers, DeleteRecordsInEveryVersion) {
                       {"b", {{PartitionIndex(1), Offset(-2)}}}};
     client_->send(1, version, request);
     settle();
-    ASSERT_EQ(broker_.record_deletions.size(), 1U);
-    const auto& asked = broker_.record_deletions[0].request;
+    ASSERT_EQ(broker_.fake_topics.record_deletions.size(), 1U);
+    const auto& asked = broker_.fake_topics.record_deletions[0].request;
     ASSERT_EQ(asked.size(), 3U);
     EXPECT_EQ(asked[0].topic.name, "a");
     EXPECT_EQ(asked[0].partition, PartitionIndex(0));
@@ -104,7 +104,7 @@ TEST_F(AdminHandlers, DeleteRecordsInEveryVersion) {
     results[0].log_start_offset = Offset(5);
     results[1].log_start_offset = Offset(77);
     results[2].error = Error{Errc::offset_out_of_range, ""};
-    FakeBroker::answer(broker_.record_deletions, std::move(results));
+    FakeBroker::answer(broker_.fake_topics.record_deletions, std::move(results));
     const auto response = client_->take<kafka::DeleteRecordsResponse>(1, version);
     ASSERT_EQ(response.topics.size(), 2U);
     ASSERT_EQ(response.topics[0].partitions.size(), 2U);
@@ -283,8 +283,8 @@ TEST_F(AdminHandlers, AlterConfigsInEveryVersion) {
                          {ConfigResource::topic, "bad name!", {{"retention.ms", "1"}}}};
     client_->send(1, version, request);
     settle();
-    ASSERT_EQ(broker_.alterations.size(), 1U);
-    const auto& asked = broker_.alterations[0].request;
+    ASSERT_EQ(broker_.fake_topics.alterations.size(), 1U);
+    const auto& asked = broker_.fake_topics.alterations[0].request;
     ASSERT_EQ(asked.size(), 2U);
     EXPECT_EQ(asked[0].name, "a");
     EXPECT_TRUE(asked[0].replace) << "what is not named goes back to its default";
@@ -293,7 +293,7 @@ TEST_F(AdminHandlers, AlterConfigsInEveryVersion) {
     EXPECT_EQ(asked[0].changes[0].operation, TopicSettingChange::Operation::set);
     EXPECT_EQ(asked[0].changes[0].value, "1");
     EXPECT_EQ(asked[0].changes[1].value, "2");
-    FakeBroker::answer(broker_.alterations,
+    FakeBroker::answer(broker_.fake_topics.alterations,
                        std::vector<Result<void>>{{}, fail(Errc::config, "there is no topic setting 'nothing'")});
     const auto response = client_->take<kafka::AlterConfigsResponse>(1, version);
     std::vector<ErrorCode> codes;
@@ -325,15 +325,15 @@ TEST_F(AdminHandlers, IncrementalAlterConfigsInEveryVersion) {
                          {ConfigResource::topic, "c", {{"retention.ms", ConfigOperation::set, std::nullopt}}}};
     client_->send(1, version, request);
     settle();
-    ASSERT_EQ(broker_.alterations.size(), 1U);
-    const auto& asked = broker_.alterations[0].request;
+    ASSERT_EQ(broker_.fake_topics.alterations.size(), 1U);
+    const auto& asked = broker_.fake_topics.alterations[0].request;
     ASSERT_EQ(asked.size(), 1U);
     EXPECT_FALSE(asked[0].replace);
     std::vector<Operation> operations;
     for (const TopicSettingChange& change : asked[0].changes) operations.push_back(change.operation);
     EXPECT_EQ(operations, (std::vector{Operation::set, Operation::remove, Operation::append, Operation::subtract}))
         << "without a deletion of what topics don't have";
-    FakeBroker::answer(broker_.alterations, std::vector<Result<void>>{fail(Errc::not_ready, "retry")});
+    FakeBroker::answer(broker_.fake_topics.alterations, std::vector<Result<void>>{fail(Errc::not_ready, "retry")});
     const auto response = client_->take<kafka::IncrementalAlterConfigsResponse>(1, version);
     ASSERT_EQ(response.responses.size(), 3U);
     EXPECT_EQ(response.responses[0].error_code, ErrorCode::not_controller) << "which clients retry";

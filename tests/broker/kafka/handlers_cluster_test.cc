@@ -25,14 +25,14 @@ class ClusterHandlers : public ListenerTest {
   kafka::MetadataResponseTopic created(std::string_view name, std::optional<Error> error, bool appears) {
     client_->send(9, 9, about({name}));
     settle();
-    if (broker_.creates.size() != 1) {
+    if (broker_.fake_topics.creates.size() != 1) {
       ADD_FAILURE() << "no topic was created";
       return {};
     }
     if (appears) broker_.add_topic(std::string(name), 1);
     std::vector<CreateTopicResult> results(1);
     results[0].error = std::move(error);
-    FakeBroker::answer(broker_.creates, std::move(results));
+    FakeBroker::answer(broker_.fake_topics.creates, std::move(results));
     return client_->take<kafka::MetadataResponse>(9, 9).topics.at(0);
   }
 
@@ -120,7 +120,7 @@ TEST_F(ClusterHandlers, AllTopicsAndNone) {
   EXPECT_TRUE(metadata(1, none).topics.empty());
   EXPECT_EQ(metadata(1, all).topics.size(), 2U);
   EXPECT_EQ(metadata(12, all).topics.size(), 2U);
-  EXPECT_TRUE(broker_.creates.empty());
+  EXPECT_TRUE(broker_.fake_topics.creates.empty());
 }
 
 TEST_F(ClusterHandlers, APartitionWithoutAReadyLeader) {
@@ -155,7 +155,7 @@ TEST_F(ClusterHandlers, ByIdFromV12) {
   for (const std::int16_t version : {10, 11}) {
     EXPECT_EQ(metadata(version, request).topics.at(0).error_code, ErrorCode::invalid_request);
   }
-  EXPECT_TRUE(broker_.creates.empty());
+  EXPECT_TRUE(broker_.fake_topics.creates.empty());
 }
 
 TEST_F(ClusterHandlers, RepeatsAreAnsweredOnce) {
@@ -169,14 +169,14 @@ TEST_F(ClusterHandlers, MissingTopicsAreCreatedWhenNamed) {
   client_->send(1, 9, about({"new-1", "there", "_auth", "bad/name", "_new-2"}));
   broker_.add_topic("there", 1);
   settle();
-  ASSERT_EQ(broker_.creates.size(), 1U);
+  ASSERT_EQ(broker_.fake_topics.creates.size(), 1U);
   EXPECT_TRUE(client_->replies().empty());
-  ASSERT_EQ(broker_.creates[0].request.size(), 2U);
-  EXPECT_EQ(broker_.creates[0].request[0].name, "new-1");
-  EXPECT_EQ(broker_.creates[0].request[0].partitions, -1);
-  EXPECT_EQ(broker_.creates[0].request[1].name, "_new-2");
+  ASSERT_EQ(broker_.fake_topics.creates[0].request.size(), 2U);
+  EXPECT_EQ(broker_.fake_topics.creates[0].request[0].name, "new-1");
+  EXPECT_EQ(broker_.fake_topics.creates[0].request[0].partitions, -1);
+  EXPECT_EQ(broker_.fake_topics.creates[0].request[1].name, "_new-2");
   broker_.add_topic("new-1", 3);
-  FakeBroker::answer(broker_.creates, std::vector<CreateTopicResult>(2));
+  FakeBroker::answer(broker_.fake_topics.creates, std::vector<CreateTopicResult>(2));
   const auto response = client_->take<kafka::MetadataResponse>(1, 9);
   ASSERT_EQ(response.topics.size(), 5U);
   EXPECT_EQ(response.topics[0].error_code, ErrorCode::none);
@@ -221,7 +221,7 @@ TEST_F(ClusterHandlers, NothingIsCreatedWhereThatIsNotAllowed) {
   broker_.allow_auto_create = false;
   EXPECT_EQ(metadata(9, about({"nobody"})).topics.at(0).error_code, ErrorCode::unknown_topic_or_partition);
   EXPECT_EQ(metadata(9, about({""})).topics.at(0).error_code, ErrorCode::invalid_topic);
-  EXPECT_TRUE(broker_.creates.empty());
+  EXPECT_TRUE(broker_.fake_topics.creates.empty());
 }
 
 TEST_F(ClusterHandlers, ThereIsNoAuthenticationToBegin) {
@@ -263,8 +263,8 @@ TEST_F(ClusterHandlers, CreateTopicsInEveryVersion) {
     request.topics.push_back(topic);
     client_->send(1, version, request);
     settle();
-    ASSERT_EQ(broker_.creates.size(), 1U);
-    const CreateTopicRequest& asked = broker_.creates[0].request.at(0);
+    ASSERT_EQ(broker_.fake_topics.creates.size(), 1U);
+    const CreateTopicRequest& asked = broker_.fake_topics.creates[0].request.at(0);
     EXPECT_EQ(asked.name, "orders");
     EXPECT_EQ(asked.partitions, 4);
     EXPECT_EQ(asked.replication_factor, 1);
@@ -279,7 +279,7 @@ TEST_F(ClusterHandlers, CreateTopicsInEveryVersion) {
     results[0].topic.replication_factor = 1;
     results[0].topic.settings.retention_ms = 1000;
     const TopicId id = results[0].topic.id;
-    FakeBroker::answer(broker_.creates, std::move(results));
+    FakeBroker::answer(broker_.fake_topics.creates, std::move(results));
     const auto response = client_->take<kafka::CreateTopicsResponse>(1, version);
     const auto& entry = response.topics.at(0);
     EXPECT_EQ(entry.name, "orders");
@@ -337,15 +337,15 @@ TEST_F(ClusterHandlers, CreateTopicsRefusesShapesWithTheirOwnCodes) {
   };
   client_->send(1, 6, request);
   settle();
-  ASSERT_EQ(broker_.creates.size(), 1U);
-  ASSERT_EQ(broker_.creates[0].request.size(), 5U);
-  EXPECT_EQ(broker_.creates[0].request[0].assignments.size(), 2U);
+  ASSERT_EQ(broker_.fake_topics.creates.size(), 1U);
+  ASSERT_EQ(broker_.fake_topics.creates[0].request.size(), 5U);
+  EXPECT_EQ(broker_.fake_topics.creates[0].request[0].assignments.size(), 2U);
   std::vector<CreateTopicResult> results(5);
   results[1].error = Error{Errc::topic_exists, "topic 'exists' exists"};
   results[2].error = Error{Errc::invalid_partitions, ""};
   results[3].error = Error{Errc::invalid_replication, ""};
   results[4].error = Error{Errc::invalid_argument, ""};
-  FakeBroker::answer(broker_.creates, std::move(results));
+  FakeBroker::answer(broker_.fake_topics.creates, std::move(results));
   const auto response = client_->take<kafka::CreateTopicsResponse>(1, 6);
   std::vector<ErrorCode> codes;
   for (const auto& entry : response.topics) codes.push_back(entry.error_code);
@@ -369,15 +369,15 @@ TEST_F(ClusterHandlers, DeleteTopicsInEveryVersion) {
     request.topics = {{"a", {}}, {std::nullopt, id}, {"both", id}, {std::nullopt, {}}};
     client_->send(1, version, request);
     settle();
-    ASSERT_EQ(broker_.deletes.size(), 1U);
-    ASSERT_EQ(broker_.deletes[0].request.size(), 2U);
-    EXPECT_EQ(broker_.deletes[0].request[0].name, "a");
-    EXPECT_EQ(broker_.deletes[0].request[1].id.is_zero(), version < 6);
+    ASSERT_EQ(broker_.fake_topics.deletes.size(), 1U);
+    ASSERT_EQ(broker_.fake_topics.deletes[0].request.size(), 2U);
+    EXPECT_EQ(broker_.fake_topics.deletes[0].request[0].name, "a");
+    EXPECT_EQ(broker_.fake_topics.deletes[0].request[1].id.is_zero(), version < 6);
     std::vector<DeleteTopicResult> results(2);
     results[0].name = "a";
     results[0].id = id;
     results[1].error = Error{version < 6 ? Errc::unknown_topic : Errc::unknown_topic_id, "no such topic"};
-    FakeBroker::answer(broker_.deletes, std::move(results));
+    FakeBroker::answer(broker_.fake_topics.deletes, std::move(results));
     const auto response = client_->take<kafka::DeleteTopicsResponse>(1, version);
     ASSERT_EQ(response.responses.size(), version < 6 ? 2U : 4U);
     EXPECT_EQ(response.responses[0].name, "a");

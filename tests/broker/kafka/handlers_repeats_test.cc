@@ -59,13 +59,13 @@ TEST_F(RepeatsHandlers, ALongNameIsNotCopiedForEveryPartition) {
   EXPECT_LE(names(broker_.fetches[0].request.parts), most);
   EXPECT_LE(names(broker_.offsets.at(0).request.parts), most);
   EXPECT_LE(names(broker_.epoch_questions.at(0).request), most);
-  EXPECT_LE(names(broker_.record_deletions.at(0).request), most);
+  EXPECT_LE(names(broker_.fake_topics.record_deletions.at(0).request), most);
   // The replies contain the requested name.
   FakeBroker::answer(broker_.produces, std::vector<ProducePartResult>(kPartitions));
   FakeBroker::answer(broker_.fetches, std::vector<FetchPartResult>(kPartitions));
   FakeBroker::answer(broker_.offsets, std::vector<ListOffsetsResult>(kPartitions));
   FakeBroker::answer(broker_.epoch_questions, std::vector<EpochEndResult>(kPartitions));
-  FakeBroker::answer(broker_.record_deletions, std::vector<DeleteRecordsResult>(kPartitions));
+  FakeBroker::answer(broker_.fake_topics.record_deletions, std::vector<DeleteRecordsResult>(kPartitions));
   EXPECT_EQ(appends->take<kafka::ProduceResponse>(1, 9).responses.at(0).name, long_name_);
   EXPECT_EQ(client_->take<kafka::FetchResponse>(2, 11).responses.at(0).topic, long_name_);
   EXPECT_EQ(client_->take<kafka::ListOffsetsResponse>(3, 6).topics.at(0).name, long_name_);
@@ -116,14 +116,14 @@ TEST_F(RepeatsHandlers, DeleteTopicsOfOneTopicTwice) {
   const auto second = connect();
   second->send(2, 5, request);
   settle();
-  ASSERT_EQ(broker_.deletes.size(), 2U);
-  ASSERT_EQ(broker_.deletes[0].request.size(), 2U);
-  EXPECT_EQ(broker_.deletes[0].request[0].name, "b");
-  EXPECT_EQ(broker_.deletes[0].request[1].id, lone);
-  ASSERT_EQ(broker_.deletes[1].request.size(), 1U);
-  EXPECT_EQ(broker_.deletes[1].request[0].name, "b");
-  FakeBroker::answer(broker_.deletes, std::vector<DeleteTopicResult>(2));
-  FakeBroker::answer(broker_.deletes, std::vector<DeleteTopicResult>(1));
+  ASSERT_EQ(broker_.fake_topics.deletes.size(), 2U);
+  ASSERT_EQ(broker_.fake_topics.deletes[0].request.size(), 2U);
+  EXPECT_EQ(broker_.fake_topics.deletes[0].request[0].name, "b");
+  EXPECT_EQ(broker_.fake_topics.deletes[0].request[1].id, lone);
+  ASSERT_EQ(broker_.fake_topics.deletes[1].request.size(), 1U);
+  EXPECT_EQ(broker_.fake_topics.deletes[1].request[0].name, "b");
+  FakeBroker::answer(broker_.fake_topics.deletes, std::vector<DeleteTopicResult>(2));
+  FakeBroker::answer(broker_.fake_topics.deletes, std::vector<DeleteTopicResult>(1));
   const auto codes = [](const kafka::DeleteTopicsResponse& response) {
     std::string text;
     for (const auto& entry : response.responses) text += std::string(error_name(entry.error_code)) + " ";

@@ -89,9 +89,9 @@ TEST_F(KafkaSessionTest, RequestsTakeEffectInTheirOrder) {
   client->send(5, 4, removal);
   client->send(6, 9, produce_of(batch_));
   settle();
-  ASSERT_EQ(broker_.deletes.size(), 1U);
+  ASSERT_EQ(broker_.fake_topics.deletes.size(), 1U);
   EXPECT_TRUE(broker_.produces.empty()) << "nothing passes a change of topics";
-  FakeBroker::answer(broker_.deletes, std::vector<DeleteTopicResult>(1));
+  FakeBroker::answer(broker_.fake_topics.deletes, std::vector<DeleteTopicResult>(1));
   settle();
   EXPECT_EQ(broker_.produces.size(), 1U);
 }

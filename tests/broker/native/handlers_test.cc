@@ -84,12 +84,12 @@ TEST_F(NativeHandlersTest, LayoutMakesWhatIsMissingIfAsked) {
   asked.add_names("_auth");
   asked.set_create_missing(true);
   send(FrameKind::layout, asked);
-  ASSERT_EQ(broker_.creates.size(), 1U);
-  ASSERT_EQ(broker_.creates[0].request.size(), 1U);
-  EXPECT_EQ(broker_.creates[0].request[0].name, "fresh");
+  ASSERT_EQ(broker_.fake_topics.creates.size(), 1U);
+  ASSERT_EQ(broker_.fake_topics.creates[0].request.size(), 1U);
+  EXPECT_EQ(broker_.fake_topics.creates[0].request[0].name, "fresh");
   EXPECT_EQ(client_->untaken(), "");
   broker_.add_topic("fresh", 1);
-  FakeBroker::answer(broker_.creates, {CreateTopicResult{}});
+  FakeBroker::answer(broker_.fake_topics.creates, {CreateTopicResult{}});
   const auto reply = client_->take<pb::LayoutReply>(FrameKind::layout_reply, id_);
   EXPECT_EQ(reply.topics_size(), 2);
   EXPECT_EQ(reply.errors_size(), 1);
@@ -306,13 +306,14 @@ TEST_F(NativeHandlersTest, DeleteRecords) {
   asked.mutable_parts(2)->set_before(-1);
   asked.set_timeout_ms(2000);
   send(FrameKind::delete_records, asked);
-  ASSERT_EQ(broker_.record_deletions.size(), 1U);
-  ASSERT_EQ(broker_.record_deletions[0].request.size(), 2U);
-  EXPECT_FALSE(broker_.record_deletions[0].request[0].before) << "all of it";
-  EXPECT_EQ(broker_.record_deletions[0].request[1].before, Offset(7));
+  ASSERT_EQ(broker_.fake_topics.record_deletions.size(), 1U);
+  ASSERT_EQ(broker_.fake_topics.record_deletions[0].request.size(), 2U);
+  EXPECT_FALSE(broker_.fake_topics.record_deletions[0].request[0].before) << "all of it";
+  EXPECT_EQ(broker_.fake_topics.record_deletions[0].request[1].before, Offset(7));
   EXPECT_EQ(broker_.last_timeout, Millis(2000));
-  FakeBroker::answer(broker_.record_deletions, {{.error = std::nullopt, .log_start_offset = Offset(90)},
-                                                {.error = Error{Errc::offset_out_of_range, "beyond the end"}}});
+  FakeBroker::answer(broker_.fake_topics.record_deletions,
+                     {{.error = std::nullopt, .log_start_offset = Offset(90)},
+                      {.error = Error{Errc::offset_out_of_range, "beyond the end"}}});
   const auto reply = client_->take<pb::RecordsDeleted>(FrameKind::records_deleted, id_);
   EXPECT_EQ(reply.parts(0).start_offset(), 90);
   EXPECT_EQ(reply.parts(1).error().code(), 200U);

@@ -20,8 +20,8 @@ TEST_F(NativeHandlersTest, CreateTopic) {
   asked.set_timeout_ms(2000);
   for (const std::int64_t offset : {0, 7, -1}) asked.add_first_offsets(offset);
   send(FrameKind::create_topic, asked);
-  ASSERT_EQ(broker_.creates.size(), 1U);
-  const CreateTopicRequest& topic = broker_.creates[0].request[0];
+  ASSERT_EQ(broker_.fake_topics.creates.size(), 1U);
+  const CreateTopicRequest& topic = broker_.fake_topics.creates[0].request[0];
   EXPECT_EQ(topic.name, "new");
   EXPECT_EQ(topic.partitions, 3);
   EXPECT_EQ(topic.replication_factor, -1);
@@ -31,12 +31,12 @@ TEST_F(NativeHandlersTest, CreateTopic) {
   EXPECT_EQ(broker_.last_timeout, Millis(2000));
   CreateTopicResult result;
   result.topic = orders_;
-  FakeBroker::answer(broker_.creates, {std::move(result)});
+  FakeBroker::answer(broker_.fake_topics.creates, {std::move(result)});
   EXPECT_EQ(client_->take<pb::TopicCreated>(FrameKind::topic_created, id_).topic().partitions_size(), 2);
   send(FrameKind::create_topic, asked);
   result = {};
   result.error = Error{Errc::topic_exists, "it is there"};
-  FakeBroker::answer(broker_.creates, {std::move(result)});
+  FakeBroker::answer(broker_.fake_topics.creates, {std::move(result)});
   EXPECT_EQ(client_->take_error(id_).code(), 204U);
   asked.set_partitions(0x80000000);
   EXPECT_EQ(ask_in_vain(FrameKind::create_topic, asked).code(), 206U);
@@ -50,8 +50,8 @@ TEST_F(NativeHandlersTest, DeleteAlterGrow) {
   EXPECT_EQ(ask_in_vain(FrameKind::delete_topic, gone).code(), 103U);
   gone.set_topic_id(std::string(native::topic_id_bytes(paid_.id)));
   send(FrameKind::delete_topic, gone);
-  EXPECT_EQ(broker_.deletes[0].request[0].id, paid_.id);
-  FakeBroker::answer(broker_.deletes, {DeleteTopicResult{}});
+  EXPECT_EQ(broker_.fake_topics.deletes[0].request[0].id, paid_.id);
+  FakeBroker::answer(broker_.fake_topics.deletes, {DeleteTopicResult{}});
   client_->take<pb::Done>(FrameKind::done, id_);
 
   pb::AlterTopic other;
@@ -60,13 +60,13 @@ TEST_F(NativeHandlersTest, DeleteAlterGrow) {
   other.add_changes()->set_name("retention.bytes");
   other.mutable_changes(1)->set_value("5");
   send(FrameKind::alter_topic, other);
-  const auto& changes = broker_.alterations[0].request[0].changes;
+  const auto& changes = broker_.fake_topics.alterations[0].request[0].changes;
   EXPECT_EQ(changes[0].operation, TopicSettingChange::Operation::remove);
   EXPECT_EQ(changes[1].operation, TopicSettingChange::Operation::set);
   EXPECT_EQ(changes[1].value, "5");
   std::vector<Result<void>> outcomes;
   outcomes.push_back(fail(Errc::config, "5 is too little"));
-  FakeBroker::answer(broker_.alterations, std::move(outcomes));
+  FakeBroker::answer(broker_.fake_topics.alterations, std::move(outcomes));
   const auto error = client_->take_error(id_);
   EXPECT_EQ(error.code(), 208U);
   EXPECT_EQ(error.topic(), "audit");
@@ -75,8 +75,8 @@ TEST_F(NativeHandlersTest, DeleteAlterGrow) {
   more.set_name("audit");
   more.set_partitions(8);
   send(FrameKind::grow_topic, more);
-  EXPECT_EQ(broker_.growths[0].request[0].count, 8);
-  FakeBroker::answer(broker_.growths, std::vector<Result<void>>(1));
+  EXPECT_EQ(broker_.fake_topics.growths[0].request[0].count, 8);
+  FakeBroker::answer(broker_.fake_topics.growths, std::vector<Result<void>>(1));
   client_->take<pb::Done>(FrameKind::done, id_);
 }
 

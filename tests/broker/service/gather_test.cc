@@ -7,6 +7,7 @@
 #include <string>
 
 #include "broker/api/broker_api.h"
+#include "broker/api/topic_api.h"
 #include "tests/sim/clock/sim_clock.h"
 
 namespace sluice::broker {

@@ -125,7 +125,8 @@ void AccessWorld::start_node() {
   if (is_new) {
     std::vector<CreateTopicRequest> topics;
     for (const std::string& name : kAccessTopics) topics.emplace_back().name = name;
-    life_->api(0).create_topics(kLocalOwner, std::move(topics), Millis(5'000), [awaited](const auto&) { --*awaited; });
+    life_->api(0).topics().create_topics(kLocalOwner, std::move(topics), Millis(5'000),
+                                         [awaited](const auto&) { --*awaited; });
   }
   runs_until([&] { return *awaited == 0; });
   if (std::exchange(writing_, false) && !periods_.back().model.is_in(life_->api(0).access().view()))

@@ -156,9 +156,10 @@ void TopicChanges::ask() {
     if (life == life_number_) answered(results[0]);
   };
   if (change_->partitions > 0)
-    any_api().grow_topics(kSomebody, {{topic->name, change_->partitions, std::nullopt, false}}, Millis(3000), done);
+    any_api().topics().grow_topics(kSomebody, {{topic->name, change_->partitions, std::nullopt, false}}, Millis(3000),
+                                   done);
   else
-    any_api().alter_topics(
+    any_api().topics().alter_topics(
         kSomebody,
         {{topic->name,
           {{"max.message.bytes", TopicSettingChange::Operation::set, std::to_string(change_->max_message_bytes)}},
@@ -224,13 +225,13 @@ void TopicChanges::delete_records(const PartitionId& id, std::optional<Offset> b
     model.delete_asked = std::max(model.delete_asked, before->value);
   }
   ++calls_;
-  any_api().delete_records(kSomebody, {{{"", id.topic}, id.index, before}}, Millis(3000),
-                           [this, life = life_number_, id, before, start = model.start,
-                            end = model.end](const std::vector<DeleteRecordsResult>& results) {
-                             if (life != life_number_) return;
-                             --calls_;
-                             deleted(id, before, start, end, results[0]);
-                           });
+  any_api().topics().delete_records(kSomebody, {{{"", id.topic}, id.index, before}}, Millis(3000),
+                                    [this, life = life_number_, id, before, start = model.start,
+                                     end = model.end](const std::vector<DeleteRecordsResult>& results) {
+                                      if (life != life_number_) return;
+                                      --calls_;
+                                      deleted(id, before, start, end, results[0]);
+                                    });
 }
 
 void TopicChanges::deleted(const PartitionId& id, std::optional<Offset> before, std::int64_t start_before,

@@ -299,12 +299,12 @@ void Workload::topics_step() {
 void Workload::create_topic() {
   topic_->under_way = true;
   ++calls_;
-  any_api().create_topics(kSomebody, {topic_->request}, Millis(3000),
-                          [this, life = life_number_](const std::vector<CreateTopicResult>& results) {
-                            if (life != life_number_) return;
-                            --calls_;
-                            created(results[0]);
-                          });
+  any_api().topics().create_topics(kSomebody, {topic_->request}, Millis(3000),
+                                   [this, life = life_number_](const std::vector<CreateTopicResult>& results) {
+                                     if (life != life_number_) return;
+                                     --calls_;
+                                     created(results[0]);
+                                   });
 }
 
 void Workload::created(const CreateTopicResult& result) {
@@ -343,12 +343,12 @@ void Workload::delete_topic(TopicModel& topic) {
 void Workload::ask_delete() {
   topic_->under_way = true;
   ++calls_;
-  any_api().delete_topics(kSomebody, {{"", topic_->id}}, Millis(3000),
-                          [this, life = life_number_](const std::vector<DeleteTopicResult>& results) {
-                            if (life != life_number_) return;
-                            --calls_;
-                            deleted(results[0]);
-                          });
+  any_api().topics().delete_topics(kSomebody, {{"", topic_->id}}, Millis(3000),
+                                   [this, life = life_number_](const std::vector<DeleteTopicResult>& results) {
+                                     if (life != life_number_) return;
+                                     --calls_;
+                                     deleted(results[0]);
+                                   });
 }
 
 void Workload::deleted(const DeleteTopicResult& result) {

@@ -89,13 +89,13 @@ void Users::create(const std::string& topic, const std::function<void()>& next) 
       [=, this](const Outcome& outcome) {
         ShardServices* const api = world_.any_api();
         if (api == nullptr) return outcome(unreachable());
-        api->create_topics(caller(), {{topic, kPartitions, -1, {}, {{"retention.ms", "-1"}}}}, kRequestLimit,
-                           [=, this](const std::vector<CreateTopicResult>& results) {
-                             const CreateTopicResult& result = results.front();
-                             if (!result.error && result.partitions != kPartitions)
-                               world_.violate("a new topic is described wrongly");
-                             outcome(except(Errc::topic_exists, result.error));
-                           });
+        api->topics().create_topics(caller(), {{topic, kPartitions, -1, {}, {{"retention.ms", "-1"}}}}, kRequestLimit,
+                                    [=, this](const std::vector<CreateTopicResult>& results) {
+                                      const CreateTopicResult& result = results.front();
+                                      if (!result.error && result.partitions != kPartitions)
+                                        world_.violate("a new topic is described wrongly");
+                                      outcome(except(Errc::topic_exists, result.error));
+                                    });
       },
       next);
 }
@@ -117,13 +117,15 @@ void Users::change_topic(int step) {
             world_.violate("a node has answered before its view has the change of " + topic);
           outcome(except(Errc::invalid_partitions, error_in(results.front())));
         };
-        if (step % 4 == 1) return api->grow_topics(caller(), {{topic, kPartitions + 1, {}}}, kRequestLimit, changed);
+        if (step % 4 == 1)
+          return api->topics().grow_topics(caller(), {{topic, kPartitions + 1, {}}}, kRequestLimit, changed);
         if (step % 4 == 2)
-          return api->alter_topics(caller(), {{topic, {{.name = "retention.ms", .value = "100000"}}}}, kRequestLimit,
-                                   changed);
-        api->delete_topics(caller(), {{topic, {}}}, kRequestLimit, [=](const std::vector<DeleteTopicResult>& results) {
-          outcome(except(Errc::unknown_topic, results.front().error));
-        });
+          return api->topics().alter_topics(caller(), {{topic, {{.name = "retention.ms", .value = "100000"}}}},
+                                            kRequestLimit, changed);
+        api->topics().delete_topics(caller(), {{topic, {}}}, kRequestLimit,
+                                    [=](const std::vector<DeleteTopicResult>& results) {
+                                      outcome(except(Errc::unknown_topic, results.front().error));
+                                    });
       },
       next);
 }

@@ -32,7 +32,7 @@ void Users::write_searched() {
         ShardServices* const api = leader_of(kSearched, partition);
         if (api == nullptr) return outcome(Error{Errc::not_leader, "no leader is known"});
         if (deletes)
-          return api->delete_records(
+          return api->topics().delete_records(
               caller(), {{{kSearched, {}}, partition, start}}, kWriteLimit,
               [=](const std::vector<DeleteRecordsResult>& results) { outcome(results.front().error); });
         BatchBuilder builder({});

@@ -1,0 +1,52 @@
+#include "broker/service/access/topic_gate.h"
+
+#include "broker/service/access/sieve.h"
+
+namespace sluice::broker {
+
+void TopicGate::create_topics(const CallerPtr& caller, std::vector<CreateTopicRequest> parts, Millis timeout,
+                              UniqueFunction<void(std::vector<CreateTopicResult>)> done) {
+  Sieve sieve(context_, *caller);
+  const bool may_create_all = sieve.allows({Resource::cluster, Operation::create}, kClusterName);
+  const auto check = [&](const CreateTopicRequest& topic) {
+    return may_create_all ? std::nullopt : sieve.check({Resource::topic, Operation::create}, topic.name);
+  };
+  sieve.sift(std::move(parts), std::move(done), check, RefusedAs<CreateTopicResult>(), [&](auto allowed, auto then) {
+    inner().create_topics(caller, std::move(allowed), timeout, std::move(then));
+  });
+}
+
+void TopicGate::delete_topics(const CallerPtr& caller, std::vector<TopicRef> parts, Millis timeout,
+                              UniqueFunction<void(std::vector<DeleteTopicResult>)> done) {
+  Sieve sieve(context_, *caller);
+  const auto check = [&](const TopicRef& topic) { return sieve.check(Operation::remove, topic); };
+  sieve.sift(std::move(parts), std::move(done), check, RefusedAs<DeleteTopicResult>(), [&](auto allowed, auto then) {
+    inner().delete_topics(caller, std::move(allowed), timeout, std::move(then));
+  });
+}
+
+void TopicGate::grow_topics(const CallerPtr& caller, std::vector<GrowTopicRequest> parts, Millis timeout,
+                            UniqueFunction<void(std::vector<Result<void>>)> done) {
+  Sieve sieve(context_, *caller);
+  sieve.sift(
+      std::move(parts), std::move(done), on_its_name(sieve, Operation::alter), RefusedAs<Result<void>>(),
+      [&](auto allowed, auto then) { inner().grow_topics(caller, std::move(allowed), timeout, std::move(then)); });
+}
+
+void TopicGate::alter_topics(const CallerPtr& caller, std::vector<AlterTopicRequest> parts, Millis timeout,
+                             UniqueFunction<void(std::vector<Result<void>>)> done) {
+  Sieve sieve(context_, *caller);
+  sieve.sift(
+      std::move(parts), std::move(done), on_its_name(sieve, Operation::alter_configs), RefusedAs<Result<void>>(),
+      [&](auto allowed, auto then) { inner().alter_topics(caller, std::move(allowed), timeout, std::move(then)); });
+}
+
+void TopicGate::delete_records(const CallerPtr& caller, std::vector<DeleteRecordsPart> parts, Millis timeout,
+                               UniqueFunction<void(std::vector<DeleteRecordsResult>)> done) {
+  Sieve sieve(context_, *caller);
+  sieve.sift(
+      std::move(parts), std::move(done), on_its_topic(sieve, Operation::remove), RefusedAs<DeleteRecordsResult>(),
+      [&](auto allowed, auto then) { inner().delete_records(caller, std::move(allowed), timeout, std::move(then)); });
+}
+
+}  // namespace sluice::broker

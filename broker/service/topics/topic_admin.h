@@ -1,0 +1,35 @@
+// One thread's TopicApi, behind the gate. It adds the caller to each request, for the history, and passes the request to
+// its service. Owner: ShardServices. Thread safety: its thread.
+#pragma once
+
+#include "broker/api/topic_api.h"
+
+namespace sluice::broker {
+
+class DeleteRecordsService;
+class TopicChangeService;
+class TopicService;
+
+class TopicAdmin final : public TopicApi {
+ public:
+  TopicAdmin(TopicService& topics, TopicChangeService& topic_changes, DeleteRecordsService& delete_records)
+      : topics_(topics), topic_changes_(topic_changes), delete_records_(delete_records) {}
+
+  void create_topics(const CallerPtr& caller, std::vector<CreateTopicRequest> topics, Millis limit,
+                     UniqueFunction<void(std::vector<CreateTopicResult>)> done) override;
+  void delete_topics(const CallerPtr& caller, std::vector<TopicRef> topics, Millis limit,
+                     UniqueFunction<void(std::vector<DeleteTopicResult>)> done) override;
+  void grow_topics(const CallerPtr& caller, std::vector<GrowTopicRequest> topics, Millis limit,
+                   UniqueFunction<void(std::vector<Result<void>>)> done) override;
+  void alter_topics(const CallerPtr& caller, std::vector<AlterTopicRequest> topics, Millis limit,
+                    UniqueFunction<void(std::vector<Result<void>>)> done) override;
+  void delete_records(const CallerPtr& caller, std::vector<DeleteRecordsPart> parts, Millis limit,
+                      UniqueFunction<void(std::vector<DeleteRecordsResult>)> done) override;
+
+ private:
+  TopicService& topics_;
+  TopicChangeService& topic_changes_;
+  DeleteRecordsService& delete_records_;
+};
+
+}  // namespace sluice::broker
