@@ -18,10 +18,9 @@
 #include "broker/api/certificate_source.h"
 #include "broker/core/access/auth_view.h"
 #include "broker/core/cluster_view.h"
-#include "broker/service/cluster/peers.h"
-#include "broker/service/groups/group_options.h"
-#include "broker/service/records/topic_clients.h"
+#include "broker/service/group_options.h"
 #include "broker/service/service_stats.h"
+#include "broker/service/topic_clients.h"
 #include "broker/shard/mailbox.h"
 #include "protocol/base/check.h"
 #include "protocol/base/random.h"
@@ -42,6 +41,7 @@ enum class ServiceName : std::uint8_t {
   platform,
   produce,
   producer_ids,
+  questions,
   queue_groups,
   queue_notes,
   registrars,
@@ -62,6 +62,7 @@ inline constexpr std::size_t kServiceNames = static_cast<std::size_t>(ServiceNam
 enum class StoredKind : std::uint8_t { groups, platform, discovery, auth };
 
 class NodeAccess;
+class Peers;
 class Replica;
 class Shard;
 struct Partition;
@@ -123,8 +124,6 @@ struct ServiceContext {
   bool ended = false;  ///< the services are being destroyed, and must not send messages any more
   ServiceStats stats = {};
   TopicClients clients = {};
-  /// Answers a question of another node's console. Empty: this thread has no such service.
-  UniqueFunction<void(const std::string&, UniqueFunction<void(SharedBytes)>)> answer_console = {};
 
   /// The constructors of services call this.
   template <class Service>

@@ -13,11 +13,14 @@ constexpr Nanos kSweepEvery = std::chrono::seconds(1);
 
 ShardServices::ShardServices(ServiceOptions options, ShardId id, unsigned shard_count, Clock& clock, Random& random)
     : context_{.options = std::move(options), .id = id, .shard_count = shard_count, .clock = clock, .random = random},
+      questions_(context_),
       access_(context_),
       leaders_(context_, [this](auto... change) { tell_leadership(change...); }),
       tables_(context_),
       members_(context_, leaders_, tables_, [this](NodeId node, bool down) { tell_down(node, down); }),
-      table_home_(context_, tables_),
+      table_home_(
+          context_, tables_,
+          [](ServiceContext& there, const std::vector<RowPtr>& rows) { there.service<AccessService>().take(rows); }),
       platform_(context_),
       rows_(context_),
       registry_(context_, platform_),

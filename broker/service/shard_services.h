@@ -16,6 +16,8 @@
 #include "broker/service/access/access_service.h"
 #include "broker/service/access/gate.h"
 #include "broker/service/cluster/members.h"
+#include "broker/service/cluster/question_handlers.h"
+#include "broker/service/cluster/table_client.h"
 #include "broker/service/groups/group_service.h"
 #include "broker/service/records/delete_records_service.h"
 #include "broker/service/records/fetch_service.h"
@@ -32,7 +34,6 @@
 #include "broker/service/subscriptions/subscription_service.h"
 #include "broker/service/tables/platform_service.h"
 #include "broker/service/tables/row_service.h"
-#include "broker/service/tables/table_client.h"
 #include "broker/service/tables/table_home.h"
 #include "broker/service/topics/topic_admin.h"
 #include "broker/service/topics/topic_change_service.h"
@@ -142,6 +143,7 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
   void layout_moved();
 
   ServiceContext context_;
+  QuestionHandlers questions_;  ///< the other services add their handlers to it
   AccessService access_;
   Leaders leaders_;
   TableClient tables_;

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "broker/service/access/access_service.h"
+#include "broker/service/cluster/peers.h"
 #include "broker/service/gather.h"
 #include "protocol/base/utf8.h"
 

@@ -1,6 +1,7 @@
 #include "broker/service/access/access_service.h"
 
 #include "broker/service/access/access_reports.h"
+#include "broker/service/cluster/question_handlers.h"
 #include "protocol/base/utf8.h"
 
 namespace sluice::broker {
@@ -12,6 +13,12 @@ AccessService::AccessService(ServiceContext& context)
       tokens_(context, *this, *node_),
       logins_(context, *node_, tokens_) {
   context.offer(*this);
+  context.service<QuestionHandlers>().add_for_node(
+      [](const pb::Question& question) { return question.has_access(); },
+      [this](const pb::Question& question, QuestionHandlers::RawReply done) {
+        const pb::Answer answer = answer_access_question(context_, question.access());
+        done(SharedBytes::copy_of(as_bytes(answer.SerializeAsString())));
+      });
 }
 
 void AccessService::take(const std::vector<RowPtr>& rows) {

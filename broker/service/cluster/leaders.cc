@@ -4,12 +4,6 @@
 
 #include <utility>
 
-#include "broker/service/access/access_reports.h"
-#include "broker/service/cluster/members.h"
-#include "broker/service/cluster/part_questions.h"
-#include "broker/service/cluster/topic_questions.h"
-#include "broker/service/registry/lease_signs.h"
-#include "broker/service/subscriptions/queue_notes.h"
 #include "broker/shard/shard.h"
 
 namespace sluice::broker {
@@ -20,18 +14,6 @@ constexpr Nanos kMostWaitForOwnCopy = std::chrono::seconds(5);
 constexpr Nanos kMostWaitForLeader = std::chrono::seconds(3);
 /// A busy follower misses a beat now and then. That must not change what clients are told.
 constexpr Millis kListedInSyncFor{600};
-
-RaftGroupId group_of(const pb::Question& question) {
-  if (question.has_submit()) return RaftGroupId(question.submit().group());
-  if (question.has_hand_back()) return RaftGroupId(question.hand_back().group());
-  if (question.has_offset()) return RaftGroupId(question.offset().group());
-  if (question.has_read()) return RaftGroupId(question.read().group());
-  return question.has_delete_records() ? RaftGroupId(question.delete_records().group()) : kControllerGroup;
-}
-
-Error not_served(RaftGroupId group) {
-  return {Errc::not_leader, fmt::format("group {} is not served here", group.value)};
-}
 
 }  // namespace
 
@@ -69,16 +51,21 @@ void tell_all_nodes(ServiceContext& context, const pb::Question& question) {
   });
 }
 
-void set_error(pb::Answer& answer, const Error& error) {
-  answer.set_error(std::string(errc_name(error.code)));
-  answer.set_why(error.message);
-}
-
-std::optional<Error> error_of(const pb::Answer& answer) {
-  if (answer.error().empty()) return std::nullopt;
-  auto code = Errc();
-  while (code != Errc::internal && errc_name(code) != answer.error()) code = Errc(static_cast<int>(code) + 1);
-  return Error{code, answer.why()};
+Leaders::Leaders(ServiceContext& context, Tell tell) : context_(context), tell_(std::move(tell)) {
+  context.offer(*this);
+  auto& questions = context.service<QuestionHandlers>();
+  questions.add_for_leader(
+      [](const pb::Question& question) { return group_if(question.has_submit(), question.submit().group()); },
+      [this](const pb::Question& question, QuestionHandlers::Reply done) {
+        submit_here(question.submit(), std::move(done));
+      });
+  questions.add_for_leader([](const pb::Question& question) { return controller_if(question.catch_up()); },
+                           [this](const pb::Question&, QuestionHandlers::Reply done) {
+                             pb::Answer answer;
+                             if (!context_.shard->replica(kControllerGroup)->ready())
+                               set_error(answer, {Errc::not_ready, "the controller is starting"});
+                             done(std::move(answer));
+                           });
 }
 
 Leaders::~Leaders() {
@@ -245,53 +232,6 @@ void Leaders::applied_more(RaftGroupId group) {
 }
 
 // ---- Answering ----
-
-void Leaders::answer(const SharedBytes& bytes, UniqueFunction<void(SharedBytes)> done) {
-  pb::Question question;
-  const bool readable = question.ParseFromString(as_text(bytes));
-  if (question.has_signs()) {
-    take_lease_signs(context_, question.signs());
-    return done({});
-  }
-  if (question.has_queue_notes()) {
-    context_.service<QueueNotes>().take(question.queue_notes());
-    return done({});
-  }
-  if (question.has_access())
-    return done(
-        SharedBytes::copy_of(as_bytes(answer_access_question(context_, question.access()).SerializeAsString())));
-  if (!question.console().empty() && context_.answer_console)
-    return context_.answer_console(question.console(), std::move(done));
-  const RaftGroupId group = group_of(question);
-  UniqueFunction<void(pb::Answer)> answered = [this, group, done = std::move(done)](pb::Answer answer) mutable {
-    if (const Replica* const replica = context_.shard->replica(group))
-      answer.set_applied(replica->applied_index().value);
-    done(SharedBytes::copy_of(as_bytes(answer.SerializeAsString())));
-  };
-  const Replica* const replica = context_.shard->replica(group);
-  pb::Answer refusal;
-  if (!readable)
-    set_error(refusal, {Errc::malformed, "another node's question can't be read"});
-  else if (replica == nullptr || !replica->log().leads() || context_.draining)
-    set_error(refusal, {question.has_submit() ? Errc::not_leader : Errc::not_ready, not_served(group).message});
-  if (!refusal.error().empty()) return answered(std::move(refusal));
-  if (question.catch_up()) {
-    if (!replica->ready()) set_error(refusal, {Errc::not_ready, "the controller is starting"});
-    return answered(std::move(refusal));
-  }
-  if (question.has_submit()) return submit_here(question.submit(), std::move(answered));
-  if (question.has_offset() || question.has_delete_records() || question.has_read())
-    return answer_part_question(context_, question, std::move(answered));
-  if (question.has_hand_back())
-    return context_.service<Members>().hand_back(group,
-                                                 [done = std::move(answered)](const Result<void>& begun) mutable {
-                                                   pb::Answer answer;
-                                                   if (!begun) set_error(answer, begun.error());
-                                                   done(std::move(answer));
-                                                 });
-  if (!question.admit().empty()) return context_.service<Members>().admit(question.admit(), std::move(answered));
-  answer_topic_question(context_, question, std::move(answered));
-}
 
 void Leaders::submit_here(const pb::Question::Submit& submit, UniqueFunction<void(pb::Answer)> done) {
   auto reader = EntryReader::open(as_bytes(submit.entry()));

@@ -11,6 +11,8 @@
 #include <set>
 
 #include "broker/core/commands.h"
+#include "broker/service/cluster/peers.h"
+#include "broker/service/cluster/question_handlers.h"
 #include "broker/service/questions.pb.h"
 #include "broker/service/service_context.h"
 
@@ -30,16 +32,13 @@ void submit_to_leader(ServiceContext& context, RaftGroupId group, Command comman
 /// Sends a question that needs no answer to the controller's shard of each other node that is up.
 void tell_all_nodes(ServiceContext& context, const pb::Question& question);
 
-void set_error(pb::Answer& answer, const Error& error);
-std::optional<Error> error_of(const pb::Answer& answer);
-
 class Leaders {
  public:
   static constexpr ServiceName kName = ServiceName::leaders;
 
   /// `tell` brings a change to the views of all threads. Without peers it gets no replicas.
   using Tell = UniqueFunction<void(RaftGroupId, const GroupLeadership&, const std::optional<GroupReplicas>&)>;
-  Leaders(ServiceContext& context, Tell tell) : context_(context), tell_(std::move(tell)) { context.offer(*this); }
+  Leaders(ServiceContext& context, Tell tell);
   ~Leaders();
   Leaders(const Leaders&) = delete;
   Leaders& operator=(const Leaders&) = delete;
@@ -66,7 +65,6 @@ class Leaders {
   // As in PeerService.
   NodeReport report() const;
   void take_report(NodeId node, NodeReport report);
-  void answer(const SharedBytes& question, UniqueFunction<void(SharedBytes)> done);
 
  private:
   struct Known {

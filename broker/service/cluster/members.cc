@@ -48,6 +48,20 @@ Members::Members(ServiceContext& context, Leaders& leaders, TableClient& tables,
     if (key.starts_with("node/")) take_row(value, revision);
     if (key == kLevelKey) take_level(value);
   });
+  auto& questions = context.service<QuestionHandlers>();
+  questions.add_for_leader(
+      [](const pb::Question& question) { return group_if(question.has_hand_back(), question.hand_back().group()); },
+      [this](const pb::Question& question, QuestionHandlers::Reply reply) {
+        hand_back(RaftGroupId(question.hand_back().group()),
+                  [done = std::move(reply)](const Result<void>& begun) mutable {
+                    pb::Answer answer;
+                    if (!begun) set_error(answer, begun.error());
+                    done(std::move(answer));
+                  });
+      });
+  questions.add_for_leader(
+      [](const pb::Question& question) { return controller_if(!question.admit().empty()); },
+      [this](const pb::Question& question, QuestionHandlers::Reply done) { admit(question.admit(), std::move(done)); });
 }
 
 Members::~Members() {

@@ -12,7 +12,7 @@
 #include "broker/core/node_changes.h"
 #include "broker/service/cluster/leaders.h"
 #include "broker/service/cluster/steering.h"
-#include "broker/service/tables/table_client.h"
+#include "broker/service/cluster/table_client.h"
 
 namespace sluice::broker {
 
@@ -66,7 +66,7 @@ class Members final : public PeerService {
   NodeReport report() override { return leaders_.report(); }
   void take_report(NodeId node, NodeReport report) override { leaders_.take_report(node, std::move(report)); }
   void answer(const SharedBytes& question, UniqueFunction<void(SharedBytes)> done) override {
-    leaders_.answer(question, std::move(done));
+    context_.service<QuestionHandlers>().answer(question, std::move(done));
   }
   void answer_newcomer(const SharedBytes& question, UniqueFunction<void(SharedBytes)> done) override;
   void dismissed(NodeId by) override;

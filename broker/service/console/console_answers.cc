@@ -137,13 +137,15 @@ PartitionFigures figures_of_partition(ServiceContext& context, RaftGroupId group
 ConsoleAnswers::ConsoleAnswers(ServiceContext& context, AskNodeStatus status)
     : context_(context), status_(std::move(status)) {
   context.offer(*this);
-  context.answer_console = [this](const std::string& bytes, UniqueFunction<void(SharedBytes)> done) {
-    pb::ConsoleQuestion question;
-    if (!question.ParseFromString(bytes)) question.Clear();
-    answer(question, [done = std::move(done)](const pb::ConsoleAnswer& told) mutable {
-      done(SharedBytes::copy_of(as_bytes(told.SerializeAsString())));
-    });
-  };
+  context.service<QuestionHandlers>().add_for_node(
+      [](const pb::Question& question) { return !question.console().empty(); },
+      [this](const pb::Question& question, QuestionHandlers::RawReply done) {
+        pb::ConsoleQuestion asked;
+        if (!asked.ParseFromString(question.console())) asked.Clear();
+        answer(asked, [done = std::move(done)](const pb::ConsoleAnswer& told) mutable {
+          done(SharedBytes::copy_of(as_bytes(told.SerializeAsString())));
+        });
+      });
 }
 
 void ConsoleAnswers::ask(RaftGroupId group, std::optional<NodeId> node, const pb::ConsoleQuestion& question,

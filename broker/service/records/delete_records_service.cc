@@ -4,7 +4,7 @@
 
 #include "broker/group/replica.h"
 #include "broker/service/ask_leaders.h"
-#include "broker/service/cluster/part_questions.h"
+#include "broker/service/records/part_questions.h"
 
 namespace sluice::broker {
 namespace {

@@ -18,7 +18,7 @@ class OffsetService {
  public:
   static constexpr ServiceName kName = ServiceName::offsets;
 
-  explicit OffsetService(ServiceContext& context) : context_(context) { context.offer(*this); }
+  explicit OffsetService(ServiceContext& context);
 
   void list(std::vector<ListOffsetsPart> parts, Millis limit,
             UniqueFunction<void(std::vector<ListOffsetsResult>)> done);

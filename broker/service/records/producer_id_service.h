@@ -6,8 +6,8 @@
 
 #include <deque>
 
+#include "broker/service/cluster/table_client.h"
 #include "broker/service/records/ended_producers.h"
-#include "broker/service/tables/table_client.h"
 
 namespace sluice::broker {
 

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "broker/core/registry/instance_json.h"
+#include "broker/service/cluster/question_handlers.h"
 #include "broker/service/requests/request_service.h"
 #include "broker/service/tables/row_checks.h"
 #include "protocol/base/log.h"
@@ -36,6 +37,13 @@ Result<std::string> key_if(const Result<void>& result, const std::string& key) {
 RegistryService::RegistryService(ServiceContext& context, PlatformService& platform)
     : context_(context), view_(platform.registry(nullptr)), writes_(context, platform), holders_(context) {
   context.offer(*this);
+  platform.set_keeper(*this);
+  context.service<QuestionHandlers>().add_for_node(
+      [](const pb::Question& question) { return question.has_signs(); },
+      [this](const pb::Question& question, QuestionHandlers::RawReply done) {
+        take_lease_signs(context_, question.signs());
+        done({});
+      });
 }
 
 InstancePtr RegistryService::stored(const std::string& key) const {

@@ -22,7 +22,7 @@
 
 namespace sluice::broker {
 
-class RegistryService {
+class RegistryService final : public InstanceKeeper {
  public:
   static constexpr ServiceName kName = ServiceName::registry;
 
@@ -47,9 +47,12 @@ class RegistryService {
   /// The controller has another leader, or a node is down or up. The clients of a lost node need time to find another.
   void nodes_changed(bool lost_one);
 
-  // PlatformService calls these before its view takes the changes.
-  void take_instance(const Row& row, const Instance* instance);
-  void take_routes(const TableChanges& changes);
+  // InstanceKeeper
+  void take_instance(const Row& row, const Instance* instance) override;
+  void take_routes(const TableChanges& changes) override;
+  std::string_view check_output(const Row& instance, std::size_t nth) const override {
+    return leases_.output(instance.key, nth);
+  }
 
   const LeaseBook& leases() const { return leases_; }
   RegistryStats stats() const;

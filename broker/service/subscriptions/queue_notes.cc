@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "broker/core/stored_values.h"
+#include "broker/service/cluster/question_handlers.h"
 
 namespace sluice::broker {
 
@@ -18,6 +19,16 @@ OffsetRanges load_ranges(const std::vector<std::int64_t>& pairs) {
   for (std::size_t nth = 1; nth < pairs.size(); nth += 2)
     if (pairs[nth - 1] >= 0) ranges.add({Offset(pairs[nth - 1]), Offset(pairs[nth])});
   return ranges;
+}
+
+QueueNotes::QueueNotes(ServiceContext& context) : context_(context) {
+  context.offer(*this);
+  context.service<QuestionHandlers>().add_for_node(
+      [](const pb::Question& question) { return question.has_queue_notes(); },
+      [this](const pb::Question& question, QuestionHandlers::RawReply done) {
+        take(question.queue_notes());
+        done({});
+      });
 }
 
 void QueueNotes::take(const pb::Question::QueueNotes& notes) {

@@ -28,7 +28,7 @@ class QueueNotes {
   static constexpr Nanos kKeptFor = std::chrono::seconds(60);
   static constexpr std::size_t kMostBytes = 32U << 20;
 
-  explicit QueueNotes(ServiceContext& context) : context_(context) { context.offer(*this); }
+  explicit QueueNotes(ServiceContext& context);
 
   /// Keeps the notes, unless a later leader or a younger group has sent others.
   void take(const pb::Question::QueueNotes& notes);

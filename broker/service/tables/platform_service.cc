@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "broker/core/access/auth_write.h"
-#include "broker/service/registry/registry_service.h"
 #include "broker/service/tables/row_checks.h"
 #include "broker/service/tables/row_service.h"
 
@@ -110,9 +109,8 @@ void PlatformService::take(TableNews news) {
 
 void PlatformService::take_changes(Table& table, const TableChanges& changes, SteadyTime committed_at) {
   if (&table == &named(kDiscoveryTable)) {
-    auto& service = context_.service<RegistryService>();
-    registry_.take(changes, [&](const Row& row, const Instance* instance) { service.take_instance(row, instance); });
-    service.take_routes(changes);
+    registry_.take(changes, [&](const Row& row, const Instance* instance) { keeper_->take_instance(row, instance); });
+    keeper_->take_routes(changes);
   }
   const std::uint64_t revision_before = table.view.revision();
   table.view.take(changes);
@@ -198,7 +196,7 @@ TableViews::Watch PlatformService::watch(const CallerPtr&, std::string_view tabl
 }
 
 std::string_view PlatformService::check_output(const Row& instance, std::size_t nth) const {
-  return context_.service<RegistryService>().leases().output(instance.key, nth);
+  return keeper_->check_output(instance, nth);
 }
 
 }  // namespace sluice::broker

@@ -19,6 +19,19 @@
 
 namespace sluice::broker {
 
+/// The service that keeps the leases and checks of the instances in `_discovery`.
+class InstanceKeeper {
+ public:
+  // PlatformService calls these two before its view takes the changes.
+  virtual void take_instance(const Row& row, const Instance* instance) = 0;
+  virtual void take_routes(const TableChanges& changes) = 0;
+  /// As in TableViews.
+  virtual std::string_view check_output(const Row& instance, std::size_t nth) const = 0;
+
+ protected:
+  ~InstanceKeeper() = default;
+};
+
 class PlatformService final : public TableViews {
  public:
   static constexpr ServiceName kName = ServiceName::platform;
@@ -28,6 +41,8 @@ class PlatformService final : public TableViews {
   using Written = UniqueFunction<void(Result<std::uint64_t>)>;
 
   explicit PlatformService(ServiceContext& context) : context_(context) { context.offer(*this); }
+  /// The keeper calls this when it is made, before any rows come.
+  void set_keeper(InstanceKeeper& keeper) { keeper_ = &keeper; }
 
   // Messages of RowService.
   void write(const Caller& caller, WriteRowsRequest request, Written done);
@@ -81,6 +96,7 @@ class PlatformService final : public TableViews {
   void take_changes(Table& table, const TableChanges& changes, SteadyTime committed_at);
 
   ServiceContext& context_;
+  InstanceKeeper* keeper_ = nullptr;
   std::array<Table, kPlatformTables.size()> tables_;
   RegistryView registry_{named(kDiscoveryTable).view};
   std::map<ReaderId, Reader> readers_;

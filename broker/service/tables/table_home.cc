@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "broker/core/table_feed.h"
-#include "broker/service/access/access_service.h"
 #include "broker/service/cluster/leaders.h"
 #include "broker/service/tables/platform_service.h"
 #include "broker/shard/shard.h"
@@ -92,7 +91,8 @@ void TableHome::submit(std::uint64_t number, WriteTableCommand command) {
 
 void TableHome::spread_auth(TableChanges& changes) {
   for (std::uint32_t peer = 0; peer < context_.peers.size(); ++peer)
-    context_.post_to<AccessService>(ShardId(peer), [rows = changes.rows](AccessService& access) { access.take(rows); });
+    context_.post(ShardId(peer),
+                  [rows = changes.rows, take = take_auth_](ServiceContext& there) { take(there, rows); });
   for (RowPtr& row : changes.rows) {
     if (!is_secret_row(kAuthTable, row->key)) continue;
     Row emptied = *row;

@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "broker/core/table_view.h"
-#include "broker/service/tables/table_client.h"
+#include "broker/service/cluster/table_client.h"
 
 namespace sluice::broker {
 
@@ -36,7 +36,12 @@ class TableHome {
  public:
   static constexpr ServiceName kName = ServiceName::table_home;
 
-  TableHome(ServiceContext& context, TableClient& tables) : context_(context), tables_(tables) { context.offer(*this); }
+  /// Gives changed rows of `_auth` to the view of one thread. It runs on that thread.
+  using TakeAuth = void (*)(ServiceContext& there, const std::vector<RowPtr>& rows);
+  TableHome(ServiceContext& context, TableClient& tables, TakeAuth take_auth)
+      : context_(context), tables_(tables), take_auth_(take_auth) {
+    context.offer(*this);
+  }
 
   /// Sends the tables as the recovery has found them.
   void start();
@@ -71,6 +76,7 @@ class TableHome {
 
   ServiceContext& context_;
   TableClient& tables_;
+  const TakeAuth take_auth_;
   std::array<Table, kPlatformTables.size()> by_number_;
   TableNews news_;
   /// Writes of `_auth` by number: how many threads have not confirmed them, and their outcomes.

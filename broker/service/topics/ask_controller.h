@@ -6,9 +6,9 @@
 #include <utility>
 #include <vector>
 
-#include "broker/service/cluster/topic_questions.h"
 #include "broker/service/gather.h"
 #include "broker/service/service_context.h"
+#include "broker/service/topics/topic_questions.h"
 
 namespace sluice::broker {
 

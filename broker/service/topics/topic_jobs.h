@@ -19,7 +19,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/service/tables/table_client.h"
+#include "broker/service/cluster/table_client.h"
 
 namespace sluice::broker {
 

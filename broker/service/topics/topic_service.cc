@@ -66,6 +66,11 @@ Result<void> check_assignments(const ServiceContext& context, std::int64_t first
   return {};
 }
 
+TopicService::TopicService(ServiceContext& context, TopicJobs& jobs) : context_(context), jobs_(jobs) {
+  context.offer(*this);
+  add_topic_handler(context);
+}
+
 void TopicService::create(std::vector<CreateTopicRequest> topics, Millis limit,
                           UniqueFunction<void(std::vector<CreateTopicResult>)> done) {
   ask_controller<CreateTopicRequest, CreateTopicResult>(

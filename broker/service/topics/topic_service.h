@@ -7,9 +7,9 @@
 #include <utility>
 #include <vector>
 
-#include "broker/service/cluster/topic_questions.h"
 #include "broker/service/service_context.h"
 #include "broker/service/topics/topic_jobs.h"
+#include "broker/service/topics/topic_questions.h"
 
 namespace sluice::broker {
 
@@ -26,7 +26,7 @@ class TopicService {
  public:
   static constexpr ServiceName kName = ServiceName::topics;
 
-  TopicService(ServiceContext& context, TopicJobs& jobs) : context_(context), jobs_(jobs) { context.offer(*this); }
+  TopicService(ServiceContext& context, TopicJobs& jobs);
 
   void create(std::vector<CreateTopicRequest> topics, Millis limit,
               UniqueFunction<void(std::vector<CreateTopicResult>)> done);

@@ -1,5 +1,5 @@
 // Followers of tables on two shards. Writes need a group, so whole nodes test them (tests/broker/app).
-#include "broker/service/tables/table_client.h"
+#include "broker/service/cluster/table_client.h"
 
 #include <gtest/gtest.h>
 

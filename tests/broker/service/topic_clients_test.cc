@@ -1,4 +1,4 @@
-#include "broker/service/records/topic_clients.h"
+#include "broker/service/topic_clients.h"
 
 #include <gtest/gtest.h>
 

@@ -20,8 +20,7 @@ void forward_request(ServiceContext& context, const AlterTopicRequest& request,
                      UniqueFunction<void(Result<void>)> done);
 void forward_coordinators(ServiceContext& context, const std::string& topic, UniqueFunction<void(Result<void>)> done);
 
-/// Answers a request that another node has forwarded.
-void answer_topic_question(ServiceContext& context, const pb::Question& question,
-                           UniqueFunction<void(pb::Answer)> done);
+/// Makes this shard answer the requests that other nodes forward. TopicService calls it.
+void add_topic_handler(ServiceContext& context);
 
 }  // namespace sluice::broker

@@ -1,4 +1,4 @@
-#include "broker/service/cluster/part_questions.h"
+#include "broker/service/records/part_questions.h"
 
 #include <algorithm>
 #include <array>
@@ -40,6 +40,45 @@ void answer_read(ServiceContext& context, const TopicRef& topic, const pb::Quest
                });
 }
 
+void answer_part_question(ServiceContext& context, const pb::Question& question,
+                          UniqueFunction<void(pb::Answer)> done) {
+  const pb::Question::Part& part = question.has_offset() ? question.offset()
+                                   : question.has_read() ? question.read()
+                                                         : question.delete_records();
+  const TopicRef topic{{}, load_topic_id(part.topic_id()).value_or(TopicId())};
+  const PartitionIndex index(part.partition());
+  pb::Answer answer;
+  // This node may not have the topic's row yet.
+  if (!context.route(topic, index) || part.query() >= kQueries.size()) {
+    set_error(answer, {Errc::not_ready, "the leader does not know the partition yet; retry"});
+    return done(std::move(answer));
+  }
+  if (question.has_read()) return answer_read(context, topic, part, std::move(done));
+  if (question.has_offset())
+    return context.service<OffsetService>().list(
+        {{topic, index, kQueries[part.query()], part.value(), {}}}, kPartLimit,
+        [answer, done = std::move(done)](const std::vector<ListOffsetsResult>& results) mutable {
+          if (results.front().error) set_error(answer, *results.front().error);
+          answer.set_offset(results.front().offset.value);
+          answer.set_timestamp_ms(results.front().timestamp_ms);
+          answer.set_leader_epoch(results.front().leader_epoch.value);
+          done(std::move(answer));
+        });
+  DeleteRecordsService(context).remove(
+      {{topic, index, part.has_value() ? std::optional(Offset(part.value())) : std::nullopt}}, kPartLimit,
+      [answer, done = std::move(done)](const std::vector<DeleteRecordsResult>& results) mutable {
+        if (results.front().error) set_error(answer, *results.front().error);
+        answer.set_offset(results.front().log_start_offset.value);
+        done(std::move(answer));
+      });
+}
+
+std::optional<RaftGroupId> group_of_part(const pb::Question& question) {
+  if (question.has_offset()) return RaftGroupId(question.offset().group());
+  if (question.has_read()) return RaftGroupId(question.read().group());
+  return group_if(question.has_delete_records(), question.delete_records().group());
+}
+
 }  // namespace
 
 void forward_part(ServiceContext& context, const PartitionRoute& to, const ListOffsetsPart& part,
@@ -77,36 +116,10 @@ void forward_part(ServiceContext& context, const PartitionRoute& to, const Batch
   });
 }
 
-void answer_part_question(ServiceContext& context, const pb::Question& question,
-                          UniqueFunction<void(pb::Answer)> done) {
-  const pb::Question::Part& part = question.has_offset() ? question.offset()
-                                   : question.has_read() ? question.read()
-                                                         : question.delete_records();
-  const TopicRef topic{{}, load_topic_id(part.topic_id()).value_or(TopicId())};
-  const PartitionIndex index(part.partition());
-  pb::Answer answer;
-  // This node may not have the topic's row yet.
-  if (!context.route(topic, index) || part.query() >= kQueries.size()) {
-    set_error(answer, {Errc::not_ready, "the leader does not know the partition yet; retry"});
-    return done(std::move(answer));
-  }
-  if (question.has_read()) return answer_read(context, topic, part, std::move(done));
-  if (question.has_offset())
-    return context.service<OffsetService>().list(
-        {{topic, index, kQueries[part.query()], part.value(), {}}}, kPartLimit,
-        [answer, done = std::move(done)](const std::vector<ListOffsetsResult>& results) mutable {
-          if (results.front().error) set_error(answer, *results.front().error);
-          answer.set_offset(results.front().offset.value);
-          answer.set_timestamp_ms(results.front().timestamp_ms);
-          answer.set_leader_epoch(results.front().leader_epoch.value);
-          done(std::move(answer));
-        });
-  DeleteRecordsService(context).remove(
-      {{topic, index, part.has_value() ? std::optional(Offset(part.value())) : std::nullopt}}, kPartLimit,
-      [answer, done = std::move(done)](const std::vector<DeleteRecordsResult>& results) mutable {
-        if (results.front().error) set_error(answer, *results.front().error);
-        answer.set_offset(results.front().log_start_offset.value);
-        done(std::move(answer));
+void add_part_handler(ServiceContext& context) {
+  context.service<QuestionHandlers>().add_for_leader(
+      group_of_part, [&context](const pb::Question& question, QuestionHandlers::Reply done) {
+        answer_part_question(context, question, std::move(done));
       });
 }
 

@@ -14,7 +14,8 @@ void forward_part(ServiceContext& context, const PartitionRoute& to, const Delet
 
 void forward_part(ServiceContext& context, const PartitionRoute& to, const BatchRead& part,
                   UniqueFunction<void(BatchesRead)> done);
-/// Answers a question that has `offset`, `delete_records` or `read`.
-void answer_part_question(ServiceContext& context, const pb::Question& question, UniqueFunction<void(pb::Answer)> done);
+
+/// Makes this shard answer the questions that other nodes forward. OffsetService calls it.
+void add_part_handler(ServiceContext& context);
 
 }  // namespace sluice::broker

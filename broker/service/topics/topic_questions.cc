@@ -1,4 +1,4 @@
-#include "broker/service/cluster/topic_questions.h"
+#include "broker/service/topics/topic_questions.h"
 
 #include <algorithm>
 #include <utility>
@@ -108,6 +108,23 @@ void answer_change(ServiceContext& context, const pb::Question& question, TopicA
   context.service<TopicChangeService>().alter({std::move(request)}, kForwardedLimit, std::move(changed));
 }
 
+void answer_topic_question(ServiceContext& context, const pb::Question& question,
+                           UniqueFunction<void(pb::Answer)> done) {
+  if (question.has_create()) return answer_create(context, question.create(), std::move(done));
+  if (question.has_remove()) return answer_remove(context, question.remove(), std::move(done));
+  if (question.has_grow() || question.has_alter()) return answer_change(context, question, std::move(done));
+  const std::string& topic = question.create_coordinators().name();
+  if (!coordinator_topic_id(topic))
+    return done(answer_of(fail(Errc::unsupported, "the controller does not know the question")));
+  context.service<TopicService>().create_coordinators(
+      topic, [done = std::move(done)](const Result<void>& outcome) mutable { done(answer_of(outcome)); });
+}
+
+std::optional<RaftGroupId> group_of_topic_question(const pb::Question& question) {
+  return controller_if(question.has_create() || question.has_remove() || question.has_grow() || question.has_alter() ||
+                       question.has_create_coordinators());
+}
+
 }  // namespace
 
 void forward_request(ServiceContext& context, const CreateTopicRequest& request,
@@ -178,16 +195,11 @@ void forward_coordinators(ServiceContext& context, const std::string& topic, Uni
   ask_for_outcome(context, question, std::move(done));
 }
 
-void answer_topic_question(ServiceContext& context, const pb::Question& question,
-                           UniqueFunction<void(pb::Answer)> done) {
-  if (question.has_create()) return answer_create(context, question.create(), std::move(done));
-  if (question.has_remove()) return answer_remove(context, question.remove(), std::move(done));
-  if (question.has_grow() || question.has_alter()) return answer_change(context, question, std::move(done));
-  const std::string& topic = question.create_coordinators().name();
-  if (!coordinator_topic_id(topic))
-    return done(answer_of(fail(Errc::unsupported, "the controller does not know the question")));
-  context.service<TopicService>().create_coordinators(
-      topic, [done = std::move(done)](const Result<void>& outcome) mutable { done(answer_of(outcome)); });
+void add_topic_handler(ServiceContext& context) {
+  context.service<QuestionHandlers>().add_for_leader(group_of_topic_question,
+                                                     [&context](const pb::Question& question, TopicAnswered done) {
+                                                       answer_topic_question(context, question, std::move(done));
+                                                     });
 }
 
 }  // namespace sluice::broker

@@ -1,4 +1,4 @@
-#include "broker/service/tables/table_client.h"
+#include "broker/service/cluster/table_client.h"
 
 #include <utility>
 

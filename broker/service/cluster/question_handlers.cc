@@ -1,0 +1,59 @@
+#include "broker/service/cluster/question_handlers.h"
+
+#include <fmt/core.h>
+
+#include <string>
+
+#include "broker/shard/shard.h"
+
+namespace sluice::broker {
+
+void set_error(pb::Answer& answer, const Error& error) {
+  answer.set_error(std::string(errc_name(error.code)));
+  answer.set_why(error.message);
+}
+
+std::optional<Error> error_of(const pb::Answer& answer) {
+  if (answer.error().empty()) return std::nullopt;
+  auto code = Errc();
+  while (code != Errc::internal && errc_name(code) != answer.error()) code = Errc(static_cast<int>(code) + 1);
+  return Error{code, answer.why()};
+}
+
+Error not_served(RaftGroupId group) {
+  return {Errc::not_leader, fmt::format("group {} is not served here", group.value)};
+}
+
+std::pair<RaftGroupId, QuestionHandlers::LeaderHandler*> QuestionHandlers::find_for_leader(
+    const pb::Question& question) {
+  for (auto& [group_of, handler] : for_leader_)
+    if (const auto group = group_of(question)) return {*group, &handler};
+  return {kControllerGroup, nullptr};
+}
+
+void QuestionHandlers::answer(const SharedBytes& bytes, RawReply done) {
+  pb::Question question;
+  const bool readable = question.ParseFromString(as_text(bytes));
+  for (auto& [is_own, handler] : for_node_)
+    if (is_own(question)) return handler(question, std::move(done));
+
+  const auto [group, handler] = find_for_leader(question);
+  Reply answered = [this, asked = group, done = std::move(done)](pb::Answer answer) mutable {
+    if (const Replica* const replica = context_.shard->replica(asked))
+      answer.set_applied(replica->applied_index().value);
+    done(SharedBytes::copy_of(as_bytes(answer.SerializeAsString())));
+  };
+  const Replica* const replica = context_.shard->replica(group);
+  pb::Answer refusal;
+  if (!readable)
+    set_error(refusal, {Errc::malformed, "another node's question can't be read"});
+  else if (replica == nullptr || !replica->log().leads() || context_.draining)
+    set_error(refusal, {question.has_submit() ? Errc::not_leader : Errc::not_ready, not_served(group).message});
+  else if (handler == nullptr)
+    set_error(refusal, {Errc::unsupported, "the controller does not know the question"});
+  else
+    return (*handler)(question, std::move(answered));
+  answered(std::move(refusal));
+}
+
+}  // namespace sluice::broker
