@@ -4,8 +4,7 @@
     tests/released/make_data.py NAME PATH/TO/sluiced
 
 writes data-NAME-stopped.tar.zst, data-NAME-killed.tar.zst and NAME.json beside this file. Run it once for each new data
-format, with the binary of the commit that introduced the format; NAME is that commit. The archives leave out
-the directory tls, so that the repository has no private key of a certificate.
+format, with the binary of the commit that introduced the format; NAME is that commit.
 """
 import hashlib
 import json
@@ -14,7 +13,6 @@ import pathlib
 import struct
 import subprocess
 import sys
-import tarfile
 import tempfile
 import time
 
@@ -25,15 +23,16 @@ sys.path.insert(0, str(HERE.parent / "process" / "harness"))
 sys.dont_write_bytecode = True
 import clients  # noqa: E402
 import wire  # noqa: E402
-import zstandard  # noqa: E402
 from access_data import fill_access, observe_access  # noqa: E402
+from archives import pack  # noqa: E402
 from broker import Broker  # noqa: E402
 from consul import Consul  # noqa: E402
 from observation import MEMORY_RECORDS, observe  # noqa: E402
 
 SETTINGS = {"journal.capacity_bytes": "32MiB", "journal.file_bytes": "4MiB", "log.run_bytes": "128KiB",
             "memory.budget_bytes": "128MiB", "disk.reserve_bytes": "1MiB", "topics.auto_create": "false",
-            "http.listen": "127.0.0.1:0"}
+            "http.listen": "127.0.0.1:0",
+            "groups.offsets_retention_ms": str(3650 * 86_400_000)}  # the stored positions must not expire
 CODECS = ["none", "gzip", "snappy", "lz4", "zstd"]
 FOREVER = {"retention.ms": "-1"}
 DELETE_RECORDS = 21
@@ -132,10 +131,7 @@ def main():
             signer = fill_access(broker)
             expected[f"access, {how}"] = {"made_s": int(time.time()), "signer": signer, "seen": observe_access(broker)}
             broker.kill() if how == "killed" else broker.terminate()
-            with open(HERE / f"data-{name}-{how}.tar.zst", "wb") as file, \
-                    zstandard.ZstdCompressor(level=19).stream_writer(file) as packed, \
-                    tarfile.open(fileobj=packed, mode="w|") as archive:
-                archive.add(broker.data, ".", filter=lambda entry: None if entry.name == "./tls" else entry)
+            pack(HERE / f"data-{name}-{how}.tar.zst", {".": broker.data})
     (HERE / f"{name}.json").write_text(json.dumps(expected, indent=1) + "\n")
 
 

@@ -1,12 +1,11 @@
 """The data directories of released versions open completely: clients see the same data as before the upgrade."""
 import json
 import pathlib
-import tarfile
 import time
 
 import clients
-import zstandard
 from access_data import auth, observe_access, secret_of, signer_of, sluice
+from archives import unpack
 from broker import BrokerTest
 from make_data import SETTINGS
 from observation import observe
@@ -15,12 +14,6 @@ HERE = pathlib.Path(__file__).resolve().parent
 PACKAGED_SETTINGS = HERE.parents[1] / "packaging" / "sluiced.toml"
 NO_LOGIN, NO_RIGHT = 77, 78
 KEY_SIGNS_S = 28 * 86_400  # at least
-
-
-def unpack(archive, into):
-    with open(archive, "rb") as file, zstandard.ZstdDecompressor(max_window_size=2**27).stream_reader(file) as packed, \
-            tarfile.open(fileobj=packed, mode="r|") as entries:
-        entries.extractall(into)
 
 
 class ReleasedData(BrokerTest):

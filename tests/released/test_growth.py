@@ -1,10 +1,11 @@
 """The data of a released version grows to three nodes. The two new ones then show all of it without the first."""
 import json
 
+from archives import unpack
 from make_data import SETTINGS
 from nodes import NodesTest
 from observation import observe
-from test_data import HERE, unpack
+from test_data import HERE
 
 
 class ReleasedDataGrows(NodesTest):

@@ -1,0 +1,64 @@
+"""The releases, and where their programs come from. The repository holds none of their binaries.
+
+SLUICE_RELEASED_PACKAGES names directories with .deb files, separated by colons. A release whose packages are not there is
+built once from its commit, into build/released/COMMIT.
+"""
+# mypy: disallow-untyped-defs
+import os
+import pathlib
+import shutil
+import subprocess
+import sys
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+VERSIONS = {"7c7fb16": "0.1.0", "b11f1df": "0.2.0"}  # by commit, the oldest first
+PROGRAMS = ("sluiced", "sluice")
+
+
+def packages_of(release: str) -> list[pathlib.Path]:
+    """The packages of the broker and of the command line. The list is empty if the directories have neither."""
+    directories = [pathlib.Path(name) for name in os.environ.get("SLUICE_RELEASED_PACKAGES", "").split(":") if name]
+    for directory in directories:
+        if not directory.is_dir():
+            sys.exit(f"SLUICE_RELEASED_PACKAGES names {directory}, which is not a directory")
+    found = [[file for directory in directories for file in directory.glob(f"{package}_{VERSIONS[release]}-*.deb")]
+             for package in ("sluice-broker", "sluice-cli")]
+    if [len(files) for files in found] not in ([0, 0], [1, 1]):
+        sys.exit(f"SLUICE_RELEASED_PACKAGES must have one sluice-broker and one sluice-cli of {VERSIONS[release]}, but it has {found}")
+    return [file for files in found for file in files]
+
+
+def build(release: str, into: pathlib.Path) -> None:
+    """`into` appears only when both programs are complete. An interrupted build continues where it was."""
+    source = into.with_name("source")
+    source.mkdir(parents=True, exist_ok=True)
+    print(f"SLUICE_RELEASED_PACKAGES has no packages of {VERSIONS[release]}, so {release} is built once in {source}", flush=True)
+    tree = subprocess.run(["git", "-C", ROOT, "archive", release], stdout=subprocess.PIPE, check=True).stdout
+    subprocess.run(["tar", "-x", "-C", source], input=tree, check=True)
+    unneeded = [f"-DSLUICE_{part}=OFF" for part in ("TESTS", "BENCH", "CONSOLE", "INSTALL", "WERROR")]
+    subprocess.run(["cmake", "--preset", "release", "--no-warn-unused-cli", *unneeded], cwd=source, check=True)
+    subprocess.run(["cmake", "--build", "build/release", "--parallel", str(len(os.sched_getaffinity(0))), "--target", *PROGRAMS],
+                   cwd=source, check=True)
+    (source / "programs").mkdir(exist_ok=True)
+    for name in PROGRAMS:
+        shutil.copy(source / "build" / "release" / name, source / "programs")
+    (source / "programs").rename(into)
+    shutil.rmtree(source)
+
+
+def programs_of(release: str) -> pathlib.Path:
+    """Returns a directory with the release's sluiced and sluice."""
+    home = ROOT / "build" / "released" / release
+    home.mkdir(parents=True, exist_ok=True)
+    packages = packages_of(release)
+    for package in packages:
+        subprocess.run(["dpkg-deb", "--extract", package, home / "packages"], check=True)
+    directory = home / "packages" / "usr" / "bin" if packages else home / "built"
+    if not directory.exists():
+        build(release, directory)
+    for name in PROGRAMS:
+        done = subprocess.run([directory / name, "--version"], capture_output=True, text=True)
+        if VERSIONS[release] not in done.stdout:
+            sys.exit(f"{directory / name} does not run as {VERSIONS[release]}: {done.stdout}{done.stderr}"
+                     "`scripts/setup released` installs the libraries that the releases need.")
+    return directory
