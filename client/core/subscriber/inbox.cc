@@ -18,6 +18,11 @@ std::int64_t Inbox::begin_generation(Part& part) {
   return first == queue.end() ? part.fetched : first->from;
 }
 
+std::uint32_t Inbox::session_generation(const Part& part) {
+  const MutexLock lock(mutex);
+  return part.generation - part.base_generation;
+}
+
 void Inbox::arrived(Part* part, const native::DeliveredPart& told, std::uint64_t records) {
   const MutexLock lock(mutex);
   if (part) part->high_watermark = std::max(part->high_watermark, told.high_watermark.value);

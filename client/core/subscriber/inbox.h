@@ -117,6 +117,8 @@ class Inbox {
   const Parts& parts() const { return without_lock(by_name); }
 
   std::int64_t begin_generation(Part& part) EXCLUDES(mutex);
+  /// The partition's generation as the wire has it. An application's thread raises it when it gives a batch back.
+  std::uint32_t session_generation(const Part& part) EXCLUDES(mutex);
   void arrived(Part* part, const native::DeliveredPart& told, std::uint64_t records) EXCLUDES(mutex);
   void moved(Part& part) EXCLUDES(mutex);
 

@@ -215,8 +215,7 @@ void Subscriber::Impl::join(const pb::Subscribed::Partition& told, bool by_itsel
       if (in_group()) part->base_generation = part->generation;
     }
     if (!in_group()) send_seek(*part, Position::start());
-  } else if (part->sought && without_lock(part->generation) != part->base_generation) {
-    // Another thread may raise `generation` meanwhile, as in send_seek().
+  } else if (part->sought && inbox_.session_generation(*part) != 0) {
     send_seek(*part, *part->sought);  // wanted since the SUBSCRIBE that this answers
   } else if (told.awaits_seek()) {
     const std::int64_t from = inbox_.begin_generation(*part);

@@ -141,7 +141,7 @@ void Subscriber::Impl::send_seek(Part& part, Position to) {
   auto* into = seek.add_parts();
   into->set_handle(part.handle);
   // Another thread may give a batch back meanwhile, and so raise `generation`. go_back_to() then seeks again.
-  into->set_generation(without_lock(part.generation) - part.base_generation);
+  into->set_generation(inbox_.session_generation(part));
   fill_position(*into->mutable_to(), to);
   sessions_.send(seek);
 }
