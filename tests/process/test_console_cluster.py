@@ -29,7 +29,11 @@ class ConsoleOfCluster(ConsoleSetUp, NodesTest):
         wait_until(lambda: apis[0].read("nodes")["items"][1]["leads"] == 0, "node 2 is drained")
         apis[1].post("node/drain", node=2, end=True)
 
-        first = apis[0].read("records", topic="t", limit=1)
+        def first_page():
+            status, answer = apis[0].call("GET", "records", topic="t", limit=1)
+            return status == 200 and answer
+
+        first = wait_until(first_page, "a search succeeds while node 2 gets its groups back")
         nodes[0].kill()
         self.await_leaders(nodes[1], without=1)
         rest = apis[1].read("records", topic="t", cursor=first["cursor"])
