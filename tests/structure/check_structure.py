@@ -5,7 +5,7 @@ A folder may include the folders above it in ORDER. Folders in one line must not
 the broker only through broker/api. Only broker/raft may include <raft.h>, and only broker/net may include Asio. The
 public headers of the client library may include the standard library and each other, and one of them Asio. The command
 line uses only these public headers, as users' programs do. CLI_SEES lists the exceptions, such as the histogram, the
-comparison of words, and the record batches of which a backup is made.
+comparison of words, and the record batches of which a backup is made. LIBRARY_SEES lists what the library may include.
 Owner: the map in docs/architecture.md.
 """
 import os
@@ -38,6 +38,12 @@ ORDER = [
     ["client/cli"],
 ]
 LEVEL = {folder: level for level, folders in enumerate(ORDER) for folder in folders}
+# The subfolders of broker/service have an order of their own. Its other files lie below all of them, except SERVICE_WIRING.
+SERVICE = "broker/service/"
+SERVICE_WIRING = "shard_services"
+SERVICE_ORDER = [["cluster", "requests"], ["records", "tables"], ["access", "registry", "topics"], ["groups", "subscriptions"],
+                 [SERVICE_WIRING], ["search"], ["console"]]
+SERVICE_LEVEL = {part: level for level, parts in enumerate(SERVICE_ORDER) for part in parts}
 ALONE = {"raft.h": "broker/raft", "asio.hpp": "broker/net", "asio/": "broker/net", "liburing.h": "storage/io",
          "openssl/ssl.h": "broker/net",
          "CLI/": ("broker/app", "client/cli"), "cjose/": "protocol/sasl",
@@ -54,11 +60,19 @@ CLI_SEES = (CLI + "/", "protocol/sasl/", "protocol/native/connection_line.h", "b
             "protocol/base/route_choice.h", "protocol/base/shell_word.h", "protocol/base/size_text.h",
             "protocol/base/topic_pattern.h",
             "protocol/base/utf8.h", "protocol/base/words.h")
+# libsluice links nothing of the broker but its network code.
+LIBRARY = "client/core/"
+LIBRARY_SEES = (LIBRARY, "protocol/base/", "protocol/native/", "broker/net/")
 PUBLIC_WITH_ASIO = PUBLIC + "sluice/awaitable.h"
 
 
 def folder_of(path):
     return max((f for f in LEVEL if path.startswith(f + "/")), key=len, default=None)
+
+
+def service_of(path):
+    """Returns the subfolder or the top-level file of broker/service, or None."""
+    return re.split(r"[/.]", path.removeprefix(SERVICE))[0] if path.startswith(SERVICE) else None
 
 
 def sources():
@@ -79,6 +93,9 @@ def check_includes(path):
             theirs = folder_of(name)
             if theirs and theirs != mine and LEVEL[theirs] >= LEVEL[mine]:
                 problems.append(f"{path}:{number}: {mine} may not include {theirs}: it does not stand above it")
+            service, used = service_of(path), service_of(name)
+            if service and used in SERVICE_LEVEL and used != service and SERVICE_LEVEL[used] >= SERVICE_LEVEL.get(service, -1):
+                problems.append(f"{path}:{number}: {SERVICE}{service} may not include {used}: it does not stand above it")
             if theirs in BEHIND_THE_API and mine in LISTENERS:
                 problems.append(f"{path}:{number}: {mine} sees the broker through broker/api, not {theirs}")
             if quoted and not theirs and not os.path.exists(os.path.join(ROOT, name)):
@@ -88,6 +105,8 @@ def check_includes(path):
                     problems.append(f"{path}:{number}: a public header may not include {name}")
             if mine == CLI and theirs and not name.startswith(CLI_SEES):
                 problems.append(f"{path}:{number}: {CLI} may see the library's public headers, not {name}")
+            if path.startswith(LIBRARY) and theirs and not name.startswith(LIBRARY_SEES):
+                problems.append(f"{path}:{number}: libsluice may see the native protocol and broker/net, not {name}")
             for start, only in ALONE.items():
                 if not quoted and name.startswith(start) and mine not in (only if isinstance(only, tuple) else (only,)) and path != PUBLIC_WITH_ASIO:
                     problems.append(f"{path}:{number}: <{name}> is for {only} alone")
