@@ -1,38 +1,35 @@
 # Benchmarks: run by ./dev bench, never by the test suite. The floor shares no code with the broker.
 add_executable(bench_floor floor.cc)
 target_link_libraries(bench_floor PRIVATE PkgConfig::URING PkgConfig::ISAL)
-add_library(bench_client STATIC kafka_client.cc)
-target_link_libraries(bench_client PUBLIC sluice_base PRIVATE OpenSSL::SSL)
-add_executable(bench_produce produce.cc)
-target_link_libraries(bench_produce PRIVATE bench_client)
-add_executable(bench_fetch fetch.cc)
-target_link_libraries(bench_fetch PRIVATE bench_client)
-add_executable(bench_crowd crowd.cc)
-target_link_libraries(bench_crowd PRIVATE bench_client sluice_net)
 add_executable(bench_sender sender.cc)
 
+function(sluice_bench name)
+  sluice_program(${name} LEVEL fast ${ARGN})
+endfunction()
+
+sluice_library(sluice_bench_client LEVEL fast FILES kafka_client.cc DEPENDS sluice_base PRIVATE OpenSSL::SSL)
+sluice_bench(bench_produce FILES produce.cc DEPENDS sluice_bench_client)
+sluice_bench(bench_fetch FILES fetch.cc DEPENDS sluice_bench_client)
+sluice_bench(bench_crowd FILES crowd.cc DEPENDS sluice_bench_client sluice_net)
+
 # One load program of messages, linked with Sluice's library or with a peer's; peers' packages are installed by ./dev bench.
-add_executable(bench_messaging messaging_load.cc messaging_sluice.cc)
-target_link_libraries(bench_messaging PRIVATE bench_client sluice_client)
+sluice_bench(bench_messaging FILES messaging_load.cc messaging_sluice.cc DEPENDS sluice_bench_client sluice_client)
 pkg_check_modules(NATS QUIET IMPORTED_TARGET libnats)
 if(NATS_FOUND)
-  add_executable(bench_messaging_nats messaging_load.cc messaging_nats.cc)
-  target_link_libraries(bench_messaging_nats PRIVATE bench_client PkgConfig::NATS)
+  sluice_bench(bench_messaging_nats FILES messaging_load.cc messaging_nats.cc DEPENDS sluice_bench_client PkgConfig::NATS)
 endif()
 
-add_executable(bench_sdk sdk_sluice.cc)
-target_link_libraries(bench_sdk PRIVATE bench_client sluice_client)
+sluice_bench(bench_sdk FILES sdk_sluice.cc DEPENDS sluice_bench_client sluice_client)
 pkg_check_modules(RDKAFKA QUIET IMPORTED_TARGET rdkafka)
 if(RDKAFKA_FOUND)
-  add_executable(bench_sdk_rdkafka sdk_rdkafka.cc)
-  target_link_libraries(bench_sdk_rdkafka PRIVATE bench_client PkgConfig::RDKAFKA)
+  sluice_bench(bench_sdk_rdkafka FILES sdk_rdkafka.cc DEPENDS sluice_bench_client PkgConfig::RDKAFKA)
 endif()
 
 # Its package is installed by ./dev bench, and not needed for anything else.
 find_package(benchmark QUIET)
 if(benchmark_FOUND)
-  file(GLOB micro CONFIGURE_DEPENDS micro/*.cc)
-  add_executable(bench_micro ${micro})
-  target_link_libraries(bench_micro PRIVATE sluice_kafka sluice_shard sluice_net benchmark::benchmark
-    benchmark::benchmark_main)
+  sluice_bench(bench_micro FILES micro DEPENDS sluice_kafka_peer sluice_shard sluice_net benchmark::benchmark benchmark::benchmark_main)
 endif()
+
+# test_bench.py runs these.
+add_dependencies(process_test_programs bench_floor bench_sender bench_produce bench_fetch bench_messaging)

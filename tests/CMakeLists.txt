@@ -4,7 +4,7 @@ file(GLOB_RECURSE folders RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS
 list(SORT folders)
 foreach(file ${folders})
   get_filename_component(folder ${file} DIRECTORY)
-  if(SLUICE_BROKER OR folder MATCHES "^(protocol|storage|sim/clock|sim/disk)")
+  if(SLUICE_BROKER OR folder MATCHES "^(main|protocol|storage|sim/clock|sim/disk)")
     add_subdirectory(${folder})
   endif()
 endforeach()

@@ -1,1 +1,1 @@
-sluice_library(sluice_connection DEPENDS sluice_net)
+sluice_library(sluice_connection LEVEL fast DEPENDS sluice_net)

@@ -1,2 +1,2 @@
-sluice_library(sluice_http FOLDERS platform
+sluice_library(sluice_http PCH json
   DEPENDS sluice_core sluice_connection sluice_kafka sluice_native sluice_dns sluice_sasl PkgConfig::PROMETHEUS ${HTTP_PARSER_LIBRARY})

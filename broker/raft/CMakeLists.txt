@@ -1,1 +1,1 @@
-sluice_library(sluice_raft DEPENDS sluice_base PkgConfig::RAFT)
+sluice_library(sluice_raft LEVEL fast DEPENDS sluice_base PkgConfig::RAFT)

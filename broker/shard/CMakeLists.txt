@@ -1,1 +1,1 @@
-sluice_library(sluice_shard DEPENDS sluice_group)
+sluice_library(sluice_shard LEVEL fast DEPENDS sluice_group)

@@ -1,12 +1,11 @@
 # The command line. It uses libsluice through its public headers; sluice_cli is all of it but main(), for the tests.
 # `sluice auth` shares the rows of `_auth` and the hashing of secrets with the broker.
-file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cc)
-list(REMOVE_ITEM sources ${CMAKE_CURRENT_SOURCE_DIR}/main.cc)
-add_library(sluice_cli STATIC ${sources})
-target_link_libraries(sluice_cli PUBLIC sluice_flags sluice_client sluice_figures fmt::fmt
-  PRIVATE sluice_native sluice_sasl CLI11::CLI11 nlohmann_json::nlohmann_json)
-add_executable(sluice main.cc)
-target_link_libraries(sluice PRIVATE sluice_cli)
+sluice_library(sluice_cli LEVEL plain PCH cli EXCLUDE main.cc
+  DEPENDS sluice_client sluice_figures PRIVATE sluice_native sluice_sasl CLI11::CLI11 nlohmann_json::nlohmann_json
+  FAST "records/consume.cc records/consume_group.cc records/reading.cc records/record_*.cc base/output.cc"
+       "records/produce.cc base/line_reader.cc bench/bench_request.cc bench/bench_topics.cc bench/load.cc
+        backup/backup_copy.cc backup/backup_partition.cc backup/restore_topic.cc")
+sluice_program(sluice PCH cli FILES main.cc DEPENDS sluice_cli)
 # It uses few of the libraries that sluice_core and sluice_sasl name.
 target_link_options(sluice PRIVATE LINKER:--as-needed)
 target_compile_definitions(sluice PRIVATE SLUICE_VERSION="${PROJECT_VERSION}")

@@ -1,3 +1,4 @@
-sluice_library(sluice_kafka DEPENDS sluice_base)
-# Programs that need only codec.cc do not get this one.
-set_source_files_properties(peer_codec.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+sluice_library(sluice_kafka LEVEL fast DEPENDS sluice_base EXCLUDE peer_codec.cc
+  SMALL codec.cc)
+# The clients' side of the codec, for tests and benchmarks.
+sluice_library(sluice_kafka_peer LEVEL plain DEPENDS sluice_kafka FILES peer_codec.cc)

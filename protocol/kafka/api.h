@@ -20,10 +20,12 @@
 //  - effect, request, reply, errors: see Effect, RequestBody, ReplySize and ErrorFamily below;
 //  - resource, operation: the first right that Kafka requires for the API.
 // clang-format off
-#define SLUICE_KAFKA_APIS(X) \
+#define SLUICE_KAFKA_APIS(X) SLUICE_KAFKA_RECORD_APIS(X) SLUICE_KAFKA_OTHER_APIS(X)
+#define SLUICE_KAFKA_RECORD_APIS(X) \
   /* name                        key  messages                   min max flexible effect, request, reply, errors,      resource, operation */     \
   X(produce,                       0, Produce,                     0, 11,  9,  appends, batches, small,   produce,     topic,   write)            \
-  X(fetch,                         1, Fetch,                       4, 17, 12,  looks,   lists,   records, fetch,       topic,   read)             \
+  X(fetch,                         1, Fetch,                       4, 17, 12,  looks,   lists,   records, fetch,       topic,   read)
+#define SLUICE_KAFKA_OTHER_APIS(X) \
   X(list_offsets,                  2, ListOffsets,                 0, 10,  6,  looks,   lists,   lists,   offsets,     topic,   describe)         \
   X(metadata,                      3, Metadata,                    0, 12,  9,  looks,   lists,   cluster, metadata,    topic,   describe)         \
   X(offset_commit,                 8, OffsetCommit,                2,  9,  8,  appends, lists,   lists,   group,       group,   read)             \

@@ -5,11 +5,6 @@
 
 namespace sluice::kafka {
 
-#define SLUICE_ROW(name, key, messages, ...)                                                         \
-  template Result<messages##Request> decode<messages##Request>(ByteSpan, std::int16_t, DecodeLimits, \
-                                                               std::shared_ptr<const void>);         \
-  template EncodedFrame encode_response(std::int32_t, std::int16_t, const messages##Response&);
-SLUICE_KAFKA_APIS(SLUICE_ROW)
-#undef SLUICE_ROW
+SLUICE_KAFKA_OTHER_APIS(SLUICE_KAFKA_BROKER_CODEC)
 
 }  // namespace sluice::kafka

@@ -1,7 +1,7 @@
 // Converts whole messages to bytes and back. A message type names its API (`kApi`), and the table in api.h has its
 // first flexible version. Decoded messages have views into the frame. Encoded ones are gather lists (see writer.h).
 //
-// The functions are compiled once for every message of the table: in codec.cc those that a broker
+// The functions are compiled once for every message of the table: in codec.cc and record_codec.cc those that a broker
 // needs, and in peer_codec.cc those of its clients. So users of one message need not include the others.
 // Owner: protocol/kafka.
 #pragma once

@@ -1,4 +1,4 @@
-// The definitions of codec.h's functions. Only codec.cc and peer_codec.cc include them.
+// The definitions of codec.h's functions. Only codec.cc, record_codec.cc and peer_codec.cc include them.
 // Owner: protocol/kafka.
 #pragma once
 
@@ -52,5 +52,11 @@ EncodedFrame encode_body(std::int16_t version, const Message& message) {
   CHECK(api.supports(version));
   return detail::encode_frame([&](auto& sink) { Emitter(sink, version, api.flexible(version)).value(message); });
 }
+
+/// Compiles the functions that a broker needs for one row of api.h.
+#define SLUICE_KAFKA_BROKER_CODEC(name, key, messages, ...)                                          \
+  template Result<messages##Request> decode<messages##Request>(ByteSpan, std::int16_t, DecodeLimits, \
+                                                               std::shared_ptr<const void>);         \
+  template EncodedFrame encode_response(std::int32_t, std::int16_t, const messages##Response&);
 
 }  // namespace sluice::kafka

@@ -1,1 +1,1 @@
-sluice_library(sluice_peer_frames DEPENDS sluice_native)
+sluice_library(sluice_peer_frames LEVEL fast DEPENDS sluice_native)

@@ -1,3 +1,3 @@
-sluice_library(sluice_sasl DEPENDS sluice_base OpenSSL::Crypto nlohmann_json::nlohmann_json ${CJOSE_LIBRARY})
-# The command line needs none of these, and so does not depend on cjose.
-set_source_files_properties(jwt.cc signing_key.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+# The command line needs no tokens. They have their own unit, so it does not depend on cjose.
+sluice_library(sluice_sasl PCH json DEPENDS sluice_base OpenSSL::Crypto nlohmann_json::nlohmann_json ${CJOSE_LIBRARY}
+  SMALL "jwt.cc signing_key.cc")

@@ -1,1 +1,1 @@
-sluice_library(sluice_io DEPENDS sluice_base PkgConfig::URING Threads::Threads)
+sluice_library(sluice_io LEVEL fast DEPENDS sluice_base PkgConfig::URING Threads::Threads)

@@ -1,1 +1,1 @@
-sluice_library(sluice_journal DEPENDS sluice_io)
+sluice_library(sluice_journal LEVEL fast DEPENDS sluice_io)

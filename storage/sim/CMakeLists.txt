@@ -1,2 +1,2 @@
 #The simulated disk : what simulators stand on, and sluice::testing::Broker, which users have.
-sluice_library(sluice_sim DEPENDS sluice_io)
+sluice_library(sluice_sim LEVEL fast DEPENDS sluice_io)

@@ -2,7 +2,7 @@
 # mypy: disallow-untyped-defs
 """Fails on a source or a header that does not compile without the others of its folder: check_alone.py BUILD [SECONDS]
 
-A build with SLUICE_UNITY=ON does not see that a file lacks an include. What changed last is checked first. After SECONDS no check
+A build with units and precompiled headers does not see that a file lacks an include. What changed last is checked first. After SECONDS no check
 begins, and the last line says how many files were left out. BUILD must have the generated headers. A header is checked with its
 source if the source includes it first.
 """

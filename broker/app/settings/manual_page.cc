@@ -2,8 +2,6 @@
 
 #include <fmt/core.h>
 
-#include <CLI/CLI.hpp>
-
 #include "broker/app/settings/settings.h"
 #include "protocol/base/version.h"
 
@@ -31,7 +29,7 @@ std::string entry(std::string_view name, std::string_view value, std::string_vie
 
 }  // namespace
 
-std::string manual_page(const CLI::App& app) {
+std::string manual_page(const std::vector<FlagHelp>& flags) {
   std::string page = fmt::format(
       ".TH SLUICED 8 \"\" \"sluice {}\" \"Sluice\"\n.SH NAME\nsluiced \\- message broker for Kafka's clients and its "
       "own\n"
@@ -42,8 +40,7 @@ std::string manual_page(const CLI::App& app) {
       "otherwise it checks its certificate. Once it serves it writes one "
       "line to standard output, which names its addresses; its log goes to standard error.");
   page += "\n.SH FLAGS\n";
-  for (const CLI::Option* flag : app.get_options())
-    page += entry(flag->get_name(), flag->get_items_expected_max() == 0 ? "" : "VALUE", flag->get_description());
+  for (const FlagHelp& flag : flags) page += entry(flag.name, flag.takes_value ? "VALUE" : "", flag.help);
   page += ".SH SETTINGS\n";
   page += plain(
       "In a TOML file that --config names, or as --set NAME=VALUE. What stands in brackets is what holds without.");

@@ -3,14 +3,17 @@
 #pragma once
 
 #include <string>
-
-namespace CLI {
-class App;
-}
+#include <vector>
 
 namespace sluice::broker {
 
-/// `app` has all flags. Returns the whole page.
-std::string manual_page(const CLI::App& app);
+struct FlagHelp {
+  std::string name;
+  bool takes_value = false;
+  std::string help;
+};
+
+/// Returns the whole page.
+std::string manual_page(const std::vector<FlagHelp>& flags);
 
 }  // namespace sluice::broker

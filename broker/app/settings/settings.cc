@@ -39,7 +39,7 @@ std::optional<std::uint64_t> parse_size(std::string_view text) {
 using Set = std::function<Result<void>(Settings&, std::string_view name, std::string_view value)>;
 using Get = std::function<std::string(const Settings&)>;
 /// Sets and gets the value of a setting as text.
-struct Access {
+struct Accessor {
   Set set;
   Get get;
   SettingType type = SettingType::text;
@@ -48,21 +48,21 @@ struct Setting {
   std::string_view name;
   std::string_view default_value;
   std::string_view help;
-  Access access;
+  Accessor access;
 };
 
 Get text_of(std::string Settings::* field) {
   return [field](const Settings& s) { return s.*field; };
 }
 
-Access text(std::string Settings::* field) {
+Accessor text(std::string Settings::* field) {
   return {[field](Settings& s, std::string_view, std::string_view value) -> Result<void> {
             s.*field = std::string(value);
             return {};
           },
           text_of(field)};
 }
-Access directory(std::string Settings::* field) {
+Accessor directory(std::string Settings::* field) {
   return {[field](Settings& s, std::string_view name, std::string_view value) -> Result<void> {
             if (value.empty()) return fail(wrong(name, value, "it is the path of a directory"));
             s.*field = std::string(value);
@@ -70,7 +70,7 @@ Access directory(std::string Settings::* field) {
           },
           text_of(field)};
 }
-Access one_of(std::string Settings::* field, std::vector<std::string_view> allowed) {
+Accessor one_of(std::string Settings::* field, std::vector<std::string_view> allowed) {
   return {[field, allowed = std::move(allowed)](Settings& s, std::string_view name,
                                                 std::string_view value) -> Result<void> {
             const auto found = find_word(allowed, value);
@@ -81,7 +81,7 @@ Access one_of(std::string Settings::* field, std::vector<std::string_view> allow
           },
           text_of(field)};
 }
-Access flag(bool Settings::* field) {
+Accessor flag(bool Settings::* field) {
   return {[field](Settings& s, std::string_view name, std::string_view value) -> Result<void> {
             const bool on = same_word(value, "true");
             if (!on && !same_word(value, "false")) return fail(wrong(name, value, "it is true or false"));
@@ -91,7 +91,7 @@ Access flag(bool Settings::* field) {
           [field](const Settings& s) { return std::string(s.*field ? "true" : "false"); }, SettingType::boolean};
 }
 template <class T>
-Access number(T Settings::* field, std::uint64_t least, std::uint64_t most) {
+Accessor number(T Settings::* field, std::uint64_t least, std::uint64_t most) {
   return {[=](Settings& s, std::string_view name, std::string_view value) -> Result<void> {
             const auto parsed = parse_size(value);
             if (!parsed || *parsed < least || *parsed > most)
@@ -106,7 +106,7 @@ Access number(T Settings::* field, std::uint64_t least, std::uint64_t most) {
 }
 /// Other servers write `*:9092` for all interfaces.
 std::string to_listen(std::string_view value) { return std::string(value.starts_with("*:") ? value.substr(1) : value); }
-Access address(std::string Settings::* field) {
+Accessor address(std::string Settings::* field) {
   return {[field](Settings& s, std::string_view name, std::string_view value) -> Result<void> {
             if (auto parsed = parse_host_port(name, value); !parsed) return fail(parsed.error());
             s.*field = to_listen(value);
@@ -115,7 +115,7 @@ Access address(std::string Settings::* field) {
           text_of(field)};
 }
 /// HOST[:PORT], or nothing. Clients connect to this address, so it names one machine and a port.
-Access advertised_address(std::string Settings::* field) {
+Accessor advertised_address(std::string Settings::* field) {
   return {[field](Settings& s, std::string_view name, std::string_view value) -> Result<void> {
             std::pair<std::string, int> address{value, 1};
             const bool is_list = value.find(',') != std::string_view::npos;
@@ -134,7 +134,7 @@ Access advertised_address(std::string Settings::* field) {
           text_of(field)};
 }
 /// HOST:PORT, or nothing.
-Access address_or_none(std::string Settings::* field) {
+Accessor address_or_none(std::string Settings::* field) {
   return {[field](Settings& s, std::string_view name, std::string_view value) -> Result<void> {
             if (!value.empty())
               if (auto parsed = parse_host_port(name, value); !parsed) return fail(parsed.error());
@@ -146,8 +146,8 @@ Access address_or_none(std::string Settings::* field) {
 constexpr std::string_view kAuto = "auto";
 constexpr int kUsualKafkaPort = 9092, kUsualNativePort = 4150;
 /// HOST:PORT, `auto`, or nothing.
-Access address_auto_or_none(std::string Settings::* field) {
-  Access access = address_or_none(field);
+Accessor address_auto_or_none(std::string Settings::* field) {
+  Accessor access = address_or_none(field);
   access.set = [field, otherwise = std::move(access.set)](Settings& s, std::string_view name,
                                                           std::string_view value) -> Result<void> {
     if (!same_word(value, kAuto)) return otherwise(s, name, value);
@@ -198,7 +198,7 @@ Result<void> set_tls_names(Settings& s, std::string_view name, std::string_view 
   return {};
 }
 /// Every client may read the settings, and the error must not repeat a key.
-Access pem_path(std::string Settings::* field) {
+Accessor pem_path(std::string Settings::* field) {
   return {[field](Settings& s, std::string_view name, std::string_view value) -> Result<void> {
             if (value.find("-----") != std::string_view::npos)
               return fail(wrong(name, "...", "it is the path of a PEM file, not its content"));

@@ -1,1 +1,1 @@
-sluice_library(sluice_console DEPENDS sluice_search)
+sluice_library(sluice_console PCH service DEPENDS sluice_search)

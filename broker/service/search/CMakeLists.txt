@@ -1,1 +1,2 @@
-sluice_library(sluice_search DEPENDS sluice_service sluice_figures simdjson::simdjson)
+sluice_library(sluice_search PCH service DEPENDS sluice_service sluice_figures simdjson::simdjson
+  FAST "scan.cc record_filter.cc")

@@ -7,7 +7,7 @@ add_custom_command(OUTPUT ${made}/guide.cc ${made}/guide_test.cc ${made}/guide_c
   COMMAND Python3::Interpreter ${PROJECT_SOURCE_DIR}/scripts/guide_blocks.py ${guide} ${made}
   DEPENDS ${guide} ${PROJECT_SOURCE_DIR}/scripts/guide_blocks.py
   COMMENT "Taking the code out of docs/guide.md" VERBATIM)
-add_executable(example_guide ${made}/guide.cc ${made}/guide_coroutine.cc)
+sluice_program(example_guide PCH none FILES ${made}/guide.cc ${made}/guide_coroutine.cc DEPENDS sluice_client sluice_asio)
 set_target_properties(example_guide PROPERTIES OUTPUT_NAME examples/guide)
-target_link_libraries(example_guide PRIVATE sluice_flags sluice_client sluice_asio)
-sluice_test(guide_test SOURCES ${made}/guide_test.cc DEPENDS sluice_testing sluice_client LABELS threads)
+add_dependencies(process_test_programs example_guide)
+sluice_test(guide_test PCH none FILES ${made}/guide_test.cc DEPENDS sluice_testing sluice_client LABELS threads)

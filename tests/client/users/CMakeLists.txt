@@ -1,5 +1,5 @@
 # The library as its users have it: its headers alone, in programs that both compilers take without a warning.
-sluice_test(users_test DEPENDS sluice_testing sluice_client LABELS threads)
+sluice_test(users_test PCH none DEPENDS sluice_testing sluice_client LABELS threads)
 set_target_properties(users_test PROPERTIES UNITY_BUILD OFF)  # each file is a program of somebody else
 file(GLOB programs CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cc)
 foreach(compiler g++-12 clang++-19)

@@ -1,4 +1,4 @@
 # rapidcheck comes from Debian's package, which has no CMake configuration.
 find_library(RAPIDCHECK_LIBRARY rapidcheck REQUIRED)
-sluice_test(kafka_test DEPENDS sluice_kafka ${RAPIDCHECK_LIBRARY})
-target_sources(kafka_test PRIVATE ${CMAKE_CURRENT_SOURCE_DIR}/../base/counted_memory.cc)
+sluice_test(kafka_test FILES . ../base/counted_memory.cc DEPENDS sluice_kafka_peer ${RAPIDCHECK_LIBRARY}
+  UNITS round_trip_property_test.cc)

@@ -1,4 +1,3 @@
 # rapidcheck comes from Debian's package, which has no CMake configuration.
 find_library(RAPIDCHECK_LIBRARY rapidcheck REQUIRED)
-sluice_test(native_test DEPENDS sluice_native ${RAPIDCHECK_LIBRARY})
-target_sources(native_test PRIVATE ${CMAKE_CURRENT_SOURCE_DIR}/../base/counted_memory.cc)
+sluice_test(native_test FILES . ../base/counted_memory.cc DEPENDS sluice_native ${RAPIDCHECK_LIBRARY})

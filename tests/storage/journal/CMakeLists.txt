@@ -1,1 +1,1 @@
-sluice_test(journal_test DEPENDS sluice_journal sluice_sim_disk sluice_sim_clock LABELS sim)
+sluice_test(journal_test LEVEL small DEPENDS sluice_journal sluice_sim_disk sluice_sim_clock LABELS sim)

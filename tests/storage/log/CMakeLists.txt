@@ -1,1 +1,1 @@
-sluice_test(log_test DEPENDS sluice_log sluice_sim_disk sluice_sim_clock LABELS sim)
+sluice_test(log_test LEVEL small DEPENDS sluice_log sluice_sim_disk sluice_sim_clock LABELS sim)

@@ -1,0 +1,177 @@
+#include "broker/app/program.h"
+
+#include <fmt/core.h>
+#include <unistd.h>
+
+#include <CLI/CLI.hpp>
+#include <cstdio>
+#include <cstring>
+#include <fstream>
+#include <optional>
+
+#include "broker/app/node.h"
+#include "broker/app/process/log_writer.h"
+#include "broker/app/process/process_signals.h"
+#include "broker/app/process/service_manager.h"
+#include "broker/app/settings/manual_page.h"
+#include "broker/app/settings/open_files.h"
+#include "broker/app/settings/settings.h"
+#include "broker/app/settings/settings_check.h"
+#include "protocol/base/last_words.h"
+#include "protocol/base/version.h"
+
+namespace {
+
+using sluice::Errc;
+using sluice::base::Error;
+using sluice::broker::Node;
+using sluice::broker::SettingProblem;
+using sluice::broker::Settings;
+
+int exit_code(const Error& error) {
+  if (error.code == Errc::shutting_down) return 0;
+  if (error.code == Errc::config) return 2;
+  if (error.code == Errc::in_use) return 3;
+  return 1;
+}
+
+int complain(const Error& error) {
+  sluice::broker::finish_log();
+  sluice::say_last_words(fmt::format("sluiced: {}\n", error.message));
+  return exit_code(error);
+}
+
+std::string settings_help() {
+  std::string help = "\nSettings (a TOML file with --config, or --set NAME=VALUE):\n";
+  for (const auto& setting : sluice::broker::describe_settings())
+    help += fmt::format("  {:<27} {} [{}]\n", setting.name, setting.help, setting.default_value);
+  return help;
+}
+
+/// Called by the build, which installs the page.
+int write_manual(const CLI::App& app, const char* path) {
+  std::vector<sluice::broker::FlagHelp> flags;
+  for (const CLI::Option* flag : app.get_options())
+    flags.push_back({flag->get_name(), flag->get_items_expected_max() != 0, flag->get_description()});
+  std::ofstream file(path, std::ios::binary);
+  file << sluice::broker::manual_page(flags);
+  return file.flush() ? 0 : complain({Errc::io_error, fmt::format("cannot write {}", path)});
+}
+
+/// Prints one line per problem, with file and line if a file has the setting.
+int report_check(const Settings& settings, const sluice::broker::SettingPlaces& places,
+                 std::vector<SettingProblem> problems) {
+  const sluice::broker::SettingsCheck check = sluice::broker::check_settings(settings, problems);
+  for (const auto& [setting, message] : check.problems) {
+    const auto place = places.find(setting);
+    problems.push_back({setting, place == places.end() ? message : place->second + ": " + message});
+  }
+  std::string text;
+  for (const SettingProblem& problem : problems) text += fmt::format("sluiced: {}\n", problem.message);
+  for (const std::string& warning : check.warnings) text += fmt::format("sluiced: warning: {}\n", warning);
+  sluice::say_last_words(text);
+  if (!problems.empty()) return 2;
+  fmt::print(
+      "sluiced: these settings are good{}\n",
+      check.running ? fmt::format("; restart the broker that runs (process {}) to apply them", *check.running) : "");
+  return 0;
+}
+
+}  // namespace
+
+int sluice::broker::run_program(int argc, char** argv, std::uint32_t level) {
+  sluice::broker::open_standard_streams();
+  CLI::App app{"sluiced: a log-structured message broker that Kafka clients talk to"};
+  std::string config;
+  std::vector<std::pair<std::string, std::string>> given;
+  std::vector<std::string> sets;
+  bool only_check = false;
+  app.add_option("--config", config, "settings file (TOML)");
+  const auto shorthand = [&](const char* flag, const char* name, const char* help) {
+    app.add_option_function<std::string>(
+        flag, [&given, name](const std::string& value) { given.emplace_back(name, value); }, help);
+  };
+  shorthand("--data-dir", "data_dir", "directory of everything the node keeps [data]");
+  shorthand("--journal-dir", "journal_dir", "directory of the journals, if they are to be on another disk");
+  shorthand("--kafka-listen", "kafka.listen", "HOST:PORT for Kafka clients; port 0 picks one [127.0.0.1:9092]");
+  shorthand("--native-listen", "native.listen",
+            "HOST:PORT for Sluice's own clients; port 0 picks one; '' for none [auto: port 4150 of the host that Kafka "
+            "clients have if their port is 9092, else a free one]");
+  shorthand("--metrics-listen", "metrics.listen",
+            "HOST:PORT that serves /metrics, /livez and /readyz by HTTP; port 0 picks one [none]");
+  shorthand("--http-listen", "http.listen",
+            "HOST:PORT for the console, and for clients of Consul and Spring; port 0 picks one; '' for none [auto: "
+            "127.0.0.1:8500]");
+  shorthand("--dns-listen", "dns.listen",
+            "HOST:PORT for DNS queries about services; port 0 picks one; '' for none [auto: 127.0.0.1:8600]");
+  shorthand("--environment", "environment", "the profile of the configuration that services get [default]");
+  shorthand("--shards", "shards", "threads, when the data directory is made; 0 is one a core");
+  shorthand("--io-engine", "io_engine", "auto, uring or threads");
+  shorthand("--journal-sync", "journal.sync", "auto, dsync or fdatasync");
+  shorthand("--log-level", "log_level", "trace, debug, info, warn, error or off");
+  app.add_option("--set", sets, "NAME=VALUE, any setting; given last, it wins")->take_all();
+  app.add_flag("--check-config", only_check,
+               "say what is wrong with the settings, without a start: the status is 0 if nothing is, else 2");
+  app.set_version_flag("--version", fmt::format("sluiced {}", sluice::kVersion));
+  app.footer(settings_help());
+  if (argc == 3 && std::string_view(argv[1]) == "__manual") return write_manual(app, argv[2]);
+  try {
+    app.parse(argc, argv);
+  } catch (const CLI::ParseError& error) {
+    if (error.get_exit_code() == 0) return app.exit(error);
+    return complain({Errc::config, fmt::format("{}; `sluiced --help` shows the flags", error.what())});
+  }
+
+  Settings settings;
+  settings.pages = sluice::broker::page_files();
+  settings.level = level;
+  sluice::broker::SettingPlaces places;
+  std::vector<SettingProblem> problems;
+  if (!config.empty()) problems = sluice::broker::read_whole_settings_file(settings, config, places);
+  for (const std::string& set : sets) {
+    const std::size_t equals = set.find('=');
+    if (equals == std::string::npos)
+      problems.push_back({set, fmt::format("--set takes NAME=VALUE, not '{}'", set)});
+    else
+      given.emplace_back(set.substr(0, equals), set.substr(equals + 1));
+  }
+  for (const auto& [name, value] : given) {
+    places.erase(name);
+    if (auto done = sluice::broker::set_setting(settings, name, value); !done)
+      problems.push_back({name, done.error().message});
+  }
+  if (only_check) return report_check(settings, places, std::move(problems));
+  if (!problems.empty()) return complain({Errc::config, problems.front().message});
+  sluice::broker::ProcessSignals signals;
+  if (auto started = sluice::broker::start_log(settings.log_level); !started) return complain(started.error());
+
+  std::optional<Node> node;
+  const auto start = [&](Settings with) {
+    node.emplace(
+        std::move(with), [&signals](sluice::Millis time) { return signals.wait(time) != 0; },
+        [&signals] { signals.wake(); });
+    return node->start();
+  };
+  if (auto started = start(settings); !started) return complain(started.error());
+  sluice::log_info("sluiced {} serves as process {}", sluice::kVersion, getpid());
+  sluice::broker::finish_log();  // the log of the start comes before the ready line
+  // Programs that read the ready line of older releases expect nothing else in it.
+  const bool http_given = !settings.http_listen.empty() && settings.http_listen == http_listen_address(settings);
+  const bool dns_given = !settings.dns_listen.empty() && settings.dns_listen == dns_listen_address(settings);
+  fmt::print("sluiced ready kafka={} data={} shards={} io={}{}{}{}{}{}{}\n", node->kafka_address(), settings.data_dir,
+             node->shards(), node->io_engine(),
+             node->native_address().empty() ? "" : " native=", node->native_address(),
+             node->metrics_address().empty() ? "" : " metrics=", node->metrics_address(),
+             http_given ? " http=" + node->http_address() : "", dns_given ? " dns=" + node->dns_address() : "");
+  std::fflush(stdout);
+  sluice::broker::tell_service_manager("READY=1");
+  int signal = 0;
+  while ((signal = signals.wait([&node] { node->check_certificate(); }, [&node] { return node->do_chores(); })) == 0)
+    if (auto started = start(node->next_settings()); !started) return complain(started.error());
+  sluice::log_info("{}: sluiced answers what it took, makes a checkpoint and ends", strsignal(signal));
+  sluice::broker::tell_service_manager("STOPPING=1");
+  node->stop();
+  sluice::log_info("sluiced has ended");
+  sluice::broker::finish_log();
+  return 0;
+}

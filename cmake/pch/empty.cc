@@ -1,0 +1,1 @@
+// CMake needs a source for the target of each precompiled header.
