@@ -11,7 +11,7 @@ namespace {
 
 using What = RequestOutcome::What;
 
-Error error_of(What what, const std::string& subject) {
+Error error_for(What what, const std::string& subject) {
   switch (what) {
     case What::busy:
       return {
@@ -77,7 +77,7 @@ void RequestService::try_next(std::uint64_t id, RequestCall call) {
     const auto shard = choose(pending, call.subject);
     if (!shard) {
       if (choose_next_part(pending)) continue;
-      const Error error = error_of(pending.refused.value_or(What::no_responders), call.subject);
+      const Error error = error_for(pending.refused.value_or(What::no_responders), call.subject);
       return finish(id, fail(error));
     }
     pending.tried.set(shard->value);
@@ -182,7 +182,7 @@ void RequestService::take_outcome(RequestOutcome outcome) {
   if (found == pending_.end()) return;  // the request's time is over
   switch (outcome.what) {
     case What::replied: return finish(outcome.id, std::move(outcome.reply));
-    case What::gone: return finish(outcome.id, fail(error_of(outcome.what, {})));
+    case What::gone: return finish(outcome.id, fail(error_for(outcome.what, {})));
     case What::no_responders:
     case What::unfit:
     case What::busy:
