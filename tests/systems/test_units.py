@@ -63,8 +63,8 @@ class Units(unittest.TestCase):
         units = set()
         for unit in json.loads((self.build / "compile_commands.json").read_text()):
             files = [pathlib.Path(line.split('"')[1]).stem for line in pathlib.Path(unit["file"]).read_text().splitlines() if '"' in line]
-            units.add((" ".join(files), [word for word in unit["command"].split() if word.startswith("-O")][-1]))
-        self.assertEqual(units, {("hot", "-O2"), ("cold chilly", "-Oz"), ("other", "-O2"), ("high", "-Oz"), ("main", "-O0")})
+            units.add((" ".join(sorted(files)), [word for word in unit["command"].split() if word.startswith("-O")][-1]))
+        self.assertEqual(units, {("hot", "-O2"), ("chilly cold", "-Oz"), ("other", "-O2"), ("high", "-Oz"), ("main", "-O0")})
         subprocess.run(["cmake", "--build", self.build], check=True, stdout=subprocess.DEVNULL)
         self.assertEqual(subprocess.run([self.build / "program"], capture_output=True, text=True).stdout, "fast small plain")
 
