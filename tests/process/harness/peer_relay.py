@@ -1,5 +1,6 @@
 """Stands between the nodes of a cluster, and cuts one of them off without closing its connections."""
 import contextlib
+import functools
 import os
 import pathlib
 import select
@@ -39,8 +40,11 @@ class PeerRelay:
     def _relay(self, near, source, target):
         host, port = target.split(":")
         with contextlib.suppress(OSError), near, socket.create_connection((host, int(port))) as far:
-            ends = [node for node in self.test.brokers
-                    if node.settings["peer.listen"] == target or node.running and is_of_process(source[1], node.process.pid)]
+            # Reading /proc is slow on a busy machine, and a node dials again after a second. So it is read only during a cut.
+            @functools.cache
+            def is_an_end(node):
+                return node.settings["peer.listen"] == target or node.running and is_of_process(source[1], node.process.pid)
+
             for side in (near, far):
                 side.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             while True:
@@ -48,5 +52,6 @@ class PeerRelay:
                 data = side.recv(65536)
                 if not data:
                     return
-                if self.isolated not in ends:
+                isolated = self.isolated
+                if isolated is None or not is_an_end(isolated):
                     (far if side is near else near).sendall(data)
