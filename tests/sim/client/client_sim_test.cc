@@ -92,7 +92,7 @@ TEST_F(ClientSimulation, IsTheSameForTheSameSeed) { run_twice(world_of); }
 
 FailoverWorld failover_world_of(std::uint64_t seed) { return FailoverWorld(seed); }
 
-TEST_F(ClientSimulation, KeepsItsPromisesWhileNodesFail) {
+TEST_F(ClientSimulation, OutlivesFailingNodesUnderEverySeed) {
   std::uint64_t failures = 0, received = 0, done = 0, processed = 0, replies = 0;
   const std::uint64_t count = run_every_seed(failover_world_of, [&](FailoverWorld& world) {
     failures += world.failures();

@@ -44,6 +44,11 @@ void SeededSimulation::TearDown() {
   std::signal(SIGABRT, SIG_DFL);
 }
 
+void SeededSimulation::expect_name_for_long_runs() {
+  const std::string_view name = ::testing::UnitTest::GetInstance()->current_test_info()->name();
+  EXPECT_TRUE(name.ends_with("UnderEverySeed")) << "./dev sim runs only the tests whose names end with UnderEverySeed";
+}
+
 std::uint64_t SeededSimulation::first_seed() { return number_from("SLUICE_SIM_FIRST_SEED", 1); }
 std::uint64_t SeededSimulation::seeds() { return number_from("SLUICE_SIM_SEEDS", 200); }
 void SeededSimulation::print(const std::string& summary) { fmt::print("{}\n", summary); }

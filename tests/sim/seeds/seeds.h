@@ -30,6 +30,7 @@ class SeededSimulation : public ::testing::Test {
   /// ran, or 0 if one failed or the time ran out. The counts mean nothing then.
   template <class Make, class Seen>
   std::uint64_t run_every_seed(Make make, Seen seen) {
+    expect_name_for_long_runs();
     const std::uint64_t first = first_seed(), count = seeds();
     int failures = 0;
     std::uint64_t seed = first;
@@ -59,6 +60,7 @@ class SeededSimulation : public ::testing::Test {
   }
 
  private:
+  static void expect_name_for_long_runs();
   static std::uint64_t first_seed();
   static std::uint64_t seeds();
   static void print(const std::string& summary);
