@@ -1,6 +1,7 @@
-"""When ./dev runs CMake. The test uses a copy of the script, and a cmake that only records its arguments."""
+"""When ./dev runs CMake, and how it ends. The test uses a copy of the script, and a cmake that only records its arguments."""
 import os
 import pathlib
+import pty
 import shutil
 import subprocess
 import tempfile
@@ -9,7 +10,8 @@ import unittest
 DEV = pathlib.Path(__file__).resolve().parents[2] / "dev"
 CMAKE = """#!/bin/sh
 echo "$1" >>calls
-[ "$1" = --preset ] || exit 0
+[ "$1" != "$BREAK" ] || { echo "a message of the tool"; exit 1; }
+[ "$1" = --preset ] || { echo "$NINJA_STATUS"; exit 0; }
 mkdir -p "build/$2"
 echo "CMAKE_HOME_DIRECTORY:INTERNAL=$PWD" >"build/$2/CMakeCache.txt"
 touch "build/$2/build.ninja"
@@ -24,7 +26,8 @@ class DevTest(unittest.TestCase):
         self.checkout = self.scratch / "checkout"
         (self.checkout / "scripts").mkdir(parents=True)
         shutil.copy(DEV, self.checkout)
-        for path, text in ((self.scratch / "cmake", CMAKE), (self.checkout / "scripts" / "setup", "#!/bin/sh\n")):
+        for path, text in ((self.scratch / "cmake", CMAKE), (self.checkout / "scripts" / "setup", "#!/bin/sh\n"),
+                           (self.checkout / "scripts" / "run-broker", '#!/bin/sh\necho "$@"\n')):
             path.write_text(text)
             path.chmod(0o755)
 
@@ -34,6 +37,26 @@ class DevTest(unittest.TestCase):
         subprocess.run([checkout / "dev", "build"], check=True, timeout=60,
                        env={**os.environ, "PATH": f"{self.scratch}:{os.environ['PATH']}"})
         return (checkout / "calls").read_text().split()
+
+    def run_broker(self, broken="", errors=subprocess.PIPE):
+        return subprocess.run([self.checkout / "dev", "run", "--shards", "1"], stdout=subprocess.PIPE, stderr=errors, text=True,
+                              env={**os.environ, "PATH": f"{self.scratch}:{os.environ['PATH']}", "BREAK": broken})
+
+    def test_run_shows_its_progress_on_a_terminal_and_says_what_it_built(self):
+        reading, writing = pty.openpty()
+        self.addCleanup(os.close, writing)
+        self.assertEqual(self.run_broker(errors=writing).stdout, "build/release/sluiced --shards 1\n")
+        os.write(writing, b"end\n")
+        with open(reading) as terminal:
+            shown = "".join(iter(terminal.readline, "end\n"))
+        self.assertRegex(shown, r"(?s)%f/%t.*\n./dev run: built sluiced and sluice in \d+ s\n$")
+
+    def test_run_starts_no_broker_after_a_failed_build(self):
+        for step in ("--preset", "--build"):
+            with self.subTest(step):
+                done = self.run_broker(broken=step)
+                self.assertEqual((done.returncode, done.stdout), (1, ""))
+                self.assertRegex(done.stderr, r"(?s)a message of the tool.*./dev run: FAILED after \d+ s: the build\n$")
 
     def test_configures_once(self):
         self.assertEqual(self.build(self.checkout), ["--preset", "--build"])
