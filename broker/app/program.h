@@ -1,7 +1,7 @@
 // sluiced is the broker. It reads its settings, starts a Node and waits for a signal.
-// Exit status: 0 after a signal that ends it (process_signals.h); 1 for an error of the machine
-// or the data; 2 for a wrong setting; 3 if another process uses a directory or an address, or if
-// the node was removed from its cluster.
+// The exit status is 0 after a signal that ends it (process_signals.h). It is 1 for an error of the machine or the
+// data, and 2 for a wrong setting. It is 3 if another process uses a directory or an address, or if the node was
+// removed from its cluster.
 // Owner: main().
 #pragma once
 

@@ -7,8 +7,8 @@
 //     +--------------------+--give_back()--------+--> unclaimed --came_again()--> forgotten
 //
 // A CLAIM covers one delivery, as long as the application takes its time with each. If it comes back at once, the next
-// CLAIM covers twice as many deliveries of a partition, and they are polled as one batch: so small records do not cost
-// a round trip each, and a worker that dies takes no more with it than it would have done in a moment.
+// CLAIM covers twice as many deliveries of a partition. They are polled as one batch, so small records do not cost a
+// round trip each. A worker that dies takes no more with it than it would have done in a moment.
 //
 // Invariants:
 // - Only deliveries that are `ours` are polled. They stand in front of all others in the queue.
