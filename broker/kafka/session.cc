@@ -217,7 +217,10 @@ std::vector<SharedBytes> KafkaSession::take_output() {
   std::vector<SharedBytes> pieces;
   while (!slots_.empty() && slots_.front().finished) {
     Slot& slot = slots_.front();
-    std::move(slot.reply.pieces.begin(), slot.reply.pieces.end(), std::back_inserter(pieces));
+    if (pieces.empty())
+      pieces = std::move(slot.reply.pieces);
+    else
+      std::move(slot.reply.pieces.begin(), slot.reply.pieces.end(), std::back_inserter(pieces));
     bytes_in_progress_ -= slot.request_bytes;
     fetches_in_progress_ -= slot.fetch ? 1 : 0;
     slots_.pop_front();

@@ -17,6 +17,7 @@ EncodedFrame FillingSink::finish() {
   CHECK(position_ == size_, "the writer writes what the sizer counted");
   const SharedBytes whole(buffer_, ByteSpan(buffer_.get(), size_), size_);
   EncodedFrame frame;
+  frame.pieces.reserve(2 * cuts_.size() + 1);
   std::size_t done = 0;
   const auto add_copied_until = [&](std::size_t end) {
     if (end > done) frame.pieces.push_back(whole.slice(done, end - done));
