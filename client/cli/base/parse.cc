@@ -51,7 +51,9 @@ CLI::Option* bind(CLI::App& app, const std::string& name, const std::string& hel
       into);
 }
 
-void build(CLI::App& app, const Command& command, const std::string& path, std::vector<Level>& levels) {
+/// A verb gets its flags only if one of `words` names it. The flags of all verbs would take a third of a short run.
+void build(CLI::App& app, const Command& command, const std::string& path, const std::vector<std::string>& words,
+           std::vector<Level>& levels) {
   levels.push_back({&command, path, &app});
   app.set_help_flag();  // --help is a flag of the root's table
   for (const Flag& flag : command.flags) {
@@ -71,7 +73,8 @@ void build(CLI::App& app, const Command& command, const std::string& path, std::
     CLI::App* made = app.add_subcommand(sub.name, sub.summary);
     made->fallthrough();
     for (const std::string& name : sub.also) made->alias(name);
-    build(*made, sub, path + " " + sub.name, levels);
+    if (std::ranges::any_of(words, [made](const std::string& word) { return made->check_name(word); }))
+      build(*made, sub, path + " " + sub.name, words, levels);
   }
 }
 
@@ -203,10 +206,11 @@ Parsed parse_ours(const Command& root, int argc, const char* const* argv) {
   if (asks_for_help(root, argc, argv)) return explain(root, argc, argv);
   CLI::App app;
   std::vector<Level> levels;
-  build(app, root, root.name, levels);
+  std::vector<std::string> words = reversed_words(root, argc, argv);
+  build(app, root, root.name, words, levels);
   std::string error;
   try {
-    app.parse(reversed_words(root, argc, argv));
+    app.parse(std::move(words));
   } catch (const CLI::ExtrasError&) {
     error = unexpected(app.remaining(true));
   } catch (const CLI::ParseError& told) {
