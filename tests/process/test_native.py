@@ -425,17 +425,16 @@ class Slow(Native):
         deadline = time.monotonic() + 20
         for client in stuck:
             client.socket.setblocking(False)
-        sent = 0
-        prefix = struct.pack("<IIHHI", 12 + 64, 0, KINDS["PING"], 0, 3) + b"p" * 64
+        sent = dict.fromkeys(stuck, 0)
+        ping = struct.pack("<IIHHI", 12 + 64, 0, KINDS["PING"], 0, 3) + b"p" * 64
         while time.monotonic() < deadline:
-            moved = 0
+            earlier = dict(sent)
             for client in stuck:
                 try:
-                    moved += client.socket.send(prefix * 1000)
+                    sent[client] += client.socket.send((ping * 1000)[sent[client] % len(ping):])  # a send can end inside a frame
                 except BlockingIOError:
                     pass
-            sent += moved
-            if moved == 0:
+            if sent == earlier:
                 break
-        self.assertLess(self.node.rss_bytes() - before, 20 * (12 << 20), f"{sent} bytes were taken")
+        self.assertLess(self.node.rss_bytes() - before, 20 * (12 << 20), f"{sum(sent.values())} bytes were taken")
         self.client.ask("LAYOUT", all=True)
