@@ -6,4 +6,6 @@ foreach(compiler g++-12 clang++-19)
   find_program(USERS_${compiler} ${compiler} REQUIRED)
   add_test(NAME users_${compiler} COMMAND ${USERS_${compiler}} -std=c++20 -Wall -Wextra -Werror -fsyntax-only
     -I ${CMAKE_SOURCE_DIR}/client/include ${programs})
+  # It is long, so it must not start last.
+  set_tests_properties(users_${compiler} PROPERTIES COST 50 ENVIRONMENT GLIBC_TUNABLES=${SLUICE_COMPILER_HEAP})
 endforeach()
