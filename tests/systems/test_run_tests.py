@@ -12,7 +12,7 @@ SCRIPTS = pathlib.Path(__file__).resolve().parents[2] / "scripts"
 PROGRAMS = {
     "bin/cmake": 'shift 5; echo "build $*" >>calls; echo "[1/1] Linking"; [ "$BREAK" != build ] || { echo "a.cc:1: error"; exit 1; }',
     "tests/process/run_all": """
-        if [ "$1" = --list ]; then case "$2" in "" | *crash*) echo test_crash.A.b; exit 0;; *) exit 2;; esac; fi
+        if [ "$1" = --list ]; then case "$2" in "" | *crash* | test_console_) echo test_crash.A.b; exit 0;; *) exit 2;; esac; fi
         shift; echo "run_all $*" >>calls; echo "running 1 tests"
         [ "$BREAK" != silently ] || exit 1
         [ "$BREAK $*" != "process --part shared" ] || { echo "FAILED  test_crash.A.b (1 s)"; echo "failed: test_crash.A.b"; exit 1; }
@@ -23,7 +23,7 @@ PROGRAMS = {
     "build/log_test": "echo log_test >>../calls",
 }
 TESTS = """add_test(shard_test.1 ./shard_test)
-set_tests_properties(shard_test.1 PROPERTIES LABELS "program:shard_test;covers:broker/shard;covers:broker/group")
+set_tests_properties(shard_test.1 PROPERTIES LABELS "program:shard_test;covers:broker/shard;covers:broker/group;covers:broker/http")
 add_test(log_test ./log_test)
 set_tests_properties(log_test PROPERTIES LABELS "program:log_test;covers:storage/log")
 """
@@ -36,7 +36,7 @@ class RunTests(unittest.TestCase):
         self.root = pathlib.Path(scratch.name)
         files = {name: f"#!/bin/sh\n{text}\n" for name, text in PROGRAMS.items()}
         files.update({"build/CTestTestfile.cmake": TESTS, "tests/structure/check_structure.py": "", "broker/group/inner/a.cc": "",
-                      "tests/broker/shard/a_test.cc": "", "storage/log/a.cc": "", "scripts/progress.py": ""})
+                      "tests/broker/shard/a_test.cc": "", "storage/log/a.cc": "", "broker/http/api/a.cc": "", "scripts/progress.py": ""})
         for name, text in files.items():
             (self.root / name).parent.mkdir(parents=True, exist_ok=True)
             (self.root / name).write_text(text)
@@ -68,6 +68,11 @@ class RunTests(unittest.TestCase):
         self.assertEqual(self.calls, ["build log_test process_test_programs", "log_test", "run_all test_crash"])
         self.assertEqual(self.run_tests("shard_test:Copier*"), 0)
         self.assertEqual(self.calls, ["build shard_test", "shard_test 100 Copier*"])
+
+    def test_a_folder_that_no_unit_test_links_runs_its_process_tests(self):
+        for name in ("broker/http/api", "./broker/http/api/a.cc"):
+            self.assertEqual(self.run_tests(name), 0)
+            self.assertEqual(self.calls, ["build process_test_programs", "run_all test_console_"])
 
     def test_a_name_or_filter_without_a_test_is_an_error(self):
         self.assertEqual(self.run_tests("shrad"), 2)
