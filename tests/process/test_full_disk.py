@@ -150,11 +150,15 @@ class FullDisk(BrokerTest):
         self.assertIsNone(self.produce_until_refused("kept", 50))
         self.assertIsNone(self.produce_until_refused("victim", 400))
         self.fill(leave_bytes=100 * MIB)
-        self.assertEqual(self.produce_until_refused("load", 2000), KafkaError.KAFKA_STORAGE_ERROR)
+
+        def is_told_as_full():
+            """The broker can find a little room right after its first refusal."""
+            self.assertEqual(self.produce_until_refused("load", 2000), KafkaError.KAFKA_STORAGE_ERROR)
+            with NativeClient(self.node.native_port) as client:
+                return [problem.code for problem in client.ask("STATUS")[0].problems][:1] == ["disk_full"]
+
+        wait_until(is_told_as_full, "the first problem is disk_full", 60)
         wait_until(lambda: self.node.log_lines("is full", "producing is refused"), "a line in the log")
-        with NativeClient(self.node.native_port) as client:
-            told = [problem.code for problem in client.ask("STATUS")[0].problems]
-        self.assertEqual(told[0], "disk_full", told)
         # Reading and administration still work.
         for topic in ["kept", "victim", "load"]:
             self.read_all(topic)
