@@ -61,7 +61,7 @@ static_assert(sizeof(Mutex) == sizeof(std::mutex) && sizeof(MutexLock) == sizeof
 
 /// Reads a guarded member without its mutex. That is safe on the only thread that changes the member.
 template <class T>
-NO_THREAD_SAFETY_ANALYSIS const T& without_lock(const T& member) {
+NO_THREAD_SAFETY_ANALYSIS const T& without_lock(T& member) {
   return member;
 }
 

@@ -40,16 +40,16 @@ class Inbox {
     std::int64_t corrupt_at = -1;  ///< where something came damaged once
     bool streaming = false;        ///< something came since the session, a seek or a reset began
     bool behind = false;           ///< paused: what came behind `fetched` was dropped, and is to come again
+    bool read = false;             ///< a record came since the program chose the position
     std::uint32_t base_generation = 0;
     std::optional<Position> sought;           ///< where a seek wants to go that is not answered
-    bool read = false;                        ///< a record came since the program chose the position
     std::optional<SubscriptionNotice> moves;  ///< the notice that waits until the seek tells where reading continues
     UniqueFunction<void(Result<std::int64_t>)> seek_done;
     Clock::TimerId seek_timer = 0;
     std::uint32_t generation GUARDED_BY(&Inbox::mutex) = 0;
+    bool paused GUARDED_BY(&Inbox::mutex) = false;
     std::int64_t taken GUARDED_BY(&Inbox::mutex) = -1;
     std::int64_t high_watermark GUARDED_BY(&Inbox::mutex) = -1;
-    bool paused GUARDED_BY(&Inbox::mutex) = false;
 
     // In a queue group (queue_group_claims.h):
     std::vector<DeliveryCheck::Range> unclaimed;  ///< given back to a queue group since the last session
@@ -57,11 +57,11 @@ class Inbox {
     // In a consumer group (consumer_group_member.h):
     /// The first offsets of batches that the application has.
     std::multiset<std::int64_t> held GUARDED_BY(&Inbox::mutex);
-    std::uint32_t held_round GUARDED_BY(&Inbox::mutex) = 0;  ///< counts the calls of forget_held()
     std::int64_t committed = -1;
-    bool from_start = false;                      ///< it came after the group, so `from` does not count
+    std::optional<SteadyTime> commit_by;                     ///< it is leaving, and waits for a commit() until then
+    std::uint32_t held_round GUARDED_BY(&Inbox::mutex) = 0;  ///< counts the calls of forget_held()
+    bool from_start = false;                                 ///< it came after the group, so `from` does not count
     bool may_go = false;                          ///< the application knows that it leaves, and has committed
-    std::optional<SteadyTime> commit_by;          ///< it is leaving, and waits for a commit() until then
     bool lost GUARDED_BY(&Inbox::mutex) = false;  ///< others read it now
     /// Nothing of it is polled for a moment, since a batch was given back.
     bool rests GUARDED_BY(&Inbox::mutex) = false;
