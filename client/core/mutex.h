@@ -61,8 +61,10 @@ static_assert(sizeof(Mutex) == sizeof(std::mutex) && sizeof(MutexLock) == sizeof
 
 /// Reads a guarded member without its mutex. That is safe on the only thread that changes the member.
 template <class T>
-NO_THREAD_SAFETY_ANALYSIS const T& without_lock(T& member) {
-  return member;
+NO_THREAD_SAFETY_ANALYSIS const T& without_lock(const T& member) {
+  return member;  // NOLINT(bugprone-return-const-ref-from-parameter): the next overload refuses temporaries
 }
+template <class T>
+void without_lock(const T&&) = delete;
 
 }  // namespace sluice
