@@ -8,6 +8,7 @@
 #include <iterator>
 #include <memory>
 #include <optional>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -28,12 +29,16 @@ void clear(T& value) {
     value = T{};
 }
 
+/// The owner of a text or a message. All messages share one type, which saves the compiler a pointer and a vector for each.
+template <class T>
+using Owner = std::unique_ptr<std::conditional_t<std::is_same_v<T, std::string>, std::string, ProtoMessage>>;
+
 /// A field that has a message, or none.
 template <class T>
 class Nested {
  public:
   Nested() = default;
-  Nested(const Nested& other) : value_(other.has() ? std::make_unique<T>(*other) : nullptr), has_(other.has_) {}
+  Nested(const Nested& other) : value_(other.has() ? new T(*other) : nullptr), has_(other.has_) {}
   Nested(Nested&& other) noexcept : value_(std::move(other.value_)), has_(std::exchange(other.has_, false)) {}
   Nested& operator=(Nested other) noexcept {
     std::swap(value_, other.value_);
@@ -45,22 +50,24 @@ class Nested {
   bool has() const { return has_; }
   const T& operator*() const {
     static const T kAbsent;
-    return has_ ? *value_ : kAbsent;
+    return has_ ? held() : kAbsent;
   }
   T* make() {
     if (!has_) {
       if (value_)
-        value_->Clear();
+        held().Clear();
       else
-        value_ = std::make_unique<T>();
+        value_.reset(new T());
       has_ = true;
     }
-    return value_.get();
+    return &held();
   }
   void reset() { has_ = false; }
 
  private:
-  std::unique_ptr<T> value_;
+  T& held() const { return static_cast<T&>(*value_); }
+
+  Owner<T> value_;
   bool has_ = false;
 };
 
@@ -73,16 +80,16 @@ class Repeated {
     using difference_type = std::ptrdiff_t;
     using value_type = std::remove_const_t<Item>;
     Iterator() = default;
-    explicit Iterator(const std::unique_ptr<T>* at) : at_(at) {}
-    Item& operator*() const { return **at_; }
-    Item* operator->() const { return at_->get(); }
+    explicit Iterator(const Owner<T>* at) : at_(at) {}
+    Item& operator*() const { return static_cast<Item&>(**at_); }
+    Item* operator->() const { return &**this; }
     Iterator& operator++() { return ++at_, *this; }
     Iterator operator++(int) { return Iterator(at_++); }
     difference_type operator-(const Iterator& other) const { return at_ - other.at_; }
     bool operator==(const Iterator&) const = default;
 
    private:
-    const std::unique_ptr<T>* at_ = nullptr;
+    const Owner<T>* at_ = nullptr;
   };
 
  public:
@@ -102,23 +109,25 @@ class Repeated {
 
   int size() const { return static_cast<int>(size_); }
   bool empty() const { return size_ == 0; }
-  const T& operator[](int index) const { return *items_[static_cast<std::size_t>(index)]; }
-  T& operator[](int index) { return *items_[static_cast<std::size_t>(index)]; }
+  const T& operator[](int index) const { return held(static_cast<std::size_t>(index)); }
+  T& operator[](int index) { return held(static_cast<std::size_t>(index)); }
   auto begin() const { return Iterator<const T>(items_.data()); }
   auto end() const { return Iterator<const T>(items_.data() + size_); }
   auto begin() { return Iterator<T>(items_.data()); }
   auto end() { return Iterator<T>(items_.data() + size_); }
   T* Add() {
     if (size_ == items_.size())
-      items_.push_back(std::make_unique<T>());
+      items_.push_back(Owner<T>(new T()));
     else
-      clear(*items_[size_]);
-    return items_[size_++].get();
+      clear(held(size_));
+    return &held(size_++);
   }
   void Clear() { size_ = 0; }
 
  private:
-  std::vector<std::unique_ptr<T>> items_;  // items behind size_ are kept for reuse
+  T& held(std::size_t index) const { return static_cast<T&>(*items_[index]); }
+
+  std::vector<Owner<T>> items_;  // items behind size_ are kept for reuse
   std::size_t size_ = 0;
 };
 
@@ -206,7 +215,7 @@ struct Bytes {
   static std::size_t size(const std::string& value) { return varint_size(value.size()) + value.size(); }
   static std::uint8_t* write(const std::string& value, std::uint8_t* at) {
     at = put_varint(value.size(), at);
-    return std::copy(value.begin(), value.end(), at);
+    return std::copy_n(reinterpret_cast<const std::uint8_t*>(value.data()), value.size(), at);
   }
   static bool read(Input& in, std::string& value) {
     std::string_view bytes;
