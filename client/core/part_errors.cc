@@ -15,7 +15,8 @@ bool has_part_without_leader(const native::Frame& frame, Parts parts_of) {
   return parse_header(frame, reply) && std::ranges::any_of(parts_of(reply), [](const auto& part) {
            if (!part.has_error()) return false;
            const ErrorCode code = to_public(part.error()).code;
-           return code == ErrorCode::not_leader || code == ErrorCode::leadership_lost || code == ErrorCode::not_ready;
+           return code == ErrorCode::not_leader || code == ErrorCode::leadership_lost || code == ErrorCode::not_ready ||
+                  code == ErrorCode::offset_not_available;
          });
 }
 
