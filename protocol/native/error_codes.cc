@@ -6,6 +6,7 @@
 #include <array>
 
 #include "protocol/base/check.h"
+#include "protocol/base/utf8.h"
 #include "protocol/native/session.pb.h"
 
 namespace sluice::native {
@@ -128,7 +129,7 @@ Errc to_errc(ErrorCode code) {
 
 void fill_error(pb::Error& into, ErrorCode code, std::string_view message) {
   into.set_code(static_cast<std::uint32_t>(code));
-  into.set_message(message.data(), message.size());
+  into.set_message(to_utf8(message));  // it may quote a path, or a name that a client of Kafka has chosen
   into.set_retriable(is_retriable(code));
 }
 

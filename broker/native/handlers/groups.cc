@@ -10,6 +10,7 @@
 #include "broker/core/groups/consumer_protocol.h"
 #include "broker/native/handlers.h"
 #include "protocol/base/topic_pattern.h"
+#include "protocol/base/utf8.h"
 #include "protocol/native/groups.pb.h"
 
 namespace sluice::broker {
@@ -139,7 +140,7 @@ pb::GroupDescription::Partition& place_of(pb::GroupDescription& group, Places& p
   const auto [at, added] = places.try_emplace({topic, partition.value}, group.partitions_size());
   if (!added) return *group.mutable_partitions(at->second);
   auto& entry = *group.add_partitions();
-  entry.set_topic(topic);
+  entry.set_topic(to_utf8(topic));
   entry.set_partition(partition.value);
   entry.set_member(-1);
   entry.set_position(-1);
@@ -150,12 +151,13 @@ pb::GroupDescription::Partition& place_of(pb::GroupDescription& group, Places& p
   return entry;
 }
 
+/// Kafka's clients may have any bytes in their names, and in the topics that they assign.
 template <class Member>
 void add_member(pb::GroupDescription& group, const Member& member) {
   auto& entry = *group.add_members();
-  entry.set_id(member.name.member);
-  entry.set_instance(member.name.instance.value_or(""));
-  entry.set_client(member.client_id);
+  entry.set_id(to_utf8(member.name.member));
+  entry.set_instance(to_utf8(member.name.instance.value_or("")));
+  entry.set_client(to_utf8(member.client_id));
   entry.set_host(member.client_host);
 }
 

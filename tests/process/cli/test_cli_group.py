@@ -2,6 +2,7 @@
 import json
 import re
 import signal
+import subprocess
 
 import test_metrics  # imported as a module, because the tests of an imported class would run here too
 from broker import wait_until
@@ -22,6 +23,18 @@ class Groups(CliTest):
 
     def described(self, group="billing"):
         return self.ok("group", "describe", group, "--output", "json").json()
+
+    def test_a_member_whose_names_are_not_utf8_is_shown_and_stops_no_backup(self):
+        self.numbers(0, 3)
+        self.processed()
+        member = subprocess.Popen(["kcat", "-b", self.node.address, "-X", b"client.id=c\xfc", "-X", b"group.instance.id=i\xfc",
+                                   "-G", "billing", "orders"], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        self.addCleanup(member.wait)
+        self.addCleanup(member.kill)
+        wait_until(lambda: self.described()["members"], "the member has joined")
+        self.assertEqual([(one["client"], one["instance"]) for one in self.described()["members"]], [("cü", "iü")])
+        self.ok("group", "list")
+        self.ok("backup", str(self.scratch / "backup"))
 
     def test_a_group_goes_on_where_it_was(self):
         self.numbers(0, 30)

@@ -75,6 +75,13 @@ TEST(ErrorCodes, NumbersAreStable) {
   EXPECT_EQ(static_cast<int>(to_native(Errc::internal)), 999);
 }
 
+TEST(ErrorCodes, AMessageWithAnyBytesCanBeRead) {
+  pb::Error told, heard;
+  fill_error(told, {Errc::io_error, "/srv/m\xfcller is gone"});
+  ASSERT_TRUE(heard.ParseFromString(told.SerializeAsString()));
+  EXPECT_EQ(heard.message(), "/srv/m\xc3\xbcller is gone");
+}
+
 TEST(ErrorCodes, WhatIsToldIsUnderstood) {
   pb::Error told;
   fill_error(told, {Errc::not_leader, "ask node 2"});
