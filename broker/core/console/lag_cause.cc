@@ -10,7 +10,9 @@ namespace sluice::broker {
 namespace {
 
 std::string place_text(const PositionFigures& at) { return fmt::format("Partition {} of {}", at.partition, at.topic); }
-std::string member_text(const MemberFigures& member) { return fmt::format("{} ({})", member.name(), member.host); }
+std::string member_text(const MemberFigures& member) {
+  return fmt::format("{} ({})", phrase::shortened(member.name()), member.host);
+}
 std::string reader_text(const GroupFigures& group, const PositionFigures& at, std::string_view does) {
   return at.member ? fmt::format("Its member {} {}.", member_text(group.members[*at.member]), does)
                    : "No member reads it.";

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "protocol/base/utf8.h"
+
 namespace sluice::broker::phrase {
 
 std::string number(std::int64_t value) {
@@ -22,6 +24,13 @@ std::string duration(std::int64_t ms) {
   for (const auto& [length, name] : {Unit{86'400'000, "days"}, Unit{3'600'000, "hours"}, Unit{60'000, "min"}})
     if (ms >= 2 * length) return fmt::format("{} {}", number(ms / length), name);
   return fmt::format("{} s", std::max<std::int64_t>(ms, 0) / 1000);
+}
+
+std::string shortened(std::string_view text, std::size_t most_bytes) {
+  if (text.size() <= most_bytes) return to_utf8(text);
+  std::size_t size = most_bytes;
+  while (size > 0 && (static_cast<unsigned char>(text[size]) & 0xc0) == 0x80) --size;
+  return to_utf8(text.substr(0, size)) + "...";
 }
 
 }  // namespace sluice::broker::phrase

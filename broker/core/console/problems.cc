@@ -11,7 +11,6 @@
 #include "broker/core/console/phrases.h"
 #include "protocol/base/shell_word.h"
 #include "protocol/base/size_text.h"
-#include "protocol/base/utf8.h"
 #include "protocol/base/words.h"
 
 namespace sluice::broker {
@@ -43,14 +42,6 @@ std::string as_clause(std::string sentence) {
   if (sentence.ends_with('.')) sentence.pop_back();
   if (!sentence.empty()) sentence.front() = lower_case(sentence.front());
   return sentence;
-}
-
-/// Clients choose the names of groups and members, so these may be long, and need not be UTF-8.
-std::string bounded_text(std::string_view text) {
-  if (text.size() <= kMostTextBytes) return to_utf8(text);
-  std::size_t size = kMostTextBytes;
-  while (size > 0 && (static_cast<unsigned char>(text[size]) & 0xc0) == 0x80) --size;
-  return to_utf8(text.substr(0, size)) + "...";
 }
 
 std::vector<Problem> told_by(const pb::NodeFigures& node) {
@@ -106,6 +97,8 @@ struct ProblemList {
       if (NodeId(node.id()) != figures.self) of_node(NodeId(node.id()), told_by(node));
       writes(node);
     }
+    // Some nodes notice later than others that a node is down.
+    if (has("nodes_down")) std::erase_if(found, [](const Problem& one) { return one.code == "replicas_behind"; });
     // A node that hangs can't tell whether the others answer.
     if (!is_silent) silent_nodes();
   }
@@ -161,7 +154,8 @@ struct ProblemList {
         found.push_back(
             {"secret_expires", Severity::notice,
              fmt::format("a replaced secret of {} ends in {}", user, phrase::duration(ends_ms - figures.time_ms)),
-             fmt::format("give all its clients the new one; `sluice auth list {}` shows the user", shell_word(user)),
+             fmt::format("give all its clients the new one; `sluice auth user show {}` lists the secrets",
+                         shell_word(user)),
              false, "access", user});
   }
 
@@ -172,19 +166,19 @@ struct ProblemList {
     const bool has_stuck = std::ranges::any_of(group.positions, &PositionFigures::stuck);
     const bool grows = !group.members.empty() && group.growing_minutes >= 10;
     if (group.lag() == 0 || !(is_left || has_stuck || grows)) return;
-    const std::string lag = phrase::count(group.lag(), "record");
+    const std::string lag = phrase::count(group.lag(), "record"), name = phrase::shortened(group.id);
     if (is_left)
       return found.push_back(
           {"group_without_members", Severity::warning,
-           fmt::format("the consumer group '{}' has no members, and is {} behind", group.id, lag),
+           fmt::format("the consumer group '{}' has no members, and is {} behind", name, lag),
            "start its members again; if the group is not needed any more, `sluice group delete` removes it", true,
            "group", group.id});
     auto cause = cause_of_lag(group, figures.time_ms);
     if (!cause) return;
     cause->text.pop_back();  // the full stop
     found.push_back({has_stuck ? "group_stuck" : "lag_grows", has_stuck ? Severity::warning : Severity::notice,
-                     fmt::format("the consumer group '{}' is {}{} behind. {}", group.id,
-                                 has_stuck ? "stuck, and is " : "", lag, cause->text),
+                     fmt::format("the consumer group '{}' is {}{} behind. {}", name, has_stuck ? "stuck, and is " : "",
+                                 lag, cause->text),
                      as_clause(cause->advice) + "; `sluice group describe GROUP` shows more", has_stuck, "group",
                      group.id});
   }
@@ -198,7 +192,15 @@ struct ProblemList {
     std::ranges::sort(behind, std::greater());
     const std::size_t most = found.size() + kMostGroupProblems;
     for (const auto& [has_members, lag, one] : behind)
-      if (found.size() < most) rights.administrator() ? group(*one) : group(one->seen_by(rights));
+      if (found.size() <= most) rights.administrator() ? group(*one) : group(one->seen_by(rights));
+    if (found.size() > most)
+      found.back() = {
+          "more_groups",
+          Severity::notice,
+          fmt::format("more than {} consumer groups have a problem, and the others are left out", kMostGroupProblems),
+          "`sluice group list` shows the members and the lag of all groups",
+          false,
+          "groups"};
   }
 };
 
@@ -219,7 +221,7 @@ std::vector<Problem> problems_of(const Figures& figures, const Access& rights, c
   const auto gravity = [](const Problem& one) { return std::pair(one.severity, one.is_urgent); };
   std::vector<Problem> sorted;
   for (Problem& problem : list.found) {
-    problem.text = bounded_text(problem.text);
+    problem.text = phrase::shortened(problem.text, kMostTextBytes);
     const auto milder = std::ranges::upper_bound(sorted, gravity(problem), std::greater(), gravity);
     sorted.insert(milder, std::move(problem));
   }

@@ -184,13 +184,28 @@ TEST(Problems, TheListAndItsTextsAreBounded) {
   GroupFigures group = billing();
   group.positions[0].stuck = true;
   group.members[0].client = "\xff" + std::string(30'000, 'x');
+  group.id = std::string(1'020, 'g');
   Figures figures = figures_with(group);
   for (int nth = 0; nth < 30; ++nth) figures.groups.emplace_back(group).id += std::to_string(nth);
   const auto found = problems_of(figures, Access::of_administrator());
-  ASSERT_EQ(found.size(), 20U);
+  ASSERT_EQ(found.size(), 21U);
+  EXPECT_EQ(found.back().code, "more_groups");
+  EXPECT_TRUE(found[0].text.ends_with("commits nothing")) << found[0].text;
   EXPECT_LT(found[0].text.size(), 1'100U);
   EXPECT_TRUE(is_utf8(found[0].text));
   EXPECT_NE(found[0].text.find("' is stuck, and is 4,120 records behind. Partition 3 of payments"), std::string::npos);
+  figures.groups.resize(20);
+  EXPECT_EQ(problems_of(figures, Access::of_administrator()).back().code, "group_stuck");
+}
+
+TEST(Problems, ANodeThatIsDownExplainsTheReplicasThatOthersMiss) {
+  Figures figures = figures_with(billing());
+  figures.nodes.emplace_back().add_problems()->set_code("replicas_behind");
+  figures.nodes.back().set_id(2);
+  EXPECT_EQ(problem_codes(figures), "replicas_behind ");
+  figures.nodes.emplace_back().add_problems()->set_code("nodes_down");
+  figures.nodes.back().set_id(3);
+  EXPECT_EQ(problem_codes(figures), "nodes_down! ");
 }
 
 }  // namespace
