@@ -9,14 +9,13 @@
 #include <string>
 #include <vector>
 
+#include "broker/api/node_status.h"
 #include "broker/app/directory/cluster_files.h"
 #include "broker/app/directory/data_directory.h"
 #include "broker/app/process/await_addresses.h"
 #include "broker/app/settings/settings.h"
-#include "broker/app/shard_unit.h"
 #include "broker/net/event_loop.h"
 #include "broker/net/stream.h"
-#include "broker/peer/newcomer.h"
 #include "storage/io/memory_warmer.h"
 
 namespace sluice::broker {
@@ -24,6 +23,7 @@ namespace sluice::broker {
 class NodeAccess;
 class NodeCertificates;
 class OperatorServer;
+struct NewcomerOptions;
 
 class Node {
  public:
@@ -125,7 +125,7 @@ class Node {
   Result<ClusterChanged> invite();
   Result<ClusterChanged> join(const std::string& invitation);
   bool has_topics();
-  decltype(UnitSeams::change_process) chores_for(Thread& thread);
+  std::function<void(ClusterChange, UniqueFunction<void(Result<ClusterChanged>)>)> chores_for(Thread& thread);
 
   void end_threads();
   void join_threads();

@@ -13,6 +13,7 @@
 #include "broker/app/process/log_writer.h"
 #include "broker/net/resolve.h"
 #include "broker/net/tcp.h"
+#include "broker/peer/newcomer.h"
 #include "protocol/base/log.h"
 #include "protocol/sasl/crypto.h"
 
@@ -256,7 +257,8 @@ Result<void> Node::check_reachable() const {
   if (host->first != "localhost" && !by_default) return {};
   return fail(Errc::invalid_argument,
               fmt::format("this node is advertised as {}, so other machines can't reach it. Set kafka.listen to "
-                          "0.0.0.0:9092 and kafka.advertise to this machine's name, and restart it",
+                          "0.0.0.0:9092 and kafka.advertise to this machine's name, and restart it. If all nodes run "
+                          "on this machine, set only kafka.advertise to 127.0.0.1",
                           host->first));
 }
 
