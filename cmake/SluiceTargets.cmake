@@ -37,6 +37,7 @@ if(SLUICE_SANITIZE)
   if(SLUICE_SANITIZE MATCHES "address,undefined")
     # The address sanitizer stops at the same accesses, and these checks take a quarter of the time to compile.
     add_compile_options(-fno-sanitize=null,object-size)
+    add_compile_options($<$<CXX_COMPILER_ID:Clang>:-fsanitize-ignorelist=${CMAKE_CURRENT_LIST_DIR}/unchecked.txt>)
   endif()
 endif()
 if(SLUICE_FUZZ)
@@ -149,6 +150,9 @@ function(sluice_test name)
   sluice_program(${name} PCH ${ARG_PCH} LEVEL ${ARG_LEVEL} FILES ${ARG_FILES} EXCLUDE ${ARG_EXCLUDE} UNITS ${ARG_UNITS}
     DEPENDS ${ARG_DEPENDS} sluice_test_main)
   target_compile_definitions(${name} PRIVATE SLUICE_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
+  if(SLUICE_FUZZ)
+    target_compile_options(${name} PRIVATE -fno-sanitize-coverage=inline-8bit-counters,pc-table)  # no fuzzer runs this code
+  endif()
   add_dependencies(unit_tests ${name})
   if("threads" IN_LIST ARG_LABELS)
     add_dependencies(thread_tests ${name})

@@ -9,6 +9,7 @@
 #include <atomic>
 #include <charconv>
 #include <chrono>
+#include <cmath>
 #include <condition_variable>
 #include <cstring>
 #include <deque>
@@ -37,7 +38,9 @@
 #include "protocol/base/error.h"
 #include "protocol/base/ids.h"
 #include "protocol/base/log.h"
+#include "protocol/base/record_batch.h"
 #include "protocol/base/unique_function.h"
+#include "protocol/base/words.h"
 
 namespace sluice::pch {
 

@@ -1,1 +1,1 @@
-sluice_test(service_test DEPENDS sluice_service sluice_sim_disk sluice_sim_clock)
+sluice_test(service_test PCH broker_test DEPENDS sluice_service sluice_sim_disk sluice_sim_clock)

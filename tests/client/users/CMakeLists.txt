@@ -1,9 +1,13 @@
 # The library as its users have it: its headers alone, in programs that both compilers take without a warning.
 sluice_test(users_test PCH none DEPENDS sluice_testing sluice_client LABELS threads)
 set_target_properties(users_test PROPERTIES UNITY_BUILD OFF)  # each file is a program of somebody else
+target_compile_options(users_test PRIVATE -Werror)
 file(GLOB programs CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cc)
 foreach(compiler g++-12 clang++-19)
   find_program(USERS_${compiler} ${compiler} REQUIRED)
+  if(USERS_${compiler} STREQUAL CMAKE_CXX_COMPILER)
+    continue()  # it compiles users_test
+  endif()
   add_test(NAME users_${compiler} COMMAND ${USERS_${compiler}} -std=c++20 -Wall -Wextra -Werror -fsyntax-only
     -I ${CMAKE_SOURCE_DIR}/client/include ${programs})
   # It is long, so it must not start last.
