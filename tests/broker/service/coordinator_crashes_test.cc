@@ -8,6 +8,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <set>
 
 #include "broker/core/groups/consumer_protocol.h"
@@ -279,8 +280,11 @@ TEST(CoordinatorCrashes, AtAnyStep) {
   Game whole(1, 0);
   whole.play();
   ASSERT_FALSE(::testing::Test::HasFailure());
+  // A run with fewer than 100 seeds, as under a sanitizer, takes that share of the steps.
+  const char* const seeds = std::getenv("SLUICE_SIM_SEEDS");
+  const std::uint64_t stride = seeds == nullptr ? 1 : 100 / std::clamp(std::strtoull(seeds, nullptr, 10), 1ULL, 100ULL);
   // Members come, and the group changes its kind, in the first events.
-  for (std::uint64_t crash_at = 1; crash_at <= whole.events(); crash_at += crash_at < 300 ? 1 : 10) {
+  for (std::uint64_t crash_at = 1; crash_at <= whole.events(); crash_at += stride * (crash_at < 300 ? 1 : 10)) {
     SCOPED_TRACE("crash at event " + std::to_string(crash_at));
     Game(crash_at, crash_at).play();
     if (::testing::Test::HasFailure()) return;
