@@ -131,6 +131,8 @@ def run(class_path, checks):
                         check(tools)
                         problems[check.__name__] = []
                     except AssertionError as error:
+                        if node.running:  # some checks start it for a while
+                            node.kill()
                         return problems | {check.__name__: [str(error), site.said()]}
                 site.await_whole()
         return problems
