@@ -77,8 +77,11 @@ def leader_election(tools):
     dead.start()
     site.await_whole()
     says(tools.run(ELECTION, "--election-type preferred --all-topic-partitions"), "Successfully completed")
-    lines = [line.split() for line in tools.run(TOPICS, "--describe --topic e").splitlines() if "Leader: " in line]
-    same([line[line.index("Leader:") + 1] for line in lines], [line[line.index("Replicas:") + 1][0] for line in lines])
+
+    def preferred_leaders():
+        lines = [line.split() for line in tools.run(TOPICS, "--describe --topic e").splitlines() if "Leader: " in line]
+        return sum(line[line.index("Leader:") + 1] == line[line.index("Replicas:") + 1][0] for line in lines)
+    broker.wait_until(lambda: preferred_leaders() == 8, "the hand-overs that the election has begun are complete")
     dead.kill()
 
 
