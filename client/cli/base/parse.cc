@@ -12,6 +12,14 @@ namespace {
 
 constexpr int kMostWords = 1 << 20;  ///< more than the system passes to a program
 
+/// CLI11 2.4 refuses `=` in the name of an argument, so it gets this sign instead.
+constexpr char kEqualsInName = '~';
+
+std::string with_sign(std::string text, char old_sign, char new_sign) {
+  std::ranges::replace(text, old_sign, new_sign);
+  return text;
+}
+
 /// The data that the parser needs for each command besides the table.
 struct Level {
   const Command* command = nullptr;
@@ -37,7 +45,7 @@ CLI::callback_t decimal_into(Value* value) {
   };
 }
 
-CLI::Option* bind(CLI::App& app, const std::string& name, const std::string& help, const Target& into) {
+CLI::Option* add_option(CLI::App& app, const std::string& name, const std::string& help, const Target& into) {
   return std::visit(
       [&](auto* value) -> CLI::Option* {
         using Value = std::remove_pointer_t<decltype(value)>;
@@ -58,12 +66,12 @@ void build(CLI::App& app, const Command& command, const std::string& path, const
   app.set_help_flag();  // --help is a flag of the root's table
   for (const Flag& flag : command.flags) {
     const std::string names = flag.also.empty() ? flag.name : flag.name + "," + flag.also;
-    CLI::Option* option = bind(app, names, flag.help, flag.into);
+    CLI::Option* option = add_option(app, names, flag.help, flag.into);
     if (repeats(flag.into)) option->allow_extra_args(false)->take_all();
     restrict(option, flag.choices);
   }
   for (const Argument& argument : command.arguments) {
-    CLI::Option* option = bind(app, argument.name, argument.help, argument.into);
+    CLI::Option* option = add_option(app, with_sign(argument.name, '=', kEqualsInName), argument.help, argument.into);
     if (argument.required) option->required();
     // If extra arguments are allowed, CLI11 splits `[a,b]` into the
     // words a and b. So this option expects many arguments instead.
@@ -81,6 +89,7 @@ void build(CLI::App& app, const Command& command, const std::string& path, const
 /// CLI11's error about a flag's value, in the wording of our other messages.
 std::string in_our_words(const CLI::ParseError& told) {
   const std::string text = told.what(), kind = told.get_name();
+  if (kind == "RequiredError") return with_sign(text, kEqualsInName, '=');
   const std::string flag = text.substr(0, text.find(':'));
   if (kind == "ArgumentMismatch")
     return flag + (text.ends_with(" missing") ? " wants a value" : " is given more than once");

@@ -40,6 +40,9 @@ class Settings(ConfigTest):
         self.ok("config", "unset", "db.pool", *ORDERS)
         self.assertEqual(self.values(*ORDERS), {})
 
+    def test_a_missing_argument_has_the_name_of_the_help(self):
+        self.refused("config", "set", status=2, says=["NAME=VALUE is required"])
+
     def test_wrong_words_change_nothing(self):
         for words in (["set", "a"], ["set", "=1"], ["set", "a/=1"], ["set", "a=1", "--service", ""], ["set", "a=1", "--profile", "a,b"], ["rollback"]):
             self.refused("config", *words, status=2)
