@@ -183,16 +183,20 @@ struct ProblemList {
                      group.id});
   }
 
-  /// The groups with members come first, and then those with the largest lag.
+  /// Warnings come first, then the groups with members, and then those with the largest lag.
   void groups() {
     std::vector<std::tuple<bool, std::uint64_t, const GroupFigures*>> behind;
     for (const GroupFigures& one : figures.groups)
       if (const std::uint64_t lag = one.lag(); lag > 0 && may_see_group(rights, one.id))
         behind.emplace_back(!one.members.empty(), lag, &one);
     std::ranges::sort(behind, std::greater());
-    const std::size_t most = found.size() + kMostGroupProblems;
+    ProblemList all{figures, rights};
     for (const auto& [has_members, lag, one] : behind)
-      if (found.size() <= most) rights.administrator() ? group(*one) : group(one->seen_by(rights));
+      rights.administrator() ? all.group(*one) : all.group(one->seen_by(rights));
+    const std::size_t most = found.size() + kMostGroupProblems;
+    for (const Severity severity : {Severity::warning, Severity::notice})
+      for (const Problem& problem : all.found)
+        if (problem.severity == severity && found.size() <= most) found.push_back(problem);
     if (found.size() > most)
       found.back() = {
           "more_groups",

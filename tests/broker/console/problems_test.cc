@@ -198,6 +198,15 @@ TEST(Problems, TheListAndItsTextsAreBounded) {
   EXPECT_EQ(problems_of(figures, Access::of_administrator()).back().code, "group_stuck");
 }
 
+TEST(Problems, NoticesPushNoWarningOutOfTheList) {
+  GroupFigures growing = billing();
+  growing.growing_minutes = 10;
+  Figures figures = figures_with(billing());
+  figures.groups[0].members.clear();
+  for (int nth = 0; nth < 30; ++nth) figures.groups.emplace_back(growing).id += std::to_string(nth);
+  EXPECT_EQ(problems_of(figures, Access::of_administrator()).front().code, "group_without_members");
+}
+
 TEST(Problems, ANodeThatIsDownExplainsTheReplicasThatOthersMiss) {
   Figures figures = figures_with(billing());
   figures.nodes.emplace_back().add_problems()->set_code("replicas_behind");
