@@ -6,6 +6,7 @@ each failure the service must get new records acknowledged, and consume all that
 other services for the same scenario.
 """
 import collections
+import itertools
 import contextlib
 
 from access_clients import Login
@@ -19,6 +20,10 @@ RECORDS = "records"
 GUARDED = {"auth.new_directory": "guarded", "groups.session_timeout_ms": "10000"}
 NOBODY_AWAY = None, None  # site.away has the step, and the node that fails in it
 NOT_RUN = "not run"
+
+
+def number_of(value):
+    return int(value.rsplit("-", 1)[1])
 
 
 class Service:
@@ -59,10 +64,12 @@ class Service:
         values = [value for some in partitions.values() for value in some]
         if not acknowledged <= set(values):
             raise AssertionError(f"acknowledged records are lost: {sorted(acknowledged - set(values))[:5]}")
-        for some in partitions.values():
-            numbers = [int(value.rsplit("-", 1)[1]) for value in dict.fromkeys(some) if value in acknowledged]
-            if numbers != sorted(numbers):
-                raise AssertionError("the records of a partition are out of order")
+        for partition, some in partitions.items():
+            firsts = [value for value in dict.fromkeys(some) if value in acknowledged]
+            for before, value in itertools.pairwise(firsts):
+                if number_of(value) < number_of(before):
+                    holders = sorted(name for name, held in partitions.items() if value in held)
+                    raise AssertionError(f"partition {partition} has {value} behind {before}; the partitions {holders} have {value}")
         return "all, once" if len(values) == len(set(values)) else "all, some twice"
 
 

@@ -52,7 +52,8 @@ async function kafkajs() {
     async producer() {
       const producer = kafka.producer();
       await producer.connect();
-      return (value) => producer.send({ topic, messages: [{ value }] });
+      // Without a key, each retry takes the next partition. An abandoned attempt can then arrive there behind later records.
+      return (value) => producer.send({ topic, messages: [{ key: value, value }] });
     },
     async consume() {
       const consumer = kafka.consumer({ groupId });
@@ -81,7 +82,7 @@ async function platformatic() {
   return {
     async producer() {
       const producer = new Producer(settings);
-      return (value) => producer.send({ messages: [{ topic, value: Buffer.from(value) }], acks: -1 });
+      return (value) => producer.send({ messages: [{ topic, key: Buffer.from(value), value: Buffer.from(value) }], acks: -1 });
     },
     async consume() {
       const consumer = new Consumer({ ...settings, groupId });
