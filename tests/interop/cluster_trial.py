@@ -6,8 +6,8 @@ each failure the service must get new records acknowledged, and consume all that
 other services for the same scenario.
 """
 import collections
-import itertools
 import contextlib
+import itertools
 
 from access_clients import Login
 from access_pages import with_block
