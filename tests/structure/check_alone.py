@@ -17,7 +17,8 @@ from concurrent.futures import ThreadPoolExecutor
 from check_structure import PUBLIC, ROOT, sources
 
 FLAGS = ["-std=c++20", "-fsyntax-only", "-x", "c++", "-I", ROOT, "-I", os.path.join(ROOT, PUBLIC), "-DASIO_STANDALONE",
-         "-DASIO_HAS_CO_AWAIT", "-DASIO_HAS_STD_COROUTINE", "-DFMT_SHARED", "-Wall", "-Wextra", "-Wno-pragma-once-outside-header"]
+         "-DASIO_HAS_CO_AWAIT", "-DASIO_HAS_STD_COROUTINE", "-DFMT_SHARED", '-DSLUICE_VERSION="0"',
+         "-Wall", "-Wextra", "-Wno-pragma-once-outside-header"]
 
 
 def first_include(path: str) -> str:
