@@ -3,8 +3,10 @@
 import "./older_node.js";
 import { readFileSync } from "node:fs";
 import { request } from "node:https";
+import net from "node:net";
 import { json } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
+import tls from "node:tls";
 
 const { ADDRESS: address, TOPIC: topic, GROUP: groupId, ROLES: roles, TOKEN_URL: tokenUrl } = process.env;
 const { MECHANISM: mechanism, NAME: username, SECRET: password, CA: caFile } = process.env;
@@ -37,6 +39,12 @@ async function requestToken() {
   return (await json(answer)).access_token;
 }
 
+/** KafkaJS keeps a connection whose requests time out, and asks for new leaders only when the connection fails. */
+function socketFactory({ host, port, ssl, onConnect }) {
+  const socket = ssl ? tls.connect({ host, port, servername: host, ...ssl }, onConnect) : net.connect({ host, port }, onConnect);
+  return socket.setTimeout(15000, () => socket.destroy(new Error("the broker is silent")));
+}
+
 async function kafkajs() {
   const { default: { Kafka, logLevel } } = await import("kafkajs");
   // settings of kafkajs
@@ -47,7 +55,7 @@ async function kafkajs() {
   if (!mechanism) delete settings.sasl;
   const logCreator = () => ({ log }) => console.error(log.message, log.error ?? "");
   const retry = { retries, maxRetryTime: RETRY_MS };
-  const kafka = new Kafka({ ...settings, retry, connectionTimeout: 10000, logLevel: logLevel.ERROR, logCreator });
+  const kafka = new Kafka({ ...settings, retry, socketFactory, connectionTimeout: 10000, logLevel: logLevel.ERROR, logCreator });
   return {
     async producer() {
       const producer = kafka.producer();
@@ -56,7 +64,7 @@ async function kafkajs() {
       return (value) => producer.send({ topic, messages: [{ key: value, value }] });
     },
     async consume() {
-      const consumer = kafka.consumer({ groupId });
+      const consumer = kafka.consumer({ groupId, sessionTimeout: 10000 }); // a join can be silent for so long
       const run = () => consumer.run({ eachMessage: async ({ message }) => consumed(message.value) });
       consumer.on(consumer.events.CRASH, ({ payload: { error, restart } }) => {
         report(error);

@@ -105,6 +105,8 @@ class KafkaPython:
         # end settings
         self.settings = settings | {"security_protocol": PROTOCOL, "sasl_mechanism": mechanism or None}
         self.settings["api_version_auto_timeout_ms" if older else "bootstrap_timeout_ms"] = PATIENCE_MS
+        if older:  # its consumer would wait 305 s for a silent node
+            self.settings["request_timeout_ms"] = 15_000
 
     def produce(self):
         producer = self.library.KafkaProducer(**self.settings, acks="all", max_block_ms=PATIENCE_MS)

@@ -5,6 +5,8 @@ import (
 	"context"
 	"log"
 	"os"
+	"strings"
+	"time"
 
 	"github.com/segmentio/kafka-go"
 	"github.com/segmentio/kafka-go/sasl"
@@ -15,6 +17,7 @@ import (
 )
 
 var logger = log.New(os.Stderr, "", 0)
+var addresses = strings.Split(trial.Address, ",")
 
 func settings() (*kafka.Transport, *kafka.Dialer) {
 	mechanism, name, secret, tlsConfig := trial.Mechanism, trial.Name, trial.Secret, trial.TLS()
@@ -33,12 +36,13 @@ func settings() (*kafka.Transport, *kafka.Dialer) {
 	dialer := &kafka.Dialer{TLS: tlsConfig, SASLMechanism: login} // for a Reader
 	// end settings
 	trial.Must(err)
+	dialer.Timeout = 10 * time.Second // as in kafka.DefaultDialer; a Dialer of our own has no limit
 	return transport, dialer
 }
 
 func producer() func(context.Context, []byte) error {
 	transport, _ := settings()
-	writer := &kafka.Writer{Addr: kafka.TCP(trial.Address), Topic: trial.Topic, Transport: transport, BatchSize: 1,
+	writer := &kafka.Writer{Addr: kafka.TCP(addresses...), Topic: trial.Topic, Transport: transport, BatchSize: 1,
 		RequiredAcks: kafka.RequireAll, ErrorLogger: logger}
 	return func(ctx context.Context, value []byte) error {
 		return writer.WriteMessages(ctx, kafka.Message{Value: value})
@@ -47,7 +51,7 @@ func producer() func(context.Context, []byte) error {
 
 func consume() {
 	_, dialer := settings()
-	reader := kafka.NewReader(kafka.ReaderConfig{Brokers: []string{trial.Address}, Topic: trial.Topic,
+	reader := kafka.NewReader(kafka.ReaderConfig{Brokers: addresses, Topic: trial.Topic,
 		GroupID: trial.Group, Dialer: dialer, ErrorLogger: logger})
 	for {
 		message, err := reader.ReadMessage(context.Background())
