@@ -41,6 +41,13 @@ class Lists(ApiTest):
         self.assertEqual((sum(one["end"] for one in topic["partitions"]), topic["settings"]["retention.ms"]["is_default"]), (30, True))
         self.assertEqual(set(self.api.read("history", of="topic:b.large")["series"]), {"records_in", "bytes_in"})
 
+    def test_a_body_may_be_long_but_not_deep(self):
+        for body, says in (('{"name":[' + ",".join(["{}"] * 340_000) + "]}", "no list"), ('{"name":' + "[" * 8 + "]" * 8 + "}", "8 levels"),
+                           (json.dumps({"nmae": '"' + "[" * 20}), "no argument")):
+            answer = self.api.ask("POST", "/api/v1/topics/create", body)
+            self.assertEqual(answer.status, 400)
+            self.assertIn(says, answer.json()["message"])
+
     def test_a_wrong_request_says_what_to_do(self):
         self.topic("t")
         for method, call, arguments, status, says in (

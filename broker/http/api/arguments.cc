@@ -38,10 +38,23 @@ std::optional<std::int64_t> utc_time(const std::string& text) {
   return std::nullopt;
 }
 
+/// The deepest nesting of lists and objects. The parser's own callback for this takes quadratic time.
+int depth_of(std::string_view text) {
+  int depth = 0, deepest = 0;
+  bool quoted = false;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    const char sign = text[at];
+    if (sign == '\\') ++at;
+    if (sign == '"') quoted = !quoted;
+    if (!quoted && (sign == '[' || sign == '{')) deepest = std::max(deepest, ++depth);
+    if (!quoted && (sign == ']' || sign == '}')) --depth;
+  }
+  return deepest;
+}
+
 }  // namespace
 
 Arguments::Arguments(const HttpRequest& request) : given_(std::make_unique<json>(json::object())) {
-  constexpr int kMostDepth = 8;
   if (request.method != "POST") {
     for (std::string_view rest = request.query; !rest.empty();) {
       const std::string_view pair = rest.substr(0, rest.find('&')), name = pair.substr(0, pair.find('='));
@@ -56,8 +69,12 @@ Arguments::Arguments(const HttpRequest& request) : given_(std::make_unique<json>
   }
   if (!request.query.empty()) refuse("a POST has its arguments in a JSON object, and none in its address");
   if (request.body.empty()) return;
-  json body =
-      json::parse(request.body, [](int depth, json::parse_event_t, json&) { return depth < kMostDepth; }, false);
+  if (constexpr int kMostDepth = 8; depth_of(request.body) > kMostDepth) {
+    refuse(
+        fmt::format("the body has more than {} levels of lists and objects; quote JSON that is a value", kMostDepth));
+    return;
+  }
+  json body = json::parse(request.body, nullptr, false);
   body.is_object() ? given_->swap(body) : refuse("the body is no JSON object; send for example {\"name\": \"orders\"}");
 }
 
