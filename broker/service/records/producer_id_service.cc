@@ -6,6 +6,10 @@ namespace sluice::broker {
 namespace {
 constexpr std::int64_t kBlock = 1000;
 constexpr std::size_t kMaxWaiting = 10'000;
+
+/// An old copy of a directory has forgotten the ids that it gave later, but the clock has moved on. Each second has 2^20
+/// ids. They stay below 2^53, which JavaScript's numbers hold, until the year 2242.
+std::int64_t least_id_at(WallTime now) { return (now.count() / 1000 << 20) + now.count() % 1000 * kBlock; }
 }  // namespace
 
 ProducerIdService::~ProducerIdService() {
@@ -93,12 +97,12 @@ void ProducerIdService::allocate_block(UniqueFunction<void(Result<std::int64_t>)
   const auto first = std::make_shared<std::int64_t>(0);
   tables_.update(
       kClusterTable,
-      [first](const TableState& table) -> Result<std::vector<TableWrite>> {
+      [this, first](const TableState& table) -> Result<std::vector<TableWrite>> {
         const TableRow* const row = table.find(kProducerIdsKey);
         const auto next = row ? decode_number_row(row->value) : Result<std::int64_t>(0);
         if (!next) return fail(next.error());
-        *first = *next;
-        return std::vector<TableWrite>{{std::string(kProducerIdsKey), encode_number_row(*next + kBlock), {}}};
+        *first = std::max(*next, least_id_at(context_.clock.wall()));
+        return std::vector<TableWrite>{{std::string(kProducerIdsKey), encode_number_row(*first + kBlock), {}}};
       },
       [this, first, done = std::move(done)](const Result<std::uint64_t>& written) mutable {
         if (!written) return done(fail(written.error()));
