@@ -12,12 +12,6 @@ Result<void> check_level(std::uint32_t cluster, std::uint32_t own) {
                 fmt::format("the cluster has finished its upgrade to level {}, and this sluiced knows "
                             "only level {}; install the release of the other nodes",
                             cluster, own));
-  if (cluster != 0 && cluster + 1 < own)
-    return fail(
-        Errc::unsupported,
-        fmt::format("the cluster has level {}, which is too old for this sluiced of level {}; upgrade all nodes "
-                    "to a release of level {} first, and run `sluice cluster upgrade --finish`",
-                    cluster, own, cluster + 1));
   return {};
 }
 

@@ -2,7 +2,7 @@
 // checkpoints and segments. Code that writes something new must check ClusterView::level() first. Constants that affect
 // the result of an apply change only with a level. Pure.
 //
-// A program knows its own level and the one before. The row of each node has the level of its program. The cluster's
+// A program knows its own level and all before it. The row of each node has the level of its program. The cluster's
 // level follows when all of them have had the higher one for a while. Until then the older program can come back.
 #pragma once
 

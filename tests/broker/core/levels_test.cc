@@ -16,10 +16,10 @@ std::map<NodeId, NodeInfo> rows_at_levels(const std::vector<std::pair<std::uint3
   return rows;
 }
 
-TEST(Levels, AProgramKnowsItsOwnLevelAndTheOneBefore) {
+TEST(Levels, AProgramKnowsItsOwnLevelAndAllBeforeIt) {
   EXPECT_TRUE(check_level(3, 3));
   EXPECT_TRUE(check_level(2, 3));
-  EXPECT_FALSE(check_level(1, 3));
+  EXPECT_TRUE(check_level(1, 3));
   EXPECT_FALSE(check_level(4, 3));
   EXPECT_TRUE(check_level(0, 3));
 }
