@@ -11,6 +11,7 @@ namespace {
 
 constexpr unsigned short kCapacity = 65535;  // disables the core's own check of disk space
 constexpr Millis kNever = std::chrono::hours(1);
+constexpr std::uint32_t kMostBackOff = 8;  // of the election timeout
 
 raft_snapshot_metadata to_core(const SnapshotMeta& snapshot) {
   raft_snapshot_metadata core{};
@@ -130,8 +131,7 @@ Result<void> RaftGroup::Core::start(const RaftRecovery& recovery, Millis now) {
 
 Result<void> RaftGroup::Core::may_submit() const {
   if (failed_) return fail(Errc::internal, "the Raft group has stopped; see the log");
-  if (role() != RaftRole::leader || raft_transferee(&raft_) != 0)
-    return fail(Errc::not_leader, "not the leader of the Raft group");
+  if (role() != RaftRole::leader || hands_over()) return fail(Errc::not_leader, "not the leader of the Raft group");
   if (!ready()) return fail(Errc::not_ready, "the new leader's barrier is not applied yet");
   return {};
 }
@@ -199,6 +199,7 @@ void RaftGroup::Core::hard_state_persisted(const HardState& state, Millis now) {
   now_ = std::max(now_, now);
   gate_.written(state);
   if (failed_) return;
+  if (role() == RaftRole::candidate) raft_.election_timer_start = static_cast<raft_time>(now_.count());
   stepping_ = true;
   while (auto message = gate_.release()) output_.send(std::move(*message));
   write_hard_state();
@@ -236,6 +237,7 @@ void RaftGroup::Core::applied(LogIndex index, Millis now) {
     if (failed_) return;
   }
   applied_ = index;
+  continue_hand_over(now);
 }
 
 void RaftGroup::Core::snapshot_taken(LogIndex last_index, std::uint32_t trailing, Millis now) {
@@ -283,6 +285,16 @@ void RaftGroup::Core::notice_pause(Millis now) {
   }
 }
 
+/// A vote takes the candidate's sync and then the voter's. With a fixed time-out, slow disks would never elect anybody.
+/// Returns false while the candidate's own vote is not durable, because it has asked nobody yet.
+bool RaftGroup::Core::prepare_next_election() {
+  if (raft_.candidate_state.in_pre_vote) return true;
+  if (!gate_.durable()) return false;
+  // The setter would also prolong the election that has just failed.
+  raft_.election_timeout = std::min(2 * raft_.election_timeout, kMostBackOff * options_.election_timeout_ms);
+  return true;
+}
+
 void RaftGroup::Core::tick(Millis now) {
   if (running()) notice_pause(now);
   if (!running()) return;
@@ -292,7 +304,9 @@ void RaftGroup::Core::tick(Millis now) {
     if (claimed_term_ != term()) return claim_next_term(now);
     if (!gate_.durable()) return;
   }
+  if (role() == RaftRole::candidate && timeout.time >= raft_timeout(&raft_) && !prepare_next_election()) return;
   must_step(timeout, {}, "note a timeout");
+  continue_hand_over(now);
 }
 
 Millis RaftGroup::Core::next_timeout() const {
@@ -302,21 +316,6 @@ Millis RaftGroup::Core::next_timeout() const {
   const Millis at(static_cast<Millis::rep>(raft_timeout(&raft_)));
   // The core still counts a server that it does not send to any more. That must not make a busy loop.
   return at > last_tick_ ? at : last_tick_ + Millis(options_.heartbeat_ms);
-}
-
-Result<void> RaftGroup::Core::transfer_leadership(NodeId to, Millis now) {
-  if (failed_ || role() != RaftRole::leader) return fail(Errc::not_leader, "not the leader of the Raft group");
-  if (raft_transferee(&raft_) != 0) return fail(Errc::busy, "leadership is being handed over already");
-  raft_event transfer = event(RAFT_TRANSFER, now);
-  transfer.transfer.server_id = static_cast<raft_id>(to.value);
-  switch (const int code = step(transfer, {}); code) {
-    case 0: return {};
-    case RAFT_BADID:
-    case RAFT_NOTFOUND:
-      return fail(Errc::invalid_argument, "node " + std::to_string(to.value) + " is no other voter of the Raft group");
-    default:
-      return fail(Errc::internal, std::string("the Raft core can't hand over leadership: ") + raft_strerror(code));
-  }
 }
 
 std::optional<LogIndex> RaftGroup::Core::acknowledged_by(NodeId server) const {

@@ -1,6 +1,7 @@
 // The inside of RaftGroup: the state around libraft's core, the input of raft_step()
 // and its output. core.cc has the events, core_receive.cc the messages among them,
-// core_effects.cc the effects, and recovery.cc the checks of a start. Owner: RaftGroup.
+// core_effects.cc the effects, core_hand_over.cc the change of the leader,
+// and recovery.cc the checks of a start. Owner: RaftGroup.
 //
 // Invariants: `applied_ <= given_ <= commit_`. configurations_ has every change in the core's log, and the one in
 // force before it. No entries are cut from the log while some of the log is still being written (see must_wait()).
@@ -76,6 +77,12 @@ class RaftGroup::Core {
     std::span<const Entry> entries;  ///< submitted or received
     bool outdated = false;           ///< the event is a request of an older term than ours
   };
+  /// A hand-over that waits for its successor. It counts only in its term.
+  struct HandOver {
+    NodeId to;
+    Term term;
+    Millis began{0};
+  };
   struct Standing {
     RaftRole role = RaftRole::follower;
     Term term;
@@ -120,6 +127,11 @@ class RaftGroup::Core {
   void claim_next_term(Millis now);
   Result<LogIndex> append(std::span<const Entry> entries, Millis now);
   Result<void> may_submit() const;
+  bool prepare_next_election();
+
+  // core_hand_over.cc
+  bool hands_over() const { return hand_over_.term == term() || raft_transferee(&raft_) != 0; }
+  void continue_hand_over(Millis now);
 
   const RaftGroupId group_;
   const NodeId self_;
@@ -131,6 +143,7 @@ class RaftGroup::Core {
   Millis now_{0};
   Millis last_tick_{-1};
   Standing standing_;
+  HandOver hand_over_;
   HardStateGate gate_;
   UncommittedTail tail_;
   ConfigurationLog configurations_;

@@ -32,6 +32,8 @@ void RaftGroup::Core::publish_standing() {
   if (standing == standing_) return;
   if (standing.role != RaftRole::leader) tail_.clear();
   standing_ = standing;
+  if (standing.leader != NodeId() && raft_.election_timeout != options_.election_timeout_ms)
+    raft_set_election_timeout(&raft_, options_.election_timeout_ms);
   output_.role_changed(standing.role, standing.term, standing.leader);
 }
 

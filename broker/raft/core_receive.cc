@@ -124,6 +124,7 @@ void RaftGroup::Core::receive(RaftMessage message, Millis now) {
     default: break;
   }
   deliver(message, now);
+  continue_hand_over(now);
 }
 
 void RaftGroup::Core::deliver(const RaftMessage& message, Millis now) {

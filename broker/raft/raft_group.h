@@ -10,6 +10,8 @@
 // - A sole voter starts in a new term with a durable vote for itself (10, see start_state()).
 // - Every new leader submits a barrier of its own, and is `ready()` once that is applied (11).
 // - Outgoing entries are split so that a configuration change is always the first in its message (11).
+// - A hand-over waits until the successor has the whole log, for two election timeouts at most (13).
+// - The election timeout doubles after each failed election, and returns with a leader.
 //
 // It also closes these gaps, which the simulation (tests/sim/raft) and reading found:
 // - The refusal of an older term's request acknowledges nothing, because the core leaves its index uninitialised.

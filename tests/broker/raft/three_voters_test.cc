@@ -296,6 +296,62 @@ TEST_F(ThreeVoters, HandsOverLeadership) {
   EXPECT_FALSE(group().can_submit(1));
 }
 
+/// The leader begins a hand-over to node 2, while the entries 3 and 4 are under way.
+struct HandOverUnderLoad : ThreeVoters {
+  void SetUp() override {
+    start(ScriptedGroup::fresh(3));
+    node.elect(2);
+    node.persisted(2, 2);
+    node.receive(node.append_result(2, 2, 2));
+    node.applied(2);
+    ASSERT_TRUE(node.submit("a") && node.submit("b") && group().transfer_leadership(NodeId(2), node.now()));
+  }
+  bool has_told_successor() { return node.transcript().find("timeout now") != std::string::npos; }
+};
+
+TEST_F(HandOverUnderLoad, WaitsUntilTheSuccessorHasTheWholeLog) {
+  node.persisted(4, 2);
+  node.receive(node.append_result(3, 2, 4));
+  node.applied(4);
+  node.receive(node.append_result(2, 2, 3));
+  EXPECT_FALSE(has_told_successor());
+  EXPECT_FALSE(group().can_submit(1));
+  node.receive(node.append_result(2, 2, 4));
+  EXPECT_TRUE(has_told_successor());
+}
+
+TEST_F(HandOverUnderLoad, NeedsNoWriteOfTheLeader) {
+  node.pass(Millis(50));
+  node.receive(node.append_result(2, 2, 4));
+  EXPECT_TRUE(has_told_successor());
+}
+
+TEST_F(HandOverUnderLoad, EndsIfTheSuccessorStaysBehind) {
+  for (int beat = 0; beat < 12; ++beat) {
+    EXPECT_FALSE(group().can_submit(1));
+    node.pass(Millis(50));
+    node.receive(node.append_result(3, 2, 4));
+  }
+  EXPECT_TRUE(group().can_submit(1));
+}
+
+TEST_F(ThreeVoters, TheElectionTimeoutDoublesUntilThereIsALeader) {
+  start(ScriptedGroup::fresh(3));
+  node.timeout();
+  node.receive(node.vote_result(2, 2, true, true));
+  node.timeout();
+  std::uint64_t term = 2;
+  for (const int least_ms : {300, 600, 1200, 2400, 2400}) {
+    ASSERT_EQ(group().term(), Term(term));
+    node.written(term++, 1);
+    EXPECT_GE(group().next_timeout() - node.now(), Millis(least_ms));
+    EXPECT_LE(group().next_timeout() - node.now(), Millis(2 * least_ms));
+    node.timeout();
+  }
+  node.receive(node.append(2, term, 1, 1, {}));
+  EXPECT_LE(group().next_timeout() - node.now(), Millis(600));
+}
+
 TEST_F(ThreeVoters, ALeaderThatStoodStillStepsDownAtItsFirstTickOrMessage) {
   for (const bool by_message : {false, true}) {
     ScriptedGroup leader(1);
