@@ -17,6 +17,13 @@ struct ClusterHealth {
     /// joining, up, down or leaving
     std::string_view state() const;
   };
+  /// A fault of a member that is up.
+  struct Fault {
+    NodeId node;
+    std::string_view code;  ///< as that of the node's own problem
+    std::string text;       ///< whole sentences, with advice
+  };
+  std::vector<Fault> faults;
   std::vector<Member> members;  ///< by id, without those that were removed
   std::uint32_t groups = 0, without_leader = 0;
   std::uint32_t without_failover = 0;  ///< groups that would stop if one more node died
@@ -24,6 +31,12 @@ struct ClusterHealth {
   bool whole = false;                  ///< all members are up and in sync, and no change is under way
 };
 
+/// What to do about a member with damaged files. A backup would make it an old copy.
+inline constexpr std::string_view kRejoinAdvice =
+    "while two other nodes are in sync, stop this one, empty its data directory, and let it join again";
+
+/// Whether these nodes have direct links to each other.
+bool are_linked(const ClusterView& view, const std::vector<NodeId>& nodes);
 ClusterHealth health_of(const ClusterView& view, NodeId self);
 
 }  // namespace sluice::broker

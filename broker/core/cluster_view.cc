@@ -110,6 +110,12 @@ void ClusterView::set_down(NodeId node, bool down) {
   if (down ? down_.insert(node).second : down_.erase(node) > 0) list_nodes();
 }
 
+const NodeFaults& ClusterView::faults(NodeId node) const {
+  static const NodeFaults none;
+  const auto at = faults_.find(node);
+  return at == faults_.end() ? none : at->second;
+}
+
 void ClusterView::list_nodes() {
   nodes_.clear();
   max_batch_bytes_ = UINT64_MAX;

@@ -18,6 +18,7 @@
 #include <string_view>
 #include <vector>
 
+#include "broker/core/node_faults.h"
 #include "broker/core/topic_settings.h"
 #include "protocol/base/error.h"
 #include "protocol/base/ids.h"
@@ -128,6 +129,7 @@ class ClusterView {
 
   /// This node has no connection to a node that is down.
   void set_down(NodeId node, bool down);
+  void set_faults(NodeId node, NodeFaults faults) { faults_[node] = std::move(faults); }
 
   /// Counts the changes of topics.
   std::uint64_t topics_revision() const { return topics_revision_; }
@@ -140,6 +142,8 @@ class ClusterView {
   const std::map<NodeId, NodeInfo>& node_rows() const { return node_rows_; }
   bool is_down(NodeId node) const { return down_.contains(node); }
   const std::set<NodeId>& down() const { return down_; }
+  /// The faults that the node has told last.
+  const NodeFaults& faults(NodeId node) const;
   /// The number of nodes in the state `member`.
   std::size_t member_count() const;
   /// Whether this node reaches no majority of its cluster.
@@ -172,6 +176,7 @@ class ClusterView {
   std::map<TopicId, std::string> names_by_id_;
   std::map<NodeId, NodeInfo> node_rows_, nodes_;
   std::set<NodeId> down_;
+  std::map<NodeId, NodeFaults> faults_;
   std::uint64_t max_batch_bytes_ = UINT64_MAX;
   std::map<RaftGroupId, GroupLeadership> groups_;
   std::map<RaftGroupId, GroupReplicas> replicas_;

@@ -19,7 +19,7 @@ class GroupPlan {
       if (server.voter) voters_.push_back(server.id);
       if (leaves(server.id)) continue;
       staying_voters_ += server.voter ? 1 : 0;
-      if (!server.voter && server.in_sync && !server.stopping && has_joined(server.id))
+      if (!server.voter && server.in_sync && server.can_write && !server.stopping && has_joined(server.id))
         candidates_.push_back(server.id);
     }
   }
@@ -47,19 +47,26 @@ class GroupPlan {
   bool leaves(NodeId node) const { return rows_.contains(node) && rows_.at(node).state != NodeState::member; }
   bool has_joined(NodeId node) const { return rows_.contains(node) && !rows_.at(node).joining(); }
   bool is_drained(NodeId node) const { return rows_.contains(node) && rows_.at(node).drained; }
-  bool may_lead(const PlannedServer& server) const {
-    return !server.stopping && !server.full && !leaves(server.id) && !is_drained(server.id);
+  /// Why a server should not lead. A later reason is graver.
+  enum class Handicap : std::uint8_t { none, unwanted, wrong_clock, damaged, cannot_write, stopping };
+  Handicap handicap_of(const PlannedServer& server) const {
+    if (server.stopping) return Handicap::stopping;
+    if (!server.can_write) return Handicap::cannot_write;
+    if (server.damaged) return Handicap::damaged;
+    if (server.wrong_clock) return Handicap::wrong_clock;
+    return leaves(server.id) || is_drained(server.id) ? Handicap::unwanted : Handicap::none;
   }
+  bool may_lead(const PlannedServer& server) const { return handicap_of(server) == Handicap::none; }
   std::size_t wanted_voters() const { return members_ >= kMostVoters ? kMostVoters : 1; }
 
-  /// The groups of a node go to all the others. A drained node is better than a node that stops.
+  /// The groups of a node go to all the others that have the least handicap, if that is less than its own.
   std::optional<NodeId> choose_successor() const {
-    std::vector<NodeId> good, drained;
+    std::map<Handicap, std::vector<NodeId>> better;
     for (const PlannedServer& server : facts_.servers)
-      if (server.voter && server.in_sync && !server.stopping && server.id != facts_.leader)
-        (may_lead(server) ? good : drained).push_back(server.id);
-    if (good.empty() && find(facts_.leader)->stopping) good = drained;
-    if (good.empty()) return std::nullopt;
+      if (server.voter && server.in_sync && handicap_of(server) < handicap_of(*find(facts_.leader)))
+        better[handicap_of(server)].push_back(server.id);
+    if (better.empty()) return std::nullopt;
+    const std::vector<NodeId>& good = better.begin()->second;
     const NodeId preferred = preferred_leader(facts_.group, voters_);
     return std::ranges::binary_search(good, preferred) ? preferred : preferred_leader(facts_.group, good);
   }

@@ -21,7 +21,9 @@ struct PlannedServer {
   bool in_sync = false;
   bool settled = false;   ///< it has been in sync for long enough to get its groups back
   bool stopping = false;  ///< its process is about to end
-  bool full = false;      ///< its disk
+  bool can_write = true;  ///< its disk is neither full nor slow
+  bool damaged = false;   ///< it can't read all records of the group
+  bool wrong_clock = false;
 };
 
 struct GroupFacts {

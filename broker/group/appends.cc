@@ -147,8 +147,7 @@ std::optional<LeaderEpoch> Appends::admit(AppendRequest& request, std::span<Pend
   };
   Partition* const partition = group_.find(request.partition);
   if (partition == nullptr) return refuse({Errc::unknown_topic, "there is no partition " + request.partition.text()});
-  if (partition->failed)
-    return refuse({Errc::io_error, "partition " + request.partition.text() + " stopped after a disk error"});
+  if (partition->failed) return refuse(group_.damage_error(request.partition));
   auto verdict = partition->state.check(request.header);
   if (const auto* const first = refused_before(*partition, request.header, verdict))
     return refuse(

@@ -105,6 +105,7 @@ GroupLog::Committed GroupLog::take() {
   read_bytes_ -= stored.read_bytes;
   applied_ = applied_.next();
   applied_term_ = stored.term;
+  if (context_.send && stored.payload) count_applied(stored.payload->size());
   return {stored.term, stored.type, std::move(*stored.payload)};
 }
 

@@ -77,6 +77,7 @@ class GroupLog final : private RaftOutput {
   Term term() const { return raft_.term(); }
   /// Whether this node has taken over from another leader a short time ago. Batches may still be on their way there.
   bool is_new_leader() const;
+  Millis led_since() const { return led_since_; }
   /// Errors: as RaftGroup::transfer_leadership().
   Result<void> hand_over(NodeId to) { return raft_.transfer_leadership(to, now()); }
 
@@ -85,7 +86,7 @@ class GroupLog final : private RaftOutput {
   const RaftConfiguration& members() const { return raft_.configuration(); }
   /// Whether other nodes have replicas, as voters or as standbys.
   bool replicated() const { return members().size() != 1; }
-  /// Leader only. A replica is in sync if it knows the members, lacks few entries, and was heard within this time.
+  /// Leader only. A replica is in sync if it knows the members, lacks few entries and bytes, and was heard within this time.
   GroupReplicas replicas(Millis heard_within) const;
   /// Errors: as RaftGroup::submit_configuration().
   Result<LogIndex> change_members(const RaftConfiguration& next) { return raft_.submit_configuration(next, now()); }
@@ -200,6 +201,9 @@ class GroupLog final : private RaftOutput {
   void role_changed(RaftRole role, Term term, NodeId leader) override;
   void checkpoint_offered(NodeId leader, const SnapshotMeta& checkpoint) override;
 
+  RaftMessage with_configuration(RaftMessage message) const;
+  bool shows_old_copy(const RaftMessage& message);
+  void count_applied(std::size_t bytes);
   bool passes_despite_loss(const RaftMessage& message);
   void depart(Outgoing& outgoing);
   bool leads_term(Term of) const { return !stopped_ && leads() && term() == of; }
@@ -227,6 +231,9 @@ class GroupLog final : private RaftOutput {
   std::optional<Offer> offer_;
   std::optional<std::pair<Term, LogIndex>> lost_;  ///< the last entry that this replica has acknowledged and lost
   std::map<NodeId, Millis> answered_;              ///< when each follower last did
+  std::deque<std::size_t> applied_sizes_;          ///< of the last entries, which a replica in sync may lack
+  std::size_t applied_bytes_ = 0;                  ///< their sum
+  LogIndex in_sync_from_;                          ///< the entry before them
   Millis led_since_{0};
   LogIndex progress_;  ///< the highest index that some leader has committed, as far as this replica knows
   Millis progressed_at_{0};

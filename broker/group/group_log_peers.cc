@@ -18,7 +18,7 @@ struct GroupLog::Outgoing {
 };
 
 void GroupLog::receive(RaftMessage message) {
-  if (stopped_) return;
+  if (stopped_ || shows_old_copy(message)) return;
   // An empty replica begins with a checkpoint. It has no mark that would tell its entries from those of an earlier one.
   if (!raft_.checkpoint() && message.prev_index == LogIndex() && !message.entries.empty()) return;
   if (!passes_despite_loss(message)) return;
@@ -26,6 +26,36 @@ void GroupLog::receive(RaftMessage message) {
   if (message.kind == RaftMessage::Kind::append) take_progress(message.leader_commit);
   raft_.receive(std::move(message), now());
   context_.wake();
+}
+
+RaftMessage GroupLog::with_configuration(RaftMessage message) const {
+  const auto since = raft_.only_voter_since();
+  message.only_voter = since.has_value();
+  message.configuration = since.value_or(raft_.configuration_index());
+  return message;
+}
+
+/// Only an only voter can make the next configuration, and it stores that before it sends it. So an only voter that lacks
+/// a configuration is an old copy. It needs no votes, so its terms prove nothing. It judges that itself, because the
+/// others can't tell its messages from late ones.
+bool GroupLog::shows_old_copy(const RaftMessage& message) {
+  if (const auto since = raft_.only_voter_since(); since && *since < message.configuration) {
+    events_.log_failed(
+        {Errc::in_use,
+         fmt::format("this data directory is an old copy: node {} knows later members of the cluster. Move the "
+                     "directory away, and let this node join again. Records that the copy has taken are only there",
+                     message.from.value)},
+        true);
+    return true;
+  }
+  if (!message.only_voter || message.configuration >= raft_.configuration_index()) return false;
+  RaftMessage answer;
+  answer.kind = RaftMessage::Kind::append_result;
+  answer.from = message.to;
+  answer.to = message.from;
+  answer.term = Term(1);  // a core ignores it
+  send(std::move(answer));
+  return true;
 }
 
 /// A replica can lose entries that it has acknowledged, if its directory is an older copy. The leader would never send them
@@ -60,7 +90,17 @@ void GroupLog::send(RaftMessage message) {
     return log_debug("group {}: a message for node {} has no way to leave", group_.value, message.to.value);
   const bool is_beat = message.kind == RaftMessage::Kind::append && message.entry_count == 0 &&
                        raft_.acknowledged_by(message.to) == message.prev_index;
-  if (!is_beat) context_.send(group_, std::move(message));
+  if (!is_beat) context_.send(group_, with_configuration(std::move(message)));
+}
+
+void GroupLog::count_applied(std::size_t bytes) {
+  const RaftOptions& most = context_.raft_options;
+  applied_bytes_ += applied_sizes_.emplace_back(bytes);
+  while (applied_sizes_.size() > most.max_uncommitted_entries || applied_bytes_ > most.max_uncommitted_bytes) {
+    applied_bytes_ -= applied_sizes_.front();
+    applied_sizes_.pop_front();
+    in_sync_from_ = LogIndex(applied_.value - applied_sizes_.size());
+  }
 }
 
 GroupReplicas GroupLog::replicas(Millis heard_within) const {
@@ -68,7 +108,7 @@ GroupReplicas GroupLog::replicas(Millis heard_within) const {
     const auto answered = answered_.find(node);
     const LogIndex has = raft_.acknowledged_by(node).value_or(LogIndex());
     return answered != answered_.end() && now() - answered->second <= heard_within &&
-           has >= raft_.configuration_index() &&
+           has >= std::max(raft_.configuration_index(), in_sync_from_) &&
            has.plus(context_.raft_options.max_uncommitted_entries) >= last_index();
   };
   RaftConfiguration servers = members();
@@ -89,12 +129,13 @@ bool GroupLog::is_new_leader() const {
 
 std::optional<RaftMessage> GroupLog::beat_for(NodeId node) {
   if (stopped_ || !leads()) return std::nullopt;
-  return raft_.heartbeat(node, now());
+  auto beat = raft_.heartbeat(node, now());
+  return beat ? std::optional(with_configuration(std::move(*beat))) : std::nullopt;
 }
 
 void GroupLog::attach(RaftMessage append, std::size_t max_bytes, Attached done) {
   if (!leads_term(append.term)) return done(fail(Errc::not_leader, "the term is over"));
-  const auto outgoing = std::make_shared<Outgoing>(Outgoing{std::move(append), std::move(done)});
+  const auto outgoing = std::make_shared<Outgoing>(Outgoing{with_configuration(std::move(append)), std::move(done)});
   RaftMessage& message = outgoing->message;
   message.prev_term = raft_.term_at(message.prev_index);
   if (message.prev_term == Term()) outgoing->failed = {Errc::not_found, "a checkpoint has replaced the entries"};
@@ -156,7 +197,7 @@ void GroupLog::offer_checkpoint(const RaftMessage& instead_of) {
   offer.to = instead_of.to;
   offer.term = instead_of.term;
   offer.snapshot = raft_.checkpoint();
-  context_.send(group_, std::move(offer));
+  context_.send(group_, with_configuration(std::move(offer)));
 }
 
 void GroupLog::checkpoint_offered(NodeId leader, const SnapshotMeta& checkpoint) { offer_ = {leader, checkpoint}; }

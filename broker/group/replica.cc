@@ -79,8 +79,7 @@ void Replica::read(const PartitionId& id, Offset offset, std::size_t max_bytes,
   }
   Partition* partition = find(id);
   if (partition == nullptr) return done(fail(Errc::unknown_topic, "there is no partition " + id.text()));
-  if (partition->failed)
-    return done(fail(Errc::io_error, "partition " + id.text() + " stopped serving after a disk error; see the log"));
+  if (partition->failed) return done(fail(damage_error(id)));
   const Offset start = partition->state.start_offset(), end = partition->state.end_offset();
   // 'Out of range' makes a consumer lose its position. It may have read further at a leader that this one does not know of.
   if (offset > end && !has_majority(log_.replicas(Millis(context_.raft_options.election_timeout_ms / 2))))
@@ -96,12 +95,7 @@ void Replica::read(const PartitionId& id, Offset offset, std::size_t max_bytes,
                     if (alive.expired()) return;
                     --reads_;
                     if (read) return done(ReadResult{end, start, std::move(read->batches), read->bytes});
-                    if (read.error().code == Errc::corrupt || read.error().code == Errc::io_error) {
-                      log_error("{} stops serving: {}", context_.observer.text_of(id), read.error().message);
-                      if (Partition* failed = find(id); failed != nullptr && !std::exchange(failed->failed, true))
-                        ++context_.counters.stopped_partitions;
-                    }
-                    done(fail(read.error()));
+                    done(fail(read_failed(id, std::move(read.error()))));
                   });
 }
 

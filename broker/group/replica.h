@@ -111,6 +111,11 @@ class Replica final : private GroupLog::Events {
   std::uint64_t memory_appends() const { return memory_.count(); }
   bool stopped() const { return group_.stopped; }
 
+  // ---- Damage; see GroupShared ----
+  bool damaged() const { return group_.damaged_partitions > 0; }
+  Error damage_error(const PartitionId& partition) const { return group_.damage_error(partition); }
+  Error read_failed(const PartitionId& partition, Error why) { return group_.read_failed(partition, std::move(why)); }
+
   // ---- Called by the shard ----
   /// A message of a peer.
   void receive(RaftMessage message) { log_.receive(std::move(message)); }
@@ -166,7 +171,7 @@ class Replica final : private GroupLog::Events {
   /// Whether a checkpoint is being taken, or files of deleted partitions are being removed.
   bool tidies_files() const { return capture_ || deleted_logs_.removing(); }
   bool held() const { return held_; }
-  std::unique_ptr<storage::PartitionLog> make_log(const PartitionId& partition, const TopicSettings& settings) const {
+  std::unique_ptr<storage::PartitionLog> make_log(const PartitionId& partition, const TopicSettings& settings) {
     return group_.make_log(partition, settings);
   }
   /// Fails everything that waits, and takes no more messages. The journal still gets the entries that were accepted.

@@ -2,6 +2,7 @@
 
 #include "broker/group/capture.h"
 #include "broker/group/group_log.h"
+#include "protocol/base/log.h"
 
 namespace sluice::broker {
 
@@ -22,11 +23,37 @@ bool GroupShared::much_captured_early() const {
 }
 
 std::unique_ptr<storage::PartitionLog> GroupShared::make_log(const PartitionId& partition,
-                                                             const TopicSettings& settings) const {
+                                                             const TopicSettings& settings) {
   storage::LogOptions options = context.log_options;
   options.segment_bytes = settings.segment_bytes;
   options.segment_ms = settings.segment_ms;
+  // A replica that has lost old records still counts towards the majority for new ones.
+  options.outlives_loss = [this, partition](const Error& loss) {
+    if (log.replicated()) read_failed(partition, loss);
+    return log.replicated();
+  };
   return std::make_unique<storage::PartitionLog>(context.files, directory + "/" + partition.text(), options);
+}
+
+Error GroupShared::read_failed(const PartitionId& partition, Error why) {
+  Partition* const damaged = find(partition);
+  if (damaged == nullptr || (why.code != Errc::corrupt && why.code != Errc::io_error)) return why;
+  if (!std::exchange(damaged->failed, true)) {
+    log_error("{} stops serving: {}", context.observer.text_of(partition), why.message);
+    ++context.counters.stopped_partitions;
+    ++damaged_partitions;
+    damaged_at = context.clock.steady();
+  }
+  return log.replicated() ? damage_error(partition) : std::move(why);
+}
+
+/// Clients look for another leader while the group is handed over. If nobody takes it, they get the cause.
+Error GroupShared::damage_error(const PartitionId& partition) const {
+  constexpr Nanos kHandedOverWithin = std::chrono::seconds(3);
+  const SteadyTime since = std::max<SteadyTime>(damaged_at, log.led_since());
+  const bool moves = log.replicated() && context.clock.steady() - since < kHandedOverWithin;
+  return {moves ? Errc::not_leader : Errc::io_error,
+          "partition " + partition.text() + " stopped serving after a disk error; see the broker's log"};
 }
 
 }  // namespace sluice::broker

@@ -6,6 +6,7 @@
 #include <memory>
 #include <string>
 
+#include "broker/core/cluster_time.h"
 #include "broker/core/producer_budget.h"
 #include "broker/group/apply_observer.h"
 #include "broker/group/group_counters.h"
@@ -56,6 +57,7 @@ struct ReplicaContext {
   /// (GroupLog::attach()). None where all groups have one server.
   UniqueFunction<void(RaftGroupId, RaftMessage)> send = {};
   ShardCounters counters = {};
+  ClusterTime time = {};
   std::size_t direct_buffers_held = 0;      ///< of all the shard's replicas: their buffers, until they are applied
   std::size_t direct_writes_under_way = 0;  ///< of all the shard's replicas
   std::size_t unspilled_batches = 0;        ///< of all the shard's replicas
@@ -88,7 +90,9 @@ struct GroupShared {
   std::size_t queued_bytes = 0;  ///< of appends that have no place in the log yet
   Capture* capture = nullptr;    ///< while a checkpoint is taken
   bool stopped = false;
-  bool grows = false;  ///< somebody wants to add a second server, so appends go through the journal
+  std::size_t damaged_partitions = 0;
+  SteadyTime damaged_at{0};  ///< when the last of them was found
+  bool grows = false;        ///< somebody wants to add a second server, so appends go through the journal
   /// Stops the group; with `fatal` the process ends, too.
   UniqueFunction<void(const Error& why, bool fatal)> stop = {};
 
@@ -97,13 +101,17 @@ struct GroupShared {
     return it == partitions.end() ? nullptr : it->second.get();
   }
   bool ready() const;  ///< leads, and its barrier is applied
-  std::int64_t wall_ms() const { return context.clock.wall().count(); }
+  std::int64_t wall_ms() const { return context.time.now(context.clock).count(); }
   /// To be called before applied state of the partition changes.
   void before_change(Partition& partition) const;
   /// Of what changed while a checkpoint is taken and waits for its turn: whoever changes more waits for the checkpoint.
   bool much_captured_early() const;
   /// The log of a partition, which still has to be opened or created.
-  std::unique_ptr<storage::PartitionLog> make_log(const PartitionId& partition, const TopicSettings& settings) const;
+  std::unique_ptr<storage::PartitionLog> make_log(const PartitionId& partition, const TopicSettings& settings);
+  /// Stops serving the partition if the error of a read means damage. Returns the error for the reader.
+  Error read_failed(const PartitionId& partition, Error why);
+  /// The answer to requests for a damaged partition.
+  Error damage_error(const PartitionId& partition) const;
 };
 
 }  // namespace sluice::broker

@@ -35,6 +35,12 @@ void Channel::close() {
   long_.clear();
 }
 
+std::unique_ptr<Stream> Channel::release() {
+  closed_ = true;
+  if (timer_ != 0) clock_.cancel(timer_);
+  return std::move(stream_);
+}
+
 void Channel::fail_with(const Error& why) {
   if (closed_) return;
   close();

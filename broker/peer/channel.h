@@ -47,6 +47,8 @@ class Channel {
   const std::string& peer() const { return stream_->peer(); }
   /// No event is called after this.
   void close();
+  /// Closes the channel, but not its stream. Call it only inside Events::received(), and before the first write.
+  std::unique_ptr<Stream> release();
 
  private:
   void read();
@@ -56,7 +58,7 @@ class Channel {
   std::vector<SharedBytes> next_piece();
   void fail_with(const Error& why);
 
-  const std::unique_ptr<Stream> stream_;
+  std::unique_ptr<Stream> stream_;
   Clock& clock_;
   Events& events_;
   native::FrameReader frames_{peer::kMostHelloBytes};

@@ -14,6 +14,7 @@ namespace {
 /// Further messages are lost, as they would be with the connection.
 constexpr std::size_t kMostUrgentMessages = 4096;
 constexpr std::size_t kMostAttachedBytes = 1U << 20;
+constexpr std::int64_t kLatestTimeMs = std::int64_t{1} << 46;  ///< sums of earlier times can't overflow
 
 }  // namespace
 
@@ -55,6 +56,8 @@ void Link::beat() {
   send_beat();
 }
 
+bool Link::reaches(NodeId node) const { return open() && std::ranges::count(reach_, node) > 0; }
+
 void Link::send_beat() {
   beat_due_ = true;
   if (open()) channel_.want_to_write();
@@ -86,6 +89,10 @@ void Link::writable(native::FrameWriter& urgent) {
     for (const GroupMessage& each : host_.beats_for(to_.node))
       if (each.group.value % shards_ == to_.shard.value) encode_beat(each, beat);
     beat.set_released_bytes(received_->told = received_->released);
+    const ToldTime time = service_ != nullptr ? service_->time() : ToldTime();
+    beat.set_wall_ms(time.own.count());
+    beat.set_agreed_ms(time.agreed.count());
+    for (const NodeId node : own_reach_) beat.add_reaches(node.value);
     urgent.add(peer::kBeat, 0, beat);
   }
   attach_next();
@@ -114,6 +121,7 @@ void Link::write_hello(native::FrameWriter& urgent) {
   hello.set_to_shard(to_.shard.value);
   hello.set_window_bytes(options_.window_bytes);
   hello.set_dismisses(dismisses_);
+  hello.set_through(through_.value);
   urgent.add(peer::kHello, 0, hello);
 }
 
@@ -169,6 +177,11 @@ Result<void> Link::take_hello(const native::Frame& frame) {
                             hello.least_version(), hello.most_version(), peer::kVersion));
   if (hello.cluster_id() != options_.cluster_id)
     return fail(Errc::config, "it belongs to another cluster. Check the addresses of the nodes");
+  if (hello.through() == options_.self.value && pass_on_) {
+    closed_ = true;
+    pass_on_(hello, channel_.release());
+    return {};
+  }
   const PeerShard there{NodeId(hello.node()), ShardId(hello.shard())};
   if (hello.to_node() != options_.self.value || hello.to_shard() != options_.shard.value ||
       (to_.node != NodeId() && there != to_))
@@ -179,6 +192,7 @@ Result<void> Link::take_hello(const native::Frame& frame) {
     return fail(Errc::io_error, "this node was removed");
   }
   hello_due_ = to_.node == NodeId();
+  if (hello_due_) through_ = NodeId(hello.through());
   to_ = there;
   shards_ = hello.shards();
   life_ = hello.life();
@@ -209,6 +223,10 @@ Result<void> Link::take_beat(const native::Frame& frame) {
   peer::pb::Beat beat;
   if (auto parsed = native::parse_header(frame, beat); !parsed) return parsed;
   take_release(beat.released_bytes());
+  reach_.clear();
+  for (const std::int32_t node : beat.reaches()) reach_.emplace_back(node);
+  if (service_ != nullptr && std::max(beat.wall_ms(), beat.agreed_ms()) < kLatestTimeMs)
+    service_->take_time(to_.node, {WallTime(beat.wall_ms()), WallTime(beat.agreed_ms())});
   for (const auto& group : beat.groups()) deliver(decode_beat(group));
   return {};
 }
@@ -256,7 +274,9 @@ bool Link::release_is_due() const { return received_->released - received_->told
 Result<void> Link::take_node(const native::Frame& frame) {
   peer::pb::Node header;
   if (auto parsed = native::parse_header(frame, header); !parsed) return parsed;
-  if (service_ != nullptr) service_->take_report(to_.node, decode_report(header));
+  NodeReport report = decode_report(header);
+  report.shard = to_.shard;
+  if (service_ != nullptr) service_->take_report(to_.node, std::move(report));
   return {};
 }
 

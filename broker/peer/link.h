@@ -62,6 +62,18 @@ class Link final : private Channel::Events {
   bool open() const { return greeted_ && !closed_; }
   bool closed() const { return closed_; }
 
+  // ---- Detours (relay.h) ----
+  /// The node that passes on this link's bytes; 0: it is direct. Set it at once for a link that was dialled.
+  NodeId through() const { return through_; }
+  void set_through(NodeId node) { through_ = node; }
+  /// Takes over a connection whose HELLO is for another node. It must not destroy the stream inside the call.
+  using PassOn = UniqueFunction<void(const peer::pb::Hello&, std::unique_ptr<Stream>)>;
+  void set_pass_on(PassOn pass_on) { pass_on_ = std::move(pass_on); }
+  /// Sets the nodes to which this shard has direct links. The beats name them.
+  void set_own_reach(const std::vector<NodeId>& nodes) { own_reach_ = nodes; }
+  /// Whether the other side has a direct link to this node.
+  bool reaches(NodeId node) const;
+
   /// Queues a message, or loses it. Never calls the host.
   void send(RaftGroupId group, RaftMessage message);
   /// Only for an open link.
@@ -105,6 +117,9 @@ class Link final : private Channel::Events {
   const std::shared_ptr<LineBudget> lines_;
   Admit admit_;
   PeerShard to_;
+  NodeId through_;
+  PassOn pass_on_;
+  std::vector<NodeId> own_reach_, reach_;
   std::uint32_t shards_ = 1;
   std::uint64_t life_ = 0;
   const SteadyTime made_;

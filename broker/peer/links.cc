@@ -5,12 +5,17 @@
 #include <algorithm>
 #include <utility>
 
+#include "protocol/base/log.h"
+
 namespace sluice::broker {
 namespace {
 
 /// Connections that have not sent their HELLO. Further ones are closed at once.
 constexpr long kMostStrangers = 64;
 constexpr int kMostBeatsBetweenDials = 10;
+/// A node that has just started makes its direct links within this time.
+constexpr int kBeatsBeforeDetour = 6;
+constexpr std::size_t kMostRelays = 256;
 
 }  // namespace
 
@@ -22,11 +27,13 @@ Links::Links(LinkOptions options, LinkSeams seams, DialPeer dial)
 Links::~Links() {
   clock_.cancel(timer_);
   for (auto& [to, member] : members_)
-    if (member.dialling && member.give_up) member.give_up();
+    for (Way* const way : {&member.direct, &member.detour})
+      if (way->dialling && way->give_up) way->give_up();
 }
 
 void Links::close() {
   closed_ = true;
+  relays_.clear();
   for (Link& link : links_) link.close({Errc::io_error, "this node stops"});
 }
 
@@ -37,15 +44,34 @@ void Links::set_peer(const PeerAddress& peer) {
     const PeerShard to{peer.id, ShardId(group.value % peer.shards)};
     const auto [member, added] = members_.try_emplace(to);
     if (added) member->second.linked = clock_.steady();
-    member->second.pause = Nanos(0);
-    if (peer.removed && member->second.link != nullptr) member->second.link->close({Errc::io_error, "it was removed"});
+    for (Way* const way : {&member->second.direct, &member->second.detour}) {
+      way->pause = Nanos(0);
+      if (peer.removed && way->link != nullptr) way->link->close({Errc::io_error, "it was removed"});
+    }
     dial(to, member->second);
   }
 }
 
 void Links::accept(std::unique_ptr<Stream> stream) {
   const auto is_stranger = [](const Link& link) { return link.to().node == NodeId() && !link.closed(); };
-  if (!closed_ && std::ranges::count_if(links_, is_stranger) < kMostStrangers) add(std::move(stream), {});
+  if (closed_ || std::ranges::count_if(links_, is_stranger) >= kMostStrangers) return;
+  Link& link = add(std::move(stream), {});
+  if (relays_.size() < kMostRelays)
+    link.set_pass_on(
+        [this](const peer::pb::Hello& hello, std::unique_ptr<Stream> caller) { pass_on(hello, std::move(caller)); });
+}
+
+/// The node that is called checks the HELLO. A relay to an unknown node ends by its silence.
+void Links::pass_on(const peer::pb::Hello& hello, std::unique_ptr<Stream> stream) {
+  const auto relay = relays_.emplace_back(std::make_shared<Relay>(std::move(stream), clock_));
+  const auto called = peers_.find(NodeId(hello.to_node()));
+  if (called == peers_.end() || called->second.port == 0 || hello.to_shard() >= called->second.shards) return;
+  native::FrameWriter frame;
+  frame.add(peer::kHello, 0, hello);
+  relay->await(dial_(called->second.host, called->second.port, ShardId(hello.to_shard()),
+                     [weak = std::weak_ptr(relay), first = frame.take()](Result<std::unique_ptr<Stream>> made) {
+                       if (const auto waiting = weak.lock()) waiting->begin(std::move(made), first);
+                     }));
 }
 
 Link& Links::add(std::unique_ptr<Stream> stream, PeerShard to) {
@@ -66,15 +92,19 @@ Result<void> Links::admit(Link& link) {
                 fmt::format("this cluster has no member {} with {} shards", link.to().node.value, link.shards()));
   if (peers_.at(link.to().node).removed) return fail(Errc::not_found, "the node was removed from the cluster");
   Member& member = found->second;
-  if (Link* const older = member.link; older != nullptr && older != &link) {
+  for (Link* const older : {member.direct.link, member.detour.link}) {
+    if (older == nullptr || older == &link) continue;
     if (older->open() && older->life() != link.life())
       return fail(Errc::conflict, fmt::format("another process is connected as node {}. If both run, one has a copy of "
                                               "the other's data directory: stop it",
                                               link.to().node.value));
     older->close({Errc::io_error, "a newer connection replaces it"});
   }
-  member.link = &link;
-  member.pause = Nanos(0);
+  Way& way = link.through() == NodeId() ? member.direct : member.detour;
+  way.link = &link;
+  way.pause = Nanos(0);
+  if (link.through() != NodeId() && seams_.lines->take(clock_.steady()))
+    log_warn("node {} is reached only through node {}", link.to().node.value, link.through().value);
   return {};
 }
 
@@ -82,8 +112,17 @@ Link* Links::link_to(NodeId node, RaftGroupId group) const {
   const auto peer = peers_.find(node);
   if (peer == peers_.end()) return nullptr;
   const auto member = members_.find({node, ShardId(group.value % peer->second.shards)});
-  Link* const link = member == members_.end() ? nullptr : member->second.link;
-  return link != nullptr && link->open() ? link : nullptr;
+  if (member == members_.end()) return nullptr;
+  for (const Way* const way : {&member->second.direct, &member->second.detour})
+    if (way->open()) return way->link;
+  return nullptr;
+}
+
+std::set<NodeId> Links::unlinked() const {
+  std::set<NodeId> nodes;
+  for (const auto& [to, member] : members_)
+    if (!member.direct.open() && !peers_.at(to.node).removed) nodes.insert(to.node);
+  return nodes;
 }
 
 void Links::send(RaftGroupId group, RaftMessage message) {
@@ -118,23 +157,39 @@ void Links::tell_commits() {
   for (Link& link : links_) link.send_beat();
 }
 
-/// An attempt that takes as long as a silent connection is given up. TCP would wait ever longer between its packets.
 void Links::dial(PeerShard to, Member& member) {
+  if (to.node < options_.self || clock_.steady() - member.linked >= options_.silence) connect(to, to, member.direct);
+}
+
+void Links::dial_detour(PeerShard to, Member& member) {
+  const auto reaches = [&](const auto& other) {
+    return other.second.direct.open() && other.second.direct.link->reaches(to.node);
+  };
+  const bool needs_one = !member.direct.open() && to.node < options_.self && !peers_.at(to.node).removed;
+  const auto third = needs_one ? std::ranges::find_if(members_, reaches) : members_.end();
+  member.beats_apart = third == members_.end() ? 0 : std::min(member.beats_apart + 1, kBeatsBeforeDetour);
+  if (member.beats_apart == 1) member.direct.pause = Nanos(0);
+  if (member.beats_apart == kBeatsBeforeDetour) connect(to, third->first, member.detour);
+}
+
+/// An attempt that takes as long as a silent connection is given up. TCP would wait ever longer between its packets.
+void Links::connect(PeerShard to, PeerShard first_hop, Way& way) {
   const SteadyTime now = clock_.steady();
-  const PeerAddress& peer = peers_.at(to.node);
-  if (closed_ || peer.port == 0 || peer.removed || member.link != nullptr) return;
-  if (to.node > options_.self && now - member.linked < options_.silence) return;
-  if (now - member.dialled < (member.dialling ? Nanos(options_.silence) : member.pause)) return;
-  if (member.dialling && member.give_up) member.give_up();
-  member.dialling = true;
-  member.dialled = now;
-  member.pause = std::clamp<Nanos>(2 * member.pause, options_.beat, kMostBeatsBetweenDials * options_.beat);
-  member.give_up =
-      dial_(peer.host, peer.port, to.shard,
-            [this, alive = std::weak_ptr(alive_), to, &member, now](Result<std::unique_ptr<Stream>> stream) {
-              if (alive.expired() || member.dialled != now) return;
-              member.dialling = false;
-              if (stream && member.link == nullptr && !closed_) member.link = &add(std::move(*stream), to);
+  const PeerAddress& peer = peers_.at(first_hop.node);
+  if (closed_ || peer.port == 0 || peer.removed || way.link != nullptr) return;
+  if (now - way.dialled < (way.dialling ? Nanos(options_.silence) : way.pause)) return;
+  if (way.dialling && way.give_up) way.give_up();
+  way.dialling = true;
+  way.dialled = now;
+  way.pause = std::clamp<Nanos>(2 * way.pause, options_.beat, kMostBeatsBetweenDials * options_.beat);
+  way.give_up =
+      dial_(peer.host, peer.port, first_hop.shard,
+            [this, alive = std::weak_ptr(alive_), to, first_hop, &way, now](Result<std::unique_ptr<Stream>> stream) {
+              if (alive.expired() || way.dialled != now) return;
+              way.dialling = false;
+              if (!stream || way.link != nullptr || closed_ || members_.at(to).direct.open()) return;
+              way.link = &add(std::move(*stream), to);
+              if (first_hop != to) way.link->set_through(first_hop.node);
             });
 }
 
@@ -145,12 +200,21 @@ void Links::beat() {
     if (clock_.steady() - due > options_.beat) seams_.host.was_paused();
     beat();
   });
-  for (Link& link : links_) link.beat();
+  std::vector<NodeId> reach;
+  for (const auto& [to, member] : members_)
+    if (member.direct.open() && (reach.empty() || reach.back() != to.node)) reach.push_back(to.node);
+  for (Link& link : links_) {
+    link.set_own_reach(reach);
+    link.beat();
+  }
   for (auto& [to, member] : members_) {
-    if (member.link != nullptr && member.link->open()) member.linked = clock_.steady();
-    if (member.link != nullptr && member.link->closed()) member.link = nullptr;
+    if (member.direct.open()) member.linked = clock_.steady();
+    for (Way* const way : {&member.direct, &member.detour})
+      if (way->link != nullptr && way->link->closed()) way->link = nullptr;
+    dial_detour(to, member);
     dial(to, member);
   }
+  std::erase_if(relays_, [this](const auto& relay) { return relay->is_over(2 * options_.silence); });
   std::erase_if(links_, [](const Link& link) { return link.closed(); });
 }
 

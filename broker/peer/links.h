@@ -1,5 +1,6 @@
 // The links of one shard to the shards of other nodes with which it shares a group. The node with the higher id dials,
 // and dials again when a link ends. The other node dials only after a while, in case that its own address has changed.
+// If that fails while a third node reaches both, the higher one dials a detour through it. A direct link replaces that.
 //
 // Invariants: a shard has at most one open link. A newer connection of the same process replaces it. One of another
 // process is refused while it is open, because the data directory has been copied then. A message without a link is
@@ -11,6 +12,7 @@
 #include <string>
 
 #include "broker/peer/link.h"
+#include "broker/peer/relay.h"
 
 namespace sluice::broker {
 
@@ -40,23 +42,35 @@ class Links final : public Peers {
   bool reachable(NodeId node, RaftGroupId group) const override { return link_to(node, group) != nullptr; }
   void ask(NodeId node, RaftGroupId group, SharedBytes question,
            UniqueFunction<void(Result<SharedBytes>)> done) override;
+  std::set<NodeId> unlinked() const override;
   void announce() override;
   void tell_commits() override;
 
  private:
-  struct Member {
+  struct Way {
     Link* link = nullptr;  ///< the admitted one, or the dialled one; it may be closed
     bool dialling = false;
     UniqueFunction<void()> give_up;
-    SteadyTime dialled{0}, linked{0};  ///< the last attempt, and the last beat with a link
-    Nanos pause{0};                    ///< between that attempt and the next
+    SteadyTime dialled{0};  ///< the last attempt
+    Nanos pause{0};         ///< between that attempt and the next
+
+    bool open() const { return link != nullptr && link->open(); }
   };
+  struct Member {
+    Way direct, detour;
+    SteadyTime linked{0};  ///< the last beat with a direct link
+    int beats_apart = 0;   ///< without a direct link, while another node has one
+  };
+
   Link* link_to(NodeId node, RaftGroupId group) const;
   template <class Question, class Done>
   void ask_or_fail(NodeId node, RaftGroupId group, const Question& question, Done done);
   Link& add(std::unique_ptr<Stream> stream, PeerShard to);
   Result<void> admit(Link& link);
   void dial(PeerShard to, Member& member);
+  void dial_detour(PeerShard to, Member& member);
+  void connect(PeerShard to, PeerShard first_hop, Way& way);
+  void pass_on(const peer::pb::Hello& hello, std::unique_ptr<Stream> stream);
   void beat();
 
   const LinkOptions options_;
@@ -65,7 +79,8 @@ class Links final : public Peers {
   DialPeer dial_;
   std::map<NodeId, PeerAddress> peers_;
   std::map<PeerShard, Member> members_;
-  std::list<Link> links_;  ///< closed ones stay until the next beat
+  std::list<Link> links_;                       ///< closed ones stay until the next beat
+  std::vector<std::shared_ptr<Relay>> relays_;  ///< the same; an attempt to connect holds its relay weakly
   Clock::TimerId timer_ = 0;
   bool closed_ = false;
   std::shared_ptr<int> alive_ = std::make_shared<int>(0);  ///< callbacks hold it weakly

@@ -57,6 +57,8 @@ Result<RaftMessage> decode_message(const peer::pb::Raft::Message& from, Slices& 
   message.granted = from.granted();
   message.features = static_cast<std::uint16_t>(from.features());
   message.capacity = static_cast<std::uint16_t>(from.capacity());
+  message.configuration = LogIndex(from.configuration());
+  message.only_voter = from.only_voter();
   if (!from.has_checkpoint()) return message;
   const auto& offered = from.checkpoint();
   auto configuration = decode_configuration(as_bytes(offered.configuration()));
@@ -92,6 +94,8 @@ void encode_message(const GroupMessage& from, peer::pb::Raft& header, std::vecto
   to.set_granted(message.granted);
   to.set_features(message.features);
   to.set_capacity(message.capacity);
+  to.set_configuration(message.configuration.value);
+  to.set_only_voter(message.only_voter);
   if (!message.snapshot) return;
   peer::pb::Raft::Checkpoint& offered = *to.mutable_checkpoint();
   offered.set_last_index(message.snapshot->last_index.value);
@@ -119,6 +123,8 @@ void encode_beat(const GroupMessage& from, peer::pb::Beat& header) {
   to.set_acknowledged(from.message.prev_index.value);
   to.set_acknowledged_term(from.message.prev_term.value);
   to.set_commit(from.message.leader_commit.value);
+  to.set_configuration(from.message.configuration.value);
+  to.set_only_voter(from.message.only_voter);
 }
 
 GroupMessage decode_beat(const peer::pb::Beat::Group& beat) {
@@ -128,13 +134,19 @@ GroupMessage decode_beat(const peer::pb::Beat::Group& beat) {
   to.message.prev_term = Term(beat.acknowledged_term());
   to.message.acknowledged = true;
   to.message.leader_commit = LogIndex(beat.commit());
+  to.message.configuration = LogIndex(beat.configuration());
+  to.message.only_voter = beat.only_voter();
   return to;
 }
 
 peer::pb::Node encode_report(const NodeReport& report) {
   peer::pb::Node header;
   header.set_stopping(report.stopping);
-  header.set_full(report.full);
+  header.set_full(report.faults.disk_full);
+  header.set_slow(report.faults.disk_slow);
+  for (const RaftGroupId group : report.faults.damaged) header.add_damaged(group.value);
+  header.set_clock_ahead_minutes(static_cast<std::int32_t>(report.faults.clock_ahead.count()));
+  for (const NodeId node : report.faults.unlinked) header.add_unlinked(node.value);
   for (const LedGroup& from : report.groups) {
     peer::pb::Node::Group& to = *header.add_groups();
     to.set_group(from.group.value);
@@ -154,7 +166,10 @@ NodeReport decode_report(const peer::pb::Node& header) {
     std::ranges::sort(nodes);
     return nodes;
   };
-  NodeReport report{{}, header.stopping(), header.full()};
+  NodeReport report{{}, header.stopping(), {header.full(), header.slow()}};
+  for (const std::uint32_t group : header.damaged()) report.faults.damaged.emplace(group);
+  report.faults.clock_ahead = std::chrono::minutes(header.clock_ahead_minutes());
+  for (const std::int32_t node : header.unlinked()) report.faults.unlinked.emplace(node);
   for (const auto& from : header.groups())
     report.groups.push_back({RaftGroupId(from.group()),
                              Term(from.term()),

@@ -68,6 +68,9 @@ class RaftGroup::Core {
   const std::optional<SnapshotMeta>& checkpoint() const { return snapshot_; }
   const RaftConfiguration& configuration() const;
   LogIndex configuration_index() const;
+  std::optional<LogIndex> only_voter_since() const {
+    return sole_voter() ? std::optional(configurations_.latest()->index) : std::nullopt;
+  }
   RaftGroupId group() const { return group_; }
 
  private:

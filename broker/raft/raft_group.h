@@ -117,6 +117,9 @@ struct RaftMessage {
   std::uint16_t features = 0, capacity = 0;
   // install_snapshot
   std::optional<SnapshotMeta> snapshot;
+  // All kinds. The owner sets and reads these, to find old copies.
+  LogIndex configuration;
+  bool only_voter = false;
 };
 
 class RaftOutput {
@@ -219,6 +222,8 @@ class RaftGroup {
   const std::optional<SnapshotMeta>& checkpoint() const;
   const RaftConfiguration& configuration() const;  ///< the latest committed one, as of applied(); checkpoints hold it
   LogIndex configuration_index() const;
+  /// The index of the newest configuration, if this replica is its only voter.
+  std::optional<LogIndex> only_voter_since() const;
   RaftGroupId group() const;
 
  private:

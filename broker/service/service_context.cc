@@ -22,6 +22,12 @@ Result<PartitionRoute> ServiceContext::route(const TopicRef& topic, PartitionInd
   return PartitionRoute{{info->id, partition}, group, shard_of(group), info->internal, info};
 }
 
+WallTime ServiceContext::cluster_time() const {
+  return shard != nullptr ? shard->cluster_time().now(clock) : clock.wall() - view.faults(options.node).clock_ahead;
+}
+
+bool ServiceContext::is_time_disputed() const { return shard != nullptr && shard->cluster_time().is_disputed(); }
+
 Result<void> check_leader_epoch(std::optional<LeaderEpoch> believed, LeaderEpoch current) {
   if (!believed || *believed == current) return {};
   if (*believed < current)
@@ -47,8 +53,7 @@ Result<LocalPartition> local_partition(Shard& shard, RaftGroupId group, const Pa
   if (!replica->ready()) return fail(Errc::not_ready, fmt::format("group {} is starting; retry", group.value));
   Partition* const partition = replica->find(id);
   if (partition == nullptr) return fail(Errc::unknown_topic, "there is no partition " + id.text());
-  if (partition->failed)
-    return fail(Errc::io_error, "partition " + id.text() + " stopped serving after a disk error; see the broker's log");
+  if (partition->failed) return fail(replica->damage_error(id));
   auto epoch = partition->state.leader_epoch(replica->leadership().term);
   if (!epoch) return fail(epoch.error());
   return LocalPartition{replica, partition, *epoch};

@@ -32,6 +32,7 @@ enum class ServiceName : std::uint8_t {
   access,
   cluster,
   console_answers,
+  faults,
   feeds,
   fetch,
   groups,
@@ -152,6 +153,9 @@ struct ServiceContext {
   /// Runs `work` on this shard in a later step.
   void defer(UniqueFunction<void()> work) { mailboxes[id.value]->post(std::move(work)); }
 
+  /// The time for records and positions (cluster_time.h).
+  WallTime cluster_time() const;
+  bool is_time_disputed() const;
   /// Groups are pinned to shards for the life of the data directory.
   ShardId shard_of(RaftGroupId group) const { return ShardId(group.value % shard_count); }
 

@@ -415,7 +415,8 @@ void Shard::housekeep() {
   }
   if (now >= retention_due_) {
     retention_due_ = now + options_.retention_check;
-    for (auto& replica : replicas_) replica->expire({clocks_.trusted(), options_.producer_expiry_ms});
+    for (auto& replica : replicas_)
+      replica->expire({clocks_.trusted() && !context_.time.is_disputed(), options_.producer_expiry_ms});
   }
   seams_.wake();
 }

@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "broker/core/clock_watch.h"
+#include "broker/core/node_faults.h"
 #include "broker/group/apply_observer.h"
 #include "broker/group/checkpointer.h"
 #include "broker/group/replica.h"
@@ -26,6 +27,7 @@
 #include "broker/shard/peer_host.h"
 #include "broker/shard/shard_report.h"
 #include "broker/shard/space_guard.h"
+#include "broker/shard/sync_watch.h"
 #include "storage/journal/journal.h"
 
 namespace sluice::broker {
@@ -121,6 +123,9 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   bool ready() const;
   /// Producing is refused: the disk of the data directory has no room, or that of the journal.
   bool disk_full() const { return space_.full() || (journal_disk_ && journal_disk_->full()); }
+  /// What is wrong with this shard's disks and clock. A member of a cluster calls this several times a second.
+  NodeFaults look_for_faults();
+  ClusterTime& cluster_time() { return context_.time; }
   /// Room on the disk of the data directory. Errors: io_error, not_found.
   Result<storage::DiskSpace> disk_space() const { return seams_.disk.space(options_.data_directory); }
   /// Room on the journal's disk, which may be the same. Errors: as disk_space().
@@ -226,6 +231,7 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   SteadyTime space_checked_{0};
   SteadyTime retention_due_{0};
   ClockWatch clocks_;
+  SyncWatch syncs_;
   struct Quiet {
     LogIndex applied;
     SteadyTime since{0};

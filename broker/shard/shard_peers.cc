@@ -14,6 +14,17 @@ void Shard::was_paused() {
   followers_tick_from_ = std::chrono::duration_cast<Millis>(seams_.clock.steady()) + Millis(options_.raft.heartbeat_ms);
 }
 
+NodeFaults Shard::look_for_faults() {
+  // A journal can also wait for its next file, so the time of its last progress identifies the wait.
+  const bool owes = !journal_->clean() && !journal_->waits_for_space();
+  const std::uint64_t owed = owes ? static_cast<std::uint64_t>(durable_at_.count()) + 1 : 0;
+  NodeFaults faults{.disk_full = disk_full(), .disk_slow = syncs_.is_slow(owed, seams_.clock.steady())};
+  for (const auto& replica : replicas_)
+    if (replica->damaged()) faults.damaged.insert(replica->group());
+  faults.clock_ahead = std::chrono::round<std::chrono::minutes>(context_.time.ahead(seams_.clock));
+  return faults;
+}
+
 std::vector<GroupMessage> Shard::beats_for(NodeId node) {
   std::vector<GroupMessage> beats;
   for (auto& replica : replicas_)
@@ -33,15 +44,17 @@ void Shard::answer(const CopyQuestion& question, CopyAnswered done) {
   const CopyStep step = copy_pace_.next(question.max_bytes, context_.journal_is_shared(), journal_->stats().bytes);
   CopyQuestion bounded = question;
   if (question.partition) bounded.max_bytes = step.most_bytes;
-  answer_copy_question(*replica, seams_.disk, bounded,
-                       [step, done = std::move(done)](Result<CopyAnswer> answer) mutable {
-                         if (answer) {
-                           std::size_t bytes = 0;
-                           for (const SharedBytes& piece : answer->pieces) bytes += piece.size();
-                           answer->pause = step.pause_after(bytes);
-                         }
-                         done(std::move(answer));
-                       });
+  answer_copy_question(
+      *replica, seams_.disk, bounded,
+      [replica, id = question.partition, step, done = std::move(done)](Result<CopyAnswer> answer) mutable {
+        if (!answer && id) replica->read_failed(*id, answer.error());
+        if (answer) {
+          std::size_t bytes = 0;
+          for (const SharedBytes& piece : answer->pieces) bytes += piece.size();
+          answer->pause = step.pause_after(bytes);
+        }
+        done(std::move(answer));
+      });
 }
 
 }  // namespace sluice::broker

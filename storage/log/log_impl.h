@@ -125,6 +125,7 @@ class PartitionLog::Impl final : public TailHolder, public std::enable_shared_fr
   // log_prepare.cc
   void prepare(Done then);
   Result<std::vector<std::string>> check_files();
+  Result<void> lose_segment(std::string what);
   void cut_active(const std::shared_ptr<Prepare>& op);
   void remove_leftovers(const std::shared_ptr<Prepare>& op);
   void prepared(const std::shared_ptr<Prepare>& op, Result<void> result);
@@ -254,6 +255,7 @@ class PartitionLog::Impl final : public TailHolder, public std::enable_shared_fr
   std::size_t busy_ = 0;
   bool alive_ = true;
   bool prepared_ = false;
+  bool must_roll_ = false;  ///< after lose_segment(), until the next segment begins
   bool removing_ = false;
   bool spilling_ = false;
   bool syncing_ = false;

@@ -35,6 +35,14 @@ void PartitionLog::Impl::prepare(Done then) {
   cut_active(op);
 }
 
+/// Returns an error unless the log may go on without the segment.
+Result<void> PartitionLog::Impl::lose_segment(std::string what) {
+  const Error loss{Errc::corrupt, std::move(what)};
+  must_roll_ = alive_ && options_.outlives_loss && options_.outlives_loss(loss);
+  if (must_roll_) return {};
+  return fail(Errc::corrupt, loss.message + std::string(kFromOneBackup));
+}
+
 /// Compares the files with the checkpoint. Returns the paths of those that a crash left.
 Result<std::vector<std::string>> PartitionLog::Impl::check_files() {
   for (std::size_t i = 0; i < segments_.size(); ++i) {
@@ -45,11 +53,10 @@ Result<std::vector<std::string>> PartitionLog::Impl::check_files() {
   auto entries = disk().list(directory_);
   if (!entries) {
     if (entries.error().code != Errc::not_found) return fail(std::move(entries.error()));
-    if (!segments_.empty()) {
-      return fail(Errc::corrupt, fmt::format("log directory {} is missing; its checkpoint names {} segments{}",
-                                             directory_, segments_.size(), kFromOneBackup));
-    }
-    return std::vector<std::string>{};
+    if (segments_.empty()) return std::vector<std::string>{};
+    return lose_segment(fmt::format("log directory {} is missing; its checkpoint names {} segments", directory_,
+                                    segments_.size()))
+        .map([] { return std::vector<std::string>{}; });
   }
   directory_made_ = true;
   std::map<Offset, std::uint64_t> sizes;
@@ -59,17 +66,15 @@ Result<std::vector<std::string>> PartitionLog::Impl::check_files() {
   }
   for (const Segment& segment : segments_) {
     const auto found = sizes.find(segment.base);
-    if (found == sizes.end()) {
-      return fail(Errc::corrupt,
-                  fmt::format("segment {} is missing; its checkpoint says {} bytes{}",
-                              segment_path(directory_, segment.base), segment.size_bytes, kFromOneBackup));
-    }
-    if (found->second < segment.size_bytes) {
-      return fail(Errc::corrupt, fmt::format("segment {} has {} bytes; its checkpoint says {}{}",
-                                             segment_path(directory_, segment.base), found->second, segment.size_bytes,
-                                             kFromOneBackup));
-    }
+    if (found != sizes.end() && found->second >= segment.size_bytes) continue;
+    const std::string path = segment_path(directory_, segment.base);
+    const auto goes_on = lose_segment(
+        found == sizes.end()
+            ? fmt::format("segment {} is missing; its checkpoint says {} bytes", path, segment.size_bytes)
+            : fmt::format("segment {} has {} bytes; its checkpoint says {}", path, found->second, segment.size_bytes));
+    if (!goes_on) return fail(goes_on.error());
   }
+
   // Keep the segments that advance_start() freed meanwhile: remove_garbage() removes them.
   std::vector<Offset> known;
   for (const Segment& segment : garbage_) known.push_back(segment.base);
@@ -90,7 +95,7 @@ Result<std::vector<std::string>> PartitionLog::Impl::check_files() {
 }
 
 void PartitionLog::Impl::cut_active(const std::shared_ptr<Prepare>& op) {
-  if (segments_.empty()) return remove_leftovers(op);
+  if (segments_.empty() || must_roll_) return remove_leftovers(op);
   // Runs that the journal knows of follow the spilled bytes. Keep them.
   const auto expected = expected_runs_.find(segments_.back().base);
   const std::uint64_t size =

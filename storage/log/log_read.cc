@@ -1,6 +1,6 @@
 // Reads batches from memory if they are there. Otherwise one read of the segment starts at the index
 // entry before the requested offset. A batch is returned only if it is followed by a valid header or
-// by the segment's end, so that a damaged length is noticed. The client checks the batch's CRC.
+// by the segment's end, so that a damaged length is noticed. Its CRC must hold, too.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -158,6 +158,11 @@ void PartitionLog::Impl::read_take(const std::shared_ptr<Read>& op, std::size_t 
       }
     } else if (rest.size() < header->size_bytes) {
       if (read.batches.empty()) return read_large(op, *header);
+      break;
+    }
+    if (!batch_crc_holds(rest.first(header->size_bytes))) {
+      bad = {Errc::corrupt, fmt::format("segment {} at {}: the batch of offset {} has a wrong CRC", segment.path,
+                                        op->at.position, header->base_offset.value)};
       break;
     }
     read.batches.emplace_back(op->buffer, rest.first(header->size_bytes), op->buffer_bytes);

@@ -90,7 +90,8 @@ void PartitionLog::Impl::spill_next(const std::shared_ptr<Spill>& op) {
   if (!tail_.has_unspilled()) return spill_end(op, {});
   const TailBatch& first = tail_[tail_.spilled()];
   const std::uint64_t active_bytes = segments_.empty() ? 0 : segments_.back().size_bytes;
-  op->rolls = segments_.empty() || (active_bytes > 0 && active_bytes + first.bytes.size() > options_.segment_bytes) ||
+  op->rolls = segments_.empty() || must_roll_ ||
+              (active_bytes > 0 && active_bytes + first.bytes.size() > options_.segment_bytes) ||
               too_late_for(segments_.back().opened_ms, first.group_ms);
   const std::int64_t opened_ms = op->rolls ? first.group_ms : segments_.back().opened_ms;
   op->base = op->rolls ? first.base : segments_.back().base;
@@ -244,6 +245,7 @@ void PartitionLog::Impl::keep_last_block(Offset segment, std::uint64_t end, cons
 /// Begins a segment and seals the previous one: cuts its file to its length and writes its pending index entries.
 void PartitionLog::Impl::begin_segment(Offset base, std::int64_t opened_ms) {
   const bool any = !segments_.empty();
+  must_roll_ = false;
   if (writer_) {
     const bool cut = writer_->continues_file();
     IndexWriter::Write write = writer_->take();

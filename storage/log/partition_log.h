@@ -21,6 +21,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <limits>
 #include <memory>
 #include <optional>
@@ -71,6 +72,9 @@ struct LogOptions {
   /// Runs begin a segment of their own, as long as segments have this size on average, not counting two
   /// of them. Without this rule a partition that has runs now and then would leave many small segments.
   std::uint64_t run_segment_bytes = 64U << 20;
+  /// Gets the news that a segment is missing or too short. If it returns true, the log goes on in a new segment, and only
+  /// reads of the lost bytes fail. Otherwise each use of the log's files fails.
+  std::function<bool(const Error&)> outlives_loss = {};
 };
 
 struct SegmentState {

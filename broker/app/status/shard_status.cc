@@ -50,6 +50,7 @@ NodeFacts ShardUnit::facts_behind(const NodeSnapshot& node, const NodeStatus& st
   }
   facts.connections.limit = status.max_connections;
   facts.cluster = node.cluster;
+  facts.faults = services_.cluster().faults(identity_.node);
   facts.data_dir = settings_.data_dir;
   facts.journal_dir = settings_.journal_dir;
   for (const std::string& directory : {settings_.data_dir, settings_.journal_dir})

@@ -72,7 +72,8 @@ struct Finder {
       add(Severity::error, "partitions_stopped",
           fmt::format("{} not served, since the disk failed or a file is damaged",
                       stopped == 1 ? "1 partition is" : phrase::count(stopped, "partition") + " are"),
-          "the broker's log names them; restart the broker after the repair");
+          fmt::format("the broker's log names them; {}",
+                      node.cluster.members.size() > 1 ? kRejoinAdvice : "restart the broker after the repair"));
     const auto groups = sum(&NodeFacts::Shard::raft_groups);
     const auto led = sum(&NodeFacts::Shard::raft_groups_led);
     if (!node.cluster.members.empty())
@@ -94,12 +95,18 @@ struct Finder {
           fmt::format("{} of {} Raft groups have no leader: their partitions are not served", health.without_leader,
                       health.groups),
           "a group needs two of its three nodes; `sluice cluster status` shows which nodes are down");
+    if (node.faults.clock_ahead.count() != 0)
+      add(Severity::warning, "clock_wrong", "the clock is a minute or more from those of the other nodes",
+          "look at the time service (`timedatectl`); `sluice cluster status` shows the difference");
     std::string down;
     for (const ClusterHealth::Member& member : health.members)
       if (member.down) down += (down.empty() ? "" : ", ") + std::to_string(member.row.id.value);
     if (!down.empty())
       add(Severity::warning, "nodes_down", fmt::format("these nodes are down, or can't be reached: {}", down),
           "start them, or replace them; stop no other node meanwhile");
+    else if (std::ranges::count(health.faults, "link_broken", &ClusterHealth::Fault::code) > 0)
+      add(Severity::warning, "link_broken", "two nodes are up, and have no direct link",
+          "`sluice cluster status` names them; look at the network between them, and stop no other node meanwhile");
     else if (health.lacking_replicas > 0 && health.without_leader == 0)
       add(Severity::warning, "replicas_behind",
           fmt::format("{} of {} Raft groups have a replica that is not in sync", health.lacking_replicas,
@@ -108,6 +115,11 @@ struct Finder {
   }
 
   void journal() {
+    if (node.faults.disk_slow)
+      add(Severity::warning, "disk_slow",
+          fmt::format("the disk of {} hangs, or takes more than a second for a sync",
+                      node.journal_dir.empty() ? node.data_dir : node.journal_dir),
+          "look at the disk, and at other programs that use it; stop no other node meanwhile");
     for (std::size_t shard = 0; shard < node.shards.size(); ++shard) {
       const NodeFacts::Use bytes = node.shards[shard].journal_bytes;
       if (!is_nearly(bytes)) continue;

@@ -42,6 +42,7 @@ struct NodeFacts {
   Nanos uptime{0};
   std::vector<Shard> shards;  ///< by id; empty: one of them did not answer
   ClusterHealth cluster;      ///< without members on a single node
+  NodeFaults faults;          ///< of a member
   std::string data_dir;
   std::string journal_dir;  ///< empty: the journals are in `data_dir`
   std::string in_memory;    ///< a directory of the data that is in memory; empty: none

@@ -33,6 +33,8 @@ constexpr std::array kKnownProblems = {
     KnownProblem{"instances_silent", "services", false, true},
     KnownProblem{"partitions_nearly_used_up", "topics", false, true},
     KnownProblem{"writes_slow", "nodes", true},
+    KnownProblem{"disk_slow", "nodes", true},
+    KnownProblem{"link_broken", "nodes", true, true},
     KnownProblem{"disk_full", "topics"},
     KnownProblem{"disk_nearly_full", "topics"},
 };
@@ -98,7 +100,9 @@ struct ProblemList {
       writes(node);
     }
     // Some nodes notice later than others that a node is down.
-    if (has("nodes_down")) std::erase_if(found, [](const Problem& one) { return one.code == "replicas_behind"; });
+    if (has("nodes_down"))
+      std::erase_if(found,
+                    [](const Problem& one) { return one.code == "replicas_behind" || one.code == "link_broken"; });
     // A node that hangs can't tell whether the others answer.
     if (!is_silent) silent_nodes();
   }
@@ -244,9 +248,13 @@ StopVerdict may_stop(const ClusterView& view, NodeId self, NodeId node) {
     const GroupReplicas replicas = view.replicas(group, self);
     if (!std::ranges::binary_search(replicas.voters, node)) continue;
     const auto is_sound = [&](NodeId other) {
-      return other != node && !view.is_down(other) && std::ranges::binary_search(replicas.in_sync, other);
+      return other != node && !view.is_down(other) && view.faults(other).can_serve(group) &&
+             std::ranges::binary_search(replicas.in_sync, other);
     };
-    if (2 * std::ranges::count_if(replicas.voters, is_sound) > std::ssize(replicas.voters)) continue;
+    std::vector<NodeId> sound = replicas.voters;
+    std::erase_if(sound, std::not_fn(is_sound));
+    if (!are_linked(view, sound)) return {false, "The link between the other nodes is broken. Repair it first."};
+    if (2 * std::ssize(sound) > std::ssize(replicas.voters)) continue;
     is_only_voter |= replicas.voters.size() < kMostVoters;
     for (const NodeId other : replicas.voters)
       if (other != node && !is_sound(other)) lacking.insert(other.value);

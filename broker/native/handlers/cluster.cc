@@ -26,6 +26,12 @@ void handle_cluster_status(NativeCallPtr call) {
     told.set_in_sync(member.in_sync);
     told.set_level(member.row.level);
   }
+  for (const ClusterHealth::Fault& fault : health.faults) {
+    auto& told = *reply.add_faults();
+    told.set_node(fault.node.value);
+    told.set_code(std::string(fault.code));
+    told.set_text(fault.text);
+  }
   reply.set_groups(health.groups);
   reply.set_groups_without_leader(health.without_leader);
   reply.set_groups_without_failover(health.without_failover);

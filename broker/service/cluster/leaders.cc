@@ -80,7 +80,7 @@ void Leaders::changed(RaftGroupId group, const GroupLeadership& own) {
   known.own = own;
   if (context_.nodes == nullptr) return tell_(group, own, std::nullopt);
   if (own.ready) {
-    known.replicas = context_.shard->replica(group)->log().replicas(kListedInSyncFor);
+    known.replicas = listed_replicas(*context_.shard->replica(group));
     context_.nodes->announce();
   }
   tell_views(group, known);
@@ -91,11 +91,11 @@ void Leaders::look_at_replicas() {
     const RaftGroupId group = replica->group();
     Known& known = groups_[group];
     if (!known.own.ready) {
-      if (known.reported.leader == NodeId()) known.replicas = replica->log().replicas(kListedInSyncFor);
+      if (known.reported.leader == NodeId()) known.replicas = listed_replicas(*replica);
       tell_views(group, known);
       continue;
     }
-    GroupReplicas replicas = replica->log().replicas(kListedInSyncFor);
+    GroupReplicas replicas = listed_replicas(*replica);
     if (replicas == known.replicas) continue;
     known.replicas = std::move(replicas);
     tell_views(group, known);
@@ -108,12 +108,17 @@ void Leaders::begin_stop() {
   context_.nodes->announce();
 }
 
-bool Leaders::has_full_disk(NodeId node) const {
-  return node == context_.options.node ? context_.shard->disk_full() : full_.contains(node);
+/// Kafka's clients expect the leader among the replicas in sync, whatever its faults are.
+GroupReplicas Leaders::listed_replicas(const Replica& replica) const {
+  GroupReplicas replicas = replica.log().replicas(kListedInSyncFor);
+  std::erase_if(replicas.in_sync, [&](NodeId node) {
+    return node != context_.options.node && !context_.view.faults(node).can_serve(replica.group());
+  });
+  return replicas;
 }
 
 NodeReport Leaders::report() const {
-  NodeReport report{{}, is_stopping(context_.options.node), context_.shard->disk_full()};
+  NodeReport report{{}, is_stopping(context_.options.node), context_.view.faults(context_.options.node)};
   for (const auto& [group, known] : groups_)
     if (known.own.ready)
       report.groups.push_back({group, known.own.term, known.replicas, context_.shard->replica(group)->applied_index()});
@@ -122,14 +127,11 @@ NodeReport Leaders::report() const {
 
 void Leaders::take_report(NodeId node, NodeReport report) {
   report.stopping ? void(stopping_.insert(node)) : void(stopping_.erase(node));
-  report.full ? void(full_.insert(node)) : void(full_.erase(node));
   for (LedGroup& led : report.groups) {
     if (context_.shard->replica(led.group) == nullptr) continue;
     Known& known = groups_[led.group];
-    if (led.term < std::max(known.reported.term, known.own.term)) continue;
-    known.reported = {node, led.term, true};
-    known.replicas = std::move(led.replicas);
-    known.applied = led.applied;
+    if (led.term >= std::max(known.reported.term, known.own.term) && !known.own.ready) known.believe(node, led);
+    known.reports[node] = led;
     tell_views(led.group, known);
   }
 }
@@ -162,6 +164,9 @@ void Leaders::look_for_leader(SteadyTime until) {
 }
 
 void Leaders::tell_views(RaftGroupId group, Known& known) {
+  if (const auto report = known.reports.find(known.own.leader);
+      report != known.reports.end() && report->second.term == known.own.term)
+    known.believe(report->first, report->second);
   const bool confirmed = known.reported.leader == known.own.leader && known.reported.term == known.own.term;
   auto present = std::pair(confirmed ? known.reported : known.own, known.replicas);
   // A standby has no election timeout.

@@ -51,7 +51,6 @@ class Leaders {
   /// This node is about to end, so the others must not hand groups over to it.
   void begin_stop();
   bool is_stopping(NodeId node) const { return stopping_.contains(node); }
-  bool has_full_disk(NodeId node) const;
   /// Whether the controller's replica has applied what its leader had at the time of a report.
   bool has_caught_up() const;
   void when_led(UniqueFunction<void()> then);
@@ -69,10 +68,17 @@ class Leaders {
  private:
   struct Known {
     GroupLeadership own;       ///< as the own replica sees it
-    GroupLeadership reported;  ///< by the leader with the highest term
+    GroupLeadership reported;  ///< by the own replica's leader, or else by that with the highest term
     GroupReplicas replicas;
     LogIndex applied;  ///< by that leader
     std::pair<GroupLeadership, GroupReplicas> told;
+    std::map<NodeId, LedGroup> reports;  ///< the last of each node, because an old copy may claim any term
+
+    void believe(NodeId leader, const LedGroup& led) {
+      reported = {leader, led.term, true};
+      replicas = led.replicas;
+      applied = led.applied;
+    }
   };
   /// An answer of the controller that waits until this node has applied as much.
   struct Early {
@@ -80,6 +86,7 @@ class Leaders {
     Answered done;
     Clock::TimerId timer = 0;
   };
+  GroupReplicas listed_replicas(const Replica& replica) const;
   void tell_views(RaftGroupId group, Known& known);
   bool controller_is_led() const;
   void look_for_leader(SteadyTime until);
@@ -90,7 +97,7 @@ class Leaders {
   Tell tell_;
   std::map<RaftGroupId, Known> groups_;
   std::multimap<LogIndex, Early> early_;
-  std::set<NodeId> stopping_, full_;
+  std::set<NodeId> stopping_;
   std::vector<UniqueFunction<void()>> waiting_for_leader_;
   Clock::TimerId waiting_timer_ = 0;
 };

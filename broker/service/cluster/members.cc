@@ -18,6 +18,7 @@ constexpr Nanos kMembersTick = std::chrono::milliseconds(100);
 /// A connection that is made again at once does not count.
 constexpr Nanos kDownAfter = std::chrono::milliseconds(250);
 constexpr Nanos kReplaceableAfter = std::chrono::seconds(10), kServesWithoutLeaderAfter = std::chrono::seconds(5);
+constexpr Nanos kServesAloneAfter = std::chrono::seconds(2);
 
 NodeRows node_rows_of(const TableState& table) {
   NodeRows rows;
@@ -122,8 +123,21 @@ void Members::dismissed(NodeId by) {
 
 // ---- Watching ----
 
+ToldTime Members::time() { return context_.shard->cluster_time().tell(context_.clock); }
+
+void Members::take_time(NodeId node, ToldTime told) {
+  std::int64_t newest_ms = 0;
+  for (const auto& replica : context_.shard->replicas()) newest_ms = std::max(newest_ms, replica->group_time_ms());
+  context_.shard->cluster_time().hear(node, told, context_.clock, WallTime(newest_ms));
+}
+
 void Members::tick() {
   timer_ = context_.clock.call_at((context_.clock.steady() / kMembersTick + 1) * kMembersTick, [this] { tick(); });
+  const auto is_other = [this](const auto& peer) {
+    return peer.first != context_.options.node && !peer.second.removed;
+  };
+  context_.shard->cluster_time().look(context_.clock, std::ranges::none_of(peers_, is_other));
+  faults_.look();
   leaders_.look_at_replicas();
   steering_.step();
   if (!on_controller_shard() || context_.draining) return;
@@ -153,15 +167,17 @@ void Members::look_at_nodes() {
 }
 
 bool Members::may_serve() const {
-  if (announced_ && leaders_.has_caught_up() &&
-      std::ranges::all_of(context_.view.groups(), [](const auto& group) { return group.second.ready; }))
+  // Entries that this node lacks may have rules of access that clients must not get around.
+  if (!leaders_.has_caught_up()) return false;
+  const Nanos waited = context_.clock.steady() - connected_at_;
+  // An only voter may be an old copy. The others get a moment to say so.
+  const GroupReplicas replicas = context_.view.replicas(kControllerGroup, context_.options.node);
+  if (replicas.voters == std::vector{context_.options.node} && replicas.in_sync != replicas.all &&
+      waited < kServesAloneAfter)
+    return false;
+  if (announced_ && std::ranges::all_of(context_.view.groups(), [](const auto& group) { return group.second.ready; }))
     return true;
-  // Entries that are not applied may have rules of access that clients must not get around.
-  const Replica& controller = *context_.shard->replica(kControllerGroup);
-  const bool is_newest =
-      controller.leadership().leader == NodeId() ? !controller.recovering() : leaders_.has_caught_up();
-  return context_.clock.steady() - connected_at_ >= kServesWithoutLeaderAfter && is_newest &&
-         context_.view.nodes().contains(context_.options.node);
+  return waited >= kServesWithoutLeaderAfter && context_.view.nodes().contains(context_.options.node);
 }
 
 /// A node is removed when no leader counts it as a server any more.
@@ -198,7 +214,7 @@ void Members::hand_back(RaftGroupId group, Done done) {
 void Members::raise_level_if_due() {
   const auto due = [this](const NodeRows& rows) {
     const CommonLevel common = common_level(rows);
-    return common.due_ms <= context_.clock.wall().count() ? common.level : 0;
+    return common.due_ms <= context_.cluster_time().count() ? common.level : 0;
   };
   if (raises_level_ || !context_.shard->replica(kControllerGroup)->ready() || due(context_.view.node_rows()) <= level_)
     return;
@@ -240,7 +256,7 @@ void Members::announce(const NodeInfo& self, Done done) {
         node.level_due_ms = known.level_due_ms;
         std::vector<TableWrite> writes;
         if (node.level != known.level) {
-          node.level_due_ms = (context_.clock.wall() + context_.options.downgrade_within).count();
+          node.level_due_ms = (context_.cluster_time() + context_.options.downgrade_within).count();
           writes.push_back(decided_on(table));
         }
         if (node.level != 0 && level_of(table) == 0 && self.id == NodeId(1))
@@ -290,7 +306,7 @@ void Members::admit(const std::string& row, UniqueFunction<void(pb::Answer)> don
   auto node = decode_node_row(row);
   if (node && (!node->joining() || node->state != NodeState::member))
     node = fail(Errc::malformed, "the row is not that of a newcomer");
-  if (node) node->level_due_ms = (context_.clock.wall() + context_.options.downgrade_within).count();
+  if (node) node->level_due_ms = (context_.cluster_time() + context_.options.downgrade_within).count();
   const auto id = std::make_shared<NodeId>();
   change_rows(
       [this, node, id](const NodeRows& rows) -> Result<std::vector<NodeInfo>> {

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "broker/core/node_changes.h"
+#include "broker/service/cluster/fault_reports.h"
 #include "broker/service/cluster/leaders.h"
 #include "broker/service/cluster/steering.h"
 #include "broker/service/cluster/table_client.h"
@@ -50,7 +51,7 @@ class Members final : public PeerService {
   /// Writes this node's addresses into its row. In a new cluster it also adds `_cluster` as a topic that clients can
   /// read. A member tries until that is done, so only a single node gets an error.
   void announce(const NodeInfo& self, Done done);
-  /// Whether a member's views are new enough for clients. Without a leader it waits some seconds first.
+  /// Whether a member's views are new enough for clients. It waits for the controller, and some seconds for other leaders.
   bool may_serve() const;
   /// Whether the leaders have counted all replicas of this node as in sync, at some time since its start.
   bool was_in_sync() const { return was_in_sync_; }
@@ -64,10 +65,15 @@ class Members final : public PeerService {
 
   // PeerService
   NodeReport report() override { return leaders_.report(); }
-  void take_report(NodeId node, NodeReport report) override { leaders_.take_report(node, std::move(report)); }
+  void take_report(NodeId node, NodeReport report) override {
+    faults_.take_report(node, report);
+    leaders_.take_report(node, std::move(report));
+  }
   void answer(const SharedBytes& question, UniqueFunction<void(SharedBytes)> done) override {
     context_.service<QuestionHandlers>().answer(question, std::move(done));
   }
+  ToldTime time() override;
+  void take_time(NodeId node, ToldTime told) override;
   void answer_newcomer(const SharedBytes& question, UniqueFunction<void(SharedBytes)> done) override;
   void dismissed(NodeId by) override;
 
@@ -90,6 +96,7 @@ class Members final : public PeerService {
   Leaders& leaders_;
   TableClient& tables_;
   UniqueFunction<void(NodeId, bool)> tell_;
+  FaultReports faults_{context_};
   Steering steering_{context_, leaders_};
   MemberSeams seams_;
   std::map<NodeId, PeerAddress> peers_;   ///< this node is one of them

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "broker/core/cluster_time.h"
 #include "broker/core/cluster_view.h"
 #include "protocol/base/bytes.h"
 #include "protocol/base/unique_function.h"
@@ -34,7 +35,8 @@ struct LedGroup {
 struct NodeReport {
   std::vector<LedGroup> groups;
   bool stopping = false;
-  bool full = false;  ///< its disk
+  NodeFaults faults = {};
+  ShardId shard{0};  ///< of the sender; the receiving link sets it
 };
 
 class Peers {
@@ -43,6 +45,8 @@ class Peers {
   virtual void set_peer(const PeerAddress& peer) = 0;
   /// Whether there is a link to the shard of `group` on `node`.
   virtual bool reachable(NodeId node, RaftGroupId group) const = 0;
+  /// The nodes to which this shard lacks a direct link. They may be reachable through a third node.
+  virtual std::set<NodeId> unlinked() const = 0;
   /// Takes a question (questions.proto) to the shard of `group` on `node`. The group must be one of this shard's. `done`
   /// is called once, and never inside this call. Errors: io_error and timed_out (the outcome is unknown), busy.
   virtual void ask(NodeId node, RaftGroupId group, SharedBytes question,
@@ -60,6 +64,9 @@ class PeerService {
  public:
   virtual NodeReport report() = 0;
   virtual void take_report(NodeId node, NodeReport report) = 0;
+  /// Each beat carries these times.
+  virtual ToldTime time() = 0;
+  virtual void take_time(NodeId node, ToldTime told) = 0;
   /// `done` is called once, perhaps inside this call.
   virtual void answer(const SharedBytes& question, UniqueFunction<void(SharedBytes)> done) = 0;
   /// The same for a node that has the cluster's key and wants to join.

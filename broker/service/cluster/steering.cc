@@ -24,9 +24,15 @@ Steering::~Steering() {
 }
 
 void Steering::step() {
-  for (const auto& replica : context_.shard->replicas())
-    if (replica->ready())
-      if (const auto change = plan_group(context_.view.node_rows(), facts_of(*replica))) make(*replica, *change);
+  for (const auto& replica : context_.shard->replicas()) {
+    // A new leader whose disk takes nothing never applies its barrier.
+    const bool is_stuck = replica->log().leads() && !replica->stopped() &&
+                          !context_.view.faults(context_.options.node).can_write() &&
+                          std::ranges::count(replica->log().members(), ServerRole::voter, &RaftServer::role) > 1 &&
+                          std::ranges::count(replica->log().members(), context_.options.node, &RaftServer::id) > 0;
+    if (!replica->ready() && !is_stuck) continue;
+    if (const auto change = plan_group(context_.view.node_rows(), facts_of(*replica))) make(*replica, *change);
+  }
 }
 
 GroupFacts Steering::facts_of(const Replica& replica) {
@@ -40,13 +46,16 @@ GroupFacts Steering::facts_of(const Replica& replica) {
   facts.keeps_leader = now < std::max(steered.keeps_leader_until, next_hand_back_);
   const GroupReplicas replicas = replica.log().replicas(kInSyncFor);
   const std::vector<NodeId> lately = replica.log().replicas(kSettledDespite).in_sync;
-  std::erase_if(steered.in_sync_since,
-                [&](const auto& since) { return !std::ranges::binary_search(lately, since.first); });
+  std::erase_if(steered.in_sync_since, [&](const auto& since) {
+    return !std::ranges::binary_search(lately, since.first) || !context_.view.faults(since.first).can_write();
+  });
   for (const NodeId node : replicas.all) {
     const SteadyTime since = steered.in_sync_since.try_emplace(node, now).first->second;
+    const NodeFaults& faults = context_.view.faults(node);
     facts.servers.push_back(
         {node, std::ranges::binary_search(replicas.voters, node), std::ranges::binary_search(replicas.in_sync, node),
-         now - since >= context_.options.hand_back_after, leaders_.is_stopping(node), leaders_.has_full_disk(node)});
+         now - since >= context_.options.hand_back_after, leaders_.is_stopping(node), faults.can_write(),
+         faults.damaged.contains(replica.group()), faults.clock_ahead.count() != 0});
   }
   for (const auto& [node, row] : context_.view.node_rows()) {
     const auto votes_in = [&](const auto& group) {
@@ -94,7 +103,7 @@ Result<void> Steering::hand_back(RaftGroupId group) {
     server.settled = server.in_sync = std::ranges::binary_search(replicas.in_sync, server.id);
   const GroupChange wanted{GroupChange::What::hand_over, preferred};
   if (plan_group(context_.view.node_rows(), facts) != wanted)
-    return fail(Errc::not_ready, fmt::format("node {} is down, behind, drained or out of disk space", preferred.value));
+    return fail(Errc::not_ready, fmt::format("node {} is down, behind, drained, or has a fault", preferred.value));
   make(*replica, wanted);
   return {};
 }

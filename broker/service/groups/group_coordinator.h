@@ -100,7 +100,7 @@ class GroupCoordinator final : private GroupHost {
 
   // GroupHost
   SteadyTime now() const override { return shard_.time.now(); }
-  std::int64_t wall_ms() const override { return shard_.context.clock.wall().count(); }
+  std::int64_t wall_ms() const override { return shard_.context.cluster_time().count(); }
   std::string new_member_id(std::string_view beginning) override;
   Millis beat_interval() const override;
   const ClusterView& topics() const override { return shard_.context.view; }

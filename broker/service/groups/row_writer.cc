@@ -52,7 +52,7 @@ void RowWriter::send() {
   const std::vector<const CoordinatorRow*> rows = take_batch();
   std::unordered_map<std::string_view, const CoordinatorRow*> last;
   for (const CoordinatorRow* const row : rows) last[row->key] = row;
-  const std::int64_t now = context_.clock.wall().count();
+  const std::int64_t now = context_.cluster_time().count();
   BatchBuilder builder({});
   for (const CoordinatorRow* const row : rows)
     if (last[row->key] == row)

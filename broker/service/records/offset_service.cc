@@ -75,7 +75,7 @@ void OffsetService::list_local(ServiceContext& owner, const PartitionRoute& to, 
                       turn = std::move(turn)](TimeLookup::Found match) mutable {
           const auto now = local_partition(*owner.shard, to.group, to.id);  // the partition may be gone by now
           if (!match) {
-            result.error = match.error();
+            result.error = now ? now->replica->read_failed(to.id, match.error()) : now.error();
           } else if (*match) {
             result.offset = (*match)->offset;
             result.timestamp_ms = (*match)->timestamp_ms;

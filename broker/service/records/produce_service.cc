@@ -15,7 +15,7 @@ Result<ProduceService::Item> ProduceService::prepare(const ProduceRequest& reque
   const TopicSettings& settings = route->topic->settings;
   BatchLimits limits;
   limits.max_size_bytes = std::min<std::uint64_t>(settings.max_message_bytes, context_.view.max_batch_bytes());
-  limits.now_ms = settings.log_append_time ? 0 : context_.clock.wall().count();
+  limits.now_ms = settings.log_append_time || context_.is_time_disputed() ? 0 : context_.cluster_time().count();
   limits.max_ahead_ms = settings.timestamp_after_ms;
   limits.max_behind_ms = settings.timestamp_before_ms;
   auto header = validate_batch(part.batch, limits);

@@ -29,24 +29,27 @@ std::optional<Client> connect_as_operator(Session& session) {
   return session.connect();
 }
 
-const ClusterMember* member_of(const ClusterStatus& status, std::int64_t node) {
+const ClusterMember* member_of(const ClusterReport& status, std::int64_t node) {
   const auto found = std::ranges::find(status.members, node, &ClusterMember::id);
   return found == status.members.end() ? nullptr : &*found;
 }
 
 /// Says what the loss of a node would cost, or what the cluster waits for.
-std::string verdict_of(const ClusterStatus& status) {
-  if (status.groups_without_leader > 0)
-    return fmt::format(
-        "This node knows no leader for {} of {} groups. Their partitions are not served, unless other nodes know one.",
-        status.groups_without_leader, status.groups);
+std::string verdict_of(const ClusterReport& status) {
   std::string text;
+  for (const ClusterFault& fault : status.faults) text += visible(fault.text) + " ";
+  if (status.groups_without_leader > 0)
+    return text + fmt::format(
+                      "This node knows no leader for {} of {} groups. Their partitions are not served, unless other "
+                      "nodes know one.",
+                      status.groups_without_leader, status.groups);
   for (const ClusterMember& member : status.members) {
     if (member.state != "up")
       text += fmt::format("Node {} is {}. ", member.id, visible(member.state));
     else if (member.in_sync < status.groups)
       text += fmt::format("Node {} is in sync in {} of {} groups. ", member.id, member.in_sync, status.groups);
   }
+  if (!status.faults.empty()) return text + "Stop no other node until that is over.";
   if (status.groups_without_failover == 0) return text + "Any one node may die.";
   if (!status.whole) return text + "Stop no node until that is over.";
   if (status.members.size() == 1) return "This is a single node. `sluice cluster invite` lets others join.";
@@ -54,7 +57,7 @@ std::string verdict_of(const ClusterStatus& status) {
 }
 
 /// Says how far an upgrade is. Empty: none is under way.
-std::string upgrade_of(const ClusterStatus& status) {
+std::string upgrade_of(const ClusterReport& status) {
   if (status.downgrade_until_ms != 0)
     return fmt::format(
         "All nodes are upgraded. A downgrade is possible until {}; `sluice cluster upgrade --finish` ends that.\n",
@@ -66,7 +69,7 @@ std::string upgrade_of(const ClusterStatus& status) {
   return text;
 }
 
-std::string cluster_table(const ClusterStatus& status, const Terminal& terminal) {
+std::string cluster_table(const ClusterReport& status, const Terminal& terminal) {
   std::vector<std::vector<std::string>> rows;
   for (const ClusterMember& member : status.members)
     rows.push_back({std::to_string(member.id), member.address.empty() ? "-" : visible(member.address),
@@ -78,14 +81,17 @@ std::string cluster_table(const ClusterStatus& status, const Terminal& terminal)
          "\n" + verdict_of(status) + "\n" + upgrade_of(status);
 }
 
-std::string cluster_json(const ClusterStatus& status) {
+std::string cluster_json(const ClusterReport& status) {
   nlohmann::ordered_json json{{"whole", status.whole},
                               {"groups", status.groups},
                               {"groups_without_leader", status.groups_without_leader},
                               {"groups_without_failover", status.groups_without_failover},
                               {"level", status.level},
                               {"downgrade_until_ms", status.downgrade_until_ms},
-                              {"nodes", nlohmann::ordered_json::array()}};
+                              {"nodes", nlohmann::ordered_json::array()},
+                              {"faults", nlohmann::ordered_json::array()}};
+  for (const ClusterFault& fault : status.faults)
+    json["faults"].push_back({{"node", fault.node}, {"code", fault.code}, {"text", fault.text}});
   for (const ClusterMember& member : status.members)
     json["nodes"].push_back({{"id", member.id},
                              {"address", member.address},
@@ -100,11 +106,11 @@ std::string cluster_json(const ClusterStatus& status) {
 
 /// Asks until `reached` is true, however long that takes, and tells people what it waits for. Returns the exit status.
 int await_status(const Session& session, const Client& client,
-                 const std::function<bool(const ClusterStatus&)>& reached) {
+                 const std::function<bool(const ClusterReport&)>& reached) {
   const Interrupt interrupt;
   std::string said;
   for (int looks = 0;; ++looks) {
-    const auto status = client.admin().cluster_status(session.timeout()).get();
+    const auto status = client.admin().cluster_report(session.timeout()).get();
     if (!status) return session.complain("the node does not say how the cluster stands", status.error());
     if (reached(*status)) return kDone;
     if (looks % 10 == 5 && std::exchange(said, verdict_of(*status)) != verdict_of(*status)) session.note(said);
@@ -115,8 +121,8 @@ int await_status(const Session& session, const Client& client,
 int show_cluster(Session& session, const ClusterOptions& given) {
   const auto client = connect_as_operator(session);
   if (!client) return kFailed;
-  std::optional<ClusterStatus> last;
-  const int outcome = await_status(session, *client, [&](const ClusterStatus& status) {
+  std::optional<ClusterReport> last;
+  const int outcome = await_status(session, *client, [&](const ClusterReport& status) {
     last = status;
     return status.whole || !given.wait;
   });
@@ -132,7 +138,7 @@ int upgrade_cluster(Session& session, const ClusterOptions& given) {
   if (given.finish)
     if (const auto finished = client->admin().finish_upgrade(session.timeout()).get(); !finished)
       return session.complain("cannot finish the upgrade", finished.error());
-  const auto status = client->admin().cluster_status(session.timeout()).get();
+  const auto status = client->admin().cluster_report(session.timeout()).get();
   if (!status) return session.complain("the node does not say how the cluster stands", status.error());
   const std::string text = upgrade_of(*status);
   return session.print(text.empty() ? "No upgrade is under way.\n" : text);
@@ -156,7 +162,7 @@ int join_cluster(Session& session) {
   if (!line) return kInterrupted;
   const auto id = client->admin().join(*line, session.timeout()).get();
   if (!id) return session.complain("cannot join", id.error());
-  const int outcome = await_status(session, *client, [&](const ClusterStatus& status) {
+  const int outcome = await_status(session, *client, [&](const ClusterReport& status) {
     const ClusterMember* const self = member_of(status, *id);
     return self != nullptr && self->state == "up";
   });
@@ -183,7 +189,7 @@ int change_node(Session& session, const ClusterOptions& given, bool removes) {
         "node {} is leaving, and then ends; `sluice cluster status --wait` at another node waits for that", node));
     return kDone;
   }
-  const int outcome = await_status(session, *client, [&](const ClusterStatus& status) {
+  const int outcome = await_status(session, *client, [&](const ClusterReport& status) {
     const ClusterMember* const member = member_of(status, node);
     return member == nullptr || given.end || (!removes && member->leads == 0 && status.groups_without_leader == 0);
   });

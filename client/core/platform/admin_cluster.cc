@@ -22,6 +22,12 @@ Result<ClusterStatus> cluster_status_of(const native::pb::ClusterStatusReply& to
   return status;
 }
 
+Result<ClusterReport> cluster_report_of(const native::pb::ClusterStatusReply& told) {
+  ClusterReport report{*cluster_status_of(told)};
+  for (const auto& one : told.faults()) report.faults.push_back({one.node(), one.code(), one.text()});
+  return report;
+}
+
 /// Every change may be made twice.
 template <class T, class Convert>
 Pending<T> change_cluster(Admin::Impl* admin, ChangeCluster::What what, std::int32_t node, std::string invitation,
@@ -44,6 +50,13 @@ Pending<ClusterStatus> Admin::cluster_status(Timeout timeout) const {
   return impl_->ask<ClusterStatus, native::pb::ClusterStatusReply>(native::FrameKind::cluster_status,
                                                                    std::make_shared<native::pb::ClusterStatus>(), true,
                                                                    timeout, cluster_status_of, native::kFeatureCluster);
+}
+
+Pending<ClusterReport> Admin::cluster_report(Timeout timeout) const {
+  if (!impl_) return kNoClusterAdmin;
+  return impl_->ask<ClusterReport, native::pb::ClusterStatusReply>(native::FrameKind::cluster_status,
+                                                                   std::make_shared<native::pb::ClusterStatus>(), true,
+                                                                   timeout, cluster_report_of, native::kFeatureCluster);
 }
 
 Pending<std::string> Admin::invite(Timeout timeout) const {

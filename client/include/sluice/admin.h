@@ -278,9 +278,11 @@ class Admin {
   Pending<PlatformInfo> platform(Timeout timeout = {}) const;
   /// Returns the nodes of the cluster.
   Pending<ClusterInfo> cluster(Timeout timeout = {}) const;
-  /// Returns all members and the state of their replicas (sluice/cluster.h). This call and the next four fail with
+  /// Returns all members and the state of their replicas (sluice/cluster.h). This call and the next five fail with
   /// `unsupported` if the node is of an earlier release.
   Pending<sluice_cluster::ClusterStatus> cluster_status(Timeout timeout = {}) const;
+  /// Returns the same, with the faults of the members. A node of release 0.2.0 names none.
+  Pending<sluice_cluster::ClusterReport> cluster_report(Timeout timeout = {}) const;
   /// Returns the line with which another node joins this one. It is a secret. Only an admin socket takes this call.
   Pending<std::string> invite(Timeout timeout = {}) const;
   /// Makes the connected node join a cluster, and returns its new id. The node loses its users and settings, and starts

@@ -5,5 +5,6 @@
 #include <sluice/cluster_types.h>
 
 namespace sluice {
+using sluice_cluster::ClusterFault, sluice_cluster::ClusterReport;
 using sluice_cluster::ClusterMember, sluice_cluster::ClusterStatus;
-}
+}  // namespace sluice

@@ -29,4 +29,16 @@ struct ClusterStatus {
   std::int64_t downgrade_until_ms = 0;
 };
 
+/// A fault of a member that is up.
+struct ClusterFault {
+  std::int32_t node = 0;
+  std::string code = {};  ///< such as disk_full, disk_slow, partitions_stopped, clock_wrong or link_broken
+  std::string text = {};  ///< whole sentences, for people
+};
+
+/// The status, and the reasons why members are not in sync.
+struct ClusterReport : ClusterStatus {
+  std::vector<ClusterFault> faults = {};
+};
+
 }  // namespace sluice_cluster

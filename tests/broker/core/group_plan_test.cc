@@ -100,9 +100,18 @@ TEST_F(GroupPlanning, ANodeThatStopsHandsOverEvenToADrainedOne) {
 
 TEST_F(GroupPlanning, ALeaderWithAFullDiskHandsOverToANodeThatHasRoom) {
   grow();
-  server(1).full = server(2).full = server(3).full = true;
+  server(1).can_write = server(2).can_write = server(3).can_write = false;
   EXPECT_EQ(steps(), "");
-  server(3).full = false;
+  server(3).can_write = true;
+  EXPECT_EQ(steps(), "lead3 ");
+}
+
+TEST_F(GroupPlanning, ADamagedLeaderStaysUntilAnotherNodeIsBetter) {
+  grow();
+  server(1).damaged = server(2).damaged = true;
+  server(3).can_write = false;
+  EXPECT_EQ(steps(), "");
+  server(3).can_write = true;
   EXPECT_EQ(steps(), "lead3 ");
 }
 

@@ -730,6 +730,10 @@ void add_cluster(Samples& out) {
     member.set_votes(9);
     member.set_in_sync(8);
     member.set_level(2);
+    auto& fault = *m.add_faults();
+    fault.set_node(2);
+    fault.set_code("disk_full");
+    fault.set_text("It is full.");
     m.set_groups(9);
     m.set_groups_without_leader(1);
     m.set_groups_without_failover(2);

@@ -49,6 +49,24 @@ void Machine::store_identity(const NodeIdentity& identity) {
   with_disk([&](storage::Disk& disk) { CHECK(write_identity(disk, seams_.settings.data_dir, identity).has_value()); });
 }
 
+void Machine::swap_early_copy() {
+  CHECK(!is_on());
+  std::swap(store_, early_copy_);
+  runs_early_copy_ = !runs_early_copy_;
+}
+
+void Machine::set_wall_skew(Millis skew) {
+  wall_skew_ = skew;
+  if (life_) life_->set_wall_skew(skew);
+}
+
+void Machine::remove_file(const std::string& path) {
+  with_disk([&](storage::Disk& disk) {
+    disk.remove(path, [](const Result<void>& removed) { CHECK(removed.has_value()); });
+    disk.wait();
+  });
+}
+
 // ---- Starting ----
 
 void Machine::boot() {
@@ -59,6 +77,7 @@ void Machine::boot() {
   NodeIdentity identity;
   with_disk([&](storage::Disk& disk) { identity = read_identity(disk, seams_.settings.data_dir).value()->identity; });
   life_ = std::make_unique<NodeLife>(seams_.scheduler, *store_, settings_, identity, seams_.random.next());
+  life_->set_wall_skew(wall_skew_);
   phase_ = Phase::starting;
   announced_ = marks_ = marked_ = false;
   if (const auto started = life_->start(!std::exchange(formatted_, true)); !started) {
@@ -96,6 +115,12 @@ void Machine::look() {
     boot();
   }
   if (!life_) return;
+  if (runs_early_copy_) {
+    if (const auto& fatal = life_->fatal(); fatal && fatal->code == Errc::in_use) die(false);
+    return;
+  }
+  if (connected_ && id_ == NodeId(1) && life_->replica(kControllerGroup).log().members().size() == 2 && !early_copy_)
+    early_copy_ = store_->clone();
   if (life_->fatal()) return seams_.violate(fmt::format("node {} gave up: {}", id_.value, life_->fatal()->message));
   dismissed_ = life_->dismissed();
   if (dismissed_ || life_->drained()) {

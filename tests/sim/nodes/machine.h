@@ -44,6 +44,15 @@ class Machine {
   void back_up() { backup_ = store_->clone(); }
   /// Puts that copy into a machine that is off.
   void restore() { store_ = std::move(backup_); }
+  /// Whether there is a copy of the disk from the time when this node was the only voter.
+  bool has_early_copy() const { return early_copy_ && id_ == NodeId(1); }
+  /// Exchanges the disk of a machine that is off with that copy. No client uses the copy, and it may end by itself.
+  void swap_early_copy();
+  /// Sets the error of the wall clock, also for later lives.
+  void set_wall_skew(Millis skew);
+  SimStore& store() { return *store_; }
+  /// Removes a file of a machine that is off.
+  void remove_file(const std::string& path);
   /// The next start runs a program of this level.
   void install(std::uint32_t level) { settings_.level = level; }
 
@@ -80,7 +89,9 @@ class Machine {
   const std::string host_;
   std::vector<HostPort> invitation_;
   Settings settings_;
-  std::unique_ptr<SimStore> store_, backup_;
+  std::unique_ptr<SimStore> store_, backup_, early_copy_;
+  Millis wall_skew_{0};
+  bool runs_early_copy_ = false;
   std::uint32_t shards_ = 1;
   std::string instance_;
   NodeId id_;

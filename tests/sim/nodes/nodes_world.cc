@@ -78,6 +78,7 @@ std::string NodesWorld::run() {
   if (ok()) begin_maintenance();
   storm();
   end_maintenance();
+  make_one_wrong();
   users_->wind_down();
   run_until(kCalm, [this] { return users_->waits_for(); });
   run_until(kCalm, [this] { return disagreement(); });
@@ -88,8 +89,7 @@ std::string NodesWorld::run() {
   return violation_;
 }
 
-template <class Missing>
-void NodesWorld::run_until(Nanos limit, Missing missing) {
+void NodesWorld::run_until(Nanos limit, const std::function<std::string()>& missing) {
   for (const SteadyTime end = scheduler_.now() + limit; ok(); step()) {
     const std::string what = missing();
     if (what.empty()) return;

@@ -3,8 +3,8 @@
 //
 // In a first storm one node grows to three. In a second one, a machine may be rebuilt, replaced by a fourth, drained,
 // or restored from an old copy, or all get a newer release. In the calm after each storm, all replicas must be equal, and
-// all nodes must agree on topics, leaders and settings. Then the controller's node dies.
-// The other two must have new leaders in time, and everything that was acknowledged.
+// all nodes must agree on topics, leaders and settings. One node is alive and wrong for a while (nodes_faults.cc).
+// Then the controller's node dies. The other two must have new leaders in time, and everything that was acknowledged.
 #pragma once
 
 #include <memory>
@@ -28,6 +28,9 @@ class NodesWorld {
 
   SimScheduler& scheduler() { return scheduler_; }
   Random& random() { return random_; }
+  WallTime true_time() const {
+    return sluice::sim::SimClockOptions().wall_start + std::chrono::duration_cast<Millis>(scheduler_.now());
+  }
   void violate(const std::string& what);
   /// The services of some shard of a node. nullptr: the node does not serve.
   ShardServices* api_of(NodeId node);
@@ -55,13 +58,25 @@ class NodesWorld {
   void end_maintenance();
   void ask_for_change();
   /// Runs until `missing()` returns an empty text. After `limit`, that text is the violation.
-  template <class Missing>
-  void run_until(Nanos limit, Missing missing);
+  void run_until(Nanos limit, const std::function<std::string()>& missing);
   std::string health_of_all();
   std::string inequality();
   std::string disagreement();
   std::string leaderless();
   void fail_over();
+
+  // nodes_faults.cc
+  void make_one_wrong();
+  void set_wrong_clock(Machine& victim);
+  void stall_disk(Machine& victim);
+  void fill_disk(Machine& victim);
+  void damage_segment(const PartitionId& partition, RaftGroupId group);
+  void break_link(Machine& one, Machine& other);
+  void start_old_copy(Machine& first);
+  void expect_service();
+  void expect_fault(const Machine& victim, std::string_view code);
+  std::string unnamed(NodeId node, std::string_view code) const;
+  void kill_when_allowed();
 
   const std::uint64_t seed_;
   SeededRandom random_;

@@ -11,7 +11,8 @@ namespace sluice::broker::sim {
 namespace {
 
 constexpr Millis kRequestLimit{1'000};
-constexpr std::int32_t kPartitions = 4;
+constexpr std::int32_t kPartitions = 4, kMostGroups = 8;
+constexpr const char* kProbed = "probed";
 constexpr const char* kOrders = "orders";
 constexpr const char* kPassing = "passing";
 constexpr const char* kReaders = "readers";
@@ -21,7 +22,7 @@ constexpr const char* kSetting = "config/application/level";
 bool may_be_retried(Errc code) {
   return code == Errc::not_leader || code == Errc::not_ready || code == Errc::leadership_lost || code == Errc::busy ||
          code == Errc::timed_out || code == Errc::shutting_down || code == Errc::unknown_topic ||
-         code == Errc::offset_not_available;
+         code == Errc::offset_not_available || code == Errc::no_space;
 }
 
 Error unreachable() { return {Errc::not_leader, "no node is known that could answer"}; }
@@ -72,27 +73,30 @@ ShardServices* Users::leader_of(std::string_view topic, PartitionIndex partition
 void Users::begin() {
   for (std::int32_t partition = 0; partition < kPartitions; ++partition)
     producers_.push_back({PartitionIndex(partition)});
-  create(kOrders, [this] {
-    for (Producer& producer : producers_) get_id(producer);
-    commit();
-  });
-  change_topic(0);
+  const auto begin_all = [this] {
+    create(kOrders, [this] {
+      for (Producer& producer : producers_) get_id(producer);
+      commit();
+    });
+    change_topic(0);
+    begin_searches();
+  };
+  create(kProbed, begin_all, kMostGroups);  // the first topic is spread over all groups
   configure();
-  begin_searches();
 }
 
 // ---- Topics ----
 
-void Users::create(const std::string& topic, const std::function<void()>& next) {
+void Users::create(const std::string& topic, const std::function<void()>& next, std::int32_t partitions) {
   retry(
       "creating " + topic,
       [=, this](const Outcome& outcome) {
         ShardServices* const api = world_.any_api();
         if (api == nullptr) return outcome(unreachable());
-        api->topics().create_topics(caller(), {{topic, kPartitions, -1, {}, {{"retention.ms", "-1"}}}}, kRequestLimit,
+        api->topics().create_topics(caller(), {{topic, partitions, -1, {}, {{"retention.ms", "-1"}}}}, kRequestLimit,
                                     [=, this](const std::vector<CreateTopicResult>& results) {
                                       const CreateTopicResult& result = results.front();
-                                      if (!result.error && result.partitions != kPartitions)
+                                      if (!result.error && result.partitions != partitions)
                                         world_.violate("a new topic is described wrongly");
                                       outcome(except(Errc::topic_exists, result.error));
                                     });
@@ -212,6 +216,43 @@ void Users::check_records(const Producer& producer, Offset from) {
         });
       },
       [=, this, &producer] { check_records(producer, *reached); });
+}
+
+// ---- Probes ----
+
+std::optional<std::pair<PartitionId, RaftGroupId>> Users::first_partition() {
+  const ShardServices* const api = world_.any_api();
+  const TopicInfo* const topic = api == nullptr ? nullptr : api->cluster().find(kOrders);
+  if (topic == nullptr || producers_.front().acknowledged < 2) return std::nullopt;
+  return std::pair(PartitionId{topic->id, PartitionIndex(0)}, topic->partitions.front().group);
+}
+
+void Users::probe() {
+  probes_ += kMostGroups + 1;
+  BatchBuilder builder({});
+  builder.add(world_.true_time().count(), std::nullopt, as_bytes(std::string_view("probe")));
+  const SharedBytes batch = SharedBytes::take(builder.build());
+  for (PartitionIndex partition(0); partition.value < kMostGroups; partition = partition.next()) {
+    const auto write = [=, this](const Outcome& outcome) {
+      ShardServices* const api = leader_of(kProbed, partition);
+      if (api == nullptr) return outcome(unreachable());
+      api->produce(caller(), {Acks::all, kRequestLimit, {{{kProbed, {}}, partition, batch}}},
+                   [=](const std::vector<ProducePartResult>& results) { outcome(results.front().error); });
+    };
+    retry("a probe's write", write, [this] { --probes_; });
+  }
+  const auto read = [this](const Outcome& outcome) {
+    ShardServices* const api = leader_of(kOrders, PartitionIndex(0));
+    if (api == nullptr) return outcome(unreachable());
+    FetchRequest request;
+    request.parts.push_back({{kOrders, {}}, PartitionIndex(0), Offset(0), 1, {}, {}});
+    api->fetch(caller(), std::move(request), [=, this](const std::vector<FetchPartResult>& results) {
+      for (const SharedBytes& first : results.front().batches)
+        if (!batch_crc_holds(first)) world_.violate("a damaged batch is served");
+      outcome(results.front().error);
+    });
+  };
+  retry("a probe's read", read, [this] { --probes_; });
 }
 
 // ---- Positions and settings ----

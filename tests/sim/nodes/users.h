@@ -25,6 +25,11 @@ class Users {
   void wind_down() { winding_down_ = true; }
   /// Reads back everything that was acknowledged.
   void check_everything();
+  /// Writes a record of the true time to each Raft group, and reads the first record of first_partition().
+  void probe();
+  bool probes() const { return probes_ > 0; }
+  /// A partition that has records, with its group; nothing: there is none yet.
+  std::optional<std::pair<PartitionId, RaftGroupId>> first_partition();
   /// A request that has not succeeded yet; empty: there is none.
   std::string waits_for() const { return under_way_.empty() ? "" : *under_way_.begin(); }
 
@@ -40,7 +45,7 @@ class Users {
   void retry(const std::string& what, const std::function<void(Outcome)>& attempt, const std::function<void()>& next);
   ShardServices* leader_of(std::string_view topic, PartitionIndex partition);
 
-  void create(const std::string& topic, const std::function<void()>& next);
+  void create(const std::string& topic, const std::function<void()>& next, std::int32_t partitions = 4);
   void change_topic(int step);
   void get_id(Producer& producer);
   void produce(Producer& producer);
@@ -57,6 +62,7 @@ class Users {
   std::set<ProducerId> ids_;
   std::multiset<std::string> under_way_;
   std::int64_t position_ = 0, setting_ = 0;  ///< the last ones that were acknowledged
+  int probes_ = 0;                           ///< under way
   bool winding_down_ = false;
   using Place = std::pair<std::int32_t, std::int64_t>;
   std::set<Place> remaining_, unfound_;  ///< the records that a search has to find, and those that it has not found yet

@@ -38,7 +38,7 @@ void Users::write_searched() {
         BatchBuilder builder({});
         const auto age_ms = static_cast<std::int64_t>(world_.random().below(5'000)) - 1'000;
         for (const std::string_view value : {"hay", "needle"})
-          builder.add(api->context().clock.wall().count() - age_ms, std::nullopt, as_bytes(value));
+          builder.add(api->context().cluster_time().count() - age_ms, std::nullopt, as_bytes(value));
         api->produce(caller(),
                      {Acks::all, kWriteLimit, {{{kSearched, {}}, partition, SharedBytes::take(builder.build())}}},
                      [=, this](const std::vector<ProducePartResult>& results) {

@@ -192,6 +192,21 @@ TEST(LogFault, ADamagedHeaderFailsTheReadsThatMeetIt) {
   }
 }
 
+TEST(LogFault, NoBatchWithAFlippedBitIsRead) {
+  LogMachine m(1, LogMachine::no_tail());
+  for (int i = 0; i < 3; ++i) m.append({i}, 100);
+  m.take_checkpoint();
+  const std::uint64_t size = m.journal[0].bytes.size();
+  for (std::uint64_t byte = 17; byte < size; ++byte) {
+    m.store.flip_bit(m.segment(0), size + byte, 0);
+    m.kill();
+    const auto damaged = m.read(Offset(1), 1);
+    ASSERT_FALSE(damaged) << "byte " << byte;
+    EXPECT_EQ(damaged.error().code, Errc::corrupt);
+    m.store.flip_bit(m.segment(0), size + byte, 0);
+  }
+}
+
 TEST(LogFault, ADamagedHeaderLeavesTheRestReadableThroughTheIndex) {
   LogMachine m(1, LogMachine::no_tail());
   m.append_many(100);

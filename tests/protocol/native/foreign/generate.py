@@ -281,6 +281,7 @@ def vectors():
         (p, "CLUSTER_STATUS", 35, ClusterStatus()),
         (n, "CLUSTER_STATUS_REPLY", 35, ClusterStatusReply(
             members=[ClusterStatusReply.Member(id=2, address="m2:4151", state="up", drained=True, leads=1, votes=9, in_sync=8, level=2)],
+            faults=[ClusterStatusReply.Fault(node=2, code="disk_full", text="It is full.")],
             groups=9, groups_without_leader=1, groups_without_failover=2, whole=True, level=1, downgrade_until_ms=1700000000000)),
         (p, "CHANGE_CLUSTER", 36, ChangeCluster(what=ChangeCluster.JOIN, node=2, invitation=b"line")),
         (n, "CLUSTER_CHANGED", 36, ClusterChanged(invitation="line", node=3)),

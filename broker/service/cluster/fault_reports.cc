@@ -1,0 +1,49 @@
+#include "broker/service/cluster/fault_reports.h"
+
+#include "broker/shard/shard.h"
+#include "protocol/base/log.h"
+
+namespace sluice::broker {
+
+void FaultReports::look() {
+  NodeFaults faults = context_.shard->look_for_faults();
+  faults.unlinked = context_.nodes->unlinked();
+  // A file system that hangs may block the first shard's thread. This shard must hand over anyway.
+  if (faults.disk_slow && context_.id != ShardId(0)) {
+    NodeFaults known = context_.view.faults(context_.options.node);
+    known.disk_slow = true;
+    context_.view.set_faults(context_.options.node, known);
+  }
+  if (faults == told_) return;
+  if (faults.disk_slow && !told_.disk_slow)
+    log_warn("the journal of shard {} has waited a second for its disk", context_.id.value);
+  if (context_.id == ShardId(0) && faults.clock_ahead.count() != 0 && told_.clock_ahead.count() == 0)
+    log_warn("this machine's clock differs by {} minutes from the cluster's; look at `timedatectl`",
+             faults.clock_ahead.count());
+  told_ = faults;
+  context_.post_to<FaultReports>(ShardId(0),
+                                 [shard = context_.id, faults](FaultReports& first) { first.take_own(shard, faults); });
+}
+
+void FaultReports::take_own(ShardId shard, const NodeFaults& faults) {
+  of_shards_[shard] = faults;
+  NodeFaults all;
+  for (const auto& [id, some] : of_shards_) all.add(some);
+  tell_views(context_.options.node, all);
+}
+
+void FaultReports::take_report(NodeId node, const NodeReport& report) {
+  if (context_.id == ShardId(0) && report.shard == ShardId(0)) tell_views(node, report.faults);
+}
+
+void FaultReports::tell_views(NodeId node, const NodeFaults& faults) {
+  if (faults == context_.view.faults(node)) return;
+  const auto take = [node, faults](ServiceContext& there) {
+    there.view.set_faults(node, faults);
+    if (node == there.options.node && there.nodes != nullptr) there.nodes->announce();
+  };
+  take(context_);
+  for (std::uint32_t thread = 1; thread < context_.peers.size(); ++thread) context_.post(ShardId(thread), take);
+}
+
+}  // namespace sluice::broker
