@@ -31,7 +31,7 @@ struct ClusterHealth {
   bool whole = false;                  ///< all members are up and in sync, and no change is under way
 };
 
-/// What to do about a member with damaged files. A backup would make it an old copy.
+/// The advice for a member with damaged files. A backup would make it an old copy.
 inline constexpr std::string_view kRejoinAdvice =
     "while two other nodes are in sync, stop this one, empty its data directory, and let it join again";
 

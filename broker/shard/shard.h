@@ -123,7 +123,7 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   bool ready() const;
   /// Producing is refused: the disk of the data directory has no room, or that of the journal.
   bool disk_full() const { return space_.full() || (journal_disk_ && journal_disk_->full()); }
-  /// What is wrong with this shard's disks and clock. A member of a cluster calls this several times a second.
+  /// Returns the faults of this shard's disks and clock. A member of a cluster calls this several times a second.
   NodeFaults look_for_faults();
   ClusterTime& cluster_time() { return context_.time; }
   /// Room on the disk of the data directory. Errors: io_error, not_found.

@@ -1,4 +1,4 @@
-// SyncWatch says whether a journal is too slow for a member of a cluster. It is so when one write has been under way for
+// SyncWatch says whether a journal is too slow for a member of a cluster. It is so when it has owed the same sync for
 // a second, and for some seconds after that. Only the time between close looks counts, because a process that stood still
 // has not seen its completions yet. Pure. Owner: Shard.
 #pragma once
@@ -13,7 +13,7 @@ namespace sluice::broker {
 
 class SyncWatch {
  public:
-  /// `oldest_write` identifies the oldest write that is under way; 0: there is none.
+  /// `oldest_write` is any number that changes when the journal makes progress; 0: it owes nothing.
   bool is_slow(std::uint64_t oldest_write, SteadyTime now) {
     const Nanos passed = std::min<Nanos>(now - std::exchange(looked_, now), kLongestStep);
     owed_for_ = oldest_write != 0 && oldest_write == write_ ? owed_for_ + passed : Nanos(0);

@@ -119,7 +119,8 @@ class PartitionLog {
   /// Continues from a checkpoint. It touches no file, so that a start with ten thousand logs is cheap. The
   /// first use of the files cuts the active segment to its length. It also removes files that a crash left:
   /// those that the state does not mention and that lie beyond the active segment's base or below the first
-  /// segment's. If a segment is missing or shorter than the state says, that use fails with Errc::corrupt.
+  /// segment's. If a segment is missing or shorter than the state says, that use fails with Errc::corrupt,
+  /// unless LogOptions::outlives_loss allows the loss.
   void open(const LogState& state);
 
   /// Adds one batch, whose base offset must be end_offset(). `batch` stays in memory until it is spilled, and
