@@ -135,8 +135,12 @@ Result<void> Node::prepare_directory() {
   const bool finished = *found && (*found)->finished;
   new_ = !finished;
   if (*found) identity_ = (*found)->identity;
+  if (identity_.has_need(kNeedsRecovering))
+    return fail(Errc::config,
+                fmt::format("`sluiced recover` has not finished in {}; run it again", settings_.data_dir));
   if (auto known = check_level(identity_.level, settings_.level); !known) return known;
-  if (auto taken = take_journals(*disk, finished); !taken) return taken;
+  if (auto taken = take_journals(*disk, finished); !taken)
+    return finished ? fail(with_repair_advice(taken.error(), identity_)) : taken;
   if (!*found) {
     SeededRandom random(os_seed());
     identity_ = new_identity(random, wanted_shards());
@@ -321,7 +325,7 @@ Result<void> Node::start() {
     thread.loop.set_turn_hook([&thread] { return thread.turn(); });
     return {};
   });
-  if (!recovered) return recovered;
+  if (!recovered) return fail(with_repair_advice(recovered.error(), identity_));
   // Directories of older versions name no owner. The recovery has just proved that the journals are the right ones.
   if (auto written = write_journal_owner(*storage::make_thread_disk({}), settings_, identity_); !written)
     log_warn("{}; the next start tries again", written.error().message);

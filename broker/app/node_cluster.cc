@@ -11,6 +11,7 @@
 #include "broker/app/node_certificates.h"
 #include "broker/app/node_thread.h"
 #include "broker/app/process/log_writer.h"
+#include "broker/core/node_changes.h"
 #include "broker/net/resolve.h"
 #include "broker/net/tcp.h"
 #include "broker/peer/newcomer.h"
@@ -25,6 +26,8 @@ constexpr Millis kLookEvery{20};
 constexpr Nanos kSayWhyEvery = std::chrono::seconds(10);
 /// The old member at a rebuilt machine's address has to be silent for 10 seconds.
 constexpr Nanos kJoinWithin = std::chrono::seconds(20);
+/// Nodes that have exchanged their addresses write their rows at about the same time.
+constexpr Nanos kAddressMovesWithin = std::chrono::seconds(2);
 
 [[noreturn]] void exit_dismissed(const Error& why) {
   log_error("{}", why.message);
@@ -195,10 +198,15 @@ Result<void> Node::await_cluster() {
   on_thread(*long_requests_, [](Thread& thread) {
     if (thread.operators) thread.operators->health().waits_for_cluster(true);
   });
-  for (Nanos waited = kLookEvery;; waited += kLookEvery) {
+  for (Nanos waited = kLookEvery, shared_for{0};; waited += kLookEvery) {
     bool may_serve = false;
-    on_thread(*threads_.front(), [&](Thread& thread) { may_serve = thread.unit->services().members().may_serve(); });
-    if (may_serve) return {};
+    Result<void> has_own_addresses;
+    on_thread(*threads_.front(), [&](Thread& thread) {
+      may_serve = thread.unit->services().members().may_serve();
+      has_own_addresses = check_client_addresses(thread.unit->services().cluster().nodes(), *self);
+    });
+    if (may_serve && (has_own_addresses || shared_for >= kAddressMovesWithin)) return has_own_addresses;
+    if (may_serve) shared_for += kLookEvery;
     if (pause_(kLookEvery)) return fail(Errc::shutting_down, "a signal has ended the wait for the cluster");
     if (waited % kSayWhyEvery == Nanos(0))
       log_warn(
@@ -315,7 +323,9 @@ Result<ClusterChanged> Node::join(const std::string& text) {
   if (auto reachable = check_reachable(); !reachable) return fail(reachable.error());
   const auto key = store_cluster_key(settings_.data_dir, invitation->key);
   if (!key) return fail(key.error());
-  NewcomerOptions options{{}, invitation->nodes, invitation->cluster_id};
+  const auto self = describe_self();
+  if (!self) return fail(self.error());
+  NewcomerOptions options{*self, invitation->nodes, invitation->cluster_id};
   options.self.shards = identity_.shards;
   auto joined = ask_to_join(*key, std::move(options), kJoinWithin);
   if (!joined) return fail(Errc::invalid_argument, joined.error().message);

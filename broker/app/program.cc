@@ -13,6 +13,7 @@
 #include "broker/app/process/log_writer.h"
 #include "broker/app/process/process_signals.h"
 #include "broker/app/process/service_manager.h"
+#include "broker/app/recover/recover_command.h"
 #include "broker/app/settings/manual_page.h"
 #include "broker/app/settings/open_files.h"
 #include "broker/app/settings/settings.h"
@@ -58,6 +59,14 @@ int write_manual(const CLI::App& app, const char* path) {
   return file.flush() ? 0 : complain({Errc::io_error, fmt::format("cannot write {}", path)});
 }
 
+int run_recover(const Settings& settings, bool confirmed) {
+  const auto recovered = sluice::broker::start_log(sluice::base::LogLevel::warn).and_then([&] {
+    return sluice::broker::recover_directory(settings, confirmed);
+  });
+  sluice::broker::finish_log();
+  return recovered ? 0 : complain(recovered.error());
+}
+
 /// Prints one line per problem, with file and line if a file has the setting.
 int report_check(const Settings& settings, const sluice::broker::SettingPlaces& places,
                  std::vector<SettingProblem> problems) {
@@ -85,7 +94,7 @@ int sluice::broker::run_program(int argc, char** argv, std::uint32_t level) {
   std::string config;
   std::vector<std::pair<std::string, std::string>> given;
   std::vector<std::string> sets;
-  bool only_check = false;
+  bool only_check = false, confirmed = false;
   app.add_option("--config", config, "settings file (TOML)");
   const auto shorthand = [&](const char* flag, const char* name, const char* help) {
     app.add_option_function<std::string>(
@@ -112,6 +121,9 @@ int sluice::broker::run_program(int argc, char** argv, std::uint32_t level) {
   app.add_option("--set", sets, "NAME=VALUE, any setting; given last, it wins")->take_all();
   app.add_flag("--check-config", only_check,
                "say what is wrong with the settings, without a start: the status is 0 if nothing is, else 2");
+  CLI::App& recover = *app.add_subcommand("recover", sluice::broker::kRecoverHelp)->fallthrough();
+  recover.add_flag("--yes", confirmed, "do not ask");
+  recover.footer("Give it the --config or the flags of the broker, and run it as the broker's user.");
   app.set_version_flag("--version", fmt::format("sluiced {}", sluice::kVersion));
   app.footer(settings_help());
   if (argc == 3 && std::string_view(argv[1]) == "__manual") return write_manual(app, argv[2]);
@@ -142,6 +154,7 @@ int sluice::broker::run_program(int argc, char** argv, std::uint32_t level) {
   }
   if (only_check) return report_check(settings, places, std::move(problems));
   if (!problems.empty()) return complain({Errc::config, problems.front().message});
+  if (recover.parsed()) return run_recover(settings, confirmed);
   sluice::broker::ProcessSignals signals;
   if (auto started = sluice::broker::start_log(settings.log_level); !started) return complain(started.error());
 

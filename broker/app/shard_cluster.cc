@@ -9,6 +9,8 @@ namespace sluice::broker {
 
 bool ShardUnit::ready() {
   if (!links_) return !identity_.in_cluster() && shard_.ready();
+  const ClusterView& view = services_.cluster();
+  if (!view.faults(identity_.node).can_write() && view.led_by(identity_.node).empty()) return false;
   return shard_.id() != ShardId(0) || services_.members().was_in_sync();
 }
 
@@ -26,6 +28,7 @@ void ShardUnit::connect_peers(ClusterSeams seams) {
                       .groups = groups_of(shard_.id(), identity_)};
   options.window_bytes = std::clamp<std::uint64_t>(kafka_settings(settings_, identity_).max_requests_memory / 4,
                                                    kLeastWindow, options.window_bytes);
+  options.listed = parse_peer_list("cluster.join", settings_.cluster_join).value_or(std::vector<HostPort>());
   links_ = std::make_unique<Links>(std::move(options), LinkSeams{clock_, shard_, &services_.members()},
                                    std::move(seams.dial));
   shard_.connect_peers([this](RaftGroupId group, RaftMessage message) { links_->send(group, std::move(message)); },
@@ -43,8 +46,9 @@ void ShardUnit::connect_peers(ClusterSeams seams) {
           if (!written) log_warn("the addresses of the other nodes are not stored: {}", written.error().message);
         });
   };
-  services_.members().connect(*links_, {identity_.peers, identity_.level, std::move(seams.auth_key),
-                                        std::move(seams.authority), remember, std::move(seams.dismissed)});
+  services_.members().connect(
+      *links_, {identity_.peers, identity_.level, std::move(seams.auth_key), std::move(seams.authority), remember,
+                std::move(seams.dismissed), [this] { return kafka_.make_clients_reconnect(); }});
 }
 
 /// The answer stays on this shard, because it holds a connection's memory. Only its number travels.

@@ -22,6 +22,8 @@ MemoryPlan memory_of(const Settings& settings, const NodeIdentity& identity) {
                      identity.shards, settings.kafka_max_request_bytes);
 }
 
+}  // namespace
+
 ShardOptions shard_options(const Settings& settings, const NodeIdentity& identity, ShardId id) {
   ShardOptions options;
   options.id = id;
@@ -66,8 +68,6 @@ ShardOptions shard_options(const Settings& settings, const NodeIdentity& identit
   options.reserve_bytes = settings.disk_reserve_bytes;
   return options;
 }
-
-}  // namespace
 
 ServiceOptions service_options(const Settings& settings, const NodeIdentity& identity,
                                std::shared_ptr<CertificateSource> certificates, std::shared_ptr<NodeAccess> access) {

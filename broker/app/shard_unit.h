@@ -52,7 +52,8 @@ struct UnitSeams {
   std::function<void(ClusterChange, UniqueFunction<void(Result<ClusterChanged>)>)> change_process = {};
 };
 
-/// The options of services and listeners, taken from the settings.
+/// The options of shards, services and listeners, taken from the settings.
+ShardOptions shard_options(const Settings& settings, const NodeIdentity& identity, ShardId id);
 ServiceOptions service_options(const Settings& settings, const NodeIdentity& identity,
                                std::shared_ptr<CertificateSource> certificates = nullptr,
                                std::shared_ptr<NodeAccess> access = nullptr);
@@ -79,7 +80,8 @@ class ShardUnit final : public MetricsSource {
   Result<void> format() { return shard_.format(); }
   Result<void> recover();
   bool turn() { return shard_.turn(); }
-  /// A single node leads all groups of the shard. A member has been in sync since its start.
+  /// A single node leads all groups of the shard. A member has been in sync since its start, and has not
+  /// lost its groups by a fault of its disk.
   bool ready();
   /// As Members::announce().
   void announce_node(const NodeInfo& self, UniqueFunction<void(Result<void>)> done) {

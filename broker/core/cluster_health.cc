@@ -37,6 +37,17 @@ void describe_links(const ClusterView& view, ClusterHealth& health) {
              fmt::format("The link between nodes {} and {} is broken.", one.row.id.value, other.row.id.value)});
 }
 
+void describe_clones(const ClusterView& view, ClusterHealth& health) {
+  NodeFaults told;
+  for (const ClusterHealth::Member& member : health.members)
+    if (!member.down) told.add(view.faults(member.row.id));
+  for (const NodeId node : told.cloned)
+    health.faults.push_back({node, "node_cloned",
+                             fmt::format("A second process has tried to be node {}, and was ended. One of the two has "
+                                         "a copy of the other's data directory.",
+                                         node.value)});
+}
+
 }  // namespace
 
 bool are_linked(const ClusterView& view, const std::vector<NodeId>& nodes) {
@@ -58,6 +69,7 @@ ClusterHealth health_of(const ClusterView& view, NodeId self) {
   for (const ClusterHealth::Member& member : health.members)
     if (!member.down) describe_faults(member.row.id, view.faults(member.row.id), health.faults);
   describe_links(view, health);
+  describe_clones(view, health);
   const std::size_t wanted_voters = view.member_count() >= kMostVoters ? kMostVoters : 1;
   health.whole = !health.members.empty() && health.faults.empty() &&
                  std::ranges::all_of(health.members, [](const auto& member) { return member.state() == "up"; });

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "protocol/base/words.h"
+
 namespace sluice::broker {
 
 namespace {
@@ -51,6 +53,24 @@ Result<std::vector<NodeInfo>> admit_node(const NodeRows& rows, NodeInfo node, co
   return changed;
 }
 
+Result<void> check_client_addresses(const NodeRows& up, const NodeInfo& node) {
+  for (const auto& [id, other] : up) {
+    const bool same_machine = other.peer_host == node.peer_host && other.peer_port == node.peer_port;
+    if (other.state != NodeState::member || other.instance == node.instance || same_machine) continue;
+    const auto taken = [&](std::string_view protocol, const std::string& host, int port) {
+      return fail(Errc::config, fmt::format("node {} has the address {}:{} for clients already. Clients must reach "
+                                            "each node by itself, so give this one a {}.advertise of its own",
+                                            other.id.value, host, port, protocol));
+    };
+    if (node.kafka_port == other.kafka_port && same_word(node.kafka_host, other.kafka_host))
+      return taken("kafka", node.kafka_host, node.kafka_port);
+    if (node.native_port != 0 && node.native_port == other.native_port &&
+        same_word(node.native_host, other.native_host))
+      return taken("native", node.native_host, node.native_port);
+  }
+  return {};
+}
+
 Result<std::vector<NodeInfo>> drain_node(const NodeRows& rows, NodeId node, bool drained) {
   const auto found = rows.find(node);
   if (found == rows.end() || found->second.state != NodeState::member) return no_member(node);
@@ -72,7 +92,9 @@ Result<std::vector<NodeInfo>> remove_node(const NodeRows& rows, NodeId node, con
   if (const std::size_t members = joined_members(rows).size();
       !row.joining() && (members == 1 || members == kMostVoters))
     return fail(Errc::invalid_argument,
-                fmt::format("no other node can take the replicas of node {}; let another node join first", node.value));
+                fmt::format("no other node can take the replicas of node {}; let another node join first. To return to "
+                            "one node, stop all, and run `sluiced recover` on one",
+                            node.value));
   for (const NodeInfo& other : joined_members(rows))
     if (down.contains(other.id) && !down.contains(node))
       return fail(Errc::invalid_argument,

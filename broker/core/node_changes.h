@@ -16,6 +16,9 @@ using NodeRows = std::map<NodeId, NodeInfo>;
 /// Errors: busy (ask again), limit_reached.
 Result<std::vector<NodeInfo>> admit_node(const NodeRows& rows, NodeInfo node, const std::set<NodeId>& silent);
 
+/// Checks that no other member of `up` tells clients one of the addresses of `node`. Errors: config.
+Result<void> check_client_addresses(const NodeRows& up, const NodeInfo& node);
+
 /// Errors: not_found, invalid_argument (no other node could lead).
 Result<std::vector<NodeInfo>> drain_node(const NodeRows& rows, NodeId node, bool drained);
 

@@ -10,10 +10,11 @@ namespace sluice::broker {
 
 struct NodeFaults {
   bool disk_full = false;
-  bool disk_slow = false;               ///< a journal has owed a sync for a second
+  bool disk_slow = false;               ///< a disk has owed a sync for a second
   std::set<RaftGroupId> damaged = {};   ///< the groups of which it can't read all records
   std::chrono::minutes clock_ahead{0};  ///< of the cluster's time; negative: behind
   std::set<NodeId> unlinked = {};       ///< the nodes to which it has no direct link; they may be down
+  std::set<NodeId> cloned = {};         ///< the nodes of which it has lately refused a second process
 
   bool can_write() const { return !disk_full && !disk_slow; }
   /// Whether its replica of the group could take over. Only such a replica counts as in sync.
@@ -23,6 +24,7 @@ struct NodeFaults {
     disk_slow |= more.disk_slow;
     if (clock_ahead.count() == 0) clock_ahead = more.clock_ahead;
     unlinked.insert(more.unlinked.begin(), more.unlinked.end());
+    cloned.insert(more.cloned.begin(), more.cloned.end());
     damaged.insert(more.damaged.begin(), more.damaged.end());
   }
   friend bool operator==(const NodeFaults&, const NodeFaults&) = default;

@@ -75,6 +75,16 @@ void GroupLog::recovered_vote(const storage::JournalVote& vote) {
   if (vote.term >= recovery_.hard_state.term) recovery_.hard_state = {vote.term, vote.vote};
 }
 
+GroupLog::Unapplied GroupLog::force_alone(std::uint64_t more_terms) {
+  const Term later = start_state().term.plus(more_terms);
+  const RaftConfiguration alone{{context_.self, fmt::format("node-{}", context_.self.value), ServerRole::voter}};
+  Unapplied change{{group_, applied_.plus(entries_.size() + 1), later, static_cast<std::uint8_t>(EntryType::change)},
+                   SharedBytes::take(encode_configuration(alone))};
+  recovered_vote({group_, later, context_.self});
+  recovered_entry(change.entry, change.payload);
+  return change;
+}
+
 HardState GroupLog::start_state() const { return RaftGroup::start_state(context_.self, recovery_); }
 
 Result<void> GroupLog::start() {
@@ -186,6 +196,12 @@ void GroupLog::persist_hard_state(const HardState& state) {
 void GroupLog::persist_entries(LogIndex first, std::span<const Entry> entries) {
   CHECK(first > applied_ && first.value <= applied_.value + 1 + entries_.size(),
         "entries follow the log without a gap");
+  // After a start, a replica does not know which of its last entries were committed.
+  if (const std::size_t dropped = entries_.size() - place_of(first); dropped > 0 && first <= recovered_to_)
+    log_warn(
+        "group {}: this node drops {} entries that its leader lacks. They were not committed, unless another node was "
+        "started from an older copy",
+        group_.value, dropped);
   entries_.resize(place_of(first));
   for (std::size_t i = 0; i < entries.size(); ++i) {
     const Entry& entry = entries[i];

@@ -19,6 +19,9 @@ namespace sluice::broker {
 
 struct ReplicaContext;
 
+/// The error that ends a node whose leader lacks entries that the node has applied.
+Error parted_from(NodeId leader);
+
 class GroupLog final : private RaftOutput {
  public:
   /// The log reports its own changes here. Called inside its functions; none of them may be called back from here.
@@ -65,6 +68,9 @@ class GroupLog final : private RaftOutput {
   void recovered_vote(const storage::JournalVote& vote);
   /// That was all. Errors: corrupt (entries are missing behind the checkpoint).
   Result<void> recovered() const;
+  /// Adds a configuration with only this node to the recovered log, so many terms later. The caller makes the returned
+  /// entry durable before start().
+  Unapplied force_alone(std::uint64_t more_terms);
   /// The hard state to make durable before start().
   HardState start_state() const;
   Result<void> start();
@@ -203,6 +209,7 @@ class GroupLog final : private RaftOutput {
 
   RaftMessage with_configuration(RaftMessage message) const;
   bool shows_old_copy(const RaftMessage& message);
+  bool contradicts_applied(const RaftMessage& message);
   void count_applied(std::size_t bytes);
   bool passes_despite_loss(const RaftMessage& message);
   void depart(Outgoing& outgoing);

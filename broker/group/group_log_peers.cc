@@ -18,7 +18,7 @@ struct GroupLog::Outgoing {
 };
 
 void GroupLog::receive(RaftMessage message) {
-  if (stopped_ || shows_old_copy(message)) return;
+  if (stopped_ || shows_old_copy(message) || contradicts_applied(message)) return;
   // An empty replica begins with a checkpoint. It has no mark that would tell its entries from those of an earlier one.
   if (!raft_.checkpoint() && message.prev_index == LogIndex() && !message.entries.empty()) return;
   if (!passes_despite_loss(message)) return;
@@ -56,6 +56,28 @@ bool GroupLog::shows_old_copy(const RaftMessage& message) {
   answer.term = Term(1);  // a core ignores it
   send(std::move(answer));
   return true;
+}
+
+Error parted_from(NodeId leader) {
+  return {Errc::in_use,
+          fmt::format("node {} leads without committed entries that this node has, so the cluster has lost "
+                      "acknowledged writes. Some node was started from an older copy. Move this data directory away, "
+                      "and let this node join again. `sluiced recover` opens the directory, with the lost writes",
+                      leader.value)};
+}
+
+/// Each later leader has the applied entries, and their terms ascend. The core has forgotten those of a checkpoint, and would
+/// acknowledge any others in their place.
+bool GroupLog::contradicts_applied(const RaftMessage& message) {
+  const bool of_leader = message.kind == RaftMessage::Kind::append || message.snapshot;
+  if (!of_leader || message.term < term() || message.term <= applied_term_) return false;
+  const auto is_foreign = [this](LogIndex index, Term of) { return index <= applied_ && of > applied_term_; };
+  bool contradicts = message.snapshot ? is_foreign(message.snapshot->last_index, message.snapshot->last_term)
+                                      : is_foreign(message.prev_index, message.prev_term);
+  for (std::size_t nth = 0; nth < message.entries.size(); ++nth)
+    contradicts |= is_foreign(message.prev_index.plus(nth + 1), message.entries[nth].term);
+  if (contradicts) events_.log_failed(parted_from(message.from), true);
+  return contradicts;
 }
 
 /// A replica can lose entries that it has acknowledged, if its directory is an older copy. The leader would never send them

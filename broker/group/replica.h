@@ -55,6 +55,7 @@ class Replica final : private GroupLog::Events {
   void recovered_vote(const storage::JournalVote& vote) { log_.recovered_vote(vote); }
   /// That was all. Errors: corrupt (entries are missing behind the checkpoint).
   Result<void> recovered() const { return log_.recovered(); }
+  GroupLog::Unapplied force_alone(std::uint64_t more_terms) { return log_.force_alone(more_terms); }
   /// The hard state to make durable before start().
   HardState start_state() const { return log_.start_state(); }
   Result<void> start();

@@ -35,6 +35,12 @@ KafkaServer::~KafkaServer() {
   clock_.cancel(wake_timer_);
 }
 
+bool KafkaServer::make_clients_reconnect() {
+  const auto connections = connections_.snapshot();
+  for (const auto& connection : connections) connection->drain();
+  return !connections.empty();
+}
+
 void KafkaServer::own_output() {
   for (const auto& connection : connections_.snapshot()) connection->own_output();
 }

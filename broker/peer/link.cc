@@ -121,6 +121,8 @@ void Link::write_hello(native::FrameWriter& urgent) {
   hello.set_to_shard(to_.shard.value);
   hello.set_window_bytes(options_.window_bytes);
   hello.set_dismisses(dismisses_);
+  hello.set_cloned(refuses_clone_);
+  hello.set_guesses(guessed_);
   hello.set_through(through_.value);
   urgent.add(peer::kHello, 0, hello);
 }
@@ -156,7 +158,7 @@ void Link::attached(const GroupMessage& asked, Result<RaftMessage> append) {
 // ---- Receiving ----
 
 Result<void> Link::received(const native::Frame& frame) {
-  if (dismisses_ || has_newcomer_) return {};
+  if (dismisses_ || refuses_clone_ || has_newcomer_) return {};
   if (!greeted_) return frame.kind == peer::kJoin ? take_join(frame) : take_hello(frame);
   if (frame.kind == peer::kBeat) return take_beat(frame);
   if (frame.kind == peer::kRaft) return take_messages(frame);
@@ -183,6 +185,8 @@ Result<void> Link::take_hello(const native::Frame& frame) {
     return {};
   }
   const PeerShard there{NodeId(hello.node()), ShardId(hello.shard())};
+  if (hello.guesses() && hello.to_node() != options_.self.value)
+    return fail(Errc::io_error, "it looks for another node");
   if (hello.to_node() != options_.self.value || hello.to_shard() != options_.shard.value ||
       (to_.node != NodeId() && there != to_))
     return fail(Errc::config, fmt::format("node {} is there and expects node {} here. Check the addresses of the nodes",
@@ -190,6 +194,10 @@ Result<void> Link::take_hello(const native::Frame& frame) {
   if (hello.dismisses()) {
     if (service_ != nullptr) service_->dismissed(there.node);
     return fail(Errc::io_error, "this node was removed");
+  }
+  if (hello.cloned()) {
+    if (service_ != nullptr) service_->refused_as_clone(there.node);
+    return fail(Errc::io_error, "another process is connected as this node");
   }
   hello_due_ = to_.node == NodeId();
   if (hello_due_) through_ = NodeId(hello.through());
@@ -199,8 +207,9 @@ Result<void> Link::take_hello(const native::Frame& frame) {
   window_bytes_ = hello.window_bytes();
   if (auto admitted = admit_(*this); !admitted) {
     dismisses_ = hello_due_ && admitted.error().code == Errc::not_found;
+    refuses_clone_ = hello_due_ && admitted.error().code == Errc::in_use;
     channel_.want_to_write();
-    return dismisses_ ? Result<void>() : admitted;
+    return dismisses_ || refuses_clone_ ? Result<void>() : admitted;
   }
   greeted_ = beat_due_ = node_due_ = true;
   channel_.greeted();

@@ -9,6 +9,7 @@
 #include <memory>
 #include <vector>
 
+#include "broker/net/address.h"
 #include "broker/peer/channel.h"
 #include "broker/peer/entry_queue.h"
 #include "broker/peer/questions.h"
@@ -41,14 +42,15 @@ struct LinkOptions {
   std::uint64_t window_bytes = 16U << 20;  ///< of entries that a link holds before they are in the journal
   std::vector<RaftGroupId> groups = {};    ///< of this shard
   Millis beat{50};
-  Millis silence{1'000};         ///< a connection is closed after so long without bytes, or without a HELLO
-  Millis answer_within{30'000};  ///< for a question
+  Millis silence{1'000};              ///< a connection is closed after so long without bytes, or without a HELLO
+  Millis answer_within{30'000};       ///< for a question
+  std::vector<HostPort> listed = {};  ///< further addresses at which members may be
 };
 
 class Link final : private Channel::Events {
  public:
   /// Decides on the node that a valid HELLO names. An error closes the link. With not_found, the node is
-  /// told that it was removed.
+  /// told that it was removed. With in_use, it is told that it is a clone.
   using Admit = UniqueFunction<Result<void>(Link&)>;
   /// `to` is the shard that was dialled. Its node is 0 for a connection that was accepted.
   Link(std::unique_ptr<Stream> stream, PeerShard to, const LinkOptions& options, const LinkSeams& seams, Admit admit);
@@ -61,6 +63,9 @@ class Link final : private Channel::Events {
   std::uint64_t life() const { return life_; }
   bool open() const { return greeted_ && !closed_; }
   bool closed() const { return closed_; }
+
+  /// Says that another node may have the dialled address. Call it at once.
+  void set_guessed() { guessed_ = true; }
 
   // ---- Detours (relay.h) ----
   /// The node that passes on this link's bytes; 0: it is direct. Set it at once for a link that was dialled.
@@ -125,7 +130,9 @@ class Link final : private Channel::Events {
   const SteadyTime made_;
   bool hello_due_ = false, greeted_ = false, beat_due_ = false, node_due_ = false, closed_ = false;
 
-  bool dismisses_ = false, has_newcomer_ = false;  ///< in both cases one frame is sent, and none is taken
+  bool guessed_ = false;
+  bool dismisses_ = false, refuses_clone_ = false,
+       has_newcomer_ = false;  ///< in these cases one frame is sent, and none is taken
   std::optional<SharedBytes> for_newcomer_;
   std::vector<GroupMessage> urgent_;
   EntryQueue entries_;

@@ -16,6 +16,7 @@ constexpr int kMostBeatsBetweenDials = 10;
 /// A node that has just started makes its direct links within this time.
 constexpr int kBeatsBeforeDetour = 6;
 constexpr std::size_t kMostRelays = 256;
+constexpr Nanos kCloneIsReportedFor = std::chrono::minutes(1);
 
 }  // namespace
 
@@ -27,7 +28,7 @@ Links::Links(LinkOptions options, LinkSeams seams, DialPeer dial)
 Links::~Links() {
   clock_.cancel(timer_);
   for (auto& [to, member] : members_)
-    for (Way* const way : {&member.direct, &member.detour})
+    for (Way* const way : {&member.direct, &member.detour, &member.guess})
       if (way->dialling && way->give_up) way->give_up();
 }
 
@@ -94,10 +95,7 @@ Result<void> Links::admit(Link& link) {
   Member& member = found->second;
   for (Link* const older : {member.direct.link, member.detour.link}) {
     if (older == nullptr || older == &link) continue;
-    if (older->open() && older->life() != link.life())
-      return fail(Errc::conflict, fmt::format("another process is connected as node {}. If both run, one has a copy of "
-                                              "the other's data directory: stop it",
-                                              link.to().node.value));
+    if (older->open() && older->life() != link.life()) return fail(refuse_rival(*older, link));
     older->close({Errc::io_error, "a newer connection replaces it"});
   }
   Way& way = link.through() == NodeId() ? member.direct : member.detour;
@@ -106,6 +104,28 @@ Result<void> Links::admit(Link& link) {
   if (link.through() != NodeId() && seams_.lines->take(clock_.steady()))
     log_warn("node {} is reached only through node {}", link.to().node.value, link.through().value);
   return {};
+}
+
+/// The link of a dead process stays open until it has been silent for long enough. Its successor is no clone.
+Error Links::refuse_rival(const Link& connected, const Link& rival) {
+  const SteadyTime now = clock_.steady();
+  const std::pair lives(connected.life(), rival.life());
+  Rival& known = rivals_[rival.to().node];
+  if (std::exchange(known.lives, lives) != lives) known.first_beat = beats_;
+  const bool both_run = beats_ - known.first_beat >= 3 * options_.silence / options_.beat;
+  if (both_run) known.reported_until = now + kCloneIsReportedFor;
+  return {
+      both_run ? Errc::in_use : Errc::conflict,
+      fmt::format(
+          "another process is connected as node {}. If both run, one has a copy of the other's data directory: stop it",
+          rival.to().node.value)};
+}
+
+std::set<NodeId> Links::cloned() const {
+  std::set<NodeId> nodes;
+  for (const auto& [node, rival] : rivals_)
+    if (clock_.steady() < rival.reported_until) nodes.insert(node);
+  return nodes;
 }
 
 Link* Links::link_to(NodeId node, RaftGroupId group) const {
@@ -172,25 +192,33 @@ void Links::dial_detour(PeerShard to, Member& member) {
   if (member.beats_apart == kBeatsBeforeDetour) connect(to, third->first, member.detour);
 }
 
+void Links::dial_listed(PeerShard to, Member& member) {
+  if (options_.listed.empty() || clock_.steady() - member.linked < options_.silence) return;
+  if (connect(to, to, member.guess, &options_.listed[member.guesses % options_.listed.size()])) ++member.guesses;
+}
+
 /// An attempt that takes as long as a silent connection is given up. TCP would wait ever longer between its packets.
-void Links::connect(PeerShard to, PeerShard first_hop, Way& way) {
+bool Links::connect(PeerShard to, PeerShard first_hop, Way& way, const HostPort* guess) {
   const SteadyTime now = clock_.steady();
   const PeerAddress& peer = peers_.at(first_hop.node);
-  if (closed_ || peer.port == 0 || peer.removed || way.link != nullptr) return;
-  if (now - way.dialled < (way.dialling ? Nanos(options_.silence) : way.pause)) return;
+  if (closed_ || peer.port == 0 || peer.removed || way.link != nullptr) return false;
+  if (now - way.dialled < (way.dialling ? Nanos(options_.silence) : way.pause)) return false;
+  const HostPort address = guess != nullptr ? *guess : HostPort{peer.host, peer.port};
   if (way.dialling && way.give_up) way.give_up();
   way.dialling = true;
   way.dialled = now;
   way.pause = std::clamp<Nanos>(2 * way.pause, options_.beat, kMostBeatsBetweenDials * options_.beat);
   way.give_up =
-      dial_(peer.host, peer.port, first_hop.shard,
+      dial_(address.host, address.port, first_hop.shard,
             [this, alive = std::weak_ptr(alive_), to, first_hop, &way, now](Result<std::unique_ptr<Stream>> stream) {
               if (alive.expired() || way.dialled != now) return;
               way.dialling = false;
               if (!stream || way.link != nullptr || closed_ || members_.at(to).direct.open()) return;
               way.link = &add(std::move(*stream), to);
               if (first_hop != to) way.link->set_through(first_hop.node);
+              if (&way == &members_.at(to).guess) way.link->set_guessed();
             });
+  return true;
 }
 
 /// Beats fall on multiples of their interval, as the ticks of leaders do.
@@ -200,6 +228,7 @@ void Links::beat() {
     if (clock_.steady() - due > options_.beat) seams_.host.was_paused();
     beat();
   });
+  ++beats_;
   std::vector<NodeId> reach;
   for (const auto& [to, member] : members_)
     if (member.direct.open() && (reach.empty() || reach.back() != to.node)) reach.push_back(to.node);
@@ -207,12 +236,14 @@ void Links::beat() {
     link.set_own_reach(reach);
     link.beat();
   }
+  const auto others = std::ranges::count_if(peers_, [](const auto& peer) { return !peer.second.removed; });
   for (auto& [to, member] : members_) {
     if (member.direct.open()) member.linked = clock_.steady();
-    for (Way* const way : {&member.direct, &member.detour})
+    for (Way* const way : {&member.direct, &member.detour, &member.guess})
       if (way->link != nullptr && way->link->closed()) way->link = nullptr;
     dial_detour(to, member);
     dial(to, member);
+    if (2 * std::ssize(reach) < others) dial_listed(to, member);
   }
   std::erase_if(relays_, [this](const auto& relay) { return relay->is_over(2 * options_.silence); });
   std::erase_if(links_, [](const Link& link) { return link.closed(); });

@@ -1,6 +1,7 @@
 // The links of one shard to the shards of other nodes with which it shares a group. The node with the higher id dials,
 // and dials again when a link ends. The other node dials only after a while, in case that its own address has changed.
 // If that fails while a third node reaches both, the higher one dials a detour through it. A direct link replaces that.
+// A node that reaches no majority also tries the listed addresses, in case that all addresses have changed.
 //
 // Invariants: a shard has at most one open link. A newer connection of the same process replaces it. One of another
 // process is refused while it is open, because the data directory has been copied then. A message without a link is
@@ -43,6 +44,7 @@ class Links final : public Peers {
   void ask(NodeId node, RaftGroupId group, SharedBytes question,
            UniqueFunction<void(Result<SharedBytes>)> done) override;
   std::set<NodeId> unlinked() const override;
+  std::set<NodeId> cloned() const override;
   void announce() override;
   void tell_commits() override;
 
@@ -58,10 +60,19 @@ class Links final : public Peers {
   };
   struct Member {
     Way direct, detour;
+    Way guess;  ///< to a listed address; an admitted link also becomes the direct one
+    std::size_t guesses = 0;
     SteadyTime linked{0};  ///< the last beat with a direct link
     int beats_apart = 0;   ///< without a direct link, while another node has one
   };
 
+  /// A second process that has called as a connected node.
+  struct Rival {
+    std::pair<std::uint64_t, std::uint64_t> lives;  ///< of the connected process, and its own
+    std::int64_t first_beat = 0;
+    SteadyTime reported_until{0};
+  };
+  Error refuse_rival(const Link& connected, const Link& rival);
   Link* link_to(NodeId node, RaftGroupId group) const;
   template <class Question, class Done>
   void ask_or_fail(NodeId node, RaftGroupId group, const Question& question, Done done);
@@ -69,7 +80,9 @@ class Links final : public Peers {
   Result<void> admit(Link& link);
   void dial(PeerShard to, Member& member);
   void dial_detour(PeerShard to, Member& member);
-  void connect(PeerShard to, PeerShard first_hop, Way& way);
+  void dial_listed(PeerShard to, Member& member);
+  /// Returns whether an attempt has begun.
+  bool connect(PeerShard to, PeerShard first_hop, Way& way, const HostPort* guess = nullptr);
   void pass_on(const peer::pb::Hello& hello, std::unique_ptr<Stream> stream);
   void beat();
 
@@ -79,6 +92,8 @@ class Links final : public Peers {
   DialPeer dial_;
   std::map<NodeId, PeerAddress> peers_;
   std::map<PeerShard, Member> members_;
+  std::map<NodeId, Rival> rivals_;
+  std::int64_t beats_ = 0;                      ///< they count only the time in which this process runs
   std::list<Link> links_;                       ///< closed ones stay until the next beat
   std::vector<std::shared_ptr<Relay>> relays_;  ///< the same; an attempt to connect holds its relay weakly
   Clock::TimerId timer_ = 0;

@@ -15,6 +15,12 @@ namespace {
 constexpr Nanos kAskEvery = std::chrono::milliseconds(200), kAnswerWithin = std::chrono::seconds(5);
 constexpr std::size_t kMostAnswering = 64;
 
+NodeInfo without_clients(NodeInfo node) {
+  node.kafka_host = node.native_host = "";
+  node.kafka_port = node.native_port = 0;
+  return node;
+}
+
 }  // namespace
 
 /// One JOIN in each direction. The side that asks sends first.
@@ -110,7 +116,8 @@ void Newcomer::ask(std::size_t nth) {
         if (alive.expired() || attempt != asked.attempt) return;
         if (!stream) return take(asked, fail(stream.error()));
         pb::Join join;
-        join.set_node_row(encode_node_row(options_.self));
+        join.set_node_row(encode_node_row(without_clients(options_.self)));
+        join.set_whole_row(encode_node_row(options_.self));
         join.set_only_looks(options_.has_data);
         join.set_cluster_id(options_.cluster_id);
         asked.exchange =

@@ -147,6 +147,7 @@ peer::pb::Node encode_report(const NodeReport& report) {
   for (const RaftGroupId group : report.faults.damaged) header.add_damaged(group.value);
   header.set_clock_ahead_minutes(static_cast<std::int32_t>(report.faults.clock_ahead.count()));
   for (const NodeId node : report.faults.unlinked) header.add_unlinked(node.value);
+  for (const NodeId node : report.faults.cloned) header.add_cloned(node.value);
   for (const LedGroup& from : report.groups) {
     peer::pb::Node::Group& to = *header.add_groups();
     to.set_group(from.group.value);
@@ -170,6 +171,7 @@ NodeReport decode_report(const peer::pb::Node& header) {
   for (const std::uint32_t group : header.damaged()) report.faults.damaged.emplace(group);
   report.faults.clock_ahead = std::chrono::minutes(header.clock_ahead_minutes());
   for (const std::int32_t node : header.unlinked()) report.faults.unlinked.emplace(node);
+  for (const std::int32_t node : header.cloned()) report.faults.cloned.emplace(node);
   for (const auto& from : header.groups())
     report.groups.push_back({RaftGroupId(from.group()),
                              Term(from.term()),

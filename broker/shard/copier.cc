@@ -12,6 +12,7 @@ namespace sluice::broker {
 namespace {
 
 constexpr Nanos kAskAgainAfter = std::chrono::milliseconds(100);
+constexpr Nanos kCopyIsStuckAfter = std::chrono::seconds(3);
 /// While others wait for the journal, a copy leaves the disk to them.
 constexpr std::size_t kCopiedBesideOthers = 1U << 20;
 constexpr std::int64_t kLargestCheckpoint = std::int64_t{2} << 30;
@@ -19,6 +20,15 @@ constexpr std::int64_t kLargestCheckpoint = std::int64_t{2} << 30;
 constexpr std::size_t kCopyStepsATurn = 128;
 
 tl::unexpected<Error> bad_answer(std::string why) { return fail(Errc::malformed, std::move(why)); }
+
+/// Whether a later state of a partition lacks the last record of an earlier one.
+bool has_parted(const PartitionState& earlier, const PartitionState& later) {
+  if (earlier.end_offset() > later.end_offset()) return true;
+  const Offset last(earlier.end_offset().value - 1);
+  if (last < std::max(earlier.start_offset(), later.start_offset())) return false;
+  const auto was = earlier.epoch_at(last), is = later.epoch_at(last);
+  return was && is && *was != *is;
+}
 
 }  // namespace
 
@@ -82,7 +92,8 @@ bool Copier::step() {
 }
 
 void Copier::ask(CopyQuestion question) {
-  if (const NodeId leader = replica_.log().leader(); leader != NodeId() && leader != context_.self) source_ = leader;
+  if (const NodeId leader = replica_.log().leader(); follows_leader_ && leader != NodeId() && leader != context_.self)
+    source_ = leader;
   question.max_bytes = context_.journal_is_shared() ? kCopiedBesideOthers : kMostCopiedAtOnce;
   asks_ = true;
   asked_at_ = context_.clock.steady();
@@ -102,6 +113,22 @@ void Copier::try_later(const Error& why) {
   if (damaged) log_warn("group {} can't use an answer of node {}: {}", group().value, source_.value, why.message);
   pause_until(context_.clock.steady() +
               (damaged || why.code == Errc::no_space ? kPauseWhenDiskIsFull : kAskAgainAfter));
+}
+
+void Copier::turn_to_next_source(const Error& why) {
+  try_later(why);
+  if (!fails_since_) fails_since_ = context_.clock.steady();
+  follows_leader_ = false;
+  std::set<NodeId> others{source_};
+  if (const NodeId leader = replica_.log().leader(); leader != NodeId()) others.insert(leader);
+  for (const RaftServer& server : checkpoint_.snapshot.configuration) others.insert(server.id);
+  others.erase(context_.self);
+  const auto next = others.upper_bound(source_);
+  source_ = next == others.end() ? *others.begin() : *next;
+}
+
+bool Copier::is_stuck() const {
+  return !abandoned_ && fails_since_ && context_.clock.steady() - *fails_since_ >= kCopyIsStuckAfter;
 }
 
 void Copier::pause_until(SteadyTime time) {
@@ -135,7 +162,8 @@ void Copier::take_piece(Result<CopyAnswer> answer) {
   // The next node's file may differ from this one, even at the same index.
   fetched_index_ = {};
   file_ = {};
-  if (!taken) return try_later(taken.error());
+  if (!taken) return turn_to_next_source(taken.error());
+  fails_since_.reset();
   stage_ = Stage::copying;
 }
 
@@ -185,7 +213,7 @@ bool Copier::copy_partition() {
 
 void Copier::begin_partition(const CheckpointedPartition& wanted) {
   const auto opened = open_log(wanted);
-  if (!opened) return try_later(opened.error());
+  if (!opened) return turn_to_next_source(opened.error());
   log_ = *opened;
   if (log_ == nullptr) next_partition(true);
 }
@@ -211,6 +239,10 @@ Result<storage::PartitionLog*> Copier::open_log(const CheckpointedPartition& wan
     made_.back()->create(Offset(0));
     return made_.back().get();
   }
+  if (has_parted(own->state, *state)) {
+    context_.failed(group(), parted_from(source_), true);
+    return fail(parted_from(source_));
+  }
   if (!own->log || own->log->end_offset() > wanted.log.end_offset)
     return bad_answer(fmt::format("its checkpoint contradicts the own partition {}", wanted.id.text()));
   own->log->set_segment_limits(state->settings().segment_bytes, state->settings().segment_ms);
@@ -220,7 +252,8 @@ Result<storage::PartitionLog*> Copier::open_log(const CheckpointedPartition& wan
 void Copier::take_batches(const Result<CopyAnswer>& answer) {
   if (!answer && answer.error().code == Errc::unknown_topic) return next_partition(false);
   if (const Result<void> appended = answer ? append(*answer) : fail(answer.error()); !appended)
-    return try_later(appended.error());
+    return turn_to_next_source(appended.error());
+  fails_since_.reset();
   pause_until(asked_at_ + std::min(answer->pause, CopyStep::kLongestPause));
 }
 
@@ -251,6 +284,7 @@ Result<void> Copier::append(const CopyAnswer& answer) {
 void Copier::next_partition(bool exists) {
   if (!exists) deleted_.insert(checkpoint_.partitions[next_].id);
   log_ = nullptr;
+  fails_since_.reset();
   ++next_;
 }
 

@@ -10,6 +10,7 @@
 // Then the shard opens the group again. Until `closing` the replica answers heartbeats and votes. The copy counts
 // when its checkpoint has its name. After a crash, and after a copy that was abandoned, the logs are cut back to the old
 // checkpoint. If the leader has moved on meanwhile, it offers a newer checkpoint, and the next copy takes only the rest.
+// The leader is the first source. If a source fails, the copier asks the next replica.
 //
 // Invariants: one question and one disk operation are under way at most. The next batches arrive while the last ones
 // are written. A copy is abandoned if the Raft log grows, or has the checkpoint's last entry, or if somebody else closes
@@ -43,6 +44,9 @@ class Copier {
   RaftGroupId group() const { return replica_.group(); }
   /// Whether the shard has to checkpoint the replica.
   bool waits_for_checkpoint() const { return stage_ == Stage::holding; }
+  /// Whether no node has given a usable answer for some seconds.
+  bool is_stuck() const;
+  void abandon() { abandoned_ = true; }
   /// Set at the end.
   std::optional<Outcome> outcome() const { return outcome_; }
 
@@ -54,6 +58,7 @@ class Copier {
   void ask(CopyQuestion question);
   Result<CopyAnswer> take_answer();
   void try_later(const Error& why);
+  void turn_to_next_source(const Error& why);
   void pause_until(SteadyTime time);
   void disk_failed(const Error& why);
 
@@ -76,6 +81,8 @@ class Copier {
   ReplicaContext& context_;
   AskForCopy& ask_;
   NodeId source_;
+  bool follows_leader_ = true;  ///< until a source has failed
+  std::optional<SteadyTime> fails_since_;
   Stage stage_ = Stage::applying;
   std::optional<Outcome> outcome_;
   bool abandoned_ = false;

@@ -24,6 +24,7 @@
 #include "broker/shard/append_pace.h"
 #include "broker/shard/copier.h"
 #include "broker/shard/copy_pace.h"
+#include "broker/shard/disk_probe.h"
 #include "broker/shard/peer_host.h"
 #include "broker/shard/shard_report.h"
 #include "broker/shard/space_guard.h"
@@ -90,6 +91,12 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   /// Reads checkpoints, replays the journal, starts every group. Blocking. Errors: corrupt, io_error. They name the
   /// file and the data at stake, and the node must not serve then.
   Result<void> recover();
+  /// The first half of recover(). Returns the time of the newest entry; 0: there is none. With `of_any_cluster`, the
+  /// checkpoints may name another cluster.
+  Result<WallTime> replay(bool of_any_cluster = false);
+  /// In place of the second half: makes this node the only server of each group, so many terms later. The groups then
+  /// commit their whole logs. Blocking.
+  Result<void> start_alone(std::uint64_t more_terms);
 
   /// Gives a shard without the seams `send` and `ask` its way to other nodes.
   void connect_peers(UniqueFunction<void(RaftGroupId, RaftMessage)> send, AskForCopy ask) {
@@ -156,7 +163,9 @@ class Shard final : public storage::JournalObserver, public PeerHost {
     storage::JournalProof proof;
     LogIndex newest;  ///< as in Loaded
   };
-  Result<Opened> load(Replica& replica);
+  Result<Opened> load(Replica& replica, bool of_any_cluster = false);
+  Result<void> start_journal();
+  Result<void> start_groups();
   Result<void> open(RaftGroupId group, const std::vector<GroupLog::Unapplied>* entries);
   bool catch_up();
   bool remove_closed();
@@ -204,6 +213,7 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   std::unique_ptr<Checkpointer> finished_checkpointer_;  ///< destroyed in the next turn, not inside its own callback
   CopyPace copy_pace_{options_.copy_bytes_per_s};        ///< of the copies that other nodes take
   std::unique_ptr<Copier> copier_;                       ///< one copy at a time
+  std::map<RaftGroupId, SteadyTime> copies_again_at_;    ///< of groups whose stuck copy has given way
   struct Leaving {
     LogIndex left_at;
     UniqueFunction<void()> done;
@@ -232,6 +242,7 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   SteadyTime retention_due_{0};
   ClockWatch clocks_;
   SyncWatch syncs_;
+  std::vector<DiskProbe> probes_;  ///< of a member; one for each disk
   struct Quiet {
     LogIndex applied;
     SteadyTime since{0};

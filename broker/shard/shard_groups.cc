@@ -87,10 +87,18 @@ bool Shard::remove_closed() {
 }
 
 bool Shard::catch_up() {
+  constexpr Nanos kStuckCopyRests = std::chrono::seconds(15);
   for (auto& replica : replicas_) {
     auto offer = replica->take_offer();  // a leader repeats an offer that has to wait
-    if (offer && !copier_ && !draining_ && !replica->stopped())
+    if (!offer || draining_ || replica->stopped() || seams_.clock.steady() < copies_again_at_[replica->group()])
+      continue;
+    if (!copier_) {
       copier_ = std::make_unique<Copier>(*replica, context_, seams_.ask, std::move(*offer));
+    } else if (copier_->group() != replica->group() && copier_->is_stuck()) {
+      log_warn("no node can send a copy of group {}, so other groups go first", copier_->group().value);
+      copies_again_at_[copier_->group()] = seams_.clock.steady() + kStuckCopyRests;
+      copier_->abandon();
+    }
   }
   if (!copier_) return false;
   const RaftGroupId group = copier_->group();

@@ -19,6 +19,13 @@ NodeFaults Shard::look_for_faults() {
   const bool owes = !journal_->clean() && !journal_->waits_for_space();
   const std::uint64_t owed = owes ? static_cast<std::uint64_t>(durable_at_.count()) + 1 : 0;
   NodeFaults faults{.disk_full = disk_full(), .disk_slow = syncs_.is_slow(owed, seams_.clock.steady())};
+  if (probes_.empty()) {
+    probes_.emplace_back(fmt::format("{}/shard-{}/probe", options_.data_directory, options_.id.value));
+    if (journal_disk_) probes_.emplace_back(options_.journal.directory + ".probe");
+  }
+  if (!draining_ && !dead_)
+    for (DiskProbe& probe : probes_) faults.disk_slow |= probe.is_slow(seams_.disk, seams_.clock.steady());
+  if (seams_.disk.in_flight() > 0) seams_.wake();
   for (const auto& replica : replicas_)
     if (replica->damaged()) faults.damaged.insert(replica->group());
   faults.clock_ahead = std::chrono::round<std::chrono::minutes>(context_.time.ahead(seams_.clock));

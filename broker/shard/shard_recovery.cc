@@ -20,6 +20,8 @@ class ReplayInto final : public storage::JournalVisitor {
   void on_entry(const storage::JournalEntry& entry, const SharedBytes& payload,
                 const storage::JournalPosition&) override {
     last_index[entry.group] = entry.index;
+    if (static_cast<EntryType>(entry.type) == EntryType::command)
+      if (const auto reader = EntryReader::open(payload)) newest_ms = std::max(newest_ms, reader->time_ms());
     if (Replica* const replica = shard_.replica(entry.group)) replica->recovered_entry(entry, payload);
   }
   void on_vote(const storage::JournalVote& vote) override {
@@ -27,6 +29,7 @@ class ReplayInto final : public storage::JournalVisitor {
   }
 
   std::map<RaftGroupId, LogIndex> last_index;  ///< where each group's entries end
+  std::int64_t newest_ms = 0;
 
  private:
   Shard& shard_;
@@ -113,8 +116,7 @@ Result<std::optional<Shard::Loaded>> Shard::load_checkpoint(RaftGroupId group) {
     log_error("checkpoint {} is damaged: {}", path, why.message);
     if (!newest_error) newest_error = Error{Errc::corrupt, path + ": " + why.message};
   }
-  if (newest_error)
-    return fail("no checkpoint of the group can be used; restore the file from a backup", std::move(*newest_error));
+  if (newest_error) return fail("no checkpoint of the group can be used", std::move(*newest_error));
   return std::optional<Loaded>();
 }
 
@@ -175,8 +177,7 @@ tl::unexpected<Error> Shard::journal_is_gone() const {
   return fail(
       Errc::corrupt,
       fmt::format("{} is not the journal that {} names, or it is gone. Acknowledged records are in that journal "
-                  "alone. Mount its disk, or name its directory with --journal-dir. If it is lost, restore the "
-                  "data directory and its journals from one backup",
+                  "alone. Mount its disk, or name its directory with --journal-dir",
                   options_.journal.directory, journal_id_path()));
 }
 
@@ -192,7 +193,7 @@ Result<void> Shard::keep_journal_id() {
 }
 
 /// Gives a new replica the content of its directory. Blocking.
-Result<Shard::Opened> Shard::load(Replica& replica) {
+Result<Shard::Opened> Shard::load(Replica& replica, bool of_any_cluster) {
   auto entries = seams_.disk.list(replica.directory());
   if (!entries) return fail(entries.error());
   auto from = load_checkpoint(replica.group());
@@ -200,15 +201,15 @@ Result<Shard::Opened> Shard::load(Replica& replica) {
   // An empty replica has no entries. Those in the journal are of an earlier replica of the group.
   Opened opened{{replica.group(), LogIndex(), {}, {.file = ~std::uint64_t{0}}}, LogIndex()};
   if (*from) {
-    const Checkpoint& checkpoint = (*from)->checkpoint;
+    Checkpoint& checkpoint = (*from)->checkpoint;
+    if (of_any_cluster) checkpoint.cluster_id = options_.cluster_id;
     if (auto loaded = replica.load(checkpoint); !loaded)
       return fail(fmt::format("group {}: its checkpoint", replica.group().value), loaded.error());
     opened = {{replica.group(), checkpoint.snapshot.last_index,
                checkpoint.journal_position.value_or(storage::JournalPosition{}), checkpoint.entries_from},
               (*from)->newest};
   } else if (std::ranges::find(*entries, kInvitedFile, &storage::DirEntry::name) == entries->end()) {
-    return fail(Errc::corrupt, fmt::format("{} holds no checkpoint: the group's data is gone; restore it from a backup",
-                                           replica.directory()));
+    return fail(Errc::corrupt, fmt::format("{} holds no checkpoint: the group's data is gone", replica.directory()));
   }
   // The last process may have been killed before the checkpoint's name was durable. The name must be durable before the
   // journal releases entries, and before the older checkpoint is removed.
@@ -218,35 +219,68 @@ Result<Shard::Opened> Shard::load(Replica& replica) {
 }
 
 Result<void> Shard::recover() {
-  if (auto started = space_.start(); !started) return started;
-  if (auto there = check_journal_is_there(); !there) return there;
+  if (const auto replayed = replay(); !replayed) return fail(replayed.error());
+  return start_journal().and_then([this] { return start_groups(); });
+}
+
+Result<WallTime> Shard::replay(bool of_any_cluster) {
+  if (auto started = space_.start(); !started) return fail(started.error());
+  if (auto there = check_journal_is_there(); !there) return fail(there.error());
   std::vector<storage::JournalProof> proofs;
   std::map<RaftGroupId, LogIndex> newest;  // of groups that go on from an older checkpoint, since this one is damaged
   for (auto& replica : replicas_) {
-    const auto opened = load(*replica);
+    const auto opened = load(*replica, of_any_cluster);
     if (!opened) return fail(opened.error());
     if (opened->proof.index < opened->newest) newest[replica->group()] = opened->newest;
     proofs.push_back(opened->proof);
   }
   while (seams_.disk.in_flight() > 0) seams_.disk.wait();
   ReplayInto visitor(*this);
-  if (auto replayed = journal_->recover(visitor, proofs); !replayed) return replayed;
-  if (auto same = check_journal_id(); !same) return same;
+  if (auto replayed = journal_->recover(visitor, proofs); !replayed) return fail(replayed.error());
+  if (auto same = check_journal_id(); !same) return fail(same.error());
   for (auto& replica : replicas_)
-    if (auto whole = replica->recovered(); !whole) return whole;
+    if (auto whole = replica->recovered(); !whole) return fail(whole.error());
   for (const auto& [group, index] : newest)
     if (visitor.last_index[group] < index)
       return fail(Errc::corrupt,
                   fmt::format("{}/{} is damaged, and the journal does not hold all that lies between the one "
-                              "before it and index {}; restore the file from a backup",
+                              "before it and index {}",
                               group_directory(group), checkpoint_file_name(index), index.value));
 
   // A process may have been killed before the removal of a replica was durable.
   if (std::ranges::any_of(visitor.last_index, [this](const auto& seen) { return replica(seen.first) == nullptr; }))
-    if (auto synced = storage::sync_dir_blocking(seams_.disk, options_.data_directory); !synced) return synced;
+    if (auto synced = storage::sync_dir_blocking(seams_.disk, options_.data_directory); !synced)
+      return fail(synced.error());
   for (const auto& [group, index] : visitor.last_index)
     if (replica(group) == nullptr) journal_->restart(group, LogIndex());
+  for (const auto& replica : replicas_) visitor.newest_ms = std::max(visitor.newest_ms, replica->group_time_ms());
+  return WallTime(visitor.newest_ms);
+}
 
+Result<void> Shard::start_alone(std::uint64_t more_terms) {
+  std::vector<GroupLog::Unapplied> changes;
+  changes.reserve(replicas_.size());
+  for (auto& replica : replicas_) changes.push_back(replica->force_alone(more_terms));
+  if (auto started = start_journal(); !started) return started;
+  journal_->set_overdraft(true);
+  for (const auto& [entry, payload] : changes) {
+    auto appended = journal_->append_entry(entry, payload);
+    while (!appended && seams_.disk.in_flight() > 0) {
+      seams_.disk.wait();
+      appended = journal_->append_entry(entry, payload);
+    }
+    if (!appended) return fail(appended.error());
+  }
+  journal_->set_overdraft(false);
+  journal_->flush();
+  while (!journal_->clean() && seams_.disk.in_flight() > 0) seams_.disk.wait();
+  if (!journal_->clean())
+    return fail(Errc::io_error,
+                fmt::format("{} takes no write. {}", options_.journal.directory, journal_->space_error()));
+  return start_groups();
+}
+
+Result<void> Shard::start_journal() {
   // START states first: they must be durable before any group acts on them. The new file's table carries them.
   std::vector<storage::JournalVote> votes;
   for (auto& replica : replicas_) {
@@ -256,6 +290,10 @@ Result<void> Shard::recover() {
   if (auto started = journal_->start(votes); !started) return started;
   if (auto kept = keep_journal_id(); !kept) return kept;
   for (auto& replica : replicas_) journal_->release(replica->group(), replica->applied_index());
+  return {};
+}
+
+Result<void> Shard::start_groups() {
   started_at_ = seams_.clock.steady();
   for (auto& replica : replicas_)
     if (auto started = replica->start(); !started) return started;

@@ -26,12 +26,10 @@ JournalReplay::JournalReplay(Disk& disk, const JournalOptions& options, JournalI
       proven_(proofs.size()) {}
 
 tl::unexpected<Error> JournalReplay::corrupt(const Found& found, std::uint64_t offset, const std::string& what) const {
-  return fail(
-      Errc::corrupt,
-      fmt::format("{} at {}: {}. Entries and votes that were durable, from flush {} on, can't be read: this "
-                  "shard's groups would lose acknowledged records. Restore the data directory and its journals from "
-                  "one backup",
-                  path(found), offset, what, last_sequence_ + 1));
+  return fail(Errc::corrupt,
+              fmt::format("{} at {}: {}. Entries and votes that were durable, from flush {} on, can't be read: this "
+                          "shard's groups would lose acknowledged records",
+                          path(found), offset, what, last_sequence_ + 1));
 }
 
 Result<RecoveredJournal> JournalReplay::run() {
@@ -342,8 +340,7 @@ Result<void> JournalReplay::check_proofs() const {
         fmt::format("{}/{} at {}", options_.directory, journal_file_name(proof.position.file), proof.position.offset);
     return fail(Errc::corrupt,
                 fmt::format("{}: a checkpoint of group {} proves that entry {} was durable there, but the journal {}. "
-                            "Entries and votes of this shard's groups are lost. Restore the data directory and its "
-                            "journals from one backup",
+                            "Entries and votes of this shard's groups are lost",
                             where, proof.group.value, proof.index.value,
                             chain_.empty() ? std::string("is empty")
                                            : fmt::format("ends in {} at {}", chain_[end_.file]->name, end_.offset)));

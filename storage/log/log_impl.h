@@ -145,6 +145,7 @@ class PartitionLog::Impl final : public TailHolder, public std::enable_shared_fr
   void spill_direct(const std::shared_ptr<Spill>& op);
   void spill_read_back(const std::shared_ptr<Spill>& op);
   void spill_elsewhere(const std::shared_ptr<Spill>& op, const Error& why);
+  void spill_unopened(const std::shared_ptr<Spill>& op, const Error& why);
   void spill_blocks(const std::shared_ptr<Spill>& op);
   void keep_last_block(Offset segment, std::uint64_t end, const std::byte* behind);
   void begin_segment(Offset base, std::int64_t opened_ms);

@@ -122,9 +122,18 @@ void PartitionLog::Impl::spill_run(const std::shared_ptr<Spill>& op) {
   if (op->bytes >= options_.direct_run_bytes && op->bytes <= kRunBytes) return spill_direct(op);
   files_->acquire(segment_path(directory_, op->base), op->rolls, alive(),
                   [self = shared_from_this(), op](Result<FilePool::Lease> file) {
-                    if (!file) return self->spill_end(op, fail(std::move(file.error())));
+                    if (!file) return self->spill_unopened(op, file.error());
                     self->spill_write(op, std::move(*file));
                   });
+}
+
+/// Somebody may have deleted the active segment, or its directory.
+void PartitionLog::Impl::spill_unopened(const std::shared_ptr<Spill>& op, const Error& why) {
+  if (why.code != Errc::not_found || removing_ || must_roll_ || !lose_segment(why.message))
+    return spill_end(op, fail(why));
+  directory_made_ = false;
+  parent_unsynced_ = true;
+  spill_more(op);
 }
 
 Result<void> PartitionLog::Impl::make_directory() {
@@ -177,7 +186,7 @@ void PartitionLog::Impl::spill_direct(const std::shared_ptr<Spill>& op) {
   files_->acquire(
       segment_path(directory_, op->base), op->rolls, alive(),
       [self = shared_from_this(), op](Result<FilePool::Lease> file) {
-        if (!file) return self->spill_end(op, fail(std::move(file.error())));
+        if (!file) return self->spill_unopened(op, file.error());
         op->file = std::move(*file);
         const std::size_t again = op->position % kDiskBlock;
         if (again == 0) return self->spill_blocks(op);

@@ -69,8 +69,8 @@ Result<std::optional<NodeIdentity>> read_file_of(storage::Disk& disk, const std:
   if (posture != "open" && posture != "guarded") return bad("its posture is neither \"open\" nor \"guarded\"");
   NodeIdentity identity{json["cluster_id"].get<std::string>(), NodeId(static_cast<std::int32_t>(number("node_id"))),
                         static_cast<std::uint32_t>(number("shards")), std::move(needs), posture == "guarded"};
-  if (!identity.in_cluster()) return std::optional(std::move(identity));
-  auto peers = read_peers(json.value("peers", nlohmann::json()));
+  if (!identity.in_cluster() && !identity.has_need(kNeedsRecovered)) return std::optional(std::move(identity));
+  auto peers = read_peers(json.value("peers", identity.in_cluster() ? nlohmann::json() : nlohmann::json::array()));
   if (!peers || number("groups") < 2 || number("groups") > kMostGroups)
     return bad("its groups or peers are missing or out of range");
   identity.groups = static_cast<std::uint32_t>(number("groups"));
@@ -87,8 +87,8 @@ std::string text_of(const NodeIdentity& identity) {
   if (!identity.needs.empty()) json["needs"] = identity.needs;
   if (identity.guarded || std::ranges::find(identity.needs, kNeedsAuth) != identity.needs.end())
     json["posture"] = identity.guarded ? "guarded" : "open";
+  if (identity.in_cluster() || identity.has_need(kNeedsRecovered)) json["groups"] = all_groups(identity).size();
   if (identity.in_cluster()) {
-    json["groups"] = all_groups(identity).size();
     json["level"] = identity.level;
     json["peers"] = nlohmann::ordered_json::array();
     for (const PeerAddress& peer : identity.peers)
@@ -153,6 +153,16 @@ void rewrite_identity(storage::Disk& disk, const std::string& directory, const N
 }
 
 }  // namespace
+
+Error with_repair_advice(Error error, const NodeIdentity& identity) {
+  if (error.code != Errc::corrupt && error.code != Errc::malformed && error.code != Errc::not_found) return error;
+  const bool has_others = std::ranges::count(identity.peers, false, &PeerAddress::removed) > 1;
+  error.message += has_others ? ". If the files are lost, empty the data directory while the other nodes serve, and "
+                                "let this node join again"
+                              : ". If the files are lost, restore the data directory and its journals from one backup, "
+                                "and run `sluiced recover`";
+  return error;
+}
 
 Result<DirectoryLock> DirectoryLock::take(const std::string& directory) {
   if (const std::string why = make_durable(directory); !why.empty())

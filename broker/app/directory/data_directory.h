@@ -29,7 +29,10 @@ inline constexpr std::string_view kNeedsGroups = "groups", kNeedsPlatform = "pla
                                   kNeedsAuth = "auth";
 /// A member of a cluster may get any kind of data from the others.
 inline constexpr std::string_view kNeedsCluster = "cluster";
-inline constexpr std::array kNeeds = {kNeedsGroups, kNeedsPlatform, kNeedsDiscovery, kNeedsAuth, kNeedsCluster};
+/// `sluiced recover` is making a single node of a member, or has made one. It keeps the cluster's groups and data.
+inline constexpr std::string_view kNeedsRecovering = "recovering", kNeedsRecovered = "recovered";
+inline constexpr std::array kNeeds = {kNeedsGroups,  kNeedsPlatform,   kNeedsDiscovery, kNeedsAuth,
+                                      kNeedsCluster, kNeedsRecovering, kNeedsRecovered};
 
 inline constexpr std::uint32_t kGroupsAShard = 4, kMostGroups = kGroupsAShard * kMostShards + 1;
 
@@ -37,7 +40,7 @@ inline constexpr std::uint32_t kGroupsAShard = 4, kMostGroups = kGroupsAShard * 
 /// Format 2 also has "needs": ["groups"]. Programs that don't know one of these refuse the directory. It keeps
 /// format 1, which every release reads, until something is stored that not all of them can read. With the need "auth" it has
 /// "posture": "open" or "guarded", which applies while `_auth` has no policy.
-/// With the need "cluster" it has "groups", "level", and "peers": the addresses of all nodes.
+/// With the need "cluster" it has "groups", "level", and "peers": the addresses of all nodes. With "recovered" it has "groups".
 struct NodeIdentity {
   std::string cluster_id;
   NodeId node{1};
@@ -60,6 +63,9 @@ inline void guard(NodeIdentity& identity) {
   identity.add_need(kNeedsPlatform);
   identity.add_need(kNeedsAuth);
 }
+
+/// Adds to an error of damaged files what to do. A backup would make an old copy of a member.
+Error with_repair_advice(Error error, const NodeIdentity& identity);
 
 /// The lock of the directory, held while the object lives. Real file systems only.
 class DirectoryLock {

@@ -54,7 +54,7 @@ Result<void> check_shards(const Settings& settings, const NodeIdentity& identity
 std::string missing_journals(const std::string& directory) {
   return fmt::format(
       "journal directory {} is not there: mount its disk, or name the directory that holds the journals "
-      "with --journal-dir. If it is lost, restore the data directory and its journals from one backup",
+      "with --journal-dir",
       directory);
 }
 
@@ -67,9 +67,10 @@ Result<void> check_no_journals(storage::Disk& disk, const Settings& settings) {
     if (!apart)
       return fail(
           Errc::corrupt,
-          fmt::format("data directory {} has no node.json, but it holds a journal ({}). Restore node.json from a "
-                      "backup, or choose an empty --data-dir for a new broker",
-                      settings.data_dir, *found));
+          fmt::format(
+              "data directory {} has no node.json, but it holds a journal ({}). A member of a cluster must be emptied, "
+              "and join again. For a single node, restore node.json from a backup, or choose an empty --data-dir",
+              settings.data_dir, *found));
     auto owner = read_owner(disk, settings);
     if (!owner) return fail(owner.error());
     return fail(Errc::corrupt,

@@ -33,13 +33,14 @@ std::string manual_page(const std::vector<FlagHelp>& flags) {
   std::string page = fmt::format(
       ".TH SLUICED 8 \"\" \"sluice {}\" \"Sluice\"\n.SH NAME\nsluiced \\- message broker for Kafka's clients and its "
       "own\n"
-      ".SH SYNOPSIS\n\\fBsluiced\\fR [\\fIFLAGS\\fR]\n.SH DESCRIPTION\n",
+      ".SH SYNOPSIS\n\\fBsluiced\\fR [\\fIFLAGS\\fR]\n.br\n\\fBsluiced recover\\fR [\\fB\\-\\-yes\\fR] "
+      "[\\fIFLAGS\\fR]\n.SH DESCRIPTION\n",
       kVersion);
   page += plain(
       "It serves until SIGTERM or SIGINT, then makes a checkpoint and ends. SIGHUP ends it only on a terminal; "
       "otherwise it checks its certificate. Once it serves it writes one "
       "line to standard output, which names its addresses; its log goes to standard error.");
-  page += "\n.SH FLAGS\n";
+  page += "\n.SH COMMANDS\n" + entry("recover", "", kRecoverHelp) + ".SH FLAGS\n";
   for (const FlagHelp& flag : flags) page += entry(flag.name, flag.takes_value ? "VALUE" : "", flag.help);
   page += ".SH SETTINGS\n";
   page += plain(

@@ -7,6 +7,9 @@
 
 namespace sluice::broker {
 
+inline constexpr const char* kRecoverHelp =
+    "make a single node of a stopped survivor of a cluster, or of an old copy of a data directory";
+
 struct FlagHelp {
   std::string name;
   bool takes_value = false;

@@ -98,6 +98,9 @@ struct Finder {
     if (node.faults.clock_ahead.count() != 0)
       add(Severity::warning, "clock_wrong", "the clock is a minute or more from those of the other nodes",
           "look at the time service (`timedatectl`); `sluice cluster status` shows the difference");
+    if (std::ranges::count(health.faults, "node_cloned", &ClusterHealth::Fault::code) > 0)
+      add(Severity::warning, "node_cloned", "two processes have run as the same node, and the second one was ended",
+          "`sluice cluster status` shows the address of the one that stays; empty the other's data directory");
     std::string down;
     for (const ClusterHealth::Member& member : health.members)
       if (member.down) down += (down.empty() ? "" : ", ") + std::to_string(member.row.id.value);

@@ -35,6 +35,7 @@ constexpr std::array kKnownProblems = {
     KnownProblem{"writes_slow", "nodes", true},
     KnownProblem{"disk_slow", "nodes", true},
     KnownProblem{"link_broken", "nodes", true, true},
+    KnownProblem{"node_cloned", "nodes", true, true},
     KnownProblem{"disk_full", "topics"},
     KnownProblem{"disk_nearly_full", "topics"},
 };

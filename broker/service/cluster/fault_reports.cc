@@ -8,6 +8,7 @@ namespace sluice::broker {
 void FaultReports::look() {
   NodeFaults faults = context_.shard->look_for_faults();
   faults.unlinked = context_.nodes->unlinked();
+  faults.cloned = context_.nodes->cloned();
   // A file system that hangs may block the first shard's thread. This shard must hand over anyway.
   if (faults.disk_slow && context_.id != ShardId(0)) {
     NodeFaults known = context_.view.faults(context_.options.node);
@@ -15,8 +16,7 @@ void FaultReports::look() {
     context_.view.set_faults(context_.options.node, known);
   }
   if (faults == told_) return;
-  if (faults.disk_slow && !told_.disk_slow)
-    log_warn("the journal of shard {} has waited a second for its disk", context_.id.value);
+  if (faults.disk_slow && !told_.disk_slow) log_warn("shard {} has waited a second for its disk", context_.id.value);
   if (context_.id == ShardId(0) && faults.clock_ahead.count() != 0 && told_.clock_ahead.count() == 0)
     log_warn("this machine's clock differs by {} minutes from the cluster's; look at `timedatectl`",
              faults.clock_ahead.count());

@@ -18,7 +18,7 @@ constexpr Nanos kMembersTick = std::chrono::milliseconds(100);
 /// A connection that is made again at once does not count.
 constexpr Nanos kDownAfter = std::chrono::milliseconds(250);
 constexpr Nanos kReplaceableAfter = std::chrono::seconds(10), kServesWithoutLeaderAfter = std::chrono::seconds(5);
-constexpr Nanos kServesAloneAfter = std::chrono::seconds(2);
+constexpr Nanos kServesAloneAfter = std::chrono::seconds(2), kClientsLearnWithin = std::chrono::seconds(3);
 
 NodeRows node_rows_of(const TableState& table) {
   NodeRows rows;
@@ -121,6 +121,14 @@ void Members::dismissed(NodeId by) {
                                               by.value, context_.options.node.value, context_.options.data_directory)});
 }
 
+void Members::refused_as_clone(NodeId by) {
+  seams_.dismissed(
+      {Errc::in_use,
+       fmt::format("node {} says that another process runs as this node, {}. One of the two has a copy of the other's "
+                   "data directory. `sluice cluster status` shows the address of the one that stays; empty {}",
+                   by.value, context_.options.node.value, context_.options.data_directory)});
+}
+
 // ---- Watching ----
 
 ToldTime Members::time() { return context_.shard->cluster_time().tell(context_.clock); }
@@ -139,12 +147,21 @@ void Members::tick() {
   context_.shard->cluster_time().look(context_.clock, std::ranges::none_of(peers_, is_other));
   faults_.look();
   leaders_.look_at_replicas();
+  look_at_growth();
   steering_.step();
   if (!on_controller_shard() || context_.draining) return;
   look_at_nodes();
   end_removals();
   raise_level_if_due();
   if (announce_again_) std::exchange(announce_again_, nullptr)();
+}
+
+/// A client that knows only this node would not outlive it. The status says that a node may die when the others vote.
+void Members::look_at_growth() {
+  const bool was_alone = is_alone_;
+  is_alone_ = context_.view.member_count() < 2 || (was_alone && context_.view.nodes().size() < 2);
+  if (was_alone && !is_alone_ && seams_.tell_growth())
+    steering_.promote_from(context_.clock.steady() + kClientsLearnWithin);
 }
 
 void Members::look_at_nodes() {
@@ -337,6 +354,8 @@ void Members::answer_newcomer(const SharedBytes& question, UniqueFunction<void(S
     set_error(refusal, {Errc::malformed, "the question of a newcomer can't be read"});
   else if (!join.cluster_id().empty() && join.cluster_id() != context_.options.cluster_id)
     set_error(refusal, {Errc::config, "this node belongs to another cluster than the invitation names"});
+  else if (const auto whole = decode_node_row(join.whole_row()))
+    if (const auto own = check_client_addresses(context_.view.nodes(), *whole); !own) set_error(refusal, own.error());
   if (!refusal.error().empty() || join.only_looks()) return answer(refusal);
   if (!is_led_elsewhere(context_, kControllerGroup)) return admit(join.node_row(), std::move(answer));
   pb::Question forwarded;

@@ -25,6 +25,8 @@ struct MemberSeams {
   /// Stores the addresses and the level for the next start. It is called on the controller's shard.
   UniqueFunction<void(std::vector<PeerAddress>, std::uint32_t)> remember;
   UniqueFunction<void(const Error&)> dismissed;  ///< the process has to end
+  /// Makes this shard's clients learn that the node is no single one any more. Returns whether they need time for that.
+  UniqueFunction<bool()> tell_growth;
 };
 
 class Members final : public PeerService {
@@ -76,6 +78,7 @@ class Members final : public PeerService {
   void take_time(NodeId node, ToldTime told) override;
   void answer_newcomer(const SharedBytes& question, UniqueFunction<void(SharedBytes)> done) override;
   void dismissed(NodeId by) override;
+  void refused_as_clone(NodeId by) override;
 
  private:
   bool on_controller_shard() const { return context_.id == context_.shard_of(kControllerGroup); }
@@ -85,6 +88,7 @@ class Members final : public PeerService {
   void remember();
   void tick();
   void look_at_nodes();
+  void look_at_growth();
   void end_removals();
   void raise_level_if_due();
   /// `choose` returns a level that all nodes know.
@@ -105,6 +109,7 @@ class Members final : public PeerService {
   SteadyTime connected_at_{0};
   Clock::TimerId timer_ = 0;
   UniqueFunction<void()> announce_again_;
+  bool is_alone_ = true;
   bool announced_ = false, was_in_sync_ = false, ends_removal_ = false, raises_level_ = false;
 };
 

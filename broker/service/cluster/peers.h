@@ -47,6 +47,8 @@ class Peers {
   virtual bool reachable(NodeId node, RaftGroupId group) const = 0;
   /// The nodes to which this shard lacks a direct link. They may be reachable through a third node.
   virtual std::set<NodeId> unlinked() const = 0;
+  /// The nodes of which this shard has lately refused a second process.
+  virtual std::set<NodeId> cloned() const = 0;
   /// Takes a question (questions.proto) to the shard of `group` on `node`. The group must be one of this shard's. `done`
   /// is called once, and never inside this call. Errors: io_error and timed_out (the outcome is unknown), busy.
   virtual void ask(NodeId node, RaftGroupId group, SharedBytes question,
@@ -73,6 +75,8 @@ class PeerService {
   virtual void answer_newcomer(const SharedBytes& question, UniqueFunction<void(SharedBytes)> done) = 0;
   /// Another node has said that this one was removed from the cluster.
   virtual void dismissed(NodeId by) = 0;
+  /// Another node has said that a different process is connected as this node.
+  virtual void refused_as_clone(NodeId by) = 0;
 
  protected:
   ~PeerService() = default;

@@ -76,6 +76,7 @@ void Steering::make(Replica& replica, GroupChange change) {
     if (replica.hand_over(change.node)) log_info("group {} is handed over to node {}", group, change.node.value);
     return;
   }
+  if (change.what == promote && context_.clock.steady() < promotes_from_) return;
   RaftConfiguration servers = replica.log().members();
   const auto server = std::ranges::find(servers, change.node, &RaftServer::id);
   if (change.what == add)

@@ -19,6 +19,8 @@ class Steering {
 
   /// Begins at most one change for each group.
   void step();
+  /// No node gets a vote before this time.
+  void promote_from(SteadyTime time) { promotes_from_ = time; }
   /// As Members::hand_back(), on the group's leader.
   Result<void> hand_back(RaftGroupId group);
   /// As Members::hand_over().
@@ -38,7 +40,7 @@ class Steering {
   ServiceContext& context_;
   Leaders& leaders_;
   std::map<RaftGroupId, Steered> groups_;
-  SteadyTime next_hand_back_{0};
+  SteadyTime next_hand_back_{0}, promotes_from_{0};
   Clock::TimerId stop_timer_ = 0;
 };
 

@@ -66,6 +66,7 @@ void QueueGroups::Group::send_notes(bool has_ended) {
     auto& notes = *question.mutable_queue_notes();
     notes.set_group(lineage_);
     notes.set_born(born_.count());
+    notes.set_sent(context.clock.steady().count());
     while (!due.empty() && notes.notes_size() < kMostNotesAtOnce) {
       const auto found = partitions_.find(due.extract(due.begin()).value());
       if (found == partitions_.end()) continue;

@@ -73,9 +73,11 @@ void QueueGroups::with_notes(const std::shared_ptr<Group>& group, const std::str
   if (context_.view.node_rows().size() < 2) return then(group, {});
   context_.post(context_.shard_of(kControllerGroup), [lineage, weak = std::weak_ptr(group), home = context_.id,
                                                       then = std::move(then)](ServiceContext& there) mutable {
-    there.post(
-        home, [weak, notes = there.service<QueueNotes>().of(lineage), then = std::move(then)](ServiceContext&) mutable {
-          if (const auto waited = weak.lock()) then(waited, std::move(notes));
+    there.service<QueueNotes>().collect(
+        lineage, [&there, home, weak, then = std::move(then)](std::vector<QueueNote> notes) mutable {
+          there.post(home, [weak, notes = std::move(notes), then = std::move(then)](ServiceContext&) mutable {
+            if (const auto waited = weak.lock()) then(waited, std::move(notes));
+          });
         });
   });
 }

@@ -1,12 +1,14 @@
 #include "broker/service/subscriptions/queue_notes.h"
 
+#include <tuple>
 #include <utility>
 
 #include "broker/core/stored_values.h"
+#include "broker/service/cluster/peers.h"
 #include "broker/service/cluster/question_handlers.h"
+#include "broker/service/gather.h"
 
 namespace sluice::broker {
-
 void store_ranges(const OffsetRanges& ranges, std::vector<std::int64_t>& into) {
   for (const OffsetRange& range : ranges.all()) {
     into.push_back(range.from.value);
@@ -29,6 +31,11 @@ QueueNotes::QueueNotes(ServiceContext& context) : context_(context) {
         take(question.queue_notes());
         done({});
       });
+  context.service<QuestionHandlers>().add_for_node(
+      [](const pb::Question& question) { return !question.queue_notes_of().empty(); },
+      [this](const pb::Question& question, QuestionHandlers::RawReply done) {
+        done(SharedBytes::copy_of(as_bytes(kept_of(question.queue_notes_of()).SerializeAsString())));
+      });
 }
 
 void QueueNotes::take(const pb::Question::QueueNotes& notes) {
@@ -41,23 +48,61 @@ void QueueNotes::take(const pb::Question::QueueNotes& notes) {
     const std::pair key(notes.group(), PartitionId{*topic, PartitionIndex(note.partition())});
     if (const auto old = kept_.find(key); old != kept_.end()) {
       const Kept& kept = old->second;
-      if (std::pair(note.leader_epoch(), notes.born()) < std::pair(kept.note.leader_epoch(), kept.born)) continue;
+      if (std::tuple(note.leader_epoch(), notes.born(), notes.sent()) <
+          std::tuple(kept.note.leader_epoch(), kept.born, kept.sent))
+        continue;
       bytes_ -= kept.bytes;
       kept_.erase(old);
     }
     const std::size_t bytes = kBytesOfAnEntry + notes.group().size() + 4 * note.ByteSizeLong();
     if (bytes_ + bytes > kMostBytes) continue;
     bytes_ += bytes;
-    kept_.emplace(key, Kept{note, notes.born(), now, bytes});
+    kept_.emplace(key, Kept{note, notes.born(), notes.sent(), now, bytes});
   }
 }
 
-std::vector<QueueNote> QueueNotes::of(const std::string& group) const {
+pb::Answer QueueNotes::kept_of(const std::string& group) const {
+  pb::Answer answer;
+  for (auto at = kept_.lower_bound({group, PartitionId()}); at != kept_.end() && at->first.first == group; ++at) {
+    if (context_.clock.steady() - at->second.taken >= kKeptFor) continue;
+    auto& notes = *answer.add_queue_notes();
+    notes.set_group(group);
+    notes.set_born(at->second.born);
+    notes.set_sent(at->second.sent);
+    *notes.add_notes() = at->second.note;
+  }
+  return answer;
+}
+
+std::vector<QueueNote> QueueNotes::continued_from(const std::string& group) const {
   std::vector<QueueNote> notes;
-  for (auto at = kept_.lower_bound({group, PartitionId()}); at != kept_.end() && at->first.first == group; ++at)
-    if (at->second.note.offset() >= 0 && context_.clock.steady() - at->second.taken < kKeptFor)
-      notes.push_back(at->second.note);
+  const pb::Answer kept = kept_of(group);
+  for (const auto& one : kept.queue_notes())
+    if (one.notes(0).offset() >= 0) notes.push_back(one.notes(0));
   return notes;
+}
+
+void QueueNotes::collect(const std::string& group, UniqueFunction<void(std::vector<QueueNote>)> done) {
+  constexpr Millis kNodesAnswerWithin{500};
+  struct Asked {
+    std::optional<Error> error;
+  };
+  std::vector<NodeId> others;
+  for (const auto& [node, row] : context_.view.node_rows())
+    if (context_.nodes != nullptr && context_.nodes->reachable(node, kControllerGroup)) others.push_back(node);
+  if (others.empty()) return done(continued_from(group));
+  const auto gather = Gather<Asked>::begin(
+      context_.clock, others.size(), kNodesAnswerWithin,
+      [this, group, done = std::move(done)](const std::vector<Asked>&) mutable { done(continued_from(group)); });
+  pb::Question question;
+  question.set_queue_notes_of(group);
+  for (std::size_t nth = 0; nth < others.size(); ++nth)
+    context_.nodes->ask(others[nth], kControllerGroup, SharedBytes::copy_of(as_bytes(question.SerializeAsString())),
+                        [this, gather, nth](const Result<SharedBytes>& bytes) {
+                          if (pb::Answer answer; bytes && answer.ParseFromString(as_text(*bytes)))
+                            for (const auto& notes : answer.queue_notes()) take(notes);
+                          gather->take(nth, {});
+                        });
 }
 
 void QueueNotes::forget_old() {

@@ -1,6 +1,6 @@
 // Where the queue groups of a cluster stand. A leader sends a note to all nodes a moment after each change of a group in
-// one of its partitions. The next leader continues from that note. So no record is lost, and only
-// those behind the last note that has arrived come again.
+// one of its partitions. The next leader asks all nodes, because it may have been cut off or down. It continues from the
+// newest note. So no record is lost, and only those behind the last note that has reached some node come again.
 //
 // Notes are only in memory, and end like a group whose members have lost their connections. A group without a note
 // continues from what its members know. Only the object on the controller's shard is used.
@@ -32,15 +32,19 @@ class QueueNotes {
 
   /// Keeps the notes, unless a later leader or a younger group has sent others.
   void take(const pb::Question::QueueNotes& notes);
-  std::vector<QueueNote> of(const std::string& group) const;
+  /// `done` gets the newest notes of a group that any node tells in time. It may be called inside this call.
+  void collect(const std::string& group, UniqueFunction<void(std::vector<QueueNote>)> done);
 
  private:
   struct Kept {
     QueueNote note;
-    std::int64_t born = 0;
+    std::int64_t born = 0, sent = 0;
     SteadyTime taken{0};
     std::size_t bytes = 0;
   };
+  /// The notes of a group that this node has.
+  pb::Answer kept_of(const std::string& group) const;
+  std::vector<QueueNote> continued_from(const std::string& group) const;
   void forget_old();
 
   ServiceContext& context_;

@@ -167,7 +167,10 @@ int join_cluster(Session& session) {
     return self != nullptr && self->state == "up";
   });
   if (outcome == kDone)
-    session.note(fmt::format("this is node {}; `sluice cluster status --wait` returns when it has its copies", *id));
+    session.note(
+        fmt::format("this is node {}; `sluice cluster status --wait` returns when it has its copies. Set cluster.join "
+                    "on all nodes, so that one with an empty disk waits instead of serving",
+                    *id));
   return outcome;
 }
 

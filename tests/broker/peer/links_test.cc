@@ -165,7 +165,10 @@ TEST_F(TwoNodes, AProcessThatStoodStillTellsItsShard) {
 
 TEST_F(TwoNodes, ACopyOfANodeIsRefusedWhileTheNodeIsConnected) {
   LinkedNode copy(network_, options(2, 99));
-  run(3s);
+  run(2s);
+  EXPECT_TRUE(one_.links.cloned().empty()) << "the node may have started again";
+  run(2s);
+  EXPECT_EQ(one_.links.cloned(), std::set{NodeId(2)});
   EXPECT_FALSE(copy.links.reachable(NodeId(1), kShared));
   EXPECT_TRUE(two_.links.reachable(NodeId(1), kShared));
   network_.block(one_.owner, two_.owner);

@@ -50,5 +50,62 @@ TEST(Copier, ItAsksWhileItWritesAndKeepsThePausesThatTheSourceNames) {
   }
 }
 
+/// Node 2 offers checkpoints to node 1. `source` answers for nodes 2 and 3.
+struct CopierSources : ::testing::Test {
+  CopierSources() {
+    EXPECT_TRUE(source.start());
+    source.create();
+    EXPECT_TRUE(source.produce("a"));
+    source.checkpoint();
+    for (std::int32_t id = 1; id <= 3; ++id)
+      follower.members.push_back({NodeId(id), "node-" + std::to_string(id), ServerRole::voter});
+    follower.waits_until_ready = false;
+    EXPECT_TRUE(follower.start());
+    follower.shard().connect_peers(
+        [](RaftGroupId, const RaftMessage&) {},
+        [this](NodeId node, const CopyQuestion& question, CopyAnswered done) {
+          follower.clock().call_after(
+              Nanos(1), [done = std::move(done), given = answer(node, question)]() mutable { done(given); });
+        });
+  }
+  Result<CopyAnswer> answer(NodeId node, const CopyQuestion& question) {
+    if (node == damaged || question.group == kControllerGroup) return fail(Errc::io_error, "its file is damaged");
+    std::vector<Result<CopyAnswer>> answers;
+    source.shard().answer(question, [&](Result<CopyAnswer> given) { answers.push_back(std::move(given)); });
+    source.run_until([&] { return !answers.empty(); });
+    return answers.at(0);
+  }
+  void offer(RaftGroupId group) {
+    RaftMessage message;
+    message.kind = RaftMessage::Kind::install_snapshot;
+    message.from = NodeId(2);
+    message.to = NodeId(1);
+    message.term = Term(9);
+    SnapshotMeta offered = source.checkpointed().value().snapshot;
+    offered.configuration = follower.members;
+    message.snapshot = offered;
+    follower.shard().receive(group, message);
+    follower.run(Millis(500));
+  }
+  bool has_copied() { return follower.replica().checkpoint_index() == source.replica().checkpoint_index(); }
+
+  ShardMachine source, follower;
+  NodeId damaged;
+};
+
+TEST_F(CopierSources, AnotherReplicaTakesThePlaceOfADamagedOne) {
+  damaged = NodeId(2);
+  offer(ShardMachine::kGroup);
+  EXPECT_TRUE(has_copied());
+}
+
+TEST_F(CopierSources, AStuckCopyGivesWayToOtherGroups) {
+  for (int round = 0; round < 6 && !has_copied(); ++round) {
+    offer(kControllerGroup);
+    offer(ShardMachine::kGroup);
+  }
+  EXPECT_TRUE(has_copied());
+}
+
 }  // namespace
 }  // namespace sluice::broker

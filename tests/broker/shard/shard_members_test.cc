@@ -51,6 +51,42 @@ TEST(ShardMembers, ASecondServerWaitsUntilACheckpointCoversAllDirectWrites) {
   EXPECT_EQ(m.values().size(), sent);
 }
 
+TEST(ShardMembers, AReplicaThatLacksManyBytesIsNotInSync) {
+  ShardMachine m;
+  m.members = with_standby();
+  ASSERT_TRUE(m.start());
+  m.shard().connect_peers([](RaftGroupId, const RaftMessage&) {}, {});
+  m.create();
+  RaftMessage result;
+  result.kind = RaftMessage::Kind::append_result;
+  result.from = NodeId(2);
+  result.to = NodeId(1);
+  result.term = m.replica().log().term();
+  result.last_log_index = m.replica().log().last_index();
+  m.shard().receive(ShardMachine::kGroup, result);
+  const auto in_sync_after = [&](int entries_of_100_kib) {
+    for (int nth = 0; nth < entries_of_100_kib; ++nth) EXPECT_TRUE(m.produce(std::string(100U << 10, 'v')));
+    return m.replica().log().replicas(std::chrono::hours(1)).in_sync.size();
+  };
+  EXPECT_EQ(in_sync_after(160), 2U);
+  EXPECT_EQ(in_sync_after(10), 1U);
+}
+
+TEST(ShardMembers, AnIdleDiskThatHangsIsNoticed) {
+  ShardMachine m;
+  ASSERT_TRUE(m.start());
+  const auto is_slow_after = [&](Millis time) {
+    for (; time > Millis(0); time -= Millis(100)) {
+      m.shard().look_for_faults();
+      m.run(Millis(100));
+    }
+    return m.shard().look_for_faults().disk_slow;
+  };
+  EXPECT_FALSE(is_slow_after(Millis(3'000)));
+  m.store.stall("", std::chrono::minutes(1));
+  EXPECT_TRUE(is_slow_after(Millis(2'200)));
+}
+
 /// A shard whose replicas follow node 2, in groups of three voters.
 struct ShardFollows : ::testing::Test, ShardMachine {
   ShardFollows() {

@@ -1,7 +1,12 @@
-"""A node is up, and its disk has changed a record. tests/sim/nodes has the other faults of living nodes."""
+"""Nodes with damaged files, copied directories and wrong addresses. tests/sim/nodes has the other faults of living nodes."""
+import json
+import shutil
+
 import clients
-from broker import wait_until
-from nodes import NOT_WHOLE, NodesTest
+from broker import run_to_end, wait_until
+from cli import LIMIT_S
+from confluent_kafka import Producer
+from nodes import NOT_WHOLE, NodesTest, copy_data, return_to
 
 
 class Damage(NodesTest):
@@ -27,3 +32,116 @@ class Damage(NodesTest):
         shown = self.run_cli("cluster", "status")
         self.assertEqual(shown.status, NOT_WHOLE)
         self.assertIn(f"Node {leader} has damaged files", shown.lines()[-1])
+
+    def test_a_node_outlives_the_deletion_of_the_segment_that_it_writes(self):
+        self.SETTINGS = {"log.checkpoint_idle_ms": "100"}
+        self.machine()
+        victim = self.grow()[1]
+        self.topic("t", "--partitions", "1")
+        self.ok("produce", "t", given=b"before\n")
+        [folder] = wait_until(victim.partition_directories, "the record is in a segment")
+        wait_until(lambda: list(folder.glob("*.log")) and not victim.has_open(folder), "the idle node closes its files")
+        shutil.rmtree(folder)
+        self.ok("produce", "t", given=b"after\n")
+        wait_until(lambda: [one["code"] for one in self.status(victim)["faults"]] == ["partitions_stopped"], "the status names the damage")
+        self.assertEqual(self.ok("consume", "t").lines(), ["before", "after"])
+
+    def test_a_member_is_not_told_to_restore_a_backup(self):
+        first, single = self.machine(), self.machine()
+        member = self.join(self.machine())
+        self.await_whole(first, member)
+        for node, advice in (member, (True, False)), (single, (False, True)):
+            node.terminate()
+            for checkpoint in node.data.glob("group-1/checkpoint-*"):
+                checkpoint.write_bytes(b"damaged")
+            status, _, err = run_to_end(*node.command()[1:])
+            self.assertEqual((status, ("join again" in err, "backup" in err)), (1, advice), err)
+
+
+class Copies(NodesTest):
+    def test_a_node_keeps_the_committed_records_that_the_others_have_lost(self):
+        self.machine()
+        first, second, third = self.grow()
+        self.topic("t", "--partitions", "1")
+        self.await_whole(first, second, third)
+        third.terminate()
+        copy = copy_data(third)
+        self.await_whole(third.start())
+        second.terminate()
+        self.ok("produce", "t", given=b"acknowledged\n")
+        self.assertEqual(self.ok("consume", "t").lines(), ["acknowledged"])
+        self.ok("config", "set", "colour=blue")
+        third.kill()
+        first.terminate()
+        return_to(third, copy)
+        second.launch()
+        third.start()
+        first.launch()
+        self.assertEqual(first.end_status(LIMIT_S), 1)
+        self.assertIn("leads without committed entries", first.log())
+        self.assertEqual(run_to_end("recover", "--yes", *first.command()[1:])[0], 0)
+        self.assertEqual(clients.values(first.start(), "t"), [b"acknowledged"])
+
+    def test_a_clone_ends_and_the_status_tells_of_it(self):
+        self.machine()
+        first, _, third = self.grow()
+        third.terminate()
+        clone = self.machine(start=False, shards=3)
+        return_to(clone, copy_data(third))
+        self.await_whole(third.start())
+        clone.launch()
+        self.assertEqual(clone.end_status(LIMIT_S), 3)
+        self.assertIn("another process runs as this node", clone.log())
+        wait_until(lambda: [(one["node"], one["code"]) for one in self.status(first)["faults"]] == [(3, "node_cloned")], "the status tells of it")
+
+    def test_a_member_that_has_stopped_cleanly_serves_nobody_without_a_majority(self):
+        self.machine()
+        first, *others = self.grow()
+        for node in first, *others:
+            node.terminate()
+        first.launch()
+        wait_until(lambda: first.log_lines("serves no clients"), "the node says that it waits")
+        self.assertEqual(first.terminate(), (0, ""))
+
+
+class Addresses(NodesTest):
+    def test_all_machines_get_new_addresses_at_once(self):
+        self.machine()
+        nodes = self.grow()
+        (self.scratch / "invitation").write_bytes(self.at(self.node, "cluster", "invite").out)
+        addresses = [self.peer_address(nth) for nth in (13, 11, 12)]
+        for node, address in zip(nodes, sorted(addresses)):
+            node.kill()
+            node.settings |= {"peer.listen": address, "cluster.join": ",".join(addresses), "cluster.key_file": self.scratch / "invitation"}
+        for node in nodes:
+            node.launch()
+        for node in nodes:
+            node.await_ready()
+        self.assertEqual([node["address"] for node in self.await_whole(*nodes)["nodes"]], sorted(addresses))
+
+    def test_the_client_address_of_another_member_is_refused(self):
+        first = self.machine()
+        second = self.machine({"kafka.advertise": first.address})
+        self.refused("cluster", "join", "--broker", str(second.data), given=self.at(first, "cluster", "invite").out,
+                     says=[f"node 1 has the address {first.address}", "kafka.advertise"])
+        second.settings["kafka.advertise"] = "127.0.0.1"
+        self.await_whole(self.join(second.restart()))
+        second.terminate()
+        status, out, err = run_to_end(*second.command()[1:], "--set", f"native.advertise=127.0.0.1:{first.native_port}", limit_s=LIMIT_S)
+        self.assertEqual((status, out, "native.advertise of its own" in err), (2, "", True), err)
+
+    def test_an_idle_kafka_producer_learns_of_the_growth(self):
+        first = self.machine({"cluster.hand_back_ms": "86400000"})
+        self.topic("t", "--partitions", "1")
+        known = set()
+        producer = Producer(clients.common(first) | {"statistics.interval.ms": 50,
+                                                     "stats_cb": lambda text: known.update(one["nodeid"] for one in json.loads(text)["brokers"].values())})
+        producer.produce("t", "before")
+        producer.flush(LIMIT_S)
+        others = [self.join(self.machine()) for _ in range(2)]
+        self.await_whole(*others)
+        wait_until(lambda: producer.poll(0) >= 0 and 2 in known, "the producer knows a second node")
+        first.kill()
+        producer.produce("t", "after")
+        self.assertEqual(producer.flush(LIMIT_S), 0)
+        self.assertEqual(clients.values(others[0], "t"), [b"before", b"after"])

@@ -197,6 +197,10 @@ class Broker:
     def cpu_seconds(self):
         return cpu_seconds(self.process.pid)
 
+    def has_open(self, folder):
+        """Whether the process has a file of this folder open."""
+        return any(os.path.dirname(os.path.realpath(link)) == os.path.realpath(folder) for link in pathlib.Path(f"/proc/{self.process.pid}/fd").iterdir())
+
     def _status_bytes(self, field):
         status = pathlib.Path(f"/proc/{self.process.pid}/status").read_text()
         return int(re.search(rf"{field}:\s+(\d+) kB", status)[1]) * 1024

@@ -28,6 +28,16 @@ def probe(address, path):
         connection.close()
 
 
+def copy_data(node):
+    """Copies the data directory of a stopped node, and returns the copy."""
+    return shutil.copytree(node.data, node.directory / "copy", ignore=shutil.ignore_patterns("*.sock"))
+
+
+def return_to(node, copy):
+    shutil.rmtree(node.data, ignore_errors=True)
+    shutil.copytree(copy, node.data)
+
+
 class NodesTest(CliTest):
     """`self.node` is the node at which commands are given, unless they name another one."""
 

@@ -44,7 +44,7 @@ std::string FailoverWorld::run() {
   add_machine();
   for (std::uint64_t more = random_.below(3);; --more) {
     run_until([this] { return lack_of_cluster(); });
-    run_for(Millis(1'100 + random_.below(600)));
+    if (failures_ == 0 || random_.one_in(2)) run_for(Millis(1'100 + random_.below(600)));
     if (!promises_.kept()) return promises_.violation();
     ++failures_;
     users_->jobs->allow_repeats();

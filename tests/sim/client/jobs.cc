@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <cstdlib>
 
 namespace sluice::client::sim {
@@ -73,7 +74,7 @@ void Jobs::publish() {
     const auto partition = static_cast<std::int32_t>(below(kPartitions));
     const std::string text = std::to_string(done_[partition].size()) + ':' + std::string(below(100), '.');
     if (!producer_.send(kTopic, {.value = text, .partition = partition})) return;
-    done_[partition].push_back(0);
+    done_[partition].emplace_back(0);
     ++counts_.published;
   }
 }
@@ -121,15 +122,23 @@ void Jobs::poll(Worker& worker) {
       });
 }
 
+/// Notes take a moment to arrive, and a leader that is cut off serves until it steps down.
+bool Jobs::may_repeat(SteadyTime done_at) const {
+  return std::ranges::any_of(failures_,
+                             [&](SteadyTime failed) { return done_at >= failed - 100ms && done_at <= failed + 1s; });
+}
+
 void Jobs::take(Worker& worker, Batch batch) {
   for (const Record& record : batch) {
     const auto number = static_cast<std::size_t>(std::atoll(std::string(record.value.value_or("")).c_str()));
-    std::vector<int>& done = done_[record.partition];
+    std::vector<SteadyTime>& done = done_[record.partition];
     if (number >= done.size() || static_cast<std::int64_t>(number) != record.offset)
       return promises_.broken(fmt::format("job {} of {} is at offset {}", number, record.partition, record.offset));
-    if (++done[number] > 1 && may_repeat_) continue;
-    if (done[number] > 1)
-      return promises_.broken(fmt::format("job {} of partition {} comes twice", number, record.partition));
+    if (const SteadyTime first = std::exchange(done[number], scheduler_.now()); first != SteadyTime(0)) {
+      if (may_repeat(first)) continue;
+      return promises_.broken(fmt::format("job {} of partition {} comes twice, at {} and {} ms", number,
+                                          record.partition, first / 1ms, scheduler_.now() / 1ms));
+    }
     ++counts_.done;
     promises_.note(4, number);
   }
@@ -141,7 +150,7 @@ std::string Jobs::unsettled() const {
     return fmt::format("{} jobs published, {} acknowledged", counts_.published, acknowledged_);
   for (std::int32_t partition = 0; partition < kPartitions; ++partition)
     for (std::size_t number = 0; number < done_[partition].size(); ++number)
-      if (done_[partition][number] == 0)
+      if (done_[partition][number] == SteadyTime(0))
         return fmt::format("job {} of partition {} was done by nobody; {} of {} were", number, partition, counts_.done,
                            counts_.published);
   return "";

@@ -27,7 +27,8 @@ class Jobs {
   ~Jobs();
 
   /// The leader after a crash does not know of the last claims.
-  void allow_repeats() { may_repeat_ = true; }
+  /// Call this at a failure: the jobs of that moment may come once more.
+  void allow_repeats() { failures_.push_back(scheduler_.now()); }
   void step(bool publish);
   /// Whether every job was done.
   bool settled() const { return unsettled().empty(); }
@@ -49,6 +50,7 @@ class Jobs {
   void subscribe(Worker& worker);
   void poll(Worker& worker);
   void take(Worker& worker, Batch batch);
+  bool may_repeat(SteadyTime done_at) const;
   std::uint64_t below(std::uint64_t n) { return random_.below(n); }
 
   SimScheduler& scheduler_;
@@ -57,9 +59,10 @@ class Jobs {
   Process& publisher_;
   Producer producer_;
   const bool from_start_;
-  bool making_ = false, made_ = false, may_repeat_ = false;
-  std::deque<Worker> workers_;          ///< a deque, because the workers must keep their addresses
-  std::vector<int> done_[kPartitions];  ///< how often each job was done, by number
+  bool making_ = false, made_ = false;
+  std::vector<SteadyTime> failures_;
+  std::deque<Worker> workers_;                 ///< a deque, because the workers must keep their addresses
+  std::vector<SteadyTime> done_[kPartitions];  ///< when each job was last done, by number; 0: never
   std::uint64_t acknowledged_ = 0;
   int closing_ = 0;
   Counts counts_;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "broker/app/directory/cluster_files.h"
+#include "broker/app/recover/recovery.h"
 #include "protocol/base/log.h"
 
 namespace sluice::broker::sim {
@@ -65,6 +66,28 @@ void Machine::remove_file(const std::string& path) {
     disk.remove(path, [](const Result<void>& removed) { CHECK(removed.has_value()); });
     disk.wait();
   });
+}
+
+void Machine::recover() {
+  log_info("---- node {} is recovered", id_.value);
+  for (bool finished = false; !finished; store_->crash(seams_.random)) {
+    SimClock clock(seams_.scheduler, seams_.scheduler.new_owner());
+    SimDisk disk(*store_, clock, seams_.random);
+    std::uint64_t waits_left = seams_.random.below(seams_.random.one_in(2) ? 100 : 100'000);
+    const auto wait = [&] {
+      seams_.scheduler.run_for(Millis(1));
+      return waits_left-- > 0 ? Result<void>() : fail(Errc::shutting_down, "the power fails");
+    };
+    {
+      Recovery recovery(settings_, read_identity(disk, settings_.data_dir).value()->identity,
+                        {disk, clock, seams_.random, wait});
+      const auto outcome = recovery.read().and_then([&](WallTime) { return recovery.run(); });
+      finished = outcome || outcome.error().code != Errc::shutting_down;
+      if (finished && !outcome) seams_.violate("the recovery fails: " + outcome.error().message);
+    }
+    seams_.scheduler.cancel_owner(clock.owner());
+  }
+  id_ = NodeId(1);
 }
 
 // ---- Starting ----

@@ -53,6 +53,8 @@ class Machine {
   SimStore& store() { return *store_; }
   /// Removes a file of a machine that is off.
   void remove_file(const std::string& path);
+  /// Makes a single node of a machine that is off. The power fails during some attempts.
+  void recover();
   /// The next start runs a program of this level.
   void install(std::uint32_t level) { settings_.level = level; }
 

@@ -13,6 +13,7 @@ namespace sluice::broker::sim {
 namespace {
 
 constexpr Nanos kServesWithin = std::chrono::seconds(3), kSettlesWithin = std::chrono::seconds(60);
+constexpr Millis kDeathShowsWithin{1'000};
 
 ClusterHealth health_at(const Machine& machine) { return health_of(machine.life()->api(0).cluster(), machine.id()); }
 
@@ -147,9 +148,45 @@ std::string NodesWorld::unnamed(NodeId node, std::string_view code) const {
   return {};
 }
 
+bool NodesWorld::may_one_die() const {
+  return std::ranges::any_of(
+      running(), [](const Machine* node) { return node->serves() && health_at(*node).without_failover == 0; });
+}
+
+/// Takes the place of a storm, so the status is tested while nodes join, leave and catch up.
+void NodesWorld::kill_whenever_allowed() {
+  for (int kills = 0; kills < 3 && ok(); ++kills) {
+    for (const SteadyTime noticed = scheduler_.now() + kDeathShowsWithin; scheduler_.now() < noticed;) step();
+    revives_ = true;
+    kill_when_allowed();
+  }
+  revives_ = true;
+}
+
+void NodesWorld::recover_survivor() {
+  to_remove_ = to_drain_ = {};
+  const std::vector<Machine*> nodes = running();
+  Machine& survivor = *nodes[random_.below(nodes.size())];
+  const auto before = survivor.life()->api(0).cluster().groups();
+  for (Machine* const node : nodes) die(*node);
+  survivor.recover();
+  survivor.boot();
+  run_until(kSettlesWithin, [&] { return survivor.serves() ? "" : "the survivor does not serve"; });
+  if (!ok()) return;
+  const ClusterView& view = survivor.life()->api(0).cluster();
+  if (view.node_rows().size() != 1) violate("the survivor knows other nodes");
+  for (const auto& [group, was] : before)
+    if (survivor.life()->replica(group).log().term() < was.term.plus(86'400))
+      violate("a term of the lost nodes may come again");
+  users_->expect_mended_position();
+  users_->check_everything();
+  expect_service();
+  run_until(kSettlesWithin, [this] { return users_->waits_for(); });
+}
+
 void NodesWorld::kill_when_allowed() {
-  const auto allows = [](const Machine* node) { return node->serves() && health_at(*node).without_failover == 0; };
-  run_until(kSettlesWithin, [&] { return std::ranges::any_of(running(), allows) ? "" : "no node may die"; });
+  run_until(kSettlesWithin, [this] { return may_one_die() && users_->first_partition() ? "" : "no node may die"; });
+  revives_ = false;
   const std::vector<Machine*> nodes = running();
   die(*nodes[random_.below(nodes.size())]);
   expect_service();

@@ -85,6 +85,7 @@ std::string NodesWorld::run() {
   if (ok()) fail_over();
   if (ok()) users_->check_everything();
   run_until(kCalm, [this] { return users_->waits_for(); });
+  if (ok() && random_.one_in(3)) recover_survivor();
   for (const auto& machine : machines_) counts_.copies += machine->copies();
   return violation_;
 }
@@ -184,6 +185,7 @@ void NodesWorld::ask_for_change() {
 // ---- The nemesis ----
 
 void NodesWorld::storm() {
+  if (random_.one_in(5)) return kill_whenever_allowed();
   revives_ = true;
   const std::uint64_t trouble_one_in = 20 + random_.below(100);
   for (const SteadyTime end = scheduler_.now() + kStorm; ok() && scheduler_.now() < end; step())

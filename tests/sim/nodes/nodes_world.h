@@ -5,6 +5,7 @@
 // or restored from an old copy, or all get a newer release. In the calm after each storm, all replicas must be equal, and
 // all nodes must agree on topics, leaders and settings. One node is alive and wrong for a while (nodes_faults.cc).
 // Then the controller's node dies. The other two must have new leaders in time, and everything that was acknowledged.
+// In some seeds a second node is lost, and the survivor is recovered.
 #pragma once
 
 #include <memory>
@@ -77,6 +78,9 @@ class NodesWorld {
   void expect_fault(const Machine& victim, std::string_view code);
   std::string unnamed(NodeId node, std::string_view code) const;
   void kill_when_allowed();
+  bool may_one_die() const;
+  void kill_whenever_allowed();
+  void recover_survivor();
 
   const std::uint64_t seed_;
   SeededRandom random_;

@@ -6,6 +6,7 @@
 // - A person searches a topic whose oldest records are being deleted (users_search.cc).
 #pragma once
 
+#include <algorithm>
 #include <functional>
 #include <map>
 #include <set>
@@ -25,6 +26,8 @@ class Users {
   void wind_down() { winding_down_ = true; }
   /// Reads back everything that was acknowledged.
   void check_everything();
+  /// The consumer commits any offsets. A recovery moves its position back to the end of the partition.
+  void expect_mended_position() { position_ = std::min<std::int64_t>(position_, producers_.front().acknowledged); }
   /// Writes a record of the true time to each Raft group, and reads the first record of first_partition().
   void probe();
   bool probes() const { return probes_ > 0; }

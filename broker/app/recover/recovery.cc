@@ -1,0 +1,207 @@
+#include "broker/app/recover/recovery.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/app/directory/journal_directory.h"
+#include "broker/app/shard_unit.h"
+#include "broker/core/coordinator_topics.h"
+#include "broker/core/groups/group_rows.h"
+
+namespace sluice::broker {
+namespace {
+
+/// Leader epochs have 31 bits, and rise by the age in seconds.
+constexpr std::chrono::years kOldestRecoverable{10};
+constexpr std::chrono::days kAddedToAge{1};
+
+NodeIdentity single_node_of(NodeIdentity identity, Random& random) {
+  if (!identity.in_cluster()) return identity;
+  std::erase(identity.needs, kNeedsCluster);
+  std::erase(identity.needs, kNeedsRecovering);
+  identity.add_need(kNeedsRecovered);
+  return {new_identity(random, identity.shards).cluster_id,
+          NodeId(1),
+          identity.shards,
+          std::move(identity.needs),
+          identity.guarded,
+          identity.groups};
+}
+
+}  // namespace
+
+Recovery::Recovery(Settings settings, NodeIdentity found, RecoverySeams seams)
+    : settings_(std::move(settings)),
+      found_(std::move(found)),
+      seams_(std::move(seams)),
+      single_(single_node_of(found_, seams_.random)) {
+  const auto producers = make_producer_budget(settings_.max_producers);
+  for (ShardId id(0); id.value < single_.shards; id = id.next())
+    shards_.push_back(
+        std::make_unique<Shard>(shard_options(settings_, single_, id),
+                                ShardSeams{seams_.disk, seams_.clock, seams_.random, *this, producers, [] {},
+                                           [this](const Error& error) { outcome_ = fail(error); }}));
+}
+
+Recovery::~Recovery() {
+  while (seams_.disk.in_flight() > 0) seams_.disk.wait();
+}
+
+Result<WallTime> Recovery::read() {
+  WallTime newest{0};
+  for (const auto& shard : shards_) {
+    const auto replayed = shard->replay(found_.in_cluster());
+    if (!replayed) return fail(replayed.error());
+    newest = std::max(newest, *replayed);
+  }
+  for (const RaftGroupId group : all_groups(found_))
+    if (replica(group).checkpoint_index() == LogIndex())
+      return fail(Errc::invalid_argument,
+                  fmt::format("this node has not copied group {} since it joined; recover another node, or a backup",
+                              group.value));
+  const Millis age = newest == WallTime(0) ? Millis(0) : std::max(seams_.clock.wall() - newest, Millis(0));
+  if (age > kOldestRecoverable)
+    return fail(Errc::invalid_argument, "the data seems to be more than ten years old; set this machine's clock");
+  more_terms_ = static_cast<std::uint64_t>((age + kAddedToAge) / std::chrono::seconds(1));
+  return newest;
+}
+
+Result<std::vector<std::string>> Recovery::run() {
+  auto done = begin().and_then([this] { return mend_rows(); });
+  for (const auto& [name, topic] : view_.topics())
+    if (done) done = mend_topic(topic);
+  if (const TopicInfo* const positions = view_.find(kGroupsTopic))
+    for (PartitionIndex index(0); done && index.value < kCoordinatorPartitions; index = index.next())
+      done = mend_positions(*positions, index);
+  return done.and_then([this] { return finish(); }).map([this] { return mended_; });
+}
+
+// ---- The shards ----
+
+Result<void> Recovery::turn_until(const std::function<bool()>& reached) {
+  while (outcome_ && !reached()) {
+    bool worked = false;
+    for (const auto& shard : shards_) {
+      worked |= shard->turn();
+      if (shard->disk_full()) return fail(Errc::no_space, "the disk is full; make room on it");
+    }
+    if (auto waited = worked ? Result<void>() : seams_.wait(); !waited) return waited;
+  }
+  return outcome_;
+}
+
+Result<void> Recovery::await_answers() {
+  return turn_until([this] { return unanswered_ == 0; });
+}
+
+void Recovery::take_answer(const Result<void>& outcome) {
+  --unanswered_;
+  if (outcome_) outcome_ = outcome;
+}
+
+Result<void> Recovery::begin() {
+  if (found_.in_cluster()) {
+    NodeIdentity marked = found_;
+    marked.add_need(kNeedsRecovering);
+    if (auto written = write_identity(seams_.disk, settings_.data_dir, marked); !written) return written;
+  }
+  for (const auto& shard : shards_)
+    if (auto started = shard->start_alone(more_terms_); !started) return started;
+  for (const RaftGroupId group : all_groups(single_)) {
+    const Replica& forced = replica(group);
+    if (auto led = turn_until([&] { return forced.ready() || forced.stopped(); }); !led) return led;
+    if (forced.stopped()) return fail(Errc::corrupt, fmt::format("group {} can't apply its log", group.value));
+  }
+  return {};
+}
+
+/// The checkpoints of the drain have the new cluster id.
+Result<void> Recovery::finish() {
+  unanswered_ = shards_.size();
+  for (const auto& shard : shards_) shard->drain([this] { take_answer({}); });
+  return await_answers()
+      .and_then([this] { return write_journal_owner(seams_.disk, settings_, single_); })
+      .and_then([this] { return write_identity(seams_.disk, settings_.data_dir, single_); });
+}
+
+// ---- Mending. The groups of a survivor have lost different tails ----
+
+const Partition* Recovery::find(const TopicInfo& topic, PartitionIndex index) const {
+  const auto nth = static_cast<std::size_t>(index.value);
+  return nth < topic.partitions.size() ? replica(topic.partitions[nth].group).find({topic.id, index}) : nullptr;
+}
+
+Result<void> Recovery::write_rows(std::vector<TableWrite> writes) {
+  ++unanswered_;
+  replica(kControllerGroup)
+      .submit(WriteTableCommand{std::string(kClusterTable), std::move(writes)},
+              [this](const Result<std::uint64_t>& written) { take_answer(written.map([](std::uint64_t) {})); });
+  return await_answers();
+}
+
+/// The next start writes the row of this node.
+Result<void> Recovery::mend_rows() {
+  for (const auto& [key, row] : replica(kControllerGroup).table(kClusterTable)->rows())
+    if (auto known = view_.apply_row(key, row.value, row.revision); !known) return known;
+  const std::int64_t floor = view_.epoch_floor() + static_cast<std::int64_t>(more_terms_);
+  std::vector<TableWrite> writes{{std::string(kEpochFloorKey), encode_number_row(floor), {}}};
+  if (view_.level() != 0) writes.push_back({std::string(kLevelKey), std::nullopt, {}});
+  if (found_.in_cluster())
+    for (const auto& [id, row] : view_.node_rows()) writes.push_back({node_row_key(id), std::nullopt, {}});
+  return write_rows(std::move(writes));
+}
+
+/// The next start finishes a topic that is being created. Its partitions that exist stay as they are.
+Result<void> Recovery::mend_topic(const TopicInfo& topic) {
+  std::size_t missing = 0;
+  for (PartitionIndex index(0); const PartitionPlacement& placed : topic.partitions) {
+    if (placed.group != kControllerGroup && find(topic, index) == nullptr) ++missing;
+    index = index.next();
+  }
+  if (missing == 0 || topic.phase != TopicPhase::live) return {};
+  mended_.push_back(
+      fmt::format("This node lacked {} of the partitions of topic {}. They begin empty.", missing, topic.name));
+  TopicInfo again = topic;
+  again.phase = TopicPhase::creating;
+  again.partitions.insert(again.partitions.end(), topic.growing.begin(), topic.growing.end());
+  again.growing.clear();
+  again.altering = false;
+  return write_rows({{topic_row_key(topic.name), encode_topic_row(again), {}}});
+}
+
+/// A group whose position is beyond the end of a partition would skip its next records.
+Result<void> Recovery::mend_positions(const TopicInfo& positions, PartitionIndex index) {
+  const Partition* const stored = find(positions, index);
+  if (stored == nullptr || !stored->latest) return {};
+  std::vector<SharedBytes> batches;
+  stored->latest->for_each(all_offsets_prefix(), {}, [&](std::string_view key, const LatestRecord& record) {
+    const auto of = parse_offset_key(key);
+    auto position = decode_offset(record.value, record.headers);
+    if (!of || !position) return true;
+    const TopicInfo* const topic = view_.find(of->topic);
+    const Partition* const partition = topic == nullptr ? nullptr : find(*topic, of->partition);
+    const Offset end = partition == nullptr ? Offset(0) : partition->state.end_offset();
+    if (topic == nullptr || position->offset <= end) return true;
+    mended_.push_back(fmt::format("Group {:?} goes back from offset {} to {}, where partition {} of topic {} ends.",
+                                  of->group, position->offset.value, end.value, of->partition.value, of->topic));
+    position->offset = end;
+    position->leader_epoch = LeaderEpoch(-1);
+    BatchBuilder builder({});
+    builder.add(seams_.clock.wall().count(), as_bytes(key), as_bytes(encode_offset(*position)),
+                offset_headers(*position));
+    batches.push_back(SharedBytes::take(builder.build()));
+    return true;
+  });
+  for (const SharedBytes& batch : batches) {
+    ++unanswered_;
+    replica(positions.partitions[static_cast<std::size_t>(index.value)].group)
+        .append({stored->state.id(), parse_batch_header(batch).value(), batch, false,
+                 [this](const Result<AppendResult>& result) { take_answer(result.map([](const AppendResult&) {})); }});
+    if (auto appended = await_answers(); !appended) return appended;
+  }
+  return {};
+}
+
+}  // namespace sluice::broker

@@ -1,0 +1,74 @@
+// Recovery makes a single node of a stopped data directory: that of a cluster's survivor, or an old copy.
+//
+// It runs the shards without services or listeners. Each group gets this node as its only server, and commits its whole
+// log. Clients outlive a disaster, so terms and leader epochs rise above all that the lost history may have used. A member
+// becomes node 1 of a new cluster, so it can't disturb nodes that still live.
+//
+// Invariants: read() changes no data. A recovery can be repeated after a crash at any step. Until one has finished, a
+// member's directory has the need "recovering", which every start refuses. Thread safety: one thread.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "broker/app/directory/data_directory.h"
+#include "broker/app/settings/settings.h"
+#include "broker/shard/shard.h"
+
+namespace sluice::broker {
+
+struct RecoverySeams {
+  storage::Disk& disk;
+  Clock& clock;
+  Random& random;
+  std::function<Result<void>()> wait;  ///< lets the disk and the clock's timers go on; an error ends the recovery
+};
+
+class Recovery final : private ApplyObserver {
+ public:
+  Recovery(Settings settings, NodeIdentity found, RecoverySeams seams);
+  ~Recovery() override;
+  Recovery(const Recovery&) = delete;
+  Recovery& operator=(const Recovery&) = delete;
+
+  /// Returns the time of the newest entry. Errors: those of a start; invalid_argument (a group is missing, or the clock is
+  /// wrong).
+  Result<WallTime> read();
+  /// Call it after read(). Returns a sentence for each thing that it has mended.
+  Result<std::vector<std::string>> run();
+
+ private:
+  // ApplyObserver
+  void partition_changed(const PartitionId&, bool) override {}
+  void table_row_changed(const std::string&, const std::string&, const std::optional<std::string>&,
+                         std::uint64_t) override {}
+  void leadership_changed(RaftGroupId, const GroupLeadership&) override {}
+
+  Result<void> turn_until(const std::function<bool()>& reached);
+  Result<void> await_answers();
+  void take_answer(const Result<void>& outcome);
+  Replica& replica(RaftGroupId group) const { return *shards_[group.value % shards_.size()]->replica(group); }
+  const Partition* find(const TopicInfo& topic, PartitionIndex index) const;
+  Result<void> write_rows(std::vector<TableWrite> writes);
+  Result<void> begin();
+  Result<void> mend_rows();
+  Result<void> mend_topic(const TopicInfo& topic);
+  Result<void> mend_positions(const TopicInfo& positions, PartitionIndex index);
+  Result<void> finish();
+
+  const Settings settings_;
+  const NodeIdentity found_;
+  const RecoverySeams seams_;
+  NodeIdentity single_;
+  std::uint64_t more_terms_ = 0;
+  ClusterView view_;
+  std::vector<std::string> mended_;
+  std::size_t unanswered_ = 0;
+  Result<void> outcome_;  ///< the first error of a shard or an answer
+  std::vector<std::unique_ptr<Shard>> shards_;
+};
+
+}  // namespace sluice::broker

@@ -1,0 +1,126 @@
+"""`sluiced recover` makes a single node of a survivor, or of an old copy. tests/sim/nodes cuts its power."""
+import json
+import shutil
+
+import clients
+from broker import run_to_end
+from cli import LIMIT_S, OnTerminal
+from confluent_kafka import TopicPartition
+from nodes import NodesTest, copy_data, return_to
+
+
+def recover(node, *flags):
+    return run_to_end("recover", *flags, *node.command()[1:], limit_s=LIMIT_S)
+
+
+def identity(node):
+    return json.loads((node.data / "node.json").read_text())
+
+
+def epoch(node):
+    """The leader epoch of the last batch of the only topic, which a stop writes to its segment."""
+    node.terminate()
+    rest = max(node.partition_directories()[0].glob("*.log")).read_bytes()
+    while rest.strip(b"\0"):
+        last, rest = int.from_bytes(rest[12:16]), rest[12 + int.from_bytes(rest[8:12]):]
+    return last
+
+
+class Survivor(NodesTest):
+    def test_the_last_of_three_has_all_records_and_grows_again(self):
+        self.machine()
+        self.topic("t", "--partitions", "8")
+        self.ok("produce", "t", given=b"a\nb\nc\n")
+        self.ok("config", "set", "colour=blue")
+        first, survivor, third = self.grow()
+        old = identity(survivor)
+        for node in first, third:
+            self.rebuild(node)
+        survivor.kill()
+
+        status, out, err = recover(survivor, "--yes")
+        self.assertEqual((status, err), (0, ""))
+        self.assertIn("Keep the other nodes off", out)
+        self.assertNotEqual(identity(survivor)["cluster_id"], old["cluster_id"])
+        self.node = survivor.start()
+        self.assertIn("single node", self.ok("cluster", "status").out.decode())
+        self.assertEqual(self.ok("config", "get", "colour").lines(), ["blue"])
+        self.ok("changes")
+        self.ok("produce", "t", given=b"d\n")
+        self.await_whole(self.join(first.start()), self.join(third.start()))
+        survivor.kill()
+        self.node = third
+        self.assertEqual(sorted(self.ok("consume", "t").lines()), ["a", "b", "c", "d"])
+
+    def test_the_second_of_two_keeps_its_logins_and_its_separate_journal(self):
+        first = self.machine({"auth.new_directory": "guarded"})
+        login = self.at(first, "auth", "user", "add", "anna", "--admin").lines()[0].split("@")[0]
+        self.at(first, "topic", "create", "t")
+        second = self.join(self.machine({"journal_dir": self.scratch / "journals"}))
+        self.await_whole(first, second)
+        second.kill()
+        self.assertEqual(recover(second, "--yes")[0], 0)
+        self.node = second.start()
+        self.ok("topic", "describe", "t", SLUICE_BROKER=f"{login}@{self.broker_text()}")
+        self.assertEqual(self.run_cli("topic", "list").status, 77)
+
+    def test_groups_that_have_lost_different_tails_are_mended(self):
+        node = self.machine()
+        self.topic("early", "--partitions", "2")
+        member = clients.consumer(node, **{"group.id": "g"})
+        member.commit(offsets=[TopicPartition("early", 0, 40)], asynchronous=False)
+        member.close()
+        node.terminate()
+        copy = copy_data(node)
+        node.start()
+        self.topic("late", "--partitions", "8")
+        node.terminate()
+        for name in "shard-1", "group-1", "group-3", "group-5", "group-7":
+            shutil.rmtree(node.data / name)
+            shutil.copytree(copy / name, node.data / name)
+
+        _, out, _ = recover(node, "--yes")
+        self.assertIn("lacked 4 of the partitions of topic late", out)
+        self.assertIn("goes back from offset 40 to 0", out)
+        node.start()
+        for partition in range(8):
+            self.assertEqual(clients.produce(node, "late", ["x"], partition), [(partition, 0)])
+        member = clients.consumer(node, **{"group.id": "g"})
+        self.addCleanup(member.close)
+        self.assertEqual(member.committed([TopicPartition("early", 0)], LIMIT_S)[0].offset, 0)
+
+
+class OldCopy(NodesTest):
+    def test_no_leader_epoch_comes_again(self):
+        node = self.machine()
+        self.topic("t", "--partitions", "1")
+        node.terminate()
+        copy, before = copy_data(node), identity(node)
+        clients.produce(node.start().restart(), "t", ["lost"])
+        lost = epoch(node)
+        return_to(node, copy)
+        self.assertEqual(recover(node, "--yes")[0], 0)
+        self.assertEqual(identity(node), before)
+        self.assertEqual(clients.produce(node.start(), "t", ["new"]), [(0, 0)])
+        self.assertGreater(epoch(node), lost)
+
+    def test_it_asks_and_refuses(self):
+        node = self.machine()
+        self.assertEqual(recover(node, "--yes")[0], 3)
+        node.terminate()
+        for answer, status in ("n", 1), ("y", 0):
+            terminal = OnTerminal(self, "recover", *node.command()[1:], program=node.program)
+            terminal.expect(r"All later writes are lost.\s+Recover it")
+            terminal.type(answer + "\n")
+            self.assertEqual(terminal.end(), status)
+        status, _, err = run_to_end("recover", "--yes", "--data-dir", str(self.scratch / "none"))
+        self.assertEqual((status, "no data directory" in err, (self.scratch / "none").exists()), (2, True, False))
+
+    def test_a_start_refuses_a_recovery_that_has_not_finished(self):
+        node = self.machine()
+        self.at(node, "cluster", "invite")
+        node.terminate()
+        (node.data / "node.json").write_text(json.dumps(identity(node) | {"needs": ["cluster", "recovering"]}))
+        self.assertIn("run it again", run_to_end(*node.command()[1:])[2])
+        self.assertEqual(recover(node, "--yes")[0], 0)
+        node.start()
