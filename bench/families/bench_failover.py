@@ -5,20 +5,29 @@ A probe for each node sends it a record for every group, every 5 ms. So these fi
 import argparse
 import contextlib
 import itertools
+import os
 import statistics
+import sys
 import threading
 import time
 from collections.abc import Callable
 from typing import Any
 
+import bench_against
 import bench_load as load
 import bench_servers as servers
 import cluster_site
 import wire
+from bench_fetch import LOG_MIB, consume
 from bench_figures import Figure, Table
+from confluent_kafka import Producer
+
+sys.path.append(str(servers.ROOT / "tests" / "released"))
+import releases  # noqa: E402
 
 Fault = Callable[[Any], contextlib.AbstractContextManager]
 PARTITIONS, EVERY_S, FAILURES_A_ROUND = 8, 0.005, 3
+UNCHECKED = "b11f1df"
 
 
 class Probes:
@@ -66,21 +75,68 @@ def faults_of(site: cluster_site.Site) -> dict[str, tuple[Fault, int]]:
             "a drain": (site.drained, 100)}
 
 
-def measure(rounds: int) -> list[Figure]:
+def pause_figures(site: cluster_site.Site, probes: Probes, rounds: int, faults: dict[str, tuple[Fault, int]]) -> list[Figure]:
     figures = []
+    for name, (fault, bound) in faults.items():
+        pauses = []
+        for nth in list(range(FAILURES_A_ROUND)) * rounds:
+            site.await_balance()
+            pauses += probes.pauses(nth, fault(site.nodes[nth]))
+        for title, value, limit in (("p50", statistics.median(pauses), None), ("p99", sorted(pauses)[len(pauses) * 99 // 100], bound)):
+            figures.append(Figure("failover", f"after {name}, {title}", "ms", "", limit, digits=0))
+            figures[-1].add(None, value)
+    return figures
+
+
+def keep_writing(site: cluster_site.Site, probes: Probes) -> None:
+    """Keeps several writes of each group in flight."""
+    producer = Producer({"bootstrap.servers": site.nodes[0].address, "linger.ms": 0, "log_level": 0})
+    while not probes.over:
+        for partition in range(PARTITIONS):
+            producer.produce("bench", bytes(1024), partition=partition)
+        producer.poll(0)
+        time.sleep(EVERY_S)
+
+
+def measure(rounds: int) -> list[Figure]:
     with cluster() as site:
         site.join()
         site.sluice("topic", "create", "bench", "--partitions", str(PARTITIONS))
         probes = Probes(site.nodes)
-        for name, (fault, bound) in faults_of(site).items():
-            pauses = []
-            for nth in list(range(FAILURES_A_ROUND)) * rounds:
-                site.await_balance()
-                pauses += probes.pauses(nth, fault(site.nodes[nth]))
-            for title, value, limit in (("p50", statistics.median(pauses), None), ("p99", sorted(pauses)[len(pauses) * 99 // 100], bound)):
-                figures.append(Figure("failover", f"after {name}, {title}", "ms", "", limit, digits=0))
-                figures[-1].add(None, value)
+        figures = pause_figures(site, probes, rounds, faults_of(site))
+        site.allow_faults()
+        figures += pause_figures(site, probes, rounds, {"a hung disk": (lambda node: site.faulty(node, "disk_slow", hangs=True), 3000)})
+        for node in site.nodes:
+            node.set_faults(sync_ms=10)
+        threading.Thread(target=keep_writing, args=(site, probes), daemon=True).start()
+        figures += pause_figures(site, probes, rounds, {"a drain under load, syncs of 10 ms": (site.drained, 100)})
         probes.over = True
+    return figures
+
+
+def read_rates(program: str, journal_mib: int) -> tuple[float, float]:
+    """The MB/s of a consumer whose log is on the disk, and then in the page cache."""
+    with bench_against.brokers_run(program), servers.Scratch() as directory:
+        broker = servers.Broker(directory, journal_mib)
+        broker.topic("bench")
+        servers.measured(broker, directory, mib=LOG_MIB, **servers.BULK)
+        broker.restart()
+        for path in broker.data.glob("group-*/*/*.log"):
+            with open(path, "rb") as segment:
+                os.posix_fadvise(segment.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
+        cold, warm = (consume(broker, mib=LOG_MIB - 1)["mb_per_s"] for _ in range(2))
+        broker.stop()
+    return cold, warm
+
+
+def read_figures(options: argparse.Namespace) -> list[Figure]:
+    figures = [Figure("failover", f"reading from {source} with the CRC check", "MB/s", "release 0.2.0", bound, at_least=True, digits=0)
+               for source, bound in (("the disk", 0.9), ("the page cache", None))]
+    programs = [str(releases.programs_of(UNCHECKED) / "sluiced"), os.environ["SLUICED"]]
+    for nth in range(options.rounds):
+        rates = {program: read_rates(program, options.journal_mib) for program in (programs[::-1] if nth % 2 else programs)}
+        for figure, old, new in zip(figures, rates[programs[0]], rates[programs[1]]):
+            figure.add(old, new)
     return figures
 
 
@@ -88,4 +144,6 @@ def run(options: argparse.Namespace) -> Table:
     return Table("failover", "from the last acknowledgement of a group to the next", [
         f"{FAILURES_A_ROUND * options.rounds} failures of each kind, of each node in turn. The figures are over all groups that the node has led.",
         "A probe sends each node a record for every group every 5 ms. Three nodes with two shards share the cores and one disk.",
-    ], cluster_site.as_router(lambda: measure(options.rounds)))
+        "The faulty disks are a preloaded `fdatasync()`. The load is one more producer, with 1 KiB for every group every 5 ms.",
+        f"One consumer reads {LOG_MIB} MiB from a single node. Its peer is release 0.2.0, which checks no CRC.",
+    ], cluster_site.as_router(lambda: measure(options.rounds)) + read_figures(options))

@@ -106,6 +106,10 @@ class History:
         sent = self.sent
         self.until(lambda: min(self.acknowledged) > sent + 1, "all partitions acknowledge")
 
+    def stored(self):
+        command = self.site.program, "--broker", self.site.nodes[0].ip, "consume", TOPIC, "--format", r"%p %o %v\n"
+        return [tuple(map(int, line.split())) for line in subprocess.run(command, capture_output=True, check=True).stdout.splitlines()]
+
     def finish(self):
         self.writes = False
         self.until(lambda: self.acknowledged == self.read == [self.sent] * PARTITIONS, "all records are acknowledged and read")
@@ -114,6 +118,4 @@ class History:
             with contextlib.closing(Consul(node, "")) as consul:
                 self.until(lambda: consul.get(f"/v1/kv/config/application/number-{self.setting % 2000}?raw").body == b"%d" % self.setting,  # noqa: B023
                            "each node has the last setting")
-        stored = self.site.program, "--broker", self.site.nodes[0].ip, "consume", TOPIC, "--format", r"%p %o %v\n"
-        records = [tuple(map(int, line.split())) for line in subprocess.run(stored, capture_output=True, check=True).stdout.splitlines()]
-        assert sorted(records) == [(partition, nth, nth) for partition in range(PARTITIONS) for nth in range(self.sent)], "the stored records differ"
+        assert sorted(self.stored()) == [(partition, nth, nth) for partition in range(PARTITIONS) for nth in range(self.sent)], "the stored records differ"

@@ -1,4 +1,4 @@
-"""Three nodes, each on a host of its own, and faults of their network. The calling process routes between them.
+"""Three nodes, each on a host of its own, and faults of their network, disks and clocks. The calling process routes between them.
 
 The hosts are network namespaces in a user namespace. So they need no root, they end with their processes, and nothing in
 them reaches another network. A cut drops packets, and closes no connection.
@@ -13,6 +13,7 @@ import re
 import select
 import shutil
 import signal
+import struct
 import subprocess
 import traceback
 
@@ -24,6 +25,7 @@ ALL_NODES = "sluice.example"  # it has the addresses of the members
 NODES_NETWORK, CLIENTS_IP, NOBODY = "192.0.2.0/25", "192.0.2.129", "02:00:00:00:00:00"
 NEW_MOUNTS = 0x20000
 LIMIT_S = 120
+IN_FIRST_RECORD = 70
 
 
 class NoNamespaces(Exception):
@@ -80,6 +82,7 @@ class Node(broker.Broker):
         super().__init__(directory, settings={"kafka.advertise": NAMES[nth], "http.listen": "0.0.0.0:8500", "dns.listen": "0.0.0.0:8600",
                                               "cluster.hand_back_ms": "500"} | settings)
         self.port, self.native_port = 9092, 4150
+        self.preload = []
         self.wire, self.gateway, self.ip = f"wire{nth}", f"192.0.2.{4 * nth + 1}", f"192.0.2.{4 * nth + 2}"
         self.http_address, self.dns_address = f"{self.ip}:8500", f"{self.ip}:8600"
         self.holder = subprocess.Popen(["unshare", "--net", "sh", "-c", "echo; exec cat"], stdin=subprocess.PIPE, stdout=subprocess.PIPE)
@@ -94,7 +97,20 @@ class Node(broker.Broker):
         return f"{self.ip}:{self.port}"
 
     def command(self):
-        return [*self.enter, *(word.replace("127.0.0.1:", "0.0.0.0:") for word in super().command())]
+        return [*self.enter, *self.preload, *(word.replace("127.0.0.1:", "0.0.0.0:") for word in super().command())]
+
+    def allow_faults(self):
+        """From its next start on, the node has the faults of set_faults()."""
+        library = self.directory / "faulty_machine.so"
+        output(["cc", "-D_GNU_SOURCE", "-shared", "-fPIC", "-o", library, pathlib.Path(__file__).with_name("faulty_machine.c")])
+        (self.directory / "faults").touch()
+        self.set_faults()
+        self.preload = ["env", f"LD_PRELOAD={library}", f"FAULTS={self.directory / 'faults'}"]
+        self.io_engine, self.settings["journal.sync"] = "threads", "fdatasync"
+
+    def set_faults(self, sync_ms=0, hangs=False, full=False, clock_ahead_s=0):
+        with open(self.directory / "faults", "r+b") as file:
+            file.write(struct.pack("4q", sync_ms, hangs, full, clock_ahead_s))
 
     def await_ready(self):
         readable, _, _ = select.select([self.process.stdout], [], [], broker.START_LIMIT_S)
@@ -162,6 +178,57 @@ class Site:
         return "\n".join(f"--- {name} said:\n{node.log()[-1500:]}" for name, node in zip(NAMES, self.nodes))
 
     # ---- Faults ----
+
+    def allow_faults(self):
+        """Restarts the nodes, so that faulty() works."""
+        for node in self.nodes:
+            with self.stopped(node):
+                node.allow_faults()
+            self.await_whole()
+
+    def await_fault(self, node, code):
+        """Waits until the status of each node names the fault."""
+        def is_named(asked):
+            shown = subprocess.run([self.program, "--broker", asked.data, "cluster", "status", "-o", "json"], capture_output=True, timeout=LIMIT_S)
+            return (self.nodes.index(node) + 1, code) in [(fault["node"], fault["code"]) for fault in json.loads(shown.stdout)["faults"]]
+        broker.wait_until(lambda: all(map(is_named, self.nodes)), f"each status names {code}")
+
+    @contextlib.contextmanager
+    def faulty(self, node, code, **faults):
+        node.set_faults(**faults)
+        yield
+        self.await_fault(node, code)
+        node.set_faults()
+
+    @contextlib.contextmanager
+    def damaged(self, node, read_all):
+        """Flips a bit in the first batch of each partition. `read_all()` makes the node meet the damage."""
+        def flip():
+            for path in segments:
+                with open(path, "r+b") as file:
+                    os.pwrite(file.fileno(), bytes([os.pread(file.fileno(), 1, IN_FIRST_RECORD)[0] ^ 1]), IN_FIRST_RECORD)
+        with self.stopped(node):
+            segments = [path for folder in node.partition_directories() for path in folder.glob(f"{0:020}.log")]
+            flip()
+        self.await_balance()
+        read_all()
+        yield
+        self.await_fault(node, "partitions_stopped")
+        with self.stopped(node):
+            flip()
+
+    @contextlib.contextmanager
+    def outdated(self, node, write_more):
+        """The node returns to a copy of its directory, from before `write_more()`."""
+        with self.stopped(node):
+            copy = shutil.copytree(node.data, node.directory / "copy", ignore=shutil.ignore_patterns("*.sock"))
+        self.await_whole()
+        write_more()
+        with self.stopped(node):
+            write_more()
+            shutil.rmtree(node.data)
+            copy.rename(node.data)
+        yield
 
     @contextlib.contextmanager
     def killed(self, node):
