@@ -46,6 +46,59 @@ std::optional<std::string> HttpRequest::parameter(std::string_view name) const {
   return values.empty() ? std::nullopt : std::optional(std::move(values.front()));
 }
 
+namespace {
+
+/// Checks the bytes around a body's data, because http-parser skips the ends of chunks unseen. A proxy could frame
+/// such a request in another way. Only a head may have lines that end with a bare LF (RFC 9112, 2.2 and 7.1).
+class LineEnds {
+ public:
+  bool take(std::string_view framing, bool behind_head) {
+    for (const char c : framing) {
+      if (due_ != 0 ? c != due_ : c == '\n' && in_chunks_) return false;
+      due_ = c == '\r' ? '\n' : '\0';
+      in_chunks_ = behind_head;  // the parser pauses before the last byte of a head
+    }
+    return true;
+  }
+  void take_data() { due_ = '\r'; }
+
+ private:
+  char due_ = 0;
+  bool in_chunks_ = false;
+};
+
+/// Turns `http://host/path` into `/path`. The URL's host replaces the field Host (RFC 9112, 3.2.2).
+void take_absolute_url(HttpRequest& request) {
+  const std::string_view url = request.path, scheme = url.substr(0, url.find("://"));
+  if (scheme == url || (!same_word(scheme, "http") && !same_word(scheme, "https"))) return;
+  const std::string_view rest = url.substr(scheme.size() + 3), host = rest.substr(0, rest.find_first_of("/?")),
+                         path = rest.substr(host.size());
+  if (host.empty() || host.find('@') != std::string_view::npos) return;
+  std::erase_if(request.headers, [](const auto& field) { return same_word(field.first, "Host"); });
+  request.headers.emplace_back("Host", host);
+  request.path = fmt::format("{}{}", path.starts_with('/') ? "" : "/", path);
+}
+
+Result<void> check_transfer_coding(const HttpRequest& request, bool is_read_in_chunks) {
+  std::size_t fields = 0, codings = 0;
+  for (const auto& [name, value] : request.headers) {
+    if (!same_word(name, "Transfer-Encoding")) continue;
+    ++fields;
+    for (std::string_view rest = value; !rest.empty();) {
+      const std::string_view coding = rest.substr(0, rest.find_first_of(", \t"));
+      rest.remove_prefix(std::min(coding.size() + 1, rest.size()));
+      if (coding.empty()) continue;
+      if (!same_word(coding, "chunked"))
+        return fail(Errc::unsupported, "the only Transfer-Encoding here is chunked; send the body without another one");
+      ++codings;
+    }
+  }
+  if (fields == 0 || (fields == 1 && codings == 1 && is_read_in_chunks && request.minor_version == 1)) return {};
+  return fail(Errc::malformed, "Transfer-Encoding must name chunked once, and needs HTTP/1.1");
+}
+
+}  // namespace
+
 struct HttpRequestReader::Parser {
   http_parser state{};
   HttpRequest request;
@@ -54,6 +107,8 @@ struct HttpRequestReader::Parser {
   bool has_head = false;
   Got got = Got::part;
   std::optional<Error> error;
+  LineEnds line_ends;
+  const char* unchecked = nullptr;  ///< the first byte of this feed that `line_ends` has not seen
 
   static Parser& of(http_parser* state) { return *static_cast<Parser*>(state->data); }
   int refuse(Errc code, std::string message) {
@@ -67,6 +122,10 @@ struct HttpRequestReader::Parser {
     return 0;
   }
 
+  int check_framing(const char* end) {
+    if (line_ends.take({unchecked, end}, has_head && got != Got::head)) return 0;
+    return refuse(Errc::malformed, "a line or a chunk does not end with CRLF");
+  }
   int take_target(std::string_view part) {
     request.path += part;
     return 0;
@@ -85,6 +144,9 @@ struct HttpRequestReader::Parser {
     return 0;
   }
   int take_body(std::string_view part) {
+    if (check_framing(part.data()) != 0) return -1;
+    line_ends.take_data();
+    unchecked = part.data() + part.size();
     if (part.size() > kMostBodyBytes - request.body.size()) return refuse_body();
     request.body += part;
     return 0;
@@ -94,6 +156,7 @@ struct HttpRequestReader::Parser {
     state.upgrade = 0;
     if (state.http_major != 1 || state.http_minor > 1)
       return refuse(Errc::unsupported, "HTTP 1.0 and 1.1 are spoken here");
+    if (!request.path.starts_with('/')) take_absolute_url(request);
     if (!request.path.starts_with('/')) return refuse(Errc::malformed, "the target is not the path of a resource");
     has_head = true;
     request.method = http_method_str(static_cast<http_method>(state.method));
@@ -103,6 +166,8 @@ struct HttpRequestReader::Parser {
       request.query = request.path.substr(question + 1);
       request.path.resize(question);
     }
+    if (const auto coded = check_transfer_coding(request, (state.flags & F_CHUNKED) != 0); !coded)
+      return refuse(coded.error().code, coded.error().message);
     const bool has_length = (state.flags & F_CONTENTLENGTH) != 0;
     if (has_length && state.content_length > kMostBodyBytes) return refuse_body();
     most_body_bytes = (state.flags & F_CHUNKED) != 0 ? kMostBodyBytes : has_length ? state.content_length : 0;
@@ -137,6 +202,7 @@ Result<HttpRequestReader::Got> HttpRequestReader::feed(std::string_view& bytes) 
   if (bytes.empty()) return Got::part;  // the parser would take this for the end of the connection
   const std::string_view offered = bytes.substr(0, parser.has_head ? bytes.size() : kMostHeadBytes - parser.head_bytes);
   parser.got = Got::part;
+  parser.unchecked = offered.data();
   http_parser_pause(&parser.state, 0);
   const std::size_t used = http_parser_execute(&parser.state, &Parser::callbacks(), offered.data(), offered.size());
   bytes.remove_prefix(used);
@@ -149,6 +215,7 @@ Result<HttpRequestReader::Got> HttpRequestReader::feed(std::string_view& bytes) 
   } else if (!parser.has_head && !parser.error && parser.head_bytes == kMostHeadBytes) {
     parser.refuse(Errc::too_large, fmt::format("a request's head is at most {} KiB here", kMostHeadBytes >> 10));
   }
+  if (!parser.error) parser.check_framing(offered.data() + used);
   if (parser.error) return fail(*parser.error);
   return parser.got;
 }

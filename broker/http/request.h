@@ -58,7 +58,7 @@ class HttpRequestReader {
   ~HttpRequestReader();
 
   /// Uses bytes from the front of `bytes`, up to the end of a head or of a request. After an error the reader is
-  /// useless. Errors: malformed, too_large, unsupported (another version of HTTP).
+  /// useless. Errors: malformed, too_large, unsupported (another version of HTTP; with has_head(), a transfer coding).
   Result<Got> feed(std::string_view& bytes);
   /// Whether the head of the current request was read.
   bool has_head() const;

@@ -3,6 +3,8 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <array>
+#include <ctime>
 #include <iterator>
 #include <utility>
 
@@ -21,6 +23,15 @@ std::size_t bytes_in(const std::vector<SharedBytes>& pieces) {
   std::size_t size = 0;
   for (const SharedBytes& piece : pieces) size += piece.size();
   return size;
+}
+
+/// RFC 9110, 5.6.7. The broker keeps the locale "C", which has the English names.
+std::string date_field(WallTime now) {
+  const std::time_t seconds = std::chrono::duration_cast<std::chrono::seconds>(now).count();
+  std::tm parts{};
+  std::array<char, 48> text{};
+  if (::gmtime_r(&seconds, &parts) == nullptr) return {};
+  return {text.data(), std::strftime(text.data(), text.size(), "Date: %a, %d %b %Y %H:%M:%S GMT\r\n", &parts)};
 }
 
 }  // namespace
@@ -126,10 +137,10 @@ void HttpSession::take_unread() {
     const auto got = reader_.feed(unread_);
     if (!got) {
       const Errc code = got.error().code;
-      const int too_large = reader_.has_head() ? 413 : 431;
+      const int too_large = reader_.has_head() ? 413 : 431, unsupported = reader_.has_head() ? 501 : 505;
       log(got.error().message);
       refuse(http_error(code == Errc::too_large     ? too_large
-                        : code == Errc::unsupported ? 505
+                        : code == Errc::unsupported ? unsupported
                                                     : 400,
                         got.error().message));
     } else if (*got == HttpRequestReader::Got::head) {
@@ -205,6 +216,7 @@ std::string HttpSession::head_of(const HttpReply& reply) const {
   std::string head = fmt::format("HTTP/1.1 {} {}\r\nContent-Type: {}\r\n", reply.status, http_reason(reply.status),
                                  reply.content_type);
   if (last_ || !chunked_) head += last_ ? "Connection: close\r\n" : "Connection: keep-alive\r\n";
+  head += date_field(shared_.clock.wall());
   head += reply.headers;
   if (reply.status == 304) return head + "\r\n";
   if (!reply.body)

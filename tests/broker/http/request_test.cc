@@ -63,7 +63,7 @@ TEST(HttpRequest, ComesInAnyPiecesAndBehindAWishForHttp2) {
 TEST(HttpRequest, MalformedIsRefused) {
   for (const std::string_view text :
        {"GET\r\n\r\n"sv, " / HTTP/1.1\r\n\r\n"sv, "G\x01T / HTTP/1.1\r\n\r\n"sv, "GET metrics HTTP/1.1\r\n\r\n"sv,
-        "GET http://x/ HTTP/1.1\r\n\r\n"sv, "GET /a b HTTP/1.1\r\n\r\n"sv, "GET / FTP/1.1\r\n\r\n"sv,
+        "GET ftp://x/ HTTP/1.1\r\n\r\n"sv, "GET /a b HTTP/1.1\r\n\r\n"sv, "GET / FTP/1.1\r\n\r\n"sv,
         "GET / HTTP/1.1\r\nno colon\r\n\r\n"sv, "GET / HTTP/1.1\r\n: no name\r\n\r\n"sv,
         "GET / HTTP/1.1\r\na b: c\r\n\r\n"sv, "GET / HTTP/1.1\r\na: b\0\r\n\r\n"sv, "\x16\x03\x01\x02"sv,
         "PUT / HTTP/1.1\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\n"sv,
@@ -71,6 +71,32 @@ TEST(HttpRequest, MalformedIsRefused) {
     EXPECT_EQ(refusal(text), Errc::malformed) << text;
   for (const std::string_view text : {"GET / HTTP/2.0\r\n\r\n"sv, "GET / HTTP/1.2\r\n\r\n"sv, "GET /\r\n\r\n"sv})
     EXPECT_EQ(refusal(text), Errc::unsupported) << text;
+}
+
+TEST(HttpRequest, ChunksAndTheirLinesEndWithCrlf) {
+  const std::string head = "PUT / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n";
+  for (std::size_t piece = 1; piece < 80; ++piece) {
+    for (const char* body : {"3\r\nabcde0\r\n\r\n", "3\r\nabc\rx0\r\n\r\n", "3\r\nabc\n\n0\r\n\r\n",
+                             "3\rxabc\r\n0\r\n\r\n", "3;a\nb\r\nabc\r\n0\r\n\r\n", "0\r\n\rx"})
+      EXPECT_FALSE(read_requests(head + body, piece)) << body << " in pieces of " << piece;
+    EXPECT_EQ(
+        read_requests("PUT / HTTP/1.1\nTransfer-Encoding: chunked\n\n2\r\n\n\r\r\n0\r\n\r\nGET / HTTP/1.1\n\n", piece)
+            .value()
+            .size(),
+        2U);
+  }
+  EXPECT_EQ(refusal("PUT / HTTP/1.0\r\nTransfer-Encoding: chunked\r\n\r\n"), Errc::malformed);
+}
+
+TEST(HttpRequest, AnAbsoluteUrlNamesTheHost) {
+  const auto seen = [](const std::string& url) {
+    const HttpRequest request = read_requests("GET " + url + " HTTP/1.1\r\nHost: other\r\n\r\n").value().at(0);
+    return std::string(*request.header("Host")) + " " + request.path + " " + request.query;
+  };
+  EXPECT_EQ(seen("http://broker/a?b"), "broker /a b");
+  EXPECT_EQ(seen("HTTPS://[::1]:8500?a=/"), "[::1]:8500 / a=/");
+  EXPECT_EQ(seen("/http://broker/"), "other /http://broker/ ");
+  EXPECT_EQ(refusal("GET http://user@broker/ HTTP/1.1\r\n\r\n"), Errc::malformed);
 }
 
 TEST(HttpRequest, HeadAndBodyAreBounded) {

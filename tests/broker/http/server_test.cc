@@ -105,6 +105,7 @@ TEST_F(HttpServerTest, AnswersWithAText) {
   run(100ms);
   EXPECT_EQ(client->got(),
             "HTTP/1.1 200 OK\r\nContent-Type: text/plain; charset=utf-8\r\nConnection: close\r\n"
+            "Date: Tue, 14 Nov 2023 22:13:20 GMT\r\n"
             "Content-Length: 6\r\n\r\nhello\n");
   EXPECT_TRUE(client->ended());
   EXPECT_EQ(server_->session_count(), 0U);
@@ -114,6 +115,7 @@ TEST_F(HttpServerTest, SendsABodyInChunks) {
   pieces_ = {"first\n", "", "...", std::string(300, 'x'), "..."};
   EXPECT_EQ(ask("GET /pieces HTTP/1.1\r\n\r\n"),
             "HTTP/1.1 200 OK\r\nContent-Type: text/plain; charset=utf-8\r\nConnection: close\r\n"
+            "Date: Tue, 14 Nov 2023 22:13:20 GMT\r\n"
             "Transfer-Encoding: chunked\r\n\r\n6\r\nfirst\n\r\n12c\r\n" +
                 std::string(300, 'x') + "\r\n0\r\n\r\n");
   EXPECT_EQ(asked_, 5U);
@@ -128,7 +130,7 @@ TEST_F(HttpServerTest, ToAnOldClientABodyGoesBare) {
   for (const auto& pieces : {std::vector<std::string>{"a", "...", "b"}, std::vector<std::string>{"ab", ""}}) {
     pieces_ = pieces;
     asked_ = 0;
-    EXPECT_TRUE(ask("GET /pieces HTTP/1.0\r\n\r\n").ends_with("Connection: close\r\n\r\nab"));
+    EXPECT_TRUE(ask("GET /pieces HTTP/1.0\r\n\r\n").ends_with(" GMT\r\n\r\nab"));
     EXPECT_EQ(server_->session_count(), 0U);
   }
 }
