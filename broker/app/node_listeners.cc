@@ -164,6 +164,12 @@ Result<void> Node::open_metrics() {
   if (!opened) return fail(opened.error());
   on_thread(*long_requests_, [&](Thread& thread) {
     thread.operators = make_operator_server(thread);
+    thread.operators->health().watch_platform(
+        [&here = thread.loop, &there = platform_->loop](UniqueFunction<void(bool)> answer) {
+          there.post([&here, answer = std::move(answer)]() mutable {
+            here.post([answer = std::move(answer)]() mutable { answer(true); });
+          });
+        });
     thread.operators->listen(std::move(thread.listener), thread.tls);
   });
   metrics_address_ = std::move(*opened);

@@ -7,8 +7,8 @@
 
 namespace sluice::broker {
 
-Health::Health(Clock& clock, std::vector<AskShard> shards) : clock_(clock) {
-  for (AskShard& ask : shards) shards_.push_back({std::move(ask)});
+Health::Health(Clock& clock, std::vector<AskShard> shards) : clock_(clock), shard_count_(shards.size()) {
+  for (AskShard& ask : shards) loops_.push_back({std::move(ask)});
 }
 
 Health::~Health() {
@@ -35,26 +35,26 @@ void Health::look(UniqueFunction<void()> done) {
     std::erase(looks_, look);
     look->done();
   });
-  for (std::size_t nth = 0; nth < shards_.size(); ++nth) {
-    if (shards_[nth].since) continue;
-    shards_[nth].since = clock_.steady();
-    shards_[nth].ask([this, alive = std::weak_ptr(alive_), nth](bool led) {
+  for (std::size_t nth = 0; nth < loops_.size(); ++nth) {
+    if (loops_[nth].since) continue;
+    loops_[nth].since = clock_.steady();
+    loops_[nth].ask([this, alive = std::weak_ptr(alive_), nth](bool led) {
       if (!alive.expired()) answered(nth, led);
     });
   }
 }
 
-void Health::answered(std::size_t shard, bool led) {
-  shards_[shard].since.reset();
-  shards_[shard].led = led;
-  if (std::ranges::any_of(shards_, [](const Asked& other) { return other.since.has_value(); })) return;
+void Health::answered(std::size_t loop, bool led) {
+  loops_[loop].since.reset();
+  loops_[loop].led = led;
+  if (std::ranges::any_of(loops_, [](const Asked& other) { return other.since.has_value(); })) return;
   for (const auto& look : std::exchange(looks_, {})) {
     clock_.cancel(look->timer);
     look->done();
   }
 }
 
-bool Health::is_stuck(const Asked& shard) const { return shard.since && clock_.steady() - *shard.since >= kStuckAfter; }
+bool Health::is_stuck(const Asked& loop) const { return loop.since && clock_.steady() - *loop.since >= kStuckAfter; }
 
 /// A shard that is late but not stuck counts as it did at its last answer. So a busy machine does not become unready.
 Health::Verdict Health::judge(bool with_leaders) const {
@@ -63,12 +63,14 @@ Health::Verdict Health::judge(bool with_leaders) const {
     if (std::exchange(verdict.good, false))
       verdict.reason = fmt::format("not {}: {}", with_leaders ? "ready" : "live", reason);
   };
-  for (std::size_t nth = 0; nth < shards_.size(); ++nth) {
-    const Asked& shard = shards_[nth];
+  const auto stuck_for = [this](const Asked& loop) {
+    return std::chrono::duration_cast<std::chrono::seconds>(clock_.steady() - *loop.since).count();
+  };
+  for (std::size_t nth = 0; nth < shard_count_; ++nth) {
+    const Asked& shard = loops_[nth];
     const char* state = member_ ? "its loop turns" : "its loop turns and its groups are led";
     if (is_stuck(shard)) {
-      const auto stuck_for = std::chrono::duration_cast<std::chrono::seconds>(clock_.steady() - *shard.since).count();
-      blame(fmt::format("the loop of shard {} has not turned for {} s", nth, stuck_for));
+      blame(fmt::format("the loop of shard {} has not turned for {} s", nth, stuck_for(shard)));
       state = "its loop does not turn";
     } else if (!shard.led.value_or(true) && member_) {
       if (with_leaders) blame("some replicas have not been in sync since the start");
@@ -77,6 +79,11 @@ Health::Verdict Health::judge(bool with_leaders) const {
       state = "it has groups without a leader";
     }
     verdict.details.push_back(fmt::format("shard {}: {}", nth, state));
+  }
+  if (loops_.size() > shard_count_ && is_stuck(loops_.back())) {
+    blame(fmt::format("the platform's loop, which serves HTTP and DNS, has not turned for {} s",
+                      stuck_for(loops_.back())));
+    verdict.details.emplace_back("platform: its loop does not turn");
   }
   return verdict;
 }

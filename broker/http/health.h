@@ -4,14 +4,14 @@
 //   phase      live                        ready
 //   starting   yes: a restart would begin  no
 //              the replay anew
-//   serving    every shard's loop turns    every shard's loop turns, and all groups are led
+//   serving    every loop turns            every loop turns, and all groups are led
 //   ending     yes: it makes checkpoints   no
 //
 // A full disk changes neither: reads are served, and a restart
 // frees no space. `sluice status` and the metrics report it.
 //
-// A look asks every shard and waits for at most kPatience, so that a probe with a time-out of
-// one second gets its answer. A shard that has owed an answer for kStuckAfter is stuck. Nothing
+// A look asks the loops of all shards and of the platform. It waits for at most kPatience, so that a probe with a
+// time-out of one second gets its answer. A loop that has owed an answer for kStuckAfter is stuck. Nothing
 // happens between looks. Thread safety: the thread of its Clock. Owner: OperatorServer.
 #pragma once
 
@@ -36,7 +36,7 @@ class Health {
   struct Verdict {
     bool good = false;
     std::string reason;                ///< one line
-    std::vector<std::string> details;  ///< one line per shard, while the node serves
+    std::vector<std::string> details;  ///< one line per shard, and one for a stuck platform
   };
 
   Health(Clock& clock, std::vector<AskShard> shards);
@@ -44,6 +44,8 @@ class Health {
   Health(const Health&) = delete;
   Health& operator=(const Health&) = delete;
 
+  /// Also asks the platform's thread, which serves HTTP and DNS. It has no groups, so any answer is good.
+  void watch_platform(AskShard ask) { loops_.push_back({std::move(ask)}); }
   void serving() { phase_ = Phase::serving; }
   void ending() { phase_ = Phase::ending; }
   /// The start has come so far that it waits for other nodes.
@@ -68,14 +70,15 @@ class Health {
   };
 
   void look(UniqueFunction<void()> done);
-  void answered(std::size_t shard, bool led);
-  bool is_stuck(const Asked& shard) const;
+  void answered(std::size_t loop, bool led);
+  bool is_stuck(const Asked& loop) const;
   Verdict judge(bool with_leaders) const;
 
   Clock& clock_;
   Phase phase_ = Phase::starting;
   bool member_ = false;
-  std::vector<Asked> shards_;
+  const std::size_t shard_count_;
+  std::vector<Asked> loops_;  ///< the shards, and then the platform
   std::vector<std::shared_ptr<Look>> looks_;
   std::shared_ptr<int> alive_ = std::make_shared<int>(0);
 };

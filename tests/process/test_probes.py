@@ -36,11 +36,11 @@ class Probes(BrokerTest):
     def start_broker(self):
         return self.broker("--metrics-listen", "127.0.0.1:0")
 
-    def stop_shard(self, node, shard):
-        """Stops the thread of a shard. Returns a function that resumes it."""
+    def stop_thread(self, node, name):
+        """Stops a thread. Returns a function that resumes it."""
         tasks = pathlib.Path(f"/proc/{node.process.pid}/task")
         # The threads that a shard started have the same name and higher ids.
-        thread = min(int(task.name) for task in tasks.iterdir() if (task / "comm").read_text() == f"shard-{shard}\n")
+        thread = min(int(task.name) for task in tasks.iterdir() if (task / "comm").read_text() == f"{name}\n")
         try:
             ptrace(PTRACE_SEIZE, thread)
         except OSError:
@@ -88,7 +88,7 @@ class Probes(BrokerTest):
 
     def test_a_shard_that_is_stuck(self):
         node = self.start_broker()
-        resume = self.stop_shard(node, 1)
+        resume = self.stop_thread(node, "shard-1")
         self.assertEqual(ask(node.metrics_address, "/livez"), (200, "live\n"), "it may only be late")
         status, text = wait_until(lambda: (told := ask(node.metrics_address, "/livez"))[0] == 503 and told, "/livez fails")
         self.assertRegex(text, r"^not live: the loop of shard 1 has not turned for \d+ s\n$")
@@ -96,9 +96,19 @@ class Probes(BrokerTest):
         resume()
         wait_until(lambda: ask(node.metrics_address, "/livez")[0] == 200, "/livez is well again")
 
+    def test_a_platform_that_is_stuck(self):
+        node = self.start_broker()
+        resume = self.stop_thread(node, "platform")
+        try:
+            text = wait_until(lambda: (told := ask(node.metrics_address, "/livez"))[0] == 503 and told[1], "/livez fails")
+        finally:
+            resume()
+        self.assertIn("HTTP and DNS", text)
+        wait_until(lambda: ask(node.metrics_address, "/livez")[0] == 200, "/livez is well again")
+
     def test_an_end_that_takes_long_is_live_and_not_ready(self):
         node = self.start_broker()
-        resume = self.stop_shard(node, 1)
+        resume = self.stop_thread(node, "shard-1")
         node.process.terminate()
         wait_until(lambda: ask(node.metrics_address, "/readyz") == (503, "not ready: the broker ends\n"), "/readyz fails")
         self.assertEqual(ask(node.metrics_address, "/livez"), (200, "live: the broker ends\n"))

@@ -84,6 +84,17 @@ TEST_F(HealthTest, AShardIsStuckWhenItOwesAnAnswerForLong) {
   EXPECT_EQ(live(), "1 live") << "it turns again";
 }
 
+TEST_F(HealthTest, ThePlatformCanBeStuckToo) {
+  UniqueFunction<void(bool)> owed;
+  health_->watch_platform([&owed](UniqueFunction<void(bool)> answer) { owed = std::move(answer); });
+  health_->serving();
+  EXPECT_EQ(live(), "1 live");
+  scheduler_.run_for(Health::kStuckAfter);
+  EXPECT_EQ(live(), "0 not live: the platform's loop, which serves HTTP and DNS, has not turned for 11 s");
+  owed(true);
+  EXPECT_EQ(ready(), "1 ready");
+}
+
 TEST_F(HealthTest, AnAnswerEndsTheWaitAndNothingComesAfterTheEnd) {
   health_->serving();
   led_[0].reset();

@@ -68,7 +68,7 @@ class Status(CliTest):
         self.assertEqual((told.status, told.json()), (1, {"alive": False, "status": "unreachable"}))
 
     def test_a_shard_that_is_stuck_is_told_of(self):
-        resume = test_probes.Probes.stop_shard(self, self.node, 1)
+        resume = test_probes.Probes.stop_thread(self, self.node, "shard-1")
         try:
             # Nobody answers a connection that belongs to the stopped shard. So many ask at once, and some reach the other shard.
             asking = [self.start("status", "--output", "json", "--timeout", "60") for _ in range(20)]
