@@ -121,7 +121,7 @@ Result<void> NodeCertificates::refresh() {
     if (!warning.empty() && loaded_ && why_untimely(settings_, *loaded_, now).empty())
       loaded = fail(Errc::config, warning);
     else if (warning.empty())
-      warning = missing_names_warning(settings_, *loaded);
+      warning = why_unfit(settings_, *loaded);
   } else if (loaded && loaded->info.expires <= now) {
     warning = fmt::format("the node's CA has expired. Correct the clock, or remove {}/tls and restart the node",
                           settings_.data_dir);

@@ -165,8 +165,12 @@ Result<CertificateFacts> inspect_identity(const TlsIdentity& identity) {
   for (const auto& one : *chain)
     all = {std::max(all.from, wall_time_of(X509_get0_notBefore(one.get()))),
            std::min(all.until, wall_time_of(X509_get0_notAfter(one.get())))};
-  return CertificateFacts{valid, all, alternative_names(first), openssl::pin_of(first),
-                          openssl::pin_of(chain->back().get())};
+  const bool for_servers = X509_check_purpose(chain->front().get(), X509_PURPOSE_SSL_SERVER, 0) == 1 &&
+                           std::ranges::all_of(*chain, [](const auto& one) {
+                             return (X509_get_extended_key_usage(one.get()) & XKU_SSL_SERVER) != 0;
+                           });
+  return CertificateFacts{
+      valid, all, alternative_names(first), openssl::pin_of(first), openssl::pin_of(chain->back().get()), for_servers};
 }
 
 bool certificate_covers(const TlsIdentity& identity, const std::string& host) {

@@ -22,6 +22,7 @@ struct CertificateFacts {
   std::vector<std::string> names;  ///< as certificate_name() writes them
   std::string pin;                 ///< of this certificate, see TlsTrust
   std::string last_pin;            ///< of the chain's last certificate
+  bool for_servers = true;         ///< the key usages of the chain allow a TLS server
 };
 
 /// A host name in lower case, or an address in its shortest form. Empty if a certificate can't have `host` as a name.

@@ -53,6 +53,7 @@ std::string why_not_accepted(const SSL* ssl, const TlsTrust& trust, const std::s
                              : "get a certificate with this name");
     case X509_V_ERR_CERT_HAS_EXPIRED: return "has expired. Renew it, or correct this machine's clock";
     case X509_V_ERR_CERT_NOT_YET_VALID: return "is not valid yet. Compare the clocks of both machines";
+    case X509_V_ERR_INVALID_PURPOSE: return "is not for servers. Get one with the extended key usage serverAuth";
     case X509_V_ERR_CERT_UNTRUSTED:
     case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT:
     case X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN:
@@ -61,11 +62,19 @@ std::string why_not_accepted(const SSL* ssl, const TlsTrust& trust, const std::s
     case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE: break;
     default: return fmt::format("is not valid: {}. Replace it", X509_verify_cert_error_string(verdict));
   }
+  // A chain that ends with a root lacks nothing.
+  const bool has_root =
+      verdict == X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT || verdict == X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN;
+  const std::string other_cause =
+      has_root ? ""
+               : ". The server may also lack an intermediate certificate: a broker needs the whole chain in tls.cert";
   if (trust.kind == TlsTrust::Kind::pin)
     return fmt::format("is not from the CA {}. Check the address, or get the hash of this server's CA", trust.value);
   if (trust.kind == TlsTrust::Kind::file)
-    return fmt::format("is not from a CA in {}. Check the address, or add this server's CA to the file", trust.value);
-  return "is not from a CA that this system trusts. Name the server's CA, or add it to the system's store";
+    return fmt::format("is not from a CA in {}. Check the address, or add this server's CA to the file{}", trust.value,
+                       other_cause);
+  return "is not from a CA that this system trusts. Name the server's CA, or add it to the system's store" +
+         other_cause;
 }
 
 /// A handshake that nobody owns yet. Its stream's side holds it, until the handshake ends or is given up.

@@ -23,7 +23,7 @@ UNAUTHENTICATED = 77
 class Issued:
     """A certificate that is valid between two days, counted from now. It is a CA if it has no hosts."""
 
-    def __init__(self, name, issuer=None, hosts=(), days=(-1, 30)):
+    def __init__(self, name, issuer=None, hosts=(), days=(-1, 30), usages=()):
         self.key = ec.generate_private_key(ec.SECP256R1())
         self.subject = x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, name)])
         now = datetime.datetime.now(datetime.timezone.utc).replace(microsecond=0)
@@ -32,6 +32,8 @@ class Issued:
                                        x509.random_serial_number())
         made = made.not_valid_before(self.begins).not_valid_after(ends)
         made = made.add_extension(x509.BasicConstraints(not hosts, None), True)
+        if usages:
+            made = made.add_extension(x509.ExtendedKeyUsage(usages), False)
         if hosts:
             names = [x509.IPAddress(ipaddress.ip_address(one)) if one[0].isdigit() else x509.DNSName(one) for one in hosts]
             made = made.add_extension(x509.SubjectAlternativeName(names), False)
@@ -112,6 +114,18 @@ class Reloads(FaultTest):
         self.node.settings["native.advertise"] = "c.example.org"
         self.assertIn("does not name a.example.org, c.example.org", self.check()[1])
 
+    def test_a_certificate_for_clients_is_a_warning(self):
+        root, ca, client = Issued("root"), self.scratch / "company.pem", [x509.OID_CLIENT_AUTH]
+        ca.write_text(root.pem)
+        self.run_with(Issued("node", root, HERE, usages=client).install(self.scratch))
+        self.refused("topic", "list", status=UNAUTHENTICATED, says=["not for servers"], SLUICE_BROKER=f"sluice://{self.broker_text()}?ca=file:{ca}")
+        wait_until(lambda: self.node.log_lines("warning", "not for servers"), "a warning")
+        middle = Issued("middle", root, usages=client)
+        Issued("node", middle, HERE).install(self.scratch, middle)
+        self.assertIn("not for servers", self.check()[1])
+        Issued("node", root, HERE, usages=[*client, x509.OID_SERVER_AUTH]).install(self.scratch)
+        self.assertEqual(self.check(), (0, ""))
+
     def test_the_earliest_expiry_of_the_chain_counts(self):
         short = Issued("short", Issued("root"), days=(-1, 2))
         self.run_with(Issued("node", short, HERE).install(self.scratch, short))
@@ -174,6 +188,13 @@ class Handouts(FaultTest):
             self.assertNotRegex(err, "--admin|tls.names")
         wait_until(lambda: self.node.log_lines("handshake failed", "tls.cert"), "advice in the log")
         self.assertEqual(self.node.log_lines("tls.names"), [])
+
+    def test_a_missing_intermediate_is_named_as_a_cause(self):
+        root, ca = Issued("root"), self.scratch / "company.pem"
+        ca.write_text(root.pem)
+        self.run_with(Issued("node", Issued("middle", root), HERE).install(self.scratch))
+        for end in ("tls=on", f"ca=file:{ca}"):
+            self.refused("topic", "list", status=UNAUTHENTICATED, says=["intermediate"], SLUICE_BROKER=f"sluice://{self.broker_text()}?{end}")
 
     def test_after_a_new_ca_the_user_needs_only_its_hash(self):
         self.run_with(GUARDED)

@@ -152,7 +152,8 @@ Result<LoadedCertificate> read_operator_files(const Settings& settings) {
   return LoadedCertificate{std::move(identity),
                            {.ca_pem = {}, .ca_pin = {}, .expires = facts->chain_valid.until},
                            facts->chain_valid.from,
-                           fmt::format("{}", fmt::join(missing, ", "))};
+                           fmt::format("{}", fmt::join(missing, ", ")),
+                           facts->for_servers};
 }
 
 std::string why_untimely(const Settings& settings, const LoadedCertificate& loaded, WallTime now) {
@@ -165,7 +166,12 @@ std::string why_untimely(const Settings& settings, const LoadedCertificate& load
   return "";
 }
 
-std::string missing_names_warning(const Settings& settings, const LoadedCertificate& loaded) {
+std::string why_unfit(const Settings& settings, const LoadedCertificate& loaded) {
+  if (!loaded.for_servers)
+    return fmt::format(
+        "the certificate in {} is not for servers, so clients will refuse it. Get one with the extended key usage "
+        "serverAuth and the key usage digitalSignature",
+        settings.tls_cert);
   if (loaded.missing_names.empty()) return "";
   return fmt::format(
       "the certificate in {} does not name {}, which the node advertises, so clients will refuse it. Get a certificate "

@@ -26,6 +26,7 @@ struct LoadedCertificate {
   CertificateInfo info;
   WallTime valid_from{0};          ///< of the operator's whole chain
   std::string missing_names = {};  ///< advertised hosts that the operator's certificate lacks, separated by commas
+  bool for_servers = true;
 };
 
 /// The names for the node's own certificate: localhost and its addresses, the names of this host, the
@@ -37,8 +38,8 @@ std::vector<std::string> certificate_names(const Settings& settings);
 Result<LoadedCertificate> read_operator_files(const Settings& settings);
 /// Says why clients refuse the operator's certificate at this time, and what to do. Empty: it is valid.
 std::string why_untimely(const Settings& settings, const LoadedCertificate& loaded, WallTime now);
-/// The warning about `missing_names`. Empty: none is missing.
-std::string missing_names_warning(const Settings& settings, const LoadedCertificate& loaded);
+/// Says why clients refuse the operator's certificate at any time: for its purpose or its names. Empty: it fits.
+std::string why_unfit(const Settings& settings, const LoadedCertificate& loaded);
 /// The system's time, by which certificates are judged.
 WallTime certificate_time();
 

@@ -109,7 +109,7 @@ struct Checker {
     if (files->identity) {
       if (const std::string why = why_untimely(settings, *files, certificate_time()); !why.empty())
         add("tls.cert", "tls.cert: " + why);
-      if (std::string warning = missing_names_warning(settings, *files); !warning.empty())
+      if (std::string warning = why_unfit(settings, *files); !warning.empty())
         found.warnings.push_back(std::move(warning));
     }
     const bool has_directory = !is_wrong("data_dir") && ::access((settings.data_dir + "/tls").c_str(), F_OK) == 0;
