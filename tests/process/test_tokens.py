@@ -68,6 +68,12 @@ class Tokens(TokenTest):
         for text in (secret, *token.split(".")[1:]):
             self.assertNotIn(text, self.node.log())
 
+    def test_an_audience_keeps_its_spelling(self):
+        line, secret = self.add_user("shop", "--call", "payments")
+        for token in (self.ok("auth", "token", "--for", "Payments", SLUICE_BROKER=line).lines()[0],
+                      self.post(f"{GRANT}&audience=Payments", Authorization=basic("shop", secret)).json()["access_token"]):
+            self.assertEqual(self.claims(token, "Payments")["aud"], "Payments")
+
     def test_the_sample_of_the_docs_tells_a_service_its_caller(self):
         line, _ = self.add_user("shop", "--call", "payments")
         page = (pathlib.Path(__file__).resolve().parents[2] / "docs" / "tokens.md").read_text()

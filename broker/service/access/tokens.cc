@@ -38,8 +38,8 @@ Result<void> Tokens::check_request(const Caller& caller, const std::string& audi
 }
 
 void Tokens::issue(const CallerPtr& caller, std::string audience, UniqueFunction<void(Result<IssuedToken>)> done) {
-  // Names of services are in lower case, as in rules.
-  audience = audience.empty() || audience == own_audience() ? own_audience() : lower_cased(audience);
+  // The audience keeps its spelling, because verifiers compare it with its case (RFC 7519, 4.1.3).
+  if (audience.empty()) audience = own_audience();
   if (auto allowed = check_request(*caller, audience); !allowed) return done(fail(allowed.error()));
   need_signer(
       [this, caller, audience = std::move(audience), done = std::move(done)](const Result<void>& prepared) mutable {
