@@ -40,6 +40,8 @@ int confirm_change(const Session& session, bool dry_run, std::string_view change
 bool is_oneself(const AuthTable& auth, const std::string& name);
 void warn_if_without_rules(const Session& session, const std::string& role, const Rules& rules);
 
+/// Whether no user can ever have this principal. Kafka's tools can store rules for the subjects of certificates.
+bool matches_nobody(const std::string& principal);
 /// The rules of some principals, as a table and as JSON.
 std::string rules_table(const Session& session, const Rules& rules);
 nlohmann::ordered_json rules_json(const Rules& rules);

@@ -115,9 +115,12 @@ int show_auth_status(Session& session, const PostureOptions& given) {
       expiries.push_back({more->certificate.expires_ms, more->certificate.ca_pin.empty()
                                                             ? "the operator's certificate"
                                                             : "the broker's certificate, which it renews by itself"});
+  Rules for_nobody;
   if (status->complete) {
-    const auto rows = auth->read({std::string(broker::auth_key::kUserSecrets)});
+    const auto rows = auth->read({std::string(broker::auth_key::kUserSecrets), std::string(broker::auth_key::kRules)});
     if (!rows) return complain_of_auth(session, "cannot get the status", rows.error());
+    for (const Rule& rule : rows->rules)
+      if (matches_nobody(rule.principal)) for_nobody.insert(rule);
     for (const auto& [name, secrets] : rows->secrets)
       for (const AuthRows::Secret& secret : secrets)
         if (secret.expires_ms > status->broker_time_ms)
@@ -125,8 +128,16 @@ int show_auth_status(Session& session, const PostureOptions& given) {
   }
   std::ranges::sort(expiries);
   note_silent_nodes(session, *status);
-  return session.print(given.output == "json" ? config_json(auth_status_json(*status, expiries))
-                                              : auth_status_text(session, *status, expiries));
+  if (given.output == "json") {
+    nlohmann::ordered_json told = auth_status_json(*status, expiries);
+    told["rules_for_nobody"] = rules_json(for_nobody);
+    return session.print(config_json(told));
+  }
+  std::string text = auth_status_text(session, *status, expiries);
+  if (!for_nobody.empty())
+    text += "\nRules without effect:\n" + rules_table(session, for_nobody) +
+            "Give these rights to a user. `sluice auth forget` or kafka-acls.sh removes the rules.\n";
+  return session.print(text);
 }
 
 int write_policy(const Session& session, const AuthTable& auth, const PostureOptions& given,

@@ -7,6 +7,7 @@
 #include "client/cli/auth/auth.h"
 #include "client/cli/base/output.h"
 #include "client/cli/config/config.h"
+#include "protocol/base/utf8.h"
 
 namespace sluice::cli {
 namespace {
@@ -41,6 +42,12 @@ std::optional<std::string> user_in(const std::string& principal) {
   return principal.substr(broker::kUserPrefix.size());
 }
 
+/// The same as principal_of(), for rules that exist. These may have a name that no user can have.
+Result<std::string> stored_principal_of(const std::string& who) {
+  if (matches_nobody(who) && is_printable(who)) return who;
+  return principal_of(who);
+}
+
 /// Says why the rules may not do what the administrator expects.
 std::vector<std::string> doubts_about(const AuthRows& rows, const std::string& principal, const Grants& grants,
                                       RuleChange change) {
@@ -63,7 +70,8 @@ std::vector<std::string> doubts_about(const AuthRows& rows, const std::string& p
 }
 
 int change_rules(Session& session, const RuleOptions& given, RuleChange change) {
-  const auto principal = principal_of(given.who.value_or(""));
+  const std::string who = given.who.value_or("");
+  const auto principal = change == RuleChange::forget ? stored_principal_of(who) : principal_of(who);
   if (!principal) return session.misused(principal.error().message, "name a user, for example billing");
   const auto grants = given.rights.grants(session);
   if (!grants) return kUsage;
@@ -109,7 +117,7 @@ int change_rules(Session& session, const RuleOptions& given, RuleChange change) 
 }
 
 int list_rules(Session& session, const RuleOptions& given) {
-  const auto principal = principal_of(given.who.value_or("*"));
+  const auto principal = stored_principal_of(given.who.value_or("*"));
   if (!principal) return session.misused(principal.error().message, "name a user, for example billing");
   const auto auth = open_auth(session);
   if (!auth) return kFailed;
@@ -160,6 +168,11 @@ Command rule_list_verb(Session& session) {
 
 }  // namespace
 
+bool matches_nobody(const std::string& principal) {
+  return principal.starts_with(broker::kUserPrefix) && principal != broker::kEveryUser &&
+         !broker::check_user_name(principal.substr(broker::kUserPrefix.size()));
+}
+
 Rules rules_applying_to(const AuthRows& rows, const std::string& principal) {
   std::set<std::string> principals = {principal};
   if (principal.starts_with(broker::kUserPrefix)) principals.emplace(broker::kEveryUser);
@@ -173,8 +186,9 @@ Rules rules_applying_to(const AuthRows& rows, const std::string& principal) {
 std::string rules_table(const Session& session, const Rules& rules) {
   std::vector<std::vector<std::string>> rows;
   for (const auto& [whose, own] : by_principal(rules))
-    for (std::string& right : rights_in_words(own))
-      rows.push_back({visible(whose.first), whose.second ? "deny" : "allow", std::move(right)});
+    for (const std::string& right : rights_in_words(own))
+      rows.push_back({visible(whose.first), whose.second ? "deny" : "allow",
+                      matches_nobody(whose.first) ? right + "  (matches nobody: no user can have this name)" : right});
   return table({{"WHO"}, {"EFFECT"}, {"RIGHT"}}, std::move(rows), session.terminal.colour_out);
 }
 
@@ -191,6 +205,7 @@ nlohmann::ordered_json rules_json(const Rules& rules) {
                    {"effect", whose.second ? "deny" : "allow"},
                    {"rights", rights_in_words(own)},
                    {"rules", std::move(each)}});
+    if (matches_nobody(whose.first)) all.back()["matches_nobody"] = true;
   }
   return all;
 }

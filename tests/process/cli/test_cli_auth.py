@@ -1,5 +1,6 @@
 """`sluice auth` and `sluice login` against real brokers: the first hour, each verb, and that no secret is shown."""
 import concurrent.futures
+import contextlib
 import os
 import re
 import shlex
@@ -9,6 +10,7 @@ import subprocess
 from broker import wait_until
 from certificates import make_pair
 from cli import LIMIT_S, CliTest, OnTerminal, binary
+from rights import OwnerClient, allow, write_rows
 from surroundings import unshare
 
 UNAUTHENTICATED, UNAUTHORIZED = 77, 78
@@ -431,3 +433,16 @@ class Posture(AuthTest):
     def test_tls_needs_no_login(self):
         pin = self.auth("ca -o json").json()["pin"]
         self.ok("topic", "list", "--broker", f"sluice://{self.broker_text()}?ca={pin}")
+
+
+class RulesForNobody(AuthTest):
+    def test_they_are_marked_and_can_be_forgotten(self):
+        subject = "User:CN=app,O=Corp"
+        with contextlib.closing(OwnerClient(self.node.data)) as owner:
+            write_rows(owner, "_auth", dict(allow("read", "topic", "t").row(who) for who in (subject, "User:app*", "User:later", "User:*", "Role:r")))
+        for verb in ("list", "status"):
+            self.assertEqual([line.split()[0] for line in self.auth(verb).lines() if "matches nobody" in line], [subject, "User:app*"])
+        self.auth(f"forget {subject} --consume t")
+        marked = [one for one in self.auth("list --output json").json() if one.get("matches_nobody")]
+        self.assertEqual([one["principal"] for one in marked], ["User:app*"])
+        self.assertEqual(self.auth("status --output json").json()["rules_for_nobody"], marked)
