@@ -17,6 +17,11 @@
 namespace sluice::broker {
 namespace {
 
+constexpr std::string_view
+    kTooMuchJson = "the record was not searched, because a path reads at most 2 MiB of JSON. Search it by text",
+    kTooManyHeaders = "the record was not searched, because it has more than 100,000 headers",
+    kNoMemoryForJson = "the record was not searched, because the node has no memory for its JSON. Search it by text";
+
 enum class Source : std::uint8_t { key, value, header };
 
 struct Condition {
@@ -89,6 +94,11 @@ std::string with_escaped_letters(std::string_view text, bool in_capitals) {
     length == 0 ? escaped.push_back(static_cast<char>(code)) : add(code > 0xffff ? 0xdc00 + (code & 0x3ff) : code);
   }
   return escaped;
+}
+
+bool has_fields(std::string_view json) {
+  const std::size_t first = json.find_first_not_of(" \t\r\n");
+  return first != std::string_view::npos && (json[first] == '{' || json[first] == '[');
 }
 
 class ConditionParser {
@@ -199,15 +209,32 @@ struct RecordFilter::Conditions {
   const std::byte* parsed = nullptr;  ///< the bytes of this record that `root` is of
   std::optional<simdjson::dom::element> root = {};
   std::uint64_t without_json = 0;
+  std::string_view undecided = {};  ///< why a condition could not look at this record
+
+  /// Such a condition counts as met, so that the others can still exclude the record.
+  bool leave_undecided(std::string_view why) {
+    undecided = why;
+    return true;
+  }
+
+  /// Hundreds of live views may wait with their filters, so none keeps the memory for a large record.
+  void forget_record() {
+    constexpr std::size_t kMostKeptBytes = 16U << 10;
+    parsed = nullptr;
+    root.reset();
+    undecided = {};
+    if (parser.capacity() > kMostKeptBytes) parser = simdjson::dom::parser();
+    if (lenient_parser.capacity() > kMostKeptBytes) lenient_parser = simdjson::ondemand::parser();
+  }
 
   /// The strict parser refuses a whole document for one number beyond 64 bits, or one NaN. This one reads only the field.
   bool holds_leniently(const Condition& condition, std::string_view json) {
-    const std::size_t first = json.find_first_not_of(" \t\r\n");
-    const bool has_fields = first != std::string_view::npos && (json[first] == '{' || json[first] == '[');
-    const simdjson::padded_string padded(has_fields ? json : std::string_view());
+    const simdjson::padded_string padded(has_fields(json) ? json : std::string_view(""));
+    if (padded.data() == nullptr) return leave_undecided(kNoMemoryForJson);
     simdjson::ondemand::document document;
     simdjson::ondemand::value field;
-    if (lenient_parser.iterate(padded).get(document) != simdjson::SUCCESS) {
+    if (const auto error = lenient_parser.iterate(padded).get(document); error != simdjson::SUCCESS) {
+      if (error == simdjson::MEMALLOC) return leave_undecided(kNoMemoryForJson);
       ++without_json;
       return false;
     }
@@ -218,6 +245,8 @@ struct RecordFilter::Conditions {
   }
 
   bool is_met(const Condition& condition, const RecordView& record) {
+    if (condition.source == Source::header && record.header_count > kMostHeaders)
+      return leave_undecided(kTooManyHeaders);
     if (condition.source == Source::header)
       return std::ranges::any_of(
           parse_record_headers(record).value_or(std::vector<RecordHeader>()), [&](const RecordHeader& header) {
@@ -229,6 +258,11 @@ struct RecordFilter::Conditions {
     constexpr std::size_t kRegistryFrame = 5;
     const bool has_frame = bytes->size() > kRegistryFrame && bytes->front() == std::byte{0};
     const std::string_view json = as_text(*bytes).substr(has_frame ? kRegistryFrame : 0);
+    if (json.size() > kMostJsonBytes) {
+      if (has_fields(json)) return leave_undecided(kTooMuchJson);
+      ++without_json;
+      return false;
+    }
     simdjson::dom::element field;
     if (std::exchange(parsed, bytes->data()) != bytes->data())
       root =
@@ -257,6 +291,7 @@ Result<RecordFilter> RecordFilter::parse(std::string text, std::string_view wher
 std::uint64_t RecordFilter::without_json() const { return conditions_ ? conditions_->without_json : 0; }
 
 bool RecordFilter::matches(const RecordView& record) {
+  not_searched_ = {};
   const auto has_text = [this](const std::optional<ByteSpan>& bytes) {
     return bytes && std::ranges::any_of(texts_, [&](const std::string& text) {
              return bytes->size() >= text.size() &&
@@ -265,19 +300,23 @@ bool RecordFilter::matches(const RecordView& record) {
   };
   // The encoded headers also have the bytes of their lengths.
   const auto in_headers = [&] {
-    return std::ranges::any_of(
-        parse_record_headers(record).value_or(std::vector<RecordHeader>()), [&](const RecordHeader& header) {
-          return has_text(as_bytes(header.key)) || (header.value && has_text(as_bytes(*header.value)));
-        });
+    if (record.header_count > kMostHeaders) not_searched_ = kTooManyHeaders;
+    return !not_searched_.empty() ||
+           std::ranges::any_of(
+               parse_record_headers(record).value_or(std::vector<RecordHeader>()), [&](const RecordHeader& header) {
+                 return has_text(as_bytes(header.key)) || (header.value && has_text(as_bytes(*header.value)));
+               });
   };
   if (!texts_.empty() && !has_text(record.value) && !has_text(record.key) &&
       !(has_text(record.headers) && in_headers()))
     return false;
-  if (!conditions_) return true;
-  conditions_->parsed = nullptr;
-  conditions_->root.reset();
-  return std::ranges::all_of(conditions_->all,
-                             [&](const Condition& condition) { return conditions_->is_met(condition, record); });
+  if (!conditions_) return not_searched_.empty();
+  const bool may_match = std::ranges::all_of(
+      conditions_->all, [&](const Condition& condition) { return conditions_->is_met(condition, record); });
+  if (!conditions_->undecided.empty()) not_searched_ = conditions_->undecided;
+  if (!may_match) not_searched_ = {};
+  conditions_->forget_record();
+  return may_match && not_searched_.empty();
 }
 
 }  // namespace sluice::broker

@@ -11,6 +11,7 @@
 #include <memory>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "protocol/base/record_batch.h"
@@ -20,6 +21,9 @@ namespace sluice::broker {
 class RecordFilter {
  public:
   static constexpr std::size_t kMostConditions = 16;
+  /// Parsed JSON takes 13 times its size, and a parsed header takes 72 bytes or more.
+  static constexpr std::size_t kMostJsonBytes = 2U << 20;
+  static constexpr std::int32_t kMostHeaders = 100'000;
 
   /// Errors: invalid_argument.
   static Result<RecordFilter> parse(std::string text, std::string_view where);
@@ -29,6 +33,8 @@ class RecordFilter {
 
   bool takes_all() const { return texts_.empty() && !conditions_; }
   bool matches(const RecordView& record);
+  /// Says why the last record was not searched, although it may match. Empty: the result of matches() is certain.
+  std::string_view why_not_searched() const { return not_searched_; }
   /// The number of records so far that a path did not match, because they are no JSON.
   std::uint64_t without_json() const;
 
@@ -38,6 +44,7 @@ class RecordFilter {
 
   std::set<std::string> texts_;             ///< the text, also as JSON may escape it
   std::unique_ptr<Conditions> conditions_;  ///< null: there are none
+  std::string_view not_searched_;
 };
 
 }  // namespace sluice::broker

@@ -27,7 +27,10 @@ void SearchJob::keep(std::int32_t partition, const RecordView& record) {
   found.key_bytes = record.key.value_or(ByteSpan()).size();
   found.value_bytes = record.value.value_or(ByteSpan()).size();
   std::size_t header_bytes = 0;
-  for (RecordHeader& header : parse_record_headers(record).value_or(std::vector<RecordHeader>())) {
+  std::vector<RecordHeader> headers;
+  if (record.header_count <= RecordFilter::kMostHeaders)
+    headers = parse_record_headers(record).value_or(std::vector<RecordHeader>());
+  for (RecordHeader& header : headers) {
     const std::size_t bytes = kBytesOfAHeader + header.key.size() + (header.value ? header.value->size() : 0);
     if (header_bytes + bytes > 2 * most) continue;
     header_bytes += bytes;
@@ -81,8 +84,13 @@ void scan_for(const SearchJobPtr& job, std::vector<ScanRange> ranges, SteadyTime
               std::function<bool()> wants_more, UniqueFunction<void(ScanEnd)> then) {
   ScanVisitor visitor;
   visitor.record = [job, wants_more](std::int32_t partition, const RecordView& record) {
-    if (!job->filter.matches(record)) return true;
-    job->keep(partition, record);
+    if (job->filter.matches(record))
+      job->keep(partition, record);
+    else if (const std::string_view why = job->filter.why_not_searched(); !why.empty())
+      job->keep_unreadable({partition, record.offset.value, record.offset.value + 1}, record.timestamp_ms,
+                           {Errc::too_large, std::string(why)});
+    else
+      return true;
     return wants_more();
   };
   visitor.unreadable = [job, wants_more = std::move(wants_more)](const ScanRange& offsets, std::int64_t time_ms,
