@@ -81,7 +81,7 @@ def cpu_of_pages(broker: process.Broker, pages: list[list[str]]) -> float:
         before, begun = busy_s(broker), time.monotonic()
         for nth, calls in enumerate(pages * POLLS, 1):
             for call in calls:
-                http.ask(one, http.request("GET", "/api/v1/" + call))
+                http.ask(one, f"GET /api/v1/{call} HTTP/1.1\r\nHost: localhost\r\nAccept-Language: en\r\n\r\n".encode())
             time.sleep(max(begun + nth * POLL_S / len(pages) - time.monotonic(), 0))
         return (busy_s(broker) - before) / (time.monotonic() - begun) * 100
 

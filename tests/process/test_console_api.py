@@ -41,6 +41,18 @@ class Lists(ApiTest):
         self.assertEqual((sum(one["end"] for one in topic["partitions"]), topic["settings"]["retention.ms"]["is_default"]), (30, True))
         self.assertEqual(set(self.api.read("history", of="topic:b.large")["series"]), {"records_in", "bytes_in"})
 
+    def test_a_list_has_each_name_at_once(self):
+        def listed(call, field):
+            return [one[field] for one in self.api.read(call)["items"]]
+        with NativeClient(self.node.native_port) as client:
+            for name in map(str, range(20)):
+                client.ask("CREATE_TOPIC", name=name, partitions=1)
+                self.assertEqual(listed("topics", "name"), [name])
+                self.set_position(name, name, 0)
+                self.assertIn(name, listed("groups", "group"))
+                client.ask("DELETE_TOPIC", name=name)
+                self.assertEqual(listed("topics", "name"), [])
+
     def test_a_body_may_be_long_but_not_deep(self):
         for body, says in (('{"name":[' + ",".join(["{}"] * 340_000) + "]}", "no list"), ('{"name":' + "[" * 8 + "]" * 8 + "}", "8 levels"),
                            (json.dumps({"nmae": '"' + "[" * 20}), "no argument")):
@@ -192,6 +204,20 @@ class Records(ApiTest):
                 self.assertFalse(client.publish("t", batch).HasField("error"))
         rows = sorted(self.api.search(topic="t"), key=lambda one: one["offset"])
         self.assertEqual([(one["offset"], one.get("value") or one["last_offset"]) for one in rows], [(0, "a"), (1, 3), (4, "b")])
+
+    def test_a_record_that_is_too_large_for_a_condition_is_a_row(self):
+        most = 2 << 20
+        for value in (b'{"id":7}'.ljust(most), b'{"id":7}'.ljust(most + 1), b"x" * (most + 1)):
+            clients.produce(self.node, "t", [value], compression_type="zstd", message_max_bytes=2 * most)
+        self.send_records("t", {"value": "many", "headers": [{"name": "h", "value": "v"}] * 100_001}, flags=("--partition", "0"))
+
+        def found(**arguments):
+            return {one["offset"]: "not searched" in one.get("unreadable", "") for one in self.api.search(topic="t", **arguments)}
+        self.assertEqual(found(where="value.id = 7"), {0: False, 1: True})
+        self.assertEqual(found(where="value.id = 7 and key = other"), {})
+        self.assertEqual(found(text='"id":7'), {0: False, 1: False})
+        self.assertEqual(found(where="header.h = v"), {3: True})
+        self.assertEqual(found(text="many"), {3: False})
 
     def test_a_memory_topic_is_searched(self):
         self.topic("quick", "--set", "storage=memory")

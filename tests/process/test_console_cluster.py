@@ -14,6 +14,8 @@ class ConsoleOfCluster(ConsoleSetUp, NodesTest):
         apis = [self.api_of(node) for node in nodes]
         apis[1].post("topics/create", name="t", partitions=PARTITIONS)
         apis[2].post("topics/create", name="quick", partitions=PARTITIONS, settings={"storage": "memory"})
+        for api in apis:
+            self.assertEqual([one["name"] for one in api.read("topics")["items"]], ["quick", "t"])
         for partition in range(PARTITIONS):
             clients.produce(self.node, "t", ["old", "new"], partition, [1000 + partition, 2_000_000 * (partition + 1)], client_id="writer")
             wait_until(lambda: apis[0].call("POST", "records/send", topic="quick", partition=partition, value="x")[0] == 200, "the record is sent")

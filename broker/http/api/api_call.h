@@ -34,6 +34,7 @@ struct ApiCall {
   TableViews& views;
   Clock& clock;
   HttpDone done;
+  bool is_of_page = false;  ///< a browser asks
 
   const Access& rights() const { return broker.access().of(*caller); }
   void reply(const JsonText& json, int status = 200);

@@ -14,6 +14,7 @@ constexpr std::string_view kApiPath = "/api/v1/", kPagesPath = "/ui/";
 struct ApiRoute {
   std::string_view method, name;
   void (*handler)(const ApiCallPtr&);
+  bool catches_up = false;  ///< the answer has names that another node may just have created
 };
 /// Names are arguments and no parts of a path, because browsers resolve `..` there.
 constexpr std::array kApiRoutes = {
@@ -21,17 +22,17 @@ constexpr std::array kApiRoutes = {
     ApiRoute{"GET", "nodes", get_nodes_of_cluster},
     ApiRoute{"GET", "history", get_history},
     ApiRoute{"GET", "changes", get_changes},
-    ApiRoute{"GET", "topics", get_topics},
-    ApiRoute{"GET", "topic", get_topic},
+    ApiRoute{"GET", "topics", get_topics, true},
+    ApiRoute{"GET", "topic", get_topic, true},
     ApiRoute{"GET", "clients", get_clients},
     ApiRoute{"GET", "records", get_records},
     ApiRoute{"GET", "record", get_record},
-    ApiRoute{"GET", "groups", get_groups},
+    ApiRoute{"GET", "groups", get_groups, true},
     ApiRoute{"GET", "group", get_group},
-    ApiRoute{"GET", "services", get_service_list},
-    ApiRoute{"GET", "service", get_service},
-    ApiRoute{"GET", "settings", get_settings},
-    ApiRoute{"GET", "access", get_access},
+    ApiRoute{"GET", "services", get_service_list, true},
+    ApiRoute{"GET", "service", get_service, true},
+    ApiRoute{"GET", "settings", get_settings, true},
+    ApiRoute{"GET", "access", get_access, true},
     ApiRoute{"GET", "me", get_me},
     ApiRoute{"POST", "login", post_login},
     ApiRoute{"POST", "topics/create", post_topic_create},
@@ -47,6 +48,17 @@ constexpr std::array kApiRoutes = {
     ApiRoute{"POST", "settings/write", post_settings_write},
     ApiRoute{"POST", "settings/rollback", post_settings_rollback},
 };
+
+/// Calls the handler when this node has all acknowledged changes. The console must also work without a leader, so the
+/// wait is short.
+void handle_when_caught_up(const ApiRoute& route, const ApiCallPtr& call, std::weak_ptr<const void> alive) {
+  constexpr Millis kMostCatchUp{500};
+  const auto handle = [&route, alive = std::move(alive), waiting = std::make_shared<ApiCallPtr>(call)] {
+    if (const ApiCallPtr due = std::exchange(*waiting, nullptr); due && !alive.expired()) route.handler(due);
+  };
+  call->clock.call_after(kMostCatchUp, [handle] { handle(); });
+  call->views.catch_up([handle](const Result<void>&) { handle(); });
+}
 
 }  // namespace
 
@@ -84,9 +96,13 @@ void ConsoleServer::call_api(const HttpRequest& request, std::string_view name, 
                           "a client on another machine may log in only over TLS: use https, on the same port"));
   auto caller =
       caller_of(access, request, {.client_id = is_of_browser(request) ? "console" : "", .renews = name == "login"});
-  if (caller)
-    return route->handler(
-        std::make_shared<ApiCall>(request, std::move(*caller), broker_, console_, views_, clock_, std::move(done)));
+  if (caller) {
+    const auto call =
+        std::make_shared<ApiCall>(request, std::move(*caller), broker_, console_, views_, clock_, std::move(done));
+    call->is_of_page = is_of_browser(request);
+    const bool waits = route->catches_up && views_.may_lag() && views_.has_leader();
+    return waits ? handle_when_caught_up(*route, call, alive_) : route->handler(call);
+  }
   const LoginRefusal& refusal = caller.error();
   clock_.call_after(
       refusal.delay,

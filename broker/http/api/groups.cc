@@ -107,7 +107,8 @@ void get_groups(const ApiCallPtr& call) {
   const ListPage page(call->given);
   const bool by_lag = call->given.choice("sort", kSorts) == "lag";
   if (call->refuses_arguments()) return;
-  call->console.figures(false, [call, page, by_lag](const FiguresPtr& figures) {
+  // Only a new round has the names of new groups. The pages ask again every 2 seconds, so they share the last round.
+  call->console.figures(!call->is_of_page, [call, page, by_lag](const FiguresPtr& figures) {
     const Access& rights = call->rights();
     std::vector<std::pair<std::uint64_t, const GroupFigures*>> shown;
     for (const GroupFigures& group : figures->groups)

@@ -6,6 +6,12 @@
 namespace sluice::broker {
 namespace {
 
+struct ListedTopic {
+  std::pair<double, std::size_t> order;  ///< the sort key, and the place among the names
+  const TopicInfo* topic;
+  const TopicFigures* sums;  ///< nullptr: the topic is newer than the figures, and counts as empty
+};
+
 JsonText topic_json(const TopicFigures& topic) {
   const auto sum = [&](std::uint64_t value) { return topic.known ? JsonText(value) : JsonText(); };
   return JsonText::object({{"name", topic.name},
@@ -95,13 +101,22 @@ void get_topics(const ApiCallPtr& call) {
   if (call->refuses_arguments()) return;
   call->console.figures(false, [call, page, sort, with_internal](const FiguresPtr& figures) {
     const Access& rights = call->rights();
-    // The figures are in the order of the names, so the addresses decide between equal keys.
-    std::vector<std::pair<double, const TopicFigures*>> shown;
-    for (const TopicFigures& topic : figures->topics)
-      if ((with_internal || !topic.internal) && page.finds(topic.name) && may_see_topic(rights, topic.name))
-        shown.emplace_back(-sort_key_of(topic, sort), &topic);
-    JsonText json = page.of(std::move(shown), std::less(), [](const auto& one) {
-      return topic_json(*one.second).add({{"partitions", one.second->partitions}, {"groups", one.second->groups}});
+    // The names come from the view, because the figures may be older than a topic.
+    std::vector<ListedTopic> shown;
+    for (const auto& [name, topic] : call->broker.cluster(call->caller).topics()) {
+      if (topic.phase != TopicPhase::live || (topic.internal && !with_internal)) continue;
+      if (!page.finds(name) || !may_see_topic(rights, name)) continue;
+      const TopicFigures* sums = figures->topic(name);
+      if (sums != nullptr && sums->id != topic.id) sums = nullptr;
+      shown.push_back({{sums == nullptr ? 0 : -sort_key_of(*sums, sort), shown.size()}, &topic, sums});
+    }
+    const auto before = [](const ListedTopic& one, const ListedTopic& other) { return one.order < other.order; };
+    JsonText json = page.of(std::move(shown), before, [](const ListedTopic& one) {
+      const TopicInfo& topic = *one.topic;
+      const TopicFigures sums = one.sums != nullptr ? *one.sums
+                                                    : TopicFigures{topic.name, topic.id, topic.internal,
+                                                                   topic.settings.storage == TopicStorage::memory};
+      return topic_json(sums).add({{"partitions", topic.partitions.size()}, {"groups", sums.groups}});
     });
     if (const Totals totals = totals_of(*figures); may_see_cluster(rights) && totals.fullest != nullptr) {
       const auto left = totals.until_full();
