@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#include "broker/core/registry/check_headers.h"
 #include "broker/core/tables.h"
 #include "protocol/base/check.h"
 #include "protocol/base/record_batch.h"
@@ -50,6 +51,11 @@ SharedBytes encode_table_feed(const WriteTableCommand& write, std::uint64_t revi
     for (const RowAttribute& one : row.attributes) headers.push_back({one.name, one.value});
     std::optional<ByteSpan> value;
     if (row.value) value = is_secret_row(write.table, row.key) ? ByteSpan() : as_bytes(*row.value);
+    std::string shown;
+    if (row.value && write.table == kDiscoveryTable) {
+      shown = without_check_headers(*row.value);
+      value = as_bytes(shown);
+    }
     batch.add(time_ms, as_bytes(row.key), value, headers);
   }
   std::vector<std::byte> bytes = batch.build();

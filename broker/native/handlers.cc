@@ -107,7 +107,7 @@ constexpr auto kRules = std::to_array<NativeRule>({
      .session_handler = ask<kInstances, &NativeInstances::update>},
     {.kind = FrameKind::deregister, .right = on_service(Operation::serve),
      .session_handler = ask<kInstances, &NativeInstances::remove>},
-    {.kind = FrameKind::list_servers, .right = on_service(Operation::call), .handler = handle_list_servers,
+    {.kind = FrameKind::list_servers, .right = on_service(Operation::describe), .handler = handle_list_servers,
      .large_answer = true},
 
     {.kind = FrameKind::auth_status, .right = kNoRight, .handler = handle_auth_status, .large_answer = true},

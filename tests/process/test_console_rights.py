@@ -4,7 +4,7 @@ import json
 
 from broker import wait_until
 from console_api import OPENAPI, Api
-from rights import GROUP, KEY, LEFT_OUT, NEW_TOPIC, SERVICE, TOPIC, Need, RightsTest, Row, allow, may_on_cluster, secret_of, write_rows
+from rights import GROUP, KEY, LEFT_OUT, NEW_TOPIC, SERVICE, TOPIC, Need, RightsTest, Row, allow, may_on_cluster, secret_of, to_look_up, write_rows
 
 FORBIDDEN = 403
 
@@ -30,7 +30,7 @@ ROWS = [
     row("records", ["read topic"], topic=TOPIC), row("records", ["read topic"], topic=TOPIC, live=""),
     row("record", ["read topic"], topic=TOPIC, offset=0), row("groups", ["describe group"], GROUP),
     row("groups", ["describe group", "describe topic"], TOPIC), row("group", [Need("describe", "group", FORBIDDEN), "describe topic"], TOPIC, id=GROUP),
-    row("services", ["call service"], SERVICE), row("service", ["call service"], name=SERVICE),
+    row("services", [to_look_up(LEFT_OUT)], SERVICE), row("service", [to_look_up(FORBIDDEN)], name=SERVICE),
     row("settings", ["read config"], "large"), row("settings", ["read config"], key=KEY),
     row("topics/create", [Need("create", "topic", FORBIDDEN, may_on_cluster("create"))], name=NEW_TOPIC)._replace(also=("cluster",)),
     row("topic/settings", ["alter_configs topic"], name=TOPIC, settings={"retention.ms": 1}),

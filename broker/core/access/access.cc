@@ -4,6 +4,7 @@
 #include <map>
 
 #include "broker/core/cluster_view.h"
+#include "broker/core/tables.h"
 
 namespace sluice::broker {
 namespace {
@@ -22,6 +23,32 @@ bool names_operation(const Rule& rule, Right right) {
 }
 
 bool is_for_every_name(const Rule& rule) { return !rule.prefixed && rule.name == kEveryName; }
+
+using RuleSets = std::span<const std::shared_ptr<const RuleSet>>;
+
+const Rule* rule_that_hides_a_key(RuleSets sets) {
+  for (const auto& set : sets)
+    for (const Rule& rule : set->rules())
+      if (rule.deny && names_operation(rule, {Resource::config, Operation::read})) return &rule;
+  return nullptr;
+}
+
+/// The topic `_config` has the values of all keys, so the rules for keys apply to it.
+RuleSet::Verdict verdict_of_all_keys(RuleSets sets) {
+  const Operations read = operation_bits(Operation::read);
+  if (rule_that_hides_a_key(sets) != nullptr) return {.denied = read};
+  for (const auto& set : sets)
+    if ((set->prefix_verdict(Resource::config, {}).allowed & read) != 0) return {.allowed = kInternalTopicOperations};
+  return {};
+}
+
+/// Describe on a service is the right to look it up. It follows from call and serve alone.
+Operations operations_on_service(RuleSet::Verdict verdict) {
+  const Operations held = verdict.allowed & ~verdict.denied, describe = operation_bits(Operation::describe);
+  const bool looks_up = (held & operation_bits(Operation::call, Operation::serve)) != 0 &&
+                        (verdict.denied & operation_bits(Operation::call)) == 0;
+  return looks_up ? held | describe : held & ~describe;
+}
 
 }  // namespace
 
@@ -79,11 +106,15 @@ Operations Access::look_up(Resource resource, std::string_view name) const {
   RuleSet::Verdict verdict;
   if (resource == Resource::topic && is_reserved_topic_name(name)) {
     if (allows({Resource::cluster, Operation::describe}, kClusterName)) verdict.allowed = kInternalTopicOperations;
+    if (name == kConfigTable) {
+      verdict.allowed &= ~operation_bits(Operation::read);
+      verdict.add(verdict_of_all_keys(sets_));
+    }
     for (const auto& set : sets_) verdict.add(set->literal_verdict(resource, name));
   } else {
     for (const auto& set : sets_) verdict.add(set->verdict(resource, name));
   }
-  return verdict.allowed & ~verdict.denied;
+  return resource == Resource::service ? operations_on_service(verdict) : verdict.allowed & ~verdict.denied;
 }
 
 bool Access::allows_any(Right right) const {
@@ -125,7 +156,7 @@ const Rule* Access::denying_rule(Right right, std::string_view name) const {
       if (!own && (rule.prefixed ? name.starts_with(rule.name) : is_for_every_name(rule))) return &rule;
     }
   }
-  return nullptr;
+  return own && name == kConfigTable && right.operation == Operation::read ? rule_that_hides_a_key(sets_) : nullptr;
 }
 
 }  // namespace sluice::broker

@@ -58,7 +58,7 @@ std::string command_for(const Denial& denial, const Access& access, std::string_
     const bool is_whole =
         rule->operation == Operation::all && (rule->resource == Resource::topic || rule->resource == Resource::group);
     return fmt::format("sluice auth forget {} --denied {}", who_text(rule->principal),
-                       rights_text(is_whole ? Right{rule->resource, Operation::all} : denial.right, names));
+                       rights_text({rule->resource, is_whole ? Operation::all : denial.right.operation}, names));
   }
   // A client must not get a command for many names by asking for one that looks like a pattern.
   const bool is_pattern = denial.name.ends_with('>') || denial.name == kEveryName;
@@ -69,6 +69,8 @@ std::string command_for(const Denial& denial, const Access& access, std::string_
 }  // namespace
 
 Denial Denial::of(const Login& login, const Access& access, Right right, std::string_view name, bool is_prefix) {
+  // No rule names the right to look a service up. It comes with call.
+  if (right.resource == Resource::service && right.operation == Operation::describe) right.operation = Operation::call;
   Denial denial{login.principal(), right, shown_name(name), {}};
   denial.command = login.is_user() ? command_for(denial, access, name, is_prefix) : "sluice auth user add NAME";
   return denial;

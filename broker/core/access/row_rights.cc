@@ -20,7 +20,7 @@ std::string_view service_in_key(std::string_view key) {
 
 RowRight right_to_read(std::string_view table, std::string_view key) {
   if (table == kConfigTable) return {{Resource::config, Operation::read}, key};
-  if (table == kDiscoveryTable) return {{Resource::service, Operation::call}, service_in_key(key)};
+  if (table == kDiscoveryTable) return {{Resource::service, Operation::describe}, service_in_key(key)};
   return {{Resource::cluster, Operation::describe}, kClusterName};
 }
 

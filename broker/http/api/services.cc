@@ -78,7 +78,7 @@ void get_service_list(const ApiCallPtr& call) {
   if (call->refuses_arguments()) return;
   std::vector<std::pair<std::string_view, const ServiceSummary*>> shown;
   for (const auto& [name, service] : call->views.registry(call->caller).services())
-    if (page.finds(name) && call->rights().allows({Resource::service, Operation::call}, name))
+    if (page.finds(name) && call->rights().allows({Resource::service, Operation::describe}, name))
       shown.emplace_back(name, &service);
   call->reply(
       page.of(std::move(shown), std::less(), [&](const auto& one) { return service_json(*call, *one.second); }));
@@ -87,7 +87,8 @@ void get_service_list(const ApiCallPtr& call) {
 void get_service(const ApiCallPtr& call) {
   const std::string name = call->given.text("name");
   const ListPage page(call->given);
-  const ServiceSummary* const service = call->refuses_arguments() ? nullptr : service_for(*call, Operation::call, name);
+  const ServiceSummary* const service =
+      call->refuses_arguments() ? nullptr : service_for(*call, Operation::describe, name);
   if (service == nullptr) return;
   const RegistryView& registry = call->views.registry(call->caller);
   JsonText instances = JsonText::list();

@@ -50,7 +50,7 @@ void get_services(PlatformCall& call) {
     QueryResponse response;
     JsonItems services(response, "{");
     for (const auto& [lower, service] : registry.services()) {
-      if (!rights.allows({Resource::service, Operation::call}, lower)) continue;
+      if (!rights.allows({Resource::service, Operation::describe}, lower)) continue;
       services.add(service.name, "");
       JsonItems tags(response, "[");
       for (const auto& [tag, count] : service.tags) tags.add(json_string(tag));

@@ -9,6 +9,7 @@ namespace sluice::broker {
 namespace {
 
 constexpr Right kToServe{Resource::service, Operation::serve}, kToCall{Resource::service, Operation::call};
+constexpr Right kToLookUp{Resource::service, Operation::describe};
 constexpr Right kToBeIdempotent{Resource::cluster, Operation::idempotent_write};
 
 }  // namespace
@@ -164,7 +165,7 @@ void Gate::list_servers(const CallerPtr& caller, std::string service,
   services_.list_servers(caller, std::move(service),
                          [this, caller, done = std::move(done)](std::vector<ServerInfo> servers) mutable {
                            std::erase_if(servers, [&](const ServerInfo& server) {
-                             return !access().allows(*caller, kToCall, service_of_subject(server.subject));
+                             return !access().allows(*caller, kToLookUp, service_of_subject(server.subject));
                            });
                            done(std::move(servers));
                          });

@@ -162,6 +162,14 @@ def to_list(prefix, refusal):
     return [Need("read", "config", refusal, unless=may_read_some), Need("read", "config", LEFT_OUT)]
 
 
+def to_look_up(refusal):
+    """A user may look up a service that it serves, unless a rule denies it the calls."""
+    def serves(case):
+        with_call = case._replace(rules=[*case.rules, allow("call", "service", "*")])
+        return case.may("serve", "service") and with_call.may("call", "service")
+    return Need("call", "service", refusal, unless=serves)
+
+
 def may_on_cluster(operation):
     return lambda case: case.may(operation, "cluster")
 

@@ -1,4 +1,6 @@
 """What replies hide or show, and how rules combine."""
+import json
+
 from broker import wait_until
 from kafka_shapes import frame_of
 from native_client import NativeError, Subscriber, batches
@@ -179,7 +181,7 @@ class Principals(RightsTest):
         write_rows(self.owner, "_config", {KEY: b"4"})
         self.users(wide=[allow("all", "topic", "*"), allow("all", "topic", "_>"), allow("all", "topic", "_auth>")],
                    named=[allow("all", "topic", "_auth")], monitor=[allow("describe", "cluster", CLUSTER)])
-        for user, topics in (("wide", ()), ("named", ("_auth",)), ("monitor", ("_auth", "_config"))):
+        for user, topics in (("wide", ()), ("named", ("_auth",)), ("monitor", ("_auth",))):
             kafka, native = self.kafka(user), self.native(user)
             for topic in ("_auth", "_config"):
                 with self.subTest(user=user, topic=topic):
@@ -191,6 +193,30 @@ class Principals(RightsTest):
                         self.assertTrue(native.ask("SUBSCRIBE", names=[topic])[0].partitions)
                     else:
                         self.assertRaisesRegex(NativeError, f"^{UNAUTHORIZED}", native.ask, "SUBSCRIBE", names=[topic])
+
+    def test_the_rules_for_keys_apply_to_the_topic_of_the_configuration(self):
+        write_rows(self.owner, "_config", {KEY: b"4"})
+        every, named = allow("read", "config", "*"), allow("read", "topic", "_config")
+        readers = {"every": [every], "named": [named], "no-writer": [every, deny("alter", "config", "*")]}
+        others = {"some": [allow("read", "config", "config/>"), allow("describe", "cluster", CLUSTER)],
+                  "but-one": [every, deny("read", "config", KEY)], "but-some": [named, deny("all", "config", "vault/>")],
+                  "no-topic": [every, deny("read", "topic", "_config")]}
+        self.users(**readers, **others)
+        wait_until(lambda: fetch(self.root, "_config") == 0, "_config exists")
+        self.assertEqual({user: fetch(self.kafka(user), "_config") for user in readers | others},
+                         dict.fromkeys(readers, 0) | dict.fromkeys(others, 29))
+        self.assertRaisesRegex(NativeError, f"forget but-one --denied --read-keys {KEY}", self.native("but-one").ask, "SUBSCRIBE", names=["_config"])
+
+    def test_no_reader_gets_the_headers_of_checks(self):
+        http, tricky = self.http("root"), ',"headers":[ \\"]\\'
+        check = {"HTTP": f"http://{self.node.http_address}/", "Interval": "1h", "Notes": tricky}
+        http.register(SERVICE, "first", Meta={"a": "b", "headers": "[kept]"}, Checks=[
+            check | {"Header": {"X-Odd": [tricky], "X-Token": ["hidden"]}}, check | {"HTTP": f"http://user:hidden@{self.node.http_address}/"}])
+        record = wait_until(lambda: http.get("/api/v1/record?topic=_discovery&offset=0").json().get("value"), "the history")
+        for value in (record, self.owner.ask("READ_ROWS", table="_discovery", prefixes=[""])[0].rows[0].value.decode()):
+            self.assertNotRegex(value, "hidden|Basic|X-")
+            row = json.loads(value)
+            self.assertEqual((row["meta"]["headers"], [one["notes"] for one in row["checks"]]), ("[kept]", [tricky] * 2))
 
     def test_two_principals_with_one_queue_name_are_two_groups(self):
         self.users(anna=[allow("read", "topic", TOPIC)], bert=[allow("read", "topic", TOPIC)])

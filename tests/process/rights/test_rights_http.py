@@ -3,12 +3,12 @@ import json
 import re
 
 from native_client import ROOT
-from rights import KEY, LEFT_OUT, SERVICE, Need, RightsTest, Row, secret_of, to_list, write_rows
+from rights import KEY, LEFT_OUT, SERVICE, Need, RightsTest, Row, secret_of, to_list, to_look_up, write_rows
 
 FORBIDDEN = 403
 REGISTRATION = json.dumps({"Name": SERVICE, "ID": "first", "Port": 80, "Check": {"TTL": "1h", "Status": "passing"}})
 READ, ALTER = Need("read", "config", FORBIDDEN), Need("alter", "config", FORBIDDEN)
-SERVE, CALL, LISTED = Need("serve", "service", FORBIDDEN), Need("call", "service", FORBIDDEN), Need("call", "service", LEFT_OUT)
+SERVE, CALL, LISTED = Need("serve", "service", FORBIDDEN), Need("call", "service", FORBIDDEN), to_look_up(LEFT_OUT)
 PUBLIC = {"GET /.well-known/openid-configuration", "GET /oauth2/jwks.json", "POST /oauth2/token"}
 
 
@@ -50,8 +50,8 @@ def rows(node):
         row("DELETE /v1/kv/", KEY, [ALTER], restore=store),
         *(row(f"GET {path}", "", []) for path in ("/v1/agent/self", "/v1/status/leader", "/v1/status/peers",
                                                   "/v1/catalog/datacenters")),
-        *(row(f"GET {path}", SERVICE, [CALL], shows="first") for path in ("/v1/catalog/service/", "/v1/health/service/",
-                                                                          "/v1/health/checks/")),
+        *(row(f"GET {path}", SERVICE, [to_look_up(FORBIDDEN)], shows="first")
+          for path in ("/v1/catalog/service/", "/v1/health/service/", "/v1/health/checks/")),
         *(row(f"GET {path}", "", [LISTED], shows=SERVICE) for path in ("/v1/catalog/services", "/prometheus/sd")),
         *(row(f"GET {path}", "", [or_serve(LISTED)], shows=SERVICE) for path in ("/v1/agent/services", "/v1/agent/checks")),
         row("GET /v1/agent/service/", "first", [or_serve(CALL)], shows=SERVICE),

@@ -5,7 +5,7 @@ import re
 from broker import wait_until
 from native_client import ROOT, NativeError, message_of
 from rights import (BATCH, GROUP, KEY, LEFT_OUT, LIVE_GROUP, NEW_TOPIC, OLD_GROUP, OLD_TOPIC, SERVICE, TOPIC, UNAUTHORIZED, Need,
-                    RightsTest, Row, allow, may_on_cluster, may_write_some_topic, names_of, to_list, write_rows)
+                    RightsTest, Row, allow, may_on_cluster, may_write_some_topic, names_of, to_list, to_look_up, write_rows)
 from wire import record_batch
 
 NO_RESPONDERS = 600
@@ -105,7 +105,7 @@ GROUP_ROWS = [
 def platform_rows(key):
     """`key` is that of the instance INSTANCE."""
     call, serve = need("call", "service"), need("serve", "service")
-    listed = need("call", "service", LEFT_OUT)
+    listed = to_look_up(LEFT_OUT)
 
     def writing(remark, right, table, row_key, value):
         return single(f"WRITE_ROWS, {remark}", [right], more={"payload": value}, table=table, validate_only=True,
@@ -133,7 +133,9 @@ def platform_rows(key):
         writing("of users", need("alter", "cluster"), "_auth", "user/somebody", b"{}"),
         writing("of the policy", need("alter", "cluster"), "_auth", "policy", b'{"login":false,"tls":false}'),
         writing("of roles", need("alter", "cluster"), "_auth", "role/admin/nobody", b"{}"),
-        single("READ_ROWS, of one service", [call], shows(key), table="_discovery", prefixes=[f"instance/{SERVICE}/"]),
+        single("READ_ROWS, with verifiers", [need("describe", "cluster"), need("alter", "cluster")], table="_auth",
+               prefixes=["secret/user/root/"], with_verifiers=True),
+        single("READ_ROWS, of one service", [to_look_up(UNAUTHORIZED)], shows(key), table="_discovery", prefixes=[f"instance/{SERVICE}/"]),
         single("READ_ROWS, of all services", [listed], shows(SERVICE), table="_discovery", prefixes=[""]),
         writing("of routes", serve, "_discovery", f"route/{SERVICE}", ROUTE),
         single("REGISTER, of another program", [serve], instance=OTHER_INSTANCE, external=True),
