@@ -5,8 +5,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/core/registry/check_headers.h"
 #include "broker/core/registry/instance_json.h"
 #include "broker/native/session.h"
+#include "broker/native/verifiers.h"
 #include "protocol/base/label.h"
 #include "protocol/native/rows.pb.h"
 #include "protocol/native/session.pb.h"
@@ -51,6 +53,7 @@ std::unique_ptr<ProtoMessage> rows_message(const RowPage& page) {
     native::pb::Row& into = *message->add_rows();
     fill_row(row, into);
     if (page.instances.empty() || row.removed) continue;
+    into.set_value(without_check_headers(row.value));
     if (page.instances[nth]) fill_instance(*page.instances[nth], *into.mutable_instance());
     if (row.key.starts_with(kRouteKeys)) fill_route(row, into);
   }
@@ -79,7 +82,7 @@ void NativeReads::read_rows(NativeCallPtr call) {
   if (!asked) return;
   begin(*call,
         {asked->table(), {asked->prefixes().begin(), asked->prefixes().end()}, asked->revision(), asked->follow()},
-        {.follow = asked->follow()});
+        {.follow = asked->follow()}, asked->with_verifiers() && asked->table() == kAuthTable);
 }
 
 void NativeReads::read_config(NativeCallPtr call) {
@@ -94,7 +97,7 @@ void NativeReads::read_config(NativeCallPtr call) {
         {.follow = asked->follow(), .layers = layers, .profile = profile});
 }
 
-void NativeReads::begin(NativeCall& call, ReadRowsRequest request, Read read) {
+void NativeReads::begin(NativeCall& call, ReadRowsRequest request, Read read, bool with_verifiers) {
   const std::uint32_t id = call.frame().id;
   if (reads_.contains(id)) {
     call.finish();
@@ -106,8 +109,14 @@ void NativeReads::begin(NativeCall& call, ReadRowsRequest request, Read read) {
                      fmt::format("a connection has at most {} reads of tables, a fixed limit: connect again", most));
   request.page_bytes = std::min(request.page_bytes, session_.max_frame_bytes() / 2);
   if (request.table == kDiscoveryTable) request.page_bytes /= 4;  // each value is sent in two forms
-  read.reader = call.broker().rows().read_rows(call.caller(), std::move(request),
-                                               [this, id](Result<RowPage> page) { take(id, std::move(page)); });
+  if (with_verifiers) request.page_bytes /= 4;                    // the cursor counts their rows as empty
+  read.reader =
+      call.broker().rows().read_rows(call.caller(), std::move(request),
+                                     [this, id, &access = call.broker().access(),
+                                      caller = with_verifiers ? call.caller() : nullptr](Result<RowPage> page) {
+                                       if (page && caller) page = add_verifiers(access, *caller, std::move(*page));
+                                       take(id, std::move(page));
+                                     });
   reads_.emplace(id, std::move(read));
   call.finish();
 }

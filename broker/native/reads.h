@@ -36,7 +36,7 @@ class NativeReads {
     std::unique_ptr<RowReader> reader = {};
     std::optional<RowPage> page = {};  ///< it waits for room
   };
-  void begin(NativeCall& call, ReadRowsRequest request, Read read);
+  void begin(NativeCall& call, ReadRowsRequest request, Read read, bool with_verifiers = false);
   void take(std::uint32_t id, Result<RowPage> page);
   void send_page(std::uint32_t id, Read& read);
   void end_with(std::uint32_t id, const Error& error);

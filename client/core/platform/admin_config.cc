@@ -98,6 +98,14 @@ Pending<std::uint64_t> Admin::write_config(std::vector<ConfigWrite> writes, Conf
 Pending<ConfigKeys> Admin::read_auth(std::vector<std::string> prefixes, Timeout timeout) const {
   return read_keys(impl_.get(), kTableOfAuth, std::move(prefixes), timeout);
 }
+Pending<ConfigKeys> Admin::export_auth(Timeout timeout) const {
+  if (!impl_) return kNoConfigAdmin;
+  auto question = std::make_unique<native::pb::ReadRows>();
+  question->set_table(kTableOfAuth.name);
+  question->add_prefixes(std::string());
+  question->set_with_verifiers(true);
+  return impl_->read_rows<ConfigKeys>(std::move(question), kTableOfAuth.feature, timeout, keys_of);
+}
 Pending<std::uint64_t> Admin::write_auth(std::vector<ConfigWrite> writes, ConfigWriteOptions options,
                                          Timeout timeout) const {
   return write_keys(impl_.get(), kTableOfAuth, std::move(writes), options, timeout);

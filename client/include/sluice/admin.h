@@ -271,6 +271,10 @@ class Admin {
   /// Reads the rows of the table `_auth` (docs/access.md), as read_config() reads keys. The row of a secret has an
   /// empty value, and its expiry time in `flags`. Errors: unauthorized.
   Pending<sluice_config::ConfigKeys> read_auth(std::vector<std::string> prefixes = {}, Timeout timeout = {}) const;
+  /// Reads all rows of `_auth` for a backup. The rows of users' secrets have their verifiers, so keep the result private.
+  /// A node of an earlier release leaves these rows empty.
+  /// Errors: unauthorized (it needs the rights of write_auth()), conflict (a secret has just changed: call again).
+  Pending<sluice_config::ConfigKeys> export_auth(Timeout timeout = {}) const;
   /// Sets and removes rows of `_auth`, as write_config() does with keys. Errors: the same, and unauthorized.
   Pending<std::uint64_t> write_auth(std::vector<sluice_config::ConfigWrite> writes,
                                     sluice_config::ConfigWriteOptions options = {}, Timeout timeout = {}) const;

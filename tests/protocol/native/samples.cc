@@ -575,6 +575,7 @@ void add_rows(Samples& out) {
     m.add_prefixes("other/");
     m.set_revision(90);
     m.set_follow(true);
+    m.set_with_verifiers(true);
   });
   out.add<pb::Rows>(FrameKind::rows, 26, [](pb::Rows& m) {
     fill_row(*m.add_rows());
