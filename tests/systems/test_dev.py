@@ -2,6 +2,7 @@
 import os
 import pathlib
 import pty
+import re
 import shutil
 import subprocess
 import tempfile
@@ -11,7 +12,7 @@ DEV = pathlib.Path(__file__).resolve().parents[2] / "dev"
 CMAKE = """#!/bin/sh
 echo "$1" >>calls
 [ "$1" != "$BREAK" ] || { echo "a message of the tool"; exit 1; }
-[ "$1" = --preset ] || { echo "$NINJA_STATUS"; exit 0; }
+[ "$1" = --preset ] || { echo "$NINJA_STATUS"; seq -f "[%g/100] Building" 100; exit 0; }
 mkdir -p "build/$2"
 echo "CMAKE_HOME_DIRECTORY:INTERNAL=$PWD" >"build/$2/CMakeCache.txt"
 touch "build/$2/build.ninja"
@@ -50,6 +51,10 @@ class DevTest(unittest.TestCase):
         with open(reading) as terminal:
             shown = "".join(iter(terminal.readline, "end\n"))
         self.assertRegex(shown, r"(?s)%f/%t.*\n./dev run: built sluiced and sluice in \d+ s\n$")
+
+    def test_run_shows_its_progress_in_a_log(self):
+        steps = re.findall(r"run: step (\d+) of 100 after", self.run_broker().stderr)
+        self.assertEqual(list(map(int, steps)), list(range(5, 101, 5)))
 
     def test_run_starts_no_broker_after_a_failed_build(self):
         for step in ("--preset", "--build"):
