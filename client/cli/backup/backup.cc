@@ -1,6 +1,7 @@
 // `sluice backup`: copies topics with all their records into a directory.
 #include <fmt/core.h>
 #include <sluice/config.h>
+#include <sys/stat.h>
 
 #include <algorithm>
 #include <memory>
@@ -11,6 +12,7 @@
 #include "client/cli/backup/backup_copy.h"
 #include "client/cli/backup/backup_groups.h"
 #include "client/cli/backup/backup_json.h"
+#include "client/cli/backup/backup_platform.h"
 #include "client/cli/base/moment.h"
 #include "client/cli/verbs.h"
 
@@ -22,7 +24,7 @@ using nlohmann::ordered_json;
 struct BackupOptions {
   std::string directory, output = "table";
   std::vector<std::string> names;
-  bool verify = false;
+  bool verify = false, all = false;
 };
 
 // ---- The topics ----
@@ -89,6 +91,7 @@ class Destination {
     if (!backup_) return;
     std::error_code error;  // ignored: the problem that led here is reported
     for (const BackupTopic& topic : backup_->topics) remove(topic);
+    std::filesystem::remove(path_ / kPlatformFile, error);
     if (made_) std::filesystem::remove(path_, error);
   }
   Destination(const Destination&) = delete;
@@ -154,7 +157,7 @@ int finish(const Session& session, const BackupOptions& given, const Backup& bac
   if (given.output == "json") return session.print(json_text(backup_json(given.directory, backup)));
   return session.print(fmt::format("{} with {} {} in {} ({}, checked){}\n", count_of(backup.topics.size(), "topic"),
                                    count_of(backup.records(), "record"), backup.topics.size() == 1 ? "is" : "are",
-                                   path_text(given.directory), size_text(backup.bytes()), groups_text(backup)));
+                                   path_text(given.directory), size_text(backup.bytes()), other_parts_text(backup)));
 }
 
 /// A client that has logged in is a user itself. It is not asked to read rows, since it may lack the right.
@@ -168,7 +171,22 @@ bool has_users_or_rules(const Session& session, const Client& client) {
   return rows && !rows->entries.empty();
 }
 
+void note_what_is_left_out(const Session& session, const Client& client, bool has_platform) {
+  const Admin admin = client.admin();
+  // This prefix and this service have no rows, so each answer is only a revision. It is 1 until the first change.
+  if (const auto catalog = admin.catalog("application", session.timeout()).get(); catalog && catalog->revision > 1)
+    session.note(has_platform ? "instances of services are not in the backup; they have to register again"
+                              : "instances and splits of services are not in the backup; --all adds the splits");
+  if (has_platform) return;
+  if (const auto keys = admin.read_config({".sluice/"}, session.timeout()).get(); keys && keys->revision > 1)
+    session.note("the configuration is not in the backup; --all adds it, and `sluice config export` prints it");
+  if (has_users_or_rules(session, client)) session.note("users and rules are not in the backup; --all adds them");
+}
+
 int back_up(Session& session, const BackupOptions& given) {
+  if (given.all && !given.names.empty())
+    return session.misused("--all copies all topics", "leave out the names, or --all");
+  if (given.all) ::umask(S_IRWXG | S_IRWXO);
   auto client = session.connect();
   if (!client) return kFailed;
   const Interrupt interrupt;
@@ -181,7 +199,7 @@ int back_up(Session& session, const BackupOptions& given) {
     return session.complain("no topic is named so", "`sluice topic list` shows all");
   // A restore could not write this topic: only the broker does.
   if (std::ranges::any_of(*topics, [](const TopicInfo& topic) { return topic.name == "_config"; }))
-    return session.complain("a backup can't hold '_config'", "leave it out, and run `sluice config export`");
+    return session.complain("a backup can't hold '_config'", "leave it out, and use --all or `sluice config export`");
   if (std::ranges::any_of(*topics, [](const TopicInfo& topic) { return topic.name == "_discovery"; }))
     return session.complain("a backup can't hold '_discovery'", "leave it out; instances register again");
   Backup backup{cluster->cluster_id, wall_ms(), {}, {}};
@@ -200,10 +218,14 @@ int back_up(Session& session, const BackupOptions& given) {
     progress.clear();
     return session.complain(problem.what + "; there is no backup", problem.next);
   };
+  if (given.all)
+    if (auto problem = ask_platform(session, admin, true, backup.platform.emplace())) return failed(*problem);
   if (auto problem = ask_groups(session, admin, backup)) return failed(*problem);
   if (auto problem = ask_offsets(session, admin, backup)) return failed(*problem);
   if (auto problem = ask_retention(session, admin, backup)) return failed(*problem);
   if (auto problem = target.make(backup)) return failed(*problem);
+  if (given.all)
+    if (auto problem = write_platform(given.directory, *backup.platform)) return failed(*problem);
   if (auto problem = copy.copy()) return failed(*problem);
   progress.clear();
   if (interrupt.raised()) {
@@ -211,15 +233,7 @@ int back_up(Session& session, const BackupOptions& given) {
     return kInterrupted;
   }
   if (auto problem = drop_gone(session, admin, *topics, copy.gone(), target, backup)) return failed(*problem);
-  // This prefix and this service have no rows, so each answer is only a revision. It is 1 until the first change.
-  if (const auto keys = admin.read_config({".sluice/"}, session.timeout()).get();
-      keys && keys->revision > 1 && given.names.empty())
-    session.note("the configuration is not in the backup; `sluice config export` prints it");
-  if (const auto catalog = admin.catalog("application", session.timeout()).get();
-      catalog && catalog->revision > 1 && given.names.empty())
-    session.note("instances and splits of services are not in the backup; `sluice service list` shows them");
-  if (given.names.empty() && has_users_or_rules(session, *client))
-    session.note("users and rules are not in the backup; only a copy of the data directory has them");
+  if (given.names.empty()) note_what_is_left_out(session, *client, given.all);
   for (const auto& [name, records] : copy.deleted())
     if (!copy.gone().contains(name))
       session.note(fmt::format("{} of '{}' {} deleted meanwhile, and {} not in the backup", count_of(records, "record"),
@@ -242,7 +256,7 @@ int verify(Session& session, const BackupOptions& given) {
   if (!found.problems.empty()) return kFailed;
   if (given.output == "json") return session.print(json_text(backup_json(given.directory, backup)));
   if (session.terminal.err)
-    session.note(fmt::format("the backup of {} is whole{}", moment_text(backup.time_ms), groups_text(backup)));
+    session.note(fmt::format("the backup of {} is whole{}", moment_text(backup.time_ms), other_parts_text(backup)));
   return session.print(backup_table(backup, session.terminal.colour_out));
 }
 
@@ -260,14 +274,18 @@ Command backup_verb(Session& session) {
       "disk, "
       "and read back to check them. A backup that fails leaves nothing behind.",
       "Of memory topics only the settings are copied. The positions that consumer groups have in the copied topics "
-      "are part of the backup."};
+      "are part of the backup.",
+      "With --all, an administrator also copies the configuration, the routes, and the users with their rules. Such a "
+      "backup has passwords and the verifiers of secrets, so only its owner can read the files."};
   verb.arguments = {{"DIR", "a directory that is new or empty", &given->directory, true, Completes::files},
                     {"TOPIC", "names or patterns: `orders.*` one token, `orders.>` one or more [all]", &given->names,
                      false, Completes::topics}};
   verb.flags = {
+      {"--all", "", "also the configuration, routes, users and rules", &given->all},
       {"--verify", "", "check the backup that is in DIR, and list its topics; needs no broker", &given->verify},
       output_flag(given->output)};
   verb.examples = {{"sluice backup /backup/monday", "all topics"},
+                   {"sluice backup /backup/monday --all", "all that a new installation needs"},
                    {"sluice backup /backup/orders 'orders.>'", "those below orders"},
                    {"sluice backup /backup/monday --verify", "is it whole, and what is in it?"}};
   verb.run = [given, &session] { return given->verify ? verify(session, *given) : back_up(session, *given); };

@@ -1,10 +1,14 @@
-// A description of a backup for programs.
+// A description of a backup for programs and for people.
 #pragma once
+
+#include <fmt/core.h>
 
 #include <nlohmann/json.hpp>
 #include <string>
+#include <vector>
 
 #include "client/cli/backup/backup_manifest.h"
+#include "client/cli/backup/backup_platform.h"
 #include "client/cli/base/terminal.h"
 
 namespace sluice::cli {
@@ -20,14 +24,35 @@ inline nlohmann::ordered_json backup_json(const std::string& directory, const Ba
   nlohmann::ordered_json groups = nlohmann::ordered_json::array();
   for (const BackupGroup& group : backup.groups)
     groups.push_back({{"name", group.name}, {"positions", group.positions.size()}});
-  return {{"directory", directory},      {"cluster_id", backup.cluster_id}, {"time_ms", backup.time_ms},
-          {"records", backup.records()}, {"bytes", backup.bytes()},         {"topics", std::move(topics)},
-          {"groups", std::move(groups)}};
+  nlohmann::ordered_json told = {{"directory", directory},     {"cluster_id", backup.cluster_id},
+                                 {"time_ms", backup.time_ms},  {"records", backup.records()},
+                                 {"bytes", backup.bytes()},    {"topics", std::move(topics)},
+                                 {"groups", std::move(groups)}};
+  if (backup.platform) {
+    const PlatformCounts counts = counts_of(*backup.platform);
+    told["platform"] = {
+        {"keys", counts.keys}, {"users", counts.users}, {"rules", counts.rules}, {"routes", counts.routes}};
+  }
+  return told;
 }
 
-/// `, with the positions of 2 groups`; empty without groups.
-inline std::string groups_text(const Backup& backup) {
-  return backup.groups.empty() ? "" : ", with the positions of " + count_of(backup.groups.size(), "group");
+/// `'a', 'b' and 7 more`
+inline std::string names_text(const std::vector<std::string>& names) {
+  constexpr std::size_t kShown = 4;
+  std::string text;
+  const std::size_t shown = names.size() > kShown + 1 ? kShown : names.size();
+  for (std::size_t at = 0; at < shown; ++at)
+    text += (at == 0 ? "'" : at + 1 == names.size() ? " and '" : ", '") + names[at] + "'";
+  return shown == names.size() ? text : fmt::format("{} and {} more", text, count_text(names.size() - shown));
+}
+
+/// `, with the positions of 2 groups`, and the part of --all. It is empty for topics alone.
+inline std::string other_parts_text(const Backup& backup) {
+  std::string text = backup.groups.empty() ? "" : ", with the positions of " + count_of(backup.groups.size(), "group");
+  if (!backup.platform) return text;
+  const PlatformCounts counts = counts_of(*backup.platform);
+  return fmt::format("{}, and with {} of the configuration, {}, {} and {}", text, count_of(counts.keys, "key"),
+                     count_of(counts.users, "user"), count_of(counts.rules, "rule"), count_of(counts.routes, "route"));
 }
 
 /// Replaces bytes that are not UTF-8, which the directory's name may have.

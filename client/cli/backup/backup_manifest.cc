@@ -12,6 +12,7 @@
 #include <nlohmann/json.hpp>
 #include <numeric>
 
+#include "client/cli/backup/backup_platform.h"
 #include "client/cli/base/output.h"
 #include "client/cli/base/terminal.h"
 #include "protocol/base/topic_pattern.h"
@@ -114,6 +115,7 @@ Outcome parse(const std::filesystem::path& path, Backup& into) {
     for (const json& topic : read.at("topics")) into.topics.push_back(topic_from(topic));
     if (read.contains("groups"))
       for (const json& group : read.at("groups")) into.groups.push_back(group_from(group));
+    if (read.contains("platform_crc32c")) into.platform.emplace().crc = read.at("platform_crc32c").get<std::string>();
   } catch (const json::exception& error) {
     return damaged(error.what());
   } catch (const std::string& why) {
@@ -185,11 +187,12 @@ Outcome write_manifest(const std::filesystem::path& directory, const Backup& bac
   ordered_json topics = ordered_json::array(), groups = ordered_json::array();
   for (const BackupTopic& topic : backup.topics) topics.push_back(to_json(topic));
   for (const BackupGroup& group : backup.groups) groups.push_back(to_json(group));
-  const ordered_json manifest = {{"format", kFormat},
-                                 {"cluster_id", backup.cluster_id},
-                                 {"time_ms", backup.time_ms},
-                                 {"topics", std::move(topics)},
-                                 {"groups", std::move(groups)}};
+  ordered_json manifest = {{"format", kFormat},
+                           {"cluster_id", backup.cluster_id},
+                           {"time_ms", backup.time_ms},
+                           {"topics", std::move(topics)},
+                           {"groups", std::move(groups)}};
+  if (backup.platform) manifest["platform_crc32c"] = backup.platform->crc;
   const std::filesystem::path path = directory / kManifest, unfinished = directory / "manifest.json.unfinished";
   const int fd = open(unfinished.c_str(), O_CREAT | O_EXCL | O_WRONLY | O_CLOEXEC, 0666);
   if (fd < 0) return file_problem("make", unfinished, errno);
@@ -222,7 +225,8 @@ Outcome read_manifest(const std::filesystem::path& directory, const std::vector<
   if (auto problem = parse(path, into)) return problem;
   if (auto problem = choose(names_and_patterns, into)) return problem;
   drop_other_positions(into);
-  return {};
+  if (!names_and_patterns.empty()) into.platform.reset();
+  return into.platform ? read_platform(directory, *into.platform) : Outcome();
 }
 
 void drop_other_positions(Backup& backup) {

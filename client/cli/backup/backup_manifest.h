@@ -3,6 +3,7 @@
 //
 //   DIR/manifest.json                          the content of the backup; written last
 //   DIR/TOPIC-PARTITION/FIRST_OFFSET.log       record batches (backup_partition.h); 20 digits
+//   DIR/platform.json                          only with --all (backup_platform.h)
 //
 // The manifest, `format` 1:
 //   {"format": 1, "cluster_id": "...", "time_ms": 1764000000000, "topics": [
@@ -12,15 +13,18 @@
 // `settings` are those that were set explicitly. `retention_ms` is the retention in force,
 // which may be the default. A partition has the records from `start` to just before `end`;
 // `bytes` and `crc32c` are those of its file. The partitions of a memory topic have no records.
-// `groups` is missing in backups of early releases.
+// `groups` is missing in backups of early releases. With --all, `platform_crc32c` is the CRC of platform.json.
 // Invariant: a directory without a manifest is not a backup. All data that is read from a backup is untrusted.
 #pragma once
 
 #include <sluice/admin.h>
+#include <sluice/config.h>
+#include <sluice/discovery.h>
 #include <sluice/error.h>
 
 #include <cstdint>
 #include <filesystem>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -55,11 +59,19 @@ struct BackupGroup {
   std::string name;
   std::vector<GroupPosition> positions;
 };
+/// The part that `--all` adds.
+struct BackupPlatform {
+  std::vector<ConfigWrite> config, auth;  ///< each has a value
+  std::map<std::string, std::vector<RoutePart>> routes;
+  bool requires_login = false, requires_tls = false;
+  std::string crc;  ///< of its file, in hexadecimal digits
+};
 struct Backup {
   std::string cluster_id;
   std::int64_t time_ms = 0;
   std::vector<BackupTopic> topics;  ///< ordered by name
   std::vector<BackupGroup> groups;  ///< consumer groups, with their positions in these topics
+  std::optional<BackupPlatform> platform = {};
   std::uint64_t records() const;
   std::uint64_t bytes() const;
 };
@@ -72,7 +84,7 @@ std::filesystem::path partition_file(const std::filesystem::path& directory, std
 Outcome sync_directory(const std::filesystem::path& directory);
 Outcome write_manifest(const std::filesystem::path& directory, const Backup& backup);
 /// Reads a manifest, and keeps the topics that match `names_and_patterns`,
-/// or all if that is empty. A name that is missing is a problem.
+/// or all if that is empty. A name that is missing is a problem. Without names, it also reads the platform's file.
 Outcome read_manifest(const std::filesystem::path& directory, const std::vector<std::string>& names_and_patterns,
                       Backup& into);
 

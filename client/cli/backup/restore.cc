@@ -10,6 +10,7 @@
 #include "client/cli/backup/backup_check.h"
 #include "client/cli/backup/backup_groups.h"
 #include "client/cli/backup/backup_json.h"
+#include "client/cli/backup/restore_platform.h"
 #include "client/cli/backup/restore_topic.h"
 #include "client/cli/base/moment.h"
 #include "client/cli/verbs.h"
@@ -23,15 +24,6 @@ struct RestoreOptions {
   bool skip_existing = false, dry_run = false, without_groups = false;
 };
 
-/// `'a', 'b' and 7 more`
-std::string names_text(const std::vector<std::string>& names) {
-  constexpr std::size_t kShown = 4;
-  std::string text;
-  const std::size_t shown = names.size() > kShown + 1 ? kShown : names.size();
-  for (std::size_t at = 0; at < shown; ++at)
-    text += (at == 0 ? "'" : at + 1 == names.size() ? " and '" : ", '") + names[at] + "'";
-  return shown == names.size() ? text : fmt::format("{} and {} more", text, count_text(names.size() - shown));
-}
 /// The command with which the user can delete these topics.
 std::string delete_command(const std::vector<std::string>& names) {
   std::string command = "`sluice topic delete";
@@ -158,7 +150,7 @@ int finish(const Session& session, const RestoreOptions& given, const Backup& ba
   if (!all) return status;
   return session.print(fmt::format("{} with {} {} restored{}\n", count_of(states.size(), "topic"),
                                    count_of(backup.records(), "record"), states.size() == 1 ? "is" : "are",
-                                   groups_text(backup)));
+                                   other_parts_text(backup)));
 }
 
 std::vector<State> restore_all(Session& session, const RestoreOptions& given, const Backup& backup, Crew& crew,
@@ -190,6 +182,15 @@ std::vector<State> restore_all(Session& session, const RestoreOptions& given, co
   return states;
 }
 
+bool add_platform(const Session& session, const Admin& admin, const RestoreOptions& given,
+                  const BackupPlatform& platform) {
+  const Outcome problem = restore_platform(session, admin, platform);
+  if (problem)
+    (void)session.complain(
+        problem->what, fmt::format("`sluice restore {} --skip-existing` adds the rest", path_text(given.directory)));
+  return !problem;
+}
+
 int restore(Session& session, const RestoreOptions& given) {
   Backup backup;
   if (auto problem = read_manifest(given.directory, given.names, backup))
@@ -206,6 +207,8 @@ int restore(Session& session, const RestoreOptions& given) {
   if (given.without_groups) backup.groups.clear();
   if (auto problem = check_groups(session, admin, backup)) return refused(*problem);
   if (auto problem = ask_for_room(session, admin, backup)) return refused(*problem);
+  if (backup.platform)
+    if (auto problem = check_platform(session, admin, given.skip_existing, *backup.platform)) return refused(*problem);
   BackupCheck found;
   {
     Progress progress(session.terminal.err, "checked");
@@ -225,7 +228,7 @@ int restore(Session& session, const RestoreOptions& given) {
   warn_of_old(session, found);
   if (given.dry_run) {
     if (given.output == "json") return session.print(json_text(backup_json(given.directory, backup)));
-    session.note(fmt::format("this would be restored{}:", groups_text(backup)));
+    session.note(fmt::format("this would be restored{}:", other_parts_text(backup)));
     return session.print(backup_table(backup, session.terminal.colour_out));
   }
 
@@ -239,8 +242,12 @@ int restore(Session& session, const RestoreOptions& given) {
   for (std::size_t at = 0; at < states.size(); ++at)
     if (states[at] == State::restored) restored.insert(backup.topics[at].name);
   const bool has_groups = restore_groups(session, admin, backup, restored);
+  // The users come last, because a service that logs in would write to topics that are not whole.
+  const bool has_platform =
+      !backup.platform || (restored.size() == states.size() && add_platform(session, admin, given, *backup.platform));
+  if (!has_platform) backup.platform.reset();
   const int status = finish(session, given, backup, states, interrupt.raised());
-  return status == kDone && !has_groups ? kFailed : status;
+  return status == kDone && !(has_groups && has_platform) ? kFailed : status;
 }
 
 }  // namespace
@@ -258,17 +265,21 @@ Command restore_verb(Session& session) {
       "than "
       "its retention: `--set retention.ms=-1` keeps them.",
       "Consumer groups get their positions in these topics back. They must have no members meanwhile.",
+      "A backup that was made with --all also restores the configuration, the routes, and the users with their secrets "
+      "and rules. That needs an administrator. A user that exists stays as it is. If you name topics, only these are "
+      "restored.",
       "Let nobody write to a topic while it is restored: its records would get other offsets. The restore notices it "
       "and names the topic."};
   verb.arguments = {{"DIR", "what `sluice backup` wrote", &given->directory, true, Completes::files},
                     {"TOPIC", "names or patterns: `orders.*` one token, `orders.>` one or more [all]", &given->names,
                      false, Completes::topics}};
-  verb.flags = {known_as("-c,--config",
-                         {"--set", "NAME=VALUE", "another setting for all topics, as often as needed", &given->set}),
-                {"--skip-existing", "", "leave topics as they are that exist already", &given->skip_existing},
-                {"--without-groups", "", "leave out the positions of consumer groups", &given->without_groups},
-                {"--dry-run", "", "check everything, and change nothing", &given->dry_run},
-                output_flag(given->output)};
+  verb.flags = {
+      known_as("-c,--config",
+               {"--set", "NAME=VALUE", "another setting for all topics, as often as needed", &given->set}),
+      {"--skip-existing", "", "leave the topics, keys and routes that exist as they are", &given->skip_existing},
+      {"--without-groups", "", "leave out the positions of consumer groups", &given->without_groups},
+      {"--dry-run", "", "check everything, and change nothing", &given->dry_run},
+      output_flag(given->output)};
   verb.examples = {{"sluice restore /backup/monday", "all topics"},
                    {"sluice restore /backup/monday orders --set retention.ms=-1", "one topic, with its old records"},
                    {"sluice restore /backup/monday --dry-run", "could it be restored, and what is in it?"}};

@@ -1,0 +1,151 @@
+#include "client/cli/backup/restore_platform.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "broker/core/access/rows.h"
+#include "client/cli/backup/backup_json.h"
+#include "client/cli/backup/backup_platform.h"
+
+namespace sluice::cli {
+namespace {
+
+using RestoredRows = std::vector<ConfigWrite>;
+
+constexpr const char* kRestoreComment = "restored from a backup";
+constexpr std::size_t kMostBytesARestoreWrite = 1U << 20;  ///< see Admin::write_config()
+
+/// The name of the user that a row of `_auth` is about. It may be empty or `*`.
+std::string user_of_row(const ConfigWrite& row) {
+  const auto key = broker::parse_auth_key(row.key);
+  if (!key) return {};
+  if (key->kind != broker::AuthKey::Kind::rule) return std::string(key->name);
+  const auto rule = broker::decode_rule(*row.value);
+  return rule && rule->principal.starts_with(broker::kUserPrefix) ? rule->principal.substr(broker::kUserPrefix.size())
+                                                                  : "";
+}
+
+// ---- What exists ----
+
+/// A user that exists may be another person of that name, so it gets no secret, role or rule of the backup.
+std::vector<std::string> drop_existing_users(const RestoredRows& there, RestoredRows& rows) {
+  std::set<std::string> existing, dropped;
+  for (const ConfigWrite& row : there)
+    if (row.key.starts_with(broker::auth_key::kUsers)) existing.insert(user_of_row(row));
+  std::erase_if(rows, [&](const ConfigWrite& row) {
+    const std::string user = user_of_row(row);
+    if (existing.contains(user)) dropped.insert(user);
+    return existing.contains(user);
+  });
+  return {dropped.begin(), dropped.end()};
+}
+
+/// `there` is ordered by key.
+void drop_existing_rows(const RestoredRows& there, RestoredRows& rows, std::vector<std::string>& differing) {
+  std::erase_if(rows, [&](const ConfigWrite& row) {
+    const auto found = std::ranges::lower_bound(there, row.key, {}, &ConfigWrite::key);
+    if (found == there.end() || found->key != row.key) return false;
+    if (found->value != row.value || found->flags != row.flags) differing.push_back(visible(row.key));
+    return true;
+  });
+}
+
+void drop_existing_routes(const BackupPlatform& there, BackupPlatform& platform, std::vector<std::string>& differing) {
+  const auto same = [](const RoutePart& one, const RoutePart& other) {
+    return one.versions == other.versions && one.weight == other.weight;
+  };
+  for (const auto& [service, split] : there.routes)
+    if (const auto saved = platform.routes.extract(service); saved && !std::ranges::equal(saved.mapped(), split, same))
+      differing.push_back("route/" + service);
+}
+
+// ---- Writes ----
+
+/// Divides rows into writes that the broker takes.
+struct RestoreWrites {
+  /// These rows stay in one write.
+  void add(const RestoredRows& rows) {
+    constexpr std::size_t kBytesBesideARow = 1024;  // for its author and comment; this also limits the number of rows
+    std::size_t bytes = 0;
+    for (const ConfigWrite& row : rows) bytes += row.key.size() + row.value->size() + kBytesBesideARow;
+    if (all.empty() || last_bytes + bytes > kMostBytesARestoreWrite) {
+      all.emplace_back();
+      last_bytes = 0;
+    }
+    last_bytes += bytes;
+    for (const ConfigWrite& row : rows) all.back().emplace_back(row).expected_revision = 0;
+  }
+
+  std::vector<RestoredRows> all;
+  std::size_t last_bytes = 0;
+};
+
+/// Rules that deny come first, then the other rules and the limits. Each user comes with its secrets and roles.
+RestoreWrites auth_writes_of(const RestoredRows& rows) {
+  RestoreWrites writes;
+  RestoredRows second;
+  std::map<std::string, RestoredRows> by_user;
+  for (const ConfigWrite& row : rows)
+    if (!row.key.starts_with(broker::auth_key::kRules) && !row.key.starts_with(broker::auth_key::kLimits))
+      by_user[user_of_row(row)].push_back(row);
+    else if (const auto rule = broker::decode_rule(*row.value); rule && rule->deny)
+      writes.add({row});
+    else
+      second.push_back(row);
+  for (const ConfigWrite& row : second) writes.add({row});
+  for (const auto& [user, own] : by_user) writes.add(own);
+  return writes;
+}
+
+Problem not_restored(std::string_view what, const Error& error) {
+  return {fmt::format("cannot restore {}: {}", what, error.message), std::string(error.advice())};
+}
+
+Outcome write_tables(const Session& session, const Admin& admin, const BackupPlatform& platform, bool validate_only) {
+  const ConfigWriteOptions options{kRestoreComment, validate_only};
+  RestoreWrites config, auth = auth_writes_of(platform.auth);
+  for (const ConfigWrite& row : platform.config) config.add({row});
+  for (RestoredRows& rows : config.all)
+    if (const auto written = admin.write_config(std::move(rows), options, session.timeout()).get(); !written)
+      return not_restored("the configuration", written.error());
+  for (RestoredRows& rows : auth.all)
+    if (const auto written = admin.write_auth(std::move(rows), options, session.timeout()).get(); !written)
+      return not_restored("the users and rules", written.error());
+  return {};
+}
+
+}  // namespace
+
+Outcome check_platform(const Session& session, const Admin& admin, bool skip_existing, BackupPlatform& platform) {
+  BackupPlatform there;
+  if (auto problem = ask_platform(session, admin, false, there)) return problem;
+  const std::vector<std::string> users = drop_existing_users(there.auth, platform.auth);
+  std::vector<std::string> differing;
+  drop_existing_rows(there.config, platform.config, differing);
+  drop_existing_rows(there.auth, platform.auth, differing);
+  drop_existing_routes(there, platform, differing);
+  if (!differing.empty() && !skip_existing)
+    return Problem{fmt::format("the broker has another value than the backup for {}", names_text(differing)),
+                   "remove what is to be replaced, or leave what exists as it is with --skip-existing"};
+  if (auto problem = write_tables(session, admin, platform, true)) return problem;
+  if (!users.empty()) session.note("users that exist keep their present secrets and rights: " + names_text(users));
+  const bool lacks_login = platform.requires_login && !there.requires_login,
+             lacks_tls = platform.requires_tls && !there.requires_tls;
+  if (lacks_login || lacks_tls)
+    session.note(fmt::format(
+        "warning: this broker admits clients that the backup's broker refused; `sluice auth require{}{}` ends that",
+        lacks_login ? " login" : "", lacks_tls ? " tls" : ""));
+  return {};
+}
+
+Outcome restore_platform(const Session& session, const Admin& admin, const BackupPlatform& platform) {
+  for (const auto& [service, split] : platform.routes)
+    if (const auto set = admin.set_route(service, split, kRestoreComment, session.timeout()).get(); !set)
+      return not_restored(fmt::format("the route of '{}'", visible(service)), set.error());
+  return write_tables(session, admin, platform, false);
+}
+
+}  // namespace sluice::cli
