@@ -82,7 +82,7 @@ class AccessApi {
   using Watch = std::shared_ptr<const void>;
 
   /// This thread's view of `_auth`. It changes only between turns of the loop. A handler that returns its content
-  /// requires a right first, and never returns secrets.
+  /// requires a right first. Only add_verifiers() returns the rows of secrets.
   const AuthView& view() const { return view_; }
   /// Calls `changed` after changes of view(), never inside a call. It may end any watch.
   virtual Watch watch(UniqueFunction<void()> changed) = 0;

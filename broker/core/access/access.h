@@ -5,6 +5,8 @@
 //    A deny implies nothing.
 //
 // The broker's own topics are an exception. Only rules that name them apply, and describe on the cluster allows reading.
+// The topic `_config` follows the rules for keys instead of describe on the cluster.
+// Describe on a service allows look-ups. Call or serve implies it, and a deny of call ends it.
 // Pure. Thread safety: one thread, because an Access remembers the last name.
 #pragma once
 
