@@ -6,13 +6,14 @@
 #include <charconv>
 #include <optional>
 
+#include "protocol/base/saved_text.h"
 #include "protocol/base/utf8.h"
 #include "protocol/base/words.h"
 
 namespace sluice::native {
 namespace {
 
-constexpr std::string_view kLineSpace = " \t\r\n", kByteOrderMark = "\xef\xbb\xbf", kPinPrefix = "sha256:";
+constexpr std::string_view kLineSpace = " \t\r\n", kPinPrefix = "sha256:";
 constexpr std::string_view kMadeSecretPrefix = "slu_", kHiddenSecret = "***";
 constexpr std::size_t kPinDigits = 64, kMadeSecretDigits = 43;
 
@@ -21,12 +22,6 @@ auto bad_line(std::string_view why) { return fail(Errc::invalid_argument, fmt::f
 bool is_digit(char c) { return c >= '0' && c <= '9'; }
 bool is_base64url(char c) {
   return is_digit(c) || (lower_case(c) >= 'a' && lower_case(c) <= 'z') || c == '-' || c == '_';
-}
-
-std::string_view trimmed_line(std::string_view text) {
-  if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
-  text.remove_prefix(std::min(text.find_first_not_of(kLineSpace), text.size()));
-  return text.substr(0, text.find_last_not_of(kLineSpace) + 1);
 }
 
 std::string percent_encoded(std::string_view bytes) {
@@ -145,7 +140,7 @@ BrokerForm form_of_broker(std::string_view text) {
 }
 
 base::Result<ConnectionLine> parse_connection_line(std::string_view text) {
-  text = trimmed_line(text);
+  text = trim_saved_text(text);
   if (!same_word(text.substr(0, kLineScheme.size()), kLineScheme)) return bad_line("does not begin with sluice://");
   if (text.size() > kMostLineBytes) return bad_line("is too long");
   if (!is_printable(text) || text.find(' ') != std::string_view::npos)
@@ -168,7 +163,7 @@ base::Result<ConnectionLine> parse_connection_line(std::string_view text) {
 
 base::Result<ConnectionLine> first_connection_line(std::string_view content) {
   while (!content.empty()) {
-    const std::string_view whole = content.substr(0, content.find('\n')), text = trimmed_line(whole);
+    const std::string_view whole = content.substr(0, content.find('\n')), text = trim_saved_text(whole);
     if (!text.empty() && !text.starts_with('#')) return parse_connection_line(text);
     content.remove_prefix(std::min(whole.size() + 1, content.size()));
   }

@@ -10,6 +10,7 @@
 #include "broker/app/directory/certificate_files.h"
 #include "broker/service/access/node_access.h"
 #include "protocol/base/log.h"
+#include "protocol/base/saved_text.h"
 #include "protocol/base/utf8.h"
 #include "protocol/sasl/scram.h"
 
@@ -55,9 +56,7 @@ Result<std::vector<RowChange>> first_admin_rows(const std::string& path) {
   };
   const auto file = read_secret_file(path);
   if (!file) return wrong_file(file.error().message);
-  std::string_view text = *file;
-  if (text.starts_with("\xef\xbb\xbf")) text.remove_prefix(3);
-  text = text.substr(0, text.find_last_not_of(" \t\r\n") + 1);
+  const std::string_view text = trim_saved_text(*file);
   const std::size_t colon = text.find(':');
   if (colon == std::string_view::npos || file->size() > kMostAuthFileBytes || !is_printable(text))
     return wrong_file(fmt::format("{} must have one line, NAME:SECRET", path));

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "client/cli/base/errors.h"
+#include "protocol/base/saved_text.h"
 #include "protocol/native/connection_line.h"
 #include "protocol/sasl/secret.h"
 
@@ -69,8 +70,7 @@ std::string librdkafka_settings(const Handout& handout) {
 }
 
 Result<std::string> foreign_secret(std::string_view content) {
-  if (content.starts_with("\xef\xbb\xbf")) content.remove_prefix(3);
-  content = content.substr(0, content.find_last_not_of("\r\n") + 1);
+  content = trim_saved_text(content);
   if (content.size() < kLeastSecretBytes || content.size() > kMostSecretBytes)
     return invalid_argument(fmt::format("a secret has {} to {} characters", kLeastSecretBytes, kMostSecretBytes));
   if (!std::ranges::all_of(content, [](char c) { return c > ' ' && c <= '~'; }))

@@ -146,8 +146,9 @@ TEST(AuthHandout, JavaGetsEscapedValues) {
 TEST(AuthHandout, AForeignSecretIsOneLongLine) {
   const std::string secret(32, 'x');
   EXPECT_EQ(*foreign_secret("\xef\xbb\xbf" + secret + "\r\n"), secret);
+  EXPECT_EQ(*foreign_secret("\n " + secret + " \n \t\n"), secret);
   const std::string two_lines = secret + "\n" + secret;
-  for (const std::string& content : {secret.substr(1) + "\n", two_lines, secret + " ", std::string(257, 'x')})
+  for (const std::string& content : {secret.substr(1) + "\n", two_lines, secret + " x", std::string(257, 'x')})
     EXPECT_FALSE(foreign_secret(content)) << content;
 }
 
