@@ -14,7 +14,7 @@
 
 namespace sluice::broker {
 
-inline constexpr std::size_t kMostPrefixesARead = 64;
+inline constexpr std::size_t kMostPrefixesARead = 64, kMostNamesARead = 2'000;
 /// These keys of `_config` are kept for the broker. Clients neither see nor write them.
 inline constexpr std::string_view kOwnKeys = ".sluice/";
 
@@ -37,6 +37,7 @@ struct ReadRowsRequest {
   std::uint64_t revision = 0;  ///< of the rows that the reader has; 0: it has none
   bool follow = false;
   std::size_t page_bytes = 256U << 10;
+  std::vector<std::string> names = {};  ///< only the keys of these settings behind the one prefix; empty: all keys
 };
 /// Its destruction ends the read. No page comes after that.
 class RowReader {

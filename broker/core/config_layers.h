@@ -5,7 +5,8 @@
 //   2  config/SERVICE/NAME               one service
 //   3  config/SERVICE,PROFILE/NAME       one service with a profile
 //
-// The later layer wins. A `/` in a name is read as `.`. If a layer has both spellings, the key that sorts later wins.
+// The later layer wins. Spring's Config Server swaps 1 and 2 (`Ranking`). If a layer has several spellings of a name
+// (protocol/base/setting_name.h), the key that sorts later wins.
 // A key that ends with `/` is a folder and not a value.
 #pragma once
 
@@ -27,11 +28,16 @@ struct LayeredName {
 
 class ConfigLayers {
  public:
+  enum class Ranking {
+    by_service,  ///< all layers of a service win over those of all services, as in Spring Cloud Consul
+    by_profile,  ///< all layers of a profile win over those without one, as in Spring's Config Server
+  };
+
   /// An empty service means all services. A later profile wins over an earlier one. Names are not checked.
   ConfigLayers(std::string_view service, const std::vector<std::string>& profiles)
-      : ConfigLayers(std::vector{std::string(service)}, profiles) {}
+      : ConfigLayers(std::vector{std::string(service)}, profiles, Ranking::by_service) {}
   /// A later service wins over an earlier one.
-  ConfigLayers(std::vector<std::string> services, const std::vector<std::string>& profiles);
+  ConfigLayers(std::vector<std::string> services, const std::vector<std::string>& profiles, Ranking ranking);
 
   /// The beginnings of the layers' keys, from the weakest to the strongest. Each ends with `/`.
   const std::vector<std::string>& prefixes() const { return prefixes_; }

@@ -28,8 +28,9 @@ struct RowPage {
 
 class RowCursor {
  public:
-  /// The reader has the rows of `revision`; 0: it has none.
-  RowCursor(std::vector<std::string> prefixes, std::uint64_t revision);
+  /// The reader has the rows of `revision`; 0: it has none. With `names` there is one prefix, and the reader gets only
+  /// the keys that continue it with a spelling of one of them.
+  RowCursor(std::vector<std::string> prefixes, std::uint64_t revision, const std::vector<std::string>& names = {});
 
   /// Returns rows of about `most_bytes`, or one larger row. It looks at a bounded number of changes, so a page that is
   /// not `synced` can be empty.
@@ -41,13 +42,16 @@ class RowCursor {
 
  private:
   bool wants(std::string_view key) const;
-  /// These two add rows to the page. They return true at the end.
+  /// These three add rows to the page. They return true at the end.
   bool scan(const TableView& view, RowPage& page, std::size_t& room);
+  bool scan_names(const TableView& view, RowPage& page, std::size_t& room);
   bool catch_up(const TableView& view, RowPage& page, std::size_t& room);
 
   std::vector<std::string> prefixes_;
+  std::vector<std::string> names_;  ///< sorted, and spelt with dots
+  std::size_t scanned_names_ = 0;
   std::pair<std::uint64_t, std::string> after_;  ///< the reader has all changes up to this one. No key is empty
-  std::optional<std::string> scan_from_;         ///< while it gets all rows: the next key
+  std::optional<std::string> scan_from_;         ///< while it gets all rows: the next key, or the next spelling
 };
 
 }  // namespace sluice::broker

@@ -68,6 +68,7 @@ std::unique_ptr<ProtoMessage> config_message(const RowPage& page, const ConfigLa
     auto setting = layers.name_of(row->key);
     if (!setting) continue;
     native::pb::Config::Entry& entry = *message->add_entries();
+    std::ranges::replace(setting->name, '/', '.');  // released libraries look it up so, also between brackets
     entry.set_name(std::move(setting->name));
     entry.set_layer(static_cast<std::uint32_t>(setting->layer));
     fill_row(*row, *entry.mutable_row());
@@ -81,7 +82,11 @@ void NativeReads::read_rows(NativeCallPtr call) {
   const auto asked = call->parse<native::pb::ReadRows>();
   if (!asked) return;
   begin(*call,
-        {asked->table(), {asked->prefixes().begin(), asked->prefixes().end()}, asked->revision(), asked->follow()},
+        {.table = asked->table(),
+         .prefixes = {asked->prefixes().begin(), asked->prefixes().end()},
+         .revision = asked->revision(),
+         .follow = asked->follow(),
+         .names = {asked->names().begin(), asked->names().end()}},
         {.follow = asked->follow()}, asked->with_verifiers() && asked->table() == kAuthTable);
 }
 

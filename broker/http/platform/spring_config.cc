@@ -102,7 +102,7 @@ void get_spring_config(PlatformCall& call) {
   const SpringRead read{parts[0],
                         profiles,
                         parts.size() == 3 ? std::optional(parts[2]) : std::nullopt,
-                        ConfigLayers(services, used),
+                        ConfigLayers(services, used, ConfigLayers::Ranking::by_profile),
                         call.request.header("Accept").value_or("").find("v2+json") != std::string_view::npos,
                         call.sight()};
   if (call.refuses_to_list(kConfigTable, read.layers.prefixes())) return;

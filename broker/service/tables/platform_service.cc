@@ -131,7 +131,7 @@ void PlatformService::take_changes(Table& table, const TableChanges& changes, St
 
 void PlatformService::open(ReaderId id, ReadRowsRequest request) {
   if (auto sound = check_read(request); !sound) return send_page(id, fail(sound.error()));
-  RowCursor cursor(std::move(request.prefixes), request.revision);
+  RowCursor cursor(std::move(request.prefixes), request.revision, request.names);
   Table& table = named(request.table);
   if (request.follow) {
     std::size_t followed = cursor.prefixes().size();

@@ -98,6 +98,11 @@ Result<void> check_read(const ReadRowsRequest& request) {
       std::ranges::any_of(request.prefixes, too_long))
     return fail(Errc::invalid_argument,
                 fmt::format("a read names 1 to {} prefixes of at most {} bytes", kMostPrefixesARead, kMostKeyBytes));
+  if (!request.names.empty() &&
+      (request.names.size() > kMostNamesARead || request.prefixes.size() > 1 || request.follow))
+    return fail(
+        Errc::invalid_argument,
+        fmt::format("a read by names has one prefix and at most {} names, and does not follow", kMostNamesARead));
   return {};
 }
 

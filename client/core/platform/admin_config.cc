@@ -31,15 +31,19 @@ Result<std::uint64_t> revision_of(const Result<native::Frame>& answer) {
 }
 
 Pending<ConfigKeys> read_keys(Admin::Impl* admin, KeyTable table, std::vector<std::string> prefixes,
-                              Admin::Timeout timeout) {
+                              Admin::Timeout timeout, std::vector<std::string> names = {}) {
   if (!admin) return kNoConfigAdmin;
   const std::shared_ptr<Core>& core = admin->core;
-  if (!std::ranges::all_of(prefixes, [](const std::string& prefix) { return is_utf8(prefix); }))
+  const auto is_text = [](const std::string& bytes) { return is_utf8(bytes); };
+  if (!std::ranges::all_of(names, is_text))
+    return core->refuse<ConfigKeys>(make_error(ErrorCode::invalid_argument, "a key has to be UTF-8"));
+  if (!std::ranges::all_of(prefixes, is_text))
     return core->refuse<ConfigKeys>(make_error(ErrorCode::invalid_argument, "a prefix has to be UTF-8"));
   auto question = std::make_unique<native::pb::ReadRows>();
   question->set_table(table.name);
   if (prefixes.empty()) prefixes.emplace_back();
   for (std::string& prefix : prefixes) question->add_prefixes(std::move(prefix));
+  for (std::string& name : names) question->add_names(std::move(name));
   return admin->read_rows<ConfigKeys>(std::move(question), table.feature, timeout, keys_of);
 }
 
@@ -89,6 +93,12 @@ void Admin::Impl::write_rows(std::shared_ptr<native::pb::WriteRows> question, Sh
 
 Pending<ConfigKeys> Admin::read_config(std::vector<std::string> prefixes, Timeout timeout) const {
   return read_keys(impl_.get(), kTableOfConfig, std::move(prefixes), timeout);
+}
+Pending<ConfigKeys> Admin::read_settings(std::string layer, std::vector<std::string> names, Timeout timeout) const {
+  if (impl_ && names.empty())
+    return impl_->core->refuse<ConfigKeys>(
+        make_error(ErrorCode::invalid_argument, "name a setting, or use read_config()"));
+  return read_keys(impl_.get(), kTableOfConfig, {std::move(layer)}, timeout, std::move(names));
 }
 Pending<std::uint64_t> Admin::write_config(std::vector<ConfigWrite> writes, ConfigWriteOptions options,
                                            Timeout timeout) const {

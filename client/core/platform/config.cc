@@ -11,6 +11,7 @@
 #include "client/core/no_handle.h"
 #include "client/core/platform/table_read.h"
 #include "protocol/base/label.h"
+#include "protocol/base/setting_name.h"
 #include "protocol/base/utf8.h"
 #include "protocol/base/words.h"
 
@@ -21,12 +22,6 @@ using namespace sluice;
 namespace {
 
 constexpr NoHandle kNoConfig{"Config", "Client::config()"};
-
-std::string dotted(std::string_view name) {
-  std::string plain(name);
-  std::ranges::replace(plain, '/', '.');
-  return plain;
-}
 
 }  // namespace
 
@@ -75,13 +70,14 @@ std::vector<ConfigChange> Config::Impl::merge(const ChangedRows& rows) {
     settings.clear();
   }
   for (const auto& [key, told] : rows.by_key) {
-    const std::string& name = told.name();
+    ConfigEntry entry = entry_of(told);
+    const std::string name = entry.name;
     if (!before.contains(name)) before[name] = winner(name);
     Layers& layers = settings[name];
     if (told.row().removed())
       layers.erase({told.layer(), key});
     else
-      layers[{told.layer(), key}] = entry_of(told);
+      layers[{told.layer(), key}] = std::move(entry);
     if (layers.empty()) settings.erase(name);
   }
   revision = rows.revision;
@@ -130,7 +126,7 @@ Result<std::string> config_layer(std::string_view service, std::string_view prof
 std::optional<ConfigEntry> Config::find(std::string_view name) const {
   if (!impl_) return std::nullopt;
   const auto lock = impl_->locked();
-  return impl_->winner(dotted(name));
+  return impl_->winner(setting_name(name));
 }
 
 std::vector<ConfigEntry> Config::entries() const {
@@ -147,7 +143,7 @@ std::vector<ConfigEntry> Config::explain(std::string_view name) const {
   const auto lock = impl_->locked();
   auto& settings = impl_->settings;
   for (auto [at, last] = name.empty() ? std::pair(settings.begin(), settings.end())
-                                      : settings.equal_range(dotted(name));
+                                      : settings.equal_range(setting_name(name));
        at != last; ++at)
     for (auto layer = at->second.rbegin(); layer != at->second.rend(); ++layer) all.push_back(layer->second);
   return all;
@@ -155,7 +151,7 @@ std::vector<ConfigEntry> Config::explain(std::string_view name) const {
 
 void Config::watch(std::string name, Callback<void(const ConfigChange&)> changed) const {
   if (!impl_) return;
-  std::ranges::replace(name, '/', '.');
+  name = setting_name(name);
   const auto lock = impl_->locked();
   if (!impl_->ended) impl_->watchers.emplace(std::move(name), std::move(changed));
 }

@@ -4,6 +4,8 @@
 
 #include <utility>
 
+#include "protocol/base/setting_name.h"
+
 namespace sluice {
 namespace {
 
@@ -13,8 +15,17 @@ constexpr Nanos kReadAgain = std::chrono::seconds(1);
 
 ConfigEntry entry_of(const native::pb::Config::Entry& told) {
   const native::pb::Row& row = told.row();
-  return {told.name(), row.value(), row.key(),     row.revision(), row.changed_time_ms(),
-          row.by(),    row.from(),  row.comment(), row.flags()};
+  // The name is the end of the key. The node's spelling has lost each `/` between brackets.
+  const std::string_view key = row.key();
+  return {setting_name(key.substr(key.size() - std::min(key.size(), told.name().size()))),
+          row.value(),
+          row.key(),
+          row.revision(),
+          row.changed_time_ms(),
+          row.by(),
+          row.from(),
+          row.comment(),
+          row.flags()};
 }
 
 void TableRead::start(std::optional<SteadyTime> deadline) {

@@ -242,6 +242,10 @@ class Admin {
   /// Reads the keys of the configuration that begin with one of up to 64 prefixes. No prefix means all keys. The calls
   /// for configuration fail with `unsupported` if the node is of an earlier release.
   Pending<sluice_config::ConfigKeys> read_config(std::vector<std::string> prefixes = {}, Timeout timeout = {}) const;
+  /// Reads the keys that 1 to 2,000 settings have in a layer (config_layer()), in all spellings: `db.pool` and `db/pool`.
+  /// The cost does not depend on the size of the layer. A node of an earlier release returns the layer's other keys, too.
+  Pending<sluice_config::ConfigKeys> read_settings(std::string layer, std::vector<std::string> names,
+                                                   Timeout timeout = {}) const;
   /// Sets and removes keys, either all or none, and returns the new revision. A key that would stay the same keeps its
   /// revision. A write has at most 2,000 keys and 1 MiB; a key has at most 1 KiB, and a value 512 KiB.
   /// Errors: conflict, invalid_argument, too_large, limit_reached, no_space, connection_lost.

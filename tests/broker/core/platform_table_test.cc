@@ -7,6 +7,7 @@
 #include "broker/core/table_feed.h"
 #include "broker/core/table_snapshot.h"
 #include "protocol/base/random.h"
+#include "protocol/base/setting_name.h"
 
 namespace sluice::broker {
 namespace {
@@ -177,6 +178,31 @@ TEST(RowCursor, AReaderGetsOnlyTheDifferencesSinceItsRevision) {
   EXPECT_TRUE(page.rows[1]->removed);
   for (const std::uint64_t foreign : {std::uint64_t{6}, ~std::uint64_t{0}})
     EXPECT_TRUE(RowCursor({""}, foreign).next(followed.view, 1000).whole) << "a revision of another data directory";
+}
+
+TEST(RowCursor, AReadByNamesFindsAllSpellingsAndNothingElse) {
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    SeededRandom random(seed);
+    const auto any_name = [&] {
+      std::string name(1 + random.below(4), ' ');
+      for (char& c : name) c = "-./a[]"[random.below(6)];
+      return name;
+    };
+    FollowedTable followed{config_table()};
+    for (int nth = 0; nth < 400; ++nth) followed.write((random.one_in(9) ? "m/" : "l/") + any_name(), "1");
+    followed.send();
+    std::vector<std::string> names(30), wanted, got;
+    for (std::string& name : names) name = setting_name(any_name());
+    for (const auto& [key, row] : followed.view.rows())
+      if (key.starts_with("l/") && std::ranges::count(names, setting_name(key.substr(2))) > 0) wanted.emplace_back(key);
+    RowCursor cursor({"l/"}, 0, names);
+    for (RowPage page; !page.synced;) {
+      page = cursor.next(followed.view, 250);
+      for (const RowPtr& row : page.rows) got.push_back(row->key);
+    }
+    std::ranges::sort(got);
+    EXPECT_EQ(got, wanted) << "seed " << seed;
+  }
 }
 
 TEST(TableView, AForgottenRemovalCountsForEveryKey) {

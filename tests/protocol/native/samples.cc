@@ -573,6 +573,7 @@ void add_rows(Samples& out) {
     m.set_table("_config");
     m.add_prefixes("config/");
     m.add_prefixes("other/");
+    m.add_names("db.pool");
     m.set_revision(90);
     m.set_follow(true);
     m.set_with_verifiers(true);

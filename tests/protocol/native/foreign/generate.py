@@ -247,7 +247,7 @@ def vectors():
             partitions=[GroupDescription.Partition(topic="orders.created", partition=7, member=-1, position=42, committed_ms=NOON,
                                                    since_ms=-1, start_offset=5, end_offset=99)])),
         (p, "DELETE_GROUP", 25, DeleteGroup(name="billing")),
-        (p, "READ_ROWS", 26, ReadRows(table="_config", prefixes=["config/", "other/"], revision=90, follow=True, with_verifiers=True)),
+        (p, "READ_ROWS", 26, ReadRows(table="_config", prefixes=["config/", "other/"], revision=90, follow=True, with_verifiers=True, names=["db.pool"])),
         (n, "ROWS", 26, Rows(rows=[a_row(), Row(key="other/gone", removed=True, revision=92)], whole=True, synced=True, revision=92)),
         (p, "WRITE_ROWS", 27, WriteRows(table="_config", comment="black friday", validate_only=True, parts=[
             WriteRows.Part(key="a", value_bytes=2, expected_revision=0, flags=7), WriteRows.Part(key="b")]), b"64"),
