@@ -6,11 +6,14 @@
 
 #include <array>
 #include <cstdlib>
+#include <functional>
+#include <map>
 #include <nlohmann/json.hpp>
 
 #include "client/cli/config/config_text.h"
 #include "protocol/base/base64.h"
 #include "protocol/base/utf8.h"
+#include "protocol/base/words.h"
 
 namespace sluice::cli {
 
@@ -61,27 +64,34 @@ int complain_of_config(const Session& session, std::string_view attempt, const E
   }
 }
 
-std::map<std::string, std::string> variables_of(const Session& session, const std::vector<ConfigEntry>& entries) {
-  std::map<std::string, std::string> variables, settings;
-  for (const ConfigEntry& entry : entries) {
-    const auto name = variable_name(entry.name);
-    if (!name || entry.value.find('\0') != std::string::npos) {
-      session.note(
-          fmt::format("'{}' is left out: a variable can't have its {}", visible(entry.name), name ? "value" : "name"));
-    } else if (const auto [other, is_new] = settings.emplace(*name, entry.name); !is_new) {
-      session.note(
-          fmt::format("'{}' is left out: '{}' is {} already", visible(entry.name), visible(other->second), *name));
-    } else {
-      variables[*name] = entry.value;
-    }
-  }
-  return variables;
+LayerRank layer_rank(std::string_view key) {
+  key.remove_prefix(key.find('/') + 1);
+  const std::string_view layer = key.substr(0, key.find('/')), owner = layer.substr(0, layer.find(','));
+  return {owner != "application", owner != layer};
 }
 
-std::string setting_name(std::string_view name) {
-  std::string plain(name);
-  std::ranges::replace(plain, '/', '.');
-  return plain;
+std::map<std::string, std::string> variables_of(const Session& session, const std::vector<ConfigEntry>& entries) {
+  std::multimap<LayerRank, const ConfigEntry*, std::greater<>> strongest_first;
+  for (const ConfigEntry& entry : entries) strongest_first.emplace(layer_rank(entry.key), &entry);
+  std::map<std::string, const ConfigEntry*> winners;
+  std::map<std::string, std::string> variables;
+  for (const auto& [rank, entry] : strongest_first) {
+    const auto name = variable_name(entry->name);
+    if (!name || entry->value.find('\0') != std::string::npos) {
+      session.note(
+          fmt::format("'{}' is left out: a variable can't have its {}", visible(entry->name), name ? "value" : "name"));
+      continue;
+    }
+    const ConfigEntry* const winner = winners.emplace(*name, entry).first->second;
+    variables.emplace(*name, winner->value);
+    // Spring and .NET read variables in any letter case. So no spelling may keep the value of a weaker layer.
+    if (entry->name != *name && same_word(entry->name, *name))
+      variables[entry->name] = (layer_rank(winner->key) > rank ? winner : entry)->value;
+    else if (winner != entry)
+      session.note(
+          fmt::format("'{}' is left out: '{}' is {} already", visible(entry->name), visible(winner->name), *name));
+  }
+  return variables;
 }
 
 std::string value_text(std::string_view value) {

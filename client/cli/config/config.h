@@ -3,6 +3,7 @@
 
 #include <sluice/config.h>
 
+#include <compare>
 #include <nlohmann/json_fwd.hpp>
 
 #include "client/cli/verbs.h"
@@ -26,8 +27,12 @@ int complain_of_config(const Session& session, std::string_view attempt, const E
 
 /// The settings as variables of the environment. It notes those that can't be one.
 std::map<std::string, std::string> variables_of(const Session& session, const std::vector<ConfigEntry>& entries);
-/// A name as the broker reads it: with `.` for each `/`.
-std::string setting_name(std::string_view name);
+/// The layer of a setting's key. The greater one wins.
+struct LayerRank {
+  bool of_service = false, of_profile = false;
+  auto operator<=>(const LayerRank&) const = default;
+};
+LayerRank layer_rank(std::string_view key);
 /// A value on one line, for people. A long one is cut.
 std::string value_text(std::string_view value);
 /// Sets the member `name`, or `name_base64` if the bytes are not UTF-8. No value is null.

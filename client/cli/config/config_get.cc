@@ -11,6 +11,7 @@
 #include "client/cli/base/output.h"
 #include "client/cli/config/config.h"
 #include "client/cli/config/config_text.h"
+#include "protocol/base/setting_name.h"
 #include "protocol/base/shell_word.h"
 
 namespace sluice::cli {
@@ -103,21 +104,32 @@ int print_settings(const Session& session, const ConfigReadOptions& given, const
                       : session.print(table({{"NAME"}, {"VALUE"}}, std::move(rows), session.terminal.colour_out));
 }
 
+/// The entry that /spring puts first, among those with the name of `entries[first]`. There, each profile wins.
+std::size_t spring_winner(const std::vector<ConfigEntry>& entries, std::size_t first) {
+  for (std::size_t nth = first; nth < entries.size() && entries[nth].name == entries[first].name; ++nth)
+    if (layer_rank(entries[nth].key).of_profile) return nth;
+  return first;
+}
+
 int print_layers(const Session& session, const ConfigReadOptions& given, const Config& config) {
   const std::vector<ConfigEntry> entries = config.explain(given.name.value_or(""));
   if (entries.empty() && given.name) return complain_of_missing(session, config, *given.name);
   ordered_json all = ordered_json::array();
   std::string text;
+  std::size_t in_spring = 0;
   for (std::size_t nth = 0; nth < entries.size(); ++nth) {
     const ConfigEntry& entry = entries[nth];
     const bool wins = nth == 0 || entries[nth - 1].name != entry.name;
-    all.emplace_back(entry_json(entry))["wins"] = wins;
+    if (wins) in_spring = spring_winner(entries, nth);
+    all.emplace_back(entry_json(entry)).update({{"wins", wins}, {"wins_in_spring", nth == in_spring}});
     if (wins) text += fmt::format("{}{} = {}\n", nth == 0 ? "" : "\n", visible(entry.name), value_text(entry.value));
     text += wins ? fmt::format("  from      {}\n", visible(entry.key))
                  : fmt::format("  overrides {} = {}\n", visible(entry.key), value_text(entry.value));
     text += fmt::format("            revision {}, {}, by {}\n", entry.revision, moment_text(entry.changed_ms),
                         visible(entry.by.empty() ? entry.from : entry.by));
     if (!entry.comment.empty()) text += fmt::format("            {}\n", visible(entry.comment));
+    if (nth == in_spring && !wins)
+      text += "            Spring Config's clients get this value: at /spring, a profile wins over a service\n";
   }
   if (entries.empty() && given.output != "json") note_nothing_set(session, given);
   return session.print(given.output == "json" ? config_json(all) : text);
@@ -187,7 +199,7 @@ Command config_get_verb(Session& session) {
       "With a NAME it prints the value alone, and fails if there is none. json is {NAME: VALUE}; bytes that are not "
       "UTF-8 are replaced there.",
       "env prints DB_POOL=64 for db.pool, quoted for a shell where that is needed. Dots become _, dashes are removed, "
-      "and letters become capitals."};
+      "and letters become capitals. A name such as http_proxy is also printed as it is."};
   verb.flags.push_back(known_as(
       "-o", {"--output,--format", "FORMAT", "table, json or env [table]", &given->output, {"table", "json", "env"}}));
   verb.examples = {{"sluice config get db.pool --service orders", "one value"},
@@ -203,7 +215,8 @@ Command config_get_verb(Session& session) {
 Command config_explain_verb(Session& session) {
   auto given = std::make_shared<ConfigReadOptions>();
   Command verb = read_verb("explain", "show where each value comes from, and which values it overrides", *given);
-  verb.details = {R"(json is [{"name", "value", "key", "revision", "time", "by", "from", "comment", "wins"}].)"};
+  verb.details = {R"(json is [{"name", "value", "key", "revision", "time", "by", "from", "comment", "wins", )"
+                  R"("wins_in_spring"}]. The last two differ where clients of Spring Config get another layer.)"};
   verb.flags.push_back(output_flag(given->output));
   verb.examples = {{"sluice config explain db.pool --service orders", "why the service has this value"}};
   verb.run = [given, &session] {

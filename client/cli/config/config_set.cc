@@ -14,8 +14,10 @@
 #include "client/cli/base/errors.h"
 #include "client/cli/base/output.h"
 #include "client/cli/config/config.h"
+#include "client/cli/config/config_documents.h"
 #include "client/cli/config/config_text.h"
 #include "protocol/base/base64.h"
+#include "protocol/base/setting_name.h"
 
 namespace sluice::cli {
 namespace {
@@ -23,10 +25,12 @@ namespace {
 using nlohmann::ordered_json;
 using ConfigWrites = std::vector<ConfigWrite>;
 
+constexpr std::size_t kMostKeys = 2'000, kMostBytes = 1U << 20, kMostKeysBytes = 200U << 10;  // of one write
+
 struct ConfigSetOptions {
   ConfigScope scope;
   std::vector<std::string> words;
-  std::string file, comment, output = "table";
+  std::string file, comment, input_format, output = "table";
 };
 
 /// Turns names of settings into keys of a layer. `db.pool` may be stored as `db/pool` there. A new value goes to the
@@ -61,7 +65,6 @@ void drop_same(ConfigWrites& writes, const ConfigKeys& present) {
 
 /// Cuts the writes into parts that the broker takes.
 std::vector<ConfigWrites> in_parts(ConfigWrites writes, std::size_t comment_bytes) {
-  constexpr std::size_t kMostKeys = 2'000, kMostBytes = 1U << 20, kMostKeysBytes = 200U << 10;
   constexpr std::size_t kOtherBytes = 400;  // the author, the address and the framing of a key
   std::vector<ConfigWrites> parts;
   std::size_t bytes = 0, keys_bytes = 0;
@@ -92,16 +95,33 @@ int report_written(const Session& session, const ConfigSetOptions& given, const 
   return kDone;
 }
 
-/// Writes settings of the layer, or whole keys if `layer` is empty. `atomic` refuses what does not fit into one write.
-int write_keys(Session& session, const ConfigSetOptions& given, const std::string& layer, ConfigWrites writes,
+/// Reads the keys that the writes concern. It reads the whole layer only if their names do not fit into one question.
+Result<ConfigKeys> read_present(const Session& session, const Admin& admin, const std::string& layer,
+                                const ConfigWrites& writes) {
+  std::vector<std::string> names;
+  std::size_t bytes = 0;
+  for (const ConfigWrite& write : writes) bytes += names.emplace_back(write.key).size();
+  if (names.empty() || names.size() > kMostKeys || bytes > kMostKeysBytes)
+    return admin.read_config({layer}, session.timeout()).get();
+  return admin.read_settings(layer, std::move(names), session.timeout()).get();
+}
+
+/// Writes the settings of each layer. The empty layer has whole keys. `atomic` refuses what does not fit into one write.
+int write_keys(Session& session, const ConfigSetOptions& given, std::map<std::string, ConfigWrites> by_layer,
                bool atomic) {
   auto client = connect_as_author(session);
   if (!client) return kFailed;
   const Admin admin = client->admin();
-  const auto present = admin.read_config({layer}, session.timeout()).get();
-  if (!present) return complain_of_config(session, "cannot read the configuration", present.error());
-  if (!layer.empty()) writes = in_layer(writes, layer, *present);
-  drop_same(writes, *present);
+  ConfigWrites writes;
+  std::uint64_t revision = 0, keys = 0;
+  for (auto& [layer, wanted] : by_layer) {
+    const auto present = read_present(session, admin, layer, wanted);
+    if (!present) return complain_of_config(session, "cannot read the configuration", present.error());
+    if (!layer.empty()) wanted = in_layer(wanted, layer, *present);
+    drop_same(wanted, *present);
+    for (ConfigWrite& write : wanted) writes.push_back(std::move(write));
+    revision = present->revision;
+  }
   const bool as_one = atomic && !writes.empty();
   const std::vector<ConfigWrites> parts =
       as_one ? std::vector<ConfigWrites>{std::move(writes)} : in_parts(std::move(writes), given.comment.size());
@@ -109,7 +129,6 @@ int write_keys(Session& session, const ConfigSetOptions& given, const std::strin
     for (const ConfigWrites& part : parts)
       if (const auto sound = admin.write_config(part, {given.comment, true}, session.timeout()).get(); !sound)
         return complain_of_config(session, "nothing was changed", sound.error());
-  std::uint64_t revision = present->revision, keys = 0;
   for (const ConfigWrites& part : parts) {
     const auto written = admin.write_config(part, {given.comment}, session.timeout()).get();
     if (!written)
@@ -145,7 +164,7 @@ int set_settings(Session& session, const ConfigSetOptions& given, bool remove) {
     if (const std::string fault = fault_of_name(writes.back().key); !fault.empty())
       return session.misused(fault, example);
   }
-  return write_keys(session, given, *layer, std::move(writes), true);
+  return write_keys(session, given, {{*layer, std::move(writes)}}, true);
 }
 
 Result<std::string> read_config_file(const std::string& path) {
@@ -173,14 +192,31 @@ int import_keys(Session& session, const ConfigSetOptions& given) {
   if (!text)
     return session.complain(fmt::format("cannot read {}: {}", visible(path), text.error().message),
                             "name a file, or - for standard input");
-  auto file = parse_config_file(*text, path);
+  const auto refuse = [&](const Error& why, std::string_view advice) {
+    return session.complain(fmt::format("nothing was imported from {}: {}", visible(path), visible(why.message)),
+                            advice);
+  };
+  auto file = parse_config_file(*text, path, given.input_format);
   if (!file)
-    return session.complain(
-        fmt::format("nothing was imported from {}: {}", visible(path), visible(file.error().message)),
-        "the file has lines NAME=VALUE, or is the output of `consul kv export`");
+    return refuse(file.error(),
+                  "give a .env file, a .properties file, or the output of `consul kv export`; --input-format "
+                  "names the format if the file's name does not");
   if (file->whole_keys && (given.scope.service || given.scope.profile))
     return session.misused("the keys of an export name their layers themselves", "leave out --service and --profile");
-  return write_keys(session, given, file->whole_keys ? "" : *layer, std::move(file->writes), false);
+  std::map<std::string, ConfigWrites> by_layer;
+  if (file->whole_keys) {
+    by_layer[""] = std::move(file->documents.front().writes);
+  } else {
+    auto layers =
+        layers_of_documents(file->documents, given.scope.service.value_or(""), given.scope.profile.value_or(""));
+    if (!layers)
+      return refuse(layers.error(),
+                    "put that document into a file without the condition, and import it with --profile NAME");
+    by_layer = std::move(*layers);
+  }
+  for (const std::string& warning : file->warnings)
+    session.note(fmt::format("{}: {}", visible(path), visible(warning)));
+  return write_keys(session, given, std::move(by_layer), false);
 }
 
 int export_keys(Session& session, const ConfigSetOptions& given) {
@@ -242,7 +278,14 @@ Command config_import_verb(Session& session) {
       "The settings of a file go to one layer. A file NAME.properties is read as Java reads it. Any other file has "
       "lines NAME=VALUE, as in .env files: values may be quoted, and # begins a comment. The output of `consul kv "
       "export` and of `sluice config export` has whole keys.",
+      "In properties, a line #--- begins a new document. One with spring.config.activate.on-profile goes to the layer "
+      "of that profile.",
       "Other keys stay. A large file is checked first, and then written in several steps."};
+  verb.flags.push_back({"--input-format",
+                        "FORMAT",
+                        "env, properties or consul [by the file's name and beginning]",
+                        &given->input_format,
+                        {"env", "properties", "consul"}});
   verb.arguments = {{"FILE", "the file; - is standard input", &given->file, true, Completes::files}};
   verb.examples = {
       {"sluice config import orders.properties --service orders", "the settings of a service"},

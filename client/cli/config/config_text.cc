@@ -6,6 +6,7 @@
 #include <charconv>
 #include <map>
 #include <nlohmann/json.hpp>
+#include <utility>
 
 #include "client/cli/base/errors.h"
 #include "protocol/base/base64.h"
@@ -70,13 +71,6 @@ class Lines {
     ++number_;
     return line;
   }
-  /// Skips empty lines and comments, and the spaces at the beginning of the line.
-  std::optional<std::string_view> next_setting() {
-    while (const auto line = next())
-      if (const auto text = from_first_word(*line); !text.empty() && text.front() != '#' && text.front() != '!')
-        return text;
-    return std::nullopt;
-  }
   std::size_t number() const { return number_; }
 
  private:
@@ -87,6 +81,66 @@ class Lines {
 
 Error line_error(std::size_t number, std::string_view why) {
   return invalid_argument(fmt::format("line {} {}", number, why));
+}
+
+bool is_blank_or_comment(std::string_view line) {
+  line = from_first_word(line);
+  return line.empty() || line.front() == '#' || line.front() == '!';
+}
+
+ConfigDocument document_of(WritesByKey writes, std::size_t line = 1) {
+  ConfigDocument document{line};
+  for (auto& [key, write] : writes) document.writes.push_back(std::move(write));
+  return document;
+}
+
+/// One warning for all settings that give the same reason for doubt.
+class Doubt {
+ public:
+  explicit Doubt(std::string_view why) : why_(why) {}
+  void add(std::size_t line, std::string_view name) {
+    constexpr std::size_t kMostNamed = 5;
+    if (++count_ <= kMostNamed) places_ += fmt::format("{}{} in line {}", count_ == 1 ? "" : ", ", name, line);
+    if (count_ == kMostNamed + 1) places_ += ", and more";
+  }
+  void warn(ConfigFile& file) const {
+    if (count_ > 0) file.warnings.push_back(fmt::format("{}: {}", places_, why_));
+  }
+
+ private:
+  std::string_view why_;
+  std::string places_;
+  std::size_t count_ = 0;
+};
+
+bool has_text(std::string_view text, std::string_view part) { return text.find(part) != std::string_view::npos; }
+
+constexpr std::string_view kNotExpanded =
+    "${...} is stored as it is; write the value out, unless the program expands it";
+
+// ---- Formats that are not read ----
+
+bool is_section(std::string_view line) {
+  line = without_spaces(line.substr(0, line.find_first_of("#;\r\n")));
+  return line.starts_with('[') && line.ends_with(']') && !has_text(line, "{") && !line.starts_with("[\"") &&
+         line.find_first_not_of("[]0123456789, ") != std::string_view::npos;
+}
+
+/// The error for a line that is no setting. It names the format that has such lines.
+Error foreign_line_error(std::size_t number, std::string_view line) {
+  const auto looks_like = [&](std::string_view format, std::string_view advice) {
+    return line_error(number, fmt::format("looks like {}, which Sluice does not read; {}", format, advice));
+  };
+  if (line.starts_with('{'))
+    return looks_like("JSON with an object of settings",
+                      "convert it to properties, as `yq -p json -o props FILE` does");
+  if (line.starts_with('<')) return looks_like("XML", "write each setting as a line NAME=VALUE");
+  if (is_section(line) || line.starts_with(';'))
+    return looks_like("INI or TOML", "write each setting as a line SECTION.NAME=VALUE");
+  const std::string_view word = line.substr(0, line.find_first_of(" \t"));
+  if (word.ends_with(':') || word == "---" || word == "-" || word == "%YAML")
+    return looks_like("YAML", "convert it to properties, as `yq -o props FILE` does");
+  return line_error(number, "is not NAME=VALUE");
 }
 
 // ---- Variables, as in a .env file ----
@@ -106,6 +160,9 @@ Result<std::string> quoted_value(std::string_view text, Lines& lines) {
     } else if (quote == '\'' ? text.starts_with(kInnerQuote) : text.starts_with("\\\"") || text.starts_with("\\\\")) {
       value += quote == '\'' ? quote : text[1];
       text.remove_prefix(quote == '\'' ? kInnerQuote.size() : 2);
+    } else if (quote == '"' && (text.starts_with("\\n") || text.starts_with("\\r\\n"))) {
+      value += text[1] == 'n' ? '\n' : '\r';
+      text.remove_prefix(2);
     } else if (text.front() != quote) {
       value += text.front();
       text.remove_prefix(1);
@@ -122,26 +179,42 @@ Result<std::string> variable_value(std::string_view text, Lines& lines) {
     return quoted_value(word, lines);
   text = without_spaces(text.substr(0, std::min(text.find(" #"), text.find("\t#"))));
   if (text.ends_with('\\'))
-    return line_error(lines.number(), "ends with a backslash; quote the value, or name the file NAME.properties");
+    return line_error(lines.number(), "ends with a backslash; quote the value, or use --input-format properties");
   return std::string(text);
 }
 
-Result<WritesByKey> parse_variables(std::string_view text) {
+/// `guessed`: neither a flag nor the name of a file says that the text has this format.
+Result<ConfigFile> parse_variables(std::string_view text, bool guessed) {
   constexpr std::string_view kExport = "export ";
   WritesByKey writes;
+  Doubt placeholders(kNotExpanded);
+  Doubt format(
+      "the input is read as a .env file, so ' #' begins a comment and escapes stay; --input-format names the format");
   Lines lines(text);
-  while (auto line = lines.next_setting()) {
-    if (line->starts_with(kExport) && !from_first_word(line->substr(kExport.size())).starts_with('='))
-      line->remove_prefix(kExport.size());
-    const std::size_t equals = line->find('=');
-    const std::string name(without_spaces(line->substr(0, equals)));
+  while (const auto whole = lines.next()) {
+    if (is_blank_or_comment(*whole)) continue;
+    const std::size_t first = lines.number();
+    std::string_view line = from_first_word(*whole);
+    if (line.starts_with(kExport) && !from_first_word(line.substr(kExport.size())).starts_with('='))
+      line.remove_prefix(kExport.size());
+    const std::size_t equals = line.find('=');
+    const std::string name(without_spaces(line.substr(0, equals)));
     if (equals == std::string_view::npos || name.empty() || name.find_first_of(" \t\"'{<") != std::string::npos)
-      return line_error(lines.number(), "is not NAME=VALUE");
-    auto value = variable_value(line->substr(equals + 1), lines);
+      return foreign_line_error(first, line);
+    if (is_spring_condition(name)) return line_error(first, "has a condition of Spring; use --input-format properties");
+    const std::string_view written = line.substr(equals + 1);
+    auto value = variable_value(written, lines);
     if (!value) return value.error();
+    if (has_text(*value, "${") && !from_first_word(written).starts_with('\'')) placeholders.add(first, name);
+    if (guessed && (has_text(*value, "\\") || (has_text(written, "#") && !has_text(*value, "#"))))
+      format.add(first, name);
     writes[name] = {name, std::move(*value)};
   }
-  return writes;
+  ConfigFile file;
+  file.documents.push_back(document_of(std::move(writes)));
+  placeholders.warn(file);
+  format.warn(file);
+  return file;
 }
 
 // ---- Java's properties ----
@@ -182,31 +255,68 @@ std::optional<std::string> take_unescaped(std::string_view& text, std::string_vi
 
 bool is_continued(std::string_view line) { return (line.size() - (line.find_last_not_of('\\') + 1)) % 2 == 1; }
 
-Result<WritesByKey> parse_properties(std::string_view bytes) {
+/// Reads the setting that begins with `line`. It may go on in the next lines.
+Result<ConfigWrite> take_property(std::string_view line, Lines& lines) {
+  const std::size_t first = lines.number();
+  std::string joined;
+  for (; is_continued(line); line = from_first_word(lines.next().value_or("")))
+    joined += line.substr(0, line.size() - 1);
+  joined += line;
+  std::string_view text = joined;
+  const auto name = take_unescaped(text, "=: \t");
+  text = from_first_word(text);
+  if (text.starts_with('=') || text.starts_with(':')) text = from_first_word(text.substr(1));
+  auto value = take_unescaped(text, "");
+  if (!name || !value) return line_error(first, "has a \\u without four hexadecimal digits");
+  if (name->empty()) return line_error(first, "has no name");
+  if (name->starts_with('{') || name->starts_with("<?xml") || *name == "---" ||
+      (is_section(joined) && !has_text(joined, "=")))
+    return foreign_line_error(first, joined);
+  return ConfigWrite{*name, std::move(value)};
+}
+
+Result<ConfigFile> parse_properties(std::string_view bytes) {
   const std::string utf8 = to_utf8(bytes);  // older files are Latin-1
+  ConfigFile file;
   WritesByKey writes;
+  Doubt placeholders(kNotExpanded), nested("the name before it has no value, as in YAML; properties are not nested");
+  std::size_t begin = 1, unclear_separator = 0;
+  bool has_conditions = false;
+  std::string_view last;
   Lines lines(utf8);
-  while (auto line = lines.next_setting()) {
+  while (const auto line = lines.next()) {
     const std::size_t first = lines.number();
-    std::string joined;
-    for (; is_continued(*line); line = from_first_word(lines.next().value_or("")))
-      joined += line->substr(0, line->size() - 1);
-    joined += *line;
-    std::string_view text = joined;
-    const auto name = take_unescaped(text, "=: \t");
-    text = from_first_word(text);
-    if (text.starts_with('=') || text.starts_with(':')) text = from_first_word(text.substr(1));
-    auto value = take_unescaped(text, "");
-    if (!name || !value) return line_error(first, "has a \\u without four hexadecimal digits");
-    if (name->empty()) return line_error(first, "has no name");
-    writes[*name] = {*name, std::move(value)};
+    const std::string_view text = without_spaces(*line), before = std::exchange(last, text);
+    const bool indented = from_first_word(*line).size() < line->size();
+    if (text == "#---" || text == "!---") {
+      if (indented || before.starts_with(text.front())) unclear_separator = first;
+      file.documents.push_back(document_of(std::exchange(writes, {}), std::exchange(begin, first + 1)));
+    }
+    if (is_blank_or_comment(text)) continue;
+    auto write = take_property(from_first_word(*line), lines);
+    if (!write) return write.error();
+    const std::string name = write->key;
+    if (is_spring_condition(name)) {
+      has_conditions = true;
+      if (writes.contains(name)) return line_error(first, "repeats a condition; part the documents with a line #---");
+    }
+    if (has_text(*write->value, "${")) placeholders.add(first, name);
+    if (indented && before.ends_with(':') && !is_blank_or_comment(before)) nested.add(first, name);
+    writes[name] = std::move(*write);
   }
-  return writes;
+  if (has_conditions && unclear_separator != 0)
+    return line_error(unclear_separator,
+                      "is indented or follows a comment, so Spring begins no document there; "
+                      "remove it, or put it unindented behind an empty line");
+  file.documents.push_back(document_of(std::move(writes), begin));
+  placeholders.warn(file);
+  nested.warn(file);
+  return file;
 }
 
 // ---- Consul's export ----
 
-Result<WritesByKey> parse_export(std::string_view text) {
+Result<ConfigFile> parse_export(std::string_view text) {
   nlohmann::json all;
   try {
     all = nlohmann::json::parse(text);
@@ -214,6 +324,7 @@ Result<WritesByKey> parse_export(std::string_view text) {
     const std::string_view why = error.what();
     return invalid_argument(fmt::format("it begins like JSON, and is none:{}", why.substr(why.find(']') + 1)));
   }
+  if (!all.is_array()) return invalid_argument("it is JSON, but no list of keys");
   WritesByKey writes;
   std::size_t number = 0;
   for (const nlohmann::json& entry : all) {
@@ -235,23 +346,21 @@ Result<WritesByKey> parse_export(std::string_view text) {
     if (!bytes) return wrong("has a \"value\" that is not base64");
     writes[*key] = {*key, std::move(bytes), {}, flags != nullptr ? flags->get<std::uint64_t>() : 0};
   }
-  return writes;
+  ConfigFile file{true};
+  file.documents.push_back(document_of(std::move(writes)));
+  return file;
 }
 
 }  // namespace
 
-Result<ConfigFile> parse_config_file(std::string_view bytes, std::string_view file_name) {
+Result<ConfigFile> parse_config_file(std::string_view bytes, std::string_view file_name, std::string_view format) {
   const std::string text = without_byte_order_mark(bytes);
   const std::string_view content = without_spaces(text);
   // A failed export leaves an empty file, and its import must not look like a success.
   if (content.empty()) return invalid_argument("it is empty");
-  ConfigFile file{content.starts_with('['), {}};
-  auto writes = file.whole_keys                      ? parse_export(text)
-                : file_name.ends_with(".properties") ? parse_properties(text)
-                                                     : parse_variables(text);
-  if (!writes) return writes.error();
-  for (auto& [key, write] : *writes) file.writes.push_back(std::move(write));
-  return file;
+  if (format.empty() ? content.starts_with('[') && !is_section(content) : format == "consul") return parse_export(text);
+  if (format.empty() ? file_name.ends_with(".properties") : format == "properties") return parse_properties(text);
+  return parse_variables(text, format.empty() && !has_text(file_name.substr(file_name.rfind('/') + 1), "env"));
 }
 
 std::optional<std::string> variable_name(std::string_view setting) {

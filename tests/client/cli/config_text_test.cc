@@ -14,7 +14,8 @@ std::string imported(std::string_view text, std::string_view name = ".env") {
   const auto file = parse_config_file(text, name);
   if (!file) return file.error().message;
   std::string all;
-  for (const auto& write : file->writes) all += write.key + "=" + *write.value + (write.flags != 0 ? "!" : "") + ";";
+  for (const auto& write : file->documents.front().writes)
+    all += write.key + "=" + *write.value + (write.flags != 0 ? "!" : "") + ";";
   return all;
 }
 
@@ -33,10 +34,10 @@ TEST(ConfigText, AFileThatCouldBeMisreadIsRefused) {
   EXPECT_TRUE(imported("a=1\nb=\"x\",\"y\"").starts_with("line 2 has text behind"));
   EXPECT_EQ(imported("a=1\nb=\"x\nc=2\n"), "line 2 has a quote that never ends");
   EXPECT_TRUE(imported("url=x?a=1,\\\n  b=2").starts_with("line 1 ends with a backslash"));
-  EXPECT_EQ(imported(R"({"a":"b=c"})"), "line 1 is not NAME=VALUE");
+  EXPECT_TRUE(imported(R"({"a":"b=c"})").starts_with("line 1 looks like JSON"));
   EXPECT_EQ(imported("\xef\xbb\xbf\r\n"), "it is empty");
-  EXPECT_EQ(imported("a=1\n\nserver:\n"), "line 3 is not NAME=VALUE");
-  EXPECT_EQ(imported("url: x?a=b"), "line 1 is not NAME=VALUE");
+  EXPECT_EQ(imported("a=1\n\nserver\n"), "line 3 is not NAME=VALUE");
+  EXPECT_TRUE(imported("url: x?a=b").starts_with("line 1 looks like YAML"));
 }
 
 TEST(ConfigText, PropertiesAreReadAsJavaReadsThem) {
@@ -56,7 +57,7 @@ TEST(ConfigText, ConsulsExportHasKeysFlagsAndBase64) {
             R"(entry 2 has a "value" that is not base64)");
   EXPECT_EQ(imported(R"([{"key":"a","val":"MQ=="}])"), R"(entry 1 has no "value")");
   EXPECT_EQ(imported("[1]"), R"(entry 1 has no "key")");
-  EXPECT_TRUE(imported("[section]\na=1").starts_with("it begins like JSON"));
+  EXPECT_TRUE(imported("[{").starts_with("it begins like JSON"));
 }
 
 TEST(ConfigText, VariablesFollowSpringsRule) {

@@ -17,6 +17,7 @@ class Gate:
         """`becomes` is a number that replaces the kind of those frames, so that the broker does not know them."""
         self.kind, self.becomes, self.reached, self.open = KINDS[kind], becomes, threading.Event(), threading.Event()
         self.broker_port = None
+        self.answered_bytes = 0
         self.sockets = []
         self.listener = socket.create_server(("127.0.0.1", 0))
         self.port = self.listener.getsockname()[1]
@@ -58,6 +59,8 @@ class Gate:
         try:
             while len(prefix := stream.read(16)) == 16:
                 size, _, kind = struct.unpack_from("<IIH", prefix)
+                if not held:
+                    self.answered_bytes += size
                 if held and kind == self.kind:
                     self.reached.set()
                     self.open.wait()
