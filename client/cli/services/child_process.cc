@@ -11,6 +11,8 @@
 #include <cstdlib>
 #include <cstring>
 
+#include "client/cli/services/keeper.h"
+
 namespace sluice::cli {
 namespace {
 
@@ -28,10 +30,12 @@ std::vector<char*> pointers_to(std::vector<std::string>& words) {
   return pointers;
 }
 
+int shell_status(int status) { return WIFSIGNALED(status) ? kBySignal + WTERMSIG(status) : WEXITSTATUS(status); }
+
 }  // namespace
 
-Result<void> ChildProcess::start(std::vector<std::string> command,
-                                 const std::map<std::string, std::string>& variables) {
+Result<void> ChildProcess::start(std::vector<std::string> command, const std::map<std::string, std::string>& variables,
+                                 std::chrono::milliseconds kill_after) {
   std::vector<std::string> environment;
   for (char** one = environ; *one != nullptr; ++one) environment.emplace_back(*one);
   for (const auto& [name, value] : variables)
@@ -43,21 +47,33 @@ Result<void> ChildProcess::start(std::vector<std::string> command,
   pthread_sigmask(SIG_BLOCK, &awaited_, &before);
   std::signal(SIGCHLD, SIG_DFL);
   std::array<int, 2> failure{};  // the pipe has a reason if exec fails, and is closed otherwise
-  if (pipe2(failure.data(), O_CLOEXEC) != 0) return cannot_run(errno);
-  const pid_t parent = getpid();
-  pid_ = fork();
-  if (pid_ == 0) {
-    prctl(PR_SET_PDEATHSIG, SIGKILL);
-    std::signal(SIGPIPE, SIG_DFL);
-    sigprocmask(SIG_SETMASK, &before, nullptr);
-    if (getppid() == parent) execvpe(words[0], words.data(), pairs.data());
+  std::array<int, 2> status{};
+  if (pipe2(failure.data(), O_CLOEXEC) != 0 || pipe2(status.data(), O_CLOEXEC | O_NONBLOCK) != 0)
+    return cannot_run(errno);
+  const pid_t owner = getpid();
+  keeper_ = fork();
+  if (keeper_ == 0) {
+    become_keeper();
+    const pid_t keeper = getpid(), program = fork();
+    if (program > 0) {
+      keep_program(owner, program, status[1], kill_after);
+      _exit(0);
+    }
+    if (program == 0) {
+      prctl(PR_SET_PDEATHSIG, SIGKILL);
+      std::signal(SIGPIPE, SIG_DFL);
+      sigprocmask(SIG_SETMASK, &before, nullptr);
+      if (getppid() == keeper) execvpe(words[0], words.data(), pairs.data());
+    }
     const int reason = errno;
     (void)!write(failure[1], &reason, sizeof reason);
     _exit(kCannotRun);
   }
-  int reason = pid_ < 0 ? errno : 0;
+  int reason = keeper_ < 0 ? errno : 0;
+  status_pipe_ = status[0];
+  close(status[1]);
   close(failure[1]);
-  if (pid_ > 0) (void)!read(failure[0], &reason, sizeof reason);
+  if (keeper_ > 0) (void)!read(failure[0], &reason, sizeof reason);
   close(failure[0]);
   if (reason != 0) return cannot_run(reason);
   return {};
@@ -69,15 +85,26 @@ std::optional<ChildProcess::Signal> ChildProcess::next_signal(std::chrono::milli
   siginfo_t info{};
   const int number = sigtimedwait(&awaited_, &info, &time);
   if (number > 0 && number != SIGCHLD) return Signal{number, info.si_code == SI_KERNEL && number != SIGHUP};
-  // As the first process of a container, this one also inherits the program's orphans.
+  // As the first process of a container, this one also inherits orphans.
   int status = 0;
-  for (pid_t ended = 0; (ended = waitpid(-1, &status, WNOHANG)) > 0;)
-    if (ended == pid_) status_ = WIFSIGNALED(status) ? kBySignal + WTERMSIG(status) : WEXITSTATUS(status);
+  for (pid_t ended = 0; (ended = waitpid(-1, &status, WNOHANG)) > 0;) {
+    if (ended != keeper_) continue;
+    keeper_ = 0;
+    if (!status_) status_ = shell_status(status);  // the program is killed with its keeper
+  }
+  if (read(status_pipe_, &status, sizeof status) > 0) status_ = shell_status(status);
   return std::nullopt;
 }
 
 void ChildProcess::send(int signal) const {
-  if (!status_) kill(pid_, signal);
+  if (keeper_ > 0) kill(keeper_, signal);
+}
+
+void ChildProcess::finish() {
+  while (keeper_ > 0)
+    if (const auto signal = next_signal(std::chrono::seconds(1)); signal && !signal->from_terminal)
+      send(signal->number);
+  if (status_pipe_ >= 0) close(status_pipe_);
 }
 
 }  // namespace sluice::cli

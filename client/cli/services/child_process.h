@@ -1,5 +1,5 @@
-// A program that runs in the place of `sluice service run`. It shares the standard streams and the process group, and
-// is killed if this process is.
+// A program that runs in the place of `sluice service run`. It shares the standard streams and the process group. None
+// of its processes outlives this one (keeper.h).
 #pragma once
 
 #include <signal.h>
@@ -22,15 +22,19 @@ class ChildProcess {
 
   /// From now on, signals for this process wait for next_signal(). A variable that is set already keeps its value. The
   /// `service_code` of an error is a shell's exit status for it: 127 if there is no such program, else 126.
-  Result<void> start(std::vector<std::string> command, const std::map<std::string, std::string>& variables);
+  Result<void> start(std::vector<std::string> command, const std::map<std::string, std::string>& variables,
+                     std::chrono::milliseconds kill_after);
   /// Waits for a signal that is meant for the program. Returns nothing if the time is over, or the program has ended.
   std::optional<Signal> next_signal(std::chrono::milliseconds limit);
   void send(int signal) const;
   /// As a shell has it: 128 and the number of the signal that has ended the program. nullopt: it runs.
   std::optional<int> exit_status() const { return status_; }
+  /// Waits until the processes that the program has left behind are gone, too. Call it once, after start().
+  void finish();
 
  private:
-  pid_t pid_ = 0;
+  pid_t keeper_ = 0;  ///< 0: it has ended
+  int status_pipe_ = -1;
   sigset_t awaited_{};
   std::optional<int> status_;
 };

@@ -5,6 +5,7 @@
 #include <cstdlib>
 
 #include "client/cli/config/config.h"
+#include "client/cli/config/config_text.h"
 #include "client/cli/services/child_process.h"
 #include "client/cli/services/service.h"
 
@@ -19,7 +20,7 @@ constexpr milliseconds kLastWords{2'000};
 struct ServiceRunOptions {
   std::string name, host, check, profile;
   std::optional<std::string> port, cache_dir;
-  double check_every_s = 5, drain_s = 1;
+  double check_every_s = 5, drain_s = 1, kill_after_s = 10;
   InstanceFlags instance;
   std::vector<std::string> command;
 };
@@ -44,6 +45,8 @@ std::optional<RegisterOptions> registration_for(const Session& session, const Se
     return misused("--check is a path, and needs --port", "for example --port 8080 --check /health");
   if (!(given.check_every_s >= 0.1 && given.check_every_s <= 3600 && given.drain_s >= 0 && given.drain_s <= 3600))
     return misused("--check-every is 0.1 to 3600 seconds, and --drain 0 to 3600", "for example --drain 5");
+  if (!(given.kill_after_s >= 0 && given.kill_after_s <= 3600))
+    return misused("--kill-after is 0 to 3600 seconds", "for example --kill-after 30");
   auto options = given.instance.options(session, given.name);
   if (!options) return std::nullopt;
   options->port = *port;
@@ -63,6 +66,13 @@ std::map<std::string, std::string> environment_for(const Session& session, const
     if (loads_code) session.note(variable.first + " is left out: the configuration can't set it");
     return loads_code;
   });
+  for (const auto& [name, value] : variables) {
+    const std::string capitals = variable_name(name).value_or(name);
+    if (const char* const set = std::getenv(capitals.c_str());
+        set != nullptr && set != value && std::getenv(name.c_str()) == nullptr)
+      session.note(fmt::format("{0} keeps its value, but {1} gets that of the setting; set {1} too, to override both",
+                               capitals, name));
+  }
   return variables;
 }
 
@@ -142,7 +152,7 @@ int run_service(Session& session, const ServiceRunOptions& given) {
   if (const auto made = registration.make(session.timeout()); !made)
     return complain_of_service(session, "cannot register the program", made.error());
   ChildProcess child;
-  const auto started = child.start(given.command, environment_for(session, *config));
+  const auto started = child.start(given.command, environment_for(session, *config), in_ms(given.kill_after_s));
   if (started)
     registration->up().forget();
   else
@@ -150,6 +160,7 @@ int run_service(Session& session, const ServiceRunOptions& given) {
                      "name the program behind --, with its path; a very large setting can be the cause, too");
   const int status = started ? supervise(child, registration, in_ms(given.drain_s)) : started.error().service_code;
   client->close(kLastWords);
+  child.finish();
   return status;
 }
 
@@ -164,7 +175,7 @@ Command service_run_verb(Session& session) {
       "The program gets its settings as variables, as `sluice config get --format env` prints them. A variable that is "
       "set already keeps its value. The instance is up as soon as the program runs, or with --check when that passes.",
       "SIGTERM drains the instance, and goes to the program after --drain seconds. Other signals go there at once. The "
-      "exit status is the program's.",
+      "exit status is the program's. The processes that it leaves behind get SIGTERM, and later SIGKILL.",
       "The last settings are kept in the cache. So the program starts while the broker is down, and is registered when "
       "the broker is back."};
   verb.arguments = {service_argument(&given->name),
@@ -174,6 +185,8 @@ Command service_run_verb(Session& session) {
                 {"--check", "PATH", "it is up only while the broker gets a status 2xx for this path", &given->check},
                 {"--check-every", "SECONDS", "the interval of that check [5]", &given->check_every_s},
                 {"--drain", "SECONDS", "the time between the drain and the program's SIGTERM [1]", &given->drain_s},
+                {"--kill-after", "SECONDS", "the time that processes get to end when the program has ended [10]",
+                 &given->kill_after_s},
                 {"--profile", "NAME", "the profile of the configuration [the broker's environment]", &given->profile},
                 {"--cache-dir",
                  "DIRECTORY",

@@ -1,5 +1,6 @@
 """`sluice service` against a real broker."""
 import collections
+import os
 import signal
 import stat
 import subprocess
@@ -46,6 +47,33 @@ class Run(ConfigTest):
         self.assertEqual(process.stdout.read(), b"")
         self.await_states("orders", {"orders-8080": "down"})
         self.refused("service", "resolve", "orders", status=3, says=["no instance that is up"])
+
+    def run_script(self, on_term, *flags):
+        """Starts a script without `exec`. Its server is in a session of its own. Returns the server's pid, too."""
+        server = f'trap "{on_term}" TERM; echo $$; read -r line'
+        process = self.start(*RUN, "--drain", "0", *flags, "--", "sh", "-c", 'setsid sh -c "$0"; true', server, stdin=subprocess.PIPE)
+        return process, int(process.stdout.readline())
+
+    def test_the_server_of_a_script_ends_in_order_or_is_killed(self):
+        for on_term, kill_after, last_words in (("echo bye; exit", "3600", b"bye\n"), ("", "0.1", b"")):
+            process, server = self.run_script(on_term, "--kill-after", kill_after)
+            process.terminate()
+            self.assertEqual(process.wait(60), 143)
+            self.assertFalse(os.path.exists(f"/proc/{server}"))
+            self.assertEqual(process.stdout.read(), last_words)
+
+    def test_a_killed_one_leaves_no_server_of_a_script(self):
+        process, server = self.run_script("")
+        process.kill()
+        wait_until(lambda: not os.path.exists(f"/proc/{server}"), "the server has ended")
+
+    def test_an_instance_leaves_before_its_last_process(self):
+        process, server = self.run_script("", "--kill-after", "3600")
+        process.terminate()
+        self.await_states("orders", {})
+        self.assertIsNone(process.poll())
+        process.kill()
+        wait_until(lambda: not os.path.exists(f"/proc/{server}"), "the server has ended")
 
     def test_a_second_start_that_fails_leaves_the_first_registered(self):
         self.run_waiting()

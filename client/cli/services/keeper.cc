@@ -1,0 +1,110 @@
+#include "client/cli/services/keeper.h"
+
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <csignal>
+#include <filesystem>
+#include <fstream>
+#include <map>
+#include <optional>
+#include <sstream>
+#include <string>
+#include <vector>
+
+namespace sluice::cli {
+namespace {
+
+constexpr timespec kKeeperTurn{0, 20'000'000};
+/// A process of another user, or one that hangs in the kernel, survives SIGKILL.
+constexpr std::chrono::seconds kKillPatience{5};
+
+std::multimap<pid_t, pid_t> children_by_parent() {
+  std::multimap<pid_t, pid_t> children;
+  std::error_code error;
+  // The /proc of another namespace has other numbers.
+  if (std::filesystem::read_symlink("/proc/self", error) != std::to_string(getpid())) return children;
+  for (std::filesystem::directory_iterator at("/proc", error), end; !error && at != end; at.increment(error)) {
+    const std::string name = at->path().filename();
+    if (name.find_first_not_of("0123456789") != std::string::npos) continue;
+    std::string text;  // PID (COMMAND) STATE PARENT ...
+    std::getline(std::ifstream(at->path() / "stat"), text, '\0');
+    char state = 0;
+    pid_t parent = 0;
+    if (std::istringstream(text.substr(text.rfind(')') + 1)) >> state >> parent)
+      children.emplace(parent, std::stoi(name));
+  }
+  return children;
+}
+
+void signal_descendants(int number) {
+  std::multimap<pid_t, pid_t> children = children_by_parent();
+  for (std::vector<pid_t> parents{getpid()}; !parents.empty();) {
+    const pid_t parent = parents.back();
+    parents.pop_back();
+    while (const auto child = children.extract(parent)) {
+      kill(child.mapped(), number);
+      parents.push_back(child.mapped());
+    }
+  }
+}
+
+/// Without a signal in time, `si_signo` is 0. A SIGCHLD only ends the wait.
+siginfo_t await_signal(const timespec* limit) {
+  sigset_t all;
+  sigfillset(&all);
+  siginfo_t info{};
+  const int number = sigtimedwait(&all, &info, limit);
+  return number > 0 && number != SIGCHLD ? info : siginfo_t{};
+}
+
+/// Returns the program's status, or nothing if the owner has ended first.
+std::optional<int> await_program(pid_t owner, pid_t program) {
+  while (getppid() == owner) {
+    int status = 0;
+    for (pid_t ended = 0; (ended = waitpid(-1, &status, WNOHANG)) > 0;)
+      if (ended == program) return status;
+    // Other senders, such as pkill, reach the owner too. It drains the instance first.
+    const siginfo_t got = await_signal(nullptr);
+    if (got.si_pid == owner) kill(program, got.si_signo);
+    if (got.si_pid == program) kill(owner, got.si_signo);
+  }
+  return std::nullopt;
+}
+
+bool has_living_children() {
+  while (true)
+    if (const pid_t ended = waitpid(-1, nullptr, WNOHANG); ended <= 0) return ended == 0;
+}
+
+}  // namespace
+
+void become_keeper() {
+  sigset_t all;
+  sigfillset(&all);
+  sigprocmask(SIG_SETMASK, &all, nullptr);
+  prctl(PR_SET_CHILD_SUBREAPER, 1);
+  prctl(PR_SET_PDEATHSIG, SIGCHLD);
+  prctl(PR_SET_NAME, "service-keeper");
+}
+
+void keep_program(pid_t owner, pid_t program, int status_pipe, std::chrono::milliseconds kill_after) {
+  const auto now = [] { return std::chrono::steady_clock::now(); };
+  setpgid(0, 0);  // a SIGKILL for the owner's group must spare the keeper
+  // The owner's connections have to end with the owner.
+  const int report = dup2(status_pipe, 0);
+  closefrom(1);
+  if (const std::optional<int> status = await_program(owner, program)) {
+    (void)!write(report, &*status, sizeof *status);
+    kill(owner, SIGCHLD);
+    if (!has_living_children()) return;
+    for (const int number : {SIGTERM, SIGCONT}) signal_descendants(number);
+    for (const auto end = now() + kill_after; has_living_children() && getppid() == owner && now() < end;)
+      if (const siginfo_t got = await_signal(&kKeeperTurn); got.si_pid == owner) signal_descendants(got.si_signo);
+  }
+  for (const auto end = now() + kKillPatience; has_living_children() && now() < end; await_signal(&kKeeperTurn))
+    signal_descendants(SIGKILL);
+}
+
+}  // namespace sluice::cli

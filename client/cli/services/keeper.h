@@ -1,0 +1,20 @@
+// The keeper is the process between `sluice service run` and its program. It inherits the program's orphans, also those
+// in other sessions, and ends them. It outlives a `sluice` that is killed, and then kills them all.
+//
+//   sluice --- signals ---> keeper --- signals ---> program
+//          <-- the program's exit status, through a pipe
+#pragma once
+
+#include <sys/types.h>
+
+#include <chrono>
+
+namespace sluice::cli {
+
+/// Makes the calling process a keeper. Call it in the child of a fork(), before the program starts.
+void become_keeper();
+/// Returns when no process of the program is left. `owner` is the parent. It gets the program's status from waitpid() in
+/// `status_pipe`, and a SIGCHLD. The remaining processes then get SIGTERM, and SIGKILL after `kill_after`.
+void keep_program(pid_t owner, pid_t program, int status_pipe, std::chrono::milliseconds kill_after);
+
+}  // namespace sluice::cli
