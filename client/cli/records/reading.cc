@@ -22,6 +22,11 @@ void Reading::Events::tell(const SubscriptionNotice& notice) {
       break;
     case SubscriptionNotice::Kind::reset:
     case SubscriptionNotice::Kind::corrupt:
+      if (notice.leader_changed()) {
+        ++new_leaders;
+        lines.push_back(where + why);
+        break;
+      }
       ++missing;
       if (notice.from >= 0 && notice.from < notice.to) {
         lines.push_back(fmt::format("{}: offsets {} to {} are missing{}", where, notice.from, notice.to - 1, why));
@@ -112,7 +117,8 @@ void Reading::tell_events() {
   {
     const std::lock_guard lock(events_->mutex);
     lines.swap(events_->lines);
-    missing_ = events_->missing;
+    // A reading up to a fixed end was still waiting for records of the old leader.
+    missing_ = events_->missing + (ends_.by_itself && !ends_.in_group ? events_->new_leaders : 0);
     suspended = events_->suspended;
     if (events_->set_back && ends_.by_itself && !ends_.in_group) failure_ = events_->set_back;
     if (events_->gone && ends_.with_a_topic) failure_ = events_->gone;

@@ -50,6 +50,7 @@ class Reading {
     std::optional<Error> gone;
     std::optional<Error> set_back;  ///< a partition continues at a lower offset, so it may never reach its old end
     std::uint64_t missing = 0;      ///< the number of gaps in the records
+    std::uint64_t new_leaders = 0;  ///< of memory topics
     bool suspended = false;
     void tell(const SubscriptionNotice& notice);
   };

@@ -37,10 +37,12 @@ class Inbox {
     TopicId id;
     std::uint32_t handle = 0;  ///< 0 = not in this session
     std::int64_t fetched = -1;
-    std::int64_t corrupt_at = -1;  ///< where something came damaged once
-    bool streaming = false;        ///< something came since the session, a seek or a reset began
-    bool behind = false;           ///< paused: what came behind `fetched` was dropped, and is to come again
-    bool read = false;             ///< a record came since the program chose the position
+    std::int64_t corrupt_at = -1;              ///< where something came damaged once
+    bool streaming = false;                    ///< something came since the session, a seek or a reset began
+    bool behind = false;                       ///< paused: what came behind `fetched` was dropped, and is to come again
+    bool read = false;                         ///< a record came since the program chose the position
+    bool memory = false;                       ///< of a memory topic
+    LeaderEpoch epoch{-1}, fetched_epoch{-1};  ///< of the session's leader, and of the one that `fetched` is from
     std::uint32_t base_generation = 0;
     std::optional<Position> sought;           ///< where a seek wants to go that is not answered
     std::optional<SubscriptionNotice> moves;  ///< the notice that waits until the seek tells where reading continues

@@ -195,6 +195,9 @@ void Subscriber::Impl::join(const pb::Subscribed::Partition& told, bool by_itsel
     if (!known) part->taken = told.offset();
   }
   part->streaming = false;
+  part->memory = told.storage() == pb::STORAGE_MEMORY;
+  part->epoch = LeaderEpoch(told.leader_epoch());
+  if (!known) part->fetched_epoch = part->epoch;
   // Dropped since the SUBSCRIBE that this answers, which named a later place: it goes back there when it is resumed.
   part->behind = part->behind && part->id == *id && told.offset() > part->fetched;
   by_handle_[told.handle()] = part;
@@ -265,16 +268,7 @@ void Subscriber::Impl::event(const pb::SubscriptionEvent& told) {
     part->fetched = onwards ? std::max(part->fetched, reset.to()) : reset.to();
     part->streaming = false;
     inbox_.moved(*part);
-    if (reset.from() >= 0) {
-      const MutexLock lock(inbox_.mutex);
-      ++inbox_.counts.resets;
-    }
-    if (reset.from() >= 0)
-      notice({.kind = SubscriptionNotice::Kind::reset,
-              .partition = part->name,
-              .from = from,
-              .to = reset.to(),
-              .why = optional_error(reset.why())});
+    if (reset.from() >= 0) report_reset(*part, {from, reset.to()}, optional_error(reset.why()));
   }
   bool moved = false;
   std::map<std::string, Error> denied;
@@ -462,7 +456,7 @@ std::string place_of(const SubscriptionNotice& told) {
   if (told.kind == Kind::suspended || told.kind == Kind::resumed) return "";
   std::string place = fmt::format(" '{}' partition {}", told.partition.topic, told.partition.partition);
   if (told.kind == Kind::joined && told.to >= 0) place += fmt::format(", from {}", told.to);
-  if (told.kind == Kind::reset || told.kind == Kind::corrupt)
+  if ((told.kind == Kind::reset && !told.leader_changed()) || told.kind == Kind::corrupt)
     place += fmt::format(", from {} to {}", told.from, told.to);
   return place;
 }

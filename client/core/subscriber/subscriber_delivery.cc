@@ -64,6 +64,7 @@ void Subscriber::Impl::enqueue(const PartPtr& part, const native::DeliveredPart&
   if (claims_.active()) QueueGroupClaims::came_again(*part, {told.base_offset.value, seen.next});
   part->fetched = std::max(part->fetched, seen.next);
   part->streaming = part->read = true;
+  part->epoch = part->fetched_epoch = told.leader_epoch;
   const MutexLock lock(inbox_.mutex);
   Delivered one;
   one.part = part;
@@ -85,6 +86,33 @@ void Subscriber::Impl::enqueue(const PartPtr& part, const native::DeliveredPart&
 
 void Subscriber::Impl::claimed() {
   if (claims_.claimed()) offer();
+}
+
+/// The new leader of a memory topic begins at a block of offsets, far above all that were issued (docs/storage.md). Its
+/// retention may have deleted records since then. Those get a notice of their own.
+void Subscriber::Impl::report_reset(Part& part, DeliveryCheck::Range range, std::optional<Error> why) {
+  constexpr std::int64_t kBlock = std::int64_t{1} << 24, kLeastLeap = kBlock / 4;
+  {
+    const MutexLock lock(inbox_.mutex);
+    ++inbox_.counts.resets;
+  }
+  const std::int64_t block = range.to - range.to % kBlock;
+  const LeaderEpoch before = std::exchange(part.fetched_epoch, part.epoch);
+  const bool new_epoch = before.value >= 0 && before != part.epoch;
+  if (part.memory && block - range.from >= kLeastLeap && (block == range.to || new_epoch)) {
+    notice({.kind = SubscriptionNotice::Kind::reset,
+            .partition = part.name,
+            .from = range.from,
+            .to = block,
+            .why = make_error(ErrorCode::offset_out_of_range, std::string(SubscriptionNotice::kLeaderChanged))});
+    if (block == range.to) return;
+    range.from = block;
+  }
+  notice({.kind = SubscriptionNotice::Kind::reset,
+          .partition = part.name,
+          .from = range.from,
+          .to = range.to,
+          .why = std::move(why)});
 }
 
 void Subscriber::Impl::lost(const Part& part, DeliveryCheck::Range range) {

@@ -12,6 +12,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <string_view>
 
 namespace sluice {
 
@@ -71,6 +72,13 @@ struct SubscriptionNotice {
   TopicPartition partition = {};
   std::int64_t from = -1, to = -1;
   std::optional<Error> why = {};
+
+  /// The message in `why` if leader_changed().
+  static constexpr std::string_view kLeaderChanged =
+      "the leader of this memory topic changed or restarted, so unread records may be lost";
+  /// Whether this is the `reset` of a memory topic with a new leader. That leader skips millions of unused offsets, so
+  /// `to - from` is no number of records.
+  bool leader_changed() const { return why && why->message == kLeaderChanged; }
 };
 
 /// A partition, and the position where reading begins.
