@@ -65,6 +65,8 @@ void Cluster::close() {
   if (std::exchange(closed_, true)) return;
   alive_.reset();
   if (next_broker_ != 0) runtime_.clock().cancel(next_broker_);
+  if (judgement_ != 0) runtime_.clock().cancel(judgement_);
+  candidates_.clear();
   const Error why = make_error(ErrorCode::closed, "the client was closed");
   for (auto& link : links_) {
     if (link->timer != 0) runtime_.clock().cancel(link->timer);
@@ -123,9 +125,10 @@ void Cluster::connect(NodeId node, SteadyTime deadline, Connected done) {
   });
 }
 
-void Cluster::welcomed(Connection& connection) {
+void Cluster::admit(Connection& connection) {
   ++statistics_.connects;
   (void)greeted(connection, nullptr);
+  end_needless_attempts();
   for (auto& link : links_)
     if (link->connection.get() == &connection) {
       link->node = connection.node();
@@ -374,6 +377,7 @@ void Cluster::ask_layout() {
 
 void Cluster::take_layout(const native::pb::LayoutReply& reply, std::uint64_t look, bool made_missing) {
   take_nodes(reply.nodes());
+  in_cluster_ |= reply.group_leaders_size() > 0;
   group_leaders_.clear();
   for (const std::int32_t leader : reply.group_leaders()) group_leaders_.emplace_back(leader);
   for (const auto& told : reply.topics()) {

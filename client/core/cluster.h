@@ -3,7 +3,8 @@
 //
 // Invariants: a broker has at most one connection or one attempt. A caller that waits for a connection gets an answer
 // by its deadline. A topic never loses partitions while it has the same id. An answer with an older leader epoch
-// changes nothing. Thread safety: the loop's thread. Owner: Core.
+// changes nothing. All connections in use have one cluster id.
+// Thread safety: the loop's thread. Owner: Core.
 #pragma once
 
 #include <map>
@@ -154,6 +155,12 @@ class Cluster final : public Connection::Owner {
   // cluster_dialling.cc
   Nanos step() const;
   void dial(Link& link);
+  bool has_other_addresses() const;
+  /// Dials every address now, whatever its pause.
+  void dial_all();
+  /// The time until which an address may still answer that was dialled by `dialled_by`.
+  SteadyTime answers_due(SteadyTime dialled_by) const;
+  void end_needless_attempts();
   void dial_next_broker();
   void dial_next_address(Link& link);
   static Error says_nothing(const Link& link);
@@ -175,6 +182,15 @@ class Cluster final : public Connection::Owner {
   void ask_layout();
   void take_layout(const native::pb::LayoutReply& reply, std::uint64_t look, bool made_missing);
   void tell_observers();
+  /// Begins to use a connection that was welcomed.
+  void admit(Connection& connection);
+  // cluster_identity.cc
+  void ask_for_known_topics(Connection& connection);
+  void add_candidate(Connection& connection);
+  void judge_candidates_at(SteadyTime time);
+  void judge_candidates();
+  void choose(Connection& connection);
+  void turn_down(Connection& connection, std::string_view why);
   // cluster_failover.cc
   /// Acts on the layout that `source` has just sent.
   void judge_nodes(NodeId source);
@@ -197,7 +213,12 @@ class Cluster final : public Connection::Owner {
   std::set<std::string> complaints_;  ///< about logins and files; they are not logged again before complain_again_
   SteadyTime complain_again_{0};
   mutable std::mutex principal_mutex_;
-  std::string principal_;  ///< guarded by principal_mutex_
+  std::string principal_;                  ///< guarded by principal_mutex_
+  std::optional<std::string> cluster_id_;  ///< of the connections in use
+  bool in_cluster_ = false;                ///< that id belongs to several nodes
+  std::vector<ConnectionPtr> candidates_;  ///< have another id, and wait for the answers of the other addresses
+  SteadyTime candidates_since_{0};
+  Clock::TimerId judgement_ = 0;
   std::size_t next_link_ = 0;
   Clock::TimerId next_broker_ = 0;
   std::map<std::uint64_t, Waiter> waiters_;

@@ -1,12 +1,14 @@
 // See cluster.h: attempts to connect.
 //
 // One step (a tenth of the time that there is) after an attempt began, the next one begins beside it: at the next
-// address of the name, and at the next broker. The first broker to welcome us is taken. A slow address is tried until
+// address of the name, and at the next broker. cluster_identity.cc says which one is taken. A slow address is tried until
 // connect_timeout is over, since it may be the only one that answers.
 //
 // An attempt is refused if the node rejects the login, or the client rejects the certificate. A client that was never
 // connected reports this at once. Any other keeps trying, because its file may get a new secret.
 #include <fmt/core.h>
+
+#include <algorithm>
 
 #include "client/core/cluster.h"
 
@@ -32,13 +34,24 @@ struct Cluster::Attempt {
     for (const ConnectionPtr& connection : greeting)
       connection->close(make_error(ErrorCode::closed, "another attempt to connect was faster"));
   }
+  /// One machine often has an address of IPv4 and one of IPv6.
+  bool names_several_machines() const {
+    const auto v6 =
+        std::ranges::count_if(addresses, [](const std::string& one) { return one.find(':') != std::string::npos; });
+    return v6 > 1 || std::ssize(addresses) - v6 > 1;
+  }
+  std::size_t answers() const { return static_cast<std::size_t>(std::ranges::count_if(greeting, &Connection::ready)); }
+  bool awaits_answers() const {
+    return answers() == 0 || (names_several_machines() && failed + answers() < addresses.size());
+  }
+
   Clock& clock;
-  SteadyTime deadline{0};
+  SteadyTime began{0}, deadline{0};
   std::vector<std::string> addresses;
   std::size_t tried = 0;                           ///< of the addresses
   std::size_t failed = 0;                          ///< of those
   std::vector<UniqueFunction<void()>> connecting;  ///< calling one gives it up; of those that are over it does nothing
-  std::vector<ConnectionPtr> greeting;             ///< connected, and not welcomed yet
+  std::vector<ConnectionPtr> greeting;             ///< connected, and not admitted yet
   Clock::TimerId timeout = 0, next_step = 0;
 };
 
@@ -51,7 +64,8 @@ void Cluster::dial(Link& link) {
   refresh_entry(link);
   if (closed_) return;  // by the log's function
   link.attempt = std::make_shared<Attempt>(runtime_.clock());
-  link.attempt->deadline = runtime_.clock().steady() + options_.connect_timeout;
+  link.attempt->began = runtime_.clock().steady();
+  link.attempt->deadline = link.attempt->began + options_.connect_timeout;
   link.attempt->timeout = runtime_.clock().call_at(link.attempt->deadline, [this, &link] {
     link.attempt->timeout = 0;
     const bool silent = !link.attempt->greeting.empty();
@@ -84,6 +98,35 @@ void Cluster::refresh_entry(Link& link) {
   if (!link.follows_entry) return;
   link.host = link.entry->address().host;
   link.port = link.entry->address().port;
+}
+
+bool Cluster::has_other_addresses() const {
+  return links_.size() > 1 || (links_.front()->attempt && links_.front()->attempt->names_several_machines());
+}
+
+void Cluster::dial_all() {
+  for (auto& link : links_) {
+    if (closed_) return;
+    if (link->timer != 0) runtime_.clock().cancel(std::exchange(link->timer, 0));
+    dial(*link);
+    while (link->attempt && link->attempt->names_several_machines() &&
+           link->attempt->tried < link->attempt->addresses.size())
+      dial_next_address(*link);
+  }
+}
+
+SteadyTime Cluster::answers_due(SteadyTime dialled_by) const {
+  SteadyTime due{0};
+  for (const auto& link : links_)
+    if (link->attempt && link->attempt->began <= dialled_by && link->attempt->awaits_answers())
+      due = std::max(due, link->attempt->began + step() * 3 / 2);
+  return due;
+}
+
+/// Any broker was looked for, and there is one. Beside a single node, a slow address may still turn out to be a cluster.
+void Cluster::end_needless_attempts() {
+  for (auto& link : links_)
+    if (link->attempt && link->node.value == 0 && (in_cluster_ || link->attempt->answers() > 0)) link->attempt.reset();
 }
 
 /// A broker that is slow does not keep the client from the others.
@@ -162,6 +205,7 @@ void Cluster::address_failed(Link& link, Error why) {
   if (why.message.find(asked) == std::string::npos) why.message = asked + ": " + why.message;
   if (++link.attempt->failed == link.attempt->addresses.size()) return attempt_failed(link, std::move(why));
   last_error_ = std::move(why);
+  judge_candidates_at(runtime_.clock().steady());
   dial_next_address(link);
 }
 
@@ -189,6 +233,7 @@ void Cluster::attempt_failed(Link& link, Error why) {
   link.refusal = why.code == ErrorCode::unauthenticated ? std::optional(why) : std::nullopt;
   last_error_ = std::move(why);
   ++statistics_.connect_failures;
+  judge_candidates_at(runtime_.clock().steady());
   retry_later(link);
 }
 
@@ -208,8 +253,6 @@ bool Cluster::greeted(Connection& connection, const Error* failed) {
     }
     link->connection = std::move(held);
     link->attempt.reset();
-    for (auto& other : links_)
-      if (other->node.value == 0) other->attempt.reset();  // any broker was looked for, and there is one
     return true;
   }
   return false;

@@ -45,4 +45,10 @@ bool is_remembered_cluster(const BrokerChoice& chosen, const Client& client) {
   return cluster && cluster->cluster_id == chosen.members.cluster_id;
 }
 
+bool is_new_single_node(const BrokerChoice& chosen, const Client& client) {
+  if (chosen.members.addresses.empty() || client.statistics().connects == 0) return false;
+  const auto cluster = client.admin().cluster().get();
+  return cluster && cluster->nodes.size() == 1 && cluster->cluster_id != chosen.members.cluster_id;
+}
+
 }  // namespace sluice::cli

@@ -15,5 +15,7 @@ void remember_members(const BrokerChoice& chosen, const Client& client);
 std::optional<BrokerChoice> at_remembered_members(const BrokerChoice& chosen);
 /// Whether `client` has reached the remembered cluster. Another one may have taken over an address.
 bool is_remembered_cluster(const BrokerChoice& chosen, const Client& client);
+/// Whether `client` has reached a single node in the place of the remembered cluster. It may be a member that was emptied.
+bool is_new_single_node(const BrokerChoice& chosen, const Client& client);
 
 }  // namespace sluice::cli

@@ -136,7 +136,8 @@ Result<Client> Session::connect_to(const BrokerChoice& broker, std::string name,
   }
 }
 
-std::optional<Client> Session::connect_to_members(const BrokerChoice& lost, std::string name, std::string cache_dir) {
+std::optional<Client> Session::connect_to_members(const BrokerChoice& lost, std::string_view fault, std::string name,
+                                                  std::string cache_dir) {
   const auto members = at_remembered_members(lost);
   if (!members) return std::nullopt;
   std::string text = broker_text_;
@@ -145,7 +146,7 @@ std::optional<Client> Session::connect_to_members(const BrokerChoice& lost, std:
     broker_text_ = std::move(text);
     return std::nullopt;
   }
-  note(fmt::format("{} does not answer, so another node of its cluster is used", lost.text));
+  note(fmt::format("{} {}, so another node of its cluster is used", lost.text, fault));
   return std::move(*client);
 }
 
@@ -165,8 +166,10 @@ std::optional<Client> Session::connect(std::string name, std::string cache_dir) 
   const native::BrokerForm form = native::form_of_broker(chosen->addresses.empty() ? "" : chosen->addresses.front());
   const bool by_socket = form == native::BrokerForm::socket;
   auto client = connect_to(*chosen, name, cache_dir, administers && by_socket);
-  if (!client && client.error().code == ErrorCode::not_connected)
-    if (auto other = connect_to_members(*chosen, std::move(name), std::move(cache_dir))) client = std::move(*other);
+  if (client ? is_new_single_node(*chosen, *client) : client.error().code == ErrorCode::not_connected)
+    if (auto other = connect_to_members(*chosen, client ? "has a new cluster id" : "does not answer", std::move(name),
+                                        std::move(cache_dir)))
+      client = std::move(*other);
   if (client) {
     remember_members(*chosen, *client);
     return std::move(*client);

@@ -57,8 +57,9 @@ class Session {
   bool may_destroy(bool yes, std::string_view question) const;
 
  private:
-  /// Tries the nodes that the context of `lost` remembers.
-  std::optional<Client> connect_to_members(const BrokerChoice& lost, std::string name, std::string cache_dir);
+  /// Tries the nodes that the context of `lost` remembers. `fault` says what is wrong with its own address.
+  std::optional<Client> connect_to_members(const BrokerChoice& lost, std::string_view fault, std::string name,
+                                           std::string cache_dir);
 
   std::string broker_text_;
   mutable std::atomic<int> refused_ = kDone;  ///< the exit status for the last refusal that was reported
