@@ -18,6 +18,12 @@ elseif(SLUICE_LEVELS)
   message(FATAL_ERROR "SLUICE_LEVELS needs the linker mold. Run ./dev setup, or set SLUICE_LEVELS=OFF.")
 endif()
 
+if(PROJECT_IS_TOP_LEVEL AND CMAKE_BUILD_TYPE STREQUAL "Release")
+  # The packages must not depend on the checkout's path. Line tables and run paths count too, because they change the build id.
+  add_compile_options(-ffile-prefix-map=${PROJECT_SOURCE_DIR}=.)
+  set(CMAKE_BUILD_RPATH_USE_ORIGIN ON)
+endif()
+
 add_library(sluice_flags INTERFACE)
 target_compile_options(sluice_flags INTERFACE
   -Wall -Wextra -Wpedantic -Wshadow -Wnon-virtual-dtor -Wold-style-cast -Wcast-align -Wunused

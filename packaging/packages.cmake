@@ -7,6 +7,7 @@ set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "Log-structured message broker")
 set(CPACK_SET_DESTDIR ON)  # so that the settings go to /etc
 set(CPACK_INSTALL_PREFIX /usr)
 set(CPACK_STRIP_FILES ON)
+set(CPACK_PROJECT_CONFIG_FILE ${CMAKE_CURRENT_SOURCE_DIR}/package_time.cmake)
 set(CPACK_COMPONENTS_ALL broker library dev)
 if(TARGET sluice)
   list(APPEND CPACK_COMPONENTS_ALL cli)
