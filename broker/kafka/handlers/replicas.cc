@@ -82,7 +82,7 @@ Refusal reassign(const KafkaCall& call, std::string_view topic, const kafka::Rea
   if (!partition.replicas) return {ErrorCode::no_reassignment_in_progress, "its replicas are not being moved"};
   const std::vector<NodeId> replicas =
       call.cluster().listed_replicas(raft_group_of(call, topic, partition.partition_index), call.broker().self()).all;
-  if (std::ranges::is_permutation(*partition.replicas, replicas)) return {};
+  if (*partition.replicas == replicas) return {};  // another order would name another preferred leader
   if (replicas.size() > 1)
     return {ErrorCode::invalid_replica_assignment,
             "a partition moves only with its Raft group: `sluice node drain` moves leaders, and `sluice node remove` "
