@@ -3,6 +3,7 @@
 #include <array>
 
 #include "broker/kafka/handlers.h"
+#include "broker/kafka/listed_topics.h"
 #include "protocol/kafka/configs.h"
 #include "protocol/kafka/list_config_resources.h"
 
@@ -34,7 +35,7 @@ void handle_list_config_resources(CallPtr call) {
   if (response.error_code != kafka::ErrorCode::none) return call->reply(response);
   if (wanted(kTopic))
     for (const auto& [name, topic] : cluster.topics())
-      if (!topic.internal && topic.phase != TopicPhase::deleting) response.config_resources.push_back({name, kTopic});
+      if (is_listed_for_kafka(topic)) response.config_resources.push_back({name, kTopic});
   if (wanted(kBroker))
     for (const auto& [id, node] : cluster.nodes())
       response.config_resources.push_back({std::to_string(id.value), kBroker});

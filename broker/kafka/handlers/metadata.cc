@@ -9,6 +9,7 @@
 #include "broker/kafka/authorized_operations.h"
 #include "broker/kafka/handlers.h"
 #include "broker/kafka/leader_hints.h"
+#include "broker/kafka/listed_topics.h"
 
 namespace sluice::broker {
 
@@ -113,10 +114,8 @@ kafka::MetadataResponse make_reply(const kafka::MetadataRequest& request, const 
   response.cluster_id = call.broker().cluster_id();
   response.controller_id = call.broker().self();  // any node passes on requests for the controller
   if (request.asks_for_all(call.version())) {
-    // A reply names internal topics only if the request does. Otherwise
-    // a subscription by pattern would read the broker's own tables, too.
     for (const auto& [name, topic] : cluster.topics()) {
-      if (is_there(&topic) && !topic.internal && call.allows(kDescribeTopic, name))
+      if (is_listed_for_kafka(topic) && call.allows(kDescribeTopic, name))
         response.topics.push_back(describe_topic(call, topic));
     }
     tell_operations(request, response, call);

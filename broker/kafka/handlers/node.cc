@@ -6,6 +6,7 @@
 
 #include "broker/kafka/authorized_operations.h"
 #include "broker/kafka/handlers.h"
+#include "broker/kafka/listed_topics.h"
 #include "protocol/kafka/describe_cluster.h"
 #include "protocol/kafka/describe_log_dirs.h"
 
@@ -45,7 +46,7 @@ kafka::DescribeLogDirsResult describe(const LogDirectory& directory, const Wante
   std::map<std::string_view, std::map<PartitionIndex, std::uint64_t>> sizes;
   for (const LogDirectory::Entry& partition : directory.partitions) {
     const TopicInfo* const topic = cluster.find(partition.topic);
-    if (topic == nullptr || (topic->internal && !wanted)) continue;
+    if (topic == nullptr || (!wanted && !is_listed_for_kafka(*topic))) continue;
     if (wanted) {
       const auto asked = wanted->find(topic->name);
       if (asked == wanted->end() || !asked->second.contains(partition.partition)) continue;

@@ -6,6 +6,7 @@
 #include "broker/kafka/authorized_operations.h"
 #include "broker/kafka/handlers.h"
 #include "broker/kafka/leader_hints.h"
+#include "broker/kafka/listed_topics.h"
 #include "protocol/kafka/describe_topic_partitions.h"
 
 namespace sluice::broker {
@@ -21,8 +22,7 @@ std::set<std::string_view> wanted_topics(const kafka::DescribeTopicPartitionsReq
   for (const auto& topic : request.topics) names.insert(topic.name);
   if (request.topics.empty())
     for (const auto& [name, topic] : call.cluster().topics())
-      if (!topic.internal && topic.phase != TopicPhase::deleting && call.allows(kDescribeTopic, name))
-        names.insert(name);
+      if (is_listed_for_kafka(topic) && call.allows(kDescribeTopic, name)) names.insert(name);
   if (request.cursor) names.erase(names.begin(), names.lower_bound(request.cursor->topic_name));
   return names;
 }
