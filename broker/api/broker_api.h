@@ -69,6 +69,7 @@ struct FetchPart {
   std::size_t max_bytes = 1U << 20;
   std::optional<LeaderEpoch> current_leader_epoch;
   std::optional<LeaderEpoch> last_fetched_epoch;
+  bool at_any_replica = false;  ///< a follower reads its own committed records, instead of answering not_leader
 };
 /// Bounds the memory that a fetch holds, besides its own max_bytes. The fetch asks it before each read.
 class ReadBudget {

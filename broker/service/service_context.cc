@@ -37,10 +37,35 @@ Result<void> check_leader_epoch(std::optional<LeaderEpoch> believed, LeaderEpoch
               fmt::format("leader epoch {} is not known here, it is {}", believed->value, current.value));
 }
 
-Result<const Partition*> replicated_partition(Shard& shard, RaftGroupId group, const PartitionId& id) {
+namespace {
+
+/// Whether the replica follows a leader, and has the partition's records.
+bool follows_with_log(Replica* replica, const PartitionId& id) {
+  if (replica == nullptr || replica->log().leads() || replica->leadership().leader == NodeId() || replica->held())
+    return false;
+  const Partition* const partition = replica->find(id);
+  return partition != nullptr && partition->log;
+}
+
+Result<LocalPartition> partition_in(Replica* replica, const PartitionId& id) {
+  Partition* const partition = replica->find(id);
+  if (partition == nullptr) return fail(Errc::unknown_topic, "there is no partition " + id.text());
+  if (partition->failed) return fail(replica->damage_error(id));
+  auto epoch = partition->state.leader_epoch(replica->leadership().term);
+  if (!epoch) return fail(epoch.error());
+  return LocalPartition{replica, partition, *epoch};
+}
+
+}  // namespace
+
+Result<LocalPartition> readable_partition(Shard& shard, RaftGroupId group, const PartitionId& id) {
   Replica* const replica = shard.replica(group);
-  if (replica != nullptr && !replica->log().leads() && replica->leadership().leader != NodeId() && !replica->held())
-    if (const Partition* const partition = replica->find(id); partition != nullptr && partition->log) return partition;
+  return follows_with_log(replica, id) && !replica->stopped() ? partition_in(replica, id)
+                                                              : local_partition(shard, group, id);
+}
+
+Result<const Partition*> replicated_partition(Shard& shard, RaftGroupId group, const PartitionId& id) {
+  if (Replica* const replica = shard.replica(group); follows_with_log(replica, id)) return replica->find(id);
   return local_partition(shard, group, id).map([](const LocalPartition& local) -> const Partition* {
     return local.partition;
   });
@@ -51,12 +76,7 @@ Result<LocalPartition> local_partition(Shard& shard, RaftGroupId group, const Pa
   if (replica == nullptr || replica->stopped() || !replica->log().leads())
     return fail(Errc::not_leader, fmt::format("group {} is not served here", group.value));
   if (!replica->ready()) return fail(Errc::not_ready, fmt::format("group {} is starting; retry", group.value));
-  Partition* const partition = replica->find(id);
-  if (partition == nullptr) return fail(Errc::unknown_topic, "there is no partition " + id.text());
-  if (partition->failed) return fail(replica->damage_error(id));
-  auto epoch = partition->state.leader_epoch(replica->leadership().term);
-  if (!epoch) return fail(epoch.error());
-  return LocalPartition{replica, partition, *epoch};
+  return partition_in(replica, id);
 }
 
 }  // namespace sluice::broker

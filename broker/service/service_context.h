@@ -177,5 +177,7 @@ struct LocalPartition {
 Result<const Partition*> replicated_partition(Shard& shard, RaftGroupId group, const PartitionId& id);
 /// Finds the replica and the partition on their own shard. Errors: not_leader, not_ready, unknown_topic, io_error.
 Result<LocalPartition> local_partition(Shard& shard, RaftGroupId group, const PartitionId& id);
+/// The same, but a follower has the partition, too.
+Result<LocalPartition> readable_partition(Shard& shard, RaftGroupId group, const PartitionId& id);
 
 }  // namespace sluice::broker

@@ -23,11 +23,11 @@
 #define SLUICE_KAFKA_APIS(X) SLUICE_KAFKA_RECORD_APIS(X) SLUICE_KAFKA_OTHER_APIS(X)
 #define SLUICE_KAFKA_RECORD_APIS(X) \
   /* name                        key  messages                   min max flexible effect, request, reply, errors,      resource, operation */     \
-  X(produce,                       0, Produce,                     0, 11,  9,  appends, batches, small,   produce,     topic,   write)            \
-  X(fetch,                         1, Fetch,                       4, 17, 12,  looks,   lists,   records, fetch,       topic,   read)
+  X(produce,                       0, Produce,                     0, 13,  9,  appends, batches, small,   produce,     topic,   write)            \
+  X(fetch,                         1, Fetch,                       4, 18, 12,  looks,   lists,   records, fetch,       topic,   read)
 #define SLUICE_KAFKA_OTHER_APIS(X) \
-  X(list_offsets,                  2, ListOffsets,                 0, 10,  6,  looks,   lists,   lists,   offsets,     topic,   describe)         \
-  X(metadata,                      3, Metadata,                    0, 12,  9,  looks,   lists,   cluster, metadata,    topic,   describe)         \
+  X(list_offsets,                  2, ListOffsets,                 0, 11,  6,  looks,   lists,   lists,   offsets,     topic,   describe)         \
+  X(metadata,                      3, Metadata,                    0, 13,  9,  looks,   lists,   cluster, metadata,    topic,   describe)         \
   X(offset_commit,                 8, OffsetCommit,                2,  9,  8,  appends, lists,   lists,   group,       group,   read)             \
   X(offset_fetch,                  9, OffsetFetch,                 1,  9,  6,  looks,   lists,   lists,   group,       group,   describe)         \
   X(find_coordinator,             10, FindCoordinator,             0,  6,  3,  looks,   lists,   small,   coordinator, group,   describe)         \
@@ -148,6 +148,8 @@ inline constexpr std::array kApis = {
 /// partition of such a request gets the error `unsupported_version`. These versions
 /// are advertised anyway: without them librdkafka before 2.11.1 turns compression off.
 inline constexpr std::int16_t kFirstServedProduceVersion = 3;
+/// From this version on, Produce names topics by their ids.
+inline constexpr std::int16_t kFirstProduceWithTopicIds = 13;
 
 namespace detail {
 constexpr bool ascends_by_key() {

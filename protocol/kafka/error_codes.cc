@@ -80,7 +80,8 @@ bool carries_epoch(ApiKey api, std::int16_t version) {
 
 bool carries_topic_id(ApiKey api, std::int16_t version) {
   return (api == ApiKey::fetch && version >= 13) || (api == ApiKey::metadata && version >= 10) ||
-         (api == ApiKey::delete_topics && version >= 6);
+         (api == ApiKey::delete_topics && version >= 6) ||
+         (api == ApiKey::produce && version >= kFirstProduceWithTopicIds);
 }
 
 /// With 56 readers and writers refresh their metadata and look for another

@@ -4,6 +4,7 @@
 // Owner: protocol/kafka.
 #pragma once
 
+#include <limits>
 #include <optional>
 #include <string_view>
 #include <vector>
@@ -11,6 +12,10 @@
 #include "protocol/kafka/shared_parts.h"
 
 namespace sluice::kafka {
+
+/// The replica id of a tool that compares replicas. Followers serve it, too.
+inline constexpr NodeId kDebuggingReplica{-2};
+inline constexpr std::int64_t kNoHighWatermark = std::numeric_limits<std::int64_t>::max();
 
 struct ReplicaState {
   NodeId replica_id{-1};
@@ -30,7 +35,8 @@ struct FetchPartition {
   LeaderEpoch last_fetched_epoch{-1};
   Offset log_start_offset{-1};  ///< only for followers
   std::int32_t partition_max_bytes = 0;
-  TopicId replica_directory_id;  ///< only for followers
+  TopicId replica_directory_id;                    ///< only for followers
+  std::int64_t high_watermark = kNoHighWatermark;  ///< only for followers
 
   template <class A>
   void io(A& a) {
@@ -41,6 +47,7 @@ struct FetchPartition {
     a(log_start_offset, since(5));
     a(partition_max_bytes);
     a(replica_directory_id, since(17), tagged<0>);
+    a(high_watermark, since(18), tagged<1>, omit_if(kNoHighWatermark));
   }
 };
 struct FetchTopic {

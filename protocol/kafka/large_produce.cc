@@ -8,6 +8,7 @@ namespace sluice::kafka {
 namespace {
 
 constexpr std::size_t kStep = 256;  // bytes that are read together
+constexpr std::size_t kTopicIdBytes = 16;
 constexpr std::int16_t kFirstWithTransactionalId = 3;
 
 }  // namespace
@@ -38,7 +39,8 @@ bool LargeProduce::step() {
   switch (next_) {
     case Next::head: whole = read_head(in); break;
     case Next::topic: {
-      in.skip(static_cast<std::size_t>(std::max<std::int64_t>(read_length(in, true), 0)));
+      in.skip(has_topic_ids_ ? kTopicIdBytes
+                             : static_cast<std::size_t>(std::max<std::int64_t>(read_length(in, true), 0)));
       partitions_ = read_length(in, false);
       if (!in.failed()) next_ = partitions_ > 0 ? Next::partition : Next::topic_tags;
       break;
@@ -71,6 +73,7 @@ bool LargeProduce::read_head(ByteReader& in) {
   in.skip(4);                                                                           // correlation id
   in.skip(static_cast<std::size_t>(std::max<std::int16_t>(in.be<std::int16_t>(), 0)));  // client id
   flexible_ = produce.flexible(version);
+  has_topic_ids_ = version >= kFirstProduceWithTopicIds;
   read_tags(in);
   if (version >= kFirstWithTransactionalId)
     in.skip(static_cast<std::size_t>(std::max<std::int64_t>(read_length(in, true), 0)));

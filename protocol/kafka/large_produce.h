@@ -37,7 +37,7 @@ class LargeProduce {
   std::size_t at_ = 0;       ///< position of the next part in `kept_`
   std::size_t to_drop_ = 0;  ///< bytes of records that are still to be dropped
   Next next_ = Next::head;
-  bool flexible_ = false;
+  bool flexible_ = false, has_topic_ids_ = false;
   std::int64_t topics_ = 0, partitions_ = 0;  ///< the number still to be read
   std::optional<Error> error_;
 };

@@ -16,6 +16,7 @@ inline constexpr std::int64_t kEarliestTimestamp = -2;
 inline constexpr std::int64_t kMaxTimestamp = -3;            ///< the record with the highest time, v7
 inline constexpr std::int64_t kEarliestLocalTimestamp = -4;  ///< v8
 inline constexpr std::int64_t kLatestTieredTimestamp = -5;   ///< the last record in remote storage, v9
+inline constexpr std::int64_t kPendingUploadTimestamp = -6;  ///< the first record that waits for remote storage, v11
 
 struct ListOffsetsPartition {
   PartitionIndex partition_index;

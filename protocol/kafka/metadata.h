@@ -99,6 +99,7 @@ struct MetadataResponse {
   NodeId controller_id{-1};
   std::vector<MetadataResponseTopic> topics;
   std::int32_t cluster_authorized_operations = kOperationsNotAsked;
+  ErrorCode error_code = ErrorCode::none;
 
   template <class A>
   void io(A& a) {
@@ -108,6 +109,7 @@ struct MetadataResponse {
     a(controller_id, since(1));
     a(topics);
     a(cluster_authorized_operations, since(8), until(10));
+    a(error_code, since(13));
   }
 };
 

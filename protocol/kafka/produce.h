@@ -26,10 +26,12 @@ struct ProducePartition {
 struct ProduceTopic {
   std::string_view name;
   std::vector<ProducePartition> partition_data;
+  TopicId topic_id = {};
 
   template <class A>
   void io(A& a) {
-    a(name);
+    a(name, until(12));
+    a(topic_id, since(13));
     a(partition_data);
   }
 };
@@ -84,10 +86,12 @@ struct ProducePartitionResponse {
 struct ProduceTopicResponse {
   std::string_view name;
   std::vector<ProducePartitionResponse> partition_responses;
+  TopicId topic_id = {};
 
   template <class A>
   void io(A& a) {
-    a(name);
+    a(name, until(12));
+    a(topic_id, since(13));
     a(partition_responses);
   }
 };

@@ -1,9 +1,10 @@
-// ApiVersions: the APIs and versions that this broker serves.
+// ApiVersions: the APIs, versions and features that this broker serves.
 #include "protocol/kafka/api_versions.h"
 
 #include <algorithm>
 #include <string_view>
 
+#include "broker/core/levels.h"
 #include "broker/kafka/handlers.h"
 
 namespace sluice::broker {
@@ -22,6 +23,15 @@ bool is_software_name(std::string_view text) {
          std::ranges::all_of(text, [&](char c) { return at_an_end(c) || c == '-' || c == '.'; });
 }
 
+/// `group.version` 1 is Kafka's word for the new protocol of groups. A single node has the level of its program.
+void tell_features(const ClusterView& cluster, kafka::ApiVersionsResponse& response) {
+  const auto level = static_cast<std::int16_t>(cluster.level() == 0 ? kLevel : cluster.level());
+  const std::int16_t most = std::max(level, static_cast<std::int16_t>(kLevel));
+  response.supported_features = {{"group.version", 1, 1}, {"sluice.level", 1, most}};
+  response.finalized_features = {{"group.version", 1, 1}, {"sluice.level", level, level}};
+  response.finalized_features_epoch = level;
+}
+
 }  // namespace
 
 void handle_api_versions(CallPtr call) {
@@ -30,6 +40,7 @@ void handle_api_versions(CallPtr call) {
   if (answer.response.error_code == kafka::ErrorCode::none) {
     const auto request = call->decode<kafka::ApiVersionsRequest>();
     if (!request) return;
+    tell_features(call->cluster(), answer.response);
     if (call->version() >= kFirstWithSoftware &&
         !(is_software_name(request->client_software_name) && is_software_name(request->client_software_version))) {
       answer.response = {};

@@ -30,13 +30,15 @@ FetchRequest to_internal(const kafka::FetchRequest& request, const FetchPlan& pl
   work.max_bytes = bounded_size(request.max_bytes, limit);
   work.min_bytes = bounded_size(request.min_bytes, work.max_bytes);  // a larger minimum could never be met
   work.isolation = static_cast<Isolation>(request.isolation_level);
+  const bool at_any_replica =
+      request.replica_id == kafka::kDebuggingReplica || request.replica_state.replica_id == kafka::kDebuggingReplica;
   work.parts.reserve(plan.parts.size());
   for (const FetchPlan::Part& part : plan.parts) {
     const kafka::FetchPartition& partition = part.partition;
     TopicRef topic = part.topic->name.empty() ? *part.topic : topic_named(part.topic->name);
     work.parts.push_back({std::move(topic), partition.partition, partition.fetch_offset,
                           bounded_size(partition.partition_max_bytes, limit), epoch_of(partition.current_leader_epoch),
-                          epoch_of(partition.last_fetched_epoch)});
+                          epoch_of(partition.last_fetched_epoch), at_any_replica});
   }
   return work;
 }

@@ -15,6 +15,7 @@ constexpr Millis kLookupTimeout{10'000};  // requests have one from version 10 o
 constexpr std::int16_t kFirstMaxTimestampVersion = 7;
 constexpr std::int16_t kFirstLocalStartVersion = 8;
 constexpr std::int16_t kFirstTieredVersion = 9;
+constexpr std::int16_t kFirstPendingUploadVersion = 11;
 
 /// The meaning of a special timestamp; nullopt: this version does not have it.
 std::optional<OffsetQuery> query_of(std::int64_t timestamp, std::int16_t version) {
@@ -25,6 +26,9 @@ std::optional<OffsetQuery> query_of(std::int64_t timestamp, std::int16_t version
   // All records are local here, so the local start is the start of the log.
   if (timestamp == kafka::kEarliestLocalTimestamp && version >= kFirstLocalStartVersion) return OffsetQuery::earliest;
   if (timestamp == kafka::kLatestTieredTimestamp && version >= kFirstTieredVersion) return OffsetQuery::latest_tiered;
+  // Without remote storage, this has no record either.
+  if (timestamp == kafka::kPendingUploadTimestamp && version >= kFirstPendingUploadVersion)
+    return OffsetQuery::latest_tiered;
   return std::nullopt;
 }
 

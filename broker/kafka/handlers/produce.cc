@@ -19,6 +19,9 @@ constexpr std::int16_t kFirstZstdVersion = 7;
 /// is told of a time-out sends its records again. So no call ends before an append on a busy disk does.
 constexpr Millis kLeastTimeout{10'000};
 
+/// A version has either the name or the id.
+TopicRef produced_topic(const auto& topic) { return {std::string(cut_topic_name(topic.name)), topic.topic_id}; }
+
 /// Errors of the request as a whole.
 Refusal refusal_of(const kafka::ProduceRequest& request, const KafkaCall& call) {
   if (call.version() < kafka::kFirstServedProduceVersion) {
@@ -61,6 +64,7 @@ ProducePlan make_plan(const kafka::ProduceRequest& request, const KafkaCall& cal
   for (const kafka::ProduceTopic& topic : request.topic_data) {
     kafka::ProduceTopicResponse& to = plan.response.responses.emplace_back();
     to.name = topic.name;
+    to.topic_id = topic.topic_id;
     for (const kafka::ProducePartition& partition : topic.partition_data) {
       kafka::ProducePartitionResponse& entry = to.partition_responses.emplace_back();
       entry.index = partition.index;
@@ -70,7 +74,7 @@ ProducePlan make_plan(const kafka::ProduceRequest& request, const KafkaCall& cal
         entry.error_message = std::move(refusal.message);
         continue;
       }
-      plan.parts.push_back({topic_named(topic.name), partition.index, share_part(call.frame(), *partition.records)});
+      plan.parts.push_back({produced_topic(topic), partition.index, share_part(call.frame(), *partition.records)});
     }
   }
   return plan;
@@ -88,7 +92,7 @@ void fill_in(kafka::ProduceResponse& response, const std::vector<ProducePartResu
       if (result.error) {
         entry.error_code = call.code(*result.error);
         entry.error_message = result.error->message;
-        entry.current_leader = hints.hint(topic_named(topic.name), entry.index, entry.error_code);
+        entry.current_leader = hints.hint(produced_topic(topic), entry.index, entry.error_code);
         continue;
       }
       entry.base_offset = result.base_offset;
@@ -104,9 +108,10 @@ void end_without_reply(KafkaCall& call, const kafka::ProduceResponse& response) 
   for (const kafka::ProduceTopicResponse& topic : response.responses) {
     for (const kafka::ProducePartitionResponse& entry : topic.partition_responses) {
       if (entry.error_code == ErrorCode::none) continue;
-      call.hang_up(fmt::format("acks=0 and {} for {}-{}: {}", kafka::error_name(entry.error_code),
-                               topic.name.substr(0, kMaxTopicNameSize), entry.index.value,
-                               entry.error_message.value_or("")));
+      call.hang_up(fmt::format(
+          "acks=0 and {} for {}-{}: {}", kafka::error_name(entry.error_code),
+          topic.topic_id.is_zero() ? std::string(topic.name.substr(0, kMaxTopicNameSize)) : topic.topic_id.hex(),
+          entry.index.value, entry.error_message.value_or("")));
       return;
     }
   }
@@ -152,6 +157,7 @@ void handle_large_produce(CallPtr call) {
   for (const kafka::ProduceTopic& topic : request->topic_data) {
     kafka::ProduceTopicResponse& to = response.responses.emplace_back();
     to.name = topic.name;
+    to.topic_id = topic.topic_id;
     for (const kafka::ProducePartition& partition : topic.partition_data) {
       kafka::ProducePartitionResponse& entry = to.partition_responses.emplace_back();
       entry.index = partition.index;

@@ -232,7 +232,9 @@ void FetchService::read_next(const std::shared_ptr<LocalRound>& round) {
     }
     const Item& item = round->items[round->next++];
     FetchPartResult result;
-    auto local = local_partition(*round->owner.context_.shard, item.group, item.id);
+    Shard& shard = *round->owner.context_.shard;
+    auto local = item.part.at_any_replica ? readable_partition(shard, item.group, item.id)
+                                          : local_partition(shard, item.group, item.id);
     if (local)
       if (auto epoch = check_leader_epoch(item.part.current_leader_epoch, local->epoch); !epoch)
         local = fail(epoch.error());

@@ -33,10 +33,10 @@ from kio.serial._introspect import get_field_tag
 from kio.static.primitive import i32Timedelta, i64Timedelta
 
 APIS = {  # name: (key, first version, last version)
-    "produce": (0, 0, 11),
-    "fetch": (1, 4, 17),
-    "list_offsets": (2, 0, 10),
-    "metadata": (3, 0, 12),
+    "produce": (0, 0, 13),
+    "fetch": (1, 4, 18),
+    "list_offsets": (2, 0, 11),
+    "metadata": (3, 0, 13),
     "offset_commit": (8, 2, 9),
     "offset_fetch": (9, 1, 9),
     "find_coordinator": (10, 0, 6),
