@@ -27,6 +27,7 @@ namespace sluice::broker {
 
 class AccessApi;
 class GroupApi;
+class NodeApi;
 class RegistryApi;
 class TableApi;
 class TopicApi;
@@ -221,6 +222,7 @@ class BrokerApi {
   virtual AccessApi& access() = 0;
   virtual GroupApi& groups() = 0;
   virtual TopicApi& topics() = 0;
+  virtual NodeApi& nodes() = 0;
   virtual TableApi& rows() = 0;
   virtual RegistryApi& instances() = 0;
 

@@ -56,6 +56,11 @@ struct AlterTopicRequest {
   bool validate_only = false;
   RowAttributes attributes = {};  ///< as in CreateTopicRequest
 };
+struct AlterDefaultsRequest {
+  std::vector<TopicSettingChange> changes;  ///< by either name of topic_defaults.h
+  bool replace = false;                     ///< defaults that are not named go back to the built-in ones
+  bool validate_only = false;
+};
 
 struct DeleteRecordsPart {
   TopicRef topic;
@@ -82,6 +87,10 @@ class TopicApi {
   /// Changes the settings of topics. Errors: unknown_topic, config, invalid_topic (internal), not_ready.
   virtual void alter_topics(const CallerPtr& caller, std::vector<AlterTopicRequest> topics, Millis timeout,
                             UniqueFunction<void(std::vector<Result<void>>)> done) = 0;
+  /// Changes the cluster's defaults, either all or none. `done` is called when all topics follow them.
+  /// Errors: config, not_ready, busy, timed_out.
+  virtual void alter_defaults(const CallerPtr& caller, AlterDefaultsRequest request, Millis timeout,
+                              UniqueFunction<void(Result<void>)> done) = 0;
   /// Moves the starts of logs. Errors: offset_out_of_range (negative, or beyond
   /// the high watermark), and the errors of a partition that is not led here.
   virtual void delete_records(const CallerPtr& caller, std::vector<DeleteRecordsPart> parts, Millis timeout,

@@ -9,6 +9,7 @@
 #include <queue>
 #include <utility>
 
+#include "broker/core/topic_defaults.h"
 #include "protocol/base/check.h"
 
 namespace sluice::broker {
@@ -31,6 +32,7 @@ Result<void> ClusterView::apply_row(std::string_view key, std::optional<std::str
                                     std::uint64_t revision) {
   if (const auto topic = topic_of_row(key)) return apply_topic(*topic, value, revision);
   if (key.starts_with(kNodePrefix)) return apply_node(key, value);
+  if (key.starts_with(kDefaultKeys)) return apply_default(key.substr(kDefaultKeys.size()), value);
   if (key == kLevelKey && value) return decode_level_row(*value).map([this](std::uint32_t level) { level_ = level; });
   if (key == kEpochFloorKey) {
     std::int64_t floor = 0;
@@ -103,6 +105,16 @@ Result<void> ClusterView::apply_node(std::string_view key, std::optional<std::st
   if (node->id != *id) return fail(Errc::malformed, fmt::format("row {} holds node {}", key, node->id.value));
   node_rows_.insert_or_assign(*id, *std::move(node));
   list_nodes();
+  return {};
+}
+
+Result<void> ClusterView::apply_default(std::string_view name, std::optional<std::string_view> value) {
+  using Operation = TopicSettingChange::Operation;
+  const TopicSettingChange change{std::string(name), value ? Operation::set : Operation::remove,
+                                  std::optional<std::string>(value)};
+  auto changed = change_topic_defaults(topic_defaults_, {&change, 1}, false);
+  if (!changed) return fail(Errc::malformed, changed.error().message);
+  topic_defaults_ = *std::move(changed);
   return {};
 }
 

@@ -8,6 +8,8 @@
 //   node/ID          NodeRow         its addresses and its state. The row of a removed node stays
 //   node_changes     NumberRow       the revision on which the last change of members was decided
 //   level            NumberRow       see levels.h; a single node has none
+//   log_level/ID     LogLevelRow     see log_level_row.h
+//   default/NAME     text            see topic_defaults.h
 #pragma once
 
 #include <cstdint>
@@ -136,6 +138,7 @@ class ClusterView {
   const TopicInfo* find(std::string_view name) const;
   const TopicInfo* find(const TopicId& id) const;
   const std::map<std::string, TopicInfo, std::less<>>& topics() const { return topics_; }
+  const TopicDefaults& topic_defaults() const { return topic_defaults_; }
   /// The nodes that clients can use.
   const std::map<NodeId, NodeInfo>& nodes() const { return nodes_; }
   /// The rows of all nodes, also of those that join, are down or were removed.
@@ -168,12 +171,14 @@ class ClusterView {
  private:
   Result<void> apply_topic(std::string_view name, std::optional<std::string_view> value, std::uint64_t revision);
   Result<void> apply_node(std::string_view key, std::optional<std::string_view> value);
+  Result<void> apply_default(std::string_view name, std::optional<std::string_view> value);
   void list_nodes();
   void forget_topic(std::string_view name);
   void count_partitions(const TopicInfo& topic, bool more);
 
   std::map<std::string, TopicInfo, std::less<>> topics_;
   std::map<TopicId, std::string> names_by_id_;
+  TopicDefaults topic_defaults_;
   std::map<NodeId, NodeInfo> node_rows_, nodes_;
   std::set<NodeId> down_;
   std::map<NodeId, NodeFaults> faults_;

@@ -27,6 +27,12 @@ void store_settings(const TopicSettings& settings, pb::TopicSettings& into) {
     kept.set_name(name);
     kept.set_value(value);
   }
+  into.clear_inherited();
+  for (const auto& [name, value] : settings.inherited) {
+    pb::TopicSettings::Kept& inherited = *into.add_inherited();
+    inherited.set_name(name);
+    inherited.set_value(value);
+  }
 }
 
 Result<TopicSettings> load_settings(const pb::TopicSettings& from) {
@@ -44,6 +50,7 @@ Result<TopicSettings> load_settings(const pb::TopicSettings& from) {
   if (from.has_timestamp_after_ms()) settings.timestamp_after_ms = static_cast<std::int64_t>(from.timestamp_after_ms());
   if (from.has_segment_ms()) settings.segment_ms = static_cast<std::int64_t>(from.segment_ms());
   for (const pb::TopicSettings::Kept& kept : from.kept()) settings.kept.emplace_back(kept.name(), kept.value());
+  for (const pb::TopicSettings::Kept& one : from.inherited()) settings.inherited.emplace(one.name(), one.value());
   if (auto ok = check_topic_settings(settings); !ok) {
     return fail(Errc::malformed, "stored topic settings: " + ok.error().message);
   }

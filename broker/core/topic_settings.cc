@@ -7,6 +7,8 @@
 #include <array>
 #include <charconv>
 #include <limits>
+#include <tuple>
+#include <utility>
 
 #include "protocol/base/words.h"
 
@@ -263,12 +265,30 @@ const std::string* kept_value(const Setting& setting, const TopicSettings& setti
     if (name == setting.name) return &value;
   return nullptr;
 }
-std::string value_of(const Setting& setting, const TopicSettings& settings) {
-  if (const std::string* const kept = kept_value(setting, settings)) return *kept;
-  return setting.get != nullptr ? setting.get(settings) : std::string(setting.fallback);
-}
 bool is_given(const Setting& setting, const TopicSettings& settings) {
   return setting.get != nullptr ? (settings.given & setting.bit) != 0 : kept_value(setting, settings) != nullptr;
+}
+const std::string* inherited_value(const Setting& setting, const TopicSettings& settings) {
+  const auto found = settings.inherited.find(setting.name);
+  return found == settings.inherited.end() ? nullptr : &found->second;
+}
+std::string value_of(const Setting& setting, const TopicSettings& settings) {
+  if (const std::string* const kept = kept_value(setting, settings)) return *kept;
+  if (const std::string* const inherited = inherited_value(setting, settings);
+      inherited && !is_given(setting, settings))
+    return *inherited;
+  return setting.get != nullptr ? setting.get(settings) : std::string(setting.fallback);
+}
+
+void restore_default(const Setting& setting, TopicSettings& settings) {
+  if (setting.get != nullptr) {
+    const std::string* const inherited = inherited_value(setting, settings);
+    const TopicSettings built_in = defaults_of(setting.set == set_storage ? TopicStorage::log : settings.storage);
+    // Defaults are checked before they are stored. A wrong one would leave the value as it is.
+    std::ignore = setting.set(settings, setting.name, inherited ? *inherited : setting.get(built_in));
+  }
+  forget_text(settings, setting.name);
+  settings.given &= ~setting.bit;
 }
 
 constexpr std::uint32_t kRetentionBytesBit = 1U << 5, kStorageBit = 1U << 11;
@@ -343,22 +363,30 @@ Result<void> set_topic_setting(TopicSettings& settings, std::string_view name, s
   const auto setting = find_setting(name);
   if (!setting) return fail(setting.error());
   const Setting& found = **setting;
-  const TopicSettings defaults = defaults_of(found.set == set_storage ? TopicStorage::log : settings.storage);
-  if (!value && found.get == nullptr) {
-    forget_text(settings, name);
+  if (!value) {
+    restore_default(found, settings);
     return {};
   }
-  const std::string text = value ? plain_value(found.type, *value) : found.get(defaults);
-  if (auto set = found.set(settings, name, text); !set) return set;
-  settings.given = value ? settings.given | found.bit : settings.given & ~found.bit;
+  if (auto set = found.set(settings, name, plain_value(found.type, *value)); !set) return set;
+  settings.given |= found.bit;
   return {};
+}
+
+TopicSettings with_defaults(TopicSettings settings, const TopicDefaults& defaults) {
+  const TopicDefaults before = std::exchange(settings.inherited, defaults);
+  if (settings.storage == TopicStorage::memory) settings.inherited.erase("retention.bytes");
+  if (settings.inherited == before) return settings;
+  for (const Setting& setting : kSettings)
+    if ((before.contains(setting.name) || settings.inherited.contains(setting.name)) && !is_given(setting, settings))
+      restore_default(setting, settings);
+  return settings;
 }
 
 Result<TopicSettings> change_topic_settings(const TopicSettings& from, std::span<const TopicSettingChange> changes,
                                             bool replace) {
   TopicSettings settings = from;
   if (replace) {
-    settings = defaults_of(from.storage);
+    settings = with_defaults(defaults_of(from.storage), from.inherited);
     settings.given = from.given & kStorageBit;
   }
   for (const TopicSettingChange& change : changes)
@@ -401,6 +429,8 @@ std::vector<TopicSettingText> describe_topic_settings(const TopicSettings& setti
     text.name = setting.name;
     text.value = value_of(setting, settings);
     text.default_value = value_of(setting, setting.set == set_storage ? of_no_topic : defaults);
+    if (const std::string* const inherited = inherited_value(setting, settings))
+      text.built_in = std::exchange(text.default_value, *inherited);
     text.is_default = !is_given(setting, settings) && text.value == text.default_value;
     text.type = setting.type;
     text.help = setting.help;

@@ -3,7 +3,9 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <limits>
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -26,6 +28,9 @@ inline constexpr std::int64_t kMemoryRetentionBytes = 64LL << 20;  ///< the defa
 /// Where a topic's records are kept: in the journal and in segments, or in bounded memory of the process alone.
 enum class TopicStorage : std::uint8_t { log = 0, memory = 1 };
 
+/// Values that replace the built-in defaults, by the names of their settings (topic_defaults.h).
+using TopicDefaults = std::map<std::string, std::string, std::less<>>;
+
 struct TopicSettings {
   std::int64_t retention_ms = 7LL * 24 * 3600 * 1000;  ///< retention.ms; -1 = no limit
   std::int64_t retention_bytes = -1;                   ///< retention.bytes, of one partition; -1 = no limit
@@ -41,6 +46,7 @@ struct TopicSettings {
   /// Values as they were set, by name, so that tools find what they wrote. These are Kafka's
   /// settings that change nothing here, and values that are applied only as far as possible.
   std::vector<std::pair<std::string, std::string>> kept;
+  TopicDefaults inherited = {};  ///< the cluster's defaults, as far as they have reached this topic
   friend bool operator==(const TopicSettings&, const TopicSettings&) = default;
 };
 
@@ -51,6 +57,10 @@ struct TopicSettings {
 /// is applied as far as possible, and reported as it was set. Spaces around a value are left out.
 /// Errors: config, naming the setting, the value and the allowed values; unknown names are refused.
 Result<void> set_topic_setting(TopicSettings& settings, std::string_view name, std::optional<std::string_view> value);
+
+/// Returns the settings with other defaults. Settings that were set by name keep their values. A memory topic keeps its
+/// own default of retention.bytes, because a size for disks is none for memory.
+TopicSettings with_defaults(TopicSettings settings, const TopicDefaults& defaults);
 
 /// Checks that every value is in its range. Decoded settings must pass this check.
 /// Segments may go down to kMinRawSegmentBytes and to a millisecond. Errors: config.
@@ -76,7 +86,8 @@ struct TopicSettingText {
   bool is_default = true;  ///< it was never set by name, and has the default value
   std::string default_value;
   SettingType type = SettingType::text;
-  std::string_view help;  ///< one sentence
+  std::string_view help;                     ///< one sentence
+  std::optional<std::string> built_in = {};  ///< only if `default_value` is the cluster's: the default that it replaces
 };
 /// All settings as names and values, for descriptions.
 std::vector<TopicSettingText> describe_topic_settings(const TopicSettings& settings);

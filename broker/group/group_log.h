@@ -94,6 +94,9 @@ class GroupLog final : private RaftOutput {
   bool replicated() const { return members().size() != 1; }
   /// Leader only. A replica is in sync if it knows the members, lacks few entries and bytes, and was heard within this time.
   GroupReplicas replicas(Millis heard_within) const;
+  /// These two are for the leader. nullopt: the follower has not answered yet.
+  std::optional<LogIndex> acknowledged_by(NodeId follower) const { return raft_.acknowledged_by(follower); }
+  std::optional<Millis> silence_of(NodeId follower) const;
   /// Errors: as RaftGroup::submit_configuration().
   Result<LogIndex> change_members(const RaftConfiguration& next) { return raft_.submit_configuration(next, now()); }
 

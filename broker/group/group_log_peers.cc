@@ -144,6 +144,11 @@ GroupReplicas GroupLog::replicas(Millis heard_within) const {
   return replicas;
 }
 
+std::optional<Millis> GroupLog::silence_of(NodeId follower) const {
+  const auto answered = answered_.find(follower);
+  return answered == answered_.end() ? std::nullopt : std::optional(now() - answered->second);
+}
+
 bool GroupLog::is_new_leader() const {
   constexpr Millis kNewFor = std::chrono::minutes(1);
   return now() - led_since_ < kNewFor && std::ranges::count(members(), ServerRole::voter, &RaftServer::role) > 1;

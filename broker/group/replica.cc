@@ -77,12 +77,17 @@ void Replica::read(const PartitionId& id, Offset offset, std::size_t max_bytes,
     return done(fail(leads ? Errc::not_ready : Errc::not_leader,
                      fmt::format("group {} is not led here, or not yet", group_.id.value)));
   }
+  read_applied(id, offset, max_bytes, std::move(done));
+}
+
+void Replica::read_applied(const PartitionId& id, Offset offset, std::size_t max_bytes,
+                           UniqueFunction<void(Result<ReadResult>)> done) {
   Partition* partition = find(id);
   if (partition == nullptr) return done(fail(Errc::unknown_topic, "there is no partition " + id.text()));
   if (partition->failed) return done(fail(damage_error(id)));
   const Offset start = partition->state.start_offset(), end = partition->state.end_offset();
   // 'Out of range' makes a consumer lose its position. It may have read further at a leader that this one does not know of.
-  if (offset > end && !has_majority(log_.replicas(Millis(context_.raft_options.election_timeout_ms / 2))))
+  if (offset > end && (!ready() || !has_majority(log_.replicas(Millis(context_.raft_options.election_timeout_ms / 2)))))
     return done(fail(Errc::not_leader, fmt::format("group {} may have another leader", group_.id.value)));
   if (offset < start || offset > end)
     return done(fail(Errc::offset_out_of_range,

@@ -76,6 +76,9 @@ class Replica final : private GroupLog::Events {
   /// Errors: not_leader, not_ready, unknown_topic, offset_out_of_range, corrupt, io_error.
   void read(const PartitionId& partition, Offset offset, std::size_t max_bytes,
             UniqueFunction<void(Result<ReadResult>)> done);
+  /// The same on any replica that has the partition's log.
+  void read_applied(const PartitionId& partition, Offset offset, std::size_t max_bytes,
+                    UniqueFunction<void(Result<ReadResult>)> done);
 
   /// The entry of a direct write means nothing to another node. So the first call for a group of one server ends direct
   /// writes, and it is refused with not_ready until a checkpoint covers them. Errors: also as submit_configuration().

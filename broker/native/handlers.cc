@@ -115,6 +115,12 @@ constexpr auto kRules = std::to_array<NativeRule>({
 
     {.kind = FrameKind::cluster_status, .right = on_cluster(Operation::describe), .handler = handle_cluster_status},
     {.kind = FrameKind::change_cluster, .right = on_cluster(Operation::alter), .handler = handle_change_cluster},
+
+    {.kind = FrameKind::live_settings, .right = on_cluster(Operation::describe_configs),
+     .handler = handle_live_settings},
+    {.kind = FrameKind::alter_defaults, .right = on_cluster(Operation::alter_configs), .handler = handle_alter_defaults,
+     .may_be_long = true},
+    {.kind = FrameKind::set_log_level, .right = on_cluster(Operation::alter_configs), .handler = handle_set_log_level},
 });
 // clang-format on
 

@@ -67,6 +67,9 @@ void handle_auth_status(NativeCallPtr call);
 void handle_token(NativeCallPtr call);
 void handle_cluster_status(NativeCallPtr call);
 void handle_change_cluster(NativeCallPtr call);
+void handle_live_settings(NativeCallPtr call);
+void handle_alter_defaults(NativeCallPtr call);
+void handle_set_log_level(NativeCallPtr call);
 
 inline constexpr Right kSeeTopic{Resource::topic, Operation::describe};
 

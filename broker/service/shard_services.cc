@@ -2,7 +2,7 @@
 
 #include <fmt/core.h>
 
-#include "broker/service/gather.h"
+#include "broker/service/cluster/on_shard.h"
 #include "broker/shard/shard.h"
 #include "protocol/base/log.h"
 
@@ -71,6 +71,8 @@ void ShardServices::arm_sweep() {
   context_.clock.call_after(kSweepEvery, [this, alive = std::weak_ptr(alive_)] {
     if (alive.expired()) return;
     produce_.sweep();
+    defaults_.spread();
+    node_admin_.apply_log_level();
     arm_sweep();
   });
 }
@@ -95,13 +97,8 @@ void ShardServices::list_offsets(const CallerPtr&, std::vector<ListOffsetsPart> 
   offsets_.list(std::move(parts), limit, std::move(done));
 }
 void ShardServices::hand_back(const CallerPtr&, RaftGroupId group, UniqueFunction<void(Result<void>)> done) {
-  const auto gather = Gather<Result<void>>::begin(
-      context_.clock, 1, std::chrono::seconds(5),
-      [done = std::move(done)](std::vector<Result<void>> begun) mutable { done(std::move(begun.front())); });
-  context_.post(context_.shard_of(group), [group, gather, origin = context_.id](ServiceContext& there) {
-    there.service<Members>().hand_back(group, [&there, gather, origin](const Result<void>& begun) {
-      there.post(origin, [gather, begun](ServiceContext&) { gather->take(0, begun); });
-    });
+  on_shard_of(context_, group, std::chrono::seconds(5), std::move(done), [group](ServiceContext& there, auto begun) {
+    there.service<Members>().hand_back(group, std::move(begun));
   });
 }
 void ShardServices::epoch_ends(const CallerPtr&, std::vector<EpochEndPart> parts,
@@ -178,6 +175,7 @@ void ShardServices::take_row(const std::string& key, const std::optional<std::st
   auto taken = context_.view.apply_row(key, value ? std::optional<std::string_view>(*value) : std::nullopt, revision);
   if (!taken) log_error("row '{}' of {} can't be read and is ignored: {}", key, kClusterTable, taken.error().message);
   layout_moved();
+  defaults_.row_changed(key);
   const auto name = topic_of_row(key);
   if (!name) return;
   groups_.topic_changed(*name);

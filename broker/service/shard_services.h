@@ -19,6 +19,7 @@
 #include "broker/service/cluster/question_handlers.h"
 #include "broker/service/cluster/table_client.h"
 #include "broker/service/groups/group_service.h"
+#include "broker/service/nodes/node_admin.h"
 #include "broker/service/records/delete_records_service.h"
 #include "broker/service/records/fetch_service.h"
 #include "broker/service/records/log_directory_service.h"
@@ -35,6 +36,7 @@
 #include "broker/service/tables/platform_service.h"
 #include "broker/service/tables/row_service.h"
 #include "broker/service/tables/table_home.h"
+#include "broker/service/topics/defaults_service.h"
 #include "broker/service/topics/topic_admin.h"
 #include "broker/service/topics/topic_change_service.h"
 #include "broker/service/topics/topic_jobs.h"
@@ -85,6 +87,7 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
   AccessService& access() override { return access_; }
   GroupApi& groups() override { return groups_; }
   TopicApi& topics() override { return topic_admin_; }
+  NodeApi& nodes() override { return node_admin_; }
   TableApi& rows() override { return rows_; }
   RegistryApi& instances() override { return registrars_; }
   GroupService& group_service() { return groups_; }
@@ -166,7 +169,9 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
   TopicJobs topic_jobs_;
   TopicService topics_;
   TopicChangeService topic_changes_;
-  TopicAdmin topic_admin_{topics_, topic_changes_, delete_records_};
+  DefaultsService defaults_{context_, tables_, topic_jobs_};
+  TopicAdmin topic_admin_{topics_, topic_changes_, defaults_, delete_records_};
+  NodeAdmin node_admin_{context_, tables_};
   ProducerIdService producer_ids_;
   GroupService groups_;
   Gate gate_{context_, *this};

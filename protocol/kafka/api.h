@@ -62,6 +62,7 @@
   X(alter_client_quotas,          49, AlterClientQuotas,           0,  1,  1,  changes, lists,   lists,   other,       cluster, alter_configs)    \
   X(describe_user_scram_credentials,50, DescribeUserScramCredentials,0, 0, 0, looks,   lists,   lists,   other,       cluster, describe)         \
   X(alter_user_scram_credentials, 51, AlterUserScramCredentials,   0,  0,  0,  changes, lists,   lists,   other,       cluster, alter)            \
+  X(describe_quorum,              55, DescribeQuorum,              0,  2,  0,  looks,   lists,   lists,   other,       cluster, describe)         \
   X(describe_cluster,             60, DescribeCluster,             0,  2,  0,  looks,   lists,   lists,   other,       cluster, none)             \
   X(describe_producers,           61, DescribeProducers,           0,  0,  0,  looks,   lists,   lists,   other,       topic,   read)             \
   X(consumer_group_heartbeat,     68, ConsumerGroupHeartbeat,      0,  1,  0,  looks,   lists,   small,   group,       group,   read)             \

@@ -17,6 +17,7 @@
 #include "protocol/kafka/describe_groups.h"
 #include "protocol/kafka/describe_log_dirs.h"
 #include "protocol/kafka/describe_producers.h"
+#include "protocol/kafka/describe_quorum.h"
 #include "protocol/kafka/describe_topic_partitions.h"
 #include "protocol/kafka/elect_leaders.h"
 #include "protocol/kafka/fetch.h"

@@ -8,6 +8,7 @@
 #include "protocol/native/instances.pb.h"
 #include "protocol/native/kinds.h"
 #include "protocol/native/layout.pb.h"
+#include "protocol/native/live_settings.pb.h"
 #include "protocol/native/publish.pb.h"
 #include "protocol/native/request.pb.h"
 #include "protocol/native/rows.pb.h"
@@ -107,6 +108,10 @@ bool visit_header(FrameKind kind, Visit&& visit) {
     case FrameKind::cluster_status_reply: return visit(pb::ClusterStatusReply()), true;
     case FrameKind::change_cluster: return visit(pb::ChangeCluster()), true;
     case FrameKind::cluster_changed: return visit(pb::ClusterChanged()), true;
+    case FrameKind::live_settings: return visit(pb::LiveSettings()), true;
+    case FrameKind::live_settings_reply: return visit(pb::LiveSettingsReply()), true;
+    case FrameKind::alter_defaults: return visit(pb::AlterDefaults()), true;
+    case FrameKind::set_log_level: return visit(pb::SetLogLevel()), true;
   }
   return false;
 }

@@ -14,12 +14,13 @@ namespace sluice::native {
 inline constexpr std::uint32_t kProtocolVersion = 1;
 
 /// Bits of `features` in WELCOME: the node's extensions since the first release.
-inline constexpr std::uint64_t kFeatureFirstOffsets = 1;  ///< CREATE_TOPIC accepts `first_offsets`
-inline constexpr std::uint64_t kFeatureGroups = 2;        ///< the node serves consumer groups
-inline constexpr std::uint64_t kFeatureConfig = 4;        ///< the node has the table `_config`
-inline constexpr std::uint64_t kFeatureDiscovery = 8;     ///< the node has the table `_discovery`
-inline constexpr std::uint64_t kFeatureAuth = 16;         ///< the node has logins, tokens and the table `_auth`
-inline constexpr std::uint64_t kFeatureCluster = 32;      ///< the node can be a member of a cluster
+inline constexpr std::uint64_t kFeatureFirstOffsets = 1;   ///< CREATE_TOPIC accepts `first_offsets`
+inline constexpr std::uint64_t kFeatureGroups = 2;         ///< the node serves consumer groups
+inline constexpr std::uint64_t kFeatureConfig = 4;         ///< the node has the table `_config`
+inline constexpr std::uint64_t kFeatureDiscovery = 8;      ///< the node has the table `_discovery`
+inline constexpr std::uint64_t kFeatureAuth = 16;          ///< the node has logins, tokens and the table `_auth`
+inline constexpr std::uint64_t kFeatureCluster = 32;       ///< the node can be a member of a cluster
+inline constexpr std::uint64_t kFeatureLiveSettings = 64;  ///< defaults for topics and log levels change while it runs
 
 enum class FrameKind : std::uint16_t {
   hello = 1,
@@ -117,6 +118,11 @@ enum class FrameKind : std::uint16_t {
   cluster_status_reply = 137,
   change_cluster = 138,
   cluster_changed = 139,
+
+  live_settings = 144,
+  live_settings_reply = 145,
+  alter_defaults = 146,
+  set_log_level = 147,
 };
 
 enum class Sender : std::uint8_t { client, node, both };
@@ -240,6 +246,11 @@ inline constexpr std::array kKinds = {
     KindInfo{FrameKind::cluster_status_reply, "CLUSTER_STATUS_REPLY", Sender::node, IdOf::request},
     KindInfo{FrameKind::change_cluster, "CHANGE_CLUSTER", Sender::client, IdOf::request},
     KindInfo{FrameKind::cluster_changed, "CLUSTER_CHANGED", Sender::node, IdOf::request},
+
+    KindInfo{FrameKind::live_settings, "LIVE_SETTINGS", Sender::client, IdOf::request},
+    KindInfo{FrameKind::live_settings_reply, "LIVE_SETTINGS_REPLY", Sender::node, IdOf::request},
+    KindInfo{FrameKind::alter_defaults, "ALTER_DEFAULTS", Sender::client, IdOf::request},
+    KindInfo{FrameKind::set_log_level, "SET_LOG_LEVEL", Sender::client, IdOf::request},
 };
 
 namespace detail {

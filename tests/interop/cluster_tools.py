@@ -48,6 +48,24 @@ def configs(tools):
     says(tools.run(CONFIGS, "--describe --user carl"), "producer_byte_rate=1048576")
 
 
+def live_settings(tools):
+    tools.run(TOPICS, "--create --topic d")
+    tools.run(CONFIGS, "--alter --broker-defaults --add-config message.max.bytes=2000000")
+    says(tools.run(CONFIGS, "--describe --broker-defaults"), "message.max.bytes=2000000")
+    says(tools.run(CONFIGS, "--describe --topic d --all"), "max.message.bytes=2000000")
+    tools.run(CONFIGS, "--alter --broker-defaults --delete-config message.max.bytes")
+    node = next(nth + 1 for nth, node in enumerate(tools.site.nodes) if node.running)
+    tools.run(CONFIGS, f"--alter --broker-logger {node} --add-config root=DEBUG")
+    says(tools.run(CONFIGS, f"--describe --broker-logger {node}"), "root=DEBUG")
+    tools.run(CONFIGS, f"--alter --broker-logger {node} --delete-config root")
+
+
+def quorum(tools):
+    says(tools.run(PACKAGE + "FeatureCommand", "describe"), "group.version", "sluice.level")
+    says(tools.run(PACKAGE + "MetadataQuorumCommand", "describe --status"), "LeaderId:", '"id": 3')
+    same(tools.run(PACKAGE + "MetadataQuorumCommand", "describe --replication").count("Follower"), 2)
+
+
 def acls(tools):
     tools.run(ACLS, "--add --allow-principal User:carl --operation Read --topic payments")
     says(tools.run(ACLS, "--list"), "User:carl")
@@ -117,7 +135,7 @@ def verifiable(tools):
     dead.kill()
 
 
-CHECKS = [topics, configs, acls, groups, leader_election, verifiable]
+CHECKS = [topics, configs, acls, groups, leader_election, verifiable, live_settings, quorum]
 
 
 def run(class_path, checks):

@@ -148,7 +148,7 @@ class Groups(BrokerTest):
         reader = clients.consumer(self.node, **{"group.id": "my-group"})
         reader.commit(offsets=[TopicPartition("orders", 0, 0)], asynchronous=False)
         reader.close()
-        self.assertNotIn("__consumer_offsets", clients.describe(self.node), "it is internal")
+        self.assertIn("__consumer_offsets", clients.describe(self.node))
         record = clients.messages(self.node, "__consumer_offsets", partition=12)[0]
         self.assertEqual(record.key(), struct.pack(">hh8sh6si", 1, 8, b"my-group", 6, b"orders", 0))
         self.assertEqual(record.value()[:10], struct.pack(">hq", 3, 0))

@@ -41,7 +41,7 @@ LEVEL = {folder: level for level, folders in enumerate(ORDER) for folder in fold
 # The subfolders of broker/service have an order of their own. Its other files lie below all of them, except SERVICE_WIRING.
 SERVICE = "broker/service/"
 SERVICE_WIRING = "shard_services"
-SERVICE_ORDER = [["cluster", "requests"], ["records", "tables"], ["access", "registry", "topics"], ["groups", "subscriptions"],
+SERVICE_ORDER = [["cluster", "requests"], ["records", "tables"], ["access", "nodes", "registry", "topics"], ["groups", "subscriptions"],
                  [SERVICE_WIRING], ["search"], ["console"]]
 SERVICE_LEVEL = {part: level for level, parts in enumerate(SERVICE_ORDER) for part in parts}
 ALONE = {"raft.h": "broker/raft", "asio.hpp": "broker/net", "asio/": "broker/net", "liburing.h": "storage/io",
@@ -55,7 +55,7 @@ LISTENERS = ("broker/connection", "broker/dns", "broker/kafka", "broker/native")
 PUBLIC = "client/include/"
 CLI = "client/cli"
 CLI_SEES = (CLI + "/", "protocol/sasl/", "protocol/native/connection_line.h", "broker/core/access/rows.h",
-            "broker/core/console/changes.h",
+            "broker/core/console/changes.h", "broker/core/topic_defaults.h",
             "protocol/base/base64.h", "protocol/base/crc32c.h", "protocol/base/histogram.h", "protocol/base/record_batch.h",
             "protocol/base/route_choice.h", "protocol/base/shell_word.h", "protocol/base/size_text.h",
             "protocol/base/saved_text.h", "protocol/base/setting_name.h", "protocol/base/topic_pattern.h",

@@ -28,24 +28,6 @@ constexpr std::array kAliases{
     Alias{"socket.request.max.bytes", "kafka.max_request_bytes", SettingType::int32},
 };
 
-/// Kafka's name for the default of a topic's setting.
-struct TopicDefault {
-  std::string_view kafka, topic;
-};
-constexpr std::array kTopicDefaults{
-    TopicDefault{"compression.type", "compression.type"},
-    TopicDefault{"log.cleanup.policy", "cleanup.policy"},
-    TopicDefault{"log.message.timestamp.after.max.ms", "message.timestamp.after.max.ms"},
-    TopicDefault{"log.message.timestamp.before.max.ms", "message.timestamp.before.max.ms"},
-    TopicDefault{"log.message.timestamp.type", "message.timestamp.type"},
-    TopicDefault{"log.retention.bytes", "retention.bytes"},
-    TopicDefault{"log.retention.ms", "retention.ms"},
-    TopicDefault{"log.roll.ms", "segment.ms"},
-    TopicDefault{"log.segment.bytes", "segment.bytes"},
-    TopicDefault{"message.max.bytes", "max.message.bytes"},
-    TopicDefault{"min.insync.replicas", "min.insync.replicas"},
-};
-
 /// Settings that Kafka's tools ask for by name and that nobody can change here, with their
 /// true values. The listener reports advertised.listeners, because it knows the address.
 struct Fixed {
@@ -117,9 +99,6 @@ std::vector<NodeSetting> describe_node_settings(const Settings& settings, const 
       if (own.name == alias.ours)
         all.push_back({std::string(alias.kafka), own.value, own.default_value, own.value == own.default_value,
                        alias.type, own.help, own.name});
-  for (const auto& [kafka, topic] : kTopicDefaults)
-    for (const TopicSettingText& setting : describe_topic_settings({}))
-      if (setting.name == topic) all.push_back(fixed(kafka, setting.value, setting.type, setting.help));
   all.push_back(fixed("broker.id", fmt::format("{}", identity.node.value), SettingType::int32, "The node's id."));
   all.push_back(fixed("node.id", fmt::format("{}", identity.node.value), SettingType::int32, "The node's id."));
   constexpr std::int64_t kMinute = 60'000;

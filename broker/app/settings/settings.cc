@@ -15,6 +15,7 @@
 #include "broker/net/certificates.h"
 #include "protocol/base/byte_sizes.h"
 #include "protocol/base/label.h"
+#include "protocol/base/log_level.h"
 #include "protocol/base/words.h"
 
 namespace sluice::broker {
@@ -207,11 +208,10 @@ Accessor pem_path(std::string Settings::* field) {
           },
           text_of(field)};
 }
-constexpr std::array<std::string_view, 6> kLevels{"trace", "debug", "info", "warn", "error", "off"};
 Result<void> set_log_level(Settings& s, std::string_view name, std::string_view value) {
-  const auto at = find_word(kLevels, same_word(value, "warning") ? "warn" : value);  // the log itself writes "warning"
-  if (at == kLevels.end()) return fail(wrong(name, value, fmt::format("it is one of {}", fmt::join(kLevels, ", "))));
-  s.log_level = static_cast<LogLevel>(at - kLevels.begin());
+  const auto level = log_level_named(value);
+  if (!level) return fail(wrong(name, value, fmt::format("it is one of {}", fmt::join(kLogLevelNames, ", "))));
+  s.log_level = *level;
   return {};
 }
 
@@ -309,7 +309,7 @@ const std::vector<Setting>& all_settings() {
       {"log_level",
        "info",
        "trace, debug, info, warn, error or off",
-       {set_log_level, [](const Settings& s) { return std::string(kLevels[static_cast<std::size_t>(s.log_level)]); }}},
+       {set_log_level, [](const Settings& s) { return std::string(log_level_name(s.log_level)); }}},
       {"topics.auto_create", "true", "topics are made when a client names them first",
        flag(&Settings::topics_auto_create)},
       {"topics.default_partitions", "1", "partitions of a topic that asks for no number",

@@ -8,10 +8,13 @@
 #include "broker/core/access/rows.h"
 #include "broker/core/cluster_view.h"
 #include "broker/core/console/phrases.h"
+#include "broker/core/log_level_row.h"
 #include "broker/core/registry/instance_json.h"
 #include "broker/core/row_attributes.h"
 #include "broker/core/table_feed.h"
 #include "broker/core/tables.h"
+#include "broker/core/topic_defaults.h"
+#include "protocol/base/log_level.h"
 #include "protocol/base/size_text.h"
 #include "protocol/base/utf8.h"
 
@@ -27,7 +30,22 @@ std::string cut_value(std::string_view value) {
   return to_utf8(value.substr(0, size)) + fmt::format("... ({})", size_text(value.size()));
 }
 
+Change log_level_change(const FeedRecord& record) {
+  Change change{"log_level", std::string(record.key.substr(kLogLevelKeys.size()))};
+  const auto row = decode_log_level_row(record.value.value_or(""));
+  if (!row) return change;
+  change.after = std::string(log_level_name(row->level));
+  // The record is a moment younger than the request, so the seconds are rounded.
+  if (row->until_ms != 0)
+    *change.after += fmt::format(" for {} s", std::max<std::int64_t>(0, (row->until_ms - record.time_ms + 500) / 1000));
+  return change;
+}
+
 std::optional<Change> cluster_change(const FeedRecord& record) {
+  if (record.key.starts_with(kLogLevelKeys)) return log_level_change(record);
+  if (record.key.starts_with(kDefaultKeys))
+    return Change{
+        "default", std::string(record.key.substr(kDefaultKeys.size())), {}, std::optional<std::string>(record.value)};
   if (const auto name = topic_of_row(record.key)) {
     Change change{"topic", std::string(*name)};
     if (is_reserved_topic_name(*name)) return std::nullopt;
@@ -106,6 +124,10 @@ std::string Change::text() const {
   if (kind == "setting")
     return fmt::format("{}: {} -> {}", subject.starts_with("config/") ? subject.substr(7) : subject,
                        before.value_or(knows_before ? "(unset)" : "(unknown)"), after.value_or("(unset)"));
+  if (kind == "default")
+    return fmt::format("default {}: {} -> {}", subject, before.value_or(knows_before ? "(unset)" : "(unknown)"),
+                       after.value_or("(unset)"));
+  if (kind == "log_level") return fmt::format("log level of node {}: {}", subject, after.value_or("(unset)"));
   if (kind == "version") return fmt::format("service {} has the new version {}", subject, after.value_or(""));
   if (kind == "secret") return fmt::format("{} a secret of {}", after ? "set" : "removed", subject);
   const std::string what =
@@ -157,7 +179,8 @@ bool ChangeReader::compare(const FeedRecord& record, Change& change) {
   }
   if (change.after) rows_.emplace(record.key, Last{*change.after, record.offset});
   // Only a part of these values is shown, but each of their records is a change.
-  return change.before != change.after || change.kind == "setting" || change.kind == "secret";
+  return change.before != change.after || change.kind == "setting" || change.kind == "secret" ||
+         change.kind == "default" || change.kind == "log_level";
 }
 
 std::optional<Change> ChangeReader::new_version(const FeedRecord& record) {

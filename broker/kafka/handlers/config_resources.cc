@@ -36,9 +36,10 @@ void handle_list_config_resources(CallPtr call) {
   if (wanted(kTopic))
     for (const auto& [name, topic] : cluster.topics())
       if (is_listed_for_kafka(topic)) response.config_resources.push_back({name, kTopic});
-  if (wanted(kBroker))
-    for (const auto& [id, node] : cluster.nodes())
-      response.config_resources.push_back({std::to_string(id.value), kBroker});
+  for (const std::int8_t type : {kBroker, kBrokerLogger})
+    if (wanted(type))
+      for (const auto& [id, node] : cluster.nodes())
+        response.config_resources.push_back({std::to_string(id.value), type});
   call->reply(response);
 }
 

@@ -81,7 +81,9 @@ void fill_in(kafka::CreatedTopic& entry, const CreateTopicResult& result, bool w
     kafka::CreatedTopicConfig& config = entry.configs->emplace_back();
     config.name = std::move(setting.name);
     config.value = std::move(setting.value);
-    const auto source = setting.is_default ? kafka::ConfigSource::default_value : kafka::ConfigSource::topic;
+    const auto source = !setting.is_default ? kafka::ConfigSource::topic
+                        : setting.built_in  ? kafka::ConfigSource::dynamic_default_broker
+                                            : kafka::ConfigSource::default_value;
     config.config_source = static_cast<std::int8_t>(source);
   }
 }

@@ -9,6 +9,7 @@
 #include "broker/api/request_api.h"
 #include "broker/api/subscription_api.h"
 #include "broker/service/access/group_gate.h"
+#include "broker/service/access/node_gate.h"
 #include "broker/service/access/platform_gate.h"
 #include "broker/service/access/topic_gate.h"
 
@@ -21,6 +22,7 @@ class Gate final : public BrokerApi {
         services_(services),
         groups_(context, services),
         topics_(context, services),
+        nodes_(context, services),
         platform_(context, services) {}
 
   void produce(const CallerPtr& caller, ProduceRequest request,
@@ -49,6 +51,7 @@ class Gate final : public BrokerApi {
 
   GroupApi& groups() override { return groups_; }
   TopicApi& topics() override { return topics_; }
+  NodeApi& nodes() override { return nodes_; }
   TableApi& rows() override { return platform_; }
   RegistryApi& instances() override { return platform_; }
 
@@ -76,6 +79,7 @@ class Gate final : public BrokerApi {
   BrokerApi& services_;
   GroupGate groups_;
   TopicGate topics_;
+  NodeGate nodes_;
   PlatformGate platform_;
 };
 

@@ -41,6 +41,14 @@ void TopicGate::alter_topics(const CallerPtr& caller, std::vector<AlterTopicRequ
       [&](auto allowed, auto then) { inner().alter_topics(caller, std::move(allowed), timeout, std::move(then)); });
 }
 
+void TopicGate::alter_defaults(const CallerPtr& caller, AlterDefaultsRequest request, Millis timeout,
+                               UniqueFunction<void(Result<void>)> done) {
+  Sieve sieve(context_, *caller);
+  if (auto error = sieve.check({Resource::cluster, Operation::alter_configs}, kClusterName))
+    return sieve.refuse(std::move(done), fail(std::move(*error)));
+  inner().alter_defaults(caller, std::move(request), timeout, std::move(done));
+}
+
 void TopicGate::delete_records(const CallerPtr& caller, std::vector<DeleteRecordsPart> parts, Millis timeout,
                                UniqueFunction<void(std::vector<DeleteRecordsResult>)> done) {
   Sieve sieve(context_, *caller);

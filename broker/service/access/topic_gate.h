@@ -18,6 +18,8 @@ class TopicGate final : public TopicApi {
                    UniqueFunction<void(std::vector<Result<void>>)> done) override;
   void alter_topics(const CallerPtr& caller, std::vector<AlterTopicRequest> topics, Millis timeout,
                     UniqueFunction<void(std::vector<Result<void>>)> done) override;
+  void alter_defaults(const CallerPtr& caller, AlterDefaultsRequest request, Millis timeout,
+                      UniqueFunction<void(Result<void>)> done) override;
   void delete_records(const CallerPtr& caller, std::vector<DeleteRecordsPart> parts, Millis timeout,
                       UniqueFunction<void(std::vector<DeleteRecordsResult>)> done) override;
 

@@ -1,7 +1,10 @@
 #include "broker/service/cluster/table_client.h"
 
+#include <algorithm>
 #include <utility>
 
+#include "broker/core/coordinator_topics.h"
+#include "broker/core/tables.h"
 #include "broker/service/cluster/leaders.h"
 #include "broker/shard/shard.h"
 
@@ -81,6 +84,13 @@ void TableClient::attempt(const std::shared_ptr<Attempt>& update) {
                      }
                      update->done(std::move(written));
                    });
+}
+
+bool TableClient::keeps_attributes() const {
+  if (context_.nodes != nullptr || context_.view.find(kGroupsTopic) != nullptr) return true;
+  const Replica& controller = *context_.shard->replica(kControllerGroup);
+  return std::ranges::any_of(kPlatformTables,
+                             [&](std::string_view table) { return controller.table(table) != nullptr; });
 }
 
 // ---- Followers ----

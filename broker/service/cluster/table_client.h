@@ -38,6 +38,10 @@ class TableClient {
   /// write(). It gets the table's revision if nothing had to be written.
   void update(std::string_view table, Change change, Written done);
 
+  /// Whether rows of `_cluster` may have attributes. The release of format 1 drops them, and would build another feed
+  /// from the same entry. So the data directory must have something else that makes it format 2. On the table's shard.
+  bool keeps_attributes() const;
+
   /// Takes a row that was written; nullopt: the row was deleted.
   using Follower =
       UniqueFunction<void(const std::string& key, const std::optional<std::string>& value, std::uint64_t revision)>;

@@ -268,7 +268,7 @@ void FetchService::read_next(const std::shared_ptr<LocalRound>& round) {
       continue;
     }
     round->answered = false;
-    local->replica->read(
+    local->replica->read_applied(
         item.id, item.part.offset, max_bytes,
         [round, max_bytes, nth = item.nth, result = std::move(result)](Result<ReadResult> read) mutable {
           if (read) {

@@ -2,6 +2,7 @@
 
 #include "broker/service/records/delete_records_service.h"
 #include "broker/service/tables/row_checks.h"
+#include "broker/service/topics/defaults_service.h"
 #include "broker/service/topics/topic_change_service.h"
 #include "broker/service/topics/topic_service.h"
 
@@ -38,6 +39,11 @@ void TopicAdmin::grow_topics(const CallerPtr& caller, std::vector<GrowTopicReque
 void TopicAdmin::alter_topics(const CallerPtr& caller, std::vector<AlterTopicRequest> topics, Millis limit,
                               UniqueFunction<void(std::vector<Result<void>>)> done) {
   topic_changes_.alter(signed_by(caller, std::move(topics)), limit, std::move(done));
+}
+
+void TopicAdmin::alter_defaults(const CallerPtr& caller, AlterDefaultsRequest request, Millis timeout,
+                                UniqueFunction<void(Result<void>)> done) {
+  defaults_.alter(std::move(request), attributes_of(*caller), timeout, std::move(done));
 }
 
 void TopicAdmin::delete_records(const CallerPtr&, std::vector<DeleteRecordsPart> parts, Millis limit,

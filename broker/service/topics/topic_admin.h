@@ -6,14 +6,16 @@
 
 namespace sluice::broker {
 
+class DefaultsService;
 class DeleteRecordsService;
 class TopicChangeService;
 class TopicService;
 
 class TopicAdmin final : public TopicApi {
  public:
-  TopicAdmin(TopicService& topics, TopicChangeService& topic_changes, DeleteRecordsService& delete_records)
-      : topics_(topics), topic_changes_(topic_changes), delete_records_(delete_records) {}
+  TopicAdmin(TopicService& topics, TopicChangeService& topic_changes, DefaultsService& defaults,
+             DeleteRecordsService& delete_records)
+      : topics_(topics), topic_changes_(topic_changes), defaults_(defaults), delete_records_(delete_records) {}
 
   void create_topics(const CallerPtr& caller, std::vector<CreateTopicRequest> topics, Millis limit,
                      UniqueFunction<void(std::vector<CreateTopicResult>)> done) override;
@@ -23,12 +25,15 @@ class TopicAdmin final : public TopicApi {
                    UniqueFunction<void(std::vector<Result<void>>)> done) override;
   void alter_topics(const CallerPtr& caller, std::vector<AlterTopicRequest> topics, Millis limit,
                     UniqueFunction<void(std::vector<Result<void>>)> done) override;
+  void alter_defaults(const CallerPtr& caller, AlterDefaultsRequest request, Millis timeout,
+                      UniqueFunction<void(Result<void>)> done) override;
   void delete_records(const CallerPtr& caller, std::vector<DeleteRecordsPart> parts, Millis limit,
                       UniqueFunction<void(std::vector<DeleteRecordsResult>)> done) override;
 
  private:
   TopicService& topics_;
   TopicChangeService& topic_changes_;
+  DefaultsService& defaults_;
   DeleteRecordsService& delete_records_;
 };
 

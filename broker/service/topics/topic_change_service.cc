@@ -98,7 +98,8 @@ Result<TopicInfo> TopicChangeService::plan_growth(const GrowTopicRequest& reques
 Result<TopicInfo> TopicChangeService::plan_settings(const AlterTopicRequest& request) const {
   auto topic = live_topic(request.name);
   if (!topic) return topic;
-  auto settings = change_topic_settings(topic->settings, request.changes, request.replace);
+  auto settings = change_topic_settings(with_defaults(topic->settings, context_.view.topic_defaults()), request.changes,
+                                        request.replace);
   if (!settings) return fail(settings.error());
   if (!topic->settings.needs_two_replicas)
     if (auto enough = check_replicas_for(context_, *settings); !enough) return fail(enough.error());

@@ -4,8 +4,6 @@
 
 #include <algorithm>
 
-#include "broker/core/coordinator_topics.h"
-#include "broker/core/tables.h"
 #include "broker/service/cluster/leaders.h"
 #include "broker/shard/shard.h"
 #include "protocol/base/log.h"
@@ -146,15 +144,9 @@ TableWrite TopicJobs::row_of(const Job& job) const {
   return {topic_row_key(job.topic.name), encode_topic_row(job.topic), job.topic.revision};
 }
 
-/// The release of format 1 drops attributes, and would build another feed from the same entry. So they are stored only
-/// if the data directory has something else that makes it format 2.
 TableWrite TopicJobs::first_row_of(const Job& job, const RowAttributes& attributes) const {
-  const Replica& controller = *context_.shard->replica(kControllerGroup);
-  const bool has_format_2 =
-      context_.nodes != nullptr || context_.view.find(kGroupsTopic) != nullptr ||
-      std::ranges::any_of(kPlatformTables, [&](std::string_view table) { return controller.table(table) != nullptr; });
   TableWrite row = row_of(job);
-  if (has_format_2) row.attributes = attributes;
+  if (tables_.keeps_attributes()) row.attributes = attributes;
   return row;
 }
 
@@ -166,11 +158,12 @@ void TopicJobs::write(const JobPtr& job, std::vector<TableWrite> writes, void (T
   });
 }
 
-/// The settings that partitions need. Settings that are kept for Kafka's tools
+/// The settings that partitions need. Settings that are kept for Kafka's tools, and the list of defaults,
 /// belong only to the topic. Otherwise each partition would have a copy.
 TopicSettings TopicJobs::partition_settings(const TopicInfo& topic) {
   TopicSettings settings = topic.settings;
   settings.kept.clear();
+  settings.inherited.clear();
   return settings;
 }
 

@@ -157,6 +157,7 @@ Result<CreateTopicResult> TopicService::plan(const CreateTopicRequest& request) 
     if (auto set = set_topic_setting(topic.settings, name, *value); !set) return fail(set.error());
   }
   if (auto enough = check_replicas_for(context_, topic.settings); !enough) return fail(enough.error());
+  topic.settings = with_defaults(std::move(topic.settings), context_.view.topic_defaults());
   auto first_offsets = check_first_offsets(request, *count, topic.settings.storage);
   if (!first_offsets) return fail(first_offsets.error());
   topic.first_offsets = std::move(*first_offsets);

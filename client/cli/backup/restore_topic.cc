@@ -171,6 +171,13 @@ Outcome restore_topic(const RestoreContext& context, const BackupTopic& topic, R
     const Setting* const own = find(topic.settings, name);
     changes.push_back({std::string(name), own ? std::optional(own->value) : std::nullopt});
   }
+  // This broker may have another default than that of the backup. A shorter one would delete the restored records.
+  const auto told = admin.describe_topic(topic.name, context.timeout).get();
+  if (!told) return failed(topic.name, told.error());
+  const auto usual = std::ranges::find(told->settings, "retention.ms", &SettingInfo::name);
+  SettingChange& retention = *std::ranges::find(changes, "retention.ms", &SettingChange::name);
+  if (!retention.value && usual != told->settings.end() && usual->default_value != std::to_string(topic.retention_ms))
+    retention.value = std::to_string(topic.retention_ms);
   auto changed = admin.alter_topic(topic.name, std::move(changes), false, context.timeout).get();
   if (!changed) return failed(topic.name, changed.error());
   state = RestoreState::restored;

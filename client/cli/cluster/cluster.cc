@@ -281,8 +281,8 @@ Command node_verbs(Session& session) {
 
   Command family;
   family.name = "node";
-  family.summary = "drain or remove a node of the cluster";
-  family.commands = {std::move(drain), std::move(remove)};
+  family.summary = "drain or remove a node, or change its log level";
+  family.commands = {std::move(drain), std::move(remove), node_log_level_verb(session)};
   family.examples = {{"sluice node drain 2", "move its leaders away"}};
   return family;
 }

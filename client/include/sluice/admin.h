@@ -303,6 +303,19 @@ class Admin {
   /// Lets the cluster use the formats of its nodes' release at once, so that older releases can't come back.
   /// Errors: invalid_argument (some node runs an older release).
   Pending<void> finish_upgrade(Timeout timeout = {}) const;
+  /// Returns the cluster's defaults for the settings of topics. `default_value` is the built-in one. This call and the
+  /// next three fail with `unsupported` if the node is of an earlier release.
+  Pending<std::vector<SettingInfo>> topic_defaults(Timeout timeout = {}) const;
+  /// Changes defaults, either all or none. Existing topics without a value of their own follow them, too. So a shorter
+  /// retention deletes records. Errors: invalid_setting (also while a downgrade of the cluster is possible).
+  Pending<void> alter_topic_defaults(const std::vector<SettingChange>& changes, bool validate_only = false,
+                                     Timeout timeout = {}) const;
+  /// Returns the log levels of all members, by id.
+  Pending<std::vector<sluice_cluster::NodeLogLevel>> log_levels(Timeout timeout = {}) const;
+  /// Gives a node the log level trace, debug, info, warn, error or off. An empty one brings the node's setting back,
+  /// and so does the end of `lasts`, unless that is 0. Errors: not_found, invalid_setting.
+  Pending<void> set_log_level(std::int32_t node, std::string level, std::chrono::milliseconds lasts = {},
+                              Timeout timeout = {}) const;
   /// Returns the state of the connected node, and the problems that it sees in its cluster.
   /// Errors: unsupported (its version is 0.1, or an early 0.2).
   Pending<BrokerStatus> status(Timeout timeout = {}) const;

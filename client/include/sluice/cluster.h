@@ -7,4 +7,5 @@
 namespace sluice {
 using sluice_cluster::ClusterFault, sluice_cluster::ClusterReport;
 using sluice_cluster::ClusterMember, sluice_cluster::ClusterStatus;
+using sluice_cluster::NodeLogLevel;
 }  // namespace sluice

@@ -41,4 +41,11 @@ struct ClusterReport : ClusterStatus {
   std::vector<ClusterFault> faults = {};
 };
 
+/// The log level of a member.
+struct NodeLogLevel {
+  std::int32_t node = 0;
+  std::string level = {};     ///< empty = the node's setting `log_level` applies
+  std::int64_t until_ms = 0;  ///< the wall time at which the level ends; 0 = it has no end
+};
+
 }  // namespace sluice_cluster

@@ -44,9 +44,6 @@ TEST(NodeSettings, KafkasWordsFollowOurs) {
   EXPECT_EQ(told.at("log.dirs").value, "/srv");
   EXPECT_EQ(told.at("broker.id").value, "7");
   EXPECT_TRUE(told.at("num.partitions").is_default);
-  // The defaults of a new topic.
-  EXPECT_EQ(told.at("log.retention.ms").value, "604800000");
-  EXPECT_EQ(told.at("message.max.bytes").value, "1048588");
 }
 
 TEST(NodeSettings, ToolsFindWhatTheyAskForByName) {

@@ -14,6 +14,7 @@
 #include "tests/broker/connection/asked_call.h"
 #include "tests/broker/connection/fake_access.h"
 #include "tests/broker/connection/fake_groups.h"
+#include "tests/broker/connection/fake_nodes.h"
 #include "tests/broker/connection/fake_registry.h"
 #include "tests/broker/connection/fake_rows.h"
 #include "tests/broker/connection/fake_topics.h"
@@ -45,6 +46,7 @@ class FakeBroker final : public BrokerApi {
   FakeRegistry fake_registry;
   CallerPtr last_caller;
   Millis last_timeout{0};
+  FakeNodes fake_nodes;
   FakeTopics fake_topics{last_caller, last_timeout};
 
   ClusterView view;
@@ -115,6 +117,7 @@ class FakeBroker final : public BrokerApi {
     offsets.push_back({{std::move(parts), isolation}, std::move(done)});
   }
   GroupApi& groups() override { return fake_groups; }
+  NodeApi& nodes() override { return fake_nodes; }
   TopicApi& topics() override { return fake_topics; }
   AccessApi& access() override { return fake_access; }
   TableApi& rows() override { return fake_rows; }

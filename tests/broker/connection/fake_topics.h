@@ -19,6 +19,7 @@ class FakeTopics final : public TopicApi {
   std::deque<AskedCall<std::vector<TopicRef>, std::vector<DeleteTopicResult>>> deletes;
   std::deque<AskedCall<std::vector<GrowTopicRequest>, std::vector<Result<void>>>> growths;
   std::deque<AskedCall<std::vector<AlterTopicRequest>, std::vector<Result<void>>>> alterations;
+  std::deque<AskedCall<AlterDefaultsRequest, Result<void>>> default_changes;
   std::deque<AskedCall<std::vector<DeleteRecordsPart>, std::vector<DeleteRecordsResult>>> record_deletions;
 
   void create_topics(const CallerPtr& caller, std::vector<CreateTopicRequest> topics, Millis timeout,
@@ -40,6 +41,11 @@ class FakeTopics final : public TopicApi {
                     UniqueFunction<void(std::vector<Result<void>>)> done) override {
     asked_by(caller, timeout);
     alterations.push_back({std::move(topics), std::move(done)});
+  }
+  void alter_defaults(const CallerPtr& caller, AlterDefaultsRequest request, Millis timeout,
+                      UniqueFunction<void(Result<void>)> done) override {
+    asked_by(caller, timeout);
+    default_changes.push_back({std::move(request), std::move(done)});
   }
   void delete_records(const CallerPtr& caller, std::vector<DeleteRecordsPart> parts, Millis timeout,
                       UniqueFunction<void(std::vector<DeleteRecordsResult>)> done) override {

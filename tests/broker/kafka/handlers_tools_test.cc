@@ -89,7 +89,7 @@ TEST_F(ToolHandlers, ListConfigResourcesNamesTopicsAndBrokers) {
   };
   EXPECT_EQ(names({2}), Resources{"2 orders"});
   EXPECT_EQ(names({4}), Resources{"4 1"});
-  EXPECT_EQ(names({}), (Resources{"2 orders", "4 1"}));
+  EXPECT_EQ(names({}), (Resources{"2 orders", "4 1", "8 1"}));
   EXPECT_EQ(names({16, 32}), Resources{});
   EXPECT_EQ(names({3}), Resources{"unsupported_version"});
   const auto of_metrics = client_->ask<kafka::ListConfigResourcesResponse>(0, kafka::ListConfigResourcesRequest());

@@ -30,7 +30,7 @@ class LargeProduceTest : public ListenerTest {
 };
 
 TEST_F(LargeProduceTest, EachPartitionIsToldAndTheConnectionGoesOn) {
-  for (std::int16_t version = 3; version <= 11; ++version) {
+  for (std::int16_t version = 3; version <= 12; ++version) {
     SCOPED_TRACE(version);
     const auto response = client_->ask<kafka::ProduceResponse>(version, request());
     ASSERT_EQ(response.responses.size(), 2U);
@@ -65,7 +65,7 @@ TEST_F(LargeProduceTest, NoOtherRequestMayBeSoLarge) {
 
 TEST(LargeProduce, KeepsLittleHoweverItIsCut) {
   const auto small = batch_of("a"), large = batch_of(std::string(300'000, 'x'));
-  for (const std::int16_t version : {3, 9}) {
+  for (const std::int16_t version : {3, 9, 13}) {
     kafka::ProduceRequest request;
     request.topic_data = {{"orders", {{PartitionIndex(0), large}, {PartitionIndex(1), small}}}};
     std::vector<std::byte> frame;

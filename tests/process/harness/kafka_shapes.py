@@ -12,17 +12,21 @@ from wire import Connection, Reader, request
 
 _PARTS = "topics:[name:s parts:[%s]]"
 _CONFIGS = "i [error:h s b name:s]"
-_METADATA = "i [i s i s] s i topics:[error:h name:s id:u ? parts:[h i i i I I I] operations:i]"
+_METADATA = "i [i s i s] s i topics:[error:h name:s id:u internal:? parts:[h i i i replicas:I I I] operations:i]"
 _FETCHED = "parts:[i error:h end:q q q [q q] i records:y]"
 _POSITIONS = _PARTS % "i offset:q s error:h"
 
 # name: key, version, flexible, request, reply
 SHAPES = {
     "Produce": (0, 3, False, "s h i [s [i y]]", _PARTS % "i error:h offset:q q" + " i"),
+    "Produce v13": (0, 13, True, "s h i [u [i y]]", "topics:[name:u parts:[i error:h offset:q q q [i s] s]] i"),
     "Fetch": (1, 11, False, "i i i i b i i [s [i i q q i]] [s I] s", f"i error:h session:i topics:[name:s {_FETCHED}]"),
     "Fetch v13": (1, 13, True, "i i i i b i i [u [i i q i q i]] [u I] s", f"i error:h session:i topics:[name:u {_FETCHED}]"),
+    "Fetch v18": (1, 18, True, "i i i b i i [u [i i q i q i]] [u I] s", f"i error:h session:i topics:[name:u {_FETCHED}]"),
     "ListOffsets": (2, 1, False, "i [s [i q]]", _PARTS % "i error:h q offset:q"),
+    "ListOffsets v11": (2, 11, True, "i b [s [i i q]] i", "i " + _PARTS % "i error:h q offset:q i"),
     "Metadata": (3, 12, True, "[u s] ? ?", _METADATA),
+    "Metadata v13": (3, 13, True, "[u s] ? ?", _METADATA + " error:h"),
     "Metadata v10": (3, 10, True, "[u s] ? ? ?", _METADATA + " operations:i"),
     "OffsetCommit": (8, 5, False, "s i s [s [i q s]]", "i " + _PARTS % "i error:h"),
     "OffsetFetch v1": (9, 1, False, "s [s I]", _POSITIONS),
@@ -48,6 +52,7 @@ SHAPES = {
     "CreateAcls": (30, 1, False, "[b s b s s b b]", "i [error:h s]"),
     "DeleteAcls": (31, 1, False, "[b s b s s b b]", "i [error:h s [h s b s b s s b b]]"),
     "DescribeConfigs": (32, 0, False, "[b s S]", "i results:[error:h s b name:s settings:[s s ? ? ?]]"),
+    "DescribeConfigs v1": (32, 1, False, "[b s S] ?", "i results:[error:h s b name:s settings:[key:s value:s ? source:b ? synonyms:[s s b]]]"),
     "AlterConfigs": (33, 0, False, "[b s [s s]] ?", _CONFIGS),
     "DescribeLogDirs": (35, 3, True, "[s I]", "i error:h directories:[h s topics:[topic:s [i q q ?]]]"),
     "SaslAuthenticate": (36, 0, False, "y", "error:h s y"),
@@ -56,13 +61,14 @@ SHAPES = {
     "ElectLeaders": (43, 1, False, "b [s I] i", "i error:h [s [i h s]]"),
     "ElectLeaders v0": (43, 0, False, "[s I] i", "i [name:s [i error:h s]]"),
     "IncrementalAlterConfigs": (44, 0, False, "[b s [s b s]] ?", _CONFIGS),
-    "AlterPartitionReassignments": (45, 0, True, "i [s [i I]]", "i error:h s [s [i h s]]"),
+    "AlterPartitionReassignments": (45, 0, True, "i [s [i I]]", "i error:h s topics:[s parts:[i code:h s]]"),
     "ListPartitionReassignments": (46, 0, True, "i [s I]", "i error:h s [s [i I I I]]"),
     "OffsetDelete": (47, 0, False, "s [s [i]]", "error:h i " + _PARTS % "i error:h"),
     "DescribeClientQuotas": (48, 0, False, "[s b s] ?", "i error:h s [[s s] [s d]]"),
     "AlterClientQuotas": (49, 0, False, "[[s s] [s d ?]] ?", "i [error:h s [s s]]"),
     "DescribeUserScramCredentials": (50, 0, True, "[s]", "i error:h s [s h s [b i]]"),
     "AlterUserScramCredentials": (51, 0, True, "[s b] [s b i y y]", "i [s error:h s]"),
+    "DescribeQuorum": (55, 1, True, "[s [i]]", "error:h " + _PARTS % "i error:h leader:i i end:q voters:[id:i end:q q q] observers:[id:i q q q]"),
     "DescribeCluster": (60, 0, True, "?", "i error:h s s i [i s i s] operations:i"),
     "DescribeProducers": (61, 0, True, "[s I]", "i " + _PARTS % "i error:h s [q i i q i q]"),
     "ConsumerGroupHeartbeat": (68, 1, True, "s s i s s i S s s [u I]", "i error:h s s epoch:i i assignment:{topics:[id:u I]}"),

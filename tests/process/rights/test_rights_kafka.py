@@ -8,7 +8,7 @@ from rights import (BATCH, GROUP, LEFT_OUT, LIVE_GROUP, NEW_TOPIC, OLD_GROUP, OL
 
 NO_ID, WAIT_MS, MIB = bytes(16), 10_000, 1 << 20
 UNKNOWN_MEMBER, INVALID_REQUEST, NO_SUCH_CREDENTIAL, ELECTION_NOT_NEEDED = 25, 42, 91, 84
-OF_TOPIC, OF_BROKER, OF_GROUP = 2, 4, 32  # the resource types of settings
+OF_TOPIC, OF_BROKER, OF_LOGGER, OF_GROUP = 2, 4, 8, 32  # the resource types of settings
 
 
 def topic(operation, refusal=29, **more):
@@ -107,6 +107,10 @@ GROUP_ROWS = [
 CLUSTER_ROWS = [
     row("ApiVersions", [], lambda _: (), long=None),
     row("DescribeCluster", [], lambda _: (True,), long=None),
+    row("DescribeQuorum", [cluster("describe")], lambda _: ([("__cluster_metadata", [(0,)])],), long=None),
+    row("IncrementalAlterConfigs, of the defaults", [cluster("alter_configs")], lambda _: ([(OF_BROKER, "", [])], True), long=None),
+    row("IncrementalAlterConfigs, of the log", [cluster("alter_configs")], lambda _: ([(OF_LOGGER, "1", [("root", 0, "INFO")])], True), long=None),
+    row("DescribeConfigs, of the log", [cluster("describe_configs")], lambda _: ([(OF_LOGGER, "1", None)],), long=None),
     row("DescribeLogDirs", [cluster("describe")], lambda names: (each(names, [0]),)),
     row("DescribeAcls", [cluster("describe")], lambda _: (1, None, 1, "User:somebody", None, 1, 1), long=None),
     row("CreateAcls", [cluster("alter")], lambda names: (rules_of(names),)),

@@ -754,6 +754,33 @@ void add_cluster(Samples& out) {
   });
 }
 
+void add_live_settings(Samples& out) {
+  out.add<pb::LiveSettings>(FrameKind::live_settings, 37, [](pb::LiveSettings&) {});
+  out.add<pb::LiveSettingsReply>(FrameKind::live_settings_reply, 37, [](pb::LiveSettingsReply& m) {
+    auto& one = *m.add_defaults();
+    one.set_name("retention.ms");
+    one.set_value("-1");
+    one.set_built_in("604800000");
+    one.set_help("The age.");
+    auto& log = *m.add_logs();
+    log.set_node(2);
+    log.set_level("debug");
+    log.set_until_ms(1700000000000);
+  });
+  out.add<pb::AlterDefaults>(FrameKind::alter_defaults, 38, [](pb::AlterDefaults& m) {
+    auto& change = *m.add_changes();
+    change.set_name("retention.ms");
+    change.set_value("-1");
+    m.set_validate_only(true);
+    m.set_timeout_ms(500);
+  });
+  out.add<pb::SetLogLevel>(FrameKind::set_log_level, 39, [](pb::SetLogLevel& m) {
+    m.set_node(2);
+    m.set_level("debug");
+    m.set_for_ms(60000);
+  });
+}
+
 }  // namespace
 
 std::vector<Sample> samples() {
@@ -771,6 +798,7 @@ std::vector<Sample> samples() {
   add_instances(out);
   add_auth(out);
   add_cluster(out);
+  add_live_settings(out);
   return out.take();
 }
 

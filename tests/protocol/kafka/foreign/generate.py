@@ -71,6 +71,7 @@ APIS = {  # name: (key, first version, last version)
     "alter_client_quotas": (49, 0, 1),
     "describe_user_scram_credentials": (50, 0, 0),
     "alter_user_scram_credentials": (51, 0, 0),
+    "describe_quorum": (55, 0, 2),
     "describe_cluster": (60, 0, 2),
     "describe_producers": (61, 0, 0),
     "consumer_group_heartbeat": (68, 0, 1),
@@ -95,6 +96,8 @@ class Values:
                 return n % 100 + 1
             case "int16":
                 return 0x0100 + n
+            case "uint16":
+                return 0x8100 + n
             case "int32" | "timedelta_i32":
                 return 0x01020300 + n
             case "timedelta_i64":

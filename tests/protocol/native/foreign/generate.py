@@ -40,6 +40,7 @@ from protocol.native.cluster_pb2 import *  # noqa: E402,F403
 from protocol.native.groups_pb2 import *  # noqa: E402,F403
 from protocol.native.instances_pb2 import *  # noqa: E402,F403
 from protocol.native.layout_pb2 import *  # noqa: E402,F403
+from protocol.native.live_settings_pb2 import *  # noqa: E402,F403
 from protocol.native.publish_pb2 import *  # noqa: E402,F403
 from protocol.native.request_pb2 import *  # noqa: E402,F403
 from protocol.native.rows_pb2 import *  # noqa: E402,F403
@@ -65,7 +66,8 @@ KINDS = {
     "READ_ROWS": 112, "ROWS": 113, "WRITE_ROWS": 114, "ROWS_WRITTEN": 115, "READ_CONFIG": 116, "CONFIG": 117, "UNFOLLOW": 118,
     "REGISTER": 120, "REGISTERED": 121, "UPDATE_INSTANCE": 122, "DEREGISTER": 123, "INSTANCE_EVENT": 124, "LIST_SERVERS": 125, "SERVERS": 126,
     "AUTH_STATUS": 128, "AUTH_STATUS_REPLY": 129, "TOKEN": 130, "TOKEN_ISSUED": 131,
-    "CLUSTER_STATUS": 136, "CLUSTER_STATUS_REPLY": 137, "CHANGE_CLUSTER": 138, "CLUSTER_CHANGED": 139}
+    "CLUSTER_STATUS": 136, "CLUSTER_STATUS_REPLY": 137, "CHANGE_CLUSTER": 138, "CLUSTER_CHANGED": 139,
+    "LIVE_SETTINGS": 144, "LIVE_SETTINGS_REPLY": 145, "ALTER_DEFAULTS": 146, "SET_LOG_LEVEL": 147}
 
 TOPIC_ID = bytes.fromhex("c0ffee00112233445566778899aabbcc")
 OTHER_ID = bytes.fromhex("0badcafe112233445566778899aabbcc")
@@ -285,6 +287,12 @@ def vectors():
             groups=9, groups_without_leader=1, groups_without_failover=2, whole=True, level=1, downgrade_until_ms=1700000000000)),
         (p, "CHANGE_CLUSTER", 36, ChangeCluster(what=ChangeCluster.JOIN, node=2, invitation=b"line")),
         (n, "CLUSTER_CHANGED", 36, ClusterChanged(invitation="line", node=3)),
+        (p, "LIVE_SETTINGS", 37, LiveSettings()),
+        (n, "LIVE_SETTINGS_REPLY", 37, LiveSettingsReply(
+            defaults=[LiveSettingsReply.TopicDefault(name="retention.ms", value="-1", built_in="604800000", help="The age.")],
+            logs=[LiveSettingsReply.NodeLog(node=2, level="debug", until_ms=1700000000000)])),
+        (p, "ALTER_DEFAULTS", 38, AlterDefaults(changes=[AlterDefaults.Change(name="retention.ms", value="-1")], validate_only=True, timeout_ms=500)),
+        (p, "SET_LOG_LEVEL", 39, SetLogLevel(node=2, level="debug", for_ms=60000)),
     ]
 
 

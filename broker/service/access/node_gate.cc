@@ -1,0 +1,22 @@
+#include "broker/service/access/node_gate.h"
+
+#include "broker/service/access/sieve.h"
+
+namespace sluice::broker {
+
+void NodeGate::set_log_level(const CallerPtr& caller, LogLevelRequest request,
+                             UniqueFunction<void(Result<void>)> done) {
+  Sieve sieve(context_, *caller);
+  if (auto error = sieve.check({Resource::cluster, Operation::alter_configs}, kClusterName))
+    return sieve.refuse(std::move(done), fail(std::move(*error)));
+  services_.nodes().set_log_level(caller, std::move(request), std::move(done));
+}
+
+void NodeGate::describe_quorum(const CallerPtr& caller, UniqueFunction<void(Quorum)> done) {
+  Sieve sieve(context_, *caller);
+  if (auto error = sieve.check({Resource::cluster, Operation::describe}, kClusterName))
+    return sieve.refuse(std::move(done), Quorum{std::move(error)});
+  services_.nodes().describe_quorum(caller, std::move(done));
+}
+
+}  // namespace sluice::broker
