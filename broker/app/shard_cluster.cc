@@ -48,7 +48,7 @@ void ShardUnit::connect_peers(ClusterSeams seams) {
   };
   services_.members().connect(
       *links_, {identity_.peers, identity_.level, std::move(seams.auth_key), std::move(seams.authority), remember,
-                std::move(seams.dismissed), [this] { return kafka_.make_clients_reconnect(); }});
+                std::move(seams.dismissed), [this] { return kafka_.tell_growth(); }});
 }
 
 /// The answer stays on this shard, because it holds a connection's memory. Only its number travels.

@@ -47,6 +47,8 @@ class ReplySink {
   virtual void continue_login(std::unique_ptr<KafkaCall> call, std::string_view message);
   /// The client has named its software.
   virtual void note_software(std::string_view /*name*/, std::string_view /*version*/) {}
+  /// Returns true once if the client knows only this node, and there are others by now.
+  virtual bool take_outdated_nodes() { return false; }
 };
 
 /// API and version, as log lines show them.
@@ -155,6 +157,10 @@ class KafkaCall {
   void refuse(std::string_view reason);
   void hang_up(const std::string& reason) {
     if (const auto sink = sink_.lock()) sink->hang_up(sequence_, name() + ": " + reason);
+  }
+  bool take_outdated_nodes() {
+    const auto sink = sink_.lock();
+    return sink && sink->take_outdated_nodes();
   }
 
   /// The request may wait for minutes. Its frame and the memory for it are free again: the handler has copied what it

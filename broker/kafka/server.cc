@@ -35,9 +35,9 @@ KafkaServer::~KafkaServer() {
   clock_.cancel(wake_timer_);
 }
 
-bool KafkaServer::make_clients_reconnect() {
+bool KafkaServer::tell_growth() {
   const auto connections = connections_.snapshot();
-  for (const auto& connection : connections) connection->drain();
+  for (const auto& connection : connections) static_cast<KafkaSession&>(*connection).tell_growth();
   return !connections.empty();
 }
 

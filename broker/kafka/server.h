@@ -37,9 +37,8 @@ class KafkaServer {
   void accept(std::unique_ptr<Stream> stream) { connections_.accept(std::move(stream)); }
   void drain(Nanos limit, UniqueFunction<void()> done) { connections_.drain(limit, std::move(done)); }
 
-  /// Closes each connection when its requests are answered. Kafka's clients then ask for the nodes again, and the
-  /// protocol has no other way to tell them. Returns whether there was a connection.
-  bool make_clients_reconnect();
+  /// Calls KafkaSession::tell_growth(). Returns whether there was a connection.
+  bool tell_growth();
   /// A journal waits for buffers that replies may hold. Copies
   /// the output that clients have not taken out of these buffers.
   void own_output();

@@ -62,6 +62,11 @@ void KafkaSession::ended() {
   if (known_there_) context_->long_requests->disconnect(context_->connection);
 }
 
+void KafkaSession::tell_growth() {
+  has_outdated_nodes_ = true;
+  if (is_java_) drain();
+}
+
 // ---- Requests in ----
 
 bool KafkaSession::may_start(const SharedBytes& frame) {
@@ -111,6 +116,9 @@ void KafkaSession::start_frame(SharedBytes frame) {
   const kafka::RequestHeader& header = request->header;
   caller_ = caller_named(std::move(caller_), header.client_id.value_or(std::string_view()), peer(), while_open());
   if (!admitted_ && !admits(header.api_key)) return;
+  if (header.api_key == kafka::ApiKey::metadata) has_outdated_nodes_ = false;
+  // After an error, the requests behind this one would overtake it.
+  if (has_outdated_nodes_ && header.api_key == kafka::ApiKey::produce) return drain();
   const std::uint64_t sequence = first_sequence_ + slots_.size();
   context_->stats->started(header.api_key);
   Slot& slot = slots_.emplace_back();

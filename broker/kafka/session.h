@@ -18,6 +18,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "broker/connection/connection.h"
 #include "broker/kafka/call.h"
@@ -44,6 +45,11 @@ class KafkaSession final : public Connection, public ReplySink, private Connecti
   void begin_login(KafkaCall& call, std::string_view mechanism) override;
   void continue_login(CallPtr call, std::string_view message) override;
   void note_software(std::string_view name, std::string_view version) override;
+  bool take_outdated_nodes() override { return std::exchange(has_outdated_nodes_, false); }
+
+  /// Makes the client ask for the nodes again. The protocol has no message for that. Java's client asks when it loses a
+  /// connection. Others ask only when a request fails, so their next Produce or Fetch does.
+  void tell_growth();
 
   /// Closes the connection if its client may not stay, and then returns false.
   bool review_login();
@@ -120,6 +126,7 @@ class KafkaSession final : public Connection, public ReplySink, private Connecti
   std::optional<kafka::LargeProduce> large_frame_;  ///< until the request that it leaves is started
   std::string large_frame_error_;                   ///< the error if the frame is no Produce request
   bool known_there_ = false;
+  bool is_java_ = false, has_outdated_nodes_ = false;
   bool admitted_ = false;  ///< it has sent a request that is no part of a login
   std::unique_ptr<Sasl> sasl_;
   Clock::TimerId login_timer_ = 0;  ///< for the end of a token, or for the delay of a failed login

@@ -28,6 +28,7 @@ void KafkaSession::require_login() {
 
 void KafkaSession::note_software(std::string_view name, std::string_view version) {
   constexpr std::size_t kMostBytes = 64;
+  is_java_ = name == "apache-kafka-java";
   if (!admitted_ && !name.empty())
     software_ = fmt::format("{}/{}", name.substr(0, kMostBytes), version.substr(0, kMostBytes));
 }

@@ -5,8 +5,8 @@ import shutil
 import clients
 from broker import run_to_end, wait_until
 from cli import LIMIT_S
-from confluent_kafka import Producer
-from nodes import NOT_WHOLE, NodesTest, copy_data, return_to
+from confluent_kafka import TopicPartition
+from nodes import NOT_WHOLE, Load, NodesTest, copy_data, return_to
 
 
 class Damage(NodesTest):
@@ -130,18 +130,22 @@ class Addresses(NodesTest):
         status, out, err = run_to_end(*second.command()[1:], "--set", f"native.advertise=127.0.0.1:{first.native_port}", limit_s=LIMIT_S)
         self.assertEqual((status, out, "native.advertise of its own" in err), (2, "", True), err)
 
-    def test_an_idle_kafka_producer_learns_of_the_growth(self):
+    def test_kafka_clients_of_the_single_node_learn_of_the_growth(self):
         first = self.machine({"cluster.hand_back_ms": "86400000"})
         self.topic("t", "--partitions", "1")
-        known = set()
-        producer = Producer(clients.common(first) | {"statistics.interval.ms": 50,
-                                                     "stats_cb": lambda text: known.update(one["nodeid"] for one in json.loads(text)["brokers"].values())})
-        producer.produce("t", "before")
-        producer.flush(LIMIT_S)
+        informed = set()
+
+        def take_statistics(text):
+            told = json.loads(text)
+            informed.update(told["type"] for one in told["brokers"].values() if one["nodeid"] == 2)
+        settings = {"statistics.interval.ms": 50, "stats_cb": take_statistics, "topic.metadata.refresh.interval.ms": 300_000}
+        load, reader = Load(self, first, "t", 1, **settings), clients.consumer(first, **settings)
+        self.addCleanup(reader.close)
+        reader.assign([TopicPartition("t", 0, 0)])
+        self.assertEqual(reader.poll(LIMIT_S).value(), b"0")
         others = [self.join(self.machine()) for _ in range(2)]
         self.await_whole(*others)
-        wait_until(lambda: producer.poll(0) >= 0 and 2 in known, "the producer knows a second node")
+        wait_until(lambda: reader.consume(100_000, 0.1) and informed == {"producer", "consumer"}, "both know a second node")
         first.kill()
-        producer.produce("t", "after")
-        self.assertEqual(producer.flush(LIMIT_S), 0)
-        self.assertEqual(clients.values(others[0], "t"), [b"before", b"after"])
+        load.continues()
+        load.check(others[0])
