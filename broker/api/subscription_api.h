@@ -27,7 +27,8 @@ inline constexpr std::int64_t kMostCredit = std::int64_t{1} << 40;
 enum class StartAt : std::uint8_t { start, end, offset, time };
 struct StartPosition {
   StartAt at = StartAt::end;
-  std::int64_t value = 0;  ///< an offset or a time in ms
+  std::int64_t value = 0;   ///< an offset or a time in ms
+  LeaderEpoch read_in{-1};  ///< of the leader from which the records before the offset came
 };
 
 /// Records of one partition of a subscription.

@@ -39,7 +39,9 @@ Result<StartPosition> start_of(const native::pb::Position& told, bool may_be_off
     case Position::At::end: return StartPosition{StartAt::end, 0};
     case Position::At::time: return StartPosition{StartAt::time, position->value};
     case Position::At::offset:
-      if (may_be_offset) return StartPosition{StartAt::offset, position->value};
+      if (may_be_offset)
+        return StartPosition{StartAt::offset, position->value,
+                             LeaderEpoch(told.has_read_in_epoch() ? told.read_in_epoch() : -1)};
       return fail(Errc::invalid_argument, "SUBSCRIBE: an offset is of one partition: name it in `partitions`");
     case Position::At::max_time: break;
   }

@@ -28,7 +28,12 @@ void locate_local(ServiceContext& owner, const PartitionRoute& to, const LocateP
   switch (part.position.at) {
     case StartAt::end: break;
     case StartAt::start: result.offset = state.start_offset(); break;
-    case StartAt::offset: result.offset = Offset(part.position.value); break;
+    case StartAt::offset:
+      result.offset = Offset(part.position.value);
+      // After a recovery, new records have the offsets of lost ones.
+      if (const auto ended = state.epoch_end(part.position.read_in, local->epoch))
+        result.offset = std::min(result.offset, ended->end_offset);
+      break;
     case StartAt::time: {
       ListOffsetsPart look_up;
       look_up.query = OffsetQuery::at_time;

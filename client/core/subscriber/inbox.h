@@ -43,6 +43,8 @@ class Inbox {
     bool read = false;                         ///< a record came since the program chose the position
     bool memory = false;                       ///< of a memory topic
     LeaderEpoch epoch{-1}, fetched_epoch{-1};  ///< of the session's leader, and of the one that `fetched` is from
+    /// Whether `fetched` is behind stored records that the leader of `fetched_epoch` has sent.
+    bool continues_reading() const { return read && !sought && !memory; }
     std::uint32_t base_generation = 0;
     std::optional<Position> sought;           ///< where a seek wants to go that is not answered
     std::optional<SubscriptionNotice> moves;  ///< the notice that waits until the seek tells where reading continues

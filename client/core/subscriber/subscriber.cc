@@ -16,7 +16,7 @@ namespace pb = native::pb;
 namespace {
 
 /// Of a SUBSCRIBE: for what stands beside the partitions, and of each of these beside its topic's name.
-constexpr std::size_t kSubscribeRoom = 1024, kPartitionStartBytes = 32;
+constexpr std::size_t kSubscribeRoom = 1024, kPartitionStartBytes = 40;
 
 std::optional<Error> optional_error(const pb::Error& told) {
   if (told.code() == 0) return std::nullopt;
@@ -105,11 +105,12 @@ void Subscriber::Impl::open() {
   subscribe.set_max_deliver_bytes(options.max_deliver_bytes);
   fill_position(*subscribe.mutable_from(),
                 ever_open_ && options.queue_group.empty() ? Position::start() : options.from);
-  const auto add = [&](const TopicPartition& name, Position from) {
+  const auto add = [&](const TopicPartition& name, Position from, LeaderEpoch read_in = LeaderEpoch(-1)) {
     auto* into = subscribe.add_partitions();
     into->set_topic(name.topic);
     into->set_partition(name.partition);
     fill_position(*into->mutable_from(), from);
+    if (read_in.value >= 0) into->mutable_from()->set_read_in_epoch(read_in.value);
   };
   for (const PartitionStart& start : options.partitions)
     if (!inbox_.parts().contains({start.partition.topic, start.partition.partition})) add(start.partition, start.from);
@@ -123,7 +124,8 @@ void Subscriber::Impl::open() {
       if (bytes > most)
         left_out.push_back(part);
       else
-        add(part->name, part->sought ? *part->sought : Position::offset(part->fetched));
+        add(part->name, part->sought ? *part->sought : Position::offset(part->fetched),
+            part->continues_reading() ? part->fetched_epoch : LeaderEpoch(-1));
     }
   }
   if (in_group()) claims_.fill_known(subscribe, sessions_.max_header_bytes() - kSubscribeRoom);
@@ -223,6 +225,11 @@ void Subscriber::Impl::join(const pb::Subscribed::Partition& told, bool by_itsel
   } else if (told.awaits_seek()) {
     const std::int64_t from = inbox_.begin_generation(*part);
     send_seek(*part, part->sought ? *part->sought : from >= 0 ? Position::offset(from) : Position::start());
+  } else if (!in_group() && part->continues_reading() && told.offset() >= 0 && told.offset() < part->fetched) {
+    const std::int64_t from = std::exchange(part->fetched, told.offset());
+    inbox_.moved(*part);
+    report_reset(*part, {from, told.offset()},
+                 make_error(ErrorCode::offset_out_of_range, "the broker was recovered without these records"));
   } else {
     // A queue group tells its end. Records that it still has to give again lie below that: a member that comes back
     // goes by what it has seen itself, in case the node forgets the group before they come.

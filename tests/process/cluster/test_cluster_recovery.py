@@ -1,9 +1,11 @@
 """`sluiced recover` makes a single node of a survivor, or of an old copy. tests/sim/nodes cuts its power."""
 import json
 import shutil
+import signal
+import subprocess
 
 import clients
-from broker import run_to_end
+from broker import run_to_end, wait_until
 from cli import LIMIT_S, OnTerminal
 from confluent_kafka import TopicPartition
 from nodes import NodesTest, copy_data, return_to
@@ -30,10 +32,15 @@ class Survivor(NodesTest):
     def test_the_last_of_three_has_all_records_and_grows_again(self):
         self.machine()
         self.topic("t", "--partitions", "8")
-        self.ok("produce", "t", given=b"a\nb\nc\n")
+        self.ok("produce", "t", given=b"a\nb\n")
         self.ok("config", "set", "colour=blue")
         first, survivor, third = self.grow()
         old = identity(survivor)
+        producer = self.start("produce", "t", "--timeout", str(LIMIT_S), stdin=subprocess.PIPE)
+        producer.stdin.write(b"c\n")
+        producer.stdin.flush()
+        wait_until(lambda: "c" in self.ok("consume", "t").lines(), "the producer has written")
+        self.await_whole(survivor.restart())
         for node in first, third:
             self.rebuild(node)
         survivor.kill()
@@ -46,7 +53,8 @@ class Survivor(NodesTest):
         self.assertIn("single node", self.ok("cluster", "status").out.decode())
         self.assertEqual(self.ok("config", "get", "colour").lines(), ["blue"])
         self.ok("changes")
-        self.ok("produce", "t", given=b"d\n")
+        said = producer.communicate(b"d\n", LIMIT_S)
+        self.assertEqual(producer.returncode, 0, said)
         self.await_whole(self.join(first.start()), self.join(third.start()))
         survivor.kill()
         self.node = third
@@ -103,6 +111,23 @@ class OldCopy(NodesTest):
         self.assertEqual(identity(node), before)
         self.assertEqual(clients.produce(node.start(), "t", ["new"]), [(0, 0)])
         self.assertGreater(epoch(node), lost)
+
+    def test_a_running_consumer_skips_no_new_record(self):
+        node = self.machine()
+        self.topic("t", "--partitions", "1")
+        self.ok("produce", "t", given=b"kept\n")
+        node.terminate()
+        copy = copy_data(node)
+        clients.produce(node.start(), "t", ["lost"])
+        reader = self.start("consume", "t", "--follow")
+        self.assertEqual([reader.stdout.readline() for _ in range(2)], [b"kept\n", b"lost\n"])
+        reader.send_signal(signal.SIGSTOP)
+        node.kill()
+        return_to(node, copy)
+        recover(node, "--yes")
+        clients.produce(node.start(), "t", ["new", "newer"])
+        reader.send_signal(signal.SIGCONT)
+        self.assertEqual(reader.stdout.readline(), b"new\n")
 
     def test_it_asks_and_refuses(self):
         node = self.machine()
