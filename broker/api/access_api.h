@@ -14,6 +14,7 @@
 #include "broker/core/access/denial.h"
 #include "broker/core/access/row_rights.h"
 #include "broker/core/tables.h"
+#include "protocol/base/clock.h"
 #include "protocol/base/ids.h"
 #include "protocol/base/unique_function.h"
 
@@ -84,6 +85,8 @@ class AccessApi {
   /// This thread's view of `_auth`. It changes only between turns of the loop. A handler that returns its content
   /// requires a right first. Only add_verifiers() returns the rows of secrets.
   const AuthView& view() const { return view_; }
+  /// The time by which tokens and secrets expire. It is the cluster's, if this machine's clock is wrong.
+  virtual WallTime now() const = 0;
   /// Calls `changed` after changes of view(), never inside a call. It may end any watch.
   virtual Watch watch(UniqueFunction<void()> changed) = 0;
 

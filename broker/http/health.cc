@@ -73,7 +73,7 @@ Health::Verdict Health::judge(bool with_leaders) const {
       blame(fmt::format("the loop of shard {} has not turned for {} s", nth, stuck_for(shard)));
       state = "its loop does not turn";
     } else if (!shard.led.value_or(true) && member_) {
-      if (with_leaders) blame("some replicas have not been in sync since the start");
+      if (with_leaders) blame("some replicas have not been in sync since the start, or the disk takes no writes");
     } else if (!shard.led.value_or(true)) {
       if (with_leaders) blame(fmt::format("shard {} has groups without a leader", nth));
       state = "it has groups without a leader";

@@ -116,7 +116,7 @@ Result<SaslExchange::Step> KafkaSession::take_login_message(std::string_view mes
   allow_frames_of(context_->settings.max_request_bytes);
   clock().cancel(std::exchange(login_timer_, 0));
   if (const std::int64_t end_ms = caller_->login.token_expires_ms; end_ms != 0)
-    login_timer_ = clock().call_after(Millis(end_ms) - clock().wall(), [this] {
+    login_timer_ = clock().call_after(Millis(end_ms) - access().now(), [this] {
       login_timer_ = 0;
       const auto self = shared();
       Connection::hang_up("its token has expired");
@@ -150,7 +150,7 @@ void KafkaSession::continue_login(CallPtr call, std::string_view message) {
   }
   response.auth_bytes = as_bytes(step->reply);
   if (step->login && step->login->token_expires_ms != 0)
-    response.session_lifetime_ms = std::max<std::int64_t>(step->login->token_expires_ms - clock().wall().count(), 1);
+    response.session_lifetime_ms = std::max<std::int64_t>(step->login->token_expires_ms - access().now().count(), 1);
   call->reply(response);
 }
 

@@ -47,7 +47,7 @@ bool NativeSession::log_in(std::uint32_t id, const native::pb::Hello& hello) {
   logged_in();
   caller_ = std::make_shared<const Caller>(std::move(caller));
   if (const std::int64_t end_ms = caller_->login.token_expires_ms; end_ms != 0)
-    login_timer_ = clock().call_after(Millis(end_ms) - clock().wall(), [this] {
+    login_timer_ = clock().call_after(Millis(end_ms) - access().now(), [this] {
       login_timer_ = 0;
       const auto self = shared_from_this();
       native::pb::GoAway message;

@@ -154,7 +154,7 @@ struct ServiceContext {
   /// Runs `work` on this shard in a later step.
   void defer(UniqueFunction<void()> work) { mailboxes[id.value]->post(std::move(work)); }
 
-  /// The time for records and positions (cluster_time.h).
+  /// The time for records, positions and logins (cluster_time.h).
   WallTime cluster_time() const;
   bool is_time_disputed() const;
   /// Groups are pinned to shards for the life of the data directory.

@@ -26,6 +26,7 @@ class AccessService final : public AccessApi {
   NodeAccess& node() { return *node_; }
 
   Watch watch(UniqueFunction<void()> changed) override;
+  WallTime now() const override { return context_.cluster_time(); }
   Error deny(const Caller& caller, Right right, std::string_view name, bool is_prefix = false) override;
   Result<Login> log_in(const Credential& credential, std::string_view address) override {
     return logins_.log_in(credential, address);

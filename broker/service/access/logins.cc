@@ -24,7 +24,7 @@ tl::unexpected<Error> Logins::failed(std::string_view mechanism, std::string_vie
 }
 
 bool Logins::has_expired(const Secret& secret) const {
-  return secret.expires_ms != 0 && secret.expires_ms <= context_.clock.wall().count();
+  return secret.expires_ms != 0 && secret.expires_ms <= context_.cluster_time().count();
 }
 
 Result<Login> Logins::admit(Login login) {

@@ -53,7 +53,7 @@ void Tokens::issue(const CallerPtr& caller, std::string audience, UniqueFunction
 void Tokens::issue_session(Login login, UniqueFunction<void(Result<IssuedToken>)> done) {
   if (!login.is_user())
     return done(fail(Errc::unauthenticated, "send a user's secret or token as `Authorization: Bearer SECRET`"));
-  const std::int64_t now_ms = context_.clock.wall().count();
+  const std::int64_t now_ms = context_.cluster_time().count();
   if (login.began_ms == 0) login.began_ms = login.token_issued_ms != 0 ? login.token_issued_ms : now_ms;
   if (now_ms >= login.began_ms + kSessionLife.count())
     return done(fail(Errc::unauthenticated, "the login is 12 hours old; log in again"));
@@ -65,7 +65,7 @@ void Tokens::issue_session(Login login, UniqueFunction<void(Result<IssuedToken>)
 Result<IssuedToken> Tokens::sign(const Login& login, std::string audience, std::int64_t began_ms) {
   if (const std::string_view objection = context_.auth.objection(login, true); !objection.empty())
     return fail(Errc::unauthenticated, std::string(objection));
-  const WallTime now = context_.clock.wall();
+  const WallTime now = context_.cluster_time();
   const std::optional<Signer> signer = current_signer(context_.auth, node_.key(), now);
   if (!signer) return fail(Errc::not_ready, "the node has no signing key at the moment; try again");
   const WallTime expires = std::chrono::ceil<std::chrono::seconds>(now + context_.options.token_lifetime);
@@ -101,7 +101,7 @@ Result<sasl::Claims> Tokens::verify(std::string_view token, WallTime now, bool r
 }
 
 Result<Login> Tokens::check(std::string_view token, bool renews) {
-  const WallTime now = context_.clock.wall();
+  const WallTime now = context_.cluster_time();
   std::string hash = sasl::digest(sasl::Hash::sha256, token);
   auto passed = passed_.find(hash);
   if (passed == passed_.end() || passed->second.expires_ms <= now.count()) {
@@ -127,14 +127,14 @@ void Tokens::published_keys(UniqueFunction<void(Result<std::string>)> done) {
   need_signer([this, done = std::move(done)](const Result<void>& prepared) mutable {
     std::vector<sasl::PublicKey> keys;
     for (const auto& [id, row] : context_.auth.signing_keys())
-      if (auto key = verifying_key(context_.auth, id, context_.clock.wall())) keys.push_back(std::move(*key));
+      if (auto key = verifying_key(context_.auth, id, context_.cluster_time())) keys.push_back(std::move(*key));
     if (keys.empty() && !prepared) return done(fail(prepared.error()));
     done(sasl::key_set_json(keys));
   });
 }
 
 void Tokens::need_signer(Prepared done) {
-  if (current_signer(context_.auth, node_.key(), context_.clock.wall())) return done({});
+  if (current_signer(context_.auth, node_.key(), context_.cluster_time())) return done({});
   if (context_.draining) return done(fail(Errc::shutting_down, "the node stops"));
   asking_.push_back(std::move(done));
   if (asking_.size() > 1) return;
@@ -154,7 +154,7 @@ void Tokens::renew_keys(Prepared done) {
     for (Prepared& waiting : std::exchange(renewing_, {})) waiting(written.map([](std::uint64_t) {}));
   };
   std::vector<TableWrite> writes =
-      signing_key_changes(context_.auth, node_.key(), context_.clock.wall(), node_.random_or(context_.random));
+      signing_key_changes(context_.auth, node_.key(), context_.cluster_time(), node_.random_or(context_.random));
   if (writes.empty()) return finish(0);
   for (TableWrite& write : writes) {
     write.expected_revision = context_.auth.revision_of(write.key);

@@ -54,7 +54,7 @@ void PlatformService::send_auth_writes() {
     // A conflict comes first. Other errors may be its consequence, and the writer tries again after a conflict.
     Result<std::uint64_t> revision = validate(write.command);
     if (revision)
-      if (auto sound = complete_auth_write(write.command, context_.auth, context_.clock.wall().count()); !sound)
+      if (auto sound = complete_auth_write(write.command, context_.auth, context_.cluster_time().count()); !sound)
         revision = fail(sound.error());
     if (!revision || write.validate_only) {
       write.done(std::move(revision));

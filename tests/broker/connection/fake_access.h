@@ -14,6 +14,7 @@ struct FakeAuthView {
 struct FakeAccess final : FakeAuthView, AccessApi {
   FakeAccess() : AccessApi(rows) {}
 
+  WallTime now() const override { return WallTime(0); }
   Watch watch(UniqueFunction<void()>) override { return nullptr; }
   Error deny(const Caller& caller, Right right, std::string_view name, bool is_prefix) override {
     return Denial::of(caller.login, of(caller), right, name, is_prefix).error();
