@@ -1,4 +1,4 @@
-// The nodes' log levels and the controller's replicas, as listeners see them. Calls and callbacks are on the thread of
+// The nodes' log levels and the state of their replicas, as listeners see them. Calls and callbacks are on the thread of
 // the connection. Every callback is called exactly once, and never inside the call itself.
 #pragma once
 
@@ -45,6 +45,8 @@ class NodeApi {
                              UniqueFunction<void(Result<void>)> done) = 0;
   /// The level that replaces the node's setting at present. A handler checks the right before it returns one.
   virtual std::optional<LogLevelRow> log_level(NodeId node) const = 0;
+  /// Whether this node's replicas of `__consumer_offsets` have ever had a record. It requires no right.
+  virtual bool has_stored_groups() const = 0;
   /// Errors: not_ready, timed_out, unsupported (the leader runs an older release).
   virtual void describe_quorum(const CallerPtr& caller, UniqueFunction<void(Quorum)> done) = 0;
 };

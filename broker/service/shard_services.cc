@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 
+#include "broker/core/coordinator_topics.h"
 #include "broker/service/cluster/on_shard.h"
 #include "broker/shard/shard.h"
 #include "protocol/base/log.h"
@@ -64,6 +65,7 @@ void ShardServices::connect(Shard* shard, const std::vector<ShardServices*>& pee
 void ShardServices::start() {
   tables_.start();
   table_home_.start();
+  look_for_stored_groups();
   arm_sweep();
 }
 
@@ -73,6 +75,7 @@ void ShardServices::arm_sweep() {
     produce_.sweep();
     defaults_.spread();
     node_admin_.apply_log_level();
+    if (context_.view.find(kGroupsTopic) != nullptr) look_for_stored_groups();  // a copy of a group may bring them
     arm_sweep();
   });
 }
@@ -145,6 +148,7 @@ void ShardServices::subscribe(const CallerPtr& caller, SubscribeRequest request,
 void ShardServices::partition_changed(const PartitionId& partition, bool) {
   fetch_.partition_changed(partition);
   feeds_.partition_changed(partition);
+  if (!node_admin_.has_stored_groups() && keeps_latest_records(partition.topic)) look_for_stored_groups();
 }
 
 void ShardServices::table_row_changed(const std::string& table, const std::string& key,
@@ -206,6 +210,11 @@ void ShardServices::tell_leadership(RaftGroupId group, const GroupLeadership& le
       });
     if (group == kControllerGroup) thread.registry_.nodes_changed(false);
   });
+}
+
+void ShardServices::look_for_stored_groups() {
+  if (node_admin_.finds_stored_groups())
+    tell_all([](ShardServices& thread) { thread.node_admin_.note_stored_groups(); });
 }
 
 void ShardServices::tell_down(NodeId node, bool down) {

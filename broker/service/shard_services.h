@@ -143,6 +143,7 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
   template <class Take>
   void tell_all(const Take& take);
   void arm_sweep();
+  void look_for_stored_groups();
   void layout_moved();
 
   ServiceContext context_;

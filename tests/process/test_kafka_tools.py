@@ -38,6 +38,10 @@ class KafkaTools(NodesTest):
     def test_only_kafkas_lists_have_the_topic_of_positions(self):
         self.ok("config", "set", "a=1")
         wait_until(lambda: self.ask("FindCoordinator v0", "g")["error"] == 0, "the group has a coordinator")
+        self.assertEqual(list(clients.describe(self.node)), ["t"], "no group has stored anything")
+        wait_until(lambda: self.part("OffsetCommit", "g", -1, "", [("t", [(0, 0, "")])])["error"] == 0, "a position is stored")
+        self.assertIn("__consumer_offsets", clients.describe(self.node))
+        self.node.restart()
         listed = {"t": False, "__consumer_offsets": True}
         self.assertEqual({one["name"]: one["internal"] for one in self.ask("Metadata", None, False, False)["topics"]}, listed)
         self.assertCountEqual([one["name"] for one in self.ask("DescribeTopicPartitions", [], 2000, None)["topics"]], list(listed))

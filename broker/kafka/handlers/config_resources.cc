@@ -35,7 +35,7 @@ void handle_list_config_resources(CallPtr call) {
   if (response.error_code != kafka::ErrorCode::none) return call->reply(response);
   if (wanted(kTopic))
     for (const auto& [name, topic] : cluster.topics())
-      if (is_listed_for_kafka(topic)) response.config_resources.push_back({name, kTopic});
+      if (is_listed_for_kafka(*call, topic)) response.config_resources.push_back({name, kTopic});
   for (const std::int8_t type : {kBroker, kBrokerLogger})
     if (wanted(type))
       for (const auto& [id, node] : cluster.nodes())

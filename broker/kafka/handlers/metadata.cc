@@ -115,7 +115,7 @@ kafka::MetadataResponse make_reply(const kafka::MetadataRequest& request, const 
   response.controller_id = call.broker().self();  // any node passes on requests for the controller
   if (request.asks_for_all(call.version())) {
     for (const auto& [name, topic] : cluster.topics()) {
-      if (is_listed_for_kafka(topic) && call.allows(kDescribeTopic, name))
+      if (is_listed_for_kafka(call, topic) && call.allows(kDescribeTopic, name))
         response.topics.push_back(describe_topic(call, topic));
     }
     tell_operations(request, response, call);

@@ -34,7 +34,7 @@ Wanted wanted_by(const kafka::DescribeLogDirsRequest& request) {
   return wanted;
 }
 
-kafka::DescribeLogDirsResult describe(const LogDirectory& directory, const Wanted& wanted, const ClusterView& cluster) {
+kafka::DescribeLogDirsResult describe(const LogDirectory& directory, const Wanted& wanted, const KafkaCall& call) {
   kafka::DescribeLogDirsResult entry;
   entry.log_dir = directory.path;
   if (directory.error) {
@@ -45,8 +45,8 @@ kafka::DescribeLogDirsResult describe(const LogDirectory& directory, const Wante
   entry.usable_bytes = as_signed(directory.free_bytes);
   std::map<std::string_view, std::map<PartitionIndex, std::uint64_t>> sizes;
   for (const LogDirectory::Entry& partition : directory.partitions) {
-    const TopicInfo* const topic = cluster.find(partition.topic);
-    if (topic == nullptr || (!wanted && !is_listed_for_kafka(*topic))) continue;
+    const TopicInfo* const topic = call.cluster().find(partition.topic);
+    if (topic == nullptr || (!wanted && !is_listed_for_kafka(call, *topic))) continue;
     if (wanted) {
       const auto asked = wanted->find(topic->name);
       if (asked == wanted->end() || !asked->second.contains(partition.partition)) continue;
@@ -96,7 +96,7 @@ void handle_describe_log_dirs(CallPtr call) {
     if (directory.error && directory.error->code == Errc::unauthorized) {
       response.error_code = call->code(*directory.error);
     } else {
-      response.results.push_back(describe(directory, wanted, call->cluster()));
+      response.results.push_back(describe(directory, wanted, *call));
     }
     call->reply(response);
   });

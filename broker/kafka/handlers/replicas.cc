@@ -42,7 +42,7 @@ Refusal refuse_election(const KafkaCall& call, std::string_view topic, Partition
 std::vector<kafka::ElectLeadersResult> needed_elections(const KafkaCall& call) {
   std::vector<kafka::ElectLeadersResult> needed;
   for (const auto& [name, topic] : call.cluster().topics()) {
-    if (!is_listed_for_kafka(topic)) continue;
+    if (!is_listed_for_kafka(call, topic)) continue;
     kafka::ElectLeadersResult of_topic;
     of_topic.topic = name;
     for (std::size_t nth = 0; nth < topic.partitions.size(); ++nth)

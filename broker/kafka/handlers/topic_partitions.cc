@@ -22,7 +22,7 @@ std::set<std::string_view> wanted_topics(const kafka::DescribeTopicPartitionsReq
   for (const auto& topic : request.topics) names.insert(topic.name);
   if (request.topics.empty())
     for (const auto& [name, topic] : call.cluster().topics())
-      if (is_listed_for_kafka(topic) && call.allows(kDescribeTopic, name)) names.insert(name);
+      if (is_listed_for_kafka(call, topic) && call.allows(kDescribeTopic, name)) names.insert(name);
   if (request.cursor) names.erase(names.begin(), names.lower_bound(request.cursor->topic_name));
   return names;
 }

@@ -13,6 +13,7 @@ class NodeGate final : public NodeApi {
   void set_log_level(const CallerPtr& caller, LogLevelRequest request,
                      UniqueFunction<void(Result<void>)> done) override;
   std::optional<LogLevelRow> log_level(NodeId node) const override { return services_.nodes().log_level(node); }
+  bool has_stored_groups() const override { return services_.nodes().has_stored_groups(); }
   void describe_quorum(const CallerPtr& caller, UniqueFunction<void(Quorum)> done) override;
 
  private:

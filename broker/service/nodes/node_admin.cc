@@ -6,10 +6,12 @@
 #include <utility>
 #include <vector>
 
+#include "broker/core/coordinator_topics.h"
 #include "broker/core/levels.h"
 #include "broker/service/cluster/on_shard.h"
 #include "broker/service/nodes/quorum.h"
 #include "broker/service/tables/row_checks.h"
+#include "broker/shard/shard.h"
 #include "protocol/base/log_level.h"
 
 namespace sluice::broker {
@@ -105,6 +107,17 @@ void NodeAdmin::apply_log_level() {
   log_line(LogLevel::info, level ? fmt::format("the log level is {}; `sluice node log-level {} --end` ends that",
                                                log_level_name(*level), self.value)
                                  : "the setting log_level applies again");
+}
+
+bool NodeAdmin::finds_stored_groups() const {
+  if (has_stored_groups_ || context_.shard == nullptr) return false;
+  const TopicId topic = coordinator_topic_id(kGroupsTopic).value_or(TopicId());
+  for (const auto& replica : context_.shard->replicas())
+    for (std::int32_t index = 0; index < kCoordinatorPartitions; ++index)
+      if (const Partition* const partition = replica->find({topic, PartitionIndex(index)});
+          partition != nullptr && partition->state.end_offset() > Offset(0))
+        return true;
+  return false;
 }
 
 void NodeAdmin::describe_quorum(const CallerPtr&, UniqueFunction<void(Quorum)> done) {

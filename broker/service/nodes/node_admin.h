@@ -21,15 +21,20 @@ class NodeAdmin final : public NodeApi {
   void set_log_level(const CallerPtr& caller, LogLevelRequest request,
                      UniqueFunction<void(Result<void>)> done) override;
   std::optional<LogLevelRow> log_level(NodeId node) const override;
+  bool has_stored_groups() const override { return has_stored_groups_; }
   void describe_quorum(const CallerPtr& caller, UniqueFunction<void(Quorum)> done) override;
 
   /// The owner calls it every second, because a level may end by time.
   void apply_log_level();
+  /// Whether this shard's replicas show what has_stored_groups() does not know yet. The owner then tells all threads.
+  bool finds_stored_groups() const;
+  void note_stored_groups() { has_stored_groups_ = true; }
 
  private:
   ServiceContext& context_;
   std::map<std::string, LogLevelRow> rows_;  ///< by key
   std::optional<LogLevel> applied_;
+  bool has_stored_groups_ = false;
 };
 
 }  // namespace sluice::broker

@@ -18,6 +18,7 @@ class FakeNodes final : public NodeApi {
     level_changes.push_back({std::move(request), std::move(done)});
   }
   std::optional<LogLevelRow> log_level(NodeId) const override { return std::nullopt; }
+  bool has_stored_groups() const override { return true; }
   void describe_quorum(const CallerPtr&, UniqueFunction<void(Quorum)> done) override {
     quorums.push_back(std::move(done));
   }
