@@ -8,6 +8,9 @@
 #include <utility>
 
 namespace sluice::broker {
+namespace {
+constexpr Millis kMajorityReview{100};
+}
 
 void QueryResponse::add(std::string_view text) {
   constexpr std::size_t kPieceBytes = 256U << 10;
@@ -52,6 +55,9 @@ class Queries::Group : public std::enable_shared_from_this<Group> {
   std::optional<HttpReply> reply();
   /// Answers the polls in `due` when there is room.
   void await_memory();
+  /// Answers the waiting polls that need a majority with status 503.
+  void refuse(const std::string& why);
+  bool has_leader() const { return views_.has_leader(); }
 
   std::list<Poll*> waiting;  ///< for a change of the index
   std::list<Poll*> due;      ///< for memory
@@ -80,10 +86,10 @@ class Queries::Group : public std::enable_shared_from_this<Group> {
 /// One request that waits. Its session owns it.
 class Queries::Poll {
  public:
-  Poll(Clock& clock, std::shared_ptr<Group> group, HttpDone done, Nanos wait)
-      : clock_(clock), group_(std::move(group)), done_(std::move(done)) {
+  Poll(Clock& clock, std::shared_ptr<Group> group, HttpDone done, Nanos wait, bool needs_majority)
+      : clock_(clock), group_(std::move(group)), done_(std::move(done)), needs_majority_(needs_majority) {
     move_to(&group_->waiting);
-    timer_ = clock_.call_after(wait, [this] { end_wait(); });
+    timer_ = clock_.call_after(wait, [this] { time_out(); });
   }
   Poll(const Poll&) = delete;
   Poll& operator=(const Poll&) = delete;
@@ -92,6 +98,7 @@ class Queries::Poll {
     move_to(nullptr);
   }
 
+  bool needs_majority() const { return needs_majority_; }
   void end_wait() {
     if (list_ != &group_->waiting) return;
     if (auto reply = group_->reply()) return answer(std::move(*reply));
@@ -109,9 +116,16 @@ class Queries::Poll {
   }
 
  private:
+  /// A node without a leader can't say that nothing has changed. It soon has one, or refuses the poll.
+  void time_out() {
+    if (list_ != &group_->waiting || !needs_majority_ || group_->has_leader()) return end_wait();
+    timer_ = clock_.call_after(kMajorityReview, [this] { time_out(); });
+  }
+
   Clock& clock_;
   const std::shared_ptr<Group> group_;
   HttpDone done_;
+  const bool needs_majority_;
   std::list<Poll*>* list_ = nullptr;
   std::list<Poll*>::iterator place_;
   Clock::TimerId timer_ = 0;
@@ -158,6 +172,37 @@ void Queries::Group::await_memory() {
   memory_wait_ = memory_.wait_for(measure().bytes, [this] { answer_due(); });
 }
 
+void Queries::Group::refuse(const std::string& why) {
+  std::list<Poll*> refused;
+  for (auto at = waiting.begin(); at != waiting.end();)
+    if (Poll* const poll = *at++; poll->needs_majority()) poll->move_to(&refused);
+  while (!refused.empty()) refused.front()->answer(http_error(503, why));
+}
+
+Queries::~Queries() {
+  if (review_ != 0) clock_.cancel(review_);
+}
+
+/// A single node looks rarely. It may grow into a cluster while a request waits.
+void Queries::watch_majority() {
+  if (review_ != 0 || groups_->empty()) return;
+  review_ =
+      clock_.call_after(views_.may_lag() ? kMajorityReview : std::chrono::seconds(5), [this] { review_majority(); });
+}
+
+void Queries::review_majority() {
+  review_ = 0;
+  watch_majority();
+  if (views_.has_leader()) return;
+  // This call outlasts an election.
+  views_.catch_up([this, alive = std::weak_ptr(alive_)](const Result<void>& newest) {
+    if (alive.expired() || newest || views_.has_leader()) return;
+    std::vector<std::shared_ptr<Group>> groups;
+    for (const auto& [id, group] : *groups_) groups.push_back(group.lock());
+    for (const auto& group : groups) group->refuse(newest.error().message);
+  });
+}
+
 void Queries::answer(const HttpRequest& request, const CallerPtr& caller, Query query, const Blocking& blocking,
                      HttpDone done) {
   std::weak_ptr<Group>& known = (*groups_)[query.id];
@@ -168,7 +213,10 @@ void Queries::answer(const HttpRequest& request, const CallerPtr& caller, Query 
     if (auto reply = group->reply()) return done(std::move(*reply));
   // Polls that began together do not all end together.
   const auto spread = Millis(random_.below(static_cast<std::uint64_t>(blocking.wait.count()) / 16 + 1));
-  const auto poll = std::make_shared<Poll>(clock_, std::move(group), std::move(done), blocking.wait + spread);
+  const bool needs_majority = request.path.starts_with("/v1/") && !request.parameter("stale");
+  watch_majority();
+  const auto poll =
+      std::make_shared<Poll>(clock_, std::move(group), std::move(done), blocking.wait + spread, needs_majority);
   request.wait->held = poll;
   request.wait->hurry = [raw = poll.get()] { raw->end_wait(); };
   if (!waits) poll->end_wait();

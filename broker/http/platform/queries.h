@@ -2,7 +2,8 @@
 //
 // The index of a response is the table's revision at the last change of anything that it shows. A request with exactly
 // that index waits for a change. Requests with the same query share one watch, and one response for each index. A large
-// response is made only when the server's memory has room for it.
+// response is made only when the server's memory has room for it. A node without a majority learns of no
+// changes, so Consul's waiting requests then get status 503, unless they allow stale data.
 // Thread safety: the platform's thread. Owner: PlatformServer.
 #pragma once
 
@@ -51,6 +52,9 @@ class Queries {
  public:
   Queries(TableViews& views, Clock& clock, Random& random, HttpMemory& memory)
       : views_(views), clock_(clock), random_(random), memory_(memory) {}
+  ~Queries();
+  Queries(const Queries&) = delete;
+  Queries& operator=(const Queries&) = delete;
 
   void answer(const HttpRequest& request, const CallerPtr& caller, Query query, const Blocking& blocking,
               HttpDone done);
@@ -59,6 +63,8 @@ class Queries {
   class Group;
   class Poll;
   using Groups = std::map<std::string, std::weak_ptr<Group>>;
+  void watch_majority();
+  void review_majority();
 
   TableViews& views_;
   Clock& clock_;
@@ -66,6 +72,8 @@ class Queries {
   HttpMemory& memory_;
   /// By the id of their query. A closed stream may keep a response, and so its group, for longer than this object lives.
   const std::shared_ptr<Groups> groups_ = std::make_shared<Groups>();
+  Clock::TimerId review_ = 0;
+  const std::shared_ptr<int> alive_ = std::make_shared<int>(0);
 };
 
 }  // namespace sluice::broker
