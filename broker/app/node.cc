@@ -281,7 +281,8 @@ Result<void> Node::open_threads(bool new_directory) {
     http.lender = connections;
     thread.platform = std::make_unique<PlatformUnit>(service_options(settings_, identity_, certificates_, access_),
                                                      thread.id, identity_.shards, thread.loop, thread.random,
-                                                     host_names(settings_), http, dial_on(thread.loop), probes);
+                                                     host_names(settings_), http, dial_on(thread.loop), probes,
+                                                     discovery_options(settings_), make_host_resolver(thread.loop));
     if (settings_.http_console && !settings_.http_listen.empty())
       thread.platform->add_console(long_requests_->id, host_names(settings_),
                                    Pages(settings_.pages, settings_.http_console_dir));

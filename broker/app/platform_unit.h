@@ -4,6 +4,7 @@
 // Thread safety: that thread.
 #pragma once
 
+#include <memory>
 #include <string>
 #include <utility>
 #include <vector>
@@ -21,12 +22,16 @@ class PlatformUnit {
  public:
   /// `shards` is the number of shards. `names` are the node's host names.
   PlatformUnit(ServiceOptions options, ShardId id, std::uint32_t shards, EventLoop& clock, Random& random,
-               std::vector<std::string> names, const HttpSettings& settings, Dial dial, std::size_t most_probes)
+               std::vector<std::string> names, const HttpSettings& settings, Dial dial, std::size_t most_probes,
+               const DiscoveryOptions& discovery, std::unique_ptr<HostResolver> resolver)
       : id_(id),
         services_(std::move(options), id, shards, clock, random),
-        http_(services_.gate(), services_.views(), clock, random, std::move(names), settings),
-        dns_(services_.views().registry(nullptr), services_.rows().environment(), clock, random),
-        checks_(clock, std::move(dial), most_probes) {}
+        resolver_(std::move(resolver)),
+        http_(services_.gate(), services_.views(), clock, random, std::move(names), settings, discovery),
+        dns_(services_.views().registry(nullptr), discovery.datacenter, *resolver_, clock, random),
+        checks_(clock, std::move(dial), most_probes) {
+    services_.registry().configure(discovery, *resolver_);
+  }
 
   /// `peers` are the services of all threads. `mailboxes` lead to each of them.
   void connect(const std::vector<ShardServices*>& peers, std::vector<Mailbox*> mailboxes) {
@@ -55,6 +60,7 @@ class PlatformUnit {
  private:
   const ShardId id_;
   ShardServices services_;
+  const std::unique_ptr<HostResolver> resolver_;
   PlatformServer http_;
   DnsServer dns_;
   HealthChecks checks_;

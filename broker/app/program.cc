@@ -114,6 +114,7 @@ int sluice::broker::run_program(int argc, char** argv, std::uint32_t level) {
   shorthand("--dns-listen", "dns.listen",
             "HOST:PORT for DNS queries about services; port 0 picks one; '' for none [auto: 127.0.0.1:8600]");
   shorthand("--environment", "environment", "the profile of the configuration that services get [default]");
+  shorthand("--datacenter", "datacenter", "the datacenter in Consul's API and in DNS [the environment, and dc1]");
   shorthand("--shards", "shards", "threads, when the data directory is made; 0 is one a core");
   shorthand("--io-engine", "io_engine", "auto, uring or threads");
   shorthand("--journal-sync", "journal.sync", "auto, dsync or fdatasync");

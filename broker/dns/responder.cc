@@ -7,8 +7,9 @@
 #include <algorithm>
 #include <cstdlib>
 #include <memory>
+#include <set>
 
-#include "broker/dns/zone.h"
+#include "broker/core/registry/networks.h"
 #include "protocol/base/words.h"
 
 namespace sluice::broker {
@@ -16,6 +17,7 @@ namespace {
 
 constexpr std::size_t kHeaderBytes = 12, kPlainUdpBytes = 512, kMostUdpBytes = 8192, kMostTcpBytes = 65'535;
 constexpr std::size_t kLeastRecordBytes = 16;
+constexpr std::size_t kMostNamesAnAnswer = 256, kMostWaitingBytes = 16U << 20;
 
 using Packet = std::unique_ptr<ldns_pkt, decltype([](ldns_pkt* packet) { ldns_pkt_free(packet); })>;
 
@@ -24,7 +26,9 @@ struct Response {
   const ldns_pkt* query = nullptr;
   const ldns_rr* question = nullptr;  ///< nullptr: the query does not have exactly one
   ldns_pkt_rcode code = LDNS_RCODE_NOERROR;
-  ZoneEntry entry = {};  ///< its targets are those of the answer
+  DnsWish wish = {};
+  ZoneEntry entry = {};
+  HostResolver::Found hosts = {};  ///< the addresses of the targets that have only names
 
   ldns_rr_type type() const { return question == nullptr ? LDNS_RR_TYPE_NULL : ldns_rr_get_type(question); }
   bool has_unknown_edns() const { return ldns_pkt_edns_version(query) != 0; }
@@ -58,18 +62,32 @@ void add_soa(ldns_pkt& packet, ldns_pkt_section section, const std::string& doma
               dns_seconds(0)});
 }
 
+/// Forwarders such as dnsmasq pass an answer on as it is, and their clients do not follow a CNAME.
+void add_addresses_of_name(ldns_pkt& packet, ldns_pkt_section section, const Response& response,
+                           const DnsTarget& target) {
+  const auto found = response.hosts.find(target.name);
+  if (found == response.hosts.end()) return;
+  for (const std::string& text : found->second)
+    if (const std::string address = address_bytes(text);
+        section == LDNS_SECTION_ADDITIONAL || response.wish.takes(address))
+      add_address(packet, section, dns_name(name_of(target, {})), address);
+}
+
 void add_answers(ldns_pkt& packet, const Response& response, std::size_t count) {
   const auto asked = [&] { return ldns_rdf_clone(ldns_rr_owner(response.question)); };
-  std::set<std::string_view> addresses;
-  for (const DnsTarget& target : std::span(response.entry.targets).first(count)) {
+  std::set<std::string_view> addresses, names;
+  for (const DnsTarget& target : std::span(response.entry.picked.targets).first(count)) {
     if (response.type() == LDNS_RR_TYPE_SRV) {
       const std::string name = name_of(target, response.entry.domain);
       add_record(packet, LDNS_SECTION_ANSWER, asked(), LDNS_RR_TYPE_SRV,
                  {dns_number(1), dns_number(target.weight), dns_number(target.port), dns_name(name)});
       if (!target.address.empty() && addresses.insert(target.address).second)
         add_address(packet, LDNS_SECTION_ADDITIONAL, dns_name(name), target.address);
+      if (target.address.empty() && names.insert(target.name).second)
+        add_addresses_of_name(packet, LDNS_SECTION_ADDITIONAL, response, target);
     } else if (target.address.empty()) {
       add_record(packet, LDNS_SECTION_ANSWER, asked(), LDNS_RR_TYPE_CNAME, {dns_name(name_of(target, {}))});
+      add_addresses_of_name(packet, LDNS_SECTION_ANSWER, response, target);
     } else {
       add_address(packet, LDNS_SECTION_ANSWER, asked(), target.address);
     }
@@ -85,7 +103,7 @@ std::vector<std::byte> encode_response(const Response& response, std::size_t cou
   ldns_pkt_set_qr(packet.get(), true);
   ldns_pkt_set_opcode(packet.get(), ldns_pkt_get_opcode(response.query));
   ldns_pkt_set_aa(packet.get(), is_ours);
-  ldns_pkt_set_tc(packet.get(), count < response.entry.targets.size());
+  ldns_pkt_set_tc(packet.get(), response.entry.picked.has_more || count < response.entry.picked.targets.size());
   ldns_pkt_set_rd(packet.get(), ldns_pkt_rd(response.query));
   ldns_pkt_set_rcode(packet.get(), static_cast<std::uint8_t>(response.code));
   if (ldns_pkt_edns(response.query)) ldns_pkt_set_edns_udp_size(packet.get(), kMostUdpBytes);
@@ -94,7 +112,7 @@ std::vector<std::byte> encode_response(const Response& response, std::size_t cou
     ldns_pkt_push_rr(packet.get(), LDNS_SECTION_QUESTION, ldns_rr_clone(response.question));
   add_answers(*packet, response, count);
   const bool asks_soa = response.entry.kind == Kind::apex && response.type() == LDNS_RR_TYPE_SOA;
-  if (is_ours && response.entry.targets.empty())
+  if (is_ours && response.entry.picked.targets.empty())
     add_soa(*packet, asks_soa ? LDNS_SECTION_ANSWER : LDNS_SECTION_AUTHORITY, response.entry.domain);
   std::uint8_t* wire = nullptr;
   std::size_t size = 0;
@@ -106,7 +124,7 @@ std::vector<std::byte> encode_response(const Response& response, std::size_t cou
 
 /// The response with as many targets as fit.
 std::vector<std::byte> encode_within(const Response& response, std::size_t most_bytes) {
-  std::size_t count = std::min(response.entry.targets.size(), most_bytes / kLeastRecordBytes);
+  std::size_t count = response.entry.picked.targets.size();
   for (;;) {
     std::vector<std::byte> bytes = encode_response(response, count);
     if (bytes.size() <= most_bytes || count == 0) return bytes;
@@ -124,33 +142,23 @@ std::vector<std::string> labels_of(const ldns_rdf& name) {
   return labels;
 }
 
-bool is_dns_name(const DnsTarget& target) {
-  ldns_rdf* const name = dns_name(name_of(target, {}));
-  ldns_rdf_deep_free(name);
-  return name != nullptr;
+DnsWish::Type wished_type(ldns_rr_type type) {
+  switch (type) {
+    case LDNS_RR_TYPE_A: return DnsWish::Type::a;
+    case LDNS_RR_TYPE_AAAA: return DnsWish::Type::aaaa;
+    case LDNS_RR_TYPE_ANY: return DnsWish::Type::any;
+    case LDNS_RR_TYPE_CNAME: return DnsWish::Type::cname;
+    case LDNS_RR_TYPE_SRV: return DnsWish::Type::srv;
+    default: return DnsWish::Type::other;
+  }
 }
 
-/// Keeps the targets that answer the question.
-void select_targets(Response& response, Random& random) {
-  std::vector<DnsTarget>& targets = response.entry.targets;
-  const ldns_rr_type type = response.type();
-  std::erase_if(targets, [](const DnsTarget& target) { return target.address.empty() && !is_dns_name(target); });
-  // These are not shuffled, because HAProxy takes a truncated response for the whole list.
-  if (type == LDNS_RR_TYPE_SRV) return void(std::erase_if(targets, [](const DnsTarget& one) { return one.port == 0; }));
-  if (type != LDNS_RR_TYPE_A && type != LDNS_RR_TYPE_AAAA && type != LDNS_RR_TYPE_ANY) return targets.clear();
-  for (std::size_t left = targets.size(); left > 1; --left) std::swap(targets[left - 1], targets[random.below(left)]);
-  // A CNAME has to be the only record of its name.
-  if (std::ranges::all_of(targets, &std::string::empty, &DnsTarget::address))
-    return targets.resize(std::min<std::size_t>(targets.size(), 1));
-  std::set<std::string> seen;
-  std::erase_if(targets, [&](const DnsTarget& target) {
-    const std::size_t size = target.address.size();
-    return size == 0 ||
-           size == (type == LDNS_RR_TYPE_A      ? 16U
-                    : type == LDNS_RR_TYPE_AAAA ? 4U
-                                                : 0U) ||
-           !seen.insert(target.address).second;
-  });
+std::set<std::string> names_in(const Response& response) {
+  std::set<std::string> names;
+  for (const DnsTarget& target : response.entry.picked.targets)
+    if (target.address.empty() && response.wish.type != DnsWish::Type::cname && names.size() < kMostNamesAnAnswer)
+      names.insert(target.name);
+  return names;
 }
 
 std::pair<std::string_view, std::string_view> counted_as(const Response& response) {
@@ -166,13 +174,15 @@ std::pair<std::string_view, std::string_view> counted_as(const Response& respons
 
 }  // namespace
 
-std::vector<std::byte> DnsResponder::answer(ByteSpan message, Transport transport) {
+void DnsResponder::answer(ByteSpan message, Transport transport, UniqueFunction<void(std::vector<std::byte>)> done) {
   const auto* const wire = reinterpret_cast<const std::uint8_t*>(message.data());
-  if (message.size() < kHeaderBytes || LDNS_QR_WIRE(wire) != 0) return {};
+  if (message.size() < kHeaderBytes || LDNS_QR_WIRE(wire) != 0) return done({});
   ldns_pkt* parsed = nullptr;
   const bool is_sound = ldns_wire2pkt(&parsed, wire, message.size()) == LDNS_STATUS_OK;
-  const Packet query(is_sound ? parsed : ldns_pkt_new());
+  Packet query(is_sound ? parsed : ldns_pkt_new());
   ldns_pkt_set_id(query.get(), static_cast<std::uint16_t>(wire[0] << 8 | wire[1]));
+  const auto offered = std::clamp<std::size_t>(ldns_pkt_edns_udp_size(query.get()), kPlainUdpBytes, kMostUdpBytes);
+  const std::size_t most_bytes = transport == Transport::tcp ? kMostTcpBytes : offered;
   Response response{query.get()};
   if (ldns_pkt_qdcount(query.get()) == 1) response.question = ldns_rr_list_rr(ldns_pkt_question(query.get()), 0);
   if (ldns_pkt_get_opcode(query.get()) != LDNS_PACKET_QUERY) {
@@ -182,14 +192,26 @@ std::vector<std::byte> DnsResponder::answer(ByteSpan message, Transport transpor
   } else if (const auto of = ldns_rr_get_class(response.question); of != LDNS_RR_CLASS_IN && of != LDNS_RR_CLASS_ANY) {
     response.code = LDNS_RCODE_REFUSED;
   } else if (!response.has_unknown_edns()) {
-    response.entry = look_up(registry_, environment_, labels_of(*ldns_rr_owner(response.question)));
+    const ldns_rdf& name = *ldns_rr_owner(response.question);
+    response.wish = {wished_type(response.type()),
+                     (most_bytes - kHeaderBytes - ldns_rdf_size(&name)) / kLeastRecordBytes};
+    response.entry = zone_.look_up(labels_of(name), response.wish);
     if (response.entry.kind == ZoneEntry::Kind::foreign) response.code = LDNS_RCODE_REFUSED;
     if (response.entry.kind == ZoneEntry::Kind::missing) response.code = LDNS_RCODE_NXDOMAIN;
-    select_targets(response, random_);
   }
   ++stats_[counted_as(response)];
-  const auto offered = std::clamp<std::size_t>(ldns_pkt_edns_udp_size(query.get()), kPlainUdpBytes, kMostUdpBytes);
-  return encode_within(response, transport == Transport::tcp ? kMostTcpBytes : offered);
+  const std::set<std::string> names = names_in(response);
+  constexpr std::size_t kGrowth = 8;  // of a message when it is decoded
+  const std::size_t held =
+      kGrowth * (kPlainUdpBytes + message.size() + kLeastRecordBytes * response.entry.picked.targets.size());
+  if (names.empty() || waiting_bytes_ + held > kMostWaitingBytes) return done(encode_within(response, most_bytes));
+  waiting_bytes_ += held;
+  resolver_.resolve(names, [this, held, most_bytes, query = std::move(query), response = std::move(response),
+                            done = std::move(done)](HostResolver::Found found) mutable {
+    waiting_bytes_ -= held;
+    response.hosts = std::move(found);
+    done(encode_within(response, most_bytes));
+  });
 }
 
 }  // namespace sluice::broker

@@ -10,7 +10,8 @@
 #include <string_view>
 #include <vector>
 
-#include "broker/core/registry/registry_view.h"
+#include "broker/dns/zone.h"
+#include "broker/net/host_resolver.h"
 #include "protocol/base/bytes.h"
 #include "protocol/base/random.h"
 
@@ -23,17 +24,19 @@ class DnsResponder {
  public:
   enum class Transport : std::uint8_t { udp, tcp };
 
-  DnsResponder(const RegistryView& registry, std::string environment, Random& random)
-      : registry_(registry), environment_(std::move(environment)), random_(random) {}
+  /// The resolver must not call back after this object's end.
+  DnsResponder(const RegistryView& registry, Datacenter datacenter, HostResolver& resolver, Random& random)
+      : zone_(registry, std::move(datacenter), random), resolver_(resolver) {}
 
-  /// Returns nothing for a message that is no query.
-  std::vector<std::byte> answer(ByteSpan message, Transport transport);
+  /// `done` gets nothing for a message that is no query. It is called inside this call, unless the answer waits for the
+  /// addresses of a host name.
+  void answer(ByteSpan message, Transport transport, UniqueFunction<void(std::vector<std::byte>)> done);
   const DnsStats& stats() const { return stats_; }
 
  private:
-  const RegistryView& registry_;
-  const std::string environment_;
-  Random& random_;
+  Zone zone_;
+  HostResolver& resolver_;
+  std::size_t waiting_bytes_ = 0;  ///< of the answers that wait, roughly
   DnsStats stats_;
 };
 

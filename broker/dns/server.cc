@@ -12,8 +12,8 @@ DnsServer::~DnsServer() {
 }
 
 void DnsServer::listen(std::unique_ptr<DatagramSocket> socket) {
-  sockets_.emplace_back(std::move(socket))->start([this](ByteSpan message) {
-    return responder_.answer(message, DnsResponder::Transport::udp);
+  sockets_.emplace_back(std::move(socket))->start([this](ByteSpan message, DatagramSocket::Reply reply) {
+    responder_.answer(message, DnsResponder::Transport::udp, std::move(reply));
   });
 }
 
@@ -43,11 +43,16 @@ void DnsServer::serve(Place client) {
                                        client->filled += *got;
                                        serve(client);
                                      });
-  std::vector<std::byte> answer =
-      responder_.answer(ByteSpan(buffer).subspan(kLengthBytes, size), DnsResponder::Transport::tcp);
+  responder_.answer(ByteSpan(buffer).subspan(kLengthBytes, size), DnsResponder::Transport::tcp,
+                    [this, client, size, alive = std::weak_ptr(client->alive)](std::vector<std::byte> answer) {
+                      if (!alive.expired()) send(client, kLengthBytes + size, std::move(answer));
+                    });
+}
+
+void DnsServer::send(Place client, std::size_t query_bytes, std::vector<std::byte> answer) {
   if (answer.empty()) return end(client);
-  std::shift_left(buffer.begin(), buffer.end(), static_cast<std::ptrdiff_t>(kLengthBytes + size));
-  client->filled -= kLengthBytes + size;
+  std::shift_left(client->buffer.begin(), client->buffer.end(), static_cast<std::ptrdiff_t>(query_bytes));
+  client->filled -= query_bytes;
   answer.insert(answer.begin(), {static_cast<std::byte>(answer.size() >> 8), static_cast<std::byte>(answer.size())});
   client->stream->write({SharedBytes::take(std::move(answer))},
                         [this, client](const Result<void>& written) { written ? await_query(client) : end(client); });

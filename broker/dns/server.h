@@ -18,8 +18,8 @@ class DnsServer {
   static constexpr std::size_t kMostConnections = 64;
   static constexpr Nanos kIdleLimit = std::chrono::seconds(10);
 
-  DnsServer(const RegistryView& registry, std::string environment, Clock& clock, Random& random)
-      : responder_(registry, std::move(environment), random), clock_(clock) {}
+  DnsServer(const RegistryView& registry, Datacenter datacenter, HostResolver& resolver, Clock& clock, Random& random)
+      : responder_(registry, std::move(datacenter), resolver, random), clock_(clock) {}
   ~DnsServer();
   DnsServer(const DnsServer&) = delete;
   DnsServer& operator=(const DnsServer&) = delete;
@@ -34,10 +34,12 @@ class DnsServer {
     std::size_t filled = 0;
     Clock::TimerId timer = 0;
     std::unique_ptr<Stream> stream = {};
+    std::shared_ptr<int> alive = std::make_shared<int>(0);  ///< an answer may come after the client has gone
   };
   using Place = std::list<Client>::iterator;
   void await_query(Place client);
   void serve(Place client);
+  void send(Place client, std::size_t query_bytes, std::vector<std::byte> answer);
   void end(Place client);
 
   DnsResponder responder_;

@@ -1,9 +1,7 @@
 #include "broker/dns/zone.h"
 
-#include <arpa/inet.h>
 #include <fmt/core.h>
 
-#include <array>
 #include <charconv>
 
 #include "protocol/base/words.h"
@@ -13,24 +11,7 @@ namespace {
 
 using Kind = ZoneEntry::Kind;
 
-std::string address_bytes(const std::string& host) {
-  std::array<char, 16> bytes{};
-  if (::inet_pton(AF_INET, host == "localhost" ? "127.0.0.1" : host.c_str(), bytes.data()) == 1)
-    return {bytes.data(), 4};
-  return ::inet_pton(AF_INET6, host.c_str(), bytes.data()) == 1 ? std::string(bytes.data(), bytes.size()) : "";
-}
-
-/// Resolvers that ask only this node could not look a host's name up. So they get the address that has registered.
-DnsTarget target_of(const Instance& instance) {
-  const InstanceEndpoint* const endpoint = instance.endpoint();
-  const std::string& host = endpoint != nullptr ? endpoint->host : instance.node;
-  std::string address = host == "localhost" ? "" : address_bytes(host);
-  if (address.empty()) address = address_bytes(instance.node);
-  return {std::move(address), instance.node, static_cast<std::uint16_t>(endpoint != nullptr ? endpoint->port : 0),
-          static_cast<std::uint16_t>(instance.warns() ? instance.warning_weight : instance.weight)};
-}
-
-void find_address(const std::vector<std::string>& labels, ZoneEntry& entry) {
+void find_address(const std::vector<std::string>& labels, DnsWish wish, ZoneEntry& entry) {
   if (labels.size() != 1 || (labels[0].size() != 8 && labels[0].size() != 32)) return;
   std::string address;
   for (std::size_t at = 0; at < labels[0].size(); at += 2) {
@@ -40,10 +21,28 @@ void find_address(const std::vector<std::string>& labels, ZoneEntry& entry) {
     address += static_cast<char>(byte);
   }
   entry.kind = Kind::address;
-  entry.targets = {{address, {}}};
+  if (wish.takes(address)) entry.picked.targets = {{address, {}}};
 }
 
-void find_service(const RegistryView& registry, std::vector<std::string> labels, ZoneEntry& entry) {
+}  // namespace
+
+ServiceTargets& Zone::targets_of(const std::string& service, std::uint64_t revision) {
+  if (const auto old = kept_.find(service); old != kept_.end()) {
+    if (old->second.revision == revision) return old->second.targets;
+    kept_size_ -= 1 + old->second.targets.size();
+    kept_.erase(old);
+  }
+  // Beyond this size, most of the lists belong to instances that are gone.
+  if (kept_size_ > 2 * (registry_.instance_count() + registry_.services().size())) {
+    kept_.clear();
+    kept_size_ = 0;
+  }
+  ServiceTargets& targets = kept_.emplace(service, Kept{revision, {registry_, service}}).first->second.targets;
+  kept_size_ += 1 + targets.size();
+  return targets;
+}
+
+void Zone::find_service(std::vector<std::string> labels, DnsWish wish, ZoneEntry& entry) {
   std::string service = std::move(labels.back()), tag;
   labels.pop_back();
   if (labels.size() == 1 && labels[0].starts_with('_') && service.starts_with('_')) {
@@ -54,17 +53,13 @@ void find_service(const RegistryView& registry, std::vector<std::string> labels,
   }
   // Resolvers that ask for one label after another give up at a missing `_tcp.service`.
   if (labels.empty() && service.starts_with('_')) entry.kind = Kind::service;
-  if (registry.service(service) == nullptr) return;
+  const ServiceSummary* const summary = registry_.service(service);
+  if (summary == nullptr) return;
   entry.kind = Kind::service;
-  registry.for_each(instance_keys(service), [&](const Row&, const Instance& instance) {
-    if (instance.state() == InstanceState::up && (tag.empty() || instance.has_tag(tag)))
-      entry.targets.push_back(target_of(instance));
-  });
+  entry.picked = targets_of(service, summary->revision).pick(tag, wish, random_);
 }
 
-}  // namespace
-
-ZoneEntry look_up(const RegistryView& registry, std::string_view environment, std::vector<std::string> labels) {
+ZoneEntry Zone::look_up(std::vector<std::string> labels, DnsWish wish) {
   if (labels.empty() || (labels.back() != "sluice" && labels.back() != "consul")) return {Kind::foreign};
   ZoneEntry entry{Kind::missing, labels.back()};
   const auto takes = [&](std::string_view last) {
@@ -75,14 +70,17 @@ ZoneEntry look_up(const RegistryView& registry, std::string_view environment, st
   labels.pop_back();
   if (labels.empty()) return {Kind::apex, entry.domain};
   const bool has_dc = takes("dc");
-  if (!takes(environment) && has_dc && !labels.empty()) return entry;
+  if (!labels.empty() && datacenter_.has_name(labels.back()))
+    labels.pop_back();
+  else if (has_dc && !labels.empty() && !datacenter_.has_name("dc"))
+    return entry;
   const bool is_service = takes("service"), is_address = !is_service && takes("addr");
   if (labels.empty())
     entry.kind = Kind::service;
   else if (is_service)
-    find_service(registry, std::move(labels), entry);
+    find_service(std::move(labels), wish, entry);
   else if (is_address)
-    find_address(labels, entry);
+    find_address(labels, wish, entry);
   return entry;
 }
 

@@ -1,24 +1,19 @@
 // The names of the domains `sluice` and `consul`, and their records. Pure.
 //
-//   [TAG.]SERVICE.service[.ENVIRONMENT[.dc]].DOMAIN     A, AAAA and SRV of the instances that are up
+//   [TAG.]SERVICE.service[.DATACENTER[.dc]].DOMAIN      A, AAAA and SRV of the instances that are up
 //   _SERVICE._tcp.service..., _SERVICE._TAG.service...  the same, as in RFC 2782
-//   0a000007.addr[.ENVIRONMENT[.dc]].DOMAIN             the address 10.0.0.7; it is the target of SRV records
+//   0a000007.addr[.DATACENTER[.dc]].DOMAIN              the address 10.0.0.7; it is the target of SRV records
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
-#include "broker/core/registry/registry_view.h"
+#include "broker/core/registry/discovery_options.h"
+#include "broker/dns/service_targets.h"
 
 namespace sluice::broker {
-
-/// The place of one instance.
-struct DnsTarget {
-  std::string address;  ///< 4 or 16 bytes; empty: the instance has only a name
-  std::string name;     ///< of an instance without an address
-  std::uint16_t port = 0, weight = 1;
-};
 
 struct ZoneEntry {
   enum class Kind : std::uint8_t {
@@ -30,11 +25,33 @@ struct ZoneEntry {
   };
   Kind kind = Kind::missing;
   std::string domain = {};
-  std::vector<DnsTarget> targets = {};  ///< in the order of the instances' keys
+  PickedTargets picked = {};
 };
 
-/// `labels` are in lower case.
-ZoneEntry look_up(const RegistryView& registry, std::string_view environment, std::vector<std::string> labels);
+/// Owner: DnsResponder.
+class Zone {
+ public:
+  Zone(const RegistryView& registry, Datacenter datacenter, Random& random)
+      : registry_(registry), datacenter_(std::move(datacenter)), random_(random) {}
+
+  /// `labels` are in lower case.
+  ZoneEntry look_up(std::vector<std::string> labels, DnsWish wish);
+
+ private:
+  struct Kept {
+    std::uint64_t revision = 0;
+    ServiceTargets targets;
+  };
+  void find_service(std::vector<std::string> labels, DnsWish wish, ZoneEntry& entry);
+  ServiceTargets& targets_of(const std::string& service, std::uint64_t revision);
+
+  const RegistryView& registry_;
+  const Datacenter datacenter_;
+  Random& random_;
+  std::map<std::string, Kept> kept_;  ///< the services that somebody has asked for
+  std::size_t kept_size_ = 0;         ///< the number of these services and of their targets
+};
+
 /// The name that an SRV record has for the target.
 std::string name_of(const DnsTarget& target, std::string_view domain);
 

@@ -40,9 +40,10 @@ Result<HeldInstance> held_instance_of(const native::pb::Register& asked) {
         connection_check(told.state() == native::pb::STARTING ? CheckStatus::starting : CheckStatus::passing));
   if (!asked.check_path().empty()) {
     const Millis interval = asked.check_interval_ms() == 0 ? kUsualCheckInterval : Millis(asked.check_interval_ms());
-    const int port = instance.endpoints.empty() ? 0 : instance.endpoints.front().port;
-    instance.checks.push_back(
-        {.by = CheckKind::http, .period = interval, .probe = {.port = port, .path = asked.check_path()}});
+    const InstanceEndpoint first = instance.endpoints.empty() ? InstanceEndpoint() : instance.endpoints.front();
+    instance.checks.push_back({.by = CheckKind::http,
+                               .period = interval,
+                               .probe = {.address = first.host, .port = first.port, .path = asked.check_path()}});
   }
   return HeldInstance{std::move(instance), asked.token(), asked.resumes()};
 }

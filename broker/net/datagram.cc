@@ -18,21 +18,36 @@ using asio::ip::udp;
 
 constexpr std::size_t kMostDatagramBytes = 4096, kDatagramsATurn = 64;
 
+/// The control data goes back with the answer. It makes the answer come from the address that the client has asked.
+struct UdpSender {
+  sockaddr_storage peer{};
+  alignas(cmsghdr) std::array<char, CMSG_SPACE(sizeof(in6_pktinfo)) + CMSG_SPACE(sizeof(in_pktinfo))> control{};
+  socklen_t peer_bytes = sizeof peer;
+  std::size_t control_bytes = sizeof control;
+
+  msghdr message(iovec& bytes) { return {&peer, peer_bytes, &bytes, 1, control.data(), control_bytes, 0}; }
+};
+
 struct UdpState : std::enable_shared_from_this<UdpState> {
   explicit UdpState(EventLoop& on) : loop(on), socket(on.impl().context) {}
 
   /// Returns false if no message waits.
   bool answer_one() {
-    sockaddr_storage peer{};
-    alignas(cmsghdr) std::array<char, CMSG_SPACE(sizeof(in6_pktinfo)) + CMSG_SPACE(sizeof(in_pktinfo))> control{};
+    UdpSender sender;
     iovec bytes{buffer.data(), buffer.size()};
-    msghdr message{&peer, sizeof peer, &bytes, 1, control.data(), control.size(), 0};
+    msghdr message = sender.message(bytes);
     const ssize_t size = ::recvmsg(socket.native_handle(), &message, MSG_DONTWAIT);
     if (size < 0) return false;
-    std::vector<std::byte> reply = answer(ByteSpan(buffer).first(static_cast<std::size_t>(size)));
-    // The control data goes back, too. It makes the answer come from the address that the client has asked.
-    bytes = {reply.data(), reply.size()};
-    if (!reply.empty()) (void)::sendmsg(socket.native_handle(), &message, MSG_DONTWAIT | MSG_NOSIGNAL);
+    sender.peer_bytes = message.msg_namelen;
+    sender.control_bytes = message.msg_controllen;
+    answer(ByteSpan(buffer).first(static_cast<std::size_t>(size)),
+           [weak = weak_from_this(), sender](std::vector<std::byte> reply) mutable {
+             const auto self = weak.lock();
+             if (reply.empty() || !self || !self->socket.is_open()) return;
+             iovec whole{reply.data(), reply.size()};
+             const msghdr back = sender.message(whole);
+             (void)::sendmsg(self->socket.native_handle(), &back, MSG_DONTWAIT | MSG_NOSIGNAL);
+           });
     return true;
   }
   void serve() {

@@ -14,8 +14,10 @@ namespace sluice::broker {
 
 class DatagramSocket {
  public:
-  /// Returns the answer to a message; empty: it has none.
-  using Answer = UniqueFunction<std::vector<std::byte>(ByteSpan)>;
+  /// Sends the answer to a message, at once or later; empty: it has none.
+  using Reply = UniqueFunction<void(std::vector<std::byte>)>;
+  /// The message is valid only inside the call.
+  using Answer = UniqueFunction<void(ByteSpan, Reply)>;
   virtual ~DatagramSocket() = default;
   /// Messages wait in the system's buffer until this call. An answer that the system does not take at once is lost.
   virtual void start(Answer answer) = 0;

@@ -26,6 +26,7 @@ struct SimulatedNode::Life {
   std::unique_ptr<broker::ShardUnit> unit;
   std::unique_ptr<broker::PlatformServer> platform;
   std::unique_ptr<broker::HealthChecks> checks;
+  std::unique_ptr<broker::HostResolver> resolver;
   std::unique_ptr<broker::Listener> native, kafka, http;
   UniqueFunction<void()> when_ready;
   UniqueFunction<void(base::Result<void>)> waiting;  ///< called when the start or the end has completed
@@ -133,8 +134,12 @@ base::Result<void> SimulatedNode::announce() {
   if (auto announced = done.get_future().get(); !announced) return announced;
   run([&] {
     broker::ShardServices& services = life_->unit->services();
+    const broker::DiscoveryOptions discovery = broker::discovery_options(settings_);
+    life_->resolver = broker::make_host_resolver(life_->loop);
+    services.registry().configure(discovery, *life_->resolver);
     life_->platform = std::make_unique<broker::PlatformServer>(services.gate(), services.views(), life_->loop, random_,
-                                                               broker::host_names(settings_));
+                                                               broker::host_names(settings_),
+                                                               broker::platform_http_settings(), discovery);
     life_->platform->server().listen(std::move(life_->http));
     life_->unit->set_platform_addresses(std::string(kLoopback) + ":" + std::to_string(http_port_), "");
     life_->checks = std::make_unique<broker::HealthChecks>(life_->loop, broker::dial_on(life_->loop));
@@ -171,6 +176,7 @@ void SimulatedNode::end() {
     life.http.reset();
     life.platform.reset();
     life.checks.reset();
+    life.resolver.reset();
     life.unit.reset();
   });
   life_->loop.stop();

@@ -9,8 +9,15 @@ namespace {
 using namespace sluice;
 using namespace sluice::broker;
 
-struct Zone {
-  Zone() {
+struct KnownHosts final : HostResolver {
+  void resolve(const std::set<std::string>&, UniqueFunction<void(Found)> done) override {
+    done({{"db.example", {"10.0.0.9", "fd00::9"}}});
+  }
+  bool is_own(const std::string&) const override { return false; }
+};
+
+struct Instances {
+  Instances() {
     TableChanges changes;
     for (const char* host : {"10.0.0.7", "fd00::1", "db.example", "a..b"})
       for (const char* id : {"a", "b", "c"}) {
@@ -28,10 +35,14 @@ struct Zone {
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  static const Zone zone;
+  static const Instances instances;
   SeededRandom random(size);
   const ByteSpan query = std::as_bytes(std::span(data, size));
-  const auto response = DnsResponder(zone.view, "prod", random).answer(query, DnsResponder::Transport::udp);
+  KnownHosts hosts;
+  std::vector<std::byte> response;
+  DnsResponder(instances.view, {"prod"}, hosts, random)
+      .answer(query, DnsResponder::Transport::udp,
+              [&](std::vector<std::byte> answer) { response = std::move(answer); });
   CHECK(response.empty() || (response[0] == query[0] && response[1] == query[1] && response.size() <= 8192),
         "it answers the query");
   return 0;

@@ -1,10 +1,12 @@
-// Fuzzes the JSON of discovery. The input is read as a registration, as a heartbeat, as an instance's row and as a route.
-// An accepted registration becomes a row that decodes to the same instance.
+// Fuzzes the JSON of discovery. The input is read as a registration, as a heartbeat, as an instance's row, as a route
+// and as a redirect. An accepted registration becomes a row that decodes to the same instance.
 #include <cstdint>
 #include <string_view>
 
 #include "broker/core/registry/instance_json.h"
+#include "broker/core/registry/placement.h"
 #include "broker/core/tables.h"
+#include "broker/http/platform/check_urls.h"
 #include "broker/http/platform/consul_registration.h"
 
 using namespace sluice;
@@ -13,6 +15,9 @@ using namespace sluice::broker;
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);
   static_cast<void>(parse_check_update(text));
+  if (Probe probe{.address = "a", .port = 80}; follow_redirect(probe, 301, "\nLocation:" + std::string(text)))
+    CHECK(probe.path.starts_with('/') && probe.path.find_first_of(" \r\n") == std::string::npos,
+          "a redirect gives a path");
   if (const auto split = decode_split(text))
     CHECK(choose_part(*split, size), "a sound split has a part for every call");
   if (auto instance = decode_instance(text)) {
@@ -23,6 +28,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   auto instance = parse_registration(text);
   if (!instance || !complete_instance(*instance, "fd00::7", "broker")) return 0;
+  if (!place_instance(*instance, {"fd00::7"}, *Networks::parse("10.0.0.0/8"))) return 0;
   const std::string row = encode_instance(*instance);
   if (row.size() > kMostInstanceBytes) return 0;
   const auto decoded = decode_instance(row);

@@ -1,22 +1,12 @@
 """DNS of a real broker, asked by dig."""
 import re
 import socket
-import subprocess
 
+from broker import wait_until
 from consul import ConfigTest
 
 
 class Dns(ConfigTest):
-    def dig(self, *words):
-        host, port = self.node.dns_address.split(":")
-        return subprocess.run(["dig", f"@{host}", "-p", port, "+time=30", *words], capture_output=True, text=True, check=True).stdout
-
-    def short(self, *words):
-        return self.dig("+short", *words).splitlines()
-
-    def code(self, *words):
-        return re.search(r"status: (\w+)", self.dig(*words))[1]
-
     def test_the_forms_of_a_name(self):
         self.consul().register("orders", "a", Address="10.0.0.7", Port=8080, Tags=["V1.2", "blue"], Weights={"Passing": 3})
         self.consul().register("orders", "b", Address="fd00::1", Port=8081)
@@ -36,7 +26,7 @@ class Dns(ConfigTest):
         self.assertEqual([self.code("orders.example"), self.code("sluice", "+opcode=update"), self.code("sluice", "+edns=1", "+noednsneg")],
                          ["REFUSED", "NOTIMP", "BADVERS"])
 
-    def test_a_host_name_is_the_address_that_registered_unless_somebody_else_did(self):
+    def test_a_short_unknown_name_is_the_address_that_registered_unless_somebody_else_did(self):
         self.consul("127.0.0.2").register("orders", Address="laptop", Port=1)
         self.ok("service", "register", "db", "--address", "db.example:5432")
         self.assertEqual([self.short("orders.service.sluice"), self.short("db.service.sluice"), self.short("db.service.sluice", "SRV")],
@@ -55,6 +45,16 @@ class Dns(ConfigTest):
             cut = self.short("orders.service.sluice", "SRV", "+ignore", flag)
             self.assertEqual(cut, whole[:len(cut)])
         self.assertNotEqual(self.short("orders.service.sluice"), self.short("orders.service.sluice"))
+
+    def test_each_change_shows_at_once_and_a_cut_answer_draws_from_all(self):
+        consul, seen = self.consul(), set()
+        for nth in range(40):
+            consul.register("orders", str(nth), Address=f"10.0.0.{nth}", Tags=["x", "X"] if nth == 7 else [], Port=1)
+        wait_until(lambda: seen.update(self.short("orders.service.sluice", "+noedns", "+ignore")) or len(seen) == 40, "all are drawn")
+        self.assertEqual(len(self.short("x.orders.service.sluice", "SRV")), 1)
+        for call, addresses in (("maintenance/7?enable=true", []), ("maintenance/7?enable=false", ["10.0.0.7"]), ("deregister/7", [])):
+            consul.ask("PUT", f"/v1/agent/service/{call}")
+            self.assertEqual(self.short("x.orders.service.sluice"), addresses)
 
     def test_garbage_and_idle_connections_harm_nobody(self):
         host, port = self.node.dns_address.split(":")

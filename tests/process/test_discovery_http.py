@@ -182,7 +182,7 @@ class Checks(ConfigTest):
         self.addCleanup(server.shutdown)
         return server.server_port
 
-    def test_the_node_asks_the_address_that_registered_whatever_the_url_names(self):
+    def test_the_node_asks_the_address_that_registered_if_nobody_knows_the_name(self):
         host = f"orders.invalid:{self.serve()}"
         consul = self.consul("127.0.0.2")
         consul.register("orders", "a", Check={"HTTP": f"http://u:p@{host}/a b?full", "Interval": "100ms", "Method": "POST", "Body": "x",

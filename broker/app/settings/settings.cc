@@ -187,6 +187,20 @@ Result<void> set_environment(Settings& s, std::string_view name, std::string_vie
   s.environment = std::string(value);
   return {};
 }
+Result<void> set_datacenter(Settings& s, std::string_view name, std::string_view value) {
+  if (auto legal = check_label("a datacenter", value); !legal && !value.empty())
+    return fail(wrong(name, value, legal.error().message));
+  s.datacenter = std::string(value);
+  return {};
+}
+Result<void> set_check_networks(Settings& s, std::string_view name, std::string_view value) {
+  if (!Networks::parse(value))
+    return fail(wrong(
+        name, value,
+        fmt::format("it is a list of up to {} addresses or networks such as 10.0.0.0/8, by commas", Networks::kMost)));
+  s.discovery_check_networks = std::string(value);
+  return {};
+}
 Result<void> set_tls_names(Settings& s, std::string_view name, std::string_view value) {
   std::string names(value);
   std::erase(names, ' ');
@@ -301,8 +315,19 @@ const std::vector<Setting>& all_settings() {
        number(&Settings::auth_token_lifetime_ms, 1000, kDayMs / 2)},
       {"environment",
        "default",
-       "the profile of the configuration that services get, and Consul's datacenter",
+       "the profile of the configuration that services get",
        {set_environment, text_of(&Settings::environment)}},
+      {"datacenter",
+       "",
+       "the datacenter in Consul's API and in DNS; calls for others are refused; empty: the environment, and dc1",
+       {set_datacenter, text_of(&Settings::datacenter)}},
+      {"discovery.check_networks",
+       "",
+       "networks such as 10.0.0.0/8 that any HTTP or TCP check may name, by commas; empty: only the host that "
+       "registers it",
+       {set_check_networks, text_of(&Settings::discovery_check_networks)}},
+      {"discovery.unique_ids", "false", "in Consul's API, an id is the same instance from every address",
+       flag(&Settings::discovery_unique_ids)},
       {"shards", "0", "threads; 0 is one a core; fixed when the data directory is made",
        number(&Settings::shards, 0, 256)},
       {"io_engine", "auto", "auto, uring or threads", one_of(&Settings::io_engine, {"auto", "uring", "threads"})},
@@ -465,6 +490,13 @@ std::vector<std::string> host_names(const Settings& settings) {
   for (std::string name; std::getline(all, name, ',');)
     if (const auto address = parse_host_port(name); !name.empty()) names.push_back(address ? address->host : name);
   return names;
+}
+
+DiscoveryOptions discovery_options(const Settings& settings) {
+  const bool is_set = !settings.datacenter.empty();
+  return {{is_set ? settings.datacenter : settings.environment, is_set},
+          Networks::parse(settings.discovery_check_networks).value_or(Networks()),
+          settings.discovery_unique_ids};
 }
 
 Result<void> set_setting(Settings& settings, std::string_view name, std::string_view value) {

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "broker/core/levels.h"
+#include "broker/core/registry/discovery_options.h"
 #include "broker/core/topic_settings.h"
 #include "broker/http/api/embedded_files.h"
 #include "broker/net/address.h"
@@ -44,6 +45,9 @@ struct Settings {
   std::int64_t cluster_downgrade_ms = 86'400'000;
   std::uint32_t level = kLevel;  ///< no setting: tests raise it to get a newer release
   std::string environment = "default";
+  std::string datacenter;  ///< empty: the environment
+  std::string discovery_check_networks;
+  bool discovery_unique_ids = false;
   std::string tls_cert, tls_key;   ///< paths; empty: the node has its own CA
   std::string tls_names;           ///< by commas
   std::string kafka_advertise;     ///< HOST[:PORT] that clients are told; empty: the listening address
@@ -146,6 +150,7 @@ std::string dns_listen_address(const Settings& settings);
 std::string token_issuer(const Settings& settings, const std::string& http_address, const std::string& advertised_host);
 /// The host names of this node: those of `tls.names`, and the advertised ones.
 std::vector<std::string> host_names(const Settings& settings);
+DiscoveryOptions discovery_options(const Settings& settings);
 
 /// Parses `HOST:PORT` or `[V6]:PORT`, with a port from 0 to 65535. Errors: config.
 Result<std::pair<std::string, int>> parse_host_port(std::string_view setting, std::string_view text);

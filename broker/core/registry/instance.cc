@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <set>
 
+#include "broker/core/registry/networks.h"
 #include "protocol/base/label.h"
 #include "protocol/base/utf8.h"
 #include "protocol/base/words.h"
@@ -68,7 +69,7 @@ Result<void> check_probe(const Probe& probe) {
   return {};
 }
 
-Result<void> complete_checks(Instance& instance, std::string_view address) {
+Result<void> complete_checks(Instance& instance) {
   if (instance.checks.size() > Instance::kMostChecks)
     return wrong_instance(fmt::format("an instance has at most {} checks", Instance::kMostChecks));
   std::set<std::string_view> ids;
@@ -82,8 +83,11 @@ Result<void> complete_checks(Instance& instance, std::string_view address) {
     check.forget = std::clamp(check.forget, InstanceCheck::kLeastForget, InstanceCheck::kLongest);
     if (!is_probe(check.by)) continue;
     if (instance.external) return wrong_instance("only an instance that registers itself can have a check");
-    // No client can make the broker connect to another machine.
-    check.probe.address = address;
+    std::string& host = check.probe.address;
+    if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
+    if (host.empty() || host == "0.0.0.0" || host == "::") host = instance.node;
+    if (host.size() > Instance::kMostTextBytes || !is_host(host))
+      return wrong_instance("the host of a check is the name or the IP address of one machine");
     check.probe.timeout = std::clamp<Millis>(check.probe.timeout, Millis(1), std::chrono::minutes(1));
     if (auto sound = check_probe(check.probe); !sound) return sound;
   }
@@ -98,6 +102,7 @@ std::size_t InstanceCheck::definition() const {
     all += fmt::format(" {} {} {} {}", failures, probe.address, probe.port, probe.timeout.count());
     if (by == CheckKind::http) all += fmt::format(" {} {} {} {}", probe.method, probe.path, probe.host, probe.body);
     if (!probe.tls_name.empty()) all += fmt::format("\ntls {} {}", probe.tls_name, probe.tls_skip_verify);
+    if (!probe.follows_redirects) all += "\nno redirects";
     for (const auto& [field, value] : probe.headers) all += fmt::format("\n{}: {}", field, value);
   }
   return std::hash<std::string>()(all);
@@ -122,6 +127,10 @@ InstanceState Instance::state() const {
 
 bool Instance::warns() const {
   return std::ranges::find(checks, CheckStatus::warning, &InstanceCheck::status) != checks.end();
+}
+
+bool Instance::is_of_consul() const {
+  return !external && std::ranges::find(checks, CheckKind::connection, &InstanceCheck::by) == checks.end();
 }
 
 std::string Instance::key() const { return fmt::format("{}{}/{}", instance_keys(service), node, id); }
@@ -151,7 +160,6 @@ std::string usual_check_id(const Instance& instance, std::size_t nth) {
 }
 
 std::string node_of(std::string_view address, std::string_view advertised_host) {
-  const auto is_loopback = [](std::string_view host) { return host.starts_with("127.") || host == "::1"; };
   if (!is_loopback(address) || advertised_host.empty()) return std::string(address);
   // On a node for one machine, the addresses 127.0.0.2 and so on can play different hosts.
   const bool is_local = is_loopback(advertised_host) || advertised_host == "localhost";
@@ -183,7 +191,7 @@ Result<void> complete_instance(Instance& instance, std::string_view address, std
     return wrong_instance(fmt::format("an instance has at most {} tags", Instance::kMostTags));
   if (instance.weight == 0 || std::max(instance.weight, instance.warning_weight) > Instance::kMostWeight)
     return wrong_instance(fmt::format("the weight of an instance is 1 to {}", Instance::kMostWeight));
-  return complete_checks(instance, address);
+  return complete_checks(instance);
 }
 
 }  // namespace sluice::broker

@@ -49,13 +49,14 @@ struct InstanceEndpoint {
 
 /// The request of a check that the node runs. A TCP check has only `address` and `port`.
 struct Probe {
-  std::string address = {};  ///< the one that registered the instance
+  std::string address = {};  ///< as the client names it, until place_instance() decides; a name is looked up
   int port = 0;
   Millis timeout = std::chrono::seconds(10);
   std::string method = "GET", path = "/", host = {}, body = {};
   std::vector<std::pair<std::string, std::string>> headers = {};
   std::string tls_name = {};  ///< that the server's certificate must have; empty: no TLS
   bool tls_skip_verify = false;
+  bool follows_redirects = true;
 };
 
 struct InstanceCheck {
@@ -88,9 +89,12 @@ struct Instance {
   std::vector<InstanceCheck> checks = {};
   std::optional<std::string> drain = {};  ///< the reason why it gets no calls; empty: it has drained itself
   bool external = false;                  ///< somebody else has registered it; `node` is its own host
+  bool foreign_name = false;              ///< the first endpoint has the name of another machine than `node`
 
   InstanceState state() const;
   bool warns() const;
+  /// Whether it came through Consul's API.
+  bool is_of_consul() const;
   std::string key() const;
   /// The endpoint with this name, or the first one for an empty name. nullptr: there is none.
   const InstanceEndpoint* endpoint(std::string_view name = {}) const;

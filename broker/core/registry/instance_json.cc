@@ -36,6 +36,9 @@ struct RowFields {
   void text(RowJson& object, const char* name, std::string& into) {
     if (RowJson* const found = member(object, name, RowJson::value_t::string)) take(*found, into);
   }
+  void flag(RowJson& object, const char* name, bool& into) {
+    if (const RowJson* const found = member(object, name, RowJson::value_t::boolean)) into = found->get<bool>();
+  }
   template <class Number>
   void number(RowJson& object, const char* name, Number& into, std::uint64_t least, std::uint64_t most) {
     const RowJson* const found = member(object, name, RowJson::value_t::number_unsigned);
@@ -78,6 +81,7 @@ void encode_probe(const InstanceCheck& check, RowJson& json) {
   if (!probe.body.empty()) json["body"] = probe.body;
   if (!probe.tls_name.empty()) json["tls_name"] = probe.tls_name;
   if (probe.tls_skip_verify) json["tls_skip_verify"] = true;
+  if (!probe.follows_redirects) json["follows_redirects"] = false;
   for (const auto& [name, value] : probe.headers) json["headers"].push_back({{"name", name}, {"value", value}});
 }
 
@@ -86,7 +90,7 @@ void decode_probe(RowFields& read, RowJson& json, InstanceCheck& check) {
   std::string to;
   read.text(json, "to", to);
   const std::size_t colon = to.rfind(':');
-  read.sound &= colon != std::string::npos && colon > 1;
+  read.sound &= colon != std::string::npos && colon > (to.starts_with('[') ? 1U : 0U);
   if (!read.sound) return;
   std::from_chars(to.data() + colon + 1, to.data() + to.size(), probe.port);
   probe.address = to.starts_with('[') ? to.substr(1, colon - 2) : to.substr(0, colon);
@@ -97,8 +101,8 @@ void decode_probe(RowFields& read, RowJson& json, InstanceCheck& check) {
   read.text(json, "host", probe.host);
   read.text(json, "body", probe.body);
   read.text(json, "tls_name", probe.tls_name);
-  if (const RowJson* skip = read.member(json, "tls_skip_verify", RowJson::value_t::boolean))
-    probe.tls_skip_verify = skip->get<bool>();
+  read.flag(json, "tls_skip_verify", probe.tls_skip_verify);
+  read.flag(json, "follows_redirects", probe.follows_redirects);
   read.each(json, "headers", [&](RowJson& header) {
     auto& [name, value] = probe.headers.emplace_back();
     read.text(header, "name", name);
@@ -149,6 +153,7 @@ std::string encode_instance(const Instance& instance) {
   for (const InstanceCheck& check : instance.checks) json["checks"].push_back(encode_check(check));
   if (instance.warning_weight != 1) json["warning_weight"] = instance.warning_weight;
   if (instance.external) json["external"] = true;
+  if (instance.foreign_name) json["foreign_name"] = true;
   if (instance.drain) json["drain"] = *instance.drain;
   return dump_row(json);
 }
@@ -173,8 +178,8 @@ Result<Instance> decode_instance(std::string_view json) {
     read.number(one, "port", endpoint.port, 0, UINT16_MAX);
   });
   read.each(row, "checks", [&](RowJson& one) { instance.checks.push_back(decode_check(read, one)); });
-  if (const RowJson* const external = read.member(row, "external", RowJson::value_t::boolean))
-    instance.external = external->get<bool>();
+  read.flag(row, "external", instance.external);
+  read.flag(row, "foreign_name", instance.foreign_name);
   if (row.contains("drain")) read.text(row, "drain", instance.drain.emplace());
   if (!read.sound || instance.service.empty()) return fail(Errc::malformed, "it is not the JSON of an instance");
   return instance;

@@ -19,7 +19,7 @@ Result<Instance> instance_in(const Row& row) {
   return instance;
 }
 
-std::string named_check(std::string_view node, std::string_view check) { return fmt::format("{}/{}", node, check); }
+std::string named_check(std::string_view node, std::string_view check) { return fmt::format("{:?}{}", check, node); }
 
 }  // namespace
 
@@ -43,10 +43,14 @@ void RegistryView::take(const TableChanges& changes, const Changed& changed) {
         log_error("row {:?} of {} is ignored: {}", row->key, kDiscoveryTable, found.error().message);
     }
     if (before) by_node_.erase(old);
+    if (by_id_ && before) by_id_->erase({instance_name(old->key).id, old->key});
+    if (by_id_ && after) by_id_->emplace(instance_name(row->key).id, row->key);
     // The new row is counted first, so a tag that stays never disappears.
     bool renamed = after && add(*row, *after);
     renamed |= before && remove(*old, *before);
     if (renamed) names_revision_ = changes.revision;
+    if (const auto service = services_.find(instance_name(row->key).service); service != services_.end())
+      service->second.revision = changes.revision;
     changed(*row, after ? &*after : nullptr);
   }
 }
@@ -109,6 +113,17 @@ std::vector<const Row*> RegistryView::rows_of(std::string_view node, std::option
   return rows;
 }
 
+std::vector<const Row*> RegistryView::rows_with_id(std::string_view id) const {
+  if (!by_id_) {
+    by_id_.emplace();
+    for (const Row* const row : by_node_) by_id_->emplace(instance_name(row->key).id, row->key);
+  }
+  std::vector<const Row*> rows;
+  for (auto at = by_id_->lower_bound({id, ""}); at != by_id_->end() && at->first == id; ++at)
+    if (const Row* const row = table_.find(at->second); instance(*row)->is_of_consul()) rows.push_back(row);
+  return rows;
+}
+
 std::vector<const Row*> RegistryView::first_rows() const {
   std::vector<const Row*> rows;
   for (auto at = by_node_.begin(); at != by_node_.end();) {
@@ -119,16 +134,17 @@ std::vector<const Row*> RegistryView::first_rows() const {
   return rows;
 }
 
-const Row* RegistryView::row_of_check(std::string_view node, std::string_view check,
+const Row* RegistryView::row_of_check(std::optional<std::string_view> node, std::string_view check,
                                       const std::function<bool(const Row&)>& wanted) const {
-  // The latest registration comes last.
-  for (auto [first, at] = named_checks_.equal_range(named_check(node, check)); at != first;)
+  const auto first = named_checks_.lower_bound(named_check(node.value_or(""), check));
+  // The latest registration of a node comes last.
+  for (auto at = named_checks_.upper_bound(named_check(node.value_or("\x7f"), check)); at != first;)
     if (const Row* const row = (--at)->second; !wanted || wanted(*row)) return row;
   constexpr std::string_view kUsual = "service:";
   if (!check.starts_with(kUsual)) return nullptr;
   const std::string_view rest = check.substr(kUsual.size());
   for (const std::string_view id : {rest, rest.substr(0, rest.rfind(':'))})
-    for (const Row* const row : rows_of(node, id))
+    for (const Row* const row : node ? rows_of(*node, id) : rows_with_id(id))
       if (const InstancePtr found = instance(*row);
           (!wanted || wanted(*row)) &&
           std::ranges::find(found->checks, check, &InstanceCheck::id) != found->checks.end())

@@ -6,6 +6,7 @@
 
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <tuple>
 #include <unordered_map>
@@ -20,6 +21,7 @@ struct ServiceSummary {
   std::size_t instances = 0;
   std::array<std::uint32_t, kStateNames.size()> by_state = {};
   std::map<std::string, std::uint32_t> tags = {};  ///< the number of instances that have each
+  std::uint64_t revision = 0;                      ///< of the last change of an instance
 };
 
 class RegistryView {
@@ -53,10 +55,13 @@ class RegistryView {
   }
   /// The rows of a node's instances, in the order of their ids. With an id, only those that have it.
   std::vector<const Row*> rows_of(std::string_view node, std::optional<std::string_view> id = {}) const;
+  /// The rows of all nodes that have this id, and came through Consul's API.
+  std::vector<const Row*> rows_with_id(std::string_view id) const;
   /// One row of each node, in the order of the nodes.
   std::vector<const Row*> first_rows() const;
   /// The row of the node's instance that has this check; nullptr: there is none. With `wanted`, only such rows count.
-  const Row* row_of_check(std::string_view node, std::string_view check,
+  /// Without a node, all instances of Consul's API count.
+  const Row* row_of_check(std::optional<std::string_view> node, std::string_view check,
                           const std::function<bool(const Row&)>& wanted = {}) const;
 
  private:
@@ -74,7 +79,9 @@ class RegistryView {
   const TableView& table_;
   Services services_;
   std::set<const Row*, ByNode> by_node_;
-  std::multimap<std::string, const Row*, std::less<>> named_checks_;  ///< by NODE/CHECK; not those with the usual ids
+  std::multimap<std::string, const Row*, std::less<>> named_checks_;  ///< by check and node; not the usual ids
+  mutable std::optional<std::set<std::pair<std::string_view, std::string_view>>>
+      by_id_;  ///< id, key; made at its first use
   mutable std::unordered_map<const Row*, InstancePtr> decoded_;
   std::array<std::size_t, kCheckKindNames.size()> checks_ = {};
   std::size_t routes_ = 0;

@@ -2,11 +2,13 @@
 #pragma once
 
 #include <algorithm>
+#include <optional>
 #include <string>
 #include <utility>
 
 #include "broker/api/access_api.h"
 #include "broker/api/broker_api.h"
+#include "broker/core/registry/discovery_options.h"
 #include "broker/http/platform/queries.h"
 
 namespace sluice::broker {
@@ -19,6 +21,7 @@ struct PlatformCall {
   TableViews& views;
   Queries& queries;
   Clock& clock;
+  const DiscoveryOptions& discovery;
   HttpDone done;
 
   const RegistryView& registry() const { return views.registry(caller); }
@@ -26,6 +29,10 @@ struct PlatformCall {
   std::string own_host() const;
   /// The NODE of the caller's instances.
   std::string callers_node() const { return node_of(caller->host(), own_host()); }
+  /// The node whose instances the calls of `/v1/agent` reach; nullopt: all nodes.
+  std::optional<std::string> agents_node() const {
+    return discovery.unique_ids ? std::nullopt : std::optional(callers_node());
+  }
 
   /// Answers with the error, if there is one.
   bool refuses(const Result<void>& allowed) {
@@ -58,9 +65,10 @@ struct PlatformCall {
       return right_to_write(kDiscoveryTable, row.key).is_held_by(rights);
     };
   }
-  /// The instance of the caller's host whose id is in the path; nullptr: there is none.
+  /// The instance of agents_node() whose id is in the path; nullptr: there is none.
   const Row* instance_in_path() const {
-    const std::vector<const Row*> rows = registry().rows_of(callers_node(), rest);
+    const std::vector<const Row*> rows =
+        discovery.unique_ids ? registry().rows_with_id(rest) : registry().rows_of(callers_node(), rest);
     const auto own = std::ranges::find_if(rows, [is = is_own()](const Row* row) { return is(*row); });
     return own != rows.end() ? *own : rows.empty() ? nullptr : rows.front();
   }
@@ -99,6 +107,7 @@ void put_check_fail(PlatformCall& call);
 void put_check_update(PlatformCall& call);
 // consul_catalog.cc
 void get_services(PlatformCall& call);
+void get_no_services(PlatformCall& call);
 void get_catalog_service(PlatformCall& call);
 void get_nodes(PlatformCall& call);
 void get_catalog_node(PlatformCall& call);

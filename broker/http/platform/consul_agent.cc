@@ -1,5 +1,5 @@
 // Consul's calls that change instances. In Consul they go to an agent on the caller's host, so here they reach only the
-// instances of the caller's address.
+// instances of the caller's address. With `discovery.unique_ids`, all callers share one agent.
 #include <fmt/core.h>
 
 #include "broker/http/platform/call.h"
@@ -18,9 +18,13 @@ InstanceDone answer_change(PlatformCall& call) {
 void refuse_unknown(PlatformCall& call, std::string_view what) {
   constexpr std::size_t kShown = 300;
   // Clients look for the words 'Unknown service' and 'Unknown check'.
-  call.done(
-      http_error(404, fmt::format("Unknown {} ID {:?} at {}. An instance belongs to the address that registered it",
-                                  what, to_utf8(call.rest.substr(0, kShown)), call.callers_node())));
+  const std::string advice = call.discovery.unique_ids
+                                 ? ". Register the instance again"
+                                 : fmt::format(
+                                       " at {}. An instance belongs to the address that registered it, unless the "
+                                       "broker has discovery.unique_ids",
+                                       call.callers_node());
+  call.done(http_error(404, fmt::format("Unknown {} ID {:?}{}", what, to_utf8(call.rest.substr(0, kShown)), advice)));
 }
 
 void change_own_instance(PlatformCall& call, InstanceChange::What what, std::string reason = {}) {
@@ -30,8 +34,8 @@ void change_own_instance(PlatformCall& call, InstanceChange::What what, std::str
 }
 
 void report_own_check(PlatformCall& call, CheckReport report) {
-  const Row* row = call.registry().row_of_check(call.callers_node(), call.rest, call.is_own());
-  if (row == nullptr) row = call.registry().row_of_check(call.callers_node(), call.rest);
+  const Row* row = call.registry().row_of_check(call.agents_node(), call.rest, call.is_own());
+  if (row == nullptr) row = call.registry().row_of_check(call.agents_node(), call.rest);
   if (row == nullptr) return refuse_unknown(call, "check");
   report.key = row->key;
   report.check = call.rest;

@@ -62,6 +62,22 @@ void get_services(PlatformCall& call) {
   call.answer_blocking({sight.id + "services", std::string(kInstanceKeys), measure, render, kDiscoveryTable});
 }
 
+/// A watch waits, so that it does not spin. The wait is short, because the caller has not logged in.
+void get_no_services(PlatformCall& call) {
+  auto blocking = blocking_of(call.request);
+  if (!blocking) return call.done(http_error(blocking.error()));
+  blocking->wait = std::min<Millis>(blocking->wait, std::chrono::seconds(2));
+  const auto measure = [](const TableView&) { return Query::Measure(); };
+  const auto render = [](const TableView&) {
+    QueryResponse response;
+    response.add("{}");
+    return response;
+  };
+  call.queries.answer(call.request, call.caller,
+                      {"no services", std::string(kInstanceKeys), measure, render, kDiscoveryTable}, *blocking,
+                      std::move(call.done));
+}
+
 void get_catalog_service(PlatformCall& call) {
   const ServiceFilter filter(call);
   answer_list(call, {.id = filter.id("catalog"),
@@ -110,7 +126,7 @@ void get_nodes(PlatformCall& call) {
     return Query::Measure{table.revision(), registry.instance_count() * kNodeBytes};
   };
   const PlatformCall::Sight sight = call.sight();
-  const auto render = [&registry, sight, &datacenter = call.broker.rows().environment(),
+  const auto render = [&registry, sight, &datacenter = call.discovery.datacenter.name,
                        own = lower_cased(call.own_host())](const TableView&) {
     QueryResponse response;
     JsonItems nodes(response, "[");
@@ -133,7 +149,7 @@ void get_catalog_node(PlatformCall& call) {
   answer_list(call, {.id = "node",
                      .node = node,
                      .opening = fmt::format(R"({{"Node":{},"Services":{{)",
-                                            node_json(node, call.broker.rows().environment(), nullptr)),
+                                            node_json(node, call.discovery.datacenter.name, nullptr)),
                      .closing = "}}",
                      .may_be_null = !same_word(node, call.own_host()),
                      .add = add_agent_service});
@@ -141,7 +157,7 @@ void get_catalog_node(PlatformCall& call) {
 
 void get_agent_services(PlatformCall& call) {
   answer_list(call, {.id = "agent services",
-                     .node = call.callers_node(),
+                     .node = call.agents_node(),
                      .opening = "{",
                      .closing = "}",
                      .is_own_node = true,
@@ -149,23 +165,23 @@ void get_agent_services(PlatformCall& call) {
 }
 
 void get_agent_checks(PlatformCall& call) {
-  answer_list(
-      call, {.id = "agent checks",
-             .node = call.callers_node(),
-             .opening = "{",
-             .closing = "}",
-             .is_own_node = true,
-             .add = [&registry = call.registry(), sight = call.sight()](const ShownInstance& shown, JsonItems& items) {
-               const auto is_seen = [&](const Row& row) {
-                 return sight.shows(kDiscoveryTable, row.key) ||
-                        right_to_write(kDiscoveryTable, row.key).is_held_by(sight.rights);
-               };
-               // If two instances name the same check, the later one has it.
-               for (const ShownCheck& check : shown.checks())
-                 if (check.type == "maintenance" ||
-                     registry.row_of_check(shown.instance.node, check.id, is_seen) == &shown.row)
-                   items.add(check.id, shown.agent_check(check));
-             }});
+  answer_list(call,
+              {.id = "agent checks",
+               .node = call.agents_node(),
+               .opening = "{",
+               .closing = "}",
+               .is_own_node = true,
+               .add = [&registry = call.registry(), sight = call.sight(), node = call.agents_node()](
+                          const ShownInstance& shown, JsonItems& items) {
+                 const auto is_seen = [&](const Row& row) {
+                   return sight.shows(kDiscoveryTable, row.key) ||
+                          right_to_write(kDiscoveryTable, row.key).is_held_by(sight.rights);
+                 };
+                 // If two instances name the same check, the later one has it.
+                 for (const ShownCheck& check : shown.checks())
+                   if (check.type == "maintenance" || registry.row_of_check(node, check.id, is_seen) == &shown.row)
+                     items.add(check.id, shown.agent_check(check));
+               }});
 }
 
 /// Clients wait here with `hash` instead of `index`. The hash is the index.
@@ -173,7 +189,9 @@ void get_agent_service(PlatformCall& call) {
   const RegistryView& registry = call.registry();
   const Row* const found = call.instance_in_path();
   if (found == nullptr)
-    return call.done(http_error(404, "Unknown service ID: the caller's address has no such instance"));
+    return call.done(http_error(404, call.discovery.unique_ids
+                                         ? "Unknown service ID"
+                                         : "Unknown service ID: the caller's address has no such instance"));
   AccessApi& access = call.broker.access();
   const std::string_view service = instance_name(found->key).service;
   if (!access.allows(*call.caller, {Resource::service, Operation::serve}, service) &&
@@ -187,7 +205,7 @@ void get_agent_service(PlatformCall& call) {
     const Row* const row = table.find(key);
     return Query::Measure{row != nullptr ? row->revision : table.last_removal(key, false), 0};
   };
-  const auto render = [&registry, &views = call.views, &datacenter = call.broker.rows().environment(),
+  const auto render = [&registry, &views = call.views, &datacenter = call.discovery.datacenter.name,
                        key](const TableView& table) {
     const Row* const row = table.find(key);
     const InstancePtr instance = row == nullptr ? nullptr : registry.instance(*row);

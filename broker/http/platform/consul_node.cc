@@ -31,7 +31,7 @@ std::string PlatformCall::own_host() const { return node_info(*this, broker.self
 /// Clients take this name for that of their own host.
 void get_agent_self(PlatformCall& call) {
   answer_read(call, fmt::format(R"({{"Config":{{"Datacenter":{},"NodeName":{}}},"Member":{{}}}})",
-                                json_string(call.broker.rows().environment()), json_string(call.callers_node())));
+                                json_string(call.discovery.datacenter.name), json_string(call.callers_node())));
 }
 
 void get_leader(PlatformCall& call) {
@@ -46,8 +46,6 @@ void get_peers(PlatformCall& call) {
   answer_read(call, "[" + peers + "]");
 }
 
-void get_datacenters(PlatformCall& call) {
-  answer_read(call, "[" + json_string(call.broker.rows().environment()) + "]");
-}
+void get_datacenters(PlatformCall& call) { answer_read(call, "[" + json_string(call.discovery.datacenter.name) + "]"); }
 
 }  // namespace sluice::broker

@@ -3,9 +3,9 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <charconv>
 #include <nlohmann/json.hpp>
 
+#include "broker/http/platform/check_urls.h"
 #include "broker/http/platform/parameters.h"
 #include "protocol/base/base64.h"
 #include "protocol/base/words.h"
@@ -54,6 +54,11 @@ class BodyFields {
     refuse(fmt::format("{} is a whole number from 0 to 65535, without quotes", name));
     return std::nullopt;
   }
+  /// Some clients write the value as a string.
+  bool flag(std::string_view name) const {
+    const Body* const value = find(name);
+    return value != nullptr && (value->is_string() ? same_word(value->get<std::string>(), "true") : *value == true);
+  }
   /// Zero means absent, as in Consul.
   std::optional<Millis> duration(std::string_view name) const {
     const Body* const value = find(name);
@@ -84,25 +89,11 @@ std::optional<CheckStatus> status_in(const BodyFields& fields) {
   return std::nullopt;
 }
 
-/// Returns 0 for a wrong port.
-int port_in(std::string_view authority, int usual) {
-  const std::size_t colon = authority.rfind(':');
-  if (colon == std::string_view::npos || authority.ends_with(']')) return usual;
-  int port = 0;
-  const auto read = std::from_chars(authority.data() + colon + 1, authority.data() + authority.size(), port);
-  return read.ptr == authority.data() + authority.size() ? port : 0;
-}
-
 void read_tls_of_check(const BodyFields& fields, std::string_view authority, Probe& probe) {
   probe.tls_name = fields.text("TLSServerName");
-  if (probe.tls_name.empty())
-    probe.tls_name = authority.starts_with('[') ? authority.substr(1, authority.find(']') - 1)
-                                                : authority.substr(0, authority.find(':'));
+  if (probe.tls_name.empty()) probe.tls_name = host_in(authority);
   if (probe.tls_name.empty()) probe.tls_name = "localhost";  // the URL has no host, as in https://:8443/
-  const Body* const skip = fields.find("TLSSkipVerify");
-  // Some clients write the value as a string.
-  probe.tls_skip_verify =
-      skip != nullptr && same_word(skip->is_string() ? skip->get<std::string>() : skip->dump(), "true");
+  probe.tls_skip_verify = fields.flag("TLSSkipVerify");
 }
 
 void read_http_check(const BodyFields& fields, std::string_view url, InstanceCheck& check) {
@@ -122,7 +113,9 @@ void read_http_check(const BodyFields& fields, std::string_view url, InstanceChe
   probe.port = port_in(authority, secure ? 443 : 80);
   check.by = CheckKind::http;
   if (secure) read_tls_of_check(fields, authority, probe);
+  probe.address = host_in(authority);
   probe.host = authority;
+  probe.follows_redirects = !fields.flag("DisableRedirects");
   probe.path = rest.starts_with('/') ? "" : "/";
   for (const char c : rest) probe.path += c == ' ' ? "%20" : std::string(1, c);
   probe.body = fields.text("Body");
@@ -147,6 +140,7 @@ InstanceCheck check_in(const BodyFields& fields) {
     read_http_check(fields, http, check);
   } else if (!tcp.empty()) {
     check.by = CheckKind::tcp;
+    check.probe.address = host_in(tcp);
     check.probe.port = port_in(tcp, 0);
   }
   const auto period = fields.duration(is_probe(check.by) ? "Interval" : "TTL");

@@ -5,6 +5,7 @@
 #include <charconv>
 #include <utility>
 
+#include "broker/http/platform/check_urls.h"
 #include "broker/net/address.h"
 #include "protocol/base/words.h"
 
@@ -12,6 +13,7 @@ namespace sluice::broker {
 namespace {
 
 constexpr std::size_t kMostWaitingProbes = 20'000, kProbeBufferBytes = 4096, kMostResponseBytes = 64U << 10;
+constexpr int kMostRedirects = 10;
 /// A time limit that ends so late means that this thread was stopped. The instance may have answered in time.
 constexpr Nanos kLateTimer = std::chrono::milliseconds(500);
 
@@ -30,24 +32,32 @@ std::string request_of(const Probe& probe) {
   return text + "\r\n" + probe.body;
 }
 
+struct FinalStatus {
+  int status = 0;              ///< 0: the response is not HTTP
+  std::string_view head = {};  ///< empty: it is not complete
+};
+
 /// Returns nullopt while the response has no final status.
-std::optional<ProbeResult> result_of_response(std::string_view response) {
+std::optional<FinalStatus> final_status(std::string_view response) {
   constexpr std::size_t kStatusAt = std::string_view("HTTP/1.1 ").size(), kStatusEnd = kStatusAt + 3;
   while (response.size() >= kStatusEnd) {
     int status = 0;
     std::from_chars(response.data() + kStatusAt, response.data() + kStatusEnd, status);
-    if (!response.starts_with("HTTP/1.") || status < 100)
-      return ProbeResult{CheckStatus::critical, "the response is not HTTP"};
-    if (status >= 200)
-      return ProbeResult{status < 300    ? CheckStatus::passing
-                         : status == 429 ? CheckStatus::warning
-                                         : CheckStatus::critical,
-                         fmt::format("HTTP {}", status)};
-    const std::size_t end = response.find("\r\n\r\n");
+    if (!response.starts_with("HTTP/1.") || status < 100) return FinalStatus();
+    const std::size_t end = std::min(response.find("\n\r\n"), response.find("\n\n"));
+    if (status >= 200) return FinalStatus{status, response.substr(0, end == std::string_view::npos ? 0 : end)};
     if (end == std::string_view::npos) break;
-    response.remove_prefix(end + 4);
+    response.remove_prefix(response.find('\n', end + 1) + 1);
   }
   return std::nullopt;
+}
+
+ProbeResult result_of_status(int status) {
+  if (status == 0) return {CheckStatus::critical, "the response is not HTTP"};
+  return {status < 300    ? CheckStatus::passing
+          : status == 429 ? CheckStatus::warning
+                          : CheckStatus::critical,
+          fmt::format("HTTP {}", status)};
 }
 
 }  // namespace
@@ -57,6 +67,7 @@ struct HealthChecks::Run {
   Probe probe;
   UniqueFunction<void(ProbeResult)> done;
   Clock::TimerId timer = 0;
+  int redirects = 0;
   UniqueFunction<void()> give_up = {};
   std::string response = {};
   std::vector<std::byte> buffer = {};
@@ -93,11 +104,15 @@ void HealthChecks::start_waiting() {
       end(*raw, loop_.steady() - limit > kLateTimer ? ProbeResult{}
                                                     : ProbeResult{CheckStatus::suspect, "no response in time"});
     });
-    run->give_up = dial_(run->probe.address, run->probe.port,
-                         [this, weak = std::weak_ptr(run)](Result<std::unique_ptr<Stream>> stream) {
-                           if (const auto alive = weak.lock()) connected(*alive, std::move(stream));
-                         });
+    dial(*run);
   }
+}
+
+void HealthChecks::dial(Run& run) {
+  run.give_up = dial_(run.probe.address, run.probe.port,
+                      [this, weak = std::weak_ptr(running_.at(&run))](Result<std::unique_ptr<Stream>> stream) {
+                        if (const auto alive = weak.lock()) connected(*alive, std::move(stream));
+                      });
 }
 
 void HealthChecks::connected(Run& run, Result<std::unique_ptr<Stream>> stream) {
@@ -130,11 +145,25 @@ void HealthChecks::shake_hands(Run& run, std::unique_ptr<Stream> stream) {
 void HealthChecks::read(Run& run) {
   run.stream->read_some(run.buffer, [this, &run](const Result<std::size_t>& size) {
     if (size) run.response += as_text(ByteSpan(run.buffer).first(*size));
-    if (run.done)
-      if (auto result = result_of_response(run.response)) std::exchange(run.done, nullptr)(std::move(*result));
+    if (const auto found = run.done ? final_status(run.response) : std::nullopt) {
+      if (!is_redirect(found->status) || !run.probe.follows_redirects)
+        std::exchange(run.done, nullptr)(result_of_status(found->status));
+      else if (!found->head.empty())
+        return redirect(run, found->status, found->head);
+    }
     if (size && *size != 0 && run.response.size() < kMostResponseBytes) return read(run);
     end(run, {CheckStatus::critical, "the connection ended without a response"});
   });
+}
+
+void HealthChecks::redirect(Run& run, int status, std::string_view head) {
+  if (++run.redirects > kMostRedirects)
+    return end(run, {CheckStatus::critical, fmt::format("HTTP {}: more than {} redirects", status, kMostRedirects)});
+  if (const auto followed = follow_redirect(run.probe, status, head); !followed)
+    return end(run, {CheckStatus::critical, fmt::format("HTTP {}: {}", status, followed.error().message)});
+  run.response.clear();
+  run.stream->close();
+  dial(run);
 }
 
 void HealthChecks::end(Run& run, ProbeResult result) {

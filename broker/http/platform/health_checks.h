@@ -1,4 +1,5 @@
 // Runs the HTTP, HTTPS and TCP checks of instances. Each probe has its own connection. Its result is the status alone.
+// A probe follows redirects on the same server, within its one time limit.
 //
 // Invariants: at most `most_running` probes have a connection. The others wait in their order, and their time limits
 // begin when they run. Thread safety: the platform's thread. Owner: broker/app.
@@ -27,9 +28,11 @@ class HealthChecks final : public Prober {
  private:
   struct Run;
   void start_waiting();
+  void dial(Run& run);
   void connected(Run& run, Result<std::unique_ptr<Stream>> stream);
   void shake_hands(Run& run, std::unique_ptr<Stream> stream);
   void read(Run& run);
+  void redirect(Run& run, int status, std::string_view head);
   void end(Run& run, ProbeResult result);
 
   EventLoop& loop_;

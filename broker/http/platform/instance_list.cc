@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <set>
 
 namespace sluice::broker {
 namespace {
@@ -22,6 +23,13 @@ void for_each_listed(const RegistryView& registry, const VisibleList& list, Visi
   const auto if_shown = [&](const Row& row) {
     if (list.shows(row)) visit(row);
   };
+  // The agent that all callers share has one instance for each id.
+  if (!list.node && list.is_own_node) {
+    std::set<std::string_view> ids;
+    return registry.for_each(list.prefix, [&](const Row& row, const Instance& instance) {
+      if (instance.is_of_consul() && list.shows(row) && ids.insert(instance_name(row.key).id).second) visit(row);
+    });
+  }
   if (!list.node) return registry.table().for_each(list.prefix, [&](const RowPtr& row) { if_shown(*row); });
   for (const Row* const row : registry.rows_of(*list.node)) if_shown(*row);
 }
@@ -44,7 +52,7 @@ void answer_list(PlatformCall& call, InstanceList list) {
     });
     return found;
   };
-  const auto render = [&registry, &views = call.views, &datacenter = call.broker.rows().environment(),
+  const auto render = [&registry, &views = call.views, &datacenter = call.discovery.datacenter.name,
                        shared](const TableView&) {
     QueryResponse response;
     if (shared->may_be_null && std::ranges::none_of(registry.rows_of(shared->node.value_or("")),

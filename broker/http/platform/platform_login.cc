@@ -4,6 +4,11 @@
 
 namespace sluice::broker {
 
+bool PlatformServer::lacks_login(const HttpRequest& request) {
+  const auto refusal = refusal_of_login(broker_.access().view(), Login(), request.confidential);
+  return refusal && refusal->status == 401 && !credential_of(request);
+}
+
 CallerPtr PlatformServer::log_in(const HttpRequest& request, HttpDone& done) {
   auto caller = caller_of(broker_.access(), request);
   if (caller) return std::move(*caller);

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <optional>
 #include <utility>
 
 #include "broker/http/platform/browser_guard.h"
@@ -18,6 +19,8 @@ struct Route {
   std::string_view api;   ///< the label in metrics
   void (*handler)(PlatformCall&);
   bool is_public = false;  ///< the handler gets an anonymous caller, whatever the request has
+  /// Answers instead of a status 401. Spring's health page makes these calls without its token.
+  void (*without_login)(PlatformCall&) = nullptr;
 
   bool has_path(std::string_view asked) const { return path.ends_with('/') ? asked.starts_with(path) : asked == path; }
 };
@@ -37,10 +40,10 @@ constexpr std::array kRoutes = {
     Route{"PUT", "/v1/kv/", "kv", put_kv},
     Route{"DELETE", "/v1/kv/", "kv", delete_kv},
     Route{"GET", "/v1/agent/self", "agent", get_agent_self},
-    Route{"GET", "/v1/status/leader", "status", get_leader},
+    Route{"GET", "/v1/status/leader", "status", get_leader, false, get_leader},
     Route{"GET", "/v1/status/peers", "status", get_peers},
     Route{"GET", "/v1/catalog/datacenters", "catalog", get_datacenters},
-    Route{"GET", "/v1/catalog/services", "catalog", get_services},
+    Route{"GET", "/v1/catalog/services", "catalog", get_services, false, get_no_services},
     Route{"PUT", "/v1/agent/service/register", "agent", put_register},
     Route{"PUT", "/v1/agent/service/deregister/", "agent", put_deregister},
     Route{"PUT", "/v1/agent/service/maintenance/", "agent", put_maintenance},
@@ -70,7 +73,19 @@ constexpr std::array kRoutes = {
 };
 
 /// Consul's parameters that would change a response. All others that no handler reads are ignored.
-constexpr std::array<std::string_view, 4> kUnsupportedParameters = {"filter", "node-meta", "acquire", "release"};
+constexpr std::array<std::string_view, 5> kUnsupportedParameters = {"filter", "node-meta", "acquire", "release",
+                                                                    "peer"};
+
+std::optional<HttpReply> refusal_of_datacenter(const HttpRequest& request, const Datacenter& own) {
+  constexpr std::size_t kShown = 64;
+  for (const std::string_view parameter : {"dc", "datacenter"})
+    for (const std::string& asked : request.parameters(parameter))
+      if (!asked.empty() && !own.has_name(asked))
+        return http_error(400, fmt::format("No path to datacenter {:?}. Ask a broker of that datacenter. If this "
+                                           "broker is one, give it the setting `datacenter`",
+                                           asked.substr(0, kShown)));
+  return std::nullopt;
+}
 
 HttpReply refusal_of_path(const HttpRequest& request, std::string_view path) {
   std::string allowed;
@@ -106,11 +121,12 @@ HttpSettings platform_http_settings(std::size_t max_connections) {
 }
 
 PlatformServer::PlatformServer(BrokerApi& broker, TableViews& views, Clock& clock, Random& random,
-                               std::vector<std::string> names, const HttpSettings& settings)
+                               std::vector<std::string> names, const HttpSettings& settings, DiscoveryOptions discovery)
     : broker_(broker),
       views_(views),
       clock_(clock),
       names_(std::move(names)),
+      discovery_(std::move(discovery)),
       server_(std::make_unique<HttpServer>(
           clock, [this](const HttpRequest& request, HttpDone done) { take(request, std::move(done)); }, settings)),
       queries_(views, clock, random, server_->memory()) {}
@@ -170,16 +186,20 @@ void PlatformServer::handle(const HttpRequest& request, HttpDone done) {
   for (const std::string_view name : kUnsupportedParameters)
     if (!request.parameter(name).value_or("").empty())
       return done(http_error(400, fmt::format("Sluice does not support Consul's parameter `{}`", name)));
-  const CallerPtr caller =
-      route->is_public ? caller_named(nullptr, {}, request.peer, request.wait) : log_in(request, done);
+  const bool is_stranger = route->without_login != nullptr && lacks_login(request);
+  const bool is_public = route->is_public || is_stranger;
+  const auto handler = is_stranger ? route->without_login : route->handler;
+  const CallerPtr caller = is_public ? caller_named(nullptr, {}, request.peer, request.wait) : log_in(request, done);
   if (!caller) return;
+  if (path.starts_with("/v1/"))
+    if (auto refusal = refusal_of_datacenter(request, discovery_.datacenter)) return done(std::move(*refusal));
   // Consul redirects `/v1/kv//a` to `/v1/kv/a`.
   const std::size_t rest = std::min(path.find_first_not_of('/', route->path.size()), path.size());
-  auto dispatch = [this, route, caller, rest = path.substr(rest)](const HttpRequest& asked, HttpDone answer) {
-    PlatformCall call{asked, rest, caller, broker_, views_, queries_, clock_, std::move(answer)};
-    route->handler(call);
+  auto dispatch = [this, handler, caller, rest = path.substr(rest)](const HttpRequest& asked, HttpDone answer) {
+    PlatformCall call{asked, rest, caller, broker_, views_, queries_, clock_, discovery_, std::move(answer)};
+    handler(call);
   };
-  if (method != "GET" || route->is_public) return dispatch(request, std::move(done));
+  if (method != "GET" || is_public) return dispatch(request, std::move(done));
   handle_waiting(request, caller, std::move(dispatch), std::move(done));
 }
 

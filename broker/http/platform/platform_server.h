@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "broker/api/broker_api.h"
+#include "broker/core/registry/discovery_options.h"
 #include "broker/http/platform/queries.h"
 #include "broker/http/platform/stats.h"
 #include "broker/http/server.h"
@@ -22,7 +23,7 @@ class PlatformServer {
  public:
   /// `names` are the node's host names, which browsers may use.
   PlatformServer(BrokerApi& broker, TableViews& views, Clock& clock, Random& random, std::vector<std::string> names,
-                 const HttpSettings& settings = platform_http_settings());
+                 const HttpSettings& settings = platform_http_settings(), DiscoveryOptions discovery = {});
   ~PlatformServer() { server_.reset(); }  // the sessions own polls, which belong to queries_
   PlatformServer(const PlatformServer&) = delete;
   PlatformServer& operator=(const PlatformServer&) = delete;
@@ -38,6 +39,8 @@ class PlatformServer {
   /// In a cluster, a request waits until this node has what others have acknowledged, unless it allows stale data.
   void take(const HttpRequest& request, HttpDone done);
   void handle(const HttpRequest& request, HttpDone done);
+  /// Whether the node requires a login, and the only fault of the request is that it has no credential.
+  bool lacks_login(const HttpRequest& request);
   /// Returns the caller of a request. nullptr: the request is refused, and `done` is used.
   CallerPtr log_in(const HttpRequest& request, HttpDone& done);
   /// Calls the handler of a request that may wait. Its reply obeys the rules that hold when the wait ends.
@@ -48,6 +51,7 @@ class PlatformServer {
   TableViews& views_;
   Clock& clock_;
   const std::vector<std::string> names_;
+  const DiscoveryOptions discovery_;
   const std::shared_ptr<HttpStats> stats_ = std::make_shared<HttpStats>();  ///< writes may end after the server
   std::unique_ptr<HttpServer> server_;
   Queries queries_;

@@ -12,15 +12,15 @@
 namespace sluice::broker {
 namespace {
 
-std::string target_json(const ShownInstance& shown, const InstanceEndpoint& endpoint) {
+std::string target_json(const ShownInstance& shown, const InstanceEndpoint& endpoint, std::string_view environment) {
   const Instance& instance = shown.instance;
   std::string tags = ",";
   for (const std::string& tag : instance.tags) tags += tag + ",";
   std::map<std::string, std::string_view> labels = {
-      {"service", instance.service},     {"id", instance.id},
-      {"node", instance.node},           {"version", instance.version},
-      {"endpoint", endpoint.name},       {"tags", tags},
-      {"environment", shown.datacenter}, {"state", name_of(instance.state())}};
+      {"service", instance.service}, {"id", instance.id},
+      {"node", instance.node},       {"version", instance.version},
+      {"endpoint", endpoint.name},   {"tags", tags},
+      {"environment", environment},  {"state", name_of(instance.state())}};
   for (const auto& [name, value] : instance.meta) {
     std::string label = "meta_" + name;
     std::ranges::replace_if(label, [](unsigned char c) { return c > 'z' || std::isalnum(c) == 0; }, '_');
@@ -40,10 +40,11 @@ void get_prometheus_targets(PlatformCall& call) {
   const auto service = call.request.parameter("service");
   answer_list(call, {.id = "targets " + name,
                      .prefix = service ? instance_keys(*service) : std::string(kInstanceKeys),
-                     .add = [name](const ShownInstance& shown, JsonItems& items) {
+                     .add = [name, &environment = call.broker.rows().environment()](const ShownInstance& shown,
+                                                                                    JsonItems& items) {
                        const InstanceEndpoint* const endpoint = shown.instance.endpoint(name);
                        if (endpoint != nullptr && endpoint->port != 0 && !shown.instance.drain)
-                         items.add(target_json(shown, *endpoint));
+                         items.add(target_json(shown, *endpoint, environment));
                      }});
 }
 

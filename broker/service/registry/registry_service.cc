@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "broker/core/registry/instance_json.h"
@@ -11,6 +12,7 @@
 #include "broker/service/tables/row_checks.h"
 #include "protocol/base/log.h"
 #include "protocol/base/utf8.h"
+#include "protocol/base/words.h"
 
 namespace sluice::broker {
 namespace {
@@ -32,6 +34,22 @@ Result<std::string> key_if(const Result<void>& result, const std::string& key) {
   return result.map([&] { return key; });
 }
 
+/// The admin socket counts as loopback.
+std::string address_of(const Caller& caller) {
+  return std::string(caller.host() == "unix" ? "127.0.0.1" : caller.host());
+}
+
+/// The probes of an instance's own host follow the instance to its new host.
+InstanceCheck kept_check(InstanceCheck check, const Instance& before, const Instance& after, const Caller& caller) {
+  const bool has_moved = before.node != after.node && before.endpoints != after.endpoints;
+  if (has_moved && is_probe(check.by) && (check.probe.address == before.node || is_loopback(check.probe.address)) &&
+      after.endpoint() != nullptr && after.endpoint()->host == after.node) {
+    check.probe.address = address_of(caller);
+    check.status = CheckStatus::starting;
+  }
+  return check;
+}
+
 }  // namespace
 
 RegistryService::RegistryService(ServiceContext& context, PlatformService& platform)
@@ -46,6 +64,11 @@ RegistryService::RegistryService(ServiceContext& context, PlatformService& platf
       });
 }
 
+void RegistryService::configure(const DiscoveryOptions& options, HostResolver& resolver) {
+  hosts_.configure(options.check_networks, resolver);
+  unique_ids_ = options.unique_ids;
+}
+
 InstancePtr RegistryService::stored(const std::string& key) const {
   const Row* const row = view_.table().find(key);
   return row == nullptr ? nullptr : view_.instance(*row);
@@ -57,11 +80,22 @@ void RegistryService::add(const CallerPtr& caller, std::optional<HolderId> holde
                           InstanceDone done) {
   const auto self = context_.view.nodes().find(context_.options.node);
   const std::string advertised = self == context_.view.nodes().end() ? "" : self->second.kafka_host;
-  if (auto sound = complete_instance(held.instance, caller->host(), advertised); !sound)
+  if (auto sound = complete_instance(held.instance, address_of(*caller), advertised); !sound)
     return done(fail(sound.error()));
+  if (auto room = hosts_.check_room(holder); !room) return done(fail(room.error()));
   if (holder) holders_.open(*holder);
-  const std::string key = held.instance.key();
-  const auto asked = std::make_shared<const Registration>(Registration{caller, holder, std::move(held), key});
+  Instance instance = std::exchange(held.instance, {});
+  Registration asked{caller, holder, std::move(held), instance.key()};
+  hosts_.place(holder, std::move(instance), address_of(*caller),
+               [this, asked = std::move(asked), done = std::move(done)](Result<Instance> placed) mutable {
+                 if (!placed) return done(fail(placed.error()));
+                 asked.held.instance = std::move(*placed);
+                 write_registration(std::move(asked), std::move(done));
+               });
+}
+
+void RegistryService::write_registration(Registration registration, InstanceDone done) {
+  const auto asked = std::make_shared<const Registration>(std::move(registration));
   writes_.add({[this, asked](InstanceDraft& draft) { return draft_registration(draft, *asked); },
                [this, asked, done = std::move(done)](const Result<void>& result) mutable {
                  claims_.erase(asked->key);
@@ -70,21 +104,47 @@ void RegistryService::add(const CallerPtr& caller, std::optional<HolderId> holde
                }});
 }
 
+/// In Consul's API the id alone names an instance of a node. With unique ids it names one of all nodes.
+std::vector<InstancePtr> RegistryService::replaced_by(const InstanceDraft& draft, const Registration& asked) const {
+  const Instance& instance = asked.held.instance;
+  if (asked.holder || instance.external) return {};
+  std::set<std::string> keys;
+  for (const Row* const row : unique_ids_ ? view_.rows_with_id(instance.id) : view_.rows_of(instance.node, instance.id))
+    keys.insert(row->key);
+  if (unique_ids_)
+    for (const auto& [key, token] : claims_)
+      if (instance_name(key).id == instance.id) keys.insert(key);
+  keys.erase(asked.key);
+  std::vector<InstancePtr> replaced;
+  for (const std::string& key : keys)
+    if (InstancePtr other = draft.find(key);
+        other && holders_.find(key) == nullptr && (!unique_ids_ || other->is_of_consul()) &&
+        context_.auth.access_of(asked.caller->login)
+            .allows({Resource::service, Operation::serve}, instance_name(key).service))
+      replaced.push_back(std::move(other));
+  return replaced;
+}
+
 Result<void> RegistryService::draft_registration(InstanceDraft& draft, const Registration& asked) {
   const InstanceHolders::Hold* const hold = holders_.find(asked.key);
   if (asked.held.resumes && hold != nullptr && hold->token != asked.held.token)
     return fail(Errc::in_use, "a newer registration has the same service, host and id");
   Instance instance = asked.held.instance;
   if (const ServiceSummary* const service = view_.service(instance.service)) instance.service = service->name;
-  if (const InstancePtr before = draft.find(asked.key)) {
+  const std::vector<InstancePtr> replaced = replaced_by(draft, asked);
+  InstancePtr before = draft.find(asked.key);
+  for (const InstancePtr& other : replaced)
+    if (!before && same_word(other->service, instance.service)) before = other;
+  if (before) {
     if (is_drained_by_others(*before)) instance.drain = before->drain;
     const bool keeps_checks = asked.held.keeps_checks && instance.checks.empty();
     for (const InstanceCheck& old : before->checks) {
       if (old.by == CheckKind::connection) continue;
-      if (keeps_checks) instance.checks.push_back(old);
+      if (keeps_checks) instance.checks.push_back(kept_check(old, *before, instance, *asked.caller));
       // A program that has a new connection may be a new process, which has to pass its check first.
       const auto same = std::ranges::find(instance.checks, old.id, &InstanceCheck::id);
-      if (same != instance.checks.end() && same->by == old.by && (!asked.holder || asked.held.resumes))
+      if (same != instance.checks.end() && same->by == old.by && same->probe.address == old.probe.address &&
+          (!asked.holder || asked.held.resumes))
         same->status = old.status;
     }
     note_collision(*before, instance);
@@ -92,13 +152,7 @@ Result<void> RegistryService::draft_registration(InstanceDraft& draft, const Reg
   const RowAttributes attributes = attributes_of(*asked.caller);
   if (auto put = draft.put(instance, with_reason(attributes, "registered")); !put) return put;
   claims_[asked.key] = asked.held.token;
-  // In Consul's API the id alone names an instance of a node.
-  if (!asked.holder && !instance.external)
-    for (const Row* const other : view_.rows_of(instance.node, instance.id))
-      if (other->key != asked.key && holders_.find(other->key) == nullptr &&
-          context_.auth.access_of(asked.caller->login)
-              .allows({Resource::service, Operation::serve}, instance_name(other->key).service))
-        draft.remove(other->key, with_reason(attributes, "left"));
+  for (const InstancePtr& other : replaced) draft.remove(other->key(), with_reason(attributes, "left"));
   return {};
 }
 
@@ -136,13 +190,15 @@ void RegistryService::change(const CallerPtr& caller, std::optional<HolderId> ho
                              InstanceDone done) {
   if (change.reason.size() > kMostReasonBytes)
     return done(fail(Errc::too_large, fmt::format("a reason has at most {} bytes", kMostReasonBytes)));
+  if (auto room = hosts_.check_room(holder); !room) return done(fail(room.error()));
   std::string key = change.key;
-  writes_.add({[this, caller, holder, change = std::move(change)](InstanceDraft& draft) {
-                 return draft_change(draft, *caller, holder, change);
-               },
-               [key = std::move(key), done = std::move(done)](const Result<void>& result) mutable {
-                 done(key_if(result, key));
-               }});
+  InstanceWrites::Edit edit{[this, caller, holder, change = std::move(change)](InstanceDraft& draft) {
+                              return draft_change(draft, *caller, holder, change);
+                            },
+                            [key = std::move(key), done = std::move(done)](const Result<void>& result) mutable {
+                              done(key_if(result, key));
+                            }};
+  hosts_.in_turn(holder, [this, edit = std::move(edit)]() mutable { writes_.add(std::move(edit)); });
 }
 
 Result<void> RegistryService::draft_change(InstanceDraft& draft, const Caller& caller, std::optional<HolderId> holder,
@@ -295,14 +351,15 @@ void RegistryService::advance() {
   if (const auto next = leases_.next_due()) advance_at(*next);
 }
 
-/// The node that has to run a probe of a loopback address. nullptr: any node can run the probe.
+/// The node on the caller's machine runs a probe, because the address may mean another host elsewhere.
+/// nullptr: any node can run the probe.
 const NodeInfo* RegistryService::home_of(const Instance& instance, const InstanceCheck& check) const {
   const std::string& address = check.probe.address;
-  if (!signs_.wanted() || (!address.starts_with("127.") && address != "::1")) return nullptr;
+  if (!signs_.wanted() || (!is_loopback(address) && address == instance.node)) return nullptr;
   static const NodeInfo gone{};
   for (const auto& [id, node] : context_.view.nodes())
-    if (node_of(address, node.kafka_host) == instance.node) return &node;
-  return &gone;
+    if (node_of(is_loopback(instance.node) ? instance.node : "::1", node.kafka_host) == instance.node) return &node;
+  return is_loopback(address) ? &gone : nullptr;
 }
 
 void RegistryService::run_probe(LeaseBook::DueProbe probe) {
@@ -313,10 +370,17 @@ void RegistryService::run_probe(LeaseBook::DueProbe probe) {
     return leases_.probed(probe, CheckStatus::suspect, "the node that runs this check is down", now());
   if (home != nullptr ? home->id != context_.options.node : !leases_.decides())
     return leases_.probed(probe, std::nullopt, {}, now());
-  prober_->probe(check, [this, probe = std::move(probe)](ProbeResult result) {
+  auto done = [this, probe = std::move(probe)](ProbeResult result) {
     leases_.probed(probe, result.status, std::move(result.output), now());
     advance_at(now());
-  });
+  };
+  hosts_.locate(check.probe.address,
+                [this, located = check, done = std::move(done)](Result<std::string> address) mutable {
+                  if (prober_ == nullptr) return done({});
+                  if (!address) return done({CheckStatus::critical, address.error().message});
+                  located.probe.address = std::move(*address);
+                  prober_->probe(located, std::move(done));
+                });
 }
 
 void RegistryService::write_state(std::string key, InstanceDone done) {

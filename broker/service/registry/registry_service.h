@@ -14,8 +14,10 @@
 #include <optional>
 
 #include "broker/api/registry_stats.h"
+#include "broker/core/registry/discovery_options.h"
 #include "broker/core/registry/lease_book.h"
 #include "broker/service/registry/instance_holders.h"
+#include "broker/service/registry/instance_hosts.h"
 #include "broker/service/registry/instance_writes.h"
 #include "broker/service/registry/lease_signs.h"
 #include "protocol/base/line_budget.h"
@@ -31,6 +33,8 @@ class RegistryService final : public InstanceKeeper {
   RegistryService(const RegistryService&) = delete;
   RegistryService& operator=(const RegistryService&) = delete;
 
+  /// The resolver has to live while calls come, and must not outlive this object.
+  void configure(const DiscoveryOptions& options, HostResolver& resolver);
   /// Clients can reach the node from now on, so leases may expire. The prober has to live until stop().
   void begin(Prober& prober);
   /// Clients can't renew their leases any more, so none expires.
@@ -66,6 +70,8 @@ class RegistryService final : public InstanceKeeper {
   };
   SteadyTime now() const { return context_.clock.steady(); }
   InstancePtr stored(const std::string& key) const;
+  void write_registration(Registration registration, InstanceDone done);
+  std::vector<InstancePtr> replaced_by(const InstanceDraft& draft, const Registration& asked) const;
   Result<void> draft_registration(InstanceDraft& draft, const Registration& asked);
   void note_collision(const Instance& before, const Instance& after);
   void registered(const Registration& asked);
@@ -82,6 +88,8 @@ class RegistryService final : public InstanceKeeper {
   const RegistryView& view_;
   InstanceWrites writes_;
   InstanceHolders holders_;
+  InstanceHosts hosts_{context_.clock};
+  bool unique_ids_ = false;
   std::map<std::string, std::uint64_t> claims_;  ///< the tokens of the registrations in the current write, by key
   LeaseBook leases_;
   LeaseSigns signs_{context_};

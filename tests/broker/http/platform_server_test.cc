@@ -17,9 +17,11 @@ using namespace std::chrono_literals;
 
 /// A view that the test writes to.
 struct WrittenViews final : TableViews {
-  bool may_lag() const override { return false; }
-  void catch_up(UniqueFunction<void(Result<void>)> done) override { done({}); }
-  bool has_leader() const override { return true; }
+  bool may_lag() const override { return in_cluster; }
+  void catch_up(UniqueFunction<void(Result<void>)> done) override {
+    has_majority ? done({}) : done(fail(Errc::not_ready, "no majority"));
+  }
+  bool has_leader() const override { return is_led; }
   const TableView& table(const CallerPtr&, std::string_view) const override { return view; }
   const RegistryView& registry(const CallerPtr&) const override { return instances; }
   std::string_view check_output(const Row&, std::size_t) const override { return {}; }
@@ -38,6 +40,7 @@ struct WrittenViews final : TableViews {
     return std::ranges::count_if(watches, [](const auto& one) { return !one.second.expired(); });
   }
 
+  bool in_cluster = false, is_led = true, has_majority = true;
   TableState state{std::string(kConfigTable), table_limits(kConfigTable)};
   TableView view;
   RegistryView instances{view};
@@ -52,7 +55,8 @@ class PlatformServerTest : public ::testing::Test {
     set_log_sink(nullptr, LogLevel::off);
     HttpSettings settings = platform_http_settings(kConnections);
     settings.max_bytes_in_flight = kMemory;
-    platform_.emplace(broker_, views_, clock_, random_, std::vector<std::string>{}, settings);
+    platform_.emplace(broker_, views_, clock_, random_, std::vector<std::string>{}, settings,
+                      DiscoveryOptions{{"prod"}});
     auto listener = network_.listen(kServer, "broker.test");
     port_ = listener->port();
     platform_->server().listen(std::move(listener));
@@ -130,6 +134,21 @@ TEST_F(PlatformServerTest, OnlyTheCurrentIndexWaitsAndOnlyAChangeOfItsResponseEn
   EXPECT_TRUE(keys->got().starts_with("HTTP/1.1 404 "));
   EXPECT_EQ(index_in(keys->got()), 5);
   EXPECT_EQ(views_.watch_count(), 0);
+}
+
+TEST_F(PlatformServerTest, AWaitOutlastsAnElectionAndEndsWithTheMajority) {
+  views_.in_cluster = true;
+  views_.put("a", "1");
+  const auto usual = getting("/v1/kv/a?index=2"), brief = getting("/v1/kv/a?index=2&wait=1s");
+  const auto stale = getting("/v1/kv/a?index=2&stale");
+  views_.is_led = false;
+  run(2s);
+  EXPECT_EQ(usual->got() + brief->got(), "");
+  views_.has_majority = false;
+  run(200ms);
+  EXPECT_TRUE(usual->got().starts_with("HTTP/1.1 503 ")) << usual->got();
+  EXPECT_TRUE(brief->got().starts_with("HTTP/1.1 503 ")) << brief->got();
+  EXPECT_EQ(stale->got(), "");
 }
 
 TEST_F(PlatformServerTest, AWaitEndsAtMostASixteenthLate) {

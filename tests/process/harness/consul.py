@@ -1,6 +1,8 @@
 """A plain client of the broker's HTTP address, and a test case with such a broker."""
 import http.client
 import json
+import re
+import subprocess
 
 from broker import wait_until
 from cli import LIMIT_S, CliTest
@@ -16,11 +18,12 @@ class Response:
 
 
 class Consul:
-    def __init__(self, broker, source="127.0.0.1"):
+    def __init__(self, broker, source="127.0.0.1", token=""):
+        self.login = {"X-Consul-Token": token} if token else {}
         self.connection = http.client.HTTPConnection(broker.http_address, timeout=LIMIT_S, source_address=(source, 0))
 
     def send(self, method, target, body=None, **headers):
-        self.connection.request(method, target, body, {name.replace("_", "-"): value for name, value in headers.items()})
+        self.connection.request(method, target, body, self.login | {name.replace("_", "-"): value for name, value in headers.items()})
 
     def receive(self):
         return Response(self.connection.getresponse())
@@ -54,6 +57,16 @@ class ConfigTest(CliTest):
         client = Consul(self.node, source)
         self.addCleanup(client.close)
         return client
+
+    def dig(self, *words):
+        host, port = self.node.dns_address.split(":")
+        return subprocess.run(["dig", f"@{host}", "-p", port, "+time=30", *words], capture_output=True, text=True, check=True).stdout
+
+    def short(self, *words):
+        return self.dig("+short", *words).splitlines()
+
+    def code(self, *words):
+        return re.search(r"status: (\w+)", self.dig(*words))[1]
 
     def states(self, service):
         """The state of each instance, by its id."""

@@ -10,6 +10,7 @@ REGISTRATION = json.dumps({"Name": SERVICE, "ID": "first", "Port": 80, "Check": 
 READ, ALTER = Need("read", "config", FORBIDDEN), Need("alter", "config", FORBIDDEN)
 SERVE, CALL, LISTED = Need("serve", "service", FORBIDDEN), Need("call", "service", FORBIDDEN), to_look_up(LEFT_OUT)
 PUBLIC = {"GET /.well-known/openid-configuration", "GET /oauth2/jwks.json", "POST /oauth2/token"}
+OF_HEALTH_PAGES = {"GET /v1/status/leader", "GET /v1/catalog/services"}
 
 
 def row(route, rest, needs, body=None, shows="", hidden=(), **more):
@@ -82,10 +83,19 @@ class HttpRights(RightsTest):
         for route in sorted(routes()):
             with self.subTest(route):
                 response = client.ask(*route.split())
-                if route in PUBLIC:
+                if route in PUBLIC | OF_HEALTH_PAGES:
                     self.assertEqual(response.status, 200 if route.startswith("GET") else 400)
                 else:
                     self.assertEqual((response.status, "WWW-Authenticate" in response.headers), (401, True))
+
+    def test_a_health_page_without_a_token_learns_of_no_service(self):
+        self.root_http, client = self.http("root"), self.http(None)
+        before = client.get("/v1/catalog/services")
+        register(self)
+        after = client.get(f"/v1/catalog/services?index={before.index}&wait=10ms", X_Consul_Token="")
+        self.assertEqual((after.status, after.json(), after.index), (200, {}, before.index))
+        self.assertEqual(client.get("/v1/status/leader").json(), self.root_http.get("/v1/status/leader").json())
+        self.assertEqual(client.get("/v1/catalog/services", X_Consul_Token="wrong").status, 401)
 
     def test_settings_and_services(self):
         self.root_http = self.http("root")
