@@ -2,7 +2,7 @@
 
 A program gets the broker's HTTP address and a port. It registers as `orders`, follows that service and the setting
 config/orders/greeting, and serves three paths: /port, /known (what it has found) and /call (the port of an instance
-that it has called).
+that it has called). On a guarded node, CONSUL_HTTP_TOKEN has the secret of the user `orders`.
 """
 import contextlib
 import itertools
@@ -16,9 +16,11 @@ import time
 import urllib.request
 
 from broker import spawn, wait_until
+from cli import binary
 from consul import Consul
 
 BROKER = {"http.listen": "127.0.0.1:0", "dns.listen": "127.0.0.1:0"}
+POSTURES = ("open", "guarded")
 LIMIT_S = 240
 STEPS = ["find each other", "follow a setting", "the broker is killed", "an instance is killed"]
 NOT_RUN = "not run"
@@ -46,8 +48,17 @@ def fetch(port, path):
 class Trial:
     def __init__(self, node):
         self.node, self.processes, self.results, self.remark = node, [], dict.fromkeys(STEPS, NOT_RUN), ""
+        self.token = self.operators_token = ""
+
+    def user(self, *words):
+        """Adds a user to a guarded node, and returns its secret. An open node needs none."""
+        if self.node.settings.get("auth.new_directory") != "guarded":
+            return ""
+        said = subprocess.run([binary(), "--broker", self.node.data, "auth", "user", "add", *words], capture_output=True, text=True, check=True)
+        return re.search(r"slu_[^@\s]+", said.stdout)[0]
 
     def __enter__(self):
+        self.token, self.operators_token = self.user("orders", "--serve", "orders", "--call", "orders"), self.user("operator", "--admin")
         self.set_greeting("hello")
         return self
 
@@ -59,14 +70,14 @@ class Trial:
 
     def start(self, *command):
         with open(self.node.directory / f"program-{len(self.processes)}", "wb") as log:
-            self.processes.append(spawn(["sh", "-c", 'exec "$@" >&2', "sh", *map(str, command)], log))
+            self.processes.append(spawn(["env", *([f"CONSUL_HTTP_TOKEN={self.token}"] if self.token else []), "sh", "-c", 'exec "$@" >&2', "sh", *map(str, command)], log))
         return self.processes[-1]
 
     def said(self):
         return "\n".join(path.read_text(errors="replace")[-2500:] for path in sorted(self.node.directory.glob("program-*")))
 
     def consul(self):
-        return contextlib.closing(Consul(self.node))
+        return contextlib.closing(Consul(self.node, token=self.operators_token))
 
     def set_greeting(self, text):
         with self.consul() as consul:
@@ -152,7 +163,9 @@ def two_programs(trial, command):
 def one_check(trial, command):
     """A program that checks the calls of a tool, and ends."""
     with trial.step(0):
-        done = subprocess.run([*command, trial.node.http_address, "checks"], capture_output=True, text=True, timeout=LIMIT_S)
+        token = trial.user("proxy", "--serve", "web", "--serve", "fabio", "--call", "web", "--read-keys", "fabio/>", "--write-keys", "fabio/>")
+        done = subprocess.run([*command, trial.node.http_address, "checks"], capture_output=True, text=True, timeout=LIMIT_S,
+                              env=os.environ | {"CONSUL_HTTP_TOKEN": token})
         assert done.returncode == 0, done.stderr
     trial.results |= dict.fromkeys(STEPS[1:], "")
 
@@ -174,7 +187,7 @@ def reader(trial, tool):
         (trial.node.directory / host).mkdir()
         (trial.node.directory / host / "port").write_text(str(port))
         servers.append(trial.start("python3", "-m", "http.server", "-b", host, "-d", trial.node.directory / host, ports[0]))
-        with contextlib.closing(Consul(trial.node, host)) as consul:
+        with contextlib.closing(Consul(trial.node, host, trial.token)) as consul:
             consul.register("orders", Port=ports[0], Check={"TCP": f"{host}:{ports[0]}", "Interval": "1s"})
     count = tool(trial, ports[0])
     with trial.step(0):
@@ -222,6 +235,8 @@ def prometheus(trial, _, program, folder):
     """The last word of `program` is the way to discover. Targets that are down stay in the list, so a rule leaves them out."""
     port, address = free_port(), trial.node.http_address
     source = {"server": address} if program[-1] == "consul_sd" else {"url": f"http://{address}/prometheus/sd"}
+    if trial.token:
+        source |= {"token": trial.token} if program[-1] == "consul_sd" else {"authorization": {"type": "Bearer", "credentials": trial.token}}
     job = {"job_name": "orders", f"{program[-1]}_configs": [source | {"refresh_interval": "1s"}],
            "relabel_configs": [{"source_labels": ["__meta_consul_health", "__meta_sluice_state"], "regex": "passing;|;up", "action": "keep"}]}
     (folder / "in").write_text(json.dumps({"scrape_configs": [job]}))
@@ -274,7 +289,8 @@ def dig(trial, _, program, _folder):
 @tool()
 def curl(trial, _, program, _folder):
     def count():
-        done = subprocess.run([*program, "-sf", f"{trial.node.http_address}/v1/health/service/orders?passing"], capture_output=True)
+        done = subprocess.run([*program, "-sf", "-H", f"X-Consul-Token: {trial.token}", f"{trial.node.http_address}/v1/health/service/orders?passing"],
+                              capture_output=True)
         return len(json.loads(done.stdout)) if done.returncode == 0 else None
     return count
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log"
 	"net/http"
+	"os"
 	"slices"
 	"time"
 
@@ -20,7 +21,9 @@ func expect(holds bool, what string) {
 
 // strictly decodes a response, and refuses fields that the type does not have.
 func strictly[T any](address, path string) {
-	answer := must(http.Get("http://" + address + "/v1/" + path))
+	request := must(http.NewRequest("GET", "http://"+address+"/v1/"+path, nil))
+	request.Header.Set("X-Consul-Token", os.Getenv("CONSUL_HTTP_TOKEN"))
+	answer := must(http.DefaultClient.Do(request))
 	defer answer.Body.Close()
 	decoder := json.NewDecoder(answer.Body)
 	decoder.DisallowUnknownFields()

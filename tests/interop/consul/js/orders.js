@@ -4,7 +4,7 @@ import Consul from "consul";
 
 const [host, consulPort] = process.argv[2].split(":");
 const port = Number(process.argv[3]);
-const consul = new Consul({ host, port: Number(consulPort) });
+const consul = new Consul({ host, port: Number(consulPort), defaults: { token: process.env.CONSUL_HTTP_TOKEN } });
 const known = { ports: [], setting: "" };
 
 function follow(method, options, take) {

@@ -20,6 +20,7 @@ def repeat(step):
     """Runs `step(client, index)` for ever. It returns the next index."""
     def run():
         client, index = consul.Consul(HOST, int(CONSUL_PORT)), None
+        client.http.session.headers["X-Consul-Token"] = client.token  # python3-consul leaves it out of heartbeats
         while True:
             try:
                 index = step(client, index)
