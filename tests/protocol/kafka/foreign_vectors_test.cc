@@ -160,7 +160,7 @@ TEST(ForeignVectors, RecordsAreSlicesOfTheFrameThatKeepItAlive) {
     EXPECT_GE(records.pieces[0].data(), frame.data());
     EXPECT_LE(records.pieces[0].data() + records.pieces[0].size(), frame.data() + frame.size());
   }
-  EXPECT_EQ(looked_at, 14) << "Fetch 4 to 17";
+  EXPECT_EQ(looked_at, 15) << "Fetch 4 to 18";
 }
 
 }  // namespace
