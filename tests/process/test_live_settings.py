@@ -43,7 +43,7 @@ class LiveSettingsTest(NodesTest):
 
 class Defaults(LiveSettingsTest):
     def defaults(self, *words):
-        return self.ok("topic", "defaults", *words)
+        return self.ok("cluster", "defaults", *words)
 
     def test_topics_follow_unless_they_have_their_own_value(self):
         def produce():
@@ -71,7 +71,7 @@ class Defaults(LiveSettingsTest):
         self.topic("t")
         self.topic("memory", "--set", "storage=memory")
         clients.produce(self.node, "t", [b"x" * 900_000] * 4)
-        self.refused("topic", "defaults", "--set", "log.retention.bytes=1", says=["--yes"])
+        self.refused("cluster", "defaults", "--set", "log.retention.bytes=1", says=["--yes"])
         self.defaults("--set", "retention.bytes=1", "--yes")
         wait_until(lambda: clients.watermarks(self.node, "t")[0] > 0, "old records are deleted")
         self.assertEqual(self.described(TOPIC, "t")["segment.bytes"], ("1", OF_CLUSTER))
@@ -87,8 +87,8 @@ class Defaults(LiveSettingsTest):
         self.assertEqual(self.alter(BROKER, "", good, validate=True), 0)
         self.assertEqual(self.alter(BROKER, "", ("log.retention.ms", DELETE, None), ("no.such", DELETE, None)), 0)
         self.defaults("--set", "retention.ms=1", "--dry-run")
-        self.refused("topic", "defaults", "--set", "log.retention.hours=1", says=["log.retention.ms"])
-        self.refused("topic", "defaults", "--set", "retention.ms", status=2, says=["NAME=VALUE"])
+        self.refused("cluster", "defaults", "--set", "log.retention.hours=1", says=["log.retention.ms"])
+        self.refused("cluster", "defaults", "--set", "retention.ms", status=2, says=["NAME=VALUE"])
         self.assertEqual((self.described(BROKER, ""), self.needs()), ({}, []))
         self.assertEqual((self.alter(BROKER, "", good), self.needs()), (0, ["defaults"]))
 
@@ -121,7 +121,7 @@ class Defaults(LiveSettingsTest):
             return {one["settings"][0]["value"] for one in told}
         self.defaults("--set", "retention.ms=9999999999", "--set", "min.insync.replicas=2")
         self.assertEqual(values(), {"9999999999"})
-        self.start("topic", "defaults", "--set", "retention.ms=-1")
+        self.start("cluster", "defaults", "--set", "retention.ms=-1")
         wait_until(lambda: self.described(BROKER, "")["log.retention.ms"][0] == "-1", "the default is stored")
         first.kill()
         wait_until(lambda: values() == {"-1"}, "all topics follow")

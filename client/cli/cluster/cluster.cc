@@ -250,8 +250,9 @@ Command cluster_verbs(Session& session) {
 
   Command family;
   family.name = "cluster";
-  family.summary = "grow from one node to three, and see how they are";
-  family.commands = {std::move(status), std::move(invite), std::move(join), std::move(upgrade)};
+  family.summary = "grow to three nodes, see how they are, and set defaults for topics";
+  family.commands = {std::move(status), std::move(invite), std::move(join), std::move(upgrade),
+                     cluster_defaults_verb(session)};
   family.foreign = {{"info", "`sluice cluster status` shows the nodes, and `sluice status` tells how one of them is"}};
   family.examples = {{"sluice cluster status", "the nodes and their copies"}};
   return family;

@@ -1,12 +1,11 @@
-// `sluice topic defaults`: shows and changes the settings of topics that have no value of their own.
-#include "broker/core/topic_defaults.h"
-
+// `sluice cluster defaults`: shows and changes the settings of topics that have no value of their own.
 #include <fmt/core.h>
 
 #include <cstdlib>
 #include <memory>
 #include <nlohmann/json.hpp>
 
+#include "broker/core/topic_defaults.h"
 #include "client/cli/base/output.h"
 #include "client/cli/verbs.h"
 
@@ -55,6 +54,7 @@ int run_defaults(Session& session, const DefaultsOptions& given) {
     changes.push_back({text.substr(0, equals), text.substr(equals + 1)});
   }
   for (const std::string& name : given.unset) changes.push_back({name, std::nullopt});
+  session.administers = true;
   const auto client = session.connect();
   if (!client) return kFailed;
   const Admin admin = client->admin();
@@ -78,7 +78,7 @@ int run_defaults(Session& session, const DefaultsOptions& given) {
 
 }  // namespace
 
-Command topic_defaults_verb(Session& session) {
+Command cluster_defaults_verb(Session& session) {
   auto given = std::make_shared<DefaultsOptions>();
   Command verb;
   verb.name = "defaults";
@@ -92,8 +92,8 @@ Command topic_defaults_verb(Session& session) {
       {"--dry-run", "", "only say whether they could be changed", &given->dry_run},
       known_as("-y", {"--yes", "", "do not ask", &given->yes}),
       output_flag(given->output)};
-  verb.examples = {{"sluice topic defaults", "what can be set"},
-                   {"sluice topic defaults --set retention.ms=2592000000", "keep records for 30 days"}};
+  verb.examples = {{"sluice cluster defaults", "what can be set"},
+                   {"sluice cluster defaults --set retention.ms=2592000000", "keep records for 30 days"}};
   verb.run = [given, &session] { return run_defaults(session, *given); };
   return verb;
 }
