@@ -62,8 +62,10 @@ bool same_topic(const TopicRef& a, const TopicRef& b) { return &a == &b || (a.id
 kafka::FetchResponse to_reply(const FetchPlan& plan, Isolation isolation, std::vector<FetchPartResult> results,
                               KafkaCall& call) {
   CHECK(results.size() == plan.parts.size(), "one result a part");
-  if (!results.empty() && call.take_outdated_nodes())
+  if (!results.empty() && call.take_outdated_nodes()) {
+    results.front() = {};  // librdkafka overlooks an error if it has reached the high watermark
     results.front().error = Error{Errc::not_leader, "the cluster has new nodes"};
+  }
   kafka::FetchResponse response;
   FetchSessions::Reply reply = call.fetch_sessions()->reply(plan, call.now());
   response.error_code = reply.error();
