@@ -126,12 +126,15 @@ void GroupLog::count_applied(std::size_t bytes) {
 }
 
 GroupReplicas GroupLog::replicas(Millis heard_within) const {
+  const auto needs_copy = [this](LogIndex has) {
+    return has < applied_ && (raft_.term_at(has) == Term() || !context_.journal.position(group_, has.next()));
+  };
   const auto is_in_sync = [&](NodeId node) {
     const auto answered = answered_.find(node);
     const LogIndex has = raft_.acknowledged_by(node).value_or(LogIndex());
     return answered != answered_.end() && now() - answered->second <= heard_within &&
            has >= std::max(raft_.configuration_index(), in_sync_from_) &&
-           has.plus(context_.raft_options.max_uncommitted_entries) >= last_index();
+           has.plus(context_.raft_options.max_uncommitted_entries) >= last_index() && !needs_copy(has);
   };
   RaftConfiguration servers = members();
   std::ranges::sort(servers, {}, &RaftServer::id);

@@ -33,7 +33,12 @@ bool has_parted(const PartitionState& earlier, const PartitionState& later) {
 }  // namespace
 
 Copier::Copier(Replica& replica, ReplicaContext& context, AskForCopy& ask, GroupLog::Offer offer)
-    : replica_(replica), context_(context), ask_(ask), source_(offer.leader), last_index_(replica.log().last_index()) {
+    : replica_(replica),
+      context_(context),
+      ask_(ask),
+      source_(offer.leader),
+      leader_(offer.leader),
+      last_index_(replica.log().last_index()) {
   checkpoint_.snapshot = std::move(offer.checkpoint);
   log_info("group {} copies a checkpoint of node {}: its log ends at {}, and that node's begins behind {}",
            group().value, source_.value, last_index_.value, checkpoint_.snapshot.last_index.value);
@@ -66,6 +71,11 @@ bool Copier::step() {
     return true;
   }
   if (abandoned_ || stage_ == Stage::closing) return close();
+  // A leader hands over when its disk hangs, and then its answer does not come.
+  if (const NodeId leader = log.leader(); leader != NodeId() && std::exchange(leader_, leader) != leader) {
+    follows_leader_ = true;
+    if (leader != source_) asks_ = false;
+  }
   if (waits_) return false;
   switch (stage_) {
     case Stage::applying:
@@ -97,8 +107,8 @@ void Copier::ask(CopyQuestion question) {
   question.max_bytes = context_.journal_is_shared() ? kCopiedBesideOthers : kMostCopiedAtOnce;
   asks_ = true;
   asked_at_ = context_.clock.steady();
-  ask_(source_, question, [this, alive = std::weak_ptr(alive_)](Result<CopyAnswer> answer) {
-    if (alive.expired()) return;
+  ask_(source_, question, [this, alive = std::weak_ptr(alive_), number = ++questions_](Result<CopyAnswer> answer) {
+    if (alive.expired() || !asks_ || number != questions_) return;
     asks_ = false;
     answer_ = std::move(answer);
     context_.wake();

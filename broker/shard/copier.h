@@ -80,8 +80,9 @@ class Copier {
   Replica& replica_;
   ReplicaContext& context_;
   AskForCopy& ask_;
-  NodeId source_;
-  bool follows_leader_ = true;  ///< until a source has failed
+  NodeId source_, leader_;
+  std::uint64_t questions_ = 0;  ///< only the answer to the last one counts
+  bool follows_leader_ = true;   ///< until a source has failed
   std::optional<SteadyTime> fails_since_;
   Stage stage_ = Stage::applying;
   std::optional<Outcome> outcome_;

@@ -54,6 +54,7 @@ TEST(ShardMembers, ASecondServerWaitsUntilACheckpointCoversAllDirectWrites) {
 TEST(ShardMembers, AReplicaThatLacksManyBytesIsNotInSync) {
   ShardMachine m;
   m.members = with_standby();
+  m.journal_bytes = 64U << 20;
   ASSERT_TRUE(m.start());
   m.shard().connect_peers([](RaftGroupId, const RaftMessage&) {}, {});
   m.create();
