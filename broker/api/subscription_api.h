@@ -25,6 +25,12 @@ namespace sluice::broker {
 inline constexpr std::int64_t kMostCredit = std::int64_t{1} << 40;
 
 enum class StartAt : std::uint8_t { start, end, offset, time };
+/// The records of all epochs up to `epoch` end at `offset`. A reader that has got further in one of them has read lost records.
+struct RecoveredEnd {
+  LeaderEpoch epoch{-1};
+  Offset offset{-1};
+};
+
 struct StartPosition {
   StartAt at = StartAt::end;
   std::int64_t value = 0;   ///< an offset or a time in ms
@@ -42,6 +48,7 @@ struct GroupPosition {
   PartitionId partition;
   Offset offset;                       ///< all records below went to some member
   std::vector<OffsetRange> unclaimed;  ///< except these: this member had them, and gives them back
+  LeaderEpoch read_in{-1};             ///< as in StartPosition
 };
 
 struct SubscribeRequest {
@@ -83,6 +90,7 @@ struct SubscribedPartition {
   LeaderEpoch leader_epoch{-1};
   Offset high_watermark{0};
   bool memory = false;  ///< the topic is a memory topic
+  RecoveredEnd recovered = {};
 };
 
 struct Delivery {

@@ -12,6 +12,9 @@
 
 namespace sluice::broker {
 
+/// A recovery raises the epochs by the age of the data in seconds, plus these of a day.
+inline constexpr std::int32_t kLeastEpochLeap = 86'400;
+
 struct EpochStart {
   LeaderEpoch epoch;
   Offset start;

@@ -42,6 +42,11 @@ class TableState {
   /// Errors: conflict if an expectation did not hold (the message names the key and its current revision),
   /// limit_reached, too_large, invalid_argument (no rows, the same row twice, or wrong attributes).
   Result<std::uint64_t> apply(const WriteTableCommand& command, std::int64_t time_ms = 0);
+  /// Leaves out revisions that a lost history may have used. Readers at any earlier one must load all rows again.
+  void skip_revisions(std::uint64_t count) {
+    revision_ += count;
+    removed_.forget(revision_);
+  }
   /// The part of `command` that apply() would write at the moment.
   WriteTableCommand without_same(const WriteTableCommand& command) const;
 

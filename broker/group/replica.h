@@ -56,6 +56,8 @@ class Replica final : private GroupLog::Events {
   /// That was all. Errors: corrupt (entries are missing behind the checkpoint).
   Result<void> recovered() const { return log_.recovered(); }
   GroupLog::Unapplied force_alone(std::uint64_t more_terms) { return log_.force_alone(more_terms); }
+  /// For a recovery. No entry says so: this must be the only replica, and a whole checkpoint must follow.
+  void skip_revisions(std::uint64_t count) { tables_.skip_revisions(count); }
   /// The hard state to make durable before start().
   HardState start_state() const { return log_.start_state(); }
   Result<void> start();

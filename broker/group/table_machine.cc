@@ -18,6 +18,11 @@ void TableMachine::add(std::string_view name) {
   if (group_.capture) group_.partitions[feed]->captured = group_.capture->number();
 }
 
+void TableMachine::skip_revisions(std::uint64_t count) {
+  for (auto& [name, table] : tables_)
+    if (is_platform_table(name)) table.skip_revisions(count);
+}
+
 const TableState* TableMachine::find(std::string_view name) const {
   const auto it = tables_.find(name);
   return it == tables_.end() ? nullptr : &it->second;

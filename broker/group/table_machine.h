@@ -20,6 +20,8 @@ class TableMachine final : public StateMachine {
   void add(std::string_view name);
   /// nullptr: the group has no such table.
   const TableState* find(std::string_view name) const;
+  /// Of the platform's tables.
+  void skip_revisions(std::uint64_t count);
 
   /// The revision of each row, by table and key.
   using Revisions = std::map<std::pair<std::string, std::string>, std::uint64_t>;

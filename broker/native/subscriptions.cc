@@ -75,6 +75,7 @@ Result<std::vector<GroupPosition>> read_known(const native::pb::Subscribe& asked
     if (told.offset() < 0)
       return fail(Errc::invalid_argument, fmt::format("SUBSCRIBE: a group can't be at offset {}", told.offset()));
     GroupPosition& position = known.emplace_back(GroupPosition{{topic->id, *partition}, Offset(told.offset()), {}});
+    if (told.has_read_in_epoch()) position.read_in = LeaderEpoch(told.read_in_epoch());
     for (const native::pb::OffsetRange& one : told.unclaimed()) {
       const auto range = range_of("SUBSCRIBE", one.from(), one.to());
       if (!range) return fail(range.error());

@@ -55,7 +55,10 @@ Result<void> ask_to_recover() {
 }
 
 void print_next_steps(const Settings& settings, const NodeIdentity& found) {
-  fmt::print("The directory is recovered. Start the broker.\n");
+  fmt::print(
+      "The directory is recovered.\n"
+      "Consumers that know no leader epochs would skip new records, as librdkafka before 2.1 does.\n"
+      "Restart those, and then start the broker.\n");
   if (!found.in_cluster()) return;
   fmt::print(
       "Keep the other nodes off until their data directories are empty. Two of them would serve as the old cluster.\n");

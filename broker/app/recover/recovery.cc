@@ -8,6 +8,7 @@
 #include "broker/app/directory/journal_directory.h"
 #include "broker/app/shard_unit.h"
 #include "broker/core/coordinator_topics.h"
+#include "broker/core/epoch_history.h"
 #include "broker/core/groups/group_rows.h"
 
 namespace sluice::broker {
@@ -15,7 +16,7 @@ namespace {
 
 /// Leader epochs have 31 bits, and rise by the age in seconds.
 constexpr std::chrono::years kOldestRecoverable{10};
-constexpr std::chrono::days kAddedToAge{1};
+constexpr std::uint64_t kRevisionsASecond = 1U << 20;
 
 NodeIdentity single_node_of(NodeIdentity identity, Random& random) {
   if (!identity.in_cluster()) return identity;
@@ -64,12 +65,12 @@ Result<WallTime> Recovery::read() {
   const Millis age = newest == WallTime(0) ? Millis(0) : std::max(seams_.clock.wall() - newest, Millis(0));
   if (age > kOldestRecoverable)
     return fail(Errc::invalid_argument, "the data seems to be more than ten years old; set this machine's clock");
-  more_terms_ = static_cast<std::uint64_t>((age + kAddedToAge) / std::chrono::seconds(1));
+  more_terms_ = static_cast<std::uint64_t>(age / std::chrono::seconds(1) + kLeastEpochLeap);
   return newest;
 }
 
 Result<std::vector<std::string>> Recovery::run() {
-  auto done = begin().and_then([this] { return mend_rows(); });
+  auto done = begin().and_then([this] { return mend_rows(); }).and_then([this] { return forget_producers(); });
   for (const auto& [name, topic] : view_.topics())
     if (done) done = mend_topic(topic);
   if (const TopicInfo* const positions = view_.find(kGroupsTopic))
@@ -133,16 +134,28 @@ const Partition* Recovery::find(const TopicInfo& topic, PartitionIndex index) co
   return nth < topic.partitions.size() ? replica(topic.partitions[nth].group).find({topic.id, index}) : nullptr;
 }
 
-Result<void> Recovery::write_rows(std::vector<TableWrite> writes) {
+Result<void> Recovery::submit(RaftGroupId group, Command command) {
   ++unanswered_;
-  replica(kControllerGroup)
-      .submit(WriteTableCommand{std::string(kClusterTable), std::move(writes)},
-              [this](const Result<std::uint64_t>& written) { take_answer(written.map([](std::uint64_t) {})); });
+  replica(group).submit(std::move(command),
+                        [this](const Result<std::uint64_t>& done) { take_answer(done.map([](std::uint64_t) {})); });
   return await_answers();
+}
+
+Result<void> Recovery::write_rows(std::vector<TableWrite> writes) {
+  return submit(kControllerGroup, WriteTableCommand{std::string(kClusterTable), std::move(writes)});
+}
+
+/// A known producer whose last batches are lost would get a fatal error. An unknown one may begin at any sequence.
+Result<void> Recovery::forget_producers() {
+  for (const RaftGroupId group : all_groups(single_))
+    if (auto done = submit(group, ExpireProducersCommand{replica(group).group_time_ms() + 1}); !done) return done;
+  return {};
 }
 
 /// The next start writes the row of this node.
 Result<void> Recovery::mend_rows() {
+  if (auto quiet = turn_until([this] { return !replica(kControllerGroup).tidies_files(); }); !quiet) return quiet;
+  replica(kControllerGroup).skip_revisions(more_terms_ * kRevisionsASecond);
   for (const auto& [key, row] : replica(kControllerGroup).table(kClusterTable)->rows())
     if (auto known = view_.apply_row(key, row.value, row.revision); !known) return known;
   const std::int64_t floor = view_.epoch_floor() + static_cast<std::int64_t>(more_terms_);

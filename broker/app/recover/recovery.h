@@ -1,7 +1,7 @@
 // Recovery makes a single node of a stopped data directory: that of a cluster's survivor, or an old copy.
 //
 // It runs the shards without services or listeners. Each group gets this node as its only server, and commits its whole
-// log. Clients outlive a disaster, so terms and leader epochs rise above all that the lost history may have used. A member
+// log. Clients outlive a disaster, so terms, epochs and revisions rise above all that the lost history may have used. A member
 // becomes node 1 of a new cluster, so it can't disturb nodes that still live.
 //
 // Invariants: read() changes no data. A recovery can be repeated after a crash at any step. Until one has finished, a
@@ -52,9 +52,11 @@ class Recovery final : private ApplyObserver {
   void take_answer(const Result<void>& outcome);
   Replica& replica(RaftGroupId group) const { return *shards_[group.value % shards_.size()]->replica(group); }
   const Partition* find(const TopicInfo& topic, PartitionIndex index) const;
+  Result<void> submit(RaftGroupId group, Command command);
   Result<void> write_rows(std::vector<TableWrite> writes);
   Result<void> begin();
   Result<void> mend_rows();
+  Result<void> forget_producers();
   Result<void> mend_topic(const TopicInfo& topic);
   Result<void> mend_positions(const TopicInfo& positions, PartitionIndex index);
   Result<void> finish();

@@ -94,7 +94,8 @@ struct Finder {
       add(Severity::error, "groups_without_leader",
           fmt::format("{} of {} Raft groups have no leader: their partitions are not served", health.without_leader,
                       health.groups),
-          "a group needs two of its three nodes; `sluice cluster status` shows which nodes are down");
+          "a group needs two of its three nodes; `sluice cluster status` shows which nodes are down. If two are lost "
+          "for good, `sluiced recover` makes a single node of the third");
     if (node.faults.clock_ahead.count() != 0)
       add(Severity::warning, "clock_wrong", "the clock is a minute or more from those of the other nodes",
           "look at the time service (`timedatectl`); `sluice cluster status` shows the difference");

@@ -67,6 +67,7 @@ void QueueGroups::Group::add(const MemberKey& key, std::uint64_t id, std::vector
     known_.emplace(id, std::move(known));
     return;
   }
+  cut_off_lost(known);
   const auto absent = absent_.extract(id);
   learn_late(absent.empty() ? RangesByHandle{} : absent.mapped().claimed, known);
   answer(key);
@@ -329,8 +330,21 @@ QueueGroups::Group::Partition* QueueGroups::Group::find(const GroupPosition& pos
   return &partitions_.at(handle);
 }
 
+/// After a recovery, new records have the offsets of lost ones.
+void QueueGroups::Group::cut_off_lost(std::vector<GroupPosition>& known) {
+  std::uint32_t handle = 0;
+  for (GroupPosition& one : known) {
+    const Partition* const partition = find(one, handle);
+    if (partition == nullptr || one.read_in.value < 0 || one.read_in > partition->about.recovered.epoch) continue;
+    one.offset = std::min(one.offset, partition->about.recovered.offset);
+    for (OffsetRange& range : one.unclaimed) range.to = std::min(range.to, one.offset);
+    std::erase_if(one.unclaimed, [](const OffsetRange& range) { return range.to <= range.from; });
+  }
+}
+
 void QueueGroups::Group::learn_from_first_members(const std::vector<QueueNote>& notes) {
-  const auto by_member = std::exchange(known_, {});
+  auto by_member = std::exchange(known_, {});
+  for (auto& [id, known] : by_member) cut_off_lost(known);
   std::vector<GroupPosition> all;
   for (const auto& [id, known] : by_member) all.insert(all.end(), known.begin(), known.end());
   learn(all);

@@ -114,6 +114,7 @@ class QueueGroups::Group final : public SubscriptionSink, public std::enable_sha
   void look_again(std::uint32_t handle);
   void seek(std::uint32_t handle);
   void give_back(std::uint32_t handle, const OffsetRange& range);
+  void cut_off_lost(std::vector<GroupPosition>& known);
   void learn(const std::vector<GroupPosition>& known);
   void learn_from_first_members(const std::vector<QueueNote>& notes);
   void learn_late(const RangesByHandle& claimed, const std::vector<GroupPosition>& known);

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/core/epoch_history.h"
 #include "broker/group/replica.h"
 #include "broker/service/ask_leaders.h"
 #include "broker/service/records/offset_service.h"
@@ -25,6 +26,9 @@ void locate_local(ServiceContext& owner, const PartitionRoute& to, const LocateP
   const PartitionState& state = local->partition->state;
   result.high_watermark = result.offset = state.end_offset();
   result.leader_epoch = local->epoch;
+  const LeaderEpoch before_leap(local->epoch.value - kLeastEpochLeap / 2);
+  if (const auto ended = state.epoch_end(before_leap, local->epoch))
+    result.recovered = {before_leap, ended->end_offset};
   switch (part.position.at) {
     case StartAt::end: break;
     case StartAt::start: result.offset = state.start_offset(); break;
@@ -62,6 +66,7 @@ SubscribedPartition ActiveSubscription::describe(const Cursor& cursor, const Loc
   told.leader_epoch = at.leader_epoch;
   told.high_watermark = std::max(at.high_watermark, Offset(0));
   told.memory = cursor.memory;
+  told.recovered = at.recovered;
   return told;
 }
 

@@ -15,7 +15,7 @@ constexpr std::size_t kMostAtOnce = 64;  ///< deliveries
 constexpr std::size_t kLookedAt = 256;   ///< deliveries in the queue
 constexpr Nanos kAtOnce = std::chrono::milliseconds(1);
 /// Of a position in SUBSCRIBE, and of each of its ranges, at most.
-constexpr std::size_t kPositionBytes = 48, kRangeBytes = 24;
+constexpr std::size_t kPositionBytes = 56, kRangeBytes = 24;
 }  // namespace
 
 std::uint64_t QueueGroupClaims::member() {
@@ -165,6 +165,7 @@ void QueueGroupClaims::fill_known(pb::Subscribe& subscribe, std::size_t most_byt
     known->set_topic_id(std::string(native::topic_id_bytes(part->id)));
     known->set_partition(part->name.partition);
     known->set_offset(part->fetched);
+    if (!part->memory) known->set_read_in_epoch(part->fetched_epoch.value);
     for (const DeliveryCheck::Range& range : part->unclaimed) {
       auto* into = known->add_unclaimed();
       into->set_from(range.from);

@@ -1,4 +1,5 @@
 """`sluiced recover` makes a single node of a survivor, or of an old copy. tests/sim/nodes cuts its power."""
+import contextlib
 import json
 import shutil
 import signal
@@ -7,8 +8,9 @@ import subprocess
 import clients
 from broker import run_to_end, wait_until
 from cli import LIMIT_S, OnTerminal
-from confluent_kafka import TopicPartition
-from nodes import NodesTest, copy_data, return_to
+from confluent_kafka import Producer, TopicPartition
+from native_client import Messages, NativeClient
+from nodes import NodesTest, copy_data, probe, return_to
 
 
 def recover(node, *flags):
@@ -26,6 +28,13 @@ def epoch(node):
     while rest.strip(b"\0"):
         last, rest = int.from_bytes(rest[12:16]), rest[12 + int.from_bytes(rest[8:12]):]
     return last
+
+
+def join_queue_group(node, *known):
+    """Returns where the group stands in the only partition."""
+    with contextlib.closing(NativeClient(node.native_port)) as member:
+        member.send("SUBSCRIBE", 5, names=["t"], queue_group="workers", member=7, known=known, credit_records=1, credit_bytes=1)
+        return member.await_frame(5, "SUBSCRIBED")[2].partitions[0]
 
 
 class Survivor(NodesTest):
@@ -112,22 +121,36 @@ class OldCopy(NodesTest):
         self.assertEqual(clients.produce(node.start(), "t", ["new"]), [(0, 0)])
         self.assertGreater(epoch(node), lost)
 
-    def test_a_running_consumer_skips_no_new_record(self):
+    def test_running_clients_go_on_and_skip_no_new_record(self):
         node = self.machine()
         self.topic("t", "--partitions", "1")
-        self.ok("produce", "t", given=b"kept\n")
+        producer = Producer(clients.common(node) | {"enable.idempotence": True})
+
+        def write(value):
+            """Returns the revision of a setting that gets the same value."""
+            producer.produce("t", value)
+            self.assertEqual(producer.flush(LIMIT_S), 0)
+            self.ok("config", "set", f"last={value}")
+            return json.loads(probe(node.http_address, "/v1/kv/config/application/last")[1])[0]["ModifyIndex"]
+        write("kept")
         node.terminate()
         copy = copy_data(node)
-        clients.produce(node.start(), "t", ["lost"])
+        node.start()
+        lost = write("lost")
         reader = self.start("consume", "t", "--follow")
         self.assertEqual([reader.stdout.readline() for _ in range(2)], [b"kept\n", b"lost\n"])
         reader.send_signal(signal.SIGSTOP)
+        before = join_queue_group(node)
         node.kill()
         return_to(node, copy)
         recover(node, "--yes")
-        clients.produce(node.start(), "t", ["new", "newer"])
+        node.start()
+        self.assertGreater(write("new"), lost)
+        write("newer")
         reader.send_signal(signal.SIGCONT)
         self.assertEqual(reader.stdout.readline(), b"new\n")
+        known = Messages.GroupPosition(topic_id=before.topic_id, offset=before.offset, read_in_epoch=before.leader_epoch)
+        self.assertEqual((before.offset, join_queue_group(node, known).offset), (2, 1))
 
     def test_it_asks_and_refuses(self):
         node = self.machine()
