@@ -181,15 +181,19 @@ void Links::dial(PeerShard to, Member& member) {
   if (to.node < options_.self || clock_.steady() - member.linked >= options_.silence) connect(to, to, member.direct);
 }
 
+/// Returns a shard that has direct links to this one and to `node`, or nullptr.
+const PeerShard* Links::third_to(NodeId node) const {
+  for (const auto& [shard, other] : members_)
+    if (other.direct.open() && other.direct.link->reaches(node)) return &shard;
+  return nullptr;
+}
+
 void Links::dial_detour(PeerShard to, Member& member) {
-  const auto reaches = [&](const auto& other) {
-    return other.second.direct.open() && other.second.direct.link->reaches(to.node);
-  };
   const bool needs_one = !member.direct.open() && to.node < options_.self && !peers_.at(to.node).removed;
-  const auto third = needs_one ? std::ranges::find_if(members_, reaches) : members_.end();
-  member.beats_apart = third == members_.end() ? 0 : std::min(member.beats_apart + 1, kBeatsBeforeDetour);
+  const PeerShard* const third = needs_one ? third_to(to.node) : nullptr;
+  member.beats_apart = third == nullptr ? 0 : std::min(member.beats_apart + 1, kBeatsBeforeDetour);
   if (member.beats_apart == 1) member.direct.pause = Nanos(0);
-  if (member.beats_apart == kBeatsBeforeDetour) connect(to, third->first, member.detour);
+  if (member.beats_apart == kBeatsBeforeDetour && third != nullptr) connect(to, *third, member.detour);
 }
 
 void Links::dial_listed(PeerShard to, Member& member) {
@@ -243,7 +247,7 @@ void Links::beat() {
       if (way->link != nullptr && way->link->closed()) way->link = nullptr;
     dial_detour(to, member);
     dial(to, member);
-    if (2 * std::ssize(reach) < others) dial_listed(to, member);
+    if (2 * std::ssize(reach) < others || third_to(to.node) != nullptr) dial_listed(to, member);
   }
   std::erase_if(relays_, [this](const auto& relay) { return relay->is_over(2 * options_.silence); });
   std::erase_if(links_, [](const Link& link) { return link.closed(); });

@@ -1,7 +1,7 @@
 // The links of one shard to the shards of other nodes with which it shares a group. The node with the higher id dials,
 // and dials again when a link ends. The other node dials only after a while, in case that its own address has changed.
 // If that fails while a third node reaches both, the higher one dials a detour through it. A direct link replaces that.
-// A node that reaches no majority also tries the listed addresses, in case that all addresses have changed.
+// All addresses may have changed. So a node also tries the listed ones, if it misses a majority or a node that is up.
 //
 // Invariants: a shard has at most one open link. A newer connection of the same process replaces it. One of another
 // process is refused while it is open, because the data directory has been copied then. A message without a link is
@@ -79,6 +79,7 @@ class Links final : public Peers {
   Link& add(std::unique_ptr<Stream> stream, PeerShard to);
   Result<void> admit(Link& link);
   void dial(PeerShard to, Member& member);
+  const PeerShard* third_to(NodeId node) const;
   void dial_detour(PeerShard to, Member& member);
   void dial_listed(PeerShard to, Member& member);
   /// Returns whether an attempt has begun.

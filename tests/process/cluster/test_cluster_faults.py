@@ -112,7 +112,8 @@ class Addresses(NodesTest):
         addresses = [self.peer_address(nth) for nth in (13, 11, 12)]
         for node, address in zip(nodes, sorted(addresses)):
             node.kill()
-            node.settings |= {"peer.listen": address, "cluster.join": ",".join(addresses), "cluster.key_file": self.scratch / "invitation"}
+            node.settings |= {"cluster.hand_back_ms": "86400000", "peer.listen": address}
+            node.settings |= {"cluster.join": ",".join(addresses), "cluster.key_file": self.scratch / "invitation"}
         for node in nodes:
             node.launch()
         for node in nodes:
