@@ -96,8 +96,16 @@ std::string certificate_time_text(WallTime time) {
   return {text.data(), std::strftime(text.data(), text.size(), "%Y-%m-%d %H:%M:%S UTC", &parts)};
 }
 
-bool is_fresh(const Validity& valid, WallTime now) {
-  return now >= valid.from && now < valid.from + (valid.until - valid.from) / 3 * 2;
+/// A clock that is behind the beginning of the CA is wrong, and must not replace a good certificate.
+bool is_fresh(const Validity& valid, const Validity& authority, WallTime now) {
+  return std::max(now, authority.from) >= valid.from && now < valid.until - OwnCertificates::kLifetime / 3;
+}
+
+/// The clock may be far ahead, so a certificate begins with its CA. Apple's systems refuse one of more than 825 days.
+Validity next_validity(const Validity& authority, WallTime now) {
+  constexpr std::chrono::days kMostBackdated{730};
+  return {std::clamp<WallTime>(authority.from, now - kMostBackdated, now - OwnCertificates::kBackdated),
+          now + OwnCertificates::kLifetime};
 }
 
 }  // namespace
@@ -228,7 +236,8 @@ Result<void> OwnCertificates::open_authority(WallTime now) {
 
 bool OwnCertificates::adopt(TlsIdentity identity, WallTime now) {
   const auto facts = inspect_identity(identity);
-  if (!facts || facts->last_pin != authority_facts_.pin || !is_fresh(facts->valid, now)) return false;
+  if (!facts || facts->last_pin != authority_facts_.pin || !is_fresh(facts->valid, authority_facts_.valid, now))
+    return false;
   for (const std::string& name : names_)
     if (std::ranges::find(facts->names, name) == facts->names.end()) return false;
   valid_ = facts->valid;
@@ -242,8 +251,8 @@ Result<LoadedCertificate> OwnCertificates::refresh(WallTime now) {
     if (auto opened = open_authority(now); !opened) return fail(opened.error());
     adopt(split_identity(read_pem_file(directory_ + "/node.pem").value_or("")), now);
   }
-  if (loaded_.identity && is_fresh(valid_, now)) return loaded_;
-  const auto made = issue_certificate(authority_, names_, {now - kBackdated, now + kLifetime});
+  if (loaded_.identity && is_fresh(valid_, authority_facts_.valid, now)) return loaded_;
+  const auto made = issue_certificate(authority_, names_, next_validity(authority_facts_.valid, now));
   if (!made) return fail(made.error());
   if (!adopt(*made, now)) return fail(Errc::internal, "the node's new certificate can't be used");
   // A full disk is no reason to let the old certificate expire.

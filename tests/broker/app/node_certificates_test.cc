@@ -36,6 +36,9 @@ TEST_F(OwnCertificatesTest, ARunningNodeRenewsAfterTwoThirdsOfTheLifetime) {
 TEST_F(OwnCertificatesTest, AStartReplacesACertificateThatIsOldDamagedOrFromTheFuture) {
   const std::string pin = at_start(0).info.ca_pin;
   EXPECT_EQ(at_start(200).info.expires, on_day(290));
+  EXPECT_LT(inspect_identity(*at_start(400).identity)->valid.from, on_day(0)) << "the clock may be ahead";
+  EXPECT_EQ(at_start(-400).info.expires, on_day(490)) << "the clock is behind";
+  at_start(1000);
   EXPECT_EQ(at_start(10).info.expires, on_day(100));
   write_text(data / "tls/node.pem", read_text(data / "tls/node.pem").substr(0, 400));
   std::filesystem::remove(data / "tls/ca.pem");
