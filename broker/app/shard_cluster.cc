@@ -9,8 +9,7 @@ namespace sluice::broker {
 
 bool ShardUnit::ready() {
   if (!links_) return !identity_.in_cluster() && shard_.ready();
-  const ClusterView& view = services_.cluster();
-  if (!view.faults(identity_.node).can_write() && view.led_by(identity_.node).empty()) return false;
+  if (services_.cluster().is_sidelined(identity_.node)) return false;
   return shard_.id() != ShardId(0) || services_.members().was_in_sync();
 }
 
@@ -47,8 +46,9 @@ void ShardUnit::connect_peers(ClusterSeams seams) {
         });
   };
   services_.members().connect(
-      *links_, {identity_.peers, identity_.level, std::move(seams.auth_key), std::move(seams.authority), remember,
-                std::move(seams.dismissed), [this] { return kafka_.tell_growth(); }});
+      *links_,
+      {identity_.peers, identity_.level, std::move(seams.auth_key), std::move(seams.authority), remember,
+       std::move(seams.dismissed), [this] { return kafka_.tell_growth(); }, [this] { native_.send_clients_away(); }});
 }
 
 /// The answer stays on this shard, because it holds a connection's memory. Only its number travels.

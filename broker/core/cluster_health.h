@@ -33,7 +33,7 @@ struct ClusterHealth {
 
 /// The advice for a member with damaged files. A backup would make it an old copy.
 inline constexpr std::string_view kRejoinAdvice =
-    "while two other nodes are in sync, stop this one, empty its data directory, and let it join again";
+    "while two other nodes are in sync, stop the damaged node, empty its data directory, and let it join again";
 
 /// Whether these nodes have direct links to each other.
 bool are_linked(const ClusterView& view, const std::vector<NodeId>& nodes);

@@ -148,6 +148,15 @@ bool ClusterView::is_cut_off() const {
   return members >= 2 && 2 * nodes_.size() <= members && !leadership(kControllerGroup).ready;
 }
 
+bool ClusterView::is_sidelined(NodeId node) const {
+  return !faults(node).can_write() && leadership(kControllerGroup).ready && led_by(node).empty();
+}
+
+Error sidelined_error() {
+  return {Errc::not_ready,
+          "this node's disk is full or hangs, so its copy of the cluster's tables may be behind; ask another node"};
+}
+
 void ClusterView::set_leadership(RaftGroupId group, GroupLeadership leadership) { groups_[group] = leadership; }
 
 const TopicInfo* ClusterView::find(std::string_view name) const {

@@ -151,6 +151,8 @@ class ClusterView {
   std::size_t member_count() const;
   /// Whether this node reaches no majority of its cluster.
   bool is_cut_off() const;
+  /// Whether the node's disk takes no writes, and other nodes have taken over. Its tables may be outdated.
+  bool is_sidelined(NodeId node) const;
   /// The largest batch that the journals of all nodes take.
   std::uint64_t max_batch_bytes() const { return max_batch_bytes_; }
   GroupLeadership leadership(RaftGroupId group) const;
@@ -192,6 +194,9 @@ class ClusterView {
   std::int64_t epoch_floor_ = 0;
   std::uint64_t epoch_floor_revision_ = 0;
 };
+
+/// The refusal of a node that is sidelined.
+Error sidelined_error();
 
 /// Chooses groups for `count` new partitions. It knows the groups whose leadership it was ever told,
 /// and never chooses the controller. Each partition goes to the group that has the fewest partitions

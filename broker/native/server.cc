@@ -37,6 +37,10 @@ void NativeServer::await_cluster() {
   watch_layout();
 }
 
+void NativeServer::send_clients_away() {
+  for (const auto& connection : connections_.snapshot()) static_cast<NativeSession&>(*connection).send_away();
+}
+
 void NativeServer::watch_layout() {
   if (std::exchange(watching_, true)) return;
   context_->broker.next_layout_change([this, alive = std::weak_ptr(alive_)] {

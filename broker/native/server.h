@@ -25,6 +25,8 @@ class NativeServer {
   void set_change_cluster(ChangeCluster change) { context_->change_cluster = std::move(change); }
   /// Tells all clients when a second node joins. Only a node with a peer port needs that.
   void await_cluster();
+  /// Ends the connections in order, except those of the admin socket. The next WELCOME tells clients to avoid this node.
+  void send_clients_away();
   void listen(std::unique_ptr<Listener> listener, std::shared_ptr<TlsServer> tls = nullptr) {
     connections_.listen(std::move(listener), std::move(tls));
   }

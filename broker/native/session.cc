@@ -138,7 +138,7 @@ void NativeSession::greet(const native::Frame& frame) {
   welcome.set_node_id(broker.self().value);
   fill_nodes(broker.cluster(caller_), *welcome.mutable_nodes());
   welcome.set_in_cluster(broker.cluster(caller_).node_rows().size() > 1);
-  welcome.set_cut_off(broker.cluster(caller_).is_cut_off());
+  welcome.set_cut_off(broker.cluster(caller_).is_cut_off() || broker.cluster(caller_).is_sidelined(broker.self()));
   if (!welcome.in_cluster()) awaits_cluster_ = true;
   welcome.set_max_frame_bytes(static_cast<std::uint32_t>(settings.max_frame_bytes));
   welcome.set_max_header_bytes(static_cast<std::uint32_t>(settings.max_header_bytes));
@@ -310,7 +310,8 @@ void NativeSession::note(const Error& error, std::string_view topic) {
 void NativeSession::draining() {
   if (!welcomed_) return;
   native::pb::GoAway message;
-  message.set_why("the node is shutting down");
+  const bool is_sidelined = context_->broker.cluster(caller_).is_sidelined(context_->broker.self());
+  message.set_why(is_sidelined ? "the node's disk takes no writes" : "the node is shutting down");
   message.set_grace_ms(static_cast<std::uint32_t>(context_->settings.drain_grace.count()));
   send(FrameKind::go_away, 0, message);
 }

@@ -47,6 +47,9 @@ class NativeSession final : public Connection, public NativeSink {
   /// The revision of the layout has changed. Tells the client if it watches the layout, or if the single node
   /// that has welcomed it has become a cluster.
   void layout_changed(std::uint64_t revision);
+  void send_away() {
+    if (!owner()) drain();
+  }
   bool watches_layout() const { return watch_.has_value(); }
   /// Begins the watch that question `id` asks for, or replaces the old one.
   void watch_layout(std::uint32_t id, std::uint64_t known_revision);

@@ -43,6 +43,8 @@ struct Finder {
     return disk.free_bytes < std::max(spare, 2 * node.min_free_bytes) || disk.free_files < kFewFiles;
   }
 
+  bool others_serve() const { return node.cluster.members.size() >= kMostVoters; }
+
   void disks() {
     const bool apart = !node.journal_dir.empty();
     const storage::DiskSpace* fullest = node.disk ? &*node.disk : nullptr;
@@ -60,7 +62,9 @@ struct Finder {
         "delete topics or old records (`sluice topic delete`, `sluice topic trim`), or make the disk larger";
     if (std::ranges::any_of(node.shards, &NodeFacts::Shard::disk_full))
       add(Severity::error, "disk_full",
-          fmt::format("the disk of {} is full{}: producing is refused, reading goes on", name, room),
+          fmt::format(
+              "the disk of {} is full{}: {}", name, room,
+              others_serve() ? "other nodes take over if they have room" : "producing is refused, reading goes on"),
           fmt::format("{}; producing resumes by itself with {} free (disk.min_free_bytes)", remedy,
                       size_text(node.min_free_bytes)));
     else if (fullest != nullptr && is_scarce(*fullest))
@@ -70,8 +74,9 @@ struct Finder {
   void partitions() {
     if (const auto stopped = sum(&NodeFacts::Shard::stopped_partitions))
       add(Severity::error, "partitions_stopped",
-          fmt::format("{} not served, since the disk failed or a file is damaged",
-                      stopped == 1 ? "1 partition is" : phrase::count(stopped, "partition") + " are"),
+          fmt::format("{} not served{}, since the disk failed or a file is damaged",
+                      stopped == 1 ? "1 partition is" : phrase::count(stopped, "partition") + " are",
+                      node.cluster.members.size() > 1 ? " by this node" : ""),
           fmt::format("the broker's log names them; {}",
                       node.cluster.members.size() > 1 ? kRejoinAdvice : "restart the broker after the repair"));
     const auto groups = sum(&NodeFacts::Shard::raft_groups);

@@ -104,6 +104,13 @@ kafka::MetadataResponseTopic answer_one(const kafka::MetadataRequestTopic& asked
 /// The topics that were created for this request, by name. Each has the error of its creation, if any.
 using Created = std::map<std::string, std::optional<Error>, std::less<>>;
 
+/// A sidelined node would not learn of the topics. The client asks another node again.
+Created all_pending(const std::vector<CreateTopicRequest>& wanted) {
+  Created pending;
+  for (const CreateTopicRequest& topic : wanted) pending[topic.name] = std::nullopt;
+  return pending;
+}
+
 kafka::MetadataResponse make_reply(const kafka::MetadataRequest& request, const Created& created,
                                    const KafkaCall& call) {
   kafka::MetadataResponse response;
@@ -113,6 +120,8 @@ kafka::MetadataResponse make_reply(const kafka::MetadataRequest& request, const 
   }
   response.cluster_id = call.broker().cluster_id();
   response.controller_id = call.broker().self();  // any node passes on requests for the controller
+  if (cluster.is_sidelined(response.controller_id))
+    response.controller_id = cluster.leadership(kControllerGroup).leader;
   if (request.asks_for_all(call.version())) {
     for (const auto& [name, topic] : cluster.topics()) {
       if (is_listed_for_kafka(call, topic) && call.allows(kDescribeTopic, name))
@@ -158,6 +167,7 @@ void handle_metadata(CallPtr call) {
   std::vector<CreateTopicRequest> wanted = topics_to_create(*request, *call);
   if (wanted.empty()) return call->reply(make_reply(*request, {}, *call));
 
+  if (call->cluster().is_sidelined(broker.self())) return call->reply(make_reply(*request, all_pending(wanted), *call));
   std::vector<std::string> names;
   for (const CreateTopicRequest& topic : wanted) names.push_back(topic.name);
   // The client is told to ask again for the rest, which is created then.

@@ -65,6 +65,7 @@ void Tokens::issue_session(Login login, UniqueFunction<void(Result<IssuedToken>)
 Result<IssuedToken> Tokens::sign(const Login& login, std::string audience, std::int64_t began_ms) {
   if (const std::string_view objection = context_.auth.objection(login, true); !objection.empty())
     return fail(Errc::unauthenticated, std::string(objection));
+  if (context_.view.is_sidelined(context_.options.node)) return fail(sidelined_error());
   const WallTime now = context_.cluster_time();
   const std::optional<Signer> signer = current_signer(context_.auth, node_.key(), now);
   if (!signer) return fail(Errc::not_ready, "the node has no signing key at the moment; try again");

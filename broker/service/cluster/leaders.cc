@@ -209,6 +209,7 @@ void Leaders::catch_up(UniqueFunction<void(Result<void>)> done) {
     ask(kControllerGroup, question, [this, done = std::move(done)](const pb::Answer& answer) mutable {
       const bool has_all = context_.shard->replica(kControllerGroup)->applied_index() >= LogIndex(answer.applied());
       if (answer.error().empty() && has_all) return done({});
+      if (context_.view.is_sidelined(context_.options.node)) return done(fail(sidelined_error()));
       done(fail(Errc::not_ready, "this node's copy of the cluster's tables is behind; retry"));
     });
   });

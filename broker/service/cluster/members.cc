@@ -18,6 +18,8 @@ constexpr Nanos kMembersTick = std::chrono::milliseconds(100);
 /// A connection that is made again at once does not count.
 constexpr Nanos kDownAfter = std::chrono::milliseconds(250);
 constexpr Nanos kReplaceableAfter = std::chrono::seconds(10), kServesWithoutLeaderAfter = std::chrono::seconds(5);
+/// A single slow sync sidelines a node for a shorter time.
+constexpr Nanos kClientsLeaveAfter = std::chrono::seconds(5);
 constexpr Nanos kServesAloneAfter = std::chrono::seconds(2), kClientsLearnWithin = std::chrono::seconds(3);
 
 NodeRows node_rows_of(const TableState& table) {
@@ -148,6 +150,8 @@ void Members::tick() {
   faults_.look();
   leaders_.look_at_replicas();
   look_at_growth();
+  sidelined_ticks_ = context_.view.is_sidelined(context_.options.node) ? sidelined_ticks_ + 1 : 0;
+  if (sidelined_ticks_ == kClientsLeaveAfter / kMembersTick) seams_.send_clients_away();
   steering_.step();
   if (!on_controller_shard() || context_.draining) return;
   look_at_nodes();

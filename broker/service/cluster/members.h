@@ -27,6 +27,7 @@ struct MemberSeams {
   UniqueFunction<void(const Error&)> dismissed;  ///< the process has to end
   /// Makes this shard's clients learn that the node is no single one any more. Returns whether they need time for that.
   UniqueFunction<bool()> tell_growth;
+  UniqueFunction<void()> send_clients_away;  ///< the node has been sidelined for some seconds
 };
 
 class Members final : public PeerService {
@@ -110,6 +111,7 @@ class Members final : public PeerService {
   Clock::TimerId timer_ = 0;
   UniqueFunction<void()> announce_again_;
   bool is_alone_ = true;
+  std::int64_t sidelined_ticks_ = 0;
   bool announced_ = false, was_in_sync_ = false, ends_removal_ = false, raises_level_ = false;
 };
 

@@ -143,8 +143,12 @@ void PlatformService::open(ReaderId id, ReadRowsRequest request) {
     for (const std::string& prefix : cursor.prefixes()) table.read_prefixes.add(prefix, id);
   }
   readers_.emplace(id, Reader{&table, std::move(cursor), request.page_bytes, request.follow, false});
-  // Old rows are better than none: a program that starts needs its settings.
-  catch_up([this, id](const Result<void>&) { more(id); });
+  // Old rows are better than none: a program that starts needs its settings. But a sidelined node knows better ones.
+  catch_up([this, id](const Result<void>& newest) {
+    if (newest || !context_.view.is_sidelined(context_.options.node)) return more(id);
+    close(id);
+    send_page(id, fail(sidelined_error()));
+  });
 }
 
 void PlatformService::more(ReaderId id) {

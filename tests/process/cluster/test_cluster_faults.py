@@ -1,4 +1,7 @@
 """Nodes with damaged files, copied directories and wrong addresses. tests/sim/nodes has the other faults of living nodes."""
+import base64
+import contextlib
+import http.client
 import json
 import shutil
 
@@ -6,7 +9,7 @@ import clients
 from broker import run_to_end, wait_until
 from cli import LIMIT_S
 from confluent_kafka import TopicPartition
-from nodes import NOT_WHOLE, Load, NodesTest, copy_data, return_to
+from nodes import NOT_WHOLE, Load, NodesTest, copy_data, probe, return_to
 
 
 class Damage(NodesTest):
@@ -56,6 +59,25 @@ class Damage(NodesTest):
                 checkpoint.write_bytes(b"damaged")
             status, _, err = run_to_end(*node.command()[1:])
             self.assertEqual((status, ("join again" in err, "backup" in err)), (1, advice), err)
+
+
+class FullDisk(NodesTest):
+    def test_the_node_sends_its_clients_to_the_others(self):
+        self.machine()
+        first, full, _ = self.grow()
+        secret = self.at(first, "auth", "user", "add", "anna", "--admin").lines()[0].split("@")[0]
+        full.settings["disk.min_free_bytes"] = str(shutil.disk_usage(full.data).total)
+        full.restart()
+        wait_until(lambda: [(one["node"], one["code"]) for one in self.status(full)["faults"]] == [(2, "disk_full")], "the status names the disk")
+        self.assertEqual(probe(full.metrics_address, "/readyz")[0], 503)
+        self.assertEqual(clients.produce(full, "new", ["taken"]), [(0, 0)])
+        self.assertNotEqual(clients.admin(full).list_topics(timeout=LIMIT_S).controller_id, 2)
+        self.ok("auth", "token", SLUICE_BROKER=f"{secret}@127.0.0.1:{full.native_port}")
+        basic = base64.b64encode(secret.removeprefix("sluice://").encode()).decode()
+        with contextlib.closing(http.client.HTTPConnection(full.http_address, timeout=LIMIT_S)) as connection:
+            connection.request("POST", "/oauth2/token", "grant_type=client_credentials",
+                               {"Authorization": f"Basic {basic}", "Content-Type": "application/x-www-form-urlencoded"})
+            self.assertEqual(connection.getresponse().status, 503)
 
 
 class Copies(NodesTest):
