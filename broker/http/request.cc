@@ -144,9 +144,10 @@ struct HttpRequestReader::Parser {
     return 0;
   }
   int take_body(std::string_view part) {
-    if (check_framing(part.data()) != 0) return -1;
+    const char* const begin = part.data();
+    if (check_framing(begin) != 0) return -1;
     line_ends.take_data();
-    unchecked = part.data() + part.size();
+    unchecked = begin + part.size();
     if (part.size() > kMostBodyBytes - request.body.size()) return refuse_body();
     request.body += part;
     return 0;
