@@ -46,6 +46,75 @@ Result<std::set<std::string>> profiles_of(const ConfigDocument& document) {
   return profiles;
 }
 
+/// The writes of one value or of one list, by their names.
+using PropertyWrites = std::map<std::string, const ConfigWrite*>;
+/// The keys are the results of property_of().
+using Properties = std::map<std::string, PropertyWrites>;
+
+/// The place of the first `[NUMBER]`, or npos.
+std::size_t list_index_at(std::string_view name) {
+  for (std::size_t at = name.find('['); at != std::string_view::npos; at = name.find('[', at + 1)) {
+    const std::size_t end = name.find_first_not_of("0123456789", at + 1);
+    if (end != std::string_view::npos && end > at + 1 && name[end] == ']') return at;
+  }
+  return std::string_view::npos;
+}
+
+/// `my-hosts[0].name` and `myHosts` belong to one property. The key of a map keeps its spelling.
+std::string property_of(std::string_view name) {
+  name = name.substr(0, list_index_at(name));
+  return relaxed_name(name).append(name.substr(std::min(name.find('['), name.size())));
+}
+
+bool has_first_element(const PropertyWrites& writes) {
+  return std::ranges::any_of(writes, [](const auto& one) {
+    const std::size_t at = list_index_at(one.first);
+    return at != std::string_view::npos && one.first.compare(at, 3, "[0]") == 0;
+  });
+}
+
+/// A list begins at `[0]`, or is one value with commas. Other numbers alone are keys of a map, and Spring merges maps.
+bool replaces_list(const PropertyWrites& earlier, const PropertyWrites& later) {
+  return has_first_element(later) ||
+         (list_index_at(later.begin()->first) == std::string_view::npos && has_first_element(earlier));
+}
+
+void override_property(PropertyWrites& earlier, const PropertyWrites& later) {
+  if (replaces_list(earlier, later)) earlier.clear();
+  for (const auto& [name, write] : later) earlier[name] = write;
+}
+
+Properties properties_of(const ConfigDocument& document) {
+  Properties properties;
+  for (const ConfigWrite& write : document.writes)
+    if (const std::string name = setting_name(write.key); !is_spring_condition(name))
+      properties[property_of(name)][name] = &write;
+  return properties;
+}
+
+/// Names the settings for which two profiles have different values.
+std::string warning_of_order(const std::map<std::string, Properties>& by_profile) {
+  constexpr std::size_t kMostNamed = 5;
+  const auto same_value = [](const auto& a, const auto& b) { return a.second->value == b.second->value; };
+  std::map<std::string, std::string> first_profiles;
+  std::set<std::string> differing;
+  std::string places;
+  for (const auto& [profile, properties] : by_profile) {
+    if (profile.empty()) continue;
+    for (const auto& [property, writes] : properties) {
+      const std::string& first = first_profiles.try_emplace(property, profile).first->second;
+      if (std::ranges::equal(by_profile.at(first).at(property), writes, same_value)) continue;
+      if (differing.insert(property).second && differing.size() <= kMostNamed)
+        places += fmt::format("{}{} in {} and {}", places.empty() ? "" : ", ", writes.begin()->first, first, profile);
+    }
+  }
+  if (places.empty()) return {};
+  return fmt::format(
+      "{}{}: if both profiles are active, the later profile wins, not the later document; "
+      "list the active profiles in the order of their documents",
+      places, differing.size() > kMostNamed ? ", and more" : "");
+}
+
 }  // namespace
 
 bool is_spring_condition(std::string_view name) {
@@ -54,9 +123,9 @@ bool is_spring_condition(std::string_view name) {
   return names_profiles(relaxed) || relaxed.starts_with("spring.config.activate.");
 }
 
-Result<std::map<std::string, std::vector<ConfigWrite>>> layers_of_documents(
-    const std::vector<ConfigDocument>& documents, const std::string& service, const std::string& profile) {
-  std::map<std::string, std::map<std::string, const ConfigWrite*>> by_profile;
+Result<DocumentLayers> layers_of_documents(const std::vector<ConfigDocument>& documents, const std::string& service,
+                                           const std::string& profile) {
+  std::map<std::string, Properties> by_profile;
   for (const ConfigDocument& document : documents) {
     auto profiles = profiles_of(document);
     if (!profiles) return profiles.error();
@@ -66,26 +135,26 @@ Result<std::map<std::string, std::vector<ConfigWrite>>> layers_of_documents(
           fmt::format("the document at line {} is for the profile {}, and --profile is {}; no layer has both",
                       document.line, *profiles->begin(), profile));
     if (always || !profile.empty()) *profiles = {profile};
-    for (const ConfigWrite& write : document.writes) {
-      if (is_spring_condition(write.key)) continue;
-      const std::string name = setting_name(write.key);
-      for (const std::string& one : *profiles) by_profile[one][name] = &write;
+    for (const auto& [property, writes] : properties_of(document)) {
+      for (const std::string& one : *profiles) override_property(by_profile[one][property], writes);
       if (by_profile.size() > kMostProfilesAFile)
         return invalid_argument(
             fmt::format("with the document at line {}, it has more than {} layers", document.line, kMostProfilesAFile));
       for (auto& [earlier, settings] : by_profile)
-        if (always && settings.contains(name)) settings[name] = &write;
+        if (always && settings.contains(property)) override_property(settings[property], writes);
     }
   }
   if (by_profile.empty()) by_profile.try_emplace(profile);
-  std::map<std::string, std::vector<ConfigWrite>> by_layer;
+  DocumentLayers layers{.warning = warning_of_order(by_profile)};
   for (const auto& [one, settings] : by_profile) {
     const auto layer = config_layer(service, one);
     if (!layer) return layer.error();
-    std::vector<ConfigWrite>& writes = by_layer[*layer];
-    for (const auto& [name, write] : settings) writes.push_back(*write);
+    std::vector<ConfigWrite>& writes = layers.by_layer[*layer];
+    PropertyWrites by_name;
+    for (const auto& [property, parts] : settings) by_name.insert(parts.begin(), parts.end());
+    for (const auto& [name, write] : by_name) writes.push_back(*write);
   }
-  return by_layer;
+  return layers;
 }
 
 }  // namespace sluice::cli

@@ -16,12 +16,17 @@ struct ConfigDocument {
   std::vector<ConfigWrite> writes = {};
 };
 
+struct DocumentLayers {
+  std::map<std::string, std::vector<ConfigWrite>> by_layer = {};  ///< by the prefix of the layer
+  std::string warning = {};  ///< empty: the order of the active profiles does not matter
+};
+
 /// Whether Spring reads this setting as a condition for its whole document.
 bool is_spring_condition(std::string_view name);
 
-/// Returns the settings without the conditions, by the prefixes of their layers. A later document wins, as in Spring.
+/// Returns the settings without the conditions. In each layer, a later document replaces a value or a whole list.
 /// `service` and `profile` apply to the whole file, and may be empty. Errors: invalid_argument, if no layer expresses a condition.
-Result<std::map<std::string, std::vector<ConfigWrite>>> layers_of_documents(
-    const std::vector<ConfigDocument>& documents, const std::string& service, const std::string& profile);
+Result<DocumentLayers> layers_of_documents(const std::vector<ConfigDocument>& documents, const std::string& service,
+                                           const std::string& profile);
 
 }  // namespace sluice::cli

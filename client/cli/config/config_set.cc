@@ -212,7 +212,8 @@ int import_keys(Session& session, const ConfigSetOptions& given) {
     if (!layers)
       return refuse(layers.error(),
                     "put that document into a file without the condition, and import it with --profile NAME");
-    by_layer = std::move(*layers);
+    by_layer = std::move(layers->by_layer);
+    if (!layers->warning.empty()) file->warnings.push_back(std::move(layers->warning));
   }
   for (const std::string& warning : file->warnings)
     session.note(fmt::format("{}: {}", visible(path), visible(warning)));

@@ -146,7 +146,8 @@ Error foreign_line_error(std::size_t number, std::string_view line) {
 // ---- Variables, as in a .env file ----
 
 /// Reads a value that begins with a quote. It may go on in the next lines. `'\''` is a quote, as in shell_word().
-Result<std::string> quoted_value(std::string_view text, Lines& lines) {
+/// `unclear` is set if a backslash may be meant otherwise, as in "C:\tmp".
+Result<std::string> quoted_value(std::string_view text, Lines& lines, bool& unclear) {
   constexpr std::string_view kInnerQuote = "'\\''";
   const std::size_t first = lines.number();
   const char quote = text.front();
@@ -160,10 +161,12 @@ Result<std::string> quoted_value(std::string_view text, Lines& lines) {
     } else if (quote == '\'' ? text.starts_with(kInnerQuote) : text.starts_with("\\\"") || text.starts_with("\\\\")) {
       value += quote == '\'' ? quote : text[1];
       text.remove_prefix(quote == '\'' ? kInnerQuote.size() : 2);
-    } else if (quote == '"' && (text.starts_with("\\n") || text.starts_with("\\r\\n"))) {
-      value += text[1] == 'n' ? '\n' : '\r';
+    } else if (quote == '"' && (text.starts_with("\\n") || text.starts_with("\\r") || text.starts_with("\\t"))) {
+      unclear |= text[1] != 'n' && !text.starts_with("\\r\\n");
+      value += text[1] == 'n' ? '\n' : text[1] == 'r' ? '\r' : '\t';
       text.remove_prefix(2);
     } else if (text.front() != quote) {
+      unclear |= quote == '"' && text.front() == '\\';
       value += text.front();
       text.remove_prefix(1);
     } else {
@@ -174,9 +177,9 @@ Result<std::string> quoted_value(std::string_view text, Lines& lines) {
   }
 }
 
-Result<std::string> variable_value(std::string_view text, Lines& lines) {
+Result<std::string> variable_value(std::string_view text, Lines& lines, bool& unclear) {
   if (const auto word = from_first_word(text); word.starts_with('"') || word.starts_with('\''))
-    return quoted_value(word, lines);
+    return quoted_value(word, lines, unclear);
   text = without_spaces(text.substr(0, std::min(text.find(" #"), text.find("\t#"))));
   if (text.ends_with('\\'))
     return line_error(lines.number(), "ends with a backslash; quote the value, or use --input-format properties");
@@ -188,6 +191,7 @@ Result<ConfigFile> parse_variables(std::string_view text, bool guessed) {
   constexpr std::string_view kExport = "export ";
   WritesByKey writes;
   Doubt placeholders(kNotExpanded);
+  Doubt escapes(R"(in double quotes, only \n, \r, \t, \" and \\ are decoded; single quotes keep every backslash)");
   Doubt format(
       "the input is read as a .env file, so ' #' begins a comment and escapes stay; --input-format names the format");
   Lines lines(text);
@@ -203,7 +207,9 @@ Result<ConfigFile> parse_variables(std::string_view text, bool guessed) {
       return foreign_line_error(first, line);
     if (is_spring_condition(name)) return line_error(first, "has a condition of Spring; use --input-format properties");
     const std::string_view written = line.substr(equals + 1);
-    auto value = variable_value(written, lines);
+    bool unclear = false;
+    auto value = variable_value(written, lines, unclear);
+    if (unclear) escapes.add(first, name);
     if (!value) return value.error();
     if (has_text(*value, "${") && !from_first_word(written).starts_with('\'')) placeholders.add(first, name);
     if (guessed && (has_text(*value, "\\") || (has_text(written, "#") && !has_text(*value, "#"))))
@@ -213,6 +219,7 @@ Result<ConfigFile> parse_variables(std::string_view text, bool guessed) {
   ConfigFile file;
   file.documents.push_back(document_of(std::move(writes)));
   placeholders.warn(file);
+  escapes.warn(file);
   format.warn(file);
   return file;
 }

@@ -29,6 +29,18 @@ class Spring(ConfigTest):
         self.assertEqual(dict(self.sources("orders/test,dev,prod")), {
             "orders": {"a": "live", "b": "late"}, "orders,test": {"a": "box", "b": "late"}, "orders,dev": {"a": "local", "b": "late"}})
 
+    def test_a_later_document_replaces_a_whole_list_and_adds_to_a_map(self):
+        early = b"my-hosts[0]=a\nmy-hosts[1].x=b\nc[0]=1\nd=1,2\nm[a][0]=1\nm[b][0]=1\nm[b][1]=2\npage[404]=x\n"
+        late = b"myHosts[0]=c\nc=2,3\nd[0]=3\nm[b][0]=3\npage[500]=y"
+        self.ok(*PROPERTIES, given=early + b"#---\n" + ON + b"dev\nd[0]=8\nd[1]=9\n#---\n" + late)
+        self.assertEqual(dict(self.sources("orders/dev")), {"orders,dev": {"d[0]": "3"}, "orders": {
+            "myHosts[0]": "c", "c": "2,3", "d[0]": "3", "m[a][0]": "1", "m[b][0]": "3", "page[404]": "x", "page[500]": "y"}})
+
+    def test_two_profiles_with_different_values_get_a_warning(self):
+        text = b"a=0\n#---\n" + ON + b"prod\na=1\nb=1\n#---\n" + ON + b"eu\na=1\nb=2\n"
+        self.assertIn(": b in eu and prod: if both profiles are active", self.ok(*PROPERTIES, given=text).err)
+        self.assertEqual(self.ok(*PROPERTIES, given=text + b"#---\nb=3").err, "")
+
     def test_a_condition_without_a_layer_refuses_the_file(self):
         for condition in (ON + b"!prod", ON + b"prod & eu", ON, b"spring.config.activate.on-cloud-platform=kubernetes"):
             self.refused(*PROPERTIES, given=b"a=1\n#---\n" + condition + b"\na=2", says=["line 3", "no layer"])
@@ -51,6 +63,11 @@ class Files(ConfigTest):
         done = self.ok("config", "import", "-", "--input-format", "env", given=b'A="1\\n2\\\\n"\nB=\'\\n${X}\'\nURL=http://${HOST}\n')
         self.assertRegex(done.err, r": URL in line 3: \$\{\.\.\.\} is stored as it is")
         self.assertEqual(self.ok("config", "get", "-o", "json").json(), {"A": "1\n2\\n", "B": "\\n${X}", "URL": "http://${HOST}"})
+
+    def test_a_backslash_that_may_be_meant_otherwise_gets_a_warning(self):
+        done = self.ok("config", "import", "-", "--input-format", "env", given=b'A="x\\ty\\r"\nB="\\d"\nC=\'\\t\'\nD="\\\\t\\r\\n"')
+        self.assertIn(": A in line 1, B in line 2: in double quotes", done.err)
+        self.assertEqual(self.ok("config", "get", "-o", "json").json(), {"A": "x\ty\r", "B": "\\d", "C": "\\t", "D": "\\t\r\n"})
 
     def test_a_flag_names_the_format_of_standard_input(self):
         text = b"a=gr\\u00fcn #1"
