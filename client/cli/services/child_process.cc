@@ -32,6 +32,26 @@ std::vector<char*> pointers_to(std::vector<std::string>& words) {
 
 int shell_status(int status) { return WIFSIGNALED(status) ? kBySignal + WTERMSIG(status) : WEXITSTATUS(status); }
 
+/// Lets a blocked signal stop this process. Returns when the process continues.
+void stop_by(int number) {
+  sigset_t signals;
+  sigpending(&signals);
+  if (sigismember(&signals, SIGCONT) == 1) return;
+  sigemptyset(&signals);
+  sigaddset(&signals, number);
+  (void)std::raise(number);
+  pthread_sigmask(SIG_UNBLOCK, &signals, nullptr);
+  pthread_sigmask(SIG_BLOCK, &signals, nullptr);
+}
+
+/// Whether the program has got the signal, too. A shell's `fg` continues the whole job, and a second SIGCONT could undo
+/// the next stop.
+bool is_from_terminal(const siginfo_t& info) {
+  if (info.si_code == SI_KERNEL) return info.si_signo != SIGHUP;
+  if (info.si_signo != SIGCONT || info.si_pid != getppid() || getpgid(info.si_pid) == getpgrp()) return false;
+  return getsid(info.si_pid) == getsid(0) && tcgetpgrp(STDIN_FILENO) == getpgrp();
+}
+
 }  // namespace
 
 Result<void> ChildProcess::start(std::vector<std::string> command, const std::map<std::string, std::string>& variables,
@@ -42,7 +62,7 @@ Result<void> ChildProcess::start(std::vector<std::string> command, const std::ma
     if (std::getenv(name.c_str()) == nullptr) environment.emplace_back(name).append("=").append(value);
   const std::vector<char*> words = pointers_to(command), pairs = pointers_to(environment);
   sigfillset(&awaited_);
-  for (const int number : {SIGTSTP, SIGTTIN, SIGTTOU, SIGCONT, SIGPIPE}) sigdelset(&awaited_, number);
+  sigdelset(&awaited_, SIGPIPE);
   sigset_t before;
   pthread_sigmask(SIG_BLOCK, &awaited_, &before);
   std::signal(SIGCHLD, SIG_DFL);
@@ -84,7 +104,11 @@ std::optional<ChildProcess::Signal> ChildProcess::next_signal(std::chrono::milli
   const timespec time{seconds.count(), std::chrono::nanoseconds(limit - seconds).count()};
   siginfo_t info{};
   const int number = sigtimedwait(&awaited_, &info, &time);
-  if (number > 0 && number != SIGCHLD) return Signal{number, info.si_code == SI_KERNEL && number != SIGHUP};
+  const bool is_report = info.si_code == SI_QUEUE && info.si_pid == keeper_;
+  if (is_job_stop(number) && (is_report || info.si_code == SI_KERNEL))
+    stop_by(number);
+  else if (number > 0 && number != SIGCHLD && !is_report)
+    return Signal{number, is_from_terminal(info)};
   // As the first process of a container, this one also inherits orphans.
   int status = 0;
   for (pid_t ended = 0; (ended = waitpid(-1, &status, WNOHANG)) > 0;) {

@@ -11,6 +11,7 @@
 #include <optional>
 #include <sstream>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace sluice::cli {
@@ -61,13 +62,25 @@ siginfo_t await_signal(const timespec* limit) {
 
 /// Returns the program's status, or nothing if the owner has ended first.
 std::optional<int> await_program(pid_t owner, pid_t program) {
+  int stopped_by = 0;
   while (getppid() == owner) {
     int status = 0;
-    for (pid_t ended = 0; (ended = waitpid(-1, &status, WNOHANG)) > 0;)
-      if (ended == program) return status;
+    for (pid_t changed = 0; (changed = waitpid(-1, &status, WNOHANG | WUNTRACED | WCONTINUED)) > 0;) {
+      if (changed != program) continue;
+      if (WIFSTOPPED(status)) {
+        if (!is_job_stop(WSTOPSIG(status))) continue;
+        stopped_by = WSTOPSIG(status);
+        sigqueue(owner, stopped_by, {});
+        continue;
+      }
+      if (std::exchange(stopped_by, 0) != 0) sigqueue(owner, SIGCONT, {});
+      if (!WIFCONTINUED(status)) return status;
+    }
     // Other senders, such as pkill, reach the owner too. It drains the instance first.
     const siginfo_t got = await_signal(nullptr);
     if (got.si_pid == owner) kill(program, got.si_signo);
+    // The report is lost if the same signal was pending at the owner.
+    if (got.si_pid == owner && got.si_signo == stopped_by) sigqueue(owner, stopped_by, {});
     if (got.si_pid == program) kill(owner, got.si_signo);
   }
   return std::nullopt;
@@ -79,6 +92,8 @@ bool has_living_children() {
 }
 
 }  // namespace
+
+bool is_job_stop(int signal) { return signal == SIGTSTP || signal == SIGTTIN || signal == SIGTTOU; }
 
 void become_keeper() {
   sigset_t all;

@@ -3,6 +3,9 @@
 //
 //   sluice --- signals ---> keeper --- signals ---> program
 //          <-- the program's exit status, through a pipe
+//
+// If job control stops the program, the keeper reports that signal to `sluice` with sigqueue(), and later SIGCONT.
+// `sluice` stops for that time, because a shell watches only its own child.
 #pragma once
 
 #include <sys/types.h>
@@ -11,6 +14,8 @@
 
 namespace sluice::cli {
 
+/// Whether the signal is SIGTSTP, SIGTTIN or SIGTTOU.
+bool is_job_stop(int signal);
 /// Makes the calling process a keeper. Call it in the child of a fork(), before the program starts.
 void become_keeper();
 /// Returns when no process of the program is left. `owner` is the parent. It gets the program's status from waitpid() in

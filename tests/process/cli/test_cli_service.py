@@ -1,15 +1,24 @@
 """`sluice service` against a real broker."""
 import collections
 import os
+import pathlib
 import signal
 import stat
 import subprocess
+import sys
 
 from broker import wait_until
+from cli import OnTerminal, binary
 from consul import ConfigTest
 
 RUN = ("service", "run", "orders", "--port", "8080")
 WAITS = ("--", "sh", "-c", 'trap "exit 7" TERM; echo "$DB_POOL"; read -r line')
+
+
+def states(pid):
+    """The letters for the states of a process and of its descendants."""
+    task = pathlib.Path(f"/proc/{pid}/task/{pid}")
+    return (task / "stat").read_text().rpartition(") ")[2][0] + "".join(map(states, (task / "children").read_text().split()))
 
 
 class Run(ConfigTest):
@@ -39,6 +48,32 @@ class Run(ConfigTest):
         process, _ = self.run_waiting("--drain", "0.1")
         process.terminate()
         self.assertEqual(process.wait(60), 7)
+
+    def test_signals_of_job_control_from_a_process_reach_the_program(self):
+        program = ("from signal import *\nall = valid_signals()\npthread_sigmask(SIG_BLOCK, all)\nprint(0)\n"
+                   "while True: print(sigtimedwait(all, 30).si_signo)")
+        process = self.start(*RUN, "--", sys.executable, "-uc", program)
+        process.stdout.readline()
+        for number in (signal.SIGTTIN, signal.SIGTTOU, signal.SIGTSTP, signal.SIGCONT):
+            process.send_signal(number)
+            self.assertEqual(int(process.stdout.readline()), number)
+
+    def test_a_shell_stops_and_continues_the_job(self):
+        shell = OnTerminal(self, "--norc", "-ib", program="/bin/bash")
+        program = 'while read -r line; do eval "$line"; done'
+        shell.type(f"{binary()} {' '.join(RUN)} -- sh -c '{program}' &\n")
+        for stop in ("", "\x1a", "kill -TSTP 0\n", "kill -TSTP $$\n"):  # the first stop comes from a read in the background
+            shell.type(stop)
+            shell.expect("Stopped")
+            wait_until(lambda: states(shell.pid) == "STST", "the shell and the keeper wait, and the others are stopped")
+            shell.screen = ""
+            shell.type("fg\n")
+            shell.expect(r"(?s)fg.*done")
+            shell.type("echo in-$0\n")
+            shell.expect("in-sh")
+            wait_until(lambda: states(shell.pid) == "SSSS", "all processes wait")
+        shell.type("exit 7\nexit\n")
+        self.assertEqual(shell.end(), 7)
 
     def test_a_killed_one_goes_down_and_takes_its_program_along(self):
         process, _ = self.run_waiting()
