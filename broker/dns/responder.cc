@@ -28,7 +28,8 @@ struct Response {
   ldns_pkt_rcode code = LDNS_RCODE_NOERROR;
   DnsWish wish = {};
   ZoneEntry entry = {};
-  HostResolver::Found hosts = {};  ///< the addresses of the targets that have only names
+  std::map<std::string, AliasEnd> aliases = {};  ///< for the targets that have only names
+  HostResolver::Found hosts = {};                ///< the addresses of their foreign names
 
   ldns_rr_type type() const { return question == nullptr ? LDNS_RR_TYPE_NULL : ldns_rr_get_type(question); }
   bool has_unknown_edns() const { return ldns_pkt_edns_version(query) != 0; }
@@ -65,7 +66,11 @@ void add_soa(ldns_pkt& packet, ldns_pkt_section section, const std::string& doma
 /// Forwarders such as dnsmasq pass an answer on as it is, and their clients do not follow a CNAME.
 void add_addresses_of_name(ldns_pkt& packet, ldns_pkt_section section, const Response& response,
                            const DnsTarget& target) {
-  const auto found = response.hosts.find(target.name);
+  const auto alias = response.aliases.find(target.name);
+  if (alias == response.aliases.end()) return;
+  for (const DnsTarget& own : alias->second.addresses)
+    add_address(packet, section, dns_name(name_of(target, {})), own.address);
+  const auto found = response.hosts.find(alias->second.foreign_name);
   if (found == response.hosts.end()) return;
   for (const std::string& text : found->second)
     if (const std::string address = address_bytes(text);
@@ -200,10 +205,16 @@ void DnsResponder::answer(ByteSpan message, Transport transport, UniqueFunction<
     if (response.entry.kind == ZoneEntry::Kind::missing) response.code = LDNS_RCODE_NXDOMAIN;
   }
   ++stats_[counted_as(response)];
-  const std::set<std::string> names = names_in(response);
+  const DnsWish::Type type = response.wish.type == DnsWish::Type::srv ? DnsWish::Type::any : response.wish.type;
+  std::set<std::string> names;
+  std::size_t records = response.entry.picked.targets.size();
+  for (const std::string& name : names_in(response)) {
+    const AliasEnd& end = response.aliases[name] = zone_.follow(name, type);
+    records += 1 + end.addresses.size();
+    if (!end.foreign_name.empty()) names.insert(end.foreign_name);
+  }
   constexpr std::size_t kGrowth = 8;  // of a message when it is decoded
-  const std::size_t held =
-      kGrowth * (kPlainUdpBytes + message.size() + kLeastRecordBytes * response.entry.picked.targets.size());
+  const std::size_t held = kGrowth * (kPlainUdpBytes + message.size() + kLeastRecordBytes * records);
   if (names.empty() || waiting_bytes_ + held > kMostWaitingBytes) return done(encode_within(response, most_bytes));
   waiting_bytes_ += held;
   resolver_.resolve(names, [this, held, most_bytes, query = std::move(query), response = std::move(response),

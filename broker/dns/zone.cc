@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <charconv>
 
 #include "protocol/base/words.h"
@@ -10,6 +11,20 @@ namespace sluice::broker {
 namespace {
 
 using Kind = ZoneEntry::Kind;
+
+std::vector<std::string> labels_in(std::string_view name) {
+  std::vector<std::string> labels(1);
+  for (const char c : name)
+    if (c == '.')
+      labels.emplace_back();
+    else
+      labels.back() += c;
+  return labels;
+}
+
+bool is_rfc2782_name(const std::vector<std::string>& labels) {
+  return labels.size() <= 2 && std::ranges::all_of(labels, [](const std::string& one) { return one.starts_with('_'); });
+}
 
 void find_address(const std::vector<std::string>& labels, DnsWish wish, ZoneEntry& entry) {
   if (labels.size() != 1 || (labels[0].size() != 8 && labels[0].size() != 32)) return;
@@ -74,7 +89,7 @@ ZoneEntry Zone::look_up(std::vector<std::string> labels, DnsWish wish) {
     labels.pop_back();
   else if (has_dc && !labels.empty() && !datacenter_.has_name("dc"))
     return entry;
-  const bool is_service = takes("service"), is_address = !is_service && takes("addr");
+  const bool is_service = takes("service") || is_rfc2782_name(labels), is_address = !is_service && takes("addr");
   if (labels.empty())
     entry.kind = Kind::service;
   else if (is_service)
@@ -82,6 +97,18 @@ ZoneEntry Zone::look_up(std::vector<std::string> labels, DnsWish wish) {
   else if (is_address)
     find_address(labels, wish, entry);
   return entry;
+}
+
+AliasEnd Zone::follow(std::string name, DnsWish::Type type) {
+  constexpr std::size_t kMostSteps = 8, kMostAddresses = 8;
+  for (std::size_t step = 0; step < kMostSteps; ++step) {
+    ZoneEntry entry = look_up(labels_in(name), {type, kMostAddresses});
+    if (entry.kind == Kind::foreign) return {.foreign_name = std::move(name)};
+    std::vector<DnsTarget>& targets = entry.picked.targets;
+    if (targets.empty() || !targets.front().address.empty()) return {std::move(targets)};
+    name = std::move(targets.front().name);
+  }
+  return {};
 }
 
 std::string name_of(const DnsTarget& target, std::string_view domain) {

@@ -1,7 +1,7 @@
 // The names of the domains `sluice` and `consul`, and their records. Pure.
 //
 //   [TAG.]SERVICE.service[.DATACENTER[.dc]].DOMAIN      A, AAAA and SRV of the instances that are up
-//   _SERVICE._tcp.service..., _SERVICE._TAG.service...  the same, as in RFC 2782
+//   _SERVICE._tcp.service..., _SERVICE._TAG.service...  the same, as in RFC 2782; `.service` may be left out
 //   0a000007.addr[.DATACENTER[.dc]].DOMAIN              the address 10.0.0.7; it is the target of SRV records
 #pragma once
 
@@ -28,6 +28,12 @@ struct ZoneEntry {
   PickedTargets picked = {};
 };
 
+/// The end of a chain of host names. Both members are empty if it leads nowhere, or in a circle.
+struct AliasEnd {
+  std::vector<DnsTarget> addresses = {};  ///< a sample that fits into a plain UDP response
+  std::string foreign_name = {};          ///< the chain leaves the domains at this name
+};
+
 /// Owner: DnsResponder.
 class Zone {
  public:
@@ -36,6 +42,8 @@ class Zone {
 
   /// `labels` are in lower case.
   ZoneEntry look_up(std::vector<std::string> labels, DnsWish wish);
+  /// Follows the host name of an instance through the domains. `name` is in lower case.
+  AliasEnd follow(std::string name, DnsWish::Type type);
 
  private:
   struct Kept {

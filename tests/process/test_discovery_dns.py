@@ -12,11 +12,24 @@ class Dns(ConfigTest):
         self.consul().register("orders", "b", Address="fd00::1", Port=8081)
         self.consul().register("orders", "c", Address="10.0.0.9", Check={"TTL": "1h"})
         for name in ("orders.service.sluice", "ORDERS.service.Consul", "orders.service.prod.consul", "v1.2.orders.service.prod.dc.sluice",
-                     "_orders._tcp.service.consul", "_orders._blue.service.consul", "0a000007.addr.sluice"):
+                     "_orders._tcp.service.consul", "_orders._blue.service.consul", "0a000007.addr.sluice",
+                     "_orders._tcp.consul", "_orders._blue.prod.consul"):
             self.assertEqual(self.short(name), ["10.0.0.7"], name)
         self.assertEqual(self.short("orders.service.sluice", "AAAA", "+tcp"), ["fd00::1"])
         self.assertEqual(self.short("blue.orders.service.consul", "SRV"), ["1 3 8080 0a000007.addr.consul."])
         self.assertRegex(self.dig("orders.service.consul", "SRV"), r"0a000007.addr.consul.\s+0\s+IN\s+A\s+10.0.0.7")
+
+    def test_a_host_in_the_own_domains_comes_with_its_addresses(self):
+        for name, host in (("a", "10.0.0.7"), ("b", "A.service.consul."), ("c", "b.service.sluice"), ("loop", "loop.service.consul")):
+            self.consul().register(name, Address=host, Port=80)
+        self.assertEqual(self.short("b.service.consul"), ["a.service.consul.", "10.0.0.7"])
+        self.assertEqual(self.short("b.service.consul", "AAAA"), ["a.service.consul."])
+        self.assertEqual(self.short("c.service.consul"), ["b.service.sluice.", "10.0.0.7"])
+        self.assertRegex(self.dig("b.service.consul", "SRV"), r"\na.service.consul.\s+0\s+IN\s+A\s+10.0.0.7")
+        self.assertEqual(self.short("loop.service.consul"), ["loop.service.consul."])
+        for nth in range(40):
+            self.consul().register("a", f"a{nth}", Address=f"10.0.1.{nth}")
+        self.assertEqual(len(self.short("b.service.consul", "+noedns", "+ignore")), 1 + 8)
 
     def test_nothing_may_be_cached_and_other_domains_are_refused(self):
         self.consul().register("orders", "a", Check={"TTL": "1h"})
