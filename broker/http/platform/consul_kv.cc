@@ -191,8 +191,9 @@ void delete_kv(PlatformCall& call) {
         may_remove_all &= right_to_write(kConfigTable, row->key).is_held_by(rights);
       });
     if (!may_remove_all)
-      return call.done(
-          http_error(403, "a rule denies changing some keys below this prefix; `sluice auth list` shows it"));
+      return call.done(http_error(403,
+                                  "the caller may not change every key with this prefix, so nothing was deleted; "
+                                  "`sluice auth list` shows the rights"));
     return TreeRemoval::go_on(std::make_unique<TreeRemoval>(TreeRemoval{
         call.broker.rows(), view, call.caller, write_for(call), call.rest, call.rest, std::move(call.done)}));
   }

@@ -244,6 +244,8 @@ class Principals(RightsTest):
         write_rows(self.owner, "_config", {KEY: b"4", "config/billing/size": b"5"})
         with self.assertRaisesRegex(NativeError, f"^{UNAUTHORIZED}"):
             write_rows(self.native("editor"), "_config", {f"config/billing/{nth}": b"1" for nth in range(LONG)} | {KEY: None})
-        self.assertEqual(self.http("editor").ask("DELETE", "/v1/kv/config/billing/?recurse").status, 403)
+        refusal = self.http("editor").ask("DELETE", "/v1/kv/config/billing/?recurse")
+        self.assertEqual(refusal.status, 403)
+        self.assertIn(b"may not change every key", refusal.body)
         rows = self.owner.ask("READ_ROWS", table="_config", prefixes=[""])[0].rows
         self.assertEqual([row.key for row in rows], [KEY, "config/billing/size"])
