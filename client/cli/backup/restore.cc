@@ -1,5 +1,6 @@
 // `sluice restore`: creates the topics of a backup again. It checks everything before it changes anything.
 #include <fmt/core.h>
+#include <sluice/cluster.h>
 
 #include <algorithm>
 #include <memory>
@@ -14,6 +15,7 @@
 #include "client/cli/backup/restore_topic.h"
 #include "client/cli/base/moment.h"
 #include "client/cli/verbs.h"
+#include "protocol/native/connection_line.h"
 
 namespace sluice::cli {
 namespace {
@@ -72,6 +74,22 @@ Outcome meet_existing(const Session& session, const Admin& admin, const RestoreO
                 [&](const BackupTopic& topic) { return std::ranges::binary_search(existing, topic.name); });
   drop_other_positions(backup);
   return {};
+}
+
+/// Any member of a cluster may come to lead a new topic. Users and settings need no other connection.
+Outcome check_reach(const Session& session, const Admin& admin, const Backup& backup) {
+  const auto chosen = session.choose_broker();
+  if (!chosen || chosen->addresses.empty() ||
+      native::form_of_broker(chosen->addresses.front()) != native::BrokerForm::socket)
+    return {};
+  if (backup.topics.empty()) return {};
+  const auto cluster = admin.cluster_status(session.timeout()).get();
+  if (!cluster && cluster.error().code != ErrorCode::unsupported)
+    return Problem{"cannot list the nodes: " + cluster.error().message, std::string(cluster.error().advice())};
+  if (!cluster || cluster->members.size() <= 1) return {};
+  return Problem{
+      fmt::format("the cluster has {} nodes, and an admin socket reaches only its own node", cluster->members.size()),
+      "use an address or a connection line, or restore into the first node before the others join"};
 }
 
 /// Checks that the broker has room for all topics together.
@@ -188,6 +206,10 @@ bool add_platform(const Session& session, const Admin& admin, const RestoreOptio
   if (problem)
     (void)session.complain(
         problem->what, fmt::format("`sluice restore {} --skip-existing` adds the rest", path_text(given.directory)));
+  else if (!platform.auth.empty())
+    session.note(
+        "a backup has no CA; if this is a new installation, clients with TLS need its CA from `sluice auth ca`, or the "
+        "new hash after ?ca= in their lines");
   return !problem;
 }
 
@@ -204,6 +226,7 @@ int restore(Session& session, const RestoreOptions& given) {
     return session.complain(problem.what + "; nothing was changed", problem.next);
   };
   if (auto problem = meet_existing(session, admin, given, backup)) return refused(*problem);
+  if (auto problem = check_reach(session, admin, backup)) return refused(*problem);
   if (given.without_groups) backup.groups.clear();
   if (auto problem = check_groups(session, admin, backup)) return refused(*problem);
   if (auto problem = ask_for_room(session, admin, backup)) return refused(*problem);

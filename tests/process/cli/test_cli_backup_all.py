@@ -52,7 +52,9 @@ class BackupOfAll(ConfigTest):
         self.node = self.broker(**self.BROKER)
         self.refused("restore", str(self.directory), says=["without a login", "nothing was changed"])
         self.assertIn("`sluice auth require login`", self.local(f"restore {self.directory} --dry-run").err)
-        self.assertEqual(self.local(f"restore {self.directory} --output json").json()["platform"], counts)
+        done = self.local(f"restore {self.directory} --output json")
+        self.assertEqual(done.json()["platform"], counts)
+        self.assertIn("`sluice auth ca`", done.err)
         self.assertTrue(self.state() == before)
         for secret in secrets:
             self.assertEqual(self.ok("consume", "orders", "--from", "start", "--to", "end", SLUICE_BROKER=self.line("shop", secret)).lines(), ["one"])

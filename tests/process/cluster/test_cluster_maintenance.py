@@ -102,6 +102,20 @@ class Maintenance(NodesTest):
         self.load.check(node)
 
 
+class Restore(NodesTest):
+    def test_the_admin_socket_of_a_member_is_refused_before_any_change(self):
+        first, backup = self.machine(), str(self.scratch / "backup")
+        self.ok("produce", "orders", "--create", given=b"one\n")
+        self.ok("backup", backup)
+        self.ok("topic", "delete", "orders", "--yes")
+        self.at(first, "cluster", "invite")
+        self.at(first, "restore", backup, "--dry-run")
+        self.await_whole(first, self.join(self.machine()))
+        for flags in (["--dry-run"], []):
+            self.refused("restore", backup, *flags, "--broker", str(first.data), says=["only its own node", "nothing was changed"])
+        self.ok("restore", backup)
+
+
 class Elections(NodesTest):
     SETTINGS = {"cluster.hand_back_ms": "86400000"}
 
