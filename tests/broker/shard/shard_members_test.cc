@@ -51,13 +51,8 @@ TEST(ShardMembers, ASecondServerWaitsUntilACheckpointCoversAllDirectWrites) {
   EXPECT_EQ(m.values().size(), sent);
 }
 
-TEST(ShardMembers, AReplicaThatLacksManyBytesIsNotInSync) {
-  ShardMachine m;
-  m.members = with_standby();
-  m.journal_bytes = 64U << 20;
-  ASSERT_TRUE(m.start());
-  m.shard().connect_peers([](RaftGroupId, const RaftMessage&) {}, {});
-  m.create();
+/// Node 2 has the whole log.
+void acknowledge_all(ShardMachine& m) {
   RaftMessage result;
   result.kind = RaftMessage::Kind::append_result;
   result.from = NodeId(2);
@@ -65,12 +60,43 @@ TEST(ShardMembers, AReplicaThatLacksManyBytesIsNotInSync) {
   result.term = m.replica().log().term();
   result.last_log_index = m.replica().log().last_index();
   m.shard().receive(ShardMachine::kGroup, result);
+}
+
+TEST(ShardMembers, AReplicaThatLacksManyBytesIsNotInSync) {
+  ShardMachine m;
+  m.members = with_standby();
+  m.journal_bytes = 64U << 20;
+  ASSERT_TRUE(m.start());
+  m.shard().connect_peers([](RaftGroupId, const RaftMessage&) {}, {});
+  m.create();
+  acknowledge_all(m);
   const auto in_sync_after = [&](int entries_of_100_kib) {
     for (int nth = 0; nth < entries_of_100_kib; ++nth) EXPECT_TRUE(m.produce(std::string(100U << 10, 'v')));
     return m.replica().log().replicas(std::chrono::hours(1)).in_sync.size();
   };
   EXPECT_EQ(in_sync_after(160), 2U);
   EXPECT_EQ(in_sync_after(10), 1U);
+}
+
+TEST(ShardMembers, ALeaderThatHandsOverCallsNoOffsetOutOfRange) {
+  ShardMachine m;
+  m.members = with_standby();
+  ASSERT_TRUE(m.start());
+  m.create();
+  RaftConfiguration voters = with_standby();
+  voters.back().role = ServerRole::voter;
+  ASSERT_TRUE(m.replica().change_members(voters));
+  acknowledge_all(m);
+  m.run(Millis(20));
+  const auto read_beyond = [&] {
+    Errc code = Errc::internal;
+    m.replica().read(ShardMachine::partition(), Offset(1), 1,
+                     [&](const Result<ReadResult>& read) { code = read.error().code; });
+    return code;
+  };
+  EXPECT_EQ(read_beyond(), Errc::offset_out_of_range);
+  ASSERT_TRUE(m.replica().hand_over(NodeId(2)));
+  EXPECT_EQ(read_beyond(), Errc::not_leader);
 }
 
 TEST(ShardMembers, AnIdleDiskThatHangsIsNoticed) {
