@@ -24,6 +24,7 @@
 #include "broker/shard/append_pace.h"
 #include "broker/shard/copier.h"
 #include "broker/shard/copy_pace.h"
+#include "broker/shard/damage_mark.h"
 #include "broker/shard/disk_probe.h"
 #include "broker/shard/peer_host.h"
 #include "broker/shard/shard_report.h"
@@ -242,7 +243,8 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   SteadyTime retention_due_{0};
   ClockWatch clocks_;
   SyncWatch syncs_;
-  std::vector<DiskProbe> probes_;  ///< of a member; one for each disk
+  std::vector<DiskProbe> probes_;             ///< of a member; one for each disk
+  std::map<RaftGroupId, DamageMark> damage_;  ///< of a member
   struct Quiet {
     LogIndex applied;
     SteadyTime since{0};

@@ -25,9 +25,10 @@ NodeFaults Shard::look_for_faults() {
   }
   if (!draining_ && !dead_)
     for (DiskProbe& probe : probes_) faults.disk_slow |= probe.is_slow(seams_.disk, seams_.clock.steady());
-  if (seams_.disk.in_flight() > 0) seams_.wake();
   for (const auto& replica : replicas_)
-    if (replica->damaged()) faults.damaged.insert(replica->group());
+    if (damage_.try_emplace(replica->group(), *replica, seams_.disk).first->second.is_damaged(*replica))
+      faults.damaged.insert(replica->group());
+  if (seams_.disk.in_flight() > 0) seams_.wake();
   faults.clock_ahead = std::chrono::round<std::chrono::minutes>(context_.time.ahead(seams_.clock));
   return faults;
 }

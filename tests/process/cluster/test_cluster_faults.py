@@ -36,6 +36,10 @@ class Damage(NodesTest):
         self.assertEqual(shown.status, NOT_WHOLE)
         self.assertIn(f"Node {leader} has damaged files", shown.lines()[-1])
 
+        self.assertEqual([one["code"] for one in self.status(victim.restart())["faults"] if one["code"] != "link_broken"], ["partitions_stopped"])
+        segment.write_bytes(segment.read_bytes().replace(b"a round", b"a sound"))
+        self.assertEqual(self.await_whole(victim.restart())["faults"], [])
+
     def test_a_node_outlives_the_deletion_of_the_segment_that_it_writes(self):
         self.SETTINGS = {"log.checkpoint_idle_ms": "100"}
         self.machine()
