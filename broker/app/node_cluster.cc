@@ -211,7 +211,8 @@ Result<void> Node::await_cluster() {
     if (waited % kSayWhyEvery == Nanos(0))
       log_warn(
           "this node serves no clients until it has the cluster's newest rows; `sluice cluster status` shows which "
-          "nodes it reaches. If the others are lost for good, `sluiced recover` makes a single node of it");
+          "nodes it reaches, and whether its disk is full. If the others are lost for good, `sluiced recover` makes a "
+          "single node of it");
   }
 }
 

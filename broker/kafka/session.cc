@@ -140,9 +140,11 @@ void KafkaSession::start_frame(SharedBytes frame) {
   const Handler handler = was_large ? handle_large_produce : find_handler(header.api_key, header.api_version);
   if (!handler) return call->refuse("this API and version is not served here");
   handler(std::move(call));
-  // The client knows the other nodes now. It would keep asking this one while it has a connection.
+  // The client would keep asking this node while it has a connection. It gets a moment to learn of the others.
   if (api.key == kafka::ApiKey::metadata && context_->broker.cluster(caller_).is_sidelined(context_->broker.self()))
-    drain();
+    clock().call_after(Millis(500), [weak = weak_from_this()] {
+      if (const auto self = weak.lock()) self->drain();
+    });
   if (caller_->login.budget && api.key == kafka::ApiKey::produce) throttle(Traffic::produce);
 }
 

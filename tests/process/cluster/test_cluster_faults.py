@@ -75,6 +75,7 @@ class FullDisk(NodesTest):
         wait_until(lambda: [(one["node"], one["code"]) for one in self.status(full)["faults"]] == [(2, "disk_full")], "the status names the disk")
         self.assertEqual(probe(full.metrics_address, "/readyz")[0], 503)
         self.assertEqual(clients.produce(full, "new", ["taken"]), [(0, 0)])
+        clients.kcat(full, "-P", "-t", "newer", given=b"taken\n")
         self.assertNotEqual(clients.admin(full).list_topics(timeout=LIMIT_S).controller_id, 2)
         self.ok("auth", "token", SLUICE_BROKER=f"{secret}@127.0.0.1:{full.native_port}")
         basic = base64.b64encode(secret.removeprefix("sluice://").encode()).decode()
