@@ -5,6 +5,8 @@ sluice_library(sluice_app PCH service EXCLUDE main.cc program.cc
   PLAIN "settings directory")
 sluice_library(sluice_program LEVEL plain FILES program.cc DEPENDS sluice_app sluice_pages sluice_allocator PRIVATE CLI11::CLI11)
 sluice_program(sluiced LEVEL small FILES main.cc DEPENDS sluice_program)
+# The line table of this unit would have the checksum of a generated file, which names the checkout. That changes the build id.
+target_compile_options(sluiced PRIVATE $<$<CONFIG:Release>:-g0>)
 # The kernel maps nearly all of the program, so unused and identical functions would cost memory.
 target_link_options(sluiced PRIVATE $<$<CONFIG:Release>:LINKER:--gc-sections>)
 if(SLUICE_MOLD)
