@@ -1,7 +1,7 @@
 cmake_minimum_required(VERSION 3.25)
 project(sluice VERSION 0.2.0 LANGUAGES C CXX DESCRIPTION "A log-structured message broker")
 
-# One CMake library a folder; what a folder may include stands in docs/architecture.md and is tested
+# One CMake library a folder; what a folder may include stands in docs/internals/architecture.md and is tested
 # by tests/structure. Sources are globbed, so adding a file needs no change here.
 # Inside another project (add_subdirectory, FetchContent) only the client library is built: Sluice::sluice.
 option(SLUICE_BROKER "Build the broker and the command line (needs clang 19)" ${PROJECT_IS_TOP_LEVEL})

@@ -33,14 +33,9 @@ foreach(name sluice sluice-testing)
   configure_file(${name}.pc.in ${CMAKE_CURRENT_BINARY_DIR}/${name}.pc @ONLY)
   install(FILES ${CMAKE_CURRENT_BINARY_DIR}/${name}.pc DESTINATION ${CMAKE_INSTALL_LIBDIR}/pkgconfig COMPONENT dev)
 endforeach()
-# The examples lie beside it there.
-file(READ ${PROJECT_SOURCE_DIR}/docs/guide.md guide)
-string(REPLACE "(../client/examples" "(examples" guide "${guide}")
-file(CONFIGURE OUTPUT guide.md CONTENT "${guide}" @ONLY)
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/docs/guide.md)
-install(FILES ${CMAKE_CURRENT_BINARY_DIR}/guide.md ${PROJECT_SOURCE_DIR}/docs/protocol.md
-  ${PROJECT_SOURCE_DIR}/docs/protocol-transcripts.md
-  DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/libsluice-dev COMPONENT dev)
+install(FILES ${PROJECT_SOURCE_DIR}/README.md DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/libsluice-dev COMPONENT dev)
+install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/libsluice-dev COMPONENT dev
+  PATTERN Doxyfile EXCLUDE)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/client/examples DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/libsluice-dev COMPONENT dev
   FILES_MATCHING PATTERN *.cc)
 

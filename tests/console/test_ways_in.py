@@ -26,7 +26,7 @@ http {{
 @contextlib.contextmanager
 def nginx(site):
     """Its location /sluice/ is that of the manual."""
-    lines = re.search(r"```nginx\n(.*?)```", (ROOT / "docs/console.md").read_text(), re.DOTALL)[1]
+    lines = re.search(r"```nginx\n(.*?)```", (ROOT / "docs/operate/console.md").read_text(), re.DOTALL)[1]
     site.ca.write_text(site.sluice("auth", "ca"))
     settings = site.directory / "nginx.conf"
     settings.write_text(NGINX.format(folder=site.directory, verified=lines.replace("/etc/nginx/sluice-ca.pem", str(site.ca))))

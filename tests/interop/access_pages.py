@@ -1,4 +1,4 @@
-"""Writes the results of access_trial.py into docs/compatibility.md and docs/access-clients.md.
+"""Writes the results of access_trial.py into results.md, and its settings into docs/develop/kafka-clients.md.
 
 A generated block stands between `<!-- NAME -->` and `<!-- end NAME -->`. A table keeps the rows of clients that did not
 run. The settings come from the code that the trial runs, so the page cannot show others.
@@ -11,7 +11,8 @@ from access_site import ADDRESS
 from access_trial import MISTAKES
 from builds import HERE
 
-DOCS = HERE.parent.parent / "docs"
+REPORT = HERE / "results.md"
+SETTINGS = HERE.parent.parent / "docs/develop/kafka-clients.md"
 SOURCES = {"franz-go": ("go", "go/access/franz/main.go", ""), "Sarama": ("go", "go/access/sarama/main.go", ""),
            "kafka-go": ("go", "go/access/segmentio/main.go", ""),
            "oauth_cb": ("python", "python/access.py", " of confluent-debian"),
@@ -82,16 +83,15 @@ def summary(result):
 
 def write(results):
     """Takes {title: access_trial.Result}."""
-    path = DOCS / "compatibility.md"
-    rows = {title: summary(result) for title, result in results.items()}
-    path.write_text(with_rows(path.read_text(), "access", [*MECHANISMS, "mistakes reported"], rows))
-    path = DOCS / "access-clients.md"
-    page = path.read_text()
+    page = SETTINGS.read_text()
     blocks = {name: excerpt(*source) for name, source in SOURCES.items()}
     blocks |= {"librdkafka": settings_file(librdkafka_settings), "Java": settings_file(java_settings)}
     for name, text in blocks.items():
         page = with_block(page, name, lambda _: text)
+    SETTINGS.write_text(page)
+    rows = {title: summary(result) for title, result in results.items()}
+    page = with_rows(REPORT.read_text(), "access", [*MECHANISMS, "mistakes reported"], rows)
     for mistake in MISTAKES:
         rows = {title: [cell(result.reports[mistake.title])] for title, result in results.items()}
         page = with_rows(page, mistake.title, ["what it reports"], rows)
-    path.write_text(page)
+    REPORT.write_text(page)

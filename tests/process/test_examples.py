@@ -1,4 +1,4 @@
-"""Runs the examples of client/examples and the program of docs/guide.md as a reader would, each against a broker. Their
+"""Runs the examples of client/examples and the program of docs/develop as a reader would, each against a broker. Their
 binaries are in the directory of sluiced.
 
 SLUICE_EXAMPLES names another directory: tests/install runs the examples that it built against the installed library.

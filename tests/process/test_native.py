@@ -1,4 +1,4 @@
-"""The native protocol on a real node, with a client that was written from docs/protocol.md. Kafka's clients read the
+"""The native protocol on a real node, with a client that was written from docs/internals/protocol.md. Kafka's clients read the
 published records byte for byte."""
 import socket
 import struct

@@ -76,7 +76,7 @@ class Tokens(TokenTest):
 
     def test_the_sample_of_the_docs_tells_a_service_its_caller(self):
         line, _ = self.add_user("shop", "--call", "payments")
-        page = (pathlib.Path(__file__).resolve().parents[2] / "docs" / "tokens.md").read_text()
+        page = (pathlib.Path(__file__).resolve().parents[2] / "docs/develop/tokens.md").read_text()
         sample = {}
         exec(re.search(r"```python\n(.*?)```", page, re.S)[1].replace("127.0.0.1:8500", self.node.http_address), sample)
         token = self.ok("auth", "token", "--for", "payments", SLUICE_BROKER=line).lines()[0]

@@ -1,7 +1,7 @@
 """The state of a broker as clients see it: topics, their
 settings, and every record. Two observations are compared with ==.
 
-Owner: the promise of docs/compatibility.md that the data of a released version opens completely.
+Owner: the promise of docs/operate/upgrades.md that the data of a released version opens completely.
 """
 import contextlib
 import hashlib

@@ -6,7 +6,7 @@ the broker only through broker/api. Only broker/raft may include <raft.h>, and o
 public headers of the client library may include the standard library and each other, and one of them Asio. The command
 line uses only these public headers, as users' programs do. CLI_SEES lists the exceptions, such as the histogram, the
 comparison of words, and the record batches of which a backup is made. LIBRARY_SEES lists what the library may include.
-Owner: the map in docs/architecture.md.
+Owner: the map in docs/internals/architecture.md.
 """
 import os
 import re

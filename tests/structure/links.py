@@ -6,7 +6,7 @@ import re
 import subprocess
 
 LINK = re.compile(r"\[[^\]]*\]\(([^)\s]+)\)")
-PAGE = re.compile(r"\bdocs/[A-Za-z0-9_-]+\.md\b")
+PAGE = re.compile(r"\bdocs/[a-z]+/[A-Za-z0-9_-]+\.md\b")
 EXTERNAL = re.compile(r"[a-z][a-z0-9+.-]*:")
 
 

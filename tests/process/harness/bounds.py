@@ -1,5 +1,5 @@
 """The base of all tests of limits. Each test checks the broker's memory, well-behaved clients beside the abusive ones,
-and that no data is lost. See docs/testing.md.
+and that no data is lost. See docs/internals/testing.md.
 
 With `$SLUICE_BOUNDS` set to `full`, the tests run at the sizes for which the limits are promised (`./dev bench
 bounds`). Otherwise they are scaled down, so that the suite stays short. Each test prints one line with its scale and

@@ -1,4 +1,4 @@
-"""A native client of a hundred lines, written from docs/protocol.md. It uses Python's protobuf and no code of Sluice.
+"""A native client of a hundred lines, written from docs/internals/protocol.md. It uses Python's protobuf and no code of Sluice.
 
 It needs Debian's protobuf-compiler and python3-protobuf, because the import of this module compiles the messages.
 """

@@ -1,6 +1,6 @@
 """What the tests of rights share: a model of the rules, a user for each case, and a guarded node that has these users.
 
-The model follows the rules as docs/access.md states them, and uses no code of the broker.
+The model follows the rules as docs/reference/rights.md states them, and uses no code of the broker.
 """
 import base64
 import functools

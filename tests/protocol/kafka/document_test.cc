@@ -1,4 +1,4 @@
-// docs/compatibility.md must list the served Kafka APIs with their versions.
+// docs/reference/kafka-api.md must list the served Kafka APIs with their versions.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -16,7 +16,7 @@ TEST(Document, ListsEveryServedApiWithItsVersions) {
   for (const ApiInfo& api : kApis)
     expected.insert(api.min == api.max ? fmt::format("| {} | {} |", api.name, api.min)
                                        : fmt::format("| {} | {} to {} |", api.name, api.min, api.max));
-  std::ifstream page(SLUICE_SOURCE_DIR "/docs/compatibility.md");
+  std::ifstream page(SLUICE_SOURCE_DIR "/docs/reference/kafka-api.md");
   ASSERT_TRUE(page);
   std::set<std::string> listed;
   bool in_table = false;

@@ -1,5 +1,5 @@
 // Frames as text: vectors.txt, and the transcripts in
-// docs/protocol-transcripts.md. foreign/generate.py describes the format.
+// docs/internals/protocol-transcripts.md. foreign/generate.py describes the format.
 #pragma once
 
 #include <string>

@@ -1,4 +1,4 @@
-// Sluice's code writes the same bytes as foreign code for every kind. The transcripts in docs/protocol-transcripts.md
+// Sluice's code writes the same bytes as foreign code for every kind. The transcripts in docs/internals/protocol-transcripts.md
 // are complete, and the page shows exactly what the tests check.
 #include <gtest/gtest.h>
 
@@ -149,10 +149,10 @@ TEST(Transcripts, EveryQuestionIsAnsweredWithItsId) {
 }
 
 TEST(Document, QuotesTheTranscripts) {
-  const std::string document = read_text("docs/protocol-transcripts.md");
+  const std::string document = read_text("docs/internals/protocol-transcripts.md");
   for (const std::string& file : transcript_files()) {
     EXPECT_NE(document.find("```\n" + read_text(file) + "```\n"), std::string::npos)
-        << file << " is missing from docs/protocol-transcripts.md, or differs from it";
+        << file << " is missing from docs/internals/protocol-transcripts.md, or differs from it";
   }
 }
 
@@ -175,11 +175,11 @@ TEST(Document, ListsEveryKindAndEveryErrorCode) {
   std::set<std::pair<std::uint32_t, std::string>> expected;
   for (const KindInfo& info : kKinds) expected.emplace(static_cast<std::uint32_t>(info.kind), info.name);
   for (const ErrorInfo& info : error_codes()) expected.emplace(static_cast<std::uint32_t>(info.code), info.name);
-  EXPECT_EQ(numbered_rows(read_text("docs/protocol.md")), expected);
+  EXPECT_EQ(numbered_rows(read_text("docs/internals/protocol.md")), expected);
 }
 
 TEST(Document, NamesEveryFieldOfEveryMessage) {
-  const std::string document = read_text("docs/protocol.md");
+  const std::string document = read_text("docs/internals/protocol.md");
   for (const char* family :
        {"session", "layout", "publish", "subscribe", "request", "topics", "rows", "instances", "auth", "cluster"}) {
     std::istringstream lines(read_text(std::string("protocol/native/") + family + ".proto"));

@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 """Makes the frames that tests/protocol/native compares with Sluice's codec, and the conversations of
-docs/protocol-transcripts.md:
+docs/internals/protocol-transcripts.md:
 
     tests/protocol/native/foreign/generate.py
 
@@ -461,7 +461,7 @@ def request():
 def main():
     write(HERE / "vectors.txt", ["One frame of every kind, made by generate.py. Do not edit."],
           [(*sender.split(), *rest) for sender, *rest in vectors()])
-    document = ROOT / "docs/protocol-transcripts.md"
+    document = ROOT / "docs/internals/protocol-transcripts.md"
     for conversation in (handshake, publish, subscribe, queue, request):
         path = HERE.parent / "transcripts" / f"{conversation.__name__}.txt"
         title = f"Transcript: {conversation.__name__}. Made by foreign/generate.py."
