@@ -1,5 +1,5 @@
 // The families of metrics, and how a snapshot gives their values. Names begin with `sluice_` and end with the unit.
-// Metrics of a shard have the label `shard`. docs/operations.md lists the families that are worth an alert. Stateless.
+// Metrics of a shard have the label `shard`. docs/operate/monitoring.md has the alerts. Stateless.
 #pragma once
 
 #include <prometheus/metric_family.h>

@@ -1,5 +1,5 @@
 // The native protocol's error codes. Their numbers are stable and do not depend
-// on Errc. Each hundred is a family of errors. docs/protocol.md lists the codes
+// on Errc. Each hundred is a family of errors. docs/internals/protocol.md lists the codes
 // with the client's reaction to each, and a test compares the list with this one.
 // Invariants: a number is never reused, and every Errc has exactly one code. Owner: protocol/native.
 #pragma once

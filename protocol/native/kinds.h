@@ -1,5 +1,5 @@
 // The kinds of frames. The kind's number in a frame's prefix determines the message in its header.
-// One constexpr table drives dispatch; docs/protocol.md has the same table, and a test compares them.
+// One constexpr table drives dispatch; docs/internals/protocol.md has the same table, and a test compares them.
 // Invariants: numbers are never reused; the table ascends. Owner: protocol/native.
 #pragma once
 

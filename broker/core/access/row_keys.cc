@@ -79,7 +79,8 @@ base::Result<AuthKey> parse_auth_key(std::string_view key) {
   } else if (take_prefix(key, auth_key::kSealedKeys)) {
     if (is_plain_name(key)) return AuthKey{Kind::sealed_key, key};
   }
-  return fail(Errc::invalid_argument, "the table _auth has no row with such a key; docs/access.md lists its keys");
+  return fail(Errc::invalid_argument,
+              "the table _auth has no row with such a key; docs/reference/rights.md lists its keys");
 }
 
 base::Result<void> check_user_name(std::string_view name) {

@@ -1,5 +1,5 @@
 // The values of the table `_discovery`. The writer makes this JSON, and apply never does: a later build may format it
-// differently, and replicas would diverge. Pure. docs/discovery.md shows a row.
+// differently, and replicas would diverge. Pure. docs/develop/discovery.md shows a row.
 #pragma once
 
 #include <string>

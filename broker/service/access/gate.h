@@ -1,6 +1,6 @@
 // The one gate between all listeners and the services. It checks the rights of each call, and passes on what is allowed.
 // A new call of BrokerApi does not compile until it is here, and a new call of a subject until it is in the subject's
-// gate. docs/access.md lists the rights.
+// gate. docs/reference/rights.md lists the rights.
 //
 // Invariants: a request whose parts are all allowed is passed on unchanged. Work that waits is checked again when rules
 // change, or before it answers. Owner: ShardServices. Thread safety: its thread.

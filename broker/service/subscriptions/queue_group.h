@@ -1,7 +1,7 @@
 // One queue group on its home shard: its position in each partition, and which member gets which records.
 //
 // Most batches go to a member as they were read. A batch with more records than the member has credit for is split. A
-// member that claims records (CLAIM in docs/protocol.md) gives back its unclaimed ones when it leaves. These records
+// member that claims records (CLAIM in docs/internals/protocol.md) gives back its unclaimed ones when it leaves. These records
 // lie below the group's position. So the group reads again from there, and skips records that other members have.
 // Invariants: at most one member has a record. All records below `end` that are not in `returned`
 // went to some member. One batch at a time is split. Owner: QueueGroups. Thread: the shard's.

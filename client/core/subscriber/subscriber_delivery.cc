@@ -88,8 +88,8 @@ void Subscriber::Impl::claimed() {
   if (claims_.claimed()) offer();
 }
 
-/// The new leader of a memory topic begins at a block of offsets, far above all that were issued (docs/storage.md). Its
-/// retention may have deleted records since then. Those get a notice of their own.
+/// The new leader of a memory topic begins at a block of offsets, far above all that were issued
+/// (docs/develop/memory-topics.md). Its retention may have deleted records since then. Those get a notice of their own.
 void Subscriber::Impl::report_reset(Part& part, DeliveryCheck::Range range, std::optional<Error> why) {
   constexpr std::int64_t kBlock = std::int64_t{1} << 24, kLeastLeap = kBlock / 4;
   {

@@ -148,7 +148,7 @@ struct GroupPosition {
 
 /// A problem of a broker.
 struct BrokerProblem {
-  std::string code = {};    ///< never changes: `disk_full`, `partitions_stopped` and others (docs/protocol.md)
+  std::string code = {};    ///< never changes: `disk_full` and others (docs/internals/protocol.md)
   bool is_error = false;    ///< some service is not available; false means a warning
   std::string text = {};    ///< the problem
   std::string advice = {};  ///< the remedy
@@ -272,7 +272,7 @@ class Admin {
   /// With `with_certificate`, the broker makes its certificate if it has none yet. The calls for access fail with
   /// `unsupported` if the node is of an earlier release.
   Pending<sluice_auth::AuthStatus> auth_status(bool with_certificate = false, Timeout timeout = {}) const;
-  /// Reads the rows of the table `_auth` (docs/access.md), as read_config() reads keys. The row of a secret has an
+  /// Reads the rows of the table `_auth` (docs/reference/rights.md), as read_config() reads keys. The row of a secret has an
   /// empty value, and its expiry time in `flags`. Errors: unauthorized.
   Pending<sluice_config::ConfigKeys> read_auth(std::vector<std::string> prefixes = {}, Timeout timeout = {}) const;
   /// Reads all rows of `_auth` for a backup. The rows of users' secrets have their verifiers, so keep the result private.

@@ -10,7 +10,7 @@
 
 namespace sluice {
 
-/// Numbers from 100 on are those of the protocol (docs/protocol.md). They never change.
+/// Numbers from 100 on are those of the protocol (docs/internals/protocol.md). They never change.
 enum class ErrorCode : std::uint16_t {
   // Errors of this library.
   not_connected = 1,    ///< no node could be reached in time
