@@ -1,12 +1,13 @@
 """Checks the links in Markdown files: relative paths must exist, and so must the headings that anchors name. The pages
-under docs/ that sources, comments and messages name must exist too. check_structure.py calls it.
+under docs/ that sources, comments and messages name must exist too, and README's table must list every page.
+check_structure.py calls it.
 """
 import os
 import re
 import subprocess
 
 LINK = re.compile(r"\[[^\]]*\]\(([^)\s]+)\)")
-PAGE = re.compile(r"\bdocs/[a-z]+/[A-Za-z0-9_-]+\.md\b")
+PAGE = re.compile(r"\bdocs/[\w/-]+\.md\b(?:#[\w-]+)?")
 EXTERNAL = re.compile(r"[a-z][a-z0-9+.-]*:")
 
 
@@ -36,8 +37,18 @@ def anchors(text):
     return {anchor if n == 0 else f"{anchor}-{n}" for anchor, count in found.items() for n in range(count + 1)}
 
 
+def exists(named, texts):
+    page, _, anchor = named.partition("#")
+    return page in texts and (not anchor or anchor in anchors(texts[page]))
+
+
+def unlisted_pages(texts):
+    listed = {link for line in prose(texts["README.md"]) if line.startswith("|") for link in LINK.findall(line)}
+    return [path for path in texts if PAGE.fullmatch(path) and path not in listed]
+
+
 def check_links(root):
-    """Returns a message for each link without a target."""
+    """Returns a message for each link without a target, and for each page that README does not list."""
     files = subprocess.run(["git", "ls-files", "-co", "--exclude-standard"], cwd=root, capture_output=True, text=True,
                            check=True).stdout.splitlines()
     texts = {}
@@ -45,9 +56,9 @@ def check_links(root):
         if os.path.isfile(os.path.join(root, path)) and not path.startswith("tests/fuzz/corpus/"):
             with open(os.path.join(root, path), encoding="utf-8", errors="replace") as file:
                 texts[path] = file.read()
-    problems = []
+    problems = [f"README.md: its table does not list {page}" for page in unlisted_pages(texts)]
     for path, text in texts.items():
-        problems += [f"{path}: there is no {page}" for page in sorted(set(PAGE.findall(text))) if page not in texts]
+        problems += [f"{path}: there is no {page}" for page in sorted(set(PAGE.findall(text))) if not exists(page, texts)]
         if not path.endswith(".md"):
             continue
         for link in LINK.findall("\n".join(re.sub(r"`[^`]*`", "", line) for line in prose(text))):

@@ -1,0 +1,118 @@
+"""Types the commands of the manual as a reader would, and checks that its generated pages are current.
+
+A command that ends with `# prints TEXT` must print exactly that. tests/structure/links.py checks the links.
+"""
+import os
+import pathlib
+import re
+import select
+import subprocess
+import sys
+import urllib.request
+
+from cli import LIMIT_S, CliTest, binary
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+sys.path.append(str(ROOT / "scripts"))
+import reference  # noqa: E402
+
+
+def blocks(page, language):
+    return re.findall(rf"^```{language}\n(.*?)^```", (ROOT / page).read_text(), re.MULTILINE | re.DOTALL)
+
+
+def programs():
+    return pathlib.Path(binary()).parent
+
+
+class Commands(CliTest):
+    def setUp(self):
+        super().setUp()
+        (self.scratch / "build").mkdir()
+        (self.scratch / "build/release").symlink_to(programs())
+        self.assignments = ""
+
+    def type_line(self, line):
+        if re.fullmatch(r"\w+=\S+", line):
+            self.assignments += line + "\n"
+            return ""
+        background = line.endswith("&")
+        command = ("exec " + line[:-1] if background else line).replace("127.0.0.1:9092", self.node.address)
+        shell = subprocess.Popen(["bash", "-o", "pipefail", "-c", self.assignments + command], cwd=self.scratch, text=True,
+                                 env=self.environment(), stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+        self.addCleanup(self._end_process, shell)
+        if background:
+            self.assertTrue(select.select([shell.stderr], [], [], LIMIT_S)[0], f"{line} says nothing")
+            return ""
+        printed, said = shell.communicate(timeout=LIMIT_S)
+        self.assertEqual(shell.returncode, 0, f"{line}\n{said}")
+        if expected := line.partition("# prints ")[2]:
+            self.assertEqual(printed.strip(), expected, line)
+        return printed
+
+    def type_block(self, block):
+        return "".join(self.type_line(line) for line in block.splitlines())
+
+    def test_the_readme(self):
+        building, conversation = blocks("README.md", "sh")
+        for line in building.splitlines():  # these commands have built this test
+            self.assertIn(f"\n{line.partition('#')[0].strip()} ", (ROOT / "dev").read_text())
+        printed = self.type_block(conversation)
+        self.assertEqual(printed.count("order 17: 12.60 EUR"), 3, printed)
+        self.assertEqual(printed.splitlines()[-1], "64")
+
+    def test_first_records_with_a_kill_after_each_step(self):
+        for block in blocks("docs/start/first-records.md", "sh"):
+            self.type_block(block)
+            self.node.kill()
+            self.node.start()
+        groups = self.ok("group", "list", "--output", "json").json()
+        self.assertEqual({group["group"]: group["lag"] for group in groups}, {"billing": 0, "shipping": 0})
+
+    def test_the_script_that_copies_a_topic_from_kafka(self):
+        target = self.broker()
+        there = ("--broker", f"127.0.0.1:{target.native_port}")
+        self.topic("orders", "--partitions", "3")
+        self.ok("produce", "orders", "--key-delimiter", ":", "--header", "from=shop",
+                given=b"".join(b"%d:\xff\0%d\n" % (n, n) for n in range(2500)))
+        self.ok("produce", "orders", "--format", "json", given=b'{"key": "gone", "value": null}\n')
+        script, = blocks("docs/operate/from-kafka.md", "python")
+
+        def copy():
+            return subprocess.run([sys.executable, "-c", script, self.node.address, target.address, "orders"],
+                                  capture_output=True, text=True, timeout=LIMIT_S)
+        self.topic("orders", "--partitions", "3", *there)
+        done = copy()
+        self.assertEqual(done.returncode, 0, done.stderr)
+        original, copied = (sorted(self.ok("consume", "orders", "--format", "json", *where).lines()) for where in ((), there))
+        self.assertEqual((len(copied), copied), (2501, original))
+        self.ok("group", "reset", "billing", "--topic", "orders", "--to", "end", *there)
+        self.assertEqual(self.ok("consume", "orders", "--group", "billing", *there).out, b"")
+
+        self.ok("topic", "alter", "orders", "--set", "message.timestamp.before.max.ms=1", *there)
+        self.assertIn("the copy is incomplete", copy().stderr)
+
+
+class Reference(CliTest):
+    BROKER = {"settings": {"metrics.listen": "127.0.0.1:0"}}
+
+    def test_the_generated_pages_are_current(self):
+        for path, text in reference.pages(programs()).items():
+            self.assertEqual(path.read_text().splitlines(), text.splitlines(), f"{path.name} is outdated: run ./dev reference")
+
+    def test_each_served_metric_is_listed_with_its_type_and_labels(self):
+        self.ok("produce", "orders", "--create", given=b"1\n2\n")
+        self.ok("consume", "orders", "--group", "billing", "--count", "1")
+        self.ok("service", "register", "db", "--address", "127.0.0.1:5432")
+        with urllib.request.urlopen(f"http://{self.node.metrics_address}/metrics?partitions=1", timeout=LIMIT_S) as response:
+            served = re.findall(r"^# TYPE (\w+) (\w+)\n(.*)", response.read().decode(), re.MULTILINE)
+        self.assertGreater(len(served), 60)
+        listed = {metric.name: (metric.type, set(metric.labels)) for metric in reference.metrics()}
+        for name, kind, sample in served:
+            self.assertEqual(listed.get(name), (kind, set(re.findall(r'(\w+)="', sample))), f"scripts/reference.py misreads {name}")
+
+    def test_errors_and_help_name_only_pages_that_exist(self):
+        """The programs have each text in one piece, also if its source breaks it over lines."""
+        for program in (os.environ["SLUICED"], binary()):
+            for page in set(re.findall(rb"docs/[\w/-]+\.md", pathlib.Path(program).read_bytes())):
+                self.assertTrue((ROOT / page.decode()).exists(), f"{program} names {page.decode()}")
