@@ -91,6 +91,10 @@ class Browser:
         wait_until(clicked, f"'{name}' takes a click")
         self.clicks += 1
 
+    def choose(self, menu, item):
+        self.click(menu, "[aria-haspopup]")
+        self.click(item, "[role=menu] button")
+
     def fill(self, label, text):
         self.find("input, textarea", label).send_keys(Keys.CONTROL, "a", Keys.NULL, text)
 

@@ -48,11 +48,11 @@ class HostileText(PageTest):
         clients.produce(self.node, "t", ["x"], client_id=TAG + "w" * 5000)
         with NativeClient(self.node.native_port, greet=False) as client:
             client.ask("HELLO", min_version=1, max_version=1, client_name="\u202etxt.exe")
-        self.shows("topic?name=t", TAG + "www", *HOSTILE.values())
+        self.shows("topic?name=t&tab=activity", TAG + "www", *HOSTILE.values())
         self.shows("", "<b>'member␊ (127.0.0.1)")
         self.shows("access", "<b>'member␊")
         self.open("group?id=..")
-        self.page.click("Delete the group")
+        self.page.choose("Actions", "Delete the group")
         self.page.fill("Type the name", "..")
         self.page.click("Delete")
         self.page.sees("__proto__", without=[".. Empty"])

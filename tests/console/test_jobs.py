@@ -39,8 +39,8 @@ class ByKeyboard(PageTest):
         self.open("", "Latest changes")
         self.page.press("/")
         self.page.press("paym")
-        self.page.sees("records of payments", without=["records of orders"])
-        self.page.enter("records of payments")
+        self.page.sees("topic payments", without=["group billing"])
+        self.page.enter("topic payments")
         self.page.tab_to("Text", "input")
         self.page.press("17", Keys.TAB, "value.total < 0", Keys.ENTER)
         self.page.sees("Searched back to the start: 521 records", "1 match.", shop.BROKEN, without=['"order": 117'])
@@ -57,7 +57,7 @@ class ByMouse(PageTest):
     def test_5_what_arrives_right_now(self):
         self.open()
         self.page.click("Topics")
-        self.page.click("30 records of orders")
+        self.page.click("orders")
         self.page.sees("Live", "order 29")
         clients.produce(self.node, "orders", ["from a clock that is behind"], timestamps=[1000])
         self.page.sees("from a clock that is behind", without=["skipped"])
@@ -90,7 +90,7 @@ class ByMouse(PageTest):
 
     def test_7_skip_the_broken_record(self):
         self.open("group?id=billing")
-        self.page.click("Skip one record")
+        self.page.choose("Actions", "Skip one record")
         self.page.sees("Partition 3 of payments moves from 120 to 121, and skips 1 record.", without=["Partition 0 of payments"])
 
     def test_7_process_a_dead_letter_again(self):
@@ -108,7 +108,7 @@ class ByMouse(PageTest):
         clients.produce(self.node, "orders", ["x"], client_id="nightly-import")
         self.open()
         self.page.click("Topics")
-        self.page.click("orders")
+        self.page.click("1 group and the clients of orders")
         self.page.sees("writes User:ANONYMOUS 127.0.0.1:", "reads User:ANONYMOUS", "nightly-import", "B/s", "shipping Empty 0 1")
         self.assertEqual(self.page.clicks, 2)
 
@@ -116,7 +116,7 @@ class ByMouse(PageTest):
         self.open("", "% used")
         clients.produce(self.node, "orders", ["x" * 100_000] * 20)
         self.page.click("Disk")
-        self.page.sees("orders 50 1.9 MiB", "At this rate it is full on 2")
+        self.page.sees("orders 50 1.9 MiB", "Full at this rate\nin ")
         self.assertEqual((self.page.clicks, self.page.find("tbody a").text), (1, "orders"))
 
     def test_10_which_instances_are_up(self):

@@ -10,8 +10,9 @@ from broker import wait_until
 from browser import NARROW, WIDE, PageTest, pictures
 from native_client import ROOT
 
-LISTS = {"": "Over time", "topics": "The disk has", "groups": "", "services": "", "settings": "all keys", "changes": "", "access": "Denials", "nodes": "May stop"}
-DETAILS = {"topic?name=payments": "retention.ms", "records?topic=payments&record=3:120&group=billing&view=back": "(guessed)",
+LISTS = {"": "Over time", "topics": "The disk has", "groups": "", "services": "", "config": "all keys", "changes": "", "access": "Denials", "nodes": "May stop"}
+DETAILS = {"topic?name=payments&tab=settings": "retention.ms", "topic?name=payments&tab=activity": "Writers and readers",
+           "records?topic=payments&record=3:120&group=billing&view=back": "(guessed)",
            "group?id=billing": "Positions", "service?name=orders": "Versions that are up"}
 AXE = """
 axe.run(document, { resultTypes: ["violations"], runOnly: arguments[0] ?? undefined })
@@ -40,19 +41,19 @@ class LooksTest(PageTest):
             with self.subTest(view):
                 self.open(view)
                 self.page.sees(text, "In a terminal", without=["Loading"])
-                self.check(f"{state}-{view.split('?')[0] or 'overview'}")
+                self.check(f"{state}-{view.partition('tab=')[2] or view.split('?')[0] or 'overview'}")
 
 
 class Empty(LooksTest):
     def test_empty_pages_show_the_next_command(self):
         self.check_all("empty", LISTS | {"groups": "sluice consume", "services": "sluice service run", "changes": "sluice config set"})
         self.topic("payments")
-        self.check_all("empty", {"topic?name=payments": "No client", "records?topic=payments": "sluice produce payments"})
+        self.check_all("empty", {"topic?name=payments&tab=activity": "No client", "records?topic=payments": "sluice produce payments"})
 
     def test_dialogs_and_the_login(self):
         self.topic("payments")
         self.open("topic?name=payments")
-        self.page.click("Delete the topic")
+        self.page.choose("Actions", "Delete the topic")
         self.page.sees("deleted for good")
         self.check("dialog-delete")
         self.page.click("Close")
@@ -77,7 +78,7 @@ class Full(LooksTest):
             if poll == 4:
                 self.ok("config", "set", "db.timeout=5s", "--service", "orders", "--comment", "slow queries")
             wait_until(lambda: sum("/status" in name for _, name in self.page.requests()) > poll, "the graphs get a point")
-        self.check_all("full", {**LISTS, **DETAILS, "settings": "db.pool", "changes": "sale is over", "": "stuck"})
+        self.check_all("full", {**LISTS, **DETAILS, "config": "db.pool", "changes": "sale is over", "": "stuck"})
 
 
 class Faulty(LooksTest):

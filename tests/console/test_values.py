@@ -46,11 +46,11 @@ class Values(PageTest):
 
     def test_files_of_schemas_as_editors_save_them(self):
         self.show(PROTO_VALUE)
-        self.page.click("Protobuf")
+        self.page.choose("Format of the value", "Protobuf")
         self.page.sees("field numbers", '"2": "hi"')
         for name, text, value in (("order.proto", PROTO.replace("message Other {}", "// orders\n"), PROTO_VALUE), ("order.avsc", AVRO, AVRO_VALUE)):
             (self.scratch / name).write_text("\ufeff" + text + "\n", newline="\r\n")
-            self.show(value, "Open a schema")
+            self.show(value, "Download")
             self.page.find("input[type=file]").send_keys(str(self.scratch / name))
             self.page.sees(f"({name}", ID)
 
@@ -77,11 +77,12 @@ class Values(PageTest):
                                          gzip.compress(" ".join(map(str, range(2000))).encode()), struct.pack(">q", 1234)])
         self.open("records?topic=t", '{"Deleted":{"at":"1969-12-31T23:59:59.999999Z","text":"xxx', "Müller \\u202e", "0 1 2 3 4")
         self.page.fill("Where", "value.name ~ Müller")
+        self.page.click("Time or offset")
         self.page.fill("Open offset", "2\n")
         self.page.sees("1 match", "can't look into 3 records")
         self.page.click("Next")
         self.page.sees("offset 3")
-        self.page.click("number")
+        self.page.choose("Format of the value", "number")
         self.page.sees("integer 1234")
 
     def test_gzip_and_large_values(self):

@@ -45,7 +45,7 @@ def create_topic(page, name):
     page.click("Create a topic")
     page.fill("Name", name)
     page.click("Create")
-    page.sees("Topic " + name, "Show records")
+    page.sees("Topic " + name, "There are no records")
 
 
 def open_and_guarded():
@@ -58,7 +58,7 @@ def open_and_guarded():
         page.sees("Copied")
         page.press("/")
         page.find("input").send_keys(Keys.CONTROL, "v")
-        assert page.find("input").get_attribute("value") == "sluice topic describe direct"
+        assert page.find("input").get_attribute("value") == "sluice consume direct --from -10 --follow --format json"
         secret = site.secret("anna", "--admin")
         with nginx(site):
             page.open(f"{PROXY}/plain/")

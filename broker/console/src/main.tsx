@@ -3,44 +3,17 @@ import { type FunctionComponent, render } from "preact";
 import { useEffect, useErrorBoundary, useState } from "preact/hooks";
 import { isOutdated, logIn, logOut, needs, silentSince } from "./api";
 import { moment, visible, zone } from "./format";
-import { AccessPage } from "./pages/access";
-import { ChangesPage } from "./pages/changes";
-import { GroupPage } from "./pages/group";
-import { GroupsPage } from "./pages/groups";
-import { NodesPage } from "./pages/nodes";
-import { OverviewPage } from "./pages/overview";
-import { RecordsPage } from "./pages/records";
-import { ServicePage, ServicesPage } from "./pages/services";
-import { SettingsPage } from "./pages/settings";
-import { TopicPage } from "./pages/topic";
-import { TopicsPage } from "./pages/topics";
 import { Dialog } from "./parts/dialog";
 import { Finder } from "./parts/finder";
+import { Icon } from "./parts/icon";
 import { Login } from "./parts/login";
+import { Navigation, addressOf } from "./parts/navigation";
 import { Notice, Page } from "./parts/page";
 import { usePoll } from "./poll";
 import { parameter, replaceRoute, route } from "./route";
+import { SECTIONS } from "./sections";
 import "./style.css";
 import type { Me } from "./types";
-
-const SECTIONS = ["Overview", "Topics", "Groups", "Services", "Settings", "Changes", "Access", "Nodes"];
-/** Each page with its section, and the parameter that names its subject. */
-const PAGES = new Map<string, [FunctionComponent, string, string?]>([
-  ["", [OverviewPage, "Overview"]],
-  ["topics", [TopicsPage, "Topics"]],
-  ["topic", [TopicPage, "Topics", "name"]],
-  ["records", [RecordsPage, "Topics", "topic"]],
-  ["groups", [GroupsPage, "Groups"]],
-  ["group", [GroupPage, "Groups", "id"]],
-  ["services", [ServicesPage, "Services"]],
-  ["service", [ServicePage, "Services", "name"]],
-  ["settings", [SettingsPage, "Settings"]],
-  ["changes", [ChangesPage, "Changes"]],
-  ["access", [AccessPage, "Access", "who"]],
-  ["nodes", [NodesPage, "Nodes"]],
-]);
-
-const addressOf = (section: string): string => "#" + (section === "Overview" ? "" : section.toLowerCase());
 
 function NoPage() {
   return <Page title="No such page" command="sluice status"><p><a href="#">Go to the overview</a></p></Page>;
@@ -55,10 +28,10 @@ function Keys({ onClose }: { onClose: () => void }) {
   return (
     <Dialog title="Keys" onClose={onClose}>
       <dl class="facts">
-        <dt><kbd>/</kbd></dt><dd>find a topic, group, service or setting</dd>
-        <dt><kbd>1</kbd> to <kbd>8</kbd></dt><dd>{SECTIONS.join(", ")}</dd>
+        <dt><kbd>/</kbd></dt><dd>find a topic, group, service or key of the configuration</dd>
+        {SECTIONS.map(({ key, name }) => key && <><dt><kbd>{key}</kbd></dt><dd>{name}</dd></>)}
         <dt><kbd>Tab</kbd>, <kbd>Enter</kbd></dt><dd>go to the next link, and follow it</dd>
-        <dt><kbd>Esc</kbd></dt><dd>close a dialog</dd>
+        <dt><kbd>Esc</kbd></dt><dd>close a dialog or a menu</dd>
         <dt><kbd>?</kbd></dt><dd>this list</dd>
       </dl>
     </Dialog>
@@ -70,8 +43,8 @@ function App() {
   const [dialog, setDialog] = useState<"find" | "keys">();
   useEffect(() => {
     const onKey = (event: KeyboardEvent) => {
-      if (event.ctrlKey || event.metaKey || event.altKey || (event.target as Element).closest("input, textarea, select, dialog")) return;
-      const section = SECTIONS[Number(event.key) - 1];
+      if (event.ctrlKey || event.metaKey || event.altKey || (event.target as Element).closest("input, textarea, select, dialog, [role=menu]")) return;
+      const section = SECTIONS.find(({ key }) => key === event.key);
       if (section) location.hash = addressOf(section);
       if (event.key !== "/" && event.key !== "?") return;
       event.preventDefault();
@@ -79,22 +52,23 @@ function App() {
     };
     addEventListener("keydown", onKey);
   }, []);
-  const [page, section, subject] = PAGES.get(route.value.page) ?? [NoPage];
+  const section = SECTIONS.find(({ pages }) => Object.hasOwn(pages, route.value.page));
+  const [page, subject] = section?.pages[route.value.page] ?? [NoPage];
   const close = () => setDialog(undefined);
   return (
     <>
       <header>
-        <div class="bar">
-          <a class="brand" href="#">Sluice</a>
+        <div class="brand">
+          <a href="#"><Icon name="sluice" />Sluice</a>
           {me && <span class="environment" title="The cluster's environment">{visible(me.environment)}</span>}
-          <button class="find" onClick={() => setDialog("find")}><kbd>/</kbd> find a topic, group, service or setting</button>
-          <span class="quiet">local time ({zone()})</span>
-          {me?.user && <span>{visible(me.user)} <button class="link" onClick={logOut}>Log out</button></span>}
-          <button aria-label="Keys" onClick={() => setDialog("keys")}>?</button>
         </div>
-        <nav aria-label="Sections">
-          {SECTIONS.map((name) => <a href={addressOf(name)} aria-current={name === section ? "page" : undefined}>{name}</a>)}
-        </nav>
+        <button class="find" aria-label="Find" onClick={() => setDialog("find")}><Icon name="find" /><span>Find</span><kbd aria-hidden="true">/</kbd></button>
+        <Navigation entries={SECTIONS} current={section}>
+          <div class="session">
+            {me?.user && <div><strong>{visible(me.user)}</strong> <button class="link" onClick={logOut}>Log out</button></div>}
+            <div><span class="quiet">Local time, {zone()}</span> <button class="link" onClick={() => setDialog("keys")}>Keys</button></div>
+          </div>
+        </Navigation>
       </header>
       <main>
         {silentSince.value !== null && (
@@ -108,7 +82,7 @@ function App() {
           </Notice>
         )}
         {needs.value && <Login />}
-        {(me || !needs.value) && <Guarded key={route.value.page + " " + (subject && parameter(subject))} page={page} />}
+        {(me || !needs.value) && <Guarded key={section?.name + " " + (subject && parameter(subject))} page={page} />}
       </main>
       {dialog === "find" && <Finder onClose={close} />}
       {dialog === "keys" && <Keys onClose={close} />}

@@ -15,7 +15,7 @@ function Rules({ who, rules, roles }: { who: string; rules: Rule[]; roles: strin
   return (
     <>
       <Table label="Rights" rows={rules} columns={[
-        { name: "Rule", cell: (rule) => <Badge kind={rule.deny ? "problem" : "good"}>{rule.deny ? "deny" : "allow"}</Badge> },
+        { name: "Rule", cell: (rule) => (rule.deny ? <Badge kind="problem">deny</Badge> : "allow") },
         { name: "Operation", cell: (rule) => rule.operation },
         { name: "On", cell: (rule) => resourceOf(rule) + (rule.prefixed ? ">" : "") },
         { name: "As", cell: (rule) => visible(rule.principal) },

@@ -23,7 +23,7 @@ export function ChangesPage() {
       {changes?.total === 0 && <Empty command="sluice config set db.pool=16 --service orders --comment 'first try'">There are no such changes that you may see.</Empty>}
       {changes && changes.total > 0 && <ChangeList changes={changes.items} />}
       {changes && <Pager total={changes.total} />}
-      <p class="quiet">The page has the latest 5,000 changes each of topics, settings, rights and services. The command has all. Moved positions and deleted records are in the broker's log.</p>
+      <p class="quiet">The page has the latest 5,000 changes each of topics, configuration, rights and services. The command has all. Moved positions and deleted records are in the broker's log.</p>
     </Page>
   );
 }

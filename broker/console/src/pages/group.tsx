@@ -5,12 +5,13 @@ import { ChangeDialog, type Closes, Opens, useTarget } from "../parts/change";
 import { ChangeList, useChanges } from "../parts/change_list";
 import { Choice, Field } from "../parts/dialog";
 import { Graphs } from "../parts/graph";
-import { Badge, Notice, Page, Tile } from "../parts/page";
+import { Menu } from "../parts/menu";
+import { Badge, Healthy, Notice, Page, Tile } from "../parts/page";
 import { Table } from "../parts/table";
 import { usePoll } from "../poll";
 import { href, parameter } from "../route";
 import type { Cause, Group, Member, Position } from "../types";
-import { kindOf } from "./groups";
+import { isNormal, kindOf } from "./groups";
 
 const nameOf = (member?: Member): string => (member ? visible(member.instance ?? (member.client || member.id), 100) : "-");
 const recordLink = (group: string, topic: string, partition: number, offset: number): string =>
@@ -56,12 +57,18 @@ function Positions({ group }: { group: Group }) {
 
 function Details({ group }: { group: Group }) {
   const { cause } = group;
-  const changes = useChanges({ limit: 20 }).data?.items ?? [];
+  const changes = useChanges({ limit: 5 }).data?.items ?? [];
+  const related = { topics: group.partitions.map(({ topic }) => topic), clients: [group.group, ...group.members.map(({ client }) => client)] };
   const isKnown = group.hidden_partitions === 0 && group.partitions.every(({ lag, start, end }) => lag !== null || (end !== null && start === end));
   const oldestMs = group.partitions.reduce((most, position) => Math.max(most, position.behind_ms ?? 0), 0);
   return (
     <>
-      {cause ? (
+      <div class="tiles">
+        <Tile label="State" note={count(group.members.length, "member")}>{group.state}</Tile>
+        <Tile label="Lag">{isKnown ? count(group.lag, "record") : group.lag ? "at least " + number(group.lag) : "unknown"}</Tile>
+        <Tile label="The oldest record waits for">{group.lag ? duration(oldestMs) : "-"}</Tile>
+      </div>
+      {cause && !isNormal(cause) ? (
         <Notice kind={kindOf(cause)} label={cause.code.replace("_", " ")}>
           <p>
             {visible(cause.text)}{" "}
@@ -69,17 +76,12 @@ function Details({ group }: { group: Group }) {
           </p>
           <p class="quiet">{cause.advice}</p>
         </Notice>
-      ) : isKnown && <Notice kind="good" label="OK">The group is not behind.</Notice>}
+      ) : (cause || isKnown) && <p><Healthy>{cause ? `${visible(cause.text)} ${cause.advice}` : "The group is not behind."}</Healthy></p>}
       {group.hidden_partitions > 0 && (
         <Notice kind="warning" label="Hidden">The lag leaves out {count(group.hidden_partitions, "partition")}. You lack the right to describe their topics.</Notice>
       )}
-      <div class="tiles">
-        <Tile label="State" note={count(group.members.length, "member")}>{group.state}</Tile>
-        <Tile label="Lag">{isKnown ? count(group.lag, "record") : group.lag ? "at least " + number(group.lag) : "unknown"}</Tile>
-        <Tile label="The oldest record waits for">{group.lag ? duration(oldestMs) : "-"}</Tile>
-      </div>
       <section><h2>Positions</h2><Positions group={group} /></section>
-      <Graphs of={"group:" + group.group} timeMs={group.time_ms} changes={changes} figures={[{ series: "lag", title: "Lag, records", format: decimal, present: group.lag }]} />
+      <Graphs of={"group:" + group.group} timeMs={group.time_ms} related={related} figures={[{ series: "lag", title: "Lag, records", format: decimal, present: group.lag }]} />
       {group.members.length > 0 && (
         <section>
           <h2>Members</h2>
@@ -91,7 +93,7 @@ function Details({ group }: { group: Group }) {
           ]} />
         </section>
       )}
-      {changes.length > 0 && <section><h2>Latest changes to the cluster</h2><ChangeList changes={changes.slice(0, 5)} /></section>}
+      {changes.length > 0 && <section><h2>Latest changes to the cluster</h2><ChangeList changes={changes} /></section>}
     </>
   );
 }
@@ -101,11 +103,11 @@ export function GroupPage() {
   const { data: group, error } = usePoll<Group>("group", { id });
   const actions = group && (
     <>
-      {group.cause?.offset != null && <Opens label="Skip one record">{(close) => <MovePosition group={group} skipped={group.cause!} onClose={close} />}</Opens>}
       <Opens label="Move position">{(close) => <MovePosition group={group} onClose={close} />}</Opens>
-      <Opens label="Delete the group">
-        {(close) => <ChangeDialog title={"Delete the group " + id} call="group/delete" body={{ id }} action="Delete" name={id} then={href("groups")} onClose={close} />}
-      </Opens>
+      <Menu label="Actions" items={[
+        group.cause?.offset != null && { label: "Skip one record", dialog: (close) => <MovePosition group={group} skipped={group.cause!} onClose={close} /> },
+        { label: "Delete the group", danger: true, dialog: (close) => <ChangeDialog title={"Delete the group " + id} call="group/delete" body={{ id }} action="Delete" name={id} then={href("groups")} onClose={close} /> },
+      ]} />
     </>
   );
   return <Page title={"Group " + id} command={"sluice group describe " + word(id)} error={error} actions={actions}>{group && <Details group={group} />}</Page>;

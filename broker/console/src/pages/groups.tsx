@@ -8,6 +8,9 @@ import type { Cause, GroupSums, List } from "../types";
 
 export const kindOf = ({ code }: Cause): "problem" | "warning" | "note" => (code === "stuck" ? "problem" : code === "behind" || code === "no_position" ? "note" : "warning");
 
+/** Some lag is normal while the members work, so it gets no label. */
+export const isNormal = ({ code }: Cause): boolean => code === "behind";
+
 export function GroupsPage() {
   const sort = parameter("sort") ?? "lag";
   const { data: groups, error } = usePoll<List<GroupSums & { cause: Cause | null }> & { complete: boolean }>("groups", { ...listParameters(), sort });
@@ -23,7 +26,7 @@ export function GroupsPage() {
               { name: "State", cell: (group) => <span class="whole">{group.state}</span> },
               { name: "Members", figure: true, cell: (group) => number(group.members) },
               { name: "Lag", sort: "lag", figure: true, cell: (group) => (group.hidden_partitions && !group.lag ? "hidden" : number(group.lag)) },
-              { name: "Why", cell: ({ cause }) => cause && <><Badge kind={kindOf(cause)}>{cause.code.replace("_", " ")}</Badge> {visible(cause.text, 400)}</> },
+              { name: "Why", cell: ({ cause }) => cause && !isNormal(cause) && <><Badge kind={kindOf(cause)}>{cause.code.replace("_", " ")}</Badge> <span class="quiet">{cause.code !== "no_members" && visible(cause.text, 400)}</span></> },
             ]} />
           )}
           <Pager total={groups.total} />

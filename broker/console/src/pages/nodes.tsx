@@ -2,7 +2,7 @@
 import { useState } from "preact/hooks";
 import { duration, number, sentence, size, visible } from "../format";
 import { ChangeDialog, Opens } from "../parts/change";
-import { Badge, Empty, Notice, Page } from "../parts/page";
+import { Badge, Empty, Healthy, Notice, Page } from "../parts/page";
 import { usePoll } from "../poll";
 import type { ClusterNode, List } from "../types";
 
@@ -13,15 +13,13 @@ function NodeCard({ node, groups, mayDrain }: { node: ClusterNode; groups: numbe
   return (
     <section class="record" aria-label={"Node " + id}>
       <div class="heading">
-        <h2>Node {id} <span class="quiet">{visible(node.host)}</span> <Badge kind={state === "up" ? "good" : "problem"}>{state}</Badge> {node.drained && <Badge kind="warning">drained</Badge>}</h2>
+        <h2>Node {id} <span class="quiet">{visible(node.host)}</span> {state === "up" ? <Healthy>up</Healthy> : <Badge kind="problem">{state}</Badge>} {node.drained && <Badge kind="warning">drained</Badge>}</h2>
         {mayDrain && (
           <Opens label={verb} about={"node " + id}>
             {(close) => <Drain id={id} ends={node.drained} onClose={close} />}
           </Opens>
         )}
       </div>
-      <Notice kind={node.may_stop ? "good" : "warning"} label={node.may_stop ? "May stop: yes" : "May stop: no"}>{node.reason.replaceAll("`", "")}</Notice>
-      {node.problems?.map((text) => <p><Badge kind="warning">reports</Badge> {sentence(text)}</p>)}
       <dl class="facts">
         <dt>Raft groups</dt><dd>leads {node.leads}, in sync in {node.in_sync} of {groups}</dd>
         <dt>Address</dt><dd>{visible(node.address)}</dd>
@@ -30,6 +28,8 @@ function NodeCard({ node, groups, mayDrain }: { node: ClusterNode; groups: numbe
         {memory && <><dt>Memory</dt><dd>{size(memory.used_bytes)}</dd></>}
         {connections && <><dt>Connections</dt><dd>{number(connections.kafka)} Kafka, {number(connections.native)} native</dd></>}
       </dl>
+      <Notice kind={node.may_stop ? "good" : mayDrain ? "warning" : "note"} label={node.may_stop ? "May stop: yes" : "May stop: no"}>{node.reason.replaceAll("`", "")}</Notice>
+      {node.problems?.map((text) => <p><Badge kind="warning">reports</Badge> {sentence(text)}</p>)}
     </section>
   );
 }

@@ -75,9 +75,9 @@ export function RecordDetails({ topic, place, group }: { topic: string; place: s
         </h2>
         <div class="actions">
           {record && <Opens label="Send again">{(close) => <SendAgain record={record} onClose={close} />}</Opens>}
-          {Number(offset) > 0 && <a href={hrefWith({ record: `${partition}:${Number(offset) - 1}`, group: null })}>Previous</a>}
-          <a href={hrefWith({ record: `${partition}:${Number(offset) + 1}`, group: null })}>Next</a>
-          <a href={hrefWith({ record: null, group: null })}>Close the record</a>
+          {Number(offset) > 0 && <a class="button" href={hrefWith({ record: `${partition}:${Number(offset) - 1}`, group: null })}>Previous</a>}
+          <a class="button" href={hrefWith({ record: `${partition}:${Number(offset) + 1}`, group: null })}>Next</a>
+          <a class="button" href={hrefWith({ record: null, group: null })} aria-label="Close the record">Close</a>
         </div>
       </div>
       <Failure error={error} />

@@ -2,7 +2,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { count, fieldOfTime, moment, number, size, timeOfField, visible, word } from "../format";
 import { Field } from "../parts/dialog";
-import { Badge, Empty, Failure, Notice, Page } from "../parts/page";
+import { Badge, Empty, Failure, Notice } from "../parts/page";
 import { Table } from "../parts/table";
 import { Preview } from "../parts/value";
 import { href, hrefWith, parameter, withQuery } from "../route";
@@ -19,7 +19,16 @@ interface Asked {
   to?: string;
 }
 
-function commandOf({ topic, text, where, partition, to }: Asked, isLive: boolean): string {
+/** What the address asks for. */
+function viewOf(topic: string) {
+  const asked: Asked = { topic, text: parameter("text"), where: parameter("where"), partition: parameter("partition"), to: parameter("to") };
+  const isFiltered = Boolean(asked.text || asked.where);
+  const isLive = !asked.to && (parameter("view") ?? (isFiltered ? "back" : "live")) === "live";
+  return { asked, isFiltered, isLive };
+}
+
+export function recordsCommand(topic: string): string {
+  const { asked: { text, where, partition, to }, isLive } = viewOf(topic);
   if (where) return "curl " + word(new URL("../api/v1/" + withQuery("records", { topic, text, where, partition, to }), location.href).href);
   const flags = [partition && "--partition " + word(partition), text && "--grep " + word(text), to && "--to " + word("@" + to), isLive && "--from -10 --follow"];
   return ["sluice consume", word(topic), ...flags.filter(Boolean), "--format json"].join(" ");
@@ -39,6 +48,8 @@ function progress(search: Search, isLive: boolean, isFiltered: boolean): string 
 function SearchForm({ asked, onAsk }: { asked: Asked; onAsk: () => void }) {
   const fieldsOf = () => ({ text: asked.text ?? "", where: asked.where ?? "", partition: asked.partition ?? "", to: fieldOfTime(asked.to), offset: "" });
   const [fields, setFields] = useState(fieldsOf);
+  const [showsPlace, setShowsPlace] = useState(false);
+  const hasPlace = Boolean(fields.partition || fields.offset || fields.to);
   useEffect(() => setFields(fieldsOf()), [withQuery("", asked)]);
   const bind = (name: keyof typeof fields) => ({ value: fields[name], onChange: (value: string) => setFields((last) => ({ ...last, [name]: value })) });
   const ask = (view: string) => (event: Event) => {
@@ -52,18 +63,24 @@ function SearchForm({ asked, onAsk }: { asked: Asked; onAsk: () => void }) {
     <form class="fields" role="search" onSubmit={ask("back")}>
       <Field label="Text" hint="in key, value or header" {...bind("text")} />
       <Field label="Where" hint="key = 17 and value.total < 0" {...bind("where")} />
-      <Field label="Partition" kind="number" hint="all" {...bind("partition")} />
-      <Field label="Open offset" kind="number" hint="none" {...bind("offset")} />
-      <Field label="Back from (empty: now)" kind="time" {...bind("to")} />
-      <div class="actions"><button class="primary">Search</button><button type="button" onClick={ask("live")}>Live</button></div>
+      <div class="actions">
+        <button class="primary">Search</button>
+        <button type="button" onClick={ask("live")}>Live</button>
+        {!hasPlace && <button type="button" class="link" aria-expanded={showsPlace} onClick={() => setShowsPlace(!showsPlace)}>Time or offset</button>}
+      </div>
+      {(showsPlace || hasPlace) && (
+        <div class="fields" onFocusIn={() => setShowsPlace(true)}>
+          <Field label="Partition" kind="number" hint="all" {...bind("partition")} />
+          <Field label="Open offset" kind="number" hint="none" {...bind("offset")} />
+          <Field label="Back from (empty: now)" kind="time" {...bind("to")} />
+        </div>
+      )}
     </form>
   );
 }
 
-export function RecordsPage() {
-  const asked: Asked = { topic: parameter("topic") ?? "", text: parameter("text"), where: parameter("where"), partition: parameter("partition"), to: parameter("to") };
-  const isFiltered = Boolean(asked.text || asked.where);
-  const isLive = !asked.to && (parameter("view") ?? (isFiltered ? "back" : "live")) === "live";
+export function Records({ topic }: { topic: string }) {
+  const { asked, isFiltered, isLive } = viewOf(topic);
   const [restarts, setRestarts] = useState(0);
   const [search, { stop, goOn }] = useSearch(asked, isLive, restarts);
   const chosen = parameter("record");
@@ -72,16 +89,16 @@ export function RecordsPage() {
   useEffect(() => () => void (chosen && !parameter("record") && document.getElementById(chosen)?.focus()), [chosen]);
   const isEmpty = search.records.length === 0 && search.hasAnswer && (isLive || search.state === "over");
   return (
-    <Page title={"Records of " + asked.topic} command={commandOf(asked, isLive)} actions={<a href={href("topic", { name: asked.topic })}>The topic</a>}>
+    <>
       {chosen && <RecordDetails key={chosen} topic={asked.topic} place={chosen} group={group} />}
       <SearchForm asked={asked} onAsk={() => setRestarts(restarts + 1)} />
       <Failure error={search.error} />
       {(search.hasAnswer || search.state !== "over") && (
-        <p class="actions">
+        <div class="actions toolbar">
           <span role="status" class="progress">{progress(search, isLive, isFiltered)}</span>
           {search.state !== "over" && <button onClick={search.state === "running" ? stop : goOn}>{search.state === "running" ? "Stop" : isLive ? "Go on" : "Search further back"}</button>}
-          {isLive && <a href={hrefWith({ view: "back" })}>Older records</a>}
-        </p>
+          {isLive && <a class="button" href={hrefWith({ view: "back" })}>Older records</a>}
+        </div>
       )}
       {search.withoutJson > 0 && (
         <Notice kind="warning" label="Left out">
@@ -105,6 +122,6 @@ export function RecordsPage() {
           A search back from a past time misses records that arrived late, or behind one whose clock was ahead. <a href={hrefWith({ to: null, view: "back" })}>Search back from now</a>
         </p>
       )}
-    </Page>
+    </>
   );
 }

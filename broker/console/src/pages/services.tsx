@@ -2,7 +2,7 @@
 import { useState } from "preact/hooks";
 import { ago, number, visible, word } from "../format";
 import { ChangeDialog } from "../parts/change";
-import { Badge, Empty, Notice, Page, Tile } from "../parts/page";
+import { Badge, Empty, Healthy, Notice, Page, Tile } from "../parts/page";
 import { Filter, Pager, Table, listParameters } from "../parts/table";
 import { usePoll } from "../poll";
 import { href, parameter } from "../route";
@@ -57,25 +57,26 @@ export function ServicePage() {
   const { data: service, error } = usePoll<ServiceSums & { instances: Instance[]; total: number }>("service", { name, ...listParameters() });
   const [drained, setDrained] = useState<Instance>();
   const verbOf = (instance: Instance) => (instance.drain_reason === null ? "Drain" : "End the drain");
-  const actions = <><Filter label="Filter by id or host" /><a href={href("settings", { service: name })}>Its settings</a></>;
+  const drain = (instance: Instance) => <button class="link" aria-label={`${verbOf(instance)} ${visible(instance.id)}`} onClick={() => setDrained(instance)}>{verbOf(instance)}…</button>;
+  const actions = <><Filter label="Filter by id or host" /><a class="button" href={href("config", { service: name })}>Its configuration</a></>;
   return (
     <Page title={"Service " + name} command={"sluice service show " + word(name)} error={error} actions={actions}>
       {service && (
         <>
-          {service.up === 0 && <Notice kind="problem">No instance is up, so calls to this service fail.</Notice>}
           <div class="tiles">
-            <Tile label="Up" note={"not up: " + notUpOf(service)}>{number(service.up)}</Tile>
+            <Tile label="Up" note={NOT_UP.some((state) => service[state]) ? notUpOf(service) : undefined}>{number(service.up)}</Tile>
             <Tile label="Versions that are up">{versionsOf(service)}</Tile>
             <Tile label="Split">{splitOf(service)}</Tile>
           </div>
-          <Table label="Instances" rows={service.instances} keyOf={(instance) => `${instance.node} ${instance.id}`} columns={[
+          {service.up === 0 && <Notice kind="problem">No instance is up, so calls to this service fail.</Notice>}
+          <h2>Instances</h2>
+          <Table label="Instances" action={drain} rows={service.instances} keyOf={(instance) => `${instance.node} ${instance.id}`} columns={[
             { name: "Instance", cell: (instance) => <>{visible(instance.id)} <span class="quiet">{visible([...instance.tags, ...Object.entries(instance.meta).filter(([key]) => key !== "version").map((pair) => pair.join("="))].join(", "), 200)}</span></> },
-            { name: "State", cell: ({ state }) => <Badge kind={state === "up" ? "good" : state === "down" ? "problem" : "warning"}>{state}</Badge> },
+            { name: "State", cell: ({ state }) => (state === "up" ? <Healthy>up</Healthy> : <Badge kind={state === "down" ? "problem" : "warning"}>{state}</Badge>) },
             { name: "Address", cell: (instance) => visible(instance.endpoints.map(({ host, port }) => `${host}:${port}`).join(", ") || instance.node) },
             { name: "Version", cell: (instance) => visible(instance.version || "-") },
             { name: "Checks", cell: (instance) => <Checks instance={instance} /> },
             { name: "Changed", figure: true, cell: (instance) => ago(instance.changed_ms) },
-            { name: "Calls", cell: (instance) => <button class="link" aria-label={`${verbOf(instance)} ${visible(instance.id)}`} onClick={() => setDrained(instance)}>{verbOf(instance)}…</button> },
           ]} />
           {service.total === 0 && <Empty>No instance has such an id or host.</Empty>}
           <Pager total={service.total} />

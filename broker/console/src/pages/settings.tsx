@@ -17,7 +17,7 @@ function NewSetting({ prefix, onClose }: Closes & { prefix: string }) {
   const [key, setKey] = useState(prefix);
   const [value, setValue] = useState("");
   return (
-    <ChangeDialog title="Add a setting" call="settings/write" body={key && !key.endsWith("/") ? { key: key.trim(), value } : undefined} action="Write" withComment onClose={onClose}>
+    <ChangeDialog title="Add a key" call="settings/write" body={key && !key.endsWith("/") ? { key: key.trim(), value } : undefined} action="Write" withComment onClose={onClose}>
       <Field label="Key: config/SERVICE/NAME, or config/SERVICE,PROFILE/NAME" value={key} onChange={setKey} />
       <Field label="Value" kind="lines" value={value} onChange={setValue} />
     </ChangeDialog>
@@ -59,32 +59,33 @@ export function SettingsPage() {
   const flags = (service ? " --service " + word(service) : "") + (profile ? " --profile " + word(profile) : "");
   const layer = `config/${service ?? "application"}${service && profile ? "," + profile : ""}/`;
   const services = [...new Set([...(settings?.services ?? []), ...(service ? [service] : [])])];
-  const actions = <><Filter label="Filter by name" /><Opens label="Add a setting">{(close) => <NewSetting prefix={layer} onClose={close} />}</Opens></>;
+  const change = (row: Settings["items"][0]) => <button class="link" aria-label={"Change " + visible(row.name, 100)} onClick={() => setEdited(row)}>Change…</button>;
+  const actions = <><Filter label="Filter by name" /><Opens label="Add a key">{(close) => <NewSetting prefix={layer} onClose={close} />}</Opens></>;
   return (
-    <Page title={service ? "Settings of " + service : "Settings"} command={service ? "sluice config explain" + flags : "sluice config export"} error={error} actions={actions}>
+    <Page title={service ? "Configuration of " + service : "Configuration"} command={service ? "sluice config explain" + flags : "sluice config export"} error={error} actions={actions}>
       {settings && (
         <>
           <div class="fields">
             <Choice label="As this service gets them" value={service ?? ""} options={[["", "all keys"], ...services.map((name) => [name])]}
-              onChange={(name) => (location.hash = href("settings", { service: name || null, profile }))} />
+              onChange={(name) => (location.hash = href("config", { service: name || null, profile }))} />
             {service && <Field label="Profile" hint="the environment" value={profile ?? ""} onChange={(name) => replaceRoute(hrefWith({ profile: name || null }))} />}
           </div>
-          {settings.total === 0 && (parameter("find") ? <Empty>No setting has such a name.</Empty> : <Empty command={`sluice config set db.pool=16${flags || " --service orders"}`}>There are no settings that you may see.</Empty>)}
+          {settings.total === 0 && (parameter("find") ? <Empty>No key has such a name.</Empty> : <Empty command={`sluice config set db.pool=16${flags || " --service orders"}`}>There are no keys that you may see.</Empty>)}
           {settings.total > 0 && (
-            <Table label="Settings" rows={settings.items} keyOf={(row) => row.name} columns={[
-              { name: service ? "Setting" : "Key", cell: (row) => visible(row.name, 300) },
-              { name: "Value", cell: (row) => <><SettingValue row={row} /> <button class="link" aria-label={"Change " + visible(row.name, 100)} onClick={() => setEdited(row)}>Change…</button></> },
+            <Table label="Configuration" rows={settings.items} action={change} keyOf={(row) => row.name} columns={[
+              { name: service ? "Name" : "Key", cell: (row) => visible(row.name, 300) },
+              { name: "Value", cell: (row) => <SettingValue row={row} /> },
               ...(!service ? [] : [{
                 name: "From",
                 cell: (row: Settings["items"][0]) => <>{visible(row.key, 300)}{row.overrides.map((other) => <div class="quiet">overrides {visible(other.key, 300)}: <SettingValue row={other} /></div>)}</>,
               }]),
-              { name: "Changed", cell: (row) => <>{moment(row.changed_ms)} by {author(row)} {row.comment && <q>{visible(row.comment, 300)}</q>}</> },
+              { name: "Changed", cell: (row) => <span class="quiet">{moment(row.changed_ms)} by {author(row)} {row.comment && <q>{visible(row.comment, 300)}</q>}</span> },
             ]} />
           )}
           <Pager total={settings.total} />
           {history?.denied.includes("_config") && (
             <Notice kind="note" label="Hidden">
-              You see only the keys that you may read; a service may get more. History and Undo need Read on the topic _config, which has the settings of all services.
+              You see only the keys that you may read; a service may get more. History and Undo need Read on the topic _config, which has the configuration of all services.
             </Notice>
           )}
           {changes.length > 0 && <section><h2>History</h2><ChangeList changes={changes} /></section>}

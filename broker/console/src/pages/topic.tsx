@@ -1,17 +1,20 @@
-// One topic: its rate, its clients and groups, its partitions and its settings.
+// One topic: its figures, and tabs for its records, its activity, its partitions and its settings.
 import { useState } from "preact/hooks";
 import { ago, count, decimal, duration, number, size, visible, word } from "../format";
 import { ChangeDialog, type Closes, Opens, useTarget } from "../parts/change";
-import { useChanges } from "../parts/change_list";
 import { Field } from "../parts/dialog";
 import { Graphs } from "../parts/graph";
+import { Menu } from "../parts/menu";
+import { Tabs } from "../parts/navigation";
 import { Badge, Empty, Notice, Page, Tile } from "../parts/page";
 import { Table } from "../parts/table";
 import { usePoll } from "../poll";
 import { href, parameter } from "../route";
 import type { Client, List, Topic, TopicSetting } from "../types";
 import { SendRecord } from "./record";
+import { Records, recordsCommand } from "./records";
 
+const TABS = ["Records", "Activity", "Partitions", "Settings"];
 const ALWAYS_SHOWN = ["retention.ms", "retention.bytes", "max.message.bytes"];
 
 function Trim({ name, onClose }: Closes & { name: string }) {
@@ -43,13 +46,14 @@ function Settings({ topic }: { topic: Topic }) {
   const [showsAll, setShowsAll] = useState(false);
   const [changed, setChanged] = useState<[string, TopicSetting]>();
   const rows = Object.entries(topic.settings ?? {}).filter(([name, setting]) => showsAll || !setting.is_default || ALWAYS_SHOWN.includes(name));
+  if (!topic.settings) return <Notice kind="note" label="Hidden">You lack the right to see the settings of this topic.</Notice>;
   const change = (row: [string, TopicSetting]) => !topic.internal && <button class="link" aria-label={"Change " + row[0]} onClick={() => setChanged(row)}>Change…</button>;
   return (
     <section>
-      <div class="heading"><h2>Settings</h2><button onClick={() => setShowsAll(!showsAll)}>{showsAll ? "Show fewer" : "Show all"}</button></div>
-      <Table label="Settings" rows={rows} keyOf={([name]) => name} columns={[
+      <div class="heading"><h2>{showsAll ? "All settings" : "Main and changed settings"}</h2><button onClick={() => setShowsAll(!showsAll)}>{showsAll ? "Show fewer" : "Show all"}</button></div>
+      <Table label="Settings" rows={rows} action={change} keyOf={([name]) => name} columns={[
         { name: "Setting", cell: ([name]) => <span class="whole">{name}</span> },
-        { name: "Value", cell: (row) => <>{visible(row[1].value)} <span class="quiet">{[inWords(row[0], row[1].value), row[1].is_default && "default"].filter(Boolean).join(", ")}</span> {change(row)}</> },
+        { name: "Value", cell: (row) => <>{visible(row[1].value)} <span class="quiet">{[inWords(row[0], row[1].value), row[1].is_default && "default"].filter(Boolean).join(", ")}</span></> },
         { name: "Meaning", cell: ([, setting]) => <span class="quiet">{setting.help}</span> },
       ]} />
       {changed && <ChangeSetting topic={topic.name} name={changed[0]} setting={changed[1]} onClose={() => setChanged(undefined)} />}
@@ -79,17 +83,27 @@ function Clients({ topic }: { topic: string }) {
   );
 }
 
-function Details({ topic }: { topic: Topic }) {
-  const changes = useChanges({}).data?.items;
+function Figures({ topic }: { topic: Topic }) {
   return (
     <>
-      {topic.partitions.some(({ leader }) => leader === null) && <Notice kind="problem">Some partitions have no leader, so they are not served. <a href="#nodes">Show nodes</a></Notice>}
       <div class="tiles">
-        <Tile label="Records" link={href("records", { topic: topic.name })} note={"in " + count(topic.partitions.length, "partition")}>{number(topic.records)}</Tile>
+        <Tile label="Records" note={"in " + count(topic.partitions.length, "partition")}>{number(topic.records)}</Tile>
         <Tile label={topic.storage === "memory" ? "Size, in memory" : "Size"} note={size(topic.growth_bytes_per_day) + " more a day"}>{size(topic.bytes)}</Tile>
-        <Tile label="In" note={size(topic.bytes_per_second) + "/s"}>{decimal(topic.records_per_second)} records/s</Tile>
+        <Tile label="In" note={size(topic.bytes_per_second) + "/s"} unit="records/s">{decimal(topic.records_per_second)}</Tile>
         <Tile label="Newest record">{ago(topic.newest_ms, topic.time_ms)}</Tile>
       </div>
+      {topic.partitions.some(({ leader }) => leader === null) && <Notice kind="problem">Some partitions have no leader, so they are not served. <a href="#nodes">Show nodes</a></Notice>}
+    </>
+  );
+}
+
+function Activity({ topic }: { topic: Topic }) {
+  return (
+    <>
+      <Graphs of={"topic:" + topic.name} timeMs={topic.time_ms} related={{ topics: [topic.name] }} figures={[
+        { series: "records_in", title: "Records in, a second", format: decimal, present: topic.records_per_second },
+        { series: "bytes_in", title: "Bytes in, a second", format: size, present: topic.bytes_per_second },
+      ]} />
       <Clients topic={topic.name} />
       {topic.groups.length > 0 && (
         <section>
@@ -102,42 +116,51 @@ function Details({ topic }: { topic: Topic }) {
           ]} />
         </section>
       )}
-      <Graphs of={"topic:" + topic.name} timeMs={topic.time_ms} changes={changes} figures={[
-        { series: "records_in", title: "Records in, a second", format: decimal, present: topic.records_per_second },
-        { series: "bytes_in", title: "Bytes in, a second", format: size, present: topic.bytes_per_second },
-      ]} />
-      <section>
-        <h2>Partitions</h2>
-        <Table label="Partitions" most={24} rows={topic.partitions} columns={[
-          { name: "Partition", cell: ({ partition }) => <a href={href("records", { topic: topic.name, partition })} aria-label={`Records of partition ${partition}`}>{partition}</a> },
-          { name: "Leader", cell: ({ leader }) => (leader === null ? <Badge kind="problem">none</Badge> : "node " + leader) },
-          { name: "Start", figure: true, cell: ({ partition, start, end }) => (start === end ? number(start) : <a href={href("records", { topic: topic.name, partition, record: `${partition}:${start}` })}>{number(start)}</a>) },
-          { name: "End", figure: true, cell: (partition) => number(partition.end) },
-          { name: "Size", figure: true, cell: (partition) => size(partition.bytes) },
-          { name: "Newest record", figure: true, cell: (partition) => ago(partition.newest_ms, topic.time_ms) },
-        ]} />
-      </section>
-      {topic.settings && <Settings topic={topic} />}
     </>
   );
 }
 
+function Partitions({ topic }: { topic: Topic }) {
+  return (
+    <Table label="Partitions" rows={topic.partitions} columns={[
+      { name: "Partition", cell: ({ partition }) => <a href={href("records", { topic: topic.name, partition })} aria-label={`Records of partition ${partition}`}>{partition}</a> },
+      { name: "Leader", cell: ({ leader }) => (leader === null ? <Badge kind="problem">none</Badge> : "node " + leader) },
+      { name: "Start", figure: true, cell: ({ partition, start, end }) => (start === end ? number(start) : <a href={href("records", { topic: topic.name, partition, record: `${partition}:${start}` })}>{number(start)}</a>) },
+      { name: "End", figure: true, cell: (partition) => number(partition.end) },
+      { name: "Size", figure: true, cell: (partition) => size(partition.bytes) },
+      { name: "Newest record", figure: true, cell: (partition) => ago(partition.newest_ms, topic.time_ms) },
+    ]} />
+  );
+}
+
+/** It serves both `#topic?name=` and `#records?topic=`. A link with a span of time means the graphs. */
 export function TopicPage() {
-  const name = parameter("name") ?? "";
+  const name = parameter("name") ?? parameter("topic") ?? "";
+  const tab = TABS.find((one) => one.toLowerCase() === parameter("tab")) ?? (parameter("span") ? "Activity" : "Records");
   const { data: topic, error } = usePoll<Topic>("topic", { name });
-  const actions = topic && (
+  const actions = topic && !topic.internal && (
     <>
-      <a class="button primary" href={href("records", { topic: name })}>Show records</a>
-      {!topic.internal && (
-        <>
-          <Opens label="Send a record">{(close) => <SendRecord topic={name} onClose={close} />}</Opens>
-          <Opens label="Delete old records">{(close) => <Trim name={name} onClose={close} />}</Opens>
-          <Opens label="Delete the topic">
-            {(close) => <ChangeDialog title={"Delete the topic " + name} call="topic/delete" body={{ name }} action="Delete" name={name} then={href("topics")} onClose={close} />}
-          </Opens>
-        </>
-      )}
+      <Opens label="Send a record">{(close) => <SendRecord topic={name} onClose={close} />}</Opens>
+      <Menu label="Actions" items={[
+        { label: "Delete old records", danger: true, dialog: (close) => <Trim name={name} onClose={close} /> },
+        { label: "Delete the topic", danger: true, dialog: (close) => <ChangeDialog title={"Delete the topic " + name} call="topic/delete" body={{ name }} action="Delete" name={name} then={href("topics")} onClose={close} /> },
+      ]} />
     </>
   );
-  return <Page title={"Topic " + name} command={"sluice topic describe " + word(name)} error={error} actions={actions}>{topic && <Details topic={topic} />}</Page>;
+  // The records report a missing topic or right themselves.
+  const showsRecords = tab === "Records";
+  return (
+    <Page title={"Topic " + name} command={showsRecords ? recordsCommand(name) : "sluice topic describe " + word(name)} error={showsRecords ? undefined : error} actions={actions}>
+      {(topic || error) && (
+        <>
+          {topic && <Figures topic={topic} />}
+          <Tabs label="Views of the topic" current={tab} tabs={TABS.map((one) => [one, href("topic", { name, tab: one === "Records" ? null : one.toLowerCase() })])} />
+          {showsRecords && <Records topic={name} />}
+          {topic && tab === "Activity" && <Activity topic={topic} />}
+          {topic && tab === "Partitions" && <Partitions topic={topic} />}
+          {topic && tab === "Settings" && <Settings topic={topic} />}
+        </>
+      )}
+    </Page>
+  );
 }

@@ -1,9 +1,9 @@
 // All topics, and what fills the disk.
 import { useState } from "preact/hooks";
-import { ago, decimal, duration, localText, number, size } from "../format";
+import { ago, count, decimal, duration, localText, number, size } from "../format";
 import { ChangeDialog, type Closes, Opens } from "../parts/change";
 import { Field } from "../parts/dialog";
-import { Badge, Empty, Page } from "../parts/page";
+import { Badge, Empty, Page, Tile } from "../parts/page";
 import { Filter, Pager, Table, listParameters } from "../parts/table";
 import { usePoll } from "../poll";
 import { href, parameter } from "../route";
@@ -21,11 +21,16 @@ function CreateTopic({ onClose }: Closes) {
   );
 }
 
-function forecast({ free_bytes, total_bytes, growth_bytes_per_day, watched_ms, full_ms }: NonNullable<Topics["disk"]>): string {
-  const room = `The disk has ${size(free_bytes)} of ${size(total_bytes)} free.`;
-  if (full_ms === null) return `${room} The topics don't grow enough to fill it.`;
-  return `${room} The topics grow by ${size(growth_bytes_per_day)} a day, measured over ${duration(watched_ms)}. ` +
-    `At this rate it is full on ${localText(full_ms).slice(0, 10)}, in ${duration(full_ms - Date.now())}.`;
+function Tiles({ total, disk }: { total: number; disk: NonNullable<Topics["disk"]> }) {
+  const { free_bytes, total_bytes, growth_bytes_per_day, watched_ms, full_ms } = disk;
+  return (
+    <div class="tiles">
+      <Tile label={parameter("find") ? "Topics that match" : "Topics"}>{number(total)}</Tile>
+      <Tile label="The disk has" unit="free" note={"of " + size(total_bytes)}>{size(free_bytes)}</Tile>
+      <Tile label="Growth" unit="a day" note={"measured over " + duration(watched_ms)}>{size(growth_bytes_per_day)}</Tile>
+      <Tile label="Full at this rate" note={full_ms === null ? undefined : "on " + localText(full_ms).slice(0, 10)}>{full_ms === null ? "never" : "in " + duration(full_ms - Date.now())}</Tile>
+    </div>
+  );
 }
 
 export function TopicsPage() {
@@ -37,18 +42,18 @@ export function TopicsPage() {
     <Page title="Topics" command={command} error={error} actions={actions}>
       {topics && (
         <>
-          {topics.disk && <p>{forecast(topics.disk)}</p>}
+          {topics.disk && <Tiles total={topics.total} disk={topics.disk} />}
           {topics.total === 0 && (parameter("find") ? <Empty>No topic has such a name.</Empty> : <Empty command="sluice topic create orders --partitions 3">There are no topics that you may see.</Empty>)}
           {topics.total > 0 && (
             <Table label="Topics" rows={topics.items} keyOf={(topic) => topic.name} sorted={sort} columns={[
               { name: "Topic", sort: "name", cell: ({ name, storage }) => <><a href={href("topic", { name })}>{name}</a> {storage === "memory" && <Badge kind="note">memory</Badge>}</> },
-              { name: "Records", sort: "records", figure: true, cell: ({ name, records }) => <a href={href("records", { topic: name })} aria-label={`${number(records)} records of ${name}`}>{number(records)}</a> },
+              { name: "Records", sort: "records", figure: true, cell: (topic) => number(topic.records) },
               { name: "Size", sort: "size", figure: true, cell: (topic) => size(topic.bytes) },
               { name: "Growth a day", sort: "growth", figure: true, cell: (topic) => size(topic.growth_bytes_per_day) },
               { name: "Records/s", sort: "rate", figure: true, cell: (topic) => decimal(topic.records_per_second) },
               { name: "Newest record", sort: "age", figure: true, cell: (topic) => ago(topic.newest_ms) },
               { name: "Partitions", figure: true, cell: (topic) => number(topic.partitions) },
-              { name: "Groups", figure: true, cell: (topic) => number(topic.groups) },
+              { name: "Groups", figure: true, cell: ({ name, groups }) => <a href={href("topic", { name, tab: "activity" })} aria-label={`${count(groups, "group")} and the clients of ${name}`}>{number(groups)}</a> },
             ]} />
           )}
           <Pager total={topics.total} />

@@ -29,10 +29,10 @@ export function ChangeList({ changes }: { changes: Change[] }) {
     );
   return (
     <>
-      <Table label="Changes" rows={changes} keyOf={(change) => `${change.kind} ${change.revision} ${change.subject} ${change.text}`} columns={[
+      <Table label="Changes" rows={changes} action={undo} keyOf={(change) => `${change.kind} ${change.revision} ${change.subject} ${change.text}`} columns={[
         { name: "Time", cell: (change) => <span class="whole">{moment(change.time_ms)}</span> },
         { name: "Who", cell: (change) => <>{author(change)} {change.by && <span class="quiet">{change.from}</span>}</> },
-        { name: "Change", cell: (change) => <>{visible(change.text)} {change.comment && <q>{visible(change.comment)}</q>} {undo(change)}</> },
+        { name: "Change", cell: (change) => <>{visible(change.text)} {change.comment && <q>{visible(change.comment)}</q>}</> },
       ]} />
       {undone && (
         <ChangeDialog title="Undo a change" call="settings/rollback" body={{ revision: undone.revision, key: undone.subject }} action="Undo" withComment onClose={() => setUndone(undefined)} />

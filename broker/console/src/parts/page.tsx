@@ -56,6 +56,12 @@ export function Failure({ error, always }: { error?: ApiError; always?: boolean 
 
 export const Badge = ({ kind, children }: { kind: NoticeProps["kind"]; children: ComponentChildren }) => <span class={"badge " + kind}>{children}</span>;
 
+/** A healthy state has a dot and plain text. Only the others get a badge. */
+export const Healthy = ({ children }: { children: ComponentChildren }) => <span class="healthy">{children}</span>;
+
+/** A bar for a share from 0 to 1. A figure beside it says the same. */
+export const Meter = ({ share }: { share: number }) => <span class="meter" aria-hidden="true"><span style={{ width: `${Math.min(share, 1) * 100}%` }} /></span>;
+
 export function Empty({ command, children }: { command?: string; children: ComponentChildren }) {
   return <div class="empty"><p>{children}</p>{command && <Command text={command} />}</div>;
 }
@@ -78,7 +84,7 @@ export function Page({ title, command, error, actions, children }: PageProps) {
   }, [title]);
   return (
     <>
-      <div class="heading">
+      <div class="heading title">
         <h1 ref={heading} tabIndex={-1}>{visible(title, 300)}</h1>
         <div class="actions">{actions}</div>
       </div>
@@ -89,7 +95,17 @@ export function Page({ title, command, error, actions, children }: PageProps) {
   );
 }
 
-export function Tile({ label, link, note, children }: { label: string; link?: string; note?: string; children: ComponentChildren }) {
-  const content = <><span class="quiet">{label}</span> <strong>{children}</strong> {note && <span class="quiet">{note}</span>}</>;
+interface TileProps {
+  label: string;
+  link?: string;
+  /** It stands behind the figure, in smaller letters. */
+  unit?: string;
+  note?: string;
+  children: ComponentChildren;
+}
+
+/** One figure. A page has its tiles first, in a `<div class="tiles">`. */
+export function Tile({ label, link, unit, note, children }: TileProps) {
+  const content = <><span class="quiet">{label}</span> <strong>{children} {unit && <small>{unit}</small>}</strong> {note && <span class="quiet">{note}</span>}</>;
   return link ? <a class="tile" href={link}>{content}</a> : <div class="tile">{content}</div>;
 }

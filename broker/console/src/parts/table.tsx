@@ -21,11 +21,13 @@ interface TableProps<Row> {
   rows: Row[];
   keyOf?: (row: Row) => string;
   sorted?: string;
+  /** A button or a Menu at the end of each row. */
+  action?: (row: Row) => ComponentChildren;
   /** Further rows appear with a click. */
   most?: number;
 }
 
-export function Table<Row>({ label, columns, rows, keyOf, sorted, most = 100 }: TableProps<Row>) {
+export function Table<Row>({ label, columns, rows, keyOf, sorted, action, most = 100 }: TableProps<Row>) {
   const [more, setMore] = useState(0);
   const rest = rows.length - most - more;
   return (
@@ -38,12 +40,14 @@ export function Table<Row>({ label, columns, rows, keyOf, sorted, most = 100 }: 
                 {sort ? <a href={hrefWith({ sort, offset: null })}>{name}</a> : name}
               </th>
             ))}
+            {action && <th scope="col"><span class="spoken">Actions</span></th>}
           </tr>
         </thead>
         <tbody>
           {rows.slice(0, most + more).map((row, nth) => (
             <tr key={keyOf?.(row) ?? nth}>
               {columns.map(({ name, figure, cell }) => <td data-label={name} class={figure ? "figure" : undefined}><div>{cell(row)}</div></td>)}
+              {action && <td class="action">{action(row)}</td>}
             </tr>
           ))}
         </tbody>
@@ -66,9 +70,9 @@ export function Pager({ total }: { total: number }) {
   if (total <= PAGE_ROWS && offset === 0) return null;
   return (
     <p class="actions">
-      {offset > 0 && <a href={hrefWith({ offset: Math.max(offset - PAGE_ROWS, 0) || null })}>Previous</a>}
+      {offset > 0 && <a class="button" href={hrefWith({ offset: Math.max(offset - PAGE_ROWS, 0) || null })}>Previous</a>}
       <span class="quiet">{number(Math.min(offset + 1, total))} to {number(Math.min(offset + PAGE_ROWS, total))} of {number(total)}</span>
-      {offset + PAGE_ROWS < total && <a href={hrefWith({ offset: offset + PAGE_ROWS })}>Next</a>}
+      {offset + PAGE_ROWS < total && <a class="button" href={hrefWith({ offset: offset + PAGE_ROWS })}>Next</a>}
     </p>
   );
 }

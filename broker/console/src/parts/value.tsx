@@ -1,6 +1,6 @@
 // Shows keys and values: a short form for lists, and a whole one whose format the reader can choose.
 import { signal } from "@preact/signals";
-import { useEffect, useMemo, useState } from "preact/hooks";
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { ApiError } from "../api";
 import { sentence, size as sizeText, visible, visibleLines } from "../format";
 import { hexOf, textOf } from "../values/bytes";
@@ -8,6 +8,7 @@ import { type Decoded, FORMATS, type Format, type SchemaFile, decode, formatOfFi
 import { layOut, withLetters } from "../values/json";
 import { ProtoSchema } from "../values/proto_schema";
 import { Choice } from "./dialog";
+import { Menu } from "./menu";
 import { Copy, Failure, Notice } from "./page";
 
 const MOST_COLOURED_TOKENS = 20_000;
@@ -78,6 +79,7 @@ interface ValueProps {
 export function Value({ name, topic, bytes, size, onDownload }: ValueProps) {
   const [format, setFormat] = useState<Format>();
   const [error, setError] = useState<ApiError>();
+  const picker = useRef<HTMLInputElement>(null);
   const file = files.value.get(`${topic} ${name}`);
   const decoded = useDecoded(bytes, bytes?.length === size, format, file);
   const messages = useMemo(() => messagesOf(file), [file]);
@@ -87,15 +89,15 @@ export function Value({ name, topic, bytes, size, onDownload }: ValueProps) {
     setFormat(undefined);
   };
   const open = async (picked: File[]) => picked.length > 0 && useFile(await openFiles(picked));
+  const shownAs = decoded ? decoded.format + (decoded.note ? ` (${visible(decoded.note, 200)})` : "") : "Format";
   return (
     <div>
-      <div class="actions formats" role="group" aria-label={"Format of the " + name}>
-        {FORMATS.map((one) => (
-          <button class="link" aria-pressed={one === decoded?.format} onClick={() => setFormat(one)}>
-            {one}{one === decoded?.format && decoded.note && ` (${visible(decoded.note, 200)})`}
-          </button>
-        ))}
-        <label class="link file">Open a schema<input type="file" multiple accept=".avsc,.proto,.json" onChange={(event) => open([...(event.currentTarget.files ?? [])])} /></label>
+      <div class="actions formats">
+        <Menu label={shownAs} name={`Format of the ${name}: ${shownAs}`} items={[
+          ...FORMATS.map((one) => ({ label: one, checked: one === decoded?.format, onChoose: () => setFormat(one) })),
+          { label: "Open a schema…", onChoose: () => picker.current?.click() },
+        ]} />
+        <input ref={picker} hidden type="file" multiple accept=".avsc,.proto,.json" onChange={(event) => open([...(event.currentTarget.files ?? [])])} />
         <span class="quiet">{bytes.length < size ? `first ${sizeText(bytes.length)} of ${sizeText(size)}` : sizeText(size)}</span>
         {decoded && <Copy text={decoded.text} />}
         <button class="link" onClick={() => onDownload().catch(setError)}>Download</button>

@@ -1,0 +1,72 @@
+// The problems of the cluster. Those with the same code share a box, and the gravest box comes first.
+import { useState } from "preact/hooks";
+import { count, number, visible } from "../format";
+import { usePoll } from "../poll";
+import { href } from "../route";
+import type { GroupSums, List, Problem } from "../types";
+import { Meter, Notice } from "./page";
+
+const ROWS_AT_FIRST = 3;
+/** A box with several problems has this title behind their number. */
+const TITLES: Record<string, string> = {
+  group_stuck: "groups are stuck",
+  group_without_members: "groups have lag and no members",
+  lag_grows: "groups fall further behind",
+};
+
+const kindOf = ({ severity }: Problem) => (severity === "error" ? "problem" : severity === "warning" ? "warning" : "note");
+
+function linkOf({ page, subject }: Problem): [address: string, label: string] {
+  if (page === "group") return [href(page, { id: subject }), "Why?"];
+  if (page === "topics") return [href(page, { sort: "size" }), "Topics by size"];
+  return [href(page, { who: subject || null }), "Show " + page];
+}
+
+/** The texts of problems begin in lower case, and have no full stop. */
+const sentence = (text: string): string => visible(text.charAt(0).toUpperCase() + text.slice(1)) + ".";
+
+const titleOf = ({ length, 0: { code } }: Problem[]): string =>
+  TITLES[code] ? `${number(length)} ${TITLES[code]}` : `${code.charAt(0).toUpperCase()}${code.slice(1).replaceAll("_", " ")} (${number(length)})`;
+
+function Told({ problem }: { problem: Problem }) {
+  const [address, label] = linkOf(problem);
+  return <p>{sentence(problem.text)} <a class="whole" href={address}>{label}</a></p>;
+}
+
+function Box({ problems }: { problems: Problem[] }) {
+  const [first] = problems;
+  const [showsAll, setShowsAll] = useState(false);
+  const comparesGroups = problems.length > 1 && first.page === "group";
+  const groups = usePoll<List<GroupSums>>("groups", { sort: "lag", limit: 200 }, { when: comparesGroups }).data?.items;
+  const lagOf = ({ subject }: Problem) => groups?.find(({ group }) => group === subject)?.lag ?? 0;
+  const largest = Math.max(...problems.map(lagOf));
+  const shown = showsAll ? problems : problems.slice(0, ROWS_AT_FIRST);
+  return (
+    <Notice kind={kindOf(first)}>
+      {problems.length > 1 && <p><strong>{titleOf(problems)}</strong></p>}
+      {shown.map((problem) => !comparesGroups ? <Told problem={problem} /> : (
+        <div key={problem.subject} class="ranked" title={sentence(problem.text)}>
+          <a href={linkOf(problem)[0]}>{visible(problem.subject || '""', 100)}</a>
+          {lagOf(problem) > 0 && <><Meter share={lagOf(problem) / largest} /><span class="figure">{count(lagOf(problem), "record")}</span></>}
+        </div>
+      ))}
+      {problems.length > ROWS_AT_FIRST && (
+        <p><button class="link" aria-expanded={showsAll} onClick={() => setShowsAll(!showsAll)}>{showsAll ? "Show fewer" : `Show ${number(problems.length - ROWS_AT_FIRST)} more`}</button></p>
+      )}
+      {[...new Set(shown.map((problem) => problem.advice))].map((advice) => (
+        <p class="quiet">{sentence(advice).split("`").map((part, nth) => (nth % 2 ? <code>{part}</code> : part))}</p>
+      ))}
+    </Notice>
+  );
+}
+
+/** The broker has sorted them by severity, and groups by their lag. */
+export function Problems({ problems }: { problems: Problem[] }) {
+  const codes = [...new Set(problems.map((problem) => problem.code))];
+  return (
+    <section class="problems" aria-label="Problems">
+      <div class="heading"><h2>Needs attention</h2></div>
+      {codes.map((code) => <Box key={code} problems={problems.filter((problem) => problem.code === code)} />)}
+    </section>
+  );
+}

@@ -1,0 +1,32 @@
+// All pages, as the navigation lists them. A new page needs one row here, and an icon in parts/icon.tsx.
+import type { FunctionComponent } from "preact";
+import { AccessPage } from "./pages/access";
+import { ChangesPage } from "./pages/changes";
+import { GroupPage } from "./pages/group";
+import { GroupsPage } from "./pages/groups";
+import { NodesPage } from "./pages/nodes";
+import { OverviewPage } from "./pages/overview";
+import { ServicePage, ServicesPage } from "./pages/services";
+import { SettingsPage } from "./pages/settings";
+import { TopicPage } from "./pages/topic";
+import { TopicsPage } from "./pages/topics";
+import type { Entry } from "./parts/navigation";
+
+export interface Section extends Entry {
+  /** Each address with its page, and the parameter that names its subject. The navigation leads to the first. */
+  pages: Record<string, [page: FunctionComponent, subject?: string]>;
+}
+
+export const SECTIONS: Section[] = [
+  { area: "", name: "Overview", icon: "overview", key: "1", pages: { "": [OverviewPage] } },
+
+  { area: "Messaging", name: "Topics", icon: "topics", key: "2", pages: { topics: [TopicsPage], topic: [TopicPage, "name"], records: [TopicPage, "topic"] } },
+  { area: "Messaging", name: "Groups", icon: "groups", key: "3", pages: { groups: [GroupsPage], group: [GroupPage, "id"] } },
+
+  { area: "Platform", name: "Services", icon: "services", key: "4", pages: { services: [ServicesPage], service: [ServicePage, "name"] } },
+  { area: "Platform", name: "Configuration", icon: "configuration", key: "5", pages: { config: [SettingsPage], settings: [SettingsPage] } },
+
+  { area: "Cluster", name: "Changes", icon: "changes", key: "6", pages: { changes: [ChangesPage] } },
+  { area: "Cluster", name: "Access", icon: "access", key: "7", pages: { access: [AccessPage, "who"] } },
+  { area: "Cluster", name: "Nodes", icon: "nodes", key: "8", pages: { nodes: [NodesPage] } },
+];
