@@ -78,7 +78,7 @@ class ConsoleApi {
   /// Returns figures that are at most two seconds old, or with `fresh`, newer than the call. They have everything, so a
   /// handler asks for the caller's rights before it returns any part of them. The same holds for history().
   virtual void figures(bool fresh, UniqueFunction<void(FiguresPtr)> done) = 0;
-  virtual const History& history() const = 0;
+  virtual const History& history(bool recent) const = 0;  ///< `recent`: its Span::hour covers five minutes
   /// The figures of a group, with the times of the next records where it lags most. Errors: unknown_group, not_ready.
   virtual void group(const CallerPtr& caller, std::string id, bool fresh,
                      UniqueFunction<void(Result<GroupFigures>)> done) = 0;

@@ -41,6 +41,15 @@ class Lists(ApiTest):
         self.assertEqual((sum(one["end"] for one in topic["partitions"]), topic["settings"]["retention.ms"]["is_default"]), (30, True))
         self.assertEqual(set(self.api.read("history", of="topic:b.large")["series"]), {"records_in", "bytes_in"})
 
+    def test_the_last_minutes_have_a_value_every_five_seconds_while_records_flow(self):
+        idle = self.api.read("history", span="5m")
+        self.assertEqual((idle["step_ms"], idle["series"]["lag"]), (5000, [None] * 60))
+        self.send_lines("t", "a", "b", "c")
+        self.set_position("g", "t", 1)
+        wait_until(lambda: self.api.read("status")["lag"] == 2, "a round has seen the records")
+        wait_until(lambda: 2 in self.api.read("history", span="5m")["series"]["lag"], "a sample is taken without a viewer")
+        self.assertIn(2, self.api.read("history", of="group:g", span="5m")["series"]["lag"])
+
     def test_a_list_has_each_name_at_once(self):
         def listed(call, field):
             return [one[field] for one in self.api.read(call)["items"]]

@@ -5,7 +5,7 @@
 namespace sluice::broker {
 namespace {
 
-constexpr std::int64_t kSampleMs = 60'000, kMinutesAQuarter = 15;
+constexpr std::int64_t kMinutesAQuarter = 15;
 constexpr std::size_t kBytesOfNode = 96;
 
 template <std::size_t kSize>
@@ -42,7 +42,7 @@ float History::Series::sum(Span span, std::int64_t step) const {
 }
 
 void History::record(const Figures& figures) {
-  const std::int64_t minute = figures.time_ms / kSampleMs;
+  const std::int64_t minute = figures.time_ms / sample_ms_;
   if (minute == samples_.minute || minute < 0) return;
   if (minute < samples_.minute) {
     samples_ = {};
@@ -102,7 +102,7 @@ void History::drop_oldest() {
 }
 
 History::Points History::points(std::span<const std::string> names, Span span, std::int64_t now_ms) const {
-  const std::int64_t step_ms = span == Span::hour ? kSampleMs : kSampleMs * kMinutesAQuarter;
+  const std::int64_t step_ms = span == Span::hour ? sample_ms_ : sample_ms_ * kMinutesAQuarter;
   const std::size_t count = span == Span::hour ? kMinutes : kQuarters;
   const std::int64_t first = now_ms / step_ms - static_cast<std::int64_t>(count) + 1;
   Points points{first * step_ms, step_ms, std::vector<std::optional<double>>(count)};

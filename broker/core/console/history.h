@@ -25,7 +25,12 @@ class History {
     std::vector<std::optional<double>> values;  ///< nullopt: no sample was taken
   };
 
-  explicit History(std::size_t most_bytes = 16U << 20) : most_bytes_(most_bytes) {}
+  /// The length of a sample in the history of the last five minutes.
+  static constexpr std::int64_t kRecentSampleMs = 5'000;
+
+  /// The names here assume a sample each minute. With another `sample_ms`, all spans shrink in proportion.
+  explicit History(std::size_t most_bytes = 16U << 20, std::int64_t sample_ms = 60'000)
+      : most_bytes_(most_bytes), sample_ms_(sample_ms) {}
 
   /// Takes the rates of `figures` as the sample of their minute. A second sample of a minute is ignored, and a clock that
   /// has gone back begins a new history.
@@ -55,6 +60,7 @@ class History {
   void drop_oldest();
 
   const std::size_t most_bytes_;
+  const std::int64_t sample_ms_;
   Series samples_;  ///< has 1 for each sample
   std::map<std::string, Series, std::less<>> series_;
   std::size_t bytes_ = 0;

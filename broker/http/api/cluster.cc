@@ -77,9 +77,10 @@ JsonText node_json(const ApiCall& call, const ClusterHealth::Member& member, con
 }
 
 void reply_with_series(ApiCall& call, std::span<const std::pair<std::string_view, std::vector<std::string>>> figures,
-                       History::Span span) {
+                       std::string_view span) {
   const auto points = [&](std::span<const std::string> names) {
-    return call.console.history().points(names, span, call.clock.wall().count());
+    return call.console.history(span == "5m")
+        .points(names, span == "1d" ? History::Span::day : History::Span::hour, call.clock.wall().count());
   };
   JsonText series = JsonText::object();
   for (const auto& [figure, names] : figures) series.add(figure, JsonText::list(points(names).values));
@@ -129,9 +130,9 @@ void get_nodes_of_cluster(const ApiCallPtr& call) {
 }
 
 void get_history(const ApiCallPtr& call) {
-  constexpr std::array<std::string_view, 2> kSpans = {"1h", "1d"};
+  constexpr std::array<std::string_view, 3> kSpans = {"1h", "1d", "5m"};
   const std::string of = call->given.optional_text("of").value_or("cluster"), name = of.substr(of.find(':') + 1);
-  const auto span = call->given.choice("span", kSpans) == "1h" ? History::Span::hour : History::Span::day;
+  const std::string span(call->given.choice("span", kSpans));
   if (of != "cluster" && !of.starts_with("topic:") && !of.starts_with("group:"))
     call->given.refuse("`of` is cluster, topic:NAME or group:NAME");
   if (call->refuses_arguments()) return;

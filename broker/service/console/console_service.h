@@ -16,7 +16,7 @@ class ConsoleService final : public ConsoleApi {
   void begin() { survey_.begin(); }
 
   void figures(bool fresh, UniqueFunction<void(FiguresPtr)> done) override;
-  const History& history() const override { return survey_.history(); }
+  const History& history(bool recent) const override { return survey_.history(recent); }
   void group(const CallerPtr& caller, std::string id, bool fresh,
              UniqueFunction<void(Result<GroupFigures>)> done) override;
   void clients(const CallerPtr& caller, std::string_view topic,

@@ -274,12 +274,41 @@ void Survey::time_positions(std::vector<std::pair<const GroupFigures*, PositionF
 void Survey::end_round(Figures figures) {
   latest_ = std::make_shared<const Figures>(std::move(figures));
   has_groups_ = true;
+  if (keeps_history_) follow_traffic();
   const FiguresPtr shared = latest_;
   for (Done& done : std::exchange(in_round_, {})) done(shared);
   if (in_round_.empty() && !next_.empty()) begin_round();
 }
 
 // ---- The history ----
+
+/// An idle node does not wake up for the recent history, and a large cluster does not pay for its rounds.
+void Survey::follow_traffic() {
+  constexpr std::size_t kMostFollowed = 2'000;
+  std::size_t followed = latest_->partitions.size();
+  for (const GroupFigures& group : latest_->groups) followed += group.positions.size();
+  if (followed > kMostFollowed || (totals_of(*latest_).bytes_a_second == 0 && latest_->fetched_a_second == 0)) return;
+  if (!follows_until_) await_recent_sample(latest_);
+  follows_until_ = latest_->taken + std::chrono::minutes(1);
+}
+
+/// It asks in the middle of the next sample's time. So it can share the round of a viewer, which is a little older.
+void Survey::await_recent_sample(FiguresPtr before) {
+  constexpr Millis kStep{History::kRecentSampleMs};
+  static_assert(kGoodFor < kStep / 2);
+  const auto take = [this, before = std::move(before)](const FiguresPtr& taken) {
+    Figures step = *taken;
+    step.compare_with(*before);
+    recent_.record(step);
+    await_recent_sample(taken);
+  };
+  const Millis wait = kStep + kStep / 2 - context_.clock.wall() % kStep;
+  context_.clock.call_after(wait, [this, alive = std::weak_ptr(alive_), take] {
+    if (alive.expired() || context_.draining) return;
+    if (context_.clock.steady() > follows_until_) return follows_until_.reset();
+    figures(false, take);
+  });
+}
 
 void Survey::await_minute() {
   constexpr Millis kMinute = std::chrono::minutes(1), kBehindItsBeginning{500};

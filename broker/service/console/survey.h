@@ -1,4 +1,5 @@
 // Collects the figures of the cluster: when somebody asks and the last ones are old, and once a minute for the history.
+// While records flow in a cluster of moderate size, it also does so every five seconds for the recent history.
 //
 // Every node has every partition, so topics are looked at here, 256 partitions a turn. Leaders tell their consumer groups
 // and memory topics, and each node tells its own state. Invariants: one round runs at a time, and all viewers share it.
@@ -8,6 +9,7 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "broker/core/console/history.h"
@@ -27,7 +29,7 @@ class Survey {
   /// The same for `sluice status` and the metrics. Some of their problems need a round each minute. Without a history,
   /// these rounds begin with this call, and end 15 minutes after the last one.
   void watch(bool fresh, Done done);
-  const History& history() const { return history_; }
+  const History& history(bool recent) const { return recent ? recent_ : history_; }
   /// Sets the time of the next record of these positions, and whether they are stuck. `done` may be called inside this call.
   void time_positions(std::vector<std::pair<const GroupFigures*, PositionFigures*>> positions,
                       UniqueFunction<void()> done);
@@ -50,12 +52,16 @@ class Survey {
   auto part_of(const RoundPtr& round, Take take);
   void add_up(const RoundPtr& round);
   void end_round(Figures figures);
+  void follow_traffic();
+  void await_recent_sample(FiguresPtr before);
   void await_minute();
   void stop_watching();
   void sample(const Figures& figures);
 
   ServiceContext& context_;
   History history_;
+  History recent_{4U << 20, History::kRecentSampleMs};
+  std::optional<SteadyTime> follows_until_;  ///< nullopt: `recent_` gets no samples
   FiguresPtr latest_;
   FiguresPtr sampled_;                 ///< null: there are no rounds each minute
   std::uint64_t topics_revision_ = 0;  ///< of `latest_`
