@@ -53,7 +53,9 @@ class Empty(LooksTest):
     def test_dialogs_and_the_login(self):
         self.topic("payments")
         self.open("topic?name=payments")
-        self.page.choose("Actions", "Delete the topic")
+        self.page.click("Actions")
+        self.check("menu")
+        self.page.click("Delete the topic")
         self.page.sees("deleted for good")
         self.check("dialog-delete")
         self.page.click("Close")
