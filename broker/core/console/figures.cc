@@ -78,6 +78,9 @@ void Figures::add_up() {
 void Figures::compare_with(const Figures& earlier) {
   const Millis passed = std::max(std::chrono::duration_cast<Millis>(taken - earlier.taken), Millis(1));
   const double seconds = std::chrono::duration<double>(passed).count();
+  // A round that closely follows another sees no batch, or a whole one. So the earlier rate fills up a second.
+  const double filled = std::max(1 - seconds, 0.0);
+  const auto smoothed = [&](double added, double before) { return (added + before * filled) / (seconds + filled); };
   const TopicFigures empty;
   auto old = earlier.topics.begin();
   for (TopicFigures& one : topics) {
@@ -88,17 +91,17 @@ void Figures::compare_with(const Figures& earlier) {
     if (!one.known || !then.known) continue;
     // Offsets also move without records: a restored topic may begin anywhere, and a memory topic skips some at a start.
     const double bytes = increase(then.appended_bytes, one.appended_bytes);
-    one.records_a_second = std::min(increase(then.ends, one.ends), bytes) / seconds;
-    one.bytes_a_second = bytes / seconds;
+    one.records_a_second = smoothed(std::min(increase(then.ends, one.ends), bytes), then.records_a_second);
+    one.bytes_a_second = smoothed(bytes, then.bytes_a_second);
     one.watched = std::min(then.watched + passed, std::max(kLongestMean, passed));
     const double growth = (static_cast<double>(one.bytes) - static_cast<double>(then.bytes)) / seconds;
     one.growth_a_second +=
         (growth - then.growth_a_second) * seconds / std::chrono::duration<double>(one.watched).count();
   }
-  fetched_a_second = 0;
+  fetched_a_second = smoothed(0, earlier.fetched_a_second);
   for (const pb::NodeFigures& one : nodes)
     if (const pb::NodeFigures* const then = earlier.node(NodeId(one.id())))
-      fetched_a_second += increase(then->fetched_bytes(), one.fetched_bytes()) / seconds;
+      fetched_a_second += smoothed(increase(then->fetched_bytes(), one.fetched_bytes()), 0);
 }
 
 std::optional<Millis> Totals::until_full() const {

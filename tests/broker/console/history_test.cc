@@ -35,6 +35,19 @@ TEST(History, TellsAGapFromAZero) {
       << "the ring has forgotten the first hour";
 }
 
+TEST(Rates, DoNotDropToZeroBetweenTwoCloseRounds) {
+  Figures first;
+  first.topics.emplace_back().known = true;
+  first.topics[0].records_a_second = 200;
+  Figures second = first;
+  second.taken += Millis(10);
+  second.compare_with(first);
+  EXPECT_NEAR(second.topics[0].records_a_second, 198, 0.01);
+  second.taken += Millis(990);
+  second.compare_with(first);
+  EXPECT_EQ(second.topics[0].records_a_second, 0);
+}
+
 TEST(History, ADayHasTheMeansOfItsQuarters) {
   History history;
   for (std::int64_t minute = 0; minute < 17; ++minute) record_lag(history, minute, minute);
