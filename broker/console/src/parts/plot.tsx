@@ -57,7 +57,7 @@ function options(element: HTMLElement, shown: { current: PlotProps }, onPoint: (
         ...axis,
         ...(shown.current.figure.format === size && { incrs: STEPS_OF_BYTES }),
         space: 24,
-        size: (_, labels) => 14 + 7 * Math.max(3, ...(labels ?? []).map((label) => label.length)),
+        size: (_, labels) => 14 + 7 * Math.max(6, ...(labels ?? []).map((label) => label.length)),
         values: (_, values) => values.map(shown.current.figure.format),
       },
     ],
