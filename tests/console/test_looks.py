@@ -1,6 +1,6 @@
 """Every page when it is empty, full and faulty; wide and narrow; dark and light. The pictures go to build/console.
 
-Look at them after each change of a page. full-overview is the picture in the README.
+Look at them after each change of a page. full-overview can renew the picture in the README.
 """
 import base64
 
