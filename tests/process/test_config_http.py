@@ -110,7 +110,7 @@ class Node(ConfigTest):
         self.assertEqual(sources[0]["source"], {"db.pool": {"value": "64", "origin": "config/orders,prod/db/pool"}})
         self.assertEqual(len(self.consul().get("/spring/unknown/dev").json()["propertySources"]), 1)
         self.assertEqual(self.consul().get("/spring/orders,stock/prod").json()["propertySources"][0]["name"], "config/orders,prod")
-        self.assertEqual(self.consul().get("/spring/main/orders-prod.yml").status, 404)
+        self.assertEqual(self.consul().get("/spring/orders/prod/main/logback-prod.yml").status, 404)
 
     def test_a_leading_slash_is_no_part_of_a_key(self):
         self.consul().put("/a/b", b"1")
