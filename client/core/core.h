@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <map>
 #include <mutex>
 
 #include "client/core/cluster.h"
@@ -70,6 +71,8 @@ struct Core : std::enable_shared_from_this<Core> {
   RequestsTaken requests;                         ///< likewise
   std::vector<std::shared_ptr<TableRead>> reads;  ///< likewise
   std::weak_ptr<Handles> handles;                 ///< set before there are handles
+  /// The marks of the values that each Config refuses (protocol/base/refusal_mark.h). The loop's thread.
+  std::map<const void*, std::vector<std::string>> refused_settings;
 
   std::mutex mutex;
   std::vector<std::shared_ptr<Producer::Impl>> producers;                            ///< guarded by mutex

@@ -49,7 +49,7 @@ ALONE = {"raft.h": "broker/raft", "asio.hpp": "broker/net", "asio/": "broker/net
          "CLI/": ("broker/app", "client/cli"), "cjose/": "protocol/sasl",
          "nlohmann/": ("protocol/sasl", "broker/core", "broker/app", "broker/http", "client/cli"), "toml++/": "broker/app",
          "prometheus/": "broker/http", "re2/": ("broker/core", "broker/service"), "simdjson.h": "broker/service",
-         "http_parser.h": "broker/http", "ldns/": "broker/dns"}
+         "http_parser.h": "broker/http", "ldns/": "broker/dns", "yaml.h": "client/cli"}
 BEHIND_THE_API = ("broker/raft", "broker/group", "broker/shard", "broker/service")
 LISTENERS = ("broker/connection", "broker/dns", "broker/kafka", "broker/native")
 PUBLIC = "client/include/"
@@ -59,7 +59,7 @@ CLI_SEES = (CLI + "/", "protocol/sasl/", "protocol/native/connection_line.h", "b
             "protocol/base/base64.h", "protocol/base/crc32c.h", "protocol/base/histogram.h", "protocol/base/record_batch.h",
             "protocol/base/route_choice.h", "protocol/base/shell_word.h", "protocol/base/size_text.h",
             "protocol/base/saved_text.h", "protocol/base/setting_name.h", "protocol/base/topic_pattern.h",
-            "protocol/base/utf8.h", "protocol/base/words.h")
+            "protocol/base/refusal_mark.h", "protocol/base/setting_units.h", "protocol/base/utf8.h", "protocol/base/words.h")
 # libsluice links nothing of the broker but its network code.
 LIBRARY = "client/core/"
 LIBRARY_SEES = (LIBRARY, "protocol/base/", "protocol/native/", "broker/net/")

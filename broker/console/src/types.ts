@@ -214,7 +214,12 @@ export interface SettingRow extends Bytes<"value"> {
   comment: string;
 }
 
-export interface Settings extends List<SettingRow & { name: string; overrides: SettingRow[] }> {
+export interface Refusals {
+  refusals: number;
+  refused_by: { service: string; id: string; node: string }[];
+}
+
+export interface Settings extends List<SettingRow & Refusals & { name: string; overrides: SettingRow[] }> {
   services: string[];
   layers: string[];
 }

@@ -2,8 +2,10 @@
 #include <fmt/core.h>
 
 #include "broker/core/config_layers.h"
+#include "broker/core/registry/registry_view.h"
 #include "broker/core/tables.h"
 #include "broker/http/api/plan.h"
+#include "protocol/base/refusal_mark.h"
 #include "protocol/base/shell_word.h"
 #include "protocol/base/size_text.h"
 #include "protocol/base/utf8.h"
@@ -49,6 +51,28 @@ JsonText row_json(const Row& row, std::size_t most_bytes) {
             {"by", attribute(attribute::kBy)},
             {"from", attribute(attribute::kFrom)},
             {"comment", attribute(attribute::kComment)}});
+}
+
+struct RefusingInstances {
+  std::size_t count = 0;
+  JsonText first = JsonText::list();
+};
+
+/// The running instances that the caller may see, by the marks of the values that they refuse.
+std::map<std::string, RefusingInstances> refusing_instances(const ApiCall& call) {
+  constexpr std::size_t kMostNamed = 20;
+  std::map<std::string, RefusingInstances> by_mark;
+  const RegistryView& registry = call.views.registry(call.caller);
+  registry.table().for_each(kInstanceKeys, [&](const RowPtr& row) {
+    const InstancePtr one = row->value.find(kRefusedMeta) == std::string::npos ? nullptr : registry.instance(*row);
+    if (!one || one->state() == InstanceState::down ||
+        !call.rights().allows({Resource::service, Operation::describe}, instance_name(row->key).service))
+      return;
+    for (const std::string& mark : refusal_marks(one->meta))
+      if (RefusingInstances& found = by_mark[mark]; ++found.count <= kMostNamed)
+        found.first.add(JsonText::object({{"service", one->service}, {"id", one->id}, {"node", one->node}}));
+  });
+  return by_mark;
 }
 
 JsonText change_json(const Change& change) {
@@ -164,6 +188,7 @@ void get_settings(const ApiCallPtr& call) {
     const auto name = service ? layers.name_of(row->key) : LayeredName{row->key};
     if (name && page.finds(name->name)) by_name[name->name].push_back(row.get());
   });
+  auto refusing = refusing_instances(*call);
   JsonText items = JsonText::list();
   std::size_t total = 0;
   for (auto& [name, rows] : by_name) {
@@ -171,8 +196,11 @@ void get_settings(const ApiCallPtr& call) {
     std::ranges::sort(rows, {}, [&](const Row* row) {
       return std::pair(layers.name_of(row->key).value_or(LayeredName()).layer, std::string_view(row->key));
     });
+    const RefusingInstances& refused = refusing[refusal_mark(rows.back()->key, rows.back()->revision)];
     items.add(row_json(*rows.back(), key ? kMostValueBytes : kShownSettingBytes)
                   .add({{"name", name},
+                        {"refusals", refused.count},
+                        {"refused_by", refused.first},
                         {"overrides", JsonText::list(std::span(rows).first(rows.size() - 1), [](const Row* row) {
                            return row_json(*row, kShownSettingBytes);
                          })}}));

@@ -1,5 +1,6 @@
 // `sluice config get`, `explain` and `watch`: the settings that a service gets.
 #include <fmt/core.h>
+#include <sluice/discovery.h>
 
 #include <condition_variable>
 #include <map>
@@ -11,6 +12,7 @@
 #include "client/cli/base/output.h"
 #include "client/cli/config/config.h"
 #include "client/cli/config/config_text.h"
+#include "protocol/base/refusal_mark.h"
 #include "protocol/base/setting_name.h"
 #include "protocol/base/shell_word.h"
 
@@ -111,12 +113,27 @@ std::size_t spring_winner(const std::vector<ConfigEntry>& entries, std::size_t f
   return first;
 }
 
-int print_layers(const Session& session, const ConfigReadOptions& given, const Config& config) {
+/// The running instances that the user may see, by the marks of the values that they refuse.
+std::map<std::string, std::vector<Instance>> instances_by_refusal(const Session& session, Client client) {
+  std::map<std::string, std::vector<Instance>> by_mark;
+  const auto catalog = client.admin().catalog({}, session.timeout()).get();
+  if (!catalog) {
+    session.note("cannot tell whether instances refuse a value: " + visible(catalog.error().message));
+    return by_mark;
+  }
+  for (const Instance& one : catalog->instances)
+    for (const std::string& mark : refusal_marks(one.meta))
+      if (one.state != InstanceState::down) by_mark[mark].push_back(one);
+  return by_mark;
+}
+
+int print_layers(const Session& session, const ConfigReadOptions& given, const Client& client, const Config& config) {
   const std::vector<ConfigEntry> entries = config.explain(given.name.value_or(""));
   if (entries.empty() && given.name) return complain_of_missing(session, config, *given.name);
   ordered_json all = ordered_json::array();
   std::string text;
   std::size_t in_spring = 0;
+  auto refusing = instances_by_refusal(session, client);
   for (std::size_t nth = 0; nth < entries.size(); ++nth) {
     const ConfigEntry& entry = entries[nth];
     const bool wins = nth == 0 || entries[nth - 1].name != entry.name;
@@ -128,6 +145,11 @@ int print_layers(const Session& session, const ConfigReadOptions& given, const C
     text += fmt::format("            revision {}, {}, by {}\n", entry.revision, moment_text(entry.changed_ms),
                         visible(entry.by.empty() ? entry.from : entry.by));
     if (!entry.comment.empty()) text += fmt::format("            {}\n", visible(entry.comment));
+    ordered_json& refused_by = all.back()["refused_by"] = ordered_json::array();
+    for (const Instance& one : refusing[refusal_mark(entry.key, entry.revision)]) {
+      refused_by.push_back({{"service", one.service}, {"id", one.id}, {"node", one.node}});
+      text += fmt::format("            refused by {} at {}\n", visible(one.id), visible(one.node));
+    }
     if (nth == in_spring && !wins)
       text += "            Spring Config's clients get this value: at /spring, a profile wins over a service\n";
   }
@@ -216,12 +238,14 @@ Command config_explain_verb(Session& session) {
   auto given = std::make_shared<ConfigReadOptions>();
   Command verb = read_verb("explain", "show where each value comes from, and which values it overrides", *given);
   verb.details = {R"(json is [{"name", "value", "key", "revision", "time", "by", "from", "comment", "wins", )"
-                  R"("wins_in_spring"}]. The last two differ where clients of Spring Config get another layer.)"};
+                  R"("wins_in_spring", "refused_by"}]. Clients of Spring Config may get another layer than others. )"
+                  "refused_by lists the instances that can't use the value."};
   verb.flags.push_back(output_flag(given->output));
   verb.examples = {{"sluice config explain db.pool --service orders", "why the service has this value"}};
   verb.run = [given, &session] {
-    return with_config(session, *given, false,
-                       [&](const Client&, const Config& config) { return print_layers(session, *given, config); });
+    return with_config(session, *given, false, [&](const Client& client, const Config& config) {
+      return print_layers(session, *given, client, config);
+    });
   };
   return verb;
 }

@@ -11,6 +11,7 @@
 #include "client/cli/base/output.h"
 #include "client/cli/config/config.h"
 #include "client/cli/services/service.h"
+#include "protocol/base/refusal_mark.h"
 #include "protocol/base/words.h"
 
 namespace sluice::cli {
@@ -145,6 +146,10 @@ int show_service(Session& session, const ServiceReadOptions& given) {
   for (const Instance& one : catalog->instances)
     if (!one.drain_reason.empty())
       text += fmt::format("{} is draining: {}\n", visible(one.id), visible(one.drain_reason));
+  for (const Instance& one : catalog->instances)
+    if (const std::size_t count = refusal_marks(one.meta).size(); count != 0 && one.state != InstanceState::down)
+      text += fmt::format("{} refuses {}: see `sluice config explain --service {}`\n", visible(one.id),
+                          count_of(count, "setting"), visible(one.service));
   if (!split.empty()) text += fmt::format("split: {}\n", split_text(split));
   for (const SubjectServer& one : *servers) {
     json["servers"].push_back({{"subject", one.subject},

@@ -9,8 +9,10 @@
 #include <map>
 
 #include "client/core/no_handle.h"
+#include "client/core/platform/registration.h"
 #include "client/core/platform/table_read.h"
 #include "protocol/base/label.h"
+#include "protocol/base/refusal_mark.h"
 #include "protocol/base/setting_name.h"
 #include "protocol/base/utf8.h"
 #include "protocol/base/words.h"
@@ -22,6 +24,8 @@ using namespace sluice;
 namespace {
 
 constexpr NoHandle kNoConfig{"Config", "Client::config()"};
+/// A program may ask for any number of names that have no value.
+constexpr std::size_t kMostRememberedNames = 100'000;
 
 }  // namespace
 
@@ -30,7 +34,13 @@ struct Config::Impl : std::enable_shared_from_this<Config::Impl> {
   using Layers = std::map<std::pair<std::uint32_t, std::string>, ConfigEntry>;
   using Changed = Callback<void(const ConfigChange&)>;
 
-  Impl(std::shared_ptr<Core> on, std::string name) : core(std::move(on)), service(std::move(name)) {}
+  struct Refusal {
+    Error why;
+    bool has_fallback = false, logged = false;
+  };
+
+  Impl(std::shared_ptr<Core> on, std::string name, bool keeps)
+      : core(std::move(on)), service(std::move(name)), keeps_last_good(keeps) {}
   void let_go() {
     muted = true;
     core->post([self = shared_from_this()] { self->end(); });
@@ -43,25 +53,60 @@ struct Config::Impl : std::enable_shared_from_this<Config::Impl> {
     const auto found = settings.find(name);
     return found == settings.end() ? std::nullopt : std::optional(found->second.rbegin()->second);
   }
+  /// Returns the entry that a reader of this type gets, and notes a refusal. It needs the lock.
+  std::optional<ConfigEntry> judge(const std::string& name, TypeCheck check);
 
   // On the loop's thread.
+  void report_refusals();
   void take(const ChangedRows& rows, bool follows, bool cached);
   std::vector<ConfigChange> merge(const ChangedRows& rows);
   void end();
 
   const std::shared_ptr<Core> core;
   const std::string service;
+  const bool keeps_last_good;
   std::weak_ptr<TableRead> read;    ///< the loop's thread
   std::atomic<bool> muted = false;  ///< the application has ended the watches, and end() is on its way
 
   mutable std::mutex mutex;  ///< guards the rest
   std::map<std::string, Layers> settings;
   std::multimap<std::string, Changed> watchers;
+  std::map<std::string, std::map<TypeCheck, std::optional<ConfigEntry>>> last_good;  ///< by name and type
+  std::map<std::string, Refusal> refused;  ///< by name; each of these has a value
   std::uint64_t revision = 0;
   std::string profile;
   bool stale = true, ended = false;
   std::optional<Error> failure;
 };
+
+std::optional<ConfigEntry> Config::Impl::judge(const std::string& name, TypeCheck check) {
+  std::optional<ConfigEntry> entry = winner(name);
+  std::optional<Error> why = entry ? check(*entry) : std::nullopt;
+  const auto known = last_good.find(name);
+  if (!why) {
+    if (keeps_last_good && (known != last_good.end() || last_good.size() < kMostRememberedNames))
+      last_good[name][check] = entry;
+    return entry;
+  }
+  const bool has_fallback = known != last_good.end() && known->second.contains(check);
+  refused.try_emplace(name, Refusal{std::move(*why), has_fallback});
+  return has_fallback ? known->second.at(check) : entry;
+}
+
+void Config::Impl::report_refusals() {
+  std::vector<std::string> lines, marks;
+  {
+    const auto lock = locked();
+    for (auto& [name, refusal] : refused) {
+      if (!std::exchange(refusal.logged, true))
+        lines.push_back(refusal.why.message + (refusal.has_fallback ? "; the last good value stays" : ""));
+      const ConfigEntry& entry = settings.at(name).rbegin()->second;
+      if (!muted) marks.push_back(refusal_mark(entry.key, entry.revision));
+    }
+  }
+  for (const std::string& line : lines) core->cluster.log(LogLevel::warn, line);
+  publish_refusals(*core, this, std::move(marks));
+}
 
 std::vector<ConfigChange> Config::Impl::merge(const ChangedRows& rows) {
   std::map<std::string, std::optional<ConfigEntry>> before;
@@ -97,18 +142,25 @@ void Config::Impl::take(const ChangedRows& rows, bool follows, bool cached) {
   {
     const auto lock = locked();
     changes = merge(rows);
+    for (const ConfigChange& change : changes) {
+      refused.erase(change.name);
+      if (const auto known = last_good.find(change.name); known != last_good.end())
+        for (const auto& [check, entry] : known->second) judge(change.name, check);
+    }
     ended = !follows;
     stale = ended || cached;
     for (const ConfigChange& change : changes)
       for (const std::string& name : {change.name, std::string()})
         for (auto [at, last] = watchers.equal_range(name); at != last; ++at) calls.emplace_back(at->second, &change);
   }
+  report_refusals();
   for (const auto& [changed, change] : calls)
     if (!muted) changed(*change);
 }
 
 void Config::Impl::end() {
   if (const auto reading = read.lock()) reading->end();
+  publish_refusals(*core, this, {});
   std::multimap<std::string, Changed> dropped;  // they may hold handles, and are destroyed without the lock
   const auto lock = locked();
   dropped.swap(watchers);
@@ -127,6 +179,25 @@ std::optional<ConfigEntry> Config::find(std::string_view name) const {
   if (!impl_) return std::nullopt;
   const auto lock = impl_->locked();
   return impl_->winner(setting_name(name));
+}
+
+std::optional<ConfigEntry> Config::find_checked(std::string_view name, TypeCheck check) const {
+  if (!impl_) return std::nullopt;
+  auto lock = impl_->locked();
+  const std::size_t before = impl_->refused.size();
+  std::optional<ConfigEntry> entry = impl_->judge(setting_name(name), check);
+  if (impl_->refused.size() == before || !lock.owns_lock()) return entry;
+  lock.unlock();
+  impl_->core->post([impl = impl_->shared_from_this()] { impl->report_refusals(); });
+  return entry;
+}
+
+std::vector<Error> Config::refusals() const {
+  std::vector<Error> all;
+  if (!impl_) return all;
+  const auto lock = impl_->locked();
+  for (const auto& [name, refusal] : impl_->refused) all.push_back(refusal.why);
+  return all;
 }
 
 std::vector<ConfigEntry> Config::entries() const {
@@ -229,8 +300,8 @@ Pending<Config> start_config(const std::shared_ptr<Core>& core, std::string serv
   if (core->runtime->inherited()) return core->pending<Config>();
   if (const auto layer = config_layer(service, options.profile); !layer) return core->refuse<Config>(layer.error());
   auto pending = core->pending<Config>();
-  core->post([config = std::make_shared<Config::Impl>(core, std::move(service)), options = std::move(options), timeout,
-              done = pending.finisher()] {
+  auto made = std::make_shared<Config::Impl>(core, std::move(service), options.keep_last_good);
+  core->post([config = std::move(made), options = std::move(options), timeout, done = pending.finisher()] {
     auto question = std::make_unique<native::pb::ReadConfig>();
     question->set_service(config->service);
     question->set_profile(options.profile);

@@ -1,8 +1,11 @@
 #include "client/core/platform/registration.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
+
+#include <set>
 
 #include "client/core/no_handle.h"
+#include "protocol/base/refusal_mark.h"
 
 namespace sluice_discovery {
 
@@ -109,6 +112,8 @@ void Registration::Impl::attach() {
   id_ = connection_->new_id();
   connection_->listen(id_, [self = shared_from_this()](const native::Frame& frame) { self->take(frame); }, false);
   frame_.set_resumes(!key.empty());
+  sent_refusals_.clear();
+  amending_ = false;
   sent_ = wishes_;
   asking_ = true;
   connection_->send(native::FrameKind::register_instance, id_, frame_);
@@ -138,8 +143,28 @@ void Registration::Impl::ping_later() {
   });
 }
 
+/// The marks have a REGISTER of their own. So the instance stays registered if they make it too large.
+void Registration::Impl::send_refusals() {
+  std::set<std::string_view> marks;
+  for (const auto& [config, own] : core->refused_settings) marks.insert(own.begin(), own.end());
+  while (marks.size() > kMostRefusalMarks) marks.erase(marks.begin());
+  const std::string text = fmt::to_string(fmt::join(marks, " "));
+  if (std::exchange(sent_refusals_, text) == text) return;
+  native::pb::Register amended = frame_;
+  amended.set_resumes(true);
+  if (!text.empty()) {
+    auto& meta = *amended.mutable_instance()->add_meta();
+    meta.set_key(kRefusedMeta);
+    meta.set_value(text);
+  }
+  sent_ = wishes_;
+  asking_ = amending_ = true;
+  connection_->send(native::FrameKind::register_instance, id_, amended);
+}
+
 void Registration::Impl::send_next() {
-  if (!connection_ || asking_ || (!leaving_ && stored_ == wishes_)) return;
+  if (!connection_ || asking_) return;
+  if (!leaving_ && stored_ == wishes_) return send_refusals();
   asking_ = true;
   const SteadyTime deadline = core->runtime->clock().steady() + kRegistryLimit;
   if (leaving_) {
@@ -182,6 +207,12 @@ void Registration::Impl::take(const native::Frame& frame) {
   } else if (native::pb::Error error; frame.kind == native::FrameKind::error && parse_header(frame, error)) {
     const Error why = to_public(error);
     if (why.code == ErrorCode::in_use) return lose(taken_over());
+    if (amending_ && !why.retriable) {
+      core->cluster.log(LogLevel::warn,
+                        fmt::format("the instance '{}' can't report its refused settings: {}", id, why.message));
+      asking_ = false;
+      return send_next();
+    }
     // A node may be at a limit for a while. Only a program that waits for its registration is told at once.
     const bool passes = why.retriable || (started_ && why.code == ErrorCode::limit_reached);
     passes ? attach_later(why) : lose(why);
@@ -287,6 +318,15 @@ InstanceState Registration::state() const { return impl_ ? impl_->state.load() :
 }  // namespace sluice_discovery
 
 namespace sluice {
+
+void publish_refusals(Core& core, const void* config, std::vector<std::string> marks) {
+  if (core.refused_settings.erase(config) == 0 && marks.empty()) return;
+  if (!marks.empty()) core.refused_settings[config] = std::move(marks);
+  std::unique_lock lock(core.mutex);
+  const auto registrations = core.registrations;
+  lock.unlock();
+  for (const auto& registration : registrations) registration->send_next();
+}
 
 Pending<Registration> start_registration(const std::shared_ptr<Core>& core, RegisterOptions options,
                                          std::chrono::milliseconds timeout) {

@@ -14,6 +14,8 @@ namespace sluice {
 
 Pending<Registration> start_registration(const std::shared_ptr<Core>& core, RegisterOptions options,
                                          std::chrono::milliseconds timeout);
+/// Puts the marks of the values that a Config refuses into the metadata of the client's instances. On the loop's thread.
+void publish_refusals(Core& core, const void* config, std::vector<std::string> marks);
 
 }  // namespace sluice
 
@@ -30,6 +32,8 @@ struct sluice_discovery::Registration::Impl final : sluice::ClusterObserver, std
   /// Ends without a word to the node.
   void abandon();
   void let_go();
+  /// Sends what the node does not know yet, unless a question is under way.
+  void send_next();
 
   const std::shared_ptr<sluice::Core> core;
   std::string id;   ///< set before there are handles
@@ -51,7 +55,7 @@ struct sluice_discovery::Registration::Impl final : sluice::ClusterObserver, std
   void take(const sluice::native::Frame& frame);
   void take_event(const sluice::native::pb::InstanceEvent& event);
   void take_state(sluice::native::pb::InstanceState told);
-  void send_next();
+  void send_refusals();
   void ping_later();
   void lose(const Error& why);
   void end(const Error& why);
@@ -60,6 +64,8 @@ struct sluice_discovery::Registration::Impl final : sluice::ClusterObserver, std
   sluice::native::pb::Register frame_;  ///< it has the state that the program wants
   sluice::ConnectionPtr connection_;
   std::uint32_t id_ = 0;
+  std::string sent_refusals_;                ///< the marks in the last REGISTER
+  bool amending_ = false;                    ///< that frame has changed only the marks
   std::map<std::uint64_t, Waiter> waiters_;  ///< by the number of their wish; the start is the first one
   std::uint64_t wishes_ = 0, sent_ = 0, stored_ = 0;
   std::vector<Done> closers_;

@@ -38,6 +38,8 @@ struct ConfigChange {
 struct ConfigOptions {
   std::string profile = {};  ///< empty = the cluster's environment
   bool follow = true;        ///< false = read it once
+  /// If a new value is not of the type that the program reads, get() goes on returning the last one that was.
+  bool keep_last_good = false;
 };
 
 /// The keys at one revision, in their order.
@@ -75,13 +77,13 @@ class Config {
   /// 0. Spaces around a bool or a number are ignored. Errors: not_found, decode_failed.
   template <class T = std::string>
   Result<T> get(std::string_view name) const {
-    const std::optional<ConfigEntry> entry = find(name);
+    const std::optional<ConfigEntry> entry = find_as<T>(name);
     return entry ? convert<T>(*entry) : Result<T>(missing(name));
   }
   /// The same, with a value for a setting that has none. Errors: decode_failed.
   template <class T>
   Result<T> get(std::string_view name, T otherwise) const {
-    const std::optional<ConfigEntry> entry = find(name);
+    const std::optional<ConfigEntry> entry = find_as<T>(name);
     return entry ? convert<T>(*entry) : impl_ ? Result<T>(std::move(otherwise)) : Result<T>(missing(name));
   }
   /// The same for text.
@@ -94,6 +96,10 @@ class Config {
   std::vector<ConfigEntry> entries() const;
   /// Returns the values of a setting in all layers, the one that wins first. An empty name means all settings.
   std::vector<ConfigEntry> explain(std::string_view name) const;
+
+  /// Returns an error for each present value that is not of the type that get() has asked for. The library logs each
+  /// one once. The console and `sluice config explain` show the client's registered instances beside such a value.
+  std::vector<Error> refusals() const;
 
   /// Calls `changed` on the library's thread whenever the value of a setting has changed. An empty name means all
   /// settings. Changes in quick succession may be reported as one. Call this before get(), so that none is missed.
@@ -115,6 +121,17 @@ class Config {
   explicit Config(std::shared_ptr<Impl> impl) : impl_(std::move(impl)) {}
 
  private:
+  using TypeCheck = std::optional<Error> (*)(const ConfigEntry&);
+  std::optional<ConfigEntry> find_checked(std::string_view name, TypeCheck check) const;
+  template <class T>
+  std::optional<ConfigEntry> find_as(std::string_view name) const {
+    if constexpr (std::is_same_v<T, std::string>) return find(name);
+    return find_checked(name, [](const ConfigEntry& entry) {
+      const Result<T> value = convert<T>(entry);
+      return value ? std::nullopt : std::optional<Error>(value.error());
+    });
+  }
+
   Error missing(std::string_view name) const;
   static Error undecodable(const ConfigEntry& entry, std::string_view wanted);
   static std::string_view trimmed(std::string_view text);

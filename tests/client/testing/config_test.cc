@@ -1,6 +1,7 @@
 // The configuration, as a program sees it in its unit tests.
 #include <gtest/gtest.h>
 #include <sluice/config.h>
+#include <sluice/discovery.h>
 #include <sluice/testing.h>
 
 #include <condition_variable>
@@ -184,6 +185,44 @@ TEST_F(ConfigTest, WritesAreAtomicConditionalAndBounded) {
   EXPECT_EQ(client_.admin().read_config().get()->entries.size(), 2002U);
   EXPECT_EQ(client_.admin().read_config(std::vector<std::string>(65, "a")).get().error().code,
             ErrorCode::invalid_argument);
+}
+
+TEST_F(ConfigTest, TheLastGoodValueStaysAndTheInstanceReportsTheBadOne) {
+  const auto registration = *client_.register_service({.name = "orders", .port = 80}).get();
+  const auto await_marks = [&](const std::string& wanted) {
+    std::string marks = "none";
+    for (const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(60);
+         marks != wanted && std::chrono::steady_clock::now() < end;) {
+      auto catalog = *client_.admin().catalog("orders").get();
+      marks = catalog.instances.at(0).meta["sluice-refused"];
+    }
+    EXPECT_EQ(marks, wanted);
+  };
+  const auto config = *client_.config("orders", {.keep_last_good = true}).get();
+  reported_.watch(config, "max");
+  const auto set = [&](const char* value) {
+    const std::uint64_t revision = write({{"config/orders/max", value}});
+    reported_.next();
+    return std::to_string(revision);
+  };
+  EXPECT_EQ(*config.get("max", 7), 7);
+  set("many");
+  EXPECT_EQ(*config.get("max", 7), 7) << "the default was the last good value";
+  set("40");
+  await_marks(set("5O") + "-264564004");
+  EXPECT_EQ(*config.get<int>("max"), 40);
+  EXPECT_EQ(*config.get("max"), "5O");
+  EXPECT_NE(config.refusals().at(0).message.find("5O"), std::string::npos);
+  set("50");
+  await_marks("");
+  EXPECT_TRUE(config.refusals().empty());
+  EXPECT_EQ(registration.state(), sluice::InstanceState::up);
+
+  ASSERT_TRUE(config.close().get());
+  const std::string revision = std::to_string(write({{"config/orders/max", "x"}}));
+  const auto strict = *client_.config("orders").get();
+  EXPECT_EQ(strict.get<int>("max").error().code, ErrorCode::decode_failed);
+  await_marks(revision + "-264564004");
 }
 
 TEST_F(ConfigTest, TheNodeTellsItsEnvironmentAndHttpAddress) {

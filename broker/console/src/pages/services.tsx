@@ -71,7 +71,7 @@ export function ServicePage() {
           {service.up === 0 && <Notice kind="problem">No instance is up, so calls to this service fail.</Notice>}
           <h2>Instances</h2>
           <Table label="Instances" action={drain} rows={service.instances} keyOf={(instance) => `${instance.node} ${instance.id}`} columns={[
-            { name: "Instance", cell: (instance) => <>{visible(instance.id)} <span class="quiet">{visible([...instance.tags, ...Object.entries(instance.meta).filter(([key]) => key !== "version").map((pair) => pair.join("="))].join(", "), 200)}</span></> },
+            { name: "Instance", cell: (instance) => <>{visible(instance.id)} <span class="quiet">{visible([...instance.tags, ...Object.entries(instance.meta).filter(([key]) => key !== "version" && key !== "sluice-refused").map((pair) => pair.join("="))].join(", "), 200)}</span>{instance.meta["sluice-refused"] && <> <a href={href("settings", { service: name })}>refuses a setting</a></>}</> },
             { name: "State", cell: ({ state }) => (state === "up" ? <Healthy>up</Healthy> : <Badge kind={state === "down" ? "problem" : "warning"}>{state}</Badge>) },
             { name: "Address", cell: (instance) => visible(instance.endpoints.map(({ host, port }) => `${host}:${port}`).join(", ") || instance.node) },
             { name: "Version", cell: (instance) => visible(instance.version || "-") },

@@ -10,7 +10,7 @@ import { Filter, Pager, Table, listParameters } from "../parts/table";
 import { Preview } from "../parts/value";
 import { usePoll } from "../poll";
 import { href, hrefWith, parameter, replaceRoute } from "../route";
-import type { SettingRow, Settings } from "../types";
+import type { Refusals, SettingRow, Settings } from "../types";
 import { bytesOf } from "../values/bytes";
 
 function NewSetting({ prefix, onClose }: Closes & { prefix: string }) {
@@ -49,6 +49,13 @@ function SettingValue({ row }: { row: SettingRow }) {
   return <><Preview bytes={bytesOf(row, "value")} most={200} /> {row.value_bytes > 200 && <span class="quiet">{size(row.value_bytes)}</span>}</>;
 }
 
+function RefusedBy({ row }: { row: Refusals }) {
+  if (!row.refusals) return null;
+  const names = row.refused_by.map((one) => `${visible(one.id)} at ${visible(one.node)}`).join(", ");
+  const more = row.refusals - row.refused_by.length;
+  return <Notice kind="problem" label="Refused">{names}{more > 0 && ` and ${more} more`} can't use this value. The program's log has the reason.</Notice>;
+}
+
 export function SettingsPage() {
   const service = parameter("service");
   const profile = parameter("profile");
@@ -74,7 +81,7 @@ export function SettingsPage() {
           {settings.total > 0 && (
             <Table label="Configuration" rows={settings.items} action={change} keyOf={(row) => row.name} columns={[
               { name: service ? "Name" : "Key", cell: (row) => visible(row.name, 300) },
-              { name: "Value", cell: (row) => <SettingValue row={row} /> },
+              { name: "Value", cell: (row) => <><SettingValue row={row} /><RefusedBy row={row} /></> },
               ...(!service ? [] : [{
                 name: "From",
                 cell: (row: Settings["items"][0]) => <>{visible(row.key, 300)}{row.overrides.map((other) => <div class="quiet">overrides {visible(other.key, 300)}: <SettingValue row={other} /></div>)}</>,
