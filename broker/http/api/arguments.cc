@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "protocol/base/base64.h"
+#include "protocol/base/setting_units.h"
 
 namespace sluice::broker {
 namespace {
@@ -192,7 +193,9 @@ std::map<std::string, std::optional<std::string>> Arguments::settings() {
   for (const auto& [name, value] : object->items()) {
     if (!object->is_object() || value.is_structured())
       refuse(R"(`settings` is an object such as {"retention.ms": "3600000"})");
-    settings.emplace(name, text_of(value));
+    const std::optional<std::string> typed = text_of(value);
+    settings[name] = typed ? without_units(name, *typed) : std::nullopt;
+    if (typed && !settings[name]) refuse(wrong_units_text(name, *typed));
   }
   return settings;
 }

@@ -15,6 +15,7 @@
 #include "client/cli/backup/restore_topic.h"
 #include "client/cli/base/moment.h"
 #include "client/cli/verbs.h"
+#include "protocol/base/setting_units.h"
 #include "protocol/native/connection_line.h"
 
 namespace sluice::cli {
@@ -40,7 +41,10 @@ Outcome change_settings(const RestoreOptions& given, Backup& backup) {
     const std::size_t equals = text.find('=');
     if (equals == std::string::npos || equals == 0)
       return Problem{fmt::format("'{}' is no setting", text), "--set takes NAME=VALUE, for example retention.ms=-1"};
-    const Setting setting{text.substr(0, equals), text.substr(equals + 1)};
+    const std::string name = text.substr(0, equals), typed = text.substr(equals + 1);
+    const auto value = without_units(name, typed);
+    if (!value) return Problem{visible(wrong_units_text(name, typed)), "for example --set retention.ms=3d"};
+    const Setting setting{name, *value};
     if (setting.name == "storage")
       return Problem{"a restore does not change where records are kept", "leave --set storage out"};
     for (BackupTopic& topic : backup.topics) {

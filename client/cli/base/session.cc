@@ -1,9 +1,11 @@
 #include "client/cli/base/session.h"
 
 #include <fmt/core.h>
+#include <pwd.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstdlib>
 #include <cstring>
@@ -14,6 +16,7 @@
 #include "client/cli/base/contexts.h"
 #include "client/cli/base/errors.h"
 #include "client/cli/base/output.h"
+#include "protocol/base/utf8.h"
 #include "protocol/native/connection_line.h"
 
 namespace sluice::cli {
@@ -87,6 +90,19 @@ bool admin_socket_may_come() {
   return errno == ENOENT && ::geteuid() == 0 && ::access(kPackagedSettings, F_OK) == 0;  // before its first start
 }
 
+std::string user_at_host() {
+  constexpr std::size_t kMostUserBytes = 64;
+  const char* user = std::getenv("USER");
+  if (user == nullptr || *user == 0) {
+    const passwd* const entry = ::getpwuid(::geteuid());
+    user = entry != nullptr ? entry->pw_name : nullptr;
+  }
+  std::array<char, 65> host{};
+  if (::gethostname(host.data(), host.size() - 1) != 0) host = {};
+  const std::string name = user != nullptr ? std::string(user).substr(0, kMostUserBytes) : std::to_string(::geteuid());
+  return to_utf8(name + "@" + host.data());
+}
+
 }  // namespace
 
 bool Session::timeout_is_sound() const { return options.timeout_s > 0 && options.timeout_s <= 86'400; }
@@ -116,7 +132,7 @@ Result<Client> Session::connect_to(const BrokerChoice& broker, std::string name,
   broker_text_ = broker.source.empty() ? broker.text : fmt::format("{} ({})", broker.text, broker.source);
   ClientOptions wanted;
   wanted.brokers = broker.addresses;
-  wanted.name = std::move(name);
+  wanted.name = name.empty() ? user_at_host() : std::move(name);
   wanted.timeout = timeout();
   wanted.connect_timeout = std::min(wanted.connect_timeout, wanted.timeout);
   wanted.wait_for_broker = false;

@@ -36,7 +36,8 @@ class Session {
   bool timeout_is_sound() const;
   std::chrono::milliseconds timeout() const;
   /// Connects to the broker. If that fails, it reports the reason and returns nothing.
-  std::optional<Client> connect(std::string name = "sluice", std::string cache_dir = {});
+  /// Without a name, the client is USER@HOST. The histories show that name as the author.
+  std::optional<Client> connect(std::string name = {}, std::string cache_dir = {});
   /// The same for a given broker, without a report. With `waits`, the broker has 5 seconds to start.
   Result<Client> connect_to(const BrokerChoice& broker, std::string name, std::string cache_dir, bool waits);
   /// The first of these that is given names the broker: --broker, --context, SLUICE_BROKER, the current context.

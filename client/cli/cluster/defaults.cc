@@ -7,6 +7,7 @@
 
 #include "broker/core/topic_defaults.h"
 #include "client/cli/base/output.h"
+#include "client/cli/topics/set_flag.h"
 #include "client/cli/verbs.h"
 
 namespace sluice::cli {
@@ -47,11 +48,9 @@ bool lowers_retention(const std::vector<SettingInfo>& defaults, const std::vecto
 int run_defaults(Session& session, const DefaultsOptions& given) {
   std::vector<SettingChange> changes;
   for (const std::string& text : given.set) {
-    const std::size_t equals = text.find('=');
-    if (equals == 0 || equals == std::string::npos)
-      return session.misused(fmt::format("--set takes NAME=VALUE, not '{}'", text),
-                             "for example --set retention.ms=3600000");
-    changes.push_back({text.substr(0, equals), text.substr(equals + 1)});
+    const auto setting = topic_setting_of(session, text);
+    if (!setting) return kUsage;
+    changes.push_back({setting->name, setting->value});
   }
   for (const std::string& name : given.unset) changes.push_back({name, std::nullopt});
   session.administers = true;
@@ -93,7 +92,7 @@ Command cluster_defaults_verb(Session& session) {
       known_as("-y", {"--yes", "", "do not ask", &given->yes}),
       output_flag(given->output)};
   verb.examples = {{"sluice cluster defaults", "what can be set"},
-                   {"sluice cluster defaults --set retention.ms=2592000000", "keep records for 30 days"}};
+                   {"sluice cluster defaults --set retention.ms=30d", "keep records for 30 days"}};
   verb.run = [given, &session] { return run_defaults(session, *given); };
   return verb;
 }

@@ -4,19 +4,20 @@
 #include <fmt/core.h>
 #include <unistd.h>
 
-#include <atomic>
 #include <cstring>
 #include <memory>
-#include <mutex>
 #include <thread>
 
 #include "client/cli/base/headers.h"
 #include "client/cli/base/line_reader.h"
 #include "client/cli/base/moment.h"
+#include "client/cli/base/whole_file.h"
+#include "client/cli/records/outcomes.h"
 #include "client/cli/records/record_format.h"
 #include "client/cli/records/record_json.h"
 #include "client/cli/topics/topic_facts.h"
 #include "client/cli/verbs.h"
+#include "protocol/base/saved_text.h"
 
 namespace sluice::cli {
 namespace {
@@ -29,48 +30,20 @@ constexpr auto kLookAgain = std::chrono::milliseconds(20);
 
 struct ProduceOptions {
   std::string topic, file = "-", acks = "all", compression = "none", format = "lines";
-  std::optional<std::string> key_delimiter, key;
+  std::optional<std::string> key_delimiter, key, value;
   std::vector<std::string> headers;
   std::optional<std::int64_t> partition;
-  bool create = false, crlf = false;
+  bool create = false, crlf = false, whole = false;
 };
 
 bool is_blank(std::string_view line) { return line.find_first_not_of(" \t\r") == std::string_view::npos; }
 
-/// The outcomes of the records. The library's thread writes them, and the verb's thread reads them.
-class Outcomes {
- public:
-  void tell(const DeliveryReport& report) {
-    if (report.memory) memory_ = true;
-    if (!report.error) return;
-    const std::lock_guard lock(mutex_);
-    failed_ += report.count;
-    if (report.error->code == ErrorCode::outcome_unknown) unknown_ += report.count;
-    const std::uint64_t line = report.tags.empty() ? 0 : report.tags.front();
-    if (!first_ || line < first_line_) {
-      first_ = *report.error;
-      first_line_ = line;
-    }
-    any_ = true;
-  }
-  bool any() const { return any_; }
-  bool memory() const { return memory_; }
-  std::uint64_t failed() const { return locked(failed_); }
-  std::uint64_t unknown() const { return locked(unknown_); }
-  std::optional<Error> first() const { return locked(first_); }
-  std::uint64_t first_line() const { return locked(first_line_); }
-
- private:
-  template <class T>
-  T locked(const T& value) const {
-    const std::lock_guard lock(mutex_);
-    return value;
-  }
-  mutable std::mutex mutex_;
-  std::uint64_t failed_ = 0, unknown_ = 0, first_line_ = 0;
-  std::optional<Error> first_;
-  std::atomic<bool> any_{false}, memory_{false};
-};
+/// Whether this first line opens a JSON value that goes on in the next lines.
+bool opens_json(std::string_view line) {
+  line = trim_saved_text(line);
+  return line.find_first_of("{[") == 0 && line.find_last_of("{[,") == line.size() - 1 && !line.empty() &&
+         (line.find_first_not_of("{[ ") == std::string_view::npos || line[line.find_first_not_of("{[ ")] == '"');
+}
 
 /// The input. The destructor closes a file that this object opened.
 class Input {
@@ -105,6 +78,7 @@ class Producing {
   enum class Step : std::uint8_t { go_on, stop };
   bool goes_on();
   int check_flags();
+  int read_single();
   int look_at_topic(Client& client);
   Step take(const LineReader& reader);
   Step look_at_start(std::string_view& line);
@@ -122,7 +96,8 @@ class Producing {
   Session& session_;
   const ProduceOptions& given_;
   std::string delimiter_;
-  std::vector<Header> headers_;  ///< views into given_
+  std::optional<std::string> single_;  ///< the only record, from VALUE or --whole
+  std::vector<Header> headers_;        ///< views into given_
   std::size_t batch_bytes_ = kBatchBytes;
   std::size_t most_message_ = kMostValue;  ///< the topic's limit, uncompressed
   Retention retention_;
@@ -142,6 +117,10 @@ class Producing {
 
 int Producing::check_flags() {
   json_ = given_.format == "json";
+  if (given_.value && (given_.file != "-" || given_.whole))
+    return session_.misused("VALUE excludes --file and --whole", "`--file F --whole` sends a file as one record");
+  if (given_.crlf && (given_.value || given_.whole))
+    return session_.misused("--crlf is for lines", "a single record is sent as it is");
   if (given_.key_delimiter && given_.key)
     return session_.misused("--key and --key-delimiter exclude each other", "choose one");
   if (json_ && given_.crlf) return session_.misused("--crlf is for --format lines", "JSON needs no such flag");
@@ -160,6 +139,19 @@ int Producing::check_flags() {
   }
   if (given_.partition && (*given_.partition < 0 || *given_.partition > INT32_MAX))
     return session_.misused("--partition is a number from 0 on", "`sluice topic describe TOPIC` shows the partitions");
+  return kDone;
+}
+
+int Producing::read_single() {
+  single_ = given_.value;
+  if (single_ && (single_ == "-" || access(single_->c_str() + (single_->starts_with('@') ? 1 : 0), F_OK) == 0))
+    session_.note(fmt::format("the text '{}' is the record; --file reads a file", visible(*single_)));
+  if (!given_.whole) return kDone;
+  auto bytes = read_whole_file(given_.file, json_ ? kMostJsonLine : kMostValue);
+  if (!bytes)
+    return session_.complain(fmt::format("cannot read '{}': {}", visible(given_.file), bytes.error().message),
+                             "look at --file");
+  single_ = std::move(*bytes);
   return kDone;
 }
 
@@ -195,7 +187,9 @@ int Producing::look_at_topic(Client& client) {
 
 Producing::Step Producing::broken(std::uint64_t number, std::string_view why, std::string_view advice) {
   progress_->clear();
-  session_.complain(fmt::format("line {} was not sent, and nothing behind it: {}", number, why), advice);
+  session_.complain(single_ ? fmt::format("the record was not sent: {}", why)
+                            : fmt::format("line {} was not sent, and nothing behind it: {}", number, why),
+                    advice);
   input_broken_ = true;
   return Step::stop;
 }
@@ -299,6 +293,8 @@ Producing::Step Producing::look_at_start(std::string_view& line) {
   const bool utf16 = (line.starts_with("\xff\xfe") || line.starts_with("\xfe\xff")) && line.find('\0') < line.size();
   if (utf16 && (json_ || !delimiter_.empty()))
     return broken(1, "the input is UTF-16, and UTF-8 is expected", "`iconv -f UTF-16 -t UTF-8 FILE` converts it");
+  if (opens_json(line))
+    session_.note("the input looks like JSON over several lines, but each line is a record; --whole sends it as one");
   if (utf16) session_.note("the input looks like UTF-16; its bytes are sent as they are");
   return Step::go_on;
 }
@@ -404,7 +400,8 @@ int Producing::finish(Client& client) {
 
 int Producing::run() {
   if (const int wrong = check_flags(); wrong != kDone) return wrong;
-  const Input input(given_.file);
+  if (const int wrong = read_single(); wrong != kDone) return wrong;
+  const Input input(single_ ? "-" : given_.file);
   if (input.fd() < 0)
     return session_.complain(fmt::format("cannot open '{}': {}", given_.file, std::strerror(errno)), "look at --file");
   auto client = session_.connect();
@@ -424,7 +421,10 @@ int Producing::run() {
   connection_.emplace(session_, *client);
   start_ = std::chrono::steady_clock::now();
   producer_ = client->producer(std::move(options));
-  read(input.fd());
+  if (single_)
+    json_ ? take_json(*single_, 1) : take_line(*single_, 1);
+  else
+    read(input.fd());
   return finish(*client);
 }
 
@@ -444,7 +444,8 @@ Command produce_verb(Session& session) {
       "It ends once a record is refused, and tells how many were not acknowledged, which was the first, and up to "
       "which "
       "line the others were sent; the exit status is 0 only if all were."};
-  verb.arguments = {topic_argument("where to", &given->topic)};
+  verb.arguments = {topic_argument("where to", &given->topic),
+                    {"VALUE", "the value of a single record [the lines of the input]", &given->value, false}};
   verb.flags = {
       {"--file", "F", "what to read, - for standard input [-]", &given->file, {}, Completes::files},
       {"--format",
@@ -452,6 +453,7 @@ Command produce_verb(Session& session) {
        "lines, or json: one record a line, as consume writes it [lines]",
        &given->format,
        {"lines", "json"}},
+      {"--whole", "", "the whole input is one record, byte for byte", &given->whole},
       {"--crlf", "", "lines end with CR LF, as on Windows", &given->crlf},
       known_as("-K,--key-separator",
                {"--key-delimiter", "D", "what stands between key and value in each line, as : or \\t",
@@ -470,6 +472,8 @@ Command produce_verb(Session& session) {
                       &given->partition}),
       {"--create", "", "make the topic if it is not there", &given->create}};
   verb.examples = {{"sluice produce orders --file events.txt", "every line of a file"},
+                   {"sluice produce orders paid --key 17", "one record"},
+                   {"sluice produce orders --file order.json --whole", "a file as one record"},
                    {"echo '17:paid' | sluice produce orders --key-delimiter :", "the key 17 and the value paid"},
                    {"sluice consume orders --format json | sluice produce copy --create --format json",
                     "copy a topic, keys and headers too"}};
@@ -477,7 +481,8 @@ Command produce_verb(Session& session) {
   verb.foreign = {{"--property", "--key-delimiter says what stands between key and value: --key-delimiter :"},
                   {"-D", "each line is a record; --format json takes values with line feeds in them"},
                   {"--output", "--format says how the input is read"}};
-  verb.instead = "records are lines of standard input or of --file: `echo hello | sluice produce TOPIC`";
+  verb.instead =
+      "quote a VALUE with spaces; several records are lines of the input: `echo hello | sluice produce TOPIC`";
   verb.run = [given, &session] { return Producing(session, *given).run(); };
   return verb;
 }

@@ -4,9 +4,11 @@
 #include <algorithm>
 #include <cstdlib>
 #include <memory>
+#include <set>
 
 #include "client/cli/base/output.h"
 #include "client/cli/base/ranges.h"
+#include "client/cli/topics/set_flag.h"
 #include "client/cli/topics/topic_facts.h"
 #include "client/cli/verbs.h"
 
@@ -21,47 +23,49 @@ struct TopicOptions {
 };
 using Shared = std::shared_ptr<TopicOptions>;
 
-/// Returns NAME=VALUE as a setting, or nothing if the text is not one.
-std::optional<Setting> setting_of(const std::string& text) {
-  const std::size_t equals = text.find('=');
-  if (equals == 0 || equals == std::string::npos) return std::nullopt;
-  return Setting{text.substr(0, equals), text.substr(equals + 1)};
-}
-
-int wants_setting(const Session& session, const std::string& text) {
-  return session.misused(fmt::format("--set takes NAME=VALUE, not '{}'", text),
-                         "for example --set retention.ms=3600000");
-}
-
 bool is_no_count(const std::optional<std::int64_t>& given) { return given && (*given < 1 || *given > UINT32_MAX); }
 
 // ---- create ----
 
+int create_topic(const Session& session, Client& client, const TopicSpec& spec, const TopicOptions& given) {
+  auto made = client.admin().create_topic(spec, session.timeout()).get();
+  const bool was_there = !made && made.error().code == ErrorCode::topic_exists;
+  if (!made && !(was_there && given.if_missing))
+    return session.complain(fmt::format("cannot create the topic '{}'", spec.name), made.error());
+  if (session.terminal.err && spec.validate_only == given.dry_run)
+    session.note(was_there ? fmt::format("'{}' was there already", spec.name)
+                 : given.dry_run
+                     ? fmt::format("'{}' could be made", spec.name)
+                     : fmt::format("'{}' is made, with {}{}", spec.name, count_of(made->partitions.size(), "partition"),
+                                   made->memory ? " in memory" : ""));
+  return kDone;
+}
+
 int create(Session& session, const TopicOptions& given) {
-  TopicSpec spec{.name = given.name, .validate_only = given.dry_run};
+  TopicSpec spec;
   if (is_no_count(given.partitions) || is_no_count(given.replication))
     return session.misused("--partitions and --replication are positive numbers",
                            "leave them out for the broker's default");
   spec.partitions = static_cast<std::uint32_t>(given.partitions.value_or(0));
   spec.replication = static_cast<std::uint32_t>(given.replication.value_or(0));
   for (const std::string& text : given.set) {
-    auto setting = setting_of(text);
-    if (!setting) return wants_setting(session, text);
+    auto setting = topic_setting_of(session, text);
+    if (!setting) return kUsage;
     spec.settings.push_back(std::move(*setting));
   }
   auto client = session.connect();
   if (!client) return kFailed;
-  auto made = client->admin().create_topic(spec, session.timeout()).get();
-  const bool was_there = !made && made.error().code == ErrorCode::topic_exists;
-  if (!made && !(was_there && given.if_missing))
-    return session.complain(fmt::format("cannot create the topic '{}'", given.name), made.error());
-  if (session.terminal.err)
-    session.note(was_there ? fmt::format("'{}' was there already", given.name)
-                 : given.dry_run
-                     ? fmt::format("'{}' could be made", given.name)
-                     : fmt::format("'{}' is made, with {}{}", given.name,
-                                   count_of(made->partitions.size(), "partition"), made->memory ? " in memory" : ""));
-  return kDone;
+  const std::set<std::string> names(given.names.begin(), given.names.end());
+  const auto create_all = [&](bool validate_only) {
+    spec.validate_only = validate_only;
+    return std::ranges::all_of(names, [&](const std::string& name) {
+      spec.name = name;
+      return create_topic(session, *client, spec, given) == kDone;
+    });
+  };
+  // Check all topics first, so that a wrong name among them creates none.
+  if (names.size() > 1 && !given.dry_run && !create_all(true)) return kFailed;
+  return create_all(given.dry_run) ? kDone : kFailed;
 }
 
 Command create_verb(Session& session) {
@@ -69,8 +73,8 @@ Command create_verb(Session& session) {
   Command verb;
   verb.name = "create";
   verb.also = {"add", "new"};
-  verb.summary = "make a topic";
-  verb.arguments = {topic_argument("its name: letters, digits, '.', '_', '-'", &given->name, Completes::nothing)};
+  verb.summary = "make topics";
+  verb.arguments = {topic_argument("their names: letters, digits, '.', '_', '-'", &given->names, Completes::nothing)};
   verb.flags = {
       known_as("-p", {"--partitions", "N", "how many [the broker's default]", &given->partitions}),
       known_as("-r,--replicas,--replication-factor",
@@ -82,7 +86,8 @@ Command create_verb(Session& session) {
                {"--if-missing", "", "a topic of this name that is there already is no error", &given->if_missing}),
       {"--dry-run", "", "only say whether it could be made", &given->dry_run}};
   verb.examples = {
-      {"sluice topic create orders --partitions 3 --set retention.ms=86400000", "three partitions, kept for a day"},
+      {"sluice topic create orders --partitions 3 --set retention.ms=1d", "three partitions, kept for a day"},
+      {"sluice topic create placed paid shipped --set retention.bytes=1GiB", "three topics with the same settings"},
       {"sluice topic create prices --set storage=memory", "records that live in the broker's memory only"}};
   verb.run = [given, &session] { return create(session, *given); };
   return verb;
@@ -116,8 +121,8 @@ void note_of_old(const Session& session, const Admin& admin, const TopicOptions&
 int alter(Session& session, const TopicOptions& given) {
   std::vector<SettingChange> changes;
   for (const std::string& text : given.set) {
-    auto setting = setting_of(text);
-    if (!setting) return wants_setting(session, text);
+    auto setting = topic_setting_of(session, text);
+    if (!setting) return kUsage;
     changes.push_back({setting->name, setting->value});
   }
   for (const std::string& name : given.unset) changes.push_back({name, std::nullopt});
@@ -162,7 +167,7 @@ Command alter_verb(Session& session) {
       {"--partitions", "N", "how many it is to have; keys go to other partitions then", &given->partitions},
       {"--dry-run", "", "only say whether it could be changed", &given->dry_run}};
   verb.examples = {
-      {"sluice topic alter orders --set max.message.bytes=8388608", "take messages of up to 8 MiB"},
+      {"sluice topic alter orders --set max.message.bytes=8MiB", "take messages of up to 8 MiB"},
       {"sluice topic alter orders --unset retention.ms --partitions 6", "the default retention, and six partitions"}};
   verb.run = [given, &session] { return alter(session, *given); };
   return verb;

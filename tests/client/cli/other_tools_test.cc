@@ -104,7 +104,7 @@ constexpr Refused kRefused[] = {
     {"topic add-partitions orders -n 3", "`sluice topic alter TOPIC --partitions N`"},
     {"topic list -X brokers=localhost:9092", "--broker HOST:PORT"},
     {"-X brokers=localhost:9092 topic list", "--broker HOST:PORT"},
-    {"pub orders hello", "echo hello | sluice produce TOPIC"},
+    {"pub orders hello world", "echo hello | sluice produce TOPIC"},
     {"-P -t orders -D ;", "--format json"},
     {"-C -t orders -K :", "%k"},
     {"-C -t orders -K:", "%k"},

@@ -31,7 +31,7 @@ function ChangeSetting({ topic, name, setting, onClose }: Closes & { topic: stri
   const [value, setValue] = useState(setting.value);
   return (
     <ChangeDialog title={`Change ${name} of ${topic}`} call="topic/settings" body={{ name: topic, settings: { [name]: value || null } }} action="Change" withComment onClose={onClose}>
-      <p>{setting.help}</p>
+      <p>{setting.help}{name.endsWith(".ms") && " You can write 90s, 12h or 3d."}{name.endsWith(".bytes") && " You can write 512KiB or 1GiB."}</p>
       <Field label="Value" hint={`empty: the default, ${setting.default}`} value={value} onChange={setValue} />
     </ChangeDialog>
   );
