@@ -10,6 +10,7 @@
 #include <csignal>
 #include <cstdlib>
 #include <cstring>
+#include <utility>
 
 #include "client/cli/services/keeper.h"
 
@@ -65,6 +66,8 @@ Result<void> ChildProcess::start(std::vector<std::string> command, const std::ma
   sigdelset(&awaited_, SIGPIPE);
   sigset_t before;
   pthread_sigmask(SIG_BLOCK, &awaited_, &before);
+  if (!first_mask_) first_mask_ = before;
+  status_.reset();
   std::signal(SIGCHLD, SIG_DFL);
   std::array<int, 2> failure{};  // the pipe has a reason if exec fails, and is closed otherwise
   std::array<int, 2> status{};
@@ -82,7 +85,7 @@ Result<void> ChildProcess::start(std::vector<std::string> command, const std::ma
     if (program == 0) {
       prctl(PR_SET_PDEATHSIG, SIGKILL);
       std::signal(SIGPIPE, SIG_DFL);
-      sigprocmask(SIG_SETMASK, &before, nullptr);
+      sigprocmask(SIG_SETMASK, &*first_mask_, nullptr);
       if (getppid() == keeper) execvpe(words[0], words.data(), pairs.data());
     }
     const int reason = errno;
@@ -124,11 +127,19 @@ void ChildProcess::send(int signal) const {
   if (keeper_ > 0) kill(keeper_, signal);
 }
 
-void ChildProcess::finish() {
-  while (keeper_ > 0)
-    if (const auto signal = next_signal(std::chrono::seconds(1)); signal && !signal->from_terminal)
-      send(signal->number);
-  if (status_pipe_ >= 0) close(status_pipe_);
+void ChildProcess::kill_program() const {
+  if (keeper_ > 0) sigqueue(keeper_, SIGRTMIN, {});
+}
+
+bool ChildProcess::finish() {
+  bool told_to_end = false;
+  while (keeper_ > 0) {
+    const auto signal = next_signal(std::chrono::seconds(1));
+    if (signal && !signal->from_terminal) send(signal->number);
+    told_to_end |= signal && (signal->number == SIGTERM || signal->number == SIGINT);
+  }
+  if (status_pipe_ >= 0) close(std::exchange(status_pipe_, -1));
+  return told_to_end;
 }
 
 }  // namespace sluice::cli

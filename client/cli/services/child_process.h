@@ -27,15 +27,19 @@ class ChildProcess {
   /// Waits for a signal that is meant for the program. Returns nothing if the time is over, or the program has ended.
   std::optional<Signal> next_signal(std::chrono::milliseconds limit);
   void send(int signal) const;
+  /// Sends SIGKILL to the program, and spares its keeper.
+  void kill_program() const;
   /// As a shell has it: 128 and the number of the signal that has ended the program. nullopt: it runs.
   std::optional<int> exit_status() const { return status_; }
-  /// Waits until the processes that the program has left behind are gone, too. Call it once, after start().
-  void finish();
+  /// Waits until the processes that the program has left behind are gone, too. Call it once after each start().
+  /// Returns whether SIGTERM or SIGINT has come meanwhile.
+  bool finish();
 
  private:
   pid_t keeper_ = 0;  ///< 0: it has ended
   int status_pipe_ = -1;
   sigset_t awaited_{};
+  std::optional<sigset_t> first_mask_;  ///< the blocked signals before the first start()
   std::optional<int> status_;
 };
 

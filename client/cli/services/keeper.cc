@@ -78,7 +78,7 @@ std::optional<int> await_program(pid_t owner, pid_t program) {
     }
     // Other senders, such as pkill, reach the owner too. It drains the instance first.
     const siginfo_t got = await_signal(nullptr);
-    if (got.si_pid == owner) kill(program, got.si_signo);
+    if (got.si_pid == owner) kill(program, got.si_code == SI_QUEUE ? SIGKILL : got.si_signo);
     // The report is lost if the same signal was pending at the owner.
     if (got.si_pid == owner && got.si_signo == stopped_by) sigqueue(owner, stopped_by, {});
     if (got.si_pid == program) kill(owner, got.si_signo);

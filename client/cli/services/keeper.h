@@ -6,6 +6,7 @@
 //
 // If job control stops the program, the keeper reports that signal to `sluice` with sigqueue(), and later SIGCONT.
 // `sluice` stops for that time, because a shell watches only its own child.
+// A signal that `sluice` sends with sigqueue() reaches the program as SIGKILL.
 #pragma once
 
 #include <sys/types.h>

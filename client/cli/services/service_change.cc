@@ -41,7 +41,7 @@ int register_other(Session& session, const ServiceChangeOptions& given) {
   options->host = brackets ? given.address.substr(1, colon - 2) : given.address.substr(0, colon);
   options->port = *port;
   if (options->id.empty()) options->id = fmt::format("{}-{}", given.name, *port);
-  auto client = connect_as_author(session);
+  auto client = session.connect();
   if (!client) return kFailed;
   const auto key = client->admin().register_instance(*options, session.timeout()).get();
   if (!key) return complain_of_service(session, "cannot register the instance", key.error());
@@ -52,7 +52,7 @@ int register_other(Session& session, const ServiceChangeOptions& given) {
 template <class Change>
 int with_instance(Session& session, const ServiceChangeOptions& given, Change change) {
   if (given.name.empty()) return session.misused("the name is empty", "`sluice service list` shows the names");
-  auto client = connect_as_author(session);
+  auto client = session.connect();
   if (!client) return kFailed;
   auto catalog = client->admin().catalog(given.name, session.timeout()).get();
   if (!catalog) return complain_of_service(session, "cannot read the instances", catalog.error());
@@ -93,7 +93,7 @@ int route_service(Session& session, const ServiceChangeOptions& given) {
     return session.misused("--clear does not go with --split", "leave one of them out");
   const auto wanted = split_in(session, given.split);
   if (!wanted) return kUsage;
-  auto client = connect_as_author(session);
+  auto client = session.connect();
   if (!client) return kFailed;
   if (given.clear || !wanted->empty())
     if (const auto set = client->admin().set_route(given.name, *wanted, given.comment, session.timeout()).get(); !set)
