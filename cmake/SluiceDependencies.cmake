@@ -34,6 +34,7 @@ if(SLUICE_BROKER)
   if(mimalloc_FOUND AND NOT mimalloc_VERSION MATCHES "^3\\.0" AND NOT SLUICE_SANITIZE)
     target_link_libraries(sluice_allocator INTERFACE mimalloc)
   endif()
+  pkg_check_modules(YAML REQUIRED IMPORTED_TARGET yaml-0.1)
   pkg_check_modules(RE2 REQUIRED IMPORTED_TARGET re2)
   pkg_check_modules(LDNS REQUIRED IMPORTED_TARGET ldns)
   find_library(CJOSE_LIBRARY cjose REQUIRED)  # its .pc file requires jansson's, which Debian's package does not bring

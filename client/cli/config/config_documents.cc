@@ -28,6 +28,10 @@ bool names_profiles(std::string_view relaxed) {
   return relaxed == "spring.config.activate.onprofile" || relaxed == "spring.profiles";
 }
 
+std::string document_text(const ConfigDocument& document) {
+  return fmt::format("the document at line {}{}{}", document.line, document.file.empty() ? "" : " of ", document.file);
+}
+
 /// The document applies if one of these profiles is active. None: it always applies.
 Result<std::set<std::string>> profiles_of(const ConfigDocument& document) {
   std::set<std::string> profiles;
@@ -38,8 +42,8 @@ Result<std::set<std::string>> profiles_of(const ConfigDocument& document) {
       end = std::min(list.find_first_of(",|", at), list.size());
       const std::string_view profile = trim_saved_text(list.substr(at, end - at));
       if (!names_profiles(relaxed_name(write.key)) || profile.empty() || !config_layer("", profile))
-        return invalid_argument(fmt::format("the document at line {} has the condition {}={}, which no layer expresses",
-                                            document.line, write.key, list));
+        return invalid_argument(fmt::format("{} has the condition {}={}, which no layer expresses",
+                                            document_text(document), write.key, list));
       profiles.emplace(profile);
     }
   }
@@ -123,29 +127,43 @@ bool is_spring_condition(std::string_view name) {
   return names_profiles(relaxed) || relaxed.starts_with("spring.config.activate.");
 }
 
-Result<DocumentLayers> layers_of_documents(const std::vector<ConfigDocument>& documents, const std::string& service,
-                                           const std::string& profile) {
+std::vector<std::string> replaced_elements(const std::vector<ConfigWrite>& writes,
+                                           const std::vector<std::string>& stored) {
+  Properties earlier, later;
+  for (const std::string& name : stored) earlier[property_of(name)][name] = nullptr;
+  for (const ConfigWrite& write : writes) later[property_of(write.key)][setting_name(write.key)] = &write;
+  std::vector<std::string> names;
+  for (const auto& [property, parts] : later)
+    if (replaces_list(earlier[property], parts))
+      for (const auto& [name, none] : earlier[property])
+        if (!parts.contains(name)) names.push_back(name);
+  return names;
+}
+
+Result<DocumentLayers> layers_of_documents(const std::vector<ConfigDocument>& documents, const std::string& service) {
+  std::size_t conditional = 0;
   std::map<std::string, Properties> by_profile;
   for (const ConfigDocument& document : documents) {
+    const std::string& profile = document.profile;
     auto profiles = profiles_of(document);
     if (!profiles) return profiles.error();
     const bool always = profiles->empty();
     if (!always && !profile.empty() && !profiles->contains(profile))
-      return invalid_argument(
-          fmt::format("the document at line {} is for the profile {}, and --profile is {}; no layer has both",
-                      document.line, *profiles->begin(), profile));
+      return invalid_argument(fmt::format("{} is for the profile {}, and its file for {}; no layer has both",
+                                          document_text(document), *profiles->begin(), profile));
+    if (!always && profile.empty()) ++conditional;
     if (always || !profile.empty()) *profiles = {profile};
     for (const auto& [property, writes] : properties_of(document)) {
       for (const std::string& one : *profiles) override_property(by_profile[one][property], writes);
       if (by_profile.size() > kMostProfilesAFile)
         return invalid_argument(
-            fmt::format("with the document at line {}, it has more than {} layers", document.line, kMostProfilesAFile));
+            fmt::format("with {}, it has more than {} layers", document_text(document), kMostProfilesAFile));
       for (auto& [earlier, settings] : by_profile)
-        if (always && settings.contains(property)) override_property(settings[property], writes);
+        if (always && profile.empty() && settings.contains(property)) override_property(settings[property], writes);
     }
   }
-  if (by_profile.empty()) by_profile.try_emplace(profile);
-  DocumentLayers layers{.warning = warning_of_order(by_profile)};
+  if (by_profile.empty()) by_profile.try_emplace(documents.empty() ? "" : documents.front().profile);
+  DocumentLayers layers{.warning = conditional > 1 ? warning_of_order(by_profile) : ""};
   for (const auto& [one, settings] : by_profile) {
     const auto layer = config_layer(service, one);
     if (!layer) return layer.error();

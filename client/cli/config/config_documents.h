@@ -1,4 +1,4 @@
-// The documents of a properties file, and the layers that Spring's conditions send them to. Pure.
+// The documents of files of settings, and the layers that Spring's conditions send them to. Pure.
 #pragma once
 
 #include <sluice/config.h>
@@ -14,6 +14,8 @@ namespace sluice::cli {
 struct ConfigDocument {
   std::size_t line = 1;  ///< where it begins
   std::vector<ConfigWrite> writes = {};
+  std::string profile = {};  ///< of its whole file; empty: none
+  std::string file = {};     ///< for errors; empty: there is only one
 };
 
 struct DocumentLayers {
@@ -25,8 +27,10 @@ struct DocumentLayers {
 bool is_spring_condition(std::string_view name);
 
 /// Returns the settings without the conditions. In each layer, a later document replaces a value or a whole list.
-/// `service` and `profile` apply to the whole file, and may be empty. Errors: invalid_argument, if no layer expresses a condition.
-Result<DocumentLayers> layers_of_documents(const std::vector<ConfigDocument>& documents, const std::string& service,
-                                           const std::string& profile);
+/// Files without a profile come first. `service` may be empty. Errors: invalid_argument, if no layer expresses a condition.
+Result<DocumentLayers> layers_of_documents(const std::vector<ConfigDocument>& documents, const std::string& service);
+/// Returns the `stored` names that belong to a list which the writes replace.
+std::vector<std::string> replaced_elements(const std::vector<ConfigWrite>& writes,
+                                           const std::vector<std::string>& stored);
 
 }  // namespace sluice::cli

@@ -197,7 +197,7 @@ int roll_back(Session& session, const HistoryOptions& given) {
   if (given.all && (given.scope.service || given.scope.profile))
     return session.misused("--all means all layers", "leave out --service and --profile, or --all");
   const auto to = static_cast<std::uint64_t>(*given.to);
-  auto client = connect_as_author(session);
+  auto client = session.connect();
   if (!client) return kFailed;
   const KeyChoice choice{{given.all ? "" : *layer}, given.names};
   const auto present = client->admin().read_config(choice.layers, session.timeout()).get();

@@ -1,37 +1,29 @@
-// `sluice config set`, `unset`, `import` and `export`.
-#include <fcntl.h>
+// `sluice config set`, `unset` and `export`.
+#include "client/cli/config/config_set.h"
+
 #include <fmt/core.h>
 #include <unistd.h>
 
-#include <array>
-#include <cerrno>
-#include <cstring>
 #include <map>
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <set>
 
-#include "client/cli/base/errors.h"
 #include "client/cli/base/output.h"
+#include "client/cli/base/whole_file.h"
 #include "client/cli/config/config.h"
 #include "client/cli/config/config_documents.h"
-#include "client/cli/config/config_text.h"
 #include "protocol/base/base64.h"
 #include "protocol/base/setting_name.h"
+#include "protocol/base/shell_word.h"
 
 namespace sluice::cli {
 namespace {
 
 using nlohmann::ordered_json;
-using ConfigWrites = std::vector<ConfigWrite>;
 
 constexpr std::size_t kMostKeys = 2'000, kMostBytes = 1U << 20, kMostKeysBytes = 200U << 10;  // of one write
-
-struct ConfigSetOptions {
-  ConfigScope scope;
-  std::vector<std::string> words;
-  std::string file, comment, input_format, output = "table";
-};
+constexpr std::size_t kMostSettingBytes = 512U << 10;
 
 /// Turns names of settings into keys of a layer. `db.pool` may be stored as `db/pool` there. A new value goes to the
 /// key that wins, and a removal takes all spellings.
@@ -52,6 +44,12 @@ ConfigWrites in_layer(const ConfigWrites& named, const std::string& layer, const
       writes.push_back({keys.back()->key, write->value, {}, keys.back()->flags});
   }
   return writes;
+}
+
+void remove_replaced(ConfigWrites& named, const std::string& layer, const ConfigKeys& present) {
+  std::vector<std::string> stored;
+  for (const ConfigEntry& entry : present.entries) stored.push_back(setting_name(entry.key.substr(layer.size())));
+  for (std::string& name : replaced_elements(named, stored)) named.push_back({std::move(name)});
 }
 
 /// Leaves out the writes that would change nothing.
@@ -87,6 +85,14 @@ int report_written(const Session& session, const ConfigSetOptions& given, const 
   for (const ConfigWrites& part : parts)
     for (const ConfigWrite& write : part) keys.push_back(write.key);
   if (given.output == "json") return session.print(config_json({{"revision", revision}, {"changed", keys}}));
+  if (given.dry_run && !keys.empty()) {
+    std::string text;
+    for (const ConfigWrites& part : parts)
+      for (const ConfigWrite& write : part)
+        text +=
+            fmt::format("{} {}\n", visible(write.key), write.value ? "= " + value_text(*write.value) : "is removed");
+    return session.print(text);
+  }
   if (keys.empty())
     session.note("nothing has changed");
   else if (session.terminal.err)
@@ -106,42 +112,6 @@ Result<ConfigKeys> read_present(const Session& session, const Admin& admin, cons
   return admin.read_settings(layer, std::move(names), session.timeout()).get();
 }
 
-/// Writes the settings of each layer. The empty layer has whole keys. `atomic` refuses what does not fit into one write.
-int write_keys(Session& session, const ConfigSetOptions& given, std::map<std::string, ConfigWrites> by_layer,
-               bool atomic) {
-  auto client = connect_as_author(session);
-  if (!client) return kFailed;
-  const Admin admin = client->admin();
-  ConfigWrites writes;
-  std::uint64_t revision = 0, keys = 0;
-  for (auto& [layer, wanted] : by_layer) {
-    const auto present = read_present(session, admin, layer, wanted);
-    if (!present) return complain_of_config(session, "cannot read the configuration", present.error());
-    if (!layer.empty()) wanted = in_layer(wanted, layer, *present);
-    drop_same(wanted, *present);
-    for (ConfigWrite& write : wanted) writes.push_back(std::move(write));
-    revision = present->revision;
-  }
-  const bool as_one = atomic && !writes.empty();
-  const std::vector<ConfigWrites> parts =
-      as_one ? std::vector<ConfigWrites>{std::move(writes)} : in_parts(std::move(writes), given.comment.size());
-  if (parts.size() > 1)
-    for (const ConfigWrites& part : parts)
-      if (const auto sound = admin.write_config(part, {given.comment, true}, session.timeout()).get(); !sound)
-        return complain_of_config(session, "nothing was changed", sound.error());
-  for (const ConfigWrites& part : parts) {
-    const auto written = admin.write_config(part, {given.comment}, session.timeout()).get();
-    if (!written)
-      return complain_of_config(session,
-                                keys == 0 ? "cannot change the configuration"
-                                          : fmt::format("the import stopped after {} or more", count_of(keys, "key")),
-                                written.error());
-    revision = *written;
-    keys += part.size();
-  }
-  return report_written(session, given, parts, revision);
-}
-
 /// Returns why a name can't be that of a setting; empty: it can.
 std::string fault_of_name(const std::string& name) {
   if (name.empty()) return "the name of a setting is empty";
@@ -153,71 +123,35 @@ std::string fault_of_name(const std::string& name) {
 int set_settings(Session& session, const ConfigSetOptions& given, bool remove) {
   const auto layer = given.scope.layer(session);
   if (!layer) return kUsage;
-  const std::string_view example = remove ? "for example `sluice config unset db.pool --service orders`"
-                                          : "for example `sluice config set db.pool=64 --service orders`";
+  const std::string_view example =
+      remove ? "for example `sluice config unset db.pool --service orders`"
+             : "for example `sluice config set db.pool=64 --service orders`, or `cert @FILE` for a file's content";
   ConfigWrites writes;
-  for (const std::string& word : given.words) {
-    const std::size_t equals = remove ? std::string::npos : word.find('=');
-    if (!remove && equals == std::string::npos)
-      return session.misused(fmt::format("'{}' is not NAME=VALUE", value_text(word)), example);
-    writes.push_back({word.substr(0, equals), remove ? std::nullopt : std::optional(word.substr(equals + 1))});
+  if (std::ranges::count(given.words, "@-") > 1) return session.misused("standard input has only one value", example);
+  for (auto word = given.words.begin(); word != given.words.end(); ++word) {
+    if (remove) {
+      writes.push_back({*word});
+    } else if (const std::size_t equals = word->find('='); equals != std::string::npos) {
+      const std::string name = word->substr(0, equals), value = word->substr(equals + 1);
+      if (value.starts_with('@') && ::access(value.c_str() + 1, F_OK) == 0)
+        session.note(
+            visible(fmt::format("the value is the text '{}'; `sluice config set {} {}` stores the file's content",
+                                value, shell_word(name), shell_word(value))));
+      writes.push_back({name, value});
+    } else if (word + 1 != given.words.end() && word[1].starts_with('@')) {
+      const std::string name = *word++, path = word->substr(1);
+      auto bytes = read_whole_file(path, kMostSettingBytes);
+      if (!bytes)
+        return session.complain(fmt::format("cannot read {}: {}", visible(path), bytes.error().message),
+                                "name a file of up to 512 KiB behind the @, or - for standard input");
+      writes.push_back({name, std::move(*bytes)});
+    } else {
+      return session.misused(fmt::format("'{}' is not NAME=VALUE", value_text(*word)), example);
+    }
     if (const std::string fault = fault_of_name(writes.back().key); !fault.empty())
       return session.misused(fault, example);
   }
   return write_keys(session, given, {{*layer, std::move(writes)}}, true);
-}
-
-Result<std::string> read_config_file(const std::string& path) {
-  constexpr std::size_t kMostFileBytes = 256U << 20;
-  const int fd = path == "-" ? STDIN_FILENO : ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
-  if (fd < 0) return invalid_argument(std::strerror(errno));
-  std::string text;
-  std::array<char, 64U << 10> buffer{};
-  ssize_t got = 0;
-  while (text.size() <= kMostFileBytes && (got = ::read(fd, buffer.data(), buffer.size())) > 0)
-    text.append(buffer.data(), static_cast<std::size_t>(got));
-  const int why = errno;
-  if (fd != STDIN_FILENO) ::close(fd);
-  if (got != 0) return invalid_argument(got < 0 ? std::strerror(why) : "it is larger than any configuration can be");
-  return text;
-}
-
-int import_keys(Session& session, const ConfigSetOptions& given) {
-  const auto layer = given.scope.layer(session);
-  if (!layer) return kUsage;
-  // `consul kv import` has an @ before the name of its file.
-  const bool marked = given.file.starts_with('@') && ::access(given.file.c_str(), F_OK) != 0;
-  const std::string path = given.file.substr(marked ? 1 : 0);
-  const auto text = read_config_file(path);
-  if (!text)
-    return session.complain(fmt::format("cannot read {}: {}", visible(path), text.error().message),
-                            "name a file, or - for standard input");
-  const auto refuse = [&](const Error& why, std::string_view advice) {
-    return session.complain(fmt::format("nothing was imported from {}: {}", visible(path), visible(why.message)),
-                            advice);
-  };
-  auto file = parse_config_file(*text, path, given.input_format);
-  if (!file)
-    return refuse(file.error(),
-                  "give a .env file, a .properties file, or the output of `consul kv export`; --input-format "
-                  "names the format if the file's name does not");
-  if (file->whole_keys && (given.scope.service || given.scope.profile))
-    return session.misused("the keys of an export name their layers themselves", "leave out --service and --profile");
-  std::map<std::string, ConfigWrites> by_layer;
-  if (file->whole_keys) {
-    by_layer[""] = std::move(file->documents.front().writes);
-  } else {
-    auto layers =
-        layers_of_documents(file->documents, given.scope.service.value_or(""), given.scope.profile.value_or(""));
-    if (!layers)
-      return refuse(layers.error(),
-                    "put that document into a file without the condition, and import it with --profile NAME");
-    by_layer = std::move(layers->by_layer);
-    if (!layers->warning.empty()) file->warnings.push_back(std::move(layers->warning));
-  }
-  for (const std::string& warning : file->warnings)
-    session.note(fmt::format("{}: {}", visible(path), visible(warning)));
-  return write_keys(session, given, std::move(by_layer), false);
 }
 
 int export_keys(Session& session, const ConfigSetOptions& given) {
@@ -234,6 +168,46 @@ int export_keys(Session& session, const ConfigSetOptions& given) {
   return session.print(config_json(all));
 }
 
+}  // namespace
+
+int write_keys(Session& session, const ConfigSetOptions& given, std::map<std::string, ConfigWrites> by_layer,
+               bool atomic) {
+  auto client = session.connect();
+  if (!client) return kFailed;
+  const Admin admin = client->admin();
+  ConfigWrites writes;
+  std::uint64_t revision = 0, keys = 0;
+  for (auto& [layer, wanted] : by_layer) {
+    const auto present = given.replaces_lists ? admin.read_config({layer}, session.timeout()).get()
+                                              : read_present(session, admin, layer, wanted);
+    if (!present) return complain_of_config(session, "cannot read the configuration", present.error());
+    if (given.replaces_lists) remove_replaced(wanted, layer, *present);
+    if (!layer.empty()) wanted = in_layer(wanted, layer, *present);
+    drop_same(wanted, *present);
+    for (ConfigWrite& write : wanted) writes.push_back(std::move(write));
+    revision = present->revision;
+  }
+  const bool as_one = atomic && !writes.empty();
+  const std::vector<ConfigWrites> parts =
+      as_one ? std::vector<ConfigWrites>{std::move(writes)} : in_parts(std::move(writes), given.comment.size());
+  if (parts.size() > 1 || given.dry_run)
+    for (const ConfigWrites& part : parts)
+      if (const auto sound = admin.write_config(part, {given.comment, true}, session.timeout()).get(); !sound)
+        return complain_of_config(session, "nothing was changed", sound.error());
+  if (given.dry_run) return report_written(session, given, parts, revision);
+  for (const ConfigWrites& part : parts) {
+    const auto written = admin.write_config(part, {given.comment}, session.timeout()).get();
+    if (!written)
+      return complain_of_config(session,
+                                keys == 0 ? "cannot change the configuration"
+                                          : fmt::format("the import stopped after {} or more", count_of(keys, "key")),
+                                written.error());
+    revision = *written;
+    keys += part.size();
+  }
+  return report_written(session, given, parts, revision);
+}
+
 Command write_verb(std::string name, std::string summary, ConfigSetOptions& given) {
   Command verb;
   verb.name = std::move(name);
@@ -244,18 +218,19 @@ Command write_verb(std::string name, std::string summary, ConfigSetOptions& give
   return verb;
 }
 
-}  // namespace
-
 Command config_set_verb(Session& session) {
   auto given = std::make_shared<ConfigSetOptions>();
   Command verb = write_verb("set", "give settings a value in one layer", *given);
   verb.also = {"put"};
   verb.details = {
       "All values change together, and are on disk when the command ends. "
-      R"(json is {"revision", "changed": [KEY]}.)"};
-  verb.arguments = {{"NAME=VALUE", "the settings", &given->words}};
+      R"(json is {"revision", "changed": [KEY]}.)",
+      "The two words NAME @FILE take the bytes of a file, and NAME @- those of standard input. NAME=@TEXT stores that "
+      "text."};
+  verb.arguments = {{"NAME=VALUE", "the settings; or NAME @FILE", &given->words}};
   verb.examples = {
       {"sluice config set log.level=info", "for all services"},
+      {"sluice config set tls.cert @cert.pem --service orders", "the content of a file"},
       {"sluice config set db.pool=64 db.host=db-2 --service orders --profile prod", "for one, in production"}};
   verb.run = [given, &session] { return set_settings(session, *given, false); };
   return verb;
@@ -269,29 +244,6 @@ Command config_unset_verb(Session& session) {
   verb.arguments = {{"NAME", "the settings", &given->words}};
   verb.examples = {{"sluice config unset db.pool --service orders", "back to the value for all services"}};
   verb.run = [given, &session] { return set_settings(session, *given, true); };
-  return verb;
-}
-
-Command config_import_verb(Session& session) {
-  auto given = std::make_shared<ConfigSetOptions>();
-  Command verb = write_verb("import", "set the settings of a file, or the keys that Consul has exported", *given);
-  verb.details = {
-      "The settings of a file go to one layer. A file NAME.properties is read as Java reads it. Any other file has "
-      "lines NAME=VALUE, as in .env files: values may be quoted, and # begins a comment. The output of `consul kv "
-      "export` and of `sluice config export` has whole keys.",
-      "In properties, a line #--- begins a new document. One with spring.config.activate.on-profile goes to the layer "
-      "of that profile.",
-      "Other keys stay. A large file is checked first, and then written in several steps."};
-  verb.flags.push_back({"--input-format",
-                        "FORMAT",
-                        "env, properties or consul [by the file's name and beginning]",
-                        &given->input_format,
-                        {"env", "properties", "consul"}});
-  verb.arguments = {{"FILE", "the file; - is standard input", &given->file, true, Completes::files}};
-  verb.examples = {
-      {"sluice config import orders.properties --service orders", "the settings of a service"},
-      {"consul kv export | sluice config import - --comment 'from Consul'", "everything in Consul's store"}};
-  verb.run = [given, &session] { return import_keys(session, *given); };
   return verb;
 }
 

@@ -9,8 +9,11 @@
 #include <utility>
 
 #include "client/cli/base/errors.h"
+#include "client/cli/config/config_doubt.h"
+#include "client/cli/config/config_tree.h"
 #include "protocol/base/base64.h"
 #include "protocol/base/utf8.h"
+#include "protocol/base/words.h"
 
 namespace sluice::cli {
 namespace {
@@ -37,27 +40,6 @@ void append_utf8(std::string& text, char32_t code) {
   for (int left = more - 1; left >= 0; --left) text += static_cast<char>(0x80 | ((code >> (6 * left)) & 0x3f));
 }
 
-/// Windows' PowerShell writes UTF-16 when it redirects a program's output.
-std::string without_byte_order_mark(std::string_view bytes) {
-  if (bytes.starts_with("\xef\xbb\xbf")) return std::string(bytes.substr(3));
-  const bool little = bytes.starts_with("\xff\xfe");
-  if (!little && !bytes.starts_with("\xfe\xff")) return std::string(bytes);
-  const auto unit = [&](std::size_t at) {
-    return static_cast<char32_t>(static_cast<unsigned char>(bytes[at + (little ? 1 : 0)]) << 8 |
-                                 static_cast<unsigned char>(bytes[at + (little ? 0 : 1)]));
-  };
-  std::string text;
-  for (std::size_t at = 2; at + 1 < bytes.size(); at += 2) {
-    char32_t code = unit(at);
-    if (is_high_surrogate(code) && at + 3 < bytes.size()) {
-      at += 2;
-      code = of_surrogates(code, unit(at));
-    }
-    append_utf8(text, code);
-  }
-  return text;
-}
-
 /// Reads a text line by line. A line ends with LF or CRLF, or with CR in a text that has no LF.
 class Lines {
  public:
@@ -79,10 +61,6 @@ class Lines {
   std::size_t number_ = 0;
 };
 
-Error line_error(std::size_t number, std::string_view why) {
-  return invalid_argument(fmt::format("line {} {}", number, why));
-}
-
 bool is_blank_or_comment(std::string_view line) {
   line = from_first_word(line);
   return line.empty() || line.front() == '#' || line.front() == '!';
@@ -94,29 +72,7 @@ ConfigDocument document_of(WritesByKey writes, std::size_t line = 1) {
   return document;
 }
 
-/// One warning for all settings that give the same reason for doubt.
-class Doubt {
- public:
-  explicit Doubt(std::string_view why) : why_(why) {}
-  void add(std::size_t line, std::string_view name) {
-    constexpr std::size_t kMostNamed = 5;
-    if (++count_ <= kMostNamed) places_ += fmt::format("{}{} in line {}", count_ == 1 ? "" : ", ", name, line);
-    if (count_ == kMostNamed + 1) places_ += ", and more";
-  }
-  void warn(ConfigFile& file) const {
-    if (count_ > 0) file.warnings.push_back(fmt::format("{}: {}", places_, why_));
-  }
-
- private:
-  std::string_view why_;
-  std::string places_;
-  std::size_t count_ = 0;
-};
-
 bool has_text(std::string_view text, std::string_view part) { return text.find(part) != std::string_view::npos; }
-
-constexpr std::string_view kNotExpanded =
-    "${...} is stored as it is; write the value out, unless the program expands it";
 
 // ---- Formats that are not read ----
 
@@ -131,15 +87,13 @@ Error foreign_line_error(std::size_t number, std::string_view line) {
   const auto looks_like = [&](std::string_view format, std::string_view advice) {
     return line_error(number, fmt::format("looks like {}, which Sluice does not read; {}", format, advice));
   };
-  if (line.starts_with('{'))
-    return looks_like("JSON with an object of settings",
-                      "convert it to properties, as `yq -p json -o props FILE` does");
+  if (line.starts_with('{')) return line_error(number, "looks like JSON; add --input-format json");
   if (line.starts_with('<')) return looks_like("XML", "write each setting as a line NAME=VALUE");
   if (is_section(line) || line.starts_with(';'))
     return looks_like("INI or TOML", "write each setting as a line SECTION.NAME=VALUE");
   const std::string_view word = line.substr(0, line.find_first_of(" \t"));
   if (word.ends_with(':') || word == "---" || word == "-" || word == "%YAML")
-    return looks_like("YAML", "convert it to properties, as `yq -o props FILE` does");
+    return line_error(number, "looks like YAML; add --input-format yaml");
   return line_error(number, "is not NAME=VALUE");
 }
 
@@ -190,7 +144,7 @@ Result<std::string> variable_value(std::string_view text, Lines& lines, bool& un
 Result<ConfigFile> parse_variables(std::string_view text, bool guessed) {
   constexpr std::string_view kExport = "export ";
   WritesByKey writes;
-  Doubt placeholders(kNotExpanded);
+  Doubt placeholders(kNotExpanded), ciphers(kNotDecrypted);
   Doubt escapes(R"(in double quotes, only \n, \r, \t, \" and \\ are decoded; single quotes keep every backslash)");
   Doubt format(
       "the input is read as a .env file, so ' #' begins a comment and escapes stay; --input-format names the format");
@@ -212,6 +166,7 @@ Result<ConfigFile> parse_variables(std::string_view text, bool guessed) {
     if (unclear) escapes.add(first, name);
     if (!value) return value.error();
     if (has_text(*value, "${") && !from_first_word(written).starts_with('\'')) placeholders.add(first, name);
+    if (value->starts_with(kCipherMark)) ciphers.add(first, name);
     if (guessed && (has_text(*value, "\\") || (has_text(written, "#") && !has_text(*value, "#"))))
       format.add(first, name);
     writes[name] = {name, std::move(*value)};
@@ -219,6 +174,7 @@ Result<ConfigFile> parse_variables(std::string_view text, bool guessed) {
   ConfigFile file;
   file.documents.push_back(document_of(std::move(writes)));
   placeholders.warn(file);
+  ciphers.warn(file);
   escapes.warn(file);
   format.warn(file);
   return file;
@@ -286,7 +242,8 @@ Result<ConfigFile> parse_properties(std::string_view bytes) {
   const std::string utf8 = to_utf8(bytes);  // older files are Latin-1
   ConfigFile file;
   WritesByKey writes;
-  Doubt placeholders(kNotExpanded), nested("the name before it has no value, as in YAML; properties are not nested");
+  Doubt placeholders(kNotExpanded), ciphers(kNotDecrypted),
+      nested("the name before it has no value, as in YAML; properties are not nested");
   std::size_t begin = 1, unclear_separator = 0;
   bool has_conditions = false;
   std::string_view last;
@@ -308,6 +265,7 @@ Result<ConfigFile> parse_properties(std::string_view bytes) {
       if (writes.contains(name)) return line_error(first, "repeats a condition; part the documents with a line #---");
     }
     if (has_text(*write->value, "${")) placeholders.add(first, name);
+    if (write->value->starts_with(kCipherMark)) ciphers.add(first, name);
     if (indented && before.ends_with(':') && !is_blank_or_comment(before)) nested.add(first, name);
     writes[name] = std::move(*write);
   }
@@ -317,6 +275,7 @@ Result<ConfigFile> parse_properties(std::string_view bytes) {
                       "remove it, or put it unindented behind an empty line");
   file.documents.push_back(document_of(std::move(writes), begin));
   placeholders.warn(file);
+  ciphers.warn(file);
   nested.warn(file);
   return file;
 }
@@ -358,16 +317,49 @@ Result<ConfigFile> parse_export(std::string_view text) {
   return file;
 }
 
+/// Empty: neither the name nor the beginning tells the format.
+std::string_view format_of_file(std::string_view content, const std::string& name) {
+  if (name.ends_with(".yml") || name.ends_with(".yaml")) return "yaml";
+  if (content.starts_with('[') && !is_section(content)) return "consul";
+  if (name.ends_with(".properties")) return "properties";
+  if (name.ends_with(".json") || name.ends_with(".jsonc")) return "json";
+  if (has_text(name, "env")) return "env";
+  return content.starts_with('{') || content.starts_with("// ") || content.starts_with("/*") ? "json" : "";
+}
+
 }  // namespace
+
+std::string without_byte_order_mark(std::string_view bytes) {
+  if (bytes.starts_with("\xef\xbb\xbf")) return std::string(bytes.substr(3));
+  const bool little = bytes.starts_with("\xff\xfe");
+  if (!little && !bytes.starts_with("\xfe\xff")) return std::string(bytes);
+  const auto unit = [&](std::size_t at) {
+    return static_cast<char32_t>(static_cast<unsigned char>(bytes[at + (little ? 1 : 0)]) << 8 |
+                                 static_cast<unsigned char>(bytes[at + (little ? 0 : 1)]));
+  };
+  std::string text;
+  for (std::size_t at = 2; at + 1 < bytes.size(); at += 2) {
+    char32_t code = unit(at);
+    if (is_high_surrogate(code) && at + 3 < bytes.size()) {
+      at += 2;
+      code = of_surrogates(code, unit(at));
+    }
+    append_utf8(text, code);
+  }
+  return text;
+}
 
 Result<ConfigFile> parse_config_file(std::string_view bytes, std::string_view file_name, std::string_view format) {
   const std::string text = without_byte_order_mark(bytes);
   const std::string_view content = without_spaces(text);
   // A failed export leaves an empty file, and its import must not look like a success.
   if (content.empty()) return invalid_argument("it is empty");
-  if (format.empty() ? content.starts_with('[') && !is_section(content) : format == "consul") return parse_export(text);
-  if (format.empty() ? file_name.ends_with(".properties") : format == "properties") return parse_properties(text);
-  return parse_variables(text, format.empty() && !has_text(file_name.substr(file_name.rfind('/') + 1), "env"));
+  if (format.empty()) format = format_of_file(content, lower_cased(file_name.substr(file_name.rfind('/') + 1)));
+  if (format == "consul") return parse_export(text);
+  if (format == "properties") return parse_properties(text);
+  if (format == "yaml") return parse_yaml_settings(text);
+  if (format == "json") return parse_json_settings(text);
+  return parse_variables(text, format.empty());
 }
 
 std::optional<std::string> variable_name(std::string_view setting) {

@@ -14,13 +14,16 @@ namespace sluice::cli {
 
 struct ConfigFile {
   bool whole_keys = false;  ///< it is the output of `consul kv export`; otherwise the keys are names of settings
-  std::vector<ConfigDocument> documents = {};  ///< at least one; only properties have more
+  std::vector<ConfigDocument> documents = {};  ///< only YAML may have none
   std::vector<std::string> warnings = {};      ///< about values that may be meant otherwise
+  bool nested = false;                         ///< it is YAML or JSON, so its lists are complete
 };
-/// Reads a .env file, the output of `consul kv export`, or Java's properties if the name ends with `.properties`. The
-/// text is UTF-8, or UTF-16 with a byte order mark. A `format` overrides the choice: env, properties or consul.
-/// Of two equal keys the later one counts. Errors: invalid_argument, with the line or the entry.
+/// The file's name and beginning choose the format. A `format` overrides that: yaml, json, properties, env or consul.
+/// The text is UTF-8, or UTF-16 with a byte order mark. Errors: invalid_argument, with the line or the entry.
 Result<ConfigFile> parse_config_file(std::string_view bytes, std::string_view file_name, std::string_view format = {});
+
+/// Converts UTF-16 to UTF-8. Windows' PowerShell writes UTF-16 when it redirects a program's output.
+std::string without_byte_order_mark(std::string_view bytes);
 
 /// Spring's rule: dots become `_`, dashes are removed, and letters become capitals. `hosts[0].name` is HOSTS_0_NAME.
 /// Returns nothing if the result is not the name of a variable.

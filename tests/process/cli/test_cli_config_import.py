@@ -76,7 +76,7 @@ class Files(ConfigTest):
         self.assertEqual(self.ok("config", "get", "a", *ORDERS).lines(), ["grün #1"])
 
     def test_other_formats_are_named(self):
-        for name, text in (("YAML", b"# c\ndb:\n  pool: 8"), ("YAML", b"---\na: 1"), ("JSON", b'{\n"db": {"pool": 8}}'), ("XML", b"<a/>"),
+        for name, text in (("YAML", b"# c\ndb:\n  pool: 8"), ("YAML", b"---\na: 1"), ("XML", b"<a/>"),
                            ("INI", b"[db]\r\npool=8"), ("INI", b"; c\n[db]"), ("TOML", b"a = 1\n[[db]]")):
             self.refused("config", "import", "-", given=text, says=["looks like", name])
 

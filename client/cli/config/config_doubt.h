@@ -1,0 +1,45 @@
+// The errors and warnings that the readers of all formats share. Pure.
+#pragma once
+
+#include <fmt/core.h>
+
+#include <string>
+#include <string_view>
+
+#include "client/cli/base/errors.h"
+#include "client/cli/config/config_text.h"
+
+namespace sluice::cli {
+
+inline Error line_error(std::size_t number, std::string_view why) {
+  return invalid_argument(fmt::format("line {} {}", number, why));
+}
+
+/// One warning for all settings that give the same reason for doubt.
+class Doubt {
+ public:
+  explicit Doubt(std::string_view why) : why_(why) {}
+  void add(std::size_t line, std::string_view name) {
+    constexpr std::size_t kMostNamed = 5;
+    if (++count_ <= kMostNamed) places_ += fmt::format("{}{} in line {}", count_ == 1 ? "" : ", ", name, line);
+    if (count_ == kMostNamed + 1) places_ += ", and more";
+  }
+  void warn(ConfigFile& file) const {
+    if (count_ > 0) file.warnings.push_back(fmt::format("{}: {}", places_, why_));
+  }
+
+ private:
+  std::string_view why_;
+  std::string places_;
+  std::size_t count_ = 0;
+};
+
+inline constexpr std::string_view kNotExpanded =
+    "${...} is stored as it is; write the value out, unless the program expands it";
+
+inline constexpr std::string_view kCipherMark = "{cipher}";
+inline constexpr std::string_view kNotDecrypted =
+    "Sluice can't decrypt {cipher} values, and serves them as they are; set the plain value, or give the key to the "
+    "program";
+
+}  // namespace sluice::cli
