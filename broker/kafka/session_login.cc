@@ -143,6 +143,8 @@ void KafkaSession::continue_login(CallPtr call, std::string_view message) {
     return call->reply(response);
   }
   const Result<SaslExchange::Step> step = take_login_message(message);
+  // Clients give up after an error of a login, and try again after a lost connection.
+  if (!step && step.error().code == Errc::not_ready) return fail_login([this, call = std::move(call)] { close(); });
   if (!step) {
     response.error_code = kafka::ErrorCode::sasl_authentication_failed;
     response.error_message = step.error().message;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "broker/core/registry/instance.h"
 #include "protocol/base/shell_word.h"
 #include "protocol/base/utf8.h"
 
@@ -47,6 +48,18 @@ std::string who_text(std::string_view principal) {
   return shell_word(principal);
 }
 
+/// The service whose whole layer was to be read, as in `config/orders,prod/`. Empty: the denial is about something else.
+std::string_view service_of_denied_layer(const Denial& denial) {
+  constexpr std::string_view kRoot = "config/";
+  std::string_view name = denial.name;
+  if (denial.right.resource != Resource::config || denial.right.operation != Operation::read ||
+      !name.starts_with(kRoot) || name.find('/', kRoot.size()) != name.size() - 1)
+    return {};
+  name.remove_prefix(kRoot.size());
+  name = name.substr(0, name.find_first_of(",/"));
+  return check_service_name(name) ? name : std::string_view();
+}
+
 std::string command_for(const Denial& denial, const Access& access, std::string_view name, bool is_prefix) {
   const std::string who = who_text(denial.principal);
   if (denial.right.operation == Operation::idempotent_write)
@@ -60,6 +73,8 @@ std::string command_for(const Denial& denial, const Access& access, std::string_
     return fmt::format("sluice auth forget {} --denied {}", who_text(rule->principal),
                        rights_text({rule->resource, is_whole ? Operation::all : denial.right.operation}, names));
   }
+  if (const std::string_view service = service_of_denied_layer(denial); is_prefix && !service.empty())
+    return fmt::format("sluice auth allow {} {}", who, rights_text({Resource::service, Operation::serve}, service));
   // A client must not get a command for many names by asking for one that looks like a pattern.
   const bool is_pattern = denial.name.ends_with('>') || denial.name == kEveryName;
   const std::string names = is_pattern ? "NAME" : is_prefix ? denial.name + ">" : denial.name;
@@ -81,10 +96,13 @@ Error Denial::error() const {
       right.resource == Resource::cluster ? "the cluster" : fmt::format("{} '{}'", resource_name(right.resource), name);
   // Clients describe a topic before they do anything else, so the node cannot tell what this one wants.
   const bool is_unclear = right.resource == Resource::topic && right.operation == Operation::describe;
+  std::string otherwise = is_unclear ? ", or with --produce for a producer" : "";
+  if (const std::string_view service = service_of_denied_layer(*this);
+      !service.empty() && command.find(" --serve") != std::string::npos)
+    otherwise = fmt::format(". That covers all layers of the settings of {}, and its registration", service);
   return {unauthorized_on(right.resource),
           fmt::format("{} lacks the right '{}' on {}. An administrator grants it with `{}`{}", principal,
-                      operation_name(right.operation), what, command,
-                      is_unclear ? ", or with --produce for a producer" : "")};
+                      operation_name(right.operation), what, command, otherwise)};
 }
 
 }  // namespace sluice::broker

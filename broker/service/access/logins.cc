@@ -2,6 +2,11 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
+#include <array>
+#include <utility>
+#include <vector>
+
 #include "protocol/sasl/crypto.h"
 #include "protocol/sasl/oauthbearer.h"
 #include "protocol/sasl/plain.h"
@@ -20,6 +25,7 @@ std::string_view name_of(SaslMechanism mechanism) { return kSaslMechanisms[stati
 
 tl::unexpected<Error> Logins::failed(std::string_view mechanism, std::string_view address, const Error& reason) {
   node_.note_failed_login(mechanism, address, reason.message, context_.clock.steady());
+  if (mechanism == name_of(SaslMechanism::plain) && reason.code == Errc::not_ready) return fail(reason);
   return login_refused(std::string(kLoginFailed));
 }
 
@@ -53,8 +59,56 @@ Result<Login> Logins::by_secret(const Credential& credential) {
   }
   if (credential.user.empty()) return login_refused("no user has this secret");
   if (view.user(credential.user) == nullptr) return login_refused("there is no such user");
-  return login_refused(fmt::format(
-      "user '{}': the secret is wrong. A password from Kafka's tools works only with SCRAM", credential.user));
+  return login_refused(fmt::format("user '{}': the secret is wrong. A password works only with Kafka's SCRAM and PLAIN",
+                                   credential.user));
+}
+
+bool Logins::has_passwords() {
+  const AuthView& view = context_.auth;
+  if (std::exchange(passwords_seen_at_, view.changes()) == view.changes()) return has_passwords_;
+  for (const auto& [name, user] : view.users())
+    for (std::size_t slot = 0; slot < kSecretsAUser; ++slot)
+      if (const Secret* const secret = view.secret(name, slot); secret && secret->sha256.empty())
+        return has_passwords_ = true;
+  return has_passwords_ = false;
+}
+
+/// A name without a password is stretched and counted, too. So the answer does not tell who exists.
+Result<Login> Logins::by_password(const Credential& credential, std::string_view host) {
+  const std::string name(credential.user);
+  const User* const user = context_.auth.user(name);
+  PasswordChecks& checks = node_.passwords();
+  const auto mark_of = [&](std::string stored_key) {
+    return sasl::hmac(sasl::Hash::sha256, node_.key(), stored_key.append(credential.text));
+  };
+  std::array<std::vector<std::string>, 2> stored_keys;
+  for (std::size_t slot = 0; user != nullptr && slot < kSecretsAUser; ++slot) {
+    const Secret* const secret = context_.auth.secret(name, slot);
+    if (secret == nullptr || !secret->sha256.empty() || has_expired(*secret)) continue;
+    for (const std::size_t nth : {kScram256, kScram512})
+      if (secret->scram[nth] &&
+          checks.is_proven(mark_of(stored_keys[nth].emplace_back(secret->scram[nth]->stored_key))))
+        return admit({.user = name});
+  }
+  const SteadyTime now = context_.clock.steady();
+  if (!checks.may_stretch(host, name, now))
+    return fail(Errc::not_ready, "too many passwords were wrong, so this one is not checked; the client has to retry");
+  const bool has_none = stored_keys[kScram256].empty() && stored_keys[kScram512].empty();
+  std::uint32_t iterations = 0;
+  for (const std::size_t nth : {kScram256, kScram512}) {
+    if (stored_keys[nth].empty() && !has_none) continue;
+    const ScramSalt salt = has_none ? ScramSalt{std::string(kMadeUpSaltBytes, 's')} : user->scram[nth];
+    const sasl::Hash hash = nth == kScram256 ? sasl::Hash::sha256 : sasl::Hash::sha512;
+    const std::string made = sasl::scram_keys(hash, credential.text, salt.salt, salt.iterations).stored_key;
+    iterations += salt.iterations;
+    if (std::ranges::none_of(stored_keys[nth], [&](const std::string& key) { return sasl::same_secret(key, made); }))
+      continue;
+    checks.note_proven(mark_of(made));
+    return admit({.user = name});
+  }
+  checks.note_wrong(host, name, iterations, now);
+  if (has_none) return by_secret(credential);  // it has the reason
+  return login_refused(fmt::format("user '{}': the password is wrong", name));
 }
 
 Result<Login> Logins::by_token(const Credential& credential) {
@@ -142,7 +196,10 @@ class Logins::OneMessage final : public SaslExchange {
   Result<Step> take(std::string_view message) override {
     const std::string_view name = name_of(mechanism_);
     const auto by_plain = [&](const sasl::PlainLogin& plain) {
-      return logins_.by_secret({plain.secret, plain.user, name});
+      const Credential credential{plain.secret, plain.user, name};
+      auto found = logins_.by_secret(credential);
+      if (found || !logins_.has_passwords()) return found;
+      return logins_.by_password(credential, Caller{.address = address_}.host());
     };
     const auto by_bearer = [&](const sasl::BearerLogin& bearer) {
       return logins_.by_token({bearer.token, bearer.authzid, name});

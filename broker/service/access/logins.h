@@ -1,11 +1,13 @@
 // Turns a client's proof into a Login, for all protocols.
 //
 // Invariants: the client learns only that its login failed, and the log gets the reason. The log gets a user name only
-// if the user exists, because people type secrets into the wrong field. No login stretches a password.
+// if the user exists, because people type secrets into the wrong field. Only PLAIN stretches a password, within
+// the limits of PasswordChecks. Beyond them, its exchange fails with `not_ready`.
 // Owner: AccessService. Thread safety: its thread.
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "broker/service/access/node_access.h"
@@ -29,9 +31,12 @@ class Logins {
 
   // The errors of these have the reason, for the log.
   Result<Login> by_secret(const Credential& credential);
+  Result<Login> by_password(const Credential& credential, std::string_view host);
   Result<Login> by_token(const Credential& credential);
   /// The last step of every login: the user must exist, and must be enabled.
   Result<Login> admit(Login login);
+  /// Whether any user has a password in place of a generated secret.
+  bool has_passwords();
   bool has_expired(const Secret& secret) const;
   /// Logs the reason, and returns the error for the client.
   tl::unexpected<Error> failed(std::string_view mechanism, std::string_view address, const Error& reason);
@@ -39,6 +44,8 @@ class Logins {
   ServiceContext& context_;
   NodeAccess& node_;
   Tokens& tokens_;
+  std::optional<std::uint64_t> passwords_seen_at_;  ///< the view's count of changes
+  bool has_passwords_ = false;
 };
 
 }  // namespace sluice::broker

@@ -12,6 +12,7 @@
 #include <string>
 
 #include "broker/api/access_api.h"
+#include "broker/service/access/password_checks.h"
 #include "protocol/base/line_budget.h"
 #include "protocol/base/random.h"
 
@@ -33,6 +34,7 @@ class NodeAccess {
   const std::string& token_issuer() const { return token_issuer_; }
   void set_token_issuer(std::string url) { token_issuer_ = std::move(url); }
 
+  PasswordChecks& passwords() { return passwords_; }
   std::shared_ptr<UserBudget> budget_of(const std::string& user);
   void forget_user(std::string_view user);
   /// `user` may be kEveryName.
@@ -79,6 +81,7 @@ class NodeAccess {
   const std::string key_;
   const std::unique_ptr<Random> secure_;
   std::string token_issuer_;
+  PasswordChecks passwords_;
   mutable std::mutex mutex_;
   std::map<std::string, std::shared_ptr<UserBudget>, std::less<>> budgets_;
   Recent<SeenClient> clients_;

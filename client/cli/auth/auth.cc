@@ -65,7 +65,7 @@ Flag auth_yes_flag(bool& into) { return known_as("-y", {"--yes", "", "do not ask
 
 std::optional<AuthTable> open_auth(Session& session) {
   session.administers = true;
-  auto client = connect_as_author(session);
+  auto client = session.connect();
   if (!client) return std::nullopt;
   return AuthTable(std::move(*client), session.timeout());
 }

@@ -5,7 +5,9 @@
 #include <algorithm>
 
 #include "client/cli/base/errors.h"
+#include "client/cli/config/config_text.h"
 #include "protocol/base/saved_text.h"
+#include "protocol/base/utf8.h"
 #include "protocol/native/connection_line.h"
 #include "protocol/sasl/secret.h"
 
@@ -67,6 +69,14 @@ std::string librdkafka_settings(const Handout& handout) {
   if (handout.certificate.offered) text += "ssl.endpoint.identification.algorithm=https\n";
   if (!handout.group.empty()) text += fmt::format("group.id={}\n", handout.group);
   return text;
+}
+
+Result<std::string> foreign_password(std::string_view content) {
+  std::string password = without_byte_order_mark(content);
+  password.erase(password.find_last_not_of("\r\n") + 1);
+  if (password.empty() || password.size() > kMostSecretBytes || !is_printable(password))
+    return invalid_argument(fmt::format("a password is one line of UTF-8 with 1 to {} bytes", kMostSecretBytes));
+  return password;
 }
 
 Result<std::string> foreign_secret(std::string_view content) {

@@ -25,5 +25,7 @@ std::string librdkafka_settings(const Handout& handout);
 
 /// Returns the secret in the content of a file that was made elsewhere. No error quotes it. Errors: invalid_argument.
 Result<std::string> foreign_secret(std::string_view content);
+/// The same for a password. It may be short, and spaces belong to it.
+Result<std::string> foreign_password(std::string_view content);
 
 }  // namespace sluice::cli

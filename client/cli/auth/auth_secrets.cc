@@ -31,7 +31,7 @@ constexpr std::int64_t kMostKeepMs = 366LL * 24 * 3'600'000;
 
 struct SecretOptions {
   std::string name, comment, format = "line", keep = "24h";
-  std::optional<std::string> secret_file, ca_file;
+  std::optional<std::string> secret_file, password_file, ca_file;
   std::vector<std::string> roles;
   RightsFlags rights;
   bool admin = false, dry_run = false, yes = false;
@@ -55,6 +55,13 @@ struct SecretOptions {
              &secret_file,
              {},
              Completes::files},
+            {"--password-file",
+             "FILE",
+             "take an existing password of any length from this file, or from the input with -; only for Kafka's PLAIN "
+             "and SCRAM",
+             &password_file,
+             {},
+             Completes::files},
             auth_dry_run_flag(dry_run)};
   }
 };
@@ -68,22 +75,28 @@ std::string start_of(std::istream& input) {
 
 std::optional<std::string> secret_for(const Session& session, const SecretOptions& given) {
   sasl::SecureRandom random;
-  if (!given.secret_file) return sasl::make_secret(random);
+  const std::optional<std::string>& path = given.password_file ? given.password_file : given.secret_file;
+  if (!path) return sasl::make_secret(random);
   std::ifstream file;
-  if (*given.secret_file != "-") file.open(*given.secret_file, std::ios::binary);
+  if (*path != "-") file.open(*path, std::ios::binary);
+  const auto take = given.password_file ? foreign_password : foreign_secret;
   // The name is not shown, because somebody may have put the secret itself there.
   const Result<std::string> secret =
-      !file ? invalid_argument(std::strerror(errno)) : foreign_secret(start_of(file.is_open() ? file : std::cin));
+      !file ? invalid_argument(std::strerror(errno)) : take(start_of(file.is_open() ? file : std::cin));
   if (secret) return *secret;
-  session.complain("cannot use the file of --secret-file: " + secret.error().message,
-                   "leave the flag out, and this command makes a secret");
+  session.complain(fmt::format("cannot use the file of --{}-file: {}", given.password_file ? "password" : "secret",
+                               secret.error().message),
+                   given.password_file ? "put only the password into the file"
+                                       : "leave the flag out, and this command makes a secret; --password-file takes a "
+                                         "Kafka client's shorter password");
   return std::nullopt;
 }
 
 /// Gives the user the salts that it lacks, and returns the row of a secret with these salts.
-std::string secret_row(broker::User& user, const std::string& secret) {
+std::string secret_row(broker::User& user, const std::string& secret, bool is_password) {
   sasl::SecureRandom random;
-  broker::Secret row{.sha256 = sasl::digest(sasl::Hash::sha256, secret)};
+  // A password could be guessed from a fast hash.
+  broker::Secret row{.sha256 = is_password ? "" : sasl::digest(sasl::Hash::sha256, secret)};
   for (const auto& [nth, hash] :
        {std::pair(broker::kScram256, sasl::Hash::sha256), {broker::kScram512, sasl::Hash::sha512}}) {
     broker::ScramSalt& salt = user.scram[nth];
@@ -202,6 +215,9 @@ using SecretPlan = std::function<Result<AuthWrites>(const AuthRows&, const std::
 /// Makes a secret, writes the rows of `plan`, and prints the secret. `plan` adds the rules that it writes to `rules`.
 int hand_out(Session& session, const SecretOptions& given, const std::string& name, const std::string& attempt,
              const SecretPlan& plan) {
+  if (given.password_file && (given.secret_file || given.ca_file || given.format != "line"))
+    return session.misused("--password-file excludes --secret-file, --format and --ca-file",
+                           "the clients keep their settings; `sluice auth ca` prints the broker's CA");
   const auto secret = secret_for(session, given);
   if (!secret) return kFailed;
   const auto auth = open_auth(session);
@@ -231,6 +247,8 @@ int hand_out(Session& session, const SecretOptions& given, const std::string& na
     return written.error().code == ErrorCode::cancelled ? kFailed : complain_of_auth(session, attempt, written.error());
   for (const std::string& role : given.roles) warn_if_without_rules(session, role, rules);
   if (given.dry_run) return report_change(session, true, fmt::format("'{}' gets a secret", name));
+  if (given.password_file)
+    return report_change(session, false, fmt::format("'{}' has the password, for Kafka's PLAIN and SCRAM", name));
   return print_handout(session, given, *handout);
 }
 
@@ -251,7 +269,7 @@ int add_user(Session& session, const SecretOptions& given) {
       return invalid_argument(
           fmt::format("the user exists; `sluice auth user rotate {}` gives it a new secret", *name));
     broker::User user{.comment = to_utf8(given.comment)};
-    const std::string verifiers = secret_row(user, secret);
+    const std::string verifiers = secret_row(user, secret, given.password_file.has_value());
     AuthWrites writes = {rows.write(broker::user_key(*name), broker::encode_row(user)),
                          rows.write(broker::secret_key(*name, 0), verifiers)};
     for (const std::string& role : roles)
@@ -288,7 +306,7 @@ int rotate_secret(Session& session, const SecretOptions& given) {
             given.yes,
             fmt::format("'{}' still has a valid secret from before its last rotation. End that one?", *name)))
       return Error{ErrorCode::cancelled};
-    const std::string verifiers = secret_row(user, secret);
+    const std::string verifiers = secret_row(user, secret, given.password_file.has_value());
     AuthWrites writes = {rows.write(broker::user_key(*name), broker::encode_row(user)),
                          rows.write(broker::secret_key(*name, old.empty() ? 0 : 1 - old[0].slot), verifiers)};
     if (old.empty()) return writes;
