@@ -1,11 +1,7 @@
 #include "client/cli/config/config.h"
 
 #include <fmt/core.h>
-#include <pwd.h>
-#include <unistd.h>
 
-#include <array>
-#include <cstdlib>
 #include <functional>
 #include <map>
 #include <nlohmann/json.hpp>
@@ -37,17 +33,6 @@ std::optional<std::string> ConfigScope::layer(const Session& session) const {
 
 Flag comment_flag(std::string& into) {
   return known_as("-m,--message", {"--comment", "TEXT", "the reason, for the history", &into});
-}
-
-std::optional<Client> connect_as_author(Session& session, std::string cache_dir) {
-  constexpr std::size_t kMostUserBytes = 64;
-  const char* user = std::getenv("USER");
-  if (const passwd* const entry = ::getpwuid(::geteuid()); (user == nullptr || *user == 0) && entry != nullptr)
-    user = entry->pw_name;
-  std::array<char, 65> host{};
-  if (::gethostname(host.data(), host.size() - 1) != 0) host = {};
-  const std::string name = user != nullptr ? std::string(user).substr(0, kMostUserBytes) : std::to_string(::geteuid());
-  return session.connect(to_utf8(name + "@" + host.data()), std::move(cache_dir));
 }
 
 int complain_of_config(const Session& session, std::string_view attempt, const Error& error) {

@@ -20,8 +20,6 @@ struct ConfigScope {
 };
 Flag comment_flag(std::string& into);
 
-/// Connects as USER@HOST, which the history shows as the author.
-std::optional<Client> connect_as_author(Session& session, std::string cache_dir = {});
 /// Reports an error of a call for configuration. Returns kFailed.
 int complain_of_config(const Session& session, std::string_view attempt, const Error& error);
 
