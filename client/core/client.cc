@@ -65,6 +65,9 @@ Pending<Client> Client::connect_with(ClientOptions options, sluice_detail::Stand
   auto pending = core->pending<Client>();
   // The handle is moved on, so that the program has the last one, and waits for the thread when it lets go of it.
   core->post([on = core.get(), client = make_client(core), done = pending.finisher()]() mutable {
+    on->runtime->warn_with([weak = on->weak_from_this()](const std::string& line) {
+      if (const auto alive = weak.lock(); alive && !alive->cluster.closed()) alive->cluster.log(LogLevel::warn, line);
+    });
     const bool cached = RowCache::has_files(on->options);
     on->cluster.connect(NodeId(0),
                         on->deadline(cached ? std::min(kCachedStart, on->limit({})) : std::chrono::milliseconds()),
@@ -144,7 +147,11 @@ Pending<std::string> Client::token(std::string audience, std::chrono::millisecon
 
 ClientStatistics Client::statistics() const {
   if (!impl_ || impl_->core->runtime->inherited()) return {};
-  if (impl_->core->runtime->here()) return impl_->core->cluster.statistics();
+  if (impl_->core->runtime->here()) {
+    ClientStatistics counts;
+    impl_->core->runtime->with_loop([&] { counts = impl_->core->cluster.statistics(); });
+    return counts;
+  }
   const CallsBack another(nullptr);
   Pending<ClientStatistics> pending;
   impl_->core->post([core = impl_->core, done = pending.finisher()] { done(core->cluster.statistics()); });

@@ -52,7 +52,7 @@ Cluster::Cluster(Runtime& runtime, const ClientOptions& options, const BrokerEnt
 Cluster::~Cluster() { close(); }
 
 void Cluster::log(LogLevel level, const std::string& line) {
-  if (options_.log) return options_.log(level, line);
+  if (log_) return call_program("log", [to = log_, level, line] { to(level, line); });
   standard_error_.write(level, line, runtime_.clock().steady());
 }
 

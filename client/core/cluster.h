@@ -207,6 +207,7 @@ class Cluster final : public Connection::Owner {
   Runtime& runtime_;
   const ClientOptions& options_;
   ClientStatistics statistics_;
+  const Callback<void(LogLevel, std::string_view)> log_ = options_.log;
   StandardErrorLog standard_error_;           ///< used if the program chose no log
   std::vector<std::unique_ptr<Link>> links_;  ///< the bootstrap's first
   std::shared_ptr<BrokerEntry> last_entry_;   ///< of the last connection; nodes that it names get it, too

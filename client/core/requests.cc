@@ -129,7 +129,7 @@ struct Invocation::Impl {
       }
       open->send(FrameKind::reply, on, reply, std::span(&payload, 1));
     };
-    if (core->runtime->here()) return send();
+    if (core->runtime->here()) return core->runtime->with_loop(std::move(send));
     core->post(std::move(send));
   }
 };
@@ -283,7 +283,7 @@ void Responder::Impl::refused(NodeId node, const Error& error) {
                         fmt::format("'{}' is not served any more: {}", options.subject, error.message));
     if (starting_) return started(error);
     abandon();
-    if (on_end) on_end(error);
+    if (on_end) call_program("on_end", [on_end, error] { on_end(error); });
     return;
   }
   if (std::exchange(paused_, true)) return;

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "broker/net/stream.h"
+#include "client/core/callback_queue.h"
 #include "protocol/base/clock.h"
 #include "protocol/base/random.h"
 
@@ -54,8 +55,17 @@ class Runtime {
   virtual void work_off() {}
   /// None in the child of a fork().
   virtual std::weak_ptr<sluice_detail::Driver> driver() { return {}; }
-  /// Whether this is the loop's thread, which has it now.
+  /// Whether this is the loop's thread, or runs a callback for it.
   virtual bool here() const { return CallsBack::now(); }
+  /// Where here(): runs `work`, which uses the loop's objects. A callback may have lent the loop (callback_queue.h).
+  virtual void with_loop(UniqueFunction<void()> work) { work(); }
+  /// On the loop's thread: the client sends heartbeats from now on, so slow callbacks must not stop the loop.
+  virtual void protect_heartbeats() {}
+  /// On the loop's thread: sets the function that reports slow callbacks.
+  virtual void warn_with(CallbackQueue::Warn) {}
+  /// On the loop's thread: calls `readable` while `fd` can be read, until unwatch().
+  virtual void watch(int /*fd*/, UniqueFunction<void()> /*readable*/) {}
+  virtual void unwatch(int /*fd*/) {}
   /// On the loop's thread: so many more things, or less, may come at any time (answers, deliveries, requests).
   virtual void expect(int change) { (void)change; }
   /// On the loop's thread: runs `work` once what came in together is handled.

@@ -32,6 +32,7 @@ void SharedLoop::rouse() {
 
 void SharedLoop::run() {
   const CallsBack here(this);
+  const CallbackQueue::Turning turning(&callbacks_);
   std::unique_lock lock(mutex_);
   while (true) {
     turns_ = Turns::thread;
@@ -44,11 +45,13 @@ void SharedLoop::run() {
     left(false);
     await_turn(lock);
   }
+  callbacks_.end();
   loop_.run();  // what was posted, up to the stop
   loop_.close();
 }
 
 bool SharedLoop::thread_goes_on() {
+  callbacks_.run();
   if (ending_.load(std::memory_order_relaxed)) return false;
   return alone_.load(std::memory_order_relaxed) < kAlone || waiting_.load(std::memory_order_relaxed) != 0 ||
          expected_.load(std::memory_order_relaxed) != 0 || !loop_.at_rest();
@@ -84,7 +87,7 @@ bool SharedLoop::call_later(Callback<void()>& call) {
   {
     const std::lock_guard lock(mutex_);
     if (ending_) return false;
-    queue([call = std::move(call)]() mutable { call(); });
+    queue([call = std::move(call)]() mutable { call_program("then()", std::move(call)); });
   }
   rouse();
   return true;
@@ -116,7 +119,9 @@ void SharedLoop::work_off() noexcept {
   if (!taken(lock)) return;
   {
     const CallsBack here(this);
+    const CallbackQueue::Turning turning(&callbacks_);
     loop_.run_posted();
+    callbacks_.run();
   }
   lock.lock();
   left(true);
@@ -127,8 +132,10 @@ bool SharedLoop::drive(const std::function<bool()>& over) noexcept {
   if (taken(lock)) {
     {
       const CallsBack here(this);
+      const CallbackQueue::Turning turning(&callbacks_);
       int more = 0;  // turns, so that nobody has to be woken for what is left to be done
       loop_.run_while([&] {
+        callbacks_.run();
         if (ending_.load(std::memory_order_relaxed)) return false;
         return !over() || (!loop_.at_rest() && ++more <= kMostTurnsMore);
       });

@@ -23,6 +23,7 @@
 #include <mutex>
 
 #include "broker/net/event_loop.h"
+#include "client/core/callback_queue.h"
 #include "client/core/library_thread.h"
 
 namespace sluice {
@@ -35,6 +36,7 @@ class SharedLoop final : public sluice_detail::Driver {
   explicit SharedLoop(Nanos spin, Nanos leave = kLeave);
 
   broker::EventLoop& loop() { return loop_; }
+  CallbackQueue& callbacks() { return callbacks_; }
   /// The library's thread runs this until end(), and then finishes the work that was posted before. Later work is
   /// destroyed.
   void run();
@@ -70,6 +72,7 @@ class SharedLoop final : public sluice_detail::Driver {
   const unsigned forks_ = forks();
   const Nanos leave_;
   broker::EventLoop loop_;
+  CallbackQueue callbacks_{loop_, this};
   std::atomic<int> expected_{0};
   std::atomic<int> alone_{0};    ///< written under the mutex: callers in a row who waited as the only one
   std::atomic<int> waiting_{0};  ///< written under the mutex: callers without an outcome who have not the loop

@@ -43,6 +43,11 @@ class ThreadRuntime final : public Runtime {
     return loop_;
   }
   bool here() const override { return !inherited() && loop_->here(); }
+  void with_loop(UniqueFunction<void()> work) override { loop_->callbacks().with_loop(std::move(work)); }
+  void protect_heartbeats() override { loop_->callbacks().protect(); }
+  void warn_with(CallbackQueue::Warn warn) override { loop_->callbacks().warn_with(std::move(warn)); }
+  void watch(int fd, UniqueFunction<void()> readable) override { loop_->loop().watch_fd(fd, std::move(readable)); }
+  void unwatch(int fd) override { loop_->loop().unwatch_fd(fd); }
   void expect(int change) override { loop_->expect(change); }
   void defer(UniqueFunction<void()> work) override { loop_->loop().defer(std::move(work)); }
   std::int64_t wall_ms() const override {

@@ -154,8 +154,11 @@ void Config::Impl::take(const ChangedRows& rows, bool follows, bool cached) {
         for (auto [at, last] = watchers.equal_range(name); at != last; ++at) calls.emplace_back(at->second, &change);
   }
   report_refusals();
-  for (const auto& [changed, change] : calls)
-    if (!muted) changed(*change);
+  if (calls.empty()) return;
+  call_program("watch()", [self = shared_from_this(), calls = std::move(calls), changes = std::move(changes)] {
+    for (const auto& [changed, change] : calls)
+      if (!self->muted) changed(*change);
+  });
 }
 
 void Config::Impl::end() {

@@ -36,6 +36,7 @@ void Registration::Impl::start(SteadyTime deadline, Done done) {
   });
   if (core->cluster.closed()) return abandon();
   core->cluster.observe(this);
+  core->runtime->protect_heartbeats();
   ping_later();
   attach();
   // The program may start without a broker.
@@ -233,7 +234,10 @@ void Registration::Impl::take_state(native::pb::InstanceState told) {
   // An operator may have ended the program's own drain.
   if (told == native::pb::UP && stored_ == wishes_) frame_.mutable_instance()->set_state(told);
   const Callback<void(InstanceState)> on_state = options_.on_state;
-  if (state.exchange(state_of(told)) != state_of(told) && started_ && !muted) on_state(state_of(told));
+  if (state.exchange(state_of(told)) != state_of(told) && started_)
+    call_program("on_state", [self = shared_from_this(), on_state, told] {
+      if (!self->muted) on_state(state_of(told));
+    });
 }
 
 // ---- The end ----
@@ -243,7 +247,10 @@ void Registration::Impl::lose(const Error& why) {
   const Callback<void(const Error&)> on_end = options_.on_end;
   const auto self = shared_from_this();
   end(why);
-  if (is_news && on_end) return on_end(why);
+  if (is_news && on_end)
+    return call_program("on_end", [self, on_end, why] {
+      if (!self->muted) on_end(why);
+    });
   if (is_news)
     core->cluster.log(LogLevel::error,
                       fmt::format("the instance '{}' is not registered any more: {}", id, why.message));

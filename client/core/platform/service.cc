@@ -104,12 +104,15 @@ std::vector<InstanceChange> Service::Impl::merge(const ChangedRows& rows) {
 }
 
 void Service::Impl::take(const ChangedRows& rows, bool cached) {
-  const std::vector<InstanceChange> changes = merge(rows);
+  std::vector<InstanceChange> changes = merge(rows);
   stale = cached;
   has_list = true;
-  for (const Changed& changed : std::vector(watchers))
-    for (const InstanceChange& change : changes)
-      if (!muted) changed(change);
+  if (!watchers.empty())
+    call_program("watch()", [self = shared_from_this(), all = watchers, changes = std::move(changes)] {
+      for (const Changed& changed : all)
+        for (const InstanceChange& change : changes)
+          if (!self->muted) changed(change);
+    });
   tell_waiters({});
 }
 
@@ -230,8 +233,10 @@ void Service::watch(Callback<void(const InstanceChange&)> changed) const {
   impl_->core->post([self = impl_->shared_from_this(), changed = std::move(changed)] {
     if (self->ended) return;
     self->watchers.push_back(changed);
-    for (Instance& instance : Service(self).instances())
-      if (!self->muted) changed({std::nullopt, std::move(instance)});
+    call_program("watch()", [self, changed, all = Service(self).instances()]() mutable {
+      for (Instance& instance : all)
+        if (!self->muted) changed({std::nullopt, std::move(instance)});
+    });
   });
 }
 

@@ -8,6 +8,35 @@
 namespace sluice {
 namespace {
 constexpr std::size_t kMostSpare = 64;
+
+using OnDelivery = decltype(ProducerOptions::on_delivery);
+using PublishCalls = decltype(OutgoingBatch::calls);
+
+void call_with_outcome(const OnDelivery& on_delivery, const DeliveryReport& report, const PublishCalls& calls) {
+  if (on_delivery) on_delivery(report);
+  for (const auto& [place, call] : calls) {
+    if (report.error)
+      call(*report.error);
+    else
+      call(Published{report.partition, report.first_offset < 0 ? -1 : report.first_offset + place,
+                     report.append_time_ms, report.memory});
+  }
+}
+
+/// The data of the report is copied only if the callbacks come later. It may take the elements of `calls`.
+void tell_outcome(Producer::Impl& producer, const OnDelivery& on_delivery, DeliveryReport report, PublishCalls& calls) {
+  if (!sluice_detail::queues_callbacks()) return call_with_outcome(on_delivery, report, calls);
+  if (!on_delivery && calls.empty()) return;
+  call_program("a producer's outcome",
+               [owner = producer.shared_from_this(), &on_delivery, report, calls = std::exchange(calls, {}),
+                topic = std::string(report.topic), tags = std::vector(report.tags.begin(), report.tags.end()),
+                error = report.error ? std::optional(*report.error) : std::nullopt]() mutable {
+                 report.topic = topic;
+                 report.tags = tags;
+                 report.error = error ? &*error : nullptr;
+                 call_with_outcome(on_delivery, report, calls);
+               });
+}
 }  // namespace
 
 void Producer::Impl::tell_dropped() {
@@ -114,17 +143,8 @@ void Producer::Impl::report(const Topic& topic, std::int32_t partition, Outgoing
     ended(batch.generation);
   }
   has_room_.notify_all();
-  if (options_.on_delivery)
-    options_.on_delivery(report);
-  else if (error)
-    complain(topic, report.count - batch.calls.size(), *error);
-  for (auto& [place, call] : batch.calls) {
-    if (error)
-      call(*error);
-    else
-      call(Published{partition, report.first_offset < 0 ? -1 : report.first_offset + place, report.append_time_ms,
-                     report.memory});
-  }
+  if (error && !options_.on_delivery) complain(topic, report.count - batch.calls.size(), *error);
+  tell_outcome(*this, options_.on_delivery, report, batch.calls);
 }
 
 void Producer::Impl::fail_unplaced(Topic& topic, const Error& error) {
@@ -152,12 +172,11 @@ void Producer::Impl::fail(const Topic& topic, std::deque<std::unique_ptr<Unplace
     complain(topic, static_cast<std::size_t>(untold), error);
   }
   for (auto& one : held) {
-    if (options_.on_delivery) {
-      DeliveryReport report{
-          .topic = topic.name, .partition = -1, .count = 1, .tags = std::span(&one->tag, 1), .error = &error};
-      options_.on_delivery(report);
-    }
-    if (one->call) one->call(error);
+    PublishCalls calls;
+    if (one->call) calls.emplace_back(0, one->call);
+    tell_outcome(*this, options_.on_delivery,
+                 {.topic = topic.name, .partition = -1, .count = 1, .tags = std::span(&one->tag, 1), .error = &error},
+                 calls);
   }
 }
 

@@ -25,6 +25,10 @@ namespace sluice {
 namespace sluice_detail {
 /// Whether the library makes callbacks on this thread, so that a wait on it would never end.
 bool on_library_thread();
+/// Whether this thread does the work of a client that makes its callbacks later.
+bool queues_callbacks();
+/// Adds `call` to those callbacks.
+void queue_callback(Callback<void()> call);
 /// The error for an outcome that will never exist.
 inline Error no_call() {
   return Error{ErrorCode::invalid_argument,
@@ -244,7 +248,10 @@ class Finisher {
   ~Finisher() {
     if (state_) state_->drop_finisher();
   }
-  void operator()(Result<T> result) const { state_->finish(std::move(result)); }
+  void operator()(Result<T> result) const {
+    if (!queues_callbacks()) return state_->finish(std::move(result));
+    queue_callback([self = *this, result = std::move(result)]() mutable { self.state_->finish(std::move(result)); });
+  }
   /// Returns a function that tells whether somebody may still wait for the outcome.
   auto wanted() const {
     return [waits = std::weak_ptr(state_)] {
