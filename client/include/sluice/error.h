@@ -2,9 +2,11 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 #include <variant>
 
@@ -106,11 +108,113 @@ namespace sluice_detail {
 #define SLUICE_LIFETIMEBOUND
 #endif
 
+template <class T>
+class Result;
+
+namespace sluice_detail {
+/// Calls `function` with the value of a result, or without arguments for a Result<void>.
+template <class R, class F>
+decltype(auto) call_with_value(R&& result, F&& function) {
+  if constexpr (std::is_void_v<typename std::remove_cvref_t<R>::value_type>)
+    return std::invoke(std::forward<F>(function));
+  else if constexpr (std::is_lvalue_reference_v<R>)
+    return std::invoke(std::forward<F>(function), *result);
+  else
+    return std::invoke(std::forward<F>(function), std::move(*result));
+}
+
+/// The members of std::expected that all results have.
+template <class Self>
+class ResultMembers {
+ public:
+  using error_type = Error;
+
+  /// Whether the call succeeded, like operator bool.
+  bool has_value() const { return self().ok(); }
+  /// Returns the error, or `other` if there is none.
+  Error error_or(Error other) const { return has_value() ? std::move(other) : Error(self().error()); }
+  /// Returns the Result of `next(value)`, or this error.
+  template <class F>
+  auto and_then(F&& next) & {
+    return chain(self(), std::forward<F>(next));
+  }
+  template <class F>
+  auto and_then(F&& next) const& {
+    return chain(self(), std::forward<F>(next));
+  }
+  template <class F>
+  auto and_then(F&& next) && {
+    return chain(std::move(self()), std::forward<F>(next));
+  }
+  /// Returns a Result with `change(value)`, or with this error.
+  template <class F>
+  auto transform(F&& change) & {
+    return map(self(), std::forward<F>(change));
+  }
+  template <class F>
+  auto transform(F&& change) const& {
+    return map(self(), std::forward<F>(change));
+  }
+  template <class F>
+  auto transform(F&& change) && {
+    return map(std::move(self()), std::forward<F>(change));
+  }
+  /// Returns this value, or the Result of `recover(error)`.
+  template <class F>
+  Self or_else(F&& recover) const& {
+    return Self(self()).or_else(std::forward<F>(recover));
+  }
+  template <class F>
+  Self or_else(F&& recover) && {
+    if (has_value()) return std::move(self());
+    return std::invoke(std::forward<F>(recover), self().error());
+  }
+  /// Returns this value, or the Error that `change(error)` returns.
+  template <class F>
+  Self transform_error(F&& change) const& {
+    return or_else(std::forward<F>(change));
+  }
+  template <class F>
+  Self transform_error(F&& change) && {
+    return std::move(*this).or_else(std::forward<F>(change));
+  }
+  /// Exchanges two results.
+  void swap(Self& other) noexcept(std::is_nothrow_swappable_v<Self>) { std::swap(self(), other); }
+
+ private:
+  friend Self;
+  ResultMembers() = default;
+  Self& self() { return static_cast<Self&>(*this); }
+  const Self& self() const { return static_cast<const Self&>(*this); }
+  template <class R, class F>
+  static auto chain(R&& result, F&& next) {
+    using Next = std::remove_cvref_t<decltype(call_with_value(std::forward<R>(result), std::forward<F>(next)))>;
+    if (!result) return Next(result.error());
+    return Next(call_with_value(std::forward<R>(result), std::forward<F>(next)));
+  }
+  template <class R, class F>
+  static auto map(R&& result, F&& change) {
+    using Value = std::remove_cvref_t<decltype(call_with_value(std::forward<R>(result), std::forward<F>(change)))>;
+    if (!result) return Result<Value>(result.error());
+    if constexpr (std::is_void_v<Value>) {
+      call_with_value(std::forward<R>(result), std::forward<F>(change));
+      return Result<Value>();
+    } else {
+      return Result<Value>(call_with_value(std::forward<R>(result), std::forward<F>(change)));
+    }
+  }
+};
+}  // namespace sluice_detail
+
 /// A value or an Error. `if (result) use(*result); else report(result.error());` If a program takes
 /// the value without a check and there is only an error, the program ends with that error's text.
+/// It has the members of std::expected, such as value_or(), and_then(), transform() and or_else().
 template <class T>
-class [[nodiscard]] Result {
+class [[nodiscard]] Result : public sluice_detail::ResultMembers<Result<T>> {
  public:
+  /// The type of the value.
+  using value_type = T;
+
   Result(T value) : state_(std::in_place_index<0>, std::move(value)) {}
   Result(Error error) : state_(std::in_place_index<1>, std::move(error)) {}
 
@@ -124,6 +228,33 @@ class [[nodiscard]] Result {
   T operator*() && { return std::move(*held()); }
   T* operator->() SLUICE_LIFETIMEBOUND { return held(); }
   const T* operator->() const SLUICE_LIFETIMEBOUND { return held(); }
+  /// The value, like operator*. It ends the program where std::expected throws.
+  T& value() & { return *held(); }
+  /// See above.
+  const T& value() const& { return *held(); }
+  /// See above.
+  T value() && { return std::move(*held()); }
+  /// Returns the value, or `other` if there is an error.
+  template <class U = T>
+  T value_or(U&& other) const& {
+    return ok() ? *held() : static_cast<T>(std::forward<U>(other));
+  }
+  /// See above.
+  template <class U = T>
+  T value_or(U&& other) && {
+    return ok() ? std::move(*held()) : static_cast<T>(std::forward<U>(other));
+  }
+  /// Replaces the value or the error with a new value.
+  template <class... Args>
+  T& emplace(Args&&... args) {
+    return state_.template emplace<0>(std::forward<Args>(args)...);
+  }
+  /// Whether there is a value, and it equals `other`.
+  bool operator==(const T& other) const
+    requires requires { other == other; }
+  {
+    return ok() && *held() == other;
+  }
   /// The error. Use it only if there is no value.
   const Error& error() const {
     if (const Error* error = std::get_if<1>(&state_)) return *error;
@@ -142,14 +273,23 @@ class [[nodiscard]] Result {
 
 /// Success, or an Error.
 template <>
-class [[nodiscard]] Result<void> {
+class [[nodiscard]] Result<void> : public sluice_detail::ResultMembers<Result<void>> {
  public:
+  /// There is no value.
+  using value_type = void;
+
   Result() = default;
   Result(Error error) : error_(std::move(error)) {}
 
   explicit operator bool() const { return !error_; }
   /// Whether the call succeeded, like operator bool.
   bool ok() const { return !error_; }
+  /// Ends the program with the error's text if the call failed.
+  void value() const {
+    if (error_) sluice_detail::end_program(&*error_);
+  }
+  /// Replaces an error with success.
+  void emplace() { error_.reset(); }
   /// The error. Use it only if the call failed.
   const Error& error() const {
     if (error_) return *error_;
