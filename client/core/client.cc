@@ -8,6 +8,7 @@
 #include "client/core/platform/table_read.h"
 #include "client/core/producer/producer.h"
 #include "client/core/requests.h"
+#include "client/core/stop_signals.h"
 #include "client/core/subscriber/subscriber.h"
 #include "protocol/base/utf8.h"
 
@@ -21,6 +22,33 @@ std::shared_ptr<Core> core_for(ClientOptions options, const BrokerEntries& broke
   for (auto* time : {&options.connect_timeout, &options.reconnect_least, &options.reconnect_most})
     *time = std::min(*time, kLongest);
   return std::make_shared<Core>(std::move(options), brokers, std::move(runtime));
+}
+
+void stop_subscribers(Core& core) {
+  std::vector<std::shared_ptr<Subscriber::Impl>> subscribers;
+  {
+    const std::lock_guard lock(core.mutex);
+    core.stopped = true;
+    subscribers = core.subscribers;
+  }
+  for (const auto& subscriber : subscribers) subscriber->poller().halt();
+  core.run_ends.notify_all();
+}
+
+/// Waits until handlers and loops have finished their present records. A tenth of the time remains for the commits.
+void finish_records(Core& core, const std::vector<std::shared_ptr<Subscriber::Impl>>& subscribers,
+                    std::chrono::milliseconds timeout) {
+  std::vector<Pending<void>> working;
+  for (const auto& subscriber : subscribers) {
+    if (!subscriber->works_apart()) continue;
+    subscriber->poller().halt();
+    subscriber->poller().excuse_this_thread();
+    core.post([subscriber, timeout, done = working.emplace_back().finisher()] {
+      subscriber->poller().when_idle(timeout - timeout / 10, done);
+    });
+  }
+  for (const auto& pending : working)
+    if (const auto idle = pending.get(); !idle) core.fail_run(idle.error());
 }
 }  // namespace
 
@@ -159,6 +187,46 @@ ClientStatistics Client::statistics() const {
   return counts ? *counts : ClientStatistics{};
 }
 
+Result<void> Client::stop_on_signals() const {
+  if (!impl_) return kNoClient;
+  if (impl_->core->runtime->inherited()) return inherited_error();
+  auto signals = StopSignals::install();
+  if (!signals) return signals.error();
+  impl_->core->post([core = impl_->core.get(), signals = *signals] {
+    if (core->signals || core->cluster.closed()) return;
+    core->signals = signals;
+    core->runtime->watch(StopSignals::fd(), [core] {  // until close()
+      core->runtime->unwatch(StopSignals::fd());
+      stop_subscribers(*core);
+    });
+  });
+  return {};
+}
+
+void Client::stop() const {
+  if (impl_ && !impl_->core->runtime->inherited()) stop_subscribers(*impl_->core);
+}
+
+bool Client::stopped() const {
+  if (!impl_ || impl_->core->runtime->inherited()) return true;
+  const std::lock_guard lock(impl_->core->mutex);
+  return impl_->core->stopped || impl_->core->closing;
+}
+
+Result<void> Client::run(std::chrono::milliseconds timeout) const {
+  if (impl_ && impl_->core->runtime->here()) return sluice_detail::would_deadlock();
+  if (auto installed = stop_on_signals(); !installed) return installed;
+  Core& core = *impl_->core;
+  std::unique_lock lock(core.mutex);
+  core.run_ends.wait(lock, [&] { return core.stopped || core.run_failure; });
+  lock.unlock();
+  const CloseReport left = close(timeout);
+  lock.lock();
+  if (core.run_failure) return *core.run_failure;
+  if (left.undelivered == 0) return {};
+  return make_error(ErrorCode::timed_out, fmt::format("{} messages were not delivered", left.undelivered));
+}
+
 CloseReport Client::close(std::chrono::milliseconds timeout) const {
   return impl_ ? impl_->close(timeout) : CloseReport{};
 }
@@ -198,6 +266,8 @@ CloseReport Client::Impl::close(std::chrono::milliseconds timeout) {
   if (!here) {
     another.emplace(nullptr);
     const auto deadline = std::chrono::steady_clock::now() + std::min(timeout, kLongest);
+    finish_records(*core, subscribers, std::min(timeout, kLongest));
+    timeout = std::chrono::duration_cast<std::chrono::milliseconds>(deadline - std::chrono::steady_clock::now());
     std::vector<Pending<void>> leaving;
     leaving.reserve(registrations.size());
     for (const auto& registration : registrations)
@@ -222,10 +292,12 @@ CloseReport Client::Impl::close(std::chrono::milliseconds timeout) {
     for (auto& subscriber : subscribers) {
       if (!subscriber->is_member()) continue;
       core->post([subscriber, timeout, done = leaving.emplace_back().finisher()] {
-        subscriber->close([done] { done(Result<void>()); }, std::max(timeout, std::chrono::milliseconds(1)));
+        subscriber->close([subscriber, done] { done(subscriber->last_commit()); },
+                          std::max(timeout, std::chrono::milliseconds(1)));
       });
     }
-    for (auto& pending : leaving) (void)pending.get();
+    for (auto& pending : leaving)
+      if (const auto left = pending.get(); !left) core->fail_run(left.error());
   }
   Pending<void> over;
   core->post([core = core, producers, subscribers, responders, registrations, done = over.finisher()] {
@@ -236,6 +308,9 @@ CloseReport Client::Impl::close(std::chrono::milliseconds timeout) {
     for (const auto& read : std::vector(core->reads))
       read->fail(make_error(ErrorCode::closed, "the client was closed"));
     core->cluster.close();
+    core->ended = true;
+    if (std::exchange(core->signals, nullptr)) core->runtime->unwatch(StopSignals::fd());
+    stop_subscribers(*core);  // ends run()
     done(Result<void>());
   });
   if (!here) (void)over.get();

@@ -142,7 +142,10 @@ void Cluster::admit(Connection& connection) {
     const std::string& told = connection.welcome().principal();
     principal_ = told.empty() ? kAnonymousPrincipal : std::string_view(told);
   }
-  log(LogLevel::info, fmt::format("connected to node {} at {}", connection.node().value, connection.peer()));
+  // The end of an outage has the level of its warning.
+  const bool again = lost_nodes_.erase(connection.node()) != 0 || lost_one_;
+  log(again ? LogLevel::warn : LogLevel::info,
+      fmt::format("connected to node {} at {}{}", connection.node().value, connection.peer(), again ? " again" : ""));
   take_nodes(connection.welcome().nodes());
   // Others wait about as long as this client would before they try to connect again.
   if (std::exchange(lost_one_, false)) back_until_ = runtime_.clock().steady() + Nanos(options_.reconnect_most);
@@ -210,6 +213,7 @@ void Cluster::lost(Connection& connection, Error why) {
   if (greeted(connection, &why)) return;
   ++statistics_.disconnects;
   lost_one_ = true;
+  lost_nodes_.insert(connection.node());
   last_error_ = why;
   log(LogLevel::warn, fmt::format("{}", why.message));
   if (watching_ == &connection) watching_ = nullptr;

@@ -237,9 +237,10 @@ class Cluster final : public Connection::Owner {
   std::weak_ptr<Connection> layout_source_;  ///< was asked last
   std::uint64_t layout_round_ = 0;           ///< answers of earlier rounds are ignored
   std::uint64_t looks_ = 0;
-  bool lost_one_ = false;     ///< a connection, and none came since
-  SteadyTime back_until_{0};  ///< others that lost theirs at the same time may not be back before
-  bool others_next_ = false;  ///< the next question is for topics that are not to be made
+  std::set<NodeId> lost_nodes_;  ///< the log has warned of these
+  bool lost_one_ = false;        ///< a connection, and none came since
+  SteadyTime back_until_{0};     ///< others that lost theirs at the same time may not be back before
+  bool others_next_ = false;     ///< the next question is for topics that are not to be made
   bool asking_layout_ = false, layout_stale_ = false, closed_ = false, telling_ = false;
   Connection* watching_ = nullptr;
   std::shared_ptr<int> alive_ = std::make_shared<int>(0);

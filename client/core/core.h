@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <condition_variable>
 #include <map>
 #include <mutex>
 
@@ -35,6 +36,7 @@ struct RequestsTaken {
   }
 };
 
+class StopSignals;
 class TableRead;
 
 struct Core : std::enable_shared_from_this<Core> {
@@ -63,6 +65,18 @@ struct Core : std::enable_shared_from_this<Core> {
   void post(Work work) {
     runtime->post([self = shared_from_this(), work = std::move(work)]() mutable { work(); });
   }
+  /// Logs a line from every thread.
+  void log(LogLevel level, std::string line) {
+    post([this, level, line = std::move(line)] {
+      if (!cluster.closed()) cluster.log(level, line);
+    });
+  }
+  /// From every thread: Client::run() is to end with this error, unless it has an earlier one.
+  void fail_run(const Error& why) {
+    const std::lock_guard lock(mutex);
+    if (!run_failure) run_failure = why;
+    run_ends.notify_all();
+  }
 
   const ClientOptions options;
   const std::shared_ptr<Runtime> runtime;
@@ -70,9 +84,11 @@ struct Core : std::enable_shared_from_this<Core> {
   Tokens tokens{*runtime, cluster};               ///< likewise
   RequestsTaken requests;                         ///< likewise
   std::vector<std::shared_ptr<TableRead>> reads;  ///< likewise
+  std::shared_ptr<StopSignals> signals;           ///< likewise
   std::weak_ptr<Handles> handles;                 ///< set before there are handles
   /// The marks of the values that each Config refuses (protocol/base/refusal_mark.h). The loop's thread.
   std::map<const void*, std::vector<std::string>> refused_settings;
+  std::atomic<bool> ended{false};  ///< close() has ended the connections
 
   std::mutex mutex;
   std::vector<std::shared_ptr<Producer::Impl>> producers;                            ///< guarded by mutex
@@ -80,6 +96,9 @@ struct Core : std::enable_shared_from_this<Core> {
   std::vector<std::shared_ptr<Responder::Impl>> responders;                          ///< likewise
   std::vector<std::shared_ptr<sluice_discovery::Registration::Impl>> registrations;  ///< likewise
   bool closing = false;                                                              ///< likewise
+  bool stopped = false;                                                              ///< likewise
+  std::optional<Error> run_failure;                                                  ///< likewise
+  std::condition_variable run_ends;
 
   template <class T>
   static std::shared_ptr<T> drop(std::vector<std::shared_ptr<T>>& from, const T* what) {

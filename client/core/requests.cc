@@ -17,7 +17,9 @@ namespace {
 constexpr Nanos kOtherNodesWithin = std::chrono::seconds(1);
 constexpr Nanos kOfferAgain = std::chrono::milliseconds(200);
 constexpr Nanos kLeastAskPause = std::chrono::milliseconds(20), kMostAskPause = std::chrono::milliseconds(250);
-constexpr std::int32_t kNotAnswered = 500;
+constexpr std::int32_t kNotAnswered = 500, kOverloaded = 503;
+/// Nodes send new requests in place of those that timed out. So many of these may wait for a handler that hangs.
+constexpr std::uint64_t kMostLateRequests = 1'024;
 constexpr NoHandle kNoResponder{"Responder", "Client::serve()"};
 
 template <class Fields>
@@ -183,6 +185,8 @@ Pending<Responder> start_responder(const std::shared_ptr<Core>& core, ServeOptio
     if (cancelled) responder->close().forget();
   });
   auto responder = std::make_shared<Responder::Impl>(core, std::move(options), std::move(handler));
+  if (auto started = responder->workers.start(responder->options.workers, responder->options.executor); !started)
+    return core->refuse<Responder>(started.error());
   {
     const std::lock_guard lock(core->mutex);
     core->responders.push_back(responder);
@@ -282,6 +286,7 @@ void Responder::Impl::refused(NodeId node, const Error& error) {
       core->cluster.log(LogLevel::error,
                         fmt::format("'{}' is not served any more: {}", options.subject, error.message));
     if (starting_) return started(error);
+    if (!on_end && !closed_) core->fail_run(error);
     abandon();
     if (on_end) call_program("on_end", [on_end, error] { on_end(error); });
     return;
@@ -316,7 +321,36 @@ void Responder::Impl::invoke(const Offer& at, const Frame& frame) {
     }
     ++in_flight_;
   }
-  handler(Invocation(std::move(impl)));
+  dispatch(std::move(impl));
+}
+
+void Responder::Impl::dispatch(std::shared_ptr<Invocation::Impl> request) {
+  if (dispatched_ >= options.max_in_flight + kMostLateRequests)
+    return Invocation(std::move(request)).fail(kOverloaded, "the service's handler does not keep up with its requests");
+  ++dispatched_;
+  if (workers.apart()) ++core->requests.count;  // close() waits until the handler has returned
+  const bool waits = workers.apart() || sluice_detail::queues_callbacks();
+  workers.submit("a service's handler", [self = shared_from_this(), request = std::move(request),
+                                         at = waits ? core->runtime->any_steady() : SteadyTime(0)] {
+    --self->dispatched_;
+    self->handle(request, at);
+    if (self->workers.apart()) self->core->post([on = self->core.get()] { on->requests.answered(); });
+  });
+}
+
+/// On the handler's thread. `queued_at` is 0 if the request has not waited.
+void Responder::Impl::handle(const std::shared_ptr<Invocation::Impl>& request, SteadyTime queued_at) {
+  if (queued_at != SteadyTime(0)) {
+    request->left -= std::chrono::duration_cast<Millis>(core->runtime->any_steady() - queued_at);
+    if (request->left.count() < 0 || core->ended)
+      return Invocation(request).fail(kOverloaded, "the service had no time for the request");
+  }
+  if (!workers.apart()) return handler(Invocation(request));
+  try {
+    handler(Invocation(request));
+  } catch (...) {
+    core->log(LogLevel::warn, fmt::format("the handler of '{}' has failed: {}", options.subject, exception_text()));
+  }
 }
 
 /// The nodes have given these requests up, and may send others in their place.
@@ -336,7 +370,7 @@ void Responder::Impl::answered() {
   auto next = std::move(waiting_.front());
   waiting_.pop_front();
   next->left = std::chrono::duration_cast<Millis>(next->deadline - core->runtime->clock().steady());
-  handler(Invocation(std::move(next)));
+  dispatch(std::move(next));
 }
 
 void Responder::Impl::close(UniqueFunction<void(Result<void>)> done) {

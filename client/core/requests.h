@@ -5,6 +5,7 @@
 #pragma once
 
 #include "client/core/core.h"
+#include "client/core/workers.h"
 
 namespace sluice {
 
@@ -33,6 +34,7 @@ struct Responder::Impl final : ClusterObserver, std::enable_shared_from_this<Res
   const std::shared_ptr<Core> core;
   const ServeOptions options;
   const Handler handler;
+  Workers workers;
 
  private:
   struct Offer {
@@ -44,6 +46,8 @@ struct Responder::Impl final : ClusterObserver, std::enable_shared_from_this<Res
   void take(NodeId node, const native::Frame& frame);
   void refused(NodeId node, const Error& error);
   void invoke(const Offer& at, const native::Frame& frame);
+  void dispatch(std::shared_ptr<Invocation::Impl> request);
+  void handle(const std::shared_ptr<Invocation::Impl>& request, SteadyTime queued_at);
   void forget_late();
   void withdraw(NodeId node);
   void started(Result<void> outcome);
@@ -51,8 +55,9 @@ struct Responder::Impl final : ClusterObserver, std::enable_shared_from_this<Res
 
   std::map<NodeId, Offer> offers_;
   std::deque<std::shared_ptr<Invocation::Impl>> waiting_;
-  std::uint32_t in_flight_ = 0;  ///< only in a cluster
-  bool paused_ = false;          ///< after a refusal
+  std::uint32_t in_flight_ = 0;               ///< only in a cluster
+  std::atomic<std::uint32_t> dispatched_{0};  ///< requests whose handler has not begun
+  bool paused_ = false;                       ///< after a refusal
   UniqueFunction<void(Result<void>)> starting_;
   std::vector<UniqueFunction<void(Result<void>)>> closing_;  ///< told once nothing more comes
   Clock::TimerId timer_ = 0;

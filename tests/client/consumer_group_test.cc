@@ -2,61 +2,11 @@
 #include <set>
 #include <stdexcept>
 
-#include "tests/client/client_fixture.h"
 #include "tests/client/cutting_proxy.h"
+#include "tests/client/group_fixture.h"
 
 namespace sluice::client {
 namespace {
-
-using namespace std::chrono_literals;
-
-class ConsumerGroupTest : public ClientTest {
- protected:
-  ConsumerGroupTest() { need(client_.admin().create_topic({.name = "orders", .partitions = 4}).get()); }
-
-  void publish(int from, int to, std::optional<std::int32_t> partition = {}) {
-    Producer producer = client_.producer({.linger = 60s});  // one batch for each partition, however the threads run
-    for (int i = from; i < to; ++i)
-      need(producer.send("orders", {.value = std::to_string(i), .partition = partition ? *partition : i % 4}));
-    need(producer.flush().get());
-  }
-  static Subscriber join(const Client& client, SubscribeOptions options = {}) {
-    options.topics = {"orders"};
-    options.group = "billing";
-    options.from = Position::start();
-    return need(client.subscribe(std::move(options)).get());
-  }
-  static std::multiset<int> process(std::vector<Subscriber> members, std::size_t count) {
-    std::multiset<int> done;
-    const auto poll = [&] {
-      for (Subscriber& member : members)
-        for (const Record& record : need(member.poll(1ms))) done.insert(std::stoi(std::string(*record.value)));
-    };
-    const auto limit = std::chrono::steady_clock::now() + 60s;
-    while (done.size() < count && std::chrono::steady_clock::now() < limit) poll();
-    for (int i = 0; i < 20; ++i) poll();
-    return done;
-  }
-  static std::multiset<int> numbers(int from, int to) {
-    std::multiset<int> all;
-    for (int i = from; i < to; ++i) all.insert(i);
-    return all;
-  }
-  GroupDescription group() const { return need(client_.admin().describe_group("billing").get()); }
-  std::int64_t lag() const {
-    std::int64_t lag = 0;
-    for (const GroupPartition& partition : group().partitions) lag += partition.lag();
-    return lag;
-  }
-  /// Polls until a batch with records comes.
-  static Batch next(const Subscriber& member) {
-    const auto limit = std::chrono::steady_clock::now() + 30s;
-    while (std::chrono::steady_clock::now() < limit)
-      if (Batch batch = need(member.poll(1s)); !batch.empty()) return batch;
-    ADD_FAILURE() << "no record came";
-    return {};
-  }
-};
 
 TEST_F(ConsumerGroupTest, GoesOnBehindWhatWasProcessed) {
   publish(0, 100);

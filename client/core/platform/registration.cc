@@ -127,6 +127,7 @@ void Registration::Impl::detach() {
 
 void Registration::Impl::attach_later(const Error& why) {
   core->cluster.log(LogLevel::warn, fmt::format("the instance '{}' registers again: {}", id, why.message));
+  warned_ = true;
   detach();
   again_timer_ = core->runtime->clock().call_after(kRegisterAgain, [self = shared_from_this()] {
     self->again_timer_ = 0;
@@ -199,6 +200,8 @@ void Registration::Impl::take(const native::Frame& frame) {
       key = told.key();
     }
     asking_ = false;
+    if (std::exchange(warned_, false))
+      core->cluster.log(LogLevel::warn, fmt::format("the instance '{}' is registered again", id));
     take_state(told.state());
     stored(stored_ = sent_);
     send_next();

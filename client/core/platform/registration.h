@@ -71,4 +71,5 @@ struct sluice_discovery::Registration::Impl final : sluice::ClusterObserver, std
   std::vector<Done> closers_;
   sluice::Clock::TimerId ping_timer_ = 0, again_timer_ = 0, close_timer_ = 0;
   bool asking_ = false, leaving_ = false, started_ = false, ended_ = false;
+  bool warned_ = false;  ///< the log says that the instance is not registered
 };

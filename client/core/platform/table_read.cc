@@ -54,6 +54,7 @@ bool TableRead::start_from_cache() {
   has_rows_ = true;
   if (deadline_ != 0) core_->runtime->clock().cancel(std::exchange(deadline_, 0));
   core_->cluster.log(LogLevel::warn, fmt::format("the broker does not answer, so the {} come from the cache", what()));
+  warned_ = true;
   if (!question_.follow) end();
   events_.synced(*rows, true);
   return true;
@@ -119,6 +120,7 @@ void TableRead::take_error(const Error& error) {
   drop_connection();
   if ((!has_rows_ && !error.retriable) || error.code == ErrorCode::unauthorized) return fail(error);
   core_->cluster.log(LogLevel::warn, fmt::format("the {} can't be read at the moment: {}", what(), error.message));
+  warned_ = true;
   events_.interrupted();
   again_ = core_->runtime->clock().call_after(kReadAgain, [this] {
     again_ = 0;
@@ -137,6 +139,8 @@ void TableRead::take_page(const native::Frame& frame) {
   ChangedRows changed = std::exchange(changed_, {});
   changed.revision = page.revision();
   has_rows_ = true;
+  if (std::exchange(warned_, false))
+    core_->cluster.log(LogLevel::warn, fmt::format("the {} come from the broker again", what()));
   if (cache_) cache_->take(changed);
   if (!question_.follow) {
     drop_connection();  // the node has ended the read

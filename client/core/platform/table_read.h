@@ -63,6 +63,7 @@ class TableRead final : public ClusterObserver, public std::enable_shared_from_t
   ChangedRows changed_;
   Clock::TimerId deadline_ = 0, again_ = 0;
   bool has_rows_ = false, ended_ = false;
+  bool warned_ = false;  ///< the log says that the rows are outdated
 };
 
 }  // namespace sluice

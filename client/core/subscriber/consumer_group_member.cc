@@ -4,6 +4,7 @@
 #include <fmt/core.h>
 
 #include "client/core/positions.h"
+#include "protocol/base/topic_pattern.h"
 #include "protocol/native/groups.pb.h"
 #include "protocol/native/topics.pb.h"
 #include "protocol/native/values.h"
@@ -26,10 +27,32 @@ constexpr std::chrono::milliseconds kHoldSlack{5'000};
 }  // namespace
 
 void ConsumerGroupMember::join() {
+  core_.runtime->protect_heartbeats();
   id_ = fmt::format("{}-{:016x}{:016x}", core_.options.name, core_.runtime->random().next(),
                     core_.runtime->random().next());
   beat();
   commit_later();
+}
+
+/// A member waits for its topics, so a typing error would go unnoticed.
+void ConsumerGroupMember::warn_of_missing_topics() {
+  auto question = std::make_shared<pb::Layout>();
+  for (const std::string& topic : options_.topics)
+    if (TopicPattern::parse(topic)->is_literal()) question->add_names(topic);
+  if (question->names_size() == 0) return;
+  core_.cluster.ask(
+      FrameKind::layout, question, true, core_.deadline({}),
+      [self = shared_from_this(), question](const Result<Frame>& answer) {
+        pb::LayoutReply reply;
+        if (self->has_left() || !answer || !parse_header(*answer, reply)) return;
+        std::set<std::string> missing(question->names().begin(), question->names().end());
+        for (const auto& topic : reply.topics()) missing.erase(topic.name());
+        for (const std::string& topic : missing)
+          self->core_.cluster.log(
+              LogLevel::warn,
+              fmt::format("group '{}' waits for the topic '{}', which does not exist; check its name, or create it",
+                          self->options_.group, topic));
+      });
 }
 
 // ---- Heartbeats ----
@@ -79,13 +102,17 @@ void ConsumerGroupMember::beat() {
       [self = shared_from_this()](Result<Frame> answer) { self->beaten(std::move(answer)); });
 }
 
-/// Whether records have waited for max_hold, and the application has not asked for any.
+/// Whether records have waited for max_hold, and the application has finished none.
 bool ConsumerGroupMember::stalled() {
   const SteadyTime now = core_.runtime->clock().steady();
   const MutexLock lock(inbox_.mutex);
-  const bool asks = std::exchange(polled_, false) || owner_.is_waited_for() || options_.on_batch;
+  const bool asks = std::exchange(polled_, false) || owner_.is_waited_for();
+  const auto waits = [](const Inbox::Lane& lane) REQUIRES(&Inbox::mutex) {
+    return lane.part->is_ready() && !(lane.opened.empty() && lane.queued.empty());
+  };
   if (asks) resigned_ = false;
-  if (asks || resigned_ || !owner_.has_ready()) {
+  if (asks || resigned_ ||
+      (std::ranges::none_of(inbox_.lanes, waits) && std::ranges::none_of(inbox_.held, &Inbox::Held::by_record))) {
     unpolled_since_.reset();
     return resigned_;
   }
@@ -96,9 +123,9 @@ bool ConsumerGroupMember::stalled() {
 /// Leaves the group until the application polls again, so that other members do the work.
 void ConsumerGroupMember::resign() {
   if (std::exchange(resigned_, true)) return beat_after(kBeatAgain);
-  lose_partitions(
-      make_error(ErrorCode::timed_out,
-                 "records have waited for max_hold without a poll(): the member leaves the group until the next one"));
+  lose_partitions(make_error(
+      ErrorCode::timed_out,
+      "the program has finished no record for max_hold: the member leaves the group until it asks for records"));
   beating_ = true;
   tell_leaving(kLeaves, [self = shared_from_this()] {
     self->beating_ = false;
@@ -124,7 +151,10 @@ void ConsumerGroupMember::beaten(Result<Frame> answer) {
   pb::GroupBeaten told;
   if (auto parsed = parse_header(*answer, told); !parsed) return owner_.end(to_public(parsed.error()));
   epoch_ = told.epoch();
-  if (!topics_revision_) topics_revision_ = told.topics_revision();
+  if (!topics_revision_) {
+    topics_revision_ = told.topics_revision();
+    warn_of_missing_topics();
+  }
   if (told.assigned()) assigned(told);
   if (choosing_.empty()) owner_.started({});
   if (std::exchange(beat_again_, false)) return beat();
@@ -229,23 +259,20 @@ void ConsumerGroupMember::begin_leaving(Part& part) {
     // The other member gets the queued records, because nobody polled them.
     const MutexLock lock(inbox_.mutex);
     part.leave_by = core_.runtime->clock().steady() + Nanos(core_.limit(options_.max_hold));
-    std::uint64_t records = 0, bytes = 0;
-    std::erase_if(inbox_.queue, [&](const Delivered& one) {
-      if (one.part.get() != &part) return false;
-      records += one.records;
-      bytes += one.size_bytes();
-      return true;
-    });
-    inbox_.out_records -= records;
-    inbox_.out_bytes -= bytes;
+    part.interrupt();
+    if (part.lane != nullptr)
+      for (const Delivered& one : std::exchange(part.lane->queued, {})) inbox_.owe(one.records, one.size_bytes());
   }
   if (options_.commit_every.count() == 0) {
     owner_.notice({.kind = SubscriptionNotice::Kind::leaving, .partition = part.name, .why = {}});
     // Behind a commit() that the notice has led to.
-    core_.post([self = shared_from_this(), leaving = inbox_.parts().at({part.name.topic, part.name.partition})] {
-      leaving->may_go = true;
-      self->leave_partitions();
-    });
+    call_program("on_notice",
+                 [self = shared_from_this(), leaving = inbox_.parts().at({part.name.topic, part.name.partition})] {
+                   self->core_.post([self, leaving] {
+                     leaving->may_go = true;
+                     self->leave_partitions();
+                   });
+                 });
   }
   leave_partitions_at(without_lock(part.leave_by));
   owner_.reopen(Nanos(0));  // without this partition
@@ -310,7 +337,7 @@ void ConsumerGroupMember::lose_partitions(const Error& why) {
     const MutexLock lock(inbox_.mutex);
     lost.swap(inbox_.by_name);
     for (auto& [name, part] : lost) {
-      missed_ |= options_.commit_every.count() == 0 && part->taken != part->committed;
+      missed_ |= options_.commit_every.count() == 0 && part->first_unpolled(part->taken) != part->committed;
       part->forget_held();
       part->lost = true;
     }
@@ -338,6 +365,7 @@ void ConsumerGroupMember::leave_group() {
   {
     const MutexLock lock(inbox_.mutex);
     if (std::exchange(left_, true)) return;
+    for (Inbox::Held* const held : inbox_.held) held->interrupt();
   }
   for (Clock::TimerId* const timer : {&beat_timer_, &commit_timer_})
     if (*timer != 0) core_.runtime->clock().cancel(std::exchange(*timer, 0));

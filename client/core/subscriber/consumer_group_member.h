@@ -1,14 +1,16 @@
 // A subscriber as a member of a consumer group.
 //
 // The node assigns partitions in its answers to heartbeats. The subscriber reads them from the group's position on. The
-// position that it commits is the beginning of the first batch that the application still has, or the end of the last
-// one that it polled. So a released batch counts as processed, whatever the order and the threads.
+// position that it commits is the first record that the application has not finished (Part::first_unfinished).
+//
+// A member that takes single records starts each partition carefully: it waits for a commit after 1, 2, 4 and more records.
+// So if a record always crashes the process, a few restarts bring the position exactly there.
 //
 // The states of the member:
 //
 //   join() --> joining (epoch 0) --the node answers--> member --leave_group()--> left --left_group()--> gone
 //               ^   ^                                   |  |
-//               |   +--------the node puts it out-------+  | records wait for max_hold without a poll
+//               |   +--------the node puts it out-------+  | records wait for max_hold without progress
 //               +-----------a poll-------- resigned <------+
 //
 // A member that is joining or has resigned can leave too. The states of a partition:
@@ -25,7 +27,7 @@
 // - A member that is put out, or resigns, loses all its partitions at once.
 // - `left_` and `gone_` are set once. Nothing is polled after `left_`.
 //
-// Thread safety: the loop's thread. processed() and the functions with REQUIRES run on every thread.
+// Thread safety: the loop's thread. The functions with REQUIRES run on every thread.
 // Owner: Subscriber::Impl.
 #pragma once
 
@@ -53,10 +55,8 @@ class ConsumerGroupMember {
     virtual void answer_seek(Part& part, Result<std::int64_t> outcome) = 0;
     /// Hands queued batches to the application.
     virtual void offer() = 0;
-    /// Whether a call of poll() or next() waits.
+    /// Whether the application waits for records.
     virtual bool is_waited_for() const REQUIRES(&Inbox::mutex) = 0;
-    /// Whether the queue has a delivery that may be polled.
-    virtual bool has_ready() const REQUIRES(&Inbox::mutex) = 0;
 
    protected:
     ~Owner() = default;
@@ -68,7 +68,17 @@ class ConsumerGroupMember {
   void join();
   /// The application asks for records.
   void polled() REQUIRES(&Inbox::mutex) { polled_ = true; }
-  void processed(const Inbox::Delivered& delivered, std::int64_t redeliver, int exceptions) EXCLUDES(inbox_.mutex);
+  bool starts_carefully(const Part& part) const REQUIRES(&Inbox::mutex) {
+    return part.step != 0 && options_.commit_every.count() > 0;
+  }
+  std::size_t batch_size() const REQUIRES(&Inbox::mutex);
+  /// The application has finished `count` records of a slice, and the rest is put back.
+  void finished_records(const Inbox::Held& held, std::size_t count) REQUIRES(&Inbox::mutex);
+  /// The same for a batch. The rest is fetched `again`, or else it is left.
+  void finished_batch(const Inbox::Held& held, std::size_t count, bool again) REQUIRES(&Inbox::mutex);
+  void skip_left_records() REQUIRES(&Inbox::mutex);
+  /// The Pacer has ticked. Returns whether the member needs another tick.
+  bool ticked() EXCLUDES(inbox_.mutex);
   void commit(UniqueFunction<void(Result<void>)> done);
 
   /// Commits, gives all partitions up, and tells the node.
@@ -108,8 +118,12 @@ class ConsumerGroupMember {
   void leave_partitions();
   void leave_partitions_at(SteadyTime when);
   void lose_partitions(const Error& why);
-  // consumer_group_member_commits.cc
+  void warn_of_missing_topics();
+  // consumer_group_member_progress.cc
+  bool still_counts(const Inbox::Slice& slice) REQUIRES(&Inbox::mutex);
+  void commit_step(const PartPtr& part);
   void go_back_to(const PartPtr& part, std::int64_t offset, std::uint32_t round);
+  // consumer_group_member_commits.cc
   std::int64_t next_of(const Part& part) const EXCLUDES(inbox_.mutex);
   void commit_later();
   void commit_positions();
@@ -125,11 +139,16 @@ class ConsumerGroupMember {
   Result<void> last_commit_;
   bool beating_ = false, beat_again_ = false;  ///< a GROUP_BEAT is under way; another one is to follow at once
   std::vector<PartPtr> choosing_;              ///< assigned partitions that are getting their first positions
-  /// The application has asked for records since the last heartbeat.
+  /// The application has asked for records, or finished one, since the last heartbeat.
   bool polled_ GUARDED_BY(&Inbox::mutex) = false;
   std::optional<SteadyTime> unpolled_since_;  ///< records wait, and the application does not ask for them
   bool resigned_ = false;                     ///< it has left the group until the application polls again
   bool committing_ = false, commit_again_ = false;
+  bool commits_fail_ = false;  ///< the log says so
+  std::size_t batch_size_ GUARDED_BY(&Inbox::mutex) = 32;
+  std::vector<PartPtr> left_parts_ GUARDED_BY(&Inbox::mutex);  ///< those with `left_at`
+  int left_ticks_ GUARDED_BY(&Inbox::mutex) = 0;               ///< since the first of them
+  bool told_skip_ GUARDED_BY(&Inbox::mutex) = false;
   bool left_ GUARDED_BY(&Inbox::mutex) = false;  ///< only the loop's thread changes it
   bool gone_ = false;
   bool missed_ GUARDED_BY(&Inbox::mutex) = false;  ///< a batch was released too late to count

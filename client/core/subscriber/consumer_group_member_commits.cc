@@ -1,7 +1,5 @@
-// See consumer_group_member.h: a member of a consumer group counts released batches, and commits its positions.
+// See consumer_group_member.h: a member of a consumer group commits its positions.
 #include <fmt/core.h>
-
-#include <exception>
 
 #include "client/core/subscriber/consumer_group_member.h"
 #include "protocol/native/groups.pb.h"
@@ -11,77 +9,12 @@ namespace sluice {
 using native::FrameKind;
 namespace pb = native::pb;
 
-namespace {
-constexpr Nanos kLeastRest = std::chrono::milliseconds(10), kMostRest = std::chrono::seconds(2);
-}  // namespace
-
-/// The application has let go of a batch. `redeliver` and `exceptions` are those of its Poller::Held.
-void ConsumerGroupMember::processed(const Delivered& delivered, std::int64_t redeliver, int exceptions) {
-  if (core_.runtime->inherited()) return;
-  const PartPtr part = delivered.part;
-  std::int64_t again = redeliver;
-  std::uint32_t round = 0;
-  if (again < 0 && std::uncaught_exceptions() > exceptions) again = delivered.from;
-  {
-    const MutexLock lock(inbox_.mutex);
-    if (delivered.held_round != part->held_round) {
-      missed_ |= part->lost;
-      return;
-    }
-    if (const auto at = part->held.find(delivered.from); at != part->held.end()) part->held.erase(at);
-    if (again >= 0) {
-      // Other batches of the partition that the application still has are not processed either: they come again, too.
-      if (!part->held.empty()) again = std::min(again, *part->held.begin());
-      part->forget_held();
-      part->taken = again;
-      part->rests = true;  // until the seek is sent, later batches may still arrive
-      round = part->held_round;
-    } else if (!part->held.empty() || !part->is_leaving()) {
-      return;
-    }
-  }
-  core_.post([self = shared_from_this(), part, again, round] {
-    if (again >= 0 && !part->is_leaving()) {
-      self->go_back_to(part, again, round);
-      self->owner_.offer();  // drops the queued batches, which may hold all the credit
-    }
-    if (part->is_leaving()) self->leave_partitions();
-  });
-}
-
-/// A batch that is given back again and again comes after a growing pause. `round` is the partition's held_round when
-/// it was given back.
-void ConsumerGroupMember::go_back_to(const PartPtr& part, std::int64_t offset, std::uint32_t round) {
-  {
-    const MutexLock lock(inbox_.mutex);
-    part->rests = false;
-    if (part->held_round != round) return;  // a seek() has chosen another position meanwhile
-    // A SUBSCRIBE or a SEEK may have gone out since then. It named a later place, so it must not count as this seek.
-    ++part->generation;
-    part->failures = offset == part->failed_at ? part->failures + 1 : 0;
-    part->rests = part->failures != 0;
-  }
-  part->failed_at = offset;
-  part->behind = false;
-  part->fetched = offset;
-  owner_.send_seek(*part, Position::offset(offset));
-  if (part->failures == 0) return;
-  const Nanos rest = std::min(kMostRest, kLeastRest * (1 << std::min(part->failures, 10)));
-  core_.runtime->clock().call_after(rest, [self = shared_from_this(), part] {
-    {
-      const MutexLock lock(self->inbox_.mutex);
-      part->rests = false;
-    }
-    self->owner_.offer();
-  });
-}
-
 /// The position to commit; -1 while it is unknown.
 std::int64_t ConsumerGroupMember::next_of(const Part& part) const {
   const MutexLock lock(inbox_.mutex);
   std::int64_t next = part.taken;
   if (part.sought) next = part.sought->at == Position::At::offset ? part.sought->value : -1;
-  return part.held.empty() ? next : std::min(next, *part.held.begin());
+  return part.first_unfinished(next);
 }
 
 void ConsumerGroupMember::commit_later() {
@@ -163,7 +96,10 @@ void ConsumerGroupMember::committed(Result<Frame> answer, const std::vector<std:
   if (!outcome && is_out(outcome.error()) && !has_left()) {
     lose_partitions(outcome.error());
     beat();
+  } else if (outcome && std::exchange(commits_fail_, false)) {
+    core_.cluster.log(LogLevel::warn, fmt::format("group '{}': positions are committed again", options_.group));
   } else if (!outcome) {
+    commits_fail_ = true;
     core_.cluster.log(LogLevel::warn, fmt::format("group '{}': positions are not committed yet: {}", options_.group,
                                                   outcome.error().message));
   }

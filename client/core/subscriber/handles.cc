@@ -1,6 +1,7 @@
 // The public classes Subscriber, Batch and Record, and the call that makes a Subscriber. They run on the calling thread
 // and pass the work on to the classes of subscriber.h.
 #include <algorithm>
+#include <exception>
 
 #include "client/core/no_handle.h"
 #include "client/core/subscriber/subscriber.h"
@@ -12,6 +13,29 @@ namespace sluice {
 
 namespace {
 constexpr NoHandle kNoSubscriber{"Subscriber", "Client::subscribe()"};
+
+/// Nobody has used the batch, so it is polled again.
+void take_back(const Batch& batch) {
+  if (Poller::Held* const held = BatchAccess::held(batch)) held->put_back(0, false);
+}
+
+/// Waits for a batch, and completes the call with `outcome_of(batch)`.
+template <class T, class Outcome>
+void await_batch(const std::shared_ptr<Subscriber::Impl>& handle, const Pending<T>& pending,
+                 std::chrono::milliseconds timeout, Outcome outcome_of) {
+  handle->poller().asked_again();
+  handle->core->post([impl = handle, timeout, outcome_of, done = pending.finisher()]() mutable {
+    const auto on = impl->shared_from_this();
+    on->poller().next(
+        on->core->deadline(timeout),
+        // The subscription stays for as long as this waits, and no longer: the program is to have the last handle.
+        [impl = std::move(impl), outcome_of, done](Result<Batch> batch) mutable {
+          impl.reset();
+          done(std::move(batch).transform(outcome_of));
+        },
+        done.wanted());
+  });
+}
 }  // namespace
 
 Pending<Subscriber> start_subscriber(const std::shared_ptr<Core>& core, SubscribeOptions options,
@@ -30,11 +54,18 @@ Pending<Subscriber> start_subscriber(const std::shared_ptr<Core>& core, Subscrib
     return refuse("the names of a group and of an instance are UTF-8 text");
   if (options.credit_records == 0 || options.credit_bytes == 0)
     return refuse("a subscription without credit gets nothing");
+  if (options.max_poll_records == 0) return refuse("`max_poll_records` is 0, and has to be at least 1");
+  if (options.on_record && options.on_batch)
+    return refuse("a subscription has `on_record` or `on_batch`, and not both");
+  if ((options.workers != 0 || options.executor) && !options.on_record && !options.on_batch)
+    return refuse("`workers` and `executor` run a handler: set `on_record` or `on_batch`");
   auto pending = core->pending<Subscriber>();
   auto subscriber = std::make_shared<Subscriber::Impl>(core, std::move(options));
+  if (auto started = subscriber->dispatcher().start(); !started) return core->refuse<Subscriber>(started.error());
   {
     const std::lock_guard lock(core->mutex);
     core->subscribers.push_back(subscriber);
+    if (core->stopped) subscriber->poller().halt();
   }
   core->post([subscriber, timeout, done = pending.finisher()] {
     subscriber->start(subscriber->core->deadline(timeout), [subscriber, done](Result<void> outcome) {
@@ -47,24 +78,46 @@ Pending<Subscriber> start_subscriber(const std::shared_ptr<Core>& core, Subscrib
   return pending;
 }
 
-Batch::Batch(Batch&&) noexcept = default;
+Batch::Batch(Batch&& other) noexcept { *this = std::move(other); }
 Batch& Batch::operator=(Batch&& other) noexcept {
-  release();
-  records_ = std::move(other.records_);
+  records_ = std::exchange(other.records_, {});
+  progress_ = std::exchange(other.progress_, nullptr);
   high_watermark_ = other.high_watermark_;
   held_ = std::move(other.held_);
   return *this;
 }
 Batch::~Batch() = default;
+
+// `held_` stays until the destructor, because the iterators of a loop may still point to it.
 void Batch::release() {
-  records_.clear();
-  held_.reset();
+  if (Poller::Held* const held = BatchAccess::held(*this)) {
+    const bool unwinds = std::uncaught_exceptions() > held->exceptions;
+    held->end_batch(unwinds ? 0 : records_.size(), unwinds);
+  }
+  records_ = {};
 }
 
 void Batch::redeliver(std::int64_t from) {
-  if (const auto held = std::static_pointer_cast<Poller::Held>(held_); held && !records_.empty())
-    held->redeliver = std::clamp(from, held->delivered.from, records_.back().offset + 1);
-  release();
+  const auto finished = std::ranges::count_if(records_, [from](const Record& record) { return record.offset < from; });
+  if (Poller::Held* const held = BatchAccess::held(*this)) held->end_batch(static_cast<std::size_t>(finished), true);
+  records_ = {};
+}
+
+Subscriber::Records::Iterator Subscriber::Records::begin() {
+  if (auto* const held = static_cast<Poller::Held*>(held_.get())) held->put_back(held->passed(), false);
+  held_.reset();
+  Iterator next;
+  while (impl_) {
+    const Result<Poller::HeldPtr> polled = impl_->poller().poll(Poller::Use::records, idle_);
+    if (!polled || (!*polled && idle_ <= kLongest)) break;
+    if (!*polled) continue;
+    held_ = *polled;
+    next.at_ = (*polled)->slice.records.data();
+    next.progress_ = polled->get();
+    next.loop_ = this;
+    break;
+  }
+  return next;
 }
 
 std::vector<Header> Record::headers() const {
@@ -92,24 +145,29 @@ std::optional<std::string_view> Record::header(std::string_view name) const {
 
 Result<Batch> Subscriber::poll(std::chrono::milliseconds timeout) const {
   if (!impl_) return kNoSubscriber;
-  return impl_->poller().poll(timeout);
+  return impl_->poller().poll(Poller::Use::batch, timeout).transform([this](Poller::HeldPtr held) {
+    return impl_->poller().batch_of(std::move(held));
+  });
+}
+Subscriber::Records Subscriber::records(std::chrono::milliseconds idle) const { return {impl_, idle}; }
+Pending<void> Subscriber::wait(std::chrono::milliseconds timeout) const {
+  if (!impl_) return kNoSubscriber;
+  auto pending = impl_->core->pending<void>();
+  await_batch(impl_, pending, timeout, take_back);
+  return pending;
+}
+std::optional<Error> Subscriber::failure() const {
+  if (!impl_) return poll({}).error();
+  if (impl_->core->runtime->inherited()) return inherited_error();
+  const Inbox& inbox = impl_->inbox();
+  const MutexLock lock(inbox.mutex);
+  return inbox.ended && inbox.ended->code != ErrorCode::closed ? inbox.ended : std::nullopt;
 }
 Pending<Batch> Subscriber::next(std::chrono::milliseconds timeout) const {
   if (!impl_) return kNoSubscriber;
   auto pending = impl_->core->pending<Batch>();
-  pending.when_unwanted(
-      [on = impl_->shared_from_this()](Result<Batch> batch, bool) { on->poller().take_back(std::move(*batch)); });
-  impl_->core->post([impl = impl_, timeout, done = pending.finisher()]() mutable {
-    const auto on = impl->shared_from_this();
-    on->poller().next(
-        on->core->deadline(timeout),
-        // The subscription stays for as long as this waits, and no longer: the program is to have the last handle.
-        [impl = std::move(impl), done](Result<Batch> batch) mutable {
-          impl.reset();
-          done(std::move(batch));
-        },
-        done.wanted());
-  });
+  pending.when_unwanted([](const Result<Batch>& batch, bool) { take_back(*batch); });
+  await_batch(impl_, pending, timeout, [](Batch batch) { return batch; });
   return pending;
 }
 Pending<void> Subscriber::pause(std::vector<TopicPartition> partitions) const {
@@ -146,10 +204,14 @@ std::vector<PartitionPosition> Subscriber::positions() const {
 }
 Pending<void> Subscriber::close() const {
   if (!impl_) return kNoSubscriber;
+  impl_->halt_handlers();
   auto pending = impl_->core->pending<void>();
   impl_->core->post([on = impl_->shared_from_this(), done = pending.finisher()] {
     on->close([on, done] { done(on->last_commit()); });
   });
+  // This thread can't wait for the end of its own record.
+  if (!impl_->core->runtime->here() && impl_->poller().works_on_this_thread())
+    return impl_->commits_by_itself() ? commit() : Pending<void>::done({}, impl_->core->runtime->driver());
   return pending;
 }
 SubscriberStatistics Subscriber::statistics() const {

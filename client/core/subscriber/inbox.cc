@@ -7,15 +7,48 @@ namespace sluice {
 
 namespace pb = native::pb;
 
+void Inbox::Part::forget_held() {
+  interrupt();
+  ++generation;
+  ++held_round;
+  held.clear();
+  left_at.reset();
+}
+
+void Inbox::Part::interrupt() const {
+  for (Held* const one : held) one->interrupt();
+}
+
+std::int64_t Inbox::Part::first_unpolled(std::int64_t otherwise) const {
+  std::int64_t first = std::min(otherwise, decoding.value_or(otherwise));
+  if (lane != nullptr && !lane->opened.empty() && !lane->opened.front().is_stale())
+    first = std::min(first, lane->opened.front().records.front().offset);
+  for (const Held* const one : held)
+    if (one->by_record) first = std::min(first, one->offset_of(one->passed()));
+  return first;
+}
+
+std::int64_t Inbox::Part::first_unfinished(std::int64_t otherwise) const {
+  std::int64_t first = std::min(first_unpolled(otherwise), left_at.value_or(otherwise));
+  for (const Held* const one : held)
+    if (!one->by_record) first = std::min(first, one->offset_of(0));
+  return first;
+}
+
+std::size_t Inbox::Held::passed() const {
+  const Record* const present = at.load(std::memory_order_acquire);
+  return present == nullptr ? 0
+                            : std::min(static_cast<std::size_t>(present - slice.records.data()), slice.records.size());
+}
+
 /// Makes the partition's queued records invalid. Returns the position from which they come again, or -1 if none is
 /// known.
 std::int64_t Inbox::begin_generation(Part& part) {
   const MutexLock lock(mutex);
-  const auto first = std::ranges::find_if(queue, [&](const Delivered& one) REQUIRES(&Inbox::mutex) {
-    return one.part.get() == &part && one.generation == part.generation;
-  });
-  ++part.generation;
-  return first == queue.end() ? part.fetched : first->from;
+  const std::uint32_t before = part.generation++;
+  if (part.lane == nullptr) return part.fetched;
+  const auto first = std::ranges::find(part.lane->queued, before, &Delivered::generation);
+  return first == part.lane->queued.end() ? part.fetched : first->from;
 }
 
 std::uint32_t Inbox::session_generation(const Part& part) {
@@ -34,15 +67,64 @@ void Inbox::arrived(Part* part, const native::DeliveredPart& told, std::uint64_t
 /// Reading goes on at `fetched`, which is not where the last batch ended: for who polls once that is taken.
 void Inbox::moved(Part& part) {
   const MutexLock lock(mutex);
-  const auto last = std::find_if(queue.rbegin(), queue.rend(), [&](const Delivered& one) REQUIRES(&Inbox::mutex) {
-    return one.part.get() == &part && one.generation == part.generation;
+  const bool waits =
+      part.lane != nullptr && !part.lane->queued.empty() && part.lane->queued.back().generation == part.generation;
+  (waits ? part.lane->queued.back().then : part.taken) = part.fetched;
+}
+
+Inbox::Lane& Inbox::lane_of(const PartPtr& part, bool next) {
+  if (part->lane == nullptr) part->lane = &*lanes.insert(next ? lanes.begin() : lanes.end(), {part, {}, {}});
+  return *part->lane;
+}
+
+Inbox::Lane* Inbox::next_lane() {
+  for (std::size_t left = lanes.size(); left > 0; --left) {
+    Lane& lane = lanes.front();
+    if (lane.opened.empty() && lane.queued.empty()) {
+      lane.part->lane = nullptr;
+      lanes.pop_front();
+    } else if (lane.part->is_ready() && !lane.part->busy) {
+      return &lane;
+    } else {
+      lanes.splice(lanes.end(), lanes, lanes.begin());
+    }
+  }
+  return nullptr;
+}
+
+void Inbox::put_back(Slice slice) {
+  if (slice.records.empty() || slice.is_stale()) return owe(slice.credit_records, slice.credit_bytes);
+  std::list<Slice>& opened = lane_of(slice.part(), true).opened;
+  const auto later = std::ranges::find_if(
+      opened, [&](const Slice& one) { return one.records.front().offset > slice.records.front().offset; });
+  opened.insert(later, std::move(slice));
+}
+
+void Inbox::failed_at(const PartPtr& part, std::int64_t offset, UniqueFunction<void()> rested) {
+  constexpr Nanos kLeastRest = std::chrono::milliseconds(10), kMostRest = std::chrono::seconds(2);
+  part->failures = std::exchange(part->failed_at, offset) == offset ? part->failures + 1 : 0;
+  if (part->failures == 0) return;
+  part->rests = true;
+  const Nanos rest = std::min(kMostRest, kLeastRest * (1 << std::min(part->failures, 10U)));
+  core_.post([self = share(this), part, rest, rested = std::move(rested)]() mutable {
+    self->core_.runtime->clock().call_after(rest, [self, part, rested = std::move(rested)]() mutable {
+      {
+        const MutexLock lock(self->mutex);
+        part->rests = false;
+      }
+      rested();
+    });
   });
-  (last == queue.rend() ? part.taken : last->then) = part.fetched;
 }
 
 void Inbox::release(std::uint64_t records, std::uint64_t bytes) {
   if (core_.runtime->inherited()) return;
   const MutexLock lock(mutex);
+  owe(records, bytes);
+}
+
+void Inbox::owe(std::uint64_t records, std::uint64_t bytes) {
+  if (records == 0 && bytes == 0) return;
   out_records -= records;
   out_bytes -= bytes;
   owed_records += records;
@@ -69,7 +151,8 @@ std::vector<PartitionPosition> Inbox::positions() const {
   if (core_.runtime->inherited()) return {};
   std::vector<PartitionPosition> all;
   const MutexLock lock(mutex);
-  for (const auto& [name, part] : by_name) all.push_back({part->name, part->taken, part->high_watermark, part->paused});
+  for (const auto& [name, part] : by_name)
+    all.push_back({part->name, part->first_unpolled(part->taken), part->high_watermark, part->paused});
   return all;
 }
 

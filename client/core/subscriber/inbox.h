@@ -1,14 +1,17 @@
-// A subscriber's loop shares the inbox with the threads that poll. It holds the partitions, the queue and the credit.
+// A subscriber's loop shares the inbox with the threads that poll. It holds the partitions, their records and the credit.
 //
-//   at the node --arrived()--> queued --polled--> in a Batch --release()--> owed --CREDIT--> at the node
+//   at the node --arrived()--> queued --decoded--> opened <--polled, put back--> held --release()--> owed
+//
+// Each partition with records has a lane, and the lanes take turns.
 //
 // Invariants:
 // - A partition has two positions. `fetched` is the end of the queued records, where a new connection continues.
-//   `taken` is the end of the polled records.
+//   `taken` is the end of the decoded records.
+// - Opened records are never fetched again. They are valid until forget_held(). The last slice of a delivery has its credit.
 // - `generation` counts all seeks. On the wire it is counted from `base_generation`, where the session began. A queued
 //   delivery of an earlier generation is never polled.
 // - The credit at the node is the window minus the bytes in the queue and in the caller's batches. Up to an eighth of
-//   the window may not be returned yet.
+//   the window may not be returned yet. The Pacer may lend half a window more.
 // - `ended` is set once.
 //
 // Thread safety: `mutex` is the subscriber's only lock, and guards members of its other classes too. Members without
@@ -17,6 +20,7 @@
 
 #include <condition_variable>
 #include <deque>
+#include <list>
 #include <map>
 #include <set>
 
@@ -32,6 +36,8 @@ class Inbox {
  public:
   mutable Mutex mutex;
 
+  struct Held;
+  struct Lane;
   struct Part {
     TopicPartition name;
     TopicId id;
@@ -54,23 +60,29 @@ class Inbox {
     bool paused GUARDED_BY(&Inbox::mutex) = false;
     std::int64_t taken GUARDED_BY(&Inbox::mutex) = -1;
     std::int64_t high_watermark GUARDED_BY(&Inbox::mutex) = -1;
+    Lane* lane GUARDED_BY(&Inbox::mutex) = nullptr;
+    std::optional<std::int64_t> decoding GUARDED_BY(&Inbox::mutex);  ///< a thread decodes the records from here on
+    std::set<Held*> held GUARDED_BY(&Inbox::mutex);          ///< those of `Inbox::held` that count for the position
+    std::uint32_t held_round GUARDED_BY(&Inbox::mutex) = 0;  ///< counts the calls of forget_held()
+    bool busy GUARDED_BY(&Inbox::mutex) = false;             ///< a handler or a loop works on it, so no other one may
+    bool sated GUARDED_BY(&Inbox::mutex) = false;            ///< the Pacer has paused it at the node
+    /// Nothing of it is polled for a moment, since records were given back.
+    bool rests GUARDED_BY(&Inbox::mutex) = false;
+    std::int64_t failed_at GUARDED_BY(&Inbox::mutex) = -1;  ///< where they were given back last
+    std::uint32_t failures GUARDED_BY(&Inbox::mutex) = 0;   ///< how often in a row, besides the first time
 
     // In a queue group (queue_group_claims.h):
     std::vector<DeliveryCheck::Range> unclaimed;  ///< given back to a queue group since the last session
 
     // In a consumer group (consumer_group_member.h):
-    /// The first offsets of batches that the application has.
-    std::multiset<std::int64_t> held GUARDED_BY(&Inbox::mutex);
+    std::optional<std::int64_t> left_at GUARDED_BY(&Inbox::mutex);  ///< a loop over a batch was left at this record
+    /// The length of the present step of a careful start (0: it is over), and the records that are left of that step.
+    std::size_t step GUARDED_BY(&Inbox::mutex) = 1, step_left GUARDED_BY(&Inbox::mutex) = 1;
     std::int64_t committed = -1;
-    std::optional<SteadyTime> commit_by;                     ///< it is leaving, and waits for a commit() until then
-    std::uint32_t held_round GUARDED_BY(&Inbox::mutex) = 0;  ///< counts the calls of forget_held()
-    bool from_start = false;                                 ///< it came after the group, so `from` does not count
+    std::optional<SteadyTime> commit_by;          ///< it is leaving, and waits for a commit() until then
+    bool from_start = false;                      ///< it came after the group, so `from` does not count
     bool may_go = false;                          ///< the application knows that it leaves, and has committed
     bool lost GUARDED_BY(&Inbox::mutex) = false;  ///< others read it now
-    /// Nothing of it is polled for a moment, since a batch was given back.
-    bool rests GUARDED_BY(&Inbox::mutex) = false;
-    std::int64_t failed_at = -1;  ///< where it was given back last, and how often
-    int failures = 0;
     /// Another member reads it from then on at the latest; 0: it stays. Only the loop's thread changes it.
     SteadyTime leave_by GUARDED_BY(&Inbox::mutex) = SteadyTime(0);
 
@@ -79,11 +91,17 @@ class Inbox {
     /// Only before the partition is in `by_name`: no other thread knows it then.
     void set_first_position(std::int64_t offset) NO_THREAD_SAFETY_ANALYSIS { fetched = taken = committed = offset; }
     /// Drops the queued batches. Those that the application has stop counting for the position.
-    void forget_held() REQUIRES(&Inbox::mutex) {
-      ++generation;
-      ++held_round;
-      held.clear();
+    void forget_held() REQUIRES(&Inbox::mutex);
+    /// Loops over single records stop reading it behind their present record.
+    void interrupt() const REQUIRES(&Inbox::mutex);
+    /// Whether the application may get records of it now, unless it is busy.
+    bool is_ready() const REQUIRES(&Inbox::mutex) {
+      return !decoding && (lost || (!paused && !rests && !is_leaving() && step_left != 0));
     }
+    /// The first decoded record that the application has not got. Returns `otherwise` if that is lower.
+    std::int64_t first_unpolled(std::int64_t otherwise) const REQUIRES(&Inbox::mutex);
+    /// The same for records that it has not finished.
+    std::int64_t first_unfinished(std::int64_t otherwise) const REQUIRES(&Inbox::mutex);
   };
   using PartPtr = std::shared_ptr<Part>;
   using Parts = std::map<std::pair<std::string, std::int32_t>, PartPtr>;
@@ -94,8 +112,7 @@ class Inbox {
     std::int64_t from = 0;  ///< records below are skipped
     std::int64_t high_watermark = 0;
     std::uint64_t records = 0;
-    std::int64_t then = -1;        ///< where reading goes on behind it, if not where it ends
-    std::uint32_t held_round = 0;  ///< the partition's, when this was polled
+    std::int64_t then = -1;  ///< where reading goes on behind it, if not where it ends
     // In a queue group whose node takes claims:
     bool ours = true;  ///< the node confirmed that it is ours
     std::uint32_t handle = 0;
@@ -106,6 +123,37 @@ class Inbox {
       for (const SharedBytes& one : more) size += one.size();
       return size;
     }
+  };
+  struct Decoded {
+    Delivered delivered;
+    std::vector<std::vector<std::byte>> unpacked;
+    std::vector<Record> records;
+  };
+  /// One or more records of a delivery.
+  struct Slice {
+    std::shared_ptr<const Decoded> of;
+    std::span<const Record> records;
+    std::uint32_t held_round = 0;  ///< the partition's, when the delivery left the queue
+    std::uint64_t credit_records = 0, credit_bytes = 0;
+    const PartPtr& part() const { return of->delivered.part; }
+    bool is_stale() const REQUIRES(&Inbox::mutex) { return held_round != part()->held_round; }
+  };
+  /// A slice that the application has.
+  struct Held : sluice_detail::Progress {
+    Slice slice;
+    bool by_record = false;
+    const Record* paced_at GUARDED_BY(&Inbox::mutex) = nullptr;  ///< `at`, when the Pacer last found it in a loop
+    /// The number of records that a loop has passed.
+    std::size_t passed() const;
+    std::int64_t offset_of(std::size_t nth) const {
+      return nth < slice.records.size() ? slice.records[nth].offset : slice.records.back().offset + 1;
+    }
+    void interrupt() { until.store(slice.records.data(), std::memory_order_relaxed); }
+  };
+  struct Lane {
+    PartPtr part;
+    std::list<Slice> opened;
+    std::list<Delivered> queued;
   };
 
   Inbox(std::enable_shared_from_this<Subscriber::Impl>& owner, Core& core, const SubscribeOptions& options,
@@ -127,13 +175,24 @@ class Inbox {
   void moved(Part& part) EXCLUDES(mutex);
 
   // From every thread:
+  /// A new lane has the last turn, or else the next one.
+  Lane& lane_of(const PartPtr& part, bool next = false) REQUIRES(&Inbox::mutex);
+  /// Brings the next lane with records for the application to the front, and drops empty ones. Returns nullptr if none has any.
+  Lane* next_lane() REQUIRES(&Inbox::mutex);
+  /// The slice is polled before all later records of its partition.
+  void put_back(Slice slice) REQUIRES(&Inbox::mutex);
+  /// The application has failed at this record. If it does so again, the partition rests. `rested` is called after that.
+  void failed_at(const PartPtr& part, std::int64_t offset, UniqueFunction<void()> rested) REQUIRES(&Inbox::mutex);
+  void owe(std::uint64_t records, std::uint64_t bytes) REQUIRES(&Inbox::mutex);
   void release(std::uint64_t records, std::uint64_t bytes) EXCLUDES(mutex);
   std::vector<PartitionPosition> positions() const EXCLUDES(mutex);
   SubscriberStatistics statistics() const EXCLUDES(mutex);
 
-  std::condition_variable changed;                ///< poll() waits for it
-  Parts by_name GUARDED_BY(mutex);                ///< only the loop's thread changes it
-  std::deque<Delivered> queue GUARDED_BY(mutex);  ///< what is to be claimed stands behind all else
+  std::condition_variable changed;                   ///< poll() waits for it
+  Parts by_name GUARDED_BY(mutex);                   ///< only the loop's thread changes it
+  std::list<Lane> lanes GUARDED_BY(mutex);           ///< in the order of their turns
+  std::deque<Delivered> to_claim GUARDED_BY(mutex);  ///< a queue group's deliveries wait here, and not in the lanes
+  std::set<Held*> held GUARDED_BY(mutex);  ///< without the batches of a subscriber that is in no consumer group
   std::optional<Error> ended GUARDED_BY(mutex);
   /// In the queue or held.
   std::uint64_t out_records GUARDED_BY(mutex) = 0, out_bytes GUARDED_BY(mutex) = 0;

@@ -1,5 +1,5 @@
-// Hands a subscriber's queued deliveries to the application: by poll(), next() or `on_batch`. The thread that takes a
-// delivery decodes it in place.
+// Hands a subscriber's records to the application in slices, and takes each slice back when the application is done with
+// it. The thread that takes the first slice of a delivery decodes it in place. poller_waiting.cc has the calls that wait.
 //
 // The states of a call of next():
 //
@@ -9,13 +9,14 @@
 //
 // Invariants:
 // - At most one call of next() waits. A cancelled call gets no answer.
-// - A polled delivery is released exactly once, unless take_back() queues it again.
-// - In a consumer group a batch counts as held from the moment that it leaves the queue.
+// - A slice ends exactly once. Its unfinished records are put back, unless it was a batch.
+// - Nothing is handed out after halt().
 // - No callback of the application runs under the lock.
 //
-// Thread safety: poll() and take_back() run on every thread, and every thread may destroy a Batch. The rest belongs to
-// the loop's thread. Owner: Subscriber::Impl.
+// Thread safety: as the comments say. Owner: Subscriber::Impl.
 #pragma once
+
+#include <thread>
 
 #include "client/core/subscriber/inbox.h"
 
@@ -31,46 +32,85 @@ class Poller {
   class Owner {
    public:
     virtual void notice(SubscriptionNotice told) = 0;
+    /// Hands queued records to the application.
+    virtual void offer() = 0;
 
    protected:
     ~Owner() = default;
   };
 
-  /// The resources of a Batch: the delivery's buffer, its unpacked records, and its credit.
-  struct Held {
+  enum class Use : std::uint8_t { batch, batch_handler, records };
+  /// A thread works on a partition. The destructor ends that.
+  struct Turn {
+    ~Turn();
+    std::shared_ptr<Poller> poller;
+    Inbox::PartPtr part;
+    std::thread::id thread;
+  };
+  /// The application's side of a slice.
+  struct Held : Inbox::Held {
+    /// A loop has failed at its present record. A batch ends as sluice/batch.h says.
     ~Held();
-    std::shared_ptr<Poller> poller;  ///< null: it has taken the batch back
-    Delivered delivered;
-    std::vector<std::vector<std::byte>> unpacked;
-    std::int64_t taken_before = -1;  ///< the partition's
-    std::int64_t redeliver = -1;     ///< in a consumer group: from here on it was not processed
+    /// The records from `nth` on are polled again.
+    void put_back(std::size_t nth, bool failed);
+    /// For a batch. The records from `nth` on are unfinished. `again`: they are fetched again.
+    void end_batch(std::size_t nth, bool again);
+
+    std::unique_ptr<Turn> turn;      ///< unless it was polled as a batch
+    std::shared_ptr<Poller> poller;  ///< null: it has ended
     int exceptions = 0;              ///< that were on their way when it was polled
   };
+  using HeldPtr = std::shared_ptr<Held>;
 
   Poller(Owner& owner, Core& core, const SubscribeOptions& options, Inbox& inbox, QueueGroupClaims& claims)
       : owner_(owner), core_(core), options_(options), inbox_(inbox), claims_(claims) {}
   /// Called before anything is polled.
   void report_to(ConsumerGroupMember& group) { group_ = &group; }
 
-  Result<Batch> poll(std::chrono::milliseconds timeout) EXCLUDES(inbox_.mutex);
+  // From every thread:
+  /// Returns nullptr if no records are ready.
+  HeldPtr take(Use use) EXCLUDES(inbox_.mutex);
+  /// Waits for records. Returns nullptr if none came in time.
+  Result<HeldPtr> poll(Use use, std::chrono::milliseconds timeout) EXCLUDES(inbox_.mutex);
+  Batch batch_of(HeldPtr held) const;
+  /// The application asks for records, so it has skipped what its loops had left.
+  void asked_again() EXCLUDES(inbox_.mutex);
+  /// Loops and handlers end behind their present record.
+  void halt() EXCLUDES(inbox_.mutex);
+  /// Whether the application has used records().
+  bool has_loops() const { return has_loops_; }
+  bool works_on_this_thread() const EXCLUDES(inbox_.mutex);
+  /// when_idle() does not wait for the calling thread.
+  void excuse_this_thread() EXCLUDES(inbox_.mutex);
+  bool is_waited_for() const REQUIRES(&Inbox::mutex) { return polls_waiting_ > 0 || next_waits_; }
+  bool has_ready() const REQUIRES(&Inbox::mutex);
+  /// Lets the loop's thread call the owner's offer().
+  void offer_later();
+
+  // On the loop's thread:
   /// `wanted` says whether somebody still waits for the outcome.
   void next(SteadyTime deadline, UniqueFunction<void(Result<Batch>)> done, UniqueFunction<bool()> wanted);
-  /// Nobody took what next() had found: it is polled again, before all else.
-  void take_back(Batch batch) EXCLUDES(inbox_.mutex);
+  /// Hands records to a caller that waits.
   void offer() EXCLUDES(inbox_.mutex);
   /// The claims were given back, so an overdue next() gets an empty batch.
   void answer_overdue();
-
-  bool is_waited_for() const REQUIRES(&Inbox::mutex) { return polls_waiting_ > 0 || waiting_; }
-  bool has_ready() const REQUIRES(&Inbox::mutex) { return next_ready() != inbox_.queue.end(); }
+  /// After halt(): calls `done` when no thread has a turn. Errors: timed_out, and then the turns stop counting.
+  void when_idle(std::chrono::milliseconds limit, UniqueFunction<void(Result<void>)> done);
 
  private:
   using Part = Inbox::Part;
   std::shared_ptr<Poller> shared_from_this() { return inbox_.share(this); }
-  std::deque<Delivered>::iterator next_ready() const REQUIRES(&Inbox::mutex);
-  std::optional<Batch> take_front() EXCLUDES(inbox_.mutex);
-  Result<Batch> decode(Delivered front) EXCLUDES(inbox_.mutex);
-  void stop_waiting();
+  bool is_halted() const REQUIRES(&Inbox::mutex);
+  bool has_claimed() const REQUIRES(&Inbox::mutex) { return !inbox_.to_claim.empty() && inbox_.to_claim.front().ours; }
+  std::optional<Error> why_ended() const REQUIRES(&Inbox::mutex);
+  std::optional<Delivered> take_delivery(Inbox::Lane* lane) REQUIRES(&Inbox::mutex);
+  void open(Delivered delivered, std::uint32_t held_round) EXCLUDES(inbox_.mutex);
+  std::size_t slice_size(const Part& part, Use use) const REQUIRES(&Inbox::mutex);
+  HeldPtr hand_out(Inbox::Lane& lane, Use use) REQUIRES(&Inbox::mutex);
+  void forget(Held& held) REQUIRES(&Inbox::mutex);
+  void wake_waiters() REQUIRES(&Inbox::mutex);
+  UniqueFunction<void(Result<Batch>)> stop_waiting();
+  void tell_idle(const Result<void>& outcome);
 
   Owner& owner_;
   Core& core_;
@@ -83,14 +123,23 @@ class Poller {
   Clock::TimerId wait_timer_ = 0;
   bool overdue_ = false;  ///< next() waits only for what is being claimed
   int polls_waiting_ GUARDED_BY(&Inbox::mutex) = 0;
+  std::atomic<bool> next_waits_{false}, has_loops_{false};
+  bool halted_ GUARDED_BY(&Inbox::mutex) = false;
+  std::vector<const Turn*> turns_ GUARDED_BY(&Inbox::mutex);
+  std::vector<UniqueFunction<void(Result<void>)>> idle_waiters_;
 };
 
 struct BatchAccess {
-  static std::vector<Record>& records(Batch& batch) { return batch.records_; }
-  static const std::shared_ptr<void>& held(const Batch& batch) { return batch.held_; }
-  static void hold(Batch& batch, std::shared_ptr<void> held, std::int64_t high_watermark) {
+  static Poller::Held* held(const Batch& batch) {
+    return batch.empty() ? nullptr : static_cast<Poller::Held*>(batch.held_.get());
+  }
+  static Batch make(Poller::HeldPtr held, bool follows_loops) {
+    Batch batch;
+    batch.records_ = held->slice.records;
+    batch.high_watermark_ = held->slice.of->delivered.high_watermark;
+    if (follows_loops) batch.progress_ = held.get();
     batch.held_ = std::move(held);
-    batch.high_watermark_ = high_watermark;
+    return batch;
   }
 };
 

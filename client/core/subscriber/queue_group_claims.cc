@@ -16,6 +16,19 @@ constexpr std::size_t kLookedAt = 256;   ///< deliveries in the queue
 constexpr Nanos kAtOnce = std::chrono::milliseconds(1);
 /// Of a position in SUBSCRIBE, and of each of its ranges, at most.
 constexpr std::size_t kPositionBytes = 56, kRangeBytes = 24;
+
+/// Returns a delivery without bytes or credit, which has the offsets of the slice.
+Inbox::Delivered ranges_of(const Inbox::Slice& slice) {
+  Inbox::Delivered rest;
+  rest.part = slice.part();
+  rest.handle = slice.of->delivered.handle;
+  for (const Record& record : slice.records) {
+    if (rest.ranges.empty() || rest.ranges.back().to != record.offset)
+      rest.ranges.push_back({record.offset, record.offset});
+    ++rest.ranges.back().to;
+  }
+  return rest;
+}
 }  // namespace
 
 std::uint64_t QueueGroupClaims::member() {
@@ -32,7 +45,7 @@ void QueueGroupClaims::subscribed(bool node_takes_claims) {
 }
 
 bool QueueGroupClaims::under_way() const {
-  return claims_ && (!claiming_.empty() || (!inbox_.queue.empty() && !inbox_.queue.back().ours));
+  return claims_ && (!claiming_.empty() || (!inbox_.to_claim.empty() && !inbox_.to_claim.back().ours));
 }
 
 void QueueGroupClaims::post_claim() {
@@ -48,12 +61,12 @@ void QueueGroupClaims::claim() {
     const MutexLock lock(inbox_.mutex);
     claim_posted_ = false;
     if (inbox_.ended || !owner_.is_subscribed() || !claiming_.empty()) return;
-    if (inbox_.queue.empty() || inbox_.queue.front().ours) return;
+    if (inbox_.to_claim.empty() || inbox_.to_claim.front().ours) return;
     const bool at_once = core_.runtime->clock().steady() - claimed_at_ < kAtOnce;
     claim_at_once_ = at_once ? std::min(2 * claim_at_once_, kMostAtOnce) : 1;
-    const PartPtr part = inbox_.queue.front().part;
-    for (std::size_t at = 0; at < inbox_.queue.size() && at < kLookedAt && claiming_.size() < claim_at_once_;) {
-      const auto next = inbox_.queue.begin() + static_cast<std::ptrdiff_t>(at);
+    const PartPtr part = inbox_.to_claim.front().part;
+    for (std::size_t at = 0; at < inbox_.to_claim.size() && at < kLookedAt && claiming_.size() < claim_at_once_;) {
+      const auto next = inbox_.to_claim.begin() + static_cast<std::ptrdiff_t>(at);
       if (next->part != part) {
         ++at;
         continue;
@@ -65,7 +78,7 @@ void QueueGroupClaims::claim() {
         into->set_to(range.to);
       }
       claiming_.push_back(std::move(*next));
-      inbox_.queue.erase(next);
+      inbox_.to_claim.erase(next);
     }
   }
   ++claims_out_;
@@ -89,7 +102,7 @@ bool QueueGroupClaims::claimed() {
     }
     claiming_.clear();
     all.ours = true;
-    inbox_.queue.push_front(std::move(all));
+    inbox_.to_claim.push_front(std::move(all));
     claimed_at_ = core_.runtime->clock().steady();
     inbox_.changed.notify_all();
   }
@@ -131,11 +144,17 @@ bool QueueGroupClaims::give_back(pb::Unsubscribe* also_claimed) {
     if (!claims_) return false;
     for (const Delivered& one : claiming_) let_go(one, true);
     claiming_.clear();
-    std::erase_if(inbox_.queue, [&](const Delivered& one) {
+    std::erase_if(inbox_.to_claim, [&](const Delivered& one) {
       if (one.ours && also_claimed == nullptr) return false;
       let_go(one, one.ours);
       return true;
     });
+    if (also_claimed != nullptr)
+      for (Inbox::Lane& lane : inbox_.lanes)
+        for (const Inbox::Slice& slice : std::exchange(lane.opened, {})) {
+          let_go(ranges_of(slice), true);
+          inbox_.owe(slice.credit_records, slice.credit_bytes);
+        }
     inbox_.changed.notify_all();
   }
   inbox_.release(records, bytes);

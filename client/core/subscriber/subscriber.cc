@@ -1,4 +1,4 @@
-// See subscriber.h: the subscription with a node, as it begins, comes back and ends, and which partitions it holds.
+// See subscriber.h: the subscription with a node, as it begins and comes back, and which partitions it holds.
 // subscriber_delivery.cc is what comes over it.
 #include "client/core/subscriber/subscriber.h"
 
@@ -194,6 +194,7 @@ void Subscriber::Impl::join(const pb::Subscribed::Partition& told, bool by_itsel
     part->handle = told.handle();
     part->high_watermark = told.high_watermark();
     paused = part->paused;
+    part->sated = false;
     if (!known) part->taken = told.offset();
   }
   part->streaming = false;
@@ -384,79 +385,6 @@ bool Subscriber::Impl::continue_without(const std::string& topic, const Error& d
   });
 }
 
-// ---- Ending ----
-
-void Subscriber::Impl::end(Error why) {
-  const auto self = shared_from_this();
-  {
-    const MutexLock lock(inbox_.mutex);
-    if (inbox_.ended) return;
-    inbox_.ended = why;
-  }
-  inbox_.changed.notify_all();
-  if (closing_.empty()) leave();
-  if (reopen_timer_ != 0) core->runtime->clock().cancel(std::exchange(reopen_timer_, 0));
-  for (const auto& [name, part] : inbox_.parts()) answer_seek(*part, why);
-  started(why);
-  offer();
-  // Nobody reads the partitions of a member that has ended.
-  if (group_) group_->leave_group();
-}
-
-void Subscriber::Impl::leave() {
-  core->cluster.forget(this);
-  {
-    const std::lock_guard lock(core->mutex);
-    Core::drop(core->subscribers, this);
-  }
-}
-
-void Subscriber::Impl::close(UniqueFunction<void()> done, std::chrono::milliseconds limit) {
-  if (group_ && !group_->is_gone()) {
-    group_->when_gone(
-        [self = shared_from_this(), done = std::move(done), limit]() mutable { self->close(std::move(done), limit); });
-    core->runtime->clock().call_after(Nanos(core->limit(limit)),
-                                      [self = shared_from_this()] { self->group_->left_group(); });
-    return group_->leave_group();
-  }
-  closing_.push_back(std::move(done));
-  if (closing_.size() == 1) {
-    const bool open = sessions_.ready();
-    pb::Unsubscribe unsubscribe;
-    give_back(&unsubscribe);
-    sessions_.send(unsubscribe);
-    end(make_error(ErrorCode::closed, "the subscriber was closed"));
-    if (!open && !claims_.owes_claimed()) return closed();
-    if (!open) cluster_changed();  // subscribes once more, to give records back
-  }
-  core->runtime->clock().call_after(Nanos(core->limit(limit)), [weak = weak_from_this()] {
-    if (const auto self = weak.lock(); self && !self->closing_.empty()) self->closed();
-  });
-}
-
-/// Nothing of it comes any more: UNSUBSCRIBED came, or the connection is gone.
-void Subscriber::Impl::closed() {
-  const auto self = shared_from_this();
-  if (std::exchange(back_to_leave_, false)) sessions_.send(pb::Unsubscribe());
-  sessions_.drop();
-  leave();
-  for (auto& done : std::exchange(closing_, {})) done();
-}
-
-void Subscriber::Impl::let_go() {
-  {
-    const MutexLock lock(inbox_.mutex);
-    if (inbox_.ended || options.on_batch) return;
-  }
-  core->post([self = shared_from_this()] { self->close([] {}); });
-}
-
-void Subscriber::Impl::abandon() {
-  end(make_error(ErrorCode::closed, "the client was closed"));
-  if (group_) group_->left_group();
-  closed();
-}
-
 namespace {
 std::string place_of(const SubscriptionNotice& told) {
   using Kind = SubscriptionNotice::Kind;
@@ -471,11 +399,14 @@ std::string place_of(const SubscriptionNotice& told) {
 
 void Subscriber::Impl::notice(SubscriptionNotice told) {
   if (!closing_.empty()) return;
-  if (options.on_notice) return options.on_notice(told);
+  if (options.on_notice)
+    return call_program("on_notice", [to = options.on_notice, told = std::move(told)] { to(told); });
   constexpr std::string_view kWhat[] = {"joined", "gone", "reset", "corrupt", "suspended", "resumed", "leaving"};
-  core->cluster.log(told.kind == SubscriptionNotice::Kind::joined || told.kind == SubscriptionNotice::Kind::resumed
-                        ? LogLevel::info
-                        : LogLevel::warn,
+  // A rebalance is routine. `resumed` has the level of `suspended`, so that a log shows the end of each outage.
+  using Kind = SubscriptionNotice::Kind;
+  const bool routine =
+      !told.why && (told.kind == Kind::joined || told.kind == Kind::leaving || told.kind == Kind::gone);
+  core->cluster.log(routine ? LogLevel::info : LogLevel::warn,
                     fmt::format("subscription: {}{}{}{}", kWhat[static_cast<std::size_t>(told.kind)], place_of(told),
                                 told.why ? ": " : "", told.why ? told.why->message : ""));
 }

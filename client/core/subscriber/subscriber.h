@@ -1,5 +1,6 @@
 // The subscriber: it keeps a subscription at the nodes, checks deliveries, and puts them into the Inbox. The Poller
-// hands them to the application. A ConsumerGroupMember chooses the partitions in a consumer group. QueueGroupClaims
+// hands them to the application, or to the Dispatcher for its handler.
+// A ConsumerGroupMember chooses the partitions in a consumer group. QueueGroupClaims
 // decide what may be polled in a queue group.
 //
 //   start() --> unconnected --open()--> opening --SUBSCRIBED--> open
@@ -30,7 +31,9 @@
 #include "client/core/core.h"
 #include "client/core/subscriber/consumer_group_member.h"
 #include "client/core/subscriber/delivery_check.h"
+#include "client/core/subscriber/dispatcher.h"
 #include "client/core/subscriber/inbox.h"
+#include "client/core/subscriber/pacer.h"
 #include "client/core/subscriber/poller.h"
 #include "client/core/subscriber/queue_group_claims.h"
 #include "client/core/subscriber/subscriber_sessions.h"
@@ -46,18 +49,21 @@ struct Subscriber::Impl final : ClusterObserver,
                                 ConsumerGroupMember::Owner,
                                 QueueGroupClaims::Owner,
                                 Poller::Owner,
+                                Pacer::Owner,
                                 std::enable_shared_from_this<Subscriber::Impl> {
   Impl(std::shared_ptr<Core> on, SubscribeOptions chosen)
       : core(std::move(on)),
         options(std::move(chosen)),
         inbox_(*this, *core, options, sessions_),
         claims_(*this, *core, inbox_),
-        poller_(*this, *core, options, inbox_, claims_) {}
+        poller_(*this, *core, options, inbox_, claims_),
+        pacer_(*this, *core, options, inbox_, sessions_),
+        dispatcher_(*core, options, inbox_, claims_, poller_, pacer_) {}
 
   void start(SteadyTime deadline, UniqueFunction<void(Result<void>)> done);
   void cluster_changed() override;
   void abandon();
-  /// Done after `limit` at the latest; 0: as long as the client's calls may take.
+  /// It first waits for the present records of handlers and loops. Each step takes `limit` at most; 0: as long as the client's calls may take.
   void close(UniqueFunction<void()> done, std::chrono::milliseconds limit = {});
   void seek(const TopicPartition& name, Position to, SteadyTime deadline,
             UniqueFunction<void(Result<std::int64_t>)> done);
@@ -73,6 +79,14 @@ struct Subscriber::Impl final : ClusterObserver,
   bool is_member() const { return in_group() || !options.group.empty(); }
   /// Nobody has it any more: ends, if it is polled.
   void let_go();
+  /// Whether other threads than the library's work on single records, or run the handler.
+  bool works_apart() const { return dispatcher_.apart() || poller_.has_loops(); }
+  /// Ends handlers and loops. poll() still returns the records that have arrived.
+  void halt_handlers() {
+    if (dispatcher_.has_handler() || poller_.has_loops()) poller_.halt();
+  }
+  bool commits_by_itself() const { return !options.group.empty() && options.commit_every.count() > 0; }
+  Dispatcher& dispatcher() { return dispatcher_; }
   Poller& poller() { return poller_; }
   const Inbox& inbox() const { return inbox_; }
 
@@ -96,11 +110,14 @@ struct Subscriber::Impl final : ClusterObserver,
   void event(const native::pb::SubscriptionEvent& told) override;
   void refused(const Error& error, const std::string& denied_topic) override;
   bool continue_without(const std::string& topic, const Error& denial);
+  void notice(SubscriptionNotice told) override;
+
+  // subscriber_ending.cc
   void end(Error why) override;
+  void unsubscribe(UniqueFunction<void()> done, std::chrono::milliseconds limit);
   void leave();
   void unsubscribed() override { closed(); }
   void closed();
-  void notice(SubscriptionNotice told) override;
 
   // subscriber_delivery.cc
   void delivered(const base::Result<std::vector<native::DeliveredPart>>& parts) override;
@@ -118,10 +135,20 @@ struct Subscriber::Impl final : ClusterObserver,
   void shed_paused();
   void go_back(Part& part);
 
-  // For the consumer group and the claims:
-  void offer() override { poller_.offer(); }
-  bool is_waited_for() const override REQUIRES(&Inbox::mutex) { return poller_.is_waited_for(); }
-  bool has_ready() const override REQUIRES(&Inbox::mutex) { return poller_.has_ready(); }
+  // For the classes that it owns:
+  void offer() override {
+    pacer_.resume_drained();
+    dispatcher_.has_handler() ? dispatcher_.offer() : poller_.offer();
+  }
+  bool is_waited_for() const override REQUIRES(&Inbox::mutex) {
+    return poller_.is_waited_for() || dispatcher_.is_idle();
+  }
+  bool takes_slices() const override { return !in_group() && (group_ || works_apart()); }
+  bool ticked() override {
+    shed_paused();
+    offer();
+    return group_ && group_->ticked();
+  }
   bool is_subscribed() const override { return !opening_ && sessions_.ready(); }
   void send_claim(const native::pb::Claim& claim) override { sessions_.send(claim); }
 
@@ -131,6 +158,8 @@ struct Subscriber::Impl final : ClusterObserver,
   QueueGroupClaims claims_;
   std::unique_ptr<ConsumerGroupMember> group_;  ///< null: it is in no consumer group
   Poller poller_;
+  Pacer pacer_;
+  Dispatcher dispatcher_;
   bool opening_ = false, ever_open_ = false, suspended_ = false;
   bool back_to_leave_ = false;  ///< it subscribed again only to give claimed records back, and then leaves
   std::unordered_map<std::uint32_t, PartPtr> by_handle_;

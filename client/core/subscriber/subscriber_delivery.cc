@@ -11,6 +11,7 @@ namespace pb = native::pb;
 
 void Subscriber::Impl::delivered(const base::Result<std::vector<native::DeliveredPart>>& parts) {
   if (!parts) return reopen(kLeastPause);
+  pacer_.delivered();
   for (const native::DeliveredPart& part : *parts)
     if (!accept(part)) return reopen(kLeastPause);
   offer();
@@ -48,7 +49,7 @@ bool Subscriber::Impl::accept(const native::DeliveredPart& told) {
   }
   inbox_.arrived(part.get(), told, seen.records);
   enqueue(part, told, seen);
-  shed_paused();
+  if (without_lock(part->paused)) shed_paused();
   if (seen.gap) lost(*part, *seen.gap);
   if (seen.corrupt) {
     if (claims_.active()) claims_.claim_corrupt(*part, *seen.corrupt);
@@ -77,8 +78,10 @@ void Subscriber::Impl::enqueue(const PartPtr& part, const native::DeliveredPart&
     one.ours = false;
     one.handle = told.handle;
     one.ranges = {{told.base_offset.value, seen.next}};
+    inbox_.to_claim.push_back(std::move(one));
+  } else {
+    inbox_.lane_of(part).queued.push_back(std::move(one));
   }
-  inbox_.queue.push_back(std::move(one));
   // The rest of the delivery is not queued, so its credit is free.
   inbox_.out_bytes -= told.batches.size() - seen.good_bytes;
   inbox_.owed_bytes += told.batches.size() - seen.good_bytes;
@@ -254,27 +257,24 @@ void Subscriber::Impl::sought(const pb::Sought& told) {
 void Subscriber::Impl::shed_paused() {
   if (!options.queue_group.empty()) return;  // nobody else would get it
   std::uint64_t records = 0, bytes = 0;
-  {
-    const MutexLock lock(inbox_.mutex);
-    if (std::ranges::none_of(inbox_.queue,
-                             [](const Delivered& one) REQUIRES(&Inbox::mutex) { return one.part->paused; }))
-      return;
-    for (const Delivered& one : inbox_.queue) {
-      if (!one.part->paused) continue;
+  const MutexLock lock(inbox_.mutex);
+  for (Inbox::Lane& lane : inbox_.lanes) {
+    if (!lane.part->paused) continue;
+    for (Inbox::Slice& slice : lane.opened)
+      inbox_.owe(std::exchange(slice.credit_records, 0), std::exchange(slice.credit_bytes, 0));
+    for (const Delivered& one : lane.queued) {
       records += one.records;
       bytes += one.batches.size();
     }
-    if (records <= options.credit_records / 2 && bytes <= options.credit_bytes / 2) return;
-    std::erase_if(inbox_.queue, [&](const Delivered& one) REQUIRES(&Inbox::mutex) {
-      if (!one.part->paused) return false;
-      if (!one.part->behind && one.generation == one.part->generation) {
-        one.part->behind = true;
-        one.part->fetched = one.from;
-      }
-      return true;
-    });
   }
-  inbox_.release(records, bytes);
+  if (records <= options.credit_records / 2 && bytes <= options.credit_bytes / 2) return;
+  for (Inbox::Lane& lane : inbox_.lanes) {
+    if (!lane.part->paused) continue;
+    for (const Delivered& one : std::exchange(lane.queued, {}))
+      if (one.generation == lane.part->generation && !std::exchange(lane.part->behind, true))
+        lane.part->fetched = one.from;
+  }
+  inbox_.owe(records, bytes);
 }
 
 /// A partition is resumed of which something was dropped meanwhile.
@@ -302,6 +302,8 @@ Result<void> Subscriber::Impl::pause(const std::vector<TopicPartition>& names, b
     if (!paused) go_back(*found->second);
     const MutexLock lock(inbox_.mutex);
     found->second->paused = paused;
+    found->second->sated = false;
+    found->second->interrupt();
     if (found->second->handle != 0)
       paused ? pause.add_handles(found->second->handle) : resume.add_handles(found->second->handle);
   }

@@ -50,11 +50,43 @@ void SubscriberSessions::drop() {
 
 // ---- To the nodes ----
 
+namespace {
+/// A window may be as large as its type.
+std::int64_t signed_credit(std::uint64_t credit) {
+  return static_cast<std::int64_t>(std::min(credit, std::uint64_t{1} << 60));
+}
+}  // namespace
+
+void SubscriberSessions::Session::grant(const pb::Credit& credit) {
+  if (credit.records() == 0 && credit.bytes() == 0) return;
+  left_records += signed_credit(credit.records());
+  left_bytes += signed_credit(credit.bytes());
+  connection->send(FrameKind::credit, id, credit);
+}
+
+bool SubscriberSessions::lacks_credit() const { return std::ranges::any_of(sessions_, &Session::lacks_credit); }
+
+void SubscriberSessions::lend(std::uint64_t records, std::uint64_t bytes) {
+  for (Session& one : sessions_) {
+    pb::Credit loan;
+    if (one.left_records <= 0) loan.set_records(records + static_cast<std::uint64_t>(-one.left_records));
+    if (one.left_bytes <= 0) loan.set_bytes(bytes + static_cast<std::uint64_t>(-one.left_bytes));
+    lent_records_ += loan.records();
+    lent_bytes_ += loan.bytes();
+    one.used_records -= std::min(one.used_records, loan.records());
+    one.used_bytes -= std::min(one.used_bytes, loan.bytes());
+    one.grant(loan);
+  }
+}
+
 std::optional<Error> SubscriberSessions::subscribe(pb::Subscribe subscribe, const std::shared_ptr<Events>& events) {
+  lent_records_ = lent_bytes_ = 0;
   subscribe.set_credit_records(std::max<std::uint64_t>(subscribe.credit_records() / sessions_.size(), 1));
   subscribe.set_credit_bytes(std::max<std::uint64_t>(subscribe.credit_bytes() / sessions_.size(), 1));
   for (std::size_t nth = 0; nth < sessions_.size(); ++nth) {
     Session& one = sessions_[nth];
+    one.left_records = signed_credit(subscribe.credit_records());
+    one.left_bytes = signed_credit(subscribe.credit_bytes());
     *subscribe.mutable_raft_groups() = one.groups;
     if (auto refused = one.connection->too_large(FrameKind::subscribe, subscribe, {})) return refused;
     one.id = one.connection->new_id();
@@ -75,19 +107,19 @@ void SubscriberSessions::send(const pb::Credit& credit) {
     used -= taken;
     return taken;
   };
-  if (sessions_.size() == 1) return sessions_[0].connection->send(FrameKind::credit, sessions_[0].id, credit);
+  take_from(records, lent_records_);
+  take_from(bytes, lent_bytes_);
   std::vector<pb::Credit> shares(sessions_.size());
   for (std::size_t step = 0; step < sessions_.size(); ++step) {
-    const std::size_t nth = (first_repaid_ + step) % sessions_.size();
+    const std::size_t nth = (repayments_ + step) % sessions_.size();
     shares[nth].set_records(take_from(records, sessions_[nth].used_records));
     shares[nth].set_bytes(take_from(bytes, sessions_[nth].used_bytes));
   }
-  ++first_repaid_;
+  ++repayments_;
   for (std::size_t nth = 0; nth < sessions_.size(); ++nth) {
     shares[nth].set_records(shares[nth].records() + records / sessions_.size());
     shares[nth].set_bytes(shares[nth].bytes() + bytes / sessions_.size());
-    if (shares[nth].records() != 0 || shares[nth].bytes() != 0)
-      sessions_[nth].connection->send(FrameKind::credit, sessions_[nth].id, shares[nth]);
+    sessions_[nth].grant(shares[nth]);
   }
 }
 
@@ -182,10 +214,13 @@ void SubscriberSessions::take_event(std::size_t nth, const native::Frame& frame,
 void SubscriberSessions::take_delivery(std::size_t nth, const native::Frame& frame, Events& events) {
   pb::Deliver told;
   auto parts = parse_header(frame, told).and_then([&] { return native::read_deliver(frame, told); });
-  if (parts && sessions_.size() > 1)
+  if (parts)
     for (native::DeliveredPart& part : *parts) {
       part.handle = outer(nth, part.handle);
-      sessions_[nth].used_records += count_records(part.batches.span()).value_or(0);
+      const std::uint64_t records = count_records(part.batches.span()).value_or(0);
+      sessions_[nth].left_records -= signed_credit(records);
+      sessions_[nth].left_bytes -= signed_credit(part.batches.size());
+      sessions_[nth].used_records += records;
       sessions_[nth].used_bytes += part.batches.size();
     }
   events.delivered(parts);

@@ -46,6 +46,12 @@ class SubscriberSessions {
   /// The connections keep `events` alive until drop(). Errors: too_large.
   std::optional<Error> subscribe(native::pb::Subscribe subscribe, const std::shared_ptr<Events>& events);
   void send(const native::pb::Credit& credit);
+  /// Counts the calls of the function above.
+  std::uint64_t repayments() const { return repayments_; }
+  /// Whether a node has used up its credit.
+  bool lacks_credit() const;
+  /// Each of those nodes gets this much credit in advance. The next repayments are smaller.
+  void lend(std::uint64_t records, std::uint64_t bytes);
   void send(const native::pb::Seek& seek);
   void send(const native::pb::Pause& pause);
   void send(const native::pb::Resume& resume);
@@ -61,7 +67,10 @@ class SubscriberSessions {
     std::vector<std::uint32_t> groups = {};
     std::uint32_t id = 0;
     std::uint64_t used_records = 0, used_bytes = 0;  ///< of its credit
+    std::int64_t left_records = 0, left_bytes = 0;   ///< likewise; a batch may overdraw it
     bool subscribed = false, unsubscribed = false;
+    bool lacks_credit() const { return left_records <= 0 || left_bytes <= 0; }
+    void grant(const native::pb::Credit& credit);
   };
   std::uint32_t outer(std::size_t nth, std::uint32_t handle) const {
     return handle == 0 ? 0 : handle * static_cast<std::uint32_t>(sessions_.size()) + static_cast<std::uint32_t>(nth);
@@ -77,7 +86,7 @@ class SubscriberSessions {
 
   std::vector<Session> sessions_;
   std::vector<NodeId> leaders_;
-  std::size_t first_repaid_ = 0;
+  std::uint64_t repayments_ = 0, lent_records_ = 0, lent_bytes_ = 0;
   std::uint64_t round_ = 0;            ///< counts the calls of drop()
   native::pb::Subscribed subscribed_;  ///< the answers that have come
   /// Frames that came before the last SUBSCRIBED. The credit limits them.

@@ -112,7 +112,20 @@ class Client {
 
   /// Returns the client's counters. It asks the library's thread, and therefore waits for a callback that is running.
   ClientStatistics statistics() const;
-  /// Deregisters instances. Closes services, producers and subscribers, and then the connections. Services accept no more requests, and may
+  /// Waits for SIGTERM, SIGINT or stop(), and then closes the client within `timeout`. A second signal ends the process.
+  /// It also closes the client if the broker ends a subscription with a handler, or a service without `on_end`.
+  /// Errors: the one that ended these; timed_out (messages, commits or a handler's record were left); would_deadlock.
+  Result<void> run(std::chrono::milliseconds timeout = std::chrono::milliseconds(10'000)) const;
+  /// Lets SIGTERM and SIGINT call stop(), for a program that has a loop instead of run(). The signals get their earlier
+  /// handlers back when the client closes. Errors: limit_reached.
+  Result<void> stop_on_signals() const;
+  /// Ends all loops and handlers of subscribers behind their present record, and lets run() go on. poll() returns
+  /// `closed`. Other calls work until close(). It does not block, so handlers may call it. Signal handlers may not.
+  void stop() const;
+  /// Whether stop() or close() was called.
+  bool stopped() const;
+  /// Lets handlers and loops finish their present record, and deregisters instances.
+  /// Closes services, producers and subscribers, and then the connections. Services accept no more requests, and may
   /// still answer the ones that they have. Producers wait for outcomes. Both take no longer than `timeout` together.
   /// Returns the number of messages that were not delivered. Blocks, except within a callback: there it does not wait,
   /// and gives up all messages that have no outcome yet. Members of consumer groups then do not commit either.

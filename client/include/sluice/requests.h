@@ -69,9 +69,13 @@ struct ServeOptions {
   /// Called on the library's thread if the broker ends the service for good, for example because the user has lost the
   /// right to serve. Without a function, the library logs an error.
   std::function<void(const Error&)> on_end = {};
+  /// The number of threads that run the handler, at most 1,024. There it may block. 0: the library's thread runs it.
+  std::uint32_t workers = 0;
+  /// Runs the handler's tasks in place of own threads. It must only queue the task.
+  Callback<void(Callback<void()>)> executor = {};
 };
 
-/// Answers a request. It is called on the library's thread.
+/// Answers a request. It is called on the library's thread, unless the service has workers.
 using Handler = std::function<void(Invocation)>;
 
 /// A service. It continues after a lost connection. Copies are handles of one service. If there are none, the service

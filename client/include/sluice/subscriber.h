@@ -4,9 +4,10 @@
 //
 // Thread safety: any thread may call any function, but only one at a time may use a
 // Batch. Copies are handles of one subscriber. It ends when the last one is destroyed.
-// A subscriber with on_batch continues until close(), or until the client closes.
+// A subscriber with on_record or on_batch continues until close(), or until the client closes.
 #pragma once
 
+#include <sluice/batch.h>
 #include <sluice/pending.h>
 #include <sluice/record.h>
 
@@ -15,42 +16,6 @@
 #include <string_view>
 
 namespace sluice {
-
-/// Records of one partition, in order, as views into the receive
-/// buffer. release() or destruction returns the memory and the credit.
-class Batch {
- public:
-  Batch() = default;
-  Batch(Batch&&) noexcept;
-  Batch& operator=(Batch&&) noexcept;
-  ~Batch();
-
-  /// The records. They are valid until release().
-  std::span<const Record> records() const SLUICE_LIFETIMEBOUND { return records_; }
-  /// For `for (const Record& record : batch)`.
-  auto begin() const SLUICE_LIFETIMEBOUND { return records_.begin(); }
-  /// See begin().
-  auto end() const SLUICE_LIFETIMEBOUND { return records_.end(); }
-  /// The number of records.
-  std::size_t size() const { return records_.size(); }
-  /// Whether there are no records. poll() returns such a batch if no record came in time.
-  bool empty() const { return records_.empty(); }
-  /// The partition's end when this batch was sent. It tells how far behind the subscriber is.
-  std::int64_t high_watermark() const { return high_watermark_; }
-  /// Returns the memory and the credit at once. The batch is then empty. In a consumer group, its records now count as
-  /// processed. The destructor does the same, unless an exception destroys the batch: then its records come again.
-  void release();
-  /// For a batch that was not processed, or not as a whole: in a consumer group, the records from this offset on (-1:
-  /// all of it) come again, with all that follow in the partition. If they are given back again and again, they come
-  /// after a growing pause of up to 2 seconds. Otherwise it is a release().
-  void redeliver(std::int64_t from = -1);
-
- private:
-  friend struct BatchAccess;
-  std::vector<Record> records_;
-  std::int64_t high_watermark_ = 0;
-  std::shared_ptr<void> held_;
-};
 
 /// A change of the subscription that the program did not request.
 struct SubscriptionNotice {
@@ -115,8 +80,8 @@ struct SubscribeOptions {
   /// How often positions are committed. A crash repeats the records of this time. 0: only commit() does it.
   std::chrono::milliseconds commit_every{1'000};
   /// How long the program may hold a batch of a partition that another member is to read. After that, the other member
-  /// gets its records, and releasing the batch has no effect. A member that leaves records waiting for this time
-  /// loses all its partitions, and joins again at its next poll().
+  /// gets its records, and releasing the batch has no effect. A member that finishes no record for this time,
+  /// although records wait, loses all its partitions. It joins again when it asks for records.
   std::chrono::milliseconds max_hold{300'000};
   std::uint64_t credit_records = 200'000;  ///< the most records that may be in transit or unread
   std::uint64_t credit_bytes = std::uint64_t{16} << 20;
@@ -125,9 +90,18 @@ struct SubscribeOptions {
   /// Gets notices, on the library's thread. Without this function they are
   /// logged. Copies of the options share this function and the next one.
   Callback<void(const SubscriptionNotice&)> on_notice = {};
-  /// Gets the batches, on the library's thread. poll() is then not used. A member of a consumer group is taken for dead
-  /// if this function runs for 45 seconds: hand the Batch to another thread if the work takes long.
+  /// Gets the batches, on the library's thread unless there are `workers`. poll() is then not used.
   Callback<void(Batch)> on_batch = {};
+  /// Gets one record at a time, on a worker thread, and may block. The record is finished when the function returns `{}`.
+  /// After an Error or an exception it comes again, with a growing pause of up to 2 seconds. Its partition waits.
+  Callback<Result<void>(const Record&)> on_record = {};
+  /// The number of threads for `on_record` or `on_batch`, at most 1,024. One thread at a time works on a partition, except
+  /// in a queue group. 0: one thread for `on_record`, and the library's thread for `on_batch`.
+  std::uint32_t workers = 0;
+  /// Runs the handler's tasks in place of own threads, up to `workers` at a time. It must only queue the task.
+  Callback<void(Callback<void()>)> executor = {};
+  /// The most records in a batch of a consumer group. The first batches are smaller, and so are those of a slow loop.
+  std::uint32_t max_poll_records = 500;
 };
 
 /// The progress of reading a partition.
@@ -150,6 +124,17 @@ class Subscriber {
   /// An object without a subscription. Client::subscribe() makes usable ones.
   Subscriber() = default;
 
+  class Records;
+  /// Returns the records one by one, for `for (const Record& record : subscriber.records())`. A record is finished
+  /// when the loop goes on to the next one. If the loop is left in any other way, the record comes again.
+  /// The loop ends after `idle` without a record, at close() or Client::stop(), and with a failure().
+  Records records(std::chrono::milliseconds idle = std::chrono::milliseconds::max()) const;
+  /// Completes when records have arrived, or after `timeout`. A coroutine or a callback then takes them with
+  /// `records(0ms)`, which does not wait for more. Errors: as for next().
+  Pending<void> wait(std::chrono::milliseconds timeout = {}) const;
+  /// Returns the error that ended the subscription. close() and Client::stop() are no failures.
+  std::optional<Error> failure() const;
+
   /// Waits for records. Returns an empty batch if none came in time. Errors: closed; the error that ended
   /// the subscription; would_deadlock (in a callback of the library, where only a timeout of 0 is possible).
   Result<Batch> poll(std::chrono::milliseconds timeout) const;
@@ -167,14 +152,16 @@ class Subscriber {
   /// continues. Errors: unknown_topic (not subscribed to), invalid_argument (max_time, a negative offset or time),
   /// unsupported (in a queue group), timed_out (the seek still happens as soon as the node can be asked).
   Pending<std::int64_t> seek(TopicPartition partition, Position to, std::chrono::milliseconds timeout = {}) const;
-  /// In a consumer group, commits the positions behind all batches that were released so far. The call completes when
+  /// In a consumer group, commits the positions behind the finished records and released batches. The call completes when
   /// they are durable. Errors: unsupported (without a group), unknown_member (others read the partitions now).
   Pending<void> commit() const;
   /// Returns the partitions that are read, and the position of poll() in each.
   std::vector<PartitionPosition> positions() const;
   /// Ends the subscription. poll() then returns `closed`. The call completes when no more records will come. In a
   /// consumer group, it first commits what was released. The others get the records of batches that the program still
-  /// holds. Errors: those of that commit; the subscription has ended all the same.
+  /// holds. Handlers and loops over records() finish their present record first. If one of these calls close() itself,
+  /// the call only commits, and the rest follows behind its record.
+  /// Errors: those of that commit; the subscription has ended all the same.
   Pending<void> close() const;
   /// Returns the subscription's counters.
   SubscriberStatistics statistics() const;
@@ -184,6 +171,50 @@ class Subscriber {
 
  private:
   std::shared_ptr<Impl> impl_;
+};
+
+/// A loop over single records. Each record is valid until the loop goes on. Several threads may each have a loop over one
+/// subscriber; one of them at a time gets a partition.
+class Subscriber::Records {
+ public:
+  /// The place of the loop.
+  class Iterator {
+   public:
+    using value_type = Record;               ///< for the standard library
+    using difference_type = std::ptrdiff_t;  ///< likewise
+    const Record& operator*() const { return *at_; }
+    const Record* operator->() const { return at_; }
+    /// Finishes the present record, and waits for the next one.
+    Iterator& operator++() {
+      progress_->at.store(++at_, std::memory_order_release);
+      if (at_ >= progress_->until.load(std::memory_order_relaxed)) *this = loop_->begin();
+      return *this;
+    }
+    void operator++(int) { ++*this; }
+    bool operator==(std::default_sentinel_t) const { return at_ == nullptr; }
+
+   private:
+    friend class Records;
+    const Record* at_ = nullptr;
+    sluice_detail::Progress* progress_ = nullptr;
+    Records* loop_ = nullptr;
+  };
+
+  Records(Records&&) noexcept = default;
+  Records& operator=(Records&&) noexcept = default;
+  ~Records() = default;
+  /// Waits for the first record that is not finished.
+  Iterator begin();
+  /// See begin().
+  static std::default_sentinel_t end() { return {}; }
+
+ private:
+  friend class Subscriber;
+  Records(std::shared_ptr<Impl> impl, std::chrono::milliseconds idle) : impl_(std::move(impl)), idle_(idle) {}
+
+  std::shared_ptr<Impl> impl_;
+  std::chrono::milliseconds idle_;
+  std::shared_ptr<void> held_;
 };
 
 }  // namespace sluice

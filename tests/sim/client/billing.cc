@@ -53,7 +53,7 @@ void Billing::step(bool publishing) {
       if (!member.leaving && scheduler_.now() >= member.back_at) join(member);
       continue;
     }
-    poll(member);
+    member.by_record ? loop(member) : poll(member);
     if (publishing && random_.one_in(2'000)) leave(member);
   }
   if (publishing && random_.one_in(3)) publish();
@@ -78,6 +78,8 @@ void Billing::join(Member& member) {
   options.from = Position::start();
   options.commit_every = Millis(20 + below(1'000));
   options.credit_records = 1 + below(random_.one_in(2) ? 10 : 1'000);
+  options.max_poll_records = static_cast<std::uint32_t>(1 + below(40));
+  member.by_record = random_.one_in(2);
   options.on_notice = [this, weak = std::weak_ptr(alive_)](const SubscriptionNotice& notice) {
     if (!weak.expired()) told(notice);
   };
@@ -125,27 +127,39 @@ void Billing::poll(Member& member) {
 void Billing::take(Member& member, Batch batch) {
   if (batch.empty()) return;
   const std::int32_t partition = batch.records().front().partition;
-  std::vector<int>& processed = processed_[partition];
   if (random_.one_in(100)) {
     // The member's other batches of the partition come again, too.
     ++counts_.given_back;
     excuse(partition);
     return batch.redeliver();
   }
-  for (const Record& record : batch) {
-    const auto number = static_cast<std::size_t>(std::atoll(std::string(record.value.value_or("")).c_str()));
-    if (number >= processed.size() || static_cast<std::int64_t>(number) != record.offset)
-      return promises_.broken(fmt::format("entry {} of {} is at offset {}", number, partition, record.offset));
-    if (++processed[number] == 1) {
-      ++counts_.processed;
-    } else {
-      ++counts_.repeated;
-      if (strict_ && number >= excused_[partition])
-        return promises_.broken(fmt::format("entry {} of partition {} comes twice", number, partition));
-    }
-    promises_.note(5, number);
-  }
+  for (const Record& record : batch) process(record);
   if (!random_.one_in(3)) member.held.emplace_back(scheduler_.now() + Millis(below(60)), std::move(batch));
+}
+
+/// The loop stays at its present record between two steps, as a coroutine does. Sometimes it is left there.
+void Billing::loop(Member& member) {
+  if (random_.one_in(50)) member.loop.reset();
+  if (!member.loop) member.at = member.loop.emplace(member.subscriber.records(0ms)).begin();
+  for (std::uint64_t count = below(20); count > 0 && member.at != std::default_sentinel; --count, ++member.at)
+    process(*member.at);
+  if (member.at == std::default_sentinel) member.loop.reset();
+}
+
+void Billing::process(const Record& record) {
+  const std::int32_t partition = record.partition;
+  std::vector<int>& processed = processed_[partition];
+  const auto number = static_cast<std::size_t>(std::atoll(std::string(record.value.value_or("")).c_str()));
+  if (number >= processed.size() || static_cast<std::int64_t>(number) != record.offset)
+    return promises_.broken(fmt::format("entry {} of {} is at offset {}", number, partition, record.offset));
+  if (++processed[number] == 1) {
+    ++counts_.processed;
+  } else {
+    ++counts_.repeated;
+    if (strict_ && number >= excused_[partition])
+      return promises_.broken(fmt::format("entry {} of partition {} comes twice", number, partition));
+  }
+  promises_.note(5, number);
 }
 
 void Billing::let_go(Member& member) {
@@ -159,6 +173,7 @@ void Billing::leave(Member& member) {
   member.joined = false;
   member.leaving = true;
   member.held.clear();
+  member.loop.reset();
   const auto left = [this, &member, weak = std::weak_ptr(alive_)](const Result<void>& done) {
     if (weak.expired()) return;
     if (!done)
@@ -191,6 +206,7 @@ void Billing::close() {
   producer_.close(5'000ms).then(closed);
   for (Member& member : members_) {
     member.held.clear();
+    member.loop.reset();
     if (!member.joined) continue;
     ++closing_;
     member.subscriber.close().then(closed);

@@ -1,5 +1,6 @@
 // A consumer group: numbered entries, and members that share their partitions. They hold batches for some time and release
 // them in any order, give some back, leave and come back. One may be cut off for so long that others take its place.
+// Half of the members take single records instead, and leave their loops at any record.
 //
 // Checks: each entry is processed. None is processed twice, unless a member gave a batch back or was cut off. At the
 // end, the group's positions are behind the last entries.
@@ -8,6 +9,7 @@
 
 #include <deque>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -45,12 +47,17 @@ class Billing {
     std::uint64_t leaves = 0;
     SteadyTime back_at{0};
     std::vector<std::pair<SteadyTime, Batch>> held;
+    bool by_record = false;
+    std::optional<Subscriber::Records> loop;
+    Subscriber::Records::Iterator at;
   };
   void make_topic();
   void publish();
   void join(Member& member);
   void poll(Member& member);
   void take(Member& member, Batch batch);
+  void loop(Member& member);
+  void process(const Record& record);
   void let_go(Member& member);
   void leave(Member& member);
   void told(const SubscriptionNotice& notice);
