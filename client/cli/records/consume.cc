@@ -273,7 +273,7 @@ Command consume_verb(Session& session) {
       "With --group, the members of the group share the partitions, and Kafka's clients can be among them. A record "
       "counts as processed once it is written. The next run continues behind it. Without --follow, reading ends when "
       "the group has processed all that was there at the start. `sluice group --help` shows and sets the positions."};
-  verb.arguments = {topic_argument("what to read", &given->topic)};
+  verb.arguments = {topic_argument("what to read; with --group, several names or patterns", &given->topics)};
   verb.flags = {
       known_as("--offset,-o",
                {"--from", "WHERE",
@@ -314,6 +314,10 @@ Command consume_verb(Session& session) {
       {"sluice consume orders --group billing --follow", "go on where the group 'billing' was"},
       {"sluice consume orders --from @-5m --follow --format json | jq .value", "from five minutes ago on, as JSON"}};
   verb.run = [given, &session] {
+    given->topic = given->topics.front();
+    if (given->topics.size() > 1 && !given->group)
+      return session.misused(fmt::format("'{}' is a second topic, and consume reads one", given->topics[1]),
+                             "add --group GROUP, or use `sluice tail`");
     return given->group ? consume_in_group(session, *given) : Consuming(session, *given).run();
   };
   return verb;

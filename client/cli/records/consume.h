@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "client/cli/base/session.h"
 #include "client/cli/records/record_filter.h"
@@ -12,6 +13,7 @@ namespace sluice::cli {
 
 struct ConsumeOptions {
   std::string topic, from = "start", format = "%v\\n";
+  std::vector<std::string> topics;  ///< `topic` is the first one; only a group reads several
   std::optional<std::string> since, to, group;
   std::optional<std::int64_t> partition, count;
   RecordFilter filter = {};

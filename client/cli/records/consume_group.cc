@@ -2,8 +2,10 @@
 // A record counts as processed once it is written out. Without --follow it ends when the group has
 // processed everything that was there at the start, whichever member has read it.
 #include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 
 #include "client/cli/base/moment.h"
 #include "client/cli/base/ranges.h"
@@ -28,10 +30,11 @@ class GroupConsuming {
 
   Session& session_;
   const ConsumeOptions& given_;
-  const std::string attempt_ = fmt::format("cannot consume '{}' in the group '{}'", given_.topic, *given_.group);
+  const std::string attempt_ =
+      fmt::format("cannot consume '{}' in the group '{}'", fmt::join(given_.topics, "', '"), *given_.group);
   RecordFormat format_;
   Position from_;
-  Ranges ranges_;  ///< of all partitions at the start
+  std::map<std::pair<std::string, std::int32_t>, std::int64_t> ends_;  ///< of all partitions at the start
   std::int64_t left_ = -1;
   std::chrono::steady_clock::time_point looked_{};
 };
@@ -62,17 +65,18 @@ int GroupConsuming::check_flags() {
 }
 
 int GroupConsuming::find_ends(const Admin& admin) {
-  auto topics = admin.list_topics({given_.topic}, session_.timeout()).get();
+  auto topics = admin.list_topics(given_.topics, session_.timeout()).get();
   if (!topics) return session_.complain(attempt_, topics.error());
-  if (topics->size() != 1 || topics->front().name != given_.topic)
-    return session_.misused(fmt::format("'{}' is a pattern, and consume reads one topic", given_.topic),
-                            "`sluice tail` takes patterns");
-  std::vector<std::int32_t> partitions;
-  for (std::size_t nth = 0; nth < topics->front().partitions.size(); ++nth)
-    partitions.push_back(static_cast<std::int32_t>(nth));
-  const auto ranges = ranges_of(admin, given_.topic, partitions, session_.timeout());
-  if (!ranges) return session_.complain(attempt_, ranges.error());
-  ranges_ = *ranges;
+  if (topics->empty() && !given_.follow)
+    return session_.complain(attempt_ + ": no topic matches", "`sluice topic list` shows them; --follow waits for one");
+  for (const TopicInfo& topic : *topics) {
+    std::vector<std::int32_t> partitions;
+    for (std::size_t nth = 0; nth < topic.partitions.size(); ++nth)
+      partitions.push_back(static_cast<std::int32_t>(nth));
+    const auto ranges = ranges_of(admin, topic.name, partitions, session_.timeout());
+    if (!ranges) return session_.complain(attempt_, ranges.error());
+    for (const auto& [partition, range] : *ranges) ends_[{topic.name, partition}] = range.end;
+  }
   return kDone;
 }
 
@@ -101,12 +105,10 @@ bool GroupConsuming::has_processed_all(Reading& reading, const Admin& admin) {
   }
   std::size_t over = 0;
   for (const GroupPartition& partition : told->partitions) {
-    const auto range = ranges_.find(partition.partition.partition);
-    if (partition.partition.topic == given_.topic && range != ranges_.end() &&
-        partition.position >= range->second.end && partition.position <= partition.end_offset)
-      ++over;
+    const auto end = ends_.find({partition.partition.topic, partition.partition.partition});
+    if (end != ends_.end() && partition.position >= end->second && partition.position <= partition.end_offset) ++over;
   }
-  return over == ranges_.size();
+  return over == ends_.size();
 }
 
 int GroupConsuming::run() {
@@ -121,7 +123,7 @@ int GroupConsuming::run() {
       session_, attempt_,
       {.by_itself = !given_.follow, .counted = given_.count.has_value(), .with_a_topic = false, .in_group = true});
   SubscribeOptions options;
-  options.topics = {given_.topic};
+  options.topics = given_.topics;
   options.group = *given_.group;
   options.from = from_;
   if (!reading.start(*client, std::move(options))) return kFailed;

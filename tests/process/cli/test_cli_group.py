@@ -36,6 +36,13 @@ class Groups(CliTest):
         self.ok("group", "list")
         self.ok("backup", str(self.scratch / "backup"))
 
+    def test_a_group_reads_several_topics_and_patterns(self):
+        self.numbers(0, 2)
+        for value, topic in enumerate(["returns", "audit.a", "audit.b"], 2):
+            self.ok("produce", topic, "--create", given=f"{value}\n".encode())
+        self.assertEqual(self.processed("returns", "audit.*"), [0, 1, 2, 3, 4])
+        self.assertEqual(self.processed("returns", "audit.*"), [])
+
     def test_a_group_goes_on_where_it_was(self):
         self.numbers(0, 30)
         self.assertEqual(len(self.processed("--count", "7")), 7)
