@@ -20,7 +20,7 @@ struct SdkLoad {
   std::uint64_t port, messages, batch_bytes, linger_ms;
   bool produces;
   bool statistics;  ///< counts batches; librdkafka needs CPU for that
-  std::string topic;
+  std::string topic, mode;
 };
 
 inline SdkLoad sdk_load(int argc, char** argv) {
@@ -34,7 +34,8 @@ inline SdkLoad sdk_load(int argc, char** argv) {
           .linger_ms = given.number("linger-ms", 5),
           .produces = given.text("mode", "produce") == "produce",
           .statistics = given.number("statistics", 0) != 0,
-          .topic = given.text("topic", "bench")};
+          .topic = given.text("topic", "bench"),
+          .mode = given.text("mode", "produce")};
 }
 
 [[noreturn]] inline void void_run(std::string_view why) {

@@ -3,10 +3,12 @@
 //
 //   bench_sdk --port P --mode produce|consume [--topic T] [--messages N] [--batch-kib N] [--linger-ms N]
 //
+// The modes batches, records, handler and awaited consume as a member of a new group, each in its way.
 // Each message's value begins with its number, which is verified. The
 // program prints one line of JSON with the CPU seconds of all its threads.
 #include <fmt/core.h>
 #include <sluice/client.h>
+#include <unistd.h>
 
 #include <atomic>
 #include <cstdlib>
@@ -53,13 +55,44 @@ std::uint64_t produce(const Client& client, const bench::SdkLoad& load) {
   return producer.statistics().batches;
 }
 
-void consume(const Client& client, const bench::SdkLoad& load) {
-  Subscriber subscriber = wanted(client.subscribe({.topics = {load.topic}, .from = Position::start()}).get());
+void poll_batches(const Subscriber& subscriber, const bench::SdkLoad& load) {
   for (std::uint64_t next = 0; next < load.messages;) {
     const Batch batch = wanted(subscriber.poll(std::chrono::seconds(10)));
     if (batch.empty()) bench::void_run("nothing came for 10 s");
     for (const Record& record : batch) bench::verify_value(*record.value, next++);
   }
+}
+
+/// With `awaits`, it makes the calls of a coroutine.
+void loop_over_records(const Subscriber& subscriber, const bench::SdkLoad& load, bool awaits) {
+  std::uint64_t next = 0;
+  do {
+    for (const Record& record : subscriber.records(std::chrono::seconds(awaits ? 0 : 10))) {
+      bench::verify_value(*record.value, next++);
+      if (next == load.messages) return;
+    }
+  } while (awaits && subscriber.wait().get());
+  bench::void_run("the records have ended early");
+}
+
+void handle_records(const Client& client, SubscribeOptions options, const bench::SdkLoad& load) {
+  options.on_record = [&client, &load, next = std::uint64_t{0}](const Record& record) mutable -> Result<void> {
+    bench::verify_value(*record.value, next++);
+    if (next == load.messages) client.stop();
+    return {};
+  };
+  wanted(client.subscribe(std::move(options)).get());
+  if (const auto ran = client.run(); !ran) end(ran.error());
+}
+
+void consume(const Client& client, const bench::SdkLoad& load) {
+  SubscribeOptions options{.topics = {load.topic}, .from = Position::start()};
+  if (load.mode != "consume") options.group = fmt::format("{}-{}", load.mode, getpid());
+  if (load.mode == "handler") return handle_records(client, std::move(options), load);
+  const Subscriber subscriber = wanted(client.subscribe(std::move(options)).get());
+  if (load.mode == "records" || load.mode == "awaited")
+    return loop_over_records(subscriber, load, load.mode == "awaited");
+  poll_batches(subscriber, load);
 }
 
 }  // namespace

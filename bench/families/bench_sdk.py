@@ -13,6 +13,7 @@ from bench_figures import Figure, Table
 MESSAGES = 1_000_000
 BATCH_KIB = 256
 LINGER_MS = 5
+BY_RECORD = {"records": "a loop over records()", "handler": "on_record", "awaited": "wait() and records()"}
 
 
 def client(program, broker, port, **options):
@@ -29,6 +30,8 @@ def client(program, broker, port, **options):
 def run(options):
     produce = Figure("sdk", "produce a million, idempotent, delivery results: CPU", "s", "librdkafka", 0.5, digits=3)
     consume = Figure("sdk", "consume a million, CRC checked: CPU", "s", "librdkafka", 0.5, digits=3)
+    by_record = {mode: Figure("sdk", f"a member consumes a million, with {name}: CPU", "s", "by batch", 1.2, digits=3)
+                 for mode, name in BY_RECORD.items()}
     batches, version = {}, ""
     for number in range(options.rounds):
         with servers.Scratch() as directory:
@@ -45,6 +48,11 @@ def run(options):
                     broker.topic("counted-" + program)
                     batches[program] = client(program, broker, port, mode="produce", topic="counted-" + program, messages=MESSAGES,
                                               batch_kib=BATCH_KIB, linger_ms=LINGER_MS, statistics=1)["batches"]
+            modes = ["batches", *BY_RECORD]
+            member = {mode: client("bench_sdk", broker, broker.native_port, mode=mode, topic="bench_sdk", messages=MESSAGES)["cpu_s"]
+                      for mode in (modes if number % 2 == 0 else reversed(modes))}
+            for mode, figure in by_record.items():
+                figure.add(member["batches"], member[mode])
             broker.stop()
             version = results["bench_sdk_rdkafka", "consume"]["version"]
             for figure, mode in ((produce, "produce"), (consume, "consume")):
@@ -53,4 +61,5 @@ def run(options):
         f"librdkafka {version} over Kafka's protocol, libsluice over the native one, each on one core, the broker on another. Batches of up to "
         f"{BATCH_KIB} KiB, linger {LINGER_MS} ms on both sides ({batches['bench_sdk_rdkafka']} batches and {batches['bench_sdk']}); all else default, "
         "but for librdkafka's check.crcs. Sequence verified by both, the same way.",
-    ], [produce, consume], ["librdkafka looks for work in a loop while as many requests are under way as may be: the slower the broker, the more CPU."])
+    ], [produce, consume, *by_record.values()],
+        ["librdkafka looks for work in a loop while as many requests are under way as may be: the slower the broker, the more CPU."])
