@@ -13,3 +13,6 @@ sluice_program(example_guide PCH none FILES ${made}/guide.cc ${made}/guide_corou
 set_target_properties(example_guide PROPERTIES OUTPUT_NAME examples/guide)
 add_dependencies(process_test_programs example_guide)
 sluice_test(guide_test PCH none FILES ${made}/guide_test.cc DEPENDS sluice_testing sluice_client LABELS threads)
+if(TARGET sluice_testing_shared)
+  add_dependencies(process_test_programs sluice_testing_shared)  # for tests/process/test_first_service.py
+endif()
