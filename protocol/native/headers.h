@@ -5,6 +5,7 @@
 #include "protocol/native/auth.pb.h"
 #include "protocol/native/cluster.pb.h"
 #include "protocol/native/groups.pb.h"
+#include "protocol/native/inspection.pb.h"
 #include "protocol/native/instances.pb.h"
 #include "protocol/native/kinds.h"
 #include "protocol/native/layout.pb.h"
@@ -112,6 +113,14 @@ bool visit_header(FrameKind kind, Visit&& visit) {
     case FrameKind::live_settings_reply: return visit(pb::LiveSettingsReply()), true;
     case FrameKind::alter_defaults: return visit(pb::AlterDefaults()), true;
     case FrameKind::set_log_level: return visit(pb::SetLogLevel()), true;
+    case FrameKind::list_subjects: return visit(pb::ListSubjects()), true;
+    case FrameKind::subject_list: return visit(pb::SubjectList()), true;
+    case FrameKind::list_connections: return visit(pb::ListConnections()), true;
+    case FrameKind::connection_list: return visit(pb::ConnectionList()), true;
+    case FrameKind::close_connection: return visit(pb::CloseConnection()), true;
+    case FrameKind::read_schemas: return visit(pb::ReadSchemas()), true;
+    case FrameKind::schemas: return visit(pb::Schemas()), true;
+    case FrameKind::set_schema: return visit(pb::SetSchema()), true;
   }
   return false;
 }

@@ -21,6 +21,7 @@ inline constexpr std::uint64_t kFeatureDiscovery = 8;      ///< the node has the
 inline constexpr std::uint64_t kFeatureAuth = 16;          ///< the node has logins, tokens and the table `_auth`
 inline constexpr std::uint64_t kFeatureCluster = 32;       ///< the node can be a member of a cluster
 inline constexpr std::uint64_t kFeatureLiveSettings = 64;  ///< defaults for topics and log levels change while it runs
+inline constexpr std::uint64_t kFeatureInspection = 512;   ///< the node lists subjects, connections and schemas
 
 enum class FrameKind : std::uint16_t {
   hello = 1,
@@ -123,6 +124,15 @@ enum class FrameKind : std::uint16_t {
   live_settings_reply = 145,
   alter_defaults = 146,
   set_log_level = 147,
+
+  list_subjects = 168,
+  subject_list = 169,
+  list_connections = 170,
+  connection_list = 171,
+  close_connection = 172,
+  read_schemas = 173,
+  schemas = 174,
+  set_schema = 175,
 };
 
 enum class Sender : std::uint8_t { client, node, both };
@@ -251,6 +261,15 @@ inline constexpr std::array kKinds = {
     KindInfo{FrameKind::live_settings_reply, "LIVE_SETTINGS_REPLY", Sender::node, IdOf::request},
     KindInfo{FrameKind::alter_defaults, "ALTER_DEFAULTS", Sender::client, IdOf::request},
     KindInfo{FrameKind::set_log_level, "SET_LOG_LEVEL", Sender::client, IdOf::request},
+
+    KindInfo{FrameKind::list_subjects, "LIST_SUBJECTS", Sender::client, IdOf::request},
+    KindInfo{FrameKind::subject_list, "SUBJECT_LIST", Sender::node, IdOf::request},
+    KindInfo{FrameKind::list_connections, "LIST_CONNECTIONS", Sender::client, IdOf::request},
+    KindInfo{FrameKind::connection_list, "CONNECTION_LIST", Sender::node, IdOf::request},
+    KindInfo{FrameKind::close_connection, "CLOSE_CONNECTION", Sender::client, IdOf::request},
+    KindInfo{FrameKind::read_schemas, "READ_SCHEMAS", Sender::client, IdOf::request},
+    KindInfo{FrameKind::schemas, "SCHEMAS", Sender::node, IdOf::request},
+    KindInfo{FrameKind::set_schema, "SET_SCHEMA", Sender::client, IdOf::request},
 };
 
 namespace detail {

@@ -754,6 +754,64 @@ void add_cluster(Samples& out) {
   });
 }
 
+void add_inspection(Samples& out) {
+  out.add<pb::ListSubjects>(FrameKind::list_subjects, 60, [](pb::ListSubjects& m) { m.set_service("stock"); });
+  out.add<pb::SubjectList>(FrameKind::subject_list, 60, [](pb::SubjectList& m) {
+    auto& one = *m.add_subjects();
+    one.set_subject("stock.reserve");
+    one.set_version("1.2");
+    one.set_servers(2);
+    one.set_requests(60);
+    one.set_requests_an_hour(3600);
+    one.set_p50_us(200);
+    one.set_p99_us(900);
+    one.set_total_requests(70);
+    one.set_total_errors(4);
+    auto& failure = *one.add_failures();
+    failure.set_outcome("timed_out");
+    failure.set_count(3);
+    m.add_missing_nodes(3);
+  });
+  out.add<pb::ListConnections>(FrameKind::list_connections, 61, [](pb::ListConnections& m) {
+    m.set_find("bill");
+    m.set_after("1-0");
+    m.set_order(pb::ListConnections::SENT);
+    m.set_limit(50);
+  });
+  out.add<pb::ConnectionList>(FrameKind::connection_list, 61, [](pb::ConnectionList& m) {
+    auto& one = *m.add_connections();
+    one.set_id("1-00c0ffee00");
+    one.set_node(1);
+    one.set_protocol("kafka");
+    one.set_name("billing");
+    one.set_principal("User:billing");
+    one.set_software("librdkafka/2.0.2");
+    one.set_address("10.0.0.7:51234");
+    one.set_tls(true);
+    one.set_age_ms(9000);
+    one.set_idle_ms(20);
+    one.set_received_bytes(900);
+    one.set_sent_bytes(1800);
+    one.set_received_bytes_a_second(100);
+    one.set_sent_bytes_a_second(200);
+    one.set_requests_an_hour(7200);
+    m.set_total(1);
+    m.add_missing_nodes(3);
+  });
+  out.add<pb::CloseConnection>(FrameKind::close_connection, 62,
+                               [](pb::CloseConnection& m) { m.set_id("1-00c0ffee00"); });
+  out.add<pb::ReadSchemas>(FrameKind::read_schemas, 63, [](pb::ReadSchemas& m) { m.set_topic("orders"); });
+  out.add<pb::Schemas>(FrameKind::schemas, 63, [](pb::Schemas& m) {
+    auto& one = *m.add_schemas();
+    one.set_topic("orders");
+    one.set_of_key(true);
+    one.set_name("id.proto");
+    one.set_message_type("Id");
+    one.add_texts("message Id {}");
+  });
+  out.add<pb::SetSchema>(FrameKind::set_schema, 64, [](pb::SetSchema& m) { m.mutable_schema()->set_topic("orders"); });
+}
+
 void add_live_settings(Samples& out) {
   out.add<pb::LiveSettings>(FrameKind::live_settings, 37, [](pb::LiveSettings&) {});
   out.add<pb::LiveSettingsReply>(FrameKind::live_settings_reply, 37, [](pb::LiveSettingsReply& m) {
@@ -799,6 +857,7 @@ std::vector<Sample> samples() {
   add_auth(out);
   add_cluster(out);
   add_live_settings(out);
+  add_inspection(out);
   return out.take();
 }
 

@@ -38,6 +38,7 @@ compile_messages()
 from protocol.native.auth_pb2 import *  # noqa: E402,F403
 from protocol.native.cluster_pb2 import *  # noqa: E402,F403
 from protocol.native.groups_pb2 import *  # noqa: E402,F403
+from protocol.native.inspection_pb2 import *  # noqa: E402,F403
 from protocol.native.instances_pb2 import *  # noqa: E402,F403
 from protocol.native.layout_pb2 import *  # noqa: E402,F403
 from protocol.native.live_settings_pb2 import *  # noqa: E402,F403
@@ -67,7 +68,9 @@ KINDS = {
     "REGISTER": 120, "REGISTERED": 121, "UPDATE_INSTANCE": 122, "DEREGISTER": 123, "INSTANCE_EVENT": 124, "LIST_SERVERS": 125, "SERVERS": 126,
     "AUTH_STATUS": 128, "AUTH_STATUS_REPLY": 129, "TOKEN": 130, "TOKEN_ISSUED": 131,
     "CLUSTER_STATUS": 136, "CLUSTER_STATUS_REPLY": 137, "CHANGE_CLUSTER": 138, "CLUSTER_CHANGED": 139,
-    "LIVE_SETTINGS": 144, "LIVE_SETTINGS_REPLY": 145, "ALTER_DEFAULTS": 146, "SET_LOG_LEVEL": 147}
+    "LIVE_SETTINGS": 144, "LIVE_SETTINGS_REPLY": 145, "ALTER_DEFAULTS": 146, "SET_LOG_LEVEL": 147,
+    "LIST_SUBJECTS": 168, "SUBJECT_LIST": 169, "LIST_CONNECTIONS": 170, "CONNECTION_LIST": 171, "CLOSE_CONNECTION": 172,
+    "READ_SCHEMAS": 173, "SCHEMAS": 174, "SET_SCHEMA": 175}
 
 TOPIC_ID = bytes.fromhex("c0ffee00112233445566778899aabbcc")
 OTHER_ID = bytes.fromhex("0badcafe112233445566778899aabbcc")
@@ -293,6 +296,20 @@ def vectors():
             logs=[LiveSettingsReply.NodeLog(node=2, level="debug", until_ms=1700000000000)])),
         (p, "ALTER_DEFAULTS", 38, AlterDefaults(changes=[AlterDefaults.Change(name="retention.ms", value="-1")], validate_only=True, timeout_ms=500)),
         (p, "SET_LOG_LEVEL", 39, SetLogLevel(node=2, level="debug", for_ms=60000)),
+        (p, "LIST_SUBJECTS", 60, ListSubjects(service=b"stock")),
+        (n, "SUBJECT_LIST", 60, SubjectList(missing_nodes=[3], subjects=[SubjectList.Subject(
+            subject="stock.reserve", version="1.2", servers=2, requests=60, requests_an_hour=3600, p50_us=200, p99_us=900,
+            total_requests=70, total_errors=4, failures=[SubjectList.Failure(outcome="timed_out", count=3)])])),
+        (p, "LIST_CONNECTIONS", 61, ListConnections(find=b"bill", after=b"1-0", order=ListConnections.SENT, limit=50)),
+        (n, "CONNECTION_LIST", 61, ConnectionList(total=1, missing_nodes=[3], connections=[ConnectionList.Entry(
+            id="1-00c0ffee00", node=1, protocol="kafka", name="billing", principal="User:billing", software="librdkafka/2.0.2",
+            address="10.0.0.7:51234", tls=True, age_ms=9000, idle_ms=20, received_bytes=900, sent_bytes=1800,
+            received_bytes_a_second=100, sent_bytes_a_second=200, requests_an_hour=7200)])),
+        (p, "CLOSE_CONNECTION", 62, CloseConnection(id=b"1-00c0ffee00")),
+        (p, "READ_SCHEMAS", 63, ReadSchemas(topic=b"orders")),
+        (n, "SCHEMAS", 63, Schemas(schemas=[TopicSchema(
+            topic=b"orders", of_key=True, name=b"id.proto", message_type=b"Id", texts=[b"message Id {}"])])),
+        (p, "SET_SCHEMA", 64, SetSchema(schema=TopicSchema(topic=b"orders"))),
     ]
 
 
