@@ -8,6 +8,7 @@
 
 #include "broker/api/broker_api.h"
 #include "broker/api/group_api.h"
+#include "broker/api/inspection_api.h"
 #include "broker/core/console/changes.h"
 #include "broker/core/console/figures.h"
 #include "broker/core/console/history.h"
@@ -25,6 +26,7 @@ struct SearchRequest {
   std::optional<std::int32_t> partition = {};
   std::string cursor = {};  ///< of the step before; empty: this is the first
   std::string text = {}, where = {};
+  bool ignore_case = false;
   std::optional<std::int64_t> from_ms = {}, to_ms = {};
   std::int64_t offset = 0;
   std::size_t limit = 50;
@@ -79,6 +81,7 @@ class ConsoleApi {
   /// handler asks for the caller's rights before it returns any part of them. The same holds for history().
   virtual void figures(bool fresh, UniqueFunction<void(FiguresPtr)> done) = 0;
   virtual const History& history(bool recent) const = 0;  ///< `recent`: its Span::hour covers five minutes
+  virtual InspectionApi& inspection() = 0;
   /// The figures of a group, with the times of the next records where it lags most. Errors: unknown_group, not_ready.
   virtual void group(const CallerPtr& caller, std::string id, bool fresh,
                      UniqueFunction<void(Result<GroupFigures>)> done) = 0;

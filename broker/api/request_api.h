@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "broker/core/request_figures.h"
 #include "protocol/base/bytes.h"
 #include "protocol/base/clock.h"
 #include "protocol/base/error.h"
@@ -60,11 +61,6 @@ struct Invocation {
   SharedBytes body;
   std::string caller = {};  ///< as in RequestCall
 };
-
-/// The service of a subject is its first word, in lower case.
-inline std::string service_of_subject(std::string_view subject) {
-  return lower_cased(subject.substr(0, subject.find('.')));
-}
 
 /// The registration of a connection for one service. Without one, the connection is available and has no version.
 struct ServerStanding {

@@ -161,6 +161,7 @@ ShardUnit::ShardUnit(const Settings& settings, const NodeIdentity& identity, Sha
       native_(services_.gate(), seams.clock, kafka_.shared_memory(), native_settings(settings, identity),
               seams.connections) {
   native_.set_certificates(certificates_);
+  native_.set_inspection(inspection_);
   native_.set_node_status(
       [this](const Access& rights, UniqueFunction<void(NodeStatus)> done) { status(rights, std::move(done)); });
   native_.set_change_cluster([this](ClusterChange change, UniqueFunction<void(Result<ClusterChanged>)> done) {

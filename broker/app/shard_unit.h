@@ -19,6 +19,7 @@
 #include "broker/native/server.h"
 #include "broker/peer/links.h"
 #include "broker/service/console/console_answers.h"
+#include "broker/service/console/inspection.h"
 #include "broker/service/shard_services.h"
 #include "broker/shard/shard.h"
 
@@ -132,6 +133,7 @@ class ShardUnit final : public MetricsSource {
   Survey& own_survey();
   /// The status with only the problems that this node finds by itself.
   void own_status(UniqueFunction<void(NodeStatus)> done);
+  void walk_connections(const pb::ConsoleQuestion& question, ConsoleAnswered done);
   ShardSnapshot snapshot();
   /// The facts about the node that this shard knows without asking others.
   NodeSnapshot node_snapshot();
@@ -162,7 +164,11 @@ class ShardUnit final : public MetricsSource {
   KafkaServer kafka_;
   NativeServer native_;
   ConsoleAnswers console_{services_.context(),
-                          [this](UniqueFunction<void(NodeStatus)> done) { own_status(std::move(done)); }};
+                          [this](UniqueFunction<void(NodeStatus)> done) { own_status(std::move(done)); },
+                          [this](const pb::ConsoleQuestion& question, ConsoleAnswered done) {
+                            walk_connections(question, std::move(done));
+                          }};
+  Inspection inspection_{services_.context(), services_.access()};
   std::unique_ptr<Survey> survey_;  ///< made by own_survey()
   const std::shared_ptr<int> alive_ = std::make_shared<int>(0);
 };

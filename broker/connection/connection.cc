@@ -143,6 +143,7 @@ void Connection::log_failure(LogLevel level, const std::string& reason) {
 void Connection::check_deadlines() {
   if (is_closed()) return;
   const SteadyTime now = clock_.steady();
+  traffic_.sample(now);
   if (frame_since_ && now - *frame_since_ > limits_.frame_timeout + grace(frames_.pending())) {
     return refuse(fmt::format("a frame is incomplete after {} s, {} bytes of it have come",
                               std::chrono::duration_cast<std::chrono::seconds>(now - *frame_since_).count(),
@@ -211,6 +212,7 @@ void Connection::advance() {
   bool started = false, again = true;
   while (std::exchange(again, false)) {
     while (phase_ < Phase::closing && pause_timer_ == 0 && next_to_start() && may_start(*waiting_)) {
+      ++traffic_.total.requests;
       start_frame(*std::exchange(waiting_, std::nullopt));
       started = again = true;
       if (!is_closed()) memory_->frame_over(*this);
@@ -306,6 +308,7 @@ void Connection::on_written(const Result<void>& outcome) {
     return close();
   }
   stats_.sent_bytes += writing_bytes_;
+  traffic_.total.sent_bytes += writing_bytes_;
   output_bytes_ -= std::exchange(writing_bytes_, 0);
   room_grew();
   advance();
@@ -360,6 +363,7 @@ void Connection::on_read(Result<std::size_t> size) {
   }
   last_activity_ = clock_.steady();
   stats_.received_bytes += *size;
+  traffic_.total.received_bytes += *size;
   if (phase_ == Phase::closing) return advance();
   frames_.commit(*size);
   if (tls_ && !switch_to_tls()) return;

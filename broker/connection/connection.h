@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "broker/connection/connection_memory.h"
+#include "broker/connection/connection_traffic.h"
 #include "broker/net/stream.h"
 #include "protocol/base/clock.h"
 #include "protocol/base/frame_reader.h"
@@ -28,6 +29,7 @@ namespace sluice::broker {
 
 class AwaitedLogins;
 class TlsServer;
+struct Caller;
 
 struct ConnectionLimits {
   Nanos idle_timeout = std::chrono::minutes(10);   ///< without requests under way, or with output that is not taken
@@ -70,6 +72,7 @@ class Connection : public ConnectionMemory::Account, public std::enable_shared_f
 
   std::size_t output_bytes() const { return output_bytes_; }
   std::size_t receive_capacity() const { return frames_.capacity(); }
+  bool is_closed() const { return phase_ == Phase::closed; }
   bool reading() const { return reading_; }
   const std::string& peer() const { return stream_->peer(); }
   /// See Stream. encrypted() has its final value from the first frame on.
@@ -78,6 +81,16 @@ class Connection : public ConnectionMemory::Account, public std::enable_shared_f
   bool owner() const { return stream_->owner(); }
   /// Whether the connection is between await_login() and logged_in().
   bool awaits_login() const { return awaits_login_; }
+
+  // For the list of connections.
+  std::string_view protocol() const { return what_; }
+  /// It counts the connections of one protocol on one shard.
+  std::uint64_t number() const { return number_; }
+  const ConnectionTraffic& traffic() const { return traffic_; }
+  SteadyTime last_activity() const { return last_activity_; }
+  /// nullptr: the client has not named itself yet.
+  virtual const Caller* client() const { return nullptr; }
+  virtual std::string_view software() const { return {}; }
 
  protected:
   /// Weak pointers to this expire when the connection closes. Any thread may check them.
@@ -150,7 +163,6 @@ class Connection : public ConnectionMemory::Account, public std::enable_shared_f
   void refuse(const std::string& reason);
   void hang_up(const std::string& reason);
 
-  bool is_closed() const { return phase_ == Phase::closed; }
   /// Asks the system how the client takes its output.
   ConnectionMemory::Standing standing();
   Clock& clock() const { return clock_; }
@@ -186,6 +198,8 @@ class Connection : public ConnectionMemory::Account, public std::enable_shared_f
   FrameReader frames_;
   const ConnectionLimits& limits_;
   ConnectionStats& stats_;
+  const std::uint64_t number_ = stats_.connections_opened;
+  ConnectionTraffic traffic_{clock_.steady()};
   std::optional<SharedBytes> waiting_;  // a whole frame that may not start yet
   std::size_t large_frame_left_ = 0;    // of a frame that is taken in pieces
 

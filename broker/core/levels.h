@@ -17,6 +17,8 @@ namespace sluice::broker {
 inline constexpr std::uint32_t kLevel = 2;
 /// From this level on, the cluster may have defaults for topics, and a node follows the row of its log level.
 inline constexpr std::uint32_t kLevelOfLiveSettings = 2;
+/// From this level on, topics may have schemas.
+inline constexpr std::uint32_t kLevelOfSchemas = 2;
 
 /// Whether a program of level `own` can be a member. A cluster's level of 0 is not known yet. Errors: unsupported.
 Result<void> check_level(std::uint32_t cluster, std::uint32_t own);

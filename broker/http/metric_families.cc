@@ -2,6 +2,7 @@
 
 #include <array>
 
+#include "broker/http/request_metrics.h"
 #include "protocol/base/version.h"
 
 namespace sluice::broker {
@@ -391,6 +392,9 @@ MetricFamily cluster_groups(const Source& source) {
   return family;
 }
 
+MetricFamily service_requests(const Source& source) { return request_counts_family(source.node); }
+MetricFamily service_times(const Source& source) { return request_times_family(source.node); }
+
 MetricFamily tls_connections(const Source& source) {
   MetricFamily family{"sluice_tls_connections", "Open connections that use TLS, of all listeners.", kGauge, {}};
   add(family, {}, static_cast<double>(source.node.tls.connections));
@@ -434,7 +438,7 @@ MetricFamily denials(const Source& source) {
   return family;
 }
 
-constexpr std::array<MetricFamily (*)(const Source&), 28> kOthers{build_info,
+constexpr std::array<MetricFamily (*)(const Source&), 30> kOthers{build_info,
                                                                   disk_space,
                                                                   journal_disk_space,
                                                                   requests,
@@ -451,6 +455,8 @@ constexpr std::array<MetricFamily (*)(const Source&), 28> kOthers{build_info,
                                                                   service_instances,
                                                                   service_leases,
                                                                   service_expiries,
+                                                                  service_requests,
+                                                                  service_times,
                                                                   dns_queries,
                                                                   cluster_nodes,
                                                                   cluster_groups,

@@ -12,6 +12,7 @@
 #include "broker/api/registry_stats.h"
 #include "broker/core/cluster_health.h"
 #include "broker/core/console/problem.h"
+#include "broker/core/request_figures.h"
 #include "broker/dns/responder.h"
 #include "broker/http/platform/stats.h"
 #include "broker/kafka/stats.h"
@@ -36,6 +37,7 @@ struct ShardSnapshot {
   std::size_t subscriptions = 0, subscribed_partitions = 0;
   std::size_t request_bytes = 0, reply_bytes = 0;  ///< held by connections
   std::size_t fetch_sessions = 0;
+  std::vector<RequestTotals> requests = {};
 };
 
 struct TlsStats {

@@ -43,6 +43,7 @@ class KafkaServer {
   /// the output that clients have not taken out of these buffers.
   void own_output();
 
+  const ConnectionServer& connections() const { return connections_; }
   std::size_t session_count() const { return connections_.size(); }
   const ConnectionMemory& memory() const { return *memory_; }
   /// For the shard's other listeners, whose memory counts in the

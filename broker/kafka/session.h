@@ -45,6 +45,8 @@ class KafkaSession final : public Connection, public ReplySink, private Connecti
   void begin_login(KafkaCall& call, std::string_view mechanism) override;
   void continue_login(CallPtr call, std::string_view message) override;
   void note_software(std::string_view name, std::string_view version) override;
+  const Caller* client() const override { return caller_.get(); }
+  std::string_view software() const override { return software_; }
   bool take_outdated_nodes() override { return std::exchange(has_outdated_nodes_, false); }
 
   /// Makes the client ask for the nodes again. The protocol has no message for that. Java's client asks when it loses a
@@ -130,7 +132,7 @@ class KafkaSession final : public Connection, public ReplySink, private Connecti
   bool admitted_ = false;  ///< it has sent a request that is no part of a login
   std::unique_ptr<Sasl> sasl_;
   Clock::TimerId login_timer_ = 0;  ///< for the end of a token, or for the delay of a failed login
-  std::string software_;            ///< until it is admitted
+  std::string software_;
 };
 
 }  // namespace sluice::broker

@@ -29,8 +29,7 @@ void KafkaSession::require_login() {
 void KafkaSession::note_software(std::string_view name, std::string_view version) {
   constexpr std::size_t kMostBytes = 64;
   is_java_ = name == "apache-kafka-java";
-  if (!admitted_ && !name.empty())
-    software_ = fmt::format("{}/{}", name.substr(0, kMostBytes), version.substr(0, kMostBytes));
+  if (!name.empty()) software_ = fmt::format("{}/{}", name.substr(0, kMostBytes), version.substr(0, kMostBytes));
 }
 
 /// The connection closes at once, because librdkafka then tells its user that the broker may require SASL.
@@ -39,7 +38,7 @@ bool KafkaSession::admits(kafka::ApiKey api) {
   const bool of_login =
       api == ApiKey::api_versions || api == ApiKey::sasl_handshake || api == ApiKey::sasl_authenticate;
   if (of_login && (confidential() || !access().view().policy().tls)) return true;
-  access().note_client(*caller_, "kafka", std::exchange(software_, {}), confidential());
+  access().note_client(*caller_, "kafka", software_, confidential());
   std::string_view objection = access().view().objection(caller_->login, confidential());
   if (objection.empty() && sasl_ && caller_->login.is_anonymous()) objection = "its login is not complete";
   if (!objection.empty()) {

@@ -27,6 +27,7 @@
 
 namespace sluice::broker {
 
+class InspectionApi;
 class LongQuestions;
 
 /// The data that the connections of one shard share.
@@ -41,6 +42,8 @@ struct NativeContext {
   AskStatus ask_node_status = {};                        ///< nullptr: STATUS is not offered
   ChangeCluster change_cluster = {};                     ///< nullptr: CHANGE_CLUSTER is not offered
   std::shared_ptr<CertificateSource> certificates = {};  ///< nullptr: the node has no TLS
+  InspectionApi* inspection = nullptr;                   ///< nullptr: its frames are not offered
+  std::size_t inspections_under_way = 0;
   // Messages of the most frequent questions. They are used again and again, each within one call of a handler.
   native::pb::Publish publish = {};
   native::pb::Published published = {};

@@ -121,6 +121,15 @@ constexpr auto kRules = std::to_array<NativeRule>({
     {.kind = FrameKind::alter_defaults, .right = on_cluster(Operation::alter_configs), .handler = handle_alter_defaults,
      .may_be_long = true},
     {.kind = FrameKind::set_log_level, .right = on_cluster(Operation::alter_configs), .handler = handle_set_log_level},
+
+    {.kind = FrameKind::list_subjects, .right = on_service(Operation::describe), .handler = handle_list_subjects,
+     .large_answer = true},
+    {.kind = FrameKind::list_connections, .right = on_cluster(Operation::describe), .handler = handle_list_connections,
+     .large_answer = true},
+    {.kind = FrameKind::close_connection, .right = on_cluster(Operation::alter), .handler = handle_close_connection},
+    {.kind = FrameKind::read_schemas, .right = on_topic(Operation::read), .handler = handle_read_schemas,
+     .large_answer = true},
+    {.kind = FrameKind::set_schema, .right = on_topic(Operation::alter_configs), .handler = handle_set_schema},
 });
 // clang-format on
 

@@ -21,6 +21,7 @@ class NativeServer {
   /// Sets where long questions are answered. Without this call they are answered here, each in one turn.
   void set_long_questions(LongQuestions& questions) { context_->long_questions = &questions; }
   void set_certificates(std::shared_ptr<CertificateSource> source) { context_->certificates = std::move(source); }
+  void set_inspection(InspectionApi& inspection) { context_->inspection = &inspection; }
   void set_node_status(AskStatus ask) { context_->ask_node_status = std::move(ask); }
   void set_change_cluster(ChangeCluster change) { context_->change_cluster = std::move(change); }
   /// Tells all clients when a second node joins. Only a node with a peer port needs that.
@@ -37,6 +38,7 @@ class NativeServer {
   /// A journal waits for buffers that output may hold. Copies the output out of these buffers.
   void own_output();
 
+  const ConnectionServer& connections() const { return connections_; }
   std::size_t session_count() const { return connections_.size(); }
   const NativeStats& stats() const { return context_->stats; }
   /// Calls `visit(NativeSession&)` for each open session.

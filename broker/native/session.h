@@ -58,6 +58,8 @@ class NativeSession final : public Connection, public NativeSink {
   std::size_t questions_under_way() const { return questions_.count + requests_.count; }
   /// Set once the client was greeted.
   const CallerPtr& caller() const { return caller_; }
+  const Caller* client() const override { return caller_.get(); }
+  std::string_view software() const override { return software_; }
 
   // For calls.
   /// Adds a frame to the waiting output. The next output_changed() or question_over() sends it.
@@ -169,6 +171,7 @@ class NativeSession final : public Connection, public NativeSink {
   bool login_ended_ = false;
   std::string_view objection_;  ///< a constant; it stays once loses_login() has found one
   CallerPtr caller_;            ///< set by HELLO
+  std::string software_;
   Clock::TimerId login_timer_ = 0, throttle_timer_ = 0;
 };
 

@@ -44,6 +44,7 @@ bool NativeSession::log_in(std::uint32_t id, const native::pb::Hello& hello) {
   access().note_client(caller, "native", hello.client_software(), confidential());
   if (const std::string_view objection = access().view().objection(caller.login, confidential()); !objection.empty())
     return refuse_hello(fmt::format("{}: {}", objection, kUseTheLine));
+  software_ = hello.client_software();
   logged_in();
   caller_ = std::make_shared<const Caller>(std::move(caller));
   if (const std::int64_t end_ms = caller_->login.token_expires_ms; end_ms != 0)

@@ -3,8 +3,8 @@
 #include <cstdint>
 
 #include "broker/core/console/changes.h"
+#include "broker/core/console/record_filter.h"
 #include "broker/service/search/cursors.h"
-#include "broker/service/search/record_filter.h"
 #include "protocol/sasl/base64url.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

@@ -48,14 +48,15 @@ ALONE = {"raft.h": "broker/raft", "asio.hpp": "broker/net", "asio/": "broker/net
          "openssl/ssl.h": "broker/net",
          "CLI/": ("broker/app", "client/cli"), "cjose/": "protocol/sasl",
          "nlohmann/": ("protocol/sasl", "broker/core", "broker/app", "broker/http", "client/cli"), "toml++/": "broker/app",
-         "prometheus/": "broker/http", "re2/": ("broker/core", "broker/service"), "simdjson.h": "broker/service",
+         "prometheus/": "broker/http", "re2/": ("broker/core", "broker/service"), "simdjson.h": "broker/core",
          "http_parser.h": "broker/http", "ldns/": "broker/dns", "yaml.h": "client/cli"}
 BEHIND_THE_API = ("broker/raft", "broker/group", "broker/shard", "broker/service")
 LISTENERS = ("broker/connection", "broker/dns", "broker/kafka", "broker/native")
 PUBLIC = "client/include/"
 CLI = "client/cli"
 CLI_SEES = (CLI + "/", "protocol/sasl/", "protocol/native/connection_line.h", "broker/core/access/rows.h",
-            "broker/core/console/changes.h", "broker/core/topic_defaults.h",
+            "broker/core/console/changes.h", "broker/core/topic_defaults.h", "broker/core/console/record_filter.h",
+            "broker/core/request_figures.h", "broker/core/schema_rows.h",
             "protocol/base/base64.h", "protocol/base/crc32c.h", "protocol/base/histogram.h", "protocol/base/record_batch.h",
             "protocol/base/route_choice.h", "protocol/base/shell_word.h", "protocol/base/size_text.h",
             "protocol/base/saved_text.h", "protocol/base/setting_name.h", "protocol/base/topic_pattern.h",

@@ -25,6 +25,8 @@ ShardSnapshot ShardUnit::snapshot() {
   now.request_bytes = kafka_.memory().held().request_bytes;
   now.reply_bytes = kafka_.memory().held().reply_bytes;
   now.fetch_sessions = kafka_.fetch_sessions().session_count();
+  services_.context().service<RequestService>().responders().figures().for_each(
+      [&](const RequestSeries& series) { now.requests.push_back(series.totals()); });
   return now;
 }
 

@@ -8,12 +8,15 @@
 #include "broker/core/access/rows.h"
 #include "broker/core/cluster_view.h"
 #include "broker/core/console/phrases.h"
+#include "broker/core/console/schema_row.pb.h"
 #include "broker/core/log_level_row.h"
 #include "broker/core/registry/instance_json.h"
 #include "broker/core/row_attributes.h"
+#include "broker/core/schema_rows.h"
 #include "broker/core/table_feed.h"
 #include "broker/core/tables.h"
 #include "broker/core/topic_defaults.h"
+#include "protocol/base/crc32c.h"
 #include "protocol/base/log_level.h"
 #include "protocol/base/size_text.h"
 #include "protocol/base/utf8.h"
@@ -41,8 +44,20 @@ Change log_level_change(const FeedRecord& record) {
   return change;
 }
 
+Change schema_change(const FeedRecord& record) {
+  Change change{"schema", std::string(record.key.substr(kSchemaKeys.size()))};
+  pb::SchemaRow row;
+  if (!record.value || !row.ParseFromString(*record.value)) return change;
+  change.after =
+      fmt::format("{}{}checksum {:08x}", row.schema().name(), kBetweenFacts, crc32c(as_bytes(*record.value)));
+  if (!row.schema().message_type().empty())
+    *change.after += fmt::format("{}message {}", kBetweenFacts, row.schema().message_type());
+  return change;
+}
+
 std::optional<Change> cluster_change(const FeedRecord& record) {
   if (record.key.starts_with(kLogLevelKeys)) return log_level_change(record);
+  if (record.key.starts_with(kSchemaKeys)) return schema_change(record);
   if (record.key.starts_with(kDefaultKeys))
     return Change{
         "default", std::string(record.key.substr(kDefaultKeys.size())), {}, std::optional<std::string>(record.value)};

@@ -107,6 +107,13 @@ void post_group_delete(const ApiCallPtr& call);
 void get_service_list(const ApiCallPtr& call);
 void get_service(const ApiCallPtr& call);
 void post_service_drain(const ApiCallPtr& call);
+void get_subjects(const ApiCallPtr& call);
+// connections.cc
+void get_connections(const ApiCallPtr& call);
+void post_connection_close(const ApiCallPtr& call);
+// schemas.cc
+void get_schemas(const ApiCallPtr& call);
+void post_topic_schema(const ApiCallPtr& call);
 // settings.cc
 void get_settings(const ApiCallPtr& call);
 void get_changes(const ApiCallPtr& call);

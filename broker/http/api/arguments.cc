@@ -174,6 +174,15 @@ std::optional<std::string> Arguments::bytes(std::string_view name, bool required
   return bytes_in(*given_, std::string(name));
 }
 
+std::vector<std::string> Arguments::texts(std::string_view name) {
+  const json* const list = find(name);
+  if (list != nullptr && list->is_array() &&
+      std::all_of(list->begin(), list->end(), [](const json& one) { return one.is_string(); }))
+    return list->get<std::vector<std::string>>();
+  refuse(fmt::format("`{}` is a list of texts", name));
+  return {};
+}
+
 std::vector<RecordHeader> Arguments::headers() {
   const json* const list = find("headers");
   std::vector<RecordHeader> headers;

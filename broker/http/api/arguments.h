@@ -37,6 +37,8 @@ class Arguments {
   /// NAME or NAME_base64. With `required`, null has to be written out.
   std::optional<std::string> bytes(std::string_view name, bool required = false);
   std::vector<RecordHeader> headers();
+  /// A list of texts, which is required.
+  std::vector<std::string> texts(std::string_view name);
   /// An object of texts, numbers and nulls.
   std::map<std::string, std::optional<std::string>> settings();
 

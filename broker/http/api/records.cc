@@ -93,6 +93,7 @@ void get_records(const ApiCallPtr& call) {
                         .cursor = live.value_or(cursor.value_or("")),
                         .text = given.optional_text("text").value_or(""),
                         .where = given.optional_text("where").value_or(""),
+                        .ignore_case = given.flag("ignore_case"),
                         .from_ms = given.time("from"),
                         .to_ms = given.time("to"),
                         .limit = static_cast<std::size_t>(given.optional_number("limit", 1, 500).value_or(50))};

@@ -1,9 +1,13 @@
-// Services and their instances.
+// Services, their instances and their subjects.
 #include <fmt/core.h>
+
+#include <map>
+#include <set>
 
 #include "broker/api/registry_api.h"
 #include "broker/core/console/phrases.h"
 #include "broker/core/registry/instance_json.h"
+#include "broker/core/request_figures.h"
 #include "broker/core/tables.h"
 #include "broker/http/api/plan.h"
 #include "protocol/base/shell_word.h"
@@ -71,32 +75,107 @@ const ServiceSummary* service_for(ApiCall& call, Operation operation, const std:
   return service;
 }
 
+using native::pb::SubjectList;
+
+std::uint64_t errors_of_subject(const SubjectList::Subject& subject) {
+  std::uint64_t errors = 0;
+  for (const auto& failure : subject.failures()) errors += failure.count();
+  return errors;
+}
+
+JsonText subject_json(const SubjectList::Subject& one) {
+  JsonText failures = JsonText::object();
+  for (const auto& failure : one.failures()) failures.add(failure.outcome(), failure.count());
+  const auto time_json = [](std::uint64_t us) { return us == 0 ? JsonText() : JsonText(us); };
+  return JsonText::object({{"subject", one.subject()},
+                           {"version", one.version()},
+                           {"servers", one.servers()},
+                           {"requests", one.requests()},
+                           {"requests_per_second", static_cast<double>(one.requests_an_hour()) / 3600},
+                           {"errors", errors_of_subject(one)},
+                           {"failures", failures},
+                           {"p50_us", time_json(one.p50_us())},
+                           {"p99_us", time_json(one.p99_us())},
+                           {"total_requests", one.total_requests()},
+                           {"total_errors", one.total_errors()}});
+}
+
+/// The sums over the subjects of one service.
+struct ServiceRequests {
+  std::set<std::string_view> served;
+  std::uint64_t requests = 0, errors = 0, an_hour = 0;
+
+  void add(const SubjectList::Subject& subject) {
+    if (subject.servers() != 0) served.insert(subject.subject());
+    requests += subject.requests();
+    errors += errors_of_subject(subject);
+    an_hour += subject.requests_an_hour();
+  }
+};
+
+/// A service needs no instance, because a server does not have to register.
+JsonText service_json(const ApiCall& call, const std::string& name, const ServiceRequests& sums) {
+  const ServiceSummary* const registered = call.views.registry(call.caller).service(name);
+  ServiceSummary none{};
+  none.name = name;
+  JsonText json = service_json(call, registered != nullptr ? *registered : none);
+  if (sums.served.empty() && sums.requests == 0) return json;
+  return json.add({{"subjects", sums.served.size()},
+                   {"requests", sums.requests},
+                   {"requests_per_second", static_cast<double>(sums.an_hour) / 3600},
+                   {"errors", sums.errors}});
+}
+
 }  // namespace
 
 void get_service_list(const ApiCallPtr& call) {
   const ListPage page(call->given);
   if (call->refuses_arguments()) return;
-  std::vector<std::pair<std::string_view, const ServiceSummary*>> shown;
-  for (const auto& [name, service] : call->views.registry(call->caller).services())
-    if (page.finds(name) && call->rights().allows({Resource::service, Operation::describe}, name))
-      shown.emplace_back(name, &service);
-  call->reply(
-      page.of(std::move(shown), std::less(), [&](const auto& one) { return service_json(*call, *one.second); }));
+  call->console.inspection().subjects(call->caller, {}, [call, page](const SubjectList& list) {
+    std::map<std::string, ServiceRequests> services;
+    for (const auto& subject : list.subjects())
+      if (!stands_for_many(subject.subject())) services[service_of_subject(subject.subject())].add(subject);
+    for (const auto& [name, service] : call->views.registry(call->caller).services())
+      if (call->rights().allows({Resource::service, Operation::describe}, name)) services.try_emplace(name);
+    JsonText items = JsonText::list();
+    std::size_t total = 0;
+    for (const auto& [name, sums] : services)
+      if (page.finds(name) && page.has(total++)) items.add(service_json(*call, name, sums));
+    call->reply(JsonText::object({{"items", items}, {"total", total}}));
+  });
 }
 
 void get_service(const ApiCallPtr& call) {
   const std::string name = call->given.text("name");
   const ListPage page(call->given);
-  const ServiceSummary* const service =
-      call->refuses_arguments() ? nullptr : service_for(*call, Operation::describe, name);
-  if (service == nullptr) return;
-  const RegistryView& registry = call->views.registry(call->caller);
-  JsonText instances = JsonText::list();
-  std::size_t total = 0;
-  registry.for_each(instance_keys(name), [&](const Row& row, const Instance& instance) {
-    if (page.finds(row.key) && page.has(total++)) instances.add(instance_json(*call, row, instance));
+  if (call->refuses_arguments() || call->lacks(Resource::service, Operation::describe, lower_cased(name))) return;
+  call->console.inspection().subjects(call->caller, name, [call, name, page](const SubjectList& list) {
+    if ((name.empty() || list.subjects_size() == 0) && service_for(*call, Operation::describe, name) == nullptr) return;
+    ServiceRequests sums;
+    for (const auto& subject : list.subjects()) sums.add(subject);
+    JsonText instances = JsonText::list();
+    std::size_t total = 0;
+    call->views.registry(call->caller).for_each(instance_keys(name), [&](const Row& row, const Instance& instance) {
+      if (page.finds(row.key) && page.has(total++)) instances.add(instance_json(*call, row, instance));
+    });
+    call->reply(service_json(*call, name, sums).add({{"instances", instances}, {"total", total}}));
   });
-  call->reply(service_json(*call, *service).add({{"instances", instances}, {"total", total}}));
+}
+
+void get_subjects(const ApiCallPtr& call) {
+  const std::string service = call->given.optional_text("service").value_or("");
+  const ListPage page(call->given);
+  if (call->refuses_arguments()) return;
+  call->console.inspection().subjects(call->caller, service, [call, page](const SubjectList& list) {
+    JsonText items = JsonText::list();
+    std::size_t total = 0;
+    for (const bool with_errors : {true, false})
+      for (const auto& subject : list.subjects())
+        if ((subject.failures_size() != 0) == with_errors && page.finds(subject.subject()) && page.has(total++))
+          items.add(subject_json(subject));
+    call->reply(
+        JsonText::object({{"items", items}, {"total", total}, {"missing", JsonText::list(list.missing_nodes())}}));
+  });
 }
 
 void post_service_drain(const ApiCallPtr& call) {

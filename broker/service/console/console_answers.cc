@@ -134,8 +134,8 @@ PartitionFigures figures_of_partition(ServiceContext& context, RaftGroupId group
           partition->appended_bytes, partition->newest_ms()};
 }
 
-ConsoleAnswers::ConsoleAnswers(ServiceContext& context, AskNodeStatus status)
-    : context_(context), status_(std::move(status)) {
+ConsoleAnswers::ConsoleAnswers(ServiceContext& context, AskNodeStatus status, AskListeners listeners)
+    : context_(context), status_(std::move(status)), listeners_(std::move(listeners)) {
   context.offer(*this);
   context.service<QuestionHandlers>().add_for_node(
       [](const pb::Question& question) { return !question.console().empty(); },
@@ -167,6 +167,7 @@ void ConsoleAnswers::ask(RaftGroupId group, std::optional<NodeId> node, const pb
 }
 
 void ConsoleAnswers::answer(const pb::ConsoleQuestion& question, ConsoleAnswered done) {
+  if (question.has_subjects_of() || question.has_connections()) return ask_all_shards(question, std::move(done));
   if (question.node())
     return status_([this, done = std::move(done)](const NodeStatus& status) mutable {
       pb::ConsoleAnswer told;

@@ -9,6 +9,8 @@
 namespace sluice::broker {
 
 using ConsoleAnswered = UniqueFunction<void(pb::ConsoleAnswer)>;
+/// Answers a question about connections for the listeners of one shard.
+using AskListeners = UniqueFunction<void(const pb::ConsoleQuestion&, ConsoleAnswered)>;
 
 /// These two run on any thread, and call `done` there, never inside the call. A missing answer is timed_out.
 void ask_leader_of(ServiceContext& context, RaftGroupId group, pb::ConsoleQuestion question, Millis limit,
@@ -24,12 +26,15 @@ class ConsoleAnswers {
   static constexpr ServiceName kName = ServiceName::console_answers;
 
   /// `status` has only the problems that this node finds by itself.
-  ConsoleAnswers(ServiceContext& context, AskNodeStatus status);
+  ConsoleAnswers(ServiceContext& context, AskNodeStatus status, AskListeners listeners);
   /// `group` is one of this shard's. Without a node, the question goes to its leader.
   void ask(RaftGroupId group, std::optional<NodeId> node, const pb::ConsoleQuestion& question, ConsoleAnswered done);
 
  private:
   void answer(const pb::ConsoleQuestion& question, ConsoleAnswered done);
+  /// These two are in shard_answers.cc. They answer the questions about subjects and connections.
+  void ask_all_shards(const pb::ConsoleQuestion& question, ConsoleAnswered done);
+  void answer_for_shard(const pb::ConsoleQuestion& question, ConsoleAnswered done);
   void describe_node(const NodeStatus& status, pb::NodeFigures& into);
   void list_clients(const TopicId& topic, ConsoleAnswered done);
   pb::ConsoleAnswer memory_figures(RaftGroupId group);
@@ -37,6 +42,7 @@ class ConsoleAnswers {
 
   ServiceContext& context_;
   AskNodeStatus status_;
+  AskListeners listeners_;
   std::unique_ptr<Histogram> writes_before_;
   SteadyTime writes_compared_{0};
   std::uint64_t write_p99_us_ = 0;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "broker/api/console_api.h"
+#include "broker/service/console/inspection.h"
 #include "broker/service/console/survey.h"
 
 namespace sluice::broker {
@@ -17,6 +18,7 @@ class ConsoleService final : public ConsoleApi {
 
   void figures(bool fresh, UniqueFunction<void(FiguresPtr)> done) override;
   const History& history(bool recent) const override { return survey_.history(recent); }
+  InspectionApi& inspection() override { return inspection_; }
   void group(const CallerPtr& caller, std::string id, bool fresh,
              UniqueFunction<void(Result<GroupFigures>)> done) override;
   void clients(const CallerPtr& caller, std::string_view topic,
@@ -39,6 +41,7 @@ class ConsoleService final : public ConsoleApi {
   ServiceContext& context_;
   AccessApi& access_;
   Survey& survey_;
+  Inspection inspection_{context_, access_};
   const ShardId search_thread_;
   bool has_changed_ = false;  ///< something, since the last figures
   const std::shared_ptr<int> alive_ = std::make_shared<int>(0);

@@ -29,6 +29,12 @@ Error error_for(What what, const std::string& subject) {
   return {Errc::no_responders, fmt::format("nobody serves '{}'", subject)};
 }
 
+RequestEnd end_of_refusal(What what) {
+  return what == What::busy        ? RequestEnd::busy
+         : what == What::too_large ? RequestEnd::too_large
+                                   : RequestEnd::no_responders;
+}
+
 }  // namespace
 
 RequestService::RequestService(ServiceContext& context)
@@ -52,10 +58,14 @@ void RequestService::request(RequestCall call, UniqueFunction<void(Result<Reques
   if (context_.draining) return done(fail(Errc::shutting_down, "the node shuts down"));
   const std::size_t bytes = call.bytes();
   const ServiceOptions& options = context_.options;
+  const auto refuse = [&](std::string why) {
+    count_refusal(call.subject, RequestEnd::busy);
+    done(fail(Errc::busy, std::move(why)));
+  };
   if (pending_.size() >= options.max_requests_under_way)
-    return done(fail(Errc::busy, fmt::format("{} requests wait for replies on this shard", pending_.size())));
+    return refuse(fmt::format("{} requests wait for replies on this shard", pending_.size()));
   if (bytes_ > 0 && bytes_ + bytes > options.max_request_bytes_under_way)
-    return done(fail(Errc::busy, fmt::format("requests that wait for replies hold {} bytes on this shard", bytes_)));
+    return refuse(fmt::format("requests that wait for replies hold {} bytes on this shard", bytes_));
   const std::uint64_t id = next_id_++;
   Pending pending;
   pending.done = std::move(done);
@@ -77,8 +87,9 @@ void RequestService::try_next(std::uint64_t id, RequestCall call) {
     const auto shard = choose(pending, call.subject);
     if (!shard) {
       if (choose_next_part(pending)) continue;
-      const Error error = error_for(pending.refused.value_or(What::no_responders), call.subject);
-      return finish(id, fail(error));
+      const What why = pending.refused.value_or(What::no_responders);
+      count_refusal(call.subject, end_of_refusal(why));
+      return finish(id, fail(error_for(why, call.subject)));
     }
     pending.tried.set(shard->value);
     RoutedCall routed{context_.id, id, pending.deadline, std::move(call), static_cast<bool>(pending.delivered),
@@ -191,6 +202,11 @@ void RequestService::take_outcome(RequestOutcome outcome) {
   try_next(outcome.id, std::move(outcome.call));
 }
 
+void RequestService::count_refusal(const std::string& subject, RequestEnd how) {
+  const bool is_served = responders_.room(subject).has_value() || elsewhere_.contains(subject);
+  responders_.figures().refused(subject, is_served, how, context_.clock.steady());
+}
+
 void RequestService::finish(std::uint64_t id, Result<RequestReply> result) {
   const auto found = pending_.find(id);
   Pending pending = std::move(found.value());
@@ -219,6 +235,7 @@ void RequestService::tell_outcome(ShardId origin, RequestOutcome outcome) {
 }
 
 void RequestService::announce(const std::string& subject, const Responders::Share& share, UniqueFunction<void()> told) {
+  if (share.servings == 0) responders_.figures().abandoned(subject);
   if (context_.shard_count == 1) {
     if (told) told();
     return;
@@ -243,6 +260,7 @@ void RequestService::announce(const std::string& subject, const Responders::Shar
 }
 
 void RequestService::take_share(const std::string& subject, ShardId shard, const Responders::Share& share) {
+  if (share.servings == 0) responders_.figures().abandoned(subject);
   std::vector<Remote>& others = elsewhere_[subject];
   std::erase_if(others, [&](const Remote& remote) { return remote.shard == shard; });
   if (share.servings > 0) others.push_back({shard, share.room});

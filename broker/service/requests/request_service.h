@@ -49,6 +49,7 @@ class RequestService {
   std::size_t under_way() const { return pending_.size(); }
   std::size_t bytes_under_way() const { return bytes_; }
   std::size_t servings() const { return responders_.count(); }
+  Responders& responders() { return responders_; }
 
  private:
   struct Pending {
@@ -75,6 +76,7 @@ class RequestService {
   /// The shard to try next; nullopt: all were tried.
   std::optional<ShardId> choose(const Pending& pending, const std::string& subject);
   static void note_refusal(Pending& pending, RequestOutcome::What what);
+  void count_refusal(const std::string& subject, RequestEnd how);
   void finish(std::uint64_t id, Result<RequestReply> result);
   void tell_outcome(ShardId origin, RequestOutcome outcome);
   void announce(const std::string& subject, const Responders::Share& share, UniqueFunction<void()> told);

@@ -19,6 +19,7 @@ class Responders::Connected final : public Responder {
     for (auto& [service, serving] : std::exchange(services_, {})) all_.remove(serving);
     for (auto& [token, request] : std::exchange(under_way_, {})) {
       all_.deadlines_.ended();
+      all_.count_end(request, RequestEnd::responder_gone);
       RequestOutcome outcome;
       outcome.id = request.id;
       outcome.what = RequestOutcome::What::gone;
@@ -61,6 +62,7 @@ class Responders::Connected final : public Responder {
     under_way_.erase(found);
     all_.deadlines_.ended();
     all_.leave(*request.serving);
+    all_.count_end(request, reply.error ? RequestEnd::error : RequestEnd::ok);
     RequestOutcome outcome;
     outcome.id = request.id;
     outcome.reply = std::move(reply);
@@ -78,7 +80,10 @@ class Responders::Connected final : public Responder {
   ResponderSink& sink() { return sink_; }
   void invoke(const ServingPtr& serving, RoutedCall routed) {
     const std::uint64_t token = next_token_++;
-    under_way_[token] = {routed.origin, routed.id, routed.deadline, serving};
+    RequestSeries& series = all_.figures_.series(serving->subject, version_of(*serving), all_.context_.clock.steady());
+    series.begin();
+    under_way_[token] = {routed.origin, routed.id, routed.deadline, serving, routed.deadline - routed.call.timeout,
+                         &series};
     all_.deadlines_.add(routed.deadline, {id_, token});
     const auto left = std::chrono::ceil<Millis>(routed.deadline - all_.context_.clock.steady());
     // The loop's time here may lag a little behind that of the
@@ -90,6 +95,7 @@ class Responders::Connected final : public Responder {
   void time_out(std::uint64_t token) {
     const auto found = under_way_.find(token);
     const ServingPtr serving = found->second.serving;
+    all_.count_end(found->second, RequestEnd::timed_out);
     under_way_.erase(found);
     all_.leave(*serving);
   }
@@ -167,7 +173,10 @@ void Responders::leave(Serving& serving) {
 }
 
 std::optional<RequestOutcome> Responders::take(RoutedCall routed) {
-  if (routed.deadline <= context_.clock.steady()) return std::nullopt;  // it is over on its origin, too
+  if (routed.deadline <= context_.clock.steady()) {  // it is over on its origin, too
+    figures_.refused(routed.call.subject, true, RequestEnd::timed_out, context_.clock.steady());
+    return std::nullopt;
+  }
   RequestOutcome refusal;
   refusal.id = routed.id;
   refusal.from = context_.id;
@@ -198,6 +207,25 @@ std::vector<ServerInfo> Responders::list(const std::string& service) const {
     }
   }
   return servers;
+}
+
+std::map<std::pair<std::string, std::string>, std::uint32_t> Responders::count_servers(
+    const std::string& service) const {
+  std::map<std::pair<std::string, std::string>, std::uint32_t> servers;
+  for (const auto& [name, subject] : subjects_)
+    if (service.empty() || subject.service == service)
+      for (const ServingPtr& serving : subject.servings) ++servers[{name, std::string(version_of(*serving))}];
+  return servers;
+}
+
+void Responders::count_end(const UnderWay& request, RequestEnd how) {
+  const SteadyTime now = context_.clock.steady();
+  request.series->end(how, std::min(now, request.deadline) - request.began, now);
+}
+
+std::string_view Responders::version_of(const Serving& serving) {
+  const ServerStanding* const standing = serving.responder->sink().standing(serving.of->service);
+  return standing != nullptr ? standing->version : std::string_view();
 }
 
 bool Responders::may_have(const Serving& serving, const RoutedCall& routed) {

@@ -11,6 +11,7 @@
 
 #include <tsl/robin_map.h>
 
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -78,6 +79,10 @@ class Responders {
   /// The servers of a service in lower case, or of all services.
   std::vector<ServerInfo> list(const std::string& service) const;
   std::size_t count() const { return servings_; }
+  /// Counts the servers of a service in lower case, or of all services, by subject and version.
+  std::map<std::pair<std::string, std::string>, std::uint32_t> count_servers(const std::string& service) const;
+  /// A request counts on the shard of its server. Without a server, it counts where it came in.
+  RequestFigures& figures() { return figures_; }
 
  private:
   class Connected;
@@ -104,6 +109,8 @@ class Responders {
     std::uint64_t id = 0;
     SteadyTime deadline{0};
     ServingPtr serving;
+    SteadyTime began{0};
+    RequestSeries* series = nullptr;
   };
   struct Key {
     std::uint64_t responder = 0, token = 0;
@@ -114,11 +121,14 @@ class Responders {
   void tell(const std::string& subject, UniqueFunction<void()> told);
   /// A request of this serving is over.
   void leave(Serving& serving);
+  void count_end(const UnderWay& request, RequestEnd how);
+  static std::string_view version_of(const Serving& serving);
   static bool may_have(const Serving& serving, const RoutedCall& routed);
   ServingPtr choose(Subject& subject, const RoutedCall& routed, RequestOutcome::What& why);
 
   ServiceContext& context_;
   Events events_;
+  RequestFigures figures_;
   std::unordered_map<std::string, Subject> subjects_;  ///< elements never move, so servings point to them
   tsl::robin_map<std::uint64_t, Connected*> responders_;
   std::uint64_t next_responder_ = 1;

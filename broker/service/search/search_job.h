@@ -2,7 +2,7 @@
 #pragma once
 
 #include "broker/api/console_api.h"
-#include "broker/service/search/record_filter.h"
+#include "broker/core/console/record_filter.h"
 #include "broker/service/search/scan.h"
 
 namespace sluice::broker {

@@ -35,7 +35,7 @@ Result<SearchJobPtr> SearchService::job_for(SearchRequest request) {
     return fail(Errc::busy, "many searches wait already; retry in a second");
   const auto route = context_.route({request.topic, {}}, PartitionIndex(request.partition.value_or(0)));
   if (!route) return fail(route.error());
-  auto filter = RecordFilter::parse(request.text, request.where);
+  auto filter = RecordFilter::parse(request.text, request.where, request.ignore_case);
   if (!filter) return fail(filter.error());
   std::vector<std::int32_t> partitions(request.partition ? 1 : route->topic->partitions.size());
   std::iota(partitions.begin(), partitions.end(), request.partition.value_or(0));

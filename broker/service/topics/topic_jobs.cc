@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "broker/core/schema_rows.h"
 #include "broker/service/cluster/leaders.h"
 #include "broker/shard/shard.h"
 #include "protocol/base/log.h"
@@ -171,6 +172,11 @@ TopicSettings TopicJobs::partition_settings(const TopicInfo& topic) {
 /// is written, or until the controller changes or the node stops. Then the next leader continues (resume()).
 void TopicJobs::write_last(const JobPtr& job, const TableWrite& row) {
   std::vector<TableWrite> writes{row};
+  if (job->kind == Kind::remove && controller_ready())
+    for (const bool of_key : {false, true})
+      if (std::string key = schema_row_key(job->topic.name, of_key);
+          context_.shard->replica(kControllerGroup)->table(kClusterTable)->find(key) != nullptr)
+        writes.push_back({std::move(key), std::nullopt, {}});
   // Later topics begin above every epoch that clients of a deleted topic may have seen.
   if (epoch_floor_ > context_.view.epoch_floor())
     writes.push_back({std::string(kEpochFloorKey), encode_number_row(epoch_floor_), {}});

@@ -1,4 +1,4 @@
-#include "broker/service/search/record_filter.h"
+#include "broker/core/console/record_filter.h"
 
 #include <gtest/gtest.h>
 
@@ -10,11 +10,12 @@ namespace {
 constexpr std::string_view kOrder =
     R"({"total": -1.5, "id": 73314510714175489, "customer": {"name": "A B", "tags": ["x", "y"]}, "note": null})";
 
-bool finds(std::string text, std::string_view where, std::optional<std::string_view> value = kOrder) {
+bool finds(std::string text, std::string_view where, std::optional<std::string_view> value = kOrder,
+           bool ignore_case = false) {
   BatchBuilder builder({});
   builder.add(1, as_bytes(std::string_view("17")), value ? std::optional(as_bytes(*value)) : std::nullopt,
               {{"trace", "00-4bf9"}, {"empty", std::nullopt}});
-  RecordFilter filter = RecordFilter::parse(std::move(text), where).value();
+  RecordFilter filter = RecordFilter::parse(std::move(text), where, ignore_case).value();
   std::vector<std::byte> scratch;
   bool matches = false;
   CHECK(for_each_record(builder.build(), scratch, 0, [&](const RecordView& record) {
@@ -61,12 +62,36 @@ TEST(RecordFilter, ReadsJsonAsProgramsReallyWriteIt) {
   EXPECT_TRUE(finds("", "value = null", std::nullopt));
 }
 
+TEST(RecordFilter, AndBindsMoreTightlyThanOr) {
+  for (const char* const where :
+       {"key = 1 or key = 17", "key = 17 OR key = 1 and key = 2", "key = 1 and key = 2 or key = 17",
+        "(key=1 or key=17)and(value.total<0)", "((key ~ ^(17|18)))", "key != or", "key != :-)"})
+    EXPECT_TRUE(finds("", where)) << where;
+  for (const char* const where : {"key = 1 or key = 2", "(key = 17 or key = 1) and key = 2"})
+    EXPECT_FALSE(finds("", where)) << where;
+}
+
+TEST(RecordFilter, ACertainConditionDecidesBesideOneThatCannotLook) {
+  const std::string large = "[" + std::string(RecordFilter::kMostJsonBytes, ' ') + "1]";
+  EXPECT_TRUE(finds("", "value[0] = 2 or key = 17", large));
+  EXPECT_FALSE(finds("", "value[0] = 2 or key = 18", large));
+}
+
+TEST(RecordFilter, IgnoresTheCaseOfAllLetters) {
+  for (const char* const value : {"Müller", "\xff\xfeMÜLLER", R"("M\u00dcLLER")", R"("m\u00FCller")"})
+    for (const char* const text : {"mÜl", "Mül"}) EXPECT_TRUE(finds(text, "", value, true)) << text << " in " << value;
+  EXPECT_TRUE(finds("4BF9", "value.customer.name = 'a b' and header.trace ~ BF and key = 17.0", kOrder, true));
+  EXPECT_FALSE(finds("a.b", "", kOrder, true));
+  EXPECT_FALSE(finds("", "value.customer.name != 'a b' or value.customer.name = a", kOrder, true));
+}
+
 TEST(RecordFilter, SaysWhatIsWrongWithACondition) {
   using Case = std::pair<const char*, const char*>;
   for (const auto& [where, says] :
        {Case{"total < 0", "begins with key"}, Case{"key", "the operators"}, Case{"key =", "needs an operand"},
         Case{"key = 'a", "not closed"}, Case{"key = a b", "joined by `and`"}, Case{"key ~ (", "no regular expression"},
-        Case{"key = 1 and", "begins with key"}})
+        Case{"key = 1 and", "begins with key"}, Case{"key = 1 or", "begins with key"}, Case{"(key = 1", "not closed"},
+        Case{"(key = 1))", "not opened"}, Case{"(key = )", "needs an operand"}, Case{"(((((((((key = 1", "at most 8"}})
     EXPECT_NE(RecordFilter::parse("", where).error().message.find(says), std::string::npos) << where;
   std::string many = "key = 1";
   for (std::size_t nth = 1; nth < RecordFilter::kMostConditions; ++nth) many += " and key = 1";

@@ -1,4 +1,4 @@
-#include "broker/service/search/record_filter.h"
+#include "broker/core/console/record_filter.h"
 
 #include <fmt/core.h>
 #include <re2/re2.h>
@@ -6,11 +6,10 @@
 
 #include <algorithm>
 #include <bit>
-#include <charconv>
-#include <cmath>
 #include <cstring>
 #include <utility>
 
+#include "broker/core/console/conditions.h"
 #include "protocol/base/utf8.h"
 #include "protocol/base/words.h"
 
@@ -21,34 +20,6 @@ constexpr std::string_view
     kTooMuchJson = "the record was not searched, because a path reads at most 2 MiB of JSON. Search it by text",
     kTooManyHeaders = "the record was not searched, because it has more than 100,000 headers",
     kNoMemoryForJson = "the record was not searched, because the node has no memory for its JSON. Search it by text";
-
-enum class Source : std::uint8_t { key, value, header };
-
-struct Condition {
-  Source source = Source::key;
-  std::string header = {};
-  std::string pointer = {};  ///< into the JSON (RFC 6901); empty: the field is all bytes
-  bool if_less = false, if_equal = false, if_greater = false;
-  std::string operand = {};
-  std::optional<long double> number = {};
-  bool if_null = false;
-  std::unique_ptr<re2::RE2> expression = {};
-};
-
-template <class Number>
-std::optional<long double> whole_text_as(std::string_view text) {
-  Number number{};
-  const auto read = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (read.ec != std::errc() || read.ptr != text.data() + text.size() || !std::isfinite(number)) return std::nullopt;
-  return static_cast<long double>(number);
-}
-
-/// Whole numbers of 64 bits stay exact. As doubles, neighbouring ids would be equal.
-std::optional<long double> number_in(std::string_view text) {
-  if (const auto number = whole_text_as<std::int64_t>(text)) return number;
-  if (const auto number = whole_text_as<std::uint64_t>(text)) return number;
-  return whole_text_as<double>(text);
-}
 
 bool holds(const Condition& condition, std::partial_ordering order) {
   return order < 0 ? condition.if_less : order > 0 ? condition.if_greater : condition.if_equal;
@@ -61,7 +32,8 @@ bool is_decimal(std::string_view text) {
 }
 
 bool holds(const Condition& condition, std::string_view field, bool is_number = false) {
-  if (condition.expression) return re2::RE2::PartialMatch({field.data(), field.size()}, *condition.expression);
+  if (condition.expression)
+    return re2::RE2::PartialMatch({field.data(), field.size()}, *condition.expression) != condition.if_no_match;
   const auto number = condition.number && (is_number || is_decimal(field)) ? number_in(field) : std::nullopt;
   // Whole numbers beyond 64 bits are rounded, so their digits decide.
   if (number == condition.number && field.size() >= 20 && field.size() == condition.operand.size() && field[0] != '-')
@@ -96,119 +68,39 @@ std::string with_escaped_letters(std::string_view text, bool in_capitals) {
   return escaped;
 }
 
+/// A pattern for the text, in which each letter beyond ASCII may also be an escape of JSON, of either case.
+std::string any_case_pattern(std::string_view text) {
+  if (!is_utf8(text)) return re2::RE2::QuoteMeta(std::string(text));
+  std::string pattern;
+  while (!text.empty()) {
+    const std::string letter(text.substr(0, utf8_sequence(text)));
+    text.remove_prefix(letter.size());
+    pattern += "(?:" + re2::RE2::QuoteMeta(letter);
+    // The least and the greatest match of a letter are its two cases.
+    std::string least, greatest;
+    if (letter.size() > 1 && search_expression(letter, true)->PossibleMatchRange(&least, &greatest, 8))
+      for (const std::string& form : std::set{letter, least, greatest})
+        if (!form.empty() && is_utf8(form)) pattern += "|" + re2::RE2::QuoteMeta(with_escaped_letters(form, false));
+    pattern += ")";
+  }
+  return pattern;
+}
+
 bool has_fields(std::string_view json) {
   const std::size_t first = json.find_first_not_of(" \t\r\n");
   return first != std::string_view::npos && (json[first] == '{' || json[first] == '[');
 }
 
-class ConditionParser {
- public:
-  explicit ConditionParser(std::string_view text) : rest_(text) {}
-
-  Result<std::vector<Condition>> all() {
-    std::vector<Condition> conditions;
-    while (skip_spaces()) {
-      if (!conditions.empty() && !same_word(word(kSpaces), "and"))
-        return wrong("conditions are joined by `and`. Put an operand with spaces into quotes");
-      if (conditions.size() == RecordFilter::kMostConditions)
-        return wrong(fmt::format("a search has at most {} conditions", RecordFilter::kMostConditions));
-      Condition& condition = conditions.emplace_back();
-      if (auto read = field(condition).and_then([&] { return comparison(condition); }); !read)
-        return fail(read.error());
-    }
-    return conditions;
-  }
-
- private:
-  static constexpr std::string_view kSpaces = " \t\r\n";
-
-  tl::unexpected<Error> wrong(std::string_view why) const {
-    return fail(Errc::invalid_argument,
-                fmt::format("`where` can't be read {}: {}",
-                            rest_.empty() ? "at its end" : fmt::format("before '{}'", rest_.substr(0, 20)), why));
-  }
-  bool skip_spaces() {
-    rest_.remove_prefix(std::min(rest_.find_first_not_of(kSpaces), rest_.size()));
-    return !rest_.empty();
-  }
-  std::string_view take(std::size_t size) {
-    const std::string_view taken = rest_.substr(0, size);
-    rest_.remove_prefix(taken.size());
-    return taken;
-  }
-  std::string_view word(std::string_view ends) {
-    skip_spaces();
-    return take(rest_.find_first_of(ends));
-  }
-
-  Result<void> field(Condition& into) {
-    const std::string_view name = word(" \t\r\n=!<>~");
-    const std::string_view source = name.substr(0, name.find_first_of(".[")), path = name.substr(source.size());
-    if (source == "header" && path.size() > 1) {
-      into.source = Source::header;
-      into.header = path.substr(1);
-      return {};
-    }
-    if (source != "key" && source != "value")
-      return wrong("a condition begins with key, value, value.FIELD or header.NAME, as in `value.total < 0`");
-    into.source = source == "key" ? Source::key : Source::value;
-    bool is_quoted = false;  // as in value["a.b"]
-    for (const char c : path)
-      if (c == '"' || c == '\'')
-        is_quoted = !is_quoted;
-      else if (is_quoted || c != ']')
-        into.pointer += !is_quoted && (c == '.' || c == '[') ? "/" : c == '/' ? "~1" : std::string(1, c);
-    if (is_quoted) return wrong("a quote is not closed. The name of a field can't have spaces or operators");
-    return {};
-  }
-
-  Result<void> comparison(Condition& into) {
-    skip_spaces();
-    const std::string_view sign = take(rest_.find_first_not_of("=!<>~"));
-    into.if_less = sign == "<" || sign == "<=" || sign == "!=";
-    into.if_equal = sign == "=" || sign == "==" || sign == "<=" || sign == ">=";
-    into.if_greater = sign == ">" || sign == ">=" || sign == "!=";
-    if (!into.if_less && !into.if_equal && !into.if_greater && sign != "~")
-      return wrong("the operators are = != < <= > >= and ~");
-    if (auto read = operand(into); !read || sign != "~") return read;
-    re2::RE2::Options options;
-    options.set_log_errors(false);
-    options.set_max_mem(1 << 20);
-    into.number.reset();
-    into.expression = std::make_unique<re2::RE2>(into.operand, options);
-    if (!into.expression->ok()) return wrong("this is no regular expression: " + into.expression->error());
-    return {};
-  }
-
-  Result<void> operand(Condition& into) {
-    if (!skip_spaces()) return wrong("the operator needs an operand. Write \"\" for an empty one");
-    const char quote = rest_.front();
-    if (quote != '"' && quote != '\'') {
-      into.operand = word(kSpaces);
-      into.number = number_in(into.operand);
-      into.if_null = into.operand == "null" && into.if_equal;
-      return {};
-    }
-    for (take(1); !rest_.starts_with(quote); into.operand += take(1)) {
-      if (rest_.empty()) return wrong("a quote is not closed");
-      if (rest_.size() > 1 && rest_[0] == '\\' && rest_[1] == quote) take(1);
-    }
-    take(1);
-    return {};
-  }
-
-  std::string_view rest_;
-};
-
 }  // namespace
 
 struct RecordFilter::Conditions {
-  std::vector<Condition> all;
+  Condition all;
   simdjson::dom::parser parser = simdjson::dom::parser();
   simdjson::ondemand::parser lenient_parser = simdjson::ondemand::parser();
   const std::byte* parsed = nullptr;  ///< the bytes of this record that `root` is of
   std::optional<simdjson::dom::element> root = {};
   std::uint64_t without_json = 0;
+  bool lacks_json = false;          ///< a path could not look into this record
   std::string_view undecided = {};  ///< why a condition could not look at this record
 
   /// Such a condition counts as met, so that the others can still exclude the record.
@@ -223,6 +115,7 @@ struct RecordFilter::Conditions {
     parsed = nullptr;
     root.reset();
     undecided = {};
+    lacks_json = false;
     if (parser.capacity() > kMostKeptBytes) parser = simdjson::dom::parser();
     if (lenient_parser.capacity() > kMostKeptBytes) lenient_parser = simdjson::ondemand::parser();
   }
@@ -235,7 +128,7 @@ struct RecordFilter::Conditions {
     simdjson::ondemand::value field;
     if (const auto error = lenient_parser.iterate(padded).get(document); error != simdjson::SUCCESS) {
       if (error == simdjson::MEMALLOC) return leave_undecided(kNoMemoryForJson);
-      ++without_json;
+      lacks_json = true;
       return false;
     }
     if (document.at_pointer(condition.pointer).get(field) != simdjson::SUCCESS) return false;
@@ -244,15 +137,29 @@ struct RecordFilter::Conditions {
     return holds(condition, text.substr(0, text.find_first_of(" \t\r\n")), true);
   }
 
+  /// One part that is certain decides, whatever the undecided ones would say.
+  bool are_parts_met(const Condition& joined, const RecordView& record) {
+    std::string_view why;
+    for (const Condition& part : joined.parts) {
+      const bool met = is_met(part, record);
+      if (!undecided.empty())
+        why = std::exchange(undecided, {});
+      else if (met != joined.needs_all_parts)
+        return met;
+    }
+    return why.empty() ? joined.needs_all_parts : leave_undecided(why);
+  }
+
   bool is_met(const Condition& condition, const RecordView& record) {
-    if (condition.source == Source::header && record.header_count > kMostHeaders)
+    if (!condition.parts.empty()) return are_parts_met(condition, record);
+    if (condition.source == Condition::Source::header && record.header_count > kMostHeaders)
       return leave_undecided(kTooManyHeaders);
-    if (condition.source == Source::header)
+    if (condition.source == Condition::Source::header)
       return std::ranges::any_of(
           parse_record_headers(record).value_or(std::vector<RecordHeader>()), [&](const RecordHeader& header) {
             return header.key == condition.header && header.value && holds(condition, *header.value);
           });
-    const std::optional<ByteSpan>& bytes = condition.source == Source::key ? record.key : record.value;
+    const std::optional<ByteSpan>& bytes = condition.source == Condition::Source::key ? record.key : record.value;
     if (!bytes) return condition.if_null && condition.pointer.empty();
     if (condition.pointer.empty()) return holds(condition, as_text(*bytes));
     constexpr std::size_t kRegistryFrame = 5;
@@ -260,7 +167,7 @@ struct RecordFilter::Conditions {
     const std::string_view json = as_text(*bytes).substr(has_frame ? kRegistryFrame : 0);
     if (json.size() > kMostJsonBytes) {
       if (has_fields(json)) return leave_undecided(kTooMuchJson);
-      ++without_json;
+      lacks_json = true;
       return false;
     }
     simdjson::dom::element field;
@@ -277,14 +184,23 @@ RecordFilter::RecordFilter(RecordFilter&&) noexcept = default;
 RecordFilter& RecordFilter::operator=(RecordFilter&&) noexcept = default;
 RecordFilter::~RecordFilter() = default;
 
-Result<RecordFilter> RecordFilter::parse(std::string text, std::string_view where) {
-  auto conditions = ConditionParser(where).all();
-  if (!conditions) return fail(conditions.error());
+Result<RecordFilter> RecordFilter::parse(std::string text, std::string_view where, bool ignore_case) {
+  constexpr std::size_t kMostInAnyCase = 1024;
   RecordFilter filter;
+  if (where.find_first_not_of(" \t\r\n") != std::string_view::npos) {
+    auto conditions = parse_conditions(where, ignore_case);
+    if (!conditions) return fail(conditions.error());
+    filter.conditions_ = std::make_unique<Conditions>(std::move(*conditions));
+  }
+  if (ignore_case && !text.empty()) {
+    if (text.size() <= kMostInAnyCase) filter.any_case_ = search_expression(any_case_pattern(text), true);
+    if (!filter.any_case_ || !filter.any_case_->ok())
+      return fail(Errc::invalid_argument,
+                  fmt::format("a text in any letter case has at most {} bytes; shorten it", kMostInAnyCase));
+  }
   if (is_utf8(text)) filter.texts_ = {with_escaped_letters(text, false), with_escaped_letters(text, true)};
   filter.texts_.insert(std::move(text));
   filter.texts_.erase("");
-  if (!conditions->empty()) filter.conditions_ = std::make_unique<Conditions>(std::move(*conditions));
   return filter;
 }
 
@@ -293,6 +209,7 @@ std::uint64_t RecordFilter::without_json() const { return conditions_ ? conditio
 bool RecordFilter::matches(const RecordView& record) {
   not_searched_ = {};
   const auto has_text = [this](const std::optional<ByteSpan>& bytes) {
+    if (bytes && any_case_) return re2::RE2::PartialMatch({as_text(*bytes).data(), bytes->size()}, *any_case_);
     return bytes && std::ranges::any_of(texts_, [&](const std::string& text) {
              return bytes->size() >= text.size() &&
                     ::memmem(bytes->data(), bytes->size(), text.data(), text.size()) != nullptr;
@@ -311,8 +228,8 @@ bool RecordFilter::matches(const RecordView& record) {
       !(has_text(record.headers) && in_headers()))
     return false;
   if (!conditions_) return not_searched_.empty();
-  const bool may_match = std::ranges::all_of(
-      conditions_->all, [&](const Condition& condition) { return conditions_->is_met(condition, record); });
+  const bool may_match = conditions_->is_met(conditions_->all, record);
+  if (!may_match && conditions_->lacks_json) ++conditions_->without_json;
   if (!conditions_->undecided.empty()) not_searched_ = conditions_->undecided;
   if (!may_match) not_searched_ = {};
   conditions_->forget_record();

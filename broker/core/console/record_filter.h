@@ -1,11 +1,11 @@
 // Decides which records a search returns. A filter is data, and never a program.
 //
 //   text    bytes in the key, the value or a header
-//   where   CONDITION [and CONDITION]...      key = 17 and value.customer.name != "A B" and header.trace ~ ^00-4b
+//   where   conditions with `and`, `or` and brackets      key = 17 and (value.name != "A B" or header.trace ~ ^00-4b)
 //
 // A field is key, value, a path into their JSON, or header.NAME. The operators are = != < <= > >= and ~ (RE2, anywhere in
 // the field). Two numbers compare as numbers, and all else as text. A quoted operand is text. A missing field never
-// matches. Thread safety: one thread.
+// matches. `and` binds more tightly than `or`. The console and `sluice consume` share this class. Thread safety: one thread.
 #pragma once
 
 #include <memory>
@@ -16,6 +16,10 @@
 
 #include "protocol/base/record_batch.h"
 
+namespace re2 {
+class RE2;
+}
+
 namespace sluice::broker {
 
 class RecordFilter {
@@ -25,8 +29,8 @@ class RecordFilter {
   static constexpr std::size_t kMostJsonBytes = 2U << 20;
   static constexpr std::int32_t kMostHeaders = 100'000;
 
-  /// Errors: invalid_argument.
-  static Result<RecordFilter> parse(std::string text, std::string_view where);
+  /// `ignore_case` applies to the text, and to = != and ~. Errors: invalid_argument.
+  static Result<RecordFilter> parse(std::string text, std::string_view where, bool ignore_case = false);
   RecordFilter(RecordFilter&&) noexcept;
   RecordFilter& operator=(RecordFilter&&) noexcept;
   ~RecordFilter();
@@ -43,6 +47,7 @@ class RecordFilter {
   RecordFilter();
 
   std::set<std::string> texts_;             ///< the text, also as JSON may escape it
+  std::unique_ptr<re2::RE2> any_case_;      ///< finds these texts in any letter case; null: the case counts
   std::unique_ptr<Conditions> conditions_;  ///< null: there are none
   std::string_view not_searched_;
 };
