@@ -6,6 +6,7 @@
 #include <sluice/cluster_types.h>
 #include <sluice/config_types.h>
 #include <sluice/discovery_types.h>
+#include <sluice/inspection_types.h>
 #include <sluice/pending.h>
 #include <sluice/record.h>
 
@@ -316,6 +317,20 @@ class Admin {
   /// and so does the end of `lasts`, unless that is 0. Errors: not_found, invalid_setting.
   Pending<void> set_log_level(std::int32_t node, std::string level, std::chrono::milliseconds lasts = {},
                               Timeout timeout = {}) const;
+  /// Returns the subjects of one service, or of all, that are served or were called in the last minute. This call and
+  /// the next four fail with `unsupported` if the node is of an earlier release.
+  Pending<sluice_inspection::SubjectReport> subjects(std::string service = {}, Timeout timeout = {}) const;
+  /// Returns up to 2,000 connections of all nodes. `find` is a part of any of their texts, in any letter case. `after`
+  /// is the last id of the page before.
+  Pending<sluice_inspection::ConnectionPage> connections(std::string find = {}, std::string after = {},
+                                                         Timeout timeout = {}) const;
+  /// Closes a connection at any node. Its client may connect again. Errors: not_found.
+  Pending<void> close_connection(std::string id, Timeout timeout = {}) const;
+  /// Returns the schemas of a topic. Without a name it lists those of all topics, without their texts.
+  Pending<std::vector<sluice_inspection::TopicSchema>> schemas(std::string topic = {}, Timeout timeout = {}) const;
+  /// Stores a schema. One without texts removes the stored one. Errors: unknown_topic, invalid_argument, too_large,
+  /// limit_reached, invalid_setting (a downgrade of the cluster is still possible).
+  Pending<void> set_schema(const sluice_inspection::TopicSchema& schema, Timeout timeout = {}) const;
   /// Returns the state of the connected node, and the problems that it sees in its cluster.
   /// Errors: unsupported (its version is 0.1, or an early 0.2).
   Pending<BrokerStatus> status(Timeout timeout = {}) const;

@@ -1,0 +1,56 @@
+// The classes behind sluice/inspection.h. They have a namespace of their own, for the same reason as those of config_types.h.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+/// The answers for operators. sluice/inspection.h makes them `sluice::SubjectFigures` and so on.
+namespace sluice_inspection {
+
+/// The requests of the last minute to one version of a subject, over all nodes.
+struct SubjectFigures {
+  std::string subject = {};  ///< `(unserved)` and `(other)` stand for the subjects without figures of their own
+  std::string version = {};  ///< empty = the server has none, or no server got the requests
+  std::uint32_t servers = 0;
+  std::uint64_t requests = 0, errors = 0;
+  double requests_a_second = 0;
+  std::map<std::string, std::uint64_t> failures = {};  ///< the errors by outcome, such as `timed_out`
+  std::uint64_t p50_us = 0, p99_us = 0;                ///< at most an eighth too high; 0 = no server got a request
+  std::uint64_t total_requests = 0, total_errors = 0;  ///< since the start of the nodes
+};
+/// The answer of Admin::subjects().
+struct SubjectReport {
+  std::vector<SubjectFigures> subjects = {};     ///< by subject and version
+  std::vector<std::int32_t> missing_nodes = {};  ///< they are down, or run an earlier release
+};
+
+/// One connection of a native or Kafka client. The rates cover the last 4 to 10 seconds.
+struct ClientConnection {
+  std::string id = {};
+  std::int32_t node = 0;
+  std::string protocol = {}, name = {}, principal = {}, software = {}, address = {};
+  bool tls = false;
+  std::uint64_t age_ms = 0, idle_ms = 0;
+  std::uint64_t received_bytes = 0, sent_bytes = 0;  ///< by the node
+  std::uint64_t received_bytes_a_second = 0, sent_bytes_a_second = 0;
+  double requests_a_second = 0;
+};
+/// The answer of Admin::connections().
+struct ConnectionPage {
+  std::vector<ClientConnection> connections = {};  ///< by id
+  bool has_more = false;
+  std::vector<std::int32_t> missing_nodes = {};  ///< they are down, or run an earlier release
+};
+
+/// The schema with which the console shows the keys or the values of a topic.
+struct TopicSchema {
+  std::string topic = {};
+  bool of_key = false;
+  std::string name = {};                ///< of the first file
+  std::vector<std::string> texts = {};  ///< a .proto or .avsc file, and then those that it needs; up to 240 KiB
+  std::string message = {};             ///< of Protobuf; empty = the first one
+};
+
+}  // namespace sluice_inspection
