@@ -31,6 +31,8 @@ ROWS = [
     row("record", ["read topic"], topic=TOPIC, offset=0), row("groups", ["describe group"], GROUP),
     row("groups", ["describe group", "describe topic"], TOPIC), row("group", [Need("describe", "group", FORBIDDEN), "describe topic"], TOPIC, id=GROUP),
     row("services", [to_look_up(LEFT_OUT)], SERVICE), row("service", [to_look_up(FORBIDDEN)], name=SERVICE),
+    row("subjects", [to_look_up(LEFT_OUT)], SERVICE), row("connections", ["describe cluster"]), row("connection/close", ["alter cluster"], id="1-0"),
+    row("schemas", ["read topic"], topic=TOPIC), row("topic/schema", ["alter_configs topic"], topic=TOPIC, texts=[]),
     row("settings", ["read config"], "large"), row("settings", ["read config"], key=KEY),
     row("topics/create", [Need("create", "topic", FORBIDDEN, may_on_cluster("create"))], name=NEW_TOPIC)._replace(also=("cluster",)),
     row("topic/settings", ["alter_configs topic"], name=TOPIC, settings={"retention.ms": 1}),
@@ -52,6 +54,7 @@ class ConsoleRights(RightsTest):
         self.publish(TOPIC)
         write_rows(self.owner, "_config", {KEY: b"large"})
         self.http("root").register(SERVICE, "first")
+        self.owner.ask("SERVE", subject=f"{SERVICE}.get", max_in_flight=1)
 
     def api(self, user):
         return self.closing(Api(self.node, secret_of(user)))

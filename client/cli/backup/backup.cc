@@ -80,6 +80,25 @@ Outcome ask_retention(const Session& session, const Admin& admin, Backup& backup
   return {};
 }
 
+Outcome ask_schemas(const Session& session, const Admin& admin, Backup& backup) {
+  const auto problem = [](const Error& error) -> Outcome {
+    if (error.code == ErrorCode::unsupported || error.code == ErrorCode::unknown_topic) return {};
+    return Problem{"cannot read the schemas: " + error.message, std::string(error.advice())};
+  };
+  const auto listed = admin.schemas({}, session.timeout()).get();
+  if (!listed) return problem(listed.error());
+  std::set<std::string> names;
+  for (const TopicSchema& schema : *listed) names.insert(schema.topic);
+  for (BackupTopic& topic : backup.topics) {
+    if (!names.contains(topic.name)) continue;
+    if (auto schemas = admin.schemas(topic.name, session.timeout()).get())
+      topic.schemas = std::move(*schemas);
+    else if (auto failure = problem(schemas.error()))
+      return failure;
+  }
+  return {};
+}
+
 // ---- The directory ----
 
 /// The directory of the backup, which contains nothing else. The
@@ -223,6 +242,7 @@ int back_up(Session& session, const BackupOptions& given) {
   if (auto problem = ask_groups(session, admin, backup)) return failed(*problem);
   if (auto problem = ask_offsets(session, admin, backup)) return failed(*problem);
   if (auto problem = ask_retention(session, admin, backup)) return failed(*problem);
+  if (auto problem = ask_schemas(session, admin, backup)) return failed(*problem);
   if (auto problem = target.make(backup)) return failed(*problem);
   if (given.all)
     if (auto problem = write_platform(given.directory, *backup.platform)) return failed(*problem);

@@ -41,11 +41,15 @@ ordered_json to_json(const BackupTopic& topic) {
                           {"end", partition.end},
                           {"bytes", partition.bytes},
                           {"crc32c", fmt::format("{:08x}", partition.crc)}});
-  return {{"name", topic.name},
-          {"storage", topic.memory ? "memory" : "log"},
-          {"retention_ms", topic.retention_ms},
-          {"settings", std::move(settings)},
-          {"partitions", std::move(partitions)}};
+  ordered_json told = {{"name", topic.name},
+                       {"storage", topic.memory ? "memory" : "log"},
+                       {"retention_ms", topic.retention_ms},
+                       {"settings", std::move(settings)},
+                       {"partitions", std::move(partitions)}};
+  for (const TopicSchema& one : topic.schemas)
+    told["schemas"].push_back(
+        {{"part", one.of_key ? "key" : "value"}, {"name", one.name}, {"message", one.message}, {"texts", one.texts}});
+  return told;
 }
 
 ordered_json to_json(const BackupGroup& group) {
@@ -89,6 +93,9 @@ BackupTopic topic_from(const json& from) {
     topic.settings.push_back({name, value.get<std::string>()});
   for (const json& partition : from.at("partitions")) topic.partitions.push_back(partition_from(partition));
   if (topic.partitions.empty()) throw "'" + topic.name + "' has no partition";
+  for (const json& one : from.value("schemas", json::array()))
+    topic.schemas.push_back({topic.name, one.at("part").get<std::string>() == "key", one.at("name").get<std::string>(),
+                             one.at("texts").get<std::vector<std::string>>(), one.at("message").get<std::string>()});
   return topic;
 }
 

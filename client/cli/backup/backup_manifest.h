@@ -13,6 +13,7 @@
 // `settings` are those that were set explicitly. `retention_ms` is the retention in force,
 // which may be the default. A partition has the records from `start` to just before `end`;
 // `bytes` and `crc32c` are those of its file. The partitions of a memory topic have no records.
+// A topic with schemas also has "schemas": [{"part": "value", "name": "order.proto", "message": "", "texts": ["..."]}].
 // `groups` is missing in backups of early releases. With --all, `platform_crc32c` is the CRC of platform.json.
 // Invariant: a directory without a manifest is not a backup. All data that is read from a backup is untrusted.
 #pragma once
@@ -21,6 +22,7 @@
 #include <sluice/config.h>
 #include <sluice/discovery.h>
 #include <sluice/error.h>
+#include <sluice/inspection.h>
 
 #include <cstdint>
 #include <filesystem>
@@ -52,6 +54,7 @@ struct BackupTopic {
   std::int64_t retention_ms = -1;
   std::vector<Setting> settings;
   std::vector<BackupPartition> partitions;
+  std::vector<TopicSchema> schemas = {};
   std::uint64_t records() const;
   std::uint64_t bytes() const;
 };

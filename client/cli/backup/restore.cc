@@ -204,6 +204,14 @@ std::vector<State> restore_all(Session& session, const RestoreOptions& given, co
   return states;
 }
 
+/// The records are whole without their schema, so a failure is only noted.
+void restore_schemas(const Session& session, const Admin& admin, const BackupTopic& topic) {
+  for (const TopicSchema& schema : topic.schemas)
+    if (const auto set = admin.set_schema(schema, session.timeout()).get(); !set)
+      session.note(fmt::format("'{}' lacks its schema {}, whose texts are in manifest.json: {}", topic.name,
+                               visible(schema.name), visible(set.error().message)));
+}
+
 bool add_platform(const Session& session, const Admin& admin, const RestoreOptions& given,
                   const BackupPlatform& platform) {
   const Outcome problem = restore_platform(session, admin, platform);
@@ -268,6 +276,8 @@ int restore(Session& session, const RestoreOptions& given) {
   std::set<std::string> restored;
   for (std::size_t at = 0; at < states.size(); ++at)
     if (states[at] == State::restored) restored.insert(backup.topics[at].name);
+  for (const BackupTopic& topic : backup.topics)
+    if (restored.contains(topic.name)) restore_schemas(session, admin, topic);
   const bool has_groups = restore_groups(session, admin, backup, restored);
   // The users come last, because a service that logs in would write to topics that are not whole.
   const bool has_platform =

@@ -77,8 +77,6 @@ int Consuming::check_flags() {
     if (to_->at == from_.at && (to_->at == From::At::offset || to_->at == From::At::time) && to_->value < from_.value)
       return session_.misused("--to is before the place where reading begins", "reading goes from --from up to --to");
   }
-  if (given_.filter.ignore_case && !given_.filter.text)
-    return session_.misused("--ignore-case is for --grep", "add --grep TEXT; a key is compared as it is");
   if (given_.count && *given_.count <= 0)
     return session_.misused("--count is a number from 1 on", "leave it out for all");
   left_ = given_.count.value_or(0);
@@ -270,6 +268,8 @@ Command consume_verb(Session& session) {
       "\"key_base64\", "
       "\"value_base64\" and \"name_base64\" instead, so that `sluice produce --format json` makes a record "
       "with the same content. Its key chooses the partition.",
+      "A condition compares key, value, value.FIELD of JSON or header.NAME by = != < <= > >= or ~, which finds a "
+      "regular expression. Join conditions with `and`, `or` and brackets.",
       "With --group, the members of the group share the partitions, and Kafka's clients can be among them. A record "
       "counts as processed once it is written. The next run continues behind it. Without --follow, reading ends when "
       "the group has processed all that was there at the start. `sluice group --help` shows and sets the positions."};
@@ -289,7 +289,12 @@ Command consume_verb(Session& session) {
        "only records that have this text in their value. It is plain text and no pattern; bytes are compared, so it is "
        "found in binary values, too",
        &given->filter.text},
-      {"--ignore-case,-i", "", "--grep takes the letters A to Z in either case", &given->filter.ignore_case},
+      {"--text", "TEXT", "only records that have this text in their key, value or headers, as in the console",
+       &given->filter.anywhere},
+      {"--where", "CONDITIONS", "only records that meet them, as in the console: 'key = 17 or value.total < 0'",
+       &given->filter.where},
+      {"--ignore-case,-i", "", "--text and --where take letters in either case, and --grep the letters A to Z",
+       &given->filter.ignore_case},
       known_as("-p", {"--partition", "N", "this one alone [all]", &given->partition}),
       known_as("-n,-c,--num,--max-messages", {"--count", "N", "end after so many records were written", &given->count}),
       {"--follow", "", "go on behind the end", &given->follow},
@@ -311,6 +316,7 @@ Command consume_verb(Session& session) {
       {"sluice consume orders --from -10 --format '%D %k %v\\n'", "the last ten of each partition, with time and key"},
       {"sluice consume orders --from @-2h --to @-1h --key 17", "what happened to one order within an hour"},
       {"sluice consume orders --grep 'not found' -i --count 3", "the first three with that text, in any case"},
+      {"sluice consume orders --where 'value.total < 0 or value.state = failed'", "by fields of their JSON"},
       {"sluice consume orders --group billing --follow", "go on where the group 'billing' was"},
       {"sluice consume orders --from @-5m --follow --format json | jq .value", "from five minutes ago on, as JSON"}};
   verb.run = [given, &session] {
@@ -318,7 +324,11 @@ Command consume_verb(Session& session) {
     if (given->topics.size() > 1 && !given->group)
       return session.misused(fmt::format("'{}' is a second topic, and consume reads one", given->topics[1]),
                              "add --group GROUP, or use `sluice tail`");
-    return given->group ? consume_in_group(session, *given) : Consuming(session, *given).run();
+    if (const auto sound = given->filter.prepare(); !sound)
+      return session.misused(sound.error().message, "for example --where 'key = 17 or value.state = failed' -i");
+    const int status = given->group ? consume_in_group(session, *given) : Consuming(session, *given).run();
+    for (const std::string& note : given->filter.left_out()) session.note(note);
+    return status;
   };
   return verb;
 }

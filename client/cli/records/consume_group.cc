@@ -56,8 +56,6 @@ int GroupConsuming::check_flags() {
     return session_.misused(fmt::format("'{}' is a place in one partition, and a group reads all", given_.from),
                             "--from takes start, end or @TIME here; `sluice group reset` sets other positions");
   from_ = *place;
-  if (given_.filter.ignore_case && !given_.filter.text)
-    return session_.misused("--ignore-case is for --grep", "add --grep TEXT; a key is compared as it is");
   if (given_.count && *given_.count <= 0)
     return session_.misused("--count is a number from 1 on", "leave it out for all");
   left_ = given_.count.value_or(-1);
@@ -117,8 +115,7 @@ int GroupConsuming::run() {
   if (!client) return kFailed;
   const Admin admin = client->admin();
   if (const int wrong = find_ends(admin); wrong != kDone) return wrong;
-  if (given_.filter.text || given_.filter.key)
-    session_.note("records that do not match count as processed by the group, too");
+  if (!given_.filter.takes_all()) session_.note("records that do not match count as processed by the group, too");
   Reading reading(
       session_, attempt_,
       {.by_itself = !given_.follow, .counted = given_.count.has_value(), .with_a_topic = false, .in_group = true});

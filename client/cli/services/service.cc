@@ -5,6 +5,8 @@
 #include <charconv>
 #include <nlohmann/json.hpp>
 
+#include "client/cli/services/subjects.h"
+
 namespace sluice::cli {
 
 std::vector<Flag> InstanceFlags::flags() {
@@ -91,7 +93,8 @@ Command service_verbs(Session& session) {
       {"sluice service route orders --split '1.5.*=10'", "send 10 % of the calls to a new version"}};
   family.commands = {service_list_verb(session),    service_show_verb(session),   service_watch_verb(session),
                      service_resolve_verb(session), service_run_verb(session),    service_register_verb(session),
-                     service_drain_verb(session),   service_remove_verb(session), service_route_verb(session)};
+                     service_drain_verb(session),   service_remove_verb(session), service_route_verb(session),
+                     service_requests_verb(session)};
   return family;
 }
 

@@ -7,10 +7,12 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
+#include "broker/core/request_figures.h"
 #include "client/cli/base/moment.h"
 #include "client/cli/base/output.h"
 #include "client/cli/config/config.h"
 #include "client/cli/services/service.h"
+#include "client/cli/services/subjects.h"
 #include "protocol/base/refusal_mark.h"
 #include "protocol/base/words.h"
 
@@ -68,17 +70,33 @@ std::vector<RoutePart> split_of(const Catalog& catalog, const std::string& servi
   return found == catalog.routes.end() ? std::vector<RoutePart>() : found->second;
 }
 
+std::string subjects_text(const std::set<std::string>& subjects) {
+  constexpr std::size_t kMostNamed = 3;
+  if (subjects.size() > kMostNamed) return count_of(subjects.size(), "subject");
+  std::string text;
+  for (const std::string& subject : subjects) text += (text.empty() ? "" : " ") + visible(subject);
+  return text;
+}
+
 int list_services(Session& session, const ServiceReadOptions& given) {
   struct Summary {
     std::string name;
     std::map<InstanceState, std::size_t> counts;
-    std::set<std::string> versions;
+    std::set<std::string> versions, subjects;
   };
   auto client = session.connect();
   if (!client) return kFailed;
   const auto catalog = client->admin().catalog({}, session.timeout()).get();
   if (!catalog) return complain_of_service(session, "cannot list the services", catalog.error());
   std::map<std::string, Summary> services;
+  const auto subjects = served_subjects(session, client->admin(), {});
+  if (!subjects) return complain_of_service(session, "cannot list the subjects", subjects.error());
+  for (const SubjectFigures& one : *subjects) {
+    if (one.servers == 0) continue;
+    const std::string name = broker::service_of_subject(one.subject);
+    services[name].name = name;
+    services[name].subjects.insert(one.subject);
+  }
   for (const auto& [name, split] : catalog->routes) services[name].name = name;
   for (const Instance& instance : catalog->instances) {
     Summary& summary = services[lower_cased(instance.service)];
@@ -96,9 +114,10 @@ int list_services(Session& session, const ServiceReadOptions& given) {
       row.push_back(count_text(summary.counts[state]));
     }
     json.update({{"versions", summary.versions}, {"split", split_json(split_of(*catalog, name))}});
+    if (!summary.subjects.empty()) json["subjects"] = summary.subjects;
     std::string versions;
     for (const std::string& version : summary.versions) versions += (versions.empty() ? "" : " ") + visible(version);
-    row.insert(row.end(), {versions, split_text(split_of(*catalog, name))});
+    row.insert(row.end(), {versions, split_text(split_of(*catalog, name)), subjects_text(summary.subjects)});
   }
   if (given.output == "json") return session.print(config_json(all));
   if (rows.empty()) session.note("no service has an instance; `sluice service run` starts one");
@@ -110,7 +129,8 @@ int list_services(Session& session, const ServiceReadOptions& given) {
                                              {"SUSPECT", true},
                                              {"DOWN", true},
                                              {"VERSIONS"},
-                                             {"SPLIT"}},
+                                             {"SPLIT"},
+                                             {"SUBJECTS"}},
                                             std::move(rows), session.terminal.colour_out));
 }
 
@@ -133,14 +153,17 @@ int show_service(Session& session, const ServiceReadOptions& given) {
   if (!catalog) return complain_of_service(session, "cannot read the instances", catalog.error());
   const auto servers = client->admin().servers(given.name, session.timeout()).get();
   if (!servers) return complain_of_service(session, "cannot list the servers", servers.error());
+  const auto subjects = served_subjects(session, client->admin(), given.name);
+  if (!subjects) return complain_of_service(session, "cannot list the subjects", subjects.error());
   const std::vector<RoutePart> split = split_of(*catalog, given.name);
-  if (catalog->instances.empty() && servers->empty() && split.empty())
+  if (catalog->instances.empty() && servers->empty() && subjects->empty() && split.empty())
     return session.complain(fmt::format("the service '{}' has no instances", visible(given.name)),
                             "`sluice service list` shows the services");
   ordered_json json = {{"name", given.name},
                        {"instances", ordered_json::array()},
                        {"split", split_json(split)},
-                       {"servers", ordered_json::array()}};
+                       {"servers", ordered_json::array()},
+                       {"subjects", subjects_json(*subjects)}};
   for (const Instance& instance : catalog->instances) json["instances"].push_back(instance_json(instance));
   std::string text = instances_table(session, catalog->instances);
   for (const Instance& one : catalog->instances)
@@ -159,6 +182,7 @@ int show_service(Session& session, const ServiceReadOptions& given) {
     text += fmt::format("requests for {}: {} at {}{}\n", visible(one.subject), visible(one.client_name),
                         visible(one.address), one.registered ? "" : ", not registered");
   }
+  if (!subjects->empty()) text += "\n" + subjects_table(session, *subjects);
   return session.print(given.output == "json" ? config_json(json) : text);
 }
 
@@ -239,7 +263,9 @@ Command service_list_verb(Session& session) {
   Command verb = service_read_verb(session, std::make_shared<ServiceReadOptions>(), "list",
                                    "list the services, and the states of their instances", list_services);
   verb.also = {"ls"};
-  verb.details = {R"(json is [{"name", "up", "starting", "draining", "suspect", "down", "versions", "split"}].)"};
+  verb.details = {
+      R"(json is [{"name", "up", "starting", "draining", "suspect", "down", "versions", "split"}].)",
+      R"(A service that answers requests also has "subjects". It is listed even if no server has registered.)"};
   verb.examples = {{"sluice service list", "which services lack instances"}};
   return verb;
 }
@@ -251,7 +277,7 @@ Command service_show_verb(Session& session) {
   verb.also = {"describe"};
   verb.arguments = {service_argument(&given->name)};
   verb.details = {
-      R"(It also lists the connections that answer the service's requests. json is {"name", "instances", "split", "servers"}.)"};
+      R"(It also lists the connections that answer the service's requests. json is {"name", "instances", "split", "servers", "subjects"}.)"};
   verb.examples = {{"sluice service show orders", "where it runs, and why an instance is not up"}};
   return verb;
 }

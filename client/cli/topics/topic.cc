@@ -223,8 +223,9 @@ Command topic_verbs(Session& session) {
   family.foreign = {
       {"add-partitions", "`sluice topic alter TOPIC --partitions N`, where N is how many the topic is to have in all"},
       {"describe-storage", "`sluice topic describe TOPIC` shows its size"}};
-  family.commands = {create_verb(session), topic_list_verb(session), topic_describe_verb(session),
-                     alter_verb(session),  topic_trim_verb(session), delete_verb(session)};
+  family.commands = {create_verb(session), topic_list_verb(session),   topic_describe_verb(session),
+                     alter_verb(session),  topic_schema_verb(session), topic_trim_verb(session),
+                     delete_verb(session)};
   return family;
 }
 

@@ -128,6 +128,11 @@ def platform_rows(key):
         single("REQUEST", [call], more={"passed": NO_RESPONDERS}, subject=f"{SERVICE}.unserved", timeout_ms=10_000),
         single("LIST_SERVERS", [listed], shows(SUBJECT)),
         single("LIST_SERVERS, of one service", [listed], shows(SUBJECT), service=SERVICE),
+        single("LIST_SUBJECTS", [listed], shows(SUBJECT)),
+        single("LIST_CONNECTIONS", [need("describe", "cluster")]),
+        single("CLOSE_CONNECTION", [need("alter", "cluster")], more={"passed": 901}, id=b"1-0"),  # not_found
+        single("READ_SCHEMAS", [need("read", "topic")], topic=TOPIC.encode()),
+        single("SET_SCHEMA", [need("alter_configs", "topic")], schema={"topic": TOPIC.encode(), "texts": [b"message A {}"]}),
         single("READ_ROWS, of settings", to_list(KEY, UNAUTHORIZED), shows(KEY), table="_config", prefixes=[KEY]),
         single("READ_ROWS, of all settings", to_list("", UNAUTHORIZED), shows(KEY), table="_config", prefixes=[""]),
         single("READ_CONFIG", to_list(f"config/{SERVICE},default/", UNAUTHORIZED), shows(KEY), service=SERVICE),
