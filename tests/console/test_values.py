@@ -65,7 +65,6 @@ class Values(PageTest):
         self.show(b"\x0a\x02" + price + b"\x22\x09\x09" + struct.pack("<d", 12.5) + b"\x2a\x04\x08\x3c\x10\x01" + b"\x32\x14\x0a\x0ex/common.Price\x12\x02" + price)
         self.page.find("input[type=file]").send_keys(str(self.scratch / "order.proto"))
         self.page.sees("lacks common.Price")
-        self.page.run("arguments[0].value = ''", self.page.find("input[type=file]"))
         self.page.find("input[type=file]").send_keys(f"{self.scratch}/price.proto\n{self.scratch}/order.proto")
         self.page.sees('{"paid":false,"price":{"units":-5},"rate":12.5,"at":"1970-01-01T00:01:00.000000001Z","more":{"common.Price":{"units":-5}}}', without=["lacks"])
 

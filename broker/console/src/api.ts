@@ -128,8 +128,12 @@ export const post = async (name: string, body: object): Promise<Plan> => json(aw
 
 /** A link can't send the login, so the page fetches the file itself. */
 export async function download(name: string, parameters: Parameters, fileName: string): Promise<void> {
+  save(await (await request(withQuery(name, parameters))).blob(), fileName);
+}
+
+export function save(content: Blob, fileName: string): void {
   const link = document.createElement("a");
-  link.href = URL.createObjectURL(await (await request(withQuery(name, parameters))).blob());
+  link.href = URL.createObjectURL(content);
   link.download = fileName;
   link.click();
   setTimeout(() => URL.revokeObjectURL(link.href), 60_000);

@@ -2,6 +2,7 @@
 import type { FunctionComponent } from "preact";
 import { AccessPage } from "./pages/access";
 import { ChangesPage } from "./pages/changes";
+import { ClientsPage } from "./pages/clients";
 import { GroupPage } from "./pages/group";
 import { GroupsPage } from "./pages/groups";
 import { NodesPage } from "./pages/nodes";
@@ -29,4 +30,5 @@ export const SECTIONS: Section[] = [
   { area: "Cluster", name: "Changes", icon: "changes", key: "6", pages: { changes: [ChangesPage] } },
   { area: "Cluster", name: "Access", icon: "access", key: "7", pages: { access: [AccessPage, "who"] } },
   { area: "Cluster", name: "Nodes", icon: "nodes", key: "8", pages: { nodes: [NodesPage] } },
+  { area: "Cluster", name: "Clients", icon: "clients", key: "9", pages: { clients: [ClientsPage] } },
 ];

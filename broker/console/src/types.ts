@@ -190,6 +190,43 @@ export interface ServiceSums {
   first_up: string[];
   versions: Record<string, number>;
   split: { versions: string; weight: number }[];
+  /** Only a service with subjects has these four. */
+  subjects?: number;
+  requests?: number;
+  requests_per_second?: number;
+  errors?: number;
+}
+
+/** A list that all nodes contribute to. */
+export interface ClusterList<T> extends List<T> {
+  missing: number[];
+}
+
+export interface Subject {
+  subject: string;
+  version: string;
+  servers: number;
+  requests: number;
+  requests_per_second: number;
+  errors: number;
+  failures: Record<string, number>;
+  p50_us: number | null;
+  p99_us: number | null;
+}
+
+export interface Connection {
+  id: string;
+  node: number;
+  protocol: string;
+  name: string;
+  principal: string;
+  software: string;
+  address: string;
+  tls: boolean;
+  age_ms: number;
+  received_bytes_per_second: number;
+  sent_bytes_per_second: number;
+  requests_per_second: number;
 }
 
 export interface Instance {

@@ -2,10 +2,12 @@
 import { useEffect, useState } from "preact/hooks";
 import { count, fieldOfTime, moment, number, size, timeOfField, visible, word } from "../format";
 import { Field } from "../parts/dialog";
+import { ExportMenu } from "../parts/export";
 import { Badge, Empty, Failure, Notice } from "../parts/page";
 import { Table } from "../parts/table";
 import { Preview } from "../parts/value";
 import { href, hrefWith, parameter, withQuery } from "../route";
+import { useStoredSchemas } from "../schemas";
 import { MOST_RECORDS, type Search, placeOf, useSearch } from "../search";
 import { bytesOf } from "../values/bytes";
 import { RecordDetails } from "./record";
@@ -15,22 +17,23 @@ interface Asked {
   topic: string;
   text?: string;
   where?: string;
+  ignore_case?: string;
   partition?: string;
   to?: string;
 }
 
 /** What the address asks for. */
 function viewOf(topic: string) {
-  const asked: Asked = { topic, text: parameter("text"), where: parameter("where"), partition: parameter("partition"), to: parameter("to") };
+  const asked: Asked = { topic, text: parameter("text"), where: parameter("where"), ignore_case: parameter("ignore_case"), partition: parameter("partition"), to: parameter("to") };
   const isFiltered = Boolean(asked.text || asked.where);
   const isLive = !asked.to && (parameter("view") ?? (isFiltered ? "back" : "live")) === "live";
   return { asked, isFiltered, isLive };
 }
 
-export function recordsCommand(topic: string): string {
-  const { asked: { text, where, partition, to }, isLive } = viewOf(topic);
-  if (where) return "curl " + word(new URL("../api/v1/" + withQuery("records", { topic, text, where, partition, to }), location.href).href);
-  const flags = [partition && "--partition " + word(partition), text && "--grep " + word(text), to && "--to " + word("@" + to), isLive && "--from -10 --follow"];
+export function recordsCommand(topic: string, isLive = viewOf(topic).isLive): string {
+  const { asked: { text, where, ignore_case, partition, to }, isFiltered } = viewOf(topic);
+  const filters = [text && "--text " + word(text), where && "--where " + word(where), isFiltered && ignore_case === "true" && "--ignore-case"];
+  const flags = [partition && "--partition " + word(partition), ...filters, to && "--to " + word("@" + to), isLive && "--from -10 --follow"];
   return ["sluice consume", word(topic), ...flags.filter(Boolean), "--format json"].join(" ");
 }
 
@@ -46,7 +49,7 @@ function progress(search: Search, isLive: boolean, isFiltered: boolean): string 
 }
 
 function SearchForm({ asked, onAsk }: { asked: Asked; onAsk: () => void }) {
-  const fieldsOf = () => ({ text: asked.text ?? "", where: asked.where ?? "", partition: asked.partition ?? "", to: fieldOfTime(asked.to), offset: "" });
+  const fieldsOf = () => ({ text: asked.text ?? "", where: asked.where ?? "", ignore_case: asked.ignore_case ?? "", partition: asked.partition ?? "", to: fieldOfTime(asked.to), offset: "" });
   const [fields, setFields] = useState(fieldsOf);
   const [showsPlace, setShowsPlace] = useState(false);
   const hasPlace = Boolean(fields.partition || fields.offset || fields.to);
@@ -56,14 +59,15 @@ function SearchForm({ asked, onAsk }: { asked: Asked; onAsk: () => void }) {
     event.preventDefault();
     const to = view === "live" ? null : timeOfField(fields.to);
     const address = href("records", { topic: asked.topic, text: fields.text || null, where: fields.where.trim() || null, partition: fields.partition || null, to, view,
-      record: fields.offset ? `${fields.partition || 0}:${fields.offset}` : null });
+      ignore_case: fields.ignore_case || null, record: fields.offset ? `${fields.partition || 0}:${fields.offset}` : null });
     location.hash === address ? onAsk() : (location.hash = address);
   };
   return (
     <form class="fields" role="search" onSubmit={ask("back")}>
       <Field label="Text" hint="in key, value or header" {...bind("text")} />
-      <Field label="Where" hint="key = 17 and value.total < 0" {...bind("where")} />
+      <Field label="Where" hint="key = 17 or value.total < 0" {...bind("where")} />
       <div class="actions">
+        <label><input type="checkbox" checked={fields.ignore_case === "true"} onChange={(event) => bind("ignore_case").onChange(event.currentTarget.checked ? "true" : "")} /> Ignore case</label>
         <button class="primary">Search</button>
         <button type="button" onClick={ask("live")}>Live</button>
         {!hasPlace && <button type="button" class="link" aria-expanded={showsPlace} onClick={() => setShowsPlace(!showsPlace)}>Time or offset</button>}
@@ -83,6 +87,7 @@ export function Records({ topic }: { topic: string }) {
   const { asked, isFiltered, isLive } = viewOf(topic);
   const [restarts, setRestarts] = useState(0);
   const [search, { stop, goOn }] = useSearch(asked, isLive, restarts);
+  useStoredSchemas(topic);
   const chosen = parameter("record");
   const group = parameter("group");
   // A record that is closed returns to its row.
@@ -98,6 +103,7 @@ export function Records({ topic }: { topic: string }) {
           <span role="status" class="progress">{progress(search, isLive, isFiltered)}</span>
           {search.state !== "over" && <button onClick={search.state === "running" ? stop : goOn}>{search.state === "running" ? "Stop" : isLive ? "Go on" : "Search further back"}</button>}
           {isLive && <a class="button" href={hrefWith({ view: "back" })}>Older records</a>}
+          {search.records.length > 0 && <ExportMenu asked={asked} command={recordsCommand(topic, false)} />}
         </div>
       )}
       {search.withoutJson > 0 && (

@@ -1,8 +1,9 @@
-// Services, and the instances of one.
+// Services, and the requests and instances of one.
 import { useState } from "preact/hooks";
 import { ago, number, visible, word } from "../format";
 import { ChangeDialog } from "../parts/change";
 import { Badge, Empty, Healthy, Notice, Page, Tile } from "../parts/page";
+import { Requests, errorShare, rate } from "../parts/requests";
 import { Filter, Pager, Table, listParameters } from "../parts/table";
 import { usePoll } from "../poll";
 import { href, parameter } from "../route";
@@ -13,6 +14,9 @@ const NOT_UP = ["starting", "draining", "suspect", "down"] as const;
 const versionsOf = (service: ServiceSums): string =>
   visible(Object.entries(service.versions).sort(([one], [other]) => one.localeCompare(other, "en", { numeric: true })).map(([version, up]) => `${version || "no version"} (${number(up)})`).join(", ") || "-", 300);
 const notUpOf = (service: ServiceSums): string => NOT_UP.filter((state) => service[state]).map((state) => `${number(service[state])} ${state}`).join(", ") || "-";
+
+/** A server does not have to register, and then it is no instance. */
+const isUnregistered = (service: ServiceSums): boolean => Boolean(service.subjects) && service.up === 0 && !NOT_UP.some((state) => service[state]);
 
 function splitOf({ split }: ServiceSums): string {
   const sum = split.reduce((all, part) => all + part.weight, 0);
@@ -26,17 +30,18 @@ export function ServicesPage() {
     <Page title="Services" command="sluice service list" error={error} actions={<Filter label="Filter by name" />}>
       {services && (
         <>
-          {services.total === 0 && (parameter("find") ? <Empty>No service has such a name.</Empty> : <Empty command="sluice service run orders --port 8080 -- ./orders">No service that you may see has registered.</Empty>)}
+          {services.total === 0 && (parameter("find") ? <Empty>No service has such a name.</Empty> : <Empty command="sluice service run orders --port 8080 -- ./orders">No service that you may see has registered or serves a subject.</Empty>)}
           {services.total > 0 && (
             <Table label="Services" rows={services.items} keyOf={(service) => service.name} columns={[
               { name: "Service", cell: ({ name }) => <a href={href("service", { name })}>{visible(name)}</a> },
-              { name: "Instances that are up", cell: upOf },
+              { name: "Instances that are up", cell: (service) => (isUnregistered(service) ? <span class="quiet">serves, but has not registered</span> : upOf(service)) },
               { name: "Their versions", cell: versionsOf },
               { name: "Not up", cell: notUpOf },
               { name: "Split", cell: splitOf },
             ]} />
           )}
           <Pager total={services.total} />
+          <Requests find={parameter("find")} />
         </>
       )}
     </Page>
@@ -64,21 +69,28 @@ export function ServicePage() {
       {service && (
         <>
           <div class="tiles">
-            <Tile label="Up" note={NOT_UP.some((state) => service[state]) ? notUpOf(service) : undefined}>{number(service.up)}</Tile>
-            <Tile label="Versions that are up">{versionsOf(service)}</Tile>
-            <Tile label="Split">{splitOf(service)}</Tile>
+            {service.requests_per_second !== undefined && (
+              <>
+                <Tile label="Requests" unit="a second">{rate(service.requests_per_second)}</Tile>
+                <Tile label="Errors" note={`${number(service.errors)} of ${number(service.requests)} in the last minute`}>{errorShare(service)}</Tile>
+              </>
+            )}
+            {!isUnregistered(service) && <Tile label="Up" note={NOT_UP.some((state) => service[state]) ? notUpOf(service) : undefined}>{number(service.up)}</Tile>}
+            {!isUnregistered(service) && <Tile label="Versions that are up">{versionsOf(service)}</Tile>}
+            {service.split.length > 0 && <Tile label="Split">{splitOf(service)}</Tile>}
           </div>
-          {service.up === 0 && <Notice kind="problem">No instance is up, so calls to this service fail.</Notice>}
+          {service.up === 0 && !isUnregistered(service) && <Notice kind="problem">No instance is up, so calls to this service fail.</Notice>}
+          <Requests service={name} />
           <h2>Instances</h2>
-          <Table label="Instances" action={drain} rows={service.instances} keyOf={(instance) => `${instance.node} ${instance.id}`} columns={[
+          {service.total > 0 && <Table label="Instances" action={drain} rows={service.instances} keyOf={(instance) => `${instance.node} ${instance.id}`} columns={[
             { name: "Instance", cell: (instance) => <>{visible(instance.id)} <span class="quiet">{visible([...instance.tags, ...Object.entries(instance.meta).filter(([key]) => key !== "version" && key !== "sluice-refused").map((pair) => pair.join("="))].join(", "), 200)}</span>{instance.meta["sluice-refused"] && <> <a href={href("settings", { service: name })}>refuses a setting</a></>}</> },
             { name: "State", cell: ({ state }) => (state === "up" ? <Healthy>up</Healthy> : <Badge kind={state === "down" ? "problem" : "warning"}>{state}</Badge>) },
             { name: "Address", cell: (instance) => visible(instance.endpoints.map(({ host, port }) => `${host}:${port}`).join(", ") || instance.node) },
             { name: "Version", cell: (instance) => visible(instance.version || "-") },
             { name: "Checks", cell: (instance) => <Checks instance={instance} /> },
             { name: "Changed", figure: true, cell: (instance) => ago(instance.changed_ms) },
-          ]} />
-          {service.total === 0 && <Empty>No instance has such an id or host.</Empty>}
+          ]} />}
+          {service.total === 0 && <Empty>{parameter("find") ? "No instance has such an id or host." : "No server has registered. Registering gives a server a version, and lets you drain it."}</Empty>}
           <Pager total={service.total} />
           {drained && (
             <ChangeDialog title={`${verbOf(drained)}: ${drained.id}`} call="service/drain" action={verbOf(drained)} onClose={() => setDrained(undefined)}

@@ -1,21 +1,19 @@
 // Shows keys and values: a short form for lists, and a whole one whose format the reader can choose.
-import { signal } from "@preact/signals";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { ApiError } from "../api";
 import { sentence, size as sizeText, visible, visibleLines } from "../format";
+import { mayStore, schemaOf, storeSchema, trySchema } from "../schemas";
 import { hexOf, textOf } from "../values/bytes";
 import { type Decoded, FORMATS, type Format, type SchemaFile, decode, formatOfFile, hasLikelyFrame, isGzip, openFiles, plainFormat } from "../values/decode";
 import { layOut, withLetters } from "../values/json";
 import { ProtoSchema } from "../values/proto_schema";
+import { ChangeDialog } from "./change";
 import { Choice } from "./dialog";
 import { Menu } from "./menu";
 import { Copy, Failure, Notice } from "./page";
 
 const MOST_COLOURED_TOKENS = 20_000;
 const MOST_SHOWN_CHARACTERS = 2 << 20;
-
-/** The files that the reader has opened, by topic and part. */
-const files = signal(new Map<string, SchemaFile>());
 
 function useDecoded(bytes: Uint8Array | null, isWhole: boolean, format?: Format, file?: SchemaFile): Decoded | undefined {
   const [decoded, setDecoded] = useState<Decoded>();
@@ -24,15 +22,15 @@ function useDecoded(bytes: Uint8Array | null, isWhole: boolean, format?: Format,
     if (bytes) void decode(bytes, isWhole, format, file).then((result) => isOld || setDecoded(result));
     return () => (isOld = true);
   }, [bytes?.length, format, file]);
-  return decoded;
+  return bytes ? decoded : undefined;
 }
 
 /** Null, an empty value and the text 'null' look different. */
 const Nothing = ({ bytes }: { bytes: Uint8Array | null }) => <em class="quiet">{bytes ? "(empty)" : "(null)"}</em>;
 
-/** `of` is the topic and the part, for the schema that the reader has opened. `size` is that before the broker has cut it. */
+/** `of` is the topic and the part, for the schema. `size` is that before the broker has cut it. */
 export function Preview({ bytes, most, of = "", size = bytes?.length }: { bytes: Uint8Array | null; most: number; of?: string; size?: number }) {
-  const file = files.value.get(of);
+  const file = schemaOf(of);
   const decoded = useDecoded(bytes && (file || hasLikelyFrame(bytes) || isGzip(bytes)) ? bytes : null, bytes?.length === size, undefined, file);
   if (!bytes?.length) return <Nothing bytes={bytes} />;
   const format = plainFormat(bytes, false);
@@ -80,15 +78,24 @@ export function Value({ name, topic, bytes, size, onDownload }: ValueProps) {
   const [format, setFormat] = useState<Format>();
   const [error, setError] = useState<ApiError>();
   const picker = useRef<HTMLInputElement>(null);
-  const file = files.value.get(`${topic} ${name}`);
+  const of = `${topic} ${name}`;
+  const file = schemaOf(of);
   const decoded = useDecoded(bytes, bytes?.length === size, format, file);
   const messages = useMemo(() => messagesOf(file), [file]);
   if (!bytes?.length) return <Nothing bytes={bytes} />;
-  const useFile = (chosen: SchemaFile) => {
-    files.value = new Map(files.value).set(`${topic} ${name}`, chosen);
+  const store = (chosen: SchemaFile) => storeSchema(topic, name, chosen).catch(setError);
+  // A file that does not fit this value must not replace the schema of all readers.
+  const useFile = async (chosen: SchemaFile) => {
+    trySchema(of, chosen);
     setFormat(undefined);
+    setError(undefined);
+    if (mayStore.value && !(await decode(bytes, bytes.length === size, formatOfFile(chosen), chosen)).error) await store(chosen);
   };
-  const open = async (picked: File[]) => picked.length > 0 && useFile(await openFiles(picked));
+  const open = async (picked: File[]) => {
+    picker.current!.value = ""; // the same file can be opened again
+    if (picked.length > 0) await useFile(await openFiles(picked));
+  };
+  const removal = (close: () => void) => <ChangeDialog title="Remove the topic's schema" call="topic/schema" body={{ topic, part: name, texts: [] }} action="Remove" onClose={close} />;
   const shownAs = decoded ? decoded.format + (decoded.note ? ` (${visible(decoded.note, 200)})` : "") : "Format";
   return (
     <div>
@@ -96,11 +103,15 @@ export function Value({ name, topic, bytes, size, onDownload }: ValueProps) {
         <Menu label={shownAs} name={`Format of the ${name}: ${shownAs}`} items={[
           ...FORMATS.map((one) => ({ label: one, checked: one === decoded?.format, onChoose: () => setFormat(one) })),
           { label: "Open a schema…", onChoose: () => picker.current?.click() },
+          file && !file.isStored && mayStore.value && { label: "Keep the schema for all readers", onChoose: () => store(file) },
+          file && !file.isStored && { label: "Close the schema", onChoose: () => trySchema(of) },
+          file?.isStored && mayStore.value && { label: "Remove the topic's schema", danger: true, dialog: removal },
         ]} />
         <input ref={picker} hidden type="file" multiple accept=".avsc,.proto,.json" onChange={(event) => open([...(event.currentTarget.files ?? [])])} />
         <span class="quiet">{bytes.length < size ? `first ${sizeText(bytes.length)} of ${sizeText(size)}` : sizeText(size)}</span>
         {decoded && <Copy text={decoded.text} />}
         <button class="link" onClick={() => onDownload().catch(setError)}>Download</button>
+        {file && <span class="quiet">{file.isStored ? "The topic remembers this schema." : "Only this page has this schema." + (mayStore.value ? "" : " Keeping it needs AlterConfigs on the topic.")}</span>}
       </div>
       {messages.length > 1 && <Choice label="Message" value={file!.message ?? ""} options={[["", "the first"], ...messages.map((one) => [one])]} onChange={(message) => useFile({ ...file!, message })} />}
       <Failure error={error} always />

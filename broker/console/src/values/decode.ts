@@ -13,13 +13,15 @@ const MOST_HEX_BYTES = 1 << 20;
 export const FORMATS = ["JSON", "text", "hex", "number", "gzip", "Protobuf", "Avro"] as const;
 export type Format = (typeof FORMATS)[number];
 
-/** The .avsc or .proto files that the reader has opened. They stay in the browser. */
+/** The .avsc or .proto files that somebody has opened. */
 export interface SchemaFile {
   name: string;
   /** The value's schema, and then those that it needs. */
   texts: string[];
   /** Of a .proto file. */
   message?: string;
+  /** The topic remembers it. */
+  isStored?: boolean;
 }
 
 export interface Decoded {
@@ -38,9 +40,11 @@ export const hasLikelyFrame = (bytes: Uint8Array): boolean => hasFrame(bytes) &&
 export const formatOfFile = (file: SchemaFile): Format => (/^\s*["{[]/.test(file.texts[0]) ? "Avro" : "Protobuf");
 export const isGzip = (bytes: Uint8Array): boolean => bytes[0] === 0x1f && bytes[1] === 0x8b;
 
+const savedText = (bytes: Uint8Array): string => new TextDecoder(bytes[0] === 0xff ? "utf-16le" : bytes[0] === 0xfe ? "utf-16be" : "utf-8").decode(bytes);
+
 /** The value's schema is in the file that no other one names. */
 export async function openFiles(picked: File[]): Promise<SchemaFile> {
-  const all = await Promise.all(picked.map(async (file) => ({ name: file.name, text: await file.text() })));
+  const all = await Promise.all(picked.map(async (file) => ({ name: file.name, text: savedText(new Uint8Array(await file.arrayBuffer())) })));
   const isNamed = (one: (typeof all)[0]) => {
     const name = /^\s*{/.test(one.text) ? /"name"\s*:\s*"([^"]+")/.exec(one.text)?.[1] : one.name + '"';
     return all.some((other) => other !== one && other.text.includes(name ?? "\0"));
@@ -87,7 +91,9 @@ function asProtobuf(bytes: Uint8Array, isWhole: boolean, file?: SchemaFile): Dec
   const places = hasFrame(bytes) ? (input.take(FRAME_BYTES), readMessagePlaces(input)) : [0];
   if (!file) return protobuf("field numbers", input);
   const schema = new ProtoSchema(file.texts);
-  return protobuf(file.name, input, schema, file.message || schema.messageAt(places));
+  const named = file.message && (schema.messages.has(file.message) ? file.message : [...schema.messages.keys()].find((name) => name.endsWith("." + file.message)));
+  if (file.message && !named) throw new Error(`${file.name} has no message ${file.message}`);
+  return protobuf(file.name, input, schema, named || schema.messageAt(places));
 }
 
 function asAvro(bytes: Uint8Array, isWhole: boolean, file?: SchemaFile): Decoded {
@@ -130,6 +136,11 @@ export function plainFormat(bytes: Uint8Array, isWhole: boolean): Format {
 
 /** Without a format it guesses one. A value that can't be read is shown in hex, with the reason. */
 export async function decode(bytes: Uint8Array, isWhole: boolean, format?: Format, file?: SchemaFile): Promise<Decoded> {
+  // A topic may have values of several kinds. Its schema must not hide those that describe themselves.
+  if (file?.isStored && format === undefined && (hasLikelyFrame(bytes) || isGzip(bytes) || (bytes[0] === 0x7b && plainFormat(bytes, isWhole) === "JSON"))) {
+    const own = await decode(bytes, isWhole);
+    if (!own.error) return own;
+  }
   try {
     const isRegistered = format === undefined ? !file : format === "Avro" && !file;
     if (isRegistered && hasLikelyFrame(bytes)) return await byRegistry(new Reader(bytes, !isWhole));
