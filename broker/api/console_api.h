@@ -95,9 +95,9 @@ class ConsoleApi {
   /// Errors: busy.
   virtual void changes(const CallerPtr& caller, ChangeQuery query, UniqueFunction<void(Result<ChangePage>)> done) = 0;
 
-  // These have the errors of produce(), GroupApi::commit(), GroupApi::remove() and Members::drain().
+  // These have the errors of produce(), GroupApi::change(), GroupApi::remove() and Members::drain().
   virtual void send(const CallerPtr& caller, ProducePart part, UniqueFunction<void(Result<Offset>)> done) = 0;
-  virtual void move_group(const CallerPtr& caller, CommitRequest request, UniqueFunction<void(Result<void>)> done) = 0;
+  virtual void change_group(const CallerPtr& caller, GroupChange request, UniqueFunction<void(Result<void>)> done) = 0;
   virtual void remove_group(const CallerPtr& caller, std::string group, UniqueFunction<void(Result<void>)> done) = 0;
   virtual void drain_node(const CallerPtr& caller, NodeId node, bool drained,
                           UniqueFunction<void(Result<void>)> done) = 0;

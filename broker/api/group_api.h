@@ -38,6 +38,15 @@ struct CommitReply {
   std::vector<std::optional<Error>> errors;  ///< in the order of the parts, unless `error` is set
 };
 
+/// An operator changes a group. Exactly one of `positions`, `member` and `muted` is set.
+struct GroupChange {
+  std::string group;
+  std::vector<CommitPart> positions = {};
+  bool interrupts = false;  ///< the group may have members. Those that read these partitions have to join again
+  std::string member = {};  ///< the id or the instance of a member to remove
+  std::optional<bool> muted = {};
+};
+
 struct OffsetsRequest {
   std::string group;
   struct Part {
@@ -109,6 +118,9 @@ class GroupApi {
   /// The same for groups whose partitions the broker assigns.
   virtual void describe_consumers(const CallerPtr& caller, std::vector<std::string> groups,
                                   UniqueFunction<void(std::vector<ConsumerGroupDescription>)> done) = 0;
+  /// Durable when `done` is called. Errors: unknown_group, not_found (the member), group_not_empty, config (the cluster's
+  /// level), and those of a part in commit(). A wrong part changes nothing.
+  virtual void change(const CallerPtr& caller, GroupChange change, UniqueFunction<void(Result<void>)> done) = 0;
   /// Deletes groups with their positions. Errors: unknown_group, group_not_empty.
   virtual void remove(const CallerPtr& caller, std::vector<std::string> groups,
                       UniqueFunction<void(std::vector<Result<void>>)> done) = 0;

@@ -17,12 +17,21 @@ struct TopicLag {
   std::int64_t unmoved_ms = 0;  ///< the longest time that a partition with lag has kept its position
 };
 
-struct GroupLags {
-  static constexpr std::size_t kMostTopics = 1'000;  ///< in `topics`
+/// The figures of a group that its lag does not show.
+struct GroupSigns {
+  std::string group;
+  std::size_t muted = 0;         ///< 0 or 1
+  std::size_t restarts = 0;      ///< as in Turnover
+  std::size_t unknown_lags = 0;  ///< partitions with records and a member, but without a position
+};
 
-  std::optional<Error> error;       ///< some groups are missing
-  std::vector<TopicLag> topics;     ///< the largest first
-  std::uint64_t other_records = 0;  ///< the lag of all that are not in `topics`
+struct GroupLags {
+  static constexpr std::size_t kMostTopics = 1'000;  ///< in `topics`, and also in `signs`
+
+  std::optional<Error> error;          ///< some groups are missing
+  std::vector<TopicLag> topics;        ///< the largest first
+  std::uint64_t other_records = 0;     ///< the lag of all that are not in `topics`
+  std::vector<GroupSigns> signs = {};  ///< of the groups that have a figure above 0
 
   /// Adds the groups of another coordinator.
   void add(GroupLags more);

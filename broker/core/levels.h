@@ -15,6 +15,8 @@ namespace sluice::broker {
 
 /// The level of this release.
 inline constexpr std::uint32_t kLevel = 2;
+/// From this level on, consumer groups may be muted.
+inline constexpr std::uint32_t kLevelOfMutedGroups = 2;
 /// From this level on, the cluster may have defaults for topics, and a node follows the row of its log level.
 inline constexpr std::uint32_t kLevelOfLiveSettings = 2;
 /// From this level on, topics may have schemas.

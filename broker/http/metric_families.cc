@@ -269,6 +269,33 @@ MetricFamily group_lag(const Source& source) {
   return family;
 }
 
+MetricFamily with_group_signs(MetricFamily family, const Source& source, std::size_t GroupSigns::* figure) {
+  for (const GroupSigns& signs : source.node.groups.signs)
+    if (signs.*figure > 0) add(family, {{"group", signs.group}}, static_cast<double>(signs.*figure));
+  return family;
+}
+
+MetricFamily group_muted(const Source& source) {
+  return with_group_signs({"sluice_group_muted", "1 for each consumer group that an operator has muted.", kGauge, {}},
+                          source, &GroupSigns::muted);
+}
+
+MetricFamily group_restarts(const Source& source) {
+  return with_group_signs({"sluice_group_recent_restarts",
+                           "Restarts of a consumer group's members within the last 15 minutes.",
+                           kGauge,
+                           {}},
+                          source, &GroupSigns::restarts);
+}
+
+MetricFamily group_unknown_lags(const Source& source) {
+  return with_group_signs({"sluice_group_unknown_lag_partitions",
+                           "Partitions with records in which a member has committed nothing.",
+                           kGauge,
+                           {}},
+                          source, &GroupSigns::unknown_lags);
+}
+
 MetricFamily group_unmoved(const Source& source) {
   MetricFamily family{
       "sluice_group_unmoved_seconds",
@@ -438,36 +465,39 @@ MetricFamily denials(const Source& source) {
   return family;
 }
 
-constexpr std::array<MetricFamily (*)(const Source&), 30> kOthers{build_info,
-                                                                  disk_space,
-                                                                  journal_disk_space,
-                                                                  requests,
-                                                                  errors,
-                                                                  native_frames,
-                                                                  native_errors,
-                                                                  memory,
-                                                                  group_lag,
-                                                                  group_unmoved,
-                                                                  http_requests,
-                                                                  http_times,
-                                                                  http_connections,
-                                                                  http_evictions,
-                                                                  service_instances,
-                                                                  service_leases,
-                                                                  service_expiries,
-                                                                  service_requests,
-                                                                  service_times,
-                                                                  dns_queries,
-                                                                  cluster_nodes,
-                                                                  cluster_groups,
-                                                                  tls_connections,
-                                                                  tls_handshakes,
-                                                                  tls_certificate,
-                                                                  unauthenticated_connections,
-                                                                  unauthenticated_closed,
-                                                                  failed_logins,
-                                                                  denials,
-                                                                  problems};
+constexpr std::array kOthers{build_info,
+                             disk_space,
+                             journal_disk_space,
+                             requests,
+                             errors,
+                             native_frames,
+                             native_errors,
+                             memory,
+                             group_lag,
+                             group_unmoved,
+                             group_muted,
+                             group_restarts,
+                             group_unknown_lags,
+                             http_requests,
+                             http_times,
+                             http_connections,
+                             http_evictions,
+                             service_instances,
+                             service_leases,
+                             service_expiries,
+                             service_requests,
+                             service_times,
+                             dns_queries,
+                             cluster_nodes,
+                             cluster_groups,
+                             tls_connections,
+                             tls_handshakes,
+                             tls_certificate,
+                             unauthenticated_connections,
+                             unauthenticated_closed,
+                             failed_logins,
+                             denials,
+                             problems};
 
 constexpr struct {
   const char* name;

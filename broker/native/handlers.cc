@@ -93,6 +93,8 @@ constexpr auto kRules = std::to_array<NativeRule>({
     {.kind = FrameKind::describe_group, .right = on_group(Operation::describe), .handler = handle_describe_group,
      .may_be_long = true, .large_answer = true},
     {.kind = FrameKind::delete_group, .right = on_group(Operation::remove), .handler = handle_delete_group},
+    {.kind = FrameKind::change_group, .right = on_group(Operation::read), .handler = handle_change_group,
+     .may_be_long = true},
 
     {.kind = FrameKind::read_rows, .right = on_config(Operation::read),
      .session_handler = ask<kReads, &NativeReads::read_rows>},

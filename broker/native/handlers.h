@@ -60,6 +60,7 @@ void handle_group_beat(NativeCallPtr call);
 void handle_group_commit(NativeCallPtr call);
 void handle_list_groups(NativeCallPtr call);
 void handle_describe_group(NativeCallPtr call);
+void handle_change_group(NativeCallPtr call);
 void handle_delete_group(NativeCallPtr call);
 void handle_write_rows(NativeCallPtr call);
 void handle_list_servers(NativeCallPtr call);

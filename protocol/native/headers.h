@@ -87,6 +87,7 @@ bool visit_header(FrameKind kind, Visit&& visit) {
     case FrameKind::describe_group: return visit(pb::DescribeGroup()), true;
     case FrameKind::group_description: return visit(pb::GroupDescription()), true;
     case FrameKind::delete_group: return visit(pb::DeleteGroup()), true;
+    case FrameKind::change_group: return visit(pb::ChangeGroup()), true;
     case FrameKind::read_rows: return visit(pb::ReadRows()), true;
     case FrameKind::rows: return visit(pb::Rows()), true;
     case FrameKind::write_rows: return visit(pb::WriteRows()), true;

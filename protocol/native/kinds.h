@@ -14,14 +14,15 @@ namespace sluice::native {
 inline constexpr std::uint32_t kProtocolVersion = 1;
 
 /// Bits of `features` in WELCOME: the node's extensions since the first release.
-inline constexpr std::uint64_t kFeatureFirstOffsets = 1;   ///< CREATE_TOPIC accepts `first_offsets`
-inline constexpr std::uint64_t kFeatureGroups = 2;         ///< the node serves consumer groups
-inline constexpr std::uint64_t kFeatureConfig = 4;         ///< the node has the table `_config`
-inline constexpr std::uint64_t kFeatureDiscovery = 8;      ///< the node has the table `_discovery`
-inline constexpr std::uint64_t kFeatureAuth = 16;          ///< the node has logins, tokens and the table `_auth`
-inline constexpr std::uint64_t kFeatureCluster = 32;       ///< the node can be a member of a cluster
-inline constexpr std::uint64_t kFeatureLiveSettings = 64;  ///< defaults for topics and log levels change while it runs
-inline constexpr std::uint64_t kFeatureInspection = 512;   ///< the node lists subjects, connections and schemas
+inline constexpr std::uint64_t kFeatureFirstOffsets = 1;    ///< CREATE_TOPIC accepts `first_offsets`
+inline constexpr std::uint64_t kFeatureGroups = 2;          ///< the node serves consumer groups
+inline constexpr std::uint64_t kFeatureConfig = 4;          ///< the node has the table `_config`
+inline constexpr std::uint64_t kFeatureDiscovery = 8;       ///< the node has the table `_discovery`
+inline constexpr std::uint64_t kFeatureAuth = 16;           ///< the node has logins, tokens and the table `_auth`
+inline constexpr std::uint64_t kFeatureCluster = 32;        ///< the node can be a member of a cluster
+inline constexpr std::uint64_t kFeatureLiveSettings = 64;   ///< defaults for topics and log levels change while it runs
+inline constexpr std::uint64_t kFeatureGroupChanges = 256;  ///< the node serves CHANGE_GROUP
+inline constexpr std::uint64_t kFeatureInspection = 512;    ///< the node lists subjects, connections and schemas
 
 enum class FrameKind : std::uint16_t {
   hello = 1,
@@ -125,6 +126,7 @@ enum class FrameKind : std::uint16_t {
   alter_defaults = 146,
   set_log_level = 147,
 
+  change_group = 160,
   list_subjects = 168,
   subject_list = 169,
   list_connections = 170,
@@ -262,6 +264,7 @@ inline constexpr std::array kKinds = {
     KindInfo{FrameKind::alter_defaults, "ALTER_DEFAULTS", Sender::client, IdOf::request},
     KindInfo{FrameKind::set_log_level, "SET_LOG_LEVEL", Sender::client, IdOf::request},
 
+    KindInfo{FrameKind::change_group, "CHANGE_GROUP", Sender::client, IdOf::request},
     KindInfo{FrameKind::list_subjects, "LIST_SUBJECTS", Sender::client, IdOf::request},
     KindInfo{FrameKind::subject_list, "SUBJECT_LIST", Sender::node, IdOf::request},
     KindInfo{FrameKind::list_connections, "LIST_CONNECTIONS", Sender::client, IdOf::request},

@@ -7,6 +7,7 @@ namespace {
 
 /// Retention deletes whole segments, so a shorter mean of the growth would jump.
 constexpr Millis kLongestMean = std::chrono::hours(6);
+constexpr std::int64_t kEndIsKnownAfterMs = 1'000;
 
 template <class Item>
 const Item* find_sorted(const std::vector<Item>& items, std::string Item::* key, std::string_view wanted) {
@@ -30,6 +31,7 @@ GroupFigures GroupFigures::seen_by(const Access& rights) const {
   GroupFigures seen = *this;
   seen.hidden_positions =
       std::erase_if(seen.positions, [&](const PositionFigures& one) { return !may_see_topic(rights, one.topic); });
+  std::erase_if(seen.facts.missing_topics, [&](const std::string& name) { return !may_see_topic(rights, name); });
   return seen;
 }
 
@@ -37,6 +39,10 @@ std::uint64_t GroupFigures::lag() const {
   std::uint64_t sum = 0;
   for (const PositionFigures& one : positions) sum += one.lag().value_or(0);
   return sum;
+}
+
+bool GroupFigures::has_known_lag() const {
+  return !positions.empty() && std::ranges::all_of(positions, &PositionFigures::has_known_lag);
 }
 
 const TopicFigures* Figures::topic(std::string_view name) const {
@@ -71,6 +77,9 @@ void Figures::add_up() {
       const PartitionFigures& range = partitions_of(*read)[static_cast<std::size_t>(one.partition)];
       one.start = range.start;
       one.end = range.end;
+      // A member may have read and committed records since this node looked at the end.
+      one.beyond_end = one.end >= 0 && one.position > one.end &&
+                       one.since_ms <= time_ms - (reader.members.empty() ? 0 : kEndIsKnownAfterMs);
     }
   }
 }

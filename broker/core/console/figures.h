@@ -10,6 +10,7 @@
 
 #include "broker/core/access/access.h"
 #include "broker/core/console/figures.pb.h"
+#include "broker/core/groups/group_facts.h"
 #include "protocol/base/clock.h"
 #include "protocol/base/ids.h"
 
@@ -39,6 +40,7 @@ struct TopicFigures {
 struct MemberFigures {
   std::string id, instance, client, host;
   bool awaited = false;
+  Contact contact = Contact::open;
 
   const std::string& name() const { return !instance.empty() ? instance : !client.empty() ? client : id; }
 };
@@ -52,10 +54,13 @@ struct PositionFigures {
   std::int64_t next_ms = -1;  ///< the time of the next record to process
   std::optional<std::size_t> member = {};
   bool stuck = false;
+  bool beyond_end = false;
 
   /// Records that were deleted unread are no lag. Otherwise an empty topic would have one.
   std::int64_t next() const { return std::max(position, start); }
   std::optional<std::uint64_t> lag() const;
+  /// An empty partition has no lag, even without a position.
+  bool has_known_lag() const { return end >= 0 && (position >= 0 || start == end); }
   std::uint64_t missed() const {
     return position < 0 || start <= position ? 0 : static_cast<std::uint64_t>(start - position);
   }
@@ -68,9 +73,14 @@ struct GroupFigures {
   std::uint32_t growing_minutes = 0;            ///< for which its lag has been growing
 
   std::size_t hidden_positions = 0;  ///< that seen_by() has left out
+  GroupFacts facts = {};             ///< only ConsoleApi::group() adds the history
+
   /// The same group without the topics that the reader may not describe.
   GroupFigures seen_by(const Access& rights) const;
+  /// The sum over the partitions whose lag is known.
   std::uint64_t lag() const;
+  /// Whether that is the whole lag. It is not for a group that has committed nothing.
+  bool has_known_lag() const;
 };
 
 struct Figures {

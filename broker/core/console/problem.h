@@ -23,7 +23,7 @@ struct Problem {
   std::string advice;  ///< what to do about it
 
   // problems_of() sets the rest.
-  bool is_urgent = false;           ///< the console shows it as an error; some warnings are urgent, too
+  bool is_urgent = false;           ///< it comes first among those of its severity
   std::string_view page = {};       ///< of the console, with the details
   std::string subject = {};         ///< on that page: a consumer group or a user
   std::optional<NodeId> node = {};  ///< nullopt: it is not the problem of one node

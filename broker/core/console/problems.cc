@@ -6,12 +6,11 @@
 #include <array>
 #include <set>
 
-#include "broker/core/console/lag_cause.h"
+#include "broker/core/console/group_problem.h"
 #include "broker/core/console/node_problems.h"
 #include "broker/core/console/phrases.h"
 #include "protocol/base/shell_word.h"
 #include "protocol/base/size_text.h"
-#include "protocol/base/words.h"
 
 namespace sluice::broker {
 namespace {
@@ -39,13 +38,6 @@ constexpr std::array kKnownProblems = {
     KnownProblem{"disk_full", "topics"},
     KnownProblem{"disk_nearly_full", "topics"},
 };
-
-/// The causes of a lag are whole sentences.
-std::string as_clause(std::string sentence) {
-  if (sentence.ends_with('.')) sentence.pop_back();
-  if (!sentence.empty()) sentence.front() = lower_case(sentence.front());
-  return sentence;
-}
 
 std::vector<Problem> told_by(const pb::NodeFigures& node) {
   using enum Problem::Severity;
@@ -165,35 +157,14 @@ struct ProblemList {
   }
 
   void group(const GroupFigures& group) {
-    // A group that has been without members for longer may have been given up on purpose.
-    const auto is_recent = [&](const PositionFigures& one) { return one.committed_ms > figures.time_ms - kHourMs; };
-    const bool is_left = group.members.empty() && std::ranges::any_of(group.positions, is_recent);
-    const bool has_stuck = std::ranges::any_of(group.positions, &PositionFigures::stuck);
-    const bool grows = !group.members.empty() && group.growing_minutes >= 10;
-    if (group.lag() == 0 || !(is_left || has_stuck || grows)) return;
-    const std::string lag = phrase::count(group.lag(), "record"), name = phrase::shortened(group.id);
-    if (is_left)
-      return found.push_back(
-          {"group_without_members", Severity::warning,
-           fmt::format("the consumer group '{}' has no members, and is {} behind", name, lag),
-           "start its members again; if the group is not needed any more, `sluice group delete` removes it", true,
-           "group", group.id});
-    auto cause = cause_of_lag(group, figures.time_ms);
-    if (!cause) return;
-    cause->text.pop_back();  // the full stop
-    found.push_back({has_stuck ? "group_stuck" : "lag_grows", has_stuck ? Severity::warning : Severity::notice,
-                     fmt::format("the consumer group '{}' is {}{} behind. {}", name, has_stuck ? "stuck, and is " : "",
-                                 lag, cause->text),
-                     as_clause(cause->advice) + "; `sluice group describe GROUP` shows more", has_stuck, "group",
-                     group.id});
+    if (auto problem = problem_of_group(group, figures.time_ms)) found.push_back(std::move(*problem));
   }
 
   /// Warnings come first, then the groups with members, and then those with the largest lag.
   void groups() {
     std::vector<std::tuple<bool, std::uint64_t, const GroupFigures*>> behind;
     for (const GroupFigures& one : figures.groups)
-      if (const std::uint64_t lag = one.lag(); lag > 0 && may_see_group(rights, one.id))
-        behind.emplace_back(!one.members.empty(), lag, &one);
+      if (may_see_group(rights, one.id)) behind.emplace_back(!one.members.empty(), one.lag(), &one);
     std::ranges::sort(behind, std::greater());
     ProblemList all{figures, rights};
     for (const auto& [has_members, lag, one] : behind)

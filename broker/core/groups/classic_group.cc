@@ -127,10 +127,12 @@ void ClassicGroup::add(std::string id, JoinRequest request, Joined done) {
   member.order = ++joined_ever_;
   if (member.instance) instances_[*member.instance] = member.id;
   update(member, request);
+  note_member(host_, id_, member, MemberChange::joined);
   wait_for_others(member, std::move(done));
 }
 
 void ClassicGroup::rejoin(Member& member, JoinRequest request, Joined done) {
+  member.connection = request.connection;
   const bool same = member.protocols == request.protocols;
   // It did not get the answer to its first join. The leader of a stable group joins again to assign anew.
   if (same && (state_ == State::completing || (state_ == State::stable && member.id != leader_))) {
@@ -151,6 +153,7 @@ void ClassicGroup::join_with_instance(JoinRequest request, Joined done) {
 /// The next process of a static member takes the place of the one before it.
 void ClassicGroup::restart(Member& old, JoinRequest request, Joined done) {
   const std::string old_id = old.id;
+  note_member(host_, id_, old, old.connection.ended() ? MemberChange::disconnected : MemberChange::replaced);
   const Error replaced = fenced(*old.instance);
   if (old.joining) {
     --joining_;
@@ -166,6 +169,7 @@ void ClassicGroup::restart(Member& old, JoinRequest request, Joined done) {
   const bool led = leader_ == old_id;
   if (led) leader_ = id;
   update(member, request);
+  note_member(host_, id_, member, MemberChange::joined);
   if (state_ != State::stable || choose_protocol() != protocol_) return wait_for_others(member, std::move(done));
   heard(member);
   // Nothing changes for the others. An old client that led would assign again, unless it takes somebody else for the
@@ -194,6 +198,7 @@ void ClassicGroup::answer_restarted(const std::string& id, const std::string& ol
 
 void ClassicGroup::update(Member& member, JoinRequest& request) {
   count_protocols(member, -1);
+  member.connection = request.connection;
   member.client_id = std::move(request.client_id);
   member.client_host = std::move(request.client_host);
   member.session_timeout = request.session_timeout;
@@ -245,9 +250,12 @@ void ClassicGroup::heard(Member& member) {
   next_session_ = std::min<SteadyTime>(next_session_, member.last_heard + member.session_timeout);
 }
 
-void ClassicGroup::remove(const std::string& id, const Error& why) {
+void ClassicGroup::remove(const std::string& id, MemberChange change) {
+  const Error why = unknown_member(id, id_);
   const auto node = members_.extract(id);
   Member& member = node.mapped();
+  const bool is_late = change == MemberChange::timed_out || change == MemberChange::too_slow;
+  note_member(host_, id_, member, is_late && member.connection.ended() ? MemberChange::disconnected : change);
   count_protocols(member, -1);
   if (member.instance) instances_.erase(*member.instance);
   if (member.joining) {
@@ -282,7 +290,7 @@ std::vector<Result<void>> ClassicGroup::leave(const std::vector<MemberName>& nam
       results.emplace_back(fail(member.error()));
       continue;
     }
-    remove(std::string((*member)->id), unknown_member(found.member, id_));
+    remove(std::string((*member)->id), name.member.empty() ? MemberChange::removed : MemberChange::left);
     removed = true;
     results.emplace_back();
   }
@@ -293,12 +301,14 @@ std::vector<Result<void>> ClassicGroup::leave(const std::vector<MemberName>& nam
   return results;
 }
 
-Result<void> ClassicGroup::heartbeat(const MemberName& name, std::int32_t generation) {
+Result<void> ClassicGroup::heartbeat(const MemberName& name, std::int32_t generation,
+                                     const ConnectionWatch& connection) {
   const auto member = find(name);
   if (!member) return fail(member.error());
   if (generation != generation_)
     return fail(Errc::illegal_generation,
                 fmt::format("group '{}' is at generation {}, not {}", id_, generation_, generation));
+  if (connection.watches()) (*member)->connection = connection;
   heard(**member);
   if (state_ == State::preparing) return fail(kRebalance);
   return {};
@@ -393,7 +403,7 @@ void ClassicGroup::complete_join() {
   std::vector<std::string> gone;
   for (const auto& [id, member] : members_)
     if ((!member.joining && !member.instance) || member.first_join.ended()) gone.push_back(id);
-  for (const std::string& id : gone) remove(id, unknown_member(id, id_));
+  for (const std::string& id : gone) remove(id, MemberChange::too_slow);
   if (members_.empty()) return become_empty();
   const SteadyTime now = host_.now();
   deadline_ = now + longest_rebalance();
@@ -509,10 +519,12 @@ void ClassicGroup::on_time() {
         next_session_ = std::min(next_session_, end);
     }
   }
+  const std::size_t timed_out = silent.size();
   if (state_ == State::completing && now >= deadline_)
     for (const auto& [id, member] : members_)
       if (!member.synced && std::ranges::find(silent, id) == silent.end()) silent.push_back(id);
-  for (const std::string& id : silent) remove(id, unknown_member(id, id_));
+  for (std::size_t nth = 0; nth < silent.size(); ++nth)
+    remove(silent[nth], nth < timed_out ? MemberChange::timed_out : MemberChange::too_slow);
   if (!silent.empty()) after_removals();
   if (state_ == State::completing && now >= deadline_) return rebalance();  // the leader did not assign
   if (state_ != State::preparing) return;

@@ -14,6 +14,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -45,11 +46,21 @@ class ClassicGroup {
   /// Errors: unknown_member, fenced_instance, illegal_generation, inconsistent_protocol, rebalance_in_progress.
   void sync(SyncRequest request, Synced done);
   /// Errors: as sync(). The member's session begins anew also with rebalance_in_progress.
-  Result<void> heartbeat(const MemberName& name, std::int32_t generation);
+  Result<void> heartbeat(const MemberName& name, std::int32_t generation, const ConnectionWatch& connection = {});
   /// Errors: unknown_member, fenced_instance.
   std::vector<Result<void>> leave(const std::vector<MemberName>& names);
   /// Whether a member may commit positions. Errors: as sync().
   Result<void> may_commit(const MemberName& name, std::int32_t generation);
+
+  // ---- Operators ----
+  /// The ids of the members that may still read one of these partitions, which are in ascending order.
+  std::vector<std::string> readers_of(const std::vector<PartitionId>& partitions) const;
+  /// Removes members of the group, so their commits fail from now on. `done` is called when that is durable.
+  void expel(const std::vector<std::string>& ids, MemberChange why, UniqueFunction<void(Result<void>)> done);
+  /// The members whose connections have ended without a word.
+  std::size_t disconnected_count() const;
+  /// The topics that members name, and that don't exist.
+  std::set<std::string> missing_topics() const;
 
   // ---- Time ----
   /// When on_time() is due; SteadyTime::max(): never.
@@ -96,9 +107,10 @@ class ClassicGroup {
     SteadyTime last_heard{0};
     /// Set until the member learns its id. Without the id it cannot come back on another connection.
     ConnectionWatch first_join;
-    Joined joining;       ///< a join that waits for the others
-    Synced syncing;       ///< a sync that waits for the leader's
-    bool synced = false;  ///< in this generation
+    ConnectionWatch connection;  ///< of its last join or heartbeat
+    Joined joining;              ///< a join that waits for the others
+    Synced syncing;              ///< a sync that waits for the leader's
+    bool synced = false;         ///< in this generation
   };
   using Members = std::map<std::string, Member, std::less<>>;
 
@@ -111,7 +123,7 @@ class ClassicGroup {
   void wait_for_others(Member& member, Joined done);
   JoinReply reply_to(const Member& member) const;
   Result<Member*> find(const MemberName& name);
-  void remove(const std::string& id, const Error& why);
+  void remove(const std::string& id, MemberChange change);
   void after_removals();
   void heard(Member& member);
 

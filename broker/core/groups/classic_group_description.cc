@@ -1,8 +1,9 @@
-// See classic_group.h: the group as tools see it, and as it is stored.
+// See classic_group.h: the group as tools see and change it, and as it is stored.
 #include <algorithm>
 #include <utility>
 
 #include "broker/core/groups/classic_group.h"
+#include "broker/core/groups/consumer_protocol.h"
 
 namespace sluice::broker {
 
@@ -30,8 +31,55 @@ GroupDescription ClassicGroup::describe() const {
          member.client_host,
          stable ? metadata_of(member) : std::string(),
          member.assignment,
-         state_ == State::preparing ? !member.joining : state_ == State::completing && id == leader_});
+         state_ == State::preparing ? !member.joining : state_ == State::completing && id == leader_,
+         member.connection.contact(member.joining || member.syncing ? Nanos(0) : host_.now() - member.last_heard,
+                                   member.session_timeout)});
   return description;
+}
+
+std::vector<std::string> ClassicGroup::readers_of(const std::vector<PartitionId>& partitions) const {
+  const auto has_one = [&](const TopicPartitions& held) {
+    const TopicInfo* const topic = host_.topics().find(held.topic);
+    return topic != nullptr && std::ranges::any_of(held.partitions, [&](PartitionIndex index) {
+             return std::ranges::binary_search(partitions, PartitionId{topic->id, index});
+           });
+  };
+  std::vector<std::string> ids;
+  for (const auto& [id, member] : members_) {
+    const auto assigned = parse_assignment(member.assignment);
+    // In a cooperative rebalance, a member commits a partition once more after its assignment has lost it.
+    const auto subscription = parse_subscription(metadata_of(member));
+    if ((assigned ? std::ranges::any_of(*assigned, has_one) : !member.assignment.empty()) ||
+        (subscription && std::ranges::any_of(subscription->owned, has_one)))
+      ids.push_back(id);
+  }
+  return ids;
+}
+
+void ClassicGroup::expel(const std::vector<std::string>& ids, MemberChange why,
+                         UniqueFunction<void(Result<void>)> done) {
+  for (const std::string& id : ids) remove(id, why);
+  after_removals();
+  if (!members_.empty() && protocol_.empty()) return done({});  // no member is stored before the first rebalance
+  // Otherwise the next coordinator would take the members back, and accept their commits.
+  StoredGroup rest = row();
+  rest.leader.reset();
+  host_.write(id_, {{group_key(id_), encode_group(rest)}}, std::move(done));
+}
+
+std::size_t ClassicGroup::disconnected_count() const {
+  return static_cast<std::size_t>(
+      std::ranges::count_if(members_, [](const auto& one) { return one.second.connection.ended(); }));
+}
+
+std::set<std::string> ClassicGroup::missing_topics() const {
+  std::set<std::string> missing;
+  if (protocol_type_ != kConsumers) return missing;
+  for (const std::string_view metadata : subscriptions())
+    if (const auto subscription = parse_subscription(metadata))
+      for (const std::string& topic : subscription->topics)
+        if (host_.topics().find(topic) == nullptr) missing.insert(topic);
+  return missing;
 }
 
 std::vector<ClassicGroup::Seat> ClassicGroup::seats() const {

@@ -90,6 +90,7 @@ ConsumerGroup::Member& ConsumerGroup::add(std::string id, const std::optional<st
   Member& member = members_[id];
   member.id = std::move(id);
   member.instance = instance;
+  member.is_new = true;
   if (instance) instances_[*instance] = member.id;
   raise_epoch();
   return member;
@@ -97,6 +98,9 @@ ConsumerGroup::Member& ConsumerGroup::add(std::string id, const std::optional<st
 
 /// The next process of a static member takes its place, and its partitions.
 ConsumerGroup::Member& ConsumerGroup::restart(Member& old, std::string id) {
+  if (old.epoch != kLeavesForAWhile)
+    note_member(host_, id_, old, old.connection.ended() ? MemberChange::disconnected : MemberChange::replaced);
+  old.is_new = true;
   changed(old);  // under its old id, which is gone
   auto node = members_.extract(old.id);
   if (id.empty()) id = host_.new_member_id(*old.instance);
@@ -108,7 +112,9 @@ ConsumerGroup::Member& ConsumerGroup::restart(Member& old, std::string id) {
   return member;
 }
 
-void ConsumerGroup::remove(Member& member) {
+void ConsumerGroup::remove(Member& member, MemberChange change) {
+  // The history already has the end of a static member that has closed.
+  if (member.epoch != kLeavesForAWhile || change == MemberChange::removed) note_member(host_, id_, member, change);
   release(member, united(member.assigned, member.revoking));
   if (member.instance) instances_.erase(*member.instance);
   changed(member);
@@ -124,6 +130,11 @@ void ConsumerGroup::remove(Member& member) {
 void ConsumerGroup::raise_epoch() {
   if (epoch_ == target_epoch_) ++epoch_;
   group_changed_ = true;
+}
+
+void ConsumerGroup::connected(Member& member, const ConnectionWatch& connection) {
+  member.connection = connection;
+  if (std::exchange(member.is_new, false)) note_member(host_, id_, member, MemberChange::joined);
 }
 
 void ConsumerGroup::heard(Member& member) {
@@ -146,6 +157,7 @@ Result<ConsumerGroup::Member*> ConsumerGroup::join_by_beat(const ConsumerBeat& r
   if (const auto member = members_.find(request.name.member); member != members_.end()) {
     // It was fenced, or lost an answer. It owns nothing, and gets its partitions again.
     Member& again = member->second;
+    again.is_new = again.epoch == kLeavesForAWhile;
     release(again, united(again.assigned, again.revoking));
     again.assigned.clear();
     again.revoking.clear();
@@ -209,9 +221,10 @@ ConsumerBeatReply ConsumerGroup::leave_by_beat(const ConsumerBeat& request) {
   reply.member = member.id;
   reply.epoch = request.epoch;
   if (request.epoch == kLeaves) {
-    remove(member);
+    remove(member, MemberChange::left);
     return reply;
   }
+  if (member.epoch != kLeavesForAWhile) note_member(host_, id_, member, MemberChange::closed);
   member.epoch = kLeavesForAWhile;  // its next process has until the end of its session
   heard(member);
   changed(member);
@@ -234,6 +247,7 @@ void ConsumerGroup::beat(ConsumerBeat request, Beaten done) {
   if (!found) return done(refused_beat(found.error(), request.name.member));
   Member& member = **found;
   subscribe(member, request);
+  connected(member, request.connection);
   look_at_topics();
   share_anew();
   const Partitions before = member.assigned;
@@ -245,7 +259,7 @@ void ConsumerGroup::beat(ConsumerBeat request, Beaten done) {
   const bool steps = !member.revoking.empty() || member.waits || epoch_ != target_epoch_;
   reply.interval = steps ? kStepInterval : host_.beat_interval();
   reply.established = empty_ms_ >= 0 || created_ms_ + kNewMs <= host_.wall_ms();
-  if (!member.instance) watch_connection(member, request.connection, reply.interval);
+  if (!member.instance) watch_connection(member, request.reconnects, reply.interval);
   // A client sends all fields after an error, because it may have missed an answer.
   const bool all_fields =
       request.rebalance_timeout > Millis(0) && (request.topics || request.expression) && request.owned;
@@ -374,11 +388,11 @@ bool ConsumerGroup::assigns_to(std::string_view member) const {
 
 // ---- Time ----
 
-void ConsumerGroup::watch_connection(Member& member, const ConnectionWatch& connection, Millis interval) {
-  member.connection = connection;
+void ConsumerGroup::watch_connection(Member& member, bool reconnects, Millis interval) {
   member.reconnect_by = SteadyTime::max();
-  member.check_at =
-      connection.watches() ? SteadyTime(host_.now() + interval + kCheckConnectionEvery) : SteadyTime::max();
+  member.check_at = reconnects && member.connection.watches()
+                        ? SteadyTime(host_.now() + interval + kCheckConnectionEvery)
+                        : SteadyTime::max();
   next_session_ = std::min(next_session_, member.check_at);
 }
 
@@ -400,7 +414,11 @@ void ConsumerGroup::on_time() {
     else
       next_session_ = std::min({next_session_, end, member.check_at});
   }
-  for (const std::string& id : gone) remove(members_.find(id)->second);
+  for (const std::string& id : gone) {
+    Member& member = members_.find(id)->second;
+    const MemberChange late = member.step_by <= now ? MemberChange::too_slow : MemberChange::timed_out;
+    remove(member, member.connection.ended() ? MemberChange::disconnected : late);
+  }
   if (!gone.empty()) after_write([](const Result<void>&) {});
 }
 

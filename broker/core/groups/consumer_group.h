@@ -54,7 +54,7 @@ class ConsumerGroup {
   // ---- Members of the classic protocol; errors as in ClassicGroup ----
   void join(JoinRequest request, Joined done);
   void sync(const SyncRequest& request, Synced done);
-  Result<void> heartbeat(const MemberName& name, std::int32_t generation);
+  Result<void> heartbeat(const MemberName& name, std::int32_t generation, const ConnectionWatch& connection = {});
   std::vector<Result<void>> leave(const std::vector<MemberName>& names);
 
   /// Whether a member may commit the positions of these partitions. Errors: unknown_member, fenced_instance,
@@ -64,6 +64,16 @@ class ConsumerGroup {
   Result<void> may_fetch(const MemberName& name, std::int32_t epoch);
   /// Whether the group has this member, and the broker assigns its partitions.
   bool assigns_to(std::string_view member) const;
+
+  // ---- Operators ----
+  /// The ids of the members that may still read one of these partitions, which are in ascending order.
+  std::vector<std::string> readers_of(const std::vector<PartitionId>& partitions) const;
+  /// Removes members of the group, so their commits fail from now on. `done` is called when that is durable.
+  void expel(const std::vector<std::string>& ids, MemberChange why, UniqueFunction<void(Result<void>)> done);
+  /// The members whose connections have ended without a word.
+  std::size_t disconnected_count() const;
+  /// The topics that members name, and that don't exist.
+  std::set<std::string> missing_topics() const;
 
   SteadyTime next_deadline() const { return next_session_; }
   void on_time();
@@ -103,6 +113,7 @@ class ConsumerGroup {
     ConnectionWatch connection;                           ///< of its last heartbeat
     SteadyTime check_at = SteadyTime::max();              ///< when `connection` is checked next
     SteadyTime reconnect_by = SteadyTime::max();
+    bool is_new = false;  ///< the history lacks its join, because its names are not set yet
     bool is_classic() const { return !protocols.empty(); }
   };
   using Members = std::map<std::string, Member, std::less<>>;
@@ -115,12 +126,14 @@ class ConsumerGroup {
   Member& add(std::string id, const std::optional<std::string>& instance);
   /// `id`: that of the next process; empty: it gets one.
   Member& restart(Member& old, std::string id);
-  void remove(Member& member);
+  void remove(Member& member, MemberChange change);
   ConsumerBeatReply leave_by_beat(const ConsumerBeat& request);
   /// Whether a subscription of this size fits beside those of the other members.
   bool has_room(const MemberName& name, std::size_t bytes) const;
-  void watch_connection(Member& member, const ConnectionWatch& connection, Millis interval);
+  void watch_connection(Member& member, bool reconnects, Millis interval);
   void subscribe(Member& member, const ConsumerBeat& request);
+  /// The member has sent a join or a heartbeat on this connection.
+  void connected(Member& member, const ConnectionWatch& connection);
   void raise_epoch();
   void heard(Member& member);
   bool has_step(const Member& member) const;

@@ -143,6 +143,7 @@ void ConsumerGroup::join(JoinRequest request, Joined done) {
   member->rebalance_timeout = request.rebalance_timeout;
   member->protocols = std::move(request.protocols);
   member->step_by = SteadyTime::max();
+  connected(*member, request.connection);
   changed(*member);
   look_at_topics();
   share_anew();
@@ -188,13 +189,15 @@ bool ConsumerGroup::has_step(const Member& member) const {
   return std::ranges::any_of(without(member.target, member.assigned), free);
 }
 
-Result<void> ConsumerGroup::heartbeat(const MemberName& name, std::int32_t generation) {
+Result<void> ConsumerGroup::heartbeat(const MemberName& name, std::int32_t generation,
+                                      const ConnectionWatch& connection) {
   auto found = find(name);
   if (!found) return fail(found.error());
   Member& member = **found;
   if (!member.is_classic()) return fail(unknown(member.id));
   if (generation != member.epoch)
     return fail(Errc::illegal_generation, fmt::format("member '{}' is at generation {}", member.id, member.epoch));
+  connected(member, connection);
   look_at_topics();
   const bool steps = has_step(member);
   if (steps && member.step_by == SteadyTime::max()) member.step_by = host_.now() + member.rebalance_timeout;
@@ -212,7 +215,8 @@ std::vector<Result<void>> ConsumerGroup::leave(const std::vector<MemberName>& na
       found.member = at->second;
     const auto member = issued_.erase(name.member) > 0 ? Result<Member*>(nullptr) : find(found);
     results.push_back(member ? Result<void>() : fail(member.error()));
-    if (member && *member != nullptr) remove(**member);
+    if (member && *member != nullptr)
+      remove(**member, name.member.empty() ? MemberChange::removed : MemberChange::left);
   }
   after_write([](const Result<void>&) {});  // what could not be written is written with the next change
   return results;

@@ -1,5 +1,6 @@
-// See consumer_group.h: the group as its coordinator and tools see it.
+// See consumer_group.h: the group as its coordinator and tools see and change it.
 #include <algorithm>
+#include <utility>
 
 #include "broker/core/groups/consumer_group.h"
 #include "broker/core/groups/member_checks.h"
@@ -46,18 +47,50 @@ ConsumerGroupDescription ConsumerGroup::describe() const {
   description.assignor = std::string(kUniformAssignor);
   for (const auto& [id, member] : members_) {
     if (!member.assignor.empty()) description.assignor = member.assignor;
-    description.members.push_back({{id, member.instance},
-                                   member.rack,
-                                   member.epoch,
-                                   member.client_id,
-                                   member.client_host,
-                                   member.topics,
-                                   member.expression,
-                                   named(member.assigned),
-                                   named(member.target),
-                                   member.is_classic()});
+    description.members.push_back(
+        {{id, member.instance},
+         member.rack,
+         member.epoch,
+         member.client_id,
+         member.client_host,
+         member.topics,
+         member.expression,
+         named(member.assigned),
+         named(member.target),
+         member.is_classic(),
+         member.epoch == kLeavesForAWhile
+             ? Contact::closed
+             : member.connection.contact(host_.now() - member.last_heard, member.session_timeout)});
   }
   return description;
+}
+
+std::vector<std::string> ConsumerGroup::readers_of(const std::vector<PartitionId>& partitions) const {
+  std::vector<std::string> ids;
+  for (const PartitionId& partition : partitions)
+    if (const auto owner = owners_.find(partition); owner != owners_.end()) ids.push_back(owner->second->id);
+  return sorted(std::move(ids));
+}
+
+void ConsumerGroup::expel(const std::vector<std::string>& ids, MemberChange why,
+                          UniqueFunction<void(Result<void>)> done) {
+  for (const std::string& id : ids) remove(members_.at(id), why);
+  // A member comes back under the same id. It must get a new epoch at once, or its old commits would count again.
+  shared_at_.reset();
+  after_write(std::move(done));
+}
+
+std::size_t ConsumerGroup::disconnected_count() const {
+  return static_cast<std::size_t>(std::ranges::count_if(
+      members_, [](const auto& one) { return one.second.epoch != kLeavesForAWhile && one.second.connection.ended(); }));
+}
+
+std::set<std::string> ConsumerGroup::missing_topics() const {
+  std::set<std::string> missing;
+  for (const auto& [id, member] : members_)
+    for (const std::string& topic : member.topics)
+      if (host_.topics().find(topic) == nullptr) missing.insert(topic);
+  return missing;
 }
 
 }  // namespace sluice::broker

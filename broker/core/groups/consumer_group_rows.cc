@@ -10,7 +10,7 @@
 namespace sluice::broker {
 namespace {
 
-constexpr std::int16_t kConsumerGroupKey = 100, kConsumerKey = 101;
+constexpr std::int16_t kConsumerGroupKey = 100, kConsumerKey = 101, kMuteKey = 102;
 
 std::string key_with(std::int16_t version, std::string_view group, std::optional<std::string_view> member = {}) {
   ByteWriter out;
@@ -27,6 +27,13 @@ std::string take_key_text(ByteReader& in) {
   const auto size = in.be<std::int16_t>();
   if (size < 0) in.fail();
   return std::string(as_text(in.take(size < 0 ? 0 : static_cast<std::size_t>(size))));
+}
+
+std::optional<std::string> group_in_key(std::int16_t version, std::string_view key) {
+  ByteReader in(as_bytes(key));
+  if (in.be<std::int16_t>() != version) return std::nullopt;
+  std::string group = take_key_text(in);
+  return in.failed() ? std::nullopt : std::optional(std::move(group));
 }
 
 template <class Stored>
@@ -70,11 +77,10 @@ std::string consumer_prefix(std::string_view group) { return key_with(kConsumerK
 std::string consumer_groups_prefix() { return {'\0', static_cast<char>(kConsumerGroupKey)}; }
 
 std::optional<std::string> parse_consumer_group_key(std::string_view key) {
-  ByteReader in(as_bytes(key));
-  if (in.be<std::int16_t>() != kConsumerGroupKey) return std::nullopt;
-  std::string group = take_key_text(in);
-  return in.failed() ? std::nullopt : std::optional(std::move(group));
+  return group_in_key(kConsumerGroupKey, key);
 }
+std::string mute_key(std::string_view group) { return key_with(kMuteKey, group); }
+std::optional<std::string> parse_mute_key(std::string_view key) { return group_in_key(kMuteKey, key); }
 
 std::string encode_consumer_group(const StoredConsumerGroup& group) {
   pb::ConsumerGroupRow row;

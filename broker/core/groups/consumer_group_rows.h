@@ -2,6 +2,7 @@
 //
 //   group   key  i16 100, group                value  ConsumerGroupRow  (consumer_group.proto)
 //   member  key  i16 101, group, member id     value  ConsumerMemberRow
+//   mute    key  i16 102, group                value  one byte, 1. A group of either protocol may have this record
 //
 // Texts have an i16 length before them. Kafka's tools skip the versions of keys that they don't know. Pure.
 #pragma once
@@ -47,6 +48,8 @@ std::string consumer_prefix(std::string_view group);
 std::string consumer_groups_prefix();
 /// The group's id; nullopt: the key is of another kind.
 std::optional<std::string> parse_consumer_group_key(std::string_view key);
+std::string mute_key(std::string_view group);
+std::optional<std::string> parse_mute_key(std::string_view key);
 
 std::string encode_consumer_group(const StoredConsumerGroup& group);
 std::string encode_consumer(const StoredConsumer& member);

@@ -9,6 +9,7 @@
 
 #include "broker/core/access/auth_view.h"
 #include "broker/core/cluster_view.h"
+#include "broker/core/groups/group_facts.h"
 #include "protocol/base/clock.h"
 #include "protocol/base/unique_function.h"
 
@@ -48,9 +49,19 @@ class GroupHost {
   virtual const AuthView& auth() const = 0;
   /// Makes rows durable: all or none. `done` is called when they are applied, never inside this call.
   virtual void write(std::string_view group, std::vector<GroupRow> rows, UniqueFunction<void(Result<void>)> done) = 0;
+  /// Adds to the group's history.
+  virtual void note(std::string_view group, MemberEvent event) = 0;
 
  protected:
   ~GroupHost() = default;
 };
+
+/// Notes the change of a member of either protocol.
+template <class Member>
+void note_member(GroupHost& host, std::string_view group, const Member& member, MemberChange change) {
+  host.note(group,
+            {host.wall_ms(), change, member.instance.value_or(member.client_id.empty() ? member.id : member.client_id),
+             member.client_host});
+}
 
 }  // namespace sluice::broker

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "broker/core/groups/group_facts.h"
 #include "protocol/base/clock.h"
 #include "protocol/base/error.h"
 #include "protocol/base/ids.h"
@@ -27,6 +28,12 @@ class ConnectionWatch {
   explicit ConnectionWatch(std::weak_ptr<const void> connection) : connection_(std::move(connection)) {}
   bool watches() const { return connection_.has_value(); }
   bool ended() const { return connection_ && connection_->expired(); }
+  /// The state of a member on this connection, whose last heartbeat is `silence` ago.
+  Contact contact(Nanos silence, Millis session) const {
+    if (!watches()) return Contact::unknown;
+    if (ended()) return Contact::ended;
+    return silence > session / 2 && silence > Millis(10'000) ? Contact::silent : Contact::open;
+  }
 
  private:
   std::optional<std::weak_ptr<const void>> connection_;
@@ -89,8 +96,10 @@ struct ConsumerBeat {
   std::optional<std::string> expression, assignor;
   std::optional<std::vector<PartitionId>> owned;  ///< that the member still reads
   bool takes_over = false;                        ///< the last process of the instance need not have left
-  ConnectionWatch connection = {};                ///< of Sluice's own clients, which reconnect at once
+  ConnectionWatch connection = {};
   std::string user = {};  ///< the expression matches only topics that this user may describe; empty: all topics
+  bool reconnects =
+      true;  ///< at once, as Sluice's own clients do. Such a member is removed soon after its connection ends
 };
 struct ConsumerBeatReply {
   std::optional<Error> error;
@@ -118,6 +127,7 @@ struct ConsumerGroupDescription {
     std::string expression;
     NamedPartitions assigned, target;
     bool classic = false;
+    Contact contact = Contact::unknown;
   };
   std::optional<Error> error;
   std::string group;
@@ -125,6 +135,7 @@ struct ConsumerGroupDescription {
   std::int32_t epoch = 0, target_epoch = 0;
   std::string assignor;
   std::vector<Member> members;
+  GroupFacts facts = {};
 };
 
 /// A group as tools see it.
@@ -134,12 +145,14 @@ struct GroupDescription {
     std::string client_id, client_host;
     std::string metadata, assignment;
     bool awaited = false;  ///< a rebalance waits for this member
+    Contact contact = Contact::unknown;
   };
   std::optional<Error> error;
   std::string group;
   std::string state;  ///< Kafka's name for it
   std::string protocol_type, protocol;
   std::vector<Member> members;
+  GroupFacts facts = {};
 };
 
 }  // namespace sluice::broker

@@ -101,6 +101,9 @@ void post_records_copy(const ApiCallPtr& call);
 // groups.cc
 void get_groups(const ApiCallPtr& call);
 void get_group(const ApiCallPtr& call);
+// group_changes.cc
+void post_group_mute(const ApiCallPtr& call);
+void post_group_remove_member(const ApiCallPtr& call);
 void post_group_reset(const ApiCallPtr& call);
 void post_group_delete(const ApiCallPtr& call);
 // services.cc

@@ -14,7 +14,8 @@ namespace {
 
 JsonText problem_json(const Problem& problem) {
   return JsonText::object({{"code", problem.code},
-                           {"severity", problem.is_urgent ? "error" : "warning"},
+                           {"severity", problem.severity_name()},
+                           {"urgent", problem.is_urgent},
                            {"text", problem.text},
                            {"advice", problem.advice},
                            {"page", problem.page},
@@ -35,6 +36,7 @@ void add_totals(const Figures& figures, JsonText& into) {
             {"partitions", totals.partitions},
             {"groups", figures.groups.size()},
             {"lag", figures.has_all_groups ? JsonText(lag) : JsonText()},
+            {"groups_with_unknown_lag", std::ranges::count(figures.groups, false, &GroupFigures::has_known_lag)},
             {"records_in_per_second", totals.records_a_second},
             {"bytes_in_per_second", totals.bytes_a_second},
             {"bytes_out_per_second", figures.fetched_a_second},
@@ -95,9 +97,8 @@ void get_status(const ApiCallPtr& call) {
   call->console.figures(false, [call](const FiguresPtr& figures) {
     const std::vector<Problem> problems = problems_of(*figures, call->rights());
     const bool complete = may_see_cluster(call->rights());
-    JsonText json = JsonText::object({{"status", problems.empty()             ? "ok"
-                                                 : problems.front().is_urgent ? "error"
-                                                                              : "warning"},
+    const bool is_well = problems.empty() || problems.front().severity == Problem::Severity::notice;
+    JsonText json = JsonText::object({{"status", is_well ? "ok" : problems.front().severity_name()},
                                       {"complete", complete},
                                       {"time_ms", figures->time_ms},
                                       {"version", kVersion},

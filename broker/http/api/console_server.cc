@@ -47,6 +47,8 @@ constexpr std::array kApiRoutes = {
     ApiRoute{"POST", "records/copy", post_records_copy},
     ApiRoute{"POST", "group/reset", post_group_reset},
     ApiRoute{"POST", "group/delete", post_group_delete},
+    ApiRoute{"POST", "group/mute", post_group_mute},
+    ApiRoute{"POST", "group/remove-member", post_group_remove_member},
     ApiRoute{"POST", "service/drain", post_service_drain},
     ApiRoute{"POST", "node/drain", post_node_drain},
     ApiRoute{"POST", "connection/close", post_connection_close},

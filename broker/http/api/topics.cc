@@ -60,7 +60,10 @@ JsonText readers_json(const ApiCall& call, const Figures& figures, const std::st
     std::uint64_t lag = 0;
     for (const PositionFigures& position : own) lag += position.lag().value_or(0);
     all.add(JsonText::object(
-        {{"group", group.id}, {"state", group.state}, {"members", group.members.size()}, {"lag", lag}}));
+        {{"group", group.id},
+         {"state", group.state},
+         {"members", group.members.size()},
+         {"lag", std::ranges::all_of(own, &PositionFigures::has_known_lag) ? JsonText(lag) : JsonText()}}));
   }
   return all;
 }

@@ -63,6 +63,8 @@ void handle_consumer_group_heartbeat(CallPtr call) {
   beat.rack = owned_text(request->rack_id);
   beat.client_id = call->client_id();
   beat.client_host = host_of(call->caller()->address);
+  beat.connection = ConnectionWatch(call->caller()->connection);
+  beat.reconnects = false;
   beat.rebalance_timeout = Millis(request->rebalance_timeout_ms);
   if (const auto& topics = request->subscribed_topic_names) beat.topics.emplace(topics->begin(), topics->end());
   beat.expression = owned_text(request->subscribed_topic_regex);

@@ -1,10 +1,11 @@
-// GROUP_BEAT, GROUP_COMMIT, LIST_GROUPS, DESCRIBE_GROUP and DELETE_GROUP: consumer groups, whose members may also be
-// clients of Kafka. The coordinators are the same.
+// GROUP_BEAT, GROUP_COMMIT, LIST_GROUPS, DESCRIBE_GROUP, CHANGE_GROUP and DELETE_GROUP: consumer groups, whose members
+// may also be clients of Kafka. The coordinators are the same.
 #include <fmt/core.h>
 
 #include <algorithm>
 #include <map>
 
+#include "broker/api/access_api.h"
 #include "broker/api/group_api.h"
 #include "broker/core/coordinator_topics.h"
 #include "broker/core/groups/consumer_protocol.h"
@@ -159,6 +160,24 @@ void add_member(pb::GroupDescription& group, const Member& member) {
   entry.set_instance(to_utf8(member.name.instance.value_or("")));
   entry.set_client(to_utf8(member.client_id));
   entry.set_host(member.client_host);
+  entry.set_connection(std::string(contact_name(member.contact)));
+}
+
+void add_group_facts(NativeCall& call, pb::GroupDescription& group, const GroupFacts& facts) {
+  group.set_muted(facts.muted);
+  for (const std::string& topic : facts.missing_topics)
+    if (call.broker().access().allows(*call.caller(), kSeeTopic, topic)) group.add_missing_topics(to_utf8(topic));
+  group.set_joins(facts.turnover.joins);
+  group.set_leaves(facts.turnover.leaves);
+  group.set_restarts(static_cast<std::uint32_t>(facts.turnover.restarts_ms.size()));
+  for (const MemberEvent& event : facts.history) {
+    auto& entry = *group.add_history();
+    entry.set_time_ms(event.time_ms);
+    entry.set_event(std::string(member_change_name(event.change)));
+    entry.set_text(std::string(member_change_text(event.change)));
+    entry.set_member(to_utf8(event.member));
+    entry.set_host(event.host);
+  }
 }
 
 void fill(pb::GroupDescription& group, Places& places, const ConsumerGroupDescription& told) {
@@ -332,6 +351,7 @@ void handle_describe_group(NativeCallPtr call) {
         const ConsumerGroupDescription& found = consumers.front();
         if (!found.error) {
           fill(group, places, found);
+          add_group_facts(*call, group, found.facts);
           return add_positions(std::move(call), name, std::move(group), std::move(places));
         }
         if (found.error->code != Errc::unknown_group) return call->fail(*found.error);
@@ -343,9 +363,32 @@ void handle_describe_group(NativeCallPtr call) {
                          pb::GroupDescription described;
                          Places seats;
                          fill(described, seats, classic.front());
+                         add_group_facts(*call, described, classic.front().facts);
                          add_positions(std::move(call), name, std::move(described), std::move(seats));
                        });
       });
+}
+
+void handle_change_group(NativeCallPtr call) {
+  const auto asked = call->parse_short<pb::ChangeGroup>();
+  if (!asked || call->offloaded(static_cast<std::size_t>(asked->positions_size()))) return;
+  GroupChange change{.group = asked->name(), .interrupts = true, .member = asked->remove_member()};
+  if (asked->has_muted()) change.muted = asked->muted();
+  for (const auto& part : asked->positions()) {
+    const auto offset = native::to_offset(part.offset());
+    if (!offset) return call->fail(offset.error());
+    change.positions.push_back({part.topic(), PartitionIndex(part.partition()), *offset, LeaderEpoch(-1), {}});
+  }
+  if ((change.positions.empty() ? 0 : 1) + (change.member.empty() ? 0 : 1) + (change.muted ? 1 : 0) != 1)
+    return call->fail(Errc::invalid_argument, "CHANGE_GROUP takes exactly one of positions, remove_member and muted");
+  with_coordinator(std::move(call), asked->name(), [change = std::move(change)](NativeCallPtr on) mutable {
+    GroupApi& groups = on->broker().groups();
+    const CallerPtr caller = on->caller();
+    groups.change(caller, std::move(change), [call = std::move(on)](const Result<void>& outcome) {
+      if (!outcome) return call->fail(outcome.error());
+      call->reply(FrameKind::done, pb::Done());
+    });
+  });
 }
 
 void handle_delete_group(NativeCallPtr call) {

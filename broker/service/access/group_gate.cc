@@ -184,6 +184,15 @@ void GroupGate::describe_consumers(const CallerPtr& caller, std::vector<std::str
              [&](auto allowed, auto then) { inner().describe_consumers(caller, std::move(allowed), std::move(then)); });
 }
 
+void GroupGate::change(const CallerPtr& caller, GroupChange change, UniqueFunction<void(Result<void>)> done) {
+  Sieve sieve(context_, *caller);
+  std::optional<Error> error = sieve.check(kToReadGroup, change.group);
+  for (const CommitPart& part : change.positions)
+    if (!error) error = sieve.check({Resource::topic, Operation::read}, part.topic);
+  if (error) return sieve.refuse(std::move(done), fail(*error));
+  inner().change(caller, std::move(change), std::move(done));
+}
+
 void GroupGate::remove(const CallerPtr& caller, std::vector<std::string> groups,
                        UniqueFunction<void(std::vector<Result<void>>)> done) {
   Sieve sieve(context_, *caller);

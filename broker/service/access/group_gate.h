@@ -29,6 +29,7 @@ class GroupGate final : public GroupApi {
                 UniqueFunction<void(std::vector<GroupDescription>)> done) override;
   void describe_consumers(const CallerPtr& caller, std::vector<std::string> groups,
                           UniqueFunction<void(std::vector<ConsumerGroupDescription>)> done) override;
+  void change(const CallerPtr& caller, GroupChange change, UniqueFunction<void(Result<void>)> done) override;
   void remove(const CallerPtr& caller, std::vector<std::string> groups,
               UniqueFunction<void(std::vector<Result<void>>)> done) override;
   void remove_offsets(const CallerPtr& caller, std::string group, std::vector<OffsetsRequest::Part> parts,

@@ -49,6 +49,13 @@ void ask_from(ServiceContext& context, RaftGroupId group, std::optional<NodeId> 
 void describe_group(GroupStanding standing, pb::CoordinatedGroup& into) {
   into.set_id(standing.group.id);
   into.set_state(standing.group.state);
+  const GroupFacts& facts = standing.facts;
+  into.set_muted(facts.muted);
+  for (const std::string& name : facts.missing_topics) into.add_missing_topics(name);
+  into.set_joins(facts.turnover.joins);
+  into.set_leaves(facts.turnover.leaves);
+  into.set_failures(facts.turnover.failures);
+  for (const std::int64_t time_ms : facts.turnover.restarts_ms) into.add_restarts_ms(time_ms);
   struct Place {
     const CommittedOffset* committed = nullptr;
     std::uint32_t member = 0;
@@ -63,6 +70,7 @@ void describe_group(GroupStanding standing, pb::CoordinatedGroup& into) {
     told.set_client(member.client_id);
     told.set_host(member.client_host.substr(member.client_host.starts_with('/') ? 1 : 0));
     told.set_awaited(member.awaited);
+    told.set_contact(static_cast<std::uint32_t>(member.contact));
     const auto assigned =
         standing.group.protocol_type == kConsumers ? parse_assignment(member.assignment) : std::nullopt;
     for (const TopicPartitions& topic : assigned.value_or(std::vector<TopicPartitions>()))
@@ -79,6 +87,18 @@ void describe_group(GroupStanding standing, pb::CoordinatedGroup& into) {
     told.set_committed_ms(place.committed ? place.committed->committed_ms : -1);
     told.set_since_ms(place.committed ? place.committed->since_ms : -1);
   }
+}
+
+pb::ConsoleAnswer history_answer(const GroupDescription& group) {
+  pb::ConsoleAnswer answer = answer_with(group.error);
+  for (const MemberEvent& event : group.facts.history) {
+    pb::GroupEvent& told = *answer.add_history();
+    told.set_time_ms(event.time_ms);
+    told.set_change(static_cast<std::uint32_t>(event.change));
+    told.set_member(event.member);
+    told.set_host(event.host);
+  }
+  return answer;
 }
 
 void describe_access(AccessReport report, pb::NodeFigures& into) {
@@ -176,6 +196,12 @@ void ConsoleAnswers::answer(const pb::ConsoleQuestion& question, ConsoleAnswered
     });
   if (const auto topic = load_topic_id(question.clients_of())) return list_clients(*topic, std::move(done));
   if (question.has_memory_of()) return done(memory_figures(RaftGroupId(question.memory_of())));
+  if (question.has_history_of())
+    return context_.service<GroupService>().describe(
+        nullptr, {question.history_of()},
+        [done = std::move(done)](const std::vector<GroupDescription>& groups) mutable {
+          done(history_answer(groups.front()));
+        });
   if (!question.has_groups_of()) return change(question, std::move(done));
   context_.service<GroupService>().standings(PartitionIndex(question.groups_of()),
                                              [done = std::move(done)](GroupStandings standings) mutable {
@@ -295,16 +321,16 @@ void ConsoleAnswers::change(const pb::ConsoleQuestion& question, ConsoleAnswered
         caller, {question.remove_group()}, [done = std::move(done)](const std::vector<Result<void>>& results) mutable {
           done(answer_with(results.front() ? std::nullopt : std::optional(results.front().error())));
         });
-  if (!question.has_move())
+  if (!question.has_move() && !question.has_change_group())
     return done(answer_with(Error{Errc::unsupported, "the node does not know this question of the console"}));
-  CommitRequest request;
-  request.group = question.move().group();
-  for (const auto& one : question.move().positions())
-    request.parts.push_back({one.topic(), PartitionIndex(one.partition()), Offset(one.offset()), LeaderEpoch(-1), {}});
-  services.groups().commit(caller, std::move(request), [done = std::move(done)](CommitReply reply) mutable {
-    for (std::optional<Error>& error : reply.errors)
-      if (!reply.error) reply.error = std::move(error);
-    done(answer_with(reply.error));
+  const auto& asked = question.has_move() ? question.move() : question.change_group();
+  GroupChange request{.group = asked.group(), .interrupts = asked.interrupts(), .member = asked.member()};
+  if (asked.has_muted()) request.muted = asked.muted();
+  for (const auto& one : asked.positions())
+    request.positions.push_back(
+        {one.topic(), PartitionIndex(one.partition()), Offset(one.offset()), LeaderEpoch(-1), {}});
+  services.groups().change(caller, std::move(request), [done = std::move(done)](const Result<void>& outcome) mutable {
+    done(answer_with(outcome ? std::nullopt : std::optional(outcome.error())));
   });
 }
 

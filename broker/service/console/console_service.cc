@@ -14,6 +14,7 @@ namespace sluice::broker {
 namespace {
 
 constexpr Millis kChangeLimit{15'000}, kClientsLimit{1'000};
+constexpr Millis kHistoryLimit{1'000};
 constexpr Right kToReadTopic{Resource::topic, Operation::read};
 
 Error unknown_group(std::string_view id) { return {Errc::unknown_group, fmt::format("there is no group '{}'", id)}; }
@@ -56,8 +57,26 @@ void ConsoleService::group(const CallerPtr& caller, std::string id, bool fresh,
       if (position.lag().value_or(0) > 0 && position.next_ms < 0) behind.emplace_back(seen.get(), &position);
     std::ranges::sort(behind, std::greater(), [](const auto& one) { return one.second->lag(); });
     behind.resize(std::min(behind.size(), kMostTimed));
-    survey_.time_positions(std::move(behind), [seen, done = std::move(done)]() mutable { done(std::move(*seen)); });
+    survey_.time_positions(std::move(behind), [this, seen, done = std::move(done)]() mutable {
+      add_history(std::move(*seen), std::move(done));
+    });
   });
+}
+
+/// The history stays empty if the coordinator does not tell it.
+void ConsoleService::add_history(GroupFigures group, UniqueFunction<void(Result<GroupFigures>)> done) {
+  const auto route = context_.route({std::string(kGroupsTopic), {}}, coordinator_partition(group.id));
+  if (!route) return done(std::move(group));
+  pb::ConsoleQuestion question;
+  question.set_history_of(group.id);
+  ask_leader_of(context_, route->group, std::move(question), kHistoryLimit,
+                [alive = std::weak_ptr(alive_), group = std::move(group),
+                 done = std::move(done)](const pb::ConsoleAnswer& answer) mutable {
+                  for (const pb::GroupEvent& told : answer.history())
+                    group.facts.history.push_back(
+                        {told.time_ms(), static_cast<MemberChange>(told.change()), told.member(), told.host()});
+                  if (!alive.expired()) done(std::move(group));
+                });
 }
 
 void ConsoleService::clients(const CallerPtr& caller, std::string_view topic,
@@ -161,14 +180,18 @@ void ConsoleService::ask_coordinator(const Caller& caller, std::string_view grou
                  [done = std::move(done)](const pb::ConsoleAnswer& answer) mutable { done(outcome_of(answer)); });
 }
 
-void ConsoleService::move_group(const CallerPtr& caller, CommitRequest request,
-                                UniqueFunction<void(Result<void>)> done) {
+void ConsoleService::change_group(const CallerPtr& caller, GroupChange request,
+                                  UniqueFunction<void(Result<void>)> done) {
   Result<void> allowed = access_.require(*caller, {Resource::group, Operation::read}, request.group);
   pb::ConsoleQuestion question;
-  question.mutable_move()->set_group(request.group);
-  for (const CommitPart& part : request.parts) {
+  auto& asked = request.positions.empty() ? *question.mutable_change_group() : *question.mutable_move();
+  asked.set_group(request.group);
+  asked.set_interrupts(request.interrupts);
+  asked.set_member(request.member);
+  if (request.muted) asked.set_muted(*request.muted);
+  for (const CommitPart& part : request.positions) {
     if (allowed) allowed = access_.require(*caller, kToReadTopic, part.topic);
-    pb::CoordinatedGroup::Position& position = *question.mutable_move()->add_positions();
+    pb::CoordinatedGroup::Position& position = *asked.add_positions();
     position.set_topic(part.topic);
     position.set_partition(part.partition.value);
     position.set_offset(part.offset.value);

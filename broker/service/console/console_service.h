@@ -26,7 +26,7 @@ class ConsoleService final : public ConsoleApi {
   void search(const CallerPtr& caller, SearchRequest request, UniqueFunction<void(Result<SearchStep>)> done) override;
   void changes(const CallerPtr& caller, ChangeQuery query, UniqueFunction<void(Result<ChangePage>)> done) override;
   void send(const CallerPtr& caller, ProducePart part, UniqueFunction<void(Result<Offset>)> done) override;
-  void move_group(const CallerPtr& caller, CommitRequest request, UniqueFunction<void(Result<void>)> done) override;
+  void change_group(const CallerPtr& caller, GroupChange request, UniqueFunction<void(Result<void>)> done) override;
   void remove_group(const CallerPtr& caller, std::string group, UniqueFunction<void(Result<void>)> done) override;
   void drain_node(const CallerPtr& caller, NodeId node, bool drained, UniqueFunction<void(Result<void>)> done) override;
 
@@ -34,6 +34,7 @@ class ConsoleService final : public ConsoleApi {
   /// Calls `work(context, answer)` on another thread, and `done` with the answer here.
   template <class Outcome, class Work>
   void on_thread(ShardId thread, Work work, UniqueFunction<void(Outcome)> done);
+  void add_history(GroupFigures group, UniqueFunction<void(Result<GroupFigures>)> done);
   void ask_coordinator(const Caller& caller, std::string_view group, pb::ConsoleQuestion question,
                        UniqueFunction<void(Result<void>)> done);
   void ask_for_change(const Caller& caller, RaftGroupId group, pb::ConsoleQuestion question, ConsoleAnswered done);

@@ -54,7 +54,11 @@ std::optional<std::int64_t> time_of_record(const std::vector<SharedBytes>& batch
 GroupFigures group_of(const pb::CoordinatedGroup& told) {
   GroupFigures group{told.id(), told.state()};
   for (const auto& member : told.members())
-    group.members.push_back({member.id(), member.instance(), member.client(), member.host(), member.awaited()});
+    group.members.push_back({member.id(), member.instance(), member.client(), member.host(), member.awaited(),
+                             static_cast<Contact>(member.contact())});
+  group.facts = {.muted = told.muted(), .turnover = {told.joins(), told.leaves(), told.failures()}};
+  for (const std::string& name : told.missing_topics()) group.facts.missing_topics.push_back(name);
+  for (const std::int64_t time_ms : told.restarts_ms()) group.facts.turnover.restarts_ms.push_back(time_ms);
   group.positions.reserve(static_cast<std::size_t>(told.positions_size()));
   std::string_view topic;
   for (const auto& one : told.positions()) {
@@ -232,7 +236,9 @@ void Survey::add_up(const RoundPtr& round) {
     if (const auto trend = trends_.find(group.id); trend != trends_.end())
       group.growing_minutes = trend->second.growing_minutes;
     for (PositionFigures& position : group.positions)
-      if (!group.members.empty() && position.since_ms <= unmoved_since_ms && position.lag().value_or(0) > 0)
+      if (((!group.members.empty() && position.since_ms <= unmoved_since_ms) ||
+           (restarts_often(group) && position.since_ms < group.facts.turnover.restarts_ms.back())) &&
+          position.lag().value_or(0) > 0)
         unmoved.emplace_back(&group, &position);
   }
   time_positions(std::move(unmoved), [this, round] { end_round(std::move(round->figures)); });

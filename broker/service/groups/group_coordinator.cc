@@ -226,6 +226,14 @@ void GroupCoordinator::write(std::string_view group, std::vector<GroupRow> rows,
 
 // ---- Members ----
 
+void GroupCoordinator::note(std::string_view group, MemberEvent event) {
+  std::size_t disconnected = 0;
+  if (const auto at = groups_.find(group); at != groups_.end() && event.change == MemberChange::joined)
+    disconnected =
+        at->second.classic ? at->second.classic->disconnected_count() : at->second.consumer->disconnected_count();
+  history_.add(group, std::move(event), disconnected);
+}
+
 void GroupCoordinator::join(const std::string& group, JoinRequest request, UniqueFunction<void(JoinReply)> done) {
   const auto refuse = [&](Error why) {
     JoinReply refusal;
@@ -260,11 +268,12 @@ void GroupCoordinator::sync(const std::string& group, SyncRequest request, Uniqu
   touch(group);
 }
 
-Result<void> GroupCoordinator::heartbeat(const std::string& group, const MemberName& member, std::int32_t generation) {
+Result<void> GroupCoordinator::heartbeat(const std::string& group, const MemberName& member, std::int32_t generation,
+                                         const ConnectionWatch& connection) {
   Group* const there = find(group);
   if (there == nullptr) return fail(no_members(group));
-  if (there->classic) return there->classic->heartbeat(member, generation);
-  auto heard = there->consumer->heartbeat(member, generation);
+  if (there->classic) return there->classic->heartbeat(member, generation, connection);
+  auto heard = there->consumer->heartbeat(member, generation, connection);
   touch(group);
   return heard;
 }

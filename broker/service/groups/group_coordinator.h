@@ -18,6 +18,7 @@
 #include "broker/api/group_api.h"
 #include "broker/core/groups/classic_group.h"
 #include "broker/core/groups/consumer_group.h"
+#include "broker/core/groups/member_history.h"
 #include "broker/core/latest_records.h"
 #include "broker/group/replica.h"
 #include "broker/service/groups/group_lags.h"
@@ -54,7 +55,8 @@ class GroupCoordinator final : private GroupHost {
   // As in GroupApi.
   void join(const std::string& group, JoinRequest request, UniqueFunction<void(JoinReply)> done);
   void sync(const std::string& group, SyncRequest request, UniqueFunction<void(SyncReply)> done);
-  Result<void> heartbeat(const std::string& group, const MemberName& member, std::int32_t generation);
+  Result<void> heartbeat(const std::string& group, const MemberName& member, std::int32_t generation,
+                         const ConnectionWatch& connection = {});
   std::vector<Result<void>> leave(const std::string& group, const std::vector<MemberName>& members);
   void beat(const std::string& group, ConsumerBeat request, UniqueFunction<void(ConsumerBeatReply)> done);
   void commit(const CommitRequest& request, UniqueFunction<void(CommitReply)> done);
@@ -64,6 +66,7 @@ class GroupCoordinator final : private GroupHost {
   std::vector<GroupStanding> standings();
   GroupDescription describe(const std::string& group);
   ConsumerGroupDescription describe_consumers(const std::string& group);
+  void change(const GroupChange& change, UniqueFunction<void(Result<void>)> done);
   void remove(const std::string& group, UniqueFunction<void(Result<void>)> done);
   void remove_offsets(const std::string& group, const std::vector<OffsetsRequest::Part>& parts,
                       UniqueFunction<void(CommitReply)> done);
@@ -91,10 +94,18 @@ class GroupCoordinator final : private GroupHost {
     /// Whether its positions expire while it has members: not while it rebalances, nor if it is of another type.
     bool lets_expire() const;
     std::int64_t empty_ms() const { return classic ? classic->state_ms() : consumer->empty_ms(); }
+    GroupDescription describe() const;
+    void expel(const std::vector<std::string>& ids, MemberChange why, UniqueFunction<void(Result<void>)> done) const;
   };
   struct Deadline {
     std::string group;
     SteadyTime due;
+  };
+  /// An operator has moved a position forward, past the records that a member may still work on.
+  struct Skip {
+    Offset to;
+    std::uint64_t topic_mark = 0;
+    SteadyTime until{0};
   };
   using Groups = std::map<std::string, Group, std::less<>>;
 
@@ -106,6 +117,7 @@ class GroupCoordinator final : private GroupHost {
   const ClusterView& topics() const override { return shard_.context.view; }
   const AuthView& auth() const override { return shard_.context.auth; }
   void write(std::string_view group, std::vector<GroupRow> rows, UniqueFunction<void(Result<void>)> done) override;
+  void note(std::string_view group, MemberEvent event) override;
   GroupHost& host() { return *this; }
 
   /// nullptr: it does not exist, or has only positions.
@@ -119,6 +131,17 @@ class GroupCoordinator final : private GroupHost {
   /// To be called after whatever may have changed the group.
   void touch(std::string_view group);
 
+  // The changes of operators.
+  void move_positions(const GroupChange& change, UniqueFunction<void(Result<void>)> done);
+  void remove_member(const GroupChange& change, UniqueFunction<void(Result<void>)> done);
+  void mute(const std::string& group, bool muted, UniqueFunction<void(Result<void>)> done);
+  void remember_skips(const GroupChange& change);
+  /// Whether this commit would take back a skip. Any later position, and any commit of a tool, ends that protection.
+  bool undoes_skip(const CommitRequest& request, const CommitPart& part);
+  GroupFacts facts(std::string_view group, bool with_history) const;
+  GroupSigns signs(const std::string& group, const LogRanges& ranges) const;
+
+  static Error not_empty(std::string_view group);
   static Error no_group(std::string_view group);
   std::vector<std::string> groups_with_offsets() const;
   /// The id of the topic, if it has this partition. Errors: unknown_topic.
@@ -131,6 +154,7 @@ class GroupCoordinator final : private GroupHost {
   bool is_current(std::string_view topic, const CommittedOffset& offset) const;
   /// The row of a part; nullopt: nothing has to be written.
   Result<std::optional<CoordinatorRow>> row_of(const CommitRequest& request, const CommitPart& part);
+  void write_positions(const CommitRequest& request, UniqueFunction<void(CommitReply)> done);
   bool has_expired(const OffsetKey& key, const LatestRecord& record, std::int64_t now_ms);
   /// Deletes the group's record if nothing is left of it.
   void expire_group(const std::string& group, std::string_view key, std::int64_t now_ms,
@@ -141,6 +165,8 @@ class GroupCoordinator final : private GroupHost {
   const std::shared_ptr<const LatestRecords> records_;
   RowWriter writer_;
   Groups groups_;
+  MemberHistory history_;
+  std::map<std::string, Skip> skips_;  ///< by the keys of their positions
   DeadlineQueue<Deadline> deadlines_;
   std::string expired_to_;  ///< the key that expire_some() looked at last
   bool stopped_ = false;

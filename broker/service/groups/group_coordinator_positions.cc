@@ -142,14 +142,17 @@ Result<std::optional<CoordinatorRow>> GroupCoordinator::row_of(const CommitReque
 }
 
 void GroupCoordinator::commit(const CommitRequest& request, UniqueFunction<void(CommitReply)> done) {
+  if (auto refusal = may_commit(request)) return done({std::move(refusal), {}});
+  write_positions(request, std::move(done));
+}
+
+void GroupCoordinator::write_positions(const CommitRequest& request, UniqueFunction<void(CommitReply)> done) {
   CommitReply reply;
-  reply.error = may_commit(request);
-  if (reply.error) return done(std::move(reply));
   std::vector<CoordinatorRow> rows;
   for (const CommitPart& part : request.parts) {
     auto row = row_of(request, part);
     reply.errors.push_back(row ? std::nullopt : std::optional(row.error()));
-    if (row && *row) rows.push_back(std::move(**row));
+    if (row && *row && !undoes_skip(request, part)) rows.push_back(std::move(**row));
   }
   if (rows.empty()) return done(std::move(reply));
   writer_.write(RowWriter::Kind::positions, std::move(rows),
@@ -204,6 +207,7 @@ void GroupCoordinator::expire_group(const std::string& group, std::string_view k
   const Group* const there = find(group);
   if (there == nullptr || !there->idle() || now_ms - there->empty_ms() < kEmptyKeptMs || has_offsets(group)) return;
   forget(groups_.find(group));
+  history_.forget(group);
   rows.push_back({std::string(key), std::nullopt});
 }
 
@@ -222,11 +226,14 @@ bool GroupCoordinator::expire_some() {
       expire_group(std::string(*group), key, now, rows);
     } else if (const auto consumers = parse_consumer_group_key(key)) {
       expire_group(*consumers, key, now, rows);
+    } else if (const auto muted = parse_mute_key(key)) {
+      if (!has_offsets(*muted) && find(*muted) == nullptr) rows.push_back({std::string(key), std::nullopt});
     }
     return ++looked < kExpiredAtOnce;
   });
   if (done) {
     expired_to_.clear();
+    std::erase_if(skips_, [this](const auto& skip) { return skip.second.until <= shard_.time.now(); });
     for (auto at = groups_.begin(); at != groups_.end();) {
       const auto next = std::next(at);
       if (at->second.idle()) forget(at);  // its records stay

@@ -11,9 +11,7 @@
 namespace sluice::broker {
 namespace {
 
-Error not_empty(std::string_view group) {
-  return {Errc::group_not_empty, fmt::format("group '{}' has members: end them first", group)};
-}
+constexpr std::size_t kMostMissingTopics = 20, kMostMissingNameBytes = 255;
 
 /// Older tools know only the classic protocol. They see the members and partitions of every group.
 GroupDescription to_classic_description(const ConsumerGroupDescription& told) {
@@ -36,12 +34,51 @@ GroupDescription to_classic_description(const ConsumerGroupDescription& told) {
       assigned.push_back(std::move(partitions));
     }
     description.members.push_back({member.name, member.client_id, member.client_host, encode_subscription(topics),
-                                   encode_assignment(assigned), member.epoch < told.target_epoch});
+                                   encode_assignment(assigned), member.epoch < told.target_epoch, member.contact});
   }
   return description;
 }
 
 }  // namespace
+
+Error GroupCoordinator::not_empty(std::string_view group) {
+  return {Errc::group_not_empty, fmt::format("group '{}' has members: end them first", group)};
+}
+
+GroupDescription GroupCoordinator::Group::describe() const {
+  return classic ? classic->describe() : to_classic_description(consumer->describe());
+}
+
+GroupFacts GroupCoordinator::facts(std::string_view group, bool with_history) const {
+  GroupFacts told{.muted = static_cast<bool>(records_->find(mute_key(group))),
+                  .turnover = history_.turnover(group, wall_ms())};
+  if (with_history) told.history = history_.events(group);
+  const auto at = groups_.find(group);
+  if (at == groups_.end()) return told;
+  const Group& there = at->second;
+  for (const std::string& topic : there.classic ? there.classic->missing_topics() : there.consumer->missing_topics())
+    if (told.missing_topics.size() < kMostMissingTopics)
+      told.missing_topics.push_back(topic.substr(0, kMostMissingNameBytes));
+  return told;
+}
+
+GroupSigns GroupCoordinator::signs(const std::string& group, const LogRanges& ranges) const {
+  GroupSigns told{group, records_->find(mute_key(group)) ? 1U : 0U,
+                  history_.turnover(group, wall_ms()).restarts_ms.size()};
+  const auto at = groups_.find(group);
+  if (at == groups_.end()) return told;
+  const auto is_unknown = [&](const std::string& topic, PartitionIndex index) {
+    const auto id = topic_with(topic, index);
+    const auto range = id ? ranges.find({*id, index}) : ranges.end();
+    if (range == ranges.end() || range->second.start == range->second.end) return false;
+    const auto position = committed(group, topic, index);
+    return !position || !is_current(topic, *position);
+  };
+  for (const GroupDescription::Member& member : at->second.describe().members)
+    for (const TopicPartitions& topic : parse_assignment(member.assignment).value_or(std::vector<TopicPartitions>()))
+      for (const PartitionIndex index : topic.partitions) told.unknown_lags += is_unknown(topic.topic, index) ? 1 : 0;
+  return told;
+}
 
 std::vector<ListedGroup> GroupCoordinator::list() const {
   std::map<std::string, ListedGroup, std::less<>> all;
@@ -90,7 +127,11 @@ GroupLags GroupCoordinator::lags(const LogRanges& ranges) {
     if (is_read) sum.add(*of, *offset, range->second);
     return true;
   });
-  return sum.take();
+  GroupLags all = sum.take();
+  for (const ListedGroup& listed : list())
+    if (GroupSigns one = signs(listed.id, ranges); one.muted + one.restarts + one.unknown_lags > 0)
+      all.signs.push_back(std::move(one));
+  return all;
 }
 
 std::vector<GroupStanding> GroupCoordinator::standings() {
@@ -99,7 +140,8 @@ std::vector<GroupStanding> GroupCoordinator::standings() {
     const auto there = groups_.find(listed.id);
     const bool has_members = there != groups_.end() && there->second.member_count() > 0;
     GroupStanding& standing = all.emplace_back();
-    if (has_members) standing.members = describe(listed.id).members;
+    if (has_members) standing.members = there->second.describe().members;
+    standing.facts = facts(listed.id, false);
     std::string topic;
     bool is_read = false;
     records_->for_each(offset_prefix(listed.id), "", [&](std::string_view key, const LatestRecord& record) {
@@ -118,9 +160,9 @@ std::vector<GroupStanding> GroupCoordinator::standings() {
 
 GroupDescription GroupCoordinator::describe(const std::string& group) {
   const Group* const there = find(group);
-  if (there != nullptr && there->classic) return there->classic->describe();
-  if (there != nullptr) return to_classic_description(there->consumer->describe());
-  GroupDescription description;
+  GroupDescription description = there != nullptr ? there->describe() : GroupDescription();
+  description.facts = facts(group, true);
+  if (there != nullptr) return description;
   description.group = group;
   description.state = "Empty";
   if (has_offsets(group)) return description;
@@ -131,8 +173,12 @@ GroupDescription GroupCoordinator::describe(const std::string& group) {
 
 ConsumerGroupDescription GroupCoordinator::describe_consumers(const std::string& group) {
   const Group* const there = find(group);
-  if (there != nullptr && there->consumer) return there->consumer->describe();
   ConsumerGroupDescription description;
+  if (there != nullptr && there->consumer) {
+    description = there->consumer->describe();
+    description.facts = facts(group, true);
+    return description;
+  }
   description.group = group;
   description.state = "Dead";
   description.error =
@@ -152,6 +198,9 @@ void GroupCoordinator::remove(const std::string& group, UniqueFunction<void(Resu
     for (std::string key : {group_key(group), consumer_group_key(group)})
       rows.push_back({std::move(key), std::nullopt});
   if (rows.empty()) return done(fail(no_group(group)));
+  if (records_->find(mute_key(group))) rows.push_back({mute_key(group), std::nullopt});
+  for (const CoordinatorRow& row : rows) skips_.erase(row.key);
+  history_.forget(group);
   if (there != nullptr) forget(groups_.find(group));
   writer_.write(RowWriter::Kind::positions, std::move(rows),
                 [this, group, done = std::move(done)](Result<void> written) mutable {

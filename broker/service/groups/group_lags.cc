@@ -12,6 +12,8 @@ namespace sluice::broker {
 void GroupLags::add(GroupLags more) {
   if (more.error) error = std::move(more.error);
   other_records += more.other_records;
+  for (GroupSigns& one : more.signs)
+    if (signs.size() < kMostTopics) signs.push_back(std::move(one));
   std::ranges::move(more.topics, std::back_inserter(topics));
   // The names make the order the same each time.
   std::ranges::sort(topics, [](const TopicLag& one, const TopicLag& other) {

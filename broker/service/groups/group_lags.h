@@ -18,6 +18,7 @@ struct GroupStanding {
   ListedGroup group;
   std::vector<GroupDescription::Member> members;
   std::vector<OffsetsReply::Part> positions;
+  GroupFacts facts;  ///< without the history
 };
 struct GroupStandings {
   std::optional<Error> error;

@@ -251,13 +251,13 @@ void GroupService::sync(const CallerPtr&, std::string group, SyncRequest request
       std::move(done));
 }
 
-void GroupService::heartbeat(const CallerPtr&, std::string group, MemberName member, std::int32_t generation,
+void GroupService::heartbeat(const CallerPtr& caller, std::string group, MemberName member, std::int32_t generation,
                              UniqueFunction<void(Result<void>)> done) {
   ask_as_member<Result<void>>(
       group,
-      [group, member = std::move(member), generation](GroupCoordinator& there,
-                                                      UniqueFunction<void(Result<void>)> answer) {
-        answer(there.heartbeat(group, member, generation));
+      [group, member = std::move(member), generation, connection = ConnectionWatch(caller->connection)](
+          GroupCoordinator& there, UniqueFunction<void(Result<void>)> answer) {
+        answer(there.heartbeat(group, member, generation, connection));
       },
       std::move(done));
 }
@@ -387,6 +387,16 @@ void GroupService::describe(const CallerPtr&, std::vector<std::string> groups,
 void GroupService::describe_consumers(const CallerPtr&, std::vector<std::string> groups,
                                       UniqueFunction<void(std::vector<ConsumerGroupDescription>)> done) {
   describe_each<ConsumerGroupDescription>(std::move(groups), &GroupCoordinator::describe_consumers, std::move(done));
+}
+
+void GroupService::change(const CallerPtr&, GroupChange change, UniqueFunction<void(Result<void>)> done) {
+  const std::string group = change.group;
+  ask<Result<void>>(
+      group,
+      [change = std::move(change)](GroupCoordinator& there, UniqueFunction<void(Result<void>)> answer) {
+        there.change(change, std::move(answer));
+      },
+      std::move(done));
 }
 
 void GroupService::remove(const CallerPtr&, std::vector<std::string> groups,

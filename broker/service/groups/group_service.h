@@ -54,6 +54,7 @@ class GroupService final : public GroupApi {
                 UniqueFunction<void(std::vector<GroupDescription>)> done) override;
   void describe_consumers(const CallerPtr&, std::vector<std::string> groups,
                           UniqueFunction<void(std::vector<ConsumerGroupDescription>)> done) override;
+  void change(const CallerPtr& caller, GroupChange change, UniqueFunction<void(Result<void>)> done) override;
   void remove(const CallerPtr&, std::vector<std::string> groups,
               UniqueFunction<void(std::vector<Result<void>>)> done) override;
   void remove_offsets(const CallerPtr&, std::string group, std::vector<OffsetsRequest::Part> parts,

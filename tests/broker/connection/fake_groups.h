@@ -32,6 +32,7 @@ class FakeGroups final : public GroupApi {
   std::deque<Asked<ConsumerBeat, ConsumerBeatReply>> consumer_beats;
   std::deque<Asked<std::vector<std::string>, std::vector<ConsumerGroupDescription>>> consumer_descriptions;
   std::deque<Asked<CommitRequest, CommitReply>> commits;
+  std::deque<Asked<GroupChange, Result<void>>> changes;
   std::deque<Asked<OffsetsRequest, OffsetsReply>> questions;
   std::deque<Asked<Nothing, GroupList>> lists;
   std::deque<Asked<std::vector<std::string>, std::vector<GroupDescription>>> descriptions;
@@ -75,6 +76,9 @@ class FakeGroups final : public GroupApi {
   void describe(const CallerPtr&, std::vector<std::string> groups,
                 UniqueFunction<void(std::vector<GroupDescription>)> done) override {
     descriptions.push_back({"", std::move(groups), std::move(done)});
+  }
+  void change(const CallerPtr&, GroupChange change, UniqueFunction<void(Result<void>)> done) override {
+    changes.push_back({change.group, std::move(change), std::move(done)});
   }
   void remove(const CallerPtr&, std::vector<std::string> groups, UniqueFunction<void(Results)> done) override {
     removals.push_back({"", std::move(groups), std::move(done)});

@@ -28,6 +28,7 @@ class FakeCoordinator final : public GroupHost {
     writes.emplace_back(std::move(rows), std::move(done));
     if (disk_works) flush();
   }
+  void note(std::string_view, MemberEvent) override {}
   void flush(const Result<void>& result = {}) {
     while (!writes.empty()) {
       auto [rows, done] = std::move(writes.front());

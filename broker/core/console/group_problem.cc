@@ -1,0 +1,66 @@
+#include "broker/core/console/group_problem.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include "broker/core/console/lag_cause.h"
+#include "broker/core/console/phrases.h"
+#include "protocol/base/words.h"
+
+namespace sluice::broker {
+namespace {
+
+/// A group that has been without members for longer may have been given up on purpose.
+constexpr std::int64_t kGivenUpAfterMs = 3'600'000;
+/// A smaller lag is only a notice, if the members have left in order.
+constexpr std::uint64_t kLeastLagOfAWarning = 100;
+
+/// The causes of a lag are whole sentences.
+std::string as_clause(std::string sentence) {
+  if (sentence.ends_with('.')) sentence.pop_back();
+  if (!sentence.empty()) sentence.front() = lower_case(sentence.front());
+  return sentence;
+}
+
+}  // namespace
+
+std::optional<Problem> problem_of_group(const GroupFigures& group, std::int64_t now_ms) {
+  using enum Problem::Severity;
+  const auto cause = group.facts.muted ? std::nullopt : cause_of_lag(group, now_ms);
+  if (!cause) return std::nullopt;
+  const std::string behind = fmt::format("is {} behind", phrase::count(group.lag(), "record"));
+  const auto problem = [&](const char* code, Problem::Severity severity, const std::string& text,
+                           const std::string& advice) {
+    return Problem{code,
+                   severity,
+                   fmt::format("the consumer group '{}' {}", phrase::shortened(group.id), text),
+                   advice,
+                   severity == warning,
+                   "group",
+                   group.id};
+  };
+  const auto explained = [&](const char* code, Problem::Severity severity, const std::string& text) {
+    return problem(code, severity, as_clause(text + ". " + cause->text),
+                   as_clause(cause->advice) + "; `sluice group describe GROUP` shows more");
+  };
+  if (cause->code == "crash_loop") return explained("group_crash_loop", warning, "is in a crash loop");
+  if (cause->code == "no_members") {
+    if (group.facts.turnover.failures > 0) return explained("group_without_members", warning, behind);
+    const auto is_recent = [&](const PositionFigures& one) { return one.committed_ms > now_ms - kGivenUpAfterMs; };
+    if (std::ranges::none_of(group.positions, is_recent)) return std::nullopt;
+    return problem("group_without_members", group.lag() < kLeastLagOfAWarning ? notice : warning,
+                   "has no members, and " + behind,
+                   "start its members again. `sluice group mute` is for a group that runs only now and then, and "
+                   "`sluice group delete` for one that nobody needs");
+  }
+  if (std::ranges::any_of(group.positions, &PositionFigures::stuck))
+    return explained("group_stuck", warning, "is stuck, and " + behind);
+  if (cause->code == "member_gone") return explained("group_member_gone", notice, behind);
+  if (cause->code == "beyond_end") return explained("group_beyond_end", notice, "is ahead of its topic");
+  if (cause->code == "missing_topic") return explained("group_topic_missing", notice, "lacks a topic");
+  if (group.lag() > 0 && group.growing_minutes >= kLongGrowthMinutes) return explained("lag_grows", notice, behind);
+  return std::nullopt;
+}
+
+}  // namespace sluice::broker
