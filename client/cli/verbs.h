@@ -21,6 +21,8 @@ Command group_verbs(Session& session);
 Command group_list_verb(Session& session);
 Command group_describe_verb(Session& session);
 Command group_reset_verb(Session& session);
+Command group_remove_member_verb(Session& session);
+Command group_mute_verb(Session& session, bool mutes);
 Command config_verbs(Session& session);
 Command service_verbs(Session& session);
 Command request_verb(Session& session);

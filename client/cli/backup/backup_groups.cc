@@ -27,7 +27,7 @@ Outcome ask_groups(const Session& session, const Admin& admin, Backup& backup) {
     const auto told = admin.describe_group(group.name, session.timeout()).get();
     if (!told && told.error().code == ErrorCode::unknown_group) continue;  // deleted since
     if (!told) return failed(told.error());
-    BackupGroup saved{group.name, {}};
+    BackupGroup saved{group.name, {}, told->muted};
     for (const GroupPartition& partition : told->partitions) {
       const BackupTopic* const topic = topic_of(backup, partition.partition.topic);
       if (topic != nullptr && !topic->memory && partition.position >= 0)
@@ -70,6 +70,9 @@ bool restore_groups(const Session& session, const Admin& admin, const Backup& ba
                              done.error());
       break;
     }
+    if (!group.muted || positions.empty()) continue;
+    if (const auto muted = admin.set_group_muted(group.name, true, session.timeout()).get(); !muted)
+      session.note(fmt::format("the group '{}' is not muted again: {}", visible(group.name), muted.error().message));
   }
   return all;
 }

@@ -58,7 +58,9 @@ ordered_json to_json(const BackupGroup& group) {
     positions.push_back({{"topic", position.partition.topic},
                          {"partition", position.partition.partition},
                          {"offset", position.offset}});
-  return {{"name", group.name}, {"positions", std::move(positions)}};
+  ordered_json saved = {{"name", group.name}, {"positions", std::move(positions)}};
+  if (group.muted) saved["muted"] = true;
+  return saved;
 }
 
 /// Checks a topic's name, since it becomes a part of file names.
@@ -100,7 +102,7 @@ BackupTopic topic_from(const json& from) {
 }
 
 BackupGroup group_from(const json& from) {
-  BackupGroup group{from.at("name").get<std::string>(), {}};
+  BackupGroup group{from.at("name").get<std::string>(), {}, from.value("muted", false)};
   for (const json& position : from.at("positions"))
     group.positions.push_back({{position.at("topic").get<std::string>(), position.at("partition").get<std::int32_t>()},
                                position.at("offset").get<std::int64_t>()});

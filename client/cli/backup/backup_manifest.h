@@ -14,6 +14,7 @@
 // which may be the default. A partition has the records from `start` to just before `end`;
 // `bytes` and `crc32c` are those of its file. The partitions of a memory topic have no records.
 // A topic with schemas also has "schemas": [{"part": "value", "name": "order.proto", "message": "", "texts": ["..."]}].
+// A muted group also has `"muted": true`.
 // `groups` is missing in backups of early releases. With --all, `platform_crc32c` is the CRC of platform.json.
 // Invariant: a directory without a manifest is not a backup. All data that is read from a backup is untrusted.
 #pragma once
@@ -61,6 +62,7 @@ struct BackupTopic {
 struct BackupGroup {
   std::string name;
   std::vector<GroupPosition> positions;
+  bool muted = false;
 };
 /// The part that `--all` adds.
 struct BackupPlatform {

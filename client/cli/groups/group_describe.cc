@@ -107,9 +107,14 @@ Command group_describe_verb(Session& session) {
       "is the time since the position changed; if it grows while there is lag, the partition is stuck. A position "
       "is `-` if nothing was committed. `?` is not known.",
       "The state is Stable while all members read, Empty without members, and another word while partitions move.",
-      "json is {\"group\", \"state\", \"lag\", \"members\": [{\"id\", \"instance\", \"client\", \"host\"}], "
+      "CONNECTION is open, silent (heartbeats are overdue), ended, closed (an instance that keeps its place) or "
+      "unknown. The last table has the latest joins and leaves.",
+      "json is {\"group\", \"state\", \"lag\", \"members\": [{\"id\", \"instance\", \"client\", \"host\", "
+      "\"connection\"}], "
       "\"partitions\": [{\"topic\", \"partition\", \"position\", \"start\", \"end\", \"lag\", \"behind_ms\", "
-      "\"committed_ms\", \"unmoved_since_ms\", \"member\"}]}. With --watch it is one object a line, and each partition "
+      "\"committed_ms\", \"unmoved_since_ms\", \"member\"}], \"muted\", \"missing_topics\", \"joins\", \"leaves\", "
+      "\"restarts\", \"history\": [{\"time_ms\", \"event\", \"text\", \"member\", \"host\"}]}. With --watch it is one "
+      "object a line, and each partition "
       "has \"records_per_second\"."};
   verb.arguments = {group_argument("its name", &given->name)};
   verb.flags = {

@@ -1,5 +1,5 @@
 // `sluice group list`: shows all consumer groups with their lag.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <deque>
@@ -22,6 +22,7 @@ constexpr std::size_t kAtOnce = 64;  ///< requests that are under way
 struct ListedGroup {
   GroupInfo group;
   std::optional<std::uint64_t> lag;  ///< none: unknown
+  std::vector<std::string> notes = {};
 };
 
 /// Asks for the lag of each group. A group may have been deleted since the list was made.
@@ -36,6 +37,7 @@ Result<std::vector<ListedGroup>> with_lag(const Session& session, const Admin& a
     if (!told && told.error().code == ErrorCode::unknown_group) continue;
     if (!told) return told.error();
     list.push_back({std::move(groups[nth]), lag_of(*told)});
+    for (const GroupNote& note : notes_of(*told)) list.back().notes.push_back(note.word);
   }
   return list;
 }
@@ -58,25 +60,30 @@ int list(Session& session, const GroupListOptions& given) {
     });
   if (given.output == "json") {
     ordered_json all = ordered_json::array();
-    for (const auto& [group, lag] : *listed)
+    for (const auto& [group, lag, notes] : *listed) {
       all.push_back({{"group", group.name},
                      {"state", group.state},
                      {"members", group.members},
                      {"lag", lag ? ordered_json(*lag) : ordered_json(nullptr)}});
+      if (!notes.empty()) all.back()["notes"] = notes;
+    }
     return session.print(all.dump(2, ' ', false, ordered_json::error_handler_t::replace) + "\n");
   }
   if (listed->empty()) {
     session.note("no groups yet; `sluice consume TOPIC --group NAME` makes one, and so do Kafka's consumers");
     return kDone;
   }
+  std::vector<Column> columns = {
+      {"GROUP", false, session.terminal.out ? Cut::middle : Cut::nothing}, {"STATE"}, {"MEMBERS", true}, {"LAG", true}};
+  const bool has_notes = std::ranges::any_of(*listed, [](const ListedGroup& one) { return !one.notes.empty(); });
+  if (has_notes) columns.push_back({"NOTES"});
   std::vector<std::vector<std::string>> rows;
-  for (const auto& [group, lag] : *listed)
+  for (const auto& [group, lag, notes] : *listed) {
     rows.push_back({visible(group.name), visible(group.state), std::to_string(group.members), lag_text(lag)});
-  return session.print(table({{"GROUP", false, session.terminal.out ? Cut::middle : Cut::nothing},
-                              {"STATE"},
-                              {"MEMBERS", true},
-                              {"LAG", true}},
-                             std::move(rows), session.terminal.colour_out, session.terminal.columns_out));
+    if (has_notes) rows.back().push_back(notes.empty() ? "-" : fmt::format("{}", fmt::join(notes, ",")));
+  }
+  return session.print(
+      table(std::move(columns), std::move(rows), session.terminal.colour_out, session.terminal.columns_out));
 }
 
 }  // namespace
@@ -89,8 +96,11 @@ Command group_list_verb(Session& session) {
   verb.summary = "show all groups, with their members and their lag";
   verb.details = {
       "LAG is the number of records that the group has not processed, over all partitions where it has a position. "
-      "It is `?` if a member has committed nothing yet in a partition that has records.",
-      "json is [{\"group\", \"state\", \"members\", \"lag\"}]."};
+      "It is `?` if the group has no position, or if a member has committed nothing yet in a partition that has "
+      "records.",
+      "NOTES appears if a group has any: muted, missed (records), wrong (position), missing (topic), gone (member) or "
+      "restarts. `sluice group describe` explains them.",
+      "json is [{\"group\", \"state\", \"members\", \"lag\"}]. A group with notes also has \"notes\"."};
   verb.flags = {{"--sort", "BY", "name or lag, the largest first [name]", &given->sort, {"name", "lag"}},
                 output_flag(given->output)};
   verb.examples = {{"sluice group list --sort lag", "who is behind, and by how much"}};

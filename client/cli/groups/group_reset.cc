@@ -1,4 +1,4 @@
-// `sluice group reset`: sets the positions of a consumer group that has no members.
+// `sluice group reset`: sets the positions of a consumer group.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -10,6 +10,7 @@
 #include "client/cli/base/moment.h"
 #include "client/cli/base/output.h"
 #include "client/cli/base/ranges.h"
+#include "client/cli/groups/group_view.h"
 #include "client/cli/verbs.h"
 
 namespace sluice::cli {
@@ -18,10 +19,12 @@ namespace {
 using nlohmann::ordered_json;
 
 constexpr std::size_t kResetsAtOnce = 500;  ///< this many partitions with the longest names fit into one request
+constexpr const char* kWhileItRuns = "name the partitions with --topic TOPIC:PARTITION, or stop the members first";
 
 struct ResetOptions {
   std::string group, to, output = "table";
   std::vector<std::string> topics;
+  std::optional<std::int64_t> shift_by;
   bool dry_run = false, execute = false;
   bool changes() const { return !dry_run || execute; }
 };
@@ -58,6 +61,10 @@ class Resetting {
 
  private:
   int check_flags();
+  int check_place();
+  /// Whether the members of the partitions may lose their places.
+  bool may_interrupt() const;
+  void note_members() const;
   int find_moves(const Admin& admin, const std::string& topic, const std::set<std::int32_t>& partitions);
   int set(const Admin& admin);
   int report() const;
@@ -66,17 +73,34 @@ class Resetting {
   const ResetOptions& given_;
   const std::string attempt_ = fmt::format("cannot reset the group '{}'", given_.group);
   From to_;
+  std::optional<std::int64_t> shift_;  ///< from the present position; it replaces `to_`
+  bool names_partitions_ = true;       ///< the flags name each partition that moves
   Chosen chosen_;
   GroupDescription told_;
   std::vector<Move> moves_;
 };
 
-int Resetting::check_flags() {
-  constexpr const char* kPlaces = "for example --to end, --to @-2h, or an offset with --topic";
+int Resetting::check_place() {
+  constexpr const char* kPlaces = "for example --to end, --to @-2h, --to +1, or an offset with --topic";
+  shift_ = given_.shift_by;
+  if (shift_)
+    return given_.to.empty() ? kDone : session_.misused("--to and --shift-by exclude each other", "leave one out");
+  if (given_.to.starts_with('+')) {
+    const auto count = parse_from(std::string_view(given_.to).substr(1), 0);
+    if (!count || count->at != From::At::offset)
+      return session_.misused(fmt::format("'{}' is no number of records to skip", given_.to), kPlaces);
+    shift_ = count->value;
+    return kDone;
+  }
   if (given_.to.empty()) return session_.misused("--to is missing: it says where the group goes on", kPlaces);
   const auto to = parse_from(given_.to, wall_ms());
   if (!to) return session_.misused(to.error().message, kPlaces);
   to_ = *to;
+  return kDone;
+}
+
+int Resetting::check_flags() {
+  if (const int wrong = check_place(); wrong != kDone) return wrong;
   for (const std::string& text : given_.topics)
     if (!choose(text, chosen_))
       return session_.misused(fmt::format("--topic takes TOPIC or TOPIC:PARTITION, not '{}'", text),
@@ -101,6 +125,9 @@ int Resetting::find_moves(const Admin& admin, const std::string& topic, const st
   for (std::int32_t partition = 0; partitions.empty() && partition < count; ++partition) wanted.push_back(partition);
   if (given_.topics.empty() && wanted.size() < static_cast<std::size_t>(count))
     session_.note(fmt::format("partitions without a position are left out; --topic {} sets all", topic));
+  const bool is_named =
+      given_.topics.empty() ? shift_ && told_.partitions.size() == 1 : !partitions.empty() || count == 1;
+  names_partitions_ &= is_named;
   const auto ranges = ranges_of(admin, topic, wanted, session_.timeout());
   if (!ranges) return session_.complain(attempt_, ranges.error());
   const auto places = places_in(admin, topic, *ranges, to_, session_.timeout());
@@ -114,9 +141,40 @@ int Resetting::find_moves(const Admin& admin, const std::string& topic, const st
     Move move{{topic, partition}, -1, std::max(place, range.start)};
     for (const GroupPartition& known : told_.partitions)
       if (known.partition.topic == topic && known.partition.partition == partition) move.old_position = known.position;
+    if (shift_) {
+      // Its consumer may have begun at the end, so a count from the start could repeat the whole partition.
+      if (move.old_position < 0 && !is_named) {
+        if (range.end > range.start)
+          session_.note(fmt::format("{0}:{1} has no position, and is left out; --topic {0}:{1} counts from its start",
+                                    topic, partition));
+        continue;
+      }
+      const std::int64_t from = std::clamp(move.old_position, range.start, range.end);
+      move.position = from + std::clamp(*shift_, range.start - from, range.end - from);
+    }
     moves_.push_back(std::move(move));
   }
   return kDone;
+}
+
+bool Resetting::may_interrupt() const {
+  return names_partitions_ || (!told_.members.empty() && std::ranges::all_of(told_.members, is_gone));
+}
+
+void Resetting::note_members() const {
+  if (told_.members.empty()) return;
+  if (!may_interrupt())
+    return session_.note(fmt::format("the group runs, so this reset would be refused: {}", kWhileItRuns));
+  std::set<std::pair<std::string, std::int32_t>> moved;
+  for (const Move& move : moves_) moved.emplace(move.partition.topic, move.partition.partition);
+  std::set<std::size_t> readers;
+  for (const GroupPartition& one : told_.partitions)
+    if (one.member && moved.contains({one.partition.topic, one.partition.partition})) readers.insert(*one.member);
+  const std::vector<std::string> names = member_names(told_.members);
+  for (const std::size_t reader : readers)
+    session_.note(
+        fmt::format("the member '{}' {} to join again; the group repeats the records that it has not committed",
+                    names[reader], given_.changes() ? "has" : "would have"));
 }
 
 int Resetting::set(const Admin& admin) {
@@ -125,7 +183,10 @@ int Resetting::set(const Admin& admin) {
   for (std::size_t at = 0; at < positions.size(); at += kResetsAtOnce) {
     const auto from = positions.begin() + static_cast<std::ptrdiff_t>(at);
     const auto size = static_cast<std::ptrdiff_t>(std::min(kResetsAtOnce, positions.size() - at));
-    const auto done = admin.set_group_positions(given_.group, {from, from + size}, session_.timeout()).get();
+    // Brokers of earlier releases know only the first call.
+    auto done = admin.set_group_positions(given_.group, {from, from + size}, session_.timeout()).get();
+    if (!done && done.error().code == ErrorCode::group_not_empty && may_interrupt())
+      done = admin.move_group_positions(given_.group, {from, from + size}, session_.timeout()).get();
     if (!done) return session_.complain(at == 0 ? attempt_ : attempt_ + " further; some are done", done.error());
   }
   return kDone;
@@ -163,19 +224,19 @@ int Resetting::run() {
     return session_.complain(attempt_, told.error());
   const bool is_new = !told;
   if (told) told_ = std::move(*told);
-  if (!told_.members.empty())
-    return session_.complain(
-        fmt::format("{}: it has {}, which would go on where they are", attempt_,
-                    count_of(told_.members.size(), "member")),
-        "stop them first; `sluice group describe GROUP` names them. A static member stays until its session ends");
+  names_partitions_ = !chosen_.empty() || !told_.partitions.empty();
   if (chosen_.empty())
     for (const GroupPartition& partition : told_.partitions)
       chosen_[partition.partition.topic].insert(partition.partition.partition);
   for (const auto& [topic, partitions] : chosen_)
     if (const int wrong = find_moves(admin, topic, partitions); wrong != kDone) return wrong;
+  if (given_.changes() && !told_.members.empty() && !may_interrupt())
+    return session_.complain(fmt::format("{}: it has {}", attempt_, count_of(told_.members.size(), "member")),
+                             kWhileItRuns);
   if (given_.changes())
     if (const int wrong = set(admin); wrong != kDone) return wrong;
   const int told_so = report();
+  note_members();
   if (!given_.changes())
     session_.note("nothing was changed; leave out --dry-run to set these positions");
   else if (is_new)
@@ -190,17 +251,22 @@ Command group_reset_verb(Session& session) {
   Command verb;
   verb.name = "reset";
   verb.also = {"seek"};
-  verb.summary = "set where a group without members goes on";
+  verb.summary = "set where a group goes on";
   verb.details = {
       "Without --topic, it is for all partitions where the group has a position. The old and the new positions are "
       "shown.",
+      "While the group runs, name each partition: --topic orders:3. Its member then joins again, and goes on from the "
+      "new position. In its other partitions, the group repeats the records that it has not committed.",
       "json is {\"group\", \"reset\", \"partitions\": [{\"topic\", \"partition\", \"old_position\", \"position\"}]}. "
       "\"reset\" is false with --dry-run."};
   verb.arguments = {group_argument("its name", &given->group)};
   verb.flags = {
-      known_as("--to-offset",
-               {"--to", "WHERE", "start, end, @TIME as for `sluice consume`, -N for the last N records, or an offset",
-                &given->to}),
+      known_as(
+          "--to-offset",
+          {"--to", "WHERE",
+           "start, end, @TIME as for `sluice consume`, +N to skip N records, -N for the last N records, or an offset",
+           &given->to}),
+      {"--shift-by", "N", "move by N records from the present position; -N goes back", &given->shift_by},
       known_as("-t,--topics", {"--topic",
                                "TOPIC[:PARTITION]",
                                "only this topic or partition, as often as needed",
@@ -214,12 +280,13 @@ Command group_reset_verb(Session& session) {
   verb.aliases = {{"--to-earliest", "--to start"}, {"--to-latest", "--to end"}, {"--all-topics", ""}};
   verb.foreign = {{"--to-datetime", "--to @2026-11-24T12:00 goes to a time"},
                   {"--by-duration", "--to @-2h goes back by two hours"},
-                  {"--shift-by", "--to takes the new offset; `sluice group describe GROUP` shows the present ones"},
                   {"--to-current", "the positions stay as they are without a reset"},
                   {"--to-group", "`sluice group describe GROUP` shows the other group's positions for --to"}};
-  verb.examples = {{"sluice group reset billing --to @-2h --dry-run", "where the group was to go on two hours ago"},
-                   {"sluice group reset billing --topic orders --to start", "process the whole topic again"},
-                   {"sluice group reset billing --topic orders:3 --to 1729", "skip to one record"}};
+  verb.examples = {
+      {"sluice group reset billing --to @-2h --dry-run", "where the group was to go on two hours ago"},
+      {"sluice group reset billing --topic orders --to start", "process the whole topic again"},
+      {"sluice group reset billing --topic orders:3 --to +1", "skip one record, also while the group runs"},
+      {"sluice group reset billing --topic orders:3 --to 1729", "skip to one record"}};
   verb.run = [given, &session] { return Resetting(session, *given).run(); };
   return verb;
 }

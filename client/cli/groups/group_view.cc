@@ -1,6 +1,6 @@
 #include "client/cli/groups/group_view.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
@@ -16,20 +16,6 @@ using nlohmann::ordered_json;
 
 std::string offset_text(std::int64_t offset) { return offset < 0 ? "-" : std::to_string(offset); }
 
-/// A short name for each member, with the end of its id if others have the same name.
-std::vector<std::string> names_of(const std::vector<GroupMember>& members) {
-  const auto name = [](const GroupMember& member) {
-    return member.instance.empty() ? member.client.empty() ? member.id : member.client : member.instance;
-  };
-  std::vector<std::string> names;
-  for (const GroupMember& member : members) {
-    const auto same = std::ranges::count(members, name(member), name);
-    const std::string end = member.id.substr(member.id.size() - std::min<std::size_t>(member.id.size(), 6));
-    names.push_back(visible(same > 1 ? name(member) + "-" + end : name(member)));
-  }
-  return names;
-}
-
 /// The age of the next record to process: how far the group is behind in time.
 std::optional<std::int64_t> behind_ms(const GroupView& view, std::size_t nth) {
   if (lag_of(view.told.partitions[nth]) == 0U) return 0;
@@ -43,7 +29,7 @@ std::string partitions_table(const GroupView& view, bool colour) {
                                  {"LAG", true}, {"BEHIND", true},    {"UNMOVED", true}};
   if (with_rate) columns.push_back({"RECORDS/S", true});
   columns.push_back({"MEMBER"});
-  const std::vector<std::string> names = names_of(view.told.members);
+  const std::vector<std::string> names = member_names(view.told.members);
   std::vector<std::vector<std::string>> rows;
   for (std::size_t nth = 0; nth < view.told.partitions.size(); ++nth) {
     const GroupPartition& partition = view.told.partitions[nth];
@@ -71,34 +57,69 @@ std::string members_table(const GroupView& view, bool colour) {
   std::vector<std::size_t> reads(view.told.members.size());
   for (const GroupPartition& partition : view.told.partitions)
     if (partition.member && *partition.member < reads.size()) ++reads[*partition.member];
-  const std::vector<std::string> names = names_of(view.told.members);
+  const std::vector<std::string> names = member_names(view.told.members);
   std::vector<std::vector<std::string>> rows;
   for (std::size_t nth = 0; nth < reads.size(); ++nth) {
     const GroupMember& member = view.told.members[nth];
-    rows.push_back(
-        {names[nth], visible(member.host.substr(member.host.starts_with('/') ? 1 : 0)), std::to_string(reads[nth])});
+    rows.push_back({names[nth], visible(member.host.substr(member.host.starts_with('/') ? 1 : 0)),
+                    std::to_string(reads[nth]), visible(member.connection)});
   }
-  return table({{"MEMBER"}, {"HOST"}, {"PARTITIONS", true}}, std::move(rows), colour);
+  return table({{"MEMBER"}, {"HOST"}, {"PARTITIONS", true}, {"CONNECTION"}}, std::move(rows), colour);
 }
 
-/// A position outside of its partition has no lag that would show it.
-std::string position_notes(const GroupDescription& told) {
+std::string member_history_table(const GroupView& view, bool colour) {
+  constexpr std::size_t kMostShown = 10;
+  std::vector<std::vector<std::string>> rows;
+  for (const GroupEvent& event : view.told.history)
+    if (rows.size() < kMostShown)
+      rows.push_back({age_text(std::max<std::int64_t>(0, view.now_ms - event.time_ms)), visible(event.member),
+                      visible(event.host), visible(event.text)});
+  return table({{"AGO", true}, {"MEMBER"}, {"HOST"}, {"EVENT"}}, std::move(rows), colour);
+}
+
+}  // namespace
+
+std::vector<std::string> member_names(const std::vector<GroupMember>& members) {
+  const auto name = [](const GroupMember& member) {
+    return member.instance.empty() ? member.client.empty() ? member.id : member.client : member.instance;
+  };
+  std::vector<std::string> names;
+  for (const GroupMember& member : members) {
+    const auto same = std::ranges::count(members, name(member), name);
+    const std::string end = member.id.substr(member.id.size() - std::min<std::size_t>(member.id.size(), 6));
+    names.push_back(visible(same > 1 ? name(member) + "-" + end : name(member)));
+  }
+  return names;
+}
+
+bool is_gone(const GroupMember& member) { return member.connection == "ended" || member.connection == "closed"; }
+
+std::vector<GroupNote> notes_of(const GroupDescription& told) {
   std::uint64_t deleted = 0, beyond = 0;
   for (const GroupPartition& partition : told.partitions) {
     if (partition.position < 0 || partition.end_offset < 0) continue;
     deleted += static_cast<std::uint64_t>(std::max<std::int64_t>(0, partition.start_offset - partition.position));
     beyond += partition.position > partition.end_offset ? 1 : 0;
   }
-  std::string text;
+  std::vector<GroupNote> notes;
+  if (told.muted) notes.push_back({"muted", "its problems are not reported; `sluice group unmute` ends that"});
   if (deleted != 0)
-    text += fmt::format("missed   {}, deleted before the group came to them\n", count_of(deleted, "record"));
+    notes.push_back({"missed", count_of(deleted, "record") + ", deleted before the group came to them"});
   if (beyond != 0)
-    text +=
-        fmt::format("wrong    {} beyond the end; `sluice group reset` corrects that\n", count_of(beyond, "position"));
-  return text;
+    notes.push_back({"wrong", count_of(beyond, "position") + " beyond the end; `sluice group reset` corrects that"});
+  if (!told.missing_topics.empty())
+    notes.push_back({"missing", visible(fmt::format("members wait for {}: {}",
+                                                    told.missing_topics.size() == 1 ? "a topic that does not exist"
+                                                                                    : "topics that do not exist",
+                                                    fmt::join(told.missing_topics, ", ")))});
+  if (const auto gone = static_cast<std::uint64_t>(std::ranges::count_if(told.members, is_gone)); gone != 0)
+    notes.push_back({"gone", fmt::format("the connection of {} has ended", count_of(gone, "member"))});
+  if (told.restarts > 1 && lag_of(told) != 0U)
+    notes.push_back({"restarts", fmt::format("members joined {} and left {} within 15 min;\n         if a record is "
+                                             "the cause, it is at the position or behind it",
+                                             count_of(told.joins, "time"), count_of(told.leaves, "time"))});
+  return notes;
 }
-
-}  // namespace
 
 std::optional<std::uint64_t> lag_of(const GroupPartition& partition) {
   if (partition.position < 0 || partition.end_offset < 0) return std::nullopt;
@@ -106,9 +127,10 @@ std::optional<std::uint64_t> lag_of(const GroupPartition& partition) {
 }
 
 std::optional<std::uint64_t> lag_of(const GroupDescription& told) {
+  if (told.partitions.empty()) return std::nullopt;
   std::uint64_t lag = 0;
   for (const GroupPartition& partition : told.partitions) {
-    if (partition.member && partition.position < 0 && partition.end_offset > partition.start_offset)
+    if (partition.end_offset < 0 || (partition.position < 0 && partition.end_offset > partition.start_offset))
       return std::nullopt;
     lag += lag_of(partition).value_or(0);
   }
@@ -119,13 +141,17 @@ std::string lag_text(std::optional<std::uint64_t> lag) { return lag ? count_text
 
 std::string group_table(const GroupView& view, bool colour) {
   const auto lag = lag_of(view.told);
-  std::string text =
-      fmt::format("group    {}\nstate    {}\nmembers  {}\nlag      {}\n", visible(view.name), visible(view.told.state),
-                  count_text(view.told.members.size()),
-                  lag ? count_of(*lag, "record") : "not known: nothing was committed in a partition that has records");
-  text += position_notes(view.told);
+  const char* why =
+      view.told.partitions.empty() ? "nothing was committed" : "nothing was committed in a partition that has records";
+  if (std::ranges::count(view.told.partitions, -1, &GroupPartition::end_offset) > 0)
+    why = "a partition does not tell its end";
+  std::string text = fmt::format("group    {}\nstate    {}\nmembers  {}\nlag      {}\n", visible(view.name),
+                                 visible(view.told.state), count_text(view.told.members.size()),
+                                 lag ? count_of(*lag, "record") : std::string("not known: ") + why);
+  for (const GroupNote& note : notes_of(view.told)) text += fmt::format("{:<8} {}\n", note.word, note.text);
   if (!view.told.partitions.empty()) text += "\n" + partitions_table(view, colour);
   if (!view.told.members.empty()) text += "\n" + members_table(view, colour);
+  if (!view.told.history.empty()) text += "\n" + member_history_table(view, colour);
   return text;
 }
 
@@ -136,7 +162,15 @@ std::string group_json(const GroupView& view, int indent) {
     members.push_back({{"id", member.id},
                        {"instance", member.instance.empty() ? ordered_json(nullptr) : ordered_json(member.instance)},
                        {"client", member.client},
-                       {"host", member.host}});
+                       {"host", member.host},
+                       {"connection", member.connection}});
+  ordered_json history = ordered_json::array();
+  for (const GroupEvent& event : view.told.history)
+    history.push_back({{"time_ms", event.time_ms},
+                       {"event", event.event},
+                       {"text", event.text},
+                       {"member", event.member},
+                       {"host", event.host}});
   for (std::size_t nth = 0; nth < view.told.partitions.size(); ++nth) {
     const GroupPartition& partition = view.told.partitions[nth];
     const auto lag = lag_of(partition);
@@ -161,7 +195,13 @@ std::string group_json(const GroupView& view, int indent) {
                             {"state", view.told.state},
                             {"lag", total ? ordered_json(*total) : ordered_json(nullptr)},
                             {"members", std::move(members)},
-                            {"partitions", std::move(partitions)}};
+                            {"partitions", std::move(partitions)},
+                            {"muted", view.told.muted},
+                            {"missing_topics", view.told.missing_topics},
+                            {"joins", view.told.joins},
+                            {"leaves", view.told.leaves},
+                            {"restarts", view.told.restarts},
+                            {"history", std::move(history)}};
   return all.dump(indent, ' ', false, ordered_json::error_handler_t::replace) + "\n";
 }
 

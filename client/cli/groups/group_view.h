@@ -24,10 +24,21 @@ struct GroupView {
 
 /// The records behind a position; none if the group has no position, or the end is unknown.
 std::optional<std::uint64_t> lag_of(const GroupPartition& partition);
-/// The sum of all partitions; none if a member reads records of a partition in which nothing was committed.
+/// The sum of all partitions; none if the lag of one is unknown, or if the group has no partition.
 std::optional<std::uint64_t> lag_of(const GroupDescription& told);
 /// `12,345`, or `?`
 std::string lag_text(std::optional<std::uint64_t> lag);
+
+/// A short name for each member, with the end of its id if others have the same name.
+std::vector<std::string> member_names(const std::vector<GroupMember>& members);
+/// Whether the member only keeps its place, without a connection.
+bool is_gone(const GroupMember& member);
+
+/// A fact that the lag does not show.
+struct GroupNote {
+  std::string word, text;
+};
+std::vector<GroupNote> notes_of(const GroupDescription& told);
 
 std::string group_table(const GroupView& view, bool colour);
 /// `indent` as for nlohmann's dump(): -1 is one line.

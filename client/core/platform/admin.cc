@@ -371,7 +371,15 @@ Pending<GroupDescription> Admin::describe_group(std::string name, Timeout timeou
         GroupDescription group;
         group.state = reply.state();
         for (const auto& told : reply.members())
-          group.members.push_back({told.id(), told.instance(), told.client(), told.host()});
+          group.members.push_back({told.id(), told.instance(), told.client(), told.host(),
+                                   told.connection().empty() ? "unknown" : told.connection()});
+        group.muted = reply.muted();
+        for (const std::string& topic : reply.missing_topics()) group.missing_topics.push_back(topic);
+        for (const auto& told : reply.history())
+          group.history.push_back({told.time_ms(), told.event(), told.text(), told.member(), told.host()});
+        group.joins = reply.joins();
+        group.leaves = reply.leaves();
+        group.restarts = reply.restarts();
         for (const auto& told : reply.partitions()) {
           GroupPartition& entry = group.partitions.emplace_back();
           entry.partition = {told.topic(), told.partition()};
@@ -406,6 +414,42 @@ Pending<void> Admin::set_group_positions(std::string name, std::vector<GroupPosi
                                                 return {};
                                               },
                                               native::kFeatureGroups, {name});
+}
+
+Pending<void> Admin::move_group_positions(std::string name, std::vector<GroupPosition> positions,
+                                          Timeout timeout) const {
+  if (!impl_) return kNoAdmin;
+  auto question = std::make_shared<pb::ChangeGroup>();
+  question->set_name(name);
+  for (const GroupPosition& position : positions) {
+    auto* into = question->add_positions();
+    into->set_topic(position.partition.topic);
+    into->set_partition(position.partition.partition);
+    into->set_offset(position.offset);
+  }
+  return impl_->ask<void, pb::Done>(FrameKind::change_group, question, false, timeout,
+                                    [](const pb::Done&) { return Result<void>(); }, native::kFeatureGroupChanges,
+                                    {name});
+}
+
+Pending<void> Admin::remove_group_member(std::string name, std::string member, Timeout timeout) const {
+  if (!impl_) return kNoAdmin;
+  auto question = std::make_shared<pb::ChangeGroup>();
+  question->set_name(name);
+  question->set_remove_member(std::move(member));
+  return impl_->ask<void, pb::Done>(FrameKind::change_group, question, false, timeout,
+                                    [](const pb::Done&) { return Result<void>(); }, native::kFeatureGroupChanges,
+                                    {name});
+}
+
+Pending<void> Admin::set_group_muted(std::string name, bool muted, Timeout timeout) const {
+  if (!impl_) return kNoAdmin;
+  auto question = std::make_shared<pb::ChangeGroup>();
+  question->set_name(name);
+  question->set_muted(muted);
+  return impl_->ask<void, pb::Done>(FrameKind::change_group, question, true, timeout,
+                                    [](const pb::Done&) { return Result<void>(); }, native::kFeatureGroupChanges,
+                                    {name});
 }
 
 Pending<void> Admin::delete_group(std::string name, Timeout timeout) const {

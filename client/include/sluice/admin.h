@@ -120,6 +120,17 @@ struct GroupMember {
   std::string id = {};
   std::string instance = {};  ///< empty = it has none
   std::string client = {}, host = {};
+  /// `open`, `silent` (its heartbeats are overdue), `ended`, `closed` (an instance that keeps its place) or `unknown`.
+  std::string connection = "unknown";
+};
+/// A member has joined or left a consumer group.
+struct GroupEvent {
+  std::int64_t time_ms = 0;  ///< ms since 1970
+  /// `joined`, `left`, `closed`, `disconnected`, `timed_out`, `too_slow`, `replaced`, `removed` or `moved`.
+  std::string event = {};
+  std::string text = {};    ///< the same for people
+  std::string member = {};  ///< its instance, or else its client's name
+  std::string host = {};
 };
 /// A partition that a consumer group reads, or has read.
 struct GroupPartition {
@@ -139,7 +150,12 @@ struct GroupPartition {
 struct GroupDescription {
   std::string state = {};
   std::vector<GroupMember> members = {};
-  std::vector<GroupPartition> partitions = {};  ///< by topic and number
+  std::vector<GroupPartition> partitions = {};   ///< by topic and number
+  bool muted = false;                            ///< the broker reports no problems of this group
+  std::vector<std::string> missing_topics = {};  ///< members name them, but they don't exist
+  std::vector<GroupEvent> history = {};          ///< the newest first; it begins anew with each coordinator
+  /// These count the last 15 minutes. A restart is a join that follows the end of another member.
+  std::uint32_t joins = 0, leaves = 0, restarts = 0;
 };
 /// A position to set.
 struct GroupPosition {
@@ -235,6 +251,15 @@ class Admin {
   /// Sets positions of a consumer group without members, which is created if need be.
   /// Errors: group_not_empty, unknown_topic (the other positions are set).
   Pending<void> set_group_positions(std::string name, std::vector<GroupPosition> positions, Timeout timeout = {}) const;
+  /// Sets positions of a consumer group that may have members. A member that reads one of the partitions loses all its
+  /// partitions, and joins again. So the group repeats the records that this member has not committed in the others.
+  /// Errors: unknown_topic (nothing is changed).
+  Pending<void> move_group_positions(std::string name, std::vector<GroupPosition> positions,
+                                     Timeout timeout = {}) const;
+  /// Removes the member with this id or instance. If it still runs, it joins again. Errors: unknown_group, not_found.
+  Pending<void> remove_group_member(std::string name, std::string member, Timeout timeout = {}) const;
+  /// Mutes a consumer group, or ends that. The broker reports no problems of a muted group. Errors: unknown_group.
+  Pending<void> set_group_muted(std::string name, bool muted, Timeout timeout = {}) const;
   /// Deletes a consumer group with its positions. Errors: unknown_group, group_not_empty.
   Pending<void> delete_group(std::string name, Timeout timeout = {}) const;
   /// Deletes the positions that a consumer group has in some topics, which no member reads. The group may have members.
