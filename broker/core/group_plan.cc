@@ -8,9 +8,9 @@ namespace {
 
 class GroupPlan {
  public:
-  using enum GroupChange::What;
+  using enum RaftGroupChange::What;
 
-  GroupPlan(const std::map<NodeId, NodeInfo>& rows, const GroupFacts& facts) : rows_(rows), facts_(facts) {
+  GroupPlan(const std::map<NodeId, NodeInfo>& rows, const RaftGroupFacts& facts) : rows_(rows), facts_(facts) {
     for (const auto& [id, row] : rows) {
       members_ += row.state == NodeState::member ? 1 : 0;
       somebody_leaves_ |= row.state == NodeState::leaving;
@@ -24,18 +24,18 @@ class GroupPlan {
     }
   }
 
-  std::optional<GroupChange> next() const {
+  std::optional<RaftGroupChange> next() const {
     if (!may_lead(*find(facts_.leader)))
-      if (const auto successor = choose_successor()) return GroupChange{hand_over, *successor};
+      if (const auto successor = choose_successor()) return RaftGroupChange{hand_over, *successor};
     if (find(facts_.leader)->stopping) return std::nullopt;
     if (const auto change = next_removal()) return change;
     if (const auto change = next_voter()) return change;
     for (const NodeId node : facts_.reachable)
-      if (rows_.contains(node) && !leaves(node) && find(node) == nullptr) return GroupChange{add, node};
+      if (rows_.contains(node) && !leaves(node) && find(node) == nullptr) return RaftGroupChange{add, node};
     const PlannedServer& preferred = *find(preferred_leader(facts_.group, voters_));
     if (preferred.id != facts_.leader && preferred.in_sync && preferred.settled && may_lead(preferred) &&
         voters_.size() == kMostVoters && !facts_.keeps_leader)
-      return GroupChange{hand_over, preferred.id};
+      return RaftGroupChange{hand_over, preferred.id};
     return std::nullopt;
   }
 
@@ -76,29 +76,29 @@ class GroupPlan {
   ///
   /// A node stays a standby while it votes in another group. Without the controller's entries it may never learn that it
   /// leaves, and would go on leading. And the last entries of a group that it has left would keep its journal full.
-  std::optional<GroupChange> next_removal() const {
+  std::optional<RaftGroupChange> next_removal() const {
     for (const PlannedServer& server : facts_.servers) {
       if (!leaves(server.id) || server.id == facts_.leader) continue;
       if (server.voter && (!server.in_sync || staying_voters_ >= wanted_voters()))
-        return GroupChange{demote, server.id};
-      if (!server.voter && std::ranges::count(facts_.voting, server.id) == 0) return GroupChange{remove, server.id};
+        return RaftGroupChange{demote, server.id};
+      if (!server.voter && std::ranges::count(facts_.voting, server.id) == 0) return RaftGroupChange{remove, server.id};
     }
     return std::nullopt;
   }
 
   /// Two voters need both. So a single voter waits until two standbys are in sync, unless it leaves.
-  std::optional<GroupChange> next_voter() const {
+  std::optional<RaftGroupChange> next_voter() const {
     const std::size_t needed = voters_.size() == 1 && staying_voters_ == 1 ? 2 : 1;
     if (staying_voters_ < wanted_voters() && candidates_.size() >= needed)
-      return GroupChange{promote, candidates_.front()};
+      return RaftGroupChange{promote, candidates_.front()};
     if (voters_.size() == 2 && staying_voters_ == 2 && wanted_voters() == 1 && !somebody_leaves_ &&
         std::ranges::all_of(facts_.servers, [this](const auto& server) { return rows_.contains(server.id); }))
-      return GroupChange{demote, voters_[voters_[0] == facts_.leader ? 1 : 0]};
+      return RaftGroupChange{demote, voters_[voters_[0] == facts_.leader ? 1 : 0]};
     return std::nullopt;
   }
 
   const std::map<NodeId, NodeInfo>& rows_;
-  const GroupFacts& facts_;
+  const RaftGroupFacts& facts_;
   std::vector<NodeId> voters_, candidates_;
   std::size_t members_ = 0, staying_voters_ = 0;
   bool somebody_leaves_ = false;
@@ -106,7 +106,7 @@ class GroupPlan {
 
 }  // namespace
 
-std::optional<GroupChange> plan_group(const std::map<NodeId, NodeInfo>& rows, const GroupFacts& facts) {
+std::optional<RaftGroupChange> plan_group(const std::map<NodeId, NodeInfo>& rows, const RaftGroupFacts& facts) {
   return GroupPlan(rows, facts).next();
 }
 

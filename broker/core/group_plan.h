@@ -26,7 +26,7 @@ struct PlannedServer {
   bool wrong_clock = false;
 };
 
-struct GroupFacts {
+struct RaftGroupFacts {
   RaftGroupId group;
   NodeId leader;
   std::vector<PlannedServer> servers;  ///< by id
@@ -35,13 +35,13 @@ struct GroupFacts {
   bool keeps_leader = false;           ///< only a drain, a stop or a removal moves the leader
 };
 
-struct GroupChange {
+struct RaftGroupChange {
   enum class What : std::uint8_t { add, promote, demote, remove, hand_over };
   What what = What::add;
   NodeId node;
-  friend bool operator==(const GroupChange&, const GroupChange&) = default;
+  friend bool operator==(const RaftGroupChange&, const RaftGroupChange&) = default;
 };
 
-std::optional<GroupChange> plan_group(const std::map<NodeId, NodeInfo>& rows, const GroupFacts& facts);
+std::optional<RaftGroupChange> plan_group(const std::map<NodeId, NodeInfo>& rows, const RaftGroupFacts& facts);
 
 }  // namespace sluice::broker

@@ -35,14 +35,14 @@ void Steering::step() {
   }
 }
 
-GroupFacts Steering::facts_of(const Replica& replica) {
+RaftGroupFacts Steering::facts_of(const Replica& replica) {
   const SteadyTime now = context_.clock.steady();
   Steered& steered = groups_[replica.group()];
   if (std::exchange(steered.term, replica.log().term()) != replica.log().term()) steered.in_sync_since.clear();
   if (std::exchange(steered.memory_appends, replica.memory_appends()) != replica.memory_appends())
     steered.keeps_leader_until = now + kMemoryKeepsLeaderFor;
 
-  GroupFacts facts{replica.group(), context_.options.node, {}};
+  RaftGroupFacts facts{replica.group(), context_.options.node, {}};
   facts.keeps_leader = now < std::max(steered.keeps_leader_until, next_hand_back_);
   const GroupReplicas replicas = replica.log().replicas(kInSyncFor);
   const std::vector<NodeId> lately = replica.log().replicas(kSettledDespite).in_sync;
@@ -68,8 +68,8 @@ GroupFacts Steering::facts_of(const Replica& replica) {
   return facts;
 }
 
-void Steering::make(Replica& replica, GroupChange change) {
-  using enum GroupChange::What;
+void Steering::make(Replica& replica, RaftGroupChange change) {
+  using enum RaftGroupChange::What;
   const std::uint32_t group = replica.group().value;
   if (change.what == hand_over) {
     next_hand_back_ = context_.clock.steady() + kHandBackEvery;
@@ -98,11 +98,11 @@ Result<void> Steering::hand_back(RaftGroupId group) {
   const GroupReplicas replicas = replica->log().replicas(kSettledDespite);
   const NodeId preferred = preferred_leader(group, replicas.voters);
   if (preferred == context_.options.node) return {};
-  GroupFacts facts = facts_of(*replica);
+  RaftGroupFacts facts = facts_of(*replica);
   facts.keeps_leader = false;
   for (PlannedServer& server : facts.servers)
     server.settled = server.in_sync = std::ranges::binary_search(replicas.in_sync, server.id);
-  const GroupChange wanted{GroupChange::What::hand_over, preferred};
+  const RaftGroupChange wanted{RaftGroupChange::What::hand_over, preferred};
   if (plan_group(context_.view.node_rows(), facts) != wanted)
     return fail(Errc::not_ready, fmt::format("node {} is down, behind, drained, or has a fault", preferred.value));
   make(*replica, wanted);

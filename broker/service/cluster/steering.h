@@ -33,8 +33,8 @@ class Steering {
     std::uint64_t memory_appends = 0;
     SteadyTime keeps_leader_until{0};
   };
-  GroupFacts facts_of(const Replica& replica);
-  void make(Replica& replica, GroupChange change);
+  RaftGroupFacts facts_of(const Replica& replica);
+  void make(Replica& replica, RaftGroupChange change);
   void continue_stop(std::set<RaftGroupId> led, SteadyTime until, UniqueFunction<void()> done);
 
   ServiceContext& context_;

@@ -27,7 +27,7 @@ class GroupPlanning : public ::testing::Test {
   PlannedServer& server(int node) { return *std::ranges::find(facts_.servers, NodeId(node), &PlannedServer::id); }
   /// Makes all changes, and lists them. A new standby is in sync at once.
   std::string steps() {
-    using enum GroupChange::What;
+    using enum RaftGroupChange::What;
     std::string made;
     for (auto change = plan_group(rows_, facts_); change && made.size() < 100; change = plan_group(rows_, facts_)) {
       const NodeId node = change->node;
@@ -42,7 +42,7 @@ class GroupPlanning : public ::testing::Test {
   }
 
   std::map<NodeId, NodeInfo> rows_;
-  GroupFacts facts_{RaftGroupId(1), NodeId(1), {{NodeId(1), true, true}}};
+  RaftGroupFacts facts_{RaftGroupId(1), NodeId(1), {{NodeId(1), true, true}}};
 };
 
 TEST_F(GroupPlanning, ASecondNodeGetsNoVoteBeforeThereIsAThird) {
