@@ -231,6 +231,7 @@ void GroupCoordinator::note(std::string_view group, MemberEvent event) {
   if (const auto at = groups_.find(group); at != groups_.end() && event.change == MemberChange::joined)
     disconnected =
         at->second.classic ? at->second.classic->disconnected_count() : at->second.consumer->disconnected_count();
+  if (event.change == MemberChange::joined) expelled_.erase(std::string(group));
   history_.add(group, std::move(event), disconnected);
 }
 

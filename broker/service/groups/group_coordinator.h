@@ -11,6 +11,7 @@
 
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -59,7 +60,7 @@ class GroupCoordinator final : private GroupHost {
                          const ConnectionWatch& connection = {});
   std::vector<Result<void>> leave(const std::string& group, const std::vector<MemberName>& members);
   void beat(const std::string& group, ConsumerBeat request, UniqueFunction<void(ConsumerBeatReply)> done);
-  void commit(const CommitRequest& request, UniqueFunction<void(CommitReply)> done);
+  void commit(const CommitRequest& request, UniqueFunction<void(CommitReply)> done, std::string_view client_id = {});
   OffsetsReply offsets(const OffsetsRequest& request);
   std::vector<ListedGroup> list() const;
   GroupLags lags(const LogRanges& ranges);
@@ -107,6 +108,11 @@ class GroupCoordinator final : private GroupHost {
     std::uint64_t topic_mark = 0;
     SteadyTime until{0};
   };
+  /// The clients of classic members that a move has removed, until a member joins.
+  struct Expelled {
+    std::set<std::string, std::less<>> client_ids;
+    SteadyTime until{0};
+  };
   using Groups = std::map<std::string, Group, std::less<>>;
 
   // GroupHost
@@ -135,6 +141,8 @@ class GroupCoordinator final : private GroupHost {
   void move_positions(const GroupChange& change, UniqueFunction<void(Result<void>)> done);
   void remove_member(const GroupChange& change, UniqueFunction<void(Result<void>)> done);
   void mute(const std::string& group, bool muted, UniqueFunction<void(Result<void>)> done);
+  void remember_expelled(const std::string& id, const Group& group, const std::vector<std::string>& members);
+  bool is_expelled(std::string_view group, std::string_view client_id) const;
   void remember_skips(const GroupChange& change);
   /// Whether this commit would take back a skip. Any later position, and any commit of a tool, ends that protection.
   bool undoes_skip(const CommitRequest& request, const CommitPart& part);
@@ -166,7 +174,8 @@ class GroupCoordinator final : private GroupHost {
   RowWriter writer_;
   Groups groups_;
   MemberHistory history_;
-  std::map<std::string, Skip> skips_;  ///< by the keys of their positions
+  std::map<std::string, Expelled, std::less<>> expelled_;  ///< by group
+  std::map<std::string, Skip> skips_;                      ///< by the keys of their positions
   DeadlineQueue<Deadline> deadlines_;
   std::string expired_to_;  ///< the key that expire_some() looked at last
   bool stopped_ = false;

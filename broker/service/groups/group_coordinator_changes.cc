@@ -17,8 +17,8 @@ namespace sluice::broker {
 namespace {
 
 /// Kafka's clients give an application this time for its records, by default.
-constexpr Nanos kSkipProtectedFor = std::chrono::minutes(5);
-constexpr std::size_t kMostSkips = 2'000;
+constexpr Nanos kMoveProtectedFor = std::chrono::minutes(5);
+constexpr std::size_t kMostProtected = 2'000;
 
 }  // namespace
 
@@ -56,6 +56,7 @@ void GroupCoordinator::move_positions(const GroupChange& change, UniqueFunction<
         there->classic ? there->classic->readers_of(partitions) : there->consumer->readers_of(partitions);
     log_info("group {:?}: an operator moves {} positions, so {} members have to join again", change.group,
              partitions.size(), readers.size());
+    remember_expelled(change.group, *there, readers);
     if (!readers.empty()) there->expel(readers, MemberChange::moved, [](const Result<void>&) {});
   }
   write_positions(request, [done = std::move(done)](const CommitReply& reply) mutable {
@@ -65,13 +66,32 @@ void GroupCoordinator::move_positions(const GroupChange& change, UniqueFunction<
   touch(change.group);
 }
 
+/// aiokafka forgets its membership, and then commits once more. An empty group would take that for a tool's commit.
+void GroupCoordinator::remember_expelled(const std::string& id, const Group& group,
+                                         const std::vector<std::string>& members) {
+  for (const GroupDescription::Member& member : group.describe().members) {
+    const bool is_classic = group.classic || !group.consumer->assigns_to(member.name.member);
+    if (!is_classic || is_gone(member.contact) || !std::ranges::binary_search(members, member.name.member) ||
+        expelled_.size() >= kMostProtected)
+      continue;
+    Expelled& expelled = expelled_[id];
+    expelled.client_ids.insert(member.client_id.substr(0, Caller::kMostClientIdBytes));
+    expelled.until = now() + kMoveProtectedFor;
+  }
+}
+
+bool GroupCoordinator::is_expelled(std::string_view group, std::string_view client_id) const {
+  const auto at = expelled_.find(group);
+  return at != expelled_.end() && now() < at->second.until && at->second.client_ids.contains(client_id);
+}
+
 /// Some clients join again in the background. Their application can then commit an old record under the new membership.
 void GroupCoordinator::remember_skips(const GroupChange& change) {
   for (const CommitPart& part : change.positions) {
     const auto old = committed(change.group, part.topic, part.partition);
-    if ((old && old->offset > part.offset) || skips_.size() >= kMostSkips) continue;
+    if ((old && old->offset > part.offset) || skips_.size() >= kMostProtected) continue;
     skips_[offset_key(change.group, part.topic, part.partition)] = {
-        part.offset, topic_mark(*topic_with(part.topic, part.partition)), now() + kSkipProtectedFor};
+        part.offset, topic_mark(*topic_with(part.topic, part.partition)), now() + kMoveProtectedFor};
   }
 }
 

@@ -141,7 +141,10 @@ Result<std::optional<CoordinatorRow>> GroupCoordinator::row_of(const CommitReque
                         offset_headers(next)};
 }
 
-void GroupCoordinator::commit(const CommitRequest& request, UniqueFunction<void(CommitReply)> done) {
+void GroupCoordinator::commit(const CommitRequest& request, UniqueFunction<void(CommitReply)> done,
+                              std::string_view client_id) {
+  if (request.generation < 0 && is_expelled(request.group, client_id))
+    return done({Error{Errc::unknown_member, "an operator has moved the group's position: join again"}, {}});
   if (auto refusal = may_commit(request)) return done({std::move(refusal), {}});
   write_positions(request, std::move(done));
 }
@@ -233,6 +236,7 @@ bool GroupCoordinator::expire_some() {
   });
   if (done) {
     expired_to_.clear();
+    std::erase_if(expelled_, [this](const auto& one) { return one.second.until <= shard_.time.now(); });
     std::erase_if(skips_, [this](const auto& skip) { return skip.second.until <= shard_.time.now(); });
     for (auto at = groups_.begin(); at != groups_.end();) {
       const auto next = std::next(at);

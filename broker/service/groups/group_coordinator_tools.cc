@@ -200,6 +200,7 @@ void GroupCoordinator::remove(const std::string& group, UniqueFunction<void(Resu
   if (rows.empty()) return done(fail(no_group(group)));
   if (records_->find(mute_key(group))) rows.push_back({mute_key(group), std::nullopt});
   for (const CoordinatorRow& row : rows) skips_.erase(row.key);
+  expelled_.erase(group);
   history_.forget(group);
   if (there != nullptr) forget(groups_.find(group));
   writer_.write(RowWriter::Kind::positions, std::move(rows),

@@ -291,12 +291,13 @@ void GroupService::beat(const CallerPtr&, std::string group, ConsumerBeat reques
       std::move(done));
 }
 
-void GroupService::commit(const CallerPtr&, CommitRequest request, UniqueFunction<void(CommitReply)> done) {
+void GroupService::commit(const CallerPtr& caller, CommitRequest request, UniqueFunction<void(CommitReply)> done) {
   const std::string group = request.group;
   ask<CommitReply>(
       group,
-      [request = std::move(request)](GroupCoordinator& there, UniqueFunction<void(CommitReply)> answer) mutable {
-        there.commit(request, std::move(answer));
+      [caller, request = std::move(request)](GroupCoordinator& there,
+                                             UniqueFunction<void(CommitReply)> answer) mutable {
+        there.commit(request, std::move(answer), caller->client_id);
       },
       std::move(done));
 }

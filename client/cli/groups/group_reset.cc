@@ -158,7 +158,7 @@ int Resetting::find_moves(const Admin& admin, const std::string& topic, const st
 }
 
 bool Resetting::may_interrupt() const {
-  return names_partitions_ || (!told_.members.empty() && std::ranges::all_of(told_.members, is_gone));
+  return names_partitions_ || (!told_.members.empty() && std::ranges::all_of(told_.members, is_absent));
 }
 
 void Resetting::note_members() const {

@@ -92,7 +92,7 @@ std::vector<std::string> member_names(const std::vector<GroupMember>& members) {
   return names;
 }
 
-bool is_gone(const GroupMember& member) { return member.connection == "ended" || member.connection == "closed"; }
+bool is_absent(const GroupMember& member) { return member.connection == "ended" || member.connection == "closed"; }
 
 std::vector<GroupNote> notes_of(const GroupDescription& told) {
   std::uint64_t deleted = 0, beyond = 0;
@@ -112,7 +112,7 @@ std::vector<GroupNote> notes_of(const GroupDescription& told) {
                                                     told.missing_topics.size() == 1 ? "a topic that does not exist"
                                                                                     : "topics that do not exist",
                                                     fmt::join(told.missing_topics, ", ")))});
-  if (const auto gone = static_cast<std::uint64_t>(std::ranges::count_if(told.members, is_gone)); gone != 0)
+  if (const auto gone = static_cast<std::uint64_t>(std::ranges::count_if(told.members, is_absent)); gone != 0)
     notes.push_back({"gone", fmt::format("the connection of {} has ended", count_of(gone, "member"))});
   if (told.restarts > 1 && lag_of(told) != 0U)
     notes.push_back({"restarts", fmt::format("members joined {} and left {} within 15 min;\n         if a record is "

@@ -32,7 +32,7 @@ std::string lag_text(std::optional<std::uint64_t> lag);
 /// A short name for each member, with the end of its id if others have the same name.
 std::vector<std::string> member_names(const std::vector<GroupMember>& members);
 /// Whether the member only keeps its place, without a connection.
-bool is_gone(const GroupMember& member);
+bool is_absent(const GroupMember& member);
 
 /// A fact that the lag does not show.
 struct GroupNote {
