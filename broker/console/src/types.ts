@@ -24,7 +24,7 @@ export interface Disk {
 
 export interface Problem {
   code: string;
-  severity: "error" | "warning";
+  severity: "error" | "warning" | "notice";
   text: string;
   advice: string;
   page: string;
@@ -36,6 +36,7 @@ export interface Totals {
   topics: number;
   groups: number;
   lag: number | null;
+  groups_with_unknown_lag: number;
   records_in_per_second: number;
   bytes_in_per_second: number;
   bytes_out_per_second: number;
@@ -85,7 +86,9 @@ export interface GroupSums {
   group: string;
   state: string;
   members: number;
-  lag: number;
+  lag: number | null;
+  known_lag?: number;
+  muted?: boolean;
   hidden_partitions?: number;
 }
 
@@ -116,10 +119,11 @@ export interface Client {
 
 export interface Cause {
   code: string;
+  severity: "warning" | "notice";
   text: string;
   advice: string;
-  topic: string;
-  partition: number;
+  topic: string | null;
+  partition: number | null;
   offset: number | null;
 }
 
@@ -129,6 +133,14 @@ export interface Member {
   client: string;
   host: string;
   awaited: boolean;
+  connection: "open" | "silent" | "ended" | "closed" | "unknown";
+}
+
+export interface MemberEvent {
+  time_ms: number;
+  text: string;
+  member: string;
+  host: string;
 }
 
 export interface Position {
@@ -141,12 +153,19 @@ export interface Position {
   behind_ms: number | null;
   member: string | null;
   stuck: boolean;
+  beyond_end: boolean;
 }
 
 export interface Group {
   group: string;
   state: string;
-  lag: number;
+  lag: number | null;
+  known_lag: number;
+  muted: boolean;
+  missing_topics: string[];
+  joins: number;
+  leaves: number;
+  history: MemberEvent[];
   hidden_partitions: number;
   time_ms: number;
   cause: Cause | null;

@@ -6,7 +6,13 @@ import { usePoll } from "../poll";
 import { href, parameter } from "../route";
 import type { Cause, GroupSums, List } from "../types";
 
-export const kindOf = ({ code }: Cause): "problem" | "warning" | "note" => (code === "stuck" ? "problem" : code === "behind" || code === "no_position" ? "note" : "warning");
+export const kindOf = ({ severity }: Cause): "warning" | "note" => (severity === "warning" ? "warning" : "note");
+
+/** An unknown lag never looks like 0. */
+export function lagText({ lag, known_lag, hidden_partitions }: Omit<GroupSums, "members">, format: (lag: number) => string = number): string {
+  if (lag !== null && !hidden_partitions) return format(lag);
+  return known_lag ? "at least " + number(known_lag) : hidden_partitions ? "hidden" : "unknown";
+}
 
 /** Some lag is normal while the members work, so it gets no label. */
 export const isNormal = ({ code }: Cause): boolean => code === "behind";
@@ -25,8 +31,8 @@ export function GroupsPage() {
               { name: "Group", sort: "name", cell: ({ group }) => <a href={href("group", { id: group })}>{visible(group || '""', 200)}</a> },
               { name: "State", cell: (group) => <span class="whole">{group.state}</span> },
               { name: "Members", figure: true, cell: (group) => number(group.members) },
-              { name: "Lag", sort: "lag", figure: true, cell: (group) => (group.hidden_partitions && !group.lag ? "hidden" : number(group.lag)) },
-              { name: "Why", cell: ({ cause }) => cause && !isNormal(cause) && <><Badge kind={kindOf(cause)}>{cause.code.replace("_", " ")}</Badge> <span class="quiet">{cause.code !== "no_members" && visible(cause.text, 400)}</span></> },
+              { name: "Lag", sort: "lag", figure: true, cell: (group) => lagText(group) },
+              { name: "Why", cell: ({ cause, muted }) => muted ? <span class="quiet">muted</span> : cause && !isNormal(cause) && <><Badge kind={kindOf(cause)}>{cause.code.replace("_", " ")}</Badge> <span class="quiet">{cause.code !== "no_members" && visible(cause.text, 400)}</span></> },
             ]} />
           )}
           <Pager total={groups.total} />

@@ -14,7 +14,7 @@ function Tiles({ totals }: { totals: Totals }) {
     <div class="tiles">
       <Tile label="In" link={href("topics", { sort: "rate" })} note={size(totals.bytes_in_per_second) + "/s"} unit="records/s">{decimal(totals.records_in_per_second)}</Tile>
       <Tile label="Out">{size(totals.bytes_out_per_second)}/s</Tile>
-      <Tile label="Lag" link={href("groups", { sort: "lag" })} note={totals.lag === null ? "groups are not served" : count(totals.groups, "group")} unit={totals.lag === null ? undefined : totals.lag === 1 ? "record" : "records"}>
+      <Tile label="Lag" link={href("groups", { sort: "lag" })} note={totals.lag === null ? "groups are not served" : count(totals.groups, "group") + (totals.groups_with_unknown_lag ? `, ${number(totals.groups_with_unknown_lag)} with unknown lag` : "")} unit={totals.lag === null ? undefined : totals.lag === 1 ? "record" : "records"}>
         {totals.lag === null ? "unknown" : number(totals.lag)}
       </Tile>
       <Tile label="Durable write, p99">{totals.write_p99_ms === null ? "no writes" : decimal(totals.write_p99_ms) + " ms"}</Tile>

@@ -9,6 +9,10 @@ import { Meter, Notice } from "./page";
 const ROWS_AT_FIRST = 3;
 /** A box with several problems has this title behind their number. */
 const TITLES: Record<string, string> = {
+  group_beyond_end: "groups have a position beyond the end",
+  group_crash_loop: "groups are in a crash loop",
+  group_member_gone: "groups wait for a member that is gone",
+  group_topic_missing: "groups wait for a topic that does not exist",
   group_stuck: "groups are stuck",
   group_without_members: "groups have lag and no members",
   lag_grows: "groups fall further behind",
@@ -38,7 +42,7 @@ function Box({ problems }: { problems: Problem[] }) {
   const [showsAll, setShowsAll] = useState(false);
   const comparesGroups = problems.length > 1 && first.page === "group";
   const groups = usePoll<List<GroupSums>>("groups", { sort: "lag", limit: 200 }, { when: comparesGroups }).data?.items;
-  const lagOf = ({ subject }: Problem) => groups?.find(({ group }) => group === subject)?.lag ?? 0;
+  const lagOf = ({ subject }: Problem) => groups?.find(({ group }) => group === subject)?.known_lag ?? 0;
   const largest = Math.max(...problems.map(lagOf));
   const shown = showsAll ? problems : problems.slice(0, ROWS_AT_FIRST);
   return (
