@@ -21,7 +21,7 @@ class ByKeyboard(PageTest):
         self.open("", "All is well", "1 of 1 up")
         self.idle_member("billing", "payments")
         self.send_lines("payments", "one more", flags=("--partition", "3"))
-        self.page.sees("Problem", "Partition 3 of payments has been stuck at 161", "Look at the record there", without=["All is well"])
+        self.page.sees("Warning", "Partition 3 of payments has been stuck at 161", "Look at the record there", without=["All is well"])
         self.assertEqual(self.page.clicks, 0)
 
     def test_2_why_is_this_group_behind_and_3_which_record_broke_it(self):
@@ -93,6 +93,20 @@ class ByMouse(PageTest):
         self.page.choose("Actions", "Skip one record")
         self.page.sees("Partition 3 of payments moves from 120 to 121, and skips 1 record.", without=["Partition 0 of payments"])
 
+    def test_7_remove_a_member_and_mute_its_group(self):
+        self.idle_member("billing", "payments")
+        self.open("group?id=billing", "Joins and leaves")
+        self.page.choose("Actions for billing-7f", "Remove the member")
+        self.page.sees("loses its place")
+        self.page.click("Remove")
+        self.page.sees("an operator removed it")
+        self.open("groups", "billing")
+        self.open("group?id=billing", "Joins and leaves")
+        self.page.choose("Actions", "Mute the group")
+        self.page.sees("sluice group mute billing")
+        self.page.click("Mute")
+        self.page.sees("Done", "the problems of this group")
+
     def test_7_process_a_dead_letter_again(self):
         self.send_records("orders.dead", {"value": "once more", "headers": [{"name": "kafka_dlt-original-topic", "value": "payments"},
                                                                           {"name": "kafka_dlt-original-partition", "value_base64": "AAAAAg=="}]})
@@ -153,6 +167,6 @@ class WithThreeNodes(WithBrowser, NodesTest):
         self.page.sees("May stop: no", "Node 3 is down or not in sync")
         self.assertEqual(self.page.clicks, 1)
         self.page.click("Overview")
-        self.page.sees("Problem", "2 of 3 up")
+        self.page.sees("Warning", "2 of 3 up")
         nodes[2].start()
         self.page.sees("All is well", "3 of 3 up")

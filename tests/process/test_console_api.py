@@ -18,7 +18,7 @@ def pick(item, *names):
 
 class Lists(ApiTest):
     def test_the_openapi_file_has_every_call(self):
-        routes = re.findall(r'ApiRoute\{"(\w+)", "([\w/]+)"', (ROOT / "broker/http/api/console_server.cc").read_text())
+        routes = re.findall(r'ApiRoute\{"(\w+)", "([\w/-]+)"', (ROOT / "broker/http/api/console_server.cc").read_text())
         served = self.api.get("/api/v1/openapi.json").json()
         self.assertEqual(served, OPENAPI)
         self.assertEqual({(method.upper(), path[1:]) for path, methods in served["paths"].items() for method in methods}, set(routes))

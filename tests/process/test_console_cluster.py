@@ -41,7 +41,7 @@ class ConsoleOfCluster(ConsoleSetUp, NodesTest):
         rest = apis[1].read("records", topic="t", cursor=first["cursor"])
         self.assertEqual(len({(one["partition"], one["offset"]) for one in first["items"] + rest["items"]}), 2 * PARTITIONS)
         wait_until(lambda: apis[1].read("status")["missing"] == [1], "the status names the node")
-        self.assertEqual(apis[1].read("status")["status"], "error")
+        self.assertEqual(apis[1].read("status")["status"], "warning")
         self.assertEqual([one["may_stop"] for one in apis[1].read("nodes")["items"]], [True, False, False])
         apis[2].post("group/delete", id="g")
         nodes[2].kill()

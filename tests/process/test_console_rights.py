@@ -39,11 +39,12 @@ ROWS = [
     row("topic/trim", ["delete topic", "describe topic"], name=TOPIC, to="end"), row("topic/delete", ["delete topic"], name=TOPIC),
     row("records/send", ["write topic"], topic=TOPIC, value="x"), row("records/copy", ["read topic", "write topic"], topic=TOPIC, offset=0),
     row("group/reset", ["read group", "describe group", "read topic", "describe topic"], id=GROUP, topic=TOPIC, to="start"),
+    row("group/mute", ["read group", "describe group"], id=GROUP),
     row("group/delete", ["delete group", "describe group"], id=GROUP), row("service/drain", ["serve service"], name=SERVICE, id="first"),
     row("node/drain", ["alter cluster"], node=1, end=True), row("settings/write", ["alter config"], key=KEY, value="small"),
     row("settings/write", [Need("alter", "config", FORBIDDEN), "read config"], "large", key=KEY, value="small"),
 ]
-OWN_TESTS = {"login", "changes", "settings/rollback"}
+OWN_TESTS = {"login", "changes", "settings/rollback", "group/remove-member"}
 
 
 class ConsoleRights(RightsTest):
@@ -62,6 +63,11 @@ class ConsoleRights(RightsTest):
     def test_each_call_needs_its_rights(self):
         self.assertEqual({one.name for one in ROWS} | OWN_TESTS, {path[1:] for path in OPENAPI["paths"]})
         self.check_table(ROWS, self.api)
+
+    def test_removing_a_member_needs_read_on_its_group(self):
+        self.owner.ask("GROUP_BEAT", group=GROUP, member="m", max_hold_ms=60_000, topics=[TOPIC])
+        self.users(viewer=[allow("describe", "group", GROUP)], reader=[allow("read", "group", GROUP)])
+        self.assertEqual([self.api(user).call("POST", "group/remove-member", id=GROUP, member="m")[0] for user in ("viewer", "reader", "reader")], [403, 200, 404])
 
     def test_no_call_answers_without_a_login_and_none_offers_basic(self):
         for path, (method,) in OPENAPI["paths"].items():

@@ -34,7 +34,7 @@ class Outputs(ConsoleSetUp):
     def await_everywhere(self, node, expected, api=None):
         """Waits until all outputs agree on these (code, severity, subject). Returns the texts by their codes."""
         def words(problems):
-            return [(one["code"], timeless(one["text"]), one["advice"]) for one in problems if one["code"] not in OF_THE_MACHINE]
+            return [(one["code"], one["severity"], timeless(one["text"]), one["advice"]) for one in problems if one["code"] not in OF_THE_MACHINE]
 
         def agree():
             told = self.told(node)
@@ -78,7 +78,7 @@ class OneNode(Outputs, CliTest):
         self.assertNotIn("User:ben", test_metrics.get(self.node.metrics_address)[1])
         self.assertEqual(self.report(self.node).status, WARNINGS)
         end()
-        self.await_everywhere(self.node, [("group_without_members", "warning", "billing"), denied], api)
+        self.await_everywhere(self.node, [("group_without_members", "notice", "billing"), denied], api)
 
     def test_a_notice_does_not_change_the_exit_status(self):
         before = self.report(self.node).status

@@ -55,6 +55,26 @@ TEST(LagCause, TheMostSpecificCauseWins) {
   EXPECT_EQ(cause_code(group), "no_members");
 }
 
+TEST(LagCause, ASmallLagOfMembersThatWorkHasNone) {
+  GroupFigures group = billing();
+  group.positions[0].position = group.positions[0].end - 2;
+  EXPECT_EQ(cause_code(group), "none");
+  for (const Contact contact : {Contact::ended, Contact::closed, Contact::silent}) {
+    group.members[0].contact = contact;
+    EXPECT_EQ(cause_code(group), "member_gone");
+  }
+}
+
+TEST(LagCause, RestartsAreALoopOnlyWhileTheSameRecordWaits) {
+  GroupFigures group = billing();
+  group.facts.turnover.restarts_ms = {kSampleNowMs + 10, kSampleNowMs + 20};
+  EXPECT_EQ(cause_code(group), "crash_loop");
+  group.positions[0].next_ms += 15;
+  EXPECT_EQ(cause_code(group), "behind") << "the record came after the first restart";
+  std::swap(group.positions[0].next_ms, group.positions[0].since_ms);
+  EXPECT_EQ(cause_code(group), "behind") << "the position has moved";
+}
+
 TEST(LagCause, AnEmptyTopicHasNoLag) {
   GroupFigures group = billing();
   group.positions[0].start = group.positions[0].end;

@@ -462,6 +462,18 @@ void add_groups(Samples& out) {
     member.set_instance("pod-1");
     member.set_client("shop");
     member.set_host("/127.0.0.1");
+    member.set_connection("open");
+    m.set_muted(true);
+    m.add_missing_topics("orders.plcaed");
+    m.set_joins(3);
+    m.set_leaves(2);
+    m.set_restarts(1);
+    auto& event = *m.add_history();
+    event.set_time_ms(kNoon);
+    event.set_event("left");
+    event.set_text("left on request");
+    event.set_member("pod-1");
+    event.set_host("127.0.0.1");
     auto& part = *m.add_partitions();
     part.set_topic("orders.created");
     part.set_partition(7);
@@ -473,6 +485,15 @@ void add_groups(Samples& out) {
     part.set_end_offset(99);
   });
   out.add<pb::DeleteGroup>(FrameKind::delete_group, 25, [](pb::DeleteGroup& m) { m.set_name("billing"); });
+  out.add<pb::ChangeGroup>(FrameKind::change_group, 25, [](pb::ChangeGroup& m) {
+    m.set_name("billing");
+    auto& part = *m.add_positions();
+    part.set_topic("orders.created");
+    part.set_partition(7);
+    part.set_offset(43);
+    m.set_remove_member("pod-1");
+    m.set_muted(false);
+  });
 }
 
 void add_topics(Samples& out) {
