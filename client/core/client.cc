@@ -40,6 +40,7 @@ void finish_records(Core& core, const std::vector<std::shared_ptr<Subscriber::Im
                     std::chrono::milliseconds timeout) {
   std::vector<Pending<void>> working;
   for (const auto& subscriber : subscribers) {
+    if (subscriber->is_member()) subscriber->halt_handlers();
     if (!subscriber->works_apart()) continue;
     subscriber->poller().halt();
     subscriber->poller().excuse_this_thread();
