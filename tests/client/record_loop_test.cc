@@ -74,7 +74,8 @@ TEST_F(RecordLoopTest, APartitionMovesBehindThePresentRecord) {
 
 TEST_F(RecordLoopTest, ABacklogThatHasAllCreditDoesNotHoldUpOtherPartitions) {
   for (int from = 0; from < 2'000; from += 100) publish(from, from + 100, 0);
-  const Subscriber member = join(client_, {.credit_records = 1'000, .max_deliver_bytes = 1});
+  const Subscriber member = join(client_, {.credit_bytes = 10'000, .max_deliver_bytes = 1});
+  ASSERT_TRUE(soon([&](const auto&) { return member.statistics().bytes >= 10'000; }));
   auto backlog = member.records(30s);
   ASSERT_EQ(backlog.begin()->partition, 0);
   publish(0, 1, 1);
