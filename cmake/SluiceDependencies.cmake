@@ -37,6 +37,7 @@ if(SLUICE_BROKER)
   pkg_check_modules(YAML REQUIRED IMPORTED_TARGET yaml-0.1)
   pkg_check_modules(RE2 REQUIRED IMPORTED_TARGET re2)
   pkg_check_modules(LDNS REQUIRED IMPORTED_TARGET ldns)
+  pkg_check_modules(NGHTTP2 REQUIRED IMPORTED_TARGET libnghttp2)
   find_library(CJOSE_LIBRARY cjose REQUIRED)  # its .pc file requires jansson's, which Debian's package does not bring
   find_library(HTTP_PARSER_LIBRARY http_parser REQUIRED)
   pkg_check_modules(PROMETHEUS REQUIRED IMPORTED_TARGET prometheus-cpp-core)

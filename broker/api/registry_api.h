@@ -17,18 +17,23 @@ namespace sluice::broker {
 /// errors, all changes have those of TableApi::write_rows(), and busy.
 using InstanceDone = UniqueFunction<void(Result<std::string>)>;
 
+/// The key may also be that of a node. Its row is made when it is needed. Its removal removes its instances, too.
 struct InstanceChange {
   enum class What : std::uint8_t {
     drain,
     undrain,
-    up,      ///< ends `starting`, and the instance's own drain; only its connection can say this
-    leave,   ///< the instance removes itself
-    remove,  ///< somebody else removes it
+    up,         ///< ends `starting`, and the instance's own drain; only its connection can say this
+    leave,      ///< the instance removes itself
+    remove,     ///< somebody else removes it
+    add_parts,  ///< adds or replaces the checks of `parts`. With an endpoint, a node also takes its addresses and meta
+    remove_check,
   };
   std::string key;
   What what = What::drain;
   std::string reason = {};
   std::uint64_t token = 0;  ///< for a Registrar: as in HeldInstance
+  InstancePtr parts = {};
+  std::string check = {};  ///< the id for remove_check
 };
 
 /// A heartbeat of a TTL check.
@@ -83,6 +88,8 @@ class RegistryApi {
   virtual void change_instance(const CallerPtr& caller, InstanceChange change, InstanceDone done) = 0;
   /// It writes nothing unless the status changes. Errors: not_found, invalid_argument (the check has no TTL).
   virtual void report_check(const CallerPtr& caller, CheckReport report, InstanceDone done) = 0;
+  /// Stores an event (broker/core/registry/events.h). For the rights, its name counts as that of a service.
+  virtual void fire_event(const CallerPtr& caller, const std::string& name, std::string json, InstanceDone done) = 0;
   virtual std::unique_ptr<Registrar> connect_registrar(const CallerPtr& caller,
                                                        UniqueFunction<void(const InstanceNews&)> news) = 0;
 
@@ -94,7 +101,7 @@ struct ProbeResult {
   std::optional<CheckStatus> status;  ///< suspect: no response came in time; nullopt: the node could not run the probe
   std::string output = {};
 };
-/// Runs the HTTP and TCP checks. Thread safety: the platform's thread.
+/// Runs the HTTP, TCP and gRPC checks. Thread safety: the platform's thread.
 class Prober {
  public:
   /// `done` is not called inside this call, nor after the Prober's end.

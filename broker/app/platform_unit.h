@@ -28,7 +28,8 @@ class PlatformUnit {
         services_(std::move(options), id, shards, clock, random),
         resolver_(std::move(resolver)),
         http_(services_.gate(), services_.views(), clock, random, std::move(names), settings, discovery),
-        dns_(services_.views().registry(nullptr), discovery.datacenter, *resolver_, clock, random),
+        dns_(services_.views().registry(nullptr), services_.context().view, discovery.datacenter, *resolver_, clock,
+             random),
         checks_(clock, std::move(dial), most_probes) {
     services_.registry().configure(discovery, *resolver_);
   }

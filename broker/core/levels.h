@@ -21,6 +21,8 @@ inline constexpr std::uint32_t kLevelOfMutedGroups = 2;
 inline constexpr std::uint32_t kLevelOfLiveSettings = 2;
 /// From this level on, topics may have schemas.
 inline constexpr std::uint32_t kLevelOfSchemas = 2;
+/// From this level on, `_discovery` may have the rows that Instance::needs_catalog() names, and large instances.
+inline constexpr std::uint32_t kLevelOfCatalog = 2;
 
 /// Whether a program of level `own` can be a member. A cluster's level of 0 is not known yet. Errors: unsupported.
 Result<void> check_level(std::uint32_t cluster, std::uint32_t own);

@@ -8,7 +8,15 @@
 
 namespace sluice::broker {
 
-std::string service_of_subject(std::string_view subject) { return lower_cased(subject.substr(0, subject.find('.'))); }
+bool belongs_to_service(std::string_view subject, std::string_view service) {
+  return lower_cased(subject.substr(0, subject.find('.', service.size()))) == service;
+}
+
+std::string service_of_subject(std::string_view subject, const std::function<bool(const std::string&)>& is_known) {
+  std::string name = lower_cased(subject);
+  while (name.find('.') != std::string::npos && !(is_known && is_known(name))) name.resize(name.rfind('.'));
+  return name;
+}
 
 void RequestSeries::count(RequestEnd how, SteadyTime now) {
   if (!first_) first_ = now;

@@ -8,6 +8,7 @@
 
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <list>
 #include <optional>
 #include <string>
@@ -110,7 +111,9 @@ class RequestFigures {
   SteadyTime next_drop_{0};
 };
 
-/// The service of a subject is its first word, in lower case.
-std::string service_of_subject(std::string_view subject);
+/// Whether the subject begins with the words of the service, which is in lower case.
+bool belongs_to_service(std::string_view subject, std::string_view service);
+/// The service under which a list shows a subject: the longest one that `is_known`, or else the first word. It is in lower case.
+std::string service_of_subject(std::string_view subject, const std::function<bool(const std::string&)>& is_known = {});
 
 }  // namespace sluice::broker

@@ -44,7 +44,9 @@ inline constexpr std::size_t kMostRemovals = 10'000;
 inline constexpr std::size_t kMostRowsAWrite = 2'000, kMostBytesAWrite = 1U << 20;
 
 inline constexpr std::size_t kMostInstances = 100'000, kMostInstancesAService = 10'000, kMostRoutes = 10'000;
-inline constexpr std::size_t kMostInstanceBytes = 8U << 10;
+inline constexpr std::size_t kMostInstanceBytes = 64U << 10;
+/// Programs of level 1 apply no row of twice this size. Writers obey it until the cluster has level 2.
+inline constexpr std::size_t kMostInstanceBytesOfLevel1 = 8U << 10;
 
 constexpr TableLimits table_limits(std::string_view name) {
   if (name == kDiscoveryTable)

@@ -90,6 +90,8 @@ void add_answers(ldns_pkt& packet, const Response& response, std::size_t count) 
         add_address(packet, LDNS_SECTION_ADDITIONAL, dns_name(name), target.address);
       if (target.address.empty() && names.insert(target.name).second)
         add_addresses_of_name(packet, LDNS_SECTION_ADDITIONAL, response, target);
+    } else if (response.type() == LDNS_RR_TYPE_PTR) {
+      add_record(packet, LDNS_SECTION_ANSWER, asked(), LDNS_RR_TYPE_PTR, {dns_name(name_of(target, {}))});
     } else if (target.address.empty()) {
       add_record(packet, LDNS_SECTION_ANSWER, asked(), LDNS_RR_TYPE_CNAME, {dns_name(name_of(target, {}))});
       add_addresses_of_name(packet, LDNS_SECTION_ANSWER, response, target);
@@ -154,12 +156,14 @@ DnsWish::Type wished_type(ldns_rr_type type) {
     case LDNS_RR_TYPE_ANY: return DnsWish::Type::any;
     case LDNS_RR_TYPE_CNAME: return DnsWish::Type::cname;
     case LDNS_RR_TYPE_SRV: return DnsWish::Type::srv;
+    case LDNS_RR_TYPE_PTR: return DnsWish::Type::ptr;
     default: return DnsWish::Type::other;
   }
 }
 
 std::set<std::string> names_in(const Response& response) {
   std::set<std::string> names;
+  if (response.wish.type == DnsWish::Type::ptr) return names;
   for (const DnsTarget& target : response.entry.picked.targets)
     if (target.address.empty() && response.wish.type != DnsWish::Type::cname && names.size() < kMostNamesAnAnswer)
       names.insert(target.name);

@@ -25,8 +25,9 @@ class DnsResponder {
   enum class Transport : std::uint8_t { udp, tcp };
 
   /// The resolver must not call back after this object's end.
-  DnsResponder(const RegistryView& registry, Datacenter datacenter, HostResolver& resolver, Random& random)
-      : zone_(registry, std::move(datacenter), random), resolver_(resolver) {}
+  DnsResponder(const RegistryView& registry, const ClusterView& cluster, Datacenter datacenter, HostResolver& resolver,
+               Random& random)
+      : zone_(registry, cluster, std::move(datacenter), random), resolver_(resolver) {}
 
   /// `done` gets nothing for a message that is no query. It is called inside this call, unless the answer waits for the
   /// addresses of a host name.

@@ -18,8 +18,9 @@ class DnsServer {
   static constexpr std::size_t kMostConnections = 64;
   static constexpr Nanos kIdleLimit = std::chrono::seconds(10);
 
-  DnsServer(const RegistryView& registry, Datacenter datacenter, HostResolver& resolver, Clock& clock, Random& random)
-      : responder_(registry, std::move(datacenter), resolver, random), clock_(clock) {}
+  DnsServer(const RegistryView& registry, const ClusterView& cluster, Datacenter datacenter, HostResolver& resolver,
+            Clock& clock, Random& random)
+      : responder_(registry, cluster, std::move(datacenter), resolver, random), clock_(clock) {}
   ~DnsServer();
   DnsServer(const DnsServer&) = delete;
   DnsServer& operator=(const DnsServer&) = delete;

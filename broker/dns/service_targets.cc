@@ -9,22 +9,12 @@
 namespace sluice::broker {
 namespace {
 
-bool is_dns_name(std::string_view name) {
-  constexpr std::size_t kMostNameBytes = 253, kMostLabelBytes = 63;
-  if (name.size() > kMostNameBytes || name.find('\\') != std::string_view::npos) return false;
-  for (std::size_t from = 0; from <= name.size();) {
-    const std::size_t end = std::min(name.find('.', from), name.size());
-    if (end == from || end - from > kMostLabelBytes) return false;
-    from = end + 1;
-  }
-  return true;
-}
-
 /// Other machines may not know the name of the host that has registered. So they get its address.
 DnsTarget target_of(const Instance& instance) {
   const InstanceEndpoint* const endpoint = instance.endpoint();
   std::string_view host = instance.node;
-  if (endpoint != nullptr && (instance.foreign_name || !address_bytes(endpoint->host).empty())) host = endpoint->host;
+  if (endpoint != nullptr && (instance.foreign_name || instance.external || !address_bytes(endpoint->host).empty()))
+    host = endpoint->host;
   if (host.ends_with('.')) host.remove_suffix(1);
   DnsTarget target{address_bytes(host == "localhost" ? "127.0.0.1" : host),
                    {},
@@ -36,20 +26,36 @@ DnsTarget target_of(const Instance& instance) {
 
 }  // namespace
 
+bool is_dns_name(std::string_view name) {
+  constexpr std::size_t kMostNameBytes = 253, kMostLabelBytes = 63;
+  if (name.size() > kMostNameBytes || name.find('\\') != std::string_view::npos) return false;
+  for (std::size_t from = 0; from <= name.size();) {
+    const std::size_t end = std::min(name.find('.', from), name.size());
+    if (end == from || end - from > kMostLabelBytes) return false;
+    from = end + 1;
+  }
+  return true;
+}
+
 ServiceTargets::ServiceTargets(const RegistryView& registry, std::string_view service) {
-  Tagged& untagged = by_tag_[""];
-  registry.for_each(instance_keys(service), [&](const Row&, const Instance& instance) {
-    if (instance.state() != InstanceState::up) return;
-    DnsTarget target = target_of(instance);
-    if (target.address.empty() && !is_dns_name(target.name)) return;
-    const auto add_to = [&, place = static_cast<std::uint32_t>(targets_.size())](Tagged& tagged) {
-      if (tagged.all.empty() || tagged.all.back() != place) tagged.all.push_back(place);
-      tagged.has_address |= !target.address.empty();
-    };
-    add_to(untagged);
-    for (const std::string& tag : instance.tags) add_to(by_tag_[lower_cased(tag)]);
-    targets_.push_back(std::move(target));
-  });
+  registry.for_each(instance_keys(service), [&](const Row&, const Instance& instance) { add(instance); });
+}
+
+ServiceTargets::ServiceTargets(const std::vector<Instance>& instances) {
+  for (const Instance& instance : instances) add(instance);
+}
+
+void ServiceTargets::add(const Instance& instance) {
+  if (instance.state() != InstanceState::up) return;
+  DnsTarget target = target_of(instance);
+  if (target.address.empty() && !is_dns_name(target.name)) return;
+  const auto add_to = [&, place = static_cast<std::uint32_t>(targets_.size())](Tagged& tagged) {
+    if (tagged.all.empty() || tagged.all.back() != place) tagged.all.push_back(place);
+    tagged.has_address |= !target.address.empty();
+  };
+  add_to(by_tag_[""]);
+  for (const std::string& tag : instance.tags) add_to(by_tag_[lower_cased(tag)]);
+  targets_.push_back(std::move(target));
 }
 
 ServiceTargets::List ServiceTargets::list_for(const Tagged& tagged, DnsWish wish) const {
@@ -67,7 +73,7 @@ ServiceTargets::List ServiceTargets::list_for(const Tagged& tagged, DnsWish wish
 
 PickedTargets ServiceTargets::pick(const std::string& tag, DnsWish wish, Random& random) {
   const auto found = by_tag_.find(tag);
-  if (found == by_tag_.end() || found->second.all.empty() || wish.type == DnsWish::Type::other) return {};
+  if (found == by_tag_.end() || wish.type == DnsWish::Type::other || wish.type == DnsWish::Type::ptr) return {};
   Tagged& tagged = found->second;
   const bool is_srv = wish.type == DnsWish::Type::srv;
   // A CNAME has to be the only record of its name.

@@ -20,7 +20,7 @@ struct DnsTarget {
 };
 
 struct DnsWish {
-  enum class Type : std::uint8_t { other, a, aaaa, any, cname, srv };
+  enum class Type : std::uint8_t { other, a, aaaa, any, cname, srv, ptr };
   Type type = Type::other;
   std::size_t most = 0;  ///< more targets do not fit into the response
 
@@ -35,9 +35,12 @@ struct PickedTargets {
   bool has_more = false;
 };
 
+bool is_dns_name(std::string_view name);
+
 class ServiceTargets {
  public:
   ServiceTargets(const RegistryView& registry, std::string_view service);
+  explicit ServiceTargets(const std::vector<Instance>& instances);
 
   /// `tag` is in lower case; empty: all instances count. Addresses are a random sample. SRV records are the first ones in
   /// the order of the keys, because HAProxy takes a truncated response for the whole list.
@@ -51,6 +54,7 @@ class ServiceTargets {
     bool has_address = false;
     std::map<DnsWish::Type, List> by_type;  ///< each is made for its first query
   };
+  void add(const Instance& instance);
   List list_for(const Tagged& tagged, DnsWish wish) const;
 
   std::vector<DnsTarget> targets_;

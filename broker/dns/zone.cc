@@ -1,10 +1,14 @@
 #include "broker/dns/zone.h"
 
+#include <arpa/inet.h>
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 
+#include "broker/core/registry/catalog_nodes.h"
+#include "broker/core/registry/networks.h"
 #include "protocol/base/words.h"
 
 namespace sluice::broker {
@@ -22,8 +26,28 @@ std::vector<std::string> labels_in(std::string_view name) {
   return labels;
 }
 
+std::string name_of_labels(const std::vector<std::string>& labels) {
+  std::string name;
+  for (const std::string& label : labels) name += (name.empty() ? "" : ".") + label;
+  return name;
+}
+
 bool is_rfc2782_name(const std::vector<std::string>& labels) {
-  return labels.size() <= 2 && std::ranges::all_of(labels, [](const std::string& one) { return one.starts_with('_'); });
+  return labels.empty() || labels.back().starts_with('_');
+}
+
+/// The bytes of the address in a name below `arpa`; empty: it is none.
+std::string reversed_address(std::vector<std::string> labels) {
+  constexpr std::size_t kNibbles = 32;
+  if (labels.size() < 2) return {};
+  const std::string family = labels[labels.size() - 2];
+  labels.resize(labels.size() - 2);
+  std::ranges::reverse(labels);
+  if (family == "in-addr" && labels.size() == 4) return address_bytes(name_of_labels(labels));
+  if (family != "ip6" || labels.size() != kNibbles) return {};
+  std::string text;
+  for (std::size_t nth = 0; nth < kNibbles; ++nth) text += (nth != 0 && nth % 4 == 0 ? ":" : "") + labels[nth];
+  return address_bytes(text);
 }
 
 void find_address(const std::vector<std::string>& labels, DnsWish wish, ZoneEntry& entry) {
@@ -58,23 +82,57 @@ ServiceTargets& Zone::targets_of(const std::string& service, std::uint64_t revis
 }
 
 void Zone::find_service(std::vector<std::string> labels, DnsWish wish, ZoneEntry& entry) {
-  std::string service = std::move(labels.back()), tag;
+  std::string service = name_of_labels(labels), tag;
+  // Resolvers that ask for one label after another give up at a missing name, such as `_tcp.service`.
+  if (registry_.ends_a_name(service)) entry.kind = Kind::service;
+  const std::string last = std::move(labels.back());
   labels.pop_back();
-  if (labels.size() == 1 && labels[0].starts_with('_') && service.starts_with('_')) {
-    if (service != "_tcp") tag = service.substr(1);
-    service = labels[0].substr(1);
+  if (last.starts_with('_') && (labels.empty() || registry_.ends_a_name(name_of_labels(labels))))
+    entry.kind = Kind::service;
+  if (!labels.empty() && labels[0].starts_with('_') && last.starts_with('_')) {
+    if (last != "_tcp") tag = last.substr(1);
+    service = name_of_labels(labels).substr(1);
   } else {
-    for (const std::string& label : labels) tag += (tag.empty() ? "" : ".") + label;
+    for (const std::string& label : labels) {
+      if (registry_.service(service) != nullptr) break;
+      tag += (tag.empty() ? "" : ".") + label;
+      service.erase(0, label.size() + 1);
+    }
   }
-  // Resolvers that ask for one label after another give up at a missing `_tcp.service`.
-  if (labels.empty() && service.starts_with('_')) entry.kind = Kind::service;
   const ServiceSummary* const summary = registry_.service(service);
-  if (summary == nullptr) return;
+  if (summary == nullptr && service != kBrokersService) return;
   entry.kind = Kind::service;
-  entry.picked = targets_of(service, summary->revision).pick(tag, wish, random_);
+  entry.picked = summary != nullptr ? targets_of(service, summary->revision).pick(tag, wish, random_)
+                                    : ServiceTargets(broker_instances(cluster_)).pick(tag, wish, random_);
+}
+
+std::string Zone::host_of(const std::string& node) const {
+  const std::vector<const Row*> rows = registry_.rows_of(node);
+  if (!rows.empty()) return host_of_node(registry_, node, registry_.instance(*rows.front()).get());
+  const bool is_broker =
+      std::ranges::any_of(cluster_.nodes(), [&](const auto& one) { return same_word(one.second.kafka_host, node); });
+  return is_broker || registry_.node(node) != nullptr ? host_of_node(registry_, node, nullptr) : std::string();
+}
+
+/// Other name servers own the addresses that the registry does not know.
+ZoneEntry Zone::find_pointer(std::vector<std::string> labels, DnsWish wish) const {
+  const std::string address = reversed_address(std::move(labels));
+  if (address.empty() || wish.type != DnsWish::Type::ptr) return {Kind::foreign};
+  std::array<char, INET6_ADDRSTRLEN> text{};
+  ::inet_ntop(address.size() == 4 ? AF_INET : AF_INET6, address.data(), text.data(), text.size());
+  const InstancePtr found = registry_.at_address(address);
+  const std::string node = found && found->is_node() ? found->node : text.data();
+  std::string name;
+  if (address_bytes(host_of(node)) == address)
+    name = fmt::format("{}.node.{}.consul", node, datacenter_.name);
+  else if (found)
+    name = found->service + ".service.consul";
+  if (!is_dns_name(name)) return {Kind::foreign};
+  return {Kind::address, "consul", {{DnsTarget{{}, lower_cased(name)}}}};
 }
 
 ZoneEntry Zone::look_up(std::vector<std::string> labels, DnsWish wish) {
+  if (!labels.empty() && labels.back() == "arpa") return find_pointer(std::move(labels), wish);
   if (labels.empty() || (labels.back() != "sluice" && labels.back() != "consul")) return {Kind::foreign};
   ZoneEntry entry{Kind::missing, labels.back()};
   const auto takes = [&](std::string_view last) {
@@ -90,6 +148,11 @@ ZoneEntry Zone::look_up(std::vector<std::string> labels, DnsWish wish) {
   else if (has_dc && !labels.empty() && !datacenter_.has_name("dc"))
     return entry;
   const bool is_service = takes("service") || is_rfc2782_name(labels), is_address = !is_service && takes("addr");
+  if (!is_service && !is_address && takes("node") && !labels.empty()) {
+    const std::string host = host_of(name_of_labels(labels));
+    if (host.empty()) return entry;
+    return {Kind::address, entry.domain, ServiceTargets({Instance{.node = host}}).pick("", wish, random_)};
+  }
   if (labels.empty())
     entry.kind = Kind::service;
   else if (is_service)

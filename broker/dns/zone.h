@@ -3,6 +3,10 @@
 //   [TAG.]SERVICE.service[.DATACENTER[.dc]].DOMAIN      A, AAAA and SRV of the instances that are up
 //   _SERVICE._tcp.service..., _SERVICE._TAG.service...  the same, as in RFC 2782; `.service` may be left out
 //   0a000007.addr[.DATACENTER[.dc]].DOMAIN              the address 10.0.0.7; it is the target of SRV records
+//   NODE.node[.DATACENTER[.dc]].DOMAIN                  the address of a node
+//   7.0.0.10.in-addr.arpa, and ip6.arpa                 PTR: the node with this address, or else the service
+//
+// SERVICE may have dots. It is the longest ending that names a service, and the words before it are the TAG.
 #pragma once
 
 #include <cstdint>
@@ -10,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include "broker/core/cluster_view.h"
 #include "broker/core/registry/discovery_options.h"
 #include "broker/dns/service_targets.h"
 
@@ -37,8 +42,8 @@ struct AliasEnd {
 /// Owner: DnsResponder.
 class Zone {
  public:
-  Zone(const RegistryView& registry, Datacenter datacenter, Random& random)
-      : registry_(registry), datacenter_(std::move(datacenter)), random_(random) {}
+  Zone(const RegistryView& registry, const ClusterView& cluster, Datacenter datacenter, Random& random)
+      : registry_(registry), cluster_(cluster), datacenter_(std::move(datacenter)), random_(random) {}
 
   /// `labels` are in lower case.
   ZoneEntry look_up(std::vector<std::string> labels, DnsWish wish);
@@ -51,9 +56,13 @@ class Zone {
     ServiceTargets targets;
   };
   void find_service(std::vector<std::string> labels, DnsWish wish, ZoneEntry& entry);
+  /// Empty: there is no such node.
+  std::string host_of(const std::string& node) const;
+  ZoneEntry find_pointer(std::vector<std::string> labels, DnsWish wish) const;
   ServiceTargets& targets_of(const std::string& service, std::uint64_t revision);
 
   const RegistryView& registry_;
+  const ClusterView& cluster_;
   const Datacenter datacenter_;
   Random& random_;
   std::map<std::string, Kept> kept_;  ///< the services that somebody has asked for

@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 
+#include <charconv>
 #include <utility>
 
 #include "broker/native/handlers.h"
@@ -19,6 +20,26 @@ constexpr Millis kUsualCheckInterval = std::chrono::seconds(5);
 
 // The numbers of the states and of the news are those of the protocol.
 native::pb::InstanceState told_state(InstanceState state) { return static_cast<native::pb::InstanceState>(state); }
+
+/// Reads `[:PORT]/PATH`, `tcp[:PORT]` or `grpc[:PORT][/SERVICE]`. Older nodes refuse all forms but `/PATH`.
+Result<InstanceCheck> check_of_text(std::string_view text, const InstanceEndpoint& endpoint) {
+  const std::string_view kind = text.substr(0, text.find_first_of(":/"));
+  InstanceCheck check{.by = kind.empty()    ? CheckKind::http
+                            : kind == "tcp" ? CheckKind::tcp
+                                            : CheckKind::grpc,
+                      .probe = {.address = endpoint.host, .port = endpoint.port}};
+  text.remove_prefix(kind.size());
+  if (text.starts_with(':')) {
+    check.probe.port = 0;
+    const auto read = std::from_chars(text.data() + 1, text.data() + text.size(), check.probe.port);
+    text.remove_prefix(static_cast<std::size_t>(read.ptr - text.data()));
+  }
+  if ((!kind.empty() && kind != name_of(check.by)) || check.probe.port == 0 || (!text.empty() && kind == "tcp"))
+    return fail(Errc::invalid_argument,
+                "a check needs a port, and is [:PORT]/PATH, tcp[:PORT] or grpc[:PORT][/SERVICE]");
+  if (!text.empty()) check.probe.path = text;
+  return check;
+}
 
 Result<HeldInstance> held_instance_of(const native::pb::Register& asked) {
   const native::pb::Instance& told = asked.instance();
@@ -41,9 +62,10 @@ Result<HeldInstance> held_instance_of(const native::pb::Register& asked) {
   if (!asked.check_path().empty()) {
     const Millis interval = asked.check_interval_ms() == 0 ? kUsualCheckInterval : Millis(asked.check_interval_ms());
     const InstanceEndpoint first = instance.endpoints.empty() ? InstanceEndpoint() : instance.endpoints.front();
-    instance.checks.push_back({.by = CheckKind::http,
-                               .period = interval,
-                               .probe = {.address = first.host, .port = first.port, .path = asked.check_path()}});
+    auto check = check_of_text(asked.check_path(), first);
+    if (!check) return fail(check.error());
+    check->period = interval;
+    instance.checks.push_back(std::move(*check));
   }
   return HeldInstance{std::move(instance), asked.token(), asked.resumes()};
 }
@@ -64,7 +86,7 @@ void fill_instance(const Instance& instance, native::pb::Instance& into) {
   into.set_version(instance.version);
   into.set_state(told_state(instance.state()));
   into.set_weight(instance.weight);
-  into.set_drain_reason(instance.drain.value_or(""));
+  into.set_drain_reason(instance.drain.value_or(instance.node_drains ? "its node is in maintenance" : ""));
   for (const std::string& tag : instance.tags) into.add_tags(tag);
   for (const auto& [key, value] : instance.meta) {
     auto& meta = *into.add_meta();
@@ -84,8 +106,13 @@ void fill_instance(const Instance& instance, native::pb::Instance& into) {
     check.set_status(std::string(name_of(one.status)));
     if (is_probe(one.by))
       check.set_target(host_port_text(one.probe.address, one.probe.port) +
-                       (one.by == CheckKind::http ? one.probe.path : ""));
+                       (one.by == CheckKind::http || one.probe.path != "/" ? one.probe.path : ""));
   }
+  if (instance.node_status == CheckStatus::passing) return;
+  auto& of_node = *into.add_checks();
+  of_node.set_id(instance.node);
+  of_node.set_by("node");
+  of_node.set_status(std::string(name_of(instance.node_status)));
 }
 
 void NativeInstances::add(NativeCallPtr call) {

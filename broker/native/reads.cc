@@ -96,7 +96,7 @@ void NativeReads::read_config(NativeCallPtr call) {
   const std::string& profile = asked->profile().empty() ? call->broker().rows().environment() : asked->profile();
   if (auto legal = check_label("a profile", profile); !legal) return call->fail(legal.error());
   if (!asked->service().empty())
-    if (auto legal = check_label("a service", asked->service()); !legal) return call->fail(legal.error());
+    if (auto legal = check_service_labels(asked->service()); !legal) return call->fail(legal.error());
   const ConfigLayers layers(asked->service(), {profile});
   begin(*call, {std::string(kConfigTable), layers.prefixes(), asked->revision(), asked->follow()},
         {.follow = asked->follow(), .layers = layers, .profile = profile});

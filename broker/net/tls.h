@@ -78,8 +78,8 @@ struct TlsTrust {
 /// The client's side. Thread safety: any thread.
 class TlsClient {
  public:
-  /// Reads the files that `trust` needs. Errors: config.
-  static Result<std::shared_ptr<TlsClient>> make(const TlsTrust& trust);
+  /// Reads the files that `trust` needs. The client offers `protocol` by ALPN, unless it is empty. Errors: config.
+  static Result<std::shared_ptr<TlsClient>> make(const TlsTrust& trust, std::string_view protocol = {});
 
   /// Shakes hands over `stream`, and checks that the certificate names `host`, a name or an address without brackets.
   /// `done` is called once, on the loop, and never inside this call. The handshake has no time limit. The returned

@@ -152,13 +152,18 @@ class TlsClientSide final : public TlsSide {
 
 }  // namespace
 
-Result<std::shared_ptr<TlsClient>> TlsClient::make(const TlsTrust& trust) {
+Result<std::shared_ptr<TlsClient>> TlsClient::make(const TlsTrust& trust, std::string_view protocol) {
   if (trust.kind == TlsTrust::Kind::pin && !is_pin(trust.value))
     return fail(Errc::config, "the hash of a CA must be 'sha256:' and 64 hex digits in lower case");
   auto made = openssl::make_context(nullptr, TLS_client_method());
   if (!made) return fail(std::move(made.error()));
   auto context = std::make_shared<Context>(Context{trust, std::move(*made)});
   SSL_CTX* const ssl = context->ssl.get();
+  if (!protocol.empty()) {
+    const std::string list = static_cast<char>(protocol.size()) + std::string(protocol);
+    SSL_CTX_set_alpn_protos(ssl, reinterpret_cast<const unsigned char*>(list.data()),
+                            static_cast<unsigned>(list.size()));
+  }
   SSL_CTX_set_verify(ssl, trust.kind == TlsTrust::Kind::anybody ? SSL_VERIFY_NONE : SSL_VERIFY_PEER, nullptr);
   switch (trust.kind) {
     case TlsTrust::Kind::system: SSL_CTX_set_default_verify_paths(ssl); break;

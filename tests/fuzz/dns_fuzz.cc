@@ -28,6 +28,7 @@ struct Instances {
     view.take(changes, [](const Row&, const Instance*) {});
     table.take(changes);
   }
+  ClusterView cluster;
   TableView table;
   RegistryView view{table};
 };
@@ -40,7 +41,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const ByteSpan query = std::as_bytes(std::span(data, size));
   KnownHosts hosts;
   std::vector<std::byte> response;
-  DnsResponder(instances.view, {"prod"}, hosts, random)
+  DnsResponder(instances.view, instances.cluster, {"prod"}, hosts, random)
       .answer(query, DnsResponder::Transport::udp,
               [&](std::vector<std::byte> answer) { response = std::move(answer); });
   CHECK(response.empty() || (response[0] == query[0] && response[1] == query[1] && response.size() <= 8192),

@@ -1,5 +1,5 @@
-// Fuzzes the JSON of discovery. The input is read as a registration, as a heartbeat, as an instance's row, as a route
-// and as a redirect. An accepted registration becomes a row that decodes to the same instance.
+// Fuzzes the JSON of discovery. The input is read as a registration, as a heartbeat, as an instance's row, as a route,
+// as a filter and as a redirect. An accepted registration becomes a row that decodes to the same instance.
 #include <cstdint>
 #include <string_view>
 
@@ -7,6 +7,7 @@
 #include "broker/core/registry/placement.h"
 #include "broker/core/tables.h"
 #include "broker/http/platform/check_urls.h"
+#include "broker/http/platform/consul_filter.h"
 #include "broker/http/platform/consul_registration.h"
 
 using namespace sluice;
@@ -15,6 +16,10 @@ using namespace sluice::broker;
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);
   static_cast<void>(parse_check_update(text));
+  static_cast<void>(parse_check_registration(text));
+  static_cast<void>(parse_catalog_entry(text));
+  if (const auto filter = ConsulFilter::parse(text, ConsulShape::service_entry))
+    filter->passes(R"({"Service":{"Tags":["a"],"Port":1,"Meta":{"a":"b"}},"Checks":[{"Status":"passing"}]})");
   if (Probe probe{.address = "a", .port = 80}; follow_redirect(probe, 301, "\nLocation:" + std::string(text)))
     CHECK(probe.path.starts_with('/') && probe.path.find_first_of(" \r\n") == std::string::npos,
           "a redirect gives a path");

@@ -81,7 +81,7 @@ class KeyValue(ConfigTest):
 class Node(ConfigTest):
     def test_the_calls_that_clients_make_first(self):
         consul = self.consul()
-        self.assertEqual(consul.get("/v1/agent/self").json(), {"Config": {"Datacenter": "prod", "NodeName": "127.0.0.1"}, "Member": {}})
+        self.assertEqual([consul.get("/v1/agent/self").json()["Config"][name] for name in ("Datacenter", "NodeName")], ["prod", "127.0.0.1"])
         self.assertEqual([consul.get(f"/v1/{path}").json() for path in ("status/leader", "status/peers", "catalog/datacenters", "catalog/services")],
                          [self.node.address, [self.node.address], ["prod"], {}])
         self.assertEqual(self.run_cli("status", "--output", "json").json()["http"], self.node.http_address)

@@ -28,7 +28,8 @@ class Registration(ConfigTest):
         entry, = consul.get("/v1/health/service/ORDERS?passing=true").json()
         self.assertEqual([entry["Service"][name] for name in ("Service", "Address", "Port", "Tags", "Meta")],
                          ["Orders", "127.0.0.1", 8080, ["v1"], {"version": "1.4.2", "team": "shop"}])
-        self.assertEqual([(one["CheckID"], one["Status"], one["Output"]) for one in entry["Checks"]], [("service:orders-1", "passing", "fine")])
+        self.assertEqual([(one["CheckID"], one["Status"], one["Output"]) for one in entry["Checks"]],
+                         [("service:orders-1", "passing", "fine"), ("serfHealth", "passing", "")])
         self.assertEqual(consul.get("/v1/catalog/service/orders").json()[0]["ID"], entry["Node"]["ID"])
         consul.register("orders", "orders-2")
         self.assertEqual(consul.get("/v1/catalog/services").json(), {"Orders": ["v1"]})
@@ -118,9 +119,9 @@ class Registration(ConfigTest):
     def test_refusals_say_why(self):
         http_check = {"HTTP": "http://a:1/", "Interval": "1s"}
         for fields, status, words in [
-                ({"Name": "a.b"}, 400, "1 to 63"), ({"Name": "Application"}, 400, "all services"), ({"Port": "80"}, 400, "Port"),
-                ({"Address": "a:80"}, 400, "without a port"), ({"Tags": "x"}, 400, "array"), ({"Tags": ["x"] * 65}, 400, "64 tags"),
-                ({"Meta": {"a": "x" * 9000}}, 413, "8192"), ({"Kind": "connect-proxy"}, 400, "mesh"), ({"ID": "a\nb"}, 400, "control"),
+                ({"Name": "a..b"}, 400, "1 to 63"), ({"Name": "Application"}, 400, "all services"), ({"Port": "80"}, 400, "Port"),
+                ({"Address": "a:80"}, 400, "without a port"), ({"Tags": "x"}, 400, "array"), ({"Tags": ["x"] * 1025}, 400, "1024 tags"),
+                ({"Meta": {"a": "x" * 66000}}, 413, "65536"), ({"Kind": "connect-proxy"}, 400, "mesh"), ({"ID": "a\nb"}, 400, "control"),
                 ({"Check": {"TTL": "10"}}, 400, "duration"), ({"Check": {"HTTP": "http://a/"}}, 400, "Interval"),
                 ({"Check": {"Args": ["true"], "Interval": "1s"}}, 400, "Args"), ({"Checks": [LONG] * 17}, 400, "16 checks"),
                 ({"Check": http_check | {"Header": {"A": ["b\r\nC: d"]}}}, 400, "header"), ({"Check": http_check | {"Method": "GET /"}}, 400, "method")]:

@@ -66,6 +66,8 @@ def discovery_of(broker):
     with contextlib.closing(http.client.HTTPConnection(broker.http_address, timeout=clients.LIMIT_S)) as connection:
         connection.request("GET", "/v1/health/service/orders")
         entries = json.loads(connection.getresponse().read())
+    for entry in entries:  # this check is not stored, and older releases do not show it
+        entry["Checks"] = [check for check in entry["Checks"] if check["CheckID"] != "serfHealth"]
     return {"instances": entries, "history": partition_of(broker, "_discovery", 0)} if entries else None
 
 

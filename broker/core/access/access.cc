@@ -5,6 +5,8 @@
 
 #include "broker/core/cluster_view.h"
 #include "broker/core/tables.h"
+#include "protocol/base/label.h"
+#include "protocol/base/words.h"
 
 namespace sluice::broker {
 namespace {
@@ -115,6 +117,20 @@ Operations Access::look_up(Resource resource, std::string_view name) const {
     for (const auto& set : sets_) verdict.add(set->verdict(resource, name));
   }
   return resource == Resource::service ? operations_on_service(verdict) : verdict.allowed & ~verdict.denied;
+}
+
+std::string Access::deciding_service(Operation operation, std::string_view subject) const {
+  std::string lower = lower_cased(subject);
+  const Operations denying = operation_bits(operation == Operation::describe ? Operation::call : operation);
+  std::size_t size = std::min(lower.find('.'), lower.size());
+  for (std::string_view name = lower; !name.empty(); name = without_last_word(name)) {
+    RuleSet::Verdict verdict;
+    for (const auto& set : sets_) verdict.add(set->verdict(Resource::service, name));
+    if ((verdict.denied & denying) != 0) return std::string(name);
+    if ((operations_on_service(verdict) & operation_bits(operation)) != 0) size = name.size();
+  }
+  lower.resize(size);
+  return lower;
 }
 
 bool Access::allows_any(Right right) const {

@@ -91,6 +91,9 @@ class Access {
   }
   /// A rule that denies the operation; nullptr: none does.
   const Rule* denying_rule(Right right, std::string_view name) const;
+  /// The subject `a.b.c` belongs to the services `a`, `a.b` and `a.b.c`. Returns the one that decides about an operation:
+  /// one that a rule denies, or else one that a rule allows, or else the first word. It is in lower case.
+  std::string deciding_service(Operation operation, std::string_view subject) const;
 
  private:
   struct Remembered {

@@ -3,13 +3,16 @@
 #include <algorithm>
 
 #include "broker/core/config_layers.h"
+#include "broker/core/registry/events.h"
+#include "broker/core/registry/instance.h"
 #include "broker/core/tables.h"
 
 namespace sluice::broker {
 namespace {
 
-/// The keys are `instance/SERVICE/...` and `route/SERVICE`.
+/// The keys are `instance/SERVICE/...` and `route/SERVICE`. The rows of nodes and events concern all services.
 std::string_view service_in_key(std::string_view key) {
+  if (key.starts_with(kNodeKeys) || key.starts_with(kEventKeys)) return kEveryService;
   const std::size_t slash = key.find('/');
   if (slash == std::string_view::npos) return {};
   key.remove_prefix(slash + 1);

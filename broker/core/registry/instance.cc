@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "broker/core/registry/networks.h"
 #include "protocol/base/label.h"
@@ -70,8 +71,7 @@ Result<void> check_probe(const Probe& probe) {
 }
 
 Result<void> complete_checks(Instance& instance) {
-  if (instance.checks.size() > Instance::kMostChecks)
-    return wrong_instance(fmt::format("an instance has at most {} checks", Instance::kMostChecks));
+  if (auto few = check_count_of_checks(instance); !few) return few;
   std::set<std::string_view> ids;
   for (std::size_t nth = 0; nth < instance.checks.size(); ++nth) {
     InstanceCheck& check = instance.checks[nth];
@@ -81,11 +81,14 @@ Result<void> complete_checks(Instance& instance) {
     if (!ids.insert(check.id).second) return wrong_instance("two checks have the same id");
     check.period = std::clamp(check.period, InstanceCheck::kLeastPeriod, InstanceCheck::kLongest);
     check.forget = std::clamp(check.forget, InstanceCheck::kLeastForget, InstanceCheck::kLongest);
+    // Nobody would register such an instance again.
+    if (instance.external && check.forget == InstanceCheck::kUsualForget) check.forget = InstanceCheck::kLongest;
+    if (instance.is_node()) check.forget = InstanceCheck::kLongest;
     if (!is_probe(check.by)) continue;
-    if (instance.external) return wrong_instance("only an instance that registers itself can have a check");
     std::string& host = check.probe.address;
     if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
-    if (host.empty() || host == "0.0.0.0" || host == "::") host = instance.node;
+    if (host.empty() || host == "0.0.0.0" || host == "::")
+      host = instance.external && !instance.endpoints.empty() ? instance.endpoints.front().host : instance.node;
     if (host.size() > Instance::kMostTextBytes || !is_host(host))
       return wrong_instance("the host of a check is the name or the IP address of one machine");
     check.probe.timeout = std::clamp<Millis>(check.probe.timeout, Millis(1), std::chrono::minutes(1));
@@ -98,9 +101,10 @@ Result<void> complete_checks(Instance& instance) {
 
 std::size_t InstanceCheck::definition() const {
   std::string all = fmt::format("{} {} {} {}", id, name_of(by), period.count(), forget.count());
+  if (by == CheckKind::manual) all += name_of(status);
   if (is_probe(by)) {
     all += fmt::format(" {} {} {} {}", failures, probe.address, probe.port, probe.timeout.count());
-    if (by == CheckKind::http) all += fmt::format(" {} {} {} {}", probe.method, probe.path, probe.host, probe.body);
+    if (by != CheckKind::tcp) all += fmt::format(" {} {} {} {}", probe.method, probe.path, probe.host, probe.body);
     if (!probe.tls_name.empty()) all += fmt::format("\ntls {} {}", probe.tls_name, probe.tls_skip_verify);
     if (!probe.follows_redirects) all += "\nno redirects";
     for (const auto& [field, value] : probe.headers) all += fmt::format("\n{}: {}", field, value);
@@ -119,21 +123,44 @@ InstanceState Instance::state() const {
   const auto has = [this](CheckStatus status) {
     return std::ranges::find(checks, status, &InstanceCheck::status) != checks.end();
   };
-  if (drain) return InstanceState::draining;
-  if (has(CheckStatus::critical)) return InstanceState::down;
+  if (drain || node_drains) return InstanceState::draining;
+  if (has(CheckStatus::critical) || node_status == CheckStatus::critical) return InstanceState::down;
   if (has(CheckStatus::suspect)) return InstanceState::suspect;
   return has(CheckStatus::starting) ? InstanceState::starting : InstanceState::up;
 }
 
 bool Instance::warns() const {
-  return std::ranges::find(checks, CheckStatus::warning, &InstanceCheck::status) != checks.end();
+  return node_status == CheckStatus::warning ||
+         std::ranges::find(checks, CheckStatus::warning, &InstanceCheck::status) != checks.end();
+}
+
+bool Instance::needs_catalog() const {
+  return !check_label("", service) || (external && (!checks.empty() || !same_word(node, endpoints.front().host))) ||
+         std::ranges::any_of(checks, [](const InstanceCheck& check) { return check.by > CheckKind::tcp; });
+}
+
+bool Instance::follow(const Instance* of_node) {
+  static const Instance plain;
+  const Instance& from = of_node == nullptr ? plain : *of_node;
+  const bool fails = std::ranges::any_of(from.checks, [](const InstanceCheck& check) {
+    return check.status == CheckStatus::starting || is_failing(check.status);
+  });
+  const CheckStatus status = fails ? CheckStatus::critical : from.warns() ? CheckStatus::warning : CheckStatus::passing;
+  bool changes = std::exchange(node_status, status) != status;
+  changes |= std::exchange(node_drains, from.drain.has_value()) != from.drain.has_value();
+  if (const InstanceEndpoint* const address = from.endpoint();
+      at_node_address && address != nullptr && !endpoints.empty())
+    changes |= std::exchange(endpoints.front().host, address->host) != address->host;
+  return changes;
 }
 
 bool Instance::is_of_consul() const {
   return !external && std::ranges::find(checks, CheckKind::connection, &InstanceCheck::by) == checks.end();
 }
 
-std::string Instance::key() const { return fmt::format("{}{}/{}", instance_keys(service), node, id); }
+std::string Instance::key() const {
+  return is_node() ? node_key(node) : fmt::format("{}{}/{}", instance_keys(service), node, id);
+}
 
 const InstanceEndpoint* Instance::endpoint(std::string_view name) const {
   const auto found = name.empty() ? endpoints.begin() : std::ranges::find(endpoints, name, &InstanceEndpoint::name);
@@ -146,8 +173,10 @@ std::string instance_keys(std::string_view service) {
   return fmt::format("{}{}/", kInstanceKeys, lower_cased(service));
 }
 std::string route_key(std::string_view service) { return std::string(kRouteKeys) + lower_cased(service); }
+std::string node_key(std::string_view node) { return std::string(kNodeKeys) + lower_cased(node); }
 
 InstanceName instance_name(std::string_view key) {
+  if (key.starts_with(kNodeKeys)) return {kEveryService, key.substr(kNodeKeys.size()), {}};
   if (!key.starts_with(kInstanceKeys)) return {};
   key.remove_prefix(kInstanceKeys.size());
   const std::size_t first = key.find('/'), second = key.find('/', first + 1);
@@ -169,7 +198,23 @@ std::string node_of(std::string_view address, std::string_view advertised_host) 
 Result<void> check_service_name(std::string_view name) {
   if (same_word(name, "application"))
     return wrong_instance("the name 'application' stands for all services in the configuration: choose another");
-  return check_label("a service", name);
+  return check_service_labels(name);
+}
+
+Result<void> check_node_name(std::string_view name) {
+  if (!name.empty() && name.size() <= Instance::kMostTextBytes && has_only(name, ".-_:%")) return {};
+  return wrong_instance("the name of a node has 1 to 255 letters, digits, '.', ':', '_' and '-'");
+}
+
+Result<void> check_count_of_checks(const Instance& instance) {
+  const std::size_t most = instance.is_node() ? Instance::kMostNodeChecks : Instance::kMostChecks;
+  if (instance.checks.size() <= most) return {};
+  return wrong_instance(fmt::format("{} has at most {} checks", instance.is_node() ? "a node" : "an instance", most));
+}
+
+Result<void> complete_parts(Instance& parts) {
+  if (auto sound = check_endpoints(parts); !sound) return sound;
+  return complete_checks(parts);
 }
 
 Result<void> complete_instance(Instance& instance, std::string_view address, std::string_view advertised_host) {
@@ -177,7 +222,10 @@ Result<void> complete_instance(Instance& instance, std::string_view address, std
   if (instance.id.empty()) instance.id = instance.service;
   if (instance.external && (instance.endpoints.empty() || instance.endpoints.front().host.empty()))
     return wrong_instance("an instance that somebody else registers needs a host");
-  instance.node = instance.external ? lower_cased(instance.endpoints.front().host) : node_of(address, advertised_host);
+  if (!instance.external)
+    instance.node = node_of(address, advertised_host);
+  else if (instance.node.empty())
+    instance.node = lower_cased(instance.endpoints.front().host);
   for (InstanceEndpoint& endpoint : instance.endpoints) {
     if (endpoint.host.starts_with('[') && endpoint.host.ends_with(']'))
       endpoint.host = endpoint.host.substr(1, endpoint.host.size() - 2);

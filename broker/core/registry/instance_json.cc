@@ -74,7 +74,8 @@ void encode_probe(const InstanceCheck& check, RowJson& json) {
       brackets ? fmt::format("[{}]:{}", probe.address, probe.port) : fmt::format("{}:{}", probe.address, probe.port);
   json["timeout_ms"] = probe.timeout.count();
   json["failures"] = check.failures;
-  if (check.by != CheckKind::http) return;
+  if (!probe.loopback_of.empty()) json["loopback_of"] = probe.loopback_of;
+  if (check.by == CheckKind::tcp) return;
   json["get"] = probe.path;
   if (probe.method != "GET") json["method"] = probe.method;
   if (!probe.host.empty()) json["host"] = probe.host;
@@ -96,6 +97,7 @@ void decode_probe(RowFields& read, RowJson& json, InstanceCheck& check) {
   probe.address = to.starts_with('[') ? to.substr(1, colon - 2) : to.substr(0, colon);
   read.time(json, "timeout_ms", probe.timeout);
   read.number(json, "failures", check.failures, 1, UINT16_MAX);
+  read.text(json, "loopback_of", probe.loopback_of);
   read.text(json, "get", probe.path);
   read.text(json, "method", probe.method);
   read.text(json, "host", probe.host);
@@ -117,6 +119,7 @@ RowJson encode_check(const InstanceCheck& check) {
   if (is_probe(check.by)) encode_probe(check, json);
   json[period_name(check.by)] = check.period.count();
   json["forget_ms"] = check.forget.count();
+  if (check.separate) json["separate"] = true;
   json["status"] = name_of(check.status);
   return json;
 }
@@ -126,6 +129,7 @@ InstanceCheck decode_check(RowFields& read, RowJson& json) {
   read.text(json, "id", check.id);
   read.text(json, "name", check.name);
   read.text(json, "notes", check.notes);
+  read.flag(json, "separate", check.separate);
   read.choice(json, "by", kCheckKindNames, check.by);
   read.choice(json, "status", kStatusNames, check.status);
   read.time(json, period_name(check.by), check.period);
@@ -133,6 +137,26 @@ InstanceCheck decode_check(RowFields& read, RowJson& json) {
   read.sound &= check.period >= InstanceCheck::kLeastPeriod;
   if (is_probe(check.by)) decode_probe(read, json, check);
   return check;
+}
+
+RowJson encode_endpoint(const InstanceEndpoint& one) {
+  return {{"name", one.name}, {"host", one.host}, {"port", one.port}};
+}
+
+InstanceEndpoint decode_endpoint(RowFields& read, RowJson& json) {
+  InstanceEndpoint endpoint;
+  read.text(json, "name", endpoint.name);
+  read.text(json, "host", endpoint.host);
+  read.number(json, "port", endpoint.port, 0, UINT16_MAX);
+  return endpoint;
+}
+
+/// These members come last, and only if they have something to say.
+void encode_standing(const Instance& instance, RowJson& row) {
+  for (const char* const name : {"drain", "node_drains", "node_status"}) row.erase(name);
+  if (instance.drain) row["drain"] = *instance.drain;
+  if (instance.node_drains) row["node_drains"] = true;
+  if (instance.node_status != CheckStatus::passing) row["node_status"] = name_of(instance.node_status);
 }
 
 }  // namespace
@@ -148,13 +172,16 @@ std::string encode_instance(const Instance& instance) {
                   {"meta", instance.meta},
                   {"endpoints", RowJson::array()},
                   {"checks", RowJson::array()}};
-  for (const InstanceEndpoint& one : instance.endpoints)
-    json["endpoints"].push_back({{"name", one.name}, {"host", one.host}, {"port", one.port}});
+  for (const InstanceEndpoint& one : instance.endpoints) json["endpoints"].push_back(encode_endpoint(one));
+  for (const InstanceEndpoint& one : instance.tagged_addresses)
+    json["tagged_addresses"].push_back(encode_endpoint(one));
   for (const InstanceCheck& check : instance.checks) json["checks"].push_back(encode_check(check));
   if (instance.warning_weight != 1) json["warning_weight"] = instance.warning_weight;
   if (instance.external) json["external"] = true;
   if (instance.foreign_name) json["foreign_name"] = true;
-  if (instance.drain) json["drain"] = *instance.drain;
+  if (instance.tag_override) json["tag_override"] = true;
+  if (instance.at_node_address) json["at_node_address"] = true;
+  encode_standing(instance, json);
   return dump_row(json);
 }
 
@@ -171,15 +198,16 @@ Result<Instance> decode_instance(std::string_view json) {
   read.each(row, "tags", [&](RowJson& tag) { read.take(tag, instance.tags.emplace_back()); });
   if (RowJson* const meta = read.member(row, "meta", RowJson::value_t::object))
     for (auto& [name, value] : meta->get_ref<RowJson::object_t&>()) read.take(value, instance.meta[name]);
-  read.each(row, "endpoints", [&](RowJson& one) {
-    InstanceEndpoint& endpoint = instance.endpoints.emplace_back();
-    read.text(one, "name", endpoint.name);
-    read.text(one, "host", endpoint.host);
-    read.number(one, "port", endpoint.port, 0, UINT16_MAX);
-  });
+  read.each(row, "endpoints", [&](RowJson& one) { instance.endpoints.push_back(decode_endpoint(read, one)); });
+  read.each(row, "tagged_addresses",
+            [&](RowJson& one) { instance.tagged_addresses.push_back(decode_endpoint(read, one)); });
   read.each(row, "checks", [&](RowJson& one) { instance.checks.push_back(decode_check(read, one)); });
   read.flag(row, "external", instance.external);
   read.flag(row, "foreign_name", instance.foreign_name);
+  read.flag(row, "tag_override", instance.tag_override);
+  read.flag(row, "at_node_address", instance.at_node_address);
+  read.flag(row, "node_drains", instance.node_drains);
+  if (row.contains("node_status")) read.choice(row, "node_status", kStatusNames, instance.node_status);
   if (row.contains("drain")) read.text(row, "drain", instance.drain.emplace());
   if (!read.sound || instance.service.empty()) return fail(Errc::malformed, "it is not the JSON of an instance");
   return instance;
@@ -190,10 +218,9 @@ std::string with_state_of(std::string_view json, const Instance& instance) {
   row["state"] = name_of(instance.state());
   for (std::size_t nth = 0; nth < instance.checks.size(); ++nth)
     row["checks"][nth]["status"] = name_of(instance.checks[nth].status);
-  if (instance.drain)
-    row["drain"] = *instance.drain;
-  else
-    row.erase("drain");
+  if (instance.at_node_address && !instance.endpoints.empty())
+    row["endpoints"][0]["host"] = instance.endpoints.front().host;
+  encode_standing(instance, row);
   return dump_row(row);
 }
 

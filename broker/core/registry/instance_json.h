@@ -13,7 +13,7 @@ namespace sluice::broker {
 std::string encode_instance(const Instance& instance);
 /// Errors: malformed.
 Result<Instance> decode_instance(std::string_view json);
-/// Returns the row with the statuses and the drain of `instance`, which was decoded from it. Other fields stay as they
+/// Returns the row with the statuses, the drain and the node's facts of `instance`, which was decoded from it. Other fields stay as they
 /// are, also those that this build does not know.
 std::string with_state_of(std::string_view json, const Instance& instance);
 

@@ -35,6 +35,18 @@ SteadyTime LeaseBook::time_of(SteadyTime steady) {
 
 // ---- Rows ----
 
+/// A check keeps its lease when another one is added or removed before it.
+void LeaseBook::rearrange(std::vector<Lease>& leases, const Instance& instance) {
+  leases.resize(std::max(leases.size(), instance.checks.size()));
+  for (std::size_t nth = 0; leases.size() > 1 && nth < instance.checks.size(); ++nth) {
+    const auto found = std::ranges::find(leases, instance.checks[nth].definition(), &Lease::definition);
+    if (found == leases.end() || &*found == &leases[nth]) continue;
+    std::swap(*found, leases[nth]);
+    found->probing = leases[nth].probing = false;  // the results of running probes name the old places
+  }
+  leases.resize(instance.checks.size());
+}
+
 void LeaseBook::take(const std::string& key, const Instance* instance, SteadyTime steady) {
   time_of(steady);
   if (instance == nullptr || instance->checks.empty()) {
@@ -46,7 +58,7 @@ void LeaseBook::take(const std::string& key, const Instance* instance, SteadyTim
   }
   const auto place = entries_.try_emplace(entries_.end(), key);
   std::vector<Lease>& leases = place->second.leases;
-  leases.resize(instance->checks.size());
+  rearrange(leases, *instance);
   for (std::size_t nth = 0; nth < leases.size(); ++nth) {
     const InstanceCheck& check = instance->checks[nth];
     // Only a registration makes a probe `starting` again.
@@ -71,7 +83,8 @@ void LeaseBook::adopt(const std::string& key, const Instance& instance, SteadyTi
   time_of(steady);
   const auto place = entries_.find(key);
   if (place == entries_.end()) return;
-  for (std::size_t nth = 0; nth < std::min(instance.checks.size(), place->second.leases.size()); ++nth) {
+  rearrange(place->second.leases, instance);
+  for (std::size_t nth = 0; nth < instance.checks.size(); ++nth) {
     Lease& lease = place->second.leases[nth];
     const CheckStatus status = instance.checks[nth].status;
     if (status != CheckStatus::starting && !is_failing(status)) lease.eager = false;
@@ -204,7 +217,7 @@ void LeaseBook::closed(const std::string& key, SteadyTime steady) {
 
 SteadyTime LeaseBook::due_of(const Lease& lease) const {
   if (is_probe(lease.by)) return lease.probing ? SteadyTime::max() : lease.renewed;
-  if (!decides_) return SteadyTime::max();
+  if (!decides_ || lease.by == CheckKind::manual) return SteadyTime::max();
   if (lease.closed) return lease.status == CheckStatus::critical ? SteadyTime::max() : lease.renewed + kClosedGrace;
   return lease.silent || is_failing(lease.status) ? SteadyTime::max() : lease.renewed + lease.period;
 }
@@ -276,7 +289,7 @@ bool LeaseBook::is_mass_silence() const {
     for (const Lease& lease : entry.leases) {
       const bool failed_earlier =
           is_failing(lease.status) && (!lease.silent || now_ - lease.failing_since > kSilenceWindow);
-      if (lease.closed || failed_earlier) continue;
+      if (lease.closed || failed_earlier || lease.by == CheckKind::manual) continue;
       ++all;
       if (lease.silent || (!is_probe(lease.by) && now_ - lease.renewed > lease.period / 10 * 7)) ++silent;
     }

@@ -97,6 +97,7 @@ class LeaseBook {
   };
 
   SteadyTime time_of(SteadyTime steady);
+  static void rearrange(std::vector<Lease>& leases, const Instance& instance);
   Lease* connection_of(Place place);
   void set_status(Place place, Lease& lease, CheckStatus status);
   void fall_silent(Place place, Lease& lease);

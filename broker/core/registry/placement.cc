@@ -45,10 +45,24 @@ struct Placement {
     if (stands_for_caller(host)) return true;
     const std::vector<std::string> addresses = addresses_of(host);
     if (addresses.empty()) return if_unknown;
-    return std::ranges::any_of(addresses, [&](const std::string& address) {
-      return address_bytes(address) == address_bytes(origin.address) ||
-             (is_of_node(origin.address) && is_of_node(address));
-    });
+    return std::ranges::any_of(addresses, [&](const std::string& address) { return is_callers_address(address); });
+  }
+  bool is_callers_address(const std::string& address) const {
+    return address_bytes(address) == address_bytes(origin.address) ||
+           (is_of_node(origin.address) && is_of_node(address));
+  }
+  /// An external instance runs anywhere. So no name stands for the caller, unless it has the caller's address.
+  Result<void> place_external(Probe& probe, const Networks& allowed) const {
+    const std::vector<std::string> addresses = addresses_of(probe.address);
+    if (means_oneself(probe.address)) {
+      if (!is_loopback(origin.address) || !is_loopback(probe.address)) probe.address = origin.address;
+    } else if (const auto reached = address_to_check(probe.address, addresses, allowed); !reached) {
+      const auto own = std::ranges::find_if(addresses, [&](const std::string& one) { return is_callers_address(one); });
+      if (own == addresses.end()) return fail(reached.error());
+      probe.address = *own;
+    }
+    if (is_loopback(probe.address)) probe.loopback_of = origin.node;
+    return {};
   }
 };
 
@@ -60,7 +74,9 @@ std::set<std::string> names_to_place(const Instance& instance) {
       first != nullptr && is_name_to_place(instance, first->host))
     names.insert(first->host);
   for (const InstanceCheck& check : instance.checks)
-    if (is_probe(check.by) && is_name_to_place(instance, check.probe.address)) names.insert(check.probe.address);
+    if (is_probe(check.by) && (instance.external ? address_bytes(check.probe.address).empty()
+                                                 : is_name_to_place(instance, check.probe.address)))
+      names.insert(check.probe.address);
   return names;
 }
 
@@ -71,6 +87,10 @@ Result<void> place_instance(Instance& instance, const RegistrationOrigin& origin
   instance.foreign_name = is_name_to_place(instance, home) && !runs_at_caller();
   for (InstanceCheck& check : instance.checks) {
     if (!is_probe(check.by)) continue;
+    if (instance.external) {
+      if (auto placed = placement.place_external(check.probe, allowed); !placed) return placed;
+      continue;
+    }
     std::string& host = check.probe.address;
     // An unknown name in a check is one of the instance's own, such as that of its certificate.
     if (placement.is_callers(host, runs_at_caller())) {

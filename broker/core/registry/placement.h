@@ -20,6 +20,7 @@ struct RegistrationOrigin {
   std::map<std::string, std::vector<std::string>> names = {};  ///< the addresses of names_to_place()
   /// Whether the node's machine has an address. It is not asked about loopback.
   std::function<bool(const std::string&)> is_of_node = [](const std::string&) { return false; };
+  std::string node = {};  ///< the NODE of the caller
 };
 
 /// The host names whose addresses place_instance() needs. Both functions come after complete_instance().

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "broker/core/registry/instance_json.h"
+#include "broker/core/registry/networks.h"
 #include "protocol/base/log.h"
 #include "protocol/base/words.h"
 
@@ -21,6 +22,12 @@ Result<Instance> instance_in(const Row& row) {
 
 std::string named_check(std::string_view node, std::string_view check) { return fmt::format("{:?}{}", check, node); }
 
+bool has_instance_form(const Row& row) { return row.key.starts_with(kInstanceKeys) || row.key.starts_with(kNodeKeys); }
+
+std::string first_address(const Instance& instance) {
+  return instance.endpoints.empty() ? std::string() : address_bytes(instance.endpoints.front().host);
+}
+
 }  // namespace
 
 RegistryView::Place RegistryView::ByNode::place(const Row* row) {
@@ -32,7 +39,7 @@ void RegistryView::take(const TableChanges& changes, const Changed& changed) {
   for (const RowPtr& row : changes.rows) {
     const Row* const old = table_.find(row->key);
     if (row->key.starts_with(kRouteKeys)) routes_ = routes_ + (row->removed ? 0 : 1) - (old == nullptr ? 0 : 1);
-    if (!row->key.starts_with(kInstanceKeys)) continue;
+    if (!has_instance_form(*row)) continue;
     const InstancePtr before = old == nullptr ? nullptr : instance(*old);
     std::optional<Instance> after;
     if (!row->removed) {
@@ -42,9 +49,12 @@ void RegistryView::take(const TableChanges& changes, const Changed& changed) {
       else
         log_error("row {:?} of {} is ignored: {}", row->key, kDiscoveryTable, found.error().message);
     }
+    if (by_address_ && before) by_address_->erase({first_address(*before), old->key});
+    if (by_address_ && after) by_address_->emplace(first_address(*after), row->key);
+    if (before && before->is_node()) nodes_.erase(before->node);
     if (before) by_node_.erase(old);
     if (by_id_ && before) by_id_->erase({instance_name(old->key).id, old->key});
-    if (by_id_ && after) by_id_->emplace(instance_name(row->key).id, row->key);
+    if (by_id_ && after && !after->is_node()) by_id_->emplace(instance_name(row->key).id, row->key);
     // The new row is counted first, so a tag that stays never disappears.
     bool renamed = after && add(*row, *after);
     renamed |= before && remove(*old, *before);
@@ -56,17 +66,25 @@ void RegistryView::take(const TableChanges& changes, const Changed& changed) {
 }
 
 bool RegistryView::add(const Row& row, const Instance& instance) {
-  by_node_.insert(&row);
-  ServiceSummary& service = services_[lower_cased(instance.service)];
-  bool is_new = service.instances++ == 0;
-  if (is_new) service.name = instance.service;
-  ++service.by_state[static_cast<std::size_t>(instance.state())];
-  for (const std::string& tag : instance.tags) is_new |= service.tags[tag]++ == 0;
   for (std::size_t nth = 0; nth < instance.checks.size(); ++nth) {
     const InstanceCheck& check = instance.checks[nth];
     ++checks_[static_cast<std::size_t>(check.by)];
-    if (check.id != usual_check_id(instance, nth)) named_checks_.emplace(named_check(instance.node, check.id), &row);
+    if (instance.is_node() || check.id != usual_check_id(instance, nth))
+      named_checks_.emplace(named_check(instance.node, check.id), &row);
   }
+  if (instance.is_node()) {
+    nodes_[instance.node] = std::make_shared<const Instance>(instance);
+    return false;
+  }
+  by_node_.insert(&row);
+  ServiceSummary& service = services_[lower_cased(instance.service)];
+  bool is_new = service.instances++ == 0;
+  if (is_new) {
+    service.name = instance.service;
+    count_endings(service.name, 1);
+  }
+  ++service.by_state[static_cast<std::size_t>(instance.state())];
+  for (const std::string& tag : instance.tags) is_new |= service.tags[tag]++ == 0;
   return is_new;
 }
 
@@ -77,16 +95,42 @@ bool RegistryView::remove(const Row& row, const Instance& instance) {
     const auto found = std::find_if(first, last, [&](const auto& entry) { return entry.second == &row; });
     if (found != last) named_checks_.erase(found);
   }
+  decoded_.erase(&row);
+  if (instance.is_node()) return false;
   const auto found = services_.find(lower_cased(instance.service));
   ServiceSummary& service = found->second;
   --service.by_state[static_cast<std::size_t>(instance.state())];
   bool is_gone = false;
   for (const std::string& tag : instance.tags)
     if (--service.tags[tag] == 0) is_gone = service.tags.erase(tag) != 0;
-  decoded_.erase(&row);
   if (--service.instances != 0) return is_gone;
+  count_endings(service.name, -1);
   services_.erase(found);
   return true;
+}
+
+void RegistryView::count_endings(std::string_view service, int change) {
+  for (std::size_t dot = service.find('.'); dot != std::string_view::npos; dot = service.find('.', dot + 1)) {
+    const auto ending = name_endings_.try_emplace(lower_cased(service.substr(dot + 1))).first;
+    ending->second += change;
+    if (ending->second == 0) name_endings_.erase(ending);
+  }
+}
+
+const Instance* RegistryView::node(std::string_view name) const {
+  const auto found = nodes_.find(name);
+  return found == nodes_.end() ? nullptr : found->second.get();
+}
+
+InstancePtr RegistryView::at_address(const std::string& bytes) const {
+  if (!by_address_) {
+    by_address_.emplace();
+    for_each("", [this](const Row& row, const Instance& one) { by_address_->emplace(first_address(one), row.key); });
+  }
+  for (const std::string_view keys : {kNodeKeys, kInstanceKeys})
+    if (const auto at = by_address_->lower_bound({bytes, keys}); at != by_address_->end() && at->first == bytes)
+      return instance(*table_.find(at->second));
+  return nullptr;
 }
 
 const ServiceSummary* RegistryView::service(std::string_view name) const {
@@ -96,7 +140,7 @@ const ServiceSummary* RegistryView::service(std::string_view name) const {
 
 InstancePtr RegistryView::instance(const Row& row) const {
   if (const auto found = decoded_.find(&row); found != decoded_.end()) return found->second;
-  if (row.removed || !row.key.starts_with(kInstanceKeys)) return nullptr;
+  if (row.removed || !has_instance_form(row)) return nullptr;
   auto found = instance_in(row);
   if (!found) return nullptr;
   if (decoded_.size() >= kMostDecoded) decoded_.clear();

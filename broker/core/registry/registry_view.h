@@ -27,7 +27,7 @@ struct ServiceSummary {
 class RegistryView {
  public:
   using Services = std::map<std::string, ServiceSummary, std::less<>>;  ///< by the name in lower case
-  /// Gets a changed row of an instance; nullptr: the instance is gone.
+  /// Gets a changed row of an instance or a node; nullptr: it is gone.
   using Changed = std::function<void(const Row&, const Instance*)>;
 
   explicit RegistryView(const TableView& table) : table_(table) {}
@@ -44,7 +44,16 @@ class RegistryView {
   std::size_t route_count() const { return routes_; }
   std::size_t check_count(CheckKind kind) const { return checks_[static_cast<std::size_t>(kind)]; }
 
-  /// nullptr: the row is no instance.
+  /// Whether the name of a service ends with a dot and these words, which are in lower case.
+  bool ends_a_name(const std::string& words) const { return name_endings_.contains(words); }
+  /// The nodes that have rows of their own, by name.
+  const std::map<std::string, InstancePtr, std::less<>>& nodes() const { return nodes_; }
+  /// nullptr: the node has no row. It may still have instances.
+  const Instance* node(std::string_view name) const;
+  /// A node, or else an instance, whose first endpoint has these address_bytes(); nullptr: there is none.
+  InstancePtr at_address(const std::string& bytes) const;
+
+  /// nullptr: the row is neither an instance nor a node.
   InstancePtr instance(const Row& row) const;
   /// Calls `visit(row, instance)` for the instances whose keys have this prefix.
   template <class Visit>
@@ -75,8 +84,13 @@ class RegistryView {
   /// These two return whether a name or a tag has come or gone.
   bool add(const Row& row, const Instance& instance);
   bool remove(const Row& row, const Instance& instance);
+  void count_endings(std::string_view service, int change);
 
   const TableView& table_;
+  std::map<std::string, InstancePtr, std::less<>> nodes_;
+  std::map<std::string, int> name_endings_;
+  /// Has the bytes of an address, and a key. It is made at its first use.
+  mutable std::optional<std::set<std::pair<std::string, std::string_view>>> by_address_;
   Services services_;
   std::set<const Row*, ByNode> by_node_;
   std::multimap<std::string, const Row*, std::less<>> named_checks_;  ///< by check and node; not the usual ids

@@ -50,6 +50,13 @@ JsonText instance_json(const ApiCall& call, const Row& row, const Instance& inst
                                  {"status", name_of(check.status)},
                                  {"output", call.views.check_output(row, nth)}}));
   }
+  if (instance.node_drains || instance.node_status != CheckStatus::passing)
+    checks.add(
+        JsonText::object({{"id", instance.node},
+                          {"by", "node"},
+                          {"status", name_of(instance.node_drains ? CheckStatus::critical : instance.node_status)},
+                          {"output", std::string_view(instance.node_drains ? "the node is in maintenance"
+                                                                           : "a check of the node does not pass")}}));
   const auto endpoint_json = [](const InstanceEndpoint& one) {
     return JsonText::object({{"name", one.name}, {"host", one.host}, {"port", one.port}});
   };
@@ -133,10 +140,11 @@ void get_service_list(const ApiCallPtr& call) {
   if (call->refuses_arguments()) return;
   call->console.inspection().subjects(call->caller, {}, [call, page](const SubjectList& list) {
     std::map<std::string, ServiceRequests> services;
-    for (const auto& subject : list.subjects())
-      if (!stands_for_many(subject.subject())) services[service_of_subject(subject.subject())].add(subject);
     for (const auto& [name, service] : call->views.registry(call->caller).services())
       if (call->rights().allows({Resource::service, Operation::describe}, name)) services.try_emplace(name);
+    const auto is_listed = [&](const std::string& name) { return services.contains(name); };
+    for (const auto& subject : list.subjects())
+      if (!stands_for_many(subject.subject())) services[service_of_subject(subject.subject(), is_listed)].add(subject);
     JsonText items = JsonText::list();
     std::size_t total = 0;
     for (const auto& [name, sums] : services)

@@ -96,11 +96,19 @@ void delete_kv(PlatformCall& call);
 void get_agent_self(PlatformCall& call);
 void get_leader(PlatformCall& call);
 void get_peers(PlatformCall& call);
+void get_members(PlatformCall& call);
+void get_raft_configuration(PlatformCall& call);
+void get_autopilot_health(PlatformCall& call);
+void get_node_coordinates(PlatformCall& call);
+void get_datacenter_coordinates(PlatformCall& call);
 void get_datacenters(PlatformCall& call);
 // consul_agent.cc
 void put_register(PlatformCall& call);
 void put_deregister(PlatformCall& call);
 void put_maintenance(PlatformCall& call);
+void put_node_maintenance(PlatformCall& call);
+void put_check_register(PlatformCall& call);
+void put_check_deregister(PlatformCall& call);
 void put_check_pass(PlatformCall& call);
 void put_check_warn(PlatformCall& call);
 void put_check_fail(PlatformCall& call);
@@ -111,6 +119,8 @@ void get_no_services(PlatformCall& call);
 void get_catalog_service(PlatformCall& call);
 void get_nodes(PlatformCall& call);
 void get_catalog_node(PlatformCall& call);
+void get_node_services(PlatformCall& call);
+void get_mesh_instances(PlatformCall& call);
 void get_health_service(PlatformCall& call);
 void get_health_checks(PlatformCall& call);
 void get_health_state(PlatformCall& call);
@@ -118,6 +128,15 @@ void get_health_node(PlatformCall& call);
 void get_agent_services(PlatformCall& call);
 void get_agent_service(PlatformCall& call);
 void get_agent_checks(PlatformCall& call);
+// consul_agent_health.cc
+void get_agent_health_by_name(PlatformCall& call);
+void get_agent_health_by_id(PlatformCall& call);
+// consul_catalog_changes.cc
+void put_catalog_register(PlatformCall& call);
+void put_catalog_deregister(PlatformCall& call);
+// consul_events.cc
+void put_event(PlatformCall& call);
+void get_events(PlatformCall& call);
 // oauth.cc
 void get_openid_configuration(PlatformCall& call);
 void get_jwks(PlatformCall& call);

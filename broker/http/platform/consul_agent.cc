@@ -15,7 +15,7 @@ InstanceDone answer_change(PlatformCall& call) {
   };
 }
 
-void refuse_unknown(PlatformCall& call, std::string_view what) {
+void refuse_unknown(PlatformCall& call, std::string_view what, int status = 404) {
   constexpr std::size_t kShown = 300;
   // Clients look for the words 'Unknown service' and 'Unknown check'.
   const std::string advice = call.discovery.unique_ids
@@ -24,7 +24,8 @@ void refuse_unknown(PlatformCall& call, std::string_view what) {
                                        " at {}. An instance belongs to the address that registered it, unless the "
                                        "broker has discovery.unique_ids",
                                        call.callers_node());
-  call.done(http_error(404, fmt::format("Unknown {} ID {:?}{}", what, to_utf8(call.rest.substr(0, kShown)), advice)));
+  call.done(
+      http_error(status, fmt::format("Unknown {} ID {:?}{}", what, to_utf8(call.rest.substr(0, kShown)), advice)));
 }
 
 void change_own_instance(PlatformCall& call, InstanceChange::What what, std::string reason = {}) {
@@ -33,9 +34,31 @@ void change_own_instance(PlatformCall& call, InstanceChange::What what, std::str
   call.broker.instances().change_instance(call.caller, {row->key, what, std::move(reason)}, answer_change(call));
 }
 
+/// The checks of a node belong to its own address, also with unique ids.
+const Row* row_of_own_check(const PlatformCall& call) {
+  const auto is_near = [own = node_key(call.callers_node())](const Row& row) {
+    return !row.key.starts_with(kNodeKeys) || row.key == own;
+  };
+  const Row* const row =
+      call.registry().row_of_check(call.agents_node(), call.rest,
+                                   [&, is_own = call.is_own()](const Row& one) { return is_near(one) && is_own(one); });
+  return row != nullptr ? row : call.registry().row_of_check(call.agents_node(), call.rest, is_near);
+}
+
+void change_own_node(PlatformCall& call, InstanceChange::What what, std::string reason = {}) {
+  call.broker.instances().change_instance(call.caller, {node_key(call.callers_node()), what, std::move(reason)},
+                                          answer_change(call));
+}
+
+void switch_maintenance(PlatformCall& call, void (*change)(PlatformCall&, InstanceChange::What, std::string)) {
+  using What = InstanceChange::What;
+  const auto enable = flag_parameter(call.request, "enable").value_or(std::nullopt);
+  if (!enable) return call.done(http_error(400, "the call needs ?enable=true or ?enable=false"));
+  change(call, *enable ? What::drain : What::undrain, call.request.parameter("reason").value_or(""));
+}
+
 void report_own_check(PlatformCall& call, CheckReport report) {
-  const Row* row = call.registry().row_of_check(call.agents_node(), call.rest, call.is_own());
-  if (row == nullptr) row = call.registry().row_of_check(call.agents_node(), call.rest);
+  const Row* const row = row_of_own_check(call);
   if (row == nullptr) return refuse_unknown(call, "check");
   report.key = row->key;
   report.check = call.rest;
@@ -59,11 +82,34 @@ void put_register(PlatformCall& call) {
 
 void put_deregister(PlatformCall& call) { change_own_instance(call, InstanceChange::What::leave); }
 
-void put_maintenance(PlatformCall& call) {
+void put_maintenance(PlatformCall& call) { switch_maintenance(call, change_own_instance); }
+void put_node_maintenance(PlatformCall& call) { switch_maintenance(call, change_own_node); }
+
+void put_check_register(PlatformCall& call) {
+  auto asked = parse_check_registration(call.request.body);
+  if (!asked) return call.done(http_error(asked.error()));
+  call.rest = asked->instance;
+  const Row* const row = call.instance_in_path();
+  if (row == nullptr && !asked->instance.empty()) return refuse_unknown(call, "service", 400);
+  call.broker.instances().change_instance(
+      call.caller,
+      {.key = row != nullptr ? row->key : node_key(call.callers_node()),
+       .what = InstanceChange::What::add_parts,
+       .parts = std::make_shared<const Instance>(Instance{.checks = {std::move(asked->check)}})},
+      answer_change(call));
+}
+
+void put_check_deregister(PlatformCall& call) {
   using What = InstanceChange::What;
-  const auto enable = flag_parameter(call.request, "enable").value_or(std::nullopt);
-  if (!enable) return call.done(http_error(400, "the call needs ?enable=true or ?enable=false"));
-  change_own_instance(call, *enable ? What::drain : What::undrain, call.request.parameter("reason").value_or(""));
+  if (call.rest == "_node_maintenance") return change_own_node(call, What::undrain);
+  if (constexpr std::string_view kOfInstance = "_service_maintenance:"; call.rest.starts_with(kOfInstance)) {
+    call.rest.erase(0, kOfInstance.size());
+    return change_own_instance(call, What::undrain);
+  }
+  const Row* const row = row_of_own_check(call);
+  if (row == nullptr) return refuse_unknown(call, "check");
+  call.broker.instances().change_instance(
+      call.caller, {.key = row->key, .what = What::remove_check, .check = call.rest}, answer_change(call));
 }
 
 void put_check_pass(PlatformCall& call) { report_with_note(call, CheckStatus::passing); }

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "broker/core/registry/catalog_nodes.h"
 #include "broker/http/platform/instance_list.h"
 #include "protocol/base/label.h"
 #include "protocol/base/words.h"
@@ -14,7 +15,7 @@ namespace {
 /// Selects the instances of the service in the path that have all of the request's tags.
 struct ServiceFilter {
   explicit ServiceFilter(const PlatformCall& call)
-      : prefix(instance_keys(check_label("", call.rest) ? call.rest : "?")), tags(call.request.parameters("tag")) {
+      : prefix(instance_keys(check_service_labels(call.rest) ? call.rest : "?")), tags(call.request.parameters("tag")) {
     std::erase(tags, "");
   }
   std::string id(std::string_view form) const {
@@ -37,29 +38,76 @@ void add_agent_service(const ShownInstance& shown, JsonItems& items) {
   items.add(shown.instance.id, shown.agent_service());
 }
 
+void add_selected(const ShownInstance& shown, const ListSelection& selection, RegistryView::Services& into) {
+  if (!selection.has_node(shown.registry, shown.instance.node) || !selection.filter.passes(shown.catalog_service()))
+    return;
+  ServiceSummary& service = into[lower_cased(shown.instance.service)];
+  service.name = shown.instance.service;
+  for (const std::string& tag : shown.instance.tags) ++service.tags[tag];
+}
+
+void add_services(const RegistryView::Services& all, const Access& rights, JsonItems& items) {
+  for (const auto& [lower, service] : all) {
+    if (!rights.allows({Resource::service, Operation::describe}, lower)) continue;
+    std::string tags;
+    for (const auto& [tag, count] : service.tags) tags += (tags.empty() ? "" : ",") + json_string(tag);
+    items.add(service.name, "[" + tags + "]");
+  }
+}
+
+void answer_node(PlatformCall& call, bool as_list) {
+  answer_list(call, {.id = as_list ? "node services" : "node",
+                     .shape = ConsulShape::agent_service,
+                     .node = lower_cased(call.rest),
+                     .opening = as_list ? "[" : "{",
+                     .closing = as_list ? "]" : "}",
+                     .within_node = true,
+                     .add = [as_list](const ShownInstance& shown, JsonItems& items) {
+                       as_list ? items.add(shown.agent_service()) : add_agent_service(shown, items);
+                     }});
+}
+
 }  // namespace
 
+/// Proxies make a route for each service. So the brokers are listed only if the operator has named the datacenter.
 void get_services(PlatformCall& call) {
   const RegistryView& registry = call.registry();
-  const auto measure = [&registry](const TableView&) {
+  const auto asked = ListSelection::of(call.request, ConsulShape::catalog_service);
+  if (!asked) return call.done(http_error(asked.error()));
+  const bool selects = !asked->id.empty();
+  const auto measure = [&registry, selects](const TableView& table) {
     constexpr std::size_t kServiceBytes = 100;
-    return Query::Measure{registry.names_revision(), registry.services().size() * kServiceBytes};
+    return Query::Measure{selects ? table.revision() : registry.names_revision(),
+                          registry.services().size() * kServiceBytes};
   };
   const PlatformCall::Sight sight = call.sight();
-  const auto render = [&registry, rights = sight.rights](const TableView&) {
+  const auto render = [&registry, &views = call.views, &datacenter = call.discovery.datacenter,
+                       &cluster = call.broker.cluster(call.caller), selects, selection = *asked,
+                       rights = sight.rights](const TableView&) {
+    RegistryView::Services selected;
+    const auto select = [&](const Row& row, const Instance& instance) {
+      add_selected({row, instance, datacenter.name, views, registry}, selection, selected);
+    };
+    if (datacenter.is_set && registry.service(kBrokersService) == nullptr)
+      for (const Instance& broker : broker_instances(cluster)) select(row_of_brokers(), broker);
+    if (selects) registry.for_each(kInstanceKeys, select);
     QueryResponse response;
     JsonItems services(response, "{");
-    for (const auto& [lower, service] : registry.services()) {
-      if (!rights.allows({Resource::service, Operation::describe}, lower)) continue;
-      services.add(service.name, "");
-      JsonItems tags(response, "[");
-      for (const auto& [tag, count] : service.tags) tags.add(json_string(tag));
-      response.add("]");
-    }
+    add_services(selected, rights, services);
+    if (!selects) add_services(registry.services(), rights, services);
     response.add("}");
     return response;
   };
-  call.answer_blocking({sight.id + "services", std::string(kInstanceKeys), measure, render, kDiscoveryTable});
+  call.answer_blocking({sight.id + "services " + asked->id, "", measure, render, kDiscoveryTable});
+}
+
+/// No instance is a part of a mesh.
+void get_mesh_instances(PlatformCall& call) {
+  answer_list(call, {.id = "mesh",
+                     .shape = call.request.path.starts_with("/v1/health/") ? ConsulShape::service_entry
+                                                                           : ConsulShape::catalog_service,
+                     .prefix = ServiceFilter(call).prefix,
+                     .add = [](const ShownInstance&, JsonItems&) {}});
 }
 
 /// A watch waits, so that it does not spin. The wait is short, because the caller has not logged in.
@@ -81,6 +129,7 @@ void get_no_services(PlatformCall& call) {
 void get_catalog_service(PlatformCall& call) {
   const ServiceFilter filter(call);
   answer_list(call, {.id = filter.id("catalog"),
+                     .shape = ConsulShape::catalog_service,
                      .prefix = filter.prefix,
                      .add = [filter](const ShownInstance& shown, JsonItems& items) {
                        if (filter.has(shown.instance)) items.add(shown.catalog_service());
@@ -93,6 +142,7 @@ void get_health_service(PlatformCall& call) {
   const ServiceFilter filter(call);
   const bool all = !passing->value_or(false);
   answer_list(call, {.id = filter.id(all ? "health" : "passing"),
+                     .shape = ConsulShape::service_entry,
                      .prefix = filter.prefix,
                      .add = [filter, all](const ShownInstance& shown, JsonItems& items) {
                        if (filter.has(shown.instance) && (all || shown.passes())) items.add(shown.service_entry());
@@ -104,7 +154,12 @@ void get_health_checks(PlatformCall& call) {
 }
 
 void get_health_node(PlatformCall& call) {
-  answer_list(call, {.id = "node checks", .node = lower_cased(call.rest), .add = add_health_checks});
+  answer_list(call, {.id = "node checks",
+                     .node = lower_cased(call.rest),
+                     .add = add_health_checks,
+                     .add_node = [](const ShownNode& node, JsonItems& items) {
+                       for (const ShownNode::Check& check : node.checks()) items.add(check.json);
+                     }});
 }
 
 void get_health_state(PlatformCall& call) {
@@ -112,51 +167,32 @@ void get_health_state(PlatformCall& call) {
   const auto* const state = find_word(kStates, call.rest);
   if (state == kStates.end()) return call.done(http_error(400, "the state is any, passing, warning or critical"));
   answer_list(call, {.id = fmt::format("state {}", *state),
-                     .add = [state = *state](const ShownInstance& shown, JsonItems& items) {
-                       for (const ShownCheck& check : shown.checks())
-                         if (state == "any" || state == check.status) items.add(shown.health_check(check));
-                     }});
+                     .add =
+                         [state = *state](const ShownInstance& shown, JsonItems& items) {
+                           for (const ShownCheck& check : shown.checks())
+                             if (state == "any" || state == check.status) items.add(shown.health_check(check));
+                         },
+                     .add_node =
+                         [state = *state](const ShownNode& node, JsonItems& items) {
+                           for (const ShownNode::Check& check : node.checks())
+                             if (state == "any" || state == check.status) items.add(check.json);
+                         }});
 }
 
-/// The broker's own host is a node, even without instances.
 void get_nodes(PlatformCall& call) {
-  const RegistryView& registry = call.registry();
-  const auto measure = [&registry](const TableView& table) {
-    constexpr std::size_t kNodeBytes = 200;
-    return Query::Measure{table.revision(), registry.instance_count() * kNodeBytes};
-  };
-  const PlatformCall::Sight sight = call.sight();
-  const auto render = [&registry, sight, &datacenter = call.discovery.datacenter.name,
-                       own = lower_cased(call.own_host())](const TableView&) {
-    QueryResponse response;
-    JsonItems nodes(response, "[");
-    nodes.add(node_json(own, datacenter, nullptr));
-    const auto is_shown = [&](const Row* row) { return sight.shows(kDiscoveryTable, row->key); };
-    for (const Row* const row : registry.first_rows()) {
-      const std::string_view node = instance_name(row->key).node;
-      if (node != own && (is_shown(row) || std::ranges::any_of(registry.rows_of(node), is_shown)))
-        nodes.add(node_json(node, datacenter, row));
-    }
-    response.add("]");
-    return response;
-  };
-  call.answer_blocking({sight.id + "nodes", std::string(kInstanceKeys), measure, render, kDiscoveryTable});
+  answer_list(call,
+              {.id = "nodes", .shape = ConsulShape::node, .add_node = [](const ShownNode& node, JsonItems& items) {
+                 items.add(node.json(node.one == nullptr ? nullptr : node.registry.table().find(node.one->key())));
+               }});
 }
 
 /// An unknown node is `null`, as in Consul. Go's clients take every object for a node.
-void get_catalog_node(PlatformCall& call) {
-  const std::string node = lower_cased(call.rest);
-  answer_list(call, {.id = "node",
-                     .node = node,
-                     .opening = fmt::format(R"({{"Node":{},"Services":{{)",
-                                            node_json(node, call.discovery.datacenter.name, nullptr)),
-                     .closing = "}}",
-                     .may_be_null = !same_word(node, call.own_host()),
-                     .add = add_agent_service});
-}
+void get_catalog_node(PlatformCall& call) { answer_node(call, false); }
+void get_node_services(PlatformCall& call) { answer_node(call, true); }
 
 void get_agent_services(PlatformCall& call) {
   answer_list(call, {.id = "agent services",
+                     .shape = ConsulShape::agent_service,
                      .node = call.agents_node(),
                      .opening = "{",
                      .closing = "}",
@@ -171,17 +207,22 @@ void get_agent_checks(PlatformCall& call) {
                .opening = "{",
                .closing = "}",
                .is_own_node = true,
-               .add = [&registry = call.registry(), sight = call.sight(), node = call.agents_node()](
-                          const ShownInstance& shown, JsonItems& items) {
-                 const auto is_seen = [&](const Row& row) {
-                   return sight.shows(kDiscoveryTable, row.key) ||
-                          right_to_write(kDiscoveryTable, row.key).is_held_by(sight.rights);
-                 };
-                 // If two instances name the same check, the later one has it.
-                 for (const ShownCheck& check : shown.checks())
-                   if (check.type == "maintenance" || registry.row_of_check(node, check.id, is_seen) == &shown.row)
-                     items.add(check.id, shown.agent_check(check));
-               }});
+               .add =
+                   [&registry = call.registry(), sight = call.sight(), node = call.agents_node()](
+                       const ShownInstance& shown, JsonItems& items) {
+                     const auto is_seen = [&](const Row& row) {
+                       return sight.shows(kDiscoveryTable, row.key) ||
+                              right_to_write(kDiscoveryTable, row.key).is_held_by(sight.rights);
+                     };
+                     // If two instances name the same check, the later one has it.
+                     for (const ShownCheck& check : shown.checks())
+                       if (check.type == "maintenance" || registry.row_of_check(node, check.id, is_seen) == &shown.row)
+                         items.add(check.id, shown.agent_check(check));
+                   },
+               .add_node =
+                   [](const ShownNode& node, JsonItems& items) {
+                     for (const ShownNode::Check& check : node.checks(true)) items.add(check.id, check.json);
+                   }});
 }
 
 /// Clients wait here with `hash` instead of `index`. The hash is the index.
@@ -211,7 +252,7 @@ void get_agent_service(PlatformCall& call) {
     const InstancePtr instance = row == nullptr ? nullptr : registry.instance(*row);
     if (!instance) return QueryResponse{.status = 404};
     QueryResponse response{.headers = fmt::format("X-Consul-ContentHash: {}\r\n", row->revision)};
-    response.add(ShownInstance{*row, *instance, datacenter, views}.agent_service());
+    response.add(ShownInstance{*row, *instance, datacenter, views, registry}.agent_service());
     return response;
   };
   call.queries.answer(call.request, call.caller, {"instance " + key, key, measure, render, kDiscoveryTable}, *blocking,

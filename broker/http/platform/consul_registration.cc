@@ -16,13 +16,13 @@ namespace {
 using Body = nlohmann::json;
 
 /// Parsing takes memory and time on the platform's thread. No registration that fits into a row is as long as this.
-constexpr std::size_t kMostRegistrationBytes = 64U << 10;
+constexpr std::size_t kMostRegistrationBytes = 256U << 10;
 
 /// Reads the fields of one object, and keeps the first error of the whole body.
 class BodyFields {
  public:
   BodyFields(const Body& object, std::optional<Error>& error) : object_(object), error_(error) {
-    if (!object.is_object()) refuse("the body, and each check in it, is a JSON object");
+    if (!object.is_object()) refuse("the body, and each service, check and tagged address in it, is a JSON object");
   }
   BodyFields nested(const Body& object) const { return {object, error_}; }
   void refuse(std::string message, Errc code = Errc::invalid_argument) const {
@@ -129,12 +129,22 @@ void read_http_check(const BodyFields& fields, std::string_view url, InstanceChe
     }
 }
 
-InstanceCheck check_in(const BodyFields& fields) {
+/// `target` is HOST:PORT[/SERVICE].
+void read_grpc_check(const BodyFields& fields, std::string_view target, InstanceCheck& check) {
+  const std::string_view authority = target.substr(0, target.find('/'));
+  check.by = CheckKind::grpc;
+  check.probe.address = host_in(authority);
+  check.probe.port = port_in(authority, 0);
+  if (!check.probe.address.empty()) check.probe.host = authority;
+  if (authority != target) check.probe.path = target.substr(authority.size());
+  if (fields.flag("GRPCUseTLS")) read_tls_of_check(fields, authority, check.probe);
+}
+
+InstanceCheck check_in(const BodyFields& fields, std::optional<Millis> usual_period = {}) {
   InstanceCheck check{.id = fields.text("CheckID"), .name = fields.text("Name"), .notes = fields.text("Notes")};
-  for (const std::string_view kind :
-       {"Args", "ScriptArgs", "Script", "GRPC", "H2PING", "UDP", "AliasService", "OSService"})
+  for (const std::string_view kind : {"Args", "ScriptArgs", "Script", "H2PING", "UDP", "AliasService", "OSService"})
     if (fields.find(kind) != nullptr)
-      fields.refuse(fmt::format("Sluice has no checks with {}: use HTTP, TCP or TTL", kind), Errc::unsupported);
+      fields.refuse(fmt::format("Sluice has no checks with {}: use HTTP, TCP, GRPC or TTL", kind), Errc::unsupported);
   const std::string http = fields.text("HTTP"), tcp = fields.text("TCP");
   if (!http.empty()) {
     read_http_check(fields, http, check);
@@ -142,10 +152,12 @@ InstanceCheck check_in(const BodyFields& fields) {
     check.by = CheckKind::tcp;
     check.probe.address = host_in(tcp);
     check.probe.port = port_in(tcp, 0);
+  } else if (const std::string grpc = fields.text("GRPC"); !grpc.empty()) {
+    read_grpc_check(fields, grpc, check);
   }
   const auto period = fields.duration(is_probe(check.by) ? "Interval" : "TTL");
-  if (!period) fields.refuse("a check needs a TTL, or HTTP or TCP with an Interval");
-  check.period = period.value_or(Millis(0));
+  if (!period && !usual_period) fields.refuse("a check needs a TTL, or HTTP, TCP or GRPC with an Interval");
+  check.period = period.value_or(usual_period.value_or(Millis(0)));
   check.forget = fields.duration("DeregisterCriticalServiceAfter").value_or(check.forget);
   check.probe.timeout = fields.duration("Timeout").value_or(check.probe.timeout);
   check.failures = std::max(fields.number("FailuresBeforeCritical").value_or(1), 1U);
@@ -160,15 +172,8 @@ bool says_nothing(const Body& check) {
                              }));
 }
 
-}  // namespace
-
-Result<Instance> parse_registration(std::string_view body) {
-  if (body.size() > kMostRegistrationBytes)
-    return fail(Errc::too_large, fmt::format("a registration has at most {} bytes", kMostRegistrationBytes));
-  const Body json = Body::parse(body, nullptr, false);
-  std::optional<Error> error;
-  const BodyFields fields(json, error);
-  Instance instance{.service = fields.text("Name"), .id = fields.text("ID")};
+Instance instance_in(const BodyFields& fields, std::string_view field_of_name) {
+  Instance instance{.service = fields.text(field_of_name), .id = fields.text("ID")};
   const Body* const connect = fields.find("Connect");
   if (!fields.text("Kind").empty() || (connect != nullptr && !says_nothing(*connect)))
     fields.refuse("Sluice has no service mesh: leave out Kind and Connect", Errc::unsupported);
@@ -188,8 +193,82 @@ Result<Instance> parse_registration(std::string_view body) {
     instance.checks.push_back(check_in(fields.nested(*check)));
   for (const Body& check : fields.all("Checks", Body::value_t::array))
     if (!says_nothing(check)) instance.checks.push_back(check_in(fields.nested(check)));
-  if (error) return fail(std::move(*error));
+  instance.tag_override = fields.flag("EnableTagOverride");
+  for (const auto& [name, value] : fields.all("TaggedAddresses", Body::value_t::object).items()) {
+    if (value.is_null()) continue;
+    const BodyFields one = fields.nested(value);
+    instance.tagged_addresses.push_back({name, one.text("Address"), static_cast<int>(one.number("Port").value_or(0))});
+  }
   return instance;
+}
+
+SeparateCheck as_separate(const BodyFields& fields, InstanceCheck check) {
+  for (const std::string_view name : {"Name", "CheckID", "ID"})
+    if (std::string id = fields.text(name); !id.empty()) check.id = std::move(id);
+  if (check.id.empty()) fields.refuse("a check needs a Name");
+  if (check.id == "serfHealth" || check.id == "_node_maintenance" || check.id.starts_with("_service_maintenance:"))
+    fields.refuse("the broker makes the check with this id itself: choose another id");
+  check.name = fields.text("Name");
+  check.notes = fields.text("Notes");
+  check.status = status_in(fields).value_or(check.status);
+  check.separate = true;
+  return {fields.text("ServiceID"), std::move(check)};
+}
+
+/// The broker runs a check of the catalogue if its Definition says how.
+SeparateCheck catalog_check_in(const BodyFields& fields) {
+  const BodyFields definition = fields.nested(fields.all("Definition", Body::value_t::object));
+  for (const std::string_view kind : {"HTTP", "TCP", "GRPC"})
+    if (definition.find(kind) != nullptr) return as_separate(fields, check_in(definition, std::chrono::seconds(30)));
+  return as_separate(fields, {.by = CheckKind::manual, .status = CheckStatus::critical});
+}
+
+CatalogEntry catalog_entry_in(const BodyFields& fields) {
+  CatalogEntry entry{
+      .node = {.service = std::string(kEveryService), .node = lower_cased(fields.text("Node")), .external = true},
+      .keeps_node = fields.flag("SkipNodeUpdate"),
+      .datacenter = fields.text("Datacenter"),
+      .instance_id = fields.text("ServiceID"),
+      .check_id = fields.text("CheckID")};
+  if (const auto legal = check_node_name(entry.node.node); !legal) fields.refuse("Node: " + legal.error().message);
+  if (std::string address = fields.text("Address"); !address.empty())
+    entry.node.endpoints = {{"node", std::move(address)}};
+  for (const auto& [name, value] : fields.all("TaggedAddresses", Body::value_t::object).items())
+    entry.node.tagged_addresses.push_back({name, fields.string_in(value, "TaggedAddresses")});
+  for (const auto& [name, value] : fields.all("NodeMeta", Body::value_t::object).items())
+    entry.node.meta[name] = fields.string_in(value, "NodeMeta");
+  if (const Body* const service = fields.find("Service"))
+    entry.service = instance_in(fields.nested(*service), "Service");
+  if (const Body* const check = fields.find("Check")) entry.checks.push_back(catalog_check_in(fields.nested(*check)));
+  for (const Body& check : fields.all("Checks", Body::value_t::array))
+    entry.checks.push_back(catalog_check_in(fields.nested(check)));
+  return entry;
+}
+
+template <class Value, class Read>
+Result<Value> read_registration(std::string_view body, Read read) {
+  if (body.size() > kMostRegistrationBytes)
+    return fail(Errc::too_large, fmt::format("a registration has at most {} bytes", kMostRegistrationBytes));
+  const Body json = Body::parse(body, nullptr, false);
+  std::optional<Error> error;
+  Value value = read(BodyFields(json, error));
+  if (error) return fail(std::move(*error));
+  return value;
+}
+
+}  // namespace
+
+Result<Instance> parse_registration(std::string_view body) {
+  return read_registration<Instance>(body, [](const BodyFields& fields) { return instance_in(fields, "Name"); });
+}
+
+Result<SeparateCheck> parse_check_registration(std::string_view body) {
+  return read_registration<SeparateCheck>(
+      body, [](const BodyFields& fields) { return as_separate(fields, check_in(fields)); });
+}
+
+Result<CatalogEntry> parse_catalog_entry(std::string_view body) {
+  return read_registration<CatalogEntry>(body, catalog_entry_in);
 }
 
 Result<CheckReport> parse_check_update(std::string_view body) {

@@ -2,19 +2,13 @@
 
 #include <fmt/core.h>
 
+#include "broker/core/registry/catalog_nodes.h"
 #include "broker/http/platform/json.h"
 #include "protocol/base/hash.h"
 #include "protocol/base/route_choice.h"
 
 namespace sluice::broker {
 namespace {
-
-/// Traefik joins two lists by this id, so it depends only on the name.
-std::string node_id(std::string_view node) {
-  const std::uint64_t high = point_of(node), low = spread_hash(high + 1);
-  return fmt::format("{:08x}-{:04x}-{:04x}-{:04x}-{:012x}", high >> 32, (high >> 16) & 0xffff, high & 0xffff, low >> 48,
-                     low & 0xffff'ffff'ffff);
-}
 
 std::string indexes_json(const Row* row) {
   return fmt::format(R"("CreateIndex":{},"ModifyIndex":{})", row == nullptr ? kEmptyRevision : row->created,
@@ -35,6 +29,20 @@ std::string meta_json(const Instance& instance) {
   return "{" + json + "}";
 }
 
+std::string tagged_json(const Instance& instance) {
+  std::string json;
+  for (const InstanceEndpoint& one : instance.tagged_addresses)
+    json +=
+        fmt::format("{}{}:{}", json.empty() ? "" : ",", json_string(one.name),
+                    instance.is_node() ? json_string(one.host)
+                                       : fmt::format(R"({{"Address":{},"Port":{}}})", json_string(one.host), one.port));
+  return "{" + json + "}";
+}
+
+std::string tagged_member(std::string_view name, const Instance& instance) {
+  return instance.tagged_addresses.empty() ? "" : fmt::format(R"("{}":{},)", name, tagged_json(instance));
+}
+
 std::string weights_json(const Instance& instance) {
   return fmt::format(R"({{"Passing":{},"Warning":{}}})", instance.weight, instance.warning_weight);
 }
@@ -48,20 +56,53 @@ std::string check_members(const Instance& instance, const ShownCheck& check) {
                      R"("ServiceName":{},"Type":"{}","Definition":{{}})",
                      json_string(instance.node), json_string(check.id), json_string(check.name), check.status,
                      json_string(check.notes), json_string(check.output), json_string(instance.id),
-                     json_string(instance.service), check.type);
+                     json_string(instance.is_node() ? "" : instance.service), check.type);
 }
 
 }  // namespace
 
-std::string node_json(std::string_view node, const std::string& datacenter, const Row* row) {
-  return fmt::format(
-      R"({{"ID":"{0}","Node":{1},"Address":{1},"Datacenter":{2},"TaggedAddresses":{{}},"Meta":{{}},{3}}})",
-      node_id(node), json_string(node), json_string(datacenter), indexes_json(row));
+std::string uuid_text(std::uint64_t high, std::uint64_t low) {
+  return fmt::format("{:08x}-{:04x}-{:04x}-{:04x}-{:012x}", high >> 32, (high >> 16) & 0xffff, high & 0xffff, low >> 48,
+                     low & 0xffff'ffff'ffff);
+}
+
+std::string node_id(std::string_view node) { return uuid_text(point_of(node), spread_hash(point_of(node) + 1)); }
+
+std::string ShownNode::members(std::string_view name_of_meta) const {
+  const Instance* const own = registry.node(name);
+  return fmt::format(R"("ID":"{}","Node":{},"Address":{},"Datacenter":{},"TaggedAddresses":{},"{}":{})", node_id(name),
+                     json_string(name), json_string(host_of_node(registry, name, one)), json_string(datacenter),
+                     own == nullptr ? "{}" : tagged_json(*own), name_of_meta, own == nullptr ? "{}" : meta_json(*own));
+}
+
+std::string ShownNode::json(const Row* row) const {
+  if (registry.node(name) != nullptr) row = registry.table().find(node_key(name));
+  return fmt::format("{{{},{}}}", members("Meta"), indexes_json(row));
+}
+
+std::vector<ShownNode::Check> ShownNode::checks(bool of_agent) const {
+  std::vector<Check> all;
+  const Instance* const own = registry.node(name);
+  const bool is_external = one != nullptr ? one->external : own != nullptr && !own->endpoints.empty();
+  if (!of_agent && !is_external) {
+    const ShownCheck serf{
+        "serfHealth", "Serf Health Status", "Sluice has no agents, so this always passes", "passing", "", ""};
+    all.push_back({serf.id,
+                   fmt::format(R"({{{},"ServiceTags":[],{}}})", check_members({.node = std::string(name)}, serf),
+                               indexes_json(nullptr)),
+                   serf.status});
+  }
+  if (own == nullptr) return all;
+  const ShownInstance shown{*registry.table().find(own->key()), *own, datacenter, views, registry};
+  for (const ShownCheck& check : shown.checks())
+    all.push_back({check.id, of_agent ? shown.agent_check(check) : shown.health_check(check), check.status});
+  return all;
 }
 
 std::vector<ShownCheck> ShownInstance::checks() const {
   std::vector<ShownCheck> shown;
-  const std::string usual_name = fmt::format("Service '{}' check", instance.service);
+  const std::string usual_name =
+      instance.is_node() ? "Node check" : fmt::format("Service '{}' check", instance.service);
   for (std::size_t nth = 0; nth < instance.checks.size(); ++nth) {
     const InstanceCheck& check = instance.checks[nth];
     const bool critical = check.status == CheckStatus::starting || is_failing(check.status);
@@ -69,7 +110,14 @@ std::vector<ShownCheck> ShownInstance::checks() const {
         {check.id, check.name.empty() ? usual_name : check.name, check.notes,
          name_of(critical ? CheckStatus::critical : check.status),
          check.status == CheckStatus::suspect ? "no sign of life came in time" : views.check_output(row, nth),
-         is_probe(check.by) ? name_of(check.by) : "ttl"});
+         is_probe(check.by)              ? name_of(check.by)
+         : check.by == CheckKind::manual ? ""
+                                         : "ttl"});
+  }
+  if (instance.is_node()) {
+    if (instance.drain)
+      shown.push_back({"_node_maintenance", "Node Maintenance Mode", *instance.drain, "critical", "", "maintenance"});
+    return shown;
   }
   if (shown.empty()) shown.push_back({usual_check_id(instance, 0), usual_name, "it has no check", "passing", "", ""});
   if (instance.drain)
@@ -81,27 +129,27 @@ std::vector<ShownCheck> ShownInstance::checks() const {
 std::string ShownInstance::agent_service() const {
   const InstanceEndpoint endpoint = first_endpoint(instance);
   return fmt::format(R"({{"ID":{},"Service":{},"Tags":{},"Meta":{},"Address":{},"Port":{},"Weights":{},)"
-                     R"("EnableTagOverride":false,"Datacenter":{},{}}})",
+                     R"("EnableTagOverride":{},{}"Datacenter":{},{}}})",
                      json_string(instance.id), json_string(instance.service), tags_json(instance), meta_json(instance),
-                     json_string(endpoint.host), endpoint.port, weights_json(instance), json_string(datacenter),
-                     indexes_json(&row));
+                     json_string(endpoint.host), endpoint.port, weights_json(instance), instance.tag_override,
+                     tagged_member("TaggedAddresses", instance), json_string(datacenter), indexes_json(&row));
 }
 
 std::string ShownInstance::catalog_service() const {
   const InstanceEndpoint endpoint = first_endpoint(instance);
-  return fmt::format(R"({{"ID":"{0}","Node":{1},"Address":{1},"Datacenter":{2},"TaggedAddresses":{{}},"NodeMeta":{{}},)"
-                     R"("ServiceID":{3},"ServiceName":{4},"ServiceTags":{5},"ServiceMeta":{6},"ServiceAddress":{7},)"
-                     R"("ServicePort":{8},"ServiceWeights":{9},"ServiceEnableTagOverride":false,{10}}})",
-                     node_id(instance.node), json_string(instance.node), json_string(datacenter),
-                     json_string(instance.id), json_string(instance.service), tags_json(instance), meta_json(instance),
-                     json_string(endpoint.host), endpoint.port, weights_json(instance), indexes_json(&row));
+  return fmt::format(R"({{{},"ServiceID":{},"ServiceName":{},"ServiceTags":{},"ServiceMeta":{},"ServiceAddress":{},)"
+                     R"("ServicePort":{},"ServiceWeights":{},"ServiceEnableTagOverride":{},{}{}}})",
+                     node().members("NodeMeta"), json_string(instance.id), json_string(instance.service),
+                     tags_json(instance), meta_json(instance), json_string(endpoint.host), endpoint.port,
+                     weights_json(instance), instance.tag_override, tagged_member("ServiceTaggedAddresses", instance),
+                     indexes_json(&row));
 }
 
 std::string ShownInstance::service_entry() const {
   std::string all;
   for (const ShownCheck& check : checks()) all += (all.empty() ? "" : ",") + health_check(check);
-  return fmt::format(R"({{"Node":{},"Service":{},"Checks":[{}]}})", node_json(instance.node, datacenter, &row),
-                     agent_service(), all);
+  for (const ShownNode::Check& check : node().checks()) all.append(",").append(check.json);
+  return fmt::format(R"({{"Node":{},"Service":{},"Checks":[{}]}})", node().json(&row), agent_service(), all);
 }
 
 std::string ShownInstance::agent_check(const ShownCheck& check) const {

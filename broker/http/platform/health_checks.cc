@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "broker/http/platform/check_urls.h"
+#include "broker/http/platform/grpc_health.h"
 #include "broker/net/address.h"
 #include "protocol/base/words.h"
 
@@ -71,6 +72,7 @@ struct HealthChecks::Run {
   UniqueFunction<void()> give_up = {};
   std::string response = {};
   std::vector<std::byte> buffer = {};
+  std::unique_ptr<GrpcHealthCall> grpc = {};
   std::unique_ptr<Stream> stream = {};
 };
 
@@ -123,14 +125,19 @@ void HealthChecks::connected(Run& run, Result<std::unique_ptr<Stream>> stream) {
   if (!run.probe.tls_name.empty() && !(*stream)->encrypted()) return shake_hands(run, std::move(*stream));
   run.stream = std::move(*stream);
   run.buffer.resize(kProbeBufferBytes);
+  if (run.by == CheckKind::grpc) {
+    run.grpc = std::make_unique<GrpcHealthCall>(run.probe);
+    return exchange_grpc(run);
+  }
   run.stream->write({SharedBytes::copy_of(as_bytes(request_of(run.probe)))}, [](const Result<void>&) {});
   read(run);
 }
 
 void HealthChecks::shake_hands(Run& run, std::unique_ptr<Stream> stream) {
-  std::shared_ptr<TlsClient>& client = run.probe.tls_skip_verify ? trusting_ : verifying_;
+  std::shared_ptr<TlsClient>& client = tls_[{run.by, run.probe.tls_skip_verify}];
   if (!client) {
-    auto made = TlsClient::make({run.probe.tls_skip_verify ? TlsTrust::Kind::anybody : TlsTrust::Kind::system});
+    auto made = TlsClient::make({run.probe.tls_skip_verify ? TlsTrust::Kind::anybody : TlsTrust::Kind::system},
+                                run.by == CheckKind::grpc ? "h2" : "");
     if (!made) return end(run, {CheckStatus::critical, made.error().message});
     client = std::move(*made);
   }
@@ -153,6 +160,23 @@ void HealthChecks::read(Run& run) {
     }
     if (size && *size != 0 && run.response.size() < kMostResponseBytes) return read(run);
     end(run, {CheckStatus::critical, "the connection ended without a response"});
+  });
+}
+
+void HealthChecks::exchange_grpc(Run& run) {
+  const std::string output = run.grpc->take_output();
+  if (auto result = run.grpc->result()) return end(run, std::move(*result));
+  // After a failed write, the next read tells the reason.
+  if (!output.empty())
+    return run.stream->write({SharedBytes::copy_of(as_bytes(output))},
+                             [this, &run](const Result<void>&) { exchange_grpc(run); });
+  run.stream->read_some(run.buffer, [this, &run](const Result<std::size_t>& size) {
+    if (!size || *size == 0 || run.response.size() >= kMostResponseBytes)
+      return end(run, {CheckStatus::critical, "the connection ended without a response of gRPC"});
+    const ByteSpan bytes = ByteSpan(run.buffer).first(*size);
+    run.response += as_text(bytes);
+    run.grpc->take_input(bytes);
+    exchange_grpc(run);
   });
 }
 

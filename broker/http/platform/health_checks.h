@@ -1,4 +1,4 @@
-// Runs the HTTP, HTTPS and TCP checks of instances. Each probe has its own connection. Its result is the status alone.
+// Runs the HTTP, TCP and gRPC checks of instances. Each probe has its own connection. Its result is the status alone.
 // A probe follows redirects on the same server, within its one time limit.
 //
 // Invariants: at most `most_running` probes have a connection. The others wait in their order, and their time limits
@@ -32,12 +32,14 @@ class HealthChecks final : public Prober {
   void connected(Run& run, Result<std::unique_ptr<Stream>> stream);
   void shake_hands(Run& run, std::unique_ptr<Stream> stream);
   void read(Run& run);
+  void exchange_grpc(Run& run);
   void redirect(Run& run, int status, std::string_view head);
   void end(Run& run, ProbeResult result);
 
   EventLoop& loop_;
   Dial dial_;
-  std::shared_ptr<TlsClient> verifying_, trusting_;  ///< each is made when it is first needed
+  /// By the kind of the check, and by `tls_skip_verify`. Each is made when it is first needed.
+  std::map<std::pair<CheckKind, bool>, std::shared_ptr<TlsClient>> tls_;
   const std::size_t most_running_;
   std::deque<std::shared_ptr<Run>> waiting_;
   std::map<const Run*, std::shared_ptr<Run>> running_;

@@ -3,14 +3,19 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <map>
 #include <memory>
 #include <set>
+
+#include "broker/core/registry/catalog_nodes.h"
 
 namespace sluice::broker {
 namespace {
 
 struct VisibleList : InstanceList {
   PlatformCall::Sight sight;
+  ListSelection selection;
+  std::string callers_node;  ///< only for lists that show it
 
   bool shows(const Row& row) const {
     return sight.shows(kDiscoveryTable, row.key) ||
@@ -34,42 +39,129 @@ void for_each_listed(const RegistryView& registry, const VisibleList& list, Visi
   for (const Row* const row : registry.rows_of(*list.node)) if_shown(*row);
 }
 
+/// Each node that the caller may see, with one of its instances if it has some.
+using SeenNodes = std::map<std::string, InstancePtr>;
+
+SeenNodes seen_nodes(const RegistryView& registry, const ClusterView& cluster, const VisibleList& list) {
+  SeenNodes nodes;
+  if (!list.callers_node.empty()) nodes[list.callers_node];
+  if (list.is_own_node) return nodes;
+  const auto wanted = [&](std::string_view node) { return !list.node || node == *list.node; };
+  for (Instance& broker : broker_instances(cluster))
+    if (const std::string node = broker.node; wanted(node))
+      nodes[node] = std::make_shared<const Instance>(std::move(broker));
+  const auto add_host = [&](const std::string& node) {
+    for (const Row* const row : registry.rows_of(node))
+      if (list.shows(*row)) return void(nodes.emplace(node, registry.instance(*row)));
+  };
+  if (list.node)
+    add_host(*list.node);
+  else
+    for (const Row* const row : registry.first_rows()) add_host(std::string(instance_name(row->key).node));
+  if (list.sight.shows(kDiscoveryTable, kNodeKeys))
+    for (const auto& [node, own] : registry.nodes())
+      if (wanted(node)) nodes[node];
+  return nodes;
+}
+
+Query::Measure measure_list(const RegistryView& registry, const VisibleList& list) {
+  constexpr std::size_t kShapeBytes = 700;  // that Consul's forms add to a row, roughly
+  const TableView& table = registry.table();
+  // The list of all instances is not looked through for each change.
+  if (list.prefix == kInstanceKeys && !list.node)
+    return {table.revision(), (registry.instance_count() + registry.nodes().size()) * kShapeBytes};
+  Query::Measure found{table.last_removal(list.prefix, true), 0};
+  const auto count = [&](const Row& row) {
+    found.index = std::max(found.index, row.revision);
+    found.bytes += row.value.size() + kShapeBytes;
+  };
+  const auto count_node = [&](std::string_view node) {
+    const Row* const row = table.find(node_key(node));
+    if (row != nullptr) return count(*row);
+    found.index = std::max(found.index, table.last_removal(node_key(node), false));
+  };
+  const bool has_nodes = !registry.nodes().empty() || table.last_removal(kNodeKeys, true) > found.index;
+  if (list.node) count_node(*list.node);
+  for_each_listed(registry, list, [&](const Row& row) {
+    count(row);
+    if (has_nodes && !list.node) count_node(instance_name(row.key).node);
+  });
+  return found;
+}
+
+QueryResponse render_list(const VisibleList& list, const RegistryView& registry, const ClusterView& cluster,
+                          const TableViews& views, const std::string& datacenter) {
+  QueryResponse response;
+  std::vector<ShownNode> nodes;
+  const SeenNodes seen = list.add_node || list.within_node ? seen_nodes(registry, cluster, list) : SeenNodes();
+  for (const auto& [name, one] : seen)
+    if (list.selection.has_node(registry, name)) nodes.push_back({name, one.get(), datacenter, views, registry});
+  if (list.within_node) {
+    response.add(nodes.empty() ? "null" : fmt::format(R"({{"Node":{},"Services":)", nodes.front().json()));
+    if (nodes.empty()) return response;
+  }
+  JsonItems items(response, list.opening, list.selection.filter);
+  if (list.add_node)
+    for (const ShownNode& node : nodes) list.add_node(node, items);
+  const auto add = [&](const Row& row, const Instance* instance) {
+    if (instance != nullptr && list.selection.has_node(registry, instance->node))
+      list.add({row, *instance, datacenter, views, registry}, items);
+  };
+  if (list.add) for_each_listed(registry, list, [&](const Row& row) { add(row, registry.instance(row).get()); });
+  if (list.prefix == instance_keys(kBrokersService) && registry.service(kBrokersService) == nullptr)
+    for (const Instance& broker : broker_instances(cluster)) add(row_of_brokers(), &broker);
+  response.add(list.closing);
+  if (list.within_node) response.add("}");
+  return response;
+}
+
 }  // namespace
 
+const Row& row_of_brokers() {
+  static const Row row = [] {
+    Row made;
+    made.created = made.revision = kEmptyRevision;
+    return made;
+  }();
+  return row;
+}
+
+Result<ListSelection> ListSelection::of(const HttpRequest& request, ConsulShape shape) {
+  const std::string text = request.parameter("filter").value_or("");
+  auto filter = ConsulFilter::parse(text, shape);
+  if (!filter) return fail(filter.error());
+  ListSelection made{std::move(*filter), request.parameters("node-meta")};
+  std::erase(made.node_meta, "");
+  if (!text.empty()) made.id = fmt::format("filter {:?}", text);
+  for (const std::string& pair : made.node_meta) made.id += fmt::format(" meta {:?}", pair);
+  return made;
+}
+
+bool ListSelection::has_node(const RegistryView& registry, std::string_view node) const {
+  return std::ranges::all_of(node_meta, [&](const std::string& pair) {
+    const Instance* const own = registry.node(node);
+    if (own == nullptr) return false;
+    const auto found = own->meta.find(pair.substr(0, pair.find(':')));
+    return found != own->meta.end() && found->second == pair.substr(std::min(found->first.size() + 1, pair.size()));
+  });
+}
+
 void answer_list(PlatformCall& call, InstanceList list) {
-  constexpr std::size_t kShapeBytes = 500;  // that Consul's forms add to a row, roughly
   const RegistryView& registry = call.registry();
   if (call.refuses_to_list(kDiscoveryTable, std::span(&list.prefix, 1))) return;
-  const auto shared = std::make_shared<const VisibleList>(VisibleList{std::move(list), call.sight()});
-  const auto measure = [&registry, shared](const TableView& table) {
-    // The list of all instances is not looked through for each change.
-    if (shared->prefix == kInstanceKeys && !shared->node)
-      return Query::Measure{table.revision(), registry.instance_count() * kShapeBytes};
-    Query::Measure found{table.last_removal(shared->prefix, true), 0};
-    for_each_listed(registry, *shared, [&](const Row& row) {
-      found.index = std::max(found.index, row.revision);
-      found.bytes += row.value.size() + kShapeBytes;
-    });
-    return found;
-  };
-  const auto render = [&registry, &views = call.views, &datacenter = call.discovery.datacenter.name,
-                       shared](const TableView&) {
-    QueryResponse response;
-    if (shared->may_be_null && std::ranges::none_of(registry.rows_of(shared->node.value_or("")),
-                                                    [&](const Row* row) { return shared->shows(*row); })) {
-      response.add("null");
-      return response;
-    }
-    JsonItems items(response, shared->opening);
-    for_each_listed(registry, *shared, [&](const Row& row) {
-      if (const InstancePtr instance = registry.instance(row)) shared->add({row, *instance, datacenter, views}, items);
-    });
-    response.add(shared->closing);
-    return response;
-  };
-  call.answer_blocking(
-      {fmt::format("{}list {:?} {:?} {}", shared->sight.id, shared->prefix, shared->node.value_or(""), shared->id),
-       shared->prefix, measure, render, kDiscoveryTable});
+  auto selection = ListSelection::of(call.request, list.shape);
+  if (!selection) return call.done(http_error(selection.error()));
+  std::string callers_node =
+      list.add_node && (list.is_own_node || list.node == call.callers_node()) ? call.callers_node() : "";
+  const auto shared = std::make_shared<const VisibleList>(
+      VisibleList{std::move(list), call.sight(), std::move(*selection), std::move(callers_node)});
+  const auto measure = [&registry, shared](const TableView&) { return measure_list(registry, *shared); };
+  const auto render = [&registry, &cluster = call.broker.cluster(call.caller), &views = call.views,
+                       &datacenter = call.discovery.datacenter.name,
+                       shared](const TableView&) { return render_list(*shared, registry, cluster, views, datacenter); };
+  call.answer_blocking({fmt::format("{}list {:?} {:?} {:?} {} {}", shared->sight.id, shared->prefix,
+                                    shared->node.value_or(""), shared->callers_node, shared->id, shared->selection.id),
+                        shared->prefix, measure, render, kDiscoveryTable, kNodeKeys});
 }
 
 }  // namespace sluice::broker

@@ -65,6 +65,24 @@ constexpr std::array kRoutes = {
     Route{"GET", "/v1/health/checks/", "health", get_health_checks},
     Route{"GET", "/v1/health/state/", "health", get_health_state},
     Route{"GET", "/v1/health/node/", "health", get_health_node},
+    Route{"GET", "/v1/agent/check/deregister/", "agent", for_old_clients<put_check_deregister>},
+    Route{"PUT", "/v1/agent/check/deregister/", "agent", put_check_deregister},
+    Route{"PUT", "/v1/agent/check/register", "agent", put_check_register},
+    Route{"GET", "/v1/agent/health/service/id/", "agent", get_agent_health_by_id},
+    Route{"GET", "/v1/agent/health/service/name/", "agent", get_agent_health_by_name},
+    Route{"PUT", "/v1/agent/maintenance", "agent", put_node_maintenance},
+    Route{"GET", "/v1/agent/members", "agent", get_members},
+    Route{"GET", "/v1/catalog/connect/", "catalog", get_mesh_instances},
+    Route{"PUT", "/v1/catalog/deregister", "catalog", put_catalog_deregister},
+    Route{"GET", "/v1/catalog/node-services/", "catalog", get_node_services},
+    Route{"PUT", "/v1/catalog/register", "catalog", put_catalog_register},
+    Route{"GET", "/v1/coordinate/datacenters", "coordinate", get_datacenter_coordinates},
+    Route{"GET", "/v1/coordinate/nodes", "coordinate", get_node_coordinates},
+    Route{"PUT", "/v1/event/fire/", "event", put_event},
+    Route{"GET", "/v1/event/list", "event", get_events},
+    Route{"GET", "/v1/health/connect/", "health", get_mesh_instances},
+    Route{"GET", "/v1/operator/autopilot/health", "operator", get_autopilot_health},
+    Route{"GET", "/v1/operator/raft/configuration", "operator", get_raft_configuration},
     Route{"GET", "/prometheus/sd", "prometheus", get_prometheus_targets},
     Route{"GET", "/spring/", "spring", get_spring_config},
     Route{"GET", "/.well-known/openid-configuration", "oauth", get_openid_configuration, true},
@@ -73,8 +91,7 @@ constexpr std::array kRoutes = {
 };
 
 /// Consul's parameters that would change a response. All others that no handler reads are ignored.
-constexpr std::array<std::string_view, 5> kUnsupportedParameters = {"filter", "node-meta", "acquire", "release",
-                                                                    "peer"};
+constexpr std::array<std::string_view, 3> kUnsupportedParameters = {"acquire", "release", "peer"};
 
 std::optional<HttpReply> refusal_of_datacenter(const HttpRequest& request, const Datacenter& own) {
   constexpr std::size_t kShown = 64;
@@ -97,6 +114,9 @@ HttpReply refusal_of_path(const HttpRequest& request, std::string_view path) {
     reply.headers = fmt::format("Allow: {}\r\n", allowed);
     return reply;
   }
+  // Clients know this answer from a Consul without ACLs.
+  if (path.starts_with("/v1/acl/") || path.starts_with("/v1/agent/token/"))
+    return http_error(401, "ACL support disabled. Sluice has its own users and rights: see `sluice auth`");
   if (path.starts_with("/v1/"))
     return http_error(400,
                       "Sluice does not support this call of Consul's API. It has the key/value store, and "
@@ -154,7 +174,8 @@ void PlatformServer::take(const HttpRequest& request, HttpDone done) {
   }
   constexpr std::size_t kMostHeldBytes = 32U << 20, kBytesOfHead = 2U << 10;
   const bool is_consuls = request.path.starts_with("/v1/");
-  const bool is_local = request.path.starts_with("/v1/status/") || request.path == "/v1/agent/self";
+  const bool is_local = request.path.starts_with("/v1/status/") || request.path.starts_with("/v1/operator/") ||
+                        request.path == "/v1/agent/self" || request.path == "/v1/agent/members";
   const bool is_read = request.method == "GET" || request.method == "HEAD";
   if (!views_.may_lag() || is_local || (is_read && request.parameter("stale"))) return handle(request, std::move(done));
   const std::size_t bytes = kBytesOfHead + request.query.size() + request.body.size();

@@ -42,7 +42,11 @@ class Queries::Group : public std::enable_shared_from_this<Group> {
         views_(owner.views_),
         view_(owner.views_.table(caller, query.table)),
         query_(std::move(query)),
-        watch_(owner.views_.watch(caller, query_.table, query_.prefix, [this] { changed(); })) {}
+        watch_(owner.views_.watch(caller, query_.table, query_.prefix, [this] { changed(); })) {
+    if (!query_.second_prefix.empty())
+      second_watch_ =
+          owner.views_.watch(caller, query_.table, std::string(query_.second_prefix), [this] { changed(); });
+  }
   Group(const Group&) = delete;
   Group& operator=(const Group&) = delete;
   ~Group() { groups_->erase(query_.id); }
@@ -78,6 +82,7 @@ class Queries::Group : public std::enable_shared_from_this<Group> {
   const TableView& view_;
   const Query query_;
   const TableViews::Watch watch_;
+  TableViews::Watch second_watch_;
   std::optional<Query::Measure> measure_;
   std::weak_ptr<const Made> made_;
   HttpMemory::Held memory_wait_;

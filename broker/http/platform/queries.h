@@ -43,6 +43,7 @@ struct Query {
   std::function<Measure(const TableView&)> measure;
   std::function<QueryResponse(const TableView&)> render;
   std::string_view table = kConfigTable;
+  std::string_view second_prefix = {};  ///< its keys can change the response, too; empty: there is none
 };
 
 /// The fields that Consul's clients expect in the response to every read.

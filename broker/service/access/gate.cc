@@ -156,19 +156,21 @@ void Gate::end_producer(const CallerPtr& caller, ProducerIdentity producer) {
 
 void Gate::request(const CallerPtr& caller, RequestCall call, UniqueFunction<void(Result<RequestReply>)> done) {
   if (Sieve sieve(context_, *caller); !sieve.is_open())
-    if (auto error = sieve.check(kToCall, service_of_subject(call.subject))) return done(fail(std::move(*error)));
+    if (auto error = sieve.check(kToCall, access().of(*caller).deciding_service(Operation::call, call.subject)))
+      return done(fail(std::move(*error)));
   services_.request(caller, std::move(call), std::move(done));
 }
 
 void Gate::list_servers(const CallerPtr& caller, std::string service,
                         UniqueFunction<void(std::vector<ServerInfo>)> done) {
-  services_.list_servers(caller, std::move(service),
-                         [this, caller, done = std::move(done)](std::vector<ServerInfo> servers) mutable {
-                           std::erase_if(servers, [&](const ServerInfo& server) {
-                             return !access().allows(*caller, kToLookUp, service_of_subject(server.subject));
-                           });
-                           done(std::move(servers));
-                         });
+  services_.list_servers(
+      caller, std::move(service), [this, caller, done = std::move(done)](std::vector<ServerInfo> servers) mutable {
+        std::erase_if(servers, [&](const ServerInfo& server) {
+          return !access().allows(*caller, kToLookUp,
+                                  access().of(*caller).deciding_service(Operation::describe, server.subject));
+        });
+        done(std::move(servers));
+      });
 }
 
 /// Ends each service whose right the caller loses.
@@ -183,9 +185,8 @@ class Gate::GuardedResponder final : public Responder {
 
   void serve(std::uint32_t service, std::string subject, std::uint32_t max_in_flight,
              UniqueFunction<void(Result<void>)> done) override {
-    std::string name = service_of_subject(subject);
-    if (auto allowed = access_.require(*caller_, kToServe, name); !allowed) return done(std::move(allowed));
-    (*names_)[service] = std::move(name);
+    if (auto allowed = require(subject); !allowed) return done(std::move(allowed));
+    (*names_)[service] = subject;
     inner_->serve(service, std::move(subject), max_in_flight,
                   [names = names_, service, done = std::move(done)](Result<void> served) mutable {
                     if (!served) names->erase(service);
@@ -202,11 +203,13 @@ class Gate::GuardedResponder final : public Responder {
   std::size_t under_way() const override { return inner_->under_way(); }
 
  private:
+  Result<void> require(std::string_view subject) {
+    return access_.require(*caller_, kToServe, access_.of(*caller_).deciding_service(Operation::serve, subject));
+  }
   void review() {
     std::vector<std::pair<std::uint32_t, Error>> lost;
     for (const auto& [service, name] : *names_)
-      if (auto allowed = access_.require(*caller_, kToServe, name); !allowed)
-        lost.emplace_back(service, allowed.error());
+      if (auto allowed = require(name); !allowed) lost.emplace_back(service, allowed.error());
     for (const auto& [service, why] : lost) unserve(service);
     // The sink may end this object.
     for (const std::weak_ptr<const void> alive = watch_; const auto& [service, why] : lost)

@@ -131,6 +131,10 @@ void PlatformGate::report_check(const CallerPtr& caller, CheckReport report, Ins
   services_.instances().report_check(caller, std::move(report), std::move(done));
 }
 
+void PlatformGate::fire_event(const CallerPtr& caller, const std::string& name, std::string json, InstanceDone done) {
+  if (!refuses(*caller, name, done)) services_.instances().fire_event(caller, name, std::move(json), std::move(done));
+}
+
 /// Removes each instance whose service the caller may not serve any more.
 class PlatformGate::GuardedRegistrar final : public Registrar {
  public:

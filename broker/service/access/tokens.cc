@@ -32,7 +32,7 @@ Result<void> Tokens::check_request(const Caller& caller, const std::string& audi
   }
   // A colon would allow the audience of another cluster.
   if (audience.size() > kMostAudienceBytes || !is_printable(audience) ||
-      audience.find_first_of(":.*> ") != std::string::npos)
+      audience.find_first_of(":*> ") != std::string::npos)
     return fail(Errc::invalid_argument, "the audience must be the name of a service, or empty for this cluster");
   return access_.require(caller, {Resource::service, Operation::call}, lower_cased(audience));
 }

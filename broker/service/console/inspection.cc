@@ -48,9 +48,10 @@ void Inspection::subjects(const CallerPtr& caller, std::string_view service,
     }
     const Access& rights = access_.of(*caller);
     for (const auto& [name, counts] : sums.all) {
-      const bool may_see = stands_for_many(name.first) ? may_see_cluster(rights)
-                                                       : rights.allows({Resource::service, Operation::describe},
-                                                                       service_of_subject(name.first));
+      const bool may_see = stands_for_many(name.first)
+                               ? may_see_cluster(rights)
+                               : rights.allows({Resource::service, Operation::describe},
+                                               rights.deciding_service(Operation::describe, name.first));
       if (may_see && (counts.servers() != 0 || counts.requests_an_hour() != 0))
         *list.add_subjects() = summary_of_subject(counts);
     }

@@ -63,7 +63,7 @@ void ConsoleAnswers::answer_for_shard(const pb::ConsoleQuestion& question, Conso
     counts.set_servers(servers);
   }
   responders.figures().for_each([&](const RequestSeries& series) {
-    if (service.empty() || service_of_subject(series.totals().subject) == service)
+    if (service.empty() || belongs_to_service(series.totals().subject, service))
       *answer.add_subjects() = counts_of_series(series, context_.clock.steady());
   });
   done(std::move(answer));

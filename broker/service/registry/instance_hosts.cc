@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "broker/core/registry/placement.h"
 #include "protocol/base/log.h"
 
 namespace sluice::broker {
@@ -23,26 +22,25 @@ Result<void> InstanceHosts::check_room(std::optional<HolderId> holder) const {
   return fail(Errc::busy, "too many changes of instances wait for a name server; retry");
 }
 
-void InstanceHosts::place(std::optional<HolderId> holder, Instance instance, std::string address,
+void InstanceHosts::place(std::optional<HolderId> holder, Instance instance, RegistrationOrigin origin,
                           UniqueFunction<void(Result<Instance>)> done) {
   const auto turn = holder ? turns_[*holder].emplace_back(std::make_shared<Turn>()) : nullptr;
   const std::set<std::string> names = names_to_place(instance);
-  resolve(names, [this, holder, turn, instance = std::move(instance), address = std::move(address),
+  resolve(names, [this, holder, turn, instance = std::move(instance), origin = std::move(origin),
                   done = std::move(done)](HostResolver::Found found) mutable {
-    auto result = placed(std::move(instance), std::move(address), std::move(found));
+    auto result = placed(std::move(instance), std::move(origin), std::move(found));
     if (!holder) return done(std::move(result));
     *turn = [result = std::move(result), done = std::move(done)]() mutable { done(std::move(result)); };
     take_turns(*holder);
   });
 }
 
-Result<Instance> InstanceHosts::placed(Instance instance, std::string address, HostResolver::Found names) {
-  const RegistrationOrigin origin{std::move(address), std::move(names), [this](const std::string& one) {
-                                    return resolver_ != nullptr && resolver_->is_own(one);
-                                  }};
+Result<Instance> InstanceHosts::placed(Instance instance, RegistrationOrigin origin, HostResolver::Found names) {
+  origin.names = std::move(names);
+  origin.is_of_node = [this](const std::string& one) { return resolver_ != nullptr && resolver_->is_own(one); };
   if (auto sound = place_instance(instance, origin, allowed_); !sound) return fail(sound.error());
   for (const auto& [name, addresses] : origin.names)
-    if (addresses.empty() && !instance.foreign_name && lines_.take(clock_.steady()))
+    if (addresses.empty() && !instance.foreign_name && !instance.external && lines_.take(clock_.steady()))
       log_warn(
           "the name '{}' in the instance '{}' of '{}' has no address, so it counts as a name of the caller, {}; if it "
           "is another machine, register its address or its full name",

@@ -11,6 +11,7 @@
 #include <string>
 
 #include "broker/core/registry/networks.h"
+#include "broker/core/registry/placement.h"
 #include "broker/net/host_resolver.h"
 #include "broker/service/registry/instance_holders.h"
 #include "protocol/base/line_budget.h"
@@ -25,8 +26,8 @@ class InstanceHosts {
 
   /// Whether the connection may make another call. Errors: busy.
   Result<void> check_room(std::optional<HolderId> holder) const;
-  /// `address` is the caller's. `done` may be called inside this call. Errors: invalid_argument.
-  void place(std::optional<HolderId> holder, Instance instance, std::string address,
+  /// `origin` needs its address and node. `done` may be called inside this call. Errors: invalid_argument.
+  void place(std::optional<HolderId> holder, Instance instance, RegistrationOrigin origin,
              UniqueFunction<void(Result<Instance>)> done);
   /// Calls `then` when the connection's earlier registrations are placed.
   void in_turn(std::optional<HolderId> holder, UniqueFunction<void()> then);
@@ -36,7 +37,7 @@ class InstanceHosts {
  private:
   using Turn = UniqueFunction<void()>;  ///< empty: it waits for a look-up
   void resolve(const std::set<std::string>& names, UniqueFunction<void(HostResolver::Found)> done);
-  Result<Instance> placed(Instance instance, std::string address, HostResolver::Found names);
+  Result<Instance> placed(Instance instance, RegistrationOrigin origin, HostResolver::Found names);
   void take_turns(HolderId holder);
 
   Clock& clock_;

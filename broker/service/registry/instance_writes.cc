@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/core/levels.h"
+#include "broker/core/registry/events.h"
 #include "broker/core/registry/instance_json.h"
 #include "protocol/base/words.h"
 
@@ -22,6 +24,11 @@ std::size_t probes_of(const Instance* instance) {
 
 }  // namespace
 
+RowAttributes with_reason(RowAttributes attributes, std::string_view reason) {
+  add_attribute(attributes, attribute::kReason, reason);
+  return attributes;
+}
+
 // ---- InstanceDraft ----
 
 InstancePtr InstanceDraft::find(const std::string& key) const {
@@ -36,12 +43,15 @@ Result<void> InstanceDraft::make_room(const Instance* before, const Instance& af
                 fmt::format("there are {} {}, a fixed limit: remove instances that are gone", most, what));
   };
   const std::size_t probes = probes_of(&after) - std::min(probes_of(&after), probes_of(before));
-  const std::size_t all_probes = view_.check_count(CheckKind::http) + view_.check_count(CheckKind::tcp) + added_probes_;
-  if (probes != 0 && all_probes + probes > kMostProbes) return full(kMostProbes, "HTTP and TCP checks");
+  const std::size_t all_probes = view_.check_count(CheckKind::http) + view_.check_count(CheckKind::tcp) +
+                                 view_.check_count(CheckKind::grpc) + added_probes_;
+  if (probes != 0 && all_probes + probes > kMostProbes)
+    return full(kMostProbes, "HTTP and TCP checks, with those by gRPC");
   if (before == nullptr) {
     const ServiceSummary* const service = view_.service(after.service);
     std::size_t& of_service = added_by_service_[lower_cased(after.service)];
-    if (view_.instance_count() + added_ >= kMostInstances) return full(kMostInstances, "instances");
+    if (view_.instance_count() + view_.nodes().size() + added_ >= kMostInstances)
+      return full(kMostInstances, "instances");
     if ((service == nullptr ? 0 : service->instances) + of_service >= kMostInstancesAService)
       return full(kMostInstancesAService, "instances of this service");
     ++of_service;
@@ -58,7 +68,15 @@ Result<void> InstanceDraft::put(const Instance& instance, RowAttributes attribut
                                              "metadata",
                                              value.size(), kMostInstanceBytes));
   const std::string key = instance.key();
+  const bool needs_catalog = instance.needs_catalog() || value.size() > kMostInstanceBytesOfLevel1;
+  if (needs_catalog && !has_catalog_)
+    return fail(
+        Errc::unsupported,
+        "the cluster still keeps the formats of an older release. That has no dots in names, gRPC checks, checks of "
+        "other programs, changes of nodes, or instances above 8 KiB: upgrade all nodes, and run `sluice cluster "
+        "upgrade --finish`");
   if (auto room = make_room(find(key).get(), instance); !room) return room;
+  needs_catalog_ |= needs_catalog;
   set(key, std::make_shared<const Instance>(instance), std::move(value), std::move(attributes));
   return {};
 }
@@ -81,6 +99,26 @@ void InstanceDraft::set(const std::string& key, InstancePtr instance, std::optio
   bytes_ += key.size() + (value ? value->size() : 0) + attribute_bytes(attributes);
   edited_[key] = {std::move(instance),
                   {key, std::move(value), row == nullptr ? 0 : row->revision, std::move(attributes)}};
+  if (!key.starts_with(kNodeKeys)) return;
+  for (const Row* const of_node : view_.rows_of(instance_name(key).node))
+    if (!is_full()) follow_node(of_node->key);
+}
+
+void InstanceDraft::follow_node(const std::string& key) {
+  const InstancePtr before = find(key);
+  if (!before) return;
+  Instance after = *before;
+  if (after.follow(find(node_key(after.node)).get())) put_state(after, with_reason({}, name_of(after.state())));
+}
+
+std::string InstanceDraft::add_event(std::string json, RowAttributes attributes) {
+  if (last_event_ == 0)
+    view_.table().for_each(kEventKeys, [this](const RowPtr& row) { last_event_ = event_number(row->key); });
+  std::string key = event_key(++last_event_);
+  set(key, nullptr, std::move(json), std::move(attributes));
+  if (last_event_ > kKeptEvents) remove(event_key(last_event_ - kKeptEvents), with_reason({}, "expired"));
+  ++added_;
+  return key;
 }
 
 bool InstanceDraft::is_full() const { return edited_.size() >= kMostDraftRows || bytes_ >= kMostDraftBytes; }
@@ -110,7 +148,8 @@ void InstanceWrites::write_soon() {
 }
 
 void InstanceWrites::write() {
-  InstanceDraft draft(platform_.registry(nullptr));
+  const bool is_single = context_.view.level() == 0 && context_.view.node_rows().size() <= 1;
+  InstanceDraft draft(platform_.registry(nullptr), is_single || context_.view.level() >= kLevelOfCatalog);
   std::vector<Edit> made;
   while (!waiting_.empty() && !draft.is_full() && made.size() < 4 * kMostDraftRows) {
     Edit edit = std::move(waiting_.front());
@@ -125,9 +164,28 @@ void InstanceWrites::write() {
   }
   WriteTableCommand command = draft.take_command();
   if (command.writes.empty()) return written(std::move(made), {});
+  if (marked_ || !draft.needs_catalog()) return submit(std::move(command), std::move(made));
+  mark_directory([this, command = std::move(command), made = std::move(made)](const Result<void>& marked) mutable {
+    marked_ = marked.has_value();
+    marked_ ? submit(std::move(command), std::move(made)) : written(std::move(made), marked);
+  });
+}
+
+/// Shuts older releases out. The controller's shard owns the file.
+void InstanceWrites::mark_directory(UniqueFunction<void(Result<void>)> done) {
+  marking_ = std::move(done);
+  context_.post(context_.shard_of(kControllerGroup), [this, origin = context_.id](ServiceContext& there) {
+    auto answer = [this, &there, origin](const Result<void>& marked) {
+      there.post(origin, [this, marked](ServiceContext&) { std::exchange(marking_, nullptr)(marked); });
+    };
+    there.options.before_storing ? there.options.before_storing(StoredKind::catalog, answer) : answer({});
+  });
+}
+
+void InstanceWrites::submit(WriteTableCommand command, std::vector<Edit> edits) {
   if (context_.view.node_rows().size() > 1)
     for (const TableWrite& write : command.writes) under_way_.emplace(write.key, write.value.value_or(""));
-  platform_.submit(std::move(command), [this, made = std::move(made)](const Result<std::uint64_t>& revision) mutable {
+  platform_.submit(std::move(command), [this, made = std::move(edits)](const Result<std::uint64_t>& revision) mutable {
     written(std::move(made), revision.map([](std::uint64_t) {}));
   });
 }

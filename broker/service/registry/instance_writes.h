@@ -15,21 +15,29 @@
 
 namespace sluice::broker {
 
+RowAttributes with_reason(RowAttributes attributes, std::string_view reason);
+
 /// The instances of the node's view, with the edits of the next write.
 class InstanceDraft {
  public:
   static constexpr std::size_t kMostProbes = 5'000;
-  explicit InstanceDraft(const RegistryView& view) : view_(view) {}
+  /// `has_catalog`: the cluster's level allows all rows.
+  InstanceDraft(const RegistryView& view, bool has_catalog) : view_(view), has_catalog_(has_catalog) {}
 
   /// nullptr: there is no such instance.
   InstancePtr find(const std::string& key) const;
   bool has_edited(const std::string& key) const { return edited_.contains(key); }
-  /// Errors: too_large, limit_reached.
+  /// Errors: too_large, limit_reached, unsupported (the level is too low).
   Result<void> put(const Instance& instance, RowAttributes attributes);
   /// The instance was found here, and has only other statuses or another drain.
   void put_state(const Instance& instance, RowAttributes attributes);
   void remove(const std::string& key, RowAttributes attributes);
+  /// Gives an instance the facts of its node's row. The calls above do that for a node's instances, while there is room.
+  void follow_node(const std::string& key);
+  /// Also removes the oldest event. Returns the key.
+  std::string add_event(std::string json, RowAttributes attributes);
 
+  bool needs_catalog() const { return needs_catalog_; }
   std::size_t added() const { return added_; }
   bool is_full() const;
   WriteTableCommand take_command();
@@ -43,6 +51,9 @@ class InstanceDraft {
   void set(const std::string& key, InstancePtr instance, std::optional<std::string> value, RowAttributes attributes);
 
   const RegistryView& view_;
+  const bool has_catalog_;
+  bool needs_catalog_ = false;
+  std::uint64_t last_event_ = 0;
   std::map<std::string, Edited> edited_;
   std::map<std::string, std::size_t> added_by_service_;
   std::size_t added_ = 0, added_probes_ = 0, bytes_ = 0;
@@ -65,13 +76,17 @@ class InstanceWrites {
  private:
   void write_soon();
   void write();
+  void mark_directory(UniqueFunction<void(Result<void>)> done);
+  void submit(WriteTableCommand command, std::vector<Edit> edits);
   void written(std::vector<Edit> edits, const Result<void>& result);
 
   ServiceContext& context_;
   PlatformService& platform_;
   std::deque<Edit> waiting_;
   std::map<std::string, std::string> under_way_;  ///< the values by key; only in a cluster
-  bool writing_ = false;                          ///< or about to
+  UniqueFunction<void(Result<void>)> marking_;
+  bool marked_ = false;   ///< the data directory has the need `catalog`
+  bool writing_ = false;  ///< or about to
 };
 
 }  // namespace sluice::broker

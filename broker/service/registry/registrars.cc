@@ -36,10 +36,20 @@ void Registrars::change_instance(const CallerPtr& caller, InstanceChange change,
       std::move(done));
 }
 
-void Registrars::report_check(const CallerPtr&, CheckReport report, InstanceDone done) {
+void Registrars::report_check(const CallerPtr& caller, CheckReport report, InstanceDone done) {
   ask(
-      [report = std::move(report)](RegistryService& registry, InstanceDone answer) mutable {
+      [caller, report = std::move(report)](RegistryService& registry, InstanceDone answer) mutable {
+        if (auto allowed = registry.require_for_node(*caller, report.key); !allowed)
+          return answer(fail(allowed.error()));
         registry.report(std::move(report), std::move(answer));
+      },
+      std::move(done));
+}
+
+void Registrars::fire_event(const CallerPtr& caller, const std::string&, std::string json, InstanceDone done) {
+  ask(
+      [caller, json = std::move(json)](RegistryService& registry, InstanceDone answer) mutable {
+        registry.fire_event(caller, std::move(json), std::move(answer));
       },
       std::move(done));
 }

@@ -19,6 +19,7 @@ class Registrars final : public RegistryApi {
   // RegistryApi
   void register_instance(const CallerPtr& caller, Instance instance, bool keeps_checks, InstanceDone done) override;
   void change_instance(const CallerPtr& caller, InstanceChange change, InstanceDone done) override;
+  void fire_event(const CallerPtr& caller, const std::string& name, std::string json, InstanceDone done) override;
   void report_check(const CallerPtr& caller, CheckReport report, InstanceDone done) override;
   std::unique_ptr<Registrar> connect_registrar(const CallerPtr& caller,
                                                UniqueFunction<void(const InstanceNews&)> news) override;

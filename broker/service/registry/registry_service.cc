@@ -19,11 +19,6 @@ namespace {
 
 constexpr std::size_t kMostOutputBytes = 256, kMostReasonBytes = 1U << 10;
 
-RowAttributes with_reason(RowAttributes attributes, std::string_view reason) {
-  add_attribute(attributes, attribute::kReason, reason);
-  return attributes;
-}
-
 bool is_drained_by_others(const Instance& instance) { return instance.drain && !instance.drain->empty(); }
 
 tl::unexpected<Error> no_instance() {
@@ -74,19 +69,31 @@ InstancePtr RegistryService::stored(const std::string& key) const {
   return row == nullptr ? nullptr : view_.instance(*row);
 }
 
+std::string RegistryService::advertised_host() const {
+  const auto self = context_.view.nodes().find(context_.options.node);
+  return self == context_.view.nodes().end() ? "" : self->second.kafka_host;
+}
+
+RegistrationOrigin RegistryService::origin_of(const Caller& caller) const {
+  return {.address = address_of(caller), .node = node_of(address_of(caller), advertised_host())};
+}
+
+bool RegistryService::may_serve(const Caller& caller, std::string_view key) const {
+  return context_.auth.access_of(caller.login)
+      .allows({Resource::service, Operation::serve}, instance_name(key).service);
+}
+
 // ---- Registrations ----
 
 void RegistryService::add(const CallerPtr& caller, std::optional<HolderId> holder, HeldInstance held,
                           InstanceDone done) {
-  const auto self = context_.view.nodes().find(context_.options.node);
-  const std::string advertised = self == context_.view.nodes().end() ? "" : self->second.kafka_host;
-  if (auto sound = complete_instance(held.instance, address_of(*caller), advertised); !sound)
+  if (auto sound = complete_instance(held.instance, address_of(*caller), advertised_host()); !sound)
     return done(fail(sound.error()));
   if (auto room = hosts_.check_room(holder); !room) return done(fail(room.error()));
   if (holder) holders_.open(*holder);
   Instance instance = std::exchange(held.instance, {});
   Registration asked{caller, holder, std::move(held), instance.key()};
-  hosts_.place(holder, std::move(instance), address_of(*caller),
+  hosts_.place(holder, std::move(instance), origin_of(*caller),
                [this, asked = std::move(asked), done = std::move(done)](Result<Instance> placed) mutable {
                  if (!placed) return done(fail(placed.error()));
                  asked.held.instance = std::move(*placed);
@@ -107,20 +114,20 @@ void RegistryService::write_registration(Registration registration, InstanceDone
 /// In Consul's API the id alone names an instance of a node. With unique ids it names one of all nodes.
 std::vector<InstancePtr> RegistryService::replaced_by(const InstanceDraft& draft, const Registration& asked) const {
   const Instance& instance = asked.held.instance;
-  if (asked.holder || instance.external) return {};
+  // Of the external registrations, only those of Consul's catalogue keep checks.
+  if (asked.holder || (instance.external && !asked.held.keeps_checks)) return {};
+  const bool everywhere = unique_ids_ && !instance.external;
   std::set<std::string> keys;
-  for (const Row* const row : unique_ids_ ? view_.rows_with_id(instance.id) : view_.rows_of(instance.node, instance.id))
+  for (const Row* const row : everywhere ? view_.rows_with_id(instance.id) : view_.rows_of(instance.node, instance.id))
     keys.insert(row->key);
-  if (unique_ids_)
+  if (everywhere)
     for (const auto& [key, token] : claims_)
       if (instance_name(key).id == instance.id) keys.insert(key);
   keys.erase(asked.key);
   std::vector<InstancePtr> replaced;
   for (const std::string& key : keys)
-    if (InstancePtr other = draft.find(key);
-        other && holders_.find(key) == nullptr && (!unique_ids_ || other->is_of_consul()) &&
-        context_.auth.access_of(asked.caller->login)
-            .allows({Resource::service, Operation::serve}, instance_name(key).service))
+    if (InstancePtr other = draft.find(key); other && holders_.find(key) == nullptr &&
+                                             (!everywhere || other->is_of_consul()) && may_serve(*asked.caller, key))
       replaced.push_back(std::move(other));
   return replaced;
 }
@@ -137,18 +144,30 @@ Result<void> RegistryService::draft_registration(InstanceDraft& draft, const Reg
     if (!before && same_word(other->service, instance.service)) before = other;
   if (before) {
     if (is_drained_by_others(*before)) instance.drain = before->drain;
+    if (before->tag_override && instance.tag_override && !instance.external) instance.tags = before->tags;
+    // An edit through the catalogue leaves the instance with its program.
+    if (instance.external && asked.held.keeps_checks && !before->external) {
+      if (!before->is_of_consul())
+        return fail(Errc::invalid_argument, "a running program holds this instance: choose another ID");
+      instance.foreign_name = instance.endpoints == before->endpoints ? before->foreign_name : true;
+      instance.external = false;
+    }
     const bool keeps_checks = asked.held.keeps_checks && instance.checks.empty();
     for (const InstanceCheck& old : before->checks) {
       if (old.by == CheckKind::connection) continue;
-      if (keeps_checks) instance.checks.push_back(kept_check(old, *before, instance, *asked.caller));
+      const bool stays = old.separate && (asked.held.keeps_checks || asked.held.resumes) &&
+                         std::ranges::find(instance.checks, old.id, &InstanceCheck::id) == instance.checks.end();
+      if (keeps_checks || stays) instance.checks.push_back(kept_check(old, *before, instance, *asked.caller));
       // A program that has a new connection may be a new process, which has to pass its check first.
       const auto same = std::ranges::find(instance.checks, old.id, &InstanceCheck::id);
-      if (same != instance.checks.end() && same->by == old.by && same->probe.address == old.probe.address &&
-          (!asked.holder || asked.held.resumes))
+      if (same != instance.checks.end() && same->by == old.by && old.by != CheckKind::manual &&
+          same->probe.address == old.probe.address && (!asked.holder || asked.held.resumes))
         same->status = old.status;
     }
     note_collision(*before, instance);
   }
+  if (auto few = check_count_of_checks(instance); !few) return few;
+  instance.follow(draft.find(node_key(instance.node)).get());
   const RowAttributes attributes = attributes_of(*asked.caller);
   if (auto put = draft.put(instance, with_reason(attributes, "registered")); !put) return put;
   claims_[asked.key] = asked.held.token;
@@ -191,6 +210,8 @@ void RegistryService::change(const CallerPtr& caller, std::optional<HolderId> ho
   if (change.reason.size() > kMostReasonBytes)
     return done(fail(Errc::too_large, fmt::format("a reason has at most {} bytes", kMostReasonBytes)));
   if (auto room = hosts_.check_room(holder); !room) return done(fail(room.error()));
+  if (!holder && (change.key.starts_with(kNodeKeys) || change.what >= InstanceChange::What::add_parts))
+    return change_catalog(caller, std::move(change), std::move(done));
   std::string key = change.key;
   InstanceWrites::Edit edit{[this, caller, holder, change = std::move(change)](InstanceDraft& draft) {
                               return draft_change(draft, *caller, holder, change);
@@ -300,6 +321,7 @@ void RegistryService::take_instance(const Row& row, const Instance* instance) {
     advance_at(now());
   }
   leases_.take(row.key, instance, now());
+  note_node_facts(row, instance);
 }
 
 void RegistryService::take_routes(const TableChanges& changes) {
@@ -347,6 +369,7 @@ void RegistryService::advance() {
                                    "minutes; look at the network"
                                  : "instances that are silent become suspect again");
   for (const std::string& key : due.changed) write_state(key, nullptr);
+  follow_nodes();
   for (LeaseBook::DueProbe& probe : due.probes) run_probe(std::move(probe));
   if (const auto next = leases_.next_due()) advance_at(*next);
 }
@@ -357,8 +380,9 @@ const NodeInfo* RegistryService::home_of(const Instance& instance, const Instanc
   const std::string& address = check.probe.address;
   if (!signs_.wanted() || (!is_loopback(address) && address == instance.node)) return nullptr;
   static const NodeInfo gone{};
+  const std::string& origin = check.probe.loopback_of.empty() ? instance.node : check.probe.loopback_of;
   for (const auto& [id, node] : context_.view.nodes())
-    if (node_of(is_loopback(instance.node) ? instance.node : "::1", node.kafka_host) == instance.node) return &node;
+    if (node_of(is_loopback(origin) ? origin : "::1", node.kafka_host) == origin) return &node;
   return is_loopback(address) ? &gone : nullptr;
 }
 

@@ -12,6 +12,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 
 #include "broker/api/registry_stats.h"
 #include "broker/core/registry/discovery_options.h"
@@ -44,6 +45,9 @@ class RegistryService final : public InstanceKeeper {
   void add(const CallerPtr& caller, std::optional<HolderId> holder, HeldInstance held, InstanceDone done);
   void change(const CallerPtr& caller, std::optional<HolderId> holder, InstanceChange change, InstanceDone done);
   void report(CheckReport report, InstanceDone done);
+  void fire_event(const CallerPtr& caller, std::string json, InstanceDone done);
+  /// A change of a node affects all its instances, so the caller must be allowed to serve each. Other keys pass.
+  Result<void> require_for_node(const Caller& caller, const std::string& key) const;
   void heard(HolderId holder);
   void closed(HolderId holder);
 
@@ -70,6 +74,9 @@ class RegistryService final : public InstanceKeeper {
   };
   SteadyTime now() const { return context_.clock.steady(); }
   InstancePtr stored(const std::string& key) const;
+  std::string advertised_host() const;
+  RegistrationOrigin origin_of(const Caller& caller) const;
+  bool may_serve(const Caller& caller, std::string_view key) const;
   void write_registration(Registration registration, InstanceDone done);
   std::vector<InstancePtr> replaced_by(const InstanceDraft& draft, const Registration& asked) const;
   Result<void> draft_registration(InstanceDraft& draft, const Registration& asked);
@@ -77,6 +84,14 @@ class RegistryService final : public InstanceKeeper {
   void registered(const Registration& asked);
   Result<void> draft_change(InstanceDraft& draft, const Caller& caller, std::optional<HolderId> holder,
                             const InstanceChange& change);
+  // registry_catalog.cc
+  void add_parts(const CallerPtr& caller, const InstanceChange& change, InstanceDone done);
+  Result<void> draft_parts(InstanceDraft& draft, const Caller& caller, const Instance& parts);
+  void remove_node(const CallerPtr& caller, const std::string& key, InstanceDone done);
+  void change_catalog(const CallerPtr& caller, InstanceChange change, InstanceDone done);
+  void note_node_facts(const Row& row, const Instance* instance);
+  void follow_nodes();
+
   void write_state(std::string key, InstanceDone done);
   void draft_state(InstanceDraft& draft, const std::string& key);
   void advance_at(SteadyTime when);
@@ -91,6 +106,7 @@ class RegistryService final : public InstanceKeeper {
   InstanceHosts hosts_{context_.clock};
   bool unique_ids_ = false;
   std::map<std::string, std::uint64_t> claims_;  ///< the tokens of the registrations in the current write, by key
+  std::set<std::string> unfollowed_;             ///< the instances that may lack the facts of their nodes
   LeaseBook leases_;
   LeaseSigns signs_{context_};
   Prober* prober_ = nullptr;  ///< between begin() and stop()

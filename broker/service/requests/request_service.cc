@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "broker/shard/shard.h"
+#include "protocol/base/label.h"
 
 namespace sluice::broker {
 namespace {
@@ -106,7 +107,10 @@ void RequestService::try_next(std::uint64_t id, RequestCall call) {
 }
 
 void RequestService::choose_first_part(Pending& pending, const RequestCall& call) {
-  const auto route = routes_.find(service_of_subject(call.subject));
+  auto route = routes_.end();
+  for (std::string name = lower_cased(call.subject); !name.empty() && route == routes_.end();
+       name.resize(without_last_word(name).size()))
+    route = routes_.find(name);
   if (route == routes_.end()) return;
   pending.point = call.key.empty() ? context_.random.next() : point_of(call.key);
   if (const auto nth = choose_part(*route->second, pending.point)) pending.part = {route->second, *nth};

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "protocol/base/label.h"
+
 namespace sluice::broker {
 namespace {
 constexpr std::size_t kCompared = 16;  ///< servings with room that are compared for each request
@@ -143,7 +145,9 @@ Result<void> Responders::add(const ServingPtr& serving, UniqueFunction<void()> t
   }
   ++servings_;
   Subject& subject = subjects_[serving->subject];
-  if (subject.servings.empty()) subject.service = service_of_subject(serving->subject);
+  if (subject.servings.empty())
+    for (std::string_view name = serving->subject; !name.empty(); name = without_last_word(name))
+      subject.services.push_back(lower_cased(name));
   serving->of = &subject;
   subject.servings.push_back(serving);
   subject.room += serving->room();
@@ -198,11 +202,11 @@ std::optional<RequestOutcome> Responders::take(RoutedCall routed) {
 std::vector<ServerInfo> Responders::list(const std::string& service) const {
   std::vector<ServerInfo> servers;
   for (const auto& [name, subject] : subjects_) {
-    if (!service.empty() && subject.service != service) continue;
+    if (!service.empty() && std::ranges::find(subject.services, service) == subject.services.end()) continue;
     for (const ServingPtr& serving : subject.servings) {
       if (servers.size() == kMostListedServers) return servers;
       const Caller& caller = serving->responder->caller();
-      const bool registered = serving->responder->sink().standing(subject.service) != nullptr;
+      const bool registered = standing_of(*serving) != nullptr;
       servers.push_back({name, caller.client_id, caller.address, registered});
     }
   }
@@ -213,7 +217,7 @@ std::map<std::pair<std::string, std::string>, std::uint32_t> Responders::count_s
     const std::string& service) const {
   std::map<std::pair<std::string, std::string>, std::uint32_t> servers;
   for (const auto& [name, subject] : subjects_)
-    if (service.empty() || subject.service == service)
+    if (service.empty() || belongs_to_service(name, service))
       for (const ServingPtr& serving : subject.servings) ++servers[{name, std::string(version_of(*serving))}];
   return servers;
 }
@@ -224,12 +228,18 @@ void Responders::count_end(const UnderWay& request, RequestEnd how) {
 }
 
 std::string_view Responders::version_of(const Serving& serving) {
-  const ServerStanding* const standing = serving.responder->sink().standing(serving.of->service);
+  const ServerStanding* const standing = standing_of(serving);
   return standing != nullptr ? standing->version : std::string_view();
 }
 
+const ServerStanding* Responders::standing_of(const Serving& serving) {
+  for (const std::string& service : serving.of->services)
+    if (const ServerStanding* const standing = serving.responder->sink().standing(service)) return standing;
+  return nullptr;
+}
+
 bool Responders::may_have(const Serving& serving, const RoutedCall& routed) {
-  const ServerStanding* const standing = serving.responder->sink().standing(serving.of->service);
+  const ServerStanding* const standing = standing_of(serving);
   if (standing != nullptr && !standing->available) return false;
   const std::string_view version = standing != nullptr ? standing->version : std::string_view();
   return (routed.call.versions.empty() || has_version(routed.call.versions, version)) &&

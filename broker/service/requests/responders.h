@@ -99,7 +99,7 @@ class Responders {
   };
   using ServingPtr = std::shared_ptr<Serving>;
   struct Subject {
-    std::string service;
+    std::vector<std::string> services;  ///< that it belongs to, in lower case; the longest name comes first
     std::vector<ServingPtr> servings;
     std::int64_t room = 0;  ///< the sum of all servings
     std::size_t next = 0;   ///< where the next search begins
@@ -123,6 +123,8 @@ class Responders {
   void leave(Serving& serving);
   void count_end(const UnderWay& request, RequestEnd how);
   static std::string_view version_of(const Serving& serving);
+  /// The registration of the connection for the subject; nullptr: it has none.
+  static const ServerStanding* standing_of(const Serving& serving);
   static bool may_have(const Serving& serving, const RoutedCall& routed);
   ServingPtr choose(Subject& subject, const RoutedCall& routed, RequestOutcome::What& why);
 

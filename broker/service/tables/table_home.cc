@@ -75,7 +75,7 @@ void TableHome::submit(std::uint64_t number, WriteTableCommand command) {
   const bool is_auth = command.table == kAuthTable;
   const auto needs_room = [&](const TableWrite& write) {
     return write.value &&
-           (!write.key.starts_with(kInstanceKeys) || command.table != kDiscoveryTable || write.expected_revision == 0U);
+           (instance_name(write.key).node.empty() || command.table != kDiscoveryTable || write.expected_revision == 0U);
   };
   if (context_.shard->disk_full() && !is_auth && std::ranges::any_of(command.writes, needs_room))
     return answer(number, fail(Errc::no_space, "the broker's disk is full; try again once there is room"));

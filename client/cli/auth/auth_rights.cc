@@ -150,8 +150,9 @@ Result<void> check_grant(const Grant& grant) {
   if ((grant.kind == GrantKind::produce || grant.kind == GrantKind::consume) && !has_only("._-"))
     return wrong("a topic's name has letters, digits, '.', '_' and '-'; repeat the option for several topics");
   if ((grant.kind == GrantKind::serve || grant.kind == GrantKind::call || grant.kind == GrantKind::configure) &&
-      !has_only("_-"))
-    return wrong("a service's name has letters, digits, '_' and '-'; it is the part of a subject before the first '.'");
+      !has_only("_-.:#"))
+    return wrong(
+        "a service's name has letters, digits, '_', '-', '.', ':' and '#'; repeat the option for several services");
   return {};
 }
 

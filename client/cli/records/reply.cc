@@ -14,6 +14,7 @@
 #include "client/cli/base/headers.h"
 #include "client/cli/records/shell_command.h"
 #include "client/cli/verbs.h"
+#include "protocol/base/words.h"
 
 namespace sluice::cli {
 namespace {
@@ -30,7 +31,7 @@ struct ReplyOptions {
   std::vector<std::string> headers;
   std::int64_t max_in_flight = 16;
   std::optional<std::int64_t> count;
-  std::optional<std::string> version;
+  std::optional<std::string> version, service;
   bool echo = false, registers = false;
 };
 
@@ -134,15 +135,18 @@ int check(const Session& session, const ReplyOptions& given, std::vector<OwnedHe
 int reply(Session& session, const ReplyOptions& given) {
   std::vector<OwnedHeader> headers;
   if (const int wrong = check(session, given, headers); wrong != kDone) return wrong;
+  if (given.service && !lower_cased(given.subject + ".").starts_with(lower_cased(*given.service + ".")))
+    return session.misused("the subject does not begin with --service",
+                           "for example shop.orders.price --service shop.orders");
   auto client = session.connect();
   if (!client) return kFailed;
   const Interrupt interrupt;
   Progress progress(session.terminal.err, "answered", "request");
   auto desk = std::make_shared<Desk>(given, std::move(headers));
   const Result<sluice_discovery::Registration> instance =
-      given.registers || given.version
+      given.registers || given.version || given.service
           ? client
-                ->register_service({.name = given.subject.substr(0, given.subject.find('.')),
+                ->register_service({.name = given.service.value_or(given.subject.substr(0, given.subject.find('.'))),
                                     .version = given.version.value_or(""),
                                     .starting = true},
                                    session.timeout())
@@ -205,6 +209,7 @@ Command reply_verb(Session& session) {
       {"--max-in-flight", "N", "so many at a time; who asks beyond it is told that all are busy [16]",
        &given->max_in_flight},
       {"--register", "", "be an instance of the service that the subject's first word names", &given->registers},
+      {"--service", "NAME", "register for this service, if its name has dots", &given->service},
       {"--version", "VERSION", "register with this version", &given->version},
       {"--count", "N", "end after so many requests", &given->count}};
   verb.examples = {{"sluice reply time.now --command 'date -u'", "a command for each request"},

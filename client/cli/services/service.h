@@ -39,4 +39,7 @@ Command service_drain_verb(Session& session);
 Command service_remove_verb(Session& session);
 Command service_route_verb(Session& session);
 
+/// Whether the value of --check begins like a check. The broker reads the rest.
+bool is_check(std::string_view text);
+
 }  // namespace sluice::cli

@@ -2,6 +2,7 @@
 #include <fmt/core.h>
 
 #include <charconv>
+#include <chrono>
 #include <nlohmann/json.hpp>
 
 #include "client/cli/config/config.h"
@@ -13,7 +14,8 @@ namespace sluice::cli {
 namespace {
 
 struct ServiceChangeOptions {
-  std::string name, id, address, comment, output = "table";
+  std::string name, id, address, check, comment, output = "table";
+  double check_every_s = 5;
   std::optional<std::string> node;
   InstanceFlags instance;
   std::vector<std::string> split;
@@ -35,11 +37,18 @@ int register_other(Session& session, const ServiceChangeOptions& given) {
       colon == 0 || colon == std::string::npos ? std::nullopt : port_number(given.address.substr(colon + 1));
   if (!port || given.address.find('/') != std::string::npos)
     return session.misused("--address is HOST:PORT", "for example --address 10.0.0.9:5432");
+  if (!given.check.empty() && !is_check(given.check))
+    return session.misused("--check is tcp, grpc or a path", "for example --check tcp, or --check :8008/health");
+  if (!(given.check_every_s >= 0.1 && given.check_every_s <= 3600))
+    return session.misused("--check-every is 0.1 to 3600 seconds", "for example --check-every 10");
   auto options = given.instance.options(session, given.name);
   if (!options) return kUsage;
   const bool brackets = given.address.starts_with('[') && given.address[colon - 1] == ']';
   options->host = brackets ? given.address.substr(1, colon - 2) : given.address.substr(0, colon);
   options->port = *port;
+  options->check_path = given.check;
+  options->check_interval =
+      std::chrono::round<std::chrono::milliseconds>(std::chrono::duration<double>(given.check_every_s));
   if (options->id.empty()) options->id = fmt::format("{}-{}", given.name, *port);
   auto client = session.connect();
   if (!client) return kFailed;
@@ -124,17 +133,30 @@ Command instance_verb(std::string name, std::string summary, ServiceChangeOption
 
 }  // namespace
 
+bool is_check(std::string_view text) {
+  const std::string_view kind = text.substr(0, text.find_first_of(":/"));
+  return kind.empty() || kind == "tcp" || kind == "grpc";
+}
+
 Command service_register_verb(Session& session) {
   auto given = std::make_shared<ServiceChangeOptions>();
   Command verb;
   verb.name = "register";
   verb.summary = "register a program that runs elsewhere, such as a database";
-  verb.details = {"The instance has no check. It is up until `sluice service drain` or `sluice service remove`."};
+  verb.details = {"Without --check, the instance is up until `sluice service drain` or `sluice service remove`.",
+                  "A check is tcp[:PORT] for a connection, [:PORT]/PATH for a status 2xx of HTTP, or "
+                  "grpc[:PORT][/SERVICE] for gRPC's health call. The broker checks another host than yours only if its "
+                  "setting discovery.check_networks allows that."};
   verb.arguments = {service_argument(&given->name)};
   verb.flags = given->instance.flags();
   verb.flags.insert(verb.flags.begin(), {"--address", "HOST:PORT", "where it takes calls", &given->address});
-  verb.flags.push_back(cli::output_flag(given->output));
-  verb.examples = {{"sluice service register db --address 10.0.0.9:5432", "db.service.sluice is this address"}};
+  verb.flags.insert(verb.flags.end(),
+                    {{"--check", "CHECK", "it is up only while this passes: tcp, grpc or a path", &given->check},
+                     {"--check-every", "SECONDS", "the interval of that check [5]", &given->check_every_s},
+                     cli::output_flag(given->output)});
+  verb.examples = {
+      {"sluice service register db --address 10.0.0.9:5432", "db.service.sluice is this address"},
+      {"sluice service register db --address 10.0.0.9:5432 --check tcp", "only while it takes connections"}};
   verb.run = [given, &session] { return register_other(session, *given); };
   return verb;
 }

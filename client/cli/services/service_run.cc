@@ -46,8 +46,8 @@ std::optional<RegisterOptions> registration_for(const Session& session, const Se
   };
   const std::optional<int> port = given.port ? port_number(*given.port) : 0;
   if (!port) return misused("--port is 1 to 65535", "name the port that the program listens on");
-  if (!given.check.empty() && (*port == 0 || !given.check.starts_with('/')))
-    return misused("--check is a path, and needs --port", "for example --port 8080 --check /health");
+  if (!given.check.empty() && (*port == 0 || !is_check(given.check)))
+    return misused("--check is a path, tcp or grpc, and needs --port", "for example --port 8080 --check /health");
   if (!(given.check_every_s >= 0.1 && given.check_every_s <= 3600 && given.drain_s >= 0 && given.drain_s <= 3600))
     return misused("--check-every is 0.1 to 3600 seconds, and --drain 0 to 3600", "for example --drain 5");
   if (!(given.kill_after_s >= 0 && given.kill_after_s <= 3600))
@@ -259,7 +259,7 @@ Command service_run_verb(Session& session) {
   verb.flags = {
       {"--port", "PORT", "the port that the program listens on", &given->port},
       {"--host", "HOST", "its host for callers [the address that the broker sees]", &given->host},
-      {"--check", "PATH", "it is up only while the broker gets a status 2xx for this path", &given->check},
+      {"--check", "CHECK", "it is up only while this passes: tcp, grpc or a path", &given->check},
       {"--check-every", "SECONDS", "the interval of that check [5]", &given->check_every_s},
       {"--drain", "SECONDS", "the time between the drain and the program's SIGTERM [1]", &given->drain_s},
       {"--kill-after", "SECONDS", "the time that processes get to end when the program has ended, or restarts [10]",

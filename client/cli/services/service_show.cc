@@ -93,7 +93,8 @@ int list_services(Session& session, const ServiceReadOptions& given) {
   if (!subjects) return complain_of_service(session, "cannot list the subjects", subjects.error());
   for (const SubjectFigures& one : *subjects) {
     if (one.servers == 0) continue;
-    const std::string name = broker::service_of_subject(one.subject);
+    const std::string name =
+        broker::service_of_subject(one.subject, [&](const std::string& known) { return services.contains(known); });
     services[name].name = name;
     services[name].subjects.insert(one.subject);
   }

@@ -90,7 +90,7 @@ Pending<void> Admin::remove_instance(std::string key, Timeout timeout) const {
 Pending<void> Admin::set_route(const std::string& service, const std::vector<RoutePart>& split, std::string comment,
                                Timeout timeout) const {
   if (!impl_) return kNoDiscoveryAdmin;
-  if (const auto legal = check_label("a service", service); !legal)
+  if (const auto legal = check_service_labels(service); !legal)
     return impl_->core->refuse<void>(to_public(legal.error()));
   const Result<std::string> json = split.empty() ? std::string() : route_json(split);
   if (!json) return impl_->core->refuse<void>(json.error());

@@ -171,8 +171,8 @@ void Config::Impl::end() {
 }
 
 Result<std::string> config_layer(std::string_view service, std::string_view profile) {
-  for (const auto& [what, name] : {std::pair("a service", service), std::pair("a profile", profile)})
-    if (const auto legal = check_label(what, name); !name.empty() && !legal) return to_public(legal.error());
+  if (const auto legal = check_service_labels(service); !service.empty() && !legal) return to_public(legal.error());
+  if (const auto legal = check_label("a profile", profile); !profile.empty() && !legal) return to_public(legal.error());
   return fmt::format("config/{}{}{}/", service.empty() ? "application" : service, profile.empty() ? "" : ",", profile);
 }
 

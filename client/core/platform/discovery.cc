@@ -16,7 +16,7 @@ std::string_view sluice_discovery::state_name(InstanceState state) {
 namespace sluice {
 
 Result<native::pb::Register> registration_of(const RegisterOptions& options) {
-  if (const auto legal = check_label("a service", options.name); !legal) return to_public(legal.error());
+  if (const auto legal = check_service_labels(options.name); !legal) return to_public(legal.error());
   if (same_word(options.name, "application"))
     return make_error(ErrorCode::invalid_argument, "the name 'application' stands for all services: choose another");
   if (options.weight == 0) return make_error(ErrorCode::invalid_argument, "the weight of an instance is at least 1");
@@ -48,16 +48,16 @@ Result<native::pb::Register> registration_of(const RegisterOptions& options) {
   asked.set_check_path(to_utf8(options.check_path));
   asked.set_check_interval_ms(
       static_cast<std::uint32_t>(std::clamp<std::int64_t>(options.check_interval.count(), 0, INT32_MAX)));
-  constexpr std::size_t kMostInstanceBytes = 8U << 10;
+  constexpr std::size_t kMostInstanceBytes = 64U << 10;
   if (asked.ByteSizeLong() > kMostInstanceBytes)
-    return make_error(ErrorCode::too_large, "an instance has at most 8 KiB: give it fewer tags or less metadata");
+    return make_error(ErrorCode::too_large, "an instance has at most 64 KiB: give it fewer tags or less metadata");
   return asked;
 }
 
 std::string route_key_of(const std::string& service) { return "route/" + lower_cased(service); }
 
 Result<std::unique_ptr<native::pb::ReadRows>> read_of_service(const std::string& service) {
-  if (const auto legal = check_label("a service", service); !legal && !service.empty()) return to_public(legal.error());
+  if (const auto legal = check_service_labels(service); !legal && !service.empty()) return to_public(legal.error());
   auto question = std::make_unique<native::pb::ReadRows>();
   question->set_table(kTableOfDiscovery);
   question->add_prefixes(fmt::format("instance/{}{}", lower_cased(service), service.empty() ? "" : "/"));

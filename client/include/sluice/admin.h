@@ -280,7 +280,7 @@ class Admin {
   /// Returns the instances and the route of a service (sluice/discovery.h), or those of all services. The calls for
   /// discovery fail with `unsupported` if the node is of an earlier release.
   Pending<sluice_discovery::Catalog> catalog(std::string service = {}, Timeout timeout = {}) const;
-  /// Registers a program that can't do it by itself, such as a database. It needs a host and a port, and has no check.
+  /// Registers a program that can't do it by itself, such as a database. It needs a host and a port.
   /// It stays until remove_instance(). Returns its key. Errors: invalid_argument, too_large, limit_reached, no_space.
   Pending<std::string> register_instance(const sluice_discovery::RegisterOptions& options, Timeout timeout = {}) const;
   /// Keeps new calls from an instance, also if it registers again. `drain` false ends that. Errors: not_found.

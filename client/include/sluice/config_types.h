@@ -62,7 +62,8 @@ struct ConfigWriteOptions {
 };
 
 /// Returns the beginning of the keys of a layer, such as `config/orders,prod/`. An empty service means all services,
-/// and an empty profile none. Errors: invalid_argument (a name has 1 to 63 letters, digits, `_` and `-`).
+/// and an empty profile none. Errors: invalid_argument (a name has 1 to 63 letters, digits, `_` and `-`; that of a
+/// service may be several such words, with dots between them).
 Result<std::string> config_layer(std::string_view service, std::string_view profile = {});
 
 /// The settings of one service. Any thread may call any function, and none of them waits for the broker. All values of

@@ -81,7 +81,7 @@ struct SubjectServer {
 
 /// The description of an instance that registers.
 struct RegisterOptions {
-  std::string name = {};  ///< of the service: 1 to 63 letters, digits, `_` and `-`
+  std::string name = {};  ///< of the service: words of letters, digits, `_` and `-`, with dots between them
   std::string version = {};
   int port = 0;                          ///< of the first endpoint, `http`; 0 = there is no such endpoint
   std::string host = {};                 ///< of the endpoints; empty = the address that the broker sees
@@ -90,8 +90,10 @@ struct RegisterOptions {
   std::vector<std::string> tags = {};
   std::map<std::string, std::string> meta = {};
   std::uint32_t weight = 1;
-  bool starting = false;        ///< it gets no calls until Registration::up()
-  std::string check_path = {};  ///< it is up only while a GET of this path at the first endpoint gets a status 2xx
+  bool starting = false;  ///< it gets no calls until Registration::up()
+  /// It is up only while a GET of this path at the first endpoint gets a status 2xx. `tcp` only connects, and `grpc` or
+  /// `grpc/SERVICE` makes gRPC's health call. Each form takes another port, as in `:8008/health` or `tcp:5433`.
+  std::string check_path = {};
   std::chrono::milliseconds check_interval{5'000};
   /// Gets each new state, on the library's thread. An operator's `sluice service drain` arrives in this way.
   Callback<void(InstanceState)> on_state = {};

@@ -16,6 +16,9 @@ struct FakeRegistry final : RegistryApi {
   void register_instance(const CallerPtr&, Instance, bool, InstanceDone done) override { refuse(std::move(done)); }
   void change_instance(const CallerPtr&, InstanceChange, InstanceDone done) override { refuse(std::move(done)); }
   void report_check(const CallerPtr&, CheckReport, InstanceDone done) override { refuse(std::move(done)); }
+  void fire_event(const CallerPtr&, const std::string&, std::string, InstanceDone done) override {
+    refuse(std::move(done));
+  }
   std::unique_ptr<Registrar> connect_registrar(const CallerPtr&, UniqueFunction<void(const InstanceNews&)>) override {
     return std::make_unique<Refusing>();
   }

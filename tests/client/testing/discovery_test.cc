@@ -169,7 +169,7 @@ TEST_F(DiscoveryTest, AProgramStartsFromItsCacheAndRegistersWhenTheBrokerIsBack)
 
 TEST_F(DiscoveryTest, WrongCallsAreRefused) {
   for (const sluice::RegisterOptions& options :
-       std::vector<sluice::RegisterOptions>{{.name = "a.b"},
+       std::vector<sluice::RegisterOptions>{{.name = "a..b"},
                                             {.name = "application"},
                                             {.name = "a", .port = -1},
                                             {.name = "a", .port = 1, .host = "b:1"},

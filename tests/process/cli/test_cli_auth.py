@@ -269,7 +269,7 @@ class Users(AuthTest):
 
     def test_wrong_words_are_refused(self):
         for words in ("user add local", "user add 'a b'", "user add a --role 'r/s'", "allow web",
-                      "allow web --consume 'shop.*'", "allow Group:g --monitor", "allow web --serve orders.price",
+                      "allow web --consume 'shop.*'", "allow Group:g --monitor", "allow web --serve orders,stock",
                       "user rotate web --keep soon", "limit web --produce fast", "limit web --produce 0",
                       "limit --fetch 1", "require passwords", "token --for ''"):
             self.refused("auth", *shlex.split(words), status=2)

@@ -33,7 +33,7 @@ class Run(ConfigTest):
         self.assertEqual((done.status, done.out), (3, b"64 debug  --help --port=1  [a,b] -- list\n"), done.err)
         self.assertEqual(self.run_cli(*RUN, "--", "sh", "-c", "kill -9 $$").status, 137)
         self.refused(*RUN, "--", "./none", status=127, says=["./none"])
-        self.refused("service", "run", "a.b", "--", "true", says=["1 to 63"])
+        self.refused("service", "run", "a..b", "--", "true", says=["1 to 63"])
         self.refused("service", "run", "orders", "--check", "/health", "--", "true", status=2, says=["--port"])
         self.assertEqual(self.states("orders"), {})
 

@@ -42,6 +42,10 @@ class Consul:
         response = self.ask("PUT", "/v1/agent/service/register", json.dumps({"Name": name, "ID": instance, **fields}))
         assert response.status == 200, response.body
 
+    def change(self, path, **fields):
+        response = self.ask("PUT", f"/v1/{path}", json.dumps(fields))
+        assert response.status == 200, response.body
+
     def passing(self, service, more=""):
         return [entry["Service"]["ID"] for entry in self.get(f"/v1/health/service/{service}?passing{more}").json()]
 

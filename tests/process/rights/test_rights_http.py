@@ -3,14 +3,16 @@ import json
 import re
 
 from native_client import ROOT
-from rights import KEY, LEFT_OUT, SERVICE, Need, RightsTest, Row, secret_of, to_list, to_look_up, write_rows
+from rights import KEY, LEFT_OUT, SERVICE, Need, RightsTest, Row, allow, deny, secret_of, to_list, to_look_up, write_rows
 
 FORBIDDEN = 403
 REGISTRATION = json.dumps({"Name": SERVICE, "ID": "first", "Port": 80, "Check": {"TTL": "1h", "Status": "passing"}})
+ENTRY = json.dumps({"Node": "db1", "Address": "127.0.0.9", "Service": {"Service": SERVICE}, "ServiceID": SERVICE})
 READ, ALTER = Need("read", "config", FORBIDDEN), Need("alter", "config", FORBIDDEN)
 SERVE, CALL, LISTED = Need("serve", "service", FORBIDDEN), Need("call", "service", FORBIDDEN), to_look_up(LEFT_OUT)
 PUBLIC = {"GET /.well-known/openid-configuration", "GET /oauth2/jwks.json", "POST /oauth2/token"}
 OF_HEALTH_PAGES = {"GET /v1/status/leader", "GET /v1/catalog/services"}
+OF_NODES = {"PUT /v1/agent/maintenance"}  # no case has the right to serve all services
 
 
 def row(route, rest, needs, body=None, shows="", hidden=(), **more):
@@ -33,6 +35,10 @@ def or_serve(need):
 
 def register(test):
     test.assertEqual(test.root_http.ask("PUT", "/v1/agent/service/register", REGISTRATION).status, 200)
+
+
+def register_elsewhere(test):
+    test.assertEqual(test.root_http.ask("PUT", "/v1/catalog/register", ENTRY).status, 200)
 
 
 def store(test):
@@ -60,6 +66,18 @@ def rows(node):
         row("GET /v1/catalog/node/", node, [LISTED], shows=SERVICE),
         row("GET /v1/health/node/", node, [LISTED], shows=SERVICE),
         row("GET /v1/health/state/", "any", [LISTED], shows=SERVICE),
+        *(row(f"GET /v1/{path}", "", []) for path in ("agent/members", "operator/raft/configuration", "operator/autopilot/health",
+                                                      "coordinate/nodes", "coordinate/datacenters")),
+        *(row(f"GET /v1/{api}/connect/", SERVICE, [to_look_up(FORBIDDEN)]) for api in ("catalog", "health")),
+        row("GET /v1/catalog/node-services/", node, [LISTED], shows=SERVICE),
+        row("GET /v1/agent/health/service/name/", SERVICE, [or_serve(CALL)], shows="first"),
+        row("GET /v1/agent/health/service/id/", "first", [or_serve(CALL)], shows=SERVICE),
+        row("PUT /v1/event/fire/", SERVICE, [SERVE]),
+        row("GET /v1/event/list", "", [LISTED], shows=SERVICE),
+        row("PUT /v1/catalog/register", "", [SERVE], ENTRY),
+        row("PUT /v1/catalog/deregister", "", [SERVE], ENTRY, restore=register_elsewhere),
+        row("PUT /v1/agent/check/register", "", [SERVE], '{"Name":"more","ServiceID":"first","TTL":"1h"}'),
+        *(row(f"{method} /v1/agent/check/deregister/", "service:first", [SERVE], restore=register) for method in ("PUT", "GET")),
         row("PUT /v1/agent/service/register", "", [SERVE], REGISTRATION),
         row("PUT /v1/agent/service/maintenance/", "first?enable=false", [SERVE]),
         row("PUT /v1/agent/check/update/", "service:first", [SERVE], '{"Status":"passing"}'),
@@ -76,7 +94,7 @@ def routes():
 
 class HttpRights(RightsTest):
     def test_each_route_has_a_row(self):
-        self.assertEqual(routes(), {one.name.split(",")[0] for one in rows("")} | PUBLIC)
+        self.assertEqual(routes(), {one.name.split(",")[0] for one in rows("")} | PUBLIC | OF_NODES)
 
     def test_each_route_needs_a_login_unless_it_is_public(self):
         client = self.http(None)
@@ -103,6 +121,17 @@ class HttpRights(RightsTest):
         register(self)
         node = self.root_http.get(f"/v1/catalog/service/{SERVICE}").json()[0]["Node"]
         self.check_table(rows(node), self.http)
+
+    def test_a_change_of_a_node_needs_the_right_to_serve_all_services(self):
+        self.root_http = self.http("root")
+        register(self)
+        node = {"Node": self.root_http.get("/v1/agent/self").json()["Config"]["NodeName"], "Address": "127.0.0.9"}
+        every = allow("serve", "service", "*")
+        self.users(one=[allow("serve", "service", SERVICE)], most=[every, deny("serve", "service", SERVICE)], each=[every])
+        for path, body in (("agent/maintenance?enable=true", {}), ("agent/check/register", {"Name": "disk", "TTL": "1h"}),
+                           ("agent/check/fail/disk", {}), ("agent/check/deregister/disk", {}), ("catalog/register", node), ("catalog/deregister", node)):
+            self.assertEqual([self.http(user).ask("PUT", f"/v1/{path}", json.dumps(body)).status for user in ("one", "most", "each")],
+                             [FORBIDDEN, FORBIDDEN, 200], path)
 
     def test_tokens(self):
         def asking(more):

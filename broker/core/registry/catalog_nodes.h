@@ -1,0 +1,21 @@
+// The nodes of Consul's catalogue and of DNS: the brokers' hosts, the hosts of instances, and nodes with rows. Pure.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "broker/core/cluster_view.h"
+#include "broker/core/registry/registry_view.h"
+
+namespace sluice::broker {
+
+/// The brokers are this service, unless somebody has registered one with its name.
+inline constexpr std::string_view kBrokersService = "consul";
+/// An instance of kBrokersService for each broker that clients can use.
+std::vector<Instance> broker_instances(const ClusterView& cluster);
+
+/// The address or the host name of a node. `one` is any of its instances; nullptr: it has none.
+std::string host_of_node(const RegistryView& registry, std::string_view node, const Instance* one);
+
+}  // namespace sluice::broker
