@@ -79,8 +79,8 @@ TEST(AuthRights, WrongNamesAreRefused) {
                                    {group, "a>b"},
                                    {produce, "a,b"},
                                    {own, "a\n"},
-                                   {serve, "orders.price"},
-                                   {call, "orders.>"},
+                                   {serve, "orders,stock"},
+                                   {call, "orders.*"},
                                    {configure, "a/b"}})
     EXPECT_FALSE(check_grant(grant)) << grant_text(grant);
   for (const char* who : {"", "Group:a", "local", "a b", "Role:*", "User:"}) EXPECT_FALSE(principal_of(who)) << who;

@@ -9,6 +9,7 @@ using std::chrono::seconds;
 
 constexpr Millis kProgramStep{500}, kPeriod{3'000}, kProbeLimit{1'000}, kSlack{100};
 constexpr Millis kForget = InstanceCheck::kLeastForget;
+constexpr auto kKindsWithLeases = static_cast<std::size_t>(CheckKind::manual);
 
 }  // namespace
 
@@ -24,7 +25,7 @@ RegistryWorld::RegistryWorld(std::uint64_t seed)
   identity_.shards = static_cast<std::uint32_t>(1 + random_.below(2));
   store_.make_durable_dirs(settings_.data_dir);
   for (int port = 1, count = 3 + static_cast<int>(random_.below(10)); port <= count; ++port)
-    programs_.push_back({port, static_cast<CheckKind>(random_.below(kCheckKindNames.size()))});
+    programs_.push_back({port, static_cast<CheckKind>(random_.below(kKindsWithLeases))});
 }
 
 RegistryWorld::~RegistryWorld() {
