@@ -91,19 +91,19 @@ int list_services(Session& session, const ServiceReadOptions& given) {
   std::map<std::string, Summary> services;
   const auto subjects = served_subjects(session, client->admin(), {});
   if (!subjects) return complain_of_service(session, "cannot list the subjects", subjects.error());
-  for (const SubjectFigures& one : *subjects) {
-    if (one.servers == 0) continue;
-    const std::string name =
-        broker::service_of_subject(one.subject, [&](const std::string& known) { return services.contains(known); });
-    services[name].name = name;
-    services[name].subjects.insert(one.subject);
-  }
   for (const auto& [name, split] : catalog->routes) services[name].name = name;
   for (const Instance& instance : catalog->instances) {
     Summary& summary = services[lower_cased(instance.service)];
     summary.name = instance.service;
     ++summary.counts[instance.state];
     if (!instance.version.empty()) summary.versions.insert(instance.version);
+  }
+  for (const SubjectFigures& one : *subjects) {
+    if (one.servers == 0) continue;
+    const std::string name =
+        broker::service_of_subject(one.subject, [&](const std::string& known) { return services.contains(known); });
+    if (services[name].name.empty()) services[name].name = name;
+    services[name].subjects.insert(one.subject);
   }
   ordered_json all = ordered_json::array();
   std::vector<std::vector<std::string>> rows;
