@@ -27,6 +27,7 @@ namespace sluice::broker {
 
 class AccessApi;
 class GroupApi;
+class LockApi;
 class NodeApi;
 class RegistryApi;
 class TableApi;
@@ -225,6 +226,7 @@ class BrokerApi {
   virtual NodeApi& nodes() = 0;
   virtual TableApi& rows() = 0;
   virtual RegistryApi& instances() = 0;
+  virtual LockApi& locks() = 0;
 
   /// This shard's view of the cluster. It changes only between turns of the loop. It has all topics, so a handler asks
   /// access() before it returns one.

@@ -15,8 +15,6 @@
 namespace sluice::broker {
 
 inline constexpr std::size_t kMostPrefixesARead = 64, kMostNamesARead = 2'000;
-/// These keys of `_config` are kept for the broker. Clients neither see nor write them.
-inline constexpr std::string_view kOwnKeys = ".sluice/";
 
 struct RowChange {
   std::string key;

@@ -376,6 +376,7 @@ void Node::end_threads() {
     std::promise<void> answered;
     on_thread(*platform_, [&answered](Thread& thread) {
       thread.platform->services().registry().stop();
+      thread.platform->services().locks().timers().set_reachable(false);
       thread.platform->http().server().drain(kHttpDrainLimit, [&answered] { answered.set_value(); });
     });
     answered.get_future().get();

@@ -32,6 +32,7 @@ class PlatformUnit {
              random),
         checks_(clock, std::move(dial), most_probes) {
     services_.registry().configure(discovery, *resolver_);
+    services_.locks().timers().set_reachable(false);
   }
 
   /// `peers` are the services of all threads. `mailboxes` lead to each of them.
@@ -55,6 +56,7 @@ class PlatformUnit {
   /// Clients can reach the node from now on.
   void begin() {
     services_.registry().begin(checks_);
+    services_.locks().timers().set_reachable(true);
     if (console_) console_->begin();
   }
 

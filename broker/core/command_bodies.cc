@@ -119,6 +119,7 @@ std::string encode(const WriteTableCommand& command) {
   pb::WriteTable message;
   message.set_table(command.table);
   message.set_unless_same(command.unless_same);
+  message.set_lock_request(command.lock_request);
   for (const TableWrite& write : command.writes) {
     pb::TableWrite& stored = *message.add_writes();
     stored.set_key(write.key);
@@ -132,8 +133,10 @@ Result<Command> decode(const pb::WriteTable& message) {
   WriteTableCommand command;
   command.table = message.table();
   command.unless_same = message.unless_same();
+  command.lock_request = message.lock_request();
   if (command.table.empty()) return fail(Errc::malformed, "a table write names no table");
-  if (message.writes().empty()) return fail(Errc::malformed, "a table write holds no rows");
+  if (message.writes().empty() && command.lock_request.empty())
+    return fail(Errc::malformed, "a table write holds no rows");
   command.writes.reserve(static_cast<std::size_t>(message.writes_size()));
   for (const pb::TableWrite& stored : message.writes()) {
     TableWrite& write = command.writes.emplace_back();

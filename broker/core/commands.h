@@ -124,6 +124,8 @@ struct WriteTableCommand {
   /// Rows whose value and flags would not change get no revision and no record. Entries of older releases lack this,
   /// and must get the revisions that they got there: later conditional writes name them.
   bool unless_same = false;
+  /// An encoded LockRequest in the place of `writes`. Each replica derives the rows from it (locks/lock_rules.h).
+  std::string lock_request = {};
 };
 
 using Command = std::variant<CreatePartitionCommand, DeletePartitionCommand, AdvanceStartCommand, AlterPartitionCommand,

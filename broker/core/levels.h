@@ -19,6 +19,8 @@ inline constexpr std::uint32_t kLevel = 2;
 inline constexpr std::uint32_t kLevelOfMutedGroups = 2;
 /// From this level on, the cluster may have defaults for topics, and a node follows the row of its log level.
 inline constexpr std::uint32_t kLevelOfLiveSettings = 2;
+/// From this level on, a write of `_config` may be a request for sessions, locks or a transaction.
+inline constexpr std::uint32_t kLevelOfLocks = 2;
 /// From this level on, topics may have schemas.
 inline constexpr std::uint32_t kLevelOfSchemas = 2;
 /// From this level on, `_discovery` may have the rows that Instance::needs_catalog() names, and large instances.

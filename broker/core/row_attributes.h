@@ -26,6 +26,8 @@ inline constexpr std::string_view kComment = "comment";  ///< the writer's own w
 inline constexpr std::string_view kFlags = "flags";      ///< Consul's number beside a value, in decimal digits
 inline constexpr std::string_view kFrom = "from";        ///< the writer's address
 inline constexpr std::string_view kReason = "reason";    ///< why the row was written or removed, in one word
+/// The lock of a key (locks/lock_rows.h). A plain write of the key keeps these.
+inline constexpr std::string_view kFence = "fence", kLockIndex = "lock_index", kSession = "session";
 }  // namespace attribute
 
 /// Returns the attribute's value; empty: the row does not have it.

@@ -35,6 +35,7 @@ RowCursor::RowCursor(std::vector<std::string> prefixes, std::uint64_t revision, 
 }
 
 bool RowCursor::wants(std::string_view key) const {
+  if (key.starts_with(kOwnKeys)) return false;
   const auto behind = std::ranges::upper_bound(prefixes_, key, std::less<>());
   if (behind == prefixes_.begin() || !key.starts_with(*std::prev(behind))) return false;
   return names_.empty() || std::ranges::binary_search(names_, setting_name(key.substr(prefixes_.front().size())));
@@ -59,7 +60,7 @@ bool RowCursor::scan(const TableView& view, RowPage& page, std::size_t& room) {
   for (const std::string& prefix : prefixes_)
     for (auto at = view.rows().lower_bound(std::max(prefix, *scan_from_));
          at != view.rows().end() && at->first.starts_with(prefix); ++at) {
-      if (add_to_page(at->second, page, room)) continue;
+      if (at->first.starts_with(kOwnKeys) || add_to_page(at->second, page, room)) continue;
       scan_from_ = at->first;
       return false;
     }
@@ -80,7 +81,7 @@ bool RowCursor::scan_names(const TableView& view, RowPage& page, std::size_t& ro
     }
     scan_from_ = at->first.substr(prefix.size());
     if (scan_from_ != spelling) continue;
-    if (!add_to_page(at->second, page, room)) return false;
+    if (!at->first.starts_with(kOwnKeys) && !add_to_page(at->second, page, room)) return false;
     scan_from_->push_back('\0');
   }
   scan_from_.reset();

@@ -4,6 +4,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "broker/core/stored_values.h"
 #include "broker/core/table_snapshot.h"
@@ -25,6 +26,12 @@ std::size_t row_size(std::string_view key, std::string_view value, const RowAttr
   return key.size() + value.size() + attribute_bytes(attributes);
 }
 std::size_t row_size(std::string_view key, const TableRow& row) { return row_size(key, row.value, row.attributes); }
+
+RowAttributes with_lock_of(const TableRow& row, RowAttributes attributes) {
+  for (const std::string_view name : {attribute::kFence, attribute::kLockIndex, attribute::kSession})
+    if (attribute_of(attributes, name).empty()) add_attribute(attributes, name, attribute_of(row.attributes, name));
+  return attributes;
+}
 
 bool names_a_key_twice(const std::vector<TableWrite>& writes) {
   if (writes.size() < 2) return false;
@@ -100,7 +107,7 @@ const TableRow* TableState::find(std::string_view key) const {
   return at == rows_.end() ? nullptr : &at->second;
 }
 
-Result<void> TableState::check(const WriteTableCommand& command) const {
+Result<void> TableState::check(const WriteTableCommand& command, RowSource source) const {
   if (command.writes.empty() || names_a_key_twice(command.writes)) {
     return fail(Errc::invalid_argument, fmt::format("a write to table {} must name one row or more, each once", name_));
   }
@@ -128,6 +135,7 @@ Result<void> TableState::check(const WriteTableCommand& command) const {
     ++rows;
     bytes += size;
   }
+  if (source == RowSource::session_end) return {};
   // A write that makes a table smaller is always accepted, even if the table is over its limits.
   if ((rows > limits_.max_rows && rows > rows_.size()) || (bytes > limits_.max_bytes && bytes > bytes_)) {
     return fail(Errc::limit_reached, fmt::format("table {} would have {} rows and {} bytes, and it may have {} and {}: "
@@ -151,23 +159,26 @@ WriteTableCommand TableState::without_same(const WriteTableCommand& command) con
   return rest;
 }
 
-Result<std::uint64_t> TableState::apply(const WriteTableCommand& command, std::int64_t time_ms) {
-  if (auto ok = check(command); !ok) return fail(std::move(ok.error()));
+Result<std::uint64_t> TableState::apply(const WriteTableCommand& command, std::int64_t time_ms, RowSource source) {
+  if (auto ok = check(command, source); !ok) return fail(std::move(ok.error()));
   const std::uint64_t next = revision_ + 1;
   for (const TableWrite& write : command.writes) {
     if (command.unless_same && leaves_same(write)) continue;
     revision_ = next;
-    put(write, time_ms);
+    put(write, time_ms, source);
   }
   removed_.keep(limits_.max_removals);
   return revision_;
 }
 
-void TableState::put(const TableWrite& write, std::int64_t time_ms) {
+void TableState::put(const TableWrite& write, std::int64_t time_ms, RowSource source) {
   const bool platform = is_platform_table(name_);
   auto at = rows_.lower_bound(write.key);
   const bool exists = at != rows_.end() && at->first == write.key;
-  if (exists) bytes_ -= row_size(write.key, at->second);
+  if (exists) {
+    bytes_ -= row_size(write.key, at->second);
+    locks_.remove(write.key, at->second.attributes);
+  }
   if (!write.value) {
     if (!exists) return;
     rows_.erase(at);
@@ -182,10 +193,12 @@ void TableState::put(const TableWrite& write, std::int64_t time_ms) {
     if (!exists) row.created = revision_;
     row.changed_ms = time_ms;
     // The attributes would take an eighth of the memory of instances. Their feed has them.
-    if (name_ != kDiscoveryTable) row.attributes = write.attributes;
+    if (name_ != kDiscoveryTable)
+      row.attributes = source == RowSource::client ? with_lock_of(row, write.attributes) : write.attributes;
     removed_.erase(write.key);
   }
   bytes_ += row_size(write.key, row);
+  locks_.add(write.key, row.attributes);
 }
 
 std::vector<std::string> TableState::encode(std::size_t chunk_bytes) const {
@@ -237,6 +250,7 @@ Result<TableState> TableState::decode(const std::vector<std::string>& chunks, Ta
       return fail(Errc::limit_reached, fmt::format("stored table {} exceeds its limits at row '{}'", shown(table.name_),
                                                    shown(stored.key())));
     }
+    table.locks_.add(stored.key(), row.attributes);
     table.rows_.emplace_hint(table.rows_.end(), stored.key(), std::move(row));
   }
   if (table.rows_.size() != header.rows()) {

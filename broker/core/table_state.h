@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "broker/core/commands.h"
+#include "broker/core/locks/lock_index.h"
 #include "broker/core/removed_rows.h"
 #include "broker/core/tables.h"
 #include "protocol/base/error.h"
@@ -32,6 +33,13 @@ inline constexpr std::uint64_t kEmptyRevision = 1;
 /// Checks that `row` has the revision that `write` expects. nullptr: there is no row. Errors: conflict.
 Result<void> check_expectation(std::string_view table, const TableWrite& write, const TableRow* row);
 
+/// The source of the rows of a write.
+enum class RowSource : std::uint8_t {
+  client,       ///< a key keeps its lock
+  lock_rules,   ///< the rows have their locks among their attributes
+  session_end,  ///< the same, and the table may grow over its limits
+};
+
 class TableState {
  public:
   using Rows = std::map<std::string, TableRow, std::less<>>;
@@ -41,7 +49,8 @@ class TableState {
   /// Applies all writes or none. Returns the table's revision, which is new unless `unless_same` left nothing to write.
   /// Errors: conflict if an expectation did not hold (the message names the key and its current revision),
   /// limit_reached, too_large, invalid_argument (no rows, the same row twice, or wrong attributes).
-  Result<std::uint64_t> apply(const WriteTableCommand& command, std::int64_t time_ms = 0);
+  Result<std::uint64_t> apply(const WriteTableCommand& command, std::int64_t time_ms = 0,
+                              RowSource source = RowSource::client);
   /// Leaves out revisions that a lost history may have used. Readers at any earlier one must load all rows again.
   void skip_revisions(std::uint64_t count) {
     revision_ += count;
@@ -56,6 +65,7 @@ class TableState {
   const Rows& rows() const { return rows_; }
   std::size_t bytes() const { return bytes_; }  ///< of all keys, values and attributes
   const RemovedRows& removed() const { return removed_; }
+  const LockIndex& locks() const { return locks_; }
 
   /// Encodes name, revision and rows as chunks of at most `chunk_bytes` (or one larger row). It encodes all
   /// at once; checkpoints take the chunks one by one (TableSnapshot). table_state.proto has the format.
@@ -64,14 +74,15 @@ class TableState {
   static Result<TableState> decode(const std::vector<std::string>& chunks, TableLimits limits = {});
 
  private:
-  Result<void> check(const WriteTableCommand& command) const;
+  Result<void> check(const WriteTableCommand& command, RowSource source) const;
   bool leaves_same(const TableWrite& write) const;
-  void put(const TableWrite& write, std::int64_t time_ms);
+  void put(const TableWrite& write, std::int64_t time_ms, RowSource source);
 
   std::string name_;
   TableLimits limits_;
   Rows rows_;
   RemovedRows removed_;
+  LockIndex locks_;
   std::uint64_t revision_ = 0;
   std::size_t bytes_ = 0;
 };

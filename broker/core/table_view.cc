@@ -12,11 +12,11 @@ RowPtr removal_of(std::string_view key, std::uint64_t revision) {
 
 }  // namespace
 
-std::uint64_t flags_of(const TableRow& row) {
-  const std::string_view text = attribute_of(row.attributes, attribute::kFlags);
-  std::uint64_t flags = 0;
-  std::from_chars(text.data(), text.data() + text.size(), flags);
-  return flags;
+std::uint64_t number_attribute(const TableRow& row, std::string_view name) {
+  const std::string_view text = attribute_of(row.attributes, name);
+  std::uint64_t number = 0;
+  std::from_chars(text.data(), text.data() + text.size(), number);
+  return number;
 }
 
 TableChanges changes_of(const TableState& table, const std::set<std::string>& keys) {
@@ -46,10 +46,12 @@ void TableView::take(const TableChanges& changes) {
   for (const RowPtr& row : changes.rows) {
     if (const auto old = rows_.find(row->key); old != rows_.end()) {
       in_order_.erase({old->second->revision, old->first});
+      locks_.remove(row->key, old->second->attributes);
       rows_.erase(old);
     }
     removed_.erase(row->key);
     if (!row->removed) {
+      locks_.add(row->key, row->attributes);
       rows_.emplace(row->key, row);
       in_order_.emplace(row->revision, row->key);
     } else if (row->revision > changes.forgotten) {
@@ -70,7 +72,7 @@ std::uint64_t TableView::last_removal(std::string_view key, bool is_prefix) cons
   const RemovedRows::ByKey& removals = removed_.by_key();
   for (auto at = removals.lower_bound(key); at != removals.end(); ++at) {
     if (is_prefix ? !at->first.starts_with(key) : at->first != key) break;
-    last = std::max(last, at->second);
+    if (key.starts_with(kOwnKeys) || !at->first.starts_with(kOwnKeys)) last = std::max(last, at->second);
   }
   return last;
 }

@@ -23,8 +23,10 @@ struct Row : TableRow {
 };
 using RowPtr = std::shared_ptr<const Row>;
 
+/// 0: the row does not have the attribute.
+std::uint64_t number_attribute(const TableRow& row, std::string_view name);
 /// The number that Consul's clients keep beside a value.
-std::uint64_t flags_of(const TableRow& row);
+inline std::uint64_t flags_of(const TableRow& row) { return number_attribute(row, attribute::kFlags); }
 
 /// The changes that bring a view up to the revision of its table.
 struct TableChanges {
@@ -46,6 +48,7 @@ class TableView {
   std::uint64_t revision() const { return revision_; }
   const Rows& rows() const { return rows_; }
   const RemovedRows& removed() const { return removed_; }
+  const LockIndex& locks() const { return locks_; }
   const Row* find(std::string_view key) const;
   /// Calls `visit(row)` for each row whose key begins with `prefix`, in the order of the keys.
   template <class Visit>
@@ -54,7 +57,7 @@ class TableView {
       visit(at->second);
   }
   /// The revision of the last removal of this key, or of any key with this prefix. A forgotten removal counts for
-  /// every key. The result is at least kEmptyRevision.
+  /// every key. The broker's own keys count only for a `key` among them. The result is at least kEmptyRevision.
   std::uint64_t last_removal(std::string_view key, bool is_prefix) const;
   /// The first row or removal that changed after `change`. Its key is valid until the next take().
   std::optional<RemovedRows::Change> change_after(const RemovedRows::Change& change) const;
@@ -65,6 +68,7 @@ class TableView {
   Rows rows_;  ///< the keys are views into the rows
   std::set<RemovedRows::Change> in_order_;
   RemovedRows removed_;
+  LockIndex locks_;
   std::uint64_t revision_ = kEmptyRevision;
 };
 

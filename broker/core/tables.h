@@ -11,6 +11,10 @@ namespace sluice::broker {
 
 /// The configuration of services, and Consul's key/value store.
 inline constexpr std::string_view kConfigTable = "_config";
+/// These keys of `_config` are kept for the broker. Clients neither see nor write them, and the feed leaves them out.
+inline constexpr std::string_view kOwnKeys = ".sluice/";
+/// See locks/lock_rows.h.
+inline constexpr std::string_view kSessionKeys = ".sluice/session/", kBarKeys = ".sluice/bar/";
 /// The instances of services, and their routes (registry/instance.h).
 inline constexpr std::string_view kDiscoveryTable = "_discovery";
 /// Users, rules and the policy (access/rows.h).

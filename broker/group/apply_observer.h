@@ -11,6 +11,8 @@
 
 namespace sluice::broker {
 
+struct LockOutcome;
+
 class ApplyObserver {
  public:
   virtual ~ApplyObserver() = default;
@@ -19,6 +21,8 @@ class ApplyObserver {
   /// A row of a table was written; nullopt: deleted.
   virtual void table_row_changed(const std::string& table, const std::string& key,
                                  const std::optional<std::string>& value, std::uint64_t revision) = 0;
+  /// A LockRequest of this node was applied.
+  virtual void locks_applied(std::uint64_t /*token*/, LockOutcome&& /*outcome*/) {}
   virtual void leadership_changed(RaftGroupId group, const GroupLeadership& leadership) = 0;
   /// A group with several servers has applied entries, or has got a newer state by a copy.
   virtual void applied_more(RaftGroupId) {}

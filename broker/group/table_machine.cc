@@ -2,6 +2,9 @@
 
 #include <fmt/core.h>
 
+#include <utility>
+
+#include "broker/core/locks/lock_rules.h"
 #include "broker/core/table_feed.h"
 #include "broker/group/group_log.h"
 
@@ -40,17 +43,62 @@ Result<std::uint64_t> TableMachine::apply_write(const WriteTableCommand& write, 
   const auto it = tables_.find(write.table);
   if (it == tables_.end())
     return fail(Errc::not_found, fmt::format("group {} has no table {}", group_.id.value, write.table));
+  if (!write.lock_request.empty()) return apply_locks(it->second, write.lock_request, time_ms);
   if (group_.capture) group_.capture->before_write(write);
   const WriteTableCommand changes = it->second.without_same(write);
   auto revision = it->second.apply(write, group_.time_ms);
   if (!revision || changes.writes.empty()) return revision;
+  return publish(changes, *revision, time_ms);
+}
+
+Result<std::uint64_t> TableMachine::apply_locks(TableState& table, const std::string& encoded, std::int64_t time_ms) {
+  lock_pb::LockRequest request;
+  if (table.name() != kConfigTable || !request.ParseFromString(encoded))
+    return fail(Errc::malformed, "a request for locks can't be read");
+  LockPlan plan = plan_locks(KeyDraft(table), request, group_.time_ms);
+  WriteTableCommand changes{table.name(), std::move(plan.writes)};
+  if (!changes.writes.empty()) {
+    if (group_.capture) group_.capture->before_write(changes);
+    const RowSource source = only_ends_sessions(request) ? RowSource::session_end : RowSource::lock_rules;
+    auto revision = table.apply(changes, group_.time_ms, source);
+    if (revision) revision = publish_in_parts(std::move(changes), *revision, time_ms);
+    if (!revision) return revision;
+  }
+  if (NodeId(request.origin()) == group_.context.self)
+    group_.context.observer.locks_applied(request.token(), std::move(plan.outcome));
+  return table.revision();
+}
+
+/// A short request may change a whole tree, and readers of the feed take no batch of that size.
+Result<std::uint64_t> TableMachine::publish_in_parts(WriteTableCommand changes, std::uint64_t revision,
+                                                     std::int64_t time_ms) {
+  constexpr std::size_t kPartBytes = 256U << 10;
+  WriteTableCommand part{changes.table, {}};
+  std::size_t bytes = 0;
+  for (TableWrite& row : changes.writes) {
+    if (row.key.starts_with(kOwnKeys)) {
+      group_.context.observer.table_row_changed(changes.table, row.key, row.value, revision);
+      continue;
+    }
+    bytes += row.key.size() + (row.value ? row.value->size() : 0) + attribute_bytes(row.attributes);
+    part.writes.push_back(std::move(row));
+    if (bytes < kPartBytes) continue;
+    if (auto published = publish(part, revision, time_ms); !published) return published;
+    part.writes.clear();
+    bytes = 0;
+  }
+  return part.writes.empty() ? revision : publish(part, revision, time_ms);
+}
+
+Result<std::uint64_t> TableMachine::publish(const WriteTableCommand& changes, std::uint64_t revision,
+                                            std::int64_t time_ms) {
   // A feed that can't be continued means that replicas would part: nothing of this group may be believed any more.
-  if (auto fed = append_to_feed(changes, *revision, time_ms); !fed) {
+  if (auto fed = append_to_feed(changes, revision, time_ms); !fed) {
     group_.stop(fed.error(), !group_.log.replicated());
     return fail(fed.error());
   }
   for (const TableWrite& row : changes.writes)
-    group_.context.observer.table_row_changed(write.table, row.key, row.value, *revision);
+    group_.context.observer.table_row_changed(changes.table, row.key, row.value, revision);
   return revision;
 }
 

@@ -36,6 +36,10 @@ class TableMachine final : public StateMachine {
 
  private:
   Result<std::uint64_t> apply_write(const WriteTableCommand& write, std::int64_t time_ms);
+  Result<std::uint64_t> apply_locks(TableState& table, const std::string& encoded, std::int64_t time_ms);
+  /// These two bring applied rows to the feed and to the observer. They return `revision`.
+  Result<std::uint64_t> publish(const WriteTableCommand& changes, std::uint64_t revision, std::int64_t time_ms);
+  Result<std::uint64_t> publish_in_parts(WriteTableCommand changes, std::uint64_t revision, std::int64_t time_ms);
   Result<void> append_to_feed(const WriteTableCommand& write, std::uint64_t revision, std::int64_t time_ms);
 
   GroupShared& group_;

@@ -82,6 +82,10 @@ constexpr std::array kNodeMetrics{
                kGauge, SLUICE_OF_NODE(n.node.groups.other_records)},
     NodeMetric{"sluice_service_taken_over_total", "Instances that a newer registration took from a connection.",
                kCounter, SLUICE_OF_NODE(n.node.registry.taken_over)},
+    NodeMetric{"sluice_lock_sessions", "Sessions of the cluster.", kGauge, SLUICE_OF_NODE(n.node.locks.sessions)},
+    NodeMetric{"sluice_locks_held", "Keys that a session holds.", kGauge, SLUICE_OF_NODE(n.node.locks.locks)},
+    NodeMetric{"sluice_lock_sessions_expired_total", "Sessions that this node has ended for their TTL or a check.",
+               kCounter, SLUICE_OF_NODE(n.node.locks.expired)},
     NodeMetric{"sluice_log_lines_dropped_total", "Lines of the log that were lost because nobody took them in time.",
                kCounter, SLUICE_OF_NODE(n.node.dropped_log_lines)},
 };

@@ -12,6 +12,7 @@
 #include "broker/api/registry_stats.h"
 #include "broker/core/cluster_health.h"
 #include "broker/core/console/problem.h"
+#include "broker/core/locks/lock_index.h"
 #include "broker/core/request_figures.h"
 #include "broker/dns/responder.h"
 #include "broker/http/platform/stats.h"
@@ -60,6 +61,7 @@ struct NodeSnapshot {
   GroupLags groups = {};  ///< consumer groups
   HttpStats http = {};    ///< of `http.listen`
   RegistryStats registry = {};
+  LockStats locks = {};
   std::vector<Problem> problems = {};
   DnsStats dns = {};
   AccessStats access = {};

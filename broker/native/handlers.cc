@@ -103,6 +103,12 @@ constexpr auto kRules = std::to_array<NativeRule>({
     {.kind = FrameKind::unfollow, .right = kNoRight, .order = tell<kReads, &NativeReads::unfollow>},
     {.kind = FrameKind::write_rows, .right = on_config(Operation::alter), .handler = handle_write_rows},
 
+    {.kind = FrameKind::lock, .right = on_config(Operation::alter), .handler = handle_lock},
+    {.kind = FrameKind::unlock, .right = on_config(Operation::alter), .handler = handle_unlock},
+    {.kind = FrameKind::list_sessions, .right = on_cluster(Operation::describe), .handler = handle_list_sessions,
+     .large_answer = true},
+    {.kind = FrameKind::end_session, .right = on_cluster(Operation::alter), .handler = handle_end_session},
+
     {.kind = FrameKind::register_instance, .right = on_service(Operation::serve),
      .session_handler = ask<kInstances, &NativeInstances::add>},
     {.kind = FrameKind::update_instance, .right = on_service(Operation::serve),

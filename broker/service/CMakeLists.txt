@@ -3,4 +3,4 @@ sluice_library(sluice_service PCH service DEPENDS sluice_shard sluice_sasl
         access/gate.cc access/sieve.cc service_context.cc topic_clients.cc"
        "requests subscriptions/queue_group.cc"
        "subscriptions/subscription*.cc subscriptions/partition_feeds.cc subscriptions/split_batch.cc"
-  SMALL ". cluster" "nodes topics" "registry tables" "records subscriptions")
+  SMALL ". cluster" "nodes topics" "locks registry tables" "records subscriptions")

@@ -38,6 +38,7 @@ enum class ServiceName : std::uint8_t {
   fetch,
   groups,
   leaders,
+  locks,
   members,
   offsets,
   platform,
@@ -61,7 +62,7 @@ enum class ServiceName : std::uint8_t {
 inline constexpr std::size_t kServiceNames = static_cast<std::size_t>(ServiceName::topics) + 1;
 
 /// The kinds of stored data that not every release can read.
-enum class StoredKind : std::uint8_t { groups, platform, discovery, auth, defaults, catalog };
+enum class StoredKind : std::uint8_t { groups, platform, discovery, auth, defaults, catalog, locks };
 
 class NodeAccess;
 class Peers;

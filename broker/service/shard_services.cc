@@ -85,6 +85,7 @@ void ShardServices::drain() {
   fetch_.drain();
   groups_.drain();
   registry_.stop();
+  locks_.timers().set_reachable(false);
 }
 
 void ShardServices::produce(const CallerPtr& caller, ProduceRequest request,
@@ -158,6 +159,13 @@ void ShardServices::table_row_changed(const std::string& table, const std::strin
   if (const auto topic = topic_of_row(key); topic && table == kClusterTable) topics_.topic_changed(std::string(*topic));
 }
 
+void ShardServices::locks_applied(std::uint64_t token, LockOutcome&& outcome) {
+  if (!table_home_.has_sent_locks()) return;  // the journal is replayed
+  context_.post_to<LockService>(context_.platform, [token, outcome = std::move(outcome)](LockService& locks) mutable {
+    locks.take_outcome(token, std::move(outcome));
+  });
+}
+
 void ShardServices::leadership_changed(RaftGroupId group, const GroupLeadership& leadership) {
   groups_.leadership_changed(group, leadership.ready);
   leaders_.changed(group, leadership);
@@ -208,7 +216,9 @@ void ShardServices::tell_leadership(RaftGroupId group, const GroupLeadership& le
         thread.queue_groups_.forget_waiting();
         thread.subscriptions_.leaders_moved();
       });
-    if (group == kControllerGroup) thread.registry_.nodes_changed(false);
+    if (group != kControllerGroup) return;
+    thread.registry_.nodes_changed(false);
+    thread.locks_.timers().review_leader();
   });
 }
 

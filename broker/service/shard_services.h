@@ -19,6 +19,7 @@
 #include "broker/service/cluster/question_handlers.h"
 #include "broker/service/cluster/table_client.h"
 #include "broker/service/groups/group_service.h"
+#include "broker/service/locks/lock_service.h"
 #include "broker/service/nodes/node_admin.h"
 #include "broker/service/records/delete_records_service.h"
 #include "broker/service/records/fetch_service.h"
@@ -90,6 +91,7 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
   NodeApi& nodes() override { return node_admin_; }
   TableApi& rows() override { return rows_; }
   RegistryApi& instances() override { return registrars_; }
+  LockService& locks() override { return locks_; }
   GroupService& group_service() { return groups_; }
   const ClusterView& cluster(const CallerPtr&) const override { return context_.view; }
   const std::string& cluster_id() const override { return context_.options.cluster_id; }
@@ -114,6 +116,7 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
   void partition_changed(const PartitionId& partition, bool gone) override;
   void table_row_changed(const std::string& table, const std::string& key, const std::optional<std::string>& value,
                          std::uint64_t revision) override;
+  void locks_applied(std::uint64_t token, LockOutcome&& outcome) override;
   void leadership_changed(RaftGroupId group, const GroupLeadership& leadership) override;
   void applied_more(RaftGroupId group) override { leaders_.applied_more(group); }
   bool is_listed(const PartitionId& partition) const override;
@@ -157,6 +160,7 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
   RowService rows_;
   RegistryService registry_;
   Registrars registrars_;
+  LockService locks_{context_, platform_};
   ProduceService produce_;
   FetchService fetch_;
   PartitionFeeds feeds_;

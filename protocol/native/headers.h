@@ -10,6 +10,7 @@
 #include "protocol/native/kinds.h"
 #include "protocol/native/layout.pb.h"
 #include "protocol/native/live_settings.pb.h"
+#include "protocol/native/locks.pb.h"
 #include "protocol/native/publish.pb.h"
 #include "protocol/native/request.pb.h"
 #include "protocol/native/rows.pb.h"
@@ -114,6 +115,12 @@ bool visit_header(FrameKind kind, Visit&& visit) {
     case FrameKind::live_settings_reply: return visit(pb::LiveSettingsReply()), true;
     case FrameKind::alter_defaults: return visit(pb::AlterDefaults()), true;
     case FrameKind::set_log_level: return visit(pb::SetLogLevel()), true;
+    case FrameKind::lock: return visit(pb::Lock()), true;
+    case FrameKind::locked: return visit(pb::Locked()), true;
+    case FrameKind::unlock: return visit(pb::Unlock()), true;
+    case FrameKind::list_sessions: return visit(pb::ListSessions()), true;
+    case FrameKind::sessions: return visit(pb::Sessions()), true;
+    case FrameKind::end_session: return visit(pb::EndSession()), true;
     case FrameKind::list_subjects: return visit(pb::ListSubjects()), true;
     case FrameKind::subject_list: return visit(pb::SubjectList()), true;
     case FrameKind::list_connections: return visit(pb::ListConnections()), true;

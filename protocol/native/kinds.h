@@ -21,6 +21,7 @@ inline constexpr std::uint64_t kFeatureDiscovery = 8;       ///< the node has th
 inline constexpr std::uint64_t kFeatureAuth = 16;           ///< the node has logins, tokens and the table `_auth`
 inline constexpr std::uint64_t kFeatureCluster = 32;        ///< the node can be a member of a cluster
 inline constexpr std::uint64_t kFeatureLiveSettings = 64;   ///< defaults for topics and log levels change while it runs
+inline constexpr std::uint64_t kFeatureLocks = 128;         ///< the node has sessions and locks
 inline constexpr std::uint64_t kFeatureGroupChanges = 256;  ///< the node serves CHANGE_GROUP
 inline constexpr std::uint64_t kFeatureInspection = 512;    ///< the node lists subjects, connections and schemas
 
@@ -126,6 +127,12 @@ enum class FrameKind : std::uint16_t {
   alter_defaults = 146,
   set_log_level = 147,
 
+  lock = 152,
+  locked = 153,
+  unlock = 154,
+  list_sessions = 155,
+  sessions = 156,
+  end_session = 157,
   change_group = 160,
   list_subjects = 168,
   subject_list = 169,
@@ -264,6 +271,12 @@ inline constexpr std::array kKinds = {
     KindInfo{FrameKind::alter_defaults, "ALTER_DEFAULTS", Sender::client, IdOf::request},
     KindInfo{FrameKind::set_log_level, "SET_LOG_LEVEL", Sender::client, IdOf::request},
 
+    KindInfo{FrameKind::lock, "LOCK", Sender::client, IdOf::request},
+    KindInfo{FrameKind::locked, "LOCKED", Sender::node, IdOf::request},
+    KindInfo{FrameKind::unlock, "UNLOCK", Sender::client, IdOf::request},
+    KindInfo{FrameKind::list_sessions, "LIST_SESSIONS", Sender::client, IdOf::request},
+    KindInfo{FrameKind::sessions, "SESSIONS", Sender::node, IdOf::request},
+    KindInfo{FrameKind::end_session, "END_SESSION", Sender::client, IdOf::request},
     KindInfo{FrameKind::change_group, "CHANGE_GROUP", Sender::client, IdOf::request},
     KindInfo{FrameKind::list_subjects, "LIST_SUBJECTS", Sender::client, IdOf::request},
     KindInfo{FrameKind::subject_list, "SUBJECT_LIST", Sender::node, IdOf::request},

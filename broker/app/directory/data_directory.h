@@ -24,15 +24,17 @@
 namespace sluice::broker {
 
 /// The kinds of stored data that a program needs to know: the partitions of consumer groups, the platform's tables,
-/// and among these `_discovery` and `_auth`, and defaults for topics. They are in the order of StoredKind.
+/// and among these `_discovery` and `_auth`, defaults for topics, and locks. They are in the order of StoredKind.
 inline constexpr std::string_view kNeedsGroups = "groups", kNeedsPlatform = "platform", kNeedsDiscovery = "discovery",
-                                  kNeedsAuth = "auth", kNeedsDefaults = "defaults", kNeedsCatalog = "catalog";
+                                  kNeedsAuth = "auth", kNeedsDefaults = "defaults", kNeedsCatalog = "catalog",
+                                  kNeedsLocks = "locks";
 /// A member of a cluster may get any kind of data from the others.
 inline constexpr std::string_view kNeedsCluster = "cluster";
 /// `sluiced recover` is making a single node of a member, or has made one. It keeps the cluster's groups and data.
 inline constexpr std::string_view kNeedsRecovering = "recovering", kNeedsRecovered = "recovered";
-inline constexpr std::array kNeeds = {kNeedsGroups,  kNeedsPlatform, kNeedsDiscovery,  kNeedsAuth,     kNeedsDefaults,
-                                      kNeedsCatalog, kNeedsCluster,  kNeedsRecovering, kNeedsRecovered};
+inline constexpr std::array kNeeds = {kNeedsGroups,     kNeedsPlatform, kNeedsDiscovery, kNeedsAuth,
+                                      kNeedsDefaults,   kNeedsCatalog,  kNeedsLocks,     kNeedsCluster,
+                                      kNeedsRecovering, kNeedsRecovered};
 
 inline constexpr std::uint32_t kGroupsAShard = 4, kMostGroups = kGroupsAShard * kMostShards + 1;
 

@@ -100,10 +100,11 @@ void ShardUnit::ask_threads(bool with_lags, UniqueFunction<void(NodeSnapshot)> d
     services_.post(platform_->id(), [answer, of_platform, unit = platform_](ServiceContext& there) {
       answer(there, of_platform,
              [http = unit->http().stats(), registry = unit->services().registry().stats(),
-              dns = unit->dns().stats()](NodeSnapshot& node) mutable {
+              locks = unit->services().locks().stats(), dns = unit->dns().stats()](NodeSnapshot& node) mutable {
                node.http = std::move(http);
                node.registry = std::move(registry);
                node.dns = std::move(dns);
+               node.locks = locks;
              });
     });
   if (!with_lags) return;

@@ -104,6 +104,8 @@ NodeStatus ShardUnit::status_of(const NodeSnapshot& node) {
       std::array{settings_.kafka_listen, native_listen_address(settings_), http_address_}, is_on_network);
   status.http_address = http_address_;
   status.dns_address = dns_address_;
+  status.sessions = node.locks.sessions;
+  status.locks = node.locks.locks;
   status.problems = find_problems(facts_behind(node, status));
   return status;
 }

@@ -31,6 +31,8 @@ native::pb::StatusReply reply_of(const NodeStatus& status) {
   reply.set_environment(status.environment);
   reply.set_http_address(status.http_address);
   reply.set_dns_address(status.dns_address);
+  reply.set_sessions(status.sessions);
+  reply.set_locks(status.locks);
   reply.set_max_partitions(status.max_partitions);
   reply.set_max_connections(status.max_connections);
   reply.set_memory_bytes(status.memory_bytes);

@@ -9,6 +9,7 @@
 #include "broker/api/request_api.h"
 #include "broker/api/subscription_api.h"
 #include "broker/service/access/group_gate.h"
+#include "broker/service/access/lock_gate.h"
 #include "broker/service/access/node_gate.h"
 #include "broker/service/access/platform_gate.h"
 #include "broker/service/access/topic_gate.h"
@@ -54,6 +55,7 @@ class Gate final : public BrokerApi {
   NodeApi& nodes() override { return nodes_; }
   TableApi& rows() override { return platform_; }
   RegistryApi& instances() override { return platform_; }
+  LockApi& locks() override { return locks_; }
 
   // These require no right. Handlers check what they return of them.
   AccessApi& access() override { return services_.access(); }
@@ -81,6 +83,7 @@ class Gate final : public BrokerApi {
   TopicGate topics_;
   NodeGate nodes_;
   PlatformGate platform_;
+  LockGate locks_{context_, services_};
 };
 
 }  // namespace sluice::broker

@@ -103,6 +103,9 @@ void PlatformService::send_writes() {
 void PlatformService::take(TableNews news) {
   for (std::size_t table = 0; table < tables_.size(); ++table)
     if (const auto& changes = news.changes[table]) take_changes(tables_[table], *changes, news.committed_at);
+  if (const auto& config = news.changes[platform_table_number(kConfigTable)]; config && own_keys_follower_)
+    for (const RowPtr& row : config->rows)
+      if (row->key.starts_with(kOwnKeys)) own_keys_follower_(*row);
   for (WriteOutcome& outcome : news.outcomes) in_flight_.extract(outcome.number).mapped()(std::move(outcome.revision));
   send_writes();
 }
@@ -113,14 +116,19 @@ void PlatformService::take_changes(Table& table, const TableChanges& changes, St
     keeper_->take_routes(changes);
   }
   const std::uint64_t revision_before = table.view.revision();
+  // The renewal of a session wakes nobody.
+  std::vector<RowPtr> news = changes.rows;
+  std::erase_if(news, [&](const RowPtr& row) {
+    return row->key.starts_with(kSessionKeys) && !row->removed && table.view.find(row->key) != nullptr;
+  });
   table.view.take(changes);
   const auto key_of = [](const RowPtr& row) -> std::string_view { return row->key; };
-  for (const ReaderId& id : table.read_prefixes.watchers_of(changes.rows, key_of)) {
+  for (const ReaderId& id : table.read_prefixes.watchers_of(news, key_of)) {
     Reader& reader = readers_.at(id);
     if (std::exchange(reader.synced, false)) reader.cursor.skip_to(revision_before);
     serve(id, reader, committed_at);
   }
-  for (const std::uint64_t number : table.watched_prefixes.watchers_of(changes.rows, key_of))
+  for (const std::uint64_t number : table.watched_prefixes.watchers_of(news, key_of))
     if (const auto found = watches_.find(number); found != watches_.end()) {
       const auto changed = found->second;  // it may end its own watch
       (*changed)();

@@ -43,6 +43,8 @@ class PlatformService final : public TableViews {
   explicit PlatformService(ServiceContext& context) : context_(context) { context.offer(*this); }
   /// The keeper calls this when it is made, before any rows come.
   void set_keeper(InstanceKeeper& keeper) { keeper_ = &keeper; }
+  /// `follower` gets each changed row below kOwnKeys, when the views of all tables have the changes of its turn.
+  void follow_own_keys(UniqueFunction<void(const Row&)> follower) { own_keys_follower_ = std::move(follower); }
 
   // Messages of RowService.
   void write(const Caller& caller, WriteRowsRequest request, Written done);
@@ -97,6 +99,7 @@ class PlatformService final : public TableViews {
 
   ServiceContext& context_;
   InstanceKeeper* keeper_ = nullptr;
+  UniqueFunction<void(const Row&)> own_keys_follower_;
   std::array<Table, kPlatformTables.size()> tables_;
   RegistryView registry_{named(kDiscoveryTable).view};
   std::map<ReaderId, Reader> readers_;

@@ -20,6 +20,18 @@ Result<void> check_table(std::string_view table) {
                                            kDiscoveryTable, kAuthTable));
 }
 
+/// Instances change only through their registration.
+Result<void> check_route(const RowChange& row) {
+  const std::string_view service = std::string_view(row.key).substr(std::min(kRouteKeys.size(), row.key.size()));
+  if (row.key != route_key(service))
+    return fail(Errc::invalid_argument,
+                fmt::format("clients write only the keys route/SERVICE of {}, in lower case", kDiscoveryTable));
+  if (auto legal = check_service_name(service); !legal || !row.value) return legal;
+  return decode_split(*row.value).map([](const Split&) {});
+}
+
+}  // namespace
+
 Result<void> check_row(const RowChange& row) {
   if (row.key.empty()) return fail(Errc::invalid_argument, "a key is empty");
   if (row.key.size() > kMostKeyBytes)
@@ -33,18 +45,6 @@ Result<void> check_row(const RowChange& row) {
                                              row.value->size(), kMostValueBytes));
   return {};
 }
-
-/// Instances change only through their registration.
-Result<void> check_route(const RowChange& row) {
-  const std::string_view service = std::string_view(row.key).substr(std::min(kRouteKeys.size(), row.key.size()));
-  if (row.key != route_key(service))
-    return fail(Errc::invalid_argument,
-                fmt::format("clients write only the keys route/SERVICE of {}, in lower case", kDiscoveryTable));
-  if (auto legal = check_service_name(service); !legal || !row.value) return legal;
-  return decode_split(*row.value).map([](const Split&) {});
-}
-
-}  // namespace
 
 RowAttributes attributes_of(const Caller& caller) {
   RowAttributes attributes;

@@ -6,6 +6,8 @@
 
 namespace sluice::broker {
 
+/// Whether a client may write this key and value. Errors: invalid_argument, too_large.
+Result<void> check_row(const RowChange& row);
 /// The caller's name and address.
 RowAttributes attributes_of(const Caller& caller);
 /// The rows get the attributes of the caller. Errors: not_found, invalid_argument, too_large.

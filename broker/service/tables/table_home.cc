@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/core/levels.h"
+#include "broker/core/locks/lock_rules.h"
 #include "broker/core/table_feed.h"
 #include "broker/service/cluster/leaders.h"
 #include "broker/service/tables/platform_service.h"
@@ -27,12 +29,30 @@ void TableHome::start() {
 // ---- Writes ----
 
 void TableHome::write(std::uint64_t number, WriteTableCommand command) {
+  if (!command.lock_request.empty() && !allows_locks_) return allow_locks(number, std::move(command));
   const std::size_t table = platform_table_number(command.table);
   std::deque<Waiting>& waiting = by_number_[table].waiting;
   if (waiting.empty() && (by_number_[table].prepared || stored(table) != nullptr))
     return submit(number, std::move(command));
   waiting.push_back({number, std::move(command)});
   if (waiting.size() == 1) mark(table, StoredKind::platform);
+}
+
+/// A cluster shuts older releases out with its level, and a single node with a mark.
+void TableHome::allow_locks(std::uint64_t number, WriteTableCommand command) {
+  auto go_on = [this, number, command = std::move(command)](const Result<void>& allowed) mutable {
+    if (!allowed) return answer(number, fail(allowed.error()));
+    allows_locks_ = true;
+    write(number, std::move(command));
+  };
+  if (context_.nodes == nullptr)
+    return context_.options.before_storing ? context_.options.before_storing(StoredKind::locks, std::move(go_on))
+                                           : go_on({});
+  if (context_.view.level() >= kLevelOfLocks) return go_on({});
+  if (context_.view.level() == 0) return go_on(fail(Errc::not_ready, "the cluster is starting; retry"));
+  go_on(fail(Errc::unsupported,
+             "the cluster still keeps the formats of an older release, which has no sessions, locks or transactions: "
+             "upgrade all nodes, and run `sluice cluster upgrade --finish`"));
 }
 
 /// Some builds know only `_config`, so each other table has a second mark.
@@ -77,7 +97,11 @@ void TableHome::submit(std::uint64_t number, WriteTableCommand command) {
     return write.value &&
            (instance_name(write.key).node.empty() || command.table != kDiscoveryTable || write.expected_revision == 0U);
   };
-  if (context_.shard->disk_full() && !is_auth && std::ranges::any_of(command.writes, needs_room))
+  const auto locks_need_room = [&] {
+    lock_pb::LockRequest request;
+    return request.ParseFromString(command.lock_request) && stores_values(request);
+  };
+  if (context_.shard->disk_full() && !is_auth && (std::ranges::any_of(command.writes, needs_room) || locks_need_room()))
     return answer(number, fail(Errc::no_space, "the broker's disk is full; try again once there is room"));
   when_controller_is_led(context_, [this, number, is_auth, command = std::move(command)]() mutable {
     submit_to_leader(context_, kControllerGroup, std::move(command),

@@ -52,6 +52,7 @@ class TableHome {
   void row_changed(std::string_view table, const std::string& key);
   /// Sends what is waiting for the end of the turn.
   void flush();
+  bool has_sent_locks() const { return allows_locks_; }
 
  private:
   struct Waiting {
@@ -64,6 +65,7 @@ class TableHome {
     std::set<std::string> changed;
   };
   const TableState* stored(std::size_t table) const;
+  void allow_locks(std::uint64_t number, WriteTableCommand command);
   void mark(std::size_t table, StoredKind kind);
   void prepare(std::size_t table);
   void prepared(std::size_t table, const Result<void>& result);
@@ -82,6 +84,7 @@ class TableHome {
   /// Writes of `_auth` by number: how many threads have not confirmed them, and their outcomes.
   std::map<std::uint64_t, std::pair<std::size_t, Result<std::uint64_t>>> spreading_;
   bool flush_due_ = false;
+  bool allows_locks_ = false;  ///< older releases are shut out
 };
 
 }  // namespace sluice::broker

@@ -14,6 +14,7 @@
 #include "tests/broker/connection/asked_call.h"
 #include "tests/broker/connection/fake_access.h"
 #include "tests/broker/connection/fake_groups.h"
+#include "tests/broker/connection/fake_locks.h"
 #include "tests/broker/connection/fake_nodes.h"
 #include "tests/broker/connection/fake_registry.h"
 #include "tests/broker/connection/fake_rows.h"
@@ -43,6 +44,7 @@ class FakeBroker final : public BrokerApi {
   FakeGroups fake_groups;
   FakeAccess fake_access;
   FakeRows fake_rows;
+  FakeLocks fake_locks;
   FakeRegistry fake_registry;
   CallerPtr last_caller;
   Millis last_timeout{0};
@@ -122,6 +124,7 @@ class FakeBroker final : public BrokerApi {
   AccessApi& access() override { return fake_access; }
   TableApi& rows() override { return fake_rows; }
   RegistryApi& instances() override { return fake_registry; }
+  LockApi& locks() override { return fake_locks; }
   void list_servers(const CallerPtr&, std::string, UniqueFunction<void(std::vector<ServerInfo>)> done) override {
     done({});
   }

@@ -833,6 +833,46 @@ void add_inspection(Samples& out) {
   out.add<pb::SetSchema>(FrameKind::set_schema, 64, [](pb::SetSchema& m) { m.mutable_schema()->set_topic("orders"); });
 }
 
+void add_locks(Samples& out) {
+  out.add<pb::Lock>(FrameKind::lock, 40, [](pb::Lock& m) {
+    m.set_key("jobs/.lock");
+    m.set_session_high(1);
+    m.set_session_low(2);
+    m.set_fence(7);
+    m.set_value("host");
+    m.set_ttl_ms(10000);
+    m.set_delay_ms(1000);
+    m.set_wait_ms(500);
+  });
+  out.add<pb::Locked>(FrameKind::locked, 40, [](pb::Locked& m) {
+    m.set_fence(7);
+    m.set_session("id");
+  });
+  out.add<pb::Unlock>(FrameKind::unlock, 41, [](pb::Unlock& m) {
+    m.set_key("jobs/.lock");
+    m.set_session_high(1);
+    m.set_session_low(2);
+  });
+  out.add<pb::ListSessions>(FrameKind::list_sessions, 42, [](pb::ListSessions& m) { m.set_after("first"); });
+  out.add<pb::Sessions>(FrameKind::sessions, 42, [](pb::Sessions& m) {
+    m.set_more(true);
+    auto& session = *m.add_sessions();
+    session.set_id("id");
+    session.set_name("billing");
+    session.set_node("10.0.0.7");
+    session.set_user("User:billing");
+    session.set_ttl_ms(10000);
+    session.set_delay_ms(1000);
+    session.set_created_ms(1700000000000);
+    session.add_checks("alive");
+    auto& lock = *session.add_locks();
+    lock.set_key("jobs/.lock");
+    lock.set_fence(7);
+    session.set_lock_count(1);
+  });
+  out.add<pb::EndSession>(FrameKind::end_session, 43, [](pb::EndSession& m) { m.set_id("id"); });
+}
+
 void add_live_settings(Samples& out) {
   out.add<pb::LiveSettings>(FrameKind::live_settings, 37, [](pb::LiveSettings&) {});
   out.add<pb::LiveSettingsReply>(FrameKind::live_settings_reply, 37, [](pb::LiveSettingsReply& m) {
@@ -879,6 +919,7 @@ std::vector<Sample> samples() {
   add_cluster(out);
   add_live_settings(out);
   add_inspection(out);
+  add_locks(out);
   return out.take();
 }
 

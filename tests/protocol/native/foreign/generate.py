@@ -42,6 +42,7 @@ from protocol.native.inspection_pb2 import *  # noqa: E402,F403
 from protocol.native.instances_pb2 import *  # noqa: E402,F403
 from protocol.native.layout_pb2 import *  # noqa: E402,F403
 from protocol.native.live_settings_pb2 import *  # noqa: E402,F403
+from protocol.native.locks_pb2 import *  # noqa: E402,F403
 from protocol.native.publish_pb2 import *  # noqa: E402,F403
 from protocol.native.request_pb2 import *  # noqa: E402,F403
 from protocol.native.rows_pb2 import *  # noqa: E402,F403
@@ -68,6 +69,7 @@ KINDS = {
     "REGISTER": 120, "REGISTERED": 121, "UPDATE_INSTANCE": 122, "DEREGISTER": 123, "INSTANCE_EVENT": 124, "LIST_SERVERS": 125, "SERVERS": 126,
     "AUTH_STATUS": 128, "AUTH_STATUS_REPLY": 129, "TOKEN": 130, "TOKEN_ISSUED": 131,
     "CLUSTER_STATUS": 136, "CLUSTER_STATUS_REPLY": 137, "CHANGE_CLUSTER": 138, "CLUSTER_CHANGED": 139,
+    "LOCK": 152, "LOCKED": 153, "UNLOCK": 154, "LIST_SESSIONS": 155, "SESSIONS": 156, "END_SESSION": 157,
     "LIVE_SETTINGS": 144, "LIVE_SETTINGS_REPLY": 145, "ALTER_DEFAULTS": 146, "SET_LOG_LEVEL": 147,
     "LIST_SUBJECTS": 168, "SUBJECT_LIST": 169, "LIST_CONNECTIONS": 170, "CONNECTION_LIST": 171, "CLOSE_CONNECTION": 172,
     "READ_SCHEMAS": 173, "SCHEMAS": 174, "SET_SCHEMA": 175}
@@ -314,6 +316,14 @@ def vectors():
         (n, "SCHEMAS", 63, Schemas(schemas=[TopicSchema(
             topic=b"orders", of_key=True, name=b"id.proto", message_type=b"Id", texts=[b"message Id {}"])])),
         (p, "SET_SCHEMA", 64, SetSchema(schema=TopicSchema(topic=b"orders"))),
+        (p, "LOCK", 40, Lock(key="jobs/.lock", session_high=1, session_low=2, fence=7, value=b"host", ttl_ms=10000, delay_ms=1000, wait_ms=500)),
+        (n, "LOCKED", 40, Locked(fence=7, session="id")),
+        (p, "UNLOCK", 41, Unlock(key="jobs/.lock", session_high=1, session_low=2)),
+        (p, "LIST_SESSIONS", 42, ListSessions(after="first")),
+        (n, "SESSIONS", 42, Sessions(more=True, sessions=[Sessions.Session(
+            id="id", name="billing", node="10.0.0.7", user="User:billing", ttl_ms=10000, delay_ms=1000, created_ms=1700000000000,
+            checks=["alive"], locks=[Sessions.Held(key="jobs/.lock", fence=7)], lock_count=1)])),
+        (p, "END_SESSION", 43, EndSession(id="id")),
     ]
 
 

@@ -1,0 +1,168 @@
+#include "broker/service/locks/lock_service.h"
+
+#include <fmt/core.h>
+
+#include <utility>
+
+#include "broker/service/tables/row_checks.h"
+#include "protocol/base/utf8.h"
+
+namespace sluice::broker {
+namespace {
+
+constexpr std::size_t kMostLockWaiters = 50'000, kMostSessionIdBytes = 64, kSessionPageBytes = 64U << 10;
+
+Result<void> check_lock_step(const lock_pb::LockStep& step) {
+  using Step = lock_pb::LockStep;
+  if (step.session().size() > kMostSessionIdBytes || !is_printable(step.session()))
+    return fail(Errc::invalid_argument, "this is not the id of a session; `sluice session list` shows the ids");
+  if (step.wanted().name().size() > kMostSessionNameBytes)
+    return fail(Errc::too_large, fmt::format("the name of a session may have {} bytes", kMostSessionNameBytes));
+  const bool is_tree = step.verb() == Step::GET_TREE || step.verb() == Step::DELETE_TREE;
+  if (step.verb() > Step::LET_GO || (is_tree && step.key().empty())) return {};
+  return check_row({step.key(), step.value()});
+}
+
+}  // namespace
+
+LockService::LockService(ServiceContext& context, PlatformService& platform)
+    : context_(context),
+      platform_(platform),
+      view_(platform.table(nullptr, kConfigTable)),
+      timers_(context, platform,
+              [this](lock_pb::LockRequest request, LockDone done) { submit(std::move(request), std::move(done)); }) {
+  context.offer(*this);
+}
+
+LockService::~LockService() {
+  for (const auto& [number, waiter] : waiters_) context_.clock.cancel(waiter.timer);
+}
+
+// ---- Any thread ----
+
+template <class Value, class Work>
+void LockService::pass_on(Callbacks<Value> LockService::* kept, UniqueFunction<void(Result<Value>)> done, Work work) {
+  if (context_.draining)
+    return context_.defer([done = std::move(done)]() mutable { done(fail(Errc::shutting_down, "the node stops")); });
+  (this->*kept).emplace(++last_number_, std::move(done));
+  context_.post_to<LockService>(context_.platform, [kept, work = std::move(work), origin = context_.id,
+                                                    number = last_number_](LockService& there) mutable {
+    work(there, [&there, kept, origin, number](Result<Value> result) {
+      there.context_.post_to<LockService>(origin,
+                                          [kept, number, result = std::move(result)](LockService& back) mutable {
+                                            (back.*kept).extract(number).mapped()(std::move(result));
+                                          });
+    });
+  });
+}
+
+void LockService::run_steps(const CallerPtr& caller, LockCall call, LockDone done) {
+  pass_on(&LockService::calls_, std::move(done),
+          [caller, call = std::move(call)](LockService& there, LockDone answer) mutable {
+            there.run_here(*caller, std::move(call), std::move(answer));
+          });
+}
+
+void LockService::list_sessions(const CallerPtr& caller, std::string after,
+                                UniqueFunction<void(Result<SessionPage>)> done) {
+  pass_on(&LockService::lists_, std::move(done), [caller, after = std::move(after)](LockService& there, auto answer) {
+    there.platform_.catch_up([&there, caller, after, answer](const Result<void>& newest) {
+      answer(newest.map([&] { return there.page_for(*caller, after); }));
+    });
+  });
+}
+
+// ---- Requests ----
+
+void LockService::run_here(const Caller& caller, LockCall call, LockDone done) {
+  lock_pb::LockRequest request;
+  for (lock_pb::LockStep& step : call.steps) {
+    if (auto sound = check_lock_step(step); !sound)
+      return done(LockOutcome{{}, {{static_cast<std::size_t>(request.steps_size()), sound.error()}}});
+    if (step.verb() == lock_pb::LockStep::CREATE) {
+      const std::uint64_t high = context_.random.next();
+      step.set_session(session_id(high, context_.random.next()));
+    }
+    *request.add_steps() = std::move(step);
+  }
+  store_attributes(attributes_of(caller), request);
+  request.set_user(session_user(caller.login));
+  request.set_only_own(call.only_own);
+  if (only_reads(request)) return done(plan_locks(KeyDraft(view_), request, 0).outcome);
+  if (request.steps(0).verb() != lock_pb::LockStep::HOLD || request.steps(0).index() != 0)
+    return submit(std::move(request), std::move(done));
+  platform_.catch_up([this, request = std::move(request), wait = call.wait,
+                      done = std::move(done)](const Result<void>& newest) mutable {
+    if (!newest) return done(fail(newest.error()));
+    try_to_hold(std::move(request), wait, std::move(done));
+  });
+}
+
+void LockService::submit(lock_pb::LockRequest request, LockDone done) {
+  const std::uint64_t token = context_.random.next();
+  request.set_origin(context_.options.node.value);
+  request.set_token(token);
+  outcomes_.emplace(token, std::nullopt);
+  platform_.submit(
+      {.table = std::string(kConfigTable), .writes = {}, .lock_request = request.SerializeAsString()},
+      [this, token, done = std::move(done)](const Result<std::uint64_t>& revision) mutable {
+        std::optional<LockOutcome> outcome = std::move(outcomes_.extract(token).mapped());
+        if (outcome) return done(std::move(*outcome));
+        if (!revision) return done(fail(revision.error()));
+        done(fail(Errc::leadership_lost, "this node is behind the others. The change may have been made; retry"));
+      });
+}
+
+void LockService::take_outcome(std::uint64_t token, LockOutcome outcome) {
+  if (const auto awaited = outcomes_.find(token); awaited != outcomes_.end()) awaited->second = std::move(outcome);
+}
+
+// ---- Waiting for a lock ----
+
+bool LockService::is_taken(const std::string& key, const std::string& session) const {
+  return is_kept_from(session, view_.find(key), view_.find(bar_key(key)));
+}
+
+/// A client that waits writes nothing. It never gets the lock at the end of a wait, because it may have gone by then.
+void LockService::try_to_hold(lock_pb::LockRequest request, Millis wait, LockDone done) {
+  const std::string key = request.steps(0).key(), session = request.steps(0).session();
+  if (!is_taken(key, session)) return submit(std::move(request), std::move(done));
+  if (waiters_.size() >= kMostLockWaiters) return done(fail(Errc::busy, "too many clients wait for locks; retry"));
+  const std::uint64_t number = ++last_number_;
+  const auto look = [this, number, key, session] {
+    if (!is_taken(key, session)) end_wait(number);
+  };
+  waiters_[number] = {
+      [refusal = plan_locks(KeyDraft(view_), request, 0).outcome, done = std::move(done)]() mutable { done(refusal); },
+      context_.clock.call_after(wait, [this, number] { end_wait(number); }),
+      platform_.watch(nullptr, kConfigTable, key, look), platform_.watch(nullptr, kConfigTable, bar_key(key), look)};
+}
+
+void LockService::end_wait(std::uint64_t number) {
+  Waiter waiter = std::move(waiters_.extract(number).mapped());
+  context_.clock.cancel(waiter.timer);
+  waiter.answer();
+}
+
+// ---- Lists ----
+
+SessionPage LockService::page_for(const Caller& caller, const std::string& after) const {
+  const Access& rights = context_.auth.access_of(caller.login);
+  const std::string user = session_user(caller.login);
+  SessionPage page;
+  std::size_t bytes = 0;
+  for (auto at = view_.rows().upper_bound(session_key(after));
+       at != view_.rows().end() && at->first.starts_with(kSessionKeys) && !page.more; ++at) {
+    auto listed = listed_session(view_, *at->second, rights, user);
+    if (!listed) continue;
+    bytes += at->first.size() + at->second->value.size();
+    for (const ListedSession::Held& held : listed->locks) bytes += sizeof held + held.key.size();
+    page.sessions.push_back(std::move(*listed));
+    page.more = bytes >= kSessionPageBytes;
+  }
+  return page;
+}
+
+LockStats LockService::stats() const { return {view_.locks().sessions(), view_.locks().locks(), timers_.expired()}; }
+
+}  // namespace sluice::broker
