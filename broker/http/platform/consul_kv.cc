@@ -5,7 +5,9 @@
 #include <memory>
 
 #include "broker/http/platform/call.h"
+#include "broker/http/platform/consul_locks.h"
 #include "protocol/base/base64.h"
+#include "protocol/base/words.h"
 
 namespace sluice::broker {
 namespace {
@@ -26,7 +28,7 @@ struct KvRead {
   void for_each(const TableView& view, Visit visit) const {
     if (by_prefix())
       return view.for_each(key, [&](const RowPtr& row) {
-        if (sight.shows(kConfigTable, row->key)) visit(*row);
+        if (!row->key.starts_with(kOwnKeys) && sight.shows(kConfigTable, row->key)) visit(*row);
       });
     if (const Row* const row = view.find(key)) visit(*row);
   }
@@ -40,18 +42,13 @@ struct KvRead {
 };
 
 Query::Measure KvRead::measure(const TableView& view) const {
-  Query::Measure found{view.last_removal(key, by_prefix()), 0};
+  // The index of a single key is its ModifyIndex, which Patroni waits with.
+  Query::Measure found{!by_prefix() && view.find(key) != nullptr ? 0 : view.last_removal(key, by_prefix()), 0};
   for_each(view, [&](const Row& row) {
     found.index = std::max(found.index, shape == Shape::keys ? row.created : row.revision);
     found.bytes += row.key.size() + (shape == Shape::keys ? 3 : kPairBytes + row.value.size() / 3 * 4);
   });
   return found;
-}
-
-std::string pair_json(const Row& row) {
-  return fmt::format(R"({{"LockIndex":0,"Key":{},"Flags":{},"Value":{},"CreateIndex":{},"ModifyIndex":{}}})",
-                     json_string(row.key), flags_of(row), row.value.empty() ? "null" : '"' + to_base64(row.value) + '"',
-                     row.created, row.revision);
 }
 
 QueryResponse KvRead::render(const TableView& view) const {
@@ -107,6 +104,22 @@ void write_one(PlatformCall& call, RowChange row) {
       [done = std::move(call.done)](const Result<std::uint64_t>& revision) mutable { done(written_reply(revision)); });
 }
 
+void write_with_lock(PlatformCall& call, lock_pb::LockStep::Verb verb, const std::string& session,
+                     std::uint64_t flags) {
+  lock_pb::LockStep step;
+  step.set_verb(verb);
+  step.set_key(call.rest);
+  step.set_value(call.request.body);
+  step.set_flags(flags);
+  step.set_session(lower_cased(session));
+  answer_step(call, std::move(step), [](const Result<LockOutcome>& outcome) {
+    if (outcome) return json_reply("true");
+    const Error& why = outcome.error();
+    if (why.code == Errc::in_use || why.code == Errc::conflict) return json_reply("false");
+    return why.code == Errc::not_found ? bare_error(500, why.message) : http_error(why);
+  });
+}
+
 /// Removes all keys with a prefix, in as many writes as they need. It goes through the keys once, so it ends even if
 /// others keep writing.
 struct TreeRemoval {
@@ -123,6 +136,7 @@ struct TreeRemoval {
     const TableView::Rows& rows = removal->view.rows();
     std::size_t bytes = 0;
     for (auto at = rows.lower_bound(removal->from); at != rows.end() && at->first.starts_with(removal->prefix); ++at) {
+      if (at->first.starts_with(kOwnKeys)) continue;
       bytes += at->first.size() + request.comment.size() + kAttributesBytes;
       if (!request.rows.empty() && (request.rows.size() == kMostRowsAWrite || bytes > kMostBytesAWrite)) break;
       request.rows.push_back({std::string(at->first), std::nullopt});
@@ -140,6 +154,28 @@ struct TreeRemoval {
 };
 
 }  // namespace
+
+std::string pair_json(const Row& row) {
+  const std::string_view holder = holder_of(&row);
+  return fmt::format(
+      R"({{"LockIndex":{},"Key":{},"Flags":{},"Value":{},{}"CreateIndex":{},"ModifyIndex":{}}})", lock_index_of(row),
+      json_string(row.key), flags_of(row), row.value.empty() ? "null" : '"' + to_base64(row.value) + '"',
+      holder.empty() ? "" : fmt::format(R"("Session":{},)", json_string(holder)), row.created, row.revision);
+}
+
+/// The error does not name the key, which the caller may not see.
+bool refuses_tree_removal(PlatformCall& call, std::string_view prefix) {
+  bool may_remove_all = true;
+  if (const Access& rights = call.broker.access().of(*call.caller); !rights.administrator())
+    call.views.table(call.caller, kConfigTable).for_each(prefix, [&](const RowPtr& row) {
+      may_remove_all &= row->key.starts_with(kOwnKeys) || right_to_write(kConfigTable, row->key).is_held_by(rights);
+    });
+  if (!may_remove_all)
+    call.done(http_error(403,
+                         "the caller may not change every key with this prefix, so nothing was deleted; "
+                         "`sluice auth list` shows the rights"));
+  return !may_remove_all;
+}
 
 void get_kv(PlatformCall& call) {
   using Shape = KvRead::Shape;
@@ -170,6 +206,17 @@ void put_kv(PlatformCall& call) {
   if (refused_key(call, false)) return;
   const auto cas = number_parameter(call.request, "cas"), flags = number_parameter(call.request, "flags");
   if (!cas || !flags) return call.done(http_error(cas ? flags.error() : cas.error()));
+  const std::string acquire = call.request.parameter("acquire").value_or("");
+  const std::string release = call.request.parameter("release").value_or("");
+  // An unset variable in a script must not look like a lock that was taken.
+  if (call.request.parameter("acquire") == "")
+    return call.done(bare_error(500, "missing session: `acquire` needs its id"));
+  if (!acquire.empty() || !release.empty()) {
+    if (*cas || acquire.empty() == release.empty())
+      return call.done(http_error(400, "Conflicting flags: give one of `cas`, `acquire` and `release`"));
+    return write_with_lock(call, acquire.empty() ? lock_pb::LockStep::UNLOCK : lock_pb::LockStep::LOCK,
+                           acquire + release, flags->value_or(0));
+  }
   write_one(call, {call.rest, call.request.body, *cas, flags->value_or(0)});
 }
 
@@ -184,16 +231,7 @@ void delete_kv(PlatformCall& call) {
   const TableView& view = call.views.table(call.caller, kConfigTable);
   if (recurse) {
     if (*cas) return call.done(http_error(400, "`cas` applies to one key, so it does not go with `recurse`"));
-    // The error does not name the key, which the caller may not see.
-    bool may_remove_all = true;
-    if (const Access& rights = access.of(*call.caller); !rights.administrator())
-      view.for_each(call.rest, [&](const RowPtr& row) {
-        may_remove_all &= right_to_write(kConfigTable, row->key).is_held_by(rights);
-      });
-    if (!may_remove_all)
-      return call.done(http_error(403,
-                                  "the caller may not change every key with this prefix, so nothing was deleted; "
-                                  "`sluice auth list` shows the rights"));
+    if (refuses_tree_removal(call, call.rest)) return;
     return TreeRemoval::go_on(std::make_unique<TreeRemoval>(TreeRemoval{
         call.broker.rows(), view, call.caller, write_for(call), call.rest, call.rest, std::move(call.done)}));
   }

@@ -9,6 +9,7 @@
 
 #include "broker/http/platform/browser_guard.h"
 #include "broker/http/platform/call.h"
+#include "broker/http/platform/consul_locks.h"
 
 namespace sluice::broker {
 namespace {
@@ -39,6 +40,13 @@ constexpr std::array kRoutes = {
     Route{"GET", "/v1/kv/", "kv", get_kv},
     Route{"PUT", "/v1/kv/", "kv", put_kv},
     Route{"DELETE", "/v1/kv/", "kv", delete_kv},
+    Route{"PUT", "/v1/txn", "txn", put_txn},
+    Route{"PUT", "/v1/session/create", "session", put_session_create},
+    Route{"PUT", "/v1/session/destroy/", "session", put_session_destroy},
+    Route{"PUT", "/v1/session/renew/", "session", put_session_renew},
+    Route{"GET", "/v1/session/info/", "session", get_session_info},
+    Route{"GET", "/v1/session/node/", "session", get_session_node},
+    Route{"GET", "/v1/session/list", "session", get_session_list},
     Route{"GET", "/v1/agent/self", "agent", get_agent_self},
     Route{"GET", "/v1/status/leader", "status", get_leader, false, get_leader},
     Route{"GET", "/v1/status/peers", "status", get_peers},
@@ -91,7 +99,7 @@ constexpr std::array kRoutes = {
 };
 
 /// Consul's parameters that would change a response. All others that no handler reads are ignored.
-constexpr std::array<std::string_view, 3> kUnsupportedParameters = {"acquire", "release", "peer"};
+constexpr std::array<std::string_view, 1> kUnsupportedParameters = {"peer"};
 
 std::optional<HttpReply> refusal_of_datacenter(const HttpRequest& request, const Datacenter& own) {
   constexpr std::size_t kShown = 64;
@@ -119,8 +127,8 @@ HttpReply refusal_of_path(const HttpRequest& request, std::string_view path) {
     return http_error(401, "ACL support disabled. Sluice has its own users and rights: see `sluice auth`");
   if (path.starts_with("/v1/"))
     return http_error(400,
-                      "Sluice does not support this call of Consul's API. It has the key/value store, and "
-                      "services with their checks. It has no locks, transactions, prepared queries or mesh");
+                      "Sluice does not support this call of Consul's API. It has the key/value store, locks, and "
+                      "services with their checks. It has no prepared queries or mesh");
   return http_error(404,
                     "this is Sluice. It serves /v1/kv/KEY, /v1/health/service/NAME, /prometheus/sd and "
                     "/spring/NAME/PROFILES here, and /metrics at the "
@@ -176,7 +184,7 @@ void PlatformServer::take(const HttpRequest& request, HttpDone done) {
   const bool is_consuls = request.path.starts_with("/v1/");
   const bool is_local = request.path.starts_with("/v1/status/") || request.path.starts_with("/v1/operator/") ||
                         request.path == "/v1/agent/self" || request.path == "/v1/agent/members";
-  const bool is_read = request.method == "GET" || request.method == "HEAD";
+  const bool is_read = request.method == "GET" || request.method == "HEAD" || request.path == "/v1/txn";
   if (!views_.may_lag() || is_local || (is_read && request.parameter("stale"))) return handle(request, std::move(done));
   const std::size_t bytes = kBytesOfHead + request.query.size() + request.body.size();
   if (held_bytes_ + bytes > kMostHeldBytes)

@@ -59,6 +59,8 @@ class Queries {
 
   void answer(const HttpRequest& request, const CallerPtr& caller, Query query, const Blocking& blocking,
               HttpDone done);
+  /// For a large response that is no query.
+  HttpMemory& memory() const { return memory_; }
 
  private:
   class Group;
