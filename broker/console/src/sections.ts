@@ -5,6 +5,7 @@ import { ChangesPage } from "./pages/changes";
 import { ClientsPage } from "./pages/clients";
 import { GroupPage } from "./pages/group";
 import { GroupsPage } from "./pages/groups";
+import { LocksPage } from "./pages/locks";
 import { NodesPage } from "./pages/nodes";
 import { OverviewPage } from "./pages/overview";
 import { ServicePage, ServicesPage } from "./pages/services";
@@ -26,6 +27,7 @@ export const SECTIONS: Section[] = [
 
   { area: "Platform", name: "Services", icon: "services", key: "4", pages: { services: [ServicesPage], service: [ServicePage, "name"] } },
   { area: "Platform", name: "Configuration", icon: "configuration", key: "5", pages: { config: [SettingsPage], settings: [SettingsPage] } },
+  { area: "Platform", name: "Locks", icon: "locks", pages: { locks: [LocksPage] } },
 
   { area: "Cluster", name: "Changes", icon: "changes", key: "6", pages: { changes: [ChangesPage] } },
   { area: "Cluster", name: "Access", icon: "access", key: "7", pages: { access: [AccessPage, "who"] } },

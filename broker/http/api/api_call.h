@@ -117,6 +117,9 @@ void post_connection_close(const ApiCallPtr& call);
 // schemas.cc
 void get_schemas(const ApiCallPtr& call);
 void post_topic_schema(const ApiCallPtr& call);
+// sessions.cc
+void get_sessions(const ApiCallPtr& call);
+void post_session_end(const ApiCallPtr& call);
 // settings.cc
 void get_settings(const ApiCallPtr& call);
 void get_changes(const ApiCallPtr& call);

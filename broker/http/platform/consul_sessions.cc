@@ -76,7 +76,7 @@ Result<lock_pb::SessionRow> wanted_session(const std::string& text) {
 
 bool is_known_node(const PlatformCall& call, const std::string& node) {
   return node == call.callers_node() || !call.registry().rows_of(node).empty() ||
-         call.registry().table().find("node/" + node) != nullptr ||
+         call.registry().node(node) != nullptr ||
          std::ranges::any_of(call.broker.cluster(call.caller).nodes(),
                              [&](const auto& broker) { return broker.second.kafka_host == node; });
 }
