@@ -25,6 +25,8 @@ Command group_remove_member_verb(Session& session);
 Command group_mute_verb(Session& session, bool mutes);
 Command config_verbs(Session& session);
 Command service_verbs(Session& session);
+Command lock_verb(Session& session);
+Command session_verbs(Session& session);
 Command request_verb(Session& session);
 Command reply_verb(Session& session);
 Command bench_verbs(Session& session);

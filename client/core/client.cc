@@ -4,6 +4,7 @@
 #include "client/core/no_handle.h"
 #include "client/core/platform/admin.h"
 #include "client/core/platform/config.h"
+#include "client/core/platform/lock.h"
 #include "client/core/platform/registration.h"
 #include "client/core/platform/table_read.h"
 #include "client/core/producer/producer.h"
@@ -156,6 +157,11 @@ Service Client::service(std::string name) const {
   return impl_ ? start_service(impl_->core, std::move(name)) : Service();
 }
 
+Pending<Lock> Client::lock(std::string name, LockOptions options, std::chrono::milliseconds timeout) const {
+  if (!impl_) return kNoClient;
+  return start_lock(impl_->core, std::move(name), std::move(options), timeout);
+}
+
 std::string Client::principal() const {
   return impl_ && !impl_->core->runtime->inherited() ? impl_->core->cluster.principal() : std::string();
 }
@@ -300,6 +306,7 @@ CloseReport Client::Impl::close(std::chrono::milliseconds timeout) {
     for (auto& pending : leaving)
       if (const auto left = pending.get(); !left) core->fail_run(left.error());
   }
+  release_locks(*core, timeout, !here);  // the work that they protect has ended
   Pending<void> over;
   core->post([core = core, producers, subscribers, responders, registrations, done = over.finisher()] {
     for (auto& producer : producers) producer->abandon();

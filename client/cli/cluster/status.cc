@@ -103,6 +103,9 @@ std::string as_text(const ToldStatus& told) {
     text += fmt::format("environment  {}\nhttp         {}\n", visible(told.platform.environment),
                         told.platform.http_address.empty() ? "not served" : visible(told.platform.http_address));
   if (!told.platform.dns_address.empty()) text += fmt::format("dns          {}\n", visible(told.platform.dns_address));
+  if (told.platform.sessions != 0)
+    text += fmt::format("locks        {} held; {}\n", count_text(told.platform.locks),
+                        count_of(told.platform.sessions, "session"));
   text += "\n";
   if (told.status->problems.empty()) text += "All is well.\n";
   for (const BrokerProblem& problem : told.status->problems)
@@ -151,6 +154,8 @@ ordered_json as_json(const ToldStatus& told) {
     json["http"] = told.platform.http_address.empty() ? ordered_json() : ordered_json(told.platform.http_address);
     json["dns"] = told.platform.dns_address.empty() ? ordered_json() : ordered_json(told.platform.dns_address);
   }
+  if (told.platform.sessions != 0)
+    json["locks"] = {{"held", told.platform.locks}, {"sessions", told.platform.sessions}};
   json["problems"] = ordered_json::array();
   const auto add = [&](const BrokerProblem& problem, const char* severity) {
     json["problems"].push_back(

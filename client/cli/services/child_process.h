@@ -31,6 +31,8 @@ class ChildProcess {
   void kill_program() const;
   /// As a shell has it: 128 and the number of the signal that has ended the program. nullopt: it runs.
   std::optional<int> exit_status() const { return status_; }
+  /// Whether the program runs, or a process that it has left behind.
+  bool has_processes() const { return keeper_ > 0; }
   /// Waits until the processes that the program has left behind are gone, too. Call it once after each start().
   /// Returns whether SIGTERM or SIGINT has come meanwhile.
   bool finish();

@@ -7,6 +7,7 @@
 #include <sluice/config_types.h>
 #include <sluice/discovery_types.h>
 #include <sluice/inspection_types.h>
+#include <sluice/lock_types.h>
 #include <sluice/pending.h>
 #include <sluice/record.h>
 
@@ -208,6 +209,7 @@ struct PlatformInfo {
   std::string environment = {};   ///< the profile of services that name none; empty = the node is too old to have one
   std::string http_address = {};  ///< HOST:PORT for clients of Consul and Spring; empty = they are not served
   std::string dns_address = {};   ///< HOST:PORT for DNS queries about services; empty = they are not answered
+  std::uint64_t sessions = 0, locks = 0;  ///< of the cluster (sluice/lock.h)
 };
 
 /// Topics, offsets and nodes. Any node answers these requests. Copies are handles of one client.
@@ -294,6 +296,11 @@ class Admin {
                           std::string comment = {}, Timeout timeout = {}) const;
   /// Returns up to 1,000 connections that answer requests for a service, or for any.
   Pending<std::vector<sluice_discovery::SubjectServer>> servers(std::string service = {}, Timeout timeout = {}) const;
+
+  /// Lists the sessions that the caller may see, with their locks (sluice/lock.h). Errors: unsupported.
+  Pending<std::vector<sluice_lock::SessionInfo>> sessions(Timeout timeout = {}) const;
+  /// Ends a session. Others get its locks after its delay. Errors: not_found, unauthorized, unsupported.
+  Pending<void> end_session(const std::string& id, Timeout timeout = {}) const;
   /// Returns who this client is, what the broker requires, and what it has denied (sluice/auth.h). It needs no right.
   /// With `with_certificate`, the broker makes its certificate if it has none yet. The calls for access fail with
   /// `unsupported` if the node is of an earlier release.

@@ -101,6 +101,11 @@ class Client {
   /// Follows the instances of a service from now on. Make one Service for each service and keep it. An empty name
   /// follows all services, and can't pick().
   sluice_discovery::Service service(std::string name) const;
+  /// Takes a lock (sluice/lock.h). Keep the Lock: its end releases it. Without a `timeout`, this call waits for as long as
+  /// another program has the lock, also through outages. Pending::cancel() ends the wait. Errors: timed_out, in_use (only
+  /// without `wait`), conflict (the key is no lock), invalid_argument, limit_reached, unauthorized, unsupported.
+  Pending<sluice_lock::Lock> lock(std::string name, sluice_lock::LockOptions options = {},
+                                  std::chrono::milliseconds timeout = {}) const;
 
   /// Returns who the broker takes this client for, such as `User:billing` or `User:ANONYMOUS`. It is empty until the
   /// client has reached a broker.

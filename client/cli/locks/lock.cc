@@ -1,0 +1,129 @@
+// `sluice lock`: runs a program while it holds a lock.
+#include <fmt/core.h>
+#include <sluice/lock.h>
+
+#include <csignal>
+#include <cstdlib>
+#include <memory>
+
+#include "client/cli/base/moment.h"
+#include "client/cli/services/child_process.h"
+#include "client/cli/verbs.h"
+
+namespace sluice::cli {
+namespace {
+
+using std::chrono::milliseconds;
+
+// Exit statuses besides those of all verbs, and those of the program.
+constexpr int kLockIsTaken = 75, kLockIsLost = 76;
+constexpr const char* kFenceVariable = "SLUICE_LOCK_FENCE";
+/// The lock's delay is so much longer than --kill-after.
+constexpr milliseconds kTimeToKill{1'000};
+constexpr milliseconds kLookAtLockEvery{100};
+
+struct LockVerbOptions {
+  std::string name, value, ttl = "10s";
+  std::optional<std::string> wait;
+  double kill_after_s = 2;
+  std::vector<std::string> command;
+};
+
+/// A number alone means seconds, as in the other flags of this verb.
+std::optional<milliseconds> lock_time(const std::string& text) {
+  const auto time = parse_duration(text.find_first_not_of("0123456789") == std::string::npos ? text + "s" : text);
+  return time && *time >= 0 ? std::optional(milliseconds(*time)) : std::nullopt;
+}
+
+Result<Lock> take_lock(const Session& session, const Client& client, const std::string& name, LockOptions options,
+                       std::optional<milliseconds> wait) {
+  options.wait = false;
+  auto lock = client.lock(name, options, session.timeout()).get();
+  if (lock || lock.error().code != ErrorCode::in_use || wait == milliseconds(0)) return lock;
+  session.note(fmt::format("waiting for the lock '{}'; `sluice session list` shows its holder", visible(name)));
+  options.wait = true;
+  lock = client.lock(name, options, wait.value_or(milliseconds(0))).get();
+  if (!lock && lock.error().code == ErrorCode::timed_out) return Error{ErrorCode::in_use, lock.error().message};
+  return lock;
+}
+
+/// Passes signals on until all processes of the program have ended.
+int supervise_holder(const Session& session, ChildProcess& child, const Lock& lock, milliseconds kill_after) {
+  const auto now = [] { return std::chrono::steady_clock::now(); };
+  std::optional<std::chrono::steady_clock::time_point> kill_at;
+  while (child.has_processes()) {
+    if (const auto signal = child.next_signal(kLookAtLockEvery); signal && !signal->from_terminal)
+      child.send(signal->number);
+    if (!kill_at && !lock.held()) {
+      kill_at = now() + kill_after;
+      child.send(SIGTERM);
+      if (const auto ended = lock.ended().get(); !ended)
+        session.complain("the lock is lost, so the program is stopped: " + visible(ended.error().message),
+                         "start this command again, and it waits for the lock");
+    }
+    // The keeper then kills all processes. A release would let the next holder start before that.
+    if (kill_at && now() >= *kill_at) std::_Exit(kLockIsLost);
+  }
+  return kill_at ? kLockIsLost : child.exit_status().value_or(kFailed);
+}
+
+int run_with_lock(Session& session, const LockVerbOptions& given) {
+  const auto ttl = lock_time(given.ttl), wait = given.wait ? lock_time(*given.wait) : std::nullopt;
+  if (!ttl || *ttl < std::chrono::seconds(1) || *ttl > std::chrono::hours(24))
+    return session.misused("--ttl is 1s to 24h", "for example --ttl 30s");
+  if (given.wait && !wait) return session.misused("--wait takes a time", "for example --wait 5m, or --wait 0");
+  if (!(given.kill_after_s >= 0 && given.kill_after_s <= 59))
+    return session.misused("--kill-after is 0 to 59 seconds", "for example --kill-after 10");
+  if (given.name.empty()) return session.misused("the name is empty", "name the lock before --");
+  const milliseconds kill_after(static_cast<std::int64_t>(given.kill_after_s * 1000));
+  unsetenv(kFenceVariable);  // of an outer lock
+  const auto client = session.connect();
+  if (!client) return kFailed;
+  const auto lock = take_lock(
+      session, *client, given.name,
+      {.value = given.value, .ttl = *ttl, .delay = kill_after + kTimeToKill, .on_lost = [](const Error&) {}}, wait);
+  if (!lock) {
+    const std::string attempt = fmt::format("cannot take the lock '{}'", visible(given.name));
+    if (lock.error().code != ErrorCode::in_use) return session.complain(attempt, lock.error());
+    session.complain(attempt + ": " + visible(lock.error().message), "`sluice session list` shows its holder");
+    return kLockIsTaken;
+  }
+  ChildProcess child;
+  const auto started = child.start(given.command, {{kFenceVariable, std::to_string(lock->fence())}}, kill_after);
+  if (!started)
+    session.complain(fmt::format("cannot start '{}': {}", visible(given.command.front()), started.error().message),
+                     "name the program behind --, with its path; a line for the shell needs `sh -c`");
+  const int status = started ? supervise_holder(session, child, *lock, kill_after) : started.error().service_code;
+  child.finish();
+  return status;
+}
+
+}  // namespace
+
+Command lock_verb(Session& session) {
+  auto given = std::make_shared<LockVerbOptions>();
+  Command verb;
+  verb.name = "lock";
+  verb.summary = "run a program while no other one holds the same lock";
+  verb.details = {
+      "The program starts when the lock is free. It gets the fencing number in SLUICE_LOCK_FENCE, and every later "
+      "holder "
+      "gets a higher one. `consul lock NAME` and the library take the same lock.",
+      "Signals go to the program. If the lock is lost, the program gets SIGTERM, and SIGKILL after --kill-after "
+      "seconds. "
+      "Only then can another program get the lock.",
+      "The exit status is the program's. It is 75 if --wait is over, and 76 if the lock was lost."};
+  verb.arguments = {{"NAME", "the lock; its key is NAME/.lock", &given->name},
+                    {"COMMAND", "the program and its arguments, behind --", &given->command}};
+  verb.flags = {{"--wait", "TIME", "how long to wait for the lock, such as 5m; 0 tries once [no limit]", &given->wait},
+                {"--ttl", "TIME", "the lock is lost if no broker is reached for so long [10s]", &given->ttl},
+                {"--kill-after", "SECONDS", "the time between SIGTERM and SIGKILL [2]", &given->kill_after_s},
+                {"--value", "TEXT", "the value of the lock's key, which others can read", &given->value}};
+  verb.instead = "put -- before the program, so that its flags are not read as ours";
+  verb.examples = {{"sluice lock jobs/billing -- ./billing", "one host runs it, and the others stand by"},
+                   {"sluice lock jobs/report --wait 0 -- ./report", "skip it if it runs elsewhere"}};
+  verb.run = [given, &session] { return run_with_lock(session, *given); };
+  return verb;
+}
+
+}  // namespace sluice::cli
