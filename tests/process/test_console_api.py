@@ -25,7 +25,7 @@ class Lists(ApiTest):
 
     def test_an_empty_node_answers_every_list(self):
         self.assertEqual(pick(self.api.read("status"), "status", "problems", "environment", "topics", "nodes"), ("ok", [], "prod", 0, 1))
-        for call in ("topics", "groups", "services", "settings", "changes", "access"):
+        for call in ("topics", "groups", "services", "sessions", "settings", "changes", "access"):
             self.assertEqual(pick(self.api.read(call), "items", "total"), ([], 0), call)
         self.assertEqual([pick(node, "id", "may_stop") for node in self.api.read("nodes")["items"]], [(1, False)])
         self.assertEqual(len(self.api.read("history", span="1d")["series"]["lag"]), 96)

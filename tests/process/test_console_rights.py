@@ -45,6 +45,7 @@ ROWS = [
     row("settings/write", [Need("alter", "config", FORBIDDEN), "read config"], "large", key=KEY, value="small"),
 ]
 OWN_TESTS = {"login", "changes", "settings/rollback", "group/remove-member"}
+OWN_TESTS |= {"sessions", "session/end"}  # in test_rights_sessions.py
 
 
 class ConsoleRights(RightsTest):

@@ -55,6 +55,10 @@ def rows(node):
         row("GET /spring/", f"{SERVICE}/default", to_list(f"config/{SERVICE},default/", FORBIDDEN), shows="large"),
         row("PUT /v1/kv/", KEY, [ALTER], "large", "true"),
         row("DELETE /v1/kv/", KEY, [ALTER], restore=store),
+        row("PUT /v1/kv/, to release", f"{KEY}?release=none", [ALTER], shows="false"),
+        row("PUT /v1/txn, to read", "", [READ], json.dumps([{"KV": {"Verb": "get", "Key": KEY}}]), KEY),
+        row("PUT /v1/txn, to read all", "", to_list("", FORBIDDEN), '[{"KV": {"Verb": "get-tree"}}]', KEY),
+        row("PUT /v1/txn, to write", "", [ALTER], json.dumps([{"KV": {"Verb": "delete", "Key": KEY}}]), restore=store),
         *(row(f"GET {path}", "", []) for path in ("/v1/agent/self", "/v1/status/leader", "/v1/status/peers",
                                                   "/v1/catalog/datacenters")),
         *(row(f"GET {path}", SERVICE, [to_look_up(FORBIDDEN)], shows="first")
@@ -94,7 +98,8 @@ def routes():
 
 class HttpRights(RightsTest):
     def test_each_route_has_a_row(self):
-        self.assertEqual(routes(), {one.name.split(",")[0] for one in rows("")} | PUBLIC | OF_NODES)
+        of_sessions = {route for route in routes() if "/v1/session/" in route}  # test_rights_sessions.py has these
+        self.assertEqual(routes() - of_sessions, {one.name.split(",")[0] for one in rows("")} | PUBLIC | OF_NODES)
 
     def test_each_route_needs_a_login_unless_it_is_public(self):
         client = self.http(None)

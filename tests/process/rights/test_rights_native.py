@@ -9,6 +9,7 @@ from rights import (BATCH, GROUP, KEY, LEFT_OUT, LIVE_GROUP, NEW_TOPIC, OLD_GROU
 from wire import record_batch
 
 NO_RESPONDERS = 600
+NO_SUCH_SESSION = 901
 SUBJECT, ROUTE = f"{SERVICE}.charge", b'{"split":[{"versions":"*","weight":1}]}'
 INSTANCE = {"service": SERVICE, "id": "first", "state": "UP", "endpoints": [{"name": "http", "host": "127.0.0.1", "port": 80}]}
 OTHER_INSTANCE = INSTANCE | {"id": "second"}
@@ -140,6 +141,8 @@ def platform_rows(key):
         single("READ_ROWS, of all settings", to_list("", UNAUTHORIZED), shows(KEY), table="_config", prefixes=[""]),
         single("READ_CONFIG", to_list(f"config/{SERVICE},default/", UNAUTHORIZED), shows(KEY), service=SERVICE),
         writing("of settings", need("alter", "config"), "_config", KEY, b"8"),
+        single("LOCK", [need("alter", "config")], more={"passed": NO_SUCH_SESSION}, key=KEY, fence=1),
+        single("UNLOCK", [need("alter", "config")], key=KEY),
         single("READ_ROWS, of users", [need("describe", "cluster")], shows("user/root"), table="_auth", prefixes=["user/root"]),
         writing("of users", need("alter", "cluster"), "_auth", "user/somebody", b"{}"),
         writing("of the policy", need("alter", "cluster"), "_auth", "policy", b'{"login":false,"tls":false}'),
@@ -173,6 +176,7 @@ FOLLOWERS = {
 }
 # HELLO is the login, and PONG has no effect. The answer to END_PRODUCER shows no right, so it has its own test.
 OTHER_KINDS = {"HELLO", "PONG", "END_PRODUCER"}
+OTHER_KINDS |= {"LIST_SESSIONS", "END_SESSION"}  # test_rights_sessions.py has these
 
 
 class NativeRights(RightsTest):

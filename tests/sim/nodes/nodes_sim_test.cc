@@ -15,12 +15,14 @@ struct NodesSimulation : sluice::sim::SeededSimulation {
 NodesWorld world_of(std::uint64_t seed) { return NodesWorld(seed); }
 
 TEST_F(NodesSimulation, KeepsItsPromisesUnderEverySeed) {
-  std::uint64_t answers = 0, copies = 0, slow_failovers = 0;
+  std::uint64_t answers = 0, copies = 0, locks = 0, slow_failovers = 0;
   const std::uint64_t count = run_every_seed(world_of, [&](NodesWorld& world) {
     answers += world.counts().answers;
     copies += world.counts().copies;
+    locks += world.counts().locks;
     slow_failovers += world.counts().failover >= std::chrono::seconds(1) ? 1 : 0;
   });
+  EXPECT_GT(locks, count);
   if (count < 100) return;
   fmt::print("{} answers, {} copies; {} of {} failovers took a second or more\n", answers, copies, slow_failovers,
              count);

@@ -40,7 +40,7 @@ class NodesWorld {
   std::vector<Machine*> running() const;
 
   struct Counts {
-    std::uint64_t deaths = 0, copies = 0, answers = 0, replaced = 0;
+    std::uint64_t deaths = 0, copies = 0, answers = 0, replaced = 0, locks = 0;
     Nanos failover{0};  ///< from the last death until both other nodes know a leader of each group
   };
   Counts& counts() { return counts_; }

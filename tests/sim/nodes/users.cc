@@ -83,6 +83,7 @@ void Users::begin() {
   };
   create(kProbed, begin_all, kMostGroups);  // the first topic is spread over all groups
   configure();
+  locks_.begin();
 }
 
 // ---- Topics ----
@@ -299,6 +300,7 @@ void Users::configure() {
 }
 
 void Users::check_everything() {
+  locks_.take_once_more();
   for (const Producer& producer : producers_) check_records(producer, Offset(0));
   for (const Machine* const node : world_.running())
     for (std::int64_t nth = 1; nth <= setting_; ++nth)

@@ -4,6 +4,7 @@
 // - An operator creates, grows, alters and deletes a topic, again and again. The node that has answered shows the change.
 // - A consumer commits rising positions at its coordinator, and a program writes a rising setting.
 // - A person searches a topic whose oldest records are being deleted (users_search.cc).
+// - Programs contend for a lock (lock_users.h).
 #pragma once
 
 #include <algorithm>
@@ -12,6 +13,7 @@
 #include <set>
 #include <vector>
 
+#include "tests/sim/nodes/lock_users.h"
 #include "tests/sim/nodes/nodes_world.h"
 
 namespace sluice::broker::sim {
@@ -23,7 +25,10 @@ class Users {
   explicit Users(NodesWorld& world) : world_(world) {}
   void begin();
   /// No client begins another request.
-  void wind_down() { winding_down_ = true; }
+  void wind_down() {
+    winding_down_ = true;
+    locks_.wind_down();
+  }
   /// Reads back everything that was acknowledged.
   void check_everything();
   /// The consumer commits any offsets. A recovery moves its position back to the end of the partition.
@@ -34,7 +39,10 @@ class Users {
   /// A partition that has records, with its group; nothing: there is none yet.
   std::optional<std::pair<PartitionId, RaftGroupId>> first_partition();
   /// A request that has not succeeded yet; empty: there is none.
-  std::string waits_for() const { return under_way_.empty() ? "" : *under_way_.begin(); }
+  std::string waits_for() const {
+    if (locks_.waits()) return "taking the lock";
+    return under_way_.empty() ? "" : *under_way_.begin();
+  }
 
  private:
   struct Producer {
@@ -61,6 +69,7 @@ class Users {
   void search(const std::string& cursor);
 
   NodesWorld& world_;
+  LockUsers locks_{world_};
   std::vector<Producer> producers_;
   std::set<ProducerId> ids_;
   std::multiset<std::string> under_way_;
