@@ -130,6 +130,13 @@ std::string facts_beyond(std::string_view one, std::string_view other) {
   return own.empty() ? "(default)" : fmt::format("{}", fmt::join(own, kBetweenFacts));
 }
 
+/// Elections would bury the changes that people have made. A setting counts even if somebody locks it.
+bool is_of_lock(const FeedRecord& record) {
+  return !record.key.starts_with("config/") && std::ranges::any_of(record.headers, [](const RecordHeader& header) {
+    return header.key == attribute::kLockIndex || (header.key == attribute::kReason && header.value != "removed");
+  });
+}
+
 }  // namespace
 
 std::string Change::text() const {
@@ -162,7 +169,7 @@ std::optional<Change> ChangeReader::take(const FeedRecord& record) {
     change = cluster_change(record);
   else if (table_ == kAuthTable)
     change = auth_change(record);
-  else if (table_ == kConfigTable && !record.key.starts_with(".sluice/"))
+  else if (table_ == kConfigTable && !is_of_lock(record))
     change = Change{"setting", std::string(record.key), {}, value};
   else if (table_ == kDiscoveryTable && record.key.starts_with(kRouteKeys))
     change = Change{"route", std::string(record.key.substr(kRouteKeys.size())), {}, value};

@@ -206,16 +206,15 @@ void put_kv(PlatformCall& call) {
   if (refused_key(call, false)) return;
   const auto cas = number_parameter(call.request, "cas"), flags = number_parameter(call.request, "flags");
   if (!cas || !flags) return call.done(http_error(cas ? flags.error() : cas.error()));
-  const std::string acquire = call.request.parameter("acquire").value_or("");
-  const std::string release = call.request.parameter("release").value_or("");
-  // An unset variable in a script must not look like a lock that was taken.
-  if (call.request.parameter("acquire") == "")
-    return call.done(bare_error(500, "missing session: `acquire` needs its id"));
-  if (!acquire.empty() || !release.empty()) {
-    if (*cas || acquire.empty() == release.empty())
+  if (const auto acquire = call.request.parameter("acquire"), release = call.request.parameter("release");
+      acquire || release) {
+    if (*cas || (acquire && release))
       return call.done(http_error(400, "Conflicting flags: give one of `cas`, `acquire` and `release`"));
-    return write_with_lock(call, acquire.empty() ? lock_pb::LockStep::UNLOCK : lock_pb::LockStep::LOCK,
-                           acquire + release, flags->value_or(0));
+    const std::string& session = acquire ? *acquire : *release;
+    // An unset variable in a script must not look like a lock that was taken.
+    if (session.empty()) return call.done(bare_error(500, "missing session: `acquire` and `release` need its id"));
+    return write_with_lock(call, acquire ? lock_pb::LockStep::LOCK : lock_pb::LockStep::UNLOCK, session,
+                           flags->value_or(0));
   }
   write_one(call, {call.rest, call.request.body, *cas, flags->value_or(0)});
 }

@@ -29,6 +29,7 @@ class Lock(ConfigTest):
         first.terminate()
         self.assertEqual((first.wait(LIMIT_S), second.wait(LIMIT_S), pair(consul, "job/.lock")), (128 + signal.SIGTERM, 0, None))
         self.assertGreater(int(second.stdout.read()), fence)
+        self.assertNotIn(b"job/.lock", self.ok("changes").out)
 
     def test_the_lock_of_a_killed_holder_ends_with_its_ttl(self):
         first, fence = self.holder("--ttl", "2", "--kill-after", "0")
