@@ -18,7 +18,7 @@ using Body = nlohmann::json;
 class BodyFields {
  public:
   BodyFields(const Body& object, std::optional<Error>& error) : object_(object), error_(error) {
-    if (!object.is_object()) refuse("the body, and each check in it, is a JSON object");
+    if (!object.is_object()) refuse("the body, and each service, check and tagged address in it, is a JSON object");
   }
   BodyFields nested(const Body& object) const { return {object, error_}; }
   void refuse(std::string message, Errc code = Errc::invalid_argument) const {
