@@ -34,12 +34,12 @@ Error damaged(const std::string& path, std::string_view why) {
 }
 
 /// Locks the contexts of one user. The end of this object or of the process releases the lock.
-class Lock {
+class ContextsLock {
  public:
-  explicit Lock(const std::string& path) : fd_(open(path.c_str(), O_CREAT | O_RDWR | O_CLOEXEC, 0600)) {
+  explicit ContextsLock(const std::string& path) : fd_(open(path.c_str(), O_CREAT | O_RDWR | O_CLOEXEC, 0600)) {
     if (fd_ >= 0 && flock(fd_, LOCK_EX) != 0) close(std::exchange(fd_, -1));
   }
-  ~Lock() {
+  ~ContextsLock() {
     if (fd_ >= 0) close(fd_);
   }
   bool held() const { return fd_ >= 0; }
@@ -117,7 +117,7 @@ Result<void> change_contexts(const std::function<Result<void>(Contexts&)>& chang
   std::error_code error;
   std::filesystem::create_directories(std::filesystem::path(path).parent_path(), error);
   if (error) return failed("make the directory of", path, error.value());
-  const Lock lock(path + ".lock");
+  const ContextsLock lock(path + ".lock");
   if (!lock.held()) return failed("lock", path + ".lock", errno);
   auto contexts = read_contexts();
   if (!contexts) return contexts.error();
