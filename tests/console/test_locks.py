@@ -8,7 +8,7 @@ class Locks(PageTest):
         consul = self.consul()
         consul.put(f"jobs/billing?acquire={create(consul, Name='<b>billing</b>')}")
         self.open("locks", "jobs/billing", "<b>billing</b>", "never expires")
-        self.page.click("End", "td button")
+        self.page.choose("Actions for", "End the session")
         self.page.sees("loses 1 lock")
         self.page.click("End the session", "dialog button")
         self.page.sees("There is no session")
