@@ -139,7 +139,7 @@ class Lists(ApiTest):
 
     def test_looking_and_changing_topics_keeps_the_released_format(self):
         self.api.post("topics/create", name="t", comment="why")
-        self.assertEqual([one["comment"] for one in self.api.read("changes")["items"]], [""])
+        self.assertEqual([one["comment"] for one in self.api.read("changes")["items"]], ["why"])
         self.assertEqual(json.loads((self.node.data / "node.json").read_text())["format"], 1)
 
     def test_a_setting_names_the_keys_that_it_overrides(self):

@@ -15,6 +15,7 @@
 #include "broker/core/schema_rows.h"
 #include "broker/core/table_feed.h"
 #include "broker/core/tables.h"
+#include "broker/core/topic_author.h"
 #include "broker/core/topic_defaults.h"
 #include "protocol/base/crc32c.h"
 #include "protocol/base/log_level.h"
@@ -180,7 +181,11 @@ std::optional<Change> ChangeReader::take(const FeedRecord& record) {
   change->table = table_;
   change->time_ms = record.time_ms;
   change->offset = record.offset;
-  for (const RecordHeader& header : record.headers) {
+  std::vector<RecordHeader> headers = record.headers;
+  if (table_ == kClusterTable && record.key.starts_with(topic_row_key("")))
+    for (const RowAttribute& one : decode_topic_author(record.value.value_or("")))
+      headers.push_back({one.name, one.value});
+  for (const RecordHeader& header : headers) {
     const std::string text = header.value.value_or("");
     if (header.key == kRevisionHeader) std::from_chars(text.data(), text.data() + text.size(), change->revision);
     if (header.key == attribute::kBy) change->by = text;

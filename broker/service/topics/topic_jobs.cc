@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "broker/core/schema_rows.h"
+#include "broker/core/topic_author.h"
 #include "broker/service/cluster/leaders.h"
 #include "broker/shard/shard.h"
 #include "protocol/base/log.h"
@@ -147,7 +148,10 @@ TableWrite TopicJobs::row_of(const Job& job) const {
 
 TableWrite TopicJobs::first_row_of(const Job& job, const RowAttributes& attributes) const {
   TableWrite row = row_of(job);
-  if (tables_.keeps_attributes()) row.attributes = attributes;
+  if (tables_.keeps_attributes())
+    row.attributes = attributes;
+  else
+    row.value = row.value.value_or("") + encode_topic_author(attributes);
   return row;
 }
 

@@ -22,13 +22,16 @@ class ShortForms(ApiTest):
         self.assertEqual(self.setting("t", "retention.ms"), "1209600000")
 
     def test_several_topics_are_checked_first_and_have_an_author(self):
-        self.ok("config", "set", "a=1", USER="ops")  # a directory of format 1 keeps no authors
         self.refused("topic", "create", "a", "b c", says=["'b c'"])
         self.ok("topic", "create", "a", "b", "a", USER="ops")
         self.ok("topic", "create", "b", "c", "--if-missing", USER="ops")
         self.ok("topic", "delete", "a", "--yes", USER="ops")
-        wait_until(lambda: self.api.read("changes")["total"] == 5, "the changes")
+        wait_until(lambda: self.api.read("changes")["total"] == 4, "the changes")
         self.assertEqual({one["by"] for one in self.api.read("changes")["items"]}, {f"ops@{socket.gethostname()}"})
+        self.ok("topic", "alter", "b", "--set", "retention.ms=1d", USER="dev")
+        self.node.restart()
+        self.assertEqual([self.ok("changes").out.count(name) for name in (b"ops@", b"dev@")], [4, 1])
+        self.assertRegex((self.node.data / "node.json").read_text(), '"format": ?1')
 
     def test_a_word_or_a_whole_input_is_one_record(self):
         pretty = '{\r\n  "id": 1\r\n}\r\n'
