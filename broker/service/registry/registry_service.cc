@@ -114,6 +114,10 @@ void RegistryService::write_registration(Registration registration, InstanceDone
 /// In Consul's API the id alone names an instance of a node. With unique ids it names one of all nodes.
 std::vector<InstancePtr> RegistryService::replaced_by(const InstanceDraft& draft, const Registration& asked) const {
   const Instance& instance = asked.held.instance;
+  if (asked.holder && asked.held.resumes)
+    if (const InstancePtr left = draft.find(tokens_.key_of(asked.held.token));
+        left && left->node != instance.node && left->id == instance.id && same_word(left->service, instance.service))
+      return {left};
   // Of the external registrations, only those of Consul's catalogue keep checks.
   if (asked.holder || (instance.external && !asked.held.keeps_checks)) return {};
   const bool everywhere = unique_ids_ && !instance.external;
@@ -164,7 +168,7 @@ Result<void> RegistryService::draft_registration(InstanceDraft& draft, const Reg
           same->probe.address == old.probe.address && (!asked.holder || asked.held.resumes))
         same->status = old.status;
     }
-    note_collision(*before, instance);
+    if (!asked.held.resumes || replaced.empty()) note_collision(*before, instance);
   }
   if (auto few = check_count_of_checks(instance); !few) return few;
   instance.follow(draft.find(node_key(instance.node)).get());
@@ -189,6 +193,7 @@ void RegistryService::registered(const Registration& asked) {
   leases_.registered(asked.key, now());
   std::optional<InstanceHolders::Hold> hold;
   if (asked.holder) hold = {*asked.holder, asked.held.token};
+  if (signs_.wanted()) tokens_.set(asked.key, hold ? hold->token : 0);
   if (holders_.give(asked.key, hold)) ++counts_.taken_over;
   signs_.add({LeaseSign::What::registered, asked.key, hold ? std::optional(hold->token) : std::nullopt});
   if (asked.holder) {
@@ -270,7 +275,7 @@ void RegistryService::report(CheckReport report, InstanceDone done) {
 void RegistryService::heard(HolderId holder) {
   for (const std::string& key : holders_.keys_of(holder)) {
     leases_.heard(key, std::nullopt, now());
-    if (signs_.wanted()) signs_.add({LeaseSign::What::heard, key});
+    if (signs_.wanted()) signs_.add({LeaseSign::What::heard, key, holders_.find(key)->token});
   }
 }
 
@@ -288,6 +293,7 @@ void RegistryService::take_sign(const LeaseSign& sign) {
   if (sign.what == reported) return leases_.renew(sign.key, sign.check, sign.output.substr(0, kMostOutputBytes), now());
   // The end of an old connection says nothing about the one that this node has.
   if (sign.what == closed) return holders_.find(sign.key) == nullptr ? leases_.closed(sign.key, now()) : void();
+  if (sign.what == registered || sign.token) tokens_.set(sign.key, sign.token.value_or(0));
   if (sign.what == registered) {
     leases_.registered(sign.key, now());
     holders_.give(sign.key, sign.token ? std::optional(InstanceHolders::Hold{{}, *sign.token}) : std::nullopt);
@@ -306,6 +312,19 @@ void RegistryService::nodes_changed(bool lost_one) {
 
 // ---- The table ----
 
+/// A late frame of a dead connection may move an instance back. `expired` makes its program register again.
+void RegistryService::take_moves(const TableChanges& changes) {
+  if (!signs_.wanted()) return;
+  for (const RowPtr& left : changes.rows) {
+    if (!left->removed || holders_.find(left->key) == nullptr) continue;
+    const auto succeeds = [&, name = instance_name(left->key)](const RowPtr& row) {
+      return !row->removed && row->created == left->revision && instance_name(row->key).id == name.id &&
+             instance_name(row->key).service == name.service;
+    };
+    if (std::ranges::any_of(changes.rows, succeeds)) holders_.tell({left->key, InstanceNews::What::expired});
+  }
+}
+
 void RegistryService::take_instance(const Row& row, const Instance* instance) {
   using enum InstanceNews::What;
   if (holders_.find(row.key) != nullptr) {
@@ -320,6 +339,7 @@ void RegistryService::take_instance(const Row& row, const Instance* instance) {
     leases_.adopt(row.key, *instance, now());
     advance_at(now());
   }
+  if (instance == nullptr) tokens_.set(row.key, 0);
   leases_.take(row.key, instance, now());
   note_node_facts(row, instance);
 }

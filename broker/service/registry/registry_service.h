@@ -20,6 +20,7 @@
 #include "broker/service/registry/instance_holders.h"
 #include "broker/service/registry/instance_hosts.h"
 #include "broker/service/registry/instance_writes.h"
+#include "broker/service/registry/last_tokens.h"
 #include "broker/service/registry/lease_signs.h"
 #include "protocol/base/line_budget.h"
 
@@ -56,6 +57,7 @@ class RegistryService final : public InstanceKeeper {
   void nodes_changed(bool lost_one);
 
   // InstanceKeeper
+  void take_moves(const TableChanges& changes) override;
   void take_instance(const Row& row, const Instance* instance) override;
   void take_routes(const TableChanges& changes) override;
   std::string_view check_output(const Row& instance, std::size_t nth) const override {
@@ -107,6 +109,7 @@ class RegistryService final : public InstanceKeeper {
   bool unique_ids_ = false;
   std::map<std::string, std::uint64_t> claims_;  ///< the tokens of the registrations in the current write, by key
   std::set<std::string> unfollowed_;             ///< the instances that may lack the facts of their nodes
+  LastTokens tokens_;
   LeaseBook leases_;
   LeaseSigns signs_{context_};
   Prober* prober_ = nullptr;  ///< between begin() and stop()

@@ -112,6 +112,7 @@ void PlatformService::take(TableNews news) {
 
 void PlatformService::take_changes(Table& table, const TableChanges& changes, SteadyTime committed_at) {
   if (&table == &named(kDiscoveryTable)) {
+    keeper_->take_moves(changes);
     registry_.take(changes, [&](const Row& row, const Instance* instance) { keeper_->take_instance(row, instance); });
     keeper_->take_routes(changes);
   }

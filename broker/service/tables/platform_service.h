@@ -25,6 +25,8 @@ class InstanceKeeper {
   // PlatformService calls these two before its view takes the changes.
   virtual void take_instance(const Row& row, const Instance* instance) = 0;
   virtual void take_routes(const TableChanges& changes) = 0;
+  /// Comes before take_instance() gets the same rows.
+  virtual void take_moves(const TableChanges& changes) = 0;
   /// As in TableViews.
   virtual std::string_view check_output(const Row& instance, std::size_t nth) const = 0;
 
