@@ -218,6 +218,7 @@ void Node::open_admin_socket(Thread& thread) {
 Result<NodeInfo> Node::describe_self() const {
   NodeInfo self;
   self.id = identity_.node;
+  self.name = settings_.node_name;
   auto kafka = advertised("kafka.advertise", settings_.kafka_advertise, kafka_);
   if (!kafka) return fail(kafka.error());
   std::tie(self.kafka_host, self.kafka_port) = *kafka;

@@ -115,6 +115,7 @@ int sluice::broker::run_program(int argc, char** argv, std::uint32_t level) {
             "HOST:PORT for DNS queries about services; port 0 picks one; '' for none [auto: 127.0.0.1:8600]");
   shorthand("--environment", "environment", "the profile of the configuration that services get [default]");
   shorthand("--datacenter", "datacenter", "the datacenter in Consul's API and in DNS [the environment, and dc1]");
+  shorthand("--node-name", "node_name", "the name of this node in Consul's API and in DNS [the advertised host]");
   shorthand("--shards", "shards", "threads, when the data directory is made; 0 is one a core");
   shorthand("--io-engine", "io_engine", "auto, uring or threads");
   shorthand("--journal-sync", "journal.sync", "auto, dsync or fdatasync");

@@ -160,6 +160,7 @@ std::string encode_node_row(const NodeInfo& node) {
   row.set_drained(node.drained);
   row.set_level(node.level);
   row.set_level_due_ms(node.level_due_ms);
+  row.set_name(node.name);
   return serialized(row);
 }
 
@@ -193,7 +194,8 @@ Result<NodeInfo> decode_node_row(std::string_view value) {
                   static_cast<NodeState>(row->state()),
                   row->drained(),
                   row->level(),
-                  row->level_due_ms()};
+                  row->level_due_ms(),
+                  row->name().substr(0, kMaxHostSize)};
 }
 
 std::string encode_number_row(std::int64_t value) {

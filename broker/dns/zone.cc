@@ -124,7 +124,7 @@ ZoneEntry Zone::find_pointer(std::vector<std::string> labels, DnsWish wish) cons
   const std::string node = found && found->is_node() ? found->node : text.data();
   std::string name;
   if (address_bytes(host_of(node)) == address)
-    name = fmt::format("{}.node.{}.consul", node, datacenter_.name);
+    name = fmt::format("{}.node.{}.consul", shown_node_name(cluster_, node), datacenter_.name);
   else if (found)
     name = found->service + ".service.consul";
   if (!is_dns_name(name)) return {Kind::foreign};
@@ -149,7 +149,7 @@ ZoneEntry Zone::look_up(std::vector<std::string> labels, DnsWish wish) {
     return entry;
   const bool is_service = takes("service") || is_rfc2782_name(labels), is_address = !is_service && takes("addr");
   if (!is_service && !is_address && takes("node") && !labels.empty()) {
-    const std::string host = host_of(name_of_labels(labels));
+    const std::string host = host_of(stored_node_name(cluster_, name_of_labels(labels)));
     if (host.empty()) return entry;
     return {Kind::address, entry.domain, ServiceTargets({Instance{.node = host}}).pick("", wish, random_)};
   }

@@ -12,6 +12,8 @@
 #include <sstream>
 
 #include "broker/app/settings/usual_addresses.h"
+#include "broker/core/registry/instance.h"
+#include "broker/dns/service_targets.h"
 #include "broker/net/address.h"
 #include "broker/net/certificates.h"
 #include "protocol/base/byte_sizes.h"
@@ -192,6 +194,13 @@ Result<void> set_datacenter(Settings& s, std::string_view name, std::string_view
   s.datacenter = std::string(value);
   return {};
 }
+Result<void> set_node_name(Settings& s, std::string_view name, std::string_view value) {
+  if (!value.empty() && (!check_node_name(value) || !is_dns_name(value) || value.find_first_of(":%") < value.size() ||
+                         !address_bytes(value).empty()))
+    return fail(wrong(name, value, "a host name such as node1, of letters, digits, '.', '_' and '-'"));
+  s.node_name = lower_cased(value);
+  return {};
+}
 Result<void> set_check_networks(Settings& s, std::string_view name, std::string_view value) {
   if (!Networks::parse(value))
     return fail(wrong(
@@ -320,6 +329,10 @@ const std::vector<Setting>& all_settings() {
        "",
        "the datacenter in Consul's API and in DNS; calls for others are refused; empty: the environment, and dc1",
        {set_datacenter, text_of(&Settings::datacenter)}},
+      {"node_name",
+       "",
+       "the name of this broker's node in Consul's API and in DNS; empty: the host of kafka.advertise",
+       {set_node_name, text_of(&Settings::node_name)}},
       {"discovery.check_networks",
        "",
        "networks such as 10.0.0.0/8 that any HTTP or TCP check may name, by commas; empty: only the host that "

@@ -45,6 +45,7 @@ struct Settings {
   std::int64_t cluster_downgrade_ms = 86'400'000;
   std::uint32_t level = kLevel;  ///< no setting: tests raise it to get a newer release
   std::string environment = "default";
+  std::string node_name;   ///< empty: the advertised host
   std::string datacenter;  ///< empty: the environment
   std::string discovery_check_networks;
   bool discovery_unique_ids = false;

@@ -7,6 +7,13 @@
 #include "protocol/base/words.h"
 
 namespace sluice::broker {
+namespace {
+
+bool has_node_name(const NodeInfo& broker) {
+  return !broker.name.empty() && broker.state == NodeState::member && !broker.joining();
+}
+
+}  // namespace
 
 std::vector<Instance> broker_instances(const ClusterView& cluster) {
   std::vector<Instance> brokers;
@@ -19,6 +26,20 @@ std::vector<Instance> broker_instances(const ClusterView& cluster) {
                        .endpoints = {{"kafka", host, node.kafka_port}}});
   }
   return brokers;
+}
+
+std::string shown_node_name(const ClusterView& cluster, std::string_view node) {
+  for (const auto& [id, broker] : cluster.node_rows())
+    if (has_node_name(broker) && same_word(broker.kafka_host, node) &&
+        same_word(stored_node_name(cluster, broker.name), node))
+      return broker.name;
+  return std::string(node);
+}
+
+std::string stored_node_name(const ClusterView& cluster, std::string_view name) {
+  for (const auto& [id, broker] : cluster.node_rows())
+    if (has_node_name(broker) && same_word(broker.name, name)) return lower_cased(broker.kafka_host);
+  return lower_cased(name);
 }
 
 std::string host_of_node(const RegistryView& registry, std::string_view node, const Instance* one) {

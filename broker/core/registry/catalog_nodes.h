@@ -15,6 +15,12 @@ inline constexpr std::string_view kBrokersService = "consul";
 /// An instance of kBrokersService for each broker that clients can use.
 std::vector<Instance> broker_instances(const ClusterView& cluster);
 
+/// Rows name a broker's node by its advertised host. Its `node_name` exists only in Consul's API and in DNS, so a new
+/// name changes no row. Brokers on one host are one node. If two hosts have the same name, the lower id keeps it.
+std::string shown_node_name(const ClusterView& cluster, std::string_view node);
+/// The reverse, in lower case. Other names stand for themselves.
+std::string stored_node_name(const ClusterView& cluster, std::string_view name);
+
 /// The address or the host name of a node. `one` is any of its instances; nullptr: it has none.
 std::string host_of_node(const RegistryView& registry, std::string_view node, const Instance* one);
 

@@ -25,6 +25,7 @@ struct PlatformCall {
   HttpDone done;
 
   const RegistryView& registry() const { return views.registry(caller); }
+  const ClusterView& cluster() const { return broker.cluster(caller); }
   /// The host under which this node is advertised.
   std::string own_host() const;
   /// The NODE of the caller's instances.

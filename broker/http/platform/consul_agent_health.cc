@@ -44,14 +44,14 @@ void answer_aggregated(PlatformCall& call, const std::string& service, const std
     return found;
   };
   const auto render = [&registry = call.registry(), &views = call.views, &datacenter = call.discovery.datacenter.name,
-                       prefix, id, as_text](const TableView&) {
+                       &cluster = call.cluster(), prefix, id, as_text](const TableView&) {
     QueryResponse json;
     JsonItems items(json, id ? "" : "[");
     std::optional<AggregatedHealth> worst;
     registry.for_each(prefix, [&](const Row& row, const Instance& instance) {
       if (id && (instance.id != *id || worst)) return;
       if (!worst || aggregated(instance).status > worst->status) worst = aggregated(instance);
-      if (!as_text) items.add(aggregated_json({row, instance, datacenter, views, registry}));
+      if (!as_text) items.add(aggregated_json({row, instance, datacenter, views, registry, cluster}));
     });
     json.add(id ? "" : "]");
     json.status = worst ? worst->status : 404;

@@ -58,7 +58,7 @@ void add_services(const RegistryView::Services& all, const Access& rights, JsonI
 void answer_node(PlatformCall& call, bool as_list) {
   answer_list(call, {.id = as_list ? "node services" : "node",
                      .shape = ConsulShape::agent_service,
-                     .node = lower_cased(call.rest),
+                     .node = stored_node_name(call.cluster(), call.rest),
                      .opening = as_list ? "[" : "{",
                      .closing = as_list ? "]" : "}",
                      .within_node = true,
@@ -82,11 +82,11 @@ void get_services(PlatformCall& call) {
   };
   const PlatformCall::Sight sight = call.sight();
   const auto render = [&registry, &views = call.views, &datacenter = call.discovery.datacenter,
-                       &cluster = call.broker.cluster(call.caller), selects, selection = *asked,
+                       &cluster = call.cluster(), selects, selection = *asked,
                        rights = sight.rights](const TableView&) {
     RegistryView::Services selected;
     const auto select = [&](const Row& row, const Instance& instance) {
-      add_selected({row, instance, datacenter.name, views, registry}, selection, selected);
+      add_selected({row, instance, datacenter.name, views, registry, cluster}, selection, selected);
     };
     if (datacenter.is_set && registry.service(kBrokersService) == nullptr)
       for (const Instance& broker : broker_instances(cluster)) select(row_of_brokers(), broker);
@@ -155,7 +155,7 @@ void get_health_checks(PlatformCall& call) {
 
 void get_health_node(PlatformCall& call) {
   answer_list(call, {.id = "node checks",
-                     .node = lower_cased(call.rest),
+                     .node = stored_node_name(call.cluster(), call.rest),
                      .add = add_health_checks,
                      .add_node = [](const ShownNode& node, JsonItems& items) {
                        for (const ShownNode::Check& check : node.checks()) items.add(check.json);
@@ -247,12 +247,12 @@ void get_agent_service(PlatformCall& call) {
     return Query::Measure{row != nullptr ? row->revision : table.last_removal(key, false), 0};
   };
   const auto render = [&registry, &views = call.views, &datacenter = call.discovery.datacenter.name,
-                       key](const TableView& table) {
+                       &cluster = call.cluster(), key](const TableView& table) {
     const Row* const row = table.find(key);
     const InstancePtr instance = row == nullptr ? nullptr : registry.instance(*row);
     if (!instance) return QueryResponse{.status = 404};
     QueryResponse response{.headers = fmt::format("X-Consul-ContentHash: {}\r\n", row->revision)};
-    response.add(ShownInstance{*row, *instance, datacenter, views, registry}.agent_service());
+    response.add(ShownInstance{*row, *instance, datacenter, views, registry, cluster}.agent_service());
     return response;
   };
   call.queries.answer(call.request, call.caller, {"instance " + key, key, measure, render, kDiscoveryTable}, *blocking,

@@ -32,6 +32,7 @@ Result<CatalogEntry> entry_of(const PlatformCall& call) {
   if (entry && !entry->datacenter.empty() && !call.discovery.datacenter.has_name(entry->datacenter))
     return fail(Errc::invalid_argument,
                 "No path to datacenter: the body names another one than this broker's setting `datacenter`");
+  if (entry) entry->node.node = stored_node_name(call.cluster(), entry->node.node);
   return entry;
 }
 

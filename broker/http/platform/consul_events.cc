@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "broker/core/registry/catalog_nodes.h"
 #include "broker/core/registry/events.h"
 #include "broker/http/platform/instance_list.h"
 #include "protocol/base/base64.h"
@@ -37,11 +38,11 @@ std::string event_json(std::string_view key, std::string_view value) {
 struct EventRead {
   const RegistryView& registry;
   Access rights;
-  std::string name, node;
+  std::string name, node, shown_node;
 
   bool is_for_node(const nlohmann::json& event) const {
     const std::string nodes = event.value("NodeFilter", ""), services = event.value("ServiceFilter", "");
-    if (!nodes.empty() && !re2::RE2::PartialMatch(node, event_expression(nodes))) return false;
+    if (!nodes.empty() && !re2::RE2::PartialMatch(shown_node, event_expression(nodes))) return false;
     if (services.empty()) return true;
     const re2::RE2 service = event_expression(services), tag = event_expression(event.value("TagFilter", ""));
     return std::ranges::any_of(registry.rows_of(node), [&](const Row* row) {
@@ -109,7 +110,8 @@ void put_event(PlatformCall& call) {
 
 void get_events(PlatformCall& call) {
   const PlatformCall::Sight sight = call.sight();
-  const EventRead read{call.registry(), sight.rights, call.request.parameter("name").value_or(""), call.callers_node()};
+  const EventRead read{call.registry(), sight.rights, call.request.parameter("name").value_or(""), call.callers_node(),
+                       shown_node_name(call.cluster(), call.callers_node())};
   call.answer_blocking({fmt::format("{}events {:?} {}", sight.id, read.name, read.node), std::string(kEventKeys),
                         [read](const TableView& table) { return read.measure(table); },
                         [read](const TableView& table) { return read.render(table); }, kDiscoveryTable});

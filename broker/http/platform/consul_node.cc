@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "broker/core/registry/catalog_nodes.h"
 #include "broker/http/platform/call.h"
 #include "broker/http/platform/consul_shapes.h"
 #include "broker/net/address.h"
@@ -17,7 +18,7 @@ namespace {
 constexpr std::string_view kConsulVersion = "1.7.3";
 
 NodeInfo node_info(const PlatformCall& call, NodeId id) {
-  const auto& nodes = call.broker.cluster(call.caller).nodes();
+  const auto& nodes = call.cluster().nodes();
   const auto found = nodes.find(id);
   return found == nodes.end() ? NodeInfo{} : found->second;
 }
@@ -42,16 +43,19 @@ struct ConsulServer {
 };
 
 std::vector<ConsulServer> consul_servers(const PlatformCall& call) {
-  const ClusterView& cluster = call.broker.cluster(call.caller);
+  const ClusterView& cluster = call.cluster();
   const GroupReplicas replicas = cluster.replicas(kControllerGroup, call.broker.self());
   std::vector<ConsulServer> servers;
   for (const auto& [id, node] : cluster.node_rows()) {
     if (node.state == NodeState::removed || node.joining()) continue;
-    std::string name = lower_cased(node.kafka_host);
-    if (std::ranges::find(servers, name, &ConsulServer::name) != servers.end()) name += fmt::format("-{}", id.value);
+    std::string host = lower_cased(node.kafka_host);
+    if (std::ranges::find(servers, node_id(host), &ConsulServer::id) != servers.end())
+      host += fmt::format("-{}", id.value);
+    const bool is_named =
+        !node.name.empty() && std::ranges::find(servers, node.name, &ConsulServer::name) == servers.end();
     servers.push_back({.node = node,
-                       .name = name,
-                       .id = node_id(name),
+                       .name = is_named ? node.name : host,
+                       .id = node_id(host),
                        .alive = !cluster.is_down(id),
                        .leads = cluster.leadership(kControllerGroup).leader == id,
                        .votes = replicas.voters.empty() || std::ranges::binary_search(replicas.voters, id),
@@ -83,7 +87,7 @@ std::string PlatformCall::own_host() const { return node_info(*this, broker.self
 /// Clients take NodeName for the name of their own host. The Member is the broker.
 void get_agent_self(PlatformCall& call) {
   const std::string& datacenter = call.discovery.datacenter.name;
-  const NodeId leader = call.broker.cluster(call.caller).leadership(kControllerGroup).leader;
+  const NodeId leader = call.cluster().leadership(kControllerGroup).leader;
   std::string member = "{}";
   for (const ConsulServer& server : consul_servers(call))
     if (server.node.id == call.broker.self()) member = member_json(server, datacenter);
@@ -91,8 +95,8 @@ void get_agent_self(PlatformCall& call) {
               fmt::format(R"({{"Config":{{"Datacenter":{},"NodeName":{},"NodeID":"{}","Server":true,"Version":"{}",)"
                           R"("Revision":"sluice-{}"}},"DebugConfig":{{}},"Coord":null,"Member":{},"Meta":{{}},)"
                           R"("Stats":{{"consul":{{"server":"true","leader":"{}","leader_addr":{}}}}}}})",
-                          json_string(datacenter), json_string(call.callers_node()), node_id(call.callers_node()),
-                          kConsulVersion, kVersion, member, leader == call.broker.self(),
+                          json_string(datacenter), json_string(shown_node_name(call.cluster(), call.callers_node())),
+                          node_id(call.callers_node()), kConsulVersion, kVersion, member, leader == call.broker.self(),
                           address_json(node_info(call, leader))));
 }
 
@@ -137,14 +141,12 @@ void get_datacenter_coordinates(PlatformCall& call) {
 }
 
 void get_leader(PlatformCall& call) {
-  answer_read(call,
-              address_json(node_info(call, call.broker.cluster(call.caller).leadership(kControllerGroup).leader)));
+  answer_read(call, address_json(node_info(call, call.cluster().leadership(kControllerGroup).leader)));
 }
 
 void get_peers(PlatformCall& call) {
   std::string peers;
-  for (const auto& [id, node] : call.broker.cluster(call.caller).nodes())
-    peers += (peers.empty() ? "" : ",") + address_json(node);
+  for (const auto& [id, node] : call.cluster().nodes()) peers += (peers.empty() ? "" : ",") + address_json(node);
   answer_read(call, "[" + peers + "]");
 }
 

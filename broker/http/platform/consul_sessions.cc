@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "broker/core/registry/catalog_nodes.h"
 #include "broker/http/platform/body_fields.h"
 #include "broker/http/platform/consul_locks.h"
 #include "protocol/base/words.h"
@@ -76,13 +77,14 @@ Result<lock_pb::SessionRow> wanted_session(const std::string& text) {
 
 bool is_known_node(const PlatformCall& call, const std::string& node) {
   return node == call.callers_node() || !call.registry().rows_of(node).empty() ||
-         call.registry().node(node) != nullptr ||
-         std::ranges::any_of(call.broker.cluster(call.caller).nodes(),
-                             [&](const auto& broker) { return broker.second.kafka_host == node; });
+         call.registry().node(node) != nullptr || std::ranges::any_of(call.cluster().nodes(), [&](const auto& broker) {
+           return same_word(broker.second.kafka_host, node);
+         });
 }
 
 /// Finds the session's node, and the rows of its checks.
 Result<void> place_session(const PlatformCall& call, lock_pb::SessionRow& session) {
+  session.set_node(stored_node_name(call.cluster(), session.node()));
   const std::optional<std::string> of_checks = session.node().empty() ? call.agents_node() : session.node();
   if (session.node().empty()) session.set_node(call.callers_node());
   if (!is_known_node(call, session.node()))
@@ -106,7 +108,7 @@ Result<void> place_session(const PlatformCall& call, lock_pb::SessionRow& sessio
 // ---- Lists ----
 
 /// In Consul a renewal changes no index. Older clients read `Checks`.
-std::string consul_session_json(const Row& row) {
+std::string consul_session_json(const ClusterView& cluster, const Row& row) {
   const lock_pb::SessionRow session = session_of(row);
   std::string of_node, of_services;
   for (const lock_pb::SessionRow::Check& check : session.checks()) {
@@ -118,8 +120,9 @@ std::string consul_session_json(const Row& row) {
   return fmt::format(
       R"({{"ID":{0},"Name":{1},"Node":{2},"LockDelay":{3},"Behavior":"{4}","TTL":{5},"Checks":[{6}],"NodeChecks":[{6}],)"
       R"("ServiceChecks":{7},"CreateIndex":{8},"ModifyIndex":{8}}})",
-      json_string(row.key.substr(kSessionKeys.size())), json_string(session.name()), json_string(session.node()),
-      Nanos(Millis(session.delay_ms())).count(), session.deletes() ? "delete" : "release",
+      json_string(row.key.substr(kSessionKeys.size())), json_string(session.name()),
+      json_string(shown_node_name(cluster, session.node())), Nanos(Millis(session.delay_ms())).count(),
+      session.deletes() ? "delete" : "release",
       json_string(session.key().empty() ? session.ttl_text() : fmt::format("{}s", session.ttl_ms() / 1e3)), of_node,
       of_services.empty() ? "null" : "[" + of_services + "]", row.created);
 }
@@ -136,14 +139,14 @@ void answer_sessions(PlatformCall& call, const std::string& id, const std::strin
     });
     return found;
   };
-  const auto render = [=, user = session_user(call.caller->login)](const TableView& view) {
+  const auto render = [=, &cluster = call.cluster(), user = session_user(call.caller->login)](const TableView& view) {
     QueryResponse response;
     view.for_each(prefix, [&](const RowPtr& row) {
       const auto listed = listed_session(view, *row, sight.rights, user);
       if (!listed || (!id.empty() && listed->id != id) || (!node.empty() && !same_word(listed->row.node(), node)))
         return;
       response.add(response.bytes == 0 ? "[" : ",");
-      response.add(consul_session_json(*row));
+      response.add(consul_session_json(cluster, *row));
     });
     response.add(response.bytes == 0 ? "[]" : "]");
     return response;
@@ -205,8 +208,8 @@ void put_session_destroy(PlatformCall& call) {
 void put_session_renew(PlatformCall& call) {
   if (refuses_empty_rest(call, "session")) return;
   answer_step(call, step_for_session(lock_pb::LockStep::RENEW, call.rest),
-              [id = call.rest](const Result<LockOutcome>& outcome) {
-                if (outcome) return json_reply("[" + consul_session_json(outcome->rows.front().row) + "]");
+              [id = call.rest, &cluster = call.cluster()](const Result<LockOutcome>& outcome) {
+                if (outcome) return json_reply("[" + consul_session_json(cluster, outcome->rows.front().row) + "]");
                 return outcome.error().code == Errc::not_found
                            ? bare_error(404, fmt::format("Session id '{}' not found", id))
                            : http_error(outcome.error());
@@ -218,7 +221,7 @@ void get_session_info(PlatformCall& call) {
 }
 
 void get_session_node(PlatformCall& call) {
-  if (!refuses_empty_rest(call, "node")) answer_sessions(call, {}, call.rest);
+  if (!refuses_empty_rest(call, "node")) answer_sessions(call, {}, stored_node_name(call.cluster(), call.rest));
 }
 
 void get_session_list(PlatformCall& call) { answer_sessions(call, {}, {}); }

@@ -51,12 +51,12 @@ InstanceEndpoint first_endpoint(const Instance& instance) {
   return instance.endpoints.empty() ? InstanceEndpoint{{}, instance.node, 0} : instance.endpoints.front();
 }
 
-std::string check_members(const Instance& instance, const ShownCheck& check) {
+std::string check_members(const ClusterView& cluster, const Instance& instance, const ShownCheck& check) {
   return fmt::format(R"("Node":{},"CheckID":{},"Name":{},"Status":"{}","Notes":{},"Output":{},"ServiceID":{},)"
                      R"("ServiceName":{},"Type":"{}","Definition":{{}})",
-                     json_string(instance.node), json_string(check.id), json_string(check.name), check.status,
-                     json_string(check.notes), json_string(check.output), json_string(instance.id),
-                     json_string(instance.is_node() ? "" : instance.service), check.type);
+                     json_string(shown_node_name(cluster, instance.node)), json_string(check.id),
+                     json_string(check.name), check.status, json_string(check.notes), json_string(check.output),
+                     json_string(instance.id), json_string(instance.is_node() ? "" : instance.service), check.type);
 }
 
 }  // namespace
@@ -71,8 +71,9 @@ std::string node_id(std::string_view node) { return uuid_text(point_of(node), sp
 std::string ShownNode::members(std::string_view name_of_meta) const {
   const Instance* const own = registry.node(name);
   return fmt::format(R"("ID":"{}","Node":{},"Address":{},"Datacenter":{},"TaggedAddresses":{},"{}":{})", node_id(name),
-                     json_string(name), json_string(host_of_node(registry, name, one)), json_string(datacenter),
-                     own == nullptr ? "{}" : tagged_json(*own), name_of_meta, own == nullptr ? "{}" : meta_json(*own));
+                     json_string(shown_node_name(cluster, name)), json_string(host_of_node(registry, name, one)),
+                     json_string(datacenter), own == nullptr ? "{}" : tagged_json(*own), name_of_meta,
+                     own == nullptr ? "{}" : meta_json(*own));
 }
 
 std::string ShownNode::json(const Row* row) const {
@@ -88,12 +89,12 @@ std::vector<ShownNode::Check> ShownNode::checks(bool of_agent) const {
     const ShownCheck serf{
         "serfHealth", "Serf Health Status", "Sluice has no agents, so this always passes", "passing", "", ""};
     all.push_back({serf.id,
-                   fmt::format(R"({{{},"ServiceTags":[],{}}})", check_members({.node = std::string(name)}, serf),
-                               indexes_json(nullptr)),
+                   fmt::format(R"({{{},"ServiceTags":[],{}}})",
+                               check_members(cluster, {.node = std::string(name)}, serf), indexes_json(nullptr)),
                    serf.status});
   }
   if (own == nullptr) return all;
-  const ShownInstance shown{*registry.table().find(own->key()), *own, datacenter, views, registry};
+  const ShownInstance shown{*registry.table().find(own->key()), *own, datacenter, views, registry, cluster};
   for (const ShownCheck& check : shown.checks())
     all.push_back({check.id, of_agent ? shown.agent_check(check) : shown.health_check(check), check.status});
   return all;
@@ -153,11 +154,11 @@ std::string ShownInstance::service_entry() const {
 }
 
 std::string ShownInstance::agent_check(const ShownCheck& check) const {
-  return "{" + check_members(instance, check) + "}";
+  return "{" + check_members(cluster, instance, check) + "}";
 }
 
 std::string ShownInstance::health_check(const ShownCheck& check) const {
-  return fmt::format(R"({{{},"ServiceTags":{},{}}})", check_members(instance, check), tags_json(instance),
+  return fmt::format(R"({{{},"ServiceTags":{},{}}})", check_members(cluster, instance, check), tags_json(instance),
                      indexes_json(&row));
 }
 

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "broker/api/table_api.h"
+#include "broker/core/cluster_view.h"
 
 namespace sluice::broker {
 
@@ -14,11 +15,12 @@ struct ShownCheck {
 };
 
 struct ShownNode {
-  std::string_view name;
-  const Instance* one;  ///< any of its instances; nullptr: it has none
+  std::string_view name;  ///< as the rows have it
+  const Instance* one;    ///< any of its instances; nullptr: it has none
   const std::string& datacenter;
   const TableViews& views;
   const RegistryView& registry;
+  const ClusterView& cluster;
 
   /// `row` gives the indexes, unless the node has a row of its own.
   std::string json(const Row* row = nullptr) const;
@@ -38,8 +40,9 @@ struct ShownInstance {
   const std::string& datacenter;
   const TableViews& views;
   const RegistryView& registry;
+  const ClusterView& cluster;
 
-  ShownNode node() const { return {instance.node, &instance, datacenter, views, registry}; }
+  ShownNode node() const { return {instance.node, &instance, datacenter, views, registry, cluster}; }
   /// There is at least one, because Fabio ignores instances without a check.
   std::vector<ShownCheck> checks() const;
   bool passes() const { return instance.state() == InstanceState::up && !instance.warns(); }

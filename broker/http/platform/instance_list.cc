@@ -95,7 +95,8 @@ QueryResponse render_list(const VisibleList& list, const RegistryView& registry,
   std::vector<ShownNode> nodes;
   const SeenNodes seen = list.add_node || list.within_node ? seen_nodes(registry, cluster, list) : SeenNodes();
   for (const auto& [name, one] : seen)
-    if (list.selection.has_node(registry, name)) nodes.push_back({name, one.get(), datacenter, views, registry});
+    if (list.selection.has_node(registry, name))
+      nodes.push_back({name, one.get(), datacenter, views, registry, cluster});
   if (list.within_node) {
     response.add(nodes.empty() ? "null" : fmt::format(R"({{"Node":{},"Services":)", nodes.front().json()));
     if (nodes.empty()) return response;
@@ -105,7 +106,7 @@ QueryResponse render_list(const VisibleList& list, const RegistryView& registry,
     for (const ShownNode& node : nodes) list.add_node(node, items);
   const auto add = [&](const Row& row, const Instance* instance) {
     if (instance != nullptr && list.selection.has_node(registry, instance->node))
-      list.add({row, *instance, datacenter, views, registry}, items);
+      list.add({row, *instance, datacenter, views, registry, cluster}, items);
   };
   if (list.add) for_each_listed(registry, list, [&](const Row& row) { add(row, registry.instance(row).get()); });
   if (list.prefix == instance_keys(kBrokersService) && registry.service(kBrokersService) == nullptr)
@@ -156,7 +157,7 @@ void answer_list(PlatformCall& call, InstanceList list) {
   const auto shared = std::make_shared<const VisibleList>(
       VisibleList{std::move(list), call.sight(), std::move(*selection), std::move(callers_node)});
   const auto measure = [&registry, shared](const TableView&) { return measure_list(registry, *shared); };
-  const auto render = [&registry, &cluster = call.broker.cluster(call.caller), &views = call.views,
+  const auto render = [&registry, &cluster = call.cluster(), &views = call.views,
                        &datacenter = call.discovery.datacenter.name,
                        shared](const TableView&) { return render_list(*shared, registry, cluster, views, datacenter); };
   call.answer_blocking({fmt::format("{}list {:?} {:?} {:?} {} {}", shared->sight.id, shared->prefix,
