@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "protocol/base/error.h"
+#include "protocol/base/ids.h"
 
 namespace sluice::broker {
 
@@ -15,6 +16,13 @@ struct TopicLag {
   std::string group, topic;
   std::uint64_t records = 0;
   std::int64_t unmoved_ms = 0;  ///< the longest time that a partition with lag has kept its position
+  /// A partition with lag whose position has not moved.
+  struct Unmoved {
+    PartitionId partition;
+    Offset position;
+    std::int64_t ms = 0;
+  };
+  std::vector<Unmoved> unmoved = {};  ///< only until WaitingTimes has corrected `unmoved_ms`
 };
 
 /// The figures of a group that its lag does not show.

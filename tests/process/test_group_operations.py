@@ -1,4 +1,5 @@
 """An operator sees why a consumer group stands still, and changes it while it runs."""
+import re
 import signal
 import subprocess
 
@@ -7,9 +8,9 @@ import test_metrics  # imported as a module, because the tests of an imported cl
 from broker import wait_until
 from cli import CliTest
 from confluent_kafka import KafkaException, TopicPartition
-from console_api import ConsoleSetUp
+from console_api import ApiTest, ConsoleSetUp
 from native_client import NativeClient, NativeError
-from nodes import NodesTest
+from nodes import NodesTest, probe
 
 SETTINGS = {"http.listen": "127.0.0.1:0", "metrics.listen": "127.0.0.1:0", "groups.initial_delay_ms": "0"}
 
@@ -220,3 +221,17 @@ class Cluster(Operator, NodesTest):
         for node in nodes:
             self.ok("group", "reset", "g", "--topic", "t:0", "--to", "+1", "--broker", f"127.0.0.1:{node.native_port}")
         self.assertEqual((self.position(), self.connections()), (8, []))
+
+
+class IdleTime(ApiTest):
+    def test_a_position_is_unmoved_only_since_a_record_waits(self):
+        def unmoved():
+            page = probe(self.node.metrics_address, "/metrics")[1]
+            return {topic: float(seconds) for topic, seconds in re.findall(r'unmoved_seconds\{group="g",topic="(\w+)"} (\S+)', page)}
+        for topic, position in (("idle", 1), ("stuck", 0)):
+            self.send_lines(topic, "first")
+            self.set_position("g", topic, position)
+        wait_until(lambda: unmoved().get("stuck", 0) > 1.2, "the first record has waited")
+        self.send_lines("idle", "second")
+        seconds = unmoved()
+        self.assertLess(seconds["idle"], seconds["stuck"] - 1)

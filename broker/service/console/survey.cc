@@ -8,7 +8,6 @@
 #include "broker/core/stored_values.h"
 #include "broker/service/ask_leaders.h"
 #include "broker/service/records/batch_reads.h"
-#include "protocol/base/record_stream.h"
 
 namespace sluice::broker {
 namespace {
@@ -39,17 +38,6 @@ struct ShardPart {
     });
   }
 };
-
-/// The newest time of the batch stands in for a record that is damaged, or far inside it.
-std::optional<std::int64_t> time_of_record(const std::vector<SharedBytes>& batches, std::int64_t offset) {
-  constexpr std::size_t kMostUnpacked = 1U << 20;
-  const auto header = parse_batch_header(batches.empty() ? ByteSpan() : batches.front().span());
-  if (!header || header->size_bytes != batches.front().size()) return std::nullopt;
-  RecordStream stream(batches.front(), *header);
-  for (RecordView record; stream.unpacked_bytes() < kMostUnpacked && stream.next(record).value_or(false);)
-    if (record.offset.value >= offset) return record.timestamp_ms;
-  return header->max_timestamp_ms;
-}
 
 GroupFigures group_of(const pb::CoordinatedGroup& told) {
   GroupFigures group{told.id(), told.state()};

@@ -36,7 +36,7 @@ void collect_log_ranges(ServiceContext& context, UniqueFunction<void(std::shared
       std::vector<std::pair<PartitionId, LogRange>> own;
       for (const auto& replica : there.shard->replicas())
         for (const auto& [id, partition] : replica->partitions())
-          own.emplace_back(id, LogRange{partition->state.start_offset(), partition->state.end_offset()});
+          own.emplace_back(id, LogRange{partition->state.start_offset(), partition->state.end_offset(), id.topic});
       there.post(asker, [call, own = std::move(own)](ServiceContext&) {
         call->all->insert(own.begin(), own.end());
         if (--call->waiting == 0) call->done(std::move(call->all));
@@ -54,11 +54,13 @@ void LagSum::add(const OffsetKey& key, const CommittedOffset& offset, const LogR
   const Offset position = std::max(offset.offset, range.start);
   if (position >= range.end) return;
   of_topic_ += static_cast<std::uint64_t>(range.end.value - position.value);
-  if (offset.since_ms >= 0) unmoved_ms_ = std::max(unmoved_ms_, now_ms_ - offset.since_ms);
+  if (offset.since_ms < 0) return;
+  unmoved_ms_ = std::max(unmoved_ms_, now_ms_ - offset.since_ms);
+  unmoved_.push_back({{range.topic, key.partition}, position, now_ms_ - offset.since_ms});
 }
 
 void LagSum::end_topic() {
-  if (!topic_.empty()) lags_.topics.push_back({group_, topic_, of_topic_, unmoved_ms_});
+  if (!topic_.empty()) lags_.topics.push_back({group_, topic_, of_topic_, unmoved_ms_, std::exchange(unmoved_, {})});
   of_topic_ = 0;
   unmoved_ms_ = 0;
   topic_.clear();

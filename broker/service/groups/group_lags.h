@@ -27,6 +27,7 @@ struct GroupStandings {
 
 struct LogRange {
   Offset start, end;
+  TopicId topic = {};
 };
 using LogRanges = std::map<PartitionId, LogRange>;
 
@@ -49,6 +50,7 @@ class LagSum {
   std::string group_, topic_;
   std::uint64_t of_topic_ = 0;
   std::int64_t unmoved_ms_ = 0;  ///< of the topic
+  std::vector<TopicLag::Unmoved> unmoved_;
 };
 
 }  // namespace sluice::broker

@@ -337,12 +337,14 @@ void GroupService::list(const CallerPtr&, UniqueFunction<void(GroupList)> done) 
 void GroupService::lags(UniqueFunction<void(GroupLags)> done) {
   if (context_.view.find(kGroupsTopic) == nullptr)
     return context_.defer([done = std::move(done)]() mutable { done({}); });
-  auto gather = Gather<GroupLags>::begin(context_.clock, kCoordinatorPartitions, kMostWaitForLags,
-                                         [done = std::move(done)](std::vector<GroupLags> parts) mutable {
-                                           GroupLags all;
-                                           for (GroupLags& part : parts) all.add(std::move(part));
-                                           done(std::move(all));
-                                         });
+  auto gather = Gather<GroupLags>::begin(
+      context_.clock, kCoordinatorPartitions, kMostWaitForLags,
+      [this, alive = std::weak_ptr(alive_), done = std::move(done)](std::vector<GroupLags> parts) mutable {
+        if (alive.expired()) return;
+        GroupLags all;
+        for (GroupLags& part : parts) all.add(std::move(part));
+        waiting_times_.correct(std::move(all), std::move(done));
+      });
   collect_log_ranges(context_, [this, alive = std::weak_ptr(alive_),
                                 gather](const std::shared_ptr<const LogRanges>& ranges) {
     if (alive.expired()) return;

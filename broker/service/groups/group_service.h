@@ -14,6 +14,7 @@
 
 #include "broker/api/group_api.h"
 #include "broker/service/groups/group_coordinator.h"
+#include "broker/service/groups/waiting_times.h"
 #include "broker/service/service_context.h"
 
 namespace sluice::broker {
@@ -89,6 +90,7 @@ class GroupService final : public GroupApi {
   GroupTime time_;
   GroupsOfShard shard_;
   std::map<PartitionIndex, std::unique_ptr<GroupCoordinator>> coordinators_;
+  WaitingTimes waiting_times_{context_};
   Clock::TimerId expiry_timer_ = 0;
   const std::shared_ptr<int> alive_ = std::make_shared<int>(0);  ///< callbacks hold it weakly
 };
