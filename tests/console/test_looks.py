@@ -92,6 +92,15 @@ class Faulty(LooksTest):
         self.page.log_in(self.add_user("intern"))
         self.check_all("denied", {"nodes": "Denied", "records?topic=payments": "Denied", "access": "Your denials", "": "needs the right"})
 
+    def test_a_topic_without_read_is_no_denial(self):
+        self.topic("payments")
+        self.guard()
+        line = self.add_user("shop", "--produce", "payments")
+        self.open("topic?name=payments")
+        self.page.log_in(line)
+        self.page.sees("You lack the right to read the records", without=["Denied"])
+        self.assertNotIn(b"payments", self.ok("auth", "status", SLUICE_BROKER=str(self.node.data)).out)
+
     def test_a_page_without_its_broker(self):
         shop.stock(self)
         self.open("", "no members")

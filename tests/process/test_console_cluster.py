@@ -27,15 +27,14 @@ class ConsoleOfCluster(ConsoleSetUp, NodesTest):
             self.assertEqual(len(api.search(topic="quick")), PARTITIONS)
             self.assertEqual(sum(one["client_id"] == "writer" for one in api.read("clients", topic="t")["items"]), PARTITIONS)
             wait_until(lambda: all(one["may_stop"] for one in api.read("nodes")["items"]), "each node may stop")
+
+        def search_often():
+            return all(len(api.search(topic="t")) == 2 * PARTITIONS for api in apis * 3)
         apis[2].post("node/drain", node=2)
-        wait_until(lambda: apis[0].read("nodes")["items"][1]["leads"] == 0, "node 2 is drained")
+        wait_until(lambda: search_often() and apis[0].read("nodes")["items"][1]["leads"] == 0, "node 2 is drained")
         apis[1].post("node/drain", node=2, end=True)
-
-        def first_page():
-            status, answer = apis[0].call("GET", "records", topic="t", limit=1)
-            return status == 200 and answer
-
-        first = wait_until(first_page, "a search succeeds while node 2 gets its groups back")
+        wait_until(lambda: search_often() and apis[0].read("nodes")["items"][1]["leads"], "node 2 gets its groups back")
+        first = apis[0].read("records", topic="t", limit=1)
         nodes[0].kill()
         self.await_leaders(nodes[1], without=1)
         rest = apis[1].read("records", topic="t", cursor=first["cursor"])

@@ -102,6 +102,7 @@ export interface TopicSetting {
 export interface Topic extends TopicSums {
   time_ms: number;
   partitions: { partition: number; leader: number | null; start: number | null; end: number | null; bytes: number; newest_ms: number | null }[];
+  may_read: boolean;
   groups: GroupSums[];
   settings: Record<string, TopicSetting> | null;
 }

@@ -89,6 +89,7 @@ void reply_with_topic(const ApiCallPtr& call, const std::string& name, bool fres
                    : reply_with_topic(call, name, true);
     call->reply(topic_json(*sums).add({{"time_ms", figures->time_ms},
                                        {"partitions", partitions_json(*call, *topic, figures->partitions_of(*sums))},
+                                       {"may_read", call->rights().allows({Resource::topic, Operation::read}, name)},
                                        {"groups", readers_json(*call, *figures, name)},
                                        {"settings", topic_settings_json(*call, *topic)}}));
   });

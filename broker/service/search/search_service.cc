@@ -2,10 +2,17 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <numeric>
 
 namespace sluice::broker {
 namespace {
+
+constexpr Millis kSearchAwaitsLeader{5'000}, kSearchAgainAfter{50};
+
+bool is_change_of_leader(const Error& error) {
+  return error.code == Errc::not_leader || error.code == Errc::leadership_lost || error.code == Errc::not_ready;
+}
 
 void read_one(const SearchJobPtr& job) {
   job->await_turn([job](std::shared_ptr<const void> turn) {
@@ -52,13 +59,26 @@ Result<SearchJobPtr> SearchService::job_for(SearchRequest request) {
 }
 
 void SearchService::search(SearchRequest request, UniqueFunction<void(Result<SearchStep>)> done) {
-  const auto made = job_for(std::move(request));
+  attempt(std::move(request), SteadyTime::max(), std::move(done));
+}
+
+void SearchService::attempt(SearchRequest request, SteadyTime until, UniqueFunction<void(Result<SearchStep>)> done) {
+  const auto made = job_for(request);
   if (!made) return done(fail(made.error()));
   const SearchJobPtr& job = *made;
   ++jobs_;
-  job->done = [this, done = std::move(done)](Result<SearchStep> step) mutable {
-    --jobs_;
-    done(std::move(step));
+  job->done = [this, request = std::move(request), until, done = std::move(done)](Result<SearchStep> step) mutable {
+    const SteadyTime now = context_.clock.steady();
+    if (step || !is_change_of_leader(step.error()) || now >= until) {
+      --jobs_;
+      return done(std::move(step));
+    }
+    until = std::min<SteadyTime>(until, now + kSearchAwaitsLeader);
+    auto again = [this, request = std::move(request), until, done = std::move(done)]() mutable {
+      --jobs_;
+      attempt(std::move(request), until, std::move(done));
+    };
+    context_.clock.call_after(kSearchAgainAfter, thread_.while_alive(std::move(again)));
   };
   switch (job->request.kind) {
     case SearchRequest::Kind::back: return search_back(job);

@@ -27,6 +27,8 @@ class SearchService {
  private:
   using Turn = std::shared_ptr<const void>;
   Result<SearchJobPtr> job_for(SearchRequest request);
+  /// Repeats the step while a leader changes, but not beyond `until`.
+  void attempt(SearchRequest request, SteadyTime until, UniqueFunction<void(Result<SearchStep>)> done);
   void next_turn();
 
   ServiceContext& context_;

@@ -155,7 +155,7 @@ export function TopicPage() {
         <>
           {topic && <Figures topic={topic} />}
           <Tabs label="Views of the topic" current={tab} tabs={TABS.map((one) => [one, href("topic", { name, tab: one === "Records" ? null : one.toLowerCase() })])} />
-          {showsRecords && <Records topic={name} />}
+          {showsRecords && (topic?.may_read === false ? <Notice kind="note" label="Hidden">You lack the right to read the records of this topic.</Notice> : <Records topic={name} />)}
           {topic && tab === "Activity" && <Activity topic={topic} />}
           {topic && tab === "Partitions" && <Partitions topic={topic} />}
           {topic && tab === "Settings" && <Settings topic={topic} />}
