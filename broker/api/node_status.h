@@ -38,6 +38,7 @@ struct NodeStatus {
   std::string environment = {};
   std::string http_address = {};  ///< empty: HTTP is not served
   std::string dns_address = {};
+  bool console_is_off = false;
   std::uint64_t sessions = 0, locks = 0;
   std::vector<Problem> problems;  ///< errors first
   // The console shows the rest.

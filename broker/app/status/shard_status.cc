@@ -102,6 +102,7 @@ NodeStatus ShardUnit::status_of(const NodeSnapshot& node) {
   status.certificate_left = node.tls.certificate_left;
   status.on_network = std::ranges::any_of(
       std::array{settings_.kafka_listen, native_listen_address(settings_), http_address_}, is_on_network);
+  status.console_is_off = !settings_.http_console;
   status.http_address = http_address_;
   status.dns_address = dns_address_;
   status.sessions = node.locks.sessions;

@@ -29,6 +29,7 @@ native::pb::StatusReply reply_of(const NodeStatus& status) {
     reply.mutable_connections()->set_native(status.connections->native);
   }
   reply.set_environment(status.environment);
+  reply.set_console_is_off(status.console_is_off);
   reply.set_http_address(status.http_address);
   reply.set_dns_address(status.dns_address);
   reply.set_sessions(status.sessions);

@@ -139,7 +139,8 @@ Result<Client> Session::connect_to(const BrokerChoice& broker, std::string name,
   // A verb with a cache goes on without the broker, and its user has to know that.
   const LogLevel least = options.verbose ? LogLevel::debug : cache_dir.empty() ? LogLevel::error : LogLevel::warn;
   wanted.log = [this, least](LogLevel level, std::string_view line) {
-    if (level >= least) note(visible(line));
+    // A producer waits for a full disk until its time-out. Its user has to know why.
+    if (level >= least || line.find(" wait to be published: ") != std::string_view::npos) note(visible(line));
   };
   wanted.cache_dir = std::move(cache_dir);
   const auto until = std::chrono::steady_clock::now() + std::min(kBrokerStart, timeout());

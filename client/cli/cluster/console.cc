@@ -69,6 +69,8 @@ int open_console(Session& session, bool only_prints) {
   const std::string& listen = platform->http_address;
   if (listen.empty())
     return session.complain("the broker serves no HTTP", "start it with --http-listen 127.0.0.1:8500");
+  if (platform->console_is_off)
+    return session.complain("the broker's console is turned off", "set http.console to true, and restart the broker");
 
   const auto chosen = session.choose_broker();
   const std::string node = chosen ? host_of(*chosen, access->kafka_address) : std::string();

@@ -31,7 +31,7 @@ int create_topic(const Session& session, Client& client, const TopicSpec& spec, 
   auto made = client.admin().create_topic(spec, session.timeout()).get();
   const bool was_there = !made && made.error().code == ErrorCode::topic_exists;
   if (!made && !(was_there && given.if_missing))
-    return session.complain(fmt::format("cannot create the topic '{}'", spec.name), made.error());
+    return session.complain(fmt::format("cannot create the topic '{}'", visible(spec.name)), made.error());
   if (session.terminal.err && spec.validate_only == given.dry_run)
     session.note(was_there ? fmt::format("'{}' was there already", spec.name)
                  : given.dry_run

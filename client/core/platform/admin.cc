@@ -6,6 +6,7 @@
 #include "client/core/no_handle.h"
 #include "client/core/positions.h"
 #include "protocol/base/topic_pattern.h"
+#include "protocol/base/utf8.h"
 #include "protocol/native/groups.pb.h"
 #include "protocol/native/status.pb.h"
 #include "protocol/native/values.h"
@@ -203,7 +204,7 @@ struct AskingGroups : std::enable_shared_from_this<AskingGroups> {
 Pending<TopicInfo> Admin::create_topic(TopicSpec spec, Timeout timeout) const {
   if (!impl_) return kNoAdmin;
   auto question = std::make_shared<pb::CreateTopic>();
-  question->set_name(spec.name);
+  question->set_name(to_utf8(spec.name));  // the broker can then read a wrong name, and answers with its rule
   question->set_partitions(spec.partitions);
   question->set_replication_factor(spec.replication);
   question->set_validate_only(spec.validate_only);

@@ -126,8 +126,8 @@ Pending<PlatformInfo> Admin::platform(Timeout timeout) const {
   return impl_->ask<PlatformInfo, native::pb::StatusReply>(
       native::FrameKind::status, std::make_shared<native::pb::Status>(), true, timeout,
       [](const native::pb::StatusReply& reply) {
-        return Result<PlatformInfo>(
-            {reply.environment(), reply.http_address(), reply.dns_address(), reply.sessions(), reply.locks()});
+        return Result<PlatformInfo>({reply.environment(), reply.http_address(), reply.dns_address(), reply.sessions(),
+                                     reply.locks(), reply.console_is_off()});
       });
 }
 

@@ -210,6 +210,7 @@ struct PlatformInfo {
   std::string http_address = {};  ///< HOST:PORT for clients of Consul and Spring; empty = they are not served
   std::string dns_address = {};   ///< HOST:PORT for DNS queries about services; empty = they are not answered
   std::uint64_t sessions = 0, locks = 0;  ///< of the cluster (sluice/lock.h)
+  bool console_is_off = false;            ///< by the setting `http.console`; an older node does not tell
 };
 
 /// Topics, offsets and nodes. Any node answers these requests. Copies are handles of one client.
