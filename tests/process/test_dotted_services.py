@@ -1,6 +1,9 @@
 """A service whose name has dots: in the catalogue, DNS, the configuration, requests and rights."""
+import re
+
 from broker import wait_until
 from cli import CliTest
+from console_api import ConsoleSetUp
 from consul import ConfigTest
 
 NAME = "Company.Orders.Api"
@@ -47,3 +50,33 @@ class Rights(CliTest):
             self.refused("reply", subject, "--echo", status=78, SLUICE_BROKER=server)
         auth("deny", "web", "--call", "company.orders")
         self.refused("request", f"{NAME}.get", "", status=78, SLUICE_BROKER=caller)
+
+
+class Figures(ConsoleSetUp, CliTest):
+    BROKER = {"settings": {"auth.new_directory": "guarded", "http.listen": "127.0.0.1:0"}}
+
+    def test_requests_count_for_the_service_with_the_longest_name(self):
+        def user(*words):
+            return self.ok("auth", "user", "add", *words, SLUICE_BROKER=str(self.node.data)).out.decode().strip()
+        root, orders, cart = user("root", "--admin"), user("orders", "--serve", "shop.orders"), user("cart", "--serve", "shop.cart")
+        caller = user("web", "--call", "shop.orders")
+        for name, line in (("shop", root), ("shop.orders", orders), ("shop.cart", cart)):
+            self.start("reply", f"{name}.get", "--echo", "--service", name, SLUICE_BROKER=line)
+
+        def listed(line):
+            return {one["name"]: (one["up"], one.get("subjects")) for one in self.ok("service", "list", "-o", "json", SLUICE_BROKER=line).json()}
+        wait_until(lambda: listed(root) == {name: (1, [f"{name}.get"]) for name in ("shop", "shop.orders", "shop.cart")}, "each has its subject")
+        for _ in range(3):
+            self.ok("request", "shop.orders.get", "", SLUICE_BROKER=caller)
+        for subject in ("shop.get", "shop.cart.get"):
+            self.refused("request", subject, "", status=78, SLUICE_BROKER=caller)
+        for line, wanted in ((root, {"shop": 0, "shop.cart": 0, "shop.orders": 3}), (orders, {"shop.orders": 3}), (caller, {"shop.orders": 3}), (cart, {"shop.cart": 0})):
+            api = self.api_of(self.node, re.fullmatch(r"sluice://[^:]+:(.+)@.*", line)[1])
+            self.assertEqual(listed(line), {name: (1, [f"{name}.get"]) for name in wanted})
+            self.assertEqual({one["name"]: one["subjects"] for one in api.read("services")["items"]}, dict.fromkeys(wanted, 1))
+            for name in wanted:
+                below = {f"{other}.get": count for other, count in wanted.items() if other.startswith(name)}
+                self.assertEqual(len(api.read("service", name=name)["instances"]), 1)
+                for subjects in (api.read("subjects", service=name)["items"], self.ok("service", "show", name, "-o", "json", SLUICE_BROKER=line).json()["subjects"]):
+                    self.assertEqual({one["subject"]: one["total_requests"] for one in subjects}, below)
+        self.assertEqual(api.call("GET", "service", name="shop.orders")[0], 403)

@@ -56,6 +56,22 @@ class Sessions(LocksTest):
         self.assertIn(b"critical", self.api.ask("PUT", "/v1/session/create", '{"Checks": ["service:a"]}').body)
         self.assertIn("\nsluice_lock_sessions 1\n", probe(self.node.metrics_address, "/metrics")[1])
 
+    def test_a_session_ends_with_a_check_of_its_node(self):
+        other = self.consul("127.0.0.9")
+        other.change("agent/check/register", Name="disk", TTL="1h", Status="passing")
+        for name in ("disk", "fan", "load"):
+            self.api.change("agent/check/register", Name=name, TTL="1h", Status="passing")
+        disk, fan, load = (create(self.api, NodeChecks=[name]) for name in ("disk", "fan", "load"))
+        far = create(other, Checks=["disk"])
+        self.assertTrue(self.api.put(f"leader?acquire={disk}"))
+        self.api.change("agent/check/warn/load")
+        for call, left in (("fail/disk", {fan, load, far}), ("deregister/fan", {load, far})):
+            self.api.change(f"agent/check/{call}")
+            wait_until(lambda: set(listed(self.api)) == left, f"one session ends after {call}")
+        self.assertEqual(self.hold("leader"), (None, 1))
+        self.api.change("catalog/deregister", Node="127.0.0.9")
+        wait_until(lambda: listed(self.api) == [load], "a session ends with its node")
+
     def test_sessions_are_no_keys(self):
         self.api.put("a", b"1")
         before = self.api.get("/v1/kv/?recurse")
