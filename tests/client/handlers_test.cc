@@ -141,6 +141,19 @@ TEST_F(HandlersTest, RunEndsWithTheErrorOfASubscription) {
   EXPECT_EQ(service.run().error_or({}).code, ErrorCode::fenced_instance);
 }
 
+TEST_F(HandlersTest, WorkersThatLeaveTheirBatchesTogetherSkipNothing) {
+  publish(0, 40);
+  std::latch together(5);
+  const auto handle = [&](const Batch& batch) {
+    for (const Record& record : batch)
+      if (record.offset == 3) return together.arrive_and_wait();
+  };
+  const Subscriber member = join(client_, {.on_batch = handle, .workers = 4});
+  together.arrive_and_wait();
+  need(member.close().get());
+  EXPECT_EQ(lag(), 28);
+}
+
 TEST_F(HandlersTest, ContradictoryOptionsAreRefused) {
   const auto is_refused = [&](SubscribeOptions options) {
     options.topics = {"orders"};

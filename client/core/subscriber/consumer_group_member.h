@@ -148,6 +148,7 @@ class ConsumerGroupMember {
   std::size_t batch_size_ GUARDED_BY(&Inbox::mutex) = 32;
   std::vector<PartPtr> left_parts_ GUARDED_BY(&Inbox::mutex);  ///< those with `left_at`
   int left_ticks_ GUARDED_BY(&Inbox::mutex) = 0;               ///< since the first of them
+  std::uint64_t left_after_ GUARDED_BY(&Inbox::mutex) = 0;     ///< Inbox::slices, when a loop was last left
   bool told_skip_ GUARDED_BY(&Inbox::mutex) = false;
   bool left_ GUARDED_BY(&Inbox::mutex) = false;  ///< only the loop's thread changes it
   bool gone_ = false;

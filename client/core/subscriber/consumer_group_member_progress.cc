@@ -54,8 +54,8 @@ void ConsumerGroupMember::finished_batch(const Inbox::Held& held, std::size_t co
   if (!still_counts(held.slice)) return;
   const PartPtr& part = held.slice.part();
   if (held.paced_at == nullptr && count >= batch_size()) batch_size_ = 2 * batch_size();
-  // A handler does not poll. It shows that it goes on by finishing a later record.
-  if (options_.on_batch && count != 0) skip_left_records();
+  // A handler does not poll. It shows that it goes on by finishing a record of a later call.
+  if (options_.on_batch && count != 0 && held.number > left_after_) skip_left_records();
   const std::int64_t offset = held.offset_of(count);
   if (again) {
     // Other batches of the partition that the application still has are not processed either: they come again, too.
@@ -68,12 +68,14 @@ void ConsumerGroupMember::finished_batch(const Inbox::Held& held, std::size_t co
       self->owner_.offer();  // drops the queued batches, which may hold all the credit
     });
   } else if (count < held.slice.records.size()) {
+    left_after_ = inbox_.slices;
     if (!part->left_at) left_parts_.push_back(part);
     part->left_at = std::min(offset, part->left_at.value_or(offset));
   }
 }
 
 void ConsumerGroupMember::skip_left_records() {
+  if (inbox_.halted || has_left()) return;
   left_ticks_ = 0;
   for (const PartPtr& part : std::exchange(left_parts_, {})) {
     const std::optional<std::int64_t> offset = std::exchange(part->left_at, std::nullopt);

@@ -141,6 +141,7 @@ class Inbox {
   /// A slice that the application has.
   struct Held : sluice_detail::Progress {
     Slice slice;
+    std::uint64_t number = 0;  ///< of all `slices`, from 1
     bool by_record = false;
     const Record* paced_at GUARDED_BY(&Inbox::mutex) = nullptr;  ///< `at`, when the Pacer last found it in a loop
     /// The number of records that a loop has passed.
@@ -192,7 +193,9 @@ class Inbox {
   Parts by_name GUARDED_BY(mutex);                   ///< only the loop's thread changes it
   std::list<Lane> lanes GUARDED_BY(mutex);           ///< in the order of their turns
   std::deque<Delivered> to_claim GUARDED_BY(mutex);  ///< a queue group's deliveries wait here, and not in the lanes
-  std::set<Held*> held GUARDED_BY(mutex);  ///< without the batches of a subscriber that is in no consumer group
+  std::set<Held*> held GUARDED_BY(mutex);      ///< without the batches of a subscriber that is in no consumer group
+  std::uint64_t slices GUARDED_BY(mutex) = 0;  ///< that the application has got
+  bool halted GUARDED_BY(mutex) = false;       ///< it gets no more
   std::optional<Error> ended GUARDED_BY(mutex);
   /// In the queue or held.
   std::uint64_t out_records GUARDED_BY(mutex) = 0, out_bytes GUARDED_BY(mutex) = 0;

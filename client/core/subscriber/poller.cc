@@ -9,7 +9,7 @@
 
 namespace sluice {
 
-bool Poller::is_halted() const { return halted_ || (group_ != nullptr && group_->has_left()); }
+bool Poller::is_halted() const { return inbox_.halted || (group_ != nullptr && group_->has_left()); }
 
 bool Poller::has_ready() const { return !is_halted() && (inbox_.next_lane() != nullptr || has_claimed()); }
 
@@ -87,6 +87,7 @@ Poller::HeldPtr Poller::hand_out(Inbox::Lane& lane, Use use) {
   }
   inbox_.lanes.splice(inbox_.lanes.end(), inbox_.lanes, inbox_.lanes.begin());
   held->poller = shared_from_this();
+  held->number = ++inbox_.slices;
   held->by_record = use == Use::records;
   held->exceptions = std::uncaught_exceptions();
   held->until.store(held->slice.records.data() + held->slice.records.size(), std::memory_order_relaxed);
@@ -160,14 +161,14 @@ Poller::Turn::~Turn() {
   const MutexLock lock(poller->inbox_.mutex);
   part->busy = false;
   poller->wake_waiters();
-  if (std::erase(poller->turns_, this) != 0 && poller->turns_.empty() && poller->halted_)
+  if (std::erase(poller->turns_, this) != 0 && poller->turns_.empty() && poller->inbox_.halted)
     poller->core_.post([on = poller] { on->tell_idle({}); });
 }
 
 void Poller::asked_again() {
   if (group_ == nullptr || core_.runtime->inherited()) return;
   const MutexLock lock(inbox_.mutex);
-  if (!is_halted()) group_->skip_left_records();
+  group_->skip_left_records();
 }
 
 }  // namespace sluice

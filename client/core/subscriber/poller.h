@@ -124,7 +124,6 @@ class Poller {
   bool overdue_ = false;  ///< next() waits only for what is being claimed
   int polls_waiting_ GUARDED_BY(&Inbox::mutex) = 0;
   std::atomic<bool> next_waits_{false}, has_loops_{false};
-  bool halted_ GUARDED_BY(&Inbox::mutex) = false;
   std::vector<const Turn*> turns_ GUARDED_BY(&Inbox::mutex);
   std::vector<UniqueFunction<void(Result<void>)>> idle_waiters_;
 };

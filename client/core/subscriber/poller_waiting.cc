@@ -16,7 +16,7 @@ void Poller::wake_waiters() {
 }
 
 std::optional<Error> Poller::why_ended() const {
-  if (inbox_.ended || !halted_) return inbox_.ended;
+  if (inbox_.ended || !inbox_.halted) return inbox_.ended;
   return make_error(ErrorCode::closed, "the subscriber was stopped");
 }
 
@@ -100,7 +100,7 @@ Result<Poller::HeldPtr> Poller::poll(Use use, std::chrono::milliseconds timeout)
 void Poller::halt() {
   if (core_.runtime->inherited()) return;
   const MutexLock lock(inbox_.mutex);
-  halted_ = true;
+  inbox_.halted = true;
   for (Inbox::Held* const held : inbox_.held) held->interrupt();
   wake_waiters();
 }
