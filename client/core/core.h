@@ -29,7 +29,8 @@ struct Handles {
 /// The requests that the client's services have received and not answered. Used on the loop's thread.
 struct RequestsTaken {
   std::size_t count = 0;
-  SteadyTime until{0};  ///< from then on no caller waits for an answer
+  std::size_t on_workers = 0;  ///< handlers that have not returned; `count` includes them
+  SteadyTime until{0};         ///< from then on no caller waits for an answer
   UniqueFunction<void()> when_answered;
   void answered() {
     if (--count == 0 && when_answered) std::exchange(when_answered, nullptr)();

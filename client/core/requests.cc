@@ -328,13 +328,20 @@ void Responder::Impl::dispatch(std::shared_ptr<Invocation::Impl> request) {
   if (dispatched_ >= options.max_in_flight + kMostLateRequests)
     return Invocation(std::move(request)).fail(kOverloaded, "the service's handler does not keep up with its requests");
   ++dispatched_;
-  if (workers.apart()) ++core->requests.count;  // close() waits until the handler has returned
+  if (workers.apart()) {
+    ++core->requests.count;
+    ++core->requests.on_workers;
+  }
   const bool waits = workers.apart() || sluice_detail::queues_callbacks();
   workers.submit("a service's handler", [self = shared_from_this(), request = std::move(request),
                                          at = waits ? core->runtime->any_steady() : SteadyTime(0)] {
     --self->dispatched_;
     self->handle(request, at);
-    if (self->workers.apart()) self->core->post([on = self->core.get()] { on->requests.answered(); });
+    if (self->workers.apart())
+      self->core->post([on = self->core.get()] {
+        --on->requests.on_workers;
+        on->requests.answered();
+      });
   });
 }
 
@@ -430,7 +437,7 @@ struct EndingServices : std::enable_shared_from_this<EndingServices> {
   void one_closed() {
     if (--open != 0 || !done) return;
     if (core->requests.count == 0) return answered();
-    limit(std::min(deadline, core->requests.until));
+    limit(core->requests.on_workers != 0 ? deadline : std::min(deadline, core->requests.until));
     core->requests.when_answered = [self = shared_from_this()] { self->answered(); };
   }
   /// The node reads frames in order: when it answers a PING, it has read all replies before that.
@@ -446,6 +453,8 @@ struct EndingServices : std::enable_shared_from_this<EndingServices> {
   }
 
   void end() {
+    if (core->requests.on_workers != 0)
+      core->fail_run(make_error(ErrorCode::timed_out, "the handler of a service has not returned in time"));
     core->requests.when_answered = nullptr;
     if (timer != 0) core->runtime->clock().cancel(std::exchange(timer, 0));
     if (done) std::exchange(done, nullptr)();

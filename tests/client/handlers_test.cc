@@ -154,6 +154,38 @@ TEST_F(HandlersTest, WorkersThatLeaveTheirBatchesTogetherSkipNothing) {
   EXPECT_EQ(lag(), 28);
 }
 
+TEST_F(HandlersTest, RunTellsThatAWorkerHasNotReturned) {
+  const Client service = broker_.client();
+  const auto may_end = std::make_shared<std::latch>(1);
+  need(service
+           .serve({.subject = "slow", .workers = 1},
+                  [may_end](const Invocation& call) {
+                    call.reply("begun");
+                    may_end->wait();
+                  })
+           .get());
+  need(client_.request({.subject = "slow"}).get());
+  service.stop();
+  EXPECT_EQ(service.run(10ms).error_or({}).code, ErrorCode::timed_out);
+  may_end->count_down();
+}
+
+TEST_F(HandlersTest, NoHandlerOfAFailedSubscriptionOutlivesRun) {
+  publish(0, 100, 0);
+  const Client service = logging_client();
+  std::atomic<int> finished{0};
+  const auto handle = [&](const Record&) -> Result<void> {
+    client_.admin().delete_topic("orders").forget();
+    while (!service.stopped()) need(client_.admin().ping().get());
+    need(service.admin().ping().get());
+    ++finished;
+    return {};
+  };
+  need(service.subscribe({.partitions = {{{"orders", 0}, Position::start()}}, .on_record = handle}).get());
+  EXPECT_FALSE(service.run(60s));
+  EXPECT_EQ(finished, 1);
+}
+
 TEST_F(HandlersTest, ContradictoryOptionsAreRefused) {
   const auto is_refused = [&](SubscribeOptions options) {
     options.topics = {"orders"};

@@ -122,7 +122,9 @@ void Poller::when_idle(std::chrono::milliseconds limit, UniqueFunction<void(Resu
   const bool idle = turns_.empty();
   lock.unlock();
   if (idle) return tell_idle({});
-  core_.runtime->clock().call_after(limit, [self = shared_from_this()] {
+  core_.runtime->clock().call_after(limit, [weak = std::weak_ptr(shared_from_this())] {
+    const auto self = weak.lock();
+    if (!self) return;
     {
       const MutexLock late(self->inbox_.mutex);
       self->turns_.clear();

@@ -13,7 +13,14 @@ void Subscriber::Impl::end(Error why) {
     inbox_.ended = why;
   }
   inbox_.changed.notify_all();
-  if (closing_.empty()) leave();
+  if (closing_.empty() && dispatcher_.apart()) {
+    // Client::close() has to find the subscriber while its handler runs.
+    core->cluster.forget(this);
+    poller_.halt();
+    poller_.when_idle(kLongest, [this](const Result<void>&) { leave(); });
+  } else if (closing_.empty()) {
+    leave();
+  }
   if (reopen_timer_ != 0) core->runtime->clock().cancel(std::exchange(reopen_timer_, 0));
   for (const auto& [name, part] : inbox_.parts()) answer_seek(*part, why);
   if (!starting_ && why.code != ErrorCode::closed && (dispatcher_.has_handler() || poller_.has_loops())) {
