@@ -186,6 +186,24 @@ TEST_F(HandlersTest, NoHandlerOfAFailedSubscriptionOutlivesRun) {
   EXPECT_EQ(finished, 1);
 }
 
+TEST_F(HandlersTest, AFailingPartitionDoesNotKeepTheCredit) {
+  for (int from = 0; from < 1'500; from += 300) publish(from, from + 300, 0);
+  std::atomic<bool> repaired{false};
+  std::array<std::int64_t, 2> due{};
+  const Client service = logging_client();
+  const auto handle = [&](const Record& record) -> Result<void> {
+    if (record.partition == 0 && !repaired) return Error{.message = "the database is away"};
+    EXPECT_EQ(record.offset, due.at(static_cast<std::size_t>(record.partition))++);
+    return {};
+  };
+  join(service, {.commit_every = 10ms, .credit_records = 350, .max_deliver_bytes = 1, .on_record = handle});
+  ASSERT_TRUE(warns("attempt 4"));
+  for (int from = 0; from < 50; from += 10) publish(from, from + 10, 1);
+  EXPECT_TRUE(lag_becomes(1'500));
+  repaired = true;
+  EXPECT_TRUE(lag_becomes(0));
+}
+
 TEST_F(HandlersTest, ContradictoryOptionsAreRefused) {
   const auto is_refused = [&](SubscribeOptions options) {
     options.topics = {"orders"};

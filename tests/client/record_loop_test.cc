@@ -78,6 +78,13 @@ TEST_F(RecordLoopTest, ABacklogThatHasAllCreditDoesNotHoldUpOtherPartitions) {
   ASSERT_TRUE(soon([&](const auto&) { return member.statistics().bytes >= 10'000; }));
   auto backlog = member.records(30s);
   ASSERT_EQ(backlog.begin()->partition, 0);
+  for (int restart = 0; restart < 2; ++restart) {
+    broker_.stop();
+    const std::uint64_t before = member.statistics().bytes;
+    broker_.start();
+    ASSERT_TRUE(soon([&](const auto&) { return member.statistics().bytes >= before + 5'000; }))
+        << "the backlog is fetched again";
+  }
   publish(0, 1, 1);
   {
     auto others = member.records(30s);

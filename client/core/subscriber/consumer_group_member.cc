@@ -107,9 +107,8 @@ bool ConsumerGroupMember::stalled() {
   const SteadyTime now = core_.runtime->clock().steady();
   const MutexLock lock(inbox_.mutex);
   const bool asks = std::exchange(polled_, false) || owner_.is_waited_for();
-  const auto waits = [](const Inbox::Lane& lane) REQUIRES(&Inbox::mutex) {
-    return lane.part->is_ready() && !(lane.opened.empty() && lane.queued.empty());
-  };
+  const auto waits = [](const Inbox::Lane& lane)
+                         REQUIRES(&Inbox::mutex) { return lane.part->is_ready() && !lane.empty(); };
   if (asks) resigned_ = false;
   if (asks || resigned_ ||
       (std::ranges::none_of(inbox_.lanes, waits) && std::ranges::none_of(inbox_.held, &Inbox::Held::by_record))) {
@@ -260,8 +259,7 @@ void ConsumerGroupMember::begin_leaving(Part& part) {
     const MutexLock lock(inbox_.mutex);
     part.leave_by = core_.runtime->clock().steady() + Nanos(core_.limit(options_.max_hold));
     part.interrupt();
-    if (part.lane != nullptr)
-      for (const Delivered& one : std::exchange(part.lane->queued, {})) inbox_.owe(one.records, one.size_bytes());
+    if (part.lane != nullptr) inbox_.drop_queued(*part.lane);
   }
   if (options_.commit_every.count() == 0) {
     owner_.notice({.kind = SubscriptionNotice::Kind::leaving, .partition = part.name, .why = {}});

@@ -95,7 +95,6 @@ class ConsumerGroupMember {
 
  private:
   using PartPtr = Inbox::PartPtr;
-  using Delivered = Inbox::Delivered;
   using Frame = native::Frame;
   static constexpr Nanos kCommitLimit = std::chrono::seconds(10);
   /// A member that gets one of these has lost its partitions, and joins again.

@@ -80,7 +80,7 @@ Inbox::Lane& Inbox::lane_of(const PartPtr& part, bool next) {
 Inbox::Lane* Inbox::next_lane() {
   for (std::size_t left = lanes.size(); left > 0; --left) {
     Lane& lane = lanes.front();
-    if (lane.opened.empty() && lane.queued.empty()) {
+    if (lane.empty()) {
       lane.part->lane = nullptr;
       lanes.pop_front();
     } else if (lane.part->is_ready() && !lane.part->busy) {
@@ -98,6 +98,15 @@ void Inbox::put_back(Slice slice) {
   const auto later = std::ranges::find_if(
       opened, [&](const Slice& one) { return one.records.front().offset > slice.records.front().offset; });
   opened.insert(later, std::move(slice));
+}
+
+bool Inbox::drop_queued(Lane& lane) {
+  bool set_back = false;
+  for (const Delivered& one : std::exchange(lane.queued, {})) {
+    if (one.generation == lane.part->generation && !std::exchange(set_back, true)) lane.part->fetched = one.from;
+    owe(one.records, one.size_bytes());
+  }
+  return set_back;
 }
 
 void Inbox::failed_at(const PartPtr& part, std::int64_t offset, UniqueFunction<void()> rested) {

@@ -11,7 +11,7 @@
 // - `generation` counts all seeks. On the wire it is counted from `base_generation`, where the session began. A queued
 //   delivery of an earlier generation is never polled.
 // - The credit at the node is the window minus the bytes in the queue and in the caller's batches. Up to an eighth of
-//   the window may not be returned yet. The Pacer may lend half a window more.
+//   the window may not be returned yet. The Pacer may lend more.
 // - `ended` is set once.
 //
 // Thread safety: `mutex` is the subscriber's only lock, and guards members of its other classes too. Members without
@@ -98,6 +98,8 @@ class Inbox {
     bool is_ready() const REQUIRES(&Inbox::mutex) {
       return !decoding && (lost || (!paused && !rests && !is_leaving() && step_left != 0));
     }
+    /// Whether it is paused at the node, and may keep its records for long.
+    bool stands_still() const REQUIRES(&Inbox::mutex) { return paused || (sated && rests); }
     /// The first decoded record that the application has not got. Returns `otherwise` if that is lower.
     std::int64_t first_unpolled(std::int64_t otherwise) const REQUIRES(&Inbox::mutex);
     /// The same for records that it has not finished.
@@ -155,6 +157,7 @@ class Inbox {
     PartPtr part;
     std::list<Slice> opened;
     std::list<Delivered> queued;
+    bool empty() const { return opened.empty() && queued.empty(); }
   };
 
   Inbox(std::enable_shared_from_this<Subscriber::Impl>& owner, Core& core, const SubscribeOptions& options,
@@ -184,6 +187,8 @@ class Inbox {
   void put_back(Slice slice) REQUIRES(&Inbox::mutex);
   /// The application has failed at this record. If it does so again, the partition rests. `rested` is called after that.
   void failed_at(const PartPtr& part, std::int64_t offset, UniqueFunction<void()> rested) REQUIRES(&Inbox::mutex);
+  /// Drops the lane's deliveries, and sets `fetched` back before them. Returns whether it has done the latter.
+  bool drop_queued(Lane& lane) REQUIRES(&Inbox::mutex);
   void owe(std::uint64_t records, std::uint64_t bytes) REQUIRES(&Inbox::mutex);
   void release(std::uint64_t records, std::uint64_t bytes) EXCLUDES(mutex);
   std::vector<PartitionPosition> positions() const EXCLUDES(mutex);

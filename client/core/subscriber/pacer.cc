@@ -19,7 +19,7 @@ void Pacer::tick() {
     const MutexLock lock(inbox_.mutex);
     if (inbox_.ended) return;
     for (Inbox::Held* const held : inbox_.held) held->interrupt();
-    ticking_ = inbox_.out_bytes != 0 || !inbox_.held.empty() || inbox_.next_lane() != nullptr;
+    ticking_ = inbox_.out_bytes != 0 || !inbox_.held.empty() || !sated_.empty() || inbox_.next_lane() != nullptr;
   }
   ticking_ |= owner_.ticked();
   const bool slow = std::exchange(repaid_, sessions_.repayments()) == sessions_.repayments();
@@ -31,12 +31,10 @@ void Pacer::lend_credit() {
   native::pb::Pause pause;
   {
     const MutexLock lock(inbox_.mutex);
-    if (inbox_.parts().size() < 2 || inbox_.out_records - inbox_.out_records / 3 > options_.credit_records ||
-        inbox_.out_bytes - inbox_.out_bytes / 3 > options_.credit_bytes)
-      return;
+    const std::uint64_t beyond = inbox_.out_bytes - std::min(inbox_.out_bytes, options_.credit_bytes);
+    if (inbox_.parts().size() < 2 || beyond > kMostLentBytes) return;
     for (const Inbox::Lane& lane : inbox_.lanes) {
-      if (lane.queued.empty() || lane.part->handle == 0 || lane.part->lost || std::exchange(lane.part->sated, true))
-        continue;
+      if (lane.empty() || lane.part->handle == 0 || lane.part->lost || std::exchange(lane.part->sated, true)) continue;
       pause.add_handles(lane.part->handle);
       sated_.push_back(lane.part);
     }
@@ -48,15 +46,20 @@ void Pacer::lend_credit() {
 
 void Pacer::resume_drained() {
   if (sated_.empty()) return;
-  native::pb::Resume resume;
+  std::vector<Inbox::PartPtr> drained;
   {
     const MutexLock lock(inbox_.mutex);
     std::erase_if(sated_, [&](const Inbox::PartPtr& part) REQUIRES(&Inbox::mutex) {
-      if (part->sated && part->lane != nullptr && !part->lane->queued.empty()) return false;
-      if (std::exchange(part->sated, false) && !part->paused && !part->lost && part->handle != 0)
-        resume.add_handles(part->handle);
+      if (part->sated && part->lane != nullptr && !part->lane->empty()) return false;
+      part->sated = false;
+      if (!part->paused && !part->lost) drained.push_back(part);
       return true;
     });
+  }
+  native::pb::Resume resume;
+  for (const Inbox::PartPtr& part : drained) {
+    owner_.go_back(*part);
+    if (part->handle != 0) resume.add_handles(part->handle);
   }
   if (resume.handles_size() != 0 && sessions_.ready()) sessions_.send(resume);
 }

@@ -4,8 +4,8 @@
 // - A backlog may have taken all the credit, so that new records of other partitions stay at the node. The Pacer then
 //   pauses the partitions with a backlog at the node, and lends some credit to the others.
 //
-// Invariants: nothing is lent while the subscriber has one and a half windows. A sated partition is resumed when its
-// queued deliveries are gone. Thread safety: the loop's thread, except for ticks(). Owner: Subscriber::Impl.
+// Invariants: nothing is lent while the subscriber has kMostLentBytes beyond its window. A sated partition is resumed when
+// its lane is empty. Thread safety: the loop's thread, except for ticks(). Owner: Subscriber::Impl.
 #pragma once
 
 #include "client/core/subscriber/inbox.h"
@@ -15,6 +15,7 @@ namespace sluice {
 class Pacer {
  public:
   static constexpr Nanos kTick = std::chrono::milliseconds(100);
+  static constexpr std::uint64_t kMostLentBytes = 16U << 20;
 
   class Owner {
    public:
@@ -22,6 +23,8 @@ class Pacer {
     virtual bool takes_slices() const = 0;
     /// Returns whether it needs another tick.
     virtual bool ticked() = 0;
+    /// Fetches the records again that were dropped while the partition was sated.
+    virtual void go_back(Inbox::Part& part) = 0;
 
    protected:
     ~Owner() = default;

@@ -42,7 +42,6 @@ Poller::HeldPtr Poller::take(Use use) {
 std::optional<Inbox::Delivered> Poller::take_delivery(Inbox::Lane* lane) {
   Delivered front = std::move(lane != nullptr ? lane->queued.front() : inbox_.to_claim.front());
   lane != nullptr ? lane->queued.pop_front() : inbox_.to_claim.pop_front();
-  if (lane != nullptr && lane->queued.empty() && front.part->sated) offer_later();
   if (front.generation != front.part->generation) {
     inbox_.owe(front.records, front.size_bytes());
     return std::nullopt;
@@ -84,6 +83,7 @@ Poller::HeldPtr Poller::hand_out(Inbox::Lane& lane, Use use) {
   } else {
     held->slice = std::move(first);
     lane.opened.pop_front();
+    if (lane.part->sated && lane.empty()) offer_later();
   }
   inbox_.lanes.splice(inbox_.lanes.end(), inbox_.lanes, inbox_.lanes.begin());
   held->poller = shared_from_this();

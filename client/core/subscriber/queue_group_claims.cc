@@ -64,8 +64,14 @@ void QueueGroupClaims::claim() {
     if (inbox_.to_claim.empty() || inbox_.to_claim.front().ours) return;
     const bool at_once = core_.runtime->clock().steady() - claimed_at_ < kAtOnce;
     claim_at_once_ = at_once ? std::min(2 * claim_at_once_, kMostAtOnce) : 1;
-    const PartPtr part = inbox_.to_claim.front().part;
-    for (std::size_t at = 0; at < inbox_.to_claim.size() && at < kLookedAt && claiming_.size() < claim_at_once_;) {
+    // Jobs behind one that fails stay unclaimed, so that a crash does not lose them.
+    const auto first = std::ranges::find_if(
+        inbox_.to_claim, [](const Delivered& one) REQUIRES(&Inbox::mutex) { return !one.part->rests; });
+    if (first == inbox_.to_claim.end()) return;
+    const PartPtr part = first->part;
+    const auto begin = static_cast<std::size_t>(first - inbox_.to_claim.begin());
+    for (std::size_t at = begin;
+         at < inbox_.to_claim.size() && at < begin + kLookedAt && claiming_.size() < claim_at_once_;) {
       const auto next = inbox_.to_claim.begin() + static_cast<std::ptrdiff_t>(at);
       if (next->part != part) {
         ++at;

@@ -93,6 +93,7 @@ void Subscriber::Impl::open() {
   if (!core->cluster.group_leaders().empty()) core->cluster.follow_nodes();
   if (!*connected) return;
   opening_ = true;
+  if (takes_slices()) shed_backlog();
   pb::Subscribe subscribe;
   // A name that is to be there, or what joins once it is there.
   for (const std::string& text : options.topics) {

@@ -133,7 +133,8 @@ struct Subscriber::Impl final : ClusterObserver,
   void answer_seek(Part& part, Result<std::int64_t> outcome) override;
   void sought(const native::pb::Sought& told) override;
   void shed_paused();
-  void go_back(Part& part);
+  void shed_backlog();
+  void go_back(Part& part) override;
 
   // For the classes that it owns:
   void offer() override {

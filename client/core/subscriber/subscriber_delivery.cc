@@ -253,13 +253,13 @@ void Subscriber::Impl::sought(const pb::Sought& told) {
   }
 }
 
-/// Drops the queued records of paused partitions if they keep the other partitions from their credit.
+/// Drops the queued records of partitions that stand still, if they keep the other partitions from their credit.
 void Subscriber::Impl::shed_paused() {
   if (!options.queue_group.empty()) return;  // nobody else would get it
   std::uint64_t records = 0, bytes = 0;
   const MutexLock lock(inbox_.mutex);
   for (Inbox::Lane& lane : inbox_.lanes) {
-    if (!lane.part->paused) continue;
+    if (!lane.part->stands_still()) continue;
     for (Inbox::Slice& slice : lane.opened)
       inbox_.owe(std::exchange(slice.credit_records, 0), std::exchange(slice.credit_bytes, 0));
     for (const Delivered& one : lane.queued) {
@@ -268,13 +268,17 @@ void Subscriber::Impl::shed_paused() {
     }
   }
   if (records <= options.credit_records / 2 && bytes <= options.credit_bytes / 2) return;
-  for (Inbox::Lane& lane : inbox_.lanes) {
-    if (!lane.part->paused) continue;
-    for (const Delivered& one : std::exchange(lane.queued, {}))
-      if (one.generation == lane.part->generation && !std::exchange(lane.part->behind, true))
-        lane.part->fetched = one.from;
-  }
-  inbox_.owe(records, bytes);
+  for (Inbox::Lane& lane : inbox_.lanes)
+    if (lane.part->stands_still() && inbox_.drop_queued(lane)) lane.part->behind = true;
+}
+
+/// Each new session may overdraw its credit by a batch. So a full queue is fetched again, or else it would grow with
+/// every change of a leader. The records of a memory topic may exist nowhere else.
+void Subscriber::Impl::shed_backlog() {
+  const MutexLock lock(inbox_.mutex);
+  if (inbox_.out_records < options.credit_records && inbox_.out_bytes < options.credit_bytes) return;
+  for (Inbox::Lane& lane : inbox_.lanes)
+    if (!lane.part->memory) inbox_.drop_queued(lane);
 }
 
 /// A partition is resumed of which something was dropped meanwhile.
