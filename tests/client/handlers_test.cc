@@ -204,6 +204,19 @@ TEST_F(HandlersTest, AFailingPartitionDoesNotKeepTheCredit) {
   EXPECT_TRUE(lag_becomes(0));
 }
 
+TEST_F(HandlersTest, RecordsWaitForTheNoticeOfTheirPartition) {
+  std::latch may_end(1);
+  const Client service = logging_client();
+  const Subscriber member = need(
+      service.subscribe({.topics = {"later"}, .group = "billing", .on_notice = [&](const auto&) { may_end.wait(); }})
+          .get());
+  need(client_.producer().publish("later", {.value = "0"}).get());
+  EXPECT_TRUE(soon([&](const auto&) { return member.statistics().bytes > 0; }));
+  EXPECT_TRUE(need(member.poll(10ms)).empty());
+  may_end.count_down();
+  EXPECT_EQ(process({member}, 1), numbers(0, 1));
+}
+
 TEST_F(HandlersTest, ContradictoryOptionsAreRefused) {
   const auto is_refused = [&](SubscribeOptions options) {
     options.topics = {"orders"};

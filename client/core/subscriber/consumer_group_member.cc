@@ -324,7 +324,8 @@ void ConsumerGroupMember::leave_partitions() {
                        make_error(ErrorCode::unknown_topic, "another member of the group reads the partition now"));
     owner_.notice({.kind = SubscriptionNotice::Kind::gone, .partition = part->name, .why = {}});
   }
-  beat();
+  // The other member begins behind these notices, unless they take longer than a heartbeat.
+  call_program("on_notice", [self = shared_from_this()] { self->core_.post([self] { self->beat(); }); });
 }
 
 void ConsumerGroupMember::lose_partitions(const Error& why) {

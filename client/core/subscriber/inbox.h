@@ -66,6 +66,7 @@ class Inbox {
     std::uint32_t held_round GUARDED_BY(&Inbox::mutex) = 0;  ///< counts the calls of forget_held()
     bool busy GUARDED_BY(&Inbox::mutex) = false;             ///< a handler or a loop works on it, so no other one may
     bool sated GUARDED_BY(&Inbox::mutex) = false;            ///< the Pacer has paused it at the node
+    int notices GUARDED_BY(&Inbox::mutex) = 0;               ///< about it that the application has not heard yet
     /// Nothing of it is polled for a moment, since records were given back.
     bool rests GUARDED_BY(&Inbox::mutex) = false;
     std::int64_t failed_at GUARDED_BY(&Inbox::mutex) = -1;  ///< where they were given back last
@@ -96,7 +97,7 @@ class Inbox {
     void interrupt() const REQUIRES(&Inbox::mutex);
     /// Whether the application may get records of it now, unless it is busy.
     bool is_ready() const REQUIRES(&Inbox::mutex) {
-      return !decoding && (lost || (!paused && !rests && !is_leaving() && step_left != 0));
+      return !decoding && (lost || (!paused && !rests && notices == 0 && !is_leaving() && step_left != 0));
     }
     /// Whether it is paused at the node, and may keep its records for long.
     bool stands_still() const REQUIRES(&Inbox::mutex) { return paused || (sated && rests); }

@@ -398,10 +398,30 @@ std::string place_of(const SubscriptionNotice& told) {
 }
 }  // namespace
 
+/// The partition's records wait for a call that is queued. The application may load its state there, or seek.
+void Subscriber::Impl::call_on_notice(SubscriptionNotice told) {
+  const auto found = inbox_.parts().find({told.partition.topic, told.partition.partition});
+  const PartPtr part = found != inbox_.parts().end() && sluice_detail::queues_callbacks() ? found->second : nullptr;
+  if (part) {
+    const MutexLock lock(inbox_.mutex);
+    ++part->notices;
+  }
+  call_program("on_notice", [self = shared_from_this(), part, told = std::move(told)] {
+    self->options.on_notice(told);
+    if (!part) return;
+    self->core->post([self, part] {
+      {
+        const MutexLock lock(self->inbox_.mutex);
+        --part->notices;
+      }
+      self->offer();
+    });
+  });
+}
+
 void Subscriber::Impl::notice(SubscriptionNotice told) {
   if (!closing_.empty()) return;
-  if (options.on_notice)
-    return call_program("on_notice", [to = options.on_notice, told = std::move(told)] { to(told); });
+  if (options.on_notice) return call_on_notice(std::move(told));
   constexpr std::string_view kWhat[] = {"joined", "gone", "reset", "corrupt", "suspended", "resumed", "leaving"};
   // A rebalance is routine. `resumed` has the level of `suspended`, so that a log shows the end of each outage.
   using Kind = SubscriptionNotice::Kind;

@@ -111,6 +111,7 @@ struct Subscriber::Impl final : ClusterObserver,
   void refused(const Error& error, const std::string& denied_topic) override;
   bool continue_without(const std::string& topic, const Error& denial);
   void notice(SubscriptionNotice told) override;
+  void call_on_notice(SubscriptionNotice told);
 
   // subscriber_ending.cc
   void end(Error why) override;
