@@ -124,6 +124,13 @@ TEST_F(RecordLoopTest, TheRestOfABatchRemainsForTheGroup) {
   EXPECT_EQ(lag_after([](const Batch&) {}), 20);
   EXPECT_EQ(lag_after([&](const Batch& batch) { leave_at(batch, 0); }), 20);
   EXPECT_EQ(lag_after([&](const Batch& batch) { leave_at(batch.records(), 5); }), 15);
+  const auto peek = [](const Batch& batch) {
+    const auto all = batch.records();
+    EXPECT_EQ(std::distance(all.subspan(1).begin(), all.rbegin().base()), 14);
+    for (decltype(all)::iterator at = all.begin(); at != all.end(); at++)
+      if (at + 1 != all.end() && at->offset == 7) return;
+  };
+  EXPECT_EQ(lag_after(peek), 13);
   EXPECT_EQ(lag_after([&](const Batch& batch) { leave_at(batch, 19); }), 1);
   EXPECT_EQ(lag_after([&](const Batch& batch) { EXPECT_EQ(batch.begin()->offset, 19); }), 0);
   publish(0, 20, 0);

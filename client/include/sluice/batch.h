@@ -48,7 +48,7 @@ class BatchIterator {
   reference operator[](difference_type steps) const { return at_[steps]; }
   BatchIterator& operator++() { return *this += 1; }
   BatchIterator& operator--() { return *this -= 1; }
-  BatchIterator operator++(int) { return std::exchange(*this, *this + 1); }
+  BatchIterator operator++(int) { return ++*this - 1; }
   BatchIterator operator--(int) { return std::exchange(*this, *this - 1); }
   BatchIterator& operator+=(difference_type steps) {
     at_ += steps;
@@ -57,18 +57,20 @@ class BatchIterator {
   }
   BatchIterator& operator-=(difference_type steps) { return *this = *this - steps; }
   friend BatchIterator operator+(BatchIterator from, difference_type steps) {
-    return {from.at_ + steps, from.progress_};
+    from.at_ += steps;
+    from.begins_ = false;
+    return from;
   }
   friend BatchIterator operator+(difference_type steps, BatchIterator from) { return from + steps; }
   friend BatchIterator operator-(BatchIterator from, difference_type steps) { return from + -steps; }
   friend difference_type operator-(BatchIterator to, BatchIterator from) { return to.at_ - from.at_; }
-  /// A loop begins with a comparison against end(), which has no progress.
+  /// A loop begins with a comparison of begin() against end(), which has no progress.
   bool operator==(const BatchIterator& other) const {
-    if (other.progress_ == nullptr) note();
+    if (begins_ && other.progress_ == nullptr) note();
     return at_ == other.at_;
   }
   std::strong_ordering operator<=>(const BatchIterator& other) const {
-    if (other.progress_ == nullptr) note();
+    if (begins_ && other.progress_ == nullptr) note();
     return at_ <=> other.at_;
   }
 
@@ -79,14 +81,26 @@ class BatchIterator {
 
   const Record* at_ = nullptr;
   Progress* progress_ = nullptr;
+  bool begins_ = true;
 };
 
 /// A span with those iterators.
 class BatchSpan : public std::span<const Record> {
  public:
+  using iterator = BatchIterator;
+  using reverse_iterator = std::reverse_iterator<iterator>;
+  using span::first, span::last, span::subspan;
+
   BatchSpan(std::span<const Record> records = {}, Progress* progress = nullptr) : span(records), progress_(progress) {}
   BatchIterator begin() const { return {data(), progress_}; }
   BatchIterator end() const { return {data() + size(), nullptr}; }
+  reverse_iterator rbegin() const { return reverse_iterator(end()); }
+  reverse_iterator rend() const { return reverse_iterator(iterator(data(), nullptr)); }
+  BatchSpan first(std::size_t count) const { return span::first(count); }
+  BatchSpan last(std::size_t count) const { return span::last(count); }
+  BatchSpan subspan(std::size_t from, std::size_t count = std::dynamic_extent) const {
+    return span::subspan(from, count);
+  }
 
  private:
   Progress* progress_;
