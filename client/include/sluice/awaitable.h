@@ -6,7 +6,7 @@
 //   }
 //
 // g++ 12 miscompiles coroutines. With the Asio of Debian 12, clang needs -DASIO_HAS_CO_AWAIT -DASIO_HAS_STD_COROUTINE.
-// All compilers need -DASIO_STANDALONE. Close the client, or let awaited calls end, before the io_context is destroyed.
+// All compilers need -DASIO_STANDALONE. Destroying the io_context cancels the calls that it awaits.
 //
 // An awaited call can be cancelled, for example by a timer that is awaited at the same time:
 //   co_await (sluice::async(subscriber.next()) || timer.async_wait(asio::use_awaitable))
@@ -28,11 +28,47 @@
 #ifndef ASIO_HAS_CO_AWAIT
 #error "Asio found no coroutines: compile with -DASIO_HAS_CO_AWAIT -DASIO_HAS_STD_COROUTINE"
 #endif
+#include <asio/execution_context.hpp>
 #include <asio/executor_work_guard.hpp>
 #include <asio/post.hpp>
 #include <asio/use_awaitable.hpp>
+#include <map>
 
 namespace sluice {
+
+namespace sluice_detail {
+/// Owns the coroutines that one io_context has suspended for the library, so that none outlives it.
+class AwaitedCalls final : public asio::execution_context::service {
+ public:
+  static inline asio::execution_context::id id;
+  explicit AwaitedCalls(asio::execution_context& context) : service(context) {}
+
+  /// Returns a function that calls `resume`, unless the context has ended. Its end calls `cancel`.
+  Callback<void()> add(Callback<void()> resume, Callback<void()> cancel) {
+    const std::lock_guard lock(calls_->mutex);
+    calls_->waiting[++calls_->count] = {std::move(resume), std::move(cancel)};
+    return [calls = calls_, number = calls_->count] {
+      const std::lock_guard until_posted(calls->mutex);
+      if (const auto call = calls->waiting.extract(number)) call.mapped().first();
+    };
+  }
+
+ private:
+  struct Calls {
+    std::recursive_mutex mutex;  ///< the end of one call may complete another
+    std::uint64_t count = 0;
+    std::map<std::uint64_t, std::pair<Callback<void()>, Callback<void()>>> waiting;
+  };
+  void shutdown() override {
+    std::unique_lock lock(calls_->mutex);
+    const auto left = std::exchange(calls_->waiting, {});
+    lock.unlock();
+    for (const auto& [number, call] : left) call.second();
+  }
+
+  const std::shared_ptr<Calls> calls_ = std::make_shared<Calls>();
+};
+}  // namespace sluice_detail
 
 template <class T>
 asio::awaitable<Result<T>> async(Pending<T> pending) {
@@ -50,7 +86,8 @@ asio::awaitable<Result<T>> async(Pending<T> pending) {
                      [handler = std::move(handler), waited = std::move(waited)]() mutable { handler(waited.get()); });
           work.reset();
         };
-        waited.when_ready(std::move(call));
+        auto& calls = asio::use_service<sluice_detail::AwaitedCalls>(asio::query(executor, asio::execution::context));
+        waited.when_ready(calls.add(std::move(call), [waited] { waited.cancel(); }));
       },
       asio::use_awaitable, std::move(pending));
 }
