@@ -61,7 +61,7 @@ class KeyValue(ConfigTest):
     def test_refusals_say_why(self):
         for method, target, body, status, words in [
                 ("PUT", "/v1/kv/", b"", 400, "no key"), ("PUT", "/v1/kv/a?cas=x", b"", 400, "cas"), ("PUT", "/v1/kv/a?acquire=1&cas=1", b"", 400, "acquire"),
-                ("PUT", "/v1/acl/token", b"{}", 400, "does not support"), ("GET", "/v1/catalog/services?filter=x", None, 400, "filter"),
+                ("PUT", "/v1/query", b"{}", 400, "does not support"), ("GET", "/v1/catalog/services?peer=x", None, 400, "peer"),
                 ("PUT", "/v1/kv/.sluice/a", b"", 403, "belong to the broker"), ("POST", "/v1/kv/a", b"", 405, "GET, PUT, DELETE"),
                 ("PUT", "/v1/kv/a%0Ab", b"", 400, "control"), ("PUT", "/v1/kv/a", bytes(524289), 413, "524288"),
                 ("PUT", "/v1/kv/a", bytes(2**20 + 1), 413, "1048576"), ("GET", "/v1/kv/" + "a" * 17000, None, 431, "16 KiB")]:

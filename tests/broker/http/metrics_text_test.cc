@@ -122,6 +122,8 @@ TEST(MetricsText, EveryFamilyIsThereOnceWithHelpAndTypeAndUnitsLast) {
   node.dns[{"A", "NOERROR"}] = 1;
   node.access = {{{"PLAIN", 1}}, {{"read", 1}}};
   node.problems.resize(1);
+  node.groups.signs = {{"billing", 1, 1, 1}};
+  node.shards[0].requests = {{"stock.reserve", "1.0", {1}, {1}}};
   std::istringstream lines(whole_text(node, kProcess));
   std::set<std::string> families;
   std::string line, name, type;

@@ -60,7 +60,7 @@ TEST_F(Complete, TopicsOfTheBrokerThatIsNamed) {
   EXPECT_EQ(offered({"consume", "or"}), Words{"orders"});
   EXPECT_EQ(offered({"consume", "--from", "end", "--broker", "h", "--context=c", "o"}), (Words{"orders", "other"}));
   EXPECT_EQ(asked_, (Names::Flags{{"--from", "end"}, {"--broker", "h"}, {"--context", "c"}}));
-  EXPECT_EQ(offered({"consume", "orders", "o"}), Words{});
+  EXPECT_EQ(offered({"topic", "describe", "orders", "o"}), Words{});
   EXPECT_EQ(offered({"topic", "delete", "orders", "ot"}), Words{"other"});
   EXPECT_EQ(offered({"topic", "delete", "--", "o"}), (Words{"orders", "other"}));
   EXPECT_EQ(offered({"topic", "create", "o"}), Words{});
