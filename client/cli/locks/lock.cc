@@ -2,7 +2,7 @@
 #include <fmt/core.h>
 #include <sluice/lock.h>
 
-#include <csignal>
+#include <algorithm>
 #include <cstdlib>
 #include <memory>
 
@@ -47,24 +47,32 @@ Result<Lock> take_lock(const Session& session, const Client& client, const std::
   return lock;
 }
 
+/// A pause between the two readings must not prolong the lease, so the clock is read first.
+void renew_lease(ProgramLease& lease, const Lock& lock) {
+  const auto now = std::chrono::steady_clock::now();
+  const milliseconds left = lock.time_left();
+  lease.until = left > milliseconds(0) ? now + left : std::min(now, lease.until.load());
+}
+
 /// Passes signals on until all processes of the program have ended.
-int supervise_holder(const Session& session, ChildProcess& child, const Lock& lock, milliseconds kill_after) {
-  const auto now = [] { return std::chrono::steady_clock::now(); };
-  std::optional<std::chrono::steady_clock::time_point> kill_at;
+int supervise_holder(const Session& session, ChildProcess& child, const Lock& lock, ProgramLease& lease,
+                     milliseconds kill_after) {
+  bool is_lost = false;
   while (child.has_processes()) {
     if (const auto signal = child.next_signal(kLookAtLockEvery); signal && !signal->from_terminal)
       child.send(signal->number);
-    if (!kill_at && !lock.held()) {
-      kill_at = now() + kill_after;
-      child.send(SIGTERM);
-      if (const auto ended = lock.ended().get(); !ended)
-        session.complain("the lock is lost, so the program is stopped: " + visible(ended.error().message),
-                         "start this command again, and it waits for the lock");
-    }
-    // The keeper then kills all processes. A release would let the next holder start before that.
-    if (kill_at && now() >= *kill_at) std::_Exit(kLockIsLost);
+    if (is_lost) continue;
+    is_lost = lease.ended || !lock.held();
+    renew_lease(lease, lock);
+    if (!is_lost) continue;
+    const Result<void> ended = lock.held() ? Result<void>() : lock.ended().get();
+    session.complain("the lock is lost, so the program is stopped: " +
+                         visible(ended ? "its renewal came too late" : ended.error().message),
+                     "start this command again, and it waits for the lock");
   }
-  return kill_at ? kLockIsLost : child.exit_status().value_or(kFailed);
+  // A process may have survived SIGKILL, so no release shortens the delay.
+  if (is_lost && std::chrono::steady_clock::now() >= lease.until.load() + kill_after) std::_Exit(kLockIsLost);
+  return is_lost ? kLockIsLost : child.exit_status().value_or(kFailed);
 }
 
 int run_with_lock(Session& session, const LockVerbOptions& given) {
@@ -88,12 +96,20 @@ int run_with_lock(Session& session, const LockVerbOptions& given) {
     session.complain(attempt + ": " + visible(lock.error().message), "`sluice session list` shows its holder");
     return kLockIsTaken;
   }
+  const auto lease = ProgramLease::make();
+  if (!lease) {
+    session.complain("there is no memory to start the program", "end other programs, and try again");
+    return kFailed;
+  }
+  renew_lease(*lease, *lock);
   ChildProcess child;
-  const auto started = child.start(given.command, {{kFenceVariable, std::to_string(lock->fence())}}, kill_after);
+  const auto started =
+      child.start(given.command, {{kFenceVariable, std::to_string(lock->fence())}}, kill_after, lease.get());
   if (!started)
     session.complain(fmt::format("cannot start '{}': {}", visible(given.command.front()), started.error().message),
                      "name the program behind --, with its path; a line for the shell needs `sh -c`");
-  const int status = started ? supervise_holder(session, child, *lock, kill_after) : started.error().service_code;
+  const int status =
+      started ? supervise_holder(session, child, *lock, *lease, kill_after) : started.error().service_code;
   child.finish();
   return status;
 }
@@ -109,9 +125,8 @@ Command lock_verb(Session& session) {
       "The program starts when the lock is free. It gets the fencing number in SLUICE_LOCK_FENCE, and every later "
       "holder "
       "gets a higher one. `consul lock NAME` and the library take the same lock.",
-      "Signals go to the program. If the lock is lost, the program gets SIGTERM, and SIGKILL after --kill-after "
-      "seconds. "
-      "Only then can another program get the lock.",
+      "Signals go to the program. If the lock is lost, all its processes get SIGTERM, and SIGKILL after --kill-after "
+      "seconds. Only then can another program get the lock. A `sluice` that is stopped loses the lock after --ttl.",
       "The exit status is the program's. It is 75 if --wait is over, and 76 if the lock was lost."};
   verb.arguments = {{"NAME", "the lock; its key is NAME/.lock", &given->name},
                     {"COMMAND", "the program and its arguments, behind --", &given->command}};

@@ -56,7 +56,7 @@ bool is_from_terminal(const siginfo_t& info) {
 }  // namespace
 
 Result<void> ChildProcess::start(std::vector<std::string> command, const std::map<std::string, std::string>& variables,
-                                 std::chrono::milliseconds kill_after) {
+                                 std::chrono::milliseconds kill_after, ProgramLease* lease) {
   std::vector<std::string> environment;
   for (char** one = environ; *one != nullptr; ++one) environment.emplace_back(*one);
   for (const auto& [name, value] : variables)
@@ -79,7 +79,7 @@ Result<void> ChildProcess::start(std::vector<std::string> command, const std::ma
     become_keeper();
     const pid_t keeper = getpid(), program = fork();
     if (program > 0) {
-      keep_program(owner, program, status[1], kill_after);
+      keep_program(owner, program, status[1], kill_after, lease);
       _exit(0);
     }
     if (program == 0) {

@@ -11,6 +11,8 @@
 #include <string>
 #include <vector>
 
+#include "client/cli/services/program_lease.h"
+
 namespace sluice::cli {
 
 class ChildProcess {
@@ -23,7 +25,7 @@ class ChildProcess {
   /// From now on, signals for this process wait for next_signal(). A variable that is set already keeps its value. The
   /// `service_code` of an error is a shell's exit status for it: 127 if there is no such program, else 126.
   Result<void> start(std::vector<std::string> command, const std::map<std::string, std::string>& variables,
-                     std::chrono::milliseconds kill_after);
+                     std::chrono::milliseconds kill_after, ProgramLease* lease = nullptr);
   /// Waits for a signal that is meant for the program. Returns nothing if the time is over, or the program has ended.
   std::optional<Signal> next_signal(std::chrono::milliseconds limit);
   void send(int signal) const;

@@ -4,6 +4,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <csignal>
 #include <filesystem>
 #include <fstream>
@@ -18,6 +19,7 @@ namespace sluice::cli {
 namespace {
 
 constexpr timespec kKeeperTurn{0, 20'000'000};
+constexpr timespec kLeaseTurn{0, 100'000'000};
 /// A process of another user, or one that hangs in the kernel, survives SIGKILL.
 constexpr std::chrono::seconds kKillPatience{5};
 
@@ -39,8 +41,10 @@ std::multimap<pid_t, pid_t> children_by_parent() {
   return children;
 }
 
-void signal_descendants(int number) {
+/// Without /proc, only the program is known.
+void signal_descendants(pid_t program, int number) {
   std::multimap<pid_t, pid_t> children = children_by_parent();
+  if (children.empty() && waitpid(program, nullptr, WNOHANG) == 0) kill(program, number);
   for (std::vector<pid_t> parents{getpid()}; !parents.empty();) {
     const pid_t parent = parents.back();
     parents.pop_back();
@@ -60,8 +64,8 @@ siginfo_t await_signal(const timespec* limit) {
   return number > 0 && number != SIGCHLD ? info : siginfo_t{};
 }
 
-/// Returns the program's status, or nothing if the owner has ended first.
-std::optional<int> await_program(pid_t owner, pid_t program) {
+/// Returns the program's status, or nothing if the owner or the lease has ended first.
+std::optional<int> await_program(pid_t owner, pid_t program, ProgramLease* lease) {
   int stopped_by = 0;
   while (getppid() == owner) {
     int status = 0;
@@ -76,8 +80,13 @@ std::optional<int> await_program(pid_t owner, pid_t program) {
       if (std::exchange(stopped_by, 0) != 0) sigqueue(owner, SIGCONT, {});
       if (!WIFCONTINUED(status)) return status;
     }
+    if (lease != nullptr && std::chrono::steady_clock::now() >= lease->until.load()) {
+      lease->ended = true;
+      if (stopped_by != 0) sigqueue(owner, SIGCONT, {});
+      break;
+    }
     // Other senders, such as pkill, reach the owner too. It drains the instance first.
-    const siginfo_t got = await_signal(nullptr);
+    const siginfo_t got = await_signal(lease == nullptr ? nullptr : &kLeaseTurn);
     if (got.si_pid == owner) kill(program, got.si_code == SI_QUEUE ? SIGKILL : got.si_signo);
     // The report is lost if the same signal was pending at the owner.
     if (got.si_pid == owner && got.si_signo == stopped_by) sigqueue(owner, stopped_by, {});
@@ -104,22 +113,26 @@ void become_keeper() {
   prctl(PR_SET_NAME, "service-keeper");
 }
 
-void keep_program(pid_t owner, pid_t program, int status_pipe, std::chrono::milliseconds kill_after) {
+void keep_program(pid_t owner, pid_t program, int status_pipe, std::chrono::milliseconds kill_after,
+                  ProgramLease* lease) {
   const auto now = [] { return std::chrono::steady_clock::now(); };
   setpgid(0, 0);  // a SIGKILL for the owner's group must spare the keeper
   // The owner's connections have to end with the owner.
   const int report = dup2(status_pipe, 0);
   closefrom(1);
-  if (const std::optional<int> status = await_program(owner, program)) {
+  if (const std::optional<int> status = await_program(owner, program, lease)) {
     (void)!write(report, &*status, sizeof *status);
     kill(owner, SIGCHLD);
-    if (!has_living_children()) return;
-    for (const int number : {SIGTERM, SIGCONT}) signal_descendants(number);
-    for (const auto end = now() + kill_after; has_living_children() && getppid() == owner && now() < end;)
-      if (const siginfo_t got = await_signal(&kKeeperTurn); got.si_pid == owner) signal_descendants(got.si_signo);
+  }
+  if (getppid() == owner && has_living_children()) {
+    const auto end = (lease == nullptr ? now() : std::min(now(), lease->until.load())) + kill_after;
+    for (const int number : {SIGTERM, SIGCONT}) signal_descendants(program, number);
+    while (has_living_children() && getppid() == owner && now() < end)
+      if (const siginfo_t got = await_signal(&kKeeperTurn); got.si_pid == owner)
+        signal_descendants(program, got.si_signo);
   }
   for (const auto end = now() + kKillPatience; has_living_children() && now() < end; await_signal(&kKeeperTurn))
-    signal_descendants(SIGKILL);
+    signal_descendants(program, SIGKILL);
 }
 
 }  // namespace sluice::cli

@@ -13,6 +13,8 @@
 
 #include <chrono>
 
+#include "client/cli/services/program_lease.h"
+
 namespace sluice::cli {
 
 /// Whether the signal is SIGTSTP, SIGTTIN or SIGTTOU.
@@ -21,6 +23,8 @@ bool is_job_stop(int signal);
 void become_keeper();
 /// Returns when no process of the program is left. `owner` is the parent. It gets the program's status from waitpid() in
 /// `status_pipe`, and a SIGCHLD. The remaining processes then get SIGTERM, and SIGKILL after `kill_after`.
-void keep_program(pid_t owner, pid_t program, int status_pipe, std::chrono::milliseconds kill_after);
+/// The end of a `lease` stops all processes in the same way. nullptr: the program has none.
+void keep_program(pid_t owner, pid_t program, int status_pipe, std::chrono::milliseconds kill_after,
+                  ProgramLease* lease);
 
 }  // namespace sluice::cli

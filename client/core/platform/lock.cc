@@ -110,6 +110,11 @@ bool Lock::Impl::held() {
   return until != 0 && !releases_;
 }
 
+std::chrono::milliseconds Lock::Impl::time_left() {
+  const Nanos left = SteadyTime(held_until_.load()) - core->runtime->any_steady();
+  return std::max(std::chrono::duration_cast<Millis>(left), Millis(0));
+}
+
 /// It does not wait for the last answer, because the next question may go to a better node.
 void Lock::Impl::renew() {
   if (!held()) return watch_lease();
@@ -191,6 +196,7 @@ void Lock::Impl::unlock(std::chrono::milliseconds timeout, Done done) {
 // ---- The handle ----
 
 bool Lock::held() const { return impl_ && !impl_->core->runtime->inherited() && impl_->held(); }
+std::chrono::milliseconds Lock::time_left() const { return held() ? impl_->time_left() : Millis(0); }
 std::uint64_t Lock::fence() const { return impl_ ? impl_->fence : 0; }
 std::string Lock::key() const { return impl_ ? impl_->key : std::string(); }
 std::string Lock::session() const { return impl_ ? impl_->session : std::string(); }

@@ -28,8 +28,9 @@ struct Lock::Impl : std::enable_shared_from_this<Impl> {
 
   void start(std::chrono::milliseconds timeout, Taken taken);
   void await_end(Done done);
-  // Any thread may call these three.
+  // Any thread may call these four.
   bool held();
+  std::chrono::milliseconds time_left();
   sluice::Pending<void> release(std::chrono::milliseconds timeout);
   void let_go() { release({}).forget(); }
 

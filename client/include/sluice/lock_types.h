@@ -37,6 +37,8 @@ class Lock {
   /// Whether this program still has the lock. It reads the clock, so it is also right after a pause of the process.
   /// Once it is false, it stays false.
   bool held() const;
+  /// The time until the lock is lost, if no further renewal succeeds. It is 0 if the lock is not held.
+  std::chrono::milliseconds time_left() const;
   /// The fencing number. Every later holder of this lock has a higher one. Send it with each write, so that the
   /// receiver can refuse a former holder.
   std::uint64_t fence() const;
