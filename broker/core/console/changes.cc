@@ -131,10 +131,10 @@ std::string facts_beyond(std::string_view one, std::string_view other) {
   return own.empty() ? "(default)" : fmt::format("{}", fmt::join(own, kBetweenFacts));
 }
 
-/// Elections would bury the changes that people have made. A setting counts even if somebody locks it.
+/// Whether the key was acquired or released, or its session has ended.
 bool is_of_lock(const FeedRecord& record) {
-  return !record.key.starts_with("config/") && std::ranges::any_of(record.headers, [](const RecordHeader& header) {
-    return header.key == attribute::kLockIndex || (header.key == attribute::kReason && header.value != "removed");
+  return std::ranges::any_of(record.headers, [](const RecordHeader& header) {
+    return header.key == attribute::kReason && header.value != "removed";
   });
 }
 
@@ -170,7 +170,7 @@ std::optional<Change> ChangeReader::take(const FeedRecord& record) {
     change = cluster_change(record);
   else if (table_ == kAuthTable)
     change = auth_change(record);
-  else if (table_ == kConfigTable && !is_of_lock(record))
+  else if (table_ == kConfigTable)
     change = Change{"setting", std::string(record.key), {}, value};
   else if (table_ == kDiscoveryTable && record.key.starts_with(kRouteKeys))
     change = Change{"route", std::string(record.key.substr(kRouteKeys.size())), {}, value};
@@ -199,12 +199,18 @@ bool ChangeReader::compare(const FeedRecord& record, Change& change) {
   if (change.after) change.after = cut_value(*change.after);
   const auto last = rows_.find(record.key);
   change.knows_before = last != rows_.end() || has_first_record_ == true;
+  // Elections would bury the changes that people have made. A setting counts even if somebody locks it.
+  const bool by_lock = table_ == kConfigTable && !record.key.starts_with("config/") && is_of_lock(record);
+  const bool is_only_lock = by_lock && (last == rows_.end() || last->second.is_only_lock);
   if (last != rows_.end()) {
     change.before = std::move(last->second.value);
     change.before_offset = last->second.offset;
     rows_.erase(last);
   }
-  if (change.after) rows_.emplace(record.key, Last{*change.after, record.offset});
+  if (change.after) rows_.emplace(record.key, Last{*change.after, record.offset, is_only_lock});
+  if (by_lock)
+    return !is_only_lock &&
+           (change.before != change.after || record.value.value_or("").size() > Change::kMostValueBytes);
   // Only a part of these values is shown, but each of their records is a change.
   return change.before != change.after || change.kind == "setting" || change.kind == "secret" ||
          change.kind == "default" || change.kind == "log_level";

@@ -54,6 +54,7 @@ class ChangeReader {
   struct Last {
     std::string value;
     std::int64_t offset;
+    bool is_only_lock;  ///< the key has had no plain write
   };
   std::optional<Change> new_version(const FeedRecord& record);
   /// Adds the earlier value. Returns false if nothing has changed.
