@@ -28,6 +28,8 @@ inline constexpr std::string_view kFrom = "from";        ///< the writer's addre
 inline constexpr std::string_view kReason = "reason";    ///< why the row was written or removed, in one word
 /// The lock of a key (locks/lock_rows.h). A plain write of the key keeps these.
 inline constexpr std::string_view kFence = "fence", kLockIndex = "lock_index", kSession = "session";
+/// The end of the key's session will delete it.
+inline constexpr std::string_view kEphemeral = "ephemeral";
 }  // namespace attribute
 
 /// Returns the attribute's value; empty: the row does not have it.

@@ -28,7 +28,8 @@ std::size_t row_size(std::string_view key, std::string_view value, const RowAttr
 std::size_t row_size(std::string_view key, const TableRow& row) { return row_size(key, row.value, row.attributes); }
 
 RowAttributes with_lock_of(const TableRow& row, RowAttributes attributes) {
-  for (const std::string_view name : {attribute::kFence, attribute::kLockIndex, attribute::kSession})
+  for (const std::string_view name :
+       {attribute::kEphemeral, attribute::kFence, attribute::kLockIndex, attribute::kSession})
     if (attribute_of(attributes, name).empty()) add_attribute(attributes, name, attribute_of(row.attributes, name));
   return attributes;
 }

@@ -24,6 +24,7 @@ void fill_row(const Row& row, native::pb::Row& into) {
   into.set_created(row.created);
   into.set_changed_time_ms(row.changed_ms);
   into.set_flags(flags_of(row));
+  into.set_ephemeral(!attribute_of(row.attributes, attribute::kEphemeral).empty());
   into.set_by(std::string(attribute_of(row.attributes, attribute::kBy)));
   into.set_from(std::string(attribute_of(row.attributes, attribute::kFrom)));
   into.set_comment(std::string(attribute_of(row.attributes, attribute::kComment)));

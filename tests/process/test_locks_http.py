@@ -72,6 +72,16 @@ class Sessions(LocksTest):
         self.api.change("catalog/deregister", Node="127.0.0.9")
         wait_until(lambda: listed(self.api) == [load], "a session ends with its node")
 
+    def test_a_session_without_checks_ends_with_its_node(self):
+        stays = create(self.api)
+        self.api.change("catalog/register", Node="Ext2", Address="127.0.0.9")
+        for name in ("Ext2", "ext2"):
+            self.assertTrue(self.api.put(f"{name}?acquire={create(self.api, Node=name, Checks=[])}"))
+        self.api.change("catalog/deregister", Node="Ext2", ServiceID="none")
+        self.assertEqual(len(listed(self.api, "node/Ext2")), 2)
+        self.api.change("catalog/deregister", Node="Ext2")
+        self.assertEqual((listed(self.api), self.hold("Ext2")), ([stays], (None, 1)))
+
     def test_sessions_are_no_keys(self):
         self.api.put("a", b"1")
         before = self.api.get("/v1/kv/?recurse")
@@ -104,6 +114,27 @@ class Locks(LocksTest):
         destroy(self.api, second)
         self.assertEqual((waiter.receive().body, self.hold("a")), (b"kept", (None, 2)))
 
+    def test_changes_have_each_value_of_a_plain_key_and_no_elections(self):
+        session = create(self.api)
+        for path, value in (("db", "one"), (f"db?acquire={session}", "two"), (f"db?release={session}", "three"),
+                            (f"leader?acquire={session}", "a"), (f"leader?acquire={session}", "b")):
+            self.api.put(path, value.encode())
+        txn(self.api, step("set", "db", b"four"))
+        wait_until(lambda: b"three -> four" in self.ok("changes").out, "the last change is listed")
+        text = self.ok("changes").out
+        self.assertEqual([words in text for words in (b"one -> two", b"two -> three", b"leader")], [True, True, False])
+
+    def test_the_work_of_one_request_is_bounded(self):
+        session = create(self.api, LockDelay="60s")
+        for part in range(16):
+            self.assertEqual(txn(self.api, *(step("lock", f"k/{part}/{nth}", Session=session) for nth in range(125))).status, 200)
+        self.assertEqual([self.api.ask("PUT", f"/v1/kv/{key}?acquire={session}").status for key in ("more", "k/0/0")], [429, 200])
+        destroy(self.api, session)
+        self.api.put(".a")
+        self.assertEqual(len(txn(self.api, *[step("get-tree", ".")] * 128).json()["Results"]), 128)
+        self.assertEqual([txn(self.api, *[step("delete-tree", "k/")] * times).status for times in (6, 5)], [413, 200])
+        self.assertEqual(self.api.get("/v1/kv/?keys").json(), [".a"])
+
     def test_the_end_of_a_session_bars_its_keys_for_its_delay(self):
         for key, delay in (("long", "60s"), ("short", "50ms"), ("none", 0)):
             session = create(self.api, Behavior="delete", LockDelay=delay)
@@ -128,6 +159,10 @@ class Transactions(LocksTest):
         self.assertEqual([(one["KV"]["Key"], one["KV"]["Value"]) for one in results],
                          [("t/old", None), ("t/a", None), ("t/a", "MQ=="), ("t/old", "MA=="), ("t/a", None), ("l", None), ("l", None), ("l", "Mg=="), ("l", None), ("x", None)])
         self.assertEqual((results[1]["KV"]["Flags"], self.api.get("/v1/kv/?recurse").json()), (2**64 - 1, [results[8]["KV"]]))
+
+    def test_slashes_before_a_key_are_ignored(self):
+        results = txn(self.api, step("set", "/sl"), step("get-tree", "//s")).json()["Results"]
+        self.assertEqual([one["KV"]["Key"] for one in results], ["sl", "sl"])
 
     def test_one_failed_step_undoes_all(self):
         self.api.put("a", b"0")

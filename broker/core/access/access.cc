@@ -162,6 +162,17 @@ bool Access::allows_below(Right right, std::string_view prefix) const {
   return false;
 }
 
+bool Access::allows_all_below(Right right, std::string_view prefix) const {
+  if (administrator_) return true;
+  RuleSet::Verdict verdict;
+  for (const auto& set : sets_) {
+    verdict.add(set->prefix_verdict(right.resource, prefix));
+    for (const Rule& rule : set->rules())
+      if (rule.deny && names_operation(rule, right) && rule.name.starts_with(prefix)) return false;
+  }
+  return (verdict.allowed & ~verdict.denied & operation_bits(right.operation)) != 0;
+}
+
 const Rule* Access::denying_rule(Right right, std::string_view name) const {
   const bool own = right.resource == Resource::topic && is_reserved_topic_name(name);
   for (const auto& set : sets_) {

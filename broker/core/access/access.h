@@ -85,6 +85,8 @@ class Access {
   bool allows_any(Right right) const;
   /// Whether the operation is allowed on `prefix` itself, or on a name that a rule has and that begins with it.
   bool allows_below(Right right, std::string_view prefix) const;
+  /// Whether the operation is allowed on every possible name that begins with `prefix`.
+  bool allows_all_below(Right right, std::string_view prefix) const;
   /// If true, both give the same answers. A copy that is kept shows whether a change of rules concerns its holder.
   bool has_rules_of(const Access& other) const {
     return administrator_ == other.administrator_ && sets_ == other.sets_;

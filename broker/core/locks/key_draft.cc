@@ -11,11 +11,18 @@ const TableRow* KeyDraft::find(std::string_view key) const {
   return changed->second.removed ? nullptr : &changed->second;
 }
 
-std::vector<std::string_view> KeyDraft::keys_below(std::string_view prefix) const {
+std::vector<std::string_view> KeyDraft::keys_below(std::string_view prefix, std::size_t most) const {
+  std::string behind_own(kOwnKeys);
+  ++behind_own.back();
   std::vector<std::string_view> keys;
   const auto collect = [&](const auto& rows) {
-    for (auto at = rows.lower_bound(prefix); at != rows.end() && at->first.starts_with(prefix); ++at)
-      if (!at->first.starts_with(kOwnKeys)) keys.emplace_back(at->first);
+    const std::size_t full = keys.size() + most + 1;
+    for (auto at = rows.lower_bound(prefix); at != rows.end() && at->first.starts_with(prefix) && keys.size() < full;) {
+      if (at->first.starts_with(kOwnKeys))
+        at = rows.lower_bound(behind_own);
+      else
+        keys.emplace_back((at++)->first);
+    }
   };
   table_ != nullptr ? collect(table_->rows()) : collect(view_->rows());
   collect(changes_);

@@ -1,6 +1,7 @@
 // The rows of `_config` with the changes that the steps of one request have made so far. Pure. Owner: lock_rules.cc.
 #pragma once
 
+#include <cstddef>
 #include <map>
 #include <optional>
 #include <string>
@@ -23,7 +24,8 @@ class KeyDraft {
   /// The row is valid until its next change.
   const TableRow* find(std::string_view key) const;
   /// The clients' keys with this prefix that have a row, or had one before the draft. They ascend.
-  std::vector<std::string_view> keys_below(std::string_view prefix) const;
+  /// The search ends early when it has more than `most`.
+  std::vector<std::string_view> keys_below(std::string_view prefix, std::size_t most) const;
 
   void put(std::string_view key, std::string value, RowAttributes attributes = {});
   void remove(std::string_view key, RowAttributes attributes = {});

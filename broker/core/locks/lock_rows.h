@@ -2,9 +2,10 @@
 //
 //   .sluice/session/ID   a SessionRow. Each renewal gives it a new revision
 //   .sluice/bar/KEY      a BarRow
+//   .sluice/fence        the last fencing number, in decimal
 //   KEY                  has the attribute `lock_index` once it was locked, and `session` and `fence` while it is held
 //
-// A fencing number is the table's revision at which the session took the key. So it grows, also over a deletion.
+// A fencing number is above the last one, and at least the time in microseconds. So it also grows if the table is lost.
 #pragma once
 
 #include <chrono>
@@ -24,6 +25,9 @@ namespace sluice::broker {
 
 inline constexpr std::size_t kMostSessions = 20'000, kMostLockSteps = 128, kMostLockResultBytes = 8U << 20;
 inline constexpr std::size_t kMostSessionNameBytes = 2U << 10, kMostSessionChecks = 32, kMostListedLocks = 64;
+/// These two bound the work of one request, during which the controller applies nothing else.
+inline constexpr std::size_t kMostLocksASession = 2'000, kMostTreeKeys = 10'000;
+inline constexpr std::string_view kLastFenceKey = ".sluice/fence";
 inline constexpr Millis kLongestSessionTtl = std::chrono::hours(24), kLongestLockDelay = std::chrono::minutes(1);
 /// Consul's Go client marks its locks with these flags, and refuses keys with others.
 inline constexpr std::uint64_t kLockFlags = 0x2ddccbc058a50c18;

@@ -3,13 +3,12 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <charconv>
+#include <map>
 #include <utility>
 
 namespace sluice::broker {
 namespace {
-
-/// The steps of one request look at so many keys of trees, at most.
-constexpr std::size_t kMostTreeKeys = 200'000;
 
 class LockPlanner {
  public:
@@ -36,9 +35,12 @@ class LockPlanner {
   struct Hold {
     std::uint64_t index = 0, fence = 0;
     std::string session = {};
+    bool ephemeral = false;
   };
   static Hold hold_of(const TableRow* row) {
-    return row == nullptr ? Hold() : Hold{lock_index_of(*row), fence_of(*row), std::string(holder_of(row))};
+    return row == nullptr ? Hold()
+                          : Hold{lock_index_of(*row), fence_of(*row), std::string(holder_of(row)),
+                                 !attribute_of(row->attributes, attribute::kEphemeral).empty()};
   }
   static Result<void> refuse(const Step& step, std::string_view why, Errc code = Errc::conflict) {
     return fail(code, fmt::format("key \"{}\" {}", step.key(), why));
@@ -53,6 +55,8 @@ class LockPlanner {
   Result<void> set(const Step& step, const Hold& hold, std::string_view reason = {});
   Result<void> remove(std::string_view key);
   Result<void> lock(const Step& step);
+  Result<void> count_lock(const std::string& session);
+  std::uint64_t next_fence();
   Result<void> check_free(const Step& step) const;
   Result<void> hold(const Step& step);
   Result<void> let_go(const Step& step);
@@ -69,6 +73,7 @@ class LockPlanner {
   const std::int64_t time_ms_;
   LockOutcome outcome_;
   std::size_t shown_bytes_ = 0, tree_keys_ = 0;
+  std::map<std::string, std::size_t> lock_counts_;  ///< by session; a release makes room only for later requests
 };
 
 Result<void> LockPlanner::take(const Step& step) {
@@ -114,9 +119,12 @@ Result<void> LockPlanner::take(const Step& step) {
 // ---- Keys ----
 
 Result<void> LockPlanner::take_tree(const Step& step) {
-  for (const std::string_view key : draft_.keys_below(step.key())) {
-    if (++tree_keys_ > kMostTreeKeys)
-      return fail(Errc::too_large, fmt::format("the trees of a transaction may have {} keys: split it", kMostTreeKeys));
+  const auto keys = draft_.keys_below(step.key(), kMostTreeKeys - tree_keys_);
+  tree_keys_ += keys.size();
+  if (tree_keys_ > kMostTreeKeys)
+    return fail(Errc::too_large,
+                fmt::format("the trees of a transaction may have {} keys: use `?recurse` for more", kMostTreeKeys));
+  for (const std::string_view key : keys) {
     if (draft_.find(key) == nullptr) continue;
     if (auto done = step.verb() == Step::GET_TREE ? show(key, true) : remove(key); !done) return done;
   }
@@ -148,6 +156,7 @@ void LockPlanner::put(std::string_view key, const std::string& value, std::uint6
   if (row != nullptr && row->value == value && flags_of(*row) == flags && holder_of(row) == hold.session) return;
   RowAttributes all = attributes(reason);
   add_attribute(all, attribute::kSession, hold.session);
+  if (hold.ephemeral) add_attribute(all, attribute::kEphemeral, "1");
   for (const auto& [name, number] : {std::pair(attribute::kFlags, flags), std::pair(attribute::kLockIndex, hold.index),
                                      std::pair(attribute::kFence, hold.fence)})
     if (number != 0) add_attribute(all, name, std::to_string(number));
@@ -180,8 +189,29 @@ Result<void> LockPlanner::lock(const Step& step) {
     return refuse(step, "can't be held by the session of another lock");
   if (auto is_free = check_free(step); !is_free) return is_free;
   const Hold before = hold_of(draft_.find(step.key()));
-  if (before.session == step.session()) return set(step, before);
-  return set(step, {before.index + 1, draft_.revision(), step.session()}, "acquired");
+  if (before.session == step.session()) return set(step, before, "acquired");
+  if (auto counted = count_lock(step.session()); !counted) return counted;
+  return set(step, {before.index + 1, next_fence(), step.session(), session->deletes()}, "acquired");
+}
+
+Result<void> LockPlanner::count_lock(const std::string& session) {
+  const auto [count, is_new] = lock_counts_.try_emplace(session);
+  if (is_new) count->second = draft_.locks().keys_of(session).size();
+  if (++count->second <= kMostLocksASession) return {};
+  return fail(Errc::limit_reached,
+              fmt::format("a session may hold {} keys: release some, or use another session", kMostLocksASession));
+}
+
+std::uint64_t LockPlanner::next_fence() {
+  std::uint64_t fence = static_cast<std::uint64_t>(std::max<std::int64_t>(time_ms_, 1)) * 1'000;
+  if (const TableRow* const row = draft_.find(kLastFenceKey)) {
+    std::uint64_t last = 0;
+    std::from_chars(row->value.data(), row->value.data() + row->value.size(), last);
+    // The group's time stands still after a clock was ahead. Revisions count then, and a recovery skips them.
+    if (fence <= last) fence = last + std::max<std::uint64_t>(draft_.revision() - row->revision, 1);
+  }
+  draft_.put(kLastFenceKey, std::to_string(fence));
+  return fence;
 }
 
 Result<void> LockPlanner::hold(const Step& step) {
@@ -227,8 +257,8 @@ Result<lock_pb::SessionRow> LockPlanner::usable_session(const Step& step) const 
   if (row == nullptr)
     return fail(Errc::not_found, fmt::format("invalid session \"{}\": it has ended, or never existed", step.session()));
   lock_pb::SessionRow session = session_of(*row);
-  if (request_.only_own() && !session.user().empty() && session.user() != request_.user())
-    return fail(Errc::unauthorized, "the session belongs to another user, so this call needs Alter on the cluster");
+  if (request_.only_own() && session.user() != request_.user())
+    return fail(Errc::unauthorized, "this user has not made the session, so this call needs Alter on the cluster");
   return session;
 }
 

@@ -8,6 +8,7 @@
 
 #include "broker/core/registry/catalog_nodes.h"
 #include "broker/http/platform/call.h"
+#include "broker/http/platform/consul_locks.h"
 #include "broker/http/platform/consul_registration.h"
 
 namespace sluice::broker {
@@ -92,6 +93,16 @@ Result<CatalogChanges> plan_entry(const PlatformCall& call, CatalogEntry& entry)
   return changes;
 }
 
+void remove_catalog_node(PlatformCall& call, const std::string& node) {
+  call.broker.instances().change_instance(
+      call.caller, {node_key(node), InstanceChange::What::remove},
+      [&locks = call.broker.locks(), &view = call.views.table(call.caller, kConfigTable), caller = call.caller, node,
+       done = std::move(call.done)](const Result<std::string>& removed) mutable {
+        if (!removed) return done(http_error(removed.error()));
+        end_sessions_of_node(locks, view, caller, node, std::move(done));
+      });
+}
+
 }  // namespace
 
 void put_catalog_register(PlatformCall& call) {
@@ -113,8 +124,10 @@ void put_catalog_deregister(PlatformCall& call) {
   CatalogChanges changes;
   if (!entry->instance_id.empty()) {
     if (const Row* const row = catalog_row(call, node, entry->instance_id)) changes.push_back({row->key, What::remove});
-  } else if (entry->check_id.empty() || entry->check_id == "_node_maintenance") {
-    changes.push_back({node_key(node), entry->check_id.empty() ? What::remove : What::undrain});
+  } else if (entry->check_id.empty()) {
+    return remove_catalog_node(call, node);
+  } else if (entry->check_id == "_node_maintenance") {
+    changes.push_back({node_key(node), What::undrain});
   } else if (const Row* const row = call.registry().row_of_check(node, entry->check_id)) {
     changes.push_back({.key = row->key, .what = What::remove_check, .check = entry->check_id});
   }

@@ -153,17 +153,7 @@ struct TreeRemoval {
   }
 };
 
-}  // namespace
-
-std::string pair_json(const Row& row) {
-  const std::string_view holder = holder_of(&row);
-  return fmt::format(
-      R"({{"LockIndex":{},"Key":{},"Flags":{},"Value":{},{}"CreateIndex":{},"ModifyIndex":{}}})", lock_index_of(row),
-      json_string(row.key), flags_of(row), row.value.empty() ? "null" : '"' + to_base64(row.value) + '"',
-      holder.empty() ? "" : fmt::format(R"("Session":{},)", json_string(holder)), row.created, row.revision);
-}
-
-/// The error does not name the key, which the caller may not see.
+/// The error does not name the key, which the caller may not see. The gate checks the keys of each write again.
 bool refuses_tree_removal(PlatformCall& call, std::string_view prefix) {
   bool may_remove_all = true;
   if (const Access& rights = call.broker.access().of(*call.caller); !rights.administrator())
@@ -175,6 +165,16 @@ bool refuses_tree_removal(PlatformCall& call, std::string_view prefix) {
                          "the caller may not change every key with this prefix, so nothing was deleted; "
                          "`sluice auth list` shows the rights"));
   return !may_remove_all;
+}
+
+}  // namespace
+
+std::string pair_json(const Row& row) {
+  const std::string_view holder = holder_of(&row);
+  return fmt::format(
+      R"({{"LockIndex":{},"Key":{},"Flags":{},"Value":{},{}"CreateIndex":{},"ModifyIndex":{}}})", lock_index_of(row),
+      json_string(row.key), flags_of(row), row.value.empty() ? "null" : '"' + to_base64(row.value) + '"',
+      holder.empty() ? "" : fmt::format(R"("Session":{},)", json_string(holder)), row.created, row.revision);
 }
 
 void get_kv(PlatformCall& call) {

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 #include <utility>
+#include <vector>
 
 #include "broker/core/registry/catalog_nodes.h"
 #include "broker/http/platform/body_fields.h"
@@ -166,6 +167,24 @@ lock_pb::LockStep step_for_session(lock_pb::LockStep::Verb verb, std::string_vie
   return step;
 }
 
+/// Each session is a request of its own, because it may hold many keys. One that the caller may not end spares no other.
+void end_each_session(LockApi& locks, const CallerPtr& caller, std::vector<std::string> ids, HttpReply reply,
+                      HttpDone done) {
+  if (ids.empty()) return done(std::move(reply));
+  LockCall asked{{step_for_session(lock_pb::LockStep::DESTROY, ids.back())}};
+  ids.pop_back();
+  locks.run_steps(
+      caller, std::move(asked),
+      [&locks, caller, ids = std::move(ids), reply = std::move(reply),
+       done = std::move(done)](Result<LockOutcome> told) mutable {
+        if (!told) ids.clear();
+        if (const auto ended = unless_refused(std::move(told)); !ended && ended.error().code != Errc::not_found)
+          reply = http_error(
+              Error{ended.error().code, "the node is removed, but not all of its sessions: " + ended.error().message});
+        end_each_session(locks, caller, std::move(ids), std::move(reply), std::move(done));
+      });
+}
+
 }  // namespace
 
 HttpReply bare_error(int status, std::string text) {
@@ -182,6 +201,16 @@ void answer_step(PlatformCall& call, lock_pb::LockStep step,
       [reply = std::move(reply), done = std::move(call.done)](Result<LockOutcome> outcome) mutable {
         done(reply(unless_refused(std::move(outcome))));
       });
+}
+
+void end_sessions_of_node(LockApi& locks, const TableView& view, const CallerPtr& caller, std::string_view node,
+                          HttpDone done) {
+  std::vector<std::string> ids;
+  view.for_each(kSessionKeys, [&](const RowPtr& row) {
+    if (const lock_pb::SessionRow session = session_of(*row); session.key().empty() && same_word(session.node(), node))
+      ids.push_back(row->key.substr(kSessionKeys.size()));
+  });
+  end_each_session(locks, caller, std::move(ids), json_reply("true"), std::move(done));
 }
 
 void put_session_create(PlatformCall& call) {

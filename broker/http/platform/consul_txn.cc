@@ -40,7 +40,8 @@ Result<lock_pb::LockStep> txn_step(const nlohmann::json& operation) {
     return fail(Errc::invalid_argument, R"(it needs the form {"KV": {"Verb": "get", "Key": "a"}})");
   const BodyFields fields = outer.nested(*of_key);
   lock_pb::LockStep step;
-  step.set_key(fields.text("Key"));
+  std::string key = fields.text("Key");
+  step.set_key(key.erase(0, key.find_first_not_of('/')));
   step.set_flags(txn_number(fields, "Flags"));
   step.set_index(txn_number(fields, "Index"));
   step.set_session(lower_cased(fields.text("Session")));
@@ -84,19 +85,30 @@ HttpReply txn_results(const LockOutcome& outcome, HttpMemory& memory) {
 /// The size of the keys and values that the steps would read at the moment, up to the limit of a transaction.
 std::size_t txn_read_bytes(const LockCall& asked, const TableView& view) {
   constexpr std::size_t kBytesAResult = 120;
-  std::size_t bytes = 0;
+  std::size_t bytes = 0, tree_keys = 0;
   const auto count = [&](const Row& row) { bytes += kBytesAResult + row.key.size() + row.value.size(); };
   for (const lock_pb::LockStep& step : asked.steps) {
-    if (step.verb() > lock_pb::LockStep::GET_TREE || bytes >= kMostLockResultBytes) continue;
-    if (step.verb() == lock_pb::LockStep::GET_TREE)
-      view.for_each(step.key(), [&](const RowPtr& row) { count(*row); });
-    else if (const Row* const row = view.find(step.key()))
+    if (step.verb() > lock_pb::LockStep::GET_TREE || tree_keys > kMostTreeKeys) continue;
+    if (step.verb() == lock_pb::LockStep::GET_TREE) {
+      const auto keys = KeyDraft(view).keys_below(step.key(), kMostTreeKeys - tree_keys);
+      tree_keys += keys.size();
+      for (const std::string_view key : keys) count(*view.find(key));
+    } else if (const Row* const row = view.find(step.key())) {
       count(*row);
+    }
   }
   return std::min(bytes, kMostLockResultBytes);
 }
 
 }  // namespace
+
+bool txn_only_reads(std::string_view body) {
+  const auto operations = nlohmann::json::parse(body, nullptr, false);
+  return std::ranges::all_of(operations, [](const nlohmann::json& operation) {
+    const auto step = txn_step(operation);
+    return step && step->verb() <= lock_pb::LockStep::CHECK_NOT_EXISTS;
+  });
+}
 
 void put_txn(PlatformCall& call) {
   const auto body = nlohmann::json::parse(call.request.body, nullptr, false);
@@ -111,7 +123,6 @@ void put_txn(PlatformCall& call) {
       return call.done(txn_refusal({{asked.steps.size(), step.error()}}));
     if (!step)
       return call.done(http_error(400, fmt::format("operation {}: {}", asked.steps.size(), step.error().message)));
-    if (step->verb() == lock_pb::LockStep::DELETE_TREE && refuses_tree_removal(call, step->key())) return;
     asked.steps.push_back(std::move(*step));
   }
   const TableView& view = call.views.table(call.caller, kConfigTable);

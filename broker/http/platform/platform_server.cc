@@ -184,8 +184,12 @@ void PlatformServer::take(const HttpRequest& request, HttpDone done) {
   const bool is_consuls = request.path.starts_with("/v1/");
   const bool is_local = request.path.starts_with("/v1/status/") || request.path.starts_with("/v1/operator/") ||
                         request.path == "/v1/agent/self" || request.path == "/v1/agent/members";
-  const bool is_read = request.method == "GET" || request.method == "HEAD" || request.path == "/v1/txn";
-  if (!views_.may_lag() || is_local || (is_read && request.parameter("stale"))) return handle(request, std::move(done));
+  const auto is_read = [&] {
+    return request.method == "GET" || request.method == "HEAD" ||
+           (request.path == "/v1/txn" && txn_only_reads(request.body));
+  };
+  if (!views_.may_lag() || is_local || (request.parameter("stale") && is_read()))
+    return handle(request, std::move(done));
   const std::size_t bytes = kBytesOfHead + request.query.size() + request.body.size();
   if (held_bytes_ + bytes > kMostHeldBytes)
     return counted("other", false,

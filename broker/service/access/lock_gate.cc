@@ -16,6 +16,14 @@ std::optional<Error> denial_of_step(Sieve& sieve, const Access& rights, const lo
   if (step.verb() == Step::GET_TREE)
     return rights.allows_below(kToReadKey, step.key()) ? std::nullopt
                                                        : std::optional(sieve.deny(kToReadKey, step.key(), true));
+  if (step.verb() == Step::DELETE_TREE && !rights.allows_all_below(kToLockKey, step.key())) {
+    Error denial = sieve.deny(kToLockKey, step.key(), true);
+    if (rights.allows(kToLockKey, step.key()))
+      denial.message =
+          "the caller may not change every possible key with this prefix, so nothing was deleted; `sluice auth list` "
+          "shows the rights";
+    return denial;
+  }
   if (step.verb() <= Step::CHECK_NOT_EXISTS) return sieve.check(kToReadKey, step.key());
   if (step.verb() <= Step::LET_GO) return sieve.check(kToLockKey, step.key());
   // A user who may lock some key may have sessions.

@@ -10,7 +10,7 @@ class LockGate final : public LockApi {
  public:
   LockGate(ServiceContext& context, BrokerApi& services) : context_(context), services_(services) {}
 
-  /// It checks only the prefix of a DELETE_TREE. The handler has the view, and checks the keys.
+  /// The keys of a tree are unknown here. So DELETE_TREE needs the right to all possible ones, and GET_TREE is filtered.
   void run_steps(const CallerPtr& caller, LockCall call, LockDone done) override;
   /// A list is never refused. It may be empty.
   void list_sessions(const CallerPtr& caller, std::string after,

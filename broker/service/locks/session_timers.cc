@@ -40,7 +40,7 @@ void SessionTimers::review_leader() {
 }
 
 void SessionTimers::take(const Row& row) {
-  if (!decides_in_) return;
+  if (!decides_in_ || row.key == kLastFenceKey) return;
   Timed& timed = timed_[row.key];
   if (row.removed) {
     set_due(row.key, timed, std::nullopt);
@@ -88,7 +88,9 @@ void SessionTimers::send_due() {
   sending_ = true;
   lock_pb::LockRequest request;
   const SteadyTime now = context_.clock.steady();
-  for (std::size_t steps = 0; steps < kMostLockSteps && due_.begin()->first <= now; ++steps) {
+  const LockIndex& locks = platform_.table(nullptr, kConfigTable).locks();
+  for (std::size_t steps = 0, keys = 0;
+       steps < kMostLockSteps && keys < kMostLocksASession && due_.begin()->first <= now; ++steps) {
     const std::string key = due_.begin()->second;
     Timed& timed = timed_.at(key);
     lock_pb::LockStep& step = *request.add_steps();
@@ -99,6 +101,7 @@ void SessionTimers::send_due() {
     } else {
       step.set_verb(lock_pb::LockStep::EXPIRE);
       step.set_session(key.substr(kSessionKeys.size()));
+      keys += locks.keys_of(step.session()).size();
     }
     set_due(key, timed, now + kExpireAgainAfter);
   }

@@ -83,7 +83,8 @@ Outcome ask_platform(const Session& session, const Admin& admin, bool with_verif
   into.requires_tls = status->requires_tls;
   const auto keys = admin.read_config({}, session.timeout()).get();
   if (!keys) return unread("the configuration", keys.error());
-  for (const ConfigEntry& row : keys->entries) into.config.push_back({row.key, row.value, {}, row.flags});
+  for (const ConfigEntry& row : keys->entries)
+    if (!row.ephemeral) into.config.push_back({row.key, row.value, {}, row.flags});
   const auto catalog = admin.catalog({}, session.timeout()).get();
   if (!catalog) return unread("the routes", catalog.error());
   into.routes = catalog->routes;

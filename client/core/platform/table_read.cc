@@ -25,7 +25,8 @@ ConfigEntry entry_of(const native::pb::Config::Entry& told) {
           row.by(),
           row.from(),
           row.comment(),
-          row.flags()};
+          row.flags(),
+          row.ephemeral()};
 }
 
 void TableRead::start(std::optional<SteadyTime> deadline) {

@@ -25,6 +25,7 @@ struct ConfigEntry {
   std::string from = {};        ///< the writer's address
   std::string comment = {};
   std::uint64_t flags = 0;  ///< the number that Consul's clients keep beside a value
+  bool ephemeral = false;   ///< the end of a session will delete the key; Admin::read_config() tells it
 };
 
 /// A change of the value that a service gets.

@@ -1,4 +1,6 @@
 """`sluice lock` and `sluice session`."""
+import os
+import shutil
 import signal
 import subprocess
 
@@ -45,6 +47,41 @@ class Lock(ConfigTest):
         self.assertEqual((first.wait(LIMIT_S), first.stdout.read()), (LOST, b""))
         self.assertIn(b"ended its session", first.stderr.read())
         self.refused("session", "end", session, "--yes", says=["no session"])
+
+    def test_the_processes_of_a_stopped_holder_end_before_another_one_runs(self):
+        first = self.start("lock", "job", "--ttl", "2", "--kill-after", "0.1", "--", "sh", "-c", "trap '' TERM; sleep 600 & echo $!; wait")
+        worker = int(first.stdout.readline())
+        first.send_signal(signal.SIGSTOP)
+        self.ok("lock", "job", *FENCE)
+        self.assertRaises(ProcessLookupError, os.kill, worker, 0)
+        first.send_signal(signal.SIGCONT)
+        self.assertEqual(first.wait(LIMIT_S), LOST)
+
+    def test_a_restore_has_no_keys_of_sessions_and_higher_fencing_numbers(self):
+        consul, backup = self.consul(), str(self.scratch / "backup")
+        for behavior in ("delete", "release"):
+            consul.put(f"{behavior}?acquire={create(consul, Behavior=behavior)}&flags=1")
+            self.assertTrue(consul.put(f"{behavior}?flags=2&comment=why", b"plain"))
+        session = create(consul, Behavior="delete")
+        for how in ("acquire", "release"):
+            consul.put(f"freed?{how}={session}")
+        _, fence = self.holder()
+        self.ok("backup", backup, "--all", "--broker", str(self.node.data))
+        self.node = self.broker(**self.BROKER)
+        self.ok("restore", backup, "--broker", str(self.node.data))
+        self.assertEqual(self.consul().get("/v1/kv/?keys").json(), ["freed", "release"])
+        self.assertGreater(int(self.ok("lock", "job", *FENCE).out), fence)
+
+    def test_fencing_numbers_grow_over_a_return_to_an_old_copy(self):
+        self.node.terminate()
+        shutil.copytree(self.node.data, self.scratch / "copy")
+        self.node.start()
+        fence = int(self.ok("lock", "job", *FENCE).out)
+        self.node.terminate()
+        shutil.rmtree(self.node.data)
+        shutil.move(self.scratch / "copy", self.node.data)
+        self.node.start()
+        self.assertGreater(int(self.ok("lock", "job", *FENCE).out), fence)
 
     def test_a_long_list_has_all_sessions(self):
         consul = self.consul()

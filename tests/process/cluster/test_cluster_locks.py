@@ -1,4 +1,5 @@
 """Sessions, locks and transactions through all nodes, and through the death of the controller's node."""
+import json
 import subprocess
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -50,3 +51,10 @@ class ClusterLocks(NodesTest):
         stays.communicate(b"\n", LIMIT_S)
         self.assertEqual(stays.returncode, 0)
         wait_until(lambda: pair(api, "stays/.lock") is None, "the release through another node")
+
+        nodes[leads - 2].kill()
+        alone = Consul(nodes[leads - 1])
+        self.addCleanup(alone.close)
+        wait_until(lambda: alone.get("/v1/kv/leader").status == 503, "the last node has no majority")
+        # The empty key would get status 409 from a node that did not catch up first.
+        self.assertEqual([alone.ask("PUT", "/v1/txn?stale", json.dumps([one])).status for one in (step("get", "leader"), step("set", ""))], [200, 503])

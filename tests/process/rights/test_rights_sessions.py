@@ -1,5 +1,6 @@
 """A session belongs to its user, by every interface."""
 from console_api import Api
+from consul import Consul
 from native_client import NativeError
 from rights import UNAUTHORIZED, RightsTest, allow, deny, secret_of
 from sessions import create, destroy, listed, pair, renew, step, txn
@@ -25,6 +26,18 @@ class SessionRights(RightsTest):
             self.assertEqual([len(one["locks"]) for one in self.console(user).read("sessions")["items"]], locks, user)
             for what in ("list", f"info/{self.session}", f"node/{node}"):
                 self.assertEqual(len(listed(self.http(user), what)), len(locks), user)
+
+    def test_the_rules_decide_about_a_tree_whatever_keys_it_has(self):
+        self.users(narrow=[allow("alter", "config", "jobs/")], half=[allow("read", "config", "jobs/>"), deny("read", "config", "jobs/kept")])
+        self.assertEqual(txn(self.http("half"), step("get-tree", "jobs/")).json()["Results"], [])
+        for user, prefix, status in (("holder", "jobs/", 200), ("rival", "jobs/", 403), ("narrow", "jobs/", 403), ("rival", "jobs/a", 200)):
+            self.assertEqual(txn(self.http(user), step("delete-tree", prefix)).status, status, user)
+
+    def test_a_session_from_before_the_guard_belongs_to_no_user(self):
+        self.change({"policy": {"login": False, "tls": False}})
+        early = create(self.closing(Consul(self.node)))
+        self.change({"policy": {"login": True, "tls": False}})
+        self.assertEqual([call(self.http(user), early).status for call, user in ((renew, "rival"), (destroy, "rival"), (destroy, "operator"))], [403, 403, 200])
 
     def test_others_cannot_use_or_end_it(self):
         self.holder.put(f"jobs/a?acquire={self.session}")

@@ -583,6 +583,7 @@ void fill_row(pb::Row& row) {
   row.set_revision(91);
   row.set_created(12);
   row.set_changed_time_ms(kNoon);
+  row.set_ephemeral(true);
   row.set_flags(7);
   row.set_by("ops@laptop");
   row.set_from("10.0.0.7");

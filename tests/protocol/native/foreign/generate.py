@@ -116,7 +116,7 @@ def an_error(code=202, message="there is no topic 'orders.paid'", **more):
 
 
 def a_row():
-    return Row(key="config/orders,prod/db.pool", value=b"64", revision=91, created=12, changed_time_ms=NOON, flags=7, by="ops@laptop",
+    return Row(key="config/orders,prod/db.pool", value=b"64", revision=91, created=12, changed_time_ms=NOON, flags=7, ephemeral=True, by="ops@laptop",
                comment="black friday", **{"from": "10.0.0.7"})
 
 
