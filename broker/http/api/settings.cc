@@ -6,6 +6,7 @@
 #include "broker/core/tables.h"
 #include "broker/http/api/plan.h"
 #include "protocol/base/refusal_mark.h"
+#include "protocol/base/setting_lists.h"
 #include "protocol/base/shell_word.h"
 #include "protocol/base/size_text.h"
 #include "protocol/base/utf8.h"
@@ -176,6 +177,7 @@ void get_settings(const ApiCallPtr& call) {
   const ConfigLayers layers = layers_of(*call, service.value_or(""), profile);
   std::map<std::string, std::vector<const Row*>> by_name;
   std::set<std::string_view> services;
+  SettingLists::Names names;
   const Access& rights = call->rights();
   call->views.table(call->caller, kConfigTable).for_each(key.value_or(""), [&](const RowPtr& row) {
     constexpr std::size_t kMostServices = 1'000;
@@ -186,7 +188,13 @@ void get_settings(const ApiCallPtr& call) {
         row->key.starts_with(kLayersRoot) && end != std::string::npos && services.size() < kMostServices)
       services.insert(std::string_view(row->key).substr(kLayersRoot.size(), end - kLayersRoot.size()));
     const auto name = service ? layers.name_of(row->key) : LayeredName{row->key};
+    if (name && service) names.emplace_back(name->name, name->layer);
     if (name && page.finds(name->name)) by_name[name->name].push_back(row.get());
+  });
+  std::erase_if(by_name, [&, lists = SettingLists(names)](const auto& one) {
+    return std::ranges::all_of(one.second, [&](const Row* row) {
+      return lists.is_replaced(one.first, layers.name_of(row->key).value_or(LayeredName()).layer);
+    });
   });
   auto refusing = refusing_instances(*call);
   JsonText items = JsonText::list();

@@ -8,6 +8,7 @@
 
 #include "client/cli/base/errors.h"
 #include "protocol/base/saved_text.h"
+#include "protocol/base/setting_lists.h"
 #include "protocol/base/setting_name.h"
 #include "protocol/base/words.h"
 
@@ -15,13 +16,6 @@ namespace sluice::cli {
 namespace {
 
 constexpr std::size_t kMostProfilesAFile = 256;
-
-/// Spring ignores the letter case, `-` and `_` in a name. The index of a list is left out, too.
-std::string relaxed_name(std::string_view name) {
-  std::string plain = lower_cased(setting_name(name.substr(0, name.find('['))));
-  std::erase_if(plain, [](char c) { return c == '-' || c == '_'; });
-  return plain;
-}
 
 /// Spring Boot before 2.4 has the second name.
 bool names_profiles(std::string_view relaxed) {
@@ -55,26 +49,8 @@ using PropertyWrites = std::map<std::string, const ConfigWrite*>;
 /// The keys are the results of property_of().
 using Properties = std::map<std::string, PropertyWrites>;
 
-/// The place of the first `[NUMBER]`, or npos.
-std::size_t list_index_at(std::string_view name) {
-  for (std::size_t at = name.find('['); at != std::string_view::npos; at = name.find('[', at + 1)) {
-    const std::size_t end = name.find_first_not_of("0123456789", at + 1);
-    if (end != std::string_view::npos && end > at + 1 && name[end] == ']') return at;
-  }
-  return std::string_view::npos;
-}
-
-/// `my-hosts[0].name` and `myHosts` belong to one property. The key of a map keeps its spelling.
-std::string property_of(std::string_view name) {
-  name = name.substr(0, list_index_at(name));
-  return relaxed_name(name).append(name.substr(std::min(name.find('['), name.size())));
-}
-
 bool has_first_element(const PropertyWrites& writes) {
-  return std::ranges::any_of(writes, [](const auto& one) {
-    const std::size_t at = list_index_at(one.first);
-    return at != std::string_view::npos && one.first.compare(at, 3, "[0]") == 0;
-  });
+  return std::ranges::any_of(writes, [](const auto& one) { return is_in_first_element(one.first); });
 }
 
 /// A list begins at `[0]`, or is one value with commas. Other numbers alone are keys of a map, and Spring merges maps.

@@ -13,6 +13,7 @@
 #include "client/cli/config/config.h"
 #include "client/cli/config/config_text.h"
 #include "protocol/base/refusal_mark.h"
+#include "protocol/base/setting_lists.h"
 #include "protocol/base/setting_name.h"
 #include "protocol/base/shell_word.h"
 
@@ -113,6 +114,17 @@ std::size_t spring_winner(const std::vector<ConfigEntry>& entries, std::size_t f
   return first;
 }
 
+std::size_t spring_layer(const ConfigEntry& entry) {
+  const LayerRank rank = layer_rank(entry.key);
+  return (rank.of_profile ? 2U : 0U) + (rank.of_service ? 1U : 0U);
+}
+
+SettingLists spring_lists(const Config& config) {
+  SettingLists::Names names;
+  for (const ConfigEntry& entry : config.explain("")) names.emplace_back(entry.name, spring_layer(entry));
+  return SettingLists(names);
+}
+
 /// The running instances that the user may see, by the marks of the values that they refuse.
 std::map<std::string, std::vector<Instance>> instances_by_refusal(const Session& session, Client client) {
   std::map<std::string, std::vector<Instance>> by_mark;
@@ -133,13 +145,17 @@ int print_layers(const Session& session, const ConfigReadOptions& given, const C
   ordered_json all = ordered_json::array();
   std::string text;
   std::size_t in_spring = 0;
+  const SettingLists lists = spring_lists(config);
   auto refusing = instances_by_refusal(session, client);
   for (std::size_t nth = 0; nth < entries.size(); ++nth) {
     const ConfigEntry& entry = entries[nth];
-    const bool wins = nth == 0 || entries[nth - 1].name != entry.name;
-    if (wins) in_spring = spring_winner(entries, nth);
-    all.emplace_back(entry_json(entry)).update({{"wins", wins}, {"wins_in_spring", nth == in_spring}});
-    if (wins) text += fmt::format("{}{} = {}\n", nth == 0 ? "" : "\n", visible(entry.name), value_text(entry.value));
+    const bool is_first = nth == 0 || entries[nth - 1].name != entry.name, wins = is_first && config.find(entry.name);
+    if (is_first) in_spring = spring_winner(entries, nth);
+    const bool wins_in_spring = nth == in_spring && !lists.is_replaced(entry.name, spring_layer(entry));
+    all.emplace_back(entry_json(entry)).update({{"wins", wins}, {"wins_in_spring", wins_in_spring}});
+    if (is_first)
+      text += fmt::format("{}{} {}\n", nth == 0 ? "" : "\n", visible(entry.name),
+                          wins ? "= " + value_text(entry.value) : "is unset: a stronger layer replaces its list");
     text += wins ? fmt::format("  from      {}\n", visible(entry.key))
                  : fmt::format("  overrides {} = {}\n", visible(entry.key), value_text(entry.value));
     text += fmt::format("            revision {}, {}, by {}\n", entry.revision, moment_text(entry.changed_ms),
@@ -150,7 +166,7 @@ int print_layers(const Session& session, const ConfigReadOptions& given, const C
       refused_by.push_back({{"service", one.service}, {"id", one.id}, {"node", one.node}});
       text += fmt::format("            refused by {} at {}\n", visible(one.id), visible(one.node));
     }
-    if (nth == in_spring && !wins)
+    if (wins_in_spring && !wins)
       text += "            Spring Config's clients get this value: at /spring, a profile wins over a service\n";
   }
   if (entries.empty() && given.output != "json") note_nothing_set(session, given);

@@ -1,18 +1,21 @@
 // The node says which setting and layer each key belongs to (broker/core/config_layers.h). A Config keeps all layers
-// of a setting, so a change of one key costs one row.
+// of a setting, so a change of one key costs one row. Only a change of a list looks at all names.
 #include "client/core/platform/config.h"
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <array>
 #include <atomic>
 #include <map>
+#include <set>
 
 #include "client/core/no_handle.h"
 #include "client/core/platform/registration.h"
 #include "client/core/platform/table_read.h"
 #include "protocol/base/label.h"
 #include "protocol/base/refusal_mark.h"
+#include "protocol/base/setting_lists.h"
 #include "protocol/base/setting_name.h"
 #include "protocol/base/utf8.h"
 #include "protocol/base/words.h"
@@ -51,7 +54,8 @@ struct Config::Impl : std::enable_shared_from_this<Config::Impl> {
   }
   std::optional<ConfigEntry> winner(const std::string& name) const {
     const auto found = settings.find(name);
-    return found == settings.end() ? std::nullopt : std::optional(found->second.rbegin()->second);
+    if (found == settings.end() || replaced.contains(name)) return std::nullopt;
+    return found->second.rbegin()->second;
   }
   /// Returns the entry that a reader of this type gets, and notes a refusal. It needs the lock.
   std::optional<ConfigEntry> judge(const std::string& name, TypeCheck check);
@@ -60,6 +64,8 @@ struct Config::Impl : std::enable_shared_from_this<Config::Impl> {
   void report_refusals();
   void take(const ChangedRows& rows, bool follows, bool cached);
   std::vector<ConfigChange> merge(const ChangedRows& rows);
+  /// Adds the former values of the names that this may concern.
+  void replace_lists(std::map<std::string, std::optional<ConfigEntry>>& before);
   void end();
 
   const std::shared_ptr<Core> core;
@@ -70,6 +76,8 @@ struct Config::Impl : std::enable_shared_from_this<Config::Impl> {
 
   mutable std::mutex mutex;  ///< guards the rest
   std::map<std::string, Layers> settings;
+  SettingLists lists;
+  std::set<std::string> replaced;  ///< these have no value, because a stronger layer has their list
   std::multimap<std::string, Changed> watchers;
   std::map<std::string, std::map<TypeCheck, std::optional<ConfigEntry>>> last_good;  ///< by name and type
   std::map<std::string, Refusal> refused;  ///< by name; each of these has a value
@@ -108,10 +116,22 @@ void Config::Impl::report_refusals() {
   publish_refusals(*core, this, std::move(marks));
 }
 
+void Config::Impl::replace_lists(std::map<std::string, std::optional<ConfigEntry>>& before) {
+  SettingLists::Names names;
+  for (const auto& [name, layers] : settings) names.emplace_back(name, layers.rbegin()->first.first);
+  lists = SettingLists(names);
+  std::set<std::string> found;
+  for (const auto& [name, layer] : names) {
+    if (lists.is_replaced(name, layer)) found.insert(name);
+    if (found.contains(name) != replaced.contains(name)) before.try_emplace(name, winner(name));
+  }
+  replaced = std::move(found);
+}
+
 std::vector<ConfigChange> Config::Impl::merge(const ChangedRows& rows) {
   std::map<std::string, std::optional<ConfigEntry>> before;
   if (rows.whole) {
-    for (const auto& [name, layers] : settings) before[name] = layers.rbegin()->second;
+    for (const auto& [name, layers] : settings) before[name] = winner(name);
     settings.clear();
   }
   for (const auto& [key, told] : rows.by_key) {
@@ -125,6 +145,9 @@ std::vector<ConfigChange> Config::Impl::merge(const ChangedRows& rows) {
       layers[{told.layer(), key}] = std::move(entry);
     if (layers.empty()) settings.erase(name);
   }
+  if (std::ranges::any_of(before,
+                          [this](const auto& one) { return is_in_first_element(one.first) || lists.has(one.first); }))
+    replace_lists(before);
   revision = rows.revision;
   profile = rows.profile;
   std::vector<ConfigChange> changes;
@@ -207,7 +230,8 @@ std::vector<ConfigEntry> Config::entries() const {
   std::vector<ConfigEntry> all;
   if (!impl_) return all;
   const auto lock = impl_->locked();
-  for (const auto& [name, layers] : impl_->settings) all.push_back(layers.rbegin()->second);
+  for (const auto& [name, layers] : impl_->settings)
+    if (!impl_->replaced.contains(name)) all.push_back(layers.rbegin()->second);
   return all;
 }
 
