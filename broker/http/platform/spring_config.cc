@@ -1,14 +1,18 @@
 // The protocol of Spring Cloud Config's server: GET /spring/NAME/PROFILES[/LABEL], and /spring[/LABEL]/NAME-PROFILES.yml.
+// A single file is at /spring/NAME/PROFILES/LABEL/FILE.
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
 #include <map>
 #include <ranges>
+#include <span>
 
 #include "broker/core/config_layers.h"
 #include "broker/http/platform/call.h"
 #include "broker/http/platform/spring_files.h"
+#include "protocol/base/setting_lists.h"
+#include "protocol/base/setting_name.h"
 
 namespace sluice::broker {
 namespace {
@@ -42,6 +46,34 @@ std::string take_file_ending(std::vector<std::string>& parts) {
   return file.substr(dot);
 }
 
+/// Removes the parts of FILE from a path that has one, and returns it.
+std::string take_single_file(std::vector<std::string>& parts, bool has_label) {
+  const std::size_t first = has_label ? 3 : 2;
+  if (parts.size() <= first) return {};
+  std::string file = fmt::format("{}", fmt::join(std::span(parts).subspan(first), "/"));
+  parts.resize(first);
+  return file;
+}
+
+/// The layers that an import makes of such a file. Spring looks for the file of the last profile first.
+std::vector<std::string> layers_of_file(const std::string& file, std::vector<std::string> owners,
+                                        const std::vector<std::string>& profiles) {
+  std::vector<std::string> prefixes;
+  if (!is_file_name(file) || file.find('/') != std::string::npos) return prefixes;
+  const std::string stem = file.substr(0, file.rfind('.'));
+  owners.emplace_back(kAllServices);
+  if (std::ranges::find(owners, stem) != owners.end()) {
+    prefixes.push_back(fmt::format("config/{}/", stem));
+    for (const std::string& profile : profiles)
+      prefixes.insert(prefixes.begin(), fmt::format("config/{},{}/", stem, profile));
+  }
+  for (const std::string& owner : owners)
+    for (const std::string& profile : profiles)
+      if (stem == fmt::format("{}-{}", owner, profile))
+        prefixes.push_back(fmt::format("config/{},{}/", owner, profile));
+  return prefixes;
+}
+
 struct SpringRead {
   std::string name;
   std::vector<std::string> profiles;  ///< as the client named them
@@ -51,6 +83,8 @@ struct SpringRead {
   PlatformCall::Sight sight;
   std::string ending;    ///< of a file; empty: the response lists the layers
   bool resolves = true;  ///< the placeholders in a file
+  std::string file;      ///< empty: the request is for all layers
+  std::vector<std::string> file_layers;
 
   Query::Measure measure(const TableView& view) const {
     Query::Measure found;
@@ -77,20 +111,41 @@ struct SpringRead {
     if (measure(view).bytes > kMostSpringFileBytes)
       return fail(Errc::too_large, "these settings are too large for one file; ask for /spring/NAME/PROFILES");
     SpringValues values;
-    for (const std::string& prefix : layers.prefixes()) {
-      SpringValues layer;
-      for (const auto& [setting, row] : rows_of(view, prefix)) layer.emplace(setting, row->value);
-      overlay_spring_values(values, layer);
-    }
-    if (resolves) return resolve_placeholders(values);
+    SettingLists::Names names;
+    for (std::size_t layer = layers.prefixes().size(); layer-- > 0;)
+      for (const auto& [setting, row] : rows_of(view, layers.prefixes()[layer]))
+        if (values.emplace(setting, row->value).second) names.emplace_back(setting, layer);
+    const SettingLists lists(names);
+    for (const auto& [setting, layer] : names)
+      if (lists.is_replaced(setting, layer)) values.erase(setting);
     return values;
   }
 
-  QueryResponse render_file(const TableView& view) const {
-    const auto values = merged(view);
-    QueryResponse response{values ? 200 : 400, values && ending == ".json" ? kJsonType : "text/plain; charset=utf-8"};
+  Result<std::string> file_text(const TableView& view) const {
+    const auto all = merged(view);
+    if (!all) return fail(all.error());
+    const auto resolved = [&](const SpringValues& values) {
+      return resolves ? resolve_placeholders(values, *all) : Result<SpringValues>(values);
+    };
     const auto write = ending == ".json" ? spring_json : ending == ".properties" ? spring_properties : spring_yaml;
-    response.add(values ? write(*values) : values.error().message + "\n");
+    if (file.empty()) return resolved(*all).map(write);
+    if (const auto stored = all->find(setting_name(file)); stored != all->end())
+      return resolved({*stored}).map([](const SpringValues& one) { return one.begin()->second; });
+    for (const std::string& prefix : file_layers) {
+      SpringValues layer;
+      for (const auto& [setting, row] : rows_of(view, prefix)) layer.emplace(setting, row->value);
+      if (!layer.empty()) return resolved(layer).map(write);
+    }
+    return fail(Errc::not_found,
+                "this service and these profiles have no layer or setting with the file's name; store it with `sluice "
+                "config set FILE @FILE`");
+  }
+
+  QueryResponse render_file(const TableView& view) const {
+    const auto text = file_text(view);
+    QueryResponse response{200, text && ending == ".json" ? kJsonType : "text/plain; charset=utf-8"};
+    if (!text) response.status = text.error().code == Errc::not_found ? 404 : 400;
+    response.add(text ? *text : text.error().message + "\n");
     return response;
   }
 
@@ -112,7 +167,7 @@ struct SpringRead {
   }
 
   QueryResponse render(const TableView& view) const {
-    if (!ending.empty()) return render_file(view);
+    if (!ending.empty() || !file.empty()) return render_file(view);
     std::vector<std::string> quoted;
     quoted.reserve(profiles.size());
     for (const std::string& profile : profiles) quoted.push_back(json_string(profile));
@@ -134,11 +189,14 @@ void get_spring_config(PlatformCall& call) {
   const auto resolves = flag_parameter(call.request, "resolvePlaceholders");
   if (!resolves) return call.done(http_error(resolves.error()));
   std::vector<std::string> parts = parts_between(call.rest, '/');
-  const std::string ending = take_file_ending(parts);
+  const std::string file = take_single_file(parts, !call.request.parameter("useDefaultLabel"));
+  const std::string ending =
+      file.empty() ? take_file_ending(parts) : file.substr(std::min(file.rfind('.'), file.size()));
   if (parts.size() < 2 || parts.size() > 3)
-    return call.done(http_error(404,
-                                "Sluice serves /spring/NAME/PROFILES[/LABEL], and /spring[/LABEL]/NAME-PROFILES with "
-                                ".yml, .yaml, .properties or .json"));
+    return call.done(
+        http_error(404,
+                   "Sluice serves /spring/NAME/PROFILES[/LABEL[/FILE]], and /spring[/LABEL]/NAME-PROFILES with "
+                   ".yml, .yaml, .properties or .json"));
   const std::vector<std::string> services = parts_between(parts[0], ','), profiles = parts_between(parts[1], ',');
   if (services.size() > kMostNames || profiles.size() > kMostNames)
     return call.done(http_error(400, fmt::format("a request names at most {0} services and {0} profiles", kMostNames)));
@@ -152,15 +210,17 @@ void get_spring_config(PlatformCall& call) {
                         call.request.header("Accept").value_or("").find("v2+json") != std::string_view::npos,
                         call.sight(),
                         ending,
-                        resolves->value_or(true)};
+                        resolves->value_or(true),
+                        file,
+                        layers_of_file(file, services, used)};
   if (call.refuses_to_list(kConfigTable, read.layers.prefixes())) return;
-  call.queries.answer(
-      call.request, call.caller,
-      {.id = fmt::format("{}spring {} {} {}", read.sight.id, read.with_origins, read.resolves, call.rest),
-       .prefix = "config/",
-       .measure = [read](const TableView& view) { return read.measure(view); },
-       .render = [read](const TableView& view) { return read.render(view); }},
-      Blocking{}, std::move(call.done));
+  call.queries.answer(call.request, call.caller,
+                      {.id = fmt::format("{}spring {} {} {} {}", read.sight.id, read.with_origins, read.resolves,
+                                         file.size(), call.rest),
+                       .prefix = "config/",
+                       .measure = [read](const TableView& view) { return read.measure(view); },
+                       .render = [read](const TableView& view) { return read.render(view); }},
+                      Blocking{}, std::move(call.done));
 }
 
 }  // namespace sluice::broker

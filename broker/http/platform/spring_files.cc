@@ -151,6 +151,14 @@ std::string yaml_string(std::string_view text) {
   return quoted;
 }
 
+/// The key `404` of a map is stored as `[404]`. Returns it without the brackets, or any other name as it is.
+std::string_view written_key(const SpringTree& map, std::string_view name) {
+  if (!name.starts_with('[') || !name.ends_with(']')) return name;
+  const std::string_view inner = name.substr(1, name.size() - 2);
+  return is_bare_value(inner) && inner.find('.') == std::string_view::npos && !map.members.contains(inner) ? inner
+                                                                                                           : name;
+}
+
 /// The caller has indented the first line.
 void write_yaml(const SpringTree& tree, std::size_t indent, std::string& into) {
   if (tree.value != nullptr) into.append(is_bare_value(*tree.value) ? *tree.value : yaml_string(*tree.value)) += '\n';
@@ -160,7 +168,8 @@ void write_yaml(const SpringTree& tree, std::size_t indent, std::string& into) {
     write_yaml(*element, indent + 2, into.append(std::exchange(next_indent, indent), ' ').append("- "));
   if (!elements.empty()) return;
   for (const auto& [name, member] : tree.members) {
-    into.append(std::exchange(next_indent, indent), ' ').append(yaml_string(name));
+    const std::string_view key = written_key(tree, name);
+    into.append(std::exchange(next_indent, indent), ' ').append(key == name ? yaml_string(name) : std::string(key));
     into += member->value != nullptr ? ": " : ":\n" + std::string(indent + 2, ' ');
     write_yaml(*member, indent + 2, into);
   }
@@ -177,7 +186,8 @@ void write_spring_json(const SpringTree& tree, std::string& into) {
   } else {
     into += '{';
     for (const auto& [name, member] : tree.members)
-      write_spring_json(*member, into.append(std::exchange(comma, ",")).append(json_string(name)).append(":"));
+      write_spring_json(
+          *member, into.append(std::exchange(comma, ",")).append(json_string(written_key(tree, name))).append(":"));
     into += '}';
   }
 }
@@ -196,19 +206,8 @@ std::string property_text(std::string_view text, std::string_view signs) {
 
 }  // namespace
 
-void overlay_spring_values(SpringValues& values, const SpringValues& stronger) {
-  for (const auto& [name, value] : stronger) {
-    const std::string list = name.substr(0, name.find("[0]"));
-    const auto first = values.lower_bound(list + "[0]");
-    if (first != values.end() && first->first.starts_with(list + "[0]"))
-      values.erase(first, values.lower_bound(list + "[:"));  // `:` follows the digits
-    values.erase(list);
-  }
-  for (const auto& [name, value] : stronger) values[name] = value;
-}
-
-Result<SpringValues> resolve_placeholders(const SpringValues& values) {
-  Placeholders placeholders(values);
+Result<SpringValues> resolve_placeholders(const SpringValues& values, const SpringValues& known) {
+  Placeholders placeholders(known);
   SpringValues resolved;
   for (const auto& [name, value] : values)
     if (!placeholders.expand(value, resolved[name]))

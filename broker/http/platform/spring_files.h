@@ -14,10 +14,8 @@ inline constexpr std::size_t kMostSpringFileBytes = 8U << 20;
 
 using SpringValues = std::map<std::string, std::string>;
 
-/// Adds a stronger layer. Its lists replace whole lists.
-void overlay_spring_values(SpringValues& values, const SpringValues& stronger);
 /// Replaces `${NAME}` and `${NAME:DEFAULT}`. Unknown names stay. Errors: invalid_argument, for a cycle or too much text.
-Result<SpringValues> resolve_placeholders(const SpringValues& values);
+Result<SpringValues> resolve_placeholders(const SpringValues& values, const SpringValues& known);
 
 std::string spring_properties(const SpringValues& values);
 /// The store has only text. These two leave out the quotes where a number or a truth value reads back as the same text.

@@ -6,6 +6,7 @@
 #include <array>
 #include <filesystem>
 #include <map>
+#include <span>
 #include <tuple>
 #include <utility>
 
@@ -29,6 +30,38 @@ std::size_t ending_rank(const FilePath& path) {
 }
 bool is_spring_file(const FilePath& path) { return ending_rank(path) < kSpringEndings.size(); }
 
+constexpr std::string_view kProjectResources = "src/main/resources";
+
+/// The projects below a folder, and the files outside their sources that may have settings.
+struct FolderSurvey {
+  std::set<FilePath> projects, files;
+};
+
+Result<FolderSurvey> survey_folder(const FilePath& root) {
+  FolderSurvey found;
+  std::error_code error, ignored;
+  std::size_t entries = 0;
+  if (std::filesystem::is_directory(root / kProjectResources, ignored)) found.projects.insert(root);
+  for (std::filesystem::recursive_directory_iterator
+           at(root, std::filesystem::directory_options::skip_permission_denied, error),
+       end;
+       !error && at != end; at.increment(error)) {
+    if (++entries > kMostFolderEntries) return invalid_argument("it has more than 100,000 files");
+    const FilePath& path = at->path();
+    const std::string name = path.filename();
+    const bool is_of_build = (name == "src" || name == "target" || name == "build") &&
+                             std::filesystem::is_directory(path.parent_path() / kProjectResources, ignored);
+    if (name.starts_with('.') || name == "node_modules" || is_of_build)
+      at.disable_recursion_pending();
+    else if (std::filesystem::is_directory(path / kProjectResources, ignored))
+      found.projects.insert(path);
+    else if (is_spring_file(path) || profile_of_file(path, ""))
+      found.files.insert(path);
+  }
+  if (error) return invalid_argument(fmt::format("cannot read {}: {}", root.string(), error.message()));
+  return found;
+}
+
 class FolderListing {
  public:
   explicit FolderListing(const std::optional<std::set<std::string>>& profiles)
@@ -43,13 +76,34 @@ class FolderListing {
       if (name.starts_with('.')) continue;
       if (!at->is_directory(ignored) && !at->is_other(ignored)) {
         add_file(at->path(), owner, depth);
-      } else if (at->is_directory(ignored) && (name == "config" ? depth == 0 : owner.empty())) {
+      } else if (at->is_directory(ignored) &&
+                 (name == "config" ? depth == 0 || folder.filename() != "config" : owner.empty())) {
+        const std::size_t first = files_.size();
         if (auto listed = collect(at->path(), name == "config" ? owner : name, depth + 1); !listed) return listed;
+        if (name != "config")
+          for (File& file : std::span(files_).subspan(first)) file.source.named_by = at->path();
       } else {
         left_out_.insert(at->path());
       }
     }
     if (error) return invalid_argument(fmt::format("cannot read {}: {}", folder.string(), error.message()));
+    return {};
+  }
+
+  Result<void> collect_project(const FilePath& project, const std::string& service) {
+    std::error_code ignored;
+    const std::string owner =
+        service.empty() ? std::filesystem::canonical(project, ignored).filename().string() : service;
+    const std::size_t first = files_.size();
+    if (auto listed = collect(project / kProjectResources, owner, 0); !listed) return listed;
+    if (service.empty()) {
+      for (File& file : std::span(files_).subspan(first)) {
+        file.source.named_by = project;
+        file.source.of_project = true;
+      }
+    } else if (first != 0 && files_.size() > first) {
+      return invalid_argument("it has several projects; import one of them, or leave out --service");
+    }
     return {};
   }
 
@@ -131,8 +185,25 @@ std::optional<std::string> profile_of_file(const std::string& path, const std::s
 Result<ConfigFolder> list_config_folder(const std::string& path, const std::string& service,
                                         const std::optional<std::set<std::string>>& profiles) {
   FolderListing listing(profiles);
-  if (const auto listed = listing.collect(path, service, 0); !listed) return listed.error();
-  return listing.finish(!service.empty());
+  auto survey = survey_folder(path);
+  if (!survey) return survey.error();
+  for (const FilePath& project : survey->projects)
+    if (const auto listed = listing.collect_project(project, service); !listed) return listed.error();
+  if (survey->projects.empty())
+    if (const auto listed = listing.collect(path, service, 0); !listed) return listed.error();
+  auto folder = listing.finish(!service.empty() || !survey->projects.empty());
+  if (!folder) return folder;
+  for (const ConfigSource& source : folder->sources) survey->files.erase(source.path);
+  std::erase_if(folder->left_out, [&](const std::string& one) { return survey->files.contains(one); });
+  for (const FilePath& file : survey->files) {
+    if (service.empty() && survey->projects.empty() && is_spring_file(file) && profile_of_file(file, ""))
+      return invalid_argument(
+          fmt::format("the folders of {} may stand for services, profiles or groups; import the inner folders and the "
+                      "files beside them one by one, with --service or --profile where needed",
+                      file.string()));
+    folder->unplaced.push_back(file);
+  }
+  return folder;
 }
 
 }  // namespace sluice::cli

@@ -4,6 +4,7 @@
 //   SERVICE[-PROFILE].yml                                    one service
 //   config/                                                  more files, which win over those beside it
 //   SERVICE/                                                 a folder that this service owns
+//   .../SERVICE/src/main/resources/                          a project; if there is one, only projects count
 #pragma once
 
 #include <sluice/error.h>
@@ -17,10 +18,13 @@ namespace sluice::cli {
 
 struct ConfigSource {
   std::string path, service = {}, profile = {};
+  std::string named_by = {};  ///< the folder whose name was taken as the service; empty: none
+  bool of_project = false;
 };
 struct ConfigFolder {
   std::vector<ConfigSource> sources;  ///< a later one wins
   std::vector<std::string> left_out;
+  std::vector<std::string> unplaced = {};  ///< files that may have settings, and are left out, too
 };
 
 /// The profile in the name of one of the service's files; empty: none. nullopt: the file has another kind of name.

@@ -32,6 +32,19 @@ std::optional<std::set<std::string>> listed_profiles(const std::optional<std::st
   return profiles;
 }
 
+/// The `spring.application.name` in the first document of a file. The import reports a faulty file later.
+std::optional<std::string> application_name(const std::string& path) {
+  const auto text = read_whole_file(path, kMostImportBytes);
+  if (!text) return std::nullopt;
+  const auto file = parse_config_file(*text, path, "");
+  if (!file || file->documents.empty()) return std::nullopt;
+  for (const ConfigWrite& write : file->documents.front().writes)
+    if (write.key == "spring.application.name" && !write.value.value_or("").empty() &&
+        config_layer(write.value.value_or("")))
+      return write.value;
+  return std::nullopt;
+}
+
 /// One run of the verb. It reads all files before it writes anything. Its functions return an exit status.
 class Importing {
  public:
@@ -66,6 +79,28 @@ class Importing {
     return session_.complain(visible(fmt::format("nothing was imported from {}: {}", path, why)), advice);
   }
 
+  /// A project's own name wins over that of its folder.
+  int name_services(std::vector<ConfigSource>& sources) const {
+    std::map<std::string, std::string> names, projects;  // by folder; by service
+    for (const ConfigSource& source : sources)
+      if (source.of_project && source.profile.empty())
+        if (const auto name = application_name(source.path)) names[source.named_by] = *name;
+    for (ConfigSource& source : sources) {
+      if (source.named_by.empty()) continue;
+      if (names.try_emplace(source.named_by, source.service).second)
+        note(source.named_by,
+             fmt::format("this folder is taken as the service {}; if it is none, import it alone", source.service));
+      source.service = names.at(source.named_by);
+      if (!source.of_project) continue;
+      if (const std::string& first = projects.try_emplace(source.service, source.named_by).first->second;
+          first != source.named_by)
+        return refuse(given_.file,
+                      fmt::format("{} and {} are both the service {}", first, source.named_by, source.service),
+                      "import each alone, with --service");
+    }
+    return kDone;
+  }
+
   int read_folder(const ConfigSource& named) {
     constexpr std::string_view kNames =
         "the files of a folder are application[-PROFILE].yml, SERVICE[-PROFILE].yml or appsettings[.PROFILE].json";
@@ -77,6 +112,9 @@ class Importing {
       note(named.path, fmt::format("these names give no layer, and are left out: {}{}",
                                    fmt::join(folder->left_out, ", "), count > kMostNamed ? ", and more" : ""));
     }
+    for (const std::string& path : folder->unplaced)
+      note(path, "not imported, because its place gives no clear layer; import it or its folder alone");
+    if (const int status = name_services(folder->sources); status != kDone) return status;
     for (ConfigSource& source : folder->sources) {
       if (source.profile.empty()) source.profile = named.profile;
       if (!named.profile.empty() && source.profile != named.profile)
@@ -154,7 +192,8 @@ Command config_import_verb(Session& session) {
       "The flags name the layer of a file. A document with spring.config.activate.on-profile goes to the layer of that "
       "profile, and so does a file application-PROFILE.yml or appsettings.PROFILE.json.",
       "In a folder, application.yml is for all services, and orders-prod.yml is for orders with the profile prod. With "
-      "--service, the whole folder belongs to that service.",
+      "--service, the whole folder belongs to that service. In a repository of projects, each src/main/resources is "
+      "one service.",
       "A list in YAML, JSON or a folder replaces the stored list. Other keys stay. A large import is checked first, "
       "and then written in several steps."};
   verb.flags.push_back({"--input-format",

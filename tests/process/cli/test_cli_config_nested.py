@@ -76,6 +76,45 @@ class Import(NestedTest):
         self.ok(*words, "--service", "own")
         self.assertEqual(self.keys("own"), {"/k": "config/application.yml", ",eu/k": "application-eu.yml"})
 
+    def test_nested_folders_are_refused_or_named(self):
+        self.file("repo/project/application.properties", "s=base")
+        self.file("repo/project/deep/nest.yml", "s: deep")
+        words = ("config", "import", str(self.scratch / "repo"))
+        self.assertRegex(self.ok(*words, "--dry-run").err, "(?s)deep/nest.yml: not imported.*taken as the service project")
+        self.refused(*words, says=[self.file("repo/project/test/application-test.properties", "s=test"), "one by one"])
+        self.assertEqual(self.keys(), {})
+
+    def test_each_project_of_a_repository_is_a_service(self):
+        for name in ("shop/a/src/main/resources/application-eu.yml", "stock/src/main/resources/config/application.yml", "compose.yml",
+                     "stock/src/test/resources/application-test.yml", "stock/target/classes/application-old.yml"):
+            self.file("repo/" + name, "k: v")
+        self.file("repo/shop/a/src/main/resources/application.yml", "spring.application.name: orders")
+        words = ("config", "import", str(self.scratch / "repo"))
+        self.assertIn("compose.yml: not imported", self.ok(*words).err)
+        self.assertEqual(set(self.keys()), {"orders/spring.application.name", "orders,eu/k", "stock/k"})
+        self.refused(*words, "--service", "one", says=["several projects"])
+        self.file("repo/orders/src/main/resources/application.yml", "k: v")
+        self.refused(*words, says=["both the service orders"])
+
+    def test_a_stronger_layer_replaces_a_whole_list(self):
+        self.load("a.yml", "l: [a, b]\nmy-o: [{a: 1, b: 2}, {a: 3}]\np: {404: a}\nc: x,y")
+        self.load("b.yml", "l: []\nmyO: [{a: 9}]\np: {500: b}\nc: [z]", "--profile", "prod")
+        wanted = {"l": "", "myO[0].a": "9", "p[404]": "a", "p[500]": "b", "c[0]": "z"}
+        self.assertEqual(self.ok("config", "get", "-o", "json").json(), wanted)
+        for field in ("wins", "wins_in_spring"):
+            self.assertEqual({one["name"] for one in self.ok("config", "explain", "-o", "json").json() if one[field]}, set(wanted))
+        self.assertEqual({one["name"] for one in self.consul().get("/api/v1/settings?service=e").json()["items"]}, set(wanted))
+        for profile, lines in (("prod", {"L="}), ("dev", {"L_0=a"})):
+            self.assertEqual({"L=", "L_0=a"} & set(self.ok("service", "run", "e", "--profile", profile, "--", "env").lines()), lines)
+
+    def test_a_watch_sees_a_weaker_list_go_and_return(self):
+        self.ok("config", "set", "l[0]=a")
+        watch = self.start("config", "watch")
+        self.assertEqual(watch.stdout.readline(), b"l[0]=a\n")
+        for words, lines in ((("set", "l="), {b"l=\n", b"l[0] is unset\n"}), (("unset", "l"), {b"l is unset\n", b"l[0]=a\n"})):
+            self.ok("config", *words, "--profile", "prod")
+            self.assertEqual({watch.stdout.readline() for _ in lines}, lines)
+
     def test_a_value_comes_from_a_file_only_as_a_word_of_its_own(self):
         path = self.file("cert", "a\r\n\0")
         self.assertIn("file's content", self.ok("config", "set", "cert", f"@{path}", f"text=@{path}", "in", "@-", given=b"x").err)
@@ -94,10 +133,19 @@ class SpringFiles(NestedTest):
         self.assertEqual(get("/spring/my-app-dev.yml").status, 400)
         self.assertIn(b"host: ${url}\nl[0].a: true\n", get("/spring/my-app-dev.properties?resolvePlaceholders=false").body)
 
+    def test_a_single_file_is_a_layer_or_a_setting(self):
+        self.load("a.yml", "h: base\np: {404: '${h}'}", "--service", "d")
+        self.load("b.yml", "h: dev", "--service", "d", "--profile", "dev")
+        self.ok("config", "set", "nginx.conf=host ${h};")
+        for path, body in (("qa/main/d.yml", b"h: base\np:\n  404: base\n"), ("qa/main/d.json", b'{"h":"base","p":{"404":"base"}}'),
+                           ("dev/main/d.yml", b"h: dev\n"), ("dev/d-dev.properties?useDefaultLabel", b"h: dev\n"), ("dev/main/nginx.conf", b"host dev;")):
+            self.assertEqual(self.consul().get("/spring/d/" + path).body, body, path)
+
     def test_each_format_reads_back_as_the_same_settings(self):
         wanted = {f"s[{nth}]": text for nth, text in enumerate(SCALARS)} | {
             "p": " a: b\n#\\\x7f\x85\u2028😀", "p.q": "", "page[404]": "1.5", "m[a.b].on": "-0", "a b:c.<<": "x:", "n[0][0]": "7"}
         self.ok("config", "set", *map("=".join, wanted.items()), "--service", "s")
         for ending in ("yml", "json", "properties"):
             self.load(f"x.{ending}", self.consul().get(f"/spring/s-dev.{ending}").body.decode(), "--service", ending)
-            self.assertEqual(self.keys(f"{ending}/"), wanted, ending)
+            number = ".404" if ending == "json" else "[404]"  # JSON has only texts as keys
+            self.assertEqual(self.keys(f"{ending}/"), {name.replace("[404]", number): text for name, text in wanted.items()}, ending)
