@@ -106,13 +106,7 @@ void Zone::find_service(std::vector<std::string> labels, DnsWish wish, ZoneEntry
                                     : ServiceTargets(broker_instances(cluster_)).pick(tag, wish, random_);
 }
 
-std::string Zone::host_of(const std::string& node) const {
-  const std::vector<const Row*> rows = registry_.rows_of(node);
-  if (!rows.empty()) return host_of_node(registry_, node, registry_.instance(*rows.front()).get());
-  const bool is_broker =
-      std::ranges::any_of(cluster_.nodes(), [&](const auto& one) { return same_word(one.second.kafka_host, node); });
-  return is_broker || registry_.node(node) != nullptr ? host_of_node(registry_, node, nullptr) : std::string();
-}
+std::string Zone::host_of(const std::string& node) const { return find_host_of_node(registry_, cluster_, node); }
 
 /// Other name servers own the addresses that the registry does not know.
 ZoneEntry Zone::find_pointer(std::vector<std::string> labels, DnsWish wish) const {

@@ -18,8 +18,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   static_cast<void>(parse_check_update(text));
   static_cast<void>(parse_check_registration(text));
   static_cast<void>(parse_catalog_entry(text));
+  MatchBudget budget;
   if (const auto filter = ConsulFilter::parse(text, ConsulShape::service_entry))
-    filter->passes(R"({"Service":{"Tags":["a"],"Port":1,"Meta":{"a":"b"}},"Checks":[{"Status":"passing"}]})");
+    filter->passes(R"({"Service":{"Tags":["a"],"Port":1,"Meta":{"a":"b"}},"Checks":[{"Status":"passing"}]})", budget);
   if (Probe probe{.address = "a", .port = 80}; follow_redirect(probe, 301, "\nLocation:" + std::string(text)))
     CHECK(probe.path.starts_with('/') && probe.path.find_first_of(" \r\n") == std::string::npos,
           "a redirect gives a path");

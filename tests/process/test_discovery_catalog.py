@@ -131,6 +131,26 @@ class Reads(ConfigTest):
             response = consul.get("/v1/agent/services?filter=" + urllib.parse.quote(text))
             self.assertEqual((response.status, b"at character" in response.body), (400, True), text)
 
+    def test_a_filter_takes_each_spelling_of_a_node_and_a_datacenter(self):
+        consul = self.consul()
+        consul.change("catalog/register", Node="Db1", Address="127.0.0.9", NodeMeta={"Node": "A"}, Service={"Service": "db"})
+        for text, count in (("Node.Node == Db1", 1), ("Node.Node != Db1", 0), ("Checks.Node matches `^Db`", 1), ("Db in Node.Node", 1),
+                            ("Node.Meta.Node == A", 1), ("Node.Datacenter == dc1", 1), ("Node.Datacenter == dc2", 0)):
+            self.assertEqual(len(consul.passing("db", "&filter=" + urllib.parse.quote(text))), count, text)
+        self.assertEqual(len(consul.get("/v1/catalog/service/db?filter=Node==Db1").json()), 1)
+
+    def test_regular_expressions_have_a_budget(self):
+        consul, quote = self.consul(), urllib.parse.quote
+        for nth in range(20):
+            consul.register("web", str(nth), Tags=[f"{'ab' * 60}-{nth}-{tag}" for tag in range(30)])
+        for path in ("services", "service/web"):
+            self.assertEqual([consul.get(f"/v1/catalog/{path}?filter=" + quote(f"ServiceTags matches `{text}`")).status
+                              for text in ("(.?){100}[xz]", "^a.*-29$")], [400, 200])
+        self.assertEqual(consul.ask("PUT", "/v1/event/fire/costly?service=w&tag=" + quote("(.?){100}[xz]")).status, 400)
+        consul.change("event/fire/deploy?service=web&tag=-9-9")
+        consul.change("event/fire/costly?service=web&tag=" + quote("(.?){20}-9-9"))
+        self.assertEqual([one["Name"] for one in consul.get("/v1/event/list").json()], ["deploy"])
+
     def test_events_reach_the_hosts_that_they_name(self):
         consul, web = self.consul(), self.consul("127.0.0.2")
         web.register("web", Tags=["blue"])
@@ -143,3 +163,4 @@ class Reads(ConfigTest):
         for _ in range(256):
             consul.change("event/fire/tick")
         self.assertEqual([one["LTime"] for one in web.get("/v1/event/list").json()], list(range(3, 259)))
+        self.assertIn("catalog", json.loads((self.node.data / "node.json").read_text())["needs"])

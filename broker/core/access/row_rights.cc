@@ -10,9 +10,10 @@
 namespace sluice::broker {
 namespace {
 
-/// The keys are `instance/SERVICE/...` and `route/SERVICE`. The rows of nodes and events concern all services.
+/// The keys are `instance/SERVICE/...` and `route/SERVICE`. The rows of nodes concern all services.
 std::string_view service_in_key(std::string_view key) {
-  if (key.starts_with(kNodeKeys) || key.starts_with(kEventKeys)) return kEveryService;
+  if (key.starts_with(kNodeKeys)) return kEveryService;
+  if (key.starts_with(kEventKeys)) return event_name(key);
   const std::size_t slash = key.find('/');
   if (slash == std::string_view::npos) return {};
   key.remove_prefix(slash + 1);

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "broker/core/registry/networks.h"
 #include "protocol/base/words.h"
 
 namespace sluice::broker {
@@ -45,7 +46,16 @@ std::string stored_node_name(const ClusterView& cluster, std::string_view name) 
 std::string host_of_node(const RegistryView& registry, std::string_view node, const Instance* one) {
   if (const Instance* const own = registry.node(node); own != nullptr && !own->endpoints.empty())
     return own->endpoints.front().host;
+  if (!address_bytes(std::string(node)).empty()) return lower_cased(node);
   return lower_cased(one != nullptr && one->external && !one->endpoints.empty() ? one->endpoints.front().host : node);
+}
+
+std::string find_host_of_node(const RegistryView& registry, const ClusterView& cluster, std::string_view node) {
+  if (std::ranges::any_of(cluster.nodes(), [&](const auto& one) { return same_word(one.second.kafka_host, node); }))
+    return host_of_node(registry, node, nullptr);
+  const std::vector<const Row*> rows = registry.rows_of(node);
+  if (rows.empty()) return registry.node(node) == nullptr ? std::string() : host_of_node(registry, node, nullptr);
+  return host_of_node(registry, node, registry.instance(*std::ranges::min(rows, {}, &Row::created)).get());
 }
 
 }  // namespace sluice::broker

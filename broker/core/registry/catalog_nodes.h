@@ -23,5 +23,8 @@ std::string stored_node_name(const ClusterView& cluster, std::string_view name);
 
 /// The address or the host name of a node. `one` is any of its instances; nullptr: it has none.
 std::string host_of_node(const RegistryView& registry, std::string_view node, const Instance* one);
+/// The same for a reader of the node itself; empty: there is no such node. Without a stored address, the oldest instance
+/// gives it. So a user who may only add an instance can't redirect the node.
+std::string find_host_of_node(const RegistryView& registry, const ClusterView& cluster, std::string_view node);
 
 }  // namespace sluice::broker

@@ -38,8 +38,10 @@ void add_agent_service(const ShownInstance& shown, JsonItems& items) {
   items.add(shown.instance.id, shown.agent_service());
 }
 
-void add_selected(const ShownInstance& shown, const ListSelection& selection, RegistryView::Services& into) {
-  if (!selection.has_node(shown.registry, shown.instance.node) || !selection.filter.passes(shown.catalog_service()))
+void add_selected(const ShownInstance& shown, const ListSelection& selection, MatchBudget& budget,
+                  RegistryView::Services& into) {
+  if (budget.is_spent() || !selection.has_node(shown.registry, shown.instance.node) ||
+      !selection.filter.passes(shown.catalog_service(), budget))
     return;
   ServiceSummary& service = into[lower_cased(shown.instance.service)];
   service.name = shown.instance.service;
@@ -72,7 +74,7 @@ void answer_node(PlatformCall& call, bool as_list) {
 /// Proxies make a route for each service. So the brokers are listed only if the operator has named the datacenter.
 void get_services(PlatformCall& call) {
   const RegistryView& registry = call.registry();
-  const auto asked = ListSelection::of(call.request, ConsulShape::catalog_service);
+  const auto asked = ListSelection::of(call, ConsulShape::catalog_service);
   if (!asked) return call.done(http_error(asked.error()));
   const bool selects = !asked->id.empty();
   const auto measure = [&registry, selects](const TableView& table) {
@@ -85,12 +87,14 @@ void get_services(PlatformCall& call) {
                        &cluster = call.cluster(), selects, selection = *asked,
                        rights = sight.rights](const TableView&) {
     RegistryView::Services selected;
+    MatchBudget budget;
     const auto select = [&](const Row& row, const Instance& instance) {
-      add_selected({row, instance, datacenter.name, views, registry, cluster}, selection, selected);
+      add_selected({row, instance, datacenter.name, views, registry, cluster}, selection, budget, selected);
     };
     if (datacenter.is_set && registry.service(kBrokersService) == nullptr)
       for (const Instance& broker : broker_instances(cluster)) select(row_of_brokers(), broker);
     if (selects) registry.for_each(kInstanceKeys, select);
+    if (budget.is_spent()) return costly_filter_refusal();
     QueryResponse response;
     JsonItems services(response, "{");
     add_services(selected, rights, services);

@@ -1,5 +1,6 @@
 // Consul's `catalog/register` and `catalog/deregister`. They name their node, so they reach the instances of every host.
 // A call may be several changes: first the instance, then the checks of other instances, then the node.
+#include <algorithm>
 #include <deque>
 #include <map>
 #include <memory>
@@ -7,9 +8,11 @@
 #include <vector>
 
 #include "broker/core/registry/catalog_nodes.h"
+#include "broker/core/registry/networks.h"
 #include "broker/http/platform/call.h"
 #include "broker/http/platform/consul_locks.h"
 #include "broker/http/platform/consul_registration.h"
+#include "protocol/base/words.h"
 
 namespace sluice::broker {
 namespace {
@@ -53,16 +56,32 @@ void place_at_node(Instance& instance, const Instance& node) {
   if (instance.at_node_address) instance.endpoints.front().host = node.endpoints.front().host;
 }
 
+/// Whether an instance that the caller may not serve has got another address from this node.
+bool contradicts_others(const PlatformCall& call, const Instance& node) {
+  const PlatformCall::Sight sight = call.sight();
+  return std::ranges::any_of(call.registry().rows_of(node.node), [&](const Row* row) {
+    if (right_to_write(kDiscoveryTable, row->key).is_held_by(sight.rights)) return false;
+    const InstancePtr other = call.registry().instance(*row);
+    return other->at_node_address && !same_word(other->endpoints.front().host, node.endpoints.front().host);
+  });
+}
+
 /// Completes the entry's service, and returns the changes that follow its registration.
 Result<CatalogChanges> plan_entry(const PlatformCall& call, CatalogEntry& entry) {
   Instance& node = entry.node;
   const Instance* const known = call.registry().node(node.node);
   const std::vector<const Row*> rows = call.registry().rows_of(node.node);
   const bool keeps_node = entry.keeps_node && (known != nullptr || !rows.empty());
-  if (keeps_node)
-    node.endpoints = {{"node", host_of_node(call.registry(), node.node,
-                                            rows.empty() ? nullptr : call.registry().instance(*rows.front()).get())}};
+  const bool has_address = known != nullptr && !known->endpoints.empty();
+  // An address that only an instance gives may be another user's. So the one in the body wins over it.
+  if (const std::string host = find_host_of_node(call.registry(), call.cluster(), node.node);
+      keeps_node && (has_address || node.endpoints.empty() || !address_bytes(node.node).empty()))
+    node.endpoints = {{"node", host}};
   if (node.endpoints.empty()) return fail(Errc::invalid_argument, "the body needs the Address of the node");
+  if (entry.service && !has_address && contradicts_others(call, node))
+    return fail(Errc::unauthorized,
+                "another user's service has this node at another Address: give that address, choose another Node, or "
+                "ask an administrator to move the node");
   if (entry.service) place_at_node(*entry.service, node);
   std::map<std::string, Instance> parts;
   for (auto& [id, check] : entry.checks) {

@@ -3,13 +3,17 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <array>
+#include <map>
 #include <nlohmann/json.hpp>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "broker/core/registry/catalog_nodes.h"
 #include "broker/core/registry/events.h"
 #include "broker/http/platform/instance_list.h"
+#include "broker/http/platform/match_budget.h"
 #include "protocol/base/base64.h"
 #include "protocol/base/hash.h"
 #include "protocol/base/utf8.h"
@@ -19,6 +23,8 @@ namespace sluice::broker {
 namespace {
 
 constexpr std::size_t kMostPayloadBytes = 4U << 10, kMostEventTextBytes = 255;
+/// For the expressions of services and tags. Each host has many of these, and only one name.
+constexpr int kMostEventInstructions = 400;
 
 re2::RE2 event_expression(const std::string& text) {
   re2::RE2::Options options(re2::RE2::Quiet);
@@ -35,47 +41,89 @@ std::string event_json(std::string_view key, std::string_view value) {
                      value.substr(1));
 }
 
+/// Tells whether the filters of events select one host. It lives for one pass over the events.
+class EventHost {
+ public:
+  EventHost(const RegistryView& registry, std::string_view node, std::string_view shown_node)
+      : registry_(registry), node_(node), shown_node_(shown_node) {}
+
+  /// Filters that exceed the budget select nothing.
+  bool is_selected(const nlohmann::json& event, MatchBudget& budget) {
+    const Filters filters = {event.value("NodeFilter", ""), event.value("ServiceFilter", ""),
+                             event.value("TagFilter", "")};
+    if (const auto known = results_.find(filters); known != results_.end()) return known->second;
+    if (budget.is_spent()) return false;
+    const auto& [nodes, services, tags] = filters;
+    const bool selected = (nodes.empty() || matches(shown_node_, event_expression(nodes), budget)) &&
+                          (services.empty() || has_service(event_expression(services), event_expression(tags), budget));
+    if (!budget.is_spent()) results_[filters] = selected;
+    return selected;
+  }
+
+ private:
+  using Filters = std::array<std::string, 3>;
+
+  static bool matches(const std::string& text, const re2::RE2& expression, MatchBudget& budget) {
+    return budget.pays(expression.ProgramSize(), text.size()) && re2::RE2::PartialMatch(text, expression);
+  }
+  bool has_service(const re2::RE2& service, const re2::RE2& tag, MatchBudget& budget) {
+    if (tags_.empty())
+      for (const Row* const row : registry_.rows_of(node_)) {
+        const InstancePtr one = registry_.instance(*row);
+        tags_[one->service].insert(one->tags.begin(), one->tags.end());
+      }
+    for (const auto& [name, tags] : tags_) {
+      if (!matches(name, service, budget)) continue;
+      if (tag.pattern().empty()) return true;
+      for (const std::string& one : tags) {
+        if (matches(one, tag, budget)) return true;
+        if (budget.is_spent()) return false;
+      }
+    }
+    return false;
+  }
+
+  const RegistryView& registry_;
+  const std::string node_, shown_node_;
+  std::map<std::string, std::set<std::string>> tags_;  ///< by service
+  std::map<Filters, bool> results_ = {{Filters(), true}};
+};
+
 struct EventRead {
   const RegistryView& registry;
-  Access rights;
+  PlatformCall::Sight sight;
   std::string name, node, shown_node;
 
-  bool is_for_node(const nlohmann::json& event) const {
-    const std::string nodes = event.value("NodeFilter", ""), services = event.value("ServiceFilter", "");
-    if (!nodes.empty() && !re2::RE2::PartialMatch(shown_node, event_expression(nodes))) return false;
-    if (services.empty()) return true;
-    const re2::RE2 service = event_expression(services), tag = event_expression(event.value("TagFilter", ""));
-    return std::ranges::any_of(registry.rows_of(node), [&](const Row* row) {
-      const InstancePtr one = registry.instance(*row);
-      return re2::RE2::PartialMatch(one->service, service) &&
-             (tag.pattern().empty() ||
-              std::ranges::any_of(one->tags, [&](const std::string& has) { return re2::RE2::PartialMatch(has, tag); }));
+  /// The newest comes first. Rights go by names, so each name has its own share of the budget.
+  std::vector<const Row*> latest(const TableView& table, std::size_t most) const {
+    const std::string start = R"({"Name":)" + (name.empty() ? "" : json_string(name));
+    std::vector<const Row*> rows, shown;
+    std::map<std::string_view, MatchBudget> budgets;
+    table.for_each(kEventKeys, [&](const RowPtr& row) {
+      if (!row->value.starts_with(start) || !sight.shows(kDiscoveryTable, row->key)) return;
+      rows.push_back(row.get());
+      budgets.try_emplace(event_name(row->key), 0);
     });
-  }
-  bool shows(const Row& row) const {
-    if (!row.value.starts_with(R"({"Name":)" + (name.empty() ? "" : json_string(name)))) return false;
-    const auto event = nlohmann::json::parse(row.value, nullptr, false);
-    return event.is_object() &&
-           rights.allows({Resource::service, Operation::describe}, lower_cased(event.value("Name", ""))) &&
-           is_for_node(event);
+    for (auto& [of, budget] : budgets) budget.add(MatchBudget::kStepsAQuery / budgets.size());
+    EventHost host(registry, node, shown_node);
+    for (; !rows.empty() && shown.size() < most; rows.pop_back()) {
+      const auto event = nlohmann::json::parse(rows.back()->value, nullptr, false);
+      if (event.is_object() && host.is_selected(event, budgets.at(event_name(rows.back()->key))))
+        shown.push_back(rows.back());
+    }
+    return shown;
   }
   Query::Measure measure(const TableView& table) const {
     Query::Measure found;
-    std::vector<const Row*> rows;
-    table.for_each(kEventKeys, [&](const RowPtr& row) {
-      rows.push_back(row.get());
-      found.bytes += row->value.size();
-    });
-    const auto last = std::find_if(rows.rbegin(), rows.rend(), [this](const Row* row) { return shows(*row); });
-    if (last != rows.rend()) found.index = index_of_event((*last)->key);
+    table.for_each(kEventKeys, [&](const RowPtr& row) { found.bytes += row->value.size(); });
+    if (const auto last = latest(table, 1); !last.empty()) found.index = index_of_event(last.front()->key);
     return found;
   }
   QueryResponse render(const TableView& table) const {
     QueryResponse response;
     JsonItems events(response, "[");
-    table.for_each(kEventKeys, [&](const RowPtr& row) {
-      if (shows(*row)) events.add(event_json(row->key, row->value));
-    });
+    for (auto rows = latest(table, kKeptEvents); !rows.empty(); rows.pop_back())
+      events.add(event_json(rows.back()->key, rows.back()->value));
     response.add("]");
     return response;
   }
@@ -99,6 +147,10 @@ void put_event(PlatformCall& call) {
     if (filter.size() > kMostEventTextBytes || !event_expression(filter).ok())
       return call.done(
           http_error(400, fmt::format("`{}` is a regular expression of at most 255 bytes", lower_cased(kind))));
+    if (kind != "Node" && event_expression(filter).ProgramSize() > kMostEventInstructions)
+      return call.done(http_error(
+          400,
+          fmt::format("the regular expression of `{}` needs too much work: use fewer repetitions", lower_cased(kind))));
     json += fmt::format(R"(,"{}Filter":{})", kind, json_string(filter));
   }
   json += "}";
@@ -110,7 +162,7 @@ void put_event(PlatformCall& call) {
 
 void get_events(PlatformCall& call) {
   const PlatformCall::Sight sight = call.sight();
-  const EventRead read{call.registry(), sight.rights, call.request.parameter("name").value_or(""), call.callers_node(),
+  const EventRead read{call.registry(), sight, call.request.parameter("name").value_or(""), call.callers_node(),
                        shown_node_name(call.cluster(), call.callers_node())};
   call.answer_blocking({fmt::format("{}events {:?} {}", sight.id, read.name, read.node), std::string(kEventKeys),
                         [read](const TableView& table) { return read.measure(table); },

@@ -11,6 +11,8 @@
 #include <utility>
 #include <vector>
 
+#include "protocol/base/words.h"
+
 namespace sluice::broker {
 
 struct ConsulFilter::Term {
@@ -51,7 +53,8 @@ std::string_view fields_of(ConsulShape shape) {
 /// Keeps the first error, and reads nothing behind it.
 class FilterParser {
  public:
-  FilterParser(std::string_view text, ConsulShape shape) : size_(text.size()), rest_(text), shape_(shape) {}
+  FilterParser(std::string_view text, ConsulShape shape, const Datacenter& datacenter)
+      : size_(text.size()), rest_(text), shape_(shape), datacenter_(datacenter) {}
 
   Result<FilterTerm> whole() {
     FilterTerm term = chain(TermKind::any);
@@ -118,11 +121,16 @@ class FilterParser {
                                       : path[0] == "Service" ? ConsulShape::agent_service
                                                              : ConsulShape::check);
   }
+  /// A key of metadata with the same name is not that field.
+  bool selects(const FilterTerm& term, std::string_view field) const {
+    return term.path.back() == field && term.path.size() == (shape_ == ConsulShape::service_entry ? 2U : 1U);
+  }
   void compile(FilterTerm& term) {
     if (++expressions_ > kMostFilterExpressions)
       return refuse(fmt::format("it may use `matches` {} times", kMostFilterExpressions));
     re2::RE2::Options options(re2::RE2::Quiet);
     options.set_max_mem(32 << 10);
+    options.set_case_sensitive(!selects(term, "Node"));
     term.expression = std::make_shared<const re2::RE2>(term.value, options);
     if (!term.expression->ok()) refuse(term.expression->error());
   }
@@ -145,6 +153,8 @@ class FilterParser {
       if (term.kind == TermKind::matches) compile(term);
     }
     check_selector(term.path, shape_);
+    if (selects(term, "Node")) term.value = lower_cased(term.value);
+    if (selects(term, "Datacenter") && datacenter_.has_name(term.value)) term.value = datacenter_.name;
     return term;
   }
   FilterTerm single() {
@@ -166,53 +176,61 @@ class FilterParser {
   const std::size_t size_;
   std::string_view rest_;
   const ConsulShape shape_;
+  const Datacenter& datacenter_;
   std::size_t terms_ = 0, expressions_ = 0;
   std::optional<std::string> error_;
 };
 
 /// An absent value is null.
-bool compares(const FilterTerm& term, const nlohmann::json& value) {
+bool compares(const FilterTerm& term, const nlohmann::json& value, MatchBudget& budget) {
+  if (value.is_structured() && term.kind == TermKind::is_empty) return value.empty();
+  if (value.is_array()) return std::find(value.begin(), value.end(), term.value) != value.end();
+  if (value.is_object()) return term.kind == TermKind::contains && value.contains(term.value);
   const std::string text = value.is_string() ? value.get<std::string>() : value.empty() ? "" : value.dump();
   if (term.kind == TermKind::equals)
     return text == term.value || (term.path.back() == "Native" && term.value == "false" && value.is_null());
   if (term.kind == TermKind::is_empty) return text.empty();
-  if (term.kind == TermKind::matches) return !value.is_null() && re2::RE2::PartialMatch(text, *term.expression);
-  if (value.is_array()) return std::find(value.begin(), value.end(), term.value) != value.end();
-  return value.is_object() ? value.contains(term.value) : text.find(term.value) != std::string::npos;
+  if (term.kind == TermKind::matches)
+    return !value.is_null() && budget.pays(term.expression->ProgramSize(), text.size()) &&
+           re2::RE2::PartialMatch(text, *term.expression);
+  return text.find(term.value) != std::string::npos;
 }
 
-bool holds_at(const FilterTerm& term, const nlohmann::json& value, FilterPath path) {
+bool holds_at(const FilterTerm& term, const nlohmann::json& value, FilterPath path, MatchBudget& budget) {
   if (value.is_array() && (!path.empty() || term.kind == TermKind::matches || term.kind == TermKind::equals))
     return std::any_of(value.begin(), value.end(),
-                       [&](const nlohmann::json& one) { return holds_at(term, one, path); });
-  if (path.empty()) return compares(term, value) != term.negated;
+                       [&](const nlohmann::json& one) { return holds_at(term, one, path, budget); });
+  if (path.empty()) return compares(term, value, budget) != term.negated;
   const auto member = value.find(path.front());
-  return member == value.end() ? holds_at(term, nullptr, {}) : holds_at(term, *member, path.subspan(1));
+  return member == value.end() ? holds_at(term, nullptr, {}, budget) : holds_at(term, *member, path.subspan(1), budget);
 }
 
-bool term_holds(const FilterTerm& term, const nlohmann::json& item) {
-  const auto holds = [&](const FilterTerm& part) { return term_holds(part, item); };
+bool term_holds(const FilterTerm& term, const nlohmann::json& item, MatchBudget& budget) {
+  const auto holds = [&](const FilterTerm& part) { return term_holds(part, item, budget); };
   switch (term.kind) {
     case TermKind::all: return std::ranges::all_of(term.parts, holds);
     case TermKind::any: return std::ranges::any_of(term.parts, holds);
     case TermKind::none: return std::ranges::none_of(term.parts, holds);
-    default: return holds_at(term, item, term.path);
+    default: return holds_at(term, item, term.path, budget);
   }
 }
 
 }  // namespace
 
-Result<ConsulFilter> ConsulFilter::parse(std::string_view text, ConsulShape shape) {
+Result<ConsulFilter> ConsulFilter::parse(std::string_view text, ConsulShape shape, const Datacenter& datacenter) {
   ConsulFilter filter;
   if (text.empty()) return filter;
-  auto root = FilterParser(text, shape).whole();
+  auto root = FilterParser(text, shape, datacenter).whole();
   if (!root) return fail(root.error());
   filter.root_ = std::make_shared<const Term>(std::move(*root));
   return filter;
 }
 
-bool ConsulFilter::passes(std::string_view json) const {
-  return is_empty() || term_holds(*root_, nlohmann::json::parse(json, nullptr, false));
+bool ConsulFilter::passes(std::string_view json, MatchBudget& budget) const {
+  // The budget grows with the list, so simple expressions work for any number of instances.
+  constexpr std::size_t kStepsAByte = 8;
+  budget.add(kStepsAByte * json.size());
+  return is_empty() || (!budget.is_spent() && term_holds(*root_, nlohmann::json::parse(json, nullptr, false), budget));
 }
 
 }  // namespace sluice::broker

@@ -11,6 +11,8 @@
 #include <memory>
 #include <string_view>
 
+#include "broker/core/registry/discovery_options.h"
+#include "broker/http/platform/match_budget.h"
 #include "protocol/base/error.h"
 
 namespace sluice::broker {
@@ -23,9 +25,10 @@ class ConsulFilter {
   struct Term;
 
   /// An empty text passes everything. Errors: invalid_argument.
-  static Result<ConsulFilter> parse(std::string_view text, ConsulShape shape);
+  static Result<ConsulFilter> parse(std::string_view text, ConsulShape shape, const Datacenter& datacenter = {});
   bool is_empty() const { return root_ == nullptr; }
-  bool passes(std::string_view json) const;
+  /// The result means nothing once the budget is spent.
+  bool passes(std::string_view json, MatchBudget& budget) const;
 
  private:
   std::shared_ptr<const Term> root_;

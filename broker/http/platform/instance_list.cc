@@ -51,8 +51,9 @@ SeenNodes seen_nodes(const RegistryView& registry, const ClusterView& cluster, c
     if (const std::string node = broker.node; wanted(node))
       nodes[node] = std::make_shared<const Instance>(std::move(broker));
   const auto add_host = [&](const std::string& node) {
-    for (const Row* const row : registry.rows_of(node))
-      if (list.shows(*row)) return void(nodes.emplace(node, registry.instance(*row)));
+    std::vector<const Row*> rows = registry.rows_of(node);
+    std::erase_if(rows, [&](const Row* row) { return !list.shows(*row); });
+    if (!rows.empty()) nodes.emplace(node, registry.instance(*std::ranges::min(rows, {}, &Row::created)));
   };
   if (list.node)
     add_host(*list.node);
@@ -105,18 +106,27 @@ QueryResponse render_list(const VisibleList& list, const RegistryView& registry,
   if (list.add_node)
     for (const ShownNode& node : nodes) list.add_node(node, items);
   const auto add = [&](const Row& row, const Instance* instance) {
-    if (instance != nullptr && list.selection.has_node(registry, instance->node))
+    if (instance != nullptr && !items.is_too_costly() && list.selection.has_node(registry, instance->node))
       list.add({row, *instance, datacenter, views, registry, cluster}, items);
   };
   if (list.add) for_each_listed(registry, list, [&](const Row& row) { add(row, registry.instance(row).get()); });
   if (list.prefix == instance_keys(kBrokersService) && registry.service(kBrokersService) == nullptr)
     for (const Instance& broker : broker_instances(cluster)) add(row_of_brokers(), &broker);
+  if (items.is_too_costly()) return costly_filter_refusal();
   response.add(list.closing);
   if (list.within_node) response.add("}");
   return response;
 }
 
 }  // namespace
+
+QueryResponse costly_filter_refusal() {
+  QueryResponse response{400, "text/plain; charset=utf-8"};
+  response.add(
+      "Bad Request: the filter's regular expressions need too much work for this list: simplify them, or put a test "
+      "with == or `in` before them\n");
+  return response;
+}
 
 const Row& row_of_brokers() {
   static const Row row = [] {
@@ -127,9 +137,10 @@ const Row& row_of_brokers() {
   return row;
 }
 
-Result<ListSelection> ListSelection::of(const HttpRequest& request, ConsulShape shape) {
+Result<ListSelection> ListSelection::of(const PlatformCall& call, ConsulShape shape) {
+  const HttpRequest& request = call.request;
   const std::string text = request.parameter("filter").value_or("");
-  auto filter = ConsulFilter::parse(text, shape);
+  auto filter = ConsulFilter::parse(text, shape, call.discovery.datacenter);
   if (!filter) return fail(filter.error());
   ListSelection made{std::move(*filter), request.parameters("node-meta")};
   std::erase(made.node_meta, "");
@@ -150,7 +161,7 @@ bool ListSelection::has_node(const RegistryView& registry, std::string_view node
 void answer_list(PlatformCall& call, InstanceList list) {
   const RegistryView& registry = call.registry();
   if (call.refuses_to_list(kDiscoveryTable, std::span(&list.prefix, 1))) return;
-  auto selection = ListSelection::of(call.request, list.shape);
+  auto selection = ListSelection::of(call, list.shape);
   if (!selection) return call.done(http_error(selection.error()));
   std::string callers_node =
       list.add_node && (list.is_own_node || list.node == call.callers_node()) ? call.callers_node() : "";

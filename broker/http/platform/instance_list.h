@@ -22,10 +22,11 @@ class JsonItems {
   }
   void add(std::string_view item) { add_behind("", item); }
   void add(std::string_view name, std::string_view value) { add_behind(json_string(name) + ":", value); }
+  bool is_too_costly() const { return budget_.is_spent(); }
 
  private:
   void add_behind(std::string_view start, std::string_view item) {
-    if (!filter_.passes(item)) return;
+    if (!filter_.passes(item, budget_)) return;
     if (!std::exchange(first_, false)) response_.add(",");
     response_.add(start);
     response_.add(item);
@@ -33,13 +34,17 @@ class JsonItems {
 
   QueryResponse& response_;
   const ConsulFilter filter_;
+  MatchBudget budget_;
   bool first_ = true;
 };
+
+/// The response to a filter that has spent its budget.
+QueryResponse costly_filter_refusal();
 
 /// The parameters `filter` and `node-meta` of a request.
 struct ListSelection {
   /// Errors: invalid_argument.
-  static Result<ListSelection> of(const HttpRequest& request, ConsulShape shape);
+  static Result<ListSelection> of(const PlatformCall& call, ConsulShape shape);
   bool has_node(const RegistryView& registry, std::string_view node) const;
 
   ConsulFilter filter;

@@ -111,12 +111,19 @@ void InstanceDraft::follow_node(const std::string& key) {
   if (after.follow(find(node_key(after.node)).get())) put_state(after, with_reason({}, name_of(after.state())));
 }
 
-std::string InstanceDraft::add_event(std::string json, RowAttributes attributes) {
+Result<std::string> InstanceDraft::add_event(std::string_view name, std::string json, RowAttributes attributes) {
+  if (!has_catalog_)
+    return fail(Errc::unsupported,
+                "the cluster still keeps the formats of an older release. That has no events: upgrade all nodes, and "
+                "run `sluice cluster upgrade --finish`");
+  needs_catalog_ = true;
   if (last_event_ == 0)
     view_.table().for_each(kEventKeys, [this](const RowPtr& row) { last_event_ = event_number(row->key); });
-  std::string key = event_key(++last_event_);
+  std::string key = event_prefix(++last_event_) + lower_cased(name);
   set(key, nullptr, std::move(json), std::move(attributes));
-  if (last_event_ > kKeptEvents) remove(event_key(last_event_ - kKeptEvents), with_reason({}, "expired"));
+  if (last_event_ > kKeptEvents)
+    view_.table().for_each(event_prefix(last_event_ - kKeptEvents),
+                           [this](const RowPtr& row) { remove(row->key, with_reason({}, "expired")); });
   ++added_;
   return key;
 }

@@ -34,8 +34,8 @@ class InstanceDraft {
   void remove(const std::string& key, RowAttributes attributes);
   /// Gives an instance the facts of its node's row. The calls above do that for a node's instances, while there is room.
   void follow_node(const std::string& key);
-  /// Also removes the oldest event. Returns the key.
-  std::string add_event(std::string json, RowAttributes attributes);
+  /// Also removes the oldest event. Returns the key. Errors: unsupported.
+  Result<std::string> add_event(std::string_view name, std::string json, RowAttributes attributes);
 
   bool needs_catalog() const { return needs_catalog_; }
   std::size_t added() const { return added_; }

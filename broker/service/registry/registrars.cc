@@ -46,10 +46,10 @@ void Registrars::report_check(const CallerPtr& caller, CheckReport report, Insta
       std::move(done));
 }
 
-void Registrars::fire_event(const CallerPtr& caller, const std::string&, std::string json, InstanceDone done) {
+void Registrars::fire_event(const CallerPtr& caller, const std::string& name, std::string json, InstanceDone done) {
   ask(
-      [caller, json = std::move(json)](RegistryService& registry, InstanceDone answer) mutable {
-        registry.fire_event(caller, std::move(json), std::move(answer));
+      [caller, name = name, json = std::move(json)](RegistryService& registry, InstanceDone answer) mutable {
+        registry.fire_event(caller, std::move(name), std::move(json), std::move(answer));
       },
       std::move(done));
 }

@@ -173,12 +173,11 @@ void RegistryService::follow_nodes() {
   }
 }
 
-void RegistryService::fire_event(const CallerPtr& caller, std::string json, InstanceDone done) {
+void RegistryService::fire_event(const CallerPtr& caller, std::string name, std::string json, InstanceDone done) {
   const auto key = std::make_shared<std::string>();
   writes_.add(
-      {[caller, key, json = std::move(json)](InstanceDraft& draft) {
-         *key = draft.add_event(json, attributes_of(*caller));
-         return Result<void>();
+      {[caller, key, name = std::move(name), json = std::move(json)](InstanceDraft& draft) {
+         return draft.add_event(name, json, attributes_of(*caller)).map([&](const std::string& made) { *key = made; });
        },
        [key, done = std::move(done)](const Result<void>& result) mutable { done(result.map([&] { return *key; })); }});
 }

@@ -46,7 +46,7 @@ class RegistryService final : public InstanceKeeper {
   void add(const CallerPtr& caller, std::optional<HolderId> holder, HeldInstance held, InstanceDone done);
   void change(const CallerPtr& caller, std::optional<HolderId> holder, InstanceChange change, InstanceDone done);
   void report(CheckReport report, InstanceDone done);
-  void fire_event(const CallerPtr& caller, std::string json, InstanceDone done);
+  void fire_event(const CallerPtr& caller, std::string name, std::string json, InstanceDone done);
   /// A change of a node affects all its instances, so the caller must be allowed to serve each. Other keys pass.
   Result<void> require_for_node(const Caller& caller, const std::string& key) const;
   void heard(HolderId holder);

@@ -138,6 +138,27 @@ class HttpRights(RightsTest):
             self.assertEqual([self.http(user).ask("PUT", f"/v1/{path}", json.dumps(body)).status for user in ("one", "most", "each")],
                              [FORBIDDEN, FORBIDDEN, 200], path)
 
+    def test_a_user_does_not_redirect_the_node_of_another(self):
+        def enter(user, address, own="", **more):
+            body = {"Node": "db1", "Address": address, "Service": {"Service": user, "Address": own}, **more}
+            return self.http(user).ask("PUT", "/v1/catalog/register", json.dumps(body)).status
+        self.users(**{name: [allow("serve", "service", name)] for name in ("aaa", "db")})
+        self.assertEqual([enter("db", "127.0.0.5"), enter("aaa", "127.0.0.66"), enter("aaa", "127.0.0.5", "127.0.0.66")], [200, FORBIDDEN, 200])
+        get = self.http("root").get
+        for address in ("127.0.0.5", ""):
+            self.assertEqual(enter("db", address, SkipNodeUpdate=True), 200)
+            self.assertEqual(get("/v1/catalog/service/db").json()[0]["ServiceAddress"], "127.0.0.5")
+        self.assertEqual(get("/v1/catalog/node/db1").json()["Node"]["Address"], "127.0.0.5")
+
+    def test_a_native_reader_gets_only_the_events_that_it_may_list(self):
+        self.users(most=[allow("call", "service", "*"), deny("call", "service", "secret")])
+        for name in ("Secret", "deploy"):
+            self.http("root").change(f"event/fire/{name}")
+        self.assertEqual([one["Name"] for one in self.http("most").get("/v1/event/list").json()], ["deploy"])
+        for prefix in ("", "event/"):
+            rows = self.native("most").ask("READ_ROWS", table="_discovery", prefixes=[prefix])[0].rows
+            self.assertEqual([json.loads(one.value)["Name"] for one in rows], ["deploy"])
+
     def test_tokens(self):
         def asking(more):
             return lambda user, _: client.ask(
