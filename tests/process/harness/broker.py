@@ -16,7 +16,7 @@ import time
 import unittest
 
 READY = re.compile(r"sluiced ready kafka=([0-9.]+):([0-9]+) data=(\S+) shards=([0-9]+) io=(uring|threads)"
-                   r"(?: native=([0-9.]+):([0-9]+))?(?: metrics=(127\.0\.0\.1:[0-9]+))?(?: http=(127\.0\.0\.1:[0-9]+))?"
+                   r"(?: native=([0-9.]+):([0-9]+))?(?: metrics=(127[.\d]+:[0-9]+))?(?: http=(127[.\d]+:[0-9]+))?"
                    r"(?: dns=(127\.0\.0\.1:[0-9]+))?\n")
 START_LIMIT_S = 60
 TICKS_A_SECOND = os.sysconf("SC_CLK_TCK")
