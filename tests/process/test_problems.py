@@ -6,6 +6,7 @@ import test_metrics  # imported as a module, because the tests of an imported cl
 from broker import wait_until
 from cli import CliTest
 from console_api import ConsoleSetUp
+from native_client import NativeClient
 from nodes import NodesTest
 
 SETTINGS = {"http.listen": "127.0.0.1:0", "metrics.listen": "127.0.0.1:0", "groups.stuck_ms": "1000", "groups.initial_delay_ms": "0"}
@@ -79,6 +80,14 @@ class OneNode(Outputs, CliTest):
         self.assertEqual(self.report(self.node).status, WARNINGS)
         end()
         self.await_everywhere(self.node, [("group_without_members", "notice", "billing"), denied], api)
+
+    def test_an_instance_refuses_a_setting(self):
+        client, instance = self.enterContext(NativeClient(self.node.native_port)), {"service": "billing", "state": "UP"}
+        client.ask("REGISTER", instance=instance | {"meta": [{"key": "sluice-refused", "value": "2-1"}]}, token=1)
+        texts = self.await_everywhere(self.node, [("settings_refused", "warning", "")], self.api_of(self.node))
+        self.assertIn("'billing'", texts["settings_refused"])
+        client.ask("REGISTER", instance=instance, token=1, resumes=True)
+        wait_until(lambda: not self.told(self.node) and not self.series(self.node), "the warning ends")
 
     def test_a_notice_does_not_change_the_exit_status(self):
         before = self.report(self.node).status

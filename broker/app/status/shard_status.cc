@@ -69,7 +69,8 @@ NodeFacts ShardUnit::facts_behind(const NodeSnapshot& node, const NodeStatus& st
                .connections = {node.tls.connections, node.tls.max_connections},
                .certificate_left = node.tls.certificate_left,
                .faults = certificates_ ? certificates_->faults() : CertificateFaults()};
-  facts.services = {node.registry.unavailable, node.registry.unavailable_count, node.registry.holds};
+  facts.services = {node.registry.unavailable, node.registry.unavailable_count, node.registry.holds,
+                    node.registry.refusing, node.registry.refusing_count};
   return facts;
 }
 

@@ -151,17 +151,26 @@ struct Finder {
           "name a directory on a disk with data_dir and journal_dir");
   }
 
+  static std::string some_of(const std::vector<std::string>& first, std::size_t count) {
+    std::string names;
+    for (const std::string& name : first) names += fmt::format("{}'{}'", names.empty() ? "" : ", ", name);
+    if (count > first.size()) names += fmt::format(" and {} more", count - first.size());
+    return names;
+  }
+
   void services() {
     const NodeFacts::Services& registry = node.services;
-    std::string names;
-    for (const std::string& name : registry.unavailable)
-      names += fmt::format("{}'{}'", names.empty() ? "" : ", ", name);
-    if (registry.unavailable_count > registry.unavailable.size())
-      names += fmt::format(" and {} more", registry.unavailable_count - registry.unavailable.size());
-    if (!names.empty())
-      add(Severity::warning, "service_without_instances", "no instance is up of " + names,
+    if (registry.unavailable_count != 0)
+      add(Severity::warning, "service_without_instances",
+          "no instance is up of " + some_of(registry.unavailable, registry.unavailable_count),
           "`sluice service show NAME` has their checks; `sluice service remove` removes instances that are gone for "
           "good");
+    if (!registry.refusing.empty())
+      add(Severity::warning, "settings_refused",
+          fmt::format("instances of {} refuse a value of their configuration",
+                      some_of(registry.refusing, registry.refusing_count)),
+          fmt::format("`sluice config explain --service {}` shows the value; correct it, or roll it back",
+                      registry.refusing.front()));
     if (registry.are_silent)
       add(Severity::warning, "instances_silent",
           "most instances have fallen silent at once, so all keep their states for up to 10 minutes",

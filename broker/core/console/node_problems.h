@@ -36,7 +36,9 @@ struct NodeFacts {
   struct Services {
     std::vector<std::string> unavailable;  ///< the first ones without an instance that is up
     std::size_t unavailable_count = 0;
-    bool are_silent = false;  ///< most instances have fallen silent at once
+    bool are_silent = false;                 ///< most instances have fallen silent at once
+    std::vector<std::string> refusing = {};  ///< the first ones with an instance that refuses a setting
+    std::size_t refusing_count = 0;
   };
 
   Nanos uptime{0};

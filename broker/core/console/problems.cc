@@ -30,6 +30,7 @@ constexpr std::array kKnownProblems = {
     KnownProblem{"replicas_behind", "nodes", false, true},
     KnownProblem{"service_without_instances", "services", true, true},
     KnownProblem{"instances_silent", "services", false, true},
+    KnownProblem{"settings_refused", "services", false, true},
     KnownProblem{"partitions_nearly_used_up", "topics", false, true},
     KnownProblem{"writes_slow", "nodes", true},
     KnownProblem{"disk_slow", "nodes", true},

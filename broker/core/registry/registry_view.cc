@@ -7,6 +7,7 @@
 #include "broker/core/registry/instance_json.h"
 #include "broker/core/registry/networks.h"
 #include "protocol/base/log.h"
+#include "protocol/base/refusal_mark.h"
 #include "protocol/base/words.h"
 
 namespace sluice::broker {
@@ -26,6 +27,10 @@ bool has_instance_form(const Row& row) { return row.key.starts_with(kInstanceKey
 
 std::string first_address(const Instance& instance) {
   return instance.endpoints.empty() ? std::string() : address_bytes(instance.endpoints.front().host);
+}
+
+bool refuses_a_setting(const Instance& instance) {
+  return !refusal_marks(instance.meta).empty() && instance.state() != InstanceState::down;
 }
 
 }  // namespace
@@ -84,6 +89,7 @@ bool RegistryView::add(const Row& row, const Instance& instance) {
     count_endings(service.name, 1);
   }
   ++service.by_state[static_cast<std::size_t>(instance.state())];
+  if (refuses_a_setting(instance)) ++service.refusing;
   for (const std::string& tag : instance.tags) is_new |= service.tags[tag]++ == 0;
   return is_new;
 }
@@ -100,6 +106,7 @@ bool RegistryView::remove(const Row& row, const Instance& instance) {
   const auto found = services_.find(lower_cased(instance.service));
   ServiceSummary& service = found->second;
   --service.by_state[static_cast<std::size_t>(instance.state())];
+  if (refuses_a_setting(instance)) --service.refusing;
   bool is_gone = false;
   for (const std::string& tag : instance.tags)
     if (--service.tags[tag] == 0) is_gone = service.tags.erase(tag) != 0;

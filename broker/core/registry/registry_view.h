@@ -22,6 +22,7 @@ struct ServiceSummary {
   std::array<std::uint32_t, kStateNames.size()> by_state = {};
   std::map<std::string, std::uint32_t> tags = {};  ///< the number of instances that have each
   std::uint64_t revision = 0;                      ///< of the last change of an instance
+  std::uint32_t refusing = 0;                      ///< the instances that refuse a setting, and are not down
 };
 
 class RegistryView {

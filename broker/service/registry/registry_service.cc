@@ -462,6 +462,8 @@ RegistryStats RegistryService::stats() const {
   for (const auto& [lower, service] : view_.services()) {
     if (stats.services.size() < RegistryStats::kMostServices)
       stats.services.push_back({service.name, service.by_state});
+    if (service.refusing != 0 && ++stats.refusing_count <= RegistryStats::kMostNamed)
+      stats.refusing.push_back(service.name);
     if (service.by_state[static_cast<std::size_t>(InstanceState::up)] != 0) continue;
     if (++stats.unavailable_count <= RegistryStats::kMostNamed) stats.unavailable.push_back(service.name);
   }

@@ -81,6 +81,7 @@ TEST(NodeProblems, EachHasItsThreshold) {
        [](NodeFacts& node) { node.producers.used = 90; }},
       {"service_without_instances", as_it_is, [](NodeFacts& node) { node.services = {{"orders"}, 1}; }},
       {"instances_silent", as_it_is, [](NodeFacts& node) { node.services.are_silent = true; }},
+      {"settings_refused", as_it_is, [](NodeFacts& node) { node.services.refusing = {"orders"}; }},
       {"log_lines_lost", [](NodeFacts& node) { node.log_dropped_ago = std::chrono::hours(1); },
        [](NodeFacts& node) { node.log_dropped_ago = std::chrono::minutes(59); }},
       {"clock_not_trusted",
