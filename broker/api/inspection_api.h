@@ -15,7 +15,8 @@ namespace sluice::broker {
 
 class InspectionApi {
  public:
-  /// Lists the subjects of one service, or of all for an empty name. It leaves out those that the caller may not describe.
+  /// Lists the subjects of one service, or of all for an empty name. A caller who may describe the cluster sees all.
+  /// Others see those of the services that they may describe.
   virtual void subjects(const CallerPtr& caller, std::string_view service,
                         UniqueFunction<void(native::pb::SubjectList)> done) = 0;
   virtual void connections(const CallerPtr& caller, const native::pb::ListConnections& asked,

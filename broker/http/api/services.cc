@@ -144,7 +144,7 @@ void get_service_list(const ApiCallPtr& call) {
       if (call->rights().allows({Resource::service, Operation::describe}, name)) services.try_emplace(name);
     const auto is_listed = [&](const std::string& name) { return services.contains(name); };
     for (const auto& subject : list.subjects())
-      if (!stands_for_many(subject.subject())) services[service_of_subject(subject.subject(), is_listed)].add(subject);
+      if (!subject.only_figures()) services[service_of_subject(subject.subject(), is_listed)].add(subject);
     JsonText items = JsonText::list();
     std::size_t total = 0;
     for (const auto& [name, sums] : services)

@@ -7,6 +7,7 @@
 
 #include "broker/api/access_api.h"
 #include "broker/api/group_api.h"
+#include "broker/core/access/denial.h"
 #include "broker/core/coordinator_topics.h"
 #include "broker/core/groups/consumer_protocol.h"
 #include "broker/native/handlers.h"
@@ -262,6 +263,24 @@ void remove_positions(NativeCallPtr call, const pb::DeleteGroup& asked, const Of
   });
 }
 
+void check_rights_to_change(NativeCall& call, const pb::ChangeGroup& asked) {
+  std::optional<Error> missing;
+  std::size_t denials = 0;
+  const auto need = [&](Resource resource, const std::string& name) {
+    const auto allowed = call.require({resource, Operation::read}, name);
+    if (allowed) return;
+    ++denials;
+    if (missing)
+      missing->message += ". " + allowed.error().message;
+    else
+      missing = allowed.error();
+  };
+  need(Resource::group, asked.name());
+  for (const auto& part : asked.positions())
+    if (denials < kMostExplainedDenials) need(Resource::topic, part.topic());
+  missing ? call.fail(*missing) : call.reply(FrameKind::done, pb::Done());
+}
+
 }  // namespace
 
 void handle_group_beat(NativeCallPtr call) {
@@ -372,6 +391,7 @@ void handle_describe_group(NativeCallPtr call) {
 void handle_change_group(NativeCallPtr call) {
   const auto asked = call->parse_short<pb::ChangeGroup>();
   if (!asked || call->offloaded(static_cast<std::size_t>(asked->positions_size()))) return;
+  if (asked->check_rights()) return check_rights_to_change(*call, *asked);
   GroupChange change{.group = asked->name(), .interrupts = true, .member = asked->remove_member()};
   if (asked->has_muted()) change.muted = asked->muted();
   for (const auto& part : asked->positions()) {

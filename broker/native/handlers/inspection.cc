@@ -2,8 +2,11 @@
 #include <type_traits>
 #include <utility>
 
+#include "broker/api/access_api.h"
 #include "broker/api/inspection_api.h"
+#include "broker/core/registry/instance.h"
 #include "broker/native/handlers.h"
+#include "protocol/base/words.h"
 
 namespace sluice::broker {
 namespace {
@@ -32,13 +35,30 @@ void inspect(NativeCallPtr call, native::FrameKind kind, Ask ask) {
   });
 }
 
+Result<void> require_figures_of(const std::string& service, AccessApi& access, const Caller& caller) {
+  static constexpr Right kToLookUp{Resource::service, Operation::describe};
+  const Access& rights = access.of(caller);
+  if (rights.allows({Resource::cluster, Operation::describe}, kClusterName)) return {};
+  if (auto sound = check_service_name(service); !sound) return sound;
+  if (rights.allows(kToLookUp, rights.deciding_service(Operation::describe, service))) return {};
+  return access.require(caller, kToLookUp, lower_cased(service));
+}
+
 }  // namespace
 
 void handle_list_subjects(NativeCallPtr call) {
+  AccessApi& access = call->broker().access();
   inspect<native::pb::ListSubjects, native::pb::SubjectList>(
       std::move(call), native::FrameKind::subject_list,
-      [](InspectionApi& api, const CallerPtr& caller, const auto& asked, auto done) {
-        api.subjects(caller, asked.service(), std::move(done));
+      [&access](InspectionApi& api, const CallerPtr& caller, const auto& asked, auto done) {
+        api.subjects(
+            caller, asked.service(),
+            [&access, caller, service = asked.service(), done = std::move(done)](native::pb::SubjectList list) {
+              if (list.subjects_size() == 0 && !service.empty())
+                if (auto allowed = require_figures_of(service, access, *caller); !allowed)
+                  return done(fail(allowed.error()));
+              done(std::move(list));
+            });
       });
 }
 

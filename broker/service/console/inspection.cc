@@ -48,12 +48,13 @@ void Inspection::subjects(const CallerPtr& caller, std::string_view service,
     }
     const Access& rights = access_.of(*caller);
     for (const auto& [name, counts] : sums.all) {
-      const bool may_see = stands_for_many(name.first)
-                               ? may_see_cluster(rights)
-                               : rights.allows({Resource::service, Operation::describe},
-                                               rights.deciding_service(Operation::describe, name.first));
-      if (may_see && (counts.servers() != 0 || counts.requests_an_hour() != 0))
-        *list.add_subjects() = summary_of_subject(counts);
+      const bool may_look_up =
+          !stands_for_many(name.first) && rights.allows({Resource::service, Operation::describe},
+                                                        rights.deciding_service(Operation::describe, name.first));
+      if ((!may_look_up && !may_see_cluster(rights)) || (counts.servers() == 0 && counts.requests_an_hour() == 0))
+        continue;
+      auto& subject = *list.add_subjects() = summary_of_subject(counts);
+      subject.set_only_figures(!may_look_up);
     }
     done(std::move(list));
   });

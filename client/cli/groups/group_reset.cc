@@ -67,6 +67,7 @@ class Resetting {
   void note_members() const;
   int find_moves(const Admin& admin, const std::string& topic, const std::set<std::int32_t>& partitions);
   int set(const Admin& admin);
+  std::optional<Error> missing_rights(const Admin& admin) const;
   int report() const;
 
   Session& session_;
@@ -177,6 +178,16 @@ void Resetting::note_members() const {
                     names[reader], given_.changes() ? "has" : "would have"));
 }
 
+/// A broker of an earlier release can't tell. It refuses the reset itself.
+std::optional<Error> Resetting::missing_rights(const Admin& admin) const {
+  std::vector<std::string> topics;
+  for (const auto& [topic, partitions] : chosen_)
+    if (topics.size() < kResetsAtOnce) topics.push_back(topic);
+  const auto allowed = admin.check_group_rights(given_.group, topics, session_.timeout()).get();
+  if (allowed || allowed.error().code != ErrorCode::unauthorized) return std::nullopt;
+  return allowed.error();
+}
+
 int Resetting::set(const Admin& admin) {
   std::vector<GroupPosition> positions;
   for (const Move& move : moves_) positions.push_back({move.partition, move.position});
@@ -219,6 +230,8 @@ int Resetting::run() {
   if (!client) return kFailed;
   const Admin admin = client->admin();
   auto told = admin.describe_group(given_.group, session_.timeout()).get();
+  if (!told && told.error().code == ErrorCode::unauthorized)
+    return session_.complain(attempt_, missing_rights(admin).value_or(told.error()));
   // A group may get positions before its first member comes.
   if (!told && (told.error().code != ErrorCode::unknown_group || chosen_.empty()))
     return session_.complain(attempt_, told.error());
@@ -228,6 +241,8 @@ int Resetting::run() {
   if (chosen_.empty())
     for (const GroupPartition& partition : told_.partitions)
       chosen_[partition.partition.topic].insert(partition.partition.partition);
+  const std::optional<Error> missing = missing_rights(admin);
+  if (missing && given_.changes()) return session_.complain(attempt_, *missing);
   for (const auto& [topic, partitions] : chosen_)
     if (const int wrong = find_moves(admin, topic, partitions); wrong != kDone) return wrong;
   if (given_.changes() && !told_.members.empty() && !may_interrupt())
@@ -237,6 +252,7 @@ int Resetting::run() {
     if (const int wrong = set(admin); wrong != kDone) return wrong;
   const int told_so = report();
   note_members();
+  if (missing) session_.note("this reset would be refused: " + missing->message);
   if (!given_.changes())
     session_.note("nothing was changed; leave out --dry-run to set these positions");
   else if (is_new)

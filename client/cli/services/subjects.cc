@@ -1,6 +1,7 @@
 #include "client/cli/services/subjects.h"
 
 #include <fmt/core.h>
+#include <sluice/auth.h>
 
 #include <memory>
 #include <nlohmann/json.hpp>
@@ -31,7 +32,13 @@ int show_requests(Session& session, const RequestsOptions& given) {
   if (!report) return complain_of_service(session, "cannot list the subjects", report.error());
   note_missing_nodes(session, report->missing_nodes);
   if (given.output == "json") return session.print(subjects_json(report->subjects).dump(2) + "\n");
-  if (report->subjects.empty()) session.note("no subject is served; `sluice reply` serves one");
+  if (report->subjects.empty()) {
+    const auto who = client->admin().auth_status(false, session.timeout()).get();
+    session.note(
+        given.name.empty() && who && !who->complete
+            ? "you may see no subject that is served; `sluice auth allow USER --monitor` grants the right to see all"
+            : "no subject is served; `sluice reply` serves one");
+  }
   return session.print(subjects_table(session, report->subjects));
 }
 
@@ -42,6 +49,7 @@ Result<std::vector<SubjectFigures>> served_subjects(const Session& session, cons
   auto report = admin.subjects(service, session.timeout()).get();
   if (!report && report.error().code == ErrorCode::unsupported) return std::vector<SubjectFigures>();
   if (!report) return report.error();
+  std::erase_if(report->subjects, [](const SubjectFigures& one) { return one.only_figures; });
   if (!report->subjects.empty()) note_missing_nodes(session, report->missing_nodes);
   return std::move(report->subjects);
 }

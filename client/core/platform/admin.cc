@@ -433,6 +433,22 @@ Pending<void> Admin::move_group_positions(std::string name, std::vector<GroupPos
                                     {name});
 }
 
+Pending<void> Admin::check_group_rights(std::string name, const std::vector<std::string>& topics,
+                                        Timeout timeout) const {
+  if (!impl_) return kNoAdmin;
+  auto question = std::make_shared<pb::ChangeGroup>();
+  question->set_name(std::move(name));
+  question->set_check_rights(true);
+  for (const std::string& topic : topics) {
+    auto* into = question->add_positions();
+    into->set_topic(topic);
+    into->set_offset(-1);  // no node would store this
+  }
+  return impl_->ask<void, pb::Done>(
+      FrameKind::change_group, question, true, timeout, [](const pb::Done&) { return Result<void>(); },
+      native::kFeatureGroupChanges);
+}
+
 Pending<void> Admin::remove_group_member(std::string name, std::string member, Timeout timeout) const {
   if (!impl_) return kNoAdmin;
   auto question = std::make_shared<pb::ChangeGroup>();

@@ -22,7 +22,8 @@ Result<SubjectReport> subject_report_of(const native::pb::SubjectList& told) {
                            .p50_us = one.p50_us(),
                            .p99_us = one.p99_us(),
                            .total_requests = one.total_requests(),
-                           .total_errors = one.total_errors()};
+                           .total_errors = one.total_errors(),
+                           .only_figures = one.only_figures()};
     for (const auto& failure : one.failures()) {
       figures.failures[failure.outcome()] = failure.count();
       figures.errors += failure.count();

@@ -259,6 +259,10 @@ class Admin {
   /// Errors: unknown_topic (nothing is changed).
   Pending<void> move_group_positions(std::string name, std::vector<GroupPosition> positions,
                                      Timeout timeout = {}) const;
+  /// Checks the rights to set the group's positions in these topics, and changes nothing.
+  /// Errors: unauthorized (it names up to 16 missing rights), unsupported.
+  Pending<void> check_group_rights(std::string name, const std::vector<std::string>& topics,
+                                   Timeout timeout = {}) const;
   /// Removes the member with this id or instance. If it still runs, it joins again. Errors: unknown_group, not_found.
   Pending<void> remove_group_member(std::string name, std::string member, Timeout timeout = {}) const;
   /// Mutes a consumer group, or ends that. The broker reports no problems of a muted group. Errors: unknown_group.

@@ -19,6 +19,7 @@ struct SubjectFigures {
   std::map<std::string, std::uint64_t> failures = {};  ///< the errors by outcome, such as `timed_out`
   std::uint64_t p50_us = 0, p99_us = 0;                ///< at most an eighth too high; 0 = no server got a request
   std::uint64_t total_requests = 0, total_errors = 0;  ///< since the start of the nodes
+  bool only_figures = false;                           ///< this client may look up no service of the subject
 };
 /// The answer of Admin::subjects().
 struct SubjectReport {

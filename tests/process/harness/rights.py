@@ -162,12 +162,12 @@ def to_list(prefix, refusal):
     return [Need("read", "config", refusal, unless=may_read_some), Need("read", "config", LEFT_OUT)]
 
 
-def to_look_up(refusal):
+def to_look_up(refusal, or_monitor=False):
     """A user may look up a service that it serves, unless a rule denies it the calls."""
     def serves(case):
         with_call = case._replace(rules=[*case.rules, allow("call", "service", "*")])
         return case.may("serve", "service") and with_call.may("call", "service")
-    return Need("call", "service", refusal, unless=serves)
+    return Need("call", "service", refusal, unless=lambda case: serves(case) or (or_monitor and case.may("describe", "cluster")))
 
 
 def may_on_cluster(operation):
