@@ -115,6 +115,7 @@ constexpr auto kRules = std::to_array<NativeRule>({
      .session_handler = ask<kInstances, &NativeInstances::update>},
     {.kind = FrameKind::deregister, .right = on_service(Operation::serve),
      .session_handler = ask<kInstances, &NativeInstances::remove>},
+    {.kind = FrameKind::standing, .right = kNoRight, .session_handler = ask<kInstances, &NativeInstances::stand>},
     {.kind = FrameKind::list_servers, .right = on_service(Operation::describe), .handler = handle_list_servers,
      .large_answer = true},
 

@@ -143,15 +143,37 @@ void NativeInstances::add(NativeCallPtr call) {
   const bool is_first = check_service_name(service) && !standings_.contains(service);
   if (is_first) standings_[service] = {asked->instance().state() == native::pb::UP, held->instance.version};
   ++adding_;
-  registrar_->register_instance(
-      std::move(*held), [this, call = std::move(call), service, is_first](const Result<std::string>& key) {
-        --adding_;
-        if (key) return added(*call, *key);
-        const auto other = held_.lower_bound(instance_keys(service));
-        if (is_first && (other == held_.end() || instance_name(other->first).service != service))
-          standings_.erase(service);
-        call->fail(key.error());
-      });
+  registrar_->register_instance(std::move(*held),
+                                [this, call = std::move(call), service, is_first](const Result<std::string>& key) {
+                                  --adding_;
+                                  if (key) return added(*call, *key);
+                                  if (is_first && !holds(service)) standings_.erase(service);
+                                  call->fail(key.error());
+                                });
+}
+
+bool NativeInstances::holds(const std::string& service) const {
+  const auto first = held_.lower_bound(instance_keys(service));
+  return first != held_.end() && instance_name(first->first).service == service;
+}
+
+void NativeInstances::stand(const NativeCallPtr& call) {
+  const auto asked = call->parse_short<native::pb::Standing>();
+  if (!asked) return;
+  const std::string service = lower_cased(asked->service());
+  if (auto sound = check_service_name(service); !sound) return call->fail(sound.error());
+  if (auto sound = check_instance_version(asked->version()); !sound) return call->fail(sound.error());
+  const std::size_t most = session_.context().settings.max_instances;
+  if (standings_.size() >= most && !standings_.contains(service))
+    return call->fail(Errc::limit_reached,
+                      fmt::format("a connection has at most {} standings, a fixed limit: connect again", most));
+  if (!holds(service)) {
+    if (asked->has_available())
+      standings_[service] = {asked->available(), asked->version()};
+    else
+      standings_.erase(service);
+  }
+  call->reply(FrameKind::done, native::pb::Done());
 }
 
 void NativeInstances::added(NativeCall& call, const std::string& key) {

@@ -27,6 +27,8 @@ class NativeInstances {
   void add(NativeCallPtr call);
   void update(NativeCallPtr call);
   void remove(NativeCallPtr call);
+  /// Takes the standing of an instance that the client has registered on another connection.
+  void stand(const NativeCallPtr& call);
   /// Every frame renews the leases.
   void heard() {
     if (registrar_) registrar_->heard();
@@ -46,6 +48,7 @@ class NativeInstances {
   void take(const InstanceNews& news);
   void tell(std::uint32_t id, InstanceNews::What what, InstanceState state);
   void update_standing(std::string_view service);
+  bool holds(const std::string& service) const;
 
   NativeSession& session_;
   std::unique_ptr<Registrar> registrar_;

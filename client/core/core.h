@@ -10,6 +10,7 @@
 #include <mutex>
 
 #include "client/core/cluster.h"
+#include "client/core/platform/standings.h"
 #include "client/core/platform/tokens.h"
 
 namespace sluice {
@@ -87,6 +88,8 @@ struct Core : std::enable_shared_from_this<Core> {
   std::vector<std::shared_ptr<TableRead>> reads;  ///< likewise
   std::shared_ptr<StopSignals> signals;           ///< likewise
   std::weak_ptr<Handles> handles;                 ///< set before there are handles
+  /// The loop's thread.
+  const std::shared_ptr<Standings> standings = std::make_shared<Standings>(*runtime);
   /// The marks of the values that each Config refuses (protocol/base/refusal_mark.h). The loop's thread.
   std::map<const void*, std::vector<std::string>> refused_settings;
   std::atomic<bool> ended{false};  ///< close() has ended the connections

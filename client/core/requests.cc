@@ -248,6 +248,7 @@ void Responder::Impl::offer() {
       else if (frame.kind == FrameKind::invoke && !on->closed())  // the node drains, and waits for the answer
         self->invoke({on->shared_from_this(), frame.id}, frame);
     });
+    core->standings->serves_on(connection);
     pb::Serve serve;
     serve.set_subject(options.subject);
     serve.set_max_in_flight(options.max_in_flight);

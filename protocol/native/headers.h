@@ -129,6 +129,7 @@ bool visit_header(FrameKind kind, Visit&& visit) {
     case FrameKind::read_schemas: return visit(pb::ReadSchemas()), true;
     case FrameKind::schemas: return visit(pb::Schemas()), true;
     case FrameKind::set_schema: return visit(pb::SetSchema()), true;
+    case FrameKind::standing: return visit(pb::Standing()), true;
   }
   return false;
 }

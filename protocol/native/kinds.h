@@ -24,6 +24,7 @@ inline constexpr std::uint64_t kFeatureLiveSettings = 64;   ///< defaults for to
 inline constexpr std::uint64_t kFeatureLocks = 128;         ///< the node has sessions and locks
 inline constexpr std::uint64_t kFeatureGroupChanges = 256;  ///< the node serves CHANGE_GROUP
 inline constexpr std::uint64_t kFeatureInspection = 512;    ///< the node lists subjects, connections and schemas
+inline constexpr std::uint64_t kFeatureStandings = 1024;    ///< the node takes STANDING
 
 enum class FrameKind : std::uint16_t {
   hello = 1,
@@ -142,6 +143,8 @@ enum class FrameKind : std::uint16_t {
   read_schemas = 173,
   schemas = 174,
   set_schema = 175,
+
+  standing = 184,
 };
 
 enum class Sender : std::uint8_t { client, node, both };
@@ -286,6 +289,8 @@ inline constexpr std::array kKinds = {
     KindInfo{FrameKind::read_schemas, "READ_SCHEMAS", Sender::client, IdOf::request},
     KindInfo{FrameKind::schemas, "SCHEMAS", Sender::node, IdOf::request},
     KindInfo{FrameKind::set_schema, "SET_SCHEMA", Sender::client, IdOf::request},
+
+    KindInfo{FrameKind::standing, "STANDING", Sender::client, IdOf::request},
 };
 
 namespace detail {

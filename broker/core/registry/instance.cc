@@ -234,12 +234,14 @@ Result<void> complete_instance(Instance& instance, std::string_view address, std
   }
   if (auto sound = check_endpoints(instance); !sound) return sound;
   if (auto sound = check_short_text("the id of an instance", instance.id); !sound) return sound;
-  if (auto sound = check_short_text("a version", instance.version); !sound) return sound;
+  if (auto sound = check_instance_version(instance.version); !sound) return sound;
   if (instance.tags.size() > Instance::kMostTags)
     return wrong_instance(fmt::format("an instance has at most {} tags", Instance::kMostTags));
   if (instance.weight == 0 || std::max(instance.weight, instance.warning_weight) > Instance::kMostWeight)
     return wrong_instance(fmt::format("the weight of an instance is 1 to {}", Instance::kMostWeight));
   return complete_checks(instance);
 }
+
+Result<void> check_instance_version(std::string_view version) { return check_short_text("a version", version); }
 
 }  // namespace sluice::broker

@@ -147,6 +147,7 @@ Result<void> complete_instance(Instance& instance, std::string_view address, std
 Result<void> complete_parts(Instance& parts);
 /// Errors: invalid_argument.
 Result<void> check_service_name(std::string_view name);
+Result<void> check_instance_version(std::string_view version);
 Result<void> check_node_name(std::string_view name);
 Result<void> check_count_of_checks(const Instance& instance);
 

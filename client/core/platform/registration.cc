@@ -38,7 +38,9 @@ void Registration::Impl::start(SteadyTime deadline, Done done) {
   core->cluster.observe(this);
   core->runtime->protect_heartbeats();
   ping_later();
+  available_ = frame_.instance().state() == native::pb::UP;
   attach();
+  publish_standing();
   // The program may start without a broker.
   if (!connection_ && !core->options.cache_dir.empty()) stored(wishes_);
 }
@@ -63,6 +65,18 @@ void Registration::Impl::stored(std::uint64_t wishes) {
   }
 }
 
+/// A node has stored these wishes. Their calls complete when the other nodes know the standing, too.
+void Registration::Impl::confirm(std::uint64_t wishes) {
+  stored_ = wishes;
+  core->standings->when_told([self = shared_from_this(), wishes] { self->stored(wishes); });
+}
+
+void Registration::Impl::publish_standing() {
+  if (ended_) return;
+  core->standings->set(frame_.instance().service(), frame_.token(),
+                       {available_ && !leaving_, frame_.instance().version()}, connection_.get());
+}
+
 void Registration::Impl::wish(native::pb::InstanceState wanted, SteadyTime deadline, Done done) {
   if (ended_ || leaving_) return done(make_error(ErrorCode::closed, "the registration has ended"));
   frame_.mutable_instance()->set_state(wanted);
@@ -74,6 +88,7 @@ void Registration::Impl::wish(native::pb::InstanceState wanted, SteadyTime deadl
 void Registration::Impl::close(SteadyTime deadline, Done done) {
   if (ended_) return done({});
   leaving_ = true;
+  publish_standing();
   frame_.mutable_instance()->set_state(native::pb::DRAINING);
   closers_.push_back(std::move(done));
   if (!connection_) return key.empty() ? abandon() : tell_closers();
@@ -118,11 +133,13 @@ void Registration::Impl::attach() {
   sent_ = wishes_;
   asking_ = true;
   connection_->send(native::FrameKind::register_instance, id_, frame_);
+  publish_standing();
 }
 
 void Registration::Impl::detach() {
   if (connection_) std::exchange(connection_, nullptr)->unlisten(id_);
   asking_ = false;
+  publish_standing();
 }
 
 void Registration::Impl::attach_later(const Error& why) {
@@ -175,7 +192,7 @@ void Registration::Impl::send_next() {
     leave.set_token(frame_.token());
     return connection_->ask(native::FrameKind::deregister, leave, {}, deadline,
                             [self = shared_from_this(), on = connection_.get()](const Result<native::Frame>&) {
-                              if (on->ready()) self->abandon();
+                              if (on->ready()) self->core->standings->when_told([self] { self->abandon(); });
                             });
   }
   native::pb::UpdateInstance update;
@@ -188,7 +205,7 @@ void Registration::Impl::send_next() {
                      if (self->connection_.get() != on || self->id_ != session || !on->ready()) return;
                      if (!answer) return self->attach_later(answer.error());
                      self->asking_ = false;
-                     self->stored(self->stored_ = sent);
+                     self->confirm(sent);
                      self->send_next();
                    });
 }
@@ -203,7 +220,7 @@ void Registration::Impl::take(const native::Frame& frame) {
     if (std::exchange(warned_, false))
       core->cluster.log(LogLevel::warn, fmt::format("the instance '{}' is registered again", id));
     take_state(told.state());
-    stored(stored_ = sent_);
+    confirm(sent_);
     send_next();
   } else if (native::pb::InstanceEvent event;
              frame.kind == native::FrameKind::instance_event && parse_header(frame, event)) {
@@ -228,12 +245,14 @@ void Registration::Impl::take_event(const native::pb::InstanceEvent& event) {
     case native::pb::InstanceEvent::CHANGED: return take_state(event.state());
     case native::pb::InstanceEvent::TAKEN_OVER: return lose(taken_over());
     case native::pb::InstanceEvent::REMOVED: return lose(make_error(ErrorCode::not_found, "somebody has removed it"));
-    default: return attach_later(make_error(ErrorCode::timed_out, "the broker has forgotten it"));
+    default: available_ = false; return attach_later(make_error(ErrorCode::timed_out, "the broker has forgotten it"));
   }
 }
 
 void Registration::Impl::take_state(native::pb::InstanceState told) {
   if (leaving_) return;
+  available_ = told == native::pb::UP;
+  publish_standing();
   // An operator may have ended the program's own drain.
   if (told == native::pb::UP && stored_ == wishes_) frame_.mutable_instance()->set_state(told);
   const Callback<void(InstanceState)> on_state = options_.on_state;
@@ -266,6 +285,7 @@ void Registration::Impl::end(const Error& why) {
   const auto self = shared_from_this();
   state = InstanceState::down;
   detach();
+  core->standings->remove(frame_.instance().service(), frame_.token(), !key.empty());
   for (const Clock::TimerId timer : {ping_timer_, again_timer_})
     if (timer != 0) core->runtime->clock().cancel(timer);
   core->cluster.forget(this);

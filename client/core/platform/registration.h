@@ -48,6 +48,8 @@ struct sluice_discovery::Registration::Impl final : sluice::ClusterObserver, std
   };
   void wait(sluice::SteadyTime deadline, Done done);
   void stored(std::uint64_t wishes);
+  void confirm(std::uint64_t wishes);
+  void publish_standing();
   void tell_closers();
   void attach();
   void detach();
@@ -71,5 +73,6 @@ struct sluice_discovery::Registration::Impl final : sluice::ClusterObserver, std
   std::vector<Done> closers_;
   sluice::Clock::TimerId ping_timer_ = 0, again_timer_ = 0, close_timer_ = 0;
   bool asking_ = false, leaving_ = false, started_ = false, ended_ = false;
-  bool warned_ = false;  ///< the log says that the instance is not registered
+  bool warned_ = false;     ///< the log says that the instance is not registered
+  bool available_ = false;  ///< the instance is up, as far as the client knows
 };

@@ -94,6 +94,8 @@ GROUP_ROWS = [
     row("CHANGE_GROUP", [need("read", "group"), need("read", "topic")],
         lambda names: {"name": GROUP, "positions": parts(names, offset=1)}, "topic", long="same"),
     single("CHANGE_GROUP, to unmute", [need("read", "group")], name=GROUP, muted=False),
+    single("CHANGE_GROUP, to check rights", [need("read", "group"), need("read", "topic")], name=GROUP, positions=parts([TOPIC]),
+           check_rights=True),
     single("LIST_GROUPS", [need("describe", "group", LEFT_OUT, unless=may_on_cluster("describe"))], shows(GROUP),
            more={"also": ("cluster",)}),
     single("DESCRIBE_GROUP", [need("describe", "group"), need("describe", "topic", LEFT_OUT)], shows(TOPIC), name=GROUP),
@@ -116,6 +118,7 @@ def platform_rows(key):
                       parts=[{"key": row_key, "value_bytes": len(value)}])
     return [
         single("PING", []),
+        single("STANDING", [], service=SERVICE),
         single("WATCH_LAYOUT", []),
         single("AUTH_STATUS", []),
         single("AUTH_STATUS, about others", [need("describe", "cluster", False)], lambda reply, _: reply.complete,
@@ -132,7 +135,7 @@ def platform_rows(key):
         single("REQUEST", [call], more={"passed": NO_RESPONDERS}, subject=f"{SERVICE}.unserved", timeout_ms=10_000),
         single("LIST_SERVERS", [listed], shows(SUBJECT)),
         single("LIST_SERVERS, of one service", [listed], shows(SUBJECT), service=SERVICE),
-        single("LIST_SUBJECTS", [listed], shows(SUBJECT)),
+        single("LIST_SUBJECTS", [to_look_up(LEFT_OUT, or_monitor=True)], shows(SUBJECT)),
         single("LIST_CONNECTIONS", [need("describe", "cluster")]),
         single("CLOSE_CONNECTION", [need("alter", "cluster")], more={"passed": 901}, id=b"1-0"),  # not_found
         single("READ_SCHEMAS", [need("read", "topic")], topic=TOPIC.encode()),

@@ -486,6 +486,7 @@ void add_groups(Samples& out) {
   });
   out.add<pb::DeleteGroup>(FrameKind::delete_group, 25, [](pb::DeleteGroup& m) { m.set_name("billing"); });
   out.add<pb::ChangeGroup>(FrameKind::change_group, 25, [](pb::ChangeGroup& m) {
+    m.set_check_rights(true);
     m.set_name("billing");
     auto& part = *m.add_positions();
     part.set_topic("orders.created");
@@ -789,6 +790,7 @@ void add_inspection(Samples& out) {
     one.set_p99_us(900);
     one.set_total_requests(70);
     one.set_total_errors(4);
+    one.set_only_figures(true);
     auto& failure = *one.add_failures();
     failure.set_outcome("timed_out");
     failure.set_count(3);
@@ -832,6 +834,11 @@ void add_inspection(Samples& out) {
     one.add_texts("message Id {}");
   });
   out.add<pb::SetSchema>(FrameKind::set_schema, 64, [](pb::SetSchema& m) { m.mutable_schema()->set_topic("orders"); });
+  out.add<pb::Standing>(FrameKind::standing, 65, [](pb::Standing& m) {
+    m.set_service("orders");
+    m.set_available(true);
+    m.set_version("1.5.0");
+  });
 }
 
 void add_locks(Samples& out) {

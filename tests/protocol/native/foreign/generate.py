@@ -72,7 +72,7 @@ KINDS = {
     "LOCK": 152, "LOCKED": 153, "UNLOCK": 154, "LIST_SESSIONS": 155, "SESSIONS": 156, "END_SESSION": 157,
     "LIVE_SETTINGS": 144, "LIVE_SETTINGS_REPLY": 145, "ALTER_DEFAULTS": 146, "SET_LOG_LEVEL": 147,
     "LIST_SUBJECTS": 168, "SUBJECT_LIST": 169, "LIST_CONNECTIONS": 170, "CONNECTION_LIST": 171, "CLOSE_CONNECTION": 172,
-    "READ_SCHEMAS": 173, "SCHEMAS": 174, "SET_SCHEMA": 175}
+    "READ_SCHEMAS": 173, "SCHEMAS": 174, "SET_SCHEMA": 175, "STANDING": 184}
 
 TOPIC_ID = bytes.fromhex("c0ffee00112233445566778899aabbcc")
 OTHER_ID = bytes.fromhex("0badcafe112233445566778899aabbcc")
@@ -257,7 +257,7 @@ def vectors():
                                                    since_ms=-1, start_offset=5, end_offset=99)])),
         (p, "DELETE_GROUP", 25, DeleteGroup(name="billing")),
         (p, "CHANGE_GROUP", 25, ChangeGroup(name="billing", positions=[GroupCommit.Part(topic="orders.created", partition=7, offset=43)],
-                                            remove_member="pod-1", muted=False)),
+                                            remove_member="pod-1", muted=False, check_rights=True)),
         (p, "READ_ROWS", 26, ReadRows(table="_config", prefixes=["config/", "other/"], revision=90, follow=True, with_verifiers=True, names=["db.pool"])),
         (n, "ROWS", 26, Rows(rows=[a_row(), Row(key="other/gone", removed=True, revision=92)], whole=True, synced=True, revision=92)),
         (p, "WRITE_ROWS", 27, WriteRows(table="_config", comment="black friday", validate_only=True, parts=[
@@ -305,7 +305,7 @@ def vectors():
         (p, "LIST_SUBJECTS", 60, ListSubjects(service=b"stock")),
         (n, "SUBJECT_LIST", 60, SubjectList(missing_nodes=[3], subjects=[SubjectList.Subject(
             subject="stock.reserve", version="1.2", servers=2, requests=60, requests_an_hour=3600, p50_us=200, p99_us=900,
-            total_requests=70, total_errors=4, failures=[SubjectList.Failure(outcome="timed_out", count=3)])])),
+            total_requests=70, total_errors=4, only_figures=True, failures=[SubjectList.Failure(outcome="timed_out", count=3)])])),
         (p, "LIST_CONNECTIONS", 61, ListConnections(find=b"bill", after=b"1-0", order=ListConnections.SENT, limit=50)),
         (n, "CONNECTION_LIST", 61, ConnectionList(total=1, missing_nodes=[3], connections=[ConnectionList.Entry(
             id="1-00c0ffee00", node=1, protocol="kafka", name="billing", principal="User:billing", software="librdkafka/2.0.2",
@@ -316,6 +316,7 @@ def vectors():
         (n, "SCHEMAS", 63, Schemas(schemas=[TopicSchema(
             topic=b"orders", of_key=True, name=b"id.proto", message_type=b"Id", texts=[b"message Id {}"])])),
         (p, "SET_SCHEMA", 64, SetSchema(schema=TopicSchema(topic=b"orders"))),
+        (p, "STANDING", 65, Standing(service="orders", available=True, version="1.5.0")),
         (p, "LOCK", 40, Lock(key="jobs/.lock", session_high=1, session_low=2, fence=7, value=b"host", ttl_ms=10000, delay_ms=1000, wait_ms=500)),
         (n, "LOCKED", 40, Locked(fence=7, session="id")),
         (p, "UNLOCK", 41, Unlock(key="jobs/.lock", session_high=1, session_low=2)),

@@ -1,0 +1,88 @@
+#include "client/core/platform/standings.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "protocol/base/words.h"
+#include "protocol/native/instances.pb.h"
+
+namespace sluice {
+namespace {
+
+constexpr Nanos kStandingConfirmedWithin = std::chrono::milliseconds(500);
+constexpr std::size_t kMostEndedServices = 100;
+
+}  // namespace
+
+void Standings::serves_on(const ConnectionPtr& connection) {
+  if ((connection->welcome().features() & native::kFeatureStandings) == 0) return;
+  std::erase_if(served_, [](const Served& one) { return one.connection.expired(); });
+  if (std::ranges::any_of(served_, [&](const Served& one) { return one.connection.lock() == connection; })) return;
+  served_.push_back({connection});
+  for (const auto& [service, instances] : services_) tell(served_.back(), service);
+  for (const std::string& service : ended_) tell(served_.back(), service);
+}
+
+void Standings::set(const std::string& service, std::uint64_t token, Standing standing, const Connection* home) {
+  const std::string name = lower_cased(service);
+  services_[name][token] = {std::move(standing), home};
+  for (Served& node : served_) tell(node, name);
+}
+
+void Standings::remove(const std::string& service, std::uint64_t token, bool was_accepted) {
+  const std::string name = lower_cased(service);
+  const auto found = services_.find(name);
+  if (found == services_.end() || found->second.erase(token) == 0) return;
+  if (found->second.empty()) services_.erase(found);
+  if (was_accepted && std::ranges::count(ended_, name) == 0) ended_.push_back(name);
+  if (ended_.size() > kMostEndedServices) ended_.pop_front();
+  for (Served& node : served_) {
+    tell(node, name);
+    node.told.erase(name);
+  }
+}
+
+std::optional<Standings::Standing> Standings::standing_of(const std::string& service) const {
+  const auto found = services_.find(service);
+  if (found == services_.end())
+    return std::ranges::count(ended_, service) == 0 ? std::nullopt : std::optional(Standing());
+  for (const auto& [token, one] : found->second)
+    if (one.standing.available) return one.standing;
+  return found->second.begin()->second.standing;
+}
+
+void Standings::tell(Served& node, const std::string& service) {
+  const ConnectionPtr connection = node.connection.lock();
+  if (!connection || !connection->ready()) return;
+  if (const auto found = services_.find(service);
+      found != services_.end() &&
+      std::ranges::any_of(found->second, [&](const auto& one) { return one.second.home == connection.get(); })) {
+    node.told.erase(service);  // this node learns of changes before the client does
+    return;
+  }
+  native::pb::Standing frame;
+  frame.set_service(service);
+  if (const std::optional<Standing> standing = standing_of(service)) {
+    const auto [told, is_new] = node.told.try_emplace(service);
+    if (std::exchange(told->second, *standing) == *standing && !is_new) return;
+    frame.set_available(standing->available);
+    frame.set_version(standing->version);
+  }
+  unconfirmed_.insert(++sent_);
+  connection->ask(
+      native::FrameKind::standing, frame, {}, runtime_.clock().steady() + kStandingConfirmedWithin,
+      [self = shared_from_this(), number = sent_](const Result<native::Frame>&) { self->confirmed(number); });
+}
+
+void Standings::when_told(UniqueFunction<void()> done) {
+  if (unconfirmed_.empty()) return done();
+  waiters_.emplace(sent_, std::move(done));
+}
+
+void Standings::confirmed(std::uint64_t number) {
+  unconfirmed_.erase(number);
+  while (!waiters_.empty() && (unconfirmed_.empty() || waiters_.begin()->first < *unconfirmed_.begin()))
+    waiters_.extract(waiters_.begin()).mapped()();
+}
+
+}  // namespace sluice
