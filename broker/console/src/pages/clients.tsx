@@ -38,7 +38,7 @@ export function ClientsPage() {
               { name: "Name", sort: "name", cell: (one) => visible(one.name || "-", 100) },
               { name: "User", cell: (one) => visible(userOf(one)) || <span class="quiet">no login</span> },
               { name: "Software", cell: (one) => <>{visible(one.software || "-", 100)}<div class="quiet">{one.protocol}{one.tls && ", TLS"}</div></> },
-              { name: "Address", cell: (one) => <>{visible(one.address)}<div class="quiet">at node {one.node} for {duration(one.age_ms)}</div></> },
+              { name: "Address", cell: (one) => <>{visible(one.address)}<div class="quiet">node {one.node}, {duration(one.age_ms)}</div></> },
               { name: "Requests/s", sort: "requests", figure: true, cell: (one) => rate(one.requests_per_second) },
               { name: "In", sort: "received", figure: true, cell: (one) => size(one.received_bytes_per_second) + "/s" },
               { name: "Out", sort: "sent", figure: true, cell: (one) => size(one.sent_bytes_per_second) + "/s" },

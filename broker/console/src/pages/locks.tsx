@@ -27,7 +27,7 @@ function Locks({ session: { locks, lock_count } }: { session: LockSession }) {
   if (lock_count === 0) return <span class="quiet">none</span>;
   return (
     <>
-      {locks.slice(0, SHOWN_LOCKS).map(({ key, fence }) => <div>{visible(key, 200)} <span class="quiet">fence {fence}</span></div>)}
+      {locks.slice(0, SHOWN_LOCKS).map(({ key, fence }) => <div>{visible(key, 200)}<div class="quiet">fence {fence}</div></div>)}
       {lock_count > SHOWN_LOCKS && <div class="quiet">and {number(lock_count - SHOWN_LOCKS)} more</div>}
     </>
   );
@@ -43,7 +43,7 @@ export function LocksPage() {
     <Menu name={"Actions for " + session.id} items={[{ label: "End the session…", danger: true, onChoose: () => setEnded(session) }]} />
   );
   return (
-    <Page title="Locks" command="sluice session list" error={error} actions={<Filter label="Filter by key, holder or host" />}>
+    <Page title="Locks" command="sluice session list" error={error} actions={<Filter label="Filter by any text" />}>
       {sessions && (
         <>
           {sessions.total === 0 && (parameter("find") ? <Empty>No session has such a key, holder or host.</Empty> : <Empty command="sluice lock jobs/billing -- ./billing">There is no session that you may see.</Empty>)}
