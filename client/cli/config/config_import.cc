@@ -121,7 +121,7 @@ class Importing {
         return refuse(source.path, "it is for another profile than --profile", "leave the flag out");
       if (const int status = read_file(source); status != kDone) return status;
     }
-    return by_service_.empty() ? refuse(named.path, "it has no file with settings", kNames) : kDone;
+    return by_service_.empty() ? refuse(named.path, "no file in it gives settings for a clear layer", kNames) : kDone;
   }
 
   int read_file(ConfigSource source) {

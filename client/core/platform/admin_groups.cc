@@ -1,9 +1,10 @@
 // The calls of Admin for consumer groups. See sluice/admin.h.
 #include <algorithm>
+#include <map>
+#include <set>
 
 #include "client/core/no_handle.h"
 #include "client/core/platform/admin.h"
-#include "protocol/base/utf8.h"
 #include "protocol/native/groups.pb.h"
 
 namespace sluice {
