@@ -19,6 +19,10 @@
 
 #include <sluice/pending.h>
 
+#if defined(__GNUC__) && !defined(__clang__) && __GNUC__ < 13
+#pragma message "g++ 12 miscompiles co_await with temporaries: use clang 15, g++ 13, or later ones"
+#endif
+
 #include <asio/version.hpp>
 #if ASIO_VERSION >= 101900
 #include <asio/associated_cancellation_slot.hpp>

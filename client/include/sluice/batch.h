@@ -69,6 +69,7 @@ class BatchIterator {
     if (begins_ && other.progress_ == nullptr) note();
     return at_ == other.at_;
   }
+  bool operator==(std::span<const Record>::iterator other) const { return at_ == std::to_address(other); }
   std::strong_ordering operator<=>(const BatchIterator& other) const {
     if (begins_ && other.progress_ == nullptr) note();
     return at_ <=> other.at_;
