@@ -24,12 +24,11 @@ struct Condition {
   Source source = Source::key;
   std::string header = {};
   std::string pointer = {};  ///< into the JSON (RFC 6901); empty: the field is all bytes
-  bool if_less = false, if_equal = false, if_greater = false;
   std::string operand = {};
   std::optional<long double> number = {};
-  bool if_null = false;
   std::unique_ptr<re2::RE2> expression = {};  ///< of ~, and of = and != in any letter case
   bool if_no_match = false;                   ///< of `expression`
+  bool if_less = false, if_equal = false, if_greater = false, if_null = false;
 };
 
 /// Errors: invalid_argument.
