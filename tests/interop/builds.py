@@ -102,7 +102,7 @@ def unpacked(*packages):
 
 
 def conda_folder(name, version):
-    folder = BUILD / name
+    folder = BUILD / f"{name}-{version}"
     if not folder.exists():
         prepare([tool("micromamba", f"micromamba, for {name} {version}"), "create", "-y", "-q", "-p", folder, "-c", "conda-forge", f"{name}={version}"])
     return folder
