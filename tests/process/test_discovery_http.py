@@ -97,6 +97,11 @@ class Registration(ConfigTest):
         consul.ask("PUT", "/v1/agent/service/maintenance/b?enable=False")
         self.assertEqual(consul.passing("orders"), ["a", "b"])
 
+    def test_a_promoted_replica_changes_its_tags_also_with_tag_override(self):
+        for role in ("replica", "primary"):
+            self.consul().register("db", "db-1", Tags=[role], EnableTagOverride=True)
+            self.assertEqual(self.consul().passing("db", f"&tag={role}"), ["db-1"])
+
     def test_registering_again_changes_no_status(self):
         consul = self.consul()
         consul.register("orders", "failing", Check=LONG)

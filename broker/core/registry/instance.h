@@ -103,7 +103,7 @@ struct Instance {
   bool external = false;                  ///< somebody else has registered it; `node` is its host, or a given name
   bool foreign_name = false;              ///< the first endpoint has the name of another machine than `node`
   std::vector<InstanceEndpoint> tagged_addresses = {};  ///< only Consul's clients read them; a host is any text
-  bool tag_override = false;                            ///< a new registration keeps the tags, unless it is external
+  bool tag_override = false;                            ///< only Consul's clients read it
   bool at_node_address = false;  ///< the host of the first endpoint follows the address of its node
   // These two are copies from the node's row, so that a reader needs only the rows of one service.
   bool node_drains = false;

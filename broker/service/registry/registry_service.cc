@@ -148,7 +148,6 @@ Result<void> RegistryService::draft_registration(InstanceDraft& draft, const Reg
     if (!before && same_word(other->service, instance.service)) before = other;
   if (before) {
     if (is_drained_by_others(*before)) instance.drain = before->drain;
-    if (before->tag_override && instance.tag_override && !instance.external) instance.tags = before->tags;
     // An edit through the catalogue leaves the instance with its program.
     if (instance.external && asked.held.keeps_checks && !before->external) {
       if (!before->is_of_consul())
