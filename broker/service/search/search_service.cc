@@ -11,7 +11,8 @@ namespace {
 constexpr Millis kSearchAwaitsLeader{5'000}, kSearchAgainAfter{50};
 
 bool is_change_of_leader(const Error& error) {
-  return error.code == Errc::not_leader || error.code == Errc::leadership_lost || error.code == Errc::not_ready;
+  return error.code == Errc::not_leader || error.code == Errc::leadership_lost || error.code == Errc::not_ready ||
+         error.code == Errc::offset_not_available;
 }
 
 void read_one(const SearchJobPtr& job) {
