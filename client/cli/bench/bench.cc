@@ -46,7 +46,6 @@ std::vector<Flag> publish_flags(const SharedOptions& given) {
   return {{"--acks", "WHO", "all, leader or none [all]", &given->acks, {"all", "leader", "none"}},
           {"--compression", "CODEC", "none, lz4 or zstd [none]", &given->compression, {"none", "lz4", "zstd"}}};
 }
-Flag output_flag(const SharedOptions& given) { return cli::output_flag(given->output); }
 
 void add(std::vector<Flag>& to, std::vector<Flag> more) {
   for (Flag& flag : more) to.push_back(std::move(flag));
@@ -80,7 +79,7 @@ Command produce_kind(Session& session) {
   verb.flags.push_back(size_flag(given));
   add(verb.flags, publish_flags(given));
   add(verb.flags, topic_flags(given));
-  verb.flags.push_back(output_flag(given));
+  verb.flags.push_back(output_flag(given->output));
   verb.examples = {{"sluice bench produce --size 1024", "the most that goes in"},
                    {"sluice bench produce --rate 10000 --output json", "latencies at 10,000 a second, for a program"}};
   return verb;
@@ -94,7 +93,7 @@ Command consume_kind(Session& session) {
   add(verb.flags, topic_flags(given));
   verb.flags.push_back(
       {"--compression", "CODEC", "none, lz4 or zstd [none]", &given->compression, {"none", "lz4", "zstd"}});
-  verb.flags.push_back(output_flag(given));
+  verb.flags.push_back(output_flag(given->output));
   verb.examples = {{"sluice bench consume orders", "how fast orders is read"}};
   return verb;
 }
@@ -116,7 +115,7 @@ Command latency_kind(Session& session) {
   verb.flags.push_back(size_flag(given));
   add(verb.flags, publish_flags(given));
   add(verb.flags, topic_flags(given));
-  verb.flags.push_back(output_flag(given));
+  verb.flags.push_back(output_flag(given->output));
   verb.examples = {
       {"sluice bench latency --rate 10000 --storage memory --acks none", "fire-and-forget through memory"}};
   return verb;
@@ -130,7 +129,7 @@ Command request_kind(Session& session) {
   verb.flags = time_flags(given, "requests a second; 0 as fast as --in-flight lets [0]");
   verb.flags.push_back(size_flag(given));
   verb.flags.push_back({"--in-flight", "N", "so many may wait for their reply [64]", &given->in_flight});
-  verb.flags.push_back(output_flag(given));
+  verb.flags.push_back(output_flag(given->output));
   verb.examples = {{"sluice bench request --in-flight 1", "one after the other"},
                    {"sluice bench request prices.get --rate 500", "a service that runs already, at 500 a second"}};
   return verb;
