@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "broker/api/registry_api.h"
 #include "broker/core/registry/catalog_nodes.h"
 #include "broker/core/registry/events.h"
 #include "broker/http/platform/instance_list.h"
