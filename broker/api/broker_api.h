@@ -17,10 +17,12 @@
 #include "broker/core/cluster_view.h"
 #include "broker/core/producer_table.h"
 #include "broker/core/topic_ref.h"
+#include "broker/core/transactions/transaction_types.h"
 #include "protocol/base/bytes.h"
 #include "protocol/base/clock.h"
 #include "protocol/base/error.h"
 #include "protocol/base/ids.h"
+#include "protocol/base/marker.h"
 #include "protocol/base/unique_function.h"
 
 namespace sluice::broker {
@@ -48,11 +50,15 @@ struct ProducePart {
   TopicRef topic;
   PartitionIndex partition;
   SharedBytes batch;  ///< one record batch as the client sent it, not validated yet
+  /// Stores the batch only if none of its keys has a record at or after this offset. Otherwise the error is conflict.
+  std::optional<Offset> unchanged_since = {};
 };
 struct ProduceRequest {
   Acks acks = Acks::all;
   Millis timeout{30'000};
   std::vector<ProducePart> parts;
+  std::string transactional_id = {};  ///< of the transactional batches
+  TransactionVersion transaction_version = TransactionVersion::v1;
 };
 struct ProducePartResult {
   std::optional<Error> error;
@@ -107,6 +113,7 @@ struct FetchPartResult {
   std::optional<DivergingEpoch> diverging;
   std::vector<SharedBytes> batches;  ///< whole batches in order; the first contains the requested offset
   std::size_t bytes = 0;
+  std::vector<AbortedTransaction> aborted = {};  ///< with read_committed: those among the batches, by first offset
 };
 
 enum class OffsetQuery : std::uint8_t {
@@ -146,6 +153,7 @@ struct PartitionDescription {
   /// of the append. Records in memory keep their own stamp. -1: there is no record, or this was not requested.
   std::int64_t newest_ms = -1;
   std::vector<PartitionProducer> producers = {};  ///< by id, if they were requested
+  Offset last_stable_offset{-1};
 };
 
 struct EpochEndPart {
@@ -183,11 +191,6 @@ struct NodeSetting {
   SettingType type = SettingType::text;
   std::string help;
   std::string also_named;  ///< the name under which it can be set, if `name` is only Kafka's word for it
-};
-
-struct ProducerIdentity {
-  ProducerId id;
-  std::int16_t epoch = 0;
 };
 
 class BrokerApi {

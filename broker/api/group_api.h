@@ -11,6 +11,7 @@
 #include "broker/api/caller.h"
 #include "broker/core/groups/group_members.h"
 #include "broker/core/groups/group_rows.h"
+#include "broker/core/transactions/transaction_types.h"
 #include "protocol/base/clock.h"
 #include "protocol/base/error.h"
 #include "protocol/base/ids.h"
@@ -32,6 +33,7 @@ struct CommitRequest {
   Millis retention{-1};          ///< -1: as the broker's settings say
   std::vector<CommitPart> parts;
   bool knows_epochs = true;  ///< false: an older request, which only members of the classic protocol may use
+  std::optional<TransactionWriter> transaction = {};  ///< the positions take effect when it commits
 };
 struct CommitReply {
   std::optional<Error> error;                ///< of all parts
@@ -55,7 +57,8 @@ struct OffsetsRequest {
   };
   std::optional<std::vector<Part>> parts;  ///< nullopt: all that the group has committed
   MemberName name = {};
-  std::int32_t epoch = -1;  ///< of a member whose partitions the broker assigns; -1: the caller is none
+  std::int32_t epoch = -1;      ///< of a member whose partitions the broker assigns; -1: the caller is none
+  bool require_stable = false;  ///< a part with a position in an open transaction gets unstable_position
 };
 struct OffsetsReply {
   struct Part {

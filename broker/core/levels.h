@@ -25,6 +25,8 @@ inline constexpr std::uint32_t kLevelOfLocks = 2;
 inline constexpr std::uint32_t kLevelOfSchemas = 2;
 /// From this level on, `_discovery` may have the rows that Instance::needs_catalog() names, and large instances.
 inline constexpr std::uint32_t kLevelOfCatalog = 2;
+/// From this level on, logs may be compacted, and may have transactions and conditional appends.
+inline constexpr std::uint32_t kLevelOfTransactions = 2;
 
 /// Whether a program of level `own` can be a member. A cluster's level of 0 is not known yet. Errors: unsupported.
 Result<void> check_level(std::uint32_t cluster, std::uint32_t own);

@@ -36,6 +36,7 @@ struct PartitionProducer {
   std::int16_t epoch = 0;
   std::int32_t last_sequence = -1;
   std::int64_t last_write_ms = -1;
+  Offset transaction_start{-1};  ///< the first offset of its open transaction; -1: it has none
 };
 
 class ProducerTable {

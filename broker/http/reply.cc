@@ -13,6 +13,7 @@ int status_for(Errc code) {
     case Errc::unauthenticated: return 401;
     case Errc::unauthorized:
     case Errc::topic_unauthorized:
+    case Errc::transaction_unauthorized:
     case Errc::group_unauthorized: return 403;
     case Errc::not_found: return 404;
     case Errc::conflict: return 409;

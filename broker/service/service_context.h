@@ -62,7 +62,7 @@ enum class ServiceName : std::uint8_t {
 inline constexpr std::size_t kServiceNames = static_cast<std::size_t>(ServiceName::topics) + 1;
 
 /// The kinds of stored data that not every release can read.
-enum class StoredKind : std::uint8_t { groups, platform, discovery, auth, defaults, catalog, locks };
+enum class StoredKind : std::uint8_t { groups, platform, discovery, auth, defaults, catalog, locks, transactions };
 
 class NodeAccess;
 class Peers;

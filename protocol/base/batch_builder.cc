@@ -107,7 +107,7 @@ std::vector<std::byte> BatchBuilder::build() {
   const std::size_t crc_at = out.size();
   out.be(std::uint32_t{0});
   const std::size_t checked_from = out.size();
-  const int attributes = static_cast<int>(codec) | (options_.transactional ? 16 : 0);
+  const int attributes = static_cast<int>(codec) | (options_.transactional ? 16 : 0) | (options_.control ? 32 : 0);
   out.be(static_cast<std::int16_t>(attributes));
   out.be(std::int32_t{count_ - 1});
   out.be(base_timestamp_ms_);

@@ -57,6 +57,17 @@ std::string_view errc_name(Errc code) {
     case Errc::unauthorized: return "unauthorized";
     case Errc::topic_unauthorized: return "topic_unauthorized";
     case Errc::group_unauthorized: return "group_unauthorized";
+    case Errc::against_policy: return "against_policy";
+    case Errc::unknown_transaction: return "unknown_transaction";
+    case Errc::producer_fenced: return "producer_fenced";
+    case Errc::concurrent_transactions: return "concurrent_transactions";
+    case Errc::invalid_transaction_state: return "invalid_transaction_state";
+    case Errc::invalid_transaction_timeout: return "invalid_transaction_timeout";
+    case Errc::not_in_transaction: return "not_in_transaction";
+    case Errc::not_verified: return "not_verified";
+    case Errc::not_attempted: return "not_attempted";
+    case Errc::unstable_position: return "unstable_position";
+    case Errc::transaction_unauthorized: return "transaction_unauthorized";
     case Errc::io_error: return "io_error";
     case Errc::not_found: return "not_found";
     case Errc::in_use: return "in_use";

@@ -71,6 +71,18 @@ enum class Errc {
   unauthorized,        ///< the caller lacks a right on the cluster, a service or a key
   topic_unauthorized,  ///< the caller lacks a right on the topic
   group_unauthorized,  ///< the caller lacks a right on the consumer group
+  // Compaction and transactions.
+  against_policy,               ///< the topic's cleanup.policy does not allow this
+  unknown_transaction,          ///< no such transactional id, or it has another producer id
+  producer_fenced,              ///< the transactional id has a newer epoch
+  concurrent_transactions,      ///< the last transaction is still ending; ask again
+  invalid_transaction_state,    ///< the request does not fit the state of the transaction
+  invalid_transaction_timeout,  ///< outside of the allowed range
+  not_in_transaction,           ///< the partition is not in the open transaction, which must abort
+  not_verified,                 ///< the coordinator could not confirm the transaction; ask again
+  not_attempted,                ///< another part of the request failed
+  unstable_position,            ///< an open transaction has a position for this partition; ask again
+  transaction_unauthorized,     ///< the caller lacks a right on the transactional id
   // The machine.
   io_error,   ///< the device failed; see the message
   not_found,  ///< no such file or directory

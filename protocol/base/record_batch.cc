@@ -249,6 +249,18 @@ void stamp_batch(MutableByteSpan batch, Offset base_offset, LeaderEpoch epoch) {
   store_be(batch.data() + kLeaderEpochAt, epoch.value);
 }
 
+std::array<std::byte, kBatchHeaderSize> encode_filler(Offset first, Offset next, LeaderEpoch epoch) {
+  CHECK(first < next && next.value - first.value <= kMostFillerOffsets);
+  std::array<std::byte, kBatchHeaderSize> batch{};
+  stamp_batch(batch, first, epoch);
+  store_be(batch.data() + kLengthAt, static_cast<std::int32_t>(kBatchHeaderSize - kBatchLengthEnd));
+  store_be(batch.data() + kMagicAt, kMagic);
+  store_be(batch.data() + 23, static_cast<std::int32_t>(next.value - first.value - 1));
+  std::fill(batch.begin() + 27, batch.begin() + 57, std::byte{0xff});  // both times and the producer's fields are -1
+  store_be(batch.data() + kCrcAt, crc32c(ByteSpan(batch).subspan(kCheckedFrom)));
+  return batch;
+}
+
 void stamp_max_time(MutableByteSpan batch, std::int64_t max_timestamp_ms) {
   CHECK(batch.size() >= kBatchHeaderSize);
   const auto attributes = load_be<std::int16_t>(batch.data() + kCheckedFrom);

@@ -7,7 +7,7 @@
 //  16  magic             i8       2
 //  17  crc               u32      CRC-32C of byte 21 to the end
 //  21  attributes        i16      bits 0-2 codec, 3 timestamp type, 4 transactional, 5 control, 6 delete horizon
-//  23  last offset delta i32      records - 1
+//  23  last offset delta i32      records - 1, or more after compaction
 //  27  base timestamp    i64      ms
 //  35  max timestamp     i64      ms; the leader puts right what a client got wrong
 //  43  producer id       i64      -1 = none
@@ -19,6 +19,7 @@
 // Source: the public message format documentation of Apache Kafka, "Record Batch".
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <limits>
 #include <optional>
@@ -56,6 +57,7 @@ struct BatchHeader {
   bool log_append_time() const { return attributes & 8; }
   bool transactional() const { return attributes & 16; }
   bool control() const { return attributes & 32; }
+  bool filler() const { return record_count == 0; }  ///< see encode_filler()
   bool idempotent() const { return producer_id.value >= 0; }
   Offset last_offset() const { return base_offset.plus(last_offset_delta); }
   Offset next_offset() const { return base_offset.plus(std::int64_t{last_offset_delta} + 1); }
@@ -97,6 +99,11 @@ void stamp_max_time(MutableByteSpan batch, std::int64_t max_timestamp_ms);
 /// Makes `append_time_ms` the batch's time (attribute bit 3 and max timestamp), and recomputes the CRC.
 void stamp_append_time(MutableByteSpan batch, std::int64_t append_time_ms);
 
+/// The most offsets that one filler covers.
+inline constexpr std::int64_t kMostFillerOffsets = std::int64_t{1} << 31;
+/// A filler is a batch without records, time or producer. It covers the offsets [first, next), so that a log has no gaps.
+std::array<std::byte, kBatchHeaderSize> encode_filler(Offset first, Offset next, LeaderEpoch epoch);
+
 struct RecordHeader {
   std::string key;
   std::optional<std::string> value;
@@ -127,6 +134,7 @@ class BatchBuilder {
     std::int16_t producer_epoch = -1;
     std::int32_t base_sequence = -1;
     bool transactional = false;
+    bool control = false;
   };
   explicit BatchBuilder(Options options);
   void add(std::int64_t timestamp_ms, std::optional<ByteSpan> key, std::optional<ByteSpan> value,

@@ -240,6 +240,7 @@ ErrorCode to_kafka(Errc code, ApiKey api, std::int16_t version) {
     case Errc::shutting_down: return elsewhere(f);
 
     case Errc::io_error: return storage_error(api, version);
+    case Errc::against_policy: return ErrorCode::policy_violation;
     case Errc::config: return ErrorCode::invalid_config;
     default:  // groups have a family of their own, and Kafka has no requests between clients
     case Errc::no_responders:

@@ -114,9 +114,11 @@ ErrorCode to_native(Errc code) {
     // These have their reason in the message.
     case Errc::invalid_group:
     case Errc::subscribed:
+    case Errc::against_policy:
     case Errc::metadata_too_large:
     case Errc::invalid_pattern: return ErrorCode::invalid_argument;
     case Errc::topic_unauthorized:
+    case Errc::transaction_unauthorized:
     case Errc::group_unauthorized: return ErrorCode::unauthorized;
     default: return ErrorCode::internal;
   }

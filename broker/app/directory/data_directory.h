@@ -28,13 +28,15 @@ namespace sluice::broker {
 inline constexpr std::string_view kNeedsGroups = "groups", kNeedsPlatform = "platform", kNeedsDiscovery = "discovery",
                                   kNeedsAuth = "auth", kNeedsDefaults = "defaults", kNeedsCatalog = "catalog",
                                   kNeedsLocks = "locks";
+/// Logs may have fillers, generations or markers. This is the last StoredKind.
+inline constexpr std::string_view kNeedsTransactions = "transactions";
 /// A member of a cluster may get any kind of data from the others.
 inline constexpr std::string_view kNeedsCluster = "cluster";
 /// `sluiced recover` is making a single node of a member, or has made one. It keeps the cluster's groups and data.
 inline constexpr std::string_view kNeedsRecovering = "recovering", kNeedsRecovered = "recovered";
-inline constexpr std::array kNeeds = {kNeedsGroups,     kNeedsPlatform, kNeedsDiscovery, kNeedsAuth,
-                                      kNeedsDefaults,   kNeedsCatalog,  kNeedsLocks,     kNeedsCluster,
-                                      kNeedsRecovering, kNeedsRecovered};
+inline constexpr std::array kNeeds = {kNeedsGroups,   kNeedsPlatform,   kNeedsDiscovery, kNeedsAuth,
+                                      kNeedsDefaults, kNeedsCatalog,    kNeedsLocks,     kNeedsTransactions,
+                                      kNeedsCluster,  kNeedsRecovering, kNeedsRecovered};
 
 inline constexpr std::uint32_t kGroupsAShard = 4, kMostGroups = kGroupsAShard * kMostShards + 1;
 

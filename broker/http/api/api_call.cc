@@ -25,6 +25,7 @@ int api_status_of(Errc code) {
     case Errc::unauthenticated: return 401;
     case Errc::unauthorized:
     case Errc::topic_unauthorized:
+    case Errc::transaction_unauthorized:
     case Errc::group_unauthorized: return 403;
     case Errc::not_found:
     case Errc::unknown_topic:
