@@ -28,6 +28,7 @@ std::string_view error_name(ErrorCode code) {
     case ErrorCode::service_error: return "service_error";
     case ErrorCode::encode_failed: return "encode_failed";
     case ErrorCode::cancelled: return "cancelled";
+    case ErrorCode::aborted: return "aborted";
     default: return native::error_name(native::ErrorCode{static_cast<std::uint32_t>(code)});
   }
 }
@@ -45,6 +46,11 @@ std::string_view Error::advice() const {
     case ErrorCode::decode_failed: return "check who writes this topic or key";
     case ErrorCode::encode_failed: return "complete the value";
     case ErrorCode::cancelled: return "ask again if it is still wanted";
+    case ErrorCode::aborted: return retriable ? "try again in a new transaction" : "correct the cause, and try again";
+    case ErrorCode::fenced: return "stop, or call Client::transactions() to take the id back";
+    case ErrorCode::unknown_transaction: return "check the id: `sluice transaction list` shows the open transactions";
+    case ErrorCode::invalid_transaction_timeout:
+      return "choose a timeout up to the broker's transactions.max_timeout_ms";
     case ErrorCode::service_error: return "see the service's own code and message";
     case ErrorCode::unknown_topic: return "create the topic, or check its name";
     case ErrorCode::topic_exists: return "use it as it is";

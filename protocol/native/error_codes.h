@@ -43,6 +43,15 @@ enum class ErrorCode : std::uint32_t {
   duplicate_sequence = 302,
   invalid_timestamp = 303,
   invalid_record = 304,
+  unknown_transaction = 305,
+  fenced = 306,  ///< another writer has taken the transactional id
+  concurrent_transactions = 307,
+  invalid_transaction_state = 308,
+  invalid_transaction_timeout = 309,
+  not_in_transaction = 310,
+  not_verified = 311,
+  not_attempted = 312,
+  unstable_position = 313,
   // Where to ask.
   not_leader = 400,
   leadership_lost = 401,

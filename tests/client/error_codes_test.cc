@@ -21,6 +21,7 @@ std::optional<native::ErrorCode> of_protocol(ErrorCode code) {
     case ErrorCode::decode_failed:
     case ErrorCode::service_error:
     case ErrorCode::encode_failed:
+    case ErrorCode::aborted:
     case ErrorCode::cancelled: return std::nullopt;
     case ErrorCode::malformed: return Native::malformed;
     case ErrorCode::corrupt: return Native::corrupt;
@@ -45,6 +46,15 @@ std::optional<native::ErrorCode> of_protocol(ErrorCode code) {
     case ErrorCode::duplicate_sequence: return Native::duplicate_sequence;
     case ErrorCode::invalid_timestamp: return Native::invalid_timestamp;
     case ErrorCode::invalid_record: return Native::invalid_record;
+    case ErrorCode::unknown_transaction: return Native::unknown_transaction;
+    case ErrorCode::fenced: return Native::fenced;
+    case ErrorCode::concurrent_transactions: return Native::concurrent_transactions;
+    case ErrorCode::invalid_transaction_state: return Native::invalid_transaction_state;
+    case ErrorCode::invalid_transaction_timeout: return Native::invalid_transaction_timeout;
+    case ErrorCode::not_in_transaction: return Native::not_in_transaction;
+    case ErrorCode::not_verified: return Native::not_verified;
+    case ErrorCode::not_attempted: return Native::not_attempted;
+    case ErrorCode::unstable_position: return Native::unstable_position;
     case ErrorCode::not_leader: return Native::not_leader;
     case ErrorCode::leadership_lost: return Native::leadership_lost;
     case ErrorCode::not_ready: return Native::not_ready;
@@ -84,7 +94,7 @@ TEST(ErrorCodesTest, AreTheProtocolsByNumberAndName) {
 }
 
 TEST(ErrorCodesTest, OfTheLibraryHaveNamesAndAdvice) {
-  for (std::uint16_t number = 1; number <= static_cast<std::uint16_t>(ErrorCode::cancelled); ++number) {
+  for (std::uint16_t number = 1; number <= static_cast<std::uint16_t>(ErrorCode::aborted); ++number) {
     const Error error{static_cast<ErrorCode>(number), "it", false, 0};
     EXPECT_NE(error_name(error.code), "unknown") << number;
     EXPECT_NE(error.advice(), "see the message") << number;

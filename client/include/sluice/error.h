@@ -26,6 +26,7 @@ enum class ErrorCode : std::uint16_t {
   service_error = 9,    ///< the responder returned its own error
   encode_failed = 10,   ///< a value could not be encoded for a typed topic
   cancelled = 11,       ///< the program ended the wait: the call may still take effect
+  aborted = 12,         ///< the transaction has no effect
 
   malformed = 100,
   corrupt = 101,
@@ -50,6 +51,15 @@ enum class ErrorCode : std::uint16_t {
   duplicate_sequence = 302,
   invalid_timestamp = 303,
   invalid_record = 304,
+  unknown_transaction = 305,
+  fenced = 306,  ///< another writer has taken the transactional id
+  concurrent_transactions = 307,
+  invalid_transaction_state = 308,
+  invalid_transaction_timeout = 309,
+  not_in_transaction = 310,
+  not_verified = 311,
+  not_attempted = 312,
+  unstable_position = 313,
   not_leader = 400,
   leadership_lost = 401,
   not_ready = 402,

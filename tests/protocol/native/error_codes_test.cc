@@ -15,10 +15,10 @@ namespace {
 constexpr Errc kOfKafka[] = {
     Errc::member_id_required,      Errc::illegal_generation,   Errc::rebalance_in_progress, Errc::inconsistent_protocol,
     Errc::invalid_session_timeout, Errc::unsupported_assignor, Errc::invalid_group,         Errc::subscribed,
-    Errc::metadata_too_large,      Errc::invalid_pattern};
+    Errc::metadata_too_large,      Errc::invalid_pattern,      Errc::against_policy};
 
 /// Native clients get these as `unauthorized`.
-constexpr Errc kOfOneResource[] = {Errc::topic_unauthorized, Errc::group_unauthorized};
+constexpr Errc kOfOneResource[] = {Errc::topic_unauthorized, Errc::group_unauthorized, Errc::transaction_unauthorized};
 
 /// Every other Errc. `internal` is the last one.
 std::vector<Errc> all_errors() {
