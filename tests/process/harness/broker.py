@@ -3,6 +3,7 @@
 The data is below $SLUICE_TEST_DIR, $TMPDIR or the checkout's build/, so that it is on a disk and not on a tmpfs. The
 binary is $SLUICED, which run_all sets.
 """
+import contextlib
 import ctypes
 import os
 import pathlib
@@ -10,10 +11,12 @@ import re
 import select
 import shutil
 import signal
+import socket
 import subprocess
 import tempfile
 import time
 import unittest
+import weakref
 
 READY = re.compile(r"sluiced ready kafka=([0-9.]+):([0-9]+) data=(\S+) shards=([0-9]+) io=(uring|threads)"
                    r"(?: native=([0-9.]+):([0-9]+))?(?: metrics=(127[.\d]+:[0-9]+))?(?: http=(127[.\d]+:[0-9]+))?"
@@ -94,6 +97,8 @@ class Broker:
         self.native_port = 0
         self.process = None
         self.ready_line = None
+        self.kept_ports = contextlib.ExitStack()
+        weakref.finalize(self, self.kept_ports.close)
 
     def command(self):
         command = [self.program, "--data-dir", str(self.data), "--kafka-listen", f"127.0.0.1:{self.port}",
@@ -129,6 +134,7 @@ class Broker:
                 self.process = None
                 raise AssertionError(f"sluiced ended with {status} before it was ready: {self.log()[-2000:]}")
             line += more
+        self.kept_ports.close()
         self.ready_line = line.decode()
         match = READY.fullmatch(self.ready_line)
         if not match:
@@ -141,6 +147,14 @@ class Broker:
         for name, address in (("http.listen", self.http_address), ("dns.listen", self.dns_address)):
             if address and name in self.settings:
                 self.settings[name] = address
+
+    def keep_ports(self):
+        """Keeps the kernel from giving the ports of the ended process to others. The next process can still listen there."""
+        for host, port in re.findall(r"=([0-9.]+):([0-9]+)", self.ready_line or ""):
+            holder = self.kept_ports.enter_context(socket.socket())
+            holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+            with contextlib.suppress(OSError):  # the address may belong to another network namespace
+                holder.bind((host, int(port)))
 
     @property
     def address(self):
@@ -160,6 +174,7 @@ class Broker:
             process.kill()
             process.wait()
             raise AssertionError(f"SIGTERM did not end it within {limit_s} s")
+        self.keep_ports()
         return process.returncode, rest.decode()
 
     def kill(self):
@@ -171,6 +186,7 @@ class Broker:
         process.kill()
         process.wait()
         process.stdout.close()
+        self.keep_ports()
         if died is not None:
             raise AssertionError(f"sluiced had ended by itself with {died}: {self.log()[-2000:]}")
 
@@ -179,6 +195,7 @@ class Broker:
         process, self.process = self.process, None
         status = process.wait(limit_s)
         process.stdout.close()
+        self.keep_ports()
         return status
 
     def restart(self):
