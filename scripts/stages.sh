@@ -3,19 +3,31 @@
 # A failed stage does not stop the later ones, so one run shows all failures.
 stage_times=()
 failed_stages=()
+failed_logs=()
 
 stage() {  # NAME COMMAND...
   echo "=== $1 ($(date -u +%H:%M:%S))"
-  local begun=$SECONDS status=0
-  "${@:2}" || status=$?
+  local begun=$SECONDS status=0 log
+  log=$(mktemp)
+  "${@:2}" > >(tee "$log") 2>&1 || status=$?
   stage_times+=("$(printf '%5d s  %s' $((SECONDS - begun)) "$1")")
-  [ $status = 0 ] || failed_stages+=("$1")
+  if [ $status = 0 ]; then
+    rm "$log"
+  else
+    failed_stages+=("$1")
+    failed_logs+=("$log")
+  fi
 }
 
-# Prints the times, and one line with the result.
+first_failure() {  # LOG
+  { grep -a -m 1 -A 14 -E '^FAILED|: Failure$|error: ' "$1" || tail -n 8 "$1"; } | sed '/^ok /d; /unittest.case.py/,+1d' | cut -c 1-240
+}
+
+# Prints the times, the first failure of each stage, and one line with the result. A viewer may show only the end of a long log.
 end_of_stages() {
   printf '%s\n' "${stage_times[@]}"
   if [ ${#failed_stages[@]} != 0 ]; then
+    for log in "${failed_logs[@]}"; do first_failure "$log"; done
     (IFS=';' && echo "=== FAILED after $SECONDS s: ${failed_stages[*]}")
     exit 1
   fi
