@@ -59,6 +59,8 @@ struct ProduceRequest {
   std::vector<ProducePart> parts;
   std::string transactional_id = {};  ///< of the transactional batches
   TransactionVersion transaction_version = TransactionVersion::v1;
+  /// Each batch may have gaps, and is stored only at its own base offset. Otherwise the error is conflict.
+  bool restores = false;
 };
 struct ProducePartResult {
   std::optional<Error> error;

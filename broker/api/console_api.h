@@ -12,6 +12,7 @@
 #include "broker/core/console/changes.h"
 #include "broker/core/console/figures.h"
 #include "broker/core/console/history.h"
+#include "protocol/base/marker.h"
 
 namespace sluice::broker {
 
@@ -43,6 +44,7 @@ struct FoundRecord {
   /// If not empty, this stands for the offsets up to `last_offset`, and says why they can't be read.
   std::string unreadable = {};
   std::int64_t last_offset = 0;
+  Visibility visibility = Visibility::committed;
 };
 
 struct SearchStep {

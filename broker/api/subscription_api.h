@@ -78,6 +78,7 @@ struct SubscribeRequest {
   std::size_t most_batch_bytes = std::numeric_limits<std::size_t>::max();
   /// The broker sets it. The subscription has only the topics that the caller may read at the moment.
   CallerPtr caller = {};
+  bool uncommitted = false;  ///< it also reads the records of open and aborted transactions
 };
 
 /// A partition of a subscription. The subscription never uses its handle again.
@@ -96,11 +97,12 @@ struct SubscribedPartition {
 struct Delivery {
   std::uint32_t handle = 0;
   std::uint32_t generation = 0;
-  Offset base_offset;  ///< of the first batch
-  Offset high_watermark;
+  Offset base_offset;     ///< of the first batch
+  Offset high_watermark;  ///< the last stable offset, unless the subscription is `uncommitted`
   LeaderEpoch leader_epoch;
   std::vector<SharedBytes> batches;  ///< at least one, whole
   std::size_t bytes = 0;
+  Offset purged_below{0};  ///< compaction has removed tombstones below it
 };
 
 struct SeekPart {

@@ -92,6 +92,7 @@ Result<SubscribeRequest> read_request(const native::pb::Subscribe& asked, std::s
   if (asked.queue_group().size() > kMostGroupBytes)
     return fail(Errc::invalid_argument, fmt::format("SUBSCRIBE: queue_group has at most {} bytes", kMostGroupBytes));
   request.queue_group = asked.queue_group();
+  request.uncommitted = asked.uncommitted();
   for (const std::uint32_t group : asked.raft_groups()) request.raft_groups.emplace_back(group);
   if (static_cast<std::size_t>(asked.patterns_size()) > most_patterns) {
     return fail(Errc::limit_reached, fmt::format("SUBSCRIBE: it has {} patterns, and {} are allowed, a fixed limit",
@@ -207,6 +208,7 @@ class NativeSubscriptions::Entry final : public SubscriptionSink {
     part.set_generation(delivery.generation);
     part.set_high_watermark(delivery.high_watermark.value);
     part.set_leader_epoch(delivery.leader_epoch.value);
+    part.set_purged_below(delivery.purged_below.value);
     session_.count_records(delivery.bytes);
     session_.send(FrameKind::deliver, id_, message, delivery.batches);
     session_.output_changed();

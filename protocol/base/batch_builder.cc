@@ -1,6 +1,6 @@
 // BatchBuilder takes records and returns one finished batch of magic v2.
-// Invariant: `records_` holds exactly `count_` records with the offset
-// deltas 0..count_-1, so that every built batch passes validate_batch.
+// Invariant: `records_` holds exactly `count_` records with ascending offset
+// deltas below offsets(), so that every built batch passes validate_batch.
 // Owner: the client or test that fills it. Not thread safe.
 #include <limits>
 #include <utility>
@@ -52,14 +52,14 @@ BatchBuilder::BatchBuilder(Options options) : options_(options) {}
 
 void BatchBuilder::add(std::int64_t timestamp_ms, std::optional<ByteSpan> key, std::optional<ByteSpan> value,
                        const std::vector<RecordHeader>& headers) {
-  CHECK(count_ < std::numeric_limits<std::int32_t>::max());
+  CHECK(offsets() < std::numeric_limits<std::int32_t>::max());
   if (count_ == 0) base_timestamp_ms_ = max_timestamp_ms_ = timestamp_ms;
   max_timestamp_ms_ = std::max(max_timestamp_ms_, timestamp_ms);
   // Unsigned, because the difference of two distant times wraps. Readers add it the same way.
   const auto timestamp_delta = static_cast<std::int64_t>(static_cast<std::uint64_t>(timestamp_ms) -
                                                          static_cast<std::uint64_t>(base_timestamp_ms_));
 
-  std::size_t size = 1 + zigzag_size(timestamp_delta) + zigzag_size(count_) + optional_size(key) +
+  std::size_t size = 1 + zigzag_size(timestamp_delta) + zigzag_size(offsets()) + optional_size(key) +
                      optional_size(value) + zigzag_size(static_cast<std::int64_t>(headers.size()));
   for (const RecordHeader& header : headers)
     size += field_size(header.key.size()) + optional_size(header_value(header));
@@ -70,7 +70,7 @@ void BatchBuilder::add(std::int64_t timestamp_ms, std::optional<ByteSpan> key, s
   std::byte* at = put_zigzag(start, static_cast<std::int64_t>(size));
   *at++ = std::byte{0};  // a record's attributes: none are defined
   at = put_zigzag(at, timestamp_delta);
-  at = put_zigzag(at, count_);
+  at = put_zigzag(at, offsets());
   at = put_optional(at, key);
   at = put_optional(at, value);
   at = put_zigzag(at, static_cast<std::int64_t>(headers.size()));
@@ -80,6 +80,11 @@ void BatchBuilder::add(std::int64_t timestamp_ms, std::optional<ByteSpan> key, s
   }
   CHECK(at == start + frame);
   ++count_;
+}
+
+void BatchBuilder::skip(std::int64_t offsets) {
+  CHECK(offsets >= 0 && offsets < kMostFillerOffsets - count_ - skipped_);
+  skipped_ += static_cast<std::int32_t>(offsets);
 }
 
 std::vector<std::byte> BatchBuilder::build() {
@@ -109,7 +114,7 @@ std::vector<std::byte> BatchBuilder::build() {
   const std::size_t checked_from = out.size();
   const int attributes = static_cast<int>(codec) | (options_.transactional ? 16 : 0) | (options_.control ? 32 : 0);
   out.be(static_cast<std::int16_t>(attributes));
-  out.be(std::int32_t{count_ - 1});
+  out.be(std::int32_t{offsets() - 1});
   out.be(base_timestamp_ms_);
   out.be(max_timestamp_ms_);
   out.be(options_.producer_id.value);
@@ -119,7 +124,7 @@ std::vector<std::byte> BatchBuilder::build() {
   out.raw(records);
   store_be(out.at(crc_at), crc32c(out.span().subspan(checked_from)));
 
-  count_ = 0;
+  count_ = skipped_ = 0;
   base_timestamp_ms_ = 0;
   max_timestamp_ms_ = -1;
   plain.clear();

@@ -37,6 +37,9 @@ struct AbortedTransaction {
   friend bool operator==(const AbortedTransaction&, const AbortedTransaction&) = default;
 };
 
+/// The outcome of a record's transaction. A record outside of transactions is committed.
+enum class Visibility : std::uint8_t { committed, open, aborted };
+
 /// Returns the batch, with base offset 0. All markers have the same size.
 std::vector<std::byte> encode_marker(const Marker& marker, std::int64_t time_ms);
 /// Errors: malformed.

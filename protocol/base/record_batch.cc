@@ -68,15 +68,15 @@ struct RecordTimes {
   std::int64_t newest_ms = kNoTimestamp;
 };
 
-/// Checks that `records` has exactly the header's number of records, with the
-/// offset deltas 0, 1, 2, ... It reads only their sizes, deltas and times.
+/// Checks that `records` has exactly the header's number of records, with ascending
+/// offset deltas up to the header's last one. It reads only their sizes, deltas and times.
 base::Result<RecordTimes> check_plain_records(ByteSpan records, const BatchHeader& header) {
   const std::int32_t count = header.record_count;
   const auto base_ms = static_cast<std::uint64_t>(header.base_timestamp_ms);
   RecordTimes times;
   const std::byte* at = records.data();
   const std::byte* const end = at + records.size();
-  for (std::int32_t i = 0; i < count; ++i) {
+  for (std::int32_t i = 0, last_delta = -1; i < count; ++i) {
     std::int32_t size = 0;
     const std::byte* body = read_zigzag(at, end, size);
     if (body == nullptr || size < static_cast<std::int32_t>(kLeastRecordSize) || size > end - body) {
@@ -89,9 +89,10 @@ base::Result<RecordTimes> check_plain_records(ByteSpan records, const BatchHeade
     if (delta_at == nullptr || read_zigzag(delta_at, next, delta) == nullptr) {
       return fail(Errc::malformed, fmt::format("record {} of {} is cut short", i, count));
     }
-    if (delta != i) {
+    if (delta <= last_delta || delta > header.last_offset_delta - (count - 1 - i)) {
       return fail(Errc::invalid_record, fmt::format("record {} of {} has offset delta {}", i, count, delta));
     }
+    last_delta = delta;
     const auto time_ms = static_cast<std::int64_t>(base_ms + static_cast<std::uint64_t>(time_delta));
     times.newest_ms = std::max(times.newest_ms, time_ms);
     if (time_ms != kNoTimestamp) times.oldest_ms = std::min(times.oldest_ms, time_ms);
@@ -125,8 +126,9 @@ base::Result<void> check_attributes(const BatchHeader& header) {
   return {};
 }
 
-base::Result<void> check_counts_and_producer(const BatchHeader& header) {
-  if (header.record_count < 1 || header.last_offset_delta != header.record_count - 1) {
+base::Result<void> check_counts_and_producer(const BatchHeader& header, bool allows_gaps) {
+  const std::int64_t offsets = std::int64_t{header.last_offset_delta} + 1;
+  if (offsets < 1 || header.record_count > offsets || header.record_count < (allows_gaps ? 0 : offsets)) {
     return fail(Errc::invalid_record, fmt::format("a batch of {} records can't have last offset delta {}",
                                                   header.record_count, header.last_offset_delta));
   }
@@ -135,6 +137,8 @@ base::Result<void> check_counts_and_producer(const BatchHeader& header) {
                 fmt::format("producer {} sent epoch {} and sequence {}; both must be >= 0", header.producer_id.value,
                             header.producer_epoch, header.base_sequence));
   }
+  if (header.filler() && header.size_bytes != kBatchHeaderSize)
+    return fail(Errc::malformed, "a batch without records has bytes behind its header");
   // Without a producer id, the epoch and sequence are not checked: clients fill in different values (-1 or 0).
   if (header.transactional() && !header.idempotent()) {
     return fail(Errc::invalid_record, "a transactional batch has no producer id");
@@ -226,7 +230,7 @@ base::Result<BatchHeader> validate_batch(ByteSpan bytes, const BatchLimits& limi
   }
   if (auto ok = check_attributes(*header); !ok) return fail(std::move(ok.error()));
   header->attributes &= ~kLogAppendTimeBit;
-  if (auto ok = check_counts_and_producer(*header); !ok) return fail(std::move(ok.error()));
+  if (auto ok = check_counts_and_producer(*header, limits.allows_gaps); !ok) return fail(std::move(ok.error()));
   const ByteSpan records = bytes.subspan(kBatchHeaderSize);
   if (header->codec() != Codec::none && records.empty())
     return fail(Errc::malformed, "a compressed batch holds no bytes behind its header");

@@ -76,6 +76,7 @@ struct BatchLimits {
   std::int64_t max_ahead_ms = 60 * 60 * 1000;  ///< a timestamp further ahead is refused
   /// A timestamp further behind is refused too, except for -1, which means no time.
   std::int64_t max_behind_ms = std::numeric_limits<std::int64_t>::max();
+  bool allows_gaps = false;  ///< the batch may be thinned, or a filler
 };
 
 /// Fully checks a batch from a client. `bytes` must be exactly one batch with the right CRC, counts and
@@ -139,7 +140,11 @@ class BatchBuilder {
   explicit BatchBuilder(Options options);
   void add(std::int64_t timestamp_ms, std::optional<ByteSpan> key, std::optional<ByteSpan> value,
            const std::vector<RecordHeader>& headers = {});
+  /// Leaves out this many offsets before the next record. A batch covers less than kMostFillerOffsets.
+  void skip(std::int64_t offsets);
   std::int32_t count() const { return count_; }
+  /// The number of records and skipped offsets.
+  std::int32_t offsets() const { return count_ + skipped_; }
   std::size_t uncompressed_bytes() const { return records_.size(); }
   /// Returns the finished batch, with base offset 0 and leader epoch -1. The builder is then empty.
   std::vector<std::byte> build();
@@ -147,7 +152,7 @@ class BatchBuilder {
  private:
   Options options_;
   ByteWriter records_;
-  std::int32_t count_ = 0;
+  std::int32_t count_ = 0, skipped_ = 0;
   std::int64_t base_timestamp_ms_ = 0;
   std::int64_t max_timestamp_ms_ = -1;
 };

@@ -35,8 +35,9 @@ Result<DeliveredPart> read_part(const pb::Deliver::Part& part, PayloadCutter& pa
   if (!high_watermark) return fail(high_watermark.error());
   Result<SharedBytes> batches = cut_batches(payload, part.bytes());
   if (!batches) return fail(batches.error());
-  return DeliveredPart{part.handle(),      part.generation(), *base, *high_watermark, LeaderEpoch(part.leader_epoch()),
-                       std::move(*batches)};
+  return DeliveredPart{
+      part.handle(),       part.generation(),          *base, *high_watermark, LeaderEpoch(part.leader_epoch()),
+      std::move(*batches), Offset(part.purged_below())};
 }
 
 template <class Part, class Message>

@@ -30,6 +30,7 @@ struct DeliveredPart {
   Offset high_watermark;
   LeaderEpoch leader_epoch;
   SharedBytes batches;  ///< one or more; not validated
+  Offset purged_below{0};
 };
 /// Returns the parts of a DELIVER. Errors: as above.
 Result<std::vector<DeliveredPart>> read_deliver(const Frame& frame, const pb::Deliver& message);

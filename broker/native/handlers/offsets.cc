@@ -91,7 +91,8 @@ void handle_offsets(NativeCallPtr call) {
   if (plan.parts.empty()) return call->reply(FrameKind::offsets_reply, reply);
   BrokerApi& broker = call->broker();
   const CallerPtr caller = call->caller();
-  broker.list_offsets(caller, std::move(plan.parts), Isolation::read_committed, kOffsetsTimeout,
+  const Isolation isolation = asked->uncommitted() ? Isolation::read_uncommitted : Isolation::read_committed;
+  broker.list_offsets(caller, std::move(plan.parts), isolation, kOffsetsTimeout,
                       [call = std::move(call), reply = std::move(reply),
                        places = std::move(plan.places)](std::vector<ListOffsetsResult> results) mutable {
                         CHECK(results.size() == places.size(), "one result a part");

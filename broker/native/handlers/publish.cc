@@ -88,6 +88,7 @@ void handle_publish(NativeCallPtr call) {
 
   ProduceRequest work;
   work.acks = *acks;
+  work.restores = message.restores();
   work.timeout = call->timeout(message.timeout_ms());
   work.parts.reserve(parts->size());
   std::vector<Target> targets;

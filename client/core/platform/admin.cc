@@ -80,7 +80,8 @@ struct AskingOffsets : std::enable_shared_from_this<AskingOffsets> {
     for (std::size_t at = answers.size(); at < queries.size(); ++at) {
       const OffsetQuery& query = queries[at];
       header += query.partition.topic.size() + kOffsetsPart;
-      if (header > most_header && question->parts_size() != 0) break;
+      if (question->parts_size() != 0 && (header > most_header || query.uncommitted != question->uncommitted())) break;
+      question->set_uncommitted(query.uncommitted);
       auto* into = question->add_parts();
       into->set_topic(query.partition.topic);
       into->set_partition(query.partition.partition);

@@ -195,6 +195,7 @@ void ConsumerGroupMember::assigned(const pb::GroupBeaten& told) {
 void ConsumerGroupMember::begin_at(std::vector<PartPtr> parts) {
   choosing_ = parts;
   auto question = std::make_shared<pb::Offsets>();
+  question->set_uncommitted(options_.uncommitted);
   for (const PartPtr& part : parts) {
     auto* into = question->add_parts();
     into->set_topic(part->name.topic);

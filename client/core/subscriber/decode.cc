@@ -16,11 +16,11 @@ std::optional<std::string_view> to_text(const std::optional<ByteSpan>& bytes) {
 }
 }  // namespace
 
-std::int64_t decode_delivery(Inbox::Decoded& decoded, std::vector<SubscriptionNotice>& corrupt) {
+void decode_delivery(Inbox::Decoded& decoded, std::vector<SubscriptionNotice>& corrupt) {
   const Inbox::Delivered& delivered = decoded.delivered;
   std::vector<Record>& records = decoded.records;
   records.reserve(delivered.records);
-  std::int64_t next = delivered.from;
+  decoded.from = decoded.to = std::max(delivered.from, parse_batch_header(delivered.batches)->base_offset.value);
   std::size_t nth = 0;
   for (ByteSpan rest = delivered.batches; !rest.empty() || nth < delivered.more.size();) {
     if (rest.empty()) rest = delivered.more[nth++];
@@ -42,10 +42,10 @@ std::int64_t decode_delivery(Inbox::Decoded& decoded, std::vector<SubscriptionNo
                          .from = std::max(header->base_offset.value, delivered.from),
                          .to = header->next_offset().value,
                          .why = to_public(read.error())});
-    next = std::max(next, header->next_offset().value);
+    decoded.damaged |= !read;
+    decoded.to = std::max(decoded.to, header->next_offset().value);
     rest = rest.subspan(header->size_bytes);
   }
-  return next;
 }
 
 }  // namespace sluice

@@ -5,7 +5,7 @@
 
 namespace sluice {
 
-/// Fills the records of `decoded`, and returns the offset behind them. A batch that can't be read adds to `corrupt`.
-std::int64_t decode_delivery(Inbox::Decoded& decoded, std::vector<SubscriptionNotice>& corrupt);
+/// Fills the records of `decoded`, and its offsets. A batch that can't be read adds to `corrupt`.
+void decode_delivery(Inbox::Decoded& decoded, std::vector<SubscriptionNotice>& corrupt);
 
 }  // namespace sluice

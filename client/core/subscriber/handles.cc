@@ -55,6 +55,8 @@ Pending<Subscriber> start_subscriber(const std::shared_ptr<Core>& core, Subscrib
   if (options.credit_records == 0 || options.credit_bytes == 0)
     return refuse("a subscription without credit gets nothing");
   if (options.max_poll_records == 0) return refuse("`max_poll_records` is 0, and has to be at least 1");
+  if (options.empty_batches && (!options.group.empty() || !options.queue_group.empty()))
+    return refuse("`empty_batches` is for a subscriber that is in no consumer group and no queue group");
   if (options.on_record && options.on_batch)
     return refuse("a subscription has `on_record` or `on_batch`, and not both");
   if ((options.workers != 0 || options.executor) && !options.on_record && !options.on_batch)
@@ -87,6 +89,20 @@ Batch& Batch::operator=(Batch&& other) noexcept {
   return *this;
 }
 Batch::~Batch() = default;
+
+std::optional<BatchExtent> Batch::extent() const {
+  const Poller::Held* const held = BatchAccess::held(*this);
+  if (held == nullptr) return std::nullopt;
+  const Inbox::Slice& slice = held->slice;
+  return BatchExtent{.topic = slice.part()->name.topic,
+                     .partition = slice.part()->name.partition,
+                     .from = slice.from(),
+                     .to = slice.to(),
+                     .caught_up = slice.to() >= high_watermark_,
+                     .missed_deletes = slice.of->missed_deletes,
+                     .damaged = slice.of->damaged,
+                     .purged_below = slice.of->delivered.purged_below};
+}
 
 // `held_` stays until the destructor, because the iterators of a loop may still point to it.
 void Batch::release() {

@@ -22,7 +22,7 @@ void Inbox::Part::interrupt() const {
 std::int64_t Inbox::Part::first_unpolled(std::int64_t otherwise) const {
   std::int64_t first = std::min(otherwise, decoding.value_or(otherwise));
   if (lane != nullptr && !lane->opened.empty() && !lane->opened.front().is_stale())
-    first = std::min(first, lane->opened.front().records.front().offset);
+    first = std::min(first, lane->opened.front().from());
   for (const Held* const one : held)
     if (one->by_record) first = std::min(first, one->offset_of(one->passed()));
   return first;
@@ -93,10 +93,10 @@ Inbox::Lane* Inbox::next_lane() {
 }
 
 void Inbox::put_back(Slice slice) {
-  if (slice.records.empty() || slice.is_stale()) return owe(slice.credit_records, slice.credit_bytes);
+  const bool is_wanted = !slice.records.empty() || (options_.empty_batches && slice.of->records.empty());
+  if (!is_wanted || slice.is_stale()) return owe(slice.credit_records, slice.credit_bytes);
   std::list<Slice>& opened = lane_of(slice.part(), true).opened;
-  const auto later = std::ranges::find_if(
-      opened, [&](const Slice& one) { return one.records.front().offset > slice.records.front().offset; });
+  const auto later = std::ranges::find_if(opened, [&](const Slice& one) { return one.from() > slice.from(); });
   opened.insert(later, std::move(slice));
 }
 

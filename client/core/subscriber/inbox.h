@@ -27,6 +27,7 @@
 #include "client/core/core.h"
 #include "client/core/mutex.h"
 #include "client/core/subscriber/delivery_check.h"
+#include "client/core/subscriber/purge_watch.h"
 #include "client/core/subscriber/subscriber_sessions.h"
 #include "protocol/native/batches.h"
 
@@ -60,6 +61,7 @@ class Inbox {
     bool paused GUARDED_BY(&Inbox::mutex) = false;
     std::int64_t taken GUARDED_BY(&Inbox::mutex) = -1;
     std::int64_t high_watermark GUARDED_BY(&Inbox::mutex) = -1;
+    PurgeWatch purges GUARDED_BY(&Inbox::mutex);  ///< since the program chose the position
     Lane* lane GUARDED_BY(&Inbox::mutex) = nullptr;
     std::optional<std::int64_t> decoding GUARDED_BY(&Inbox::mutex);  ///< a thread decodes the records from here on
     std::set<Held*> held GUARDED_BY(&Inbox::mutex);          ///< those of `Inbox::held` that count for the position
@@ -113,7 +115,7 @@ class Inbox {
     std::uint32_t generation = 0;
     SharedBytes batches;
     std::int64_t from = 0;  ///< records below are skipped
-    std::int64_t high_watermark = 0;
+    std::int64_t high_watermark = 0, purged_below = 0;
     std::uint64_t records = 0;
     std::int64_t then = -1;  ///< where reading goes on behind it, if not where it ends
     // In a queue group whose node takes claims:
@@ -131,14 +133,22 @@ class Inbox {
     Delivered delivered;
     std::vector<std::vector<std::byte>> unpacked;
     std::vector<Record> records;
+    std::int64_t from = 0, to = 0;  ///< the offsets that it covers, with its fillers
+    bool damaged = false, missed_deletes = false;
   };
-  /// One or more records of a delivery.
+  /// One or more records of a delivery. With `empty_batches` it may also be a whole delivery without records.
   struct Slice {
     std::shared_ptr<const Decoded> of;
     std::span<const Record> records;
     std::uint32_t held_round = 0;  ///< the partition's, when the delivery left the queue
     std::uint64_t credit_records = 0, credit_bytes = 0;
     const PartPtr& part() const { return of->delivered.part; }
+    /// The slices of a delivery cover all its offsets. Offsets without a record belong to the record before them.
+    std::int64_t from() const { return records.data() == of->records.data() ? of->from : records.front().offset; }
+    std::int64_t to() const {
+      const auto next = static_cast<std::size_t>(records.data() - of->records.data()) + records.size();
+      return next == of->records.size() ? of->to : of->records[next].offset;
+    }
     bool is_stale() const REQUIRES(&Inbox::mutex) { return held_round != part()->held_round; }
   };
   /// A slice that the application has.
@@ -150,7 +160,7 @@ class Inbox {
     /// The number of records that a loop has passed.
     std::size_t passed() const;
     std::int64_t offset_of(std::size_t nth) const {
-      return nth < slice.records.size() ? slice.records[nth].offset : slice.records.back().offset + 1;
+      return nth < slice.records.size() ? slice.records[nth].offset : slice.to();
     }
     void interrupt() { until.store(slice.records.data(), std::memory_order_relaxed); }
   };

@@ -25,7 +25,7 @@ Poller::HeldPtr Poller::take(Use use) {
       if (lane == nullptr && !has_claimed()) return nullptr;
       if (lane != nullptr && !lane->opened.empty()) {
         const Inbox::Slice& first = lane->opened.front();
-        if (!first.is_stale()) return hand_out(*lane, use);
+        if (!first.is_stale() && (use != Use::records || !first.records.empty())) return hand_out(*lane, use);
         inbox_.owe(first.credit_records, first.credit_bytes);
         lane->opened.pop_front();
         continue;
@@ -54,14 +54,16 @@ void Poller::open(Delivered delivered, std::uint32_t held_round) {
   const auto decoded = std::make_shared<Inbox::Decoded>();
   const Delivered& from = decoded->delivered = std::move(delivered);
   std::vector<SubscriptionNotice> corrupt;
-  const std::int64_t next = decode_delivery(*decoded, corrupt);
+  decode_delivery(*decoded, corrupt);
   for (SubscriptionNotice& told : corrupt)
     core_.post([self = shared_from_this(), told = std::move(told)] { self->owner_.notice(told); });
   const MutexLock lock(inbox_.mutex);
   inbox_.counts.corrupt_batches += corrupt.size();
   from.part->decoding.reset();
   // A seek or a reset since then found no queued records, and set `taken` itself.
-  if (from.generation == from.part->generation) from.part->taken = std::max({from.part->taken, next, from.then});
+  if (from.generation == from.part->generation) from.part->taken = std::max({from.part->taken, decoded->to, from.then});
+  if (held_round == from.part->held_round) from.part->purges.delivered(decoded->from, from.purged_below);
+  decoded->missed_deletes = from.part->purges.missed_deletes();
   inbox_.put_back({decoded, decoded->records, held_round, from.records, from.size_bytes()});
   if (polls_waiting_ > 0) inbox_.changed.notify_all();
 }

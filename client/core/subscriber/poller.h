@@ -130,7 +130,8 @@ class Poller {
 
 struct BatchAccess {
   static Poller::Held* held(const Batch& batch) {
-    return batch.empty() ? nullptr : static_cast<Poller::Held*>(batch.held_.get());
+    auto* const held = static_cast<Poller::Held*>(batch.held_.get());
+    return held != nullptr && held->poller ? held : nullptr;
   }
   static Batch make(Poller::HeldPtr held, bool follows_loops) {
     Batch batch;

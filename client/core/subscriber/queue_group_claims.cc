@@ -22,10 +22,13 @@ Inbox::Delivered ranges_of(const Inbox::Slice& slice) {
   Inbox::Delivered rest;
   rest.part = slice.part();
   rest.handle = slice.of->delivered.handle;
-  for (const Record& record : slice.records) {
-    if (rest.ranges.empty() || rest.ranges.back().to != record.offset)
-      rest.ranges.push_back({record.offset, record.offset});
-    ++rest.ranges.back().to;
+  // The records are in the order of the claimed ranges. A range may have offsets without a record.
+  std::span<const Record> records = slice.records;
+  for (const DeliveryCheck::Range& claimed : slice.of->delivered.ranges) {
+    const auto outside = std::ranges::find_if(
+        records, [&](const Record& record) { return record.offset < claimed.from || record.offset >= claimed.to; });
+    if (outside != records.begin()) rest.ranges.push_back({records.front().offset, std::prev(outside)->offset + 1});
+    records = {outside, records.end()};
   }
   return rest;
 }

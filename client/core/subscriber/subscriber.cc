@@ -103,6 +103,7 @@ void Subscriber::Impl::open() {
   }
   subscribe.set_queue_group(options.queue_group);
   subscribe.set_member(in_group() ? claims_.member() : 0);
+  subscribe.set_uncommitted(options.uncommitted);
   subscribe.set_max_deliver_bytes(options.max_deliver_bytes);
   fill_position(*subscribe.mutable_from(),
                 ever_open_ && options.queue_group.empty() ? Position::start() : options.from);
@@ -219,6 +220,7 @@ void Subscriber::Impl::join(const pb::Subscribed::Partition& told, bool by_itsel
       const MutexLock lock(inbox_.mutex);
       part->forget_held();
       part->committed = -1;
+      part->purges = {};
       if (in_group()) part->base_generation = part->generation;
     }
     if (!in_group()) send_seek(*part, Position::start());

@@ -73,6 +73,7 @@ void Subscriber::Impl::enqueue(const PartPtr& part, const native::DeliveredPart&
   one.batches = told.batches.slice(0, seen.good_bytes);
   one.from = from;
   one.high_watermark = told.high_watermark.value;
+  one.purged_below = told.purged_below.value;
   one.records = seen.records;
   if (claims_.active()) {
     one.ours = false;
@@ -225,6 +226,7 @@ void Subscriber::Impl::seek(const TopicPartition& name, Position to, SteadyTime 
   {
     const MutexLock lock(inbox_.mutex);
     part->forget_held();
+    part->purges = {};
   }
   send_seek(*part, to);
 }

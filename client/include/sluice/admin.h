@@ -77,6 +77,7 @@ struct SettingChange {
 struct OffsetQuery {
   TopicPartition partition = {};
   Position position = {};
+  bool uncommitted = false;  ///< the partition does not end before its oldest open transaction
 };
 /// The offset at a position of a partition.
 struct OffsetAnswer {
@@ -244,6 +245,9 @@ class Admin {
   Pending<void> delete_topic(std::string name, Timeout timeout = {}) const;
   /// Moves the start of partitions forward. If one fails, its result has the error.
   Pending<std::vector<RecordsDeleted>> delete_records(std::vector<DeleteBefore> parts, Timeout timeout = {}) const;
+  /// Appends one of Kafka's record batches, which may have gaps, at exactly its base offset. `sluice restore` uses this.
+  /// It needs Write and Alter on the topic, and tries once. Errors: conflict (the partition ends elsewhere), unsupported.
+  Pending<void> restore_batch(TopicPartition partition, std::string_view batch, Timeout timeout = {}) const;
   /// Returns the offsets at positions, also by time. If one is unknown, its result has the error.
   Pending<std::vector<OffsetAnswer>> offsets(std::vector<OffsetQuery> queries, Timeout timeout = {}) const;
   /// Lists all consumer groups, by name. The calls for groups fail with

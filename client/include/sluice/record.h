@@ -88,7 +88,7 @@ struct Position {
 
   /// The oldest existing record.
   static Position start() { return {At::start, 0}; }
-  /// Behind the newest existing record.
+  /// Behind the newest existing record, or before the oldest open transaction.
   static Position end() { return {At::end, 0}; }
   /// The record with this offset.
   static Position offset(std::int64_t value) { return {At::offset, value}; }

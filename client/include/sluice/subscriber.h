@@ -102,6 +102,11 @@ struct SubscribeOptions {
   Callback<void(Callback<void()>)> executor = {};
   /// The most records in a batch of a consumer group. The first batches are smaller, and so are those of a slow loop.
   std::uint32_t max_poll_records = 500;
+  /// Also reads the records of open and aborted transactions. Otherwise reading waits before the oldest open transaction.
+  bool uncommitted = false;
+  /// poll(), next() and `on_batch` also get a batch without records if only the position has moved. See Batch::extent().
+  /// Not in a consumer group or a queue group.
+  bool empty_batches = false;
 };
 
 /// The progress of reading a partition.
