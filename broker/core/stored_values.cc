@@ -33,6 +33,15 @@ void store_settings(const TopicSettings& settings, pb::TopicSettings& into) {
     inherited.set_name(name);
     inherited.set_value(value);
   }
+  into.clear_compaction();
+  if (!settings.compacts()) return;
+  pb::TopicSettings::Compaction& compaction = *into.mutable_compaction();
+  compaction.set_deletes(settings.deletes());
+  compaction.set_delete_retention_ms(settings.compaction.delete_retention_ms);
+  compaction.set_min_lag_ms(settings.compaction.min_lag_ms);
+  compaction.set_max_lag_ms(settings.compaction.max_lag_ms);
+  compaction.set_roll_ms(settings.compaction.roll_ms);
+  compaction.set_dirty_ppm(settings.compaction.dirty_ppm);
 }
 
 Result<TopicSettings> load_settings(const pb::TopicSettings& from) {
@@ -51,6 +60,12 @@ Result<TopicSettings> load_settings(const pb::TopicSettings& from) {
   if (from.has_segment_ms()) settings.segment_ms = static_cast<std::int64_t>(from.segment_ms());
   for (const pb::TopicSettings::Kept& kept : from.kept()) settings.kept.emplace_back(kept.name(), kept.value());
   for (const pb::TopicSettings::Kept& one : from.inherited()) settings.inherited.emplace(one.name(), one.value());
+  if (from.has_compaction()) {
+    const pb::TopicSettings::Compaction& stored = from.compaction();
+    settings.cleanup = stored.deletes() ? CleanupPolicy::both : CleanupPolicy::compacts;
+    settings.compaction = {stored.delete_retention_ms(), stored.min_lag_ms(), stored.max_lag_ms(), stored.roll_ms(),
+                           stored.dirty_ppm()};
+  }
   if (auto ok = check_topic_settings(settings); !ok) {
     return fail(Errc::malformed, "stored topic settings: " + ok.error().message);
   }

@@ -28,6 +28,19 @@ inline constexpr std::int64_t kMemoryRetentionBytes = 64LL << 20;  ///< the defa
 /// Where a topic's records are kept: in the journal and in segments, or in bounded memory of the process alone.
 enum class TopicStorage : std::uint8_t { log = 0, memory = 1 };
 
+/// What becomes of a topic's old records.
+enum class CleanupPolicy : std::uint8_t { deletes, compacts, both };
+
+/// The settings of a compacted topic, as they apply. Their texts are in `kept` or `inherited`.
+struct CompactionSettings {
+  std::int64_t delete_retention_ms = 24LL * 3600 * 1000;  ///< delete.retention.ms
+  std::int64_t min_lag_ms = 0;                            ///< min.compaction.lag.ms
+  std::int64_t max_lag_ms = kNoTimeLimit;                 ///< max.compaction.lag.ms
+  std::int64_t roll_ms = 7LL * 24 * 3600 * 1000;          ///< segment.ms, also below kMinSegmentMs
+  std::uint32_t dirty_ppm = 500'000;                      ///< min.cleanable.dirty.ratio, in millionths
+  friend bool operator==(const CompactionSettings&, const CompactionSettings&) = default;
+};
+
 /// Values that replace the built-in defaults, by the names of their settings (topic_defaults.h).
 using TopicDefaults = std::map<std::string, std::string, std::less<>>;
 
@@ -46,13 +59,19 @@ struct TopicSettings {
   /// Values as they were set, by name, so that tools find what they wrote. These are Kafka's
   /// settings that change nothing here, and values that are applied only as far as possible.
   std::vector<std::pair<std::string, std::string>> kept;
-  TopicDefaults inherited = {};  ///< the cluster's defaults, as far as they have reached this topic
+  TopicDefaults inherited = {};                    ///< the cluster's defaults, as far as they have reached this topic
+  CleanupPolicy cleanup = CleanupPolicy::deletes;  ///< cleanup.policy
+  CompactionSettings compaction = {};              ///< only if compacts()
+
+  bool compacts() const { return cleanup != CleanupPolicy::deletes; }
+  /// Whether retention and requests may delete the oldest records.
+  bool deletes() const { return cleanup != CleanupPolicy::compacts; }
   friend bool operator==(const TopicSettings&, const TopicSettings&) = default;
 };
 
 /// Sets one setting by Kafka's name. nullopt restores the default. The default of retention.bytes
 /// depends on `storage`, and follows it until retention.bytes is set by name. Some settings would
-/// promise something else, for example `cleanup.policy`. They take only the one value that is true here.
+/// promise something else, such as `remote.storage.enable`. They take only the one value that is true here.
 /// Settings that only tune Kafka are kept. A size or time that Kafka takes may be out of range here. It
 /// is applied as far as possible, and reported as it was set. Spaces around a value are left out.
 /// Errors: config, naming the setting, the value and the allowed values; unknown names are refused.
@@ -65,6 +84,10 @@ TopicSettings with_defaults(TopicSettings settings, const TopicDefaults& default
 /// Checks that every value is in its range. Decoded settings must pass this check.
 /// Segments may go down to kMinRawSegmentBytes and to a millisecond. Errors: config.
 Result<void> check_topic_settings(const TopicSettings& settings);
+
+/// Checks the settings of a compacted topic together, also those that an older release has stored unchecked.
+/// Errors: config, naming the setting.
+Result<void> check_compaction(const TopicSettings& settings);
 
 /// One change of a topic's settings. `append` and `subtract` add to and take from the entries of a list.
 struct TopicSettingChange {

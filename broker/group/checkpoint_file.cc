@@ -188,8 +188,13 @@ Result<void> read_partition(const std::string& body, Checkpoint& out) {
   partition.log.start_offset = Offset(message.start_offset());
   partition.log.end_offset = Offset(message.end_offset());
   for (const auto& segment : message.segments())
-    partition.log.segments.push_back({Offset(segment.base()), segment.size_bytes(), segment.max_timestamp_ms(),
-                                      segment.has_opened_ms() ? segment.opened_ms() : -1});
+    partition.log.segments.push_back(
+        {Offset(segment.base()), segment.size_bytes(), segment.max_timestamp_ms(),
+         segment.has_opened_ms() ? segment.opened_ms() : -1, segment.generation(),
+         segment.has_first_aborted() ? std::optional(Offset(segment.first_aborted())) : std::nullopt});
+  partition.log.compaction = {Offset(message.clean_end()), Offset(message.purged_below())};
+  for (const auto& note : message.notes())
+    partition.log.compaction.notes.push_back({Offset(note.end()), note.time_ms()});
   out.partitions.push_back(std::move(partition));
   return {};
 }
@@ -290,6 +295,15 @@ void CheckpointWriter::end_partition(const storage::LogState& log) {
     to.set_size_bytes(segment.size_bytes);
     to.set_max_timestamp_ms(segment.max_timestamp_ms);
     if (segment.opened_ms >= 0) to.set_opened_ms(segment.opened_ms);
+    to.set_generation(segment.generation);
+    if (segment.first_aborted) to.set_first_aborted(segment.first_aborted->value);
+  }
+  message.set_clean_end(log.compaction.clean_end.value);
+  message.set_purged_below(log.compaction.purged_below.value);
+  for (const storage::PassNote& note : log.compaction.notes) {
+    auto& to = *message.add_notes();
+    to.set_end(note.end.value);
+    to.set_time_ms(note.time_ms);
   }
   add(Section::partition, message.SerializeAsString());
   end_frame(Section::partition, true);

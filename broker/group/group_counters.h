@@ -14,6 +14,9 @@ struct ShardCounters {
   std::uint64_t checkpoints = 0;
   std::uint64_t checkpoints_without_space = 0;                       ///< put off since the disk is full
   std::uint64_t copies = 0, abandoned_copies = 0, copied_bytes = 0;  ///< of replicas that had fallen behind
+  std::uint64_t whole_copies = 0;  ///< of partitions, from their start, because the source had purged records
+  std::uint64_t compaction_passes = 0, compaction_failures = 0;
+  std::uint64_t compaction_removed_bytes = 0, compaction_purges = 0;  ///< purges count tombstones and abort markers
   /// Producers looked at: for checkpoints, each twice; and to forget expired ones and those of deleted partitions.
   std::uint64_t checkpointed_producers = 0, expired_producers = 0;
   std::size_t stopped_partitions = 0;  ///< after a disk error or a damaged file; how many there are

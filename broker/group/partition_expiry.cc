@@ -24,7 +24,8 @@ void PartitionMachine::enforce_retention(bool clock_trusted) {
   std::vector<RetentionSegment> segments;
   for (auto& [id, partition] : group_.partitions) {
     const TopicSettings& settings = partition->state.settings();
-    if (partition->memory || (settings.retention_ms < 0 && settings.retention_bytes < 0)) continue;
+    if (partition->memory || !settings.deletes() || (settings.retention_ms < 0 && settings.retention_bytes < 0))
+      continue;
     segments.clear();
     for (const auto& segment : partition->log->segments())
       segments.push_back({segment.next, segment.size_bytes, segment.max_timestamp_ms});

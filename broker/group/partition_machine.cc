@@ -88,6 +88,8 @@ std::optional<Result<std::uint64_t>> PartitionMachine::apply(const Command& comm
     if (partition == nullptr) return unknown(alter->partition);
     group_.before_change(*partition);
     partition->state.apply_settings(alter->settings);
+    group_.compacted.erase(alter->partition);
+    if (partition->log && alter->settings.compacts()) group_.compacted.insert(alter->partition);
     if (partition->memory)
       partition->set_memory_bound();
     else
@@ -131,6 +133,7 @@ Result<std::uint64_t> PartitionMachine::create_partition(const CreatePartitionCo
   state.begin_at(create.first_offset);
   auto log = group_.make_log(create.partition, create.settings);
   log->create(create.first_offset);
+  if (create.settings.compacts()) group_.compacted.insert(create.partition);
   direct_.tell_expected(create.partition, *log);
   auto partition = std::make_unique<Partition>(std::move(state), std::move(log));
   if (keeps_latest_records(create.partition.topic)) partition->latest = std::make_shared<LatestRecords>();
@@ -157,6 +160,7 @@ void PartitionMachine::delete_partition(const PartitionId& id) {
     partition.log->abandon();
     deleted_.add(id, std::move(partition.log));
   }
+  group_.compacted.erase(id);
   group_.partitions.erase(it);
   group_.context.observer.partition_changed(id, true);
 }
@@ -192,6 +196,7 @@ Result<void> PartitionMachine::restore(const Checkpoint& checkpoint) {
     }
     auto log = group_.make_log(from.id, state->settings());
     log->open(from.log);
+    if (state->settings().compacts()) group_.compacted.insert(from.id);
     auto partition = std::make_unique<Partition>(std::move(*state), std::move(log));
     if (const Partition* made = group_.find(from.id)) partition->table_feed = made->table_feed;
     if (keeps_latest_records(from.id.topic)) partition->latest = std::make_shared<LatestRecords>();

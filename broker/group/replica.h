@@ -196,6 +196,19 @@ class Replica final : private GroupLog::Events {
   /// Takes note of what the partition's log holds in memory, and of the files that it does not need any more.
   void count_log(Partition& partition) { spill_.count(partition); }
 
+  // ---- For the Compactor ----
+  const std::set<PartitionId>& compacted() const { return group_.compacted; }
+  /// Seals the partition's active segment with all present records.
+  void roll_log(Partition& partition) {
+    partition.log->roll();
+    spill_.settle(partition);
+  }
+  /// A pass has changed the log's state, so the group wants a checkpoint.
+  void log_compacted(Partition& partition) {
+    spill_.count(partition);
+    spill_.add_garbage(0);
+  }
+
  private:
   // GroupLog::Events
   void role_changed() override { role_changed_ = true; }

@@ -4,6 +4,7 @@
 #include <tsl/robin_map.h>
 
 #include <memory>
+#include <set>
 #include <string>
 
 #include "broker/core/cluster_time.h"
@@ -86,9 +87,10 @@ struct GroupShared {
   ReplicaContext& context;
   GroupLog& log;
   Partitions partitions = {};
-  std::int64_t time_ms = 0;      ///< the largest time of an applied entry
-  std::size_t queued_bytes = 0;  ///< of appends that have no place in the log yet
-  Capture* capture = nullptr;    ///< while a checkpoint is taken
+  std::set<PartitionId> compacted = {};  ///< those of them whose topics are compacted
+  std::int64_t time_ms = 0;              ///< the largest time of an applied entry
+  std::size_t queued_bytes = 0;          ///< of appends that have no place in the log yet
+  Capture* capture = nullptr;            ///< while a checkpoint is taken
   bool stopped = false;
   std::size_t damaged_partitions = 0;
   SteadyTime damaged_at{0};  ///< when the last of them was found

@@ -75,14 +75,19 @@ bool Spill::comes_first(const SharedBytes& payload) {
   if (partition == nullptr || partition->memory ||
       (partition->log->unspilled_bytes() == 0 && !partition->log->spilling()))
     return false;
-  if (group_.context.clock.steady() < again_ || std::exchange(partition->settling, true)) return true;
-  ++under_way_;
-  partition->log->spill_hurriedly([this, alive = std::weak_ptr(alive_), id = *id](const Result<void>& result) {
-    if (alive.expired()) return;
-    if (Partition* const spilled = group_.find(id)) spilled->settling = false;
-    ended(id, result);
-  });
+  settle(*partition);
   return true;
+}
+
+void Spill::settle(Partition& partition) {
+  if (refused() || std::exchange(partition.settling, true)) return;
+  ++under_way_;
+  partition.log->spill_hurriedly(
+      [this, alive = std::weak_ptr(alive_), id = partition.state.id()](const Result<void>& result) {
+        if (alive.expired()) return;
+        if (Partition* const spilled = group_.find(id)) spilled->settling = false;
+        ended(id, result);
+      });
 }
 
 void Spill::drop_tails() {

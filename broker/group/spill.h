@@ -33,6 +33,8 @@ class Spill {
   /// A run is applied to a log of which everything is spilled: as it was when the run was written, in this life or one
   /// before. Returns whether that is still to be waited for.
   bool comes_first(const SharedBytes& payload);
+  /// Starts to spill this one log, unless that is under way or the disk is full.
+  void settle(Partition& partition);
   bool under_way() const { return under_way_ > 0; }
   std::size_t unspilled_bytes() const { return unspilled_bytes_; }
   /// The disk had no space a moment ago.

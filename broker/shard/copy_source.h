@@ -25,6 +25,7 @@ struct CopyAnswer {
   std::int64_t bound = 0;
   std::vector<SharedBytes> pieces;  ///< of the file, or whole batches
   Nanos pause{0};                   ///< the least time from this question to the next one (copy_pace.h)
+  Offset purged_below{0};           ///< of the partition on the node that answers
 };
 
 inline constexpr std::size_t kMostCopiedAtOnce = 8U << 20;

@@ -31,6 +31,7 @@
 #include "broker/shard/space_guard.h"
 #include "broker/shard/sync_watch.h"
 #include "storage/journal/journal.h"
+#include "storage/log/compaction/options.h"
 
 namespace sluice::broker {
 
@@ -45,6 +46,7 @@ struct ShardOptions {
   bool invited = false;             ///< format() makes empty replicas, which copy their groups from other nodes
   storage::JournalOptions journal;
   storage::LogOptions log;
+  storage::CompactionOptions compaction = {};
   RaftOptions raft;
   DirectWriteOptions direct_writes;
   std::size_t max_open_files = 1024;

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <string>
 
 #include "broker/group/group_counters.h"
 #include "storage/journal/journal.h"
@@ -21,8 +22,10 @@ struct ShardReport {
   std::size_t groups = 0, groups_led = 0;
   std::size_t partitions = 0;  ///< the broker's own included
   std::size_t queued_bytes = 0, unspilled_bytes = 0;
-  bool disk_full = false;      ///< produce is refused
-  bool clock_trusted = false;  ///< records may expire by their age
+  bool disk_full = false;               ///< produce is refused
+  bool clock_trusted = false;           ///< records may expire by their age
+  std::size_t failing_compactions = 0;  ///< partitions whose last pass has failed
+  std::string compaction_failure = {};  ///< the error of one of them
 };
 
 }  // namespace sluice::broker

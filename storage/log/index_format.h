@@ -3,9 +3,9 @@
 //
 //   0  magic            u32   "SLIX"
 //   4  crc              u32   CRC-32C of byte 8 to the block's end
-//   8  version          u16   1
+//   8  version          u16   1, or 2 if the block has aborts
 //  10  entries          u16   at most kIndexBlockEntries; may be 0
-//  12  zero             u32
+//  12  aborts           u32   at most one more than entries, because each abort marker gets an entry
 //  16  segment base     i64   an index of another segment is not taken
 //  24  from             u64   position in the segment
 //  32  to               u64   position behind the last batch covered
@@ -15,6 +15,10 @@
 //        offset         i64   base offset of a batch
 //        position       u64   where it starts
 //        max timestamp  i64   of all batches below `position`
+//      aborts whose markers the block covers, each:
+//        producer       i64
+//        first offset   i64   it may lie in an earlier segment
+//        marker offset  i64
 //
 // The batch at position 0 has no entry, since its place is known. An index file is never synced. It ends
 // at the first invalid block; the missing entries are found again by reading the segment's batch headers.
@@ -28,14 +32,15 @@
 #include "protocol/base/bytes.h"
 #include "protocol/base/error.h"
 #include "protocol/base/ids.h"
+#include "protocol/base/marker.h"
 
 namespace sluice::storage {
 
 inline constexpr std::int64_t kNoTime = std::numeric_limits<std::int64_t>::min();
 inline constexpr std::size_t kIndexBlockHeader = 56;
 inline constexpr std::size_t kIndexEntrySize = 24;
+inline constexpr std::size_t kIndexAbortSize = 24;
 inline constexpr std::size_t kIndexBlockEntries = 128;
-inline constexpr std::size_t kIndexBlockMax = kIndexBlockHeader + kIndexBlockEntries * kIndexEntrySize;
 
 struct IndexEntry {
   Offset offset;
@@ -50,6 +55,7 @@ struct IndexBlock {
   Offset next;
   std::int64_t max_ms = kNoTime;
   std::vector<IndexEntry> entries;
+  std::vector<AbortedTransaction> aborts = {};
   friend bool operator==(const IndexBlock&, const IndexBlock&) = default;
 };
 

@@ -4,6 +4,7 @@
 //   log_prepare.cc     first use of the files      log_index.cc   loading, rebuilding and writing indexes
 //   log_spill.cc       memory -> segments          log_time.cc    finding times
 //   log_sync.cc        marks, sync                 log_run.cc     runs: to segments before the log
+//   log_aborts.cc      aborts of committed reads   log_replace.cc rolls and generations
 //
 // Operations in flight share the Impl, so that they end safely after the PartitionLog is gone. `alive_` is false
 // then, and no callback is called any more. Each operation belongs to its own callbacks, and the Impl has only weak
@@ -44,7 +45,9 @@ class PartitionLog::Impl final : public TailHolder, public std::enable_shared_fr
   void close();
   void open(const LogState& state);
   void append(SharedBytes batch, std::int64_t group_time_ms);
-  void read(Offset offset, std::size_t max_bytes, Offset limit, ReadCallback done);
+  enum class Extent : std::uint8_t { whole, heads };
+  void read(Offset offset, std::size_t max_bytes, Offset limit, ReadCallback done, Extent extent = Extent::whole);
+  void read_committed(Offset offset, std::size_t max_bytes, Offset limit, ReadCallback done, Extent extent);
   void find_time(std::int64_t timestamp_ms, Offset from, Offset limit, BatchCallback done);
   void find_max_time(Offset limit, BatchesCallback done);
   void spill(Done done, bool hurried = false);
@@ -76,7 +79,17 @@ class PartitionLog::Impl final : public TailHolder, public std::enable_shared_fr
   std::vector<SegmentInfo> segments() const;
   void drop_tail();
   void let_tail_go() override;
+  void roll();
+  Offset sealed_end() const;
+  std::optional<std::int64_t> unsealed_since_ms() const;
+  void new_generation(UniqueFunction<void(Result<std::uint32_t>)> done);
+  void replace(const SegmentState& state, Offset next);
+  void discard(Offset base, std::uint32_t generation);
+  void begin_anew();
 
+  CompactionState& compaction() { return compaction_; }
+  const std::string& directory() const { return directory_; }
+  const LogOptions& options() const { return options_; }
   Offset start() const { return start_; }
   Offset end() const { return end_; }
   std::uint64_t size_bytes() const;
@@ -93,6 +106,7 @@ class PartitionLog::Impl final : public TailHolder, public std::enable_shared_fr
   struct Sync;
   struct IndexLoad;
   struct Read;
+  struct CommittedRead;
   struct FindTime;
   struct FindMax;
   /// An operation that changes files holds this. remove_all() waits until there is none.
@@ -115,6 +129,13 @@ class PartitionLog::Impl final : public TailHolder, public std::enable_shared_fr
   std::size_t segment_of(Offset offset) const;  ///< index into segments_, or segments_.size()
   Segment* find_segment(std::uint64_t id);      ///< searches the live ones and the garbage
   SegmentView view(std::size_t number) const;
+  std::string path_of(const Segment& segment) const {
+    return segment_path(directory_, segment.base, segment.generation);
+  }
+  Segment make_segment(const SegmentState& state);
+  void retire(std::size_t first, std::size_t count);
+  void forget_active();
+  static SegmentState state_of(const Segment& segment);
   void note_tail() { files_->tails().note(*this, tail_.spilled_charge() + last_block_.memory()); }
   void collect_garbage();
   bool may_begin_anew() const;
@@ -125,6 +146,7 @@ class PartitionLog::Impl final : public TailHolder, public std::enable_shared_fr
   // log_prepare.cc
   void prepare(Done then);
   Result<std::vector<std::string>> check_files();
+  std::vector<std::string> leftovers_among(const std::vector<DirEntry>& entries) const;
   Result<void> lose_segment(std::string what);
   void cut_active(const std::shared_ptr<Prepare>& op);
   void remove_leftovers(const std::shared_ptr<Prepare>& op);
@@ -138,6 +160,7 @@ class PartitionLog::Impl final : public TailHolder, public std::enable_shared_fr
   void spill_next(const std::shared_ptr<Spill>& op);
   void spill_run(const std::shared_ptr<Spill>& op);
   void spill_more(const std::shared_ptr<Spill>& op);
+  std::string spill_path(const Spill& op) const;
   Result<void> make_directory();
   void take_staging(Spill& op) const;
   void gather(const Spill& op, MutableByteSpan into) const;
@@ -169,9 +192,9 @@ class PartitionLog::Impl final : public TailHolder, public std::enable_shared_fr
 
   // log_sync.cc
   std::string parent_directory() const;
-  void grow_mark(const TailBatch& batch, bool new_segment);
+  void grow_mark(Offset next, bool new_segment);
   void sync_start(SyncCallback done);
-  void sync_segment(const std::shared_ptr<Sync>& op, std::uint64_t id, Offset base);
+  void sync_segment(const std::shared_ptr<Sync>& op, std::uint64_t id, std::string path);
   void sync_directory(const std::shared_ptr<Sync>& op);
   void sync_end(const std::shared_ptr<Sync>& op);
 
@@ -184,20 +207,25 @@ class PartitionLog::Impl final : public TailHolder, public std::enable_shared_fr
   bool take_index_blocks(const std::shared_ptr<IndexLoad>& op, std::size_t count);
   void complete_index(const std::shared_ptr<IndexLoad>& op);
   void index_loaded(const std::shared_ptr<IndexLoad>& op, Result<void> result);
+  bool has_writer(const SegmentView& segment) const { return writer_ && segments_.back().id == segment.id; }
   void catch_up_with_writer(SegmentIndex& index);
-  void persist_index(SegmentIndex& index, std::uint64_t from);
+  void persist_index(const Segment& segment, SegmentIndex& index, std::uint64_t from);
   void write_pending_index();
-  void write_index(Offset base, std::uint64_t position, std::vector<std::byte> bytes, bool cut);
+  void write_index(const Segment& segment, std::uint64_t position, std::vector<std::byte> bytes, bool cut);
   void distrust_index(std::uint64_t id);
 
   // log_read.cc
-  LogRead read_tail(std::size_t first, std::size_t max_bytes, Offset limit) const;
+  LogRead read_tail(std::size_t first, Offset offset, std::size_t max_bytes, Offset limit) const;
   void read_locate(const std::shared_ptr<Read>& op);
   void read_chunk(const std::shared_ptr<Read>& op, std::uint64_t at_least);
   void read_take(const std::shared_ptr<Read>& op, std::size_t count);
-  void read_large(const std::shared_ptr<Read>& op, const BatchHeader& header);
+  void read_large(const std::shared_ptr<Read>& op, const BatchHeader& header, ByteSpan head);
   void read_failed(const std::shared_ptr<Read>& op, Error error);
   void read_end(const std::shared_ptr<Read>& op, Result<LogRead> result);
+
+  // log_aborts.cc
+  void list_aborts(const std::shared_ptr<CommittedRead>& op);
+  void list_indexed_aborts(const std::shared_ptr<CommittedRead>& op);
 
   // log_time.cc
   void find_time_step(const std::shared_ptr<FindTime>& op);
@@ -226,6 +254,13 @@ class PartitionLog::Impl final : public TailHolder, public std::enable_shared_fr
   std::vector<Segment> segments_;  ///< oldest first; the last one is the active segment
   std::vector<Segment> garbage_;
   TailCache tail_;
+  AbortList unspilled_aborts_;
+  Offset aborts_end_{0};  ///< no abort marker lies at or behind it
+  CompactionState compaction_;
+  std::optional<Offset> roll_at_;   ///< the segment that reaches this offset is closed
+  std::uint64_t replacements_ = 0;  ///< a read begins again if this changes meanwhile
+  std::uint32_t last_generation_ = 0;
+  std::uint32_t spill_generation_ = 0;   ///< of new segments; 0 except after begin_anew()
   LastBlock last_block_;                 ///< kept and dropped together with the tail
   std::unique_ptr<IndexWriter> writer_;  ///< of the active segment; nullptr: not known yet, or given up
   std::weak_ptr<Prepare> preparing_;

@@ -40,7 +40,7 @@ void PartitionLog::Impl::load_index(const std::shared_ptr<IndexLoad>& op) {
   op->from_file = 0;
   const Segment* segment = find_segment(op->segment.id);
   if (segment == nullptr || segment->index_distrusted) return complete_index(op);
-  files_->acquire(index_path(directory_, op->segment.base), false, alive(),
+  files_->acquire(index_path(directory_, segment->base, segment->generation), false, alive(),
                   [self = shared_from_this(), op](Result<FilePool::Lease> file) {
                     if (!file) return self->complete_index(op);  // a missing or unusable file means an empty index
                     op->file = std::move(*file);
@@ -75,7 +75,7 @@ bool PartitionLog::Impl::take_index_blocks(const std::shared_ptr<IndexLoad>& op,
 }
 
 void PartitionLog::Impl::complete_index(const std::shared_ptr<IndexLoad>& op) {
-  catch_up_with_writer(*op->index);
+  if (has_writer(op->segment)) catch_up_with_writer(*op->index);
   const IndexCursor& cursor = op->index->cursor();
   if (cursor.covered_to >= op->segment.size_bytes) return index_loaded(op, {});
   files_->acquire(op->segment.path, false, alive(), [self = shared_from_this(), op](Result<FilePool::Lease> file) {
@@ -83,8 +83,9 @@ void PartitionLog::Impl::complete_index(const std::shared_ptr<IndexLoad>& op) {
     const BatchCheck start{op->index->cursor().covered_to, op->index->cursor().next, std::nullopt};
     SegmentScan::run(
         std::move(*file), op->segment, start, op->segment.size_bytes,
-        [op](const BatchHeader& header, std::uint64_t) {
-          op->index->add({header.base_offset, header.next_offset(), header.size_bytes, header.max_timestamp_ms});
+        [op](const BatchHeader& header, ByteSpan marker) {
+          op->index->add({header.base_offset, header.next_offset(), header.size_bytes, header.max_timestamp_ms,
+                          abort_of(header, marker)});
           return true;
         },
         [self, op](Result<void> result) { self->index_loaded(op, std::move(result)); });
@@ -99,12 +100,12 @@ void PartitionLog::Impl::index_loaded(const std::shared_ptr<IndexLoad>& op, Resu
     return load_index(op);
   }
   SegmentIndex& index = *op->index;
-  if (result) catch_up_with_writer(index);
+  const bool writers = has_writer(op->segment);
+  if (result && writers) catch_up_with_writer(index);
   const std::uint64_t covered = index.cursor().covered_to;
-  const bool writers = writer_ && writer_->base() == op->segment.base;
   if (segment != nullptr && result) {
     if (covered == segment->size_bytes) segment->max_ms = index.cursor().max_ms;
-    if (!writers && covered > op->from_file) persist_index(index, op->from_file);
+    if (!writers && covered > op->from_file) persist_index(*segment, index, op->from_file);
   }
   // An index that lags behind its writer would never catch up. The next use loads it again.
   const bool lags = writers && covered != writer_->cursor().covered_to;
@@ -119,17 +120,17 @@ void PartitionLog::Impl::index_loaded(const std::shared_ptr<IndexLoad>& op, Resu
 
 /// Adds the entries that the active segment's writer has not written yet, if they continue the index.
 void PartitionLog::Impl::catch_up_with_writer(SegmentIndex& index) {
-  if (writer_ && writer_->base() == index.base() && writer_->written_to() == index.cursor().covered_to) {
-    index.add_entries(writer_->pending(), writer_->cursor());
+  if (writer_->written_to() == index.cursor().covered_to) {
+    index.add_pending(*writer_);
   }
 }
 
-void PartitionLog::Impl::persist_index(SegmentIndex& index, std::uint64_t from) {
+void PartitionLog::Impl::persist_index(const Segment& segment, SegmentIndex& index, std::uint64_t from) {
   for (bool cut = true; from < index.cursor().covered_to; cut = false) {
     ByteWriter out;
     from = index.encode_from(from, kIndexWrite, out);
     const std::uint64_t position = std::exchange(index.file_bytes, index.file_bytes + out.size());
-    write_index(index.base(), position, out.take(), cut);
+    write_index(segment, position, out.take(), cut);
   }
 }
 
@@ -138,22 +139,24 @@ void PartitionLog::Impl::write_pending_index() {
   // After a start, the writer's first write cuts the invalid rest that a crash left behind the valid blocks.
   const bool cut = writer_->continues_file();
   IndexWriter::Write write = writer_->take();
-  write_index(writer_->base(), write.file_position, std::move(write.bytes), cut);
+  write_index(segments_.back(), write.file_position, std::move(write.bytes), cut);
 }
 
-void PartitionLog::Impl::write_index(Offset base, std::uint64_t position, std::vector<std::byte> bytes, bool cut) {
+void PartitionLog::Impl::write_index(const Segment& segment, std::uint64_t position, std::vector<std::byte> bytes,
+                                     bool cut) {
   if (bytes.empty() || removing_) return;
   const auto content = std::make_shared<std::vector<std::byte>>(std::move(bytes));
   const auto busy = std::make_shared<Busy>(shared_from_this());
-  files_->acquire(index_path(directory_, base), true, alive(),
-                  [self = shared_from_this(), busy, base, position, content, cut](Result<FilePool::Lease> file) {
-                    const bool gone = self->removing_ || self->segments_.empty() || base < self->segments_.front().base;
-                    if (!file) return;
-                    if (gone || (cut && !file->file().truncate(position))) return file->release();
-                    File& target = file->file();
-                    target.write(position, *content, WriteSync::none,
-                                 [busy, content, lease = std::move(*file)](Result<void>) mutable { lease.release(); });
-                  });
+  files_->acquire(
+      index_path(directory_, segment.base, segment.generation), true, alive(),
+      [self = shared_from_this(), busy, id = segment.id, position, content, cut](Result<FilePool::Lease> file) {
+        const bool gone = self->removing_ || self->find_segment(id) == nullptr;
+        if (!file) return;
+        if (gone || (cut && !file->file().truncate(position))) return file->release();
+        File& target = file->file();
+        target.write(position, *content, WriteSync::none,
+                     [busy, content, lease = std::move(*file)](Result<void>) mutable { lease.release(); });
+      });
 }
 
 void PartitionLog::Impl::distrust_index(std::uint64_t id) {

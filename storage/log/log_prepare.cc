@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "protocol/base/log.h"
@@ -11,9 +12,10 @@
 
 namespace sluice::storage {
 namespace {
+using BaseAndGeneration = std::pair<Offset, std::uint32_t>;
 constexpr std::string_view kFromOneBackup =
     ". Restore the data directory and its journals from one backup, into empty directories";
-}
+}  // namespace
 
 struct PartitionLog::Impl::Prepare {
   explicit Prepare(std::shared_ptr<Impl> log) : busy(std::move(log)) {}
@@ -59,33 +61,37 @@ Result<std::vector<std::string>> PartitionLog::Impl::check_files() {
         .map([] { return std::vector<std::string>{}; });
   }
   directory_made_ = true;
-  std::map<Offset, std::uint64_t> sizes;
+  std::map<BaseAndGeneration, std::uint64_t> sizes;
   for (const DirEntry& entry : *entries) {
     const LogFileName name = parse_log_file_name(entry.name);
-    if (name.kind == LogFileKind::segment) sizes[name.base] = entry.size_bytes;
+    if (name.kind == LogFileKind::segment) sizes[{name.base, name.generation}] = entry.size_bytes;
   }
   for (const Segment& segment : segments_) {
-    const auto found = sizes.find(segment.base);
+    const auto found = sizes.find({segment.base, segment.generation});
     if (found != sizes.end() && found->second >= segment.size_bytes) continue;
-    const std::string path = segment_path(directory_, segment.base);
+    const std::string path = path_of(segment);
     const auto goes_on = lose_segment(
         found == sizes.end()
             ? fmt::format("segment {} is missing; its checkpoint says {} bytes", path, segment.size_bytes)
             : fmt::format("segment {} has {} bytes; its checkpoint says {}", path, found->second, segment.size_bytes));
     if (!goes_on) return fail(goes_on.error());
   }
+  return leftovers_among(*entries);
+}
 
-  // Keep the segments that advance_start() freed meanwhile: remove_garbage() removes them.
-  std::vector<Offset> known;
-  for (const Segment& segment : garbage_) known.push_back(segment.base);
-  for (const Segment& segment : segments_) known.push_back(segment.base);
+std::vector<std::string> PartitionLog::Impl::leftovers_among(const std::vector<DirEntry>& entries) const {
+  // Keep the segments that became garbage meanwhile: remove_garbage() removes them.
+  std::set<BaseAndGeneration> known;
+  for (const Segment& segment : garbage_) known.emplace(segment.base, segment.generation);
+  for (const Segment& segment : segments_) known.emplace(segment.base, segment.generation);
   std::vector<std::string> leftovers;
-  for (const DirEntry& entry : *entries) {
+  for (const DirEntry& entry : entries) {
     const LogFileName name = parse_log_file_name(entry.name);
-    if (name.kind == LogFileKind::other || std::binary_search(known.begin(), known.end(), name.base)) continue;
-    if (expected_runs_.contains(name.base)) continue;
+    if (name.kind == LogFileKind::other || known.contains({name.base, name.generation})) continue;
+    if (name.generation == 0 && expected_runs_.contains(name.base)) continue;
     std::string path = directory_ + "/" + entry.name;
-    if (known.empty() || name.base < known.front() || name.base > known.back()) {
+    const bool compacted = name.generation > 0 || last_generation_ > 0;
+    if (compacted || known.empty() || name.base < known.begin()->first || name.base > known.rbegin()->first) {
       leftovers.push_back(std::move(path));
     } else {
       log_warn("file {} belongs to no segment that the checkpoint names; it is kept and not used", path);
@@ -100,7 +106,7 @@ void PartitionLog::Impl::cut_active(const std::shared_ptr<Prepare>& op) {
   const auto expected = expected_runs_.find(segments_.back().base);
   const std::uint64_t size =
       std::max(segments_.back().size_bytes, expected == expected_runs_.end() ? 0 : expected->second);
-  files_->acquire(segment_path(directory_, segments_.back().base), false, alive(),
+  files_->acquire(path_of(segments_.back()), false, alive(),
                   [self = shared_from_this(), op, size](Result<FilePool::Lease> file) {
                     if (!file) return self->prepared(op, fail(std::move(file.error())));
                     const auto now = file->file().size();

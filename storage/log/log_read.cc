@@ -30,6 +30,22 @@ void copy_out(LogRead& read, std::size_t buffer_bytes) {
   }
 }
 
+/// Whether a reader that ends at `limit` gets the batch [base, next). It gets a part of a filler.
+bool is_visible(Offset base, Offset next, bool filler, Offset limit) { return filler ? base < limit : next <= limit; }
+
+/// Cuts the fillers at both ends of a result to [from, limit).
+void cut_fillers(LogRead& read, Offset from, Offset limit) {
+  if (read.batches.empty()) return;
+  for (SharedBytes* batch : {&read.batches.front(), &read.batches.back()}) {
+    if (batch->size() != kBatchHeaderSize) continue;
+    const BatchHeader header = *parse_batch_header(*batch);
+    if (!header.filler() || (header.base_offset >= from && header.next_offset() <= limit)) continue;
+    const auto cut =
+        encode_filler(std::max(header.base_offset, from), std::min(header.next_offset(), limit), header.leader_epoch);
+    *batch = SharedBytes::take(std::vector<std::byte>(cut.begin(), cut.end()));
+  }
+}
+
 }  // namespace
 
 struct PartitionLog::Impl::Read {
@@ -37,6 +53,8 @@ struct PartitionLog::Impl::Read {
   std::uint64_t max_bytes = 0;
   Offset limit;
   ReadCallback done;
+  Extent extent = Extent::whole;
+  std::uint64_t replacements = 0;  ///< of the log, when the read began
   SegmentView segment;
   BatchCheck at;  ///< where the next read starts
   FilePool::Lease file;
@@ -47,18 +65,21 @@ struct PartitionLog::Impl::Read {
   bool started = false;  ///< a valid batch header was found
 };
 
-void PartitionLog::Impl::read(Offset offset, std::size_t max_bytes, Offset limit, ReadCallback done) {
+void PartitionLog::Impl::read(Offset offset, std::size_t max_bytes, Offset limit, ReadCallback done, Extent extent) {
   if (removing_) return done(fail(gone()));
+  if (spill_generation_ > 0) return done(fail(Errc::not_ready, "this replica is being copied anew; ask the leader"));
   if (offset < start_ || offset > end_) {
     return done(fail(Errc::offset_out_of_range, fmt::format("offset {} is outside {} to {} of log {}", offset.value,
                                                             start_.value, end_.value, directory_)));
   }
   if (offset >= std::min(limit, end_)) return done(LogRead{});
-  if (const std::size_t i = tail_.find(offset); i < tail_.size()) return done(read_tail(i, max_bytes, limit));
+  if (const std::size_t i = tail_.find(offset); i < tail_.size()) return done(read_tail(i, offset, max_bytes, limit));
   const auto op = std::make_shared<Read>();
   op->offset = offset;
   op->max_bytes = max_bytes;
   op->limit = limit;
+  op->extent = extent;
+  op->replacements = replacements_;
   op->done = std::move(done);
   prepare([self = shared_from_this(), op](Result<void> result) {
     if (!result) return self->read_end(op, fail(std::move(result.error())));
@@ -66,14 +87,16 @@ void PartitionLog::Impl::read(Offset offset, std::size_t max_bytes, Offset limit
   });
 }
 
-LogRead PartitionLog::Impl::read_tail(std::size_t first, std::size_t max_bytes, Offset limit) const {
+LogRead PartitionLog::Impl::read_tail(std::size_t first, Offset offset, std::size_t max_bytes, Offset limit) const {
   LogRead read;
-  for (std::size_t i = first; i < tail_.size() && tail_[i].next <= limit; ++i) {
+  for (std::size_t i = first; i < tail_.size() && is_visible(tail_[i].base, tail_[i].next, tail_[i].filler(), limit);
+       ++i) {
     const std::size_t bytes = read.bytes + tail_[i].bytes.size();
     if (i > first && bytes > max_bytes) break;
     read.batches.push_back(tail_[i].bytes);
     read.bytes = bytes;
   }
+  cut_fillers(read, offset, limit);
   return read;
 }
 
@@ -143,21 +166,22 @@ void PartitionLog::Impl::read_take(const std::shared_ptr<Read>& op, std::size_t 
       op->at.advance(*header);
       continue;
     }
-    if (header->next_offset() > op->limit) return read_end(op, std::move(read));
+    if (!is_visible(header->base_offset, header->next_offset(), header->filler(), op->limit))
+      return read_end(op, std::move(read));
     if (!read.batches.empty() && read.bytes + header->size_bytes > op->max_bytes) break;
     BatchCheck next = op->at;
     next.advance(*header);
     if (next.position < segment.size_bytes) {
       const bool here = rest.size() >= header->size_bytes + std::min<std::uint64_t>(kBatchHeaderSize,
                                                                                     segment.size_bytes - next.position);
-      if (!here && read.batches.empty()) return read_large(op, *header);
+      if (!here && read.batches.empty()) return read_large(op, *header, rest);
       if (!here) break;
       if (auto following = next.check(segment, rest.subspan(header->size_bytes)); !following) {
         bad = following.error();
         break;
       }
     } else if (rest.size() < header->size_bytes) {
-      if (read.batches.empty()) return read_large(op, *header);
+      if (read.batches.empty()) return read_large(op, *header, rest);
       break;
     }
     if (!batch_crc_holds(rest.first(header->size_bytes))) {
@@ -179,7 +203,10 @@ void PartitionLog::Impl::read_take(const std::shared_ptr<Read>& op, std::size_t 
 
 /// The requested batch is larger than the read. Read it again from its start, with its full size. A
 /// damaged length may claim much memory, so the data behind the batch has to confirm the length first.
-void PartitionLog::Impl::read_large(const std::shared_ptr<Read>& op, const BatchHeader& header) {
+void PartitionLog::Impl::read_large(const std::shared_ptr<Read>& op, const BatchHeader& header, ByteSpan head) {
+  if (op->extent == Extent::heads && header.record_count == 1 && header.codec() == Codec::none &&
+      head.size() >= kLeastRead && head.size() < header.size_bytes)
+    return read_end(op, LogRead{{SharedBytes(op->buffer, head, op->buffer_bytes)}, head.size()});
   BatchCheck next = op->at;
   next.advance(header);
   const std::uint64_t whole =
@@ -218,7 +245,11 @@ void PartitionLog::Impl::read_failed(const std::shared_ptr<Read>& op, Error erro
 void PartitionLog::Impl::read_end(const std::shared_ptr<Read>& op, Result<LogRead> result) {
   op->file.release();
   op->buffer = nullptr;
-  if (alive_) op->done(std::move(result));
+  if (!alive_) return;
+  if (op->replacements != replacements_)
+    return read(op->offset, op->max_bytes, op->limit, std::move(op->done), op->extent);
+  if (result) cut_fillers(*result, op->offset, op->limit);
+  op->done(std::move(result));
 }
 
 }  // namespace sluice::storage

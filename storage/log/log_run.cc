@@ -71,7 +71,9 @@ std::optional<RunPlace> PartitionLog::Impl::place_run(Offset first, std::size_t 
   CHECK(ready_for_run());
   if (!takes_runs() || bytes > options_.segment_bytes) return std::nullopt;
   runs_placed_ = true;
-  if (runs_ && runs_->end + bytes <= options_.segment_bytes && !too_late_for(runs_->opened_ms, group_time_ms))
+  const bool closed = runs_ && !segments_.empty() && segments_.back().base == runs_->segment && segments_.back().closed;
+  if (runs_ && !closed && runs_->end + bytes <= options_.segment_bytes &&
+      !too_late_for(runs_->opened_ms, group_time_ms))
     return RunPlace{runs_->segment, runs_->end, runs_->opened_ms};
   return RunPlace{first, 0, group_time_ms};
 }
@@ -184,7 +186,7 @@ void PartitionLog::Impl::allocate_for(const Run& op) {
 /// Returns the space that was allocated behind a segment's last run, unless more runs will come.
 void PartitionLog::Impl::trim_segment(Segment& segment) {
   if (!std::exchange(segment.allocated_ahead, false)) return;
-  files_->acquire(segment_path(directory_, segment.base), false, alive(),
+  files_->acquire(path_of(segment), false, alive(),
                   [busy = Busy(shared_from_this()), self = this, id = segment.id](Result<FilePool::Lease> file) {
                     if (!file) return;
                     self->trim_file(id, file->file());

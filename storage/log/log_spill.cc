@@ -67,7 +67,8 @@ void PartitionLog::Impl::spill(Done done, bool hurried) {
 /// held, for all logs at the same time, and the disk would have to read more than it writes.
 void PartitionLog::Impl::spill_ready(const std::shared_ptr<Spill>& op) {
   const bool first = !std::exchange(spilled_once_, true);
-  if (segments_.empty() || writer_ || writer_given_up_ || op->hurried || first) return spill_next(op);
+  if (segments_.empty() || segments_.back().closed || writer_ || writer_given_up_ || op->hurried || first)
+    return spill_next(op);
   const SegmentView active = view(segments_.size() - 1);
   with_index(active, [self = shared_from_this(), op, size = active.size_bytes](std::shared_ptr<SegmentIndex> index) {
     if (index->cursor().covered_to == size) {
@@ -90,7 +91,7 @@ void PartitionLog::Impl::spill_next(const std::shared_ptr<Spill>& op) {
   if (!tail_.has_unspilled()) return spill_end(op, {});
   const TailBatch& first = tail_[tail_.spilled()];
   const std::uint64_t active_bytes = segments_.empty() ? 0 : segments_.back().size_bytes;
-  op->rolls = segments_.empty() || must_roll_ ||
+  op->rolls = segments_.empty() || must_roll_ || segments_.back().closed ||
               (active_bytes > 0 && active_bytes + first.bytes.size() > options_.segment_bytes) ||
               too_late_for(segments_.back().opened_ms, first.group_ms);
   const std::int64_t opened_ms = op->rolls ? first.group_ms : segments_.back().opened_ms;
@@ -120,11 +121,10 @@ void PartitionLog::Impl::spill_next(const std::shared_ptr<Spill>& op) {
 void PartitionLog::Impl::spill_run(const std::shared_ptr<Spill>& op) {
   if (removing_) return spill_end(op, fail(gone()));
   if (op->bytes >= options_.direct_run_bytes && op->bytes <= kRunBytes) return spill_direct(op);
-  files_->acquire(segment_path(directory_, op->base), op->rolls, alive(),
-                  [self = shared_from_this(), op](Result<FilePool::Lease> file) {
-                    if (!file) return self->spill_unopened(op, file.error());
-                    self->spill_write(op, std::move(*file));
-                  });
+  files_->acquire(spill_path(*op), op->rolls, alive(), [self = shared_from_this(), op](Result<FilePool::Lease> file) {
+    if (!file) return self->spill_unopened(op, file.error());
+    self->spill_write(op, std::move(*file));
+  });
 }
 
 /// Somebody may have deleted the active segment, or its directory.
@@ -134,6 +134,10 @@ void PartitionLog::Impl::spill_unopened(const std::shared_ptr<Spill>& op, const 
   directory_made_ = false;
   parent_unsynced_ = true;
   spill_more(op);
+}
+
+std::string PartitionLog::Impl::spill_path(const Spill& op) const {
+  return op.rolls ? segment_path(directory_, op.base, spill_generation_) : path_of(segments_.back());
 }
 
 Result<void> PartitionLog::Impl::make_directory() {
@@ -184,7 +188,7 @@ void PartitionLog::Impl::gather(const Spill& op, MutableByteSpan into) const {
 void PartitionLog::Impl::spill_direct(const std::shared_ptr<Spill>& op) {
   take_staging(*op);
   files_->acquire(
-      segment_path(directory_, op->base), op->rolls, alive(),
+      spill_path(*op), op->rolls, alive(),
       [self = shared_from_this(), op](Result<FilePool::Lease> file) {
         if (!file) return self->spill_unopened(op, file.error());
         op->file = std::move(*file);
@@ -258,14 +262,10 @@ void PartitionLog::Impl::begin_segment(Offset base, std::int64_t opened_ms) {
   if (writer_) {
     const bool cut = writer_->continues_file();
     IndexWriter::Write write = writer_->take();
-    write_index(writer_->base(), write.file_position, std::move(write.bytes), cut);
+    write_index(segments_.back(), write.file_position, std::move(write.bytes), cut);
   }
-  Segment segment;
-  segment.base = base;
-  segment.opened_ms = opened_ms;
-  segment.max_ms = kNoTime;
-  segment.id = files_->indexes().new_id();
-  segments_.push_back(std::move(segment));
+  segments_.push_back(make_segment({.base = base, .opened_ms = opened_ms, .generation = spill_generation_}));
+  segments_.back().max_ms = kNoTime;
   if (any) trim_segment(segments_[segments_.size() - 2]);
   writer_ = std::make_unique<IndexWriter>(base, options_.index_interval_bytes);
   writer_given_up_ = false;
@@ -288,6 +288,14 @@ void PartitionLog::Impl::grow_active(const IndexedBatch& batch, std::int64_t cou
   if (active.max_ms) active.max_ms = std::max(*active.max_ms, batch.max_timestamp_ms);
   active.size_bytes += batch.size_bytes;
   spilled_end_ = batch.next;
+  if (batch.abort) {
+    lower_first_aborted(active.first_aborted, *batch.abort);
+    active.last_abort = batch.base;
+  }
+  if (roll_at_ && spilled_end_ >= *roll_at_) {
+    roll_at_.reset();
+    active.closed = true;
+  }
 }
 
 void PartitionLog::Impl::spill_written(const std::shared_ptr<Spill>& op) {
@@ -305,9 +313,12 @@ void PartitionLog::Impl::spill_written(const std::shared_ptr<Spill>& op) {
   const auto index = index_to_extend();
   for (std::size_t i = first; i < first + op->count; ++i) {
     const TailBatch& batch = tail_[i];
-    grow_active({batch.base, batch.next, batch.bytes.size(), batch.max_ms}, batch.counted_ms, index.get());
-    grow_mark(batch, op->rolls && i == first);
+    IndexedBatch indexed{batch.base, batch.next, batch.bytes.size(), batch.max_ms};
+    for (const AbortedTransaction& abort : unspilled_aborts_.marked_in(batch.base, batch.next)) indexed.abort = abort;
+    grow_active(indexed, batch.counted_ms, index.get());
+    grow_mark(batch.next, op->rolls && i == first);
   }
+  unspilled_aborts_.drop_below(spilled_end_);
   if (index) files_->indexes().grown(active.id);
   active.unsynced |= !op->synced;
   tail_.mark_spilled(op->count, options_.tail_bytes);

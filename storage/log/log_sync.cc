@@ -22,14 +22,13 @@ void PartitionLog::Impl::mark() {
   removable_garbage_ = garbage_.size();
 }
 
-void PartitionLog::Impl::grow_mark(const TailBatch& batch, bool new_segment) {
+/// The active segment has grown by one batch, up to `next`.
+void PartitionLog::Impl::grow_mark(Offset next, bool new_segment) {
   if (!mark_ || mark_->complete) return;
   LogState& state = mark_->state;
-  if (new_segment) state.segments.push_back({.base = batch.base, .opened_ms = batch.group_ms});
-  SegmentState& active = state.segments.back();
-  active.size_bytes += batch.bytes.size();
-  active.max_timestamp_ms = std::max(active.max_timestamp_ms, batch.counted_ms);
-  mark_->complete = batch.next == state.end_offset;
+  if (new_segment) state.segments.emplace_back();
+  state.segments.back() = state_of(segments_.back());
+  mark_->complete = next == state.end_offset;
 }
 
 struct PartitionLog::Impl::Sync {
@@ -67,20 +66,20 @@ void PartitionLog::Impl::sync_start(SyncCallback done) {
   syncing_ = true;
   const auto op = std::make_shared<Sync>(shared_from_this(), std::move(done));
   op->state = std::move(state);
-  std::vector<std::pair<std::uint64_t, Offset>> unsynced;
+  std::vector<std::pair<std::uint64_t, std::string>> unsynced;
   const auto collect = [&](std::vector<Segment>& segments) {
     for (Segment& segment : segments) {
-      if (std::exchange(segment.unsynced, false)) unsynced.emplace_back(segment.id, segment.base);
+      if (std::exchange(segment.unsynced, false)) unsynced.emplace_back(segment.id, path_of(segment));
     }
   };
   if (marked) collect(garbage_);  // segments that were cut since the mark are still part of it
   collect(segments_);
   op->left += unsynced.size();
-  for (const auto& [id, base] : unsynced) sync_segment(op, id, base);
+  for (auto& [id, path] : unsynced) sync_segment(op, id, std::move(path));
   if (--op->left == 0) sync_directory(op);
 }
 
-void PartitionLog::Impl::sync_segment(const std::shared_ptr<Sync>& op, std::uint64_t id, Offset base) {
+void PartitionLog::Impl::sync_segment(const std::shared_ptr<Sync>& op, std::uint64_t id, std::string path) {
   UniqueFunction<void(Result<void>)> one_less = [self = shared_from_this(), op, id](Result<void> result) {
     Segment* segment = self->find_segment(id);
     if (!result && segment != nullptr) {  // a segment whose file is gone is not part of any later state
@@ -89,7 +88,7 @@ void PartitionLog::Impl::sync_segment(const std::shared_ptr<Sync>& op, std::uint
     }
     if (--op->left == 0) self->sync_directory(op);
   };
-  files_->acquire(segment_path(directory_, base), false, alive(),
+  files_->acquire(std::move(path), false, alive(),
                   [one_less = std::move(one_less)](Result<FilePool::Lease> file) mutable {
                     if (!file) return one_less(fail(std::move(file.error())));
                     std::move(*file).sync(std::move(one_less));

@@ -68,7 +68,7 @@ void PartitionLog::Impl::find_time_in(const std::shared_ptr<FindTime>& op, const
     op->candidate.reset();
     SegmentScan::run(
         std::move(*file), segment, start, segment.size_bytes,
-        [op](const BatchHeader& header, std::uint64_t) {
+        [op](const BatchHeader& header, ByteSpan) {
           if (header.next_offset() > op->limit) {
             op->at = op->limit;  // the rest is not visible to the reader
             return false;
@@ -113,6 +113,7 @@ struct PartitionLog::Impl::FindMax {
   std::optional<SharedBytes> partial;  ///< the first batch, if the log's start lies within it
   std::optional<Best> best;
   BatchesCallback done;
+  std::uint64_t replacements = 0;  ///< of the log, when the search began
 
   void offer(Offset base, std::int64_t timestamp_ms) {
     if (!best || timestamp_ms > best->timestamp_ms || (timestamp_ms == best->timestamp_ms && base < best->base)) {
@@ -125,6 +126,7 @@ void PartitionLog::Impl::find_max_time(Offset limit, BatchesCallback done) {
   const auto op = std::make_shared<FindMax>();
   op->limit = std::min(limit, end_);
   op->done = std::move(done);
+  op->replacements = replacements_;
   if (start_ >= op->limit) return find_max_end(op, {});
   read(start_, 1, op->limit, [self = shared_from_this(), op, from = start_](Result<LogRead> result) {
     if (!result) return self->find_max_end(op, fail(std::move(result.error())));
@@ -132,14 +134,14 @@ void PartitionLog::Impl::find_max_time(Offset limit, BatchesCallback done) {
     const BatchHeader first = *parse_batch_header(result->batches.front());
     if (first.base_offset < from)
       op->partial = std::move(result->batches.front());
-    else
+    else if (!first.filler())
       op->offer(first.base_offset, first.max_timestamp_ms);
     op->from = first.next_offset();
     op->before = op->limit;
     // Start with the batches in memory.
     for (std::size_t i = self->tail_.size(); i > 0 && self->tail_[i - 1].base >= op->from; --i) {
       const TailBatch& newest = self->tail_[i - 1];
-      if (newest.next <= op->limit) op->offer(newest.base, newest.max_ms);
+      if (newest.next <= op->limit && !newest.filler()) op->offer(newest.base, newest.max_ms);
       op->before = std::min(op->before, newest.base);
     }
     self->find_max_step(op);
@@ -208,9 +210,9 @@ void PartitionLog::Impl::find_max_scan(const std::shared_ptr<FindMax>& op, const
         if (!file) return self->find_max_end(op, fail(std::move(file.error())));
         SegmentScan::run(
             std::move(*file), segment, start, segment.size_bytes,
-            [op, found, most_ms](const BatchHeader& header, std::uint64_t) {
+            [op, found, most_ms](const BatchHeader& header, ByteSpan) {
               if (header.next_offset() > op->before) return false;
-              if (header.base_offset < op->from) return true;
+              if (header.base_offset < op->from || header.filler()) return true;
               if (!found->best || header.max_timestamp_ms > found->best->timestamp_ms) {
                 found->best = FindMax::Best{header.base_offset, header.max_timestamp_ms};
               }
@@ -229,7 +231,9 @@ void PartitionLog::Impl::find_max_scan(const std::shared_ptr<FindMax>& op, const
 }
 
 void PartitionLog::Impl::find_max_end(const std::shared_ptr<FindMax>& op, Result<std::vector<SharedBytes>> result) {
-  if (alive_) op->done(std::move(result));
+  if (!alive_) return;
+  if (op->replacements != replacements_) return find_max_time(op->limit, std::move(op->done));
+  op->done(std::move(result));
 }
 
 }  // namespace sluice::storage

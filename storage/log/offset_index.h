@@ -14,6 +14,7 @@
 
 #include "protocol/base/ids.h"
 #include "protocol/base/record_batch.h"
+#include "storage/log/abort_list.h"
 #include "storage/log/index_format.h"
 
 namespace sluice::storage {
@@ -23,6 +24,7 @@ struct IndexedBatch {
   Offset base, next;
   std::size_t size_bytes = 0;
   std::int64_t max_timestamp_ms = 0;
+  std::optional<AbortedTransaction> abort = {};
 };
 
 /// Steps through a segment's batches from its start.
@@ -37,6 +39,8 @@ struct IndexCursor {
   std::optional<IndexEntry> step(const IndexedBatch& batch);
 };
 
+class IndexWriter;
+
 class SegmentIndex {
  public:
   SegmentIndex(Offset base, std::uint64_t interval_bytes);
@@ -45,8 +49,8 @@ class SegmentIndex {
   /// Adds a block of the index file. Returns false if the block does
   /// not continue this index, or covers more than (`size`, `end`).
   bool add_block(const IndexBlock& block, std::uint64_t size, Offset end);
-  /// Adds the entries that a writer has not written yet. `after` is the writer's cursor behind them.
-  void add_entries(const std::vector<IndexEntry>& entries, const IndexCursor& after);
+  /// Adds the entries that a writer has not written yet.
+  void add_pending(const IndexWriter& writer);
 
   /// Entry 0 is the segment's first batch.
   std::size_t entry_count() const { return entries_.size(); }
@@ -59,6 +63,7 @@ class SegmentIndex {
   std::size_t first_reaching(std::int64_t timestamp_ms, std::size_t from) const;
   const IndexCursor& cursor() const { return cursor_; }
   Offset base() const { return entries_.front().offset; }
+  const AbortList& aborts() const { return aborts_; }
   std::size_t memory_bytes() const;
 
   /// Appends blocks for the part behind `from`, about `max_bytes` of them. The file has to
@@ -69,6 +74,7 @@ class SegmentIndex {
 
  private:
   std::deque<IndexEntry> entries_;
+  AbortList aborts_;
   IndexCursor cursor_;
 };
 
@@ -86,6 +92,7 @@ class IndexWriter {
   bool worth_writing() const { return pending_.size() >= kWorthWriting; }
   bool has_pending() const { return !pending_.empty(); }
   const std::vector<IndexEntry>& pending() const { return pending_; }
+  const AbortList& pending_aborts() const { return pending_aborts_; }
   /// The position from which the pending entries cover the segment.
   std::uint64_t written_to() const { return written_to_; }
   const IndexCursor& cursor() const { return cursor_; }
@@ -107,6 +114,7 @@ class IndexWriter {
   std::uint64_t file_bytes_ = 0;
   bool taken_ = false;
   std::vector<IndexEntry> pending_;
+  AbortList pending_aborts_;
 };
 
 }  // namespace sluice::storage

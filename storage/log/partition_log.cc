@@ -35,15 +35,29 @@ void PartitionLog::Impl::open(const LogState& state) {
   spilled_end_ = end_ = state.end_offset;
   segments_.reserve(state.segments.size());
   for (const SegmentState& given : state.segments) {
-    Segment segment;
-    segment.base = given.base;
-    segment.size_bytes = given.size_bytes;
-    segment.counted_ms = given.max_timestamp_ms;
-    segment.opened_ms = given.opened_ms;
-    segment.id = files_->indexes().new_id();
-    segments_.push_back(std::move(segment));
+    segments_.push_back(make_segment(given));
+    last_generation_ = std::max(last_generation_, given.generation);
+    if (given.first_aborted) aborts_end_ = end_;
   }
+  compaction_ = state.compaction;
   parent_unsynced_ = segments_.empty();
+}
+
+Segment PartitionLog::Impl::make_segment(const SegmentState& state) {
+  Segment segment;
+  segment.base = state.base;
+  segment.size_bytes = state.size_bytes;
+  segment.counted_ms = state.max_timestamp_ms;
+  segment.opened_ms = state.opened_ms;
+  segment.generation = state.generation;
+  segment.first_aborted = state.first_aborted;
+  segment.id = files_->indexes().new_id();
+  return segment;
+}
+
+SegmentState PartitionLog::Impl::state_of(const Segment& segment) {
+  return {segment.base,      segment.size_bytes, segment.counted_ms,
+          segment.opened_ms, segment.generation, segment.first_aborted};
 }
 
 void PartitionLog::Impl::append(SharedBytes batch, std::int64_t group_time_ms) {
@@ -52,6 +66,10 @@ void PartitionLog::Impl::append(SharedBytes batch, std::int64_t group_time_ms) {
   CHECK(header->base_offset == end_, "a batch is appended at the end of its log");
   CHECK(header->last_offset_delta >= 0);
   end_ = header->next_offset();
+  if (const auto abort = abort_of(*header, batch)) {
+    unspilled_aborts_.add(*abort);
+    aborts_end_ = end_;
+  }
   tail_.push({.bytes = std::move(batch),
               .base = header->base_offset,
               .next = end_,
@@ -84,15 +102,13 @@ Segment* PartitionLog::Impl::find_segment(std::uint64_t id) {
 SegmentView PartitionLog::Impl::view(std::size_t number) const {
   const Segment& segment = segments_[number];
   const Offset next = number + 1 < segments_.size() ? segments_[number + 1].base : spilled_end_;
-  return {segment.base, next, segment.size_bytes, segment.id, segment_path(directory_, segment.base)};
+  return {segment.base, next, segment.size_bytes, segment.id, path_of(segment)};
 }
 
 LogState PartitionLog::Impl::spilled_state() const {
-  LogState state{.start_offset = start_, .end_offset = spilled_end_, .segments = {}};
+  LogState state{.start_offset = start_, .end_offset = spilled_end_, .segments = {}, .compaction = compaction_};
   state.segments.reserve(segments_.size());
-  for (const Segment& segment : segments_) {
-    state.segments.push_back({segment.base, segment.size_bytes, segment.counted_ms, segment.opened_ms});
-  }
+  for (const Segment& segment : segments_) state.segments.push_back(state_of(segment));
   return state;
 }
 
@@ -136,17 +152,29 @@ void PartitionLog::Impl::collect_garbage() {
     tail_.drop_all_below(start_);
     spilled_end_ = tail_.size() > 0 ? tail_[0].base : end_;
     count = segments_.size();
+    unspilled_aborts_.drop_below(spilled_end_);
     runs_.reset();
-    writer_ = nullptr;
-    writer_given_up_ = false;
-    last_block_ = {};
-    note_tail();
+    forget_active();
   }
-  for (std::size_t i = 0; i < count; ++i) {
+  retire(0, count);
+}
+
+/// Drops what the next write to the active segment would need.
+void PartitionLog::Impl::forget_active() {
+  writer_ = nullptr;
+  writer_given_up_ = false;
+  last_block_ = {};
+  note_tail();
+}
+
+/// Turns `count` segments into garbage.
+void PartitionLog::Impl::retire(std::size_t first, std::size_t count) {
+  for (std::size_t i = first; i < first + count; ++i) {
     files_->indexes().erase(segments_[i].id);
     garbage_.push_back(segments_[i]);
   }
-  segments_.erase(segments_.begin(), segments_.begin() + static_cast<std::ptrdiff_t>(count));
+  const auto from = segments_.begin() + static_cast<std::ptrdiff_t>(first);
+  segments_.erase(from, from + static_cast<std::ptrdiff_t>(count));
   for (std::size_t i = garbage_.size() - count; i < garbage_.size(); ++i) trim_segment(garbage_[i]);
 }
 
@@ -167,8 +195,8 @@ void PartitionLog::Impl::remove_garbage(Done done) {
   std::vector<std::string> paths;
   const auto end = garbage_.begin() + static_cast<std::ptrdiff_t>(std::exchange(removable_garbage_, 0));
   for (auto segment = garbage_.begin(); segment != end; ++segment) {
-    paths.push_back(segment_path(directory_, segment->base));
-    paths.push_back(index_path(directory_, segment->base));
+    paths.push_back(path_of(*segment));
+    paths.push_back(index_path(directory_, segment->base, segment->generation));
   }
   garbage_.erase(garbage_.begin(), end);
   remove_files(paths, std::move(done));
@@ -223,6 +251,14 @@ void PartitionLog::read(Offset offset, std::size_t max_bytes, Offset limit,
                         UniqueFunction<void(Result<LogRead>)> done) {
   impl_->read(offset, max_bytes, limit, std::move(done));
 }
+void PartitionLog::read_committed(Offset offset, std::size_t max_bytes, Offset limit,
+                                  UniqueFunction<void(Result<LogRead>)> done) {
+  impl_->read_committed(offset, max_bytes, limit, std::move(done), Impl::Extent::whole);
+}
+void PartitionLog::read_heads(Offset offset, std::size_t max_bytes, Offset limit,
+                              UniqueFunction<void(Result<LogRead>)> done) {
+  impl_->read_committed(offset, max_bytes, limit, std::move(done), Impl::Extent::heads);
+}
 void PartitionLog::find_time(std::int64_t timestamp_ms, Offset from, Offset limit,
                              UniqueFunction<void(Result<std::optional<SharedBytes>>)> done) {
   impl_->find_time(timestamp_ms, from, limit, std::move(done));
@@ -248,5 +284,18 @@ void PartitionLog::abandon() { impl_->abandon(); }
 void PartitionLog::remove_all(UniqueFunction<void(Result<void>)> done) { impl_->remove_all(std::move(done)); }
 std::vector<PartitionLog::SegmentInfo> PartitionLog::segments() const { return impl_->segments(); }
 void PartitionLog::drop_tail() { impl_->drop_tail(); }
+const CompactionState& PartitionLog::compaction() const { return impl_->compaction(); }
+void PartitionLog::set_compaction(CompactionState state) { impl_->compaction() = std::move(state); }
+void PartitionLog::roll() { impl_->roll(); }
+Offset PartitionLog::sealed_end() const { return impl_->sealed_end(); }
+std::optional<std::int64_t> PartitionLog::unsealed_since_ms() const { return impl_->unsealed_since_ms(); }
+const std::string& PartitionLog::directory() const { return impl_->directory(); }
+const LogOptions& PartitionLog::options() const { return impl_->options(); }
+void PartitionLog::new_generation(UniqueFunction<void(Result<std::uint32_t>)> done) {
+  impl_->new_generation(std::move(done));
+}
+void PartitionLog::replace(const SegmentState& segment, Offset next) { impl_->replace(segment, next); }
+void PartitionLog::discard(Offset base, std::uint32_t generation) { impl_->discard(base, generation); }
+void PartitionLog::begin_anew() { impl_->begin_anew(); }
 
 }  // namespace sluice::storage

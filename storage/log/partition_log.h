@@ -9,6 +9,9 @@
 // DIR/BASE.index is sparse, with (offset -> position) and (time ->
 // offset). It is rebuilt when it is missing or invalid (index_format.h).
 //
+// Compaction replaces sealed segments by DIR/BASE.G.log and its index, where G is their generation. The replaced
+// segments become garbage. So a crash before the next checkpoint goes back to them.
+//
 // Invariants: append() asserts that the base offset is end_offset(). Records that are not spilled yet are never
 // evicted. Only what sync() returned is sure to survive a crash in the log's files; the journal has the rest. Files
 // are opened on demand through a FilePool that the shard's logs share, so that an idle partition has no open file.
@@ -32,6 +35,7 @@
 #include "protocol/base/bytes.h"
 #include "protocol/base/error.h"
 #include "protocol/base/ids.h"
+#include "protocol/base/marker.h"
 #include "protocol/base/record_batch.h"
 #include "storage/io/disk.h"
 
@@ -82,7 +86,24 @@ struct SegmentState {
   std::uint64_t size_bytes = 0;
   std::int64_t max_timestamp_ms = -1;  ///< largest time of its records, as retention counts it (counted_time())
   std::int64_t opened_ms = -1;         ///< group time of its first batch; -1: not known
+  std::uint32_t generation = 0;
+  std::optional<Offset> first_aborted = {};  ///< the lowest first offset of the aborts whose markers it has
   friend bool operator==(const SegmentState&, const SegmentState&) = default;
+};
+
+/// At `time_ms`, a pass had removed all records that the tombstones and abort markers below `end` stand for.
+struct PassNote {
+  Offset end;
+  std::int64_t time_ms = 0;
+  friend bool operator==(const PassNote&, const PassNote&) = default;
+};
+
+/// How far compaction has come. Each replica has its own.
+struct CompactionState {
+  Offset clean_end{0};               ///< no key has two records below it
+  Offset purged_below{0};            ///< the offset behind the last purged tombstone or abort marker
+  std::vector<PassNote> notes = {};  ///< oldest first; of the passes that have left something to purge
+  friend bool operator==(const CompactionState&, const CompactionState&) = default;
 };
 
 /// The state of a log in a checkpoint. It is enough to cut the log's files back
@@ -91,6 +112,7 @@ struct LogState {
   Offset start_offset;                 ///< the first offset that may be read
   Offset end_offset;                   ///< the next offset
   std::vector<SegmentState> segments;  ///< oldest first; the last is the active one. Empty: nothing was spilled yet
+  CompactionState compaction = {};
   friend bool operator==(const LogState&, const LogState&) = default;
 };
 
@@ -107,6 +129,7 @@ struct RunPlace {
 struct LogRead {
   std::vector<SharedBytes> batches;  ///< whole batches; the first one contains the requested offset
   std::size_t bytes = 0;
+  std::vector<AbortedTransaction> aborted = {};  ///< of a committed read: those among the batches, by first offset
 };
 
 class PartitionLog {
@@ -181,7 +204,11 @@ class PartitionLog {
   /// least one. Returns nothing at or beyond `limit` (the high watermark or last stable
   /// offset). `offset` has to be in [start_offset(), end_offset()]; at the end the result is
   /// empty. Errors: offset_out_of_range, corrupt, io_error. They concern only this partition.
+  ///
+  /// Fillers are cut to [offset, limit). The batches are of the generation that the log has when `done` is called.
   void read(Offset offset, std::size_t max_bytes, Offset limit, UniqueFunction<void(Result<LogRead>)> done);
+  /// The same, with LogRead::aborted. `limit` is at most the last stable offset.
+  void read_committed(Offset offset, std::size_t max_bytes, Offset limit, UniqueFunction<void(Result<LogRead>)> done);
   /// Finds the first batch with offsets in [from, limit) whose header claims a record
   /// at or after `timestamp_ms`; nullopt if there is none. If TimeScan (batch_times.h)
   /// finds no such record in it, search again behind it. Errors: corrupt, io_error.
@@ -243,6 +270,33 @@ class PartitionLog {
     std::int64_t max_timestamp_ms = -1;  ///< as in SegmentState
   };
   std::vector<SegmentInfo> segments() const;
+
+  // ---- Compaction (compaction/pass.h) ----
+
+  const CompactionState& compaction() const;
+  void set_compaction(CompactionState state);
+  /// A reader that comes from an offset below this one may have missed a tombstone or an abort marker.
+  Offset purged_below() const { return compaction().purged_below; }
+  /// Seals the active segment as soon as it has all present records. The next record then begins a new one.
+  void roll();
+  /// The segments below this offset do not grow any more.
+  Offset sealed_end() const;
+  /// The group time of the first batch behind sealed_end(); nullopt: there is none.
+  std::optional<std::int64_t> unsealed_since_ms() const;
+  /// As read_committed(). But if the first batch is larger than `max_bytes`, uncompressed and has one record, the
+  /// result may be only its beginning. Its CRC is not checked then.
+  void read_heads(Offset offset, std::size_t max_bytes, Offset limit, UniqueFunction<void(Result<LogRead>)> done);
+  const std::string& directory() const;
+  const LogOptions& options() const;
+  /// Returns a generation that no file of the log has. Errors: as spill().
+  void new_generation(UniqueFunction<void(Result<std::uint32_t>)> done);
+  /// Puts a synced file in place of the sealed segments that have the offsets [segment.base, next).
+  void replace(const SegmentState& segment, Offset next);
+  /// Removes the files of a segment that replace() will not get.
+  void discard(Offset base, std::uint32_t generation);
+  /// Empties the log for a copy, whose segments get a new generation. The old ones become garbage. Reads fail with
+  /// not_ready from now on. Call it only when skip_to() is allowed.
+  void begin_anew();
 
   /// Sets the size and age at which new segments begin.
   void set_segment_limits(std::uint64_t segment_bytes, std::int64_t segment_ms);

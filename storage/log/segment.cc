@@ -12,14 +12,19 @@ constexpr std::size_t kDigits = 20;
 constexpr std::string_view kSegmentEnding = ".log";
 constexpr std::string_view kIndexEnding = ".index";
 
-}  // namespace
-
-std::string segment_path(std::string_view directory, Offset base) {
-  return fmt::format("{}/{:020}{}", directory, base.value, kSegmentEnding);
+std::string log_file_path(std::string_view directory, Offset base, std::uint32_t generation, std::string_view ending) {
+  if (generation == 0) return fmt::format("{}/{:020}{}", directory, base.value, ending);
+  return fmt::format("{}/{:020}.{}{}", directory, base.value, generation, ending);
 }
 
-std::string index_path(std::string_view directory, Offset base) {
-  return fmt::format("{}/{:020}{}", directory, base.value, kIndexEnding);
+}  // namespace
+
+std::string segment_path(std::string_view directory, Offset base, std::uint32_t generation) {
+  return log_file_path(directory, base, generation, kSegmentEnding);
+}
+
+std::string index_path(std::string_view directory, Offset base, std::uint32_t generation) {
+  return log_file_path(directory, base, generation, kIndexEnding);
 }
 
 LogFileName parse_log_file_name(std::string_view name) {
@@ -27,9 +32,14 @@ LogFileName parse_log_file_name(std::string_view name) {
   std::int64_t base = 0;
   const auto [end, error] = std::from_chars(name.data(), name.data() + kDigits, base);
   if (error != std::errc{} || end != name.data() + kDigits || base < 0) return {};
-  const std::string_view ending = name.substr(kDigits);
-  if (ending == kSegmentEnding) return {LogFileKind::segment, Offset(base)};
-  if (ending == kIndexEnding) return {LogFileKind::index, Offset(base)};
+  std::string_view ending = name.substr(kDigits);
+  std::uint32_t generation = 0;
+  if (ending.starts_with('.') && !ending.starts_with(".0")) {
+    const auto number = std::from_chars(ending.data() + 1, ending.data() + ending.size(), generation);
+    if (number.ec == std::errc{}) ending.remove_prefix(static_cast<std::size_t>(number.ptr - ending.data()));
+  }
+  if (ending == kSegmentEnding) return {LogFileKind::segment, Offset(base), generation};
+  if (ending == kIndexEnding) return {LogFileKind::index, Offset(base), generation};
   return {};
 }
 
@@ -43,7 +53,7 @@ Result<BatchHeader> BatchCheck::check(const SegmentView& segment, ByteSpan bytes
     return bad(
         fmt::format("a batch with base offset {} stands where {} should", header->base_offset.value, expected.value));
   }
-  if (epoch && header->leader_epoch < *epoch) {
+  if (epoch && !header->filler() && header->leader_epoch < *epoch) {
     return bad(fmt::format("the leader epoch goes back from {} to {}", epoch->value, header->leader_epoch.value));
   }
   if (header->last_offset_delta < 0 ||
@@ -65,7 +75,7 @@ Result<BatchHeader> BatchCheck::check(const SegmentView& segment, ByteSpan bytes
 void BatchCheck::advance(const BatchHeader& header) {
   position += header.size_bytes;
   expected = header.next_offset();
-  epoch = header.leader_epoch;
+  if (!header.filler()) epoch = header.leader_epoch;
 }
 
 }  // namespace sluice::storage

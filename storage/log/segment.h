@@ -1,5 +1,6 @@
 // One segment file: the log's data about it, its names, and the checks of every batch that is read from it. The batch
 // CRC covers neither the base offset nor the leader epoch, so their order is checked whenever headers are read.
+// The epochs of fillers do not count, because a filler that was cut may have that of a later offset.
 #pragma once
 
 #include <cstdint>
@@ -21,6 +22,10 @@ struct Segment {
   std::int64_t opened_ms = -1;         ///< group time of its first batch; -1: not known
   std::optional<std::int64_t> max_ms;  ///< largest time in its batches' headers; unknown until an index is loaded
   std::uint64_t id = 0;                ///< its key in the IndexCache
+  std::uint32_t generation = 0;
+  std::optional<Offset> first_aborted;  ///< as in SegmentState
+  std::optional<Offset> last_abort;     ///< the offset of its last abort marker, if that was appended since the start
+  bool closed = false;                  ///< the next batch begins another segment
   bool unsynced = false;
   bool allocated_ahead = false;   ///< for runs: its file may be much longer than size_bytes
   bool index_distrusted = false;  ///< its index file was wrong once, so indexes are rebuilt from the segment
@@ -34,13 +39,14 @@ struct SegmentView {
   std::string path;
 };
 
-std::string segment_path(std::string_view directory, Offset base);
-std::string index_path(std::string_view directory, Offset base);
+std::string segment_path(std::string_view directory, Offset base, std::uint32_t generation = 0);
+std::string index_path(std::string_view directory, Offset base, std::uint32_t generation = 0);
 
 enum class LogFileKind { segment, index, other };
 struct LogFileName {
   LogFileKind kind = LogFileKind::other;
   Offset base;
+  std::uint32_t generation = 0;
 };
 LogFileName parse_log_file_name(std::string_view name);
 

@@ -53,7 +53,15 @@ void SegmentScan::take(std::size_t count) {
     if (at >= buffer_.size() || (buffer_.size() - at < kBatchHeaderSize && buffer_.size() < left)) break;
     const auto header = next_.check(segment_, ByteSpan(buffer_).subspan(at));
     if (!header) return finish(fail(header.error()));
-    if (!visit_(*header, next_.position)) return finish({});
+    ByteSpan marker;
+    if (header->control() && header->size_bytes <= kFirstRead) {
+      if (header->size_bytes > buffer_.size() - at) break;
+      marker = ByteSpan(buffer_).subspan(at, header->size_bytes);
+      if (!batch_crc_holds(marker))
+        return finish(fail(Errc::corrupt,
+                           fmt::format("segment {} at {}: a marker has a wrong CRC", segment_.path, next_.position)));
+    }
+    if (!visit_(*header, marker)) return finish({});
     largest = std::max<std::uint64_t>(largest, header->size_bytes);
     next_.advance(*header);
   }

@@ -19,8 +19,8 @@ namespace sluice::storage {
 
 class SegmentScan : public std::enable_shared_from_this<SegmentScan> {
  public:
-  /// Called for each batch in order. Returns false to end the scan.
-  using Visit = UniqueFunction<bool(const BatchHeader& header, std::uint64_t position)>;
+  /// Called for each batch in order. `marker` is the whole batch if it is a marker. Returns false to end the scan.
+  using Visit = UniqueFunction<bool(const BatchHeader& header, ByteSpan marker)>;
   using Done = UniqueFunction<void(Result<void>)>;
 
   /// Scans [start.position, end). Both are boundaries of batches, but

@@ -24,6 +24,8 @@ struct TailBatch {
   std::int64_t counted_ms = 0;  ///< the time from which retention counts its age
   std::int64_t group_ms = 0;    ///< group time of the entry that carried it
   std::size_t charge = 0;       ///< size of its buffer; 0 if the previous batch is charged for it
+
+  bool filler() const { return bytes.size() == kBatchHeaderSize; }
 };
 
 static_assert(sizeof(TailBatch) == kTailBatchBytes);

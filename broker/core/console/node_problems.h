@@ -24,6 +24,8 @@ struct NodeFacts {
     Use journal_bytes;
     std::uint64_t raft_groups = 0, raft_groups_led = 0, stopped_partitions = 0;
     bool disk_full = false, clock_trusted = true;
+    std::uint64_t failing_compactions = 0;
+    std::string compaction_failure = {};
   };
   struct Tls {
     std::string cert_file, key_file;  ///< empty: the node makes its own certificate
