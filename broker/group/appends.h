@@ -87,6 +87,8 @@ class Appends {
                                                 const PartitionState::Verdict& verdict) const;
   AppendRequest pop_append();
   void join(AppendRequest request, Offset offset, std::span<PendingEntry* const> open);
+  /// False: the request was answered, or waits for the batch that it conflicts with.
+  bool meets_condition(const Partition& partition, AppendRequest& request, std::span<PendingEntry* const> open);
 
   GroupShared& group_;
   AppendQueue queue_;

@@ -17,6 +17,7 @@ struct ShardCounters {
   std::uint64_t whole_copies = 0;  ///< of partitions, from their start, because the source had purged records
   std::uint64_t compaction_passes = 0, compaction_failures = 0;
   std::uint64_t compaction_removed_bytes = 0, compaction_purges = 0;  ///< purges count tombstones and abort markers
+  std::uint64_t conditional_batches = 0, conflicts = 0;               ///< stored, and refused
   /// Producers looked at: for checkpoints, each twice; and to forget expired ones and those of deleted partitions.
   std::uint64_t checkpointed_producers = 0, expired_producers = 0;
   std::size_t stopped_partitions = 0;  ///< after a disk error or a damaged file; how many there are

@@ -31,7 +31,8 @@ struct AppendRequest {
   /// leader has it.
   bool reply_when_durable = false;
   UniqueFunction<void(Result<AppendResult>)> done;
-  bool keeps_offset = false;  ///< it is stored only at the base offset of `header`
+  bool keeps_offset = false;                   ///< it is stored only at the base offset of `header`
+  std::optional<Offset> unchanged_since = {};  ///< see ProducePart
 };
 
 /// The records of a memory topic's partition, and the appends that wait for offsets.

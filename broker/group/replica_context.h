@@ -8,6 +8,7 @@
 #include <string>
 
 #include "broker/core/cluster_time.h"
+#include "broker/core/key_tables.h"
 #include "broker/core/producer_budget.h"
 #include "broker/group/apply_observer.h"
 #include "broker/group/group_counters.h"
@@ -59,6 +60,7 @@ struct ReplicaContext {
   UniqueFunction<void(RaftGroupId, RaftMessage)> send = {};
   ShardCounters counters = {};
   ClusterTime time = {};
+  KeyTables key_tables = {};
   std::size_t direct_buffers_held = 0;      ///< of all the shard's replicas: their buffers, until they are applied
   std::size_t direct_writes_under_way = 0;  ///< of all the shard's replicas
   std::size_t unspilled_batches = 0;        ///< of all the shard's replicas
@@ -103,6 +105,8 @@ struct GroupShared {
     return it == partitions.end() ? nullptr : it->second.get();
   }
   bool ready() const;  ///< leads, and its barrier is applied
+  /// Whether it is ready, and nothing suggests that another node leads by now.
+  bool is_newest_leader() const;
   std::int64_t wall_ms() const { return context.time.now(context.clock).count(); }
   /// To be called before applied state of the partition changes.
   void before_change(Partition& partition) const;

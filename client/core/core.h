@@ -100,6 +100,7 @@ struct Core : std::enable_shared_from_this<Core> {
   std::vector<std::shared_ptr<Responder::Impl>> responders;                          ///< likewise
   std::vector<std::shared_ptr<sluice_discovery::Registration::Impl>> registrations;  ///< likewise
   std::vector<std::shared_ptr<sluice_lock::Lock::Impl>> locks;                       ///< likewise
+  std::vector<std::shared_ptr<sluice_key_value::KeyValue::Impl>> views;              ///< likewise
   bool closing = false;                                                              ///< likewise
   bool stopped = false;                                                              ///< likewise
   std::optional<Error> run_failure;                                                  ///< likewise

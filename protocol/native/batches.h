@@ -2,6 +2,7 @@
 // Owner: protocol/native.
 #pragma once
 
+#include <optional>
 #include <vector>
 
 #include "protocol/native/values.h"
@@ -18,6 +19,7 @@ struct PublishedBatch {
   TopicKey topic;
   PartitionIndex partition;
   SharedBytes batch;  ///< kBatchHeaderSize bytes or more; not validated further
+  std::optional<Offset> unchanged_since = {};
 };
 /// Returns the parts of a PUBLISH. Errors: invalid_argument, malformed (no part,
 /// a batch shorter than its header, lengths whose sum is not the payload's).

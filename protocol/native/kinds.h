@@ -26,6 +26,7 @@ inline constexpr std::uint64_t kFeatureGroupChanges = 256;  ///< the node serves
 inline constexpr std::uint64_t kFeatureInspection = 512;    ///< the node lists subjects, connections and schemas
 inline constexpr std::uint64_t kFeatureStandings = 1024;    ///< the node takes STANDING
 inline constexpr std::uint64_t kFeatureFillers = 2048;  ///< PUBLISH takes `restores`, and readers may be `uncommitted`
+inline constexpr std::uint64_t kFeatureConditions = 4096;  ///< PUBLISH takes `unchanged_since`
 
 enum class FrameKind : std::uint16_t {
   hello = 1,

@@ -11,6 +11,7 @@
 #pragma once
 
 #include <sluice/admin.h>
+#include <sluice/key_value_types.h>
 #include <sluice/producer.h>
 #include <sluice/requests.h>
 #include <sluice/standard_library.h>
@@ -101,6 +102,10 @@ class Client {
   /// Follows the instances of a service from now on. Make one Service for each service and keep it. An empty name
   /// follows all services, and can't pick().
   sluice_discovery::Service service(std::string name) const;
+  /// Loads a compacted topic into memory, and follows it (sluice/key_value.h). The call completes when the view has
+  /// caught up. Errors: unknown_topic (without `create`), invalid_argument (a memory topic), limit_reached, unauthorized.
+  Pending<sluice_key_value::KeyValue> key_value(std::string topic, sluice_key_value::KeyValueOptions options = {},
+                                                std::chrono::milliseconds timeout = {}) const;
   /// Takes a lock (sluice/lock.h). Keep the Lock: its end releases it. Without a `timeout`, this call waits for as long as
   /// another program has the lock, also through outages. Pending::cancel() ends the wait. Errors: timed_out, in_use (only
   /// without `wait`), conflict (the key is no lock), invalid_argument, limit_reached, unauthorized, unsupported.

@@ -104,6 +104,10 @@ class Producer {
   /// The same, but calls `done` with the outcome on the library's
   /// thread, even if the producer cannot accept the message.
   void publish(std::string_view topic, const Message& message, Callback<void(Result<Published>)> done) const;
+  /// Publishes the message only if its key has no record at or after the offset `unchanged_since`. Pass how far you have
+  /// read the key's partition. A conflict can be false, so read on to the end, and try again. It needs Acks::all and a
+  /// topic on disk. Errors: conflict, offset_out_of_range, unsupported (an old broker), and those of publish().
+  Pending<Published> publish_if(std::string_view topic, const Message& message, std::int64_t unchanged_since) const;
   /// Like send(), but never blocks: if the buffer is full, it fails with buffer_full, whatever the policy.
   Result<void> try_send(std::string_view topic, const Message& message, std::uint64_t tag = 0) const;
   /// Completes when there is room in the buffer again.
