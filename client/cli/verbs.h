@@ -24,6 +24,7 @@ Command group_reset_verb(Session& session);
 Command group_remove_member_verb(Session& session);
 Command group_mute_verb(Session& session, bool mutes);
 Command config_verbs(Session& session);
+Command key_value_verbs(Session& session);
 Command service_verbs(Session& session);
 Command lock_verb(Session& session);
 Command session_verbs(Session& session);

@@ -137,7 +137,9 @@ Result<Client> Session::connect_to(const BrokerChoice& broker, std::string name,
   wanted.connect_timeout = std::min(wanted.connect_timeout, wanted.timeout);
   wanted.wait_for_broker = false;
   // A verb with a cache goes on without the broker, and its user has to know that.
-  const LogLevel least = options.verbose ? LogLevel::debug : cache_dir.empty() ? LogLevel::error : LogLevel::warn;
+  const LogLevel least = options.verbose               ? LogLevel::debug
+                         : cache_dir.empty() && !warns ? LogLevel::error
+                                                       : LogLevel::warn;
   wanted.log = [this, least](LogLevel level, std::string_view line) {
     // A producer waits for a full disk until its time-out. Its user has to know why.
     if (level >= least || line.find(" wait to be published: ") != std::string_view::npos) note(visible(line));

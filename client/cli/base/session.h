@@ -30,6 +30,7 @@ class Session {
  public:
   GlobalOptions options;
   bool administers = false;  ///< connect() uses the admin socket if no broker is named, and waits for a socket
+  bool warns = false;        ///< the library's warnings go to stderr
   const Terminal terminal = Terminal::look();
 
   /// Whether the timeout is a valid number of seconds. The other functions require that.
