@@ -146,7 +146,7 @@ void snapshot_piece(benchmark::State& state) {
   std::string bytes;
   const auto begin = [&] {
     snapshot.reset();
-    snapshot = std::make_unique<PartitionSnapshot>(producers, 0, kept_bytes);
+    snapshot = std::make_unique<PartitionSnapshot>(producers, ProducerExpiry(), kept_bytes);
     std::size_t all = kManyProducers;
     if (write) snapshot->measure(all);
   };

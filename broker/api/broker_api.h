@@ -70,8 +70,6 @@ struct ProducePartResult {
   bool memory = false;  ///< the topic is a memory topic: the records are on no disk
 };
 
-enum class Isolation : std::uint8_t { read_uncommitted = 0, read_committed = 1 };
-
 struct FetchPart {
   TopicRef topic;
   PartitionIndex partition;
@@ -131,7 +129,8 @@ struct ListOffsetsPart {
   OffsetQuery query = OffsetQuery::latest;
   std::int64_t timestamp_ms = 0;  ///< with at_time
   std::optional<LeaderEpoch> current_leader_epoch;
-  bool at_any_node = false;  ///< a follower asks the leader, instead of answering not_leader
+  bool at_any_node = false;                           ///< a follower asks the leader, instead of answering not_leader
+  Isolation isolation = Isolation::read_uncommitted;  ///< list_offsets() sets it
 };
 struct ListOffsetsResult {
   std::optional<Error> error;
@@ -156,6 +155,8 @@ struct PartitionDescription {
   std::int64_t newest_ms = -1;
   std::vector<PartitionProducer> producers = {};  ///< by id, if they were requested
   Offset last_stable_offset{-1};
+  Offset committed_end{-1};  ///< see PartitionState::committed_end()
+  std::optional<OpenTransaction> oldest_transaction = {};
 };
 
 struct EpochEndPart {

@@ -46,6 +46,7 @@ struct TransactionFilter {
   std::vector<ProducerId> producers = {};
   std::optional<Millis> longer_than = {};
   std::string id_expression = {};  ///< a regular expression for the whole id
+  bool of_all_nodes = false;       ///< false: only the ids that this node coordinates
 };
 struct TransactionList {
   std::optional<Error> error;  ///< some ids are missing
@@ -75,13 +76,18 @@ class TransactionApi {
   /// Returns the identity for the next transaction. Errors: invalid_transaction_state.
   virtual void end(const CallerPtr& caller, TransactionWriter writer, Decision decision,
                    UniqueFunction<void(Result<ProducerIdentity>)> done) = 0;
+  /// Ties the id to the caller's connection. The coordinator aborts the open transaction 5 s after that has ended, unless
+  /// the writer attaches again. A new coordinator knows no connections.
+  virtual void attach(const CallerPtr& caller, TransactionWriter writer, UniqueFunction<void(Result<void>)> done) = 0;
+
+  // Any node answers the calls below.
 
   /// An operator aborts the open transaction, and fences its owner. Errors: unknown_transaction.
   virtual void abort(const CallerPtr& caller, std::string id, UniqueFunction<void(Result<void>)> done) = 0;
   /// In the order of the ids. Errors of one: unknown_transaction.
   virtual void describe(const CallerPtr& caller, std::vector<std::string> ids,
                         UniqueFunction<void(std::vector<TransactionDescription>)> done) = 0;
-  /// Lists the ids that this node coordinates. Errors: invalid_pattern.
+  /// Errors: invalid_pattern.
   virtual void list(const CallerPtr& caller, TransactionFilter filter, UniqueFunction<void(TransactionList)> done) = 0;
 };
 

@@ -98,9 +98,13 @@ Result<Command> decode(const pb::AlterPartition& message) {
 std::string encode(const ExpireProducersCommand& command) {
   pb::ExpireProducers message;
   message.set_idle_since_ms(command.idle_since_ms);
+  if (command.ended_since_ms) message.set_ended_since_ms(*command.ended_since_ms);
   return serialized(message);
 }
-Result<Command> decode(const pb::ExpireProducers& message) { return ExpireProducersCommand{message.idle_since_ms()}; }
+Result<Command> decode(const pb::ExpireProducers& message) {
+  return ExpireProducersCommand{message.idle_since_ms(),
+                                message.has_ended_since_ms() ? std::optional(message.ended_since_ms()) : std::nullopt};
+}
 
 std::string encode(const ReserveOffsetsCommand& command) {
   pb::ReserveOffsets message;

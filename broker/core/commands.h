@@ -102,6 +102,7 @@ struct AlterPartitionCommand {
 /// millisecond. So it separates those that wrote before this command from those that wrote after it.
 struct ExpireProducersCommand {
   std::int64_t idle_since_ms = 0;
+  std::optional<std::int64_t> ended_since_ms = {};  ///< the same for producers whose last write is a marker
 };
 /// The leader that wrote this entry may issue the offsets below `upto` in this partition of a
 /// memory topic. No later leader may issue them. A value below the current reservation is a no-op.

@@ -13,7 +13,7 @@ TopicId named_id(std::string_view name) {
   std::copy_n(name.begin() + 2, std::min(name.size() - 2, id.bytes.size()), id.bytes.begin());
   return id;
 }
-const TopicId kGroupsTopicId = named_id(kGroupsTopic);
+const TopicId kGroupsTopicId = named_id(kGroupsTopic), kTransactionsTopicId = named_id(kTransactionsTopic);
 
 /// Java's String.hashCode: over the UTF-16 units of the text.
 std::int32_t java_hash(std::string_view text) {
@@ -41,10 +41,11 @@ std::int32_t java_hash(std::string_view text) {
 
 std::optional<TopicId> coordinator_topic_id(std::string_view name) {
   if (name == kGroupsTopic) return kGroupsTopicId;
+  if (name == kTransactionsTopic) return kTransactionsTopicId;
   return std::nullopt;
 }
 
-bool keeps_latest_records(const TopicId& topic) { return topic == kGroupsTopicId; }
+bool keeps_latest_records(const TopicId& topic) { return topic == kGroupsTopicId || topic == kTransactionsTopicId; }
 
 TopicSettings coordinator_topic_settings(std::uint64_t disk_bytes) {
   // A partition keeps four segments, and writes a fifth one.

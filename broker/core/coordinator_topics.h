@@ -15,6 +15,8 @@ namespace sluice::broker {
 
 /// The positions and members of consumer groups, in Kafka's public format.
 inline constexpr std::string_view kGroupsTopic = "__consumer_offsets";
+/// The transactional ids (transactions/transaction_row.h).
+inline constexpr std::string_view kTransactionsTopic = "__transaction_state";
 /// Of each of these topics, for its whole life. Kafka's default; people compute by hand where their group is.
 inline constexpr std::int32_t kCoordinatorPartitions = 50;
 
@@ -25,7 +27,7 @@ bool keeps_latest_records(const TopicId& topic);
 /// All partitions together take at most a tenth of the disk.
 TopicSettings coordinator_topic_settings(std::uint64_t disk_bytes = UINT64_MAX);
 
-/// The partition of a group id, which must be UTF-8. It is computed as in Kafka, from Java's hash of the text.
+/// The partition of a group id or a transactional id, which must be UTF-8. It is computed as in Kafka, from Java's hash of the text.
 PartitionIndex coordinator_partition(std::string_view id);
 
 }  // namespace sluice::broker

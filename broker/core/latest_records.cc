@@ -76,10 +76,22 @@ void LatestRecords::put(std::string_view key, std::optional<std::string_view> va
 }
 
 Result<void> LatestRecords::apply(ByteSpan batch) {
-  return for_each_record(batch, scratch_, kMostDecompressed, [this](const RecordView& record) {
-    if (record.key)
-      put(as_text(*record.key), record.value ? std::optional(as_text(*record.value)) : std::nullopt,
-          as_text(record.headers));
+  const auto header = parse_batch_header(batch);
+  if (!header) return fail(header.error());
+  if (header->control())
+    return parse_marker(batch).map([this](const Marker& marker) {
+      for (const auto& [key, row] : pending_.end(marker.producer, marker.decision)) put(key, row.value, row.headers);
+    });
+  return for_each_record(batch, scratch_, kMostDecompressed, [&](const RecordView& record) {
+    if (!record.key) return true;
+    const std::string_view key = as_text(*record.key), headers = as_text(record.headers);
+    const auto value = record.value ? std::optional(as_text(*record.value)) : std::nullopt;
+    if (!header->transactional()) {
+      pending_.drop(key);
+      put(key, value, headers);
+    } else if (value) {
+      pending_.add(key, {header->producer_id, std::string(*value), std::string(headers)});
+    }
     return true;
   });
 }
@@ -89,14 +101,19 @@ Result<void> LatestRecords::restore(std::string_view chunk) {
   if (chunk.size() > std::numeric_limits<std::int32_t>::max() ||
       !stored.ParseFromArray(chunk.data(), static_cast<int>(chunk.size())))
     return fail(Errc::malformed, "a chunk of the latest records can't be read");
-  for (const pb::LatestRecord& record : stored.records()) put(record.key(), record.value(), record.headers());
+  for (const pb::LatestRecord& record : stored.records()) {
+    if (record.has_pending_of())
+      pending_.add(record.key(), {ProducerId(record.pending_of()), record.value(), record.headers()});
+    else
+      put(record.key(), record.value(), record.headers());
+  }
   return {};
 }
 
 // ---- LatestSnapshot ----
 
 LatestSnapshot::LatestSnapshot(std::shared_ptr<LatestRecords> records)
-    : records_(std::move(records)), map_(records_->map_) {
+    : records_(std::move(records)), map_(records_->map_), pending_(records_->pending()) {
   CHECK(records_->snapshot_ == nullptr, "one checkpoint at a time takes the records");
   records_->snapshot_ = this;
 }
@@ -111,7 +128,8 @@ void LatestSnapshot::before(std::string_view key) {
 }
 
 std::string LatestSnapshot::next(std::size_t chunk_bytes) {
-  CHECK(!done_);
+  CHECK(!done());
+  if (done_) return next_pending(chunk_bytes);
   pb::LatestRecords chunk;
   std::size_t bytes = 0;
   auto place = map_.taken();
@@ -129,6 +147,22 @@ std::string LatestSnapshot::next(std::size_t chunk_bytes) {
   map_.take(place, [this](const PackedBytes& key, const std::optional<PackedBytes>& record) {
     kept_bytes_ -= key.view().size() + (record ? record->view().size() : 0);
   });
+  return serialized(chunk);
+}
+
+std::string LatestSnapshot::next_pending(std::size_t chunk_bytes) {
+  pb::LatestRecords chunk;
+  for (std::size_t bytes = 0; !pending_.empty() && (bytes == 0 || bytes < chunk_bytes);) {
+    auto& [key, rows] = *pending_.begin();
+    pb::LatestRecord& stored = *chunk.add_records();
+    stored.set_key(key);
+    stored.set_value(rows.front().value);
+    stored.set_headers(rows.front().headers);
+    stored.set_pending_of(rows.front().producer.value);
+    bytes += stored.ByteSizeLong() + 4;
+    rows.erase(rows.begin());
+    if (rows.empty()) pending_.erase(pending_.begin());
+  }
   return serialized(chunk);
 }
 

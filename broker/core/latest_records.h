@@ -20,6 +20,7 @@
 #include <vector>
 
 #include "broker/core/map_snapshot.h"
+#include "broker/core/pending_rows.h"
 #include "protocol/base/bytes.h"
 #include "protocol/base/error.h"
 
@@ -61,7 +62,8 @@ class LatestRecords {
   };
   using Map = std::map<PackedBytes, PackedBytes, Less>;
 
-  /// Applies a batch of the partition. Records without a key are ignored. Errors: malformed, corrupt.
+  /// Applies a batch of the partition. Records without a key are ignored. Those of a transaction stay pending
+  /// until its marker, and can't remove a key. Errors: malformed, corrupt.
   Result<void> apply(ByteSpan batch);
 
   std::optional<LatestRecord> find(std::string_view key) const;
@@ -74,9 +76,10 @@ class LatestRecords {
       if (!visit(at->first.view(), unpack(at->second))) return false;
     return true;
   }
+  const PendingRows::Map& pending() const { return pending_.by_key(); }
   std::size_t size() const { return map_.size(); }
   /// About the memory that the records take.
-  std::size_t memory_bytes() const { return memory_bytes_; }
+  std::size_t memory_bytes() const { return memory_bytes_ + pending_.memory_bytes(); }
 
   /// Adds the records of a checkpoint's chunk. Errors: malformed.
   Result<void> restore(std::string_view chunk);
@@ -87,6 +90,7 @@ class LatestRecords {
   void put(std::string_view key, std::optional<std::string_view> value, std::string_view headers);
 
   Map map_;
+  PendingRows pending_;
   std::size_t memory_bytes_ = 0;
   LatestSnapshot* snapshot_ = nullptr;  ///< while a checkpoint takes the records
   std::vector<std::byte> scratch_;      ///< for compressed batches, which the coordinators don't write
@@ -101,7 +105,7 @@ class LatestSnapshot {
   LatestSnapshot(const LatestSnapshot&) = delete;
   LatestSnapshot& operator=(const LatestSnapshot&) = delete;
 
-  bool done() const { return done_; }
+  bool done() const { return done_ && pending_.empty(); }
   /// Returns the next chunk, of about `chunk_bytes` at most or one larger record. done() must be false.
   std::string next(std::size_t chunk_bytes);
   /// The bytes that are kept because the records have changed since.
@@ -110,11 +114,13 @@ class LatestSnapshot {
  private:
   friend class LatestRecords;
   void before(std::string_view key);
+  std::string next_pending(std::size_t chunk_bytes);
 
   const std::shared_ptr<LatestRecords> records_;
   MapSnapshot<LatestRecords::Map> map_;
+  PendingRows::Map pending_;  ///< a copy, because they are few
   std::size_t kept_bytes_ = 0;
-  bool done_ = false;
+  bool done_ = false;  ///< with map_
 };
 
 }  // namespace sluice::broker

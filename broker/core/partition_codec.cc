@@ -45,6 +45,7 @@ std::string PartitionState::Impl::encode_head() const {
   message.set_start_offset(in_memory() ? reserved_end.value : start.value);
   message.set_end_offset(in_memory() ? reserved_end.value : end.value);
   if (in_memory()) return serialized(message);
+  message.set_behind_committed(end.value - committed_end.value);
   for (const EpochStart& entry : epochs.entries()) {
     pb::EpochStart& stored = *message.add_epochs();
     stored.set_epoch(entry.epoch.value);
@@ -98,6 +99,9 @@ Result<PartitionState> PartitionState::decode(std::string_view bytes, std::share
                              *settings, std::move(producers), std::move(expiry));
   impl->start = Offset(message.start_offset());
   impl->end = impl->speculative_end = Offset(message.end_offset());
+  if (message.behind_committed() < 0 || message.behind_committed() > message.end_offset())
+    return malformed_partition("its last committed record lies outside of the log");
+  impl->committed_end = Offset(message.end_offset() - message.behind_committed());
   if (in_memory) impl->reserved_end = impl->end;
   impl->epochs = *std::move(epochs);
   if (!impl->epochs.entries().empty() && impl->epochs.entries().front().epoch < impl->epoch_base) {
@@ -111,7 +115,8 @@ Result<PartitionState> PartitionState::decode(std::string_view bytes, std::share
     least_id = stored.id() + 1;
     const Result<ProducerState> state = load_producer(stored, impl->end);
     if (!state) return fail(state.error());
-    impl->producer_table().restore(ProducerId(stored.id()), *state);
+    if (!impl->producer_table().restore(ProducerId(stored.id()), *state))
+      return malformed_partition(fmt::format("two transactions begin at offset {}", stored.open_from()));
   }
   return PartitionState(std::move(impl));
 }

@@ -1,4 +1,5 @@
 // The inside of a PartitionState. Internal to broker/core: partition_state.cc has the rules,
+// partition_transactions.cc has those of transactions,
 // partition_codec.cc has the stored form, and partition_snapshot.cc has the stored form in pieces.
 // Invariants: start <= end <= speculative_end. `pending` holds exactly the
 // producers with batches that were submitted and not yet applied. The budget counts
@@ -35,7 +36,15 @@ struct PartitionState::Impl {
   const ProducerState* latest(ProducerId producer) const;
   const ProducerState* applied(ProducerId producer) const;
   void discard();
-  void apply_producer(const BatchHeader& header, std::int64_t group_time_ms);
+  /// Returns the speculative state of a producer that submits one more batch.
+  ProducerState& speculate(ProducerId producer);
+  /// A batch of the producer is applied. Returns whether the speculation had a place in the budget.
+  bool confirm(ProducerId producer);
+  /// Moves the end over a committed batch. Errors: internal.
+  Result<void> extend(const BatchHeader& header);
+  /// Why a transactional batch, or one of a producer with an open transaction, is refused.
+  std::optional<Error> check_transaction(const BatchHeader& header, const Verification& verified,
+                                         const ProducerState* known) const;
   /// Makes the table when it is first needed.
   ProducerTable& producer_table();
   bool in_memory() const { return settings.storage == TopicStorage::memory; }
@@ -50,7 +59,8 @@ struct PartitionState::Impl {
   std::shared_ptr<ProducerBudget> budget;
   std::shared_ptr<const ProducerExpiry> expiry;
   Offset start, end, speculative_end;
-  Offset reserved_end;  ///< of a memory topic
+  Offset committed_end;  ///< may be below the start
+  Offset reserved_end;   ///< of a memory topic
   EpochHistory epochs;
   std::shared_ptr<ProducerTable> producers;  ///< applied; nullptr when there are none, never empty
   std::unique_ptr<PendingMap> pending;       ///< nullptr until there is one

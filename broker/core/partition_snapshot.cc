@@ -14,8 +14,8 @@ constexpr std::size_t kKeptBytes = sizeof(std::pair<const ProducerId, std::optio
 
 }  // namespace
 
-PartitionSnapshot::PartitionSnapshot(const PartitionState& state, std::int64_t idle_since_ms, std::size_t& kept_bytes)
-    : idle_since_ms_(idle_since_ms), kept_bytes_(kept_bytes), head_(state.impl_->encode_head()) {
+PartitionSnapshot::PartitionSnapshot(const PartitionState& state, const ProducerExpiry& expiry, std::size_t& kept_bytes)
+    : expiry_(expiry), kept_bytes_(kept_bytes), head_(state.impl_->encode_head()) {
   size_bytes_ = head_->size();
   size_known_ = state.impl_->in_memory() || !state.impl_->producers;
   if (size_known_) return;
@@ -48,7 +48,7 @@ bool PartitionSnapshot::measure(std::size_t& producers) {
   size_known_ = !entries_->walk(measured_, [&](ProducerId id, const ProducerState& state) {
     if (producers == 0) return false;
     --producers;
-    if (state.last_write_ms() >= idle_since_ms_) size_bytes_ += encoder_->size(id, state);
+    if (!expiry_.covers(state)) size_bytes_ += encoder_->size(id, state);
     return true;
   });
   return !size_known_;
@@ -62,7 +62,7 @@ void PartitionSnapshot::next(std::size_t& producers, std::string& into) {
   const bool more = entries_->walk(place, [&](ProducerId id, const ProducerState& state) {
     if (producers == 0) return false;
     --producers;
-    if (state.last_write_ms() >= idle_since_ms_) encoder_->append(id, state, into);
+    if (!expiry_.covers(state)) encoder_->append(id, state, into);
     return true;
   });
   if (!more) return release();

@@ -24,9 +24,9 @@ class ProducerEncoder;
 class PartitionSnapshot {
  public:
   /// The snapshot shows `state` as it is at this moment. It leaves out producers that
-  /// had expired by `idle_since_ms`, which is not beyond the group's expiry. The old
+  /// had expired by `expiry`, which is not beyond the group's expiry. The old
   /// forms of changed producers are added to `kept_bytes`, which outlives this.
-  PartitionSnapshot(const PartitionState& state, std::int64_t idle_since_ms, std::size_t& kept_bytes);
+  PartitionSnapshot(const PartitionState& state, const ProducerExpiry& expiry, std::size_t& kept_bytes);
   ~PartitionSnapshot();
   PartitionSnapshot(const PartitionSnapshot&) = delete;
   PartitionSnapshot& operator=(const PartitionSnapshot&) = delete;
@@ -48,7 +48,7 @@ class PartitionSnapshot {
  private:
   void release();
 
-  const std::int64_t idle_since_ms_;
+  const ProducerExpiry expiry_;
   std::size_t& kept_bytes_;
   std::size_t kept_here_ = 0;  ///< this snapshot's part of kept_bytes_
   std::size_t size_bytes_ = 0;

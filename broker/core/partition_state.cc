@@ -83,26 +83,60 @@ void PartitionState::Impl::discard() {
   speculative_end = end;
 }
 
-void PartitionState::Impl::apply_producer(const BatchHeader& header, std::int64_t group_time_ms) {
-  bool counted = false;
-  if (pending) {
-    const auto at = pending->find(header.producer_id);
-    if (at != pending->end()) {
-      counted = std::exchange(at->second.counted, false);
-      if (--at->second.batches == 0) {
-        pending->erase(at);
-        shrink(pending);
-      }
+ProducerState& PartitionState::Impl::speculate(ProducerId producer) {
+  if (!pending) pending = std::make_unique<PendingMap>();
+  const auto [at, is_new] = pending->try_emplace(producer);
+  Pending& speculation = at->second;
+  if (is_new) {
+    if (const ProducerState* known = applied(producer)) {
+      speculation.state = *known;
+    } else {
+      speculation.counted = true;
+      budget->add(1);
     }
   }
-  producer_table().apply(header, group_time_ms, counted);
+  ++speculation.batches;
+  return speculation.state;
+}
+
+bool PartitionState::Impl::confirm(ProducerId producer) {
+  if (!pending) return false;
+  const auto at = pending->find(producer);
+  if (at == pending->end()) return false;
+  const bool counted = std::exchange(at->second.counted, false);
+  if (--at->second.batches == 0) {
+    pending->erase(at);
+    shrink(pending);
+  }
+  return counted;
+}
+
+Result<void> PartitionState::Impl::extend(const BatchHeader& header) {
+  const auto broken = [&](std::string_view what) {
+    return fail(
+        Errc::internal,
+        fmt::format("{}: a committed batch at offset {} with leader epoch {} and last offset delta {} {} (log end {})",
+                    id.text(), header.base_offset.value, header.leader_epoch.value, header.last_offset_delta, what,
+                    end.value));
+  };
+  constexpr std::int64_t kMostOffset = std::numeric_limits<std::int64_t>::max();
+  if (header.base_offset != end) return broken("does not begin at the end of the log");
+  if (header.last_offset_delta < 0 || header.base_offset.value >= kMostOffset - header.last_offset_delta) {
+    return broken("has an impossible length");
+  }
+  if (in_memory() && header.next_offset() > reserved_end) return broken("takes offsets not reserved");
+  if (header.leader_epoch < epoch_base) return broken("is older than the partition");
+  if (!epochs.note(header.leader_epoch, header.base_offset)) return broken("is of an epoch before the last one");
+  end = header.next_offset();
+  speculative_end = std::max(speculative_end, end);
+  return {};
 }
 
 void PartitionState::Impl::restart(Offset at) {
   discard();
   producers.reset();
   epochs = {};
-  start = end = speculative_end = at;
+  start = end = speculative_end = committed_end = at;
 }
 
 // ---- PartitionState ----
@@ -134,18 +168,24 @@ void PartitionState::begin_at(Offset first) {
   impl_->restart(first);
 }
 
-bool PartitionState::knows(ProducerId producer) const { return impl_->latest(producer) != nullptr; }
+bool PartitionState::knows(ProducerId producer) const {
+  const ProducerState* const known = impl_->latest(producer);
+  return known != nullptr && known->knows_sequence();
+}
 
-Verdict PartitionState::check(const BatchHeader& header) const {
+Verdict PartitionState::check(const BatchHeader& header, const Verification& verified) const {
   if (header.idempotent()) {
     const ProducerState* known = impl_->latest(header.producer_id);
-    if (!known && impl_->budget->full()) {
+    if (!known && header.base_sequence >= 0 && impl_->budget->full()) {
       return refused(Errc::busy,
                      fmt::format("{} producers are remembered on this node, which is its limit: producer {} "
                                  "must wait until idle ones expire",
                                  impl_->budget->max(), header.producer_id.value));
     }
     const ProducerState::Verdict match = known ? known->match(header) : ProducerState::Verdict{};
+    if ((header.transactional() || (known && known->in_transaction())) &&
+        match.match != ProducerState::Match::old_epoch)
+      if (auto why = impl_->check_transaction(header, verified, known)) return {Outcome::refused, {}, std::move(*why)};
     switch (match.match) {
       case ProducerState::Match::next: break;
       case ProducerState::Match::remembered:
@@ -176,43 +216,17 @@ void PartitionState::submitted(const BatchHeader& header) {
   const Offset base = impl_->speculative_end;
   impl_->speculative_end = base.plus(std::int64_t{header.last_offset_delta} + 1);
   if (!header.idempotent()) return;
-  if (!impl_->pending) impl_->pending = std::make_unique<Impl::PendingMap>();
-  const auto [at, is_new] = impl_->pending->try_emplace(header.producer_id);
-  Impl::Pending& pending = at->second;
-  if (is_new) {
-    if (const ProducerState* applied = impl_->applied(header.producer_id)) {
-      pending.state = *applied;
-    } else {
-      pending.counted = true;
-      impl_->budget->add(1);
-    }
-  }
-  ++pending.batches;
-  pending.state.note(header, base, pending.state.last_write_ms());
+  ProducerState& state = impl_->speculate(header.producer_id);
+  state.note(header, base, state.last_write_ms());
 }
 
 Offset PartitionState::next_offset() const { return impl_->speculative_end; }
 void PartitionState::discard_speculation() { impl_->discard(); }
 
 Result<void> PartitionState::apply_append(const BatchHeader& header, std::int64_t group_time_ms) {
-  const auto broken = [&](std::string_view what) {
-    return fail(
-        Errc::internal,
-        fmt::format("{}: a committed batch at offset {} with leader epoch {} and last offset delta {} {} (log end {})",
-                    impl_->id.text(), header.base_offset.value, header.leader_epoch.value, header.last_offset_delta,
-                    what, impl_->end.value));
-  };
-  constexpr std::int64_t kMostOffset = std::numeric_limits<std::int64_t>::max();
-  if (header.base_offset != impl_->end) return broken("does not begin at the end of the log");
-  if (header.last_offset_delta < 0 || header.base_offset.value >= kMostOffset - header.last_offset_delta) {
-    return broken("has an impossible length");
-  }
-  if (impl_->in_memory() && header.next_offset() > impl_->reserved_end) return broken("takes offsets not reserved");
-  if (header.leader_epoch < impl_->epoch_base) return broken("is older than the partition");
-  if (!impl_->epochs.note(header.leader_epoch, header.base_offset)) return broken("is of an epoch before the last one");
-  impl_->end = header.next_offset();
-  impl_->speculative_end = std::max(impl_->speculative_end, impl_->end);
-  if (header.idempotent()) impl_->apply_producer(header, group_time_ms);
+  if (auto extended = impl_->extend(header); !extended) return extended;
+  if (!header.transactional()) impl_->committed_end = impl_->end;
+  if (header.idempotent()) impl_->producer_table().apply(header, group_time_ms, impl_->confirm(header.producer_id));
   return {};
 }
 
@@ -259,9 +273,8 @@ bool PartitionState::describe_producers(ProducerId& from, std::size_t most,
   return impl_->producers && impl_->producers->describe(from, most, into);
 }
 
-std::optional<std::int64_t> PartitionState::oldest_producer_ms() const {
-  if (producer_count() == 0) return std::nullopt;
-  return impl_->producers->oldest_ms();
+OldestWrites PartitionState::oldest_writes() const {
+  return impl_->producers ? impl_->producers->oldest() : OldestWrites();
 }
 
 std::optional<PartitionState::EpochEnd> PartitionState::epoch_end(LeaderEpoch asked, LeaderEpoch current) const {

@@ -1,7 +1,7 @@
 // The state of one partition that all its replicas agree on, and the leader's speculation ahead of it. Pure.
 //
 // It has two layers:
-// - Applied: start and end offset, producers, leader epochs. Only
+// - Applied: start and end offset, producers and their transactions, leader epochs. Only
 //   apply_*() changes them, and they are the same on every replica.
 // - Speculative: the end offset and producer states after the batches that the leader has submitted
 //   and not yet seen applied. Readers never see them. A leader that loses its leadership calls
@@ -63,11 +63,18 @@ class PartitionState {
     Error error;  ///< out_of_order_sequence, invalid_producer_epoch, duplicate_sequence, busy (producer cap), too_large
   };
   /// Changes nothing. `header` has passed validate_batch().
-  Verdict check(const BatchHeader& header) const;
-  /// Whether anything is known of a producer, including submitted batches.
+  /// Errors of transactions: not_verified, concurrent_transactions, invalid_transaction_state.
+  Verdict check(const BatchHeader& header, const Verification& verified = {}) const;
+  /// Whether a batch continues its producer's open transaction, including submitted batches. It needs no verification.
+  bool continues_transaction(const BatchHeader& header) const;
+  /// Whether the next sequence of a producer is known, including submitted batches.
   bool knows(ProducerId producer) const;
   /// The batch was added to the log's tail at next_offset().
   void submitted(const BatchHeader& header);
+  /// Returns the marker with its first offset; nullopt: it is late or repeated, and must not be written. A marker that
+  /// has a first offset already ends only that transaction. Errors: concurrent_transactions (a copy is not applied yet).
+  Result<std::optional<Marker>> check_marker(Marker marker) const;
+  void submitted_marker(const Marker& marker);
   Offset next_offset() const;  ///< the speculative end
   void discard_speculation();
 
@@ -77,6 +84,8 @@ class PartitionState {
   /// epoch, which its leader stamped, must not be below epoch_base() or below an
   /// earlier batch's. Errors: internal if that does not hold; the group then stops.
   Result<void> apply_append(const BatchHeader& header, std::int64_t group_time_ms);
+  /// The same for a control batch. Errors: also malformed.
+  Result<void> apply_marker(const BatchHeader& header, ByteSpan batch, std::int64_t group_time_ms);
   /// Returns whether the start moved. A start beyond the end is cut to the end.
   bool apply_advance_start(Offset start);
   /// Applies all settings except `storage`, which stays.
@@ -108,11 +117,20 @@ class PartitionState {
 
   Offset start_offset() const;
   Offset end_offset() const;
+  /// The first offset of the oldest open transaction, or else the end. It is never below the start.
+  Offset last_stable_offset() const;
+  /// The offset at which the log ends for a reader.
+  Offset end_for(Isolation isolation) const {
+    return isolation == Isolation::read_committed ? last_stable_offset() : end_offset();
+  }
+  /// The offset behind the last record that is plain or committed, or the start. Only markers, aborted records and open
+  /// transactions follow. It may lie beyond last_stable_offset().
+  Offset committed_end() const;
+  std::optional<OpenTransaction> oldest_transaction() const;
   std::size_t producer_count() const;  ///< in memory, including expired ones
   /// See ProducerTable::describe().
   bool describe_producers(ProducerId& from, std::size_t most, std::vector<PartitionProducer>& into) const;
-  /// A lower bound for the group time at which the longest idle producer last wrote; nullopt: there are no producers.
-  std::optional<std::int64_t> oldest_producer_ms() const;
+  OldestWrites oldest_writes() const;
 
   /// OffsetForLeaderEpoch: returns the largest known epoch <= `asked` and the offset at which
   /// it ends. `current` is the leader's epoch at this moment. nullopt: undefined or future.

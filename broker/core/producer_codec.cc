@@ -32,6 +32,11 @@ std::size_t ProducerEncoder::fill(ProducerId id, const ProducerState& state) {
     stored.set_last_sequence(batch.last_sequence);
     stored.set_base_offset(batch.base_offset.value);
   }
+  const ProducerState::Transactions transactions = state.transactions();
+  if (state.in_transaction()) message_->set_open_from(transactions.open_from.value);
+  message_->set_last_number(transactions.last_number);
+  message_->set_ended(transactions.ended);
+  message_->set_begins_anew(transactions.begins_anew);
   return message_->ByteSizeLong();
 }
 
@@ -51,11 +56,20 @@ void ProducerEncoder::append(ProducerId id, const ProducerState& state, std::str
 
 Result<ProducerState> load_producer(const pb::Producer& from, Offset log_end) {
   const auto count = static_cast<std::size_t>(from.batches_size());
-  if (from.epoch() < 0 || from.epoch() > std::numeric_limits<std::int16_t>::max() || count < 1 ||
-      count > ProducerState::kRemembered || from.forgotten() > ProducerState::kMaxForgotten) {
+  if (from.epoch() < 0 || from.epoch() > std::numeric_limits<std::int16_t>::max() ||
+      (count < 1 && !from.ended() && !from.has_open_from()) || count > ProducerState::kRemembered ||
+      from.forgotten() > ProducerState::kMaxForgotten) {
     return malformed_partition(fmt::format("producer {} has epoch {}, {} batches and {} forgotten sequences", from.id(),
                                            from.epoch(), count, from.forgotten()));
   }
+  if (from.last_number() < 0 || (from.begins_anew() && count > 0) ||
+      (from.has_open_from() && (from.ended() || from.open_from() < 0 || from.open_from() >= log_end.value))) {
+    return malformed_partition(
+        fmt::format("producer {} has marker {} and a transaction from offset {}, where the log ends at {}", from.id(),
+                    from.last_number(), from.open_from(), log_end.value));
+  }
+  const ProducerState::Transactions transactions{Offset(from.has_open_from() ? from.open_from() : -1),
+                                                 from.last_number(), from.ended(), from.begins_anew()};
   std::array<ProducerState::Batch, ProducerState::kRemembered> batches;
   std::int64_t least_offset = 0;
   for (std::size_t i = 0; i < count; ++i) {
@@ -70,7 +84,7 @@ Result<ProducerState> load_producer(const pb::Producer& from, Offset log_end) {
     least_offset = stored.base_offset() + batches[i].records();
   }
   return ProducerState::restore(static_cast<std::int16_t>(from.epoch()), from.last_write_ms(), from.forgotten(),
-                                std::span(batches).first(count));
+                                std::span(batches).first(count), transactions);
 }
 
 }  // namespace sluice::broker

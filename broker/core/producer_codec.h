@@ -15,8 +15,8 @@ class Producer;
 
 namespace sluice::broker {
 
-/// Encodes producers one after another, as elements of PartitionState.producers,
-/// its last field. It keeps one message for that, and uses its memory again.
+/// Encodes producers one after another, as elements of PartitionState.producers.
+/// It keeps one message for that, and uses its memory again.
 class ProducerEncoder {
  public:
   ProducerEncoder();

@@ -18,6 +18,7 @@
 
 #include "broker/core/producer_budget.h"
 #include "broker/core/producer_state.h"
+#include "broker/core/transactions/transaction_types.h"
 #include "protocol/base/ids.h"
 #include "protocol/base/record_batch.h"
 
@@ -25,9 +26,29 @@ namespace sluice::broker {
 
 class PartitionSnapshot;
 
-/// The expiry of a group: producers that have not written since this group time have expired.
+/// The expiry of a group: producers that have not written since these group times have expired.
 struct ProducerExpiry {
   std::int64_t idle_since_ms = std::numeric_limits<std::int64_t>::min();
+  std::int64_t ended_since_ms = std::numeric_limits<std::int64_t>::min();  ///< for those whose last write is a marker
+
+  /// A producer with an open transaction never expires.
+  bool covers(const ProducerState& producer) const {
+    return producer.last_write_ms() < (producer.transactions().ended ? ended_since_ms : idle_since_ms) &&
+           !producer.in_transaction();
+  }
+  friend bool operator==(const ProducerExpiry&, const ProducerExpiry&) = default;
+};
+
+/// Lower bounds for the last writes of the producers that can expire, by the two kinds of ProducerExpiry.
+struct OldestWrites {
+  static constexpr std::int64_t kNone = std::numeric_limits<std::int64_t>::max();
+  std::int64_t idle_ms = kNone, ended_ms = kNone;
+
+  void add(const ProducerState& producer);
+  void add(const OldestWrites& others);
+  bool any_before(const ProducerExpiry& expiry) const {
+    return idle_ms < expiry.idle_since_ms || ended_ms < expiry.ended_since_ms;
+  }
 };
 
 /// One producer, for descriptions.
@@ -54,8 +75,9 @@ class ProducerTable {
   /// Notes a batch that was appended at its base offset. `counted`:
   /// the producer has a place in the budget, and keeps it.
   void apply(const BatchHeader& header, std::int64_t group_time_ms, bool counted);
-  /// Restores a producer from a checkpoint. The ids must ascend.
-  void restore(ProducerId producer, const ProducerState& state);
+  void apply(const Marker& marker, std::int64_t group_time_ms, bool counted);
+  /// Restores a producer from a checkpoint. The ids must ascend. False: another transaction begins at the same offset.
+  bool restore(ProducerId producer, const ProducerState& state);
 
   /// Looks at the next `most` producers, beginning at id `from`, and adds those that
   /// have not expired. `from` moves along. Returns false after the last producer.
@@ -64,9 +86,9 @@ class ProducerTable {
   /// The producers in memory, including expired ones.
   const Map& map() const { return map_; }
   bool empty() const { return map_.empty(); }
-  std::int64_t idle_since_ms() const;
-  /// A lower bound for the last write of the longest idle producer; meaningless if the table is empty.
-  std::int64_t oldest_ms() const { return oldest_ms_; }
+  const OldestWrites& oldest() const { return oldest_; }
+  /// The producers of the open transactions, by their first offsets.
+  const std::map<Offset, ProducerId>& transactions() const { return transactions_; }
 
   /// Looks at the next `most` producers, subtracts them from `most`, and forgets expired ones. Returns false
   /// after the last producer. The next call then begins anew, and so does a call after the expiry has moved.
@@ -77,15 +99,20 @@ class ProducerTable {
 
  private:
   friend class PartitionSnapshot;  // it sets `snapshot_`
+  ProducerExpiry expiry() const { return expiry_ ? *expiry_ : ProducerExpiry(); }
   void before_change(ProducerId producer);
+  /// These two surround each write of a producer.
+  ProducerState& begin_write(ProducerId producer, bool counted);
+  void end_write(const ProducerState& state);
 
   std::shared_ptr<ProducerBudget> budget_;
   std::shared_ptr<const ProducerExpiry> expiry_;
   Map map_;
-  std::int64_t oldest_ms_ = std::numeric_limits<std::int64_t>::max();
+  std::map<Offset, ProducerId> transactions_;
+  OldestWrites oldest_;
   std::optional<ProducerId> looked_at_;  ///< last by forget_expired(); nullopt: it begins anew
-  std::int64_t looked_for_ms_ = 0;       ///< the expiry when it began
-  std::int64_t oldest_seen_ms_ = 0;      ///< of the producers it looked at, and of writes since then
+  ProducerExpiry looked_for_;            ///< the expiry when it began
+  OldestWrites oldest_seen_;             ///< of the producers it looked at, and of writes since then
   PartitionSnapshot* snapshot_ = nullptr;
 };
 

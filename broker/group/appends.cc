@@ -25,7 +25,7 @@ void Appends::submit(Command command, UniqueFunction<void(Result<std::uint64_t>)
 }
 
 void Appends::refuse(AppendRequest request, const Error& why) {
-  if (request.header.idempotent() && group_.find(request.partition) != nullptr)
+  if (request.header.idempotent() && !request.header.control() && group_.find(request.partition) != nullptr)
     refused_batches_.refused(request.partition, request.header, why.code);
   request.done(fail(why));
 }
@@ -147,8 +147,9 @@ std::optional<LeaderEpoch> Appends::admit(AppendRequest& request, std::span<Pend
   };
   Partition* const partition = group_.find(request.partition);
   if (partition == nullptr) return refuse({Errc::unknown_topic, "there is no partition " + request.partition.text()});
+  if (request.header.control()) return admit_marker(*partition, request);
   if (partition->failed) return refuse(group_.damage_error(request.partition));
-  auto verdict = partition->state.check(request.header);
+  auto verdict = partition->state.check(request.header, request.verified);
   if (const auto* const first = refused_before(*partition, request.header, verdict))
     return refuse(
         {first->why, fmt::format("producer {} sent sequence {}, and {} must come first, which was refused a moment ago",
@@ -158,8 +159,10 @@ std::optional<LeaderEpoch> Appends::admit(AppendRequest& request, std::span<Pend
         {Errc::not_leader, fmt::format("earlier batches of producer {} may have gone to the last leader; retry",
                                        request.header.producer_id.value)});
   if (verdict.outcome == PartitionState::Outcome::refused) {
-    if (verdict.error.code == Errc::busy && request.header.idempotent())
-      refused_batches_.refused(request.partition, request.header, Errc::busy);
+    const Errc why = verdict.error.code;
+    if ((why == Errc::busy || why == Errc::not_verified || why == Errc::concurrent_transactions) &&
+        request.header.idempotent())
+      refused_batches_.refused(request.partition, request.header, why);
     return refuse(verdict.error);
   }
   if (verdict.outcome != PartitionState::Outcome::append) {
@@ -176,11 +179,28 @@ std::optional<LeaderEpoch> Appends::admit(AppendRequest& request, std::span<Pend
   return *epoch;
 }
 
+/// A damaged partition takes markers, too. Otherwise their producers could never begin another transaction.
+std::optional<LeaderEpoch> Appends::admit_marker(Partition& partition, AppendRequest& request) {
+  partition.marker_waits = false;
+  const auto epoch = partition.state.leader_epoch(group_.log.term());
+  const auto marker =
+      epoch.and_then([&](LeaderEpoch) { return parse_marker(request.batch); }).and_then([&](const Marker& sent) {
+        return partition.state.check_marker(sent);
+      });
+  if (marker && *marker) {
+    request.batch = SharedBytes::take(encode_marker(**marker, request.header.max_timestamp_ms));
+    return *epoch;
+  }
+  not_pending(request.partition, request.batch.size());
+  request.done(marker.map([](const std::optional<Marker>&) { return AppendResult(); }));
+  return std::nullopt;
+}
+
 /// The batch that was refused for a reason that passes, if it has to come before this one. Without it, this batch would
 /// be out of order, or would be taken as the first of an unknown producer.
 const RefusedBatches::Refused* Appends::refused_before(const Partition& partition, const BatchHeader& header,
                                                        const PartitionState::Verdict& verdict) const {
-  if (refused_batches_.empty() || !header.idempotent()) return nullptr;
+  if (refused_batches_.empty() || !header.idempotent() || header.base_sequence < 0) return nullptr;
   const bool out_of_order =
       verdict.outcome == PartitionState::Outcome::refused && verdict.error.code == Errc::out_of_order_sequence;
   const bool takes_its_place = !partition.state.knows(header.producer_id) && header.base_sequence != 0;
@@ -202,10 +222,10 @@ void Appends::place(AppendRequest request, MutableByteSpan batch, LeaderEpoch ep
   BatchHeader header = request.header;
   header.base_offset = base;
   header.leader_epoch = epoch;
-  state.submitted(header);
+  header.control() ? state.submitted_marker(*parse_marker(request.batch)) : state.submitted(header);
   if (!refused_batches_.empty() && header.idempotent()) refused_batches_.taken(request.partition, header);
   ++group_.context.counters.appended_batches;
-  group_.context.counters.appended_records += static_cast<std::uint64_t>(header.record_count);
+  if (!header.control()) group_.context.counters.appended_records += static_cast<std::uint64_t>(header.record_count);
   group_.context.counters.appended_bytes += request.batch.size();
   entry.appends.push_back(
       {request.partition, base, append_time_ms, request.reply_when_durable, std::move(request.done), {}});

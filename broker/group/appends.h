@@ -85,6 +85,7 @@ class Appends {
   void take(AppendRequest request, EntryWriter& writer, PendingEntry& entry, std::int64_t time_ms);
   const RefusedBatches::Refused* refused_before(const Partition& partition, const BatchHeader& header,
                                                 const PartitionState::Verdict& verdict) const;
+  std::optional<LeaderEpoch> admit_marker(Partition& partition, AppendRequest& request);
   AppendRequest pop_append();
   void join(AppendRequest request, Offset offset, std::span<PendingEntry* const> open);
   /// False: the request was answered, or waits for the batch that it conflicts with.

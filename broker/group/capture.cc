@@ -4,10 +4,9 @@
 
 namespace sluice::broker {
 
-void Capture::add_partitions(Partitions& partitions, std::vector<PartitionId> deleting,
-                             std::int64_t producers_idle_since_ms) {
+void Capture::add_partitions(Partitions& partitions, std::vector<PartitionId> deleting, const ProducerExpiry& expiry) {
   partitions_ = &partitions;
-  producers_idle_since_ms_ = producers_idle_since_ms;
+  expiry_ = expiry;
   deleting_ = std::move(deleting);
   ids_.reserve(partitions.size());
   for (const auto& [id, partition] : partitions) {
@@ -18,8 +17,7 @@ void Capture::add_partitions(Partitions& partitions, std::vector<PartitionId> de
 
 Capture::Taken Capture::take(Partition& partition) {
   partition.captured = number_;
-  Taken taken{partition.state.id(),
-              std::make_unique<PartitionSnapshot>(partition.state, producers_idle_since_ms_, kept_bytes_),
+  Taken taken{partition.state.id(), std::make_unique<PartitionSnapshot>(partition.state, expiry_, kept_bytes_),
               std::nullopt};
   if (partition.memory) {
     const Offset reserved = partition.state.reserved_end();

@@ -30,9 +30,8 @@ class Capture {
 
   /// `number`: greater than that of any capture before.
   Capture(std::uint64_t number, CheckpointHeader header) : number_(number), header_(std::move(header)) {}
-  /// `partitions` as they are now, and those whose files are not removed yet. `producers_idle_since_ms`: producers that
-  /// are idle since before have expired.
-  void add_partitions(Partitions& partitions, std::vector<PartitionId> deleting, std::int64_t producers_idle_since_ms);
+  /// `partitions` as they are now, and those whose files are not removed yet.
+  void add_partitions(Partitions& partitions, std::vector<PartitionId> deleting, const ProducerExpiry& expiry);
   void add_table(const TableState& table) { tables_.push_back(std::make_unique<TableSnapshot>(table)); }
 
   const CheckpointHeader& header() const { return header_; }
@@ -79,7 +78,7 @@ class Capture {
   Partitions* partitions_ = nullptr;
   std::vector<PartitionId> ids_;  ///< of partitions_ at the index
   std::size_t next_ = 0;
-  std::int64_t producers_idle_since_ms_ = 0;
+  ProducerExpiry expiry_;
   std::size_t kept_bytes_ = 0;  ///< of all snapshots of partitions; before those
   std::deque<Taken> early_;
   std::size_t early_bytes_ = 0;  ///< what they take themselves

@@ -27,8 +27,8 @@ bool DirectWrites::worth_it(const Partition& partition) const {
   const DirectWriteOptions& options = group_.context.direct_writes;
   return options.least_bytes > 0 && partition.pending_bytes >= options.least_bytes &&
          partition.pending_bytes / partition.pending_batches >= options.least_batch_bytes && !group_.log.replicated() &&
-         !group_.grows && !partition.table_feed && !partition.latest && buffers() >= kLeastBuffers && group_.ready() &&
-         !group_.log.recovering() && partition.log->takes_runs();
+         !group_.grows && !partition.table_feed && !partition.latest && !partition.marker_waits &&
+         buffers() >= kLeastBuffers && group_.ready() && !group_.log.recovering() && partition.log->takes_runs();
 }
 
 void DirectWrites::begin(Partition& partition) {
@@ -135,8 +135,10 @@ bool DirectWrites::advance(Queue& queue, Partition& partition) {
     return true;
   }
   const std::size_t begun = queue.begun() ? queue.runs.back()->bytes : 0;
-  if (group_.grows && !queue.begun()) {
+  const bool marker_is_next = !queue.waiting.empty() && queue.waiting.front().header.control();
+  if ((group_.grows || marker_is_next) && !queue.begun()) {
     if (!applied || !queue.runs.empty()) return false;
+    partition.marker_waits = marker_is_next;
     end(queue.partition);
     return true;
   }
@@ -259,7 +261,7 @@ void DirectWrites::fill_run(Queue& queue, std::size_t most) {
   std::vector<PendingEntry*> open;  // a duplicate may be in any of them
   for (const auto& under_way : queue.runs) open.push_back(&under_way->entry);
   const std::int64_t time_ms = group_.wall_ms();
-  while (!queue.waiting.empty()) {
+  while (!queue.waiting.empty() && !queue.waiting.front().header.control()) {
     const std::size_t bytes = run.bytes + queue.waiting.front().batch.size();
     if (bytes > room || (run.bytes > 0 && bytes > most)) break;
     AppendRequest request = std::move(queue.waiting.front());

@@ -11,7 +11,8 @@
 //       writing             it is being written, and the next run may be too; what arrives goes into the one after that
 //       refused             the disk had no room; the run is written again
 //       written             the run's entry waits for room in Raft and the journal
-//   end: too little waits, and the rest goes back to the ordinary queue
+//   end: too little waits, and the rest goes back to the ordinary queue. A marker ends them too, because a
+//        replay needs its content
 //
 // Only groups of one server do this, which never take an entry back: to another node such an entry says nothing.
 // Owner: Replica. Thread safety: the shard's thread.

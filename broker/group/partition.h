@@ -33,6 +33,8 @@ struct AppendRequest {
   UniqueFunction<void(Result<AppendResult>)> done;
   bool keeps_offset = false;                   ///< it is stored only at the base offset of `header`
   std::optional<Offset> unchanged_since = {};  ///< see ProducePart
+  bool keeps_offset = false;                   ///< it is stored only at the base offset of `header`
+  Verification verified = {};                  ///< of a transactional batch
 };
 
 /// The records of a memory topic's partition, and the appends that wait for offsets.
@@ -71,6 +73,7 @@ struct Partition {
   bool failed = false;                         ///< a read error: this replica of it stopped serving
   bool table_feed = false;                     ///< its batches are those of a table's writes
   bool direct = false;                         ///< its appends wait in DirectWrites
+  bool marker_waits = false;                   ///< a marker has ended its direct writes, and has no offset yet
   bool settling = false;                       ///< it is spilled so that a run can be applied
   std::size_t pending_bytes = 0;               ///< of appends that wait, or are submitted and not applied
   std::size_t pending_batches = 0;

@@ -9,6 +9,8 @@ namespace {
 
 constexpr std::size_t kProducersATurn = 1024;
 constexpr std::size_t kPartitionsATurn = 64;
+/// Some applications take a new producer id for each transaction. A late marker or batch does not travel for so long.
+constexpr std::int64_t kKeptAfterMarkerMs = 3'600'000;
 
 }  // namespace
 
@@ -62,35 +64,39 @@ std::optional<Offset> PartitionMachine::cut_stamped_ahead(const Partition& parti
 
 void PartitionMachine::expire_producers(std::int64_t max_idle_ms) {
   if (!group_.ready()) return producer_mark_.reset();
-  std::int64_t idle_since = group_.wall_ms() - max_idle_ms;
-  std::optional<std::int64_t> oldest;
-  for (const auto& [id, partition] : group_.partitions)
-    if (const auto its = partition->state.oldest_producer_ms()) oldest = std::min(oldest.value_or(*its), *its);
-  if (!oldest || group_.time_ms - group_.wall_ms() <= kNotableLeadMs) {
+  ProducerExpiry due{group_.wall_ms() - max_idle_ms, group_.wall_ms() - kKeptAfterMarkerMs};
+  OldestWrites oldest;
+  for (const auto& [id, partition] : group_.partitions) oldest.add(partition->state.oldest_writes());
+  const bool has_ended = oldest.ended_ms != OldestWrites::kNone;
+  const auto command = [&] {
+    return ExpireProducersCommand{due.idle_since_ms, has_ended ? std::optional(due.ended_since_ms) : std::nullopt};
+  };
+  if ((oldest.idle_ms == OldestWrites::kNone && !has_ended) || group_.time_ms - group_.wall_ms() <= kNotableLeadMs) {
     producer_mark_.reset();
-    if (oldest && *oldest < idle_since)
-      appends_.submit(ExpireProducersCommand{idle_since}, [](const Result<std::uint64_t>&) {});
+    if (oldest.any_before(due)) appends_.submit(command(), [](const Result<std::uint64_t>&) {});
     return;
   }
   const SteadyTime now = group_.context.clock.since_boot();
   if (producer_mark_) {
     if (std::chrono::duration_cast<Millis>(now - producer_mark_->made).count() < max_idle_ms) return;
-    idle_since = producer_mark_->group_time_ms;
+    due = {producer_mark_->group_time_ms, producer_mark_->group_time_ms};
   }
-  appends_.submit(ExpireProducersCommand{idle_since},
-                  [this, now, alive = std::weak_ptr(alive_)](const Result<std::uint64_t>& expired) {
-                    if (expired && !alive.expired()) producer_mark_ = {group_.time_ms, now};
-                  });
+  appends_.submit(command(), [this, now, alive = std::weak_ptr(alive_)](const Result<std::uint64_t>& expired) {
+    if (expired && !alive.expired()) producer_mark_ = {group_.time_ms, now};
+  });
 }
 
-void PartitionMachine::apply_expire_producers(std::int64_t idle_since_ms) {
-  if (idle_since_ms <= expiry_->idle_since_ms) return;
-  expiry_->idle_since_ms = idle_since_ms;
+void PartitionMachine::apply_expire_producers(const ExpireProducersCommand& command) {
+  const ProducerExpiry before = *expiry_;
+  const auto raise = [this](std::int64_t& since_ms, std::int64_t to_ms) {
+    since_ms = std::max(since_ms, std::min(to_ms, group_.time_ms));
+  };
+  raise(expiry_->idle_since_ms, command.idle_since_ms);
+  if (command.ended_since_ms) raise(expiry_->ended_since_ms, *command.ended_since_ms);
+  if (*expiry_ == before) return;
   with_expired_.clear();  // what the last one had left is found again
-  for (const auto& [id, partition] : group_.partitions) {
-    const auto oldest = partition->state.oldest_producer_ms();
-    if (oldest && *oldest < idle_since_ms) with_expired_.push_back(id);
-  }
+  for (const auto& [id, partition] : group_.partitions)
+    if (partition->state.oldest_writes().any_before(*expiry_)) with_expired_.push_back(id);
   group_.context.wake();
 }
 

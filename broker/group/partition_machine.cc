@@ -22,7 +22,9 @@ Result<void> PartitionMachine::apply_append(const AppendCommand& append, const S
   auto header = parse_batch_header(append.batch);
   if (!header) return fail(header.error());
   group_.before_change(*partition);
-  if (auto applied = partition->state.apply_append(*header, group_.time_ms); !applied) return applied;
+  auto applied = header->control() ? partition->state.apply_marker(*header, append.batch, group_.time_ms)
+                                   : partition->state.apply_append(*header, group_.time_ms);
+  if (!applied) return applied;
   if (partition->latest)
     if (auto kept = partition->latest->apply(append.batch); !kept) return kept;
   partition->log->append(payload.slice(append.batch_offset, append.batch.size()), time_ms);
@@ -79,7 +81,7 @@ std::optional<Result<std::uint64_t>> PartitionMachine::apply(const Command& comm
     return Result<std::uint64_t>(group_.log.applied_term().value);
   }
   if (const auto* expire = std::get_if<ExpireProducersCommand>(&command)) {
-    apply_expire_producers(std::min(expire->idle_since_ms, group_.time_ms));
+    apply_expire_producers(*expire);
     if (time_ms < group_.time_ms) ++group_.time_ms;
     return Result<std::uint64_t>(0);
   }
@@ -179,9 +181,7 @@ void PartitionMachine::follow(const Error& why) {
 
 // ---- Checkpoints ----
 
-void PartitionMachine::capture(Capture& into) {
-  into.add_partitions(group_.partitions, deleted_.ids(), expiry_->idle_since_ms);
-}
+void PartitionMachine::capture(Capture& into) { into.add_partitions(group_.partitions, deleted_.ids(), *expiry_); }
 
 Result<void> PartitionMachine::restore(const Checkpoint& checkpoint) {
   group_.partitions.reserve(checkpoint.partitions.size());

@@ -50,7 +50,7 @@ class PartitionMachine final : public StateMachine {
   void enforce_retention(bool clock_trusted);
   std::optional<Offset> cut_stamped_ahead(const Partition& partition, std::span<const RetentionSegment> segments);
   void expire_producers(std::int64_t max_idle_ms);
-  void apply_expire_producers(std::int64_t idle_since_ms);
+  void apply_expire_producers(const ExpireProducersCommand& command);
 
   GroupShared& group_;
   Appends& appends_;

@@ -67,6 +67,8 @@ class Replica final : private GroupLog::Events {
   void produce(AppendRequest request);
   /// A batch of the broker itself, such as a group's positions. The disk's reserve is there for these.
   void append(AppendRequest request);
+  /// Ends a transaction, unless PartitionState::check_marker() finds the marker late. `done` is called when it is applied.
+  void append_marker(const PartitionId& partition, const Marker& marker, UniqueFunction<void(Result<void>)> done);
   /// Answers with an error that passes, and sees to it that no later batch of the producer takes this one's place.
   void refuse(AppendRequest request, const Error& why) { appends_.refuse(std::move(request), why); }
   /// A command of its own entry. The result is the revision for a table write, the term for a delete, else 0.

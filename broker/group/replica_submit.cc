@@ -37,6 +37,16 @@ void Replica::append(AppendRequest request) {
   context_.wake();
 }
 
+void Replica::append_marker(const PartitionId& id, const Marker& marker, UniqueFunction<void(Result<void>)> done) {
+  // A memory topic takes no transactional batch, but a client may have added it.
+  if (const Partition* const partition = find(id); partition != nullptr && partition->memory) return done({});
+  const SharedBytes batch = SharedBytes::take(encode_marker(marker, group_.wall_ms()));
+  append({id, *parse_batch_header(batch), batch, false,
+          [done = std::move(done)](const Result<AppendResult>& result) mutable {
+            done(result.map([](const AppendResult&) {}));
+          }});
+}
+
 bool Replica::submit_pending(std::size_t append_entries) {
   bool worked = log_.write_waiting();
   if (group_.stopped || !log_.ready() || log_.waits_for_journal()) return worked;

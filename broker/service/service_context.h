@@ -18,6 +18,7 @@
 #include "broker/api/certificate_source.h"
 #include "broker/core/access/auth_view.h"
 #include "broker/core/cluster_view.h"
+#include "broker/core/transactions/transaction_options.h"
 #include "broker/service/group_options.h"
 #include "broker/service/service_stats.h"
 #include "broker/service/topic_clients.h"
@@ -58,8 +59,9 @@ enum class ServiceName : std::uint8_t {
   tokens,
   topic_changes,
   topics,
+  transactions,
 };
-inline constexpr std::size_t kServiceNames = static_cast<std::size_t>(ServiceName::topics) + 1;
+inline constexpr std::size_t kServiceNames = static_cast<std::size_t>(ServiceName::transactions) + 1;
 
 /// The kinds of stored data that not every release can read.
 enum class StoredKind : std::uint8_t { groups, platform, discovery, auth, defaults, catalog, locks, transactions };
@@ -98,6 +100,7 @@ struct ServiceOptions {
   Millis hand_back_after = std::chrono::seconds(30);     ///< a node that was in sync for so long leads its groups again
   std::uint32_t level = 0;                               ///< of this program
   Millis downgrade_within{0};  ///< the cluster keeps its level for so long after this program's first start
+  TransactionOptions transactions = {};
 };
 
 /// The place of a partition.

@@ -8,11 +8,21 @@
 
 namespace sluice::broker {
 
+/// Of the transactions that the shard coordinates.
+struct TransactionStats {
+  std::uint64_t commits = 0, aborts = 0;
+  std::uint64_t timeouts = 0;  ///< these count as aborts, too
+  // These three are up to a second old.
+  std::uint64_t open = 0, ids = 0;
+  std::uint64_t oldest_ms = 0;  ///< the age of the oldest open one
+};
+
 struct ServiceStats {
   Histogram produce_ns;  ///< from the request to its answer, by the loop's clock
   Histogram fetch_ns;    ///< time to read, once for each round of a fetch; the wait for records does not count
   std::uint64_t fetched_bytes = 0;
   std::uint64_t split_fallbacks = 0;  ///< requests whose part of a split had no server
+  TransactionStats transactions;
 };
 
 }  // namespace sluice::broker

@@ -96,8 +96,9 @@ void ShardServices::fetch(const CallerPtr& caller, FetchRequest request,
                           UniqueFunction<void(std::vector<FetchPartResult>)> done) {
   fetch_.fetch(caller, std::move(request), std::move(done));
 }
-void ShardServices::list_offsets(const CallerPtr&, std::vector<ListOffsetsPart> parts, Isolation, Millis limit,
-                                 UniqueFunction<void(std::vector<ListOffsetsResult>)> done) {
+void ShardServices::list_offsets(const CallerPtr&, std::vector<ListOffsetsPart> parts, Isolation isolation,
+                                 Millis limit, UniqueFunction<void(std::vector<ListOffsetsResult>)> done) {
+  for (ListOffsetsPart& part : parts) part.isolation = isolation;
   offsets_.list(std::move(parts), limit, std::move(done));
 }
 void ShardServices::hand_back(const CallerPtr&, RaftGroupId group, UniqueFunction<void(Result<void>)> done) {

@@ -72,6 +72,10 @@ struct Settings {
   std::int64_t groups_session_timeout_ms = 45'000;
   std::int64_t groups_offsets_retention_ms = 7LL * 24 * 3600 * 1000;
 
+  std::int64_t transactions_max_timeout_ms = 3'600'000;
+  std::int64_t transactions_id_expiry_ms = 7LL * 24 * 3600 * 1000;
+  std::uint64_t transactions_max_ids = 500'000;
+
   std::uint64_t kafka_max_request_bytes = 64ULL << 20;
   std::uint64_t kafka_max_connections = 10'000;  ///< of the node
   std::int64_t kafka_idle_timeout_ms = 600'000;

@@ -28,6 +28,21 @@ struct TransactionWriter {
   TransactionVersion version = TransactionVersion::v1;
 };
 
+/// The coordinator has confirmed that a batch belongs to its producer's open transaction.
+struct Verification {
+  std::int64_t number = 0;  ///< of that transaction; 0: nobody has asked
+  TransactionVersion version = TransactionVersion::v1;
+};
+
+/// A transaction that has records in a partition, and no marker yet.
+struct OpenTransaction {
+  ProducerIdentity producer;
+  Offset first_offset;
+  std::int64_t last_write_ms = 0;
+};
+
+enum class Isolation : std::uint8_t { read_uncommitted = 0, read_committed = 1 };
+
 /// The numbers are stored.
 enum class TransactionState : std::uint8_t {
   empty = 0,
@@ -37,5 +52,12 @@ enum class TransactionState : std::uint8_t {
   complete_commit = 4,
   complete_abort = 5,
 };
+
+/// Whether the decision is made, and markers may still be missing.
+constexpr bool is_ending(TransactionState state) {
+  return state == TransactionState::prepare_commit || state == TransactionState::prepare_abort;
+}
+/// Whether the transaction may hold back readers.
+constexpr bool is_open(TransactionState state) { return state == TransactionState::ongoing || is_ending(state); }
 
 }  // namespace sluice::broker

@@ -41,6 +41,19 @@ void submit_to_leader(ServiceContext& context, RaftGroupId group, Command comman
   });
 }
 
+void ask_any_leader(ServiceContext& context, RaftGroupId group, pb::Question question, QuestionHandlers::Reply done) {
+  context.post(context.shard_of(group), [group, origin = context.id, question = std::move(question),
+                                         done = std::move(done)](ServiceContext& there) mutable {
+    auto answered = [&there, origin, done = std::move(done)](pb::Answer answer) mutable {
+      there.post(origin, [answer = std::move(answer), done = std::move(done)](ServiceContext&) mutable {
+        done(std::move(answer));
+      });
+    };
+    if (is_led_elsewhere(there, group)) return there.service<Leaders>().ask(group, question, std::move(answered));
+    there.service<QuestionHandlers>().answer_as_leader(question, std::move(answered));
+  });
+}
+
 void tell_all_nodes(ServiceContext& context, const pb::Question& question) {
   context.post(context.shard_of(kControllerGroup), [text = question.SerializeAsString()](ServiceContext& there) {
     if (there.nodes == nullptr) return;

@@ -29,6 +29,10 @@ void when_controller_is_led(ServiceContext& context, UniqueFunction<void()> then
 /// of a command to the controller comes when this node has applied it, too.
 void submit_to_leader(ServiceContext& context, RaftGroupId group, Command command, Submitted done);
 
+/// Takes a question from any thread to the leader of any group, on this node or another one. `done` is called on the
+/// asking thread, and never inside this call.
+void ask_any_leader(ServiceContext& context, RaftGroupId group, pb::Question question, QuestionHandlers::Reply done);
+
 /// Sends a question that needs no answer to the controller's shard of each other node that is up.
 void tell_all_nodes(ServiceContext& context, const pb::Question& question);
 

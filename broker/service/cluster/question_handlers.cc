@@ -13,6 +13,12 @@ void set_error(pb::Answer& answer, const Error& error) {
   answer.set_why(error.message);
 }
 
+pb::Answer refusing_answer(const Error& error) {
+  pb::Answer answer;
+  set_error(answer, error);
+  return answer;
+}
+
 std::optional<Error> error_of(const pb::Answer& answer) {
   if (answer.error().empty()) return std::nullopt;
   auto code = Errc();
@@ -37,23 +43,24 @@ void QuestionHandlers::answer(const SharedBytes& bytes, RawReply done) {
   for (auto& [is_own, handler] : for_node_)
     if (is_own(question)) return handler(question, std::move(done));
 
-  const auto [group, handler] = find_for_leader(question);
-  Reply answered = [this, asked = group, done = std::move(done)](pb::Answer answer) mutable {
+  Reply answered = [this, asked = find_for_leader(question).first, done = std::move(done)](pb::Answer answer) mutable {
     if (const Replica* const replica = context_.shard->replica(asked))
       answer.set_applied(replica->applied_index().value);
     done(SharedBytes::copy_of(as_bytes(answer.SerializeAsString())));
   };
+  if (readable) return answer_as_leader(question, std::move(answered));
+  answered(refusing_answer({Errc::malformed, "another node's question can't be read"}));
+}
+
+void QuestionHandlers::answer_as_leader(const pb::Question& question, Reply done) {
+  const auto [group, handler] = find_for_leader(question);
   const Replica* const replica = context_.shard->replica(group);
-  pb::Answer refusal;
-  if (!readable)
-    set_error(refusal, {Errc::malformed, "another node's question can't be read"});
-  else if (replica == nullptr || !replica->log().leads() || context_.draining)
-    set_error(refusal, {question.has_submit() ? Errc::not_leader : Errc::not_ready, not_served(group).message});
-  else if (handler == nullptr)
-    set_error(refusal, {Errc::unsupported, "the controller does not know the question"});
-  else
-    return (*handler)(question, std::move(answered));
-  answered(std::move(refusal));
+  if (replica == nullptr || !replica->log().leads() || context_.draining)
+    return done(
+        refusing_answer({question.has_submit() ? Errc::not_leader : Errc::not_ready, not_served(group).message}));
+  if (handler == nullptr)
+    return done(refusing_answer({Errc::unsupported, "the controller does not know the question"}));
+  (*handler)(question, std::move(done));
 }
 
 }  // namespace sluice::broker

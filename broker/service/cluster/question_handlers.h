@@ -17,6 +17,7 @@
 namespace sluice::broker {
 
 void set_error(pb::Answer& answer, const Error& error);
+pb::Answer refusing_answer(const Error& error);
 std::optional<Error> error_of(const pb::Answer& answer);
 /// The error for a group that this node does not lead.
 Error not_served(RaftGroupId group);
@@ -52,6 +53,8 @@ class QuestionHandlers {
 
   /// As in PeerService.
   void answer(const SharedBytes& bytes, RawReply done);
+  /// Answers a question for a leader, from this node or another one.
+  void answer_as_leader(const pb::Question& question, Reply done);
 
  private:
   /// A question without a handler is one for the controller, and gets nullptr.

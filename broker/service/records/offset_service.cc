@@ -54,7 +54,7 @@ void OffsetService::list_local(ServiceContext& owner, const PartitionRoute& to, 
     return done(std::move(result));
   }
   const PartitionState& state = local->partition->state;
-  const Offset end = state.end_offset();
+  const Offset end = state.end_for(part.isolation);
   if (part.query == OffsetQuery::latest) {
     result.offset = end;
     result.leader_epoch = local->epoch;
@@ -64,7 +64,8 @@ void OffsetService::list_local(ServiceContext& owner, const PartitionRoute& to, 
   if (part.query == OffsetQuery::earliest) {
     result.offset = state.start_offset();
     // If there is no record yet, the epoch is that of the next one: the leader's.
-    result.leader_epoch = result.offset == end ? local->epoch : state.epoch_at(result.offset).value_or(LeaderEpoch(-1));
+    result.leader_epoch =
+        result.offset == state.end_offset() ? local->epoch : state.epoch_at(result.offset).value_or(LeaderEpoch(-1));
     return done(std::move(result));
   }
   TimeLookup::Query query{to, std::nullopt, end};

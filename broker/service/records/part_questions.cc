@@ -54,9 +54,10 @@ void answer_part_question(ServiceContext& context, const pb::Question& question,
     return done(std::move(answer));
   }
   if (question.has_read()) return answer_read(context, topic, part, std::move(done));
+  const Isolation isolation = part.committed() ? Isolation::read_committed : Isolation::read_uncommitted;
   if (question.has_offset())
     return context.service<OffsetService>().list(
-        {{topic, index, kQueries[part.query()], part.value(), {}}}, kPartLimit,
+        {{topic, index, kQueries[part.query()], part.value(), {}, false, isolation}}, kPartLimit,
         [answer, done = std::move(done)](const std::vector<ListOffsetsResult>& results) mutable {
           if (results.front().error) set_error(answer, *results.front().error);
           answer.set_offset(results.front().offset.value);
@@ -88,6 +89,7 @@ void forward_part(ServiceContext& context, const PartitionRoute& to, const ListO
   question.mutable_offset()->set_query(
       static_cast<std::uint32_t>(std::ranges::find(kQueries, part.query) - kQueries.begin()));
   question.mutable_offset()->set_value(part.timestamp_ms);
+  question.mutable_offset()->set_committed(part.isolation == Isolation::read_committed);
   context.service<Leaders>().ask(to.group, question, [done = std::move(done)](const pb::Answer& answer) mutable {
     done({error_of(answer), Offset(answer.offset()), answer.timestamp_ms(), LeaderEpoch(answer.leader_epoch())});
   });

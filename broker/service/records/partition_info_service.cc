@@ -32,6 +32,9 @@ void describe_local(ServiceContext& owner, const PartitionRoute& to, const Descr
   if (const auto local = replicated_partition(*owner.shard, to.group, to.id)) {
     result.log_start_offset = (*local)->state.start_offset();
     result.high_watermark = (*local)->state.end_offset();
+    result.last_stable_offset = (*local)->state.last_stable_offset();
+    result.committed_end = (*local)->state.committed_end();
+    result.oldest_transaction = (*local)->state.oldest_transaction();
     result.size_bytes = (*local)->size_bytes();
     if (part.with_newest) result.newest_ms = (*local)->newest_ms();
     if (part.with_producers) return describe_producers(owner, to, ProducerId(0), std::move(result), std::move(done));

@@ -42,7 +42,7 @@ TEST(PartitionCodec, WhatComesBackBehavesTheSame) {
   EXPECT_EQ(back->end_offset().value, 9);
   EXPECT_EQ(back->next_offset().value, 9);
   EXPECT_EQ(back->producer_count(), 1U);
-  EXPECT_EQ(back->oldest_producer_ms(), 1000);
+  EXPECT_EQ(back->oldest_writes().idle_ms, 1000);
   EXPECT_EQ(back->epoch_end(LeaderEpoch(8), LeaderEpoch(9))->end_offset.value, 6);
   EXPECT_EQ(back->check(producer_batch(40, 1, 0, 3)).offset.value, 3);
   EXPECT_EQ(back->check(producer_batch(40, 1, 0, 3)).outcome, PartitionState::Outcome::duplicate);

@@ -331,7 +331,7 @@ class Trio {
     RC_ASSERT(follower_budget_->used() == follower_.producer_count());
     RC_ASSERT(leader_.producer_count() >= model_.applied_producers().size());
     RC_ASSERT(budget_->used() >= model_.places());
-    if (const auto oldest = model_.oldest_write()) RC_ASSERT(*leader_.oldest_producer_ms() <= *oldest);
+    if (const auto oldest = model_.oldest_write()) RC_ASSERT(leader_.oldest_writes().idle_ms <= *oldest);
     for (std::int32_t asked = 0; asked < leader_epoch_; ++asked) {
       const auto end = leader_.epoch_end(LeaderEpoch(asked), LeaderEpoch(leader_epoch_));
       RC_ASSERT(end.has_value());
@@ -344,7 +344,7 @@ class Trio {
     RC_ASSERT(leader_.producer_count() == model_.applied_producers().size());
     RC_ASSERT(follower_.producer_count() == model_.applied_producers().size());
     RC_ASSERT(budget_->used() == model_.places());
-    RC_ASSERT(leader_.oldest_producer_ms().has_value() == model_.oldest_write().has_value());
+    RC_ASSERT((leader_.oldest_writes().idle_ms != OldestWrites::kNone) == model_.oldest_write().has_value());
   }
 
   std::shared_ptr<ProducerBudget> budget_ = make_producer_budget(kCap);

@@ -101,7 +101,7 @@ TEST(PartitionSnapshot, IsThePartitionAsItWasWhateverBecomesOfIt) {
     // Producers that expire between this moment and the snapshot still belong to it, as long as nothing else changes.
     if (random.one_in(3)) partition.expire();
     std::size_t kept_bytes = 0;
-    auto snapshot = std::make_unique<PartitionSnapshot>(*partition.state, idle_since, kept_bytes);
+    auto snapshot = std::make_unique<PartitionSnapshot>(*partition.state, ProducerExpiry{idle_since}, kept_bytes);
     std::string bytes;
     bool measuring = true;
     while (!snapshot->done()) {
@@ -130,7 +130,7 @@ TEST(PartitionSnapshot, LooksAtNoMoreProducersThanItMay) {
   PartitionState state(sample_partition(), LeaderEpoch(0), {}, budget);
   for (std::int64_t id = 0; id < 100; ++id) ASSERT_TRUE(state.apply_append(producer_batch(id, 0, 0, 1, id), 1000));
   std::size_t kept_bytes = 0;
-  PartitionSnapshot snapshot(state, 0, kept_bytes);
+  PartitionSnapshot snapshot(state, ProducerExpiry(), kept_bytes);
   for (int slice = 0; slice < 10; ++slice) {
     std::size_t producers = 10;
     EXPECT_EQ(snapshot.measure(producers), slice < 9);
@@ -158,7 +158,7 @@ TEST(PartitionSnapshot, OfAPartitionWithoutProducersIsOnePiece) {
   ASSERT_TRUE(state.apply_append(plain_batch(3), 1000));
   const std::string expected = state.encode();
   std::size_t kept_bytes = 0, producers = 0;
-  PartitionSnapshot snapshot(state, 0, kept_bytes);
+  PartitionSnapshot snapshot(state, ProducerExpiry(), kept_bytes);
   EXPECT_FALSE(snapshot.measure(producers));
   ASSERT_TRUE(state.apply_append(producer_batch(1, 0, 0, 1, 3), 1000));
   std::string bytes;

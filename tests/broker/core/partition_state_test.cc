@@ -184,11 +184,11 @@ TEST_F(PartitionStateTest, AtTheCapNewProducersWaitAndNoneIsEvicted) {
 }
 
 TEST_F(PartitionStateTest, ExpiryForgetsTheIdleOnly) {
-  EXPECT_EQ(state.oldest_producer_ms(), std::nullopt);
+  EXPECT_EQ(state.oldest_writes().idle_ms, OldestWrites::kNone);
   produce(producer_batch(1, 0, 0, 1));
   now_ms = 1500;
   produce(producer_batch(2, 0, 0, 1));
-  EXPECT_EQ(state.oldest_producer_ms(), 1000);
+  EXPECT_EQ(state.oldest_writes().idle_ms, 1000);
   expiry->idle_since_ms = 1000;
   EXPECT_TRUE(forget());
   EXPECT_EQ(state.producer_count(), 2U) << "idle since before, not at";
@@ -196,10 +196,10 @@ TEST_F(PartitionStateTest, ExpiryForgetsTheIdleOnly) {
   EXPECT_EQ(says(producer_batch(1, 0, 9, 1)), "append 2") << "unknown again";
   EXPECT_TRUE(forget());
   EXPECT_EQ(state.producer_count(), 1U);
-  EXPECT_EQ(state.oldest_producer_ms(), 1500);
+  EXPECT_EQ(state.oldest_writes().idle_ms, 1500);
   expiry->idle_since_ms = 5000;
   EXPECT_TRUE(forget());
-  EXPECT_EQ(state.oldest_producer_ms(), std::nullopt);
+  EXPECT_EQ(state.oldest_writes().idle_ms, OldestWrites::kNone);
 }
 
 TEST_F(PartitionStateTest, AnExpiredProducerThatComesBackBeforeItIsForgottenIsNew) {
@@ -223,14 +223,14 @@ TEST_F(PartitionStateTest, ExpiredProducersAreForgottenAFewAtATime) {
   expiry->idle_since_ms = 2000;
   EXPECT_FALSE(forget(3));
   EXPECT_EQ(state.producer_count(), 9U) << "of 1, 2 and 3";
-  EXPECT_EQ(state.oldest_producer_ms(), 1000) << "until all were looked at";
+  EXPECT_EQ(state.oldest_writes().idle_ms, 1000) << "until all were looked at";
   now_ms = 3000;
   apply(producer_batch(2, 0, 0, 1));  // producer 2 has already been looked at
   EXPECT_FALSE(forget(6));
   EXPECT_TRUE(forget(6));
   EXPECT_EQ(state.producer_count(), 6U);
   EXPECT_EQ(budget->used(), 6U);
-  EXPECT_EQ(state.oldest_producer_ms(), 3000);
+  EXPECT_EQ(state.oldest_writes().idle_ms, 3000);
 }
 
 TEST_F(PartitionStateTest, WhatADeletedPartitionKnewIsLetGoOfAFewAtATime) {
