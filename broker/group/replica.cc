@@ -71,17 +71,17 @@ GroupLeadership Replica::leadership() const {
 }
 
 void Replica::read(const PartitionId& id, Offset offset, std::size_t max_bytes,
-                   UniqueFunction<void(Result<ReadResult>)> done) {
+                   UniqueFunction<void(Result<ReadResult>)> done, Isolation isolation) {
   if (!ready()) {
     const bool leads = !group_.stopped && log_.leader() == context_.self;
     return done(fail(leads ? Errc::not_ready : Errc::not_leader,
                      fmt::format("group {} is not led here, or not yet", group_.id.value)));
   }
-  read_applied(id, offset, max_bytes, std::move(done));
+  read_applied(id, offset, max_bytes, std::move(done), isolation);
 }
 
 void Replica::read_applied(const PartitionId& id, Offset offset, std::size_t max_bytes,
-                           UniqueFunction<void(Result<ReadResult>)> done) {
+                           UniqueFunction<void(Result<ReadResult>)> done, Isolation isolation) {
   Partition* partition = find(id);
   if (partition == nullptr) return done(fail(Errc::unknown_topic, "there is no partition " + id.text()));
   if (partition->failed) return done(fail(damage_error(id)));
@@ -97,16 +97,20 @@ void Replica::read_applied(const PartitionId& id, Offset offset, std::size_t max
   if (offset < start || offset > end)
     return done(fail(Errc::offset_out_of_range,
                      fmt::format("offset {} is outside of [{}, {}]", offset.value, start.value, end.value)));
-  if (offset == end) return done(ReadResult{end, start, {}, 0});
+  const Offset stable = partition->state.last_stable_offset(), limit = partition->state.end_for(isolation);
+  if (offset >= limit) return done(ReadResult{end, start, {}, 0, stable});
   ++reads_;
-  partition->read(offset, max_bytes, end,
-                  [this, alive = std::weak_ptr(alive_), id, start, end,
-                   done = std::move(done)](Result<storage::LogRead> read) mutable {
-                    if (alive.expired()) return;
-                    --reads_;
-                    if (read) return done(ReadResult{end, start, std::move(read->batches), read->bytes});
-                    done(fail(read_failed(id, std::move(read.error()))));
-                  });
+  auto took = [this, alive = std::weak_ptr(alive_), id, start, end, stable,
+               done = std::move(done)](Result<storage::LogRead> read) mutable {
+    if (alive.expired()) return;
+    --reads_;
+    if (read)
+      return done(ReadResult{end, start, std::move(read->batches), read->bytes, stable, std::move(read->aborted)});
+    done(fail(read_failed(id, std::move(read.error()))));
+  };
+  if (isolation == Isolation::read_committed && partition->log)
+    return partition->log->read_committed(offset, max_bytes, limit, std::move(took));
+  partition->read(offset, max_bytes, limit, std::move(took));
 }
 
 // ---- Roles ----

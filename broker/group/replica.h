@@ -39,6 +39,8 @@ struct ReadResult {
   Offset high_watermark, log_start_offset;
   std::vector<SharedBytes> batches;
   std::size_t bytes = 0;
+  Offset last_stable_offset{-1};
+  std::vector<AbortedTransaction> aborted = {};  ///< of a committed read: those among the batches, by first offset
 };
 
 class Replica final : private GroupLog::Events {
@@ -77,12 +79,13 @@ class Replica final : private GroupLog::Events {
   }
   /// Moves a partition's start to `before`, which is not beyond its end; the result is where it then is.
   void delete_records(const PartitionId& partition, Offset before, UniqueFunction<void(Result<Offset>)> done);
+  /// A committed read ends at the last stable offset.
   /// Errors: not_leader, not_ready, unknown_topic, offset_out_of_range, corrupt, io_error.
   void read(const PartitionId& partition, Offset offset, std::size_t max_bytes,
-            UniqueFunction<void(Result<ReadResult>)> done);
+            UniqueFunction<void(Result<ReadResult>)> done, Isolation isolation = Isolation::read_uncommitted);
   /// The same on any replica that has the partition's log.
   void read_applied(const PartitionId& partition, Offset offset, std::size_t max_bytes,
-                    UniqueFunction<void(Result<ReadResult>)> done);
+                    UniqueFunction<void(Result<ReadResult>)> done, Isolation isolation = Isolation::read_uncommitted);
 
   /// The entry of a direct write means nothing to another node. So the first call for a group of one server ends direct
   /// writes, and it is refused with not_ready until a checkpoint covers them. Errors: also as submit_configuration().

@@ -11,8 +11,9 @@ namespace {
 constexpr std::size_t kReadATurn = 256;
 
 /// Whether there are more records after those that were read.
-bool goes_on(const ReadResult& read) {
-  return !read.batches.empty() && parse_batch_header(read.batches.back())->next_offset() < read.high_watermark;
+bool goes_on(const ReadResult& read, Isolation isolation) {
+  const Offset end = isolation == Isolation::read_committed ? read.last_stable_offset : read.high_watermark;
+  return !read.batches.empty() && parse_batch_header(read.batches.back())->next_offset() < end;
 }
 }  // namespace
 
@@ -71,7 +72,7 @@ void FetchService::read_round(CallId id) {
     const FetchPart& part = call.request.parts[nth];
     auto route = context_.route(part.topic, part.partition);
     if (route) {
-      by_shard[route->shard.value].push_back({nth, route->group, route->id, part});
+      by_shard[route->shard.value].push_back({nth, route->group, route->id, part, call.request.isolation});
     } else {
       call.results[nth].error = route.error();
       failed = true;
@@ -119,6 +120,7 @@ void FetchService::round_done(CallId id) {
   if (at_once || bytes >= enough || now >= call.deadline || context_.draining) return answer(id);
   for (FetchPartResult& result : call.results) {
     result.batches.clear();
+    result.aborted.clear();
     result.bytes = 0;
   }
   if (call.moved) return begin_round(id);
@@ -187,6 +189,10 @@ void FetchService::trim(const std::vector<FetchPart>& parts, std::size_t max_byt
       used += size;
       bytes += size;
     }
+    if (kept < result.batches.size() && !result.aborted.empty()) {
+      const Offset cut = kept == 0 ? Offset(0) : parse_batch_header(result.batches[kept])->base_offset;
+      std::erase_if(result.aborted, [cut](const AbortedTransaction& one) { return one.first_offset >= cut; });
+    }
     result.batches.resize(kept);
     result.bytes = bytes;
   }
@@ -244,7 +250,9 @@ void FetchService::read_next(const std::shared_ptr<LocalRound>& round) {
       continue;
     }
     const PartitionState& state = local->partition->state;
-    result.high_watermark = result.last_stable_offset = state.end_offset();
+    result.high_watermark = state.end_offset();
+    result.last_stable_offset = state.last_stable_offset();
+    if (result.last_stable_offset < result.high_watermark) round->owner.hold_watches(item, result.last_stable_offset);
     result.log_start_offset = state.start_offset();
     if (item.part.last_fetched_epoch && item.part.offset >= state.start_offset()) {
       const auto end = state.epoch_end(*item.part.last_fetched_epoch, local->epoch);
@@ -270,15 +278,18 @@ void FetchService::read_next(const std::shared_ptr<LocalRound>& round) {
     round->answered = false;
     local->replica->read_applied(
         item.id, item.part.offset, max_bytes,
-        [round, max_bytes, nth = item.nth, result = std::move(result)](Result<ReadResult> read) mutable {
+        [round, max_bytes, nth = item.nth, isolation = item.isolation,
+         result = std::move(result)](Result<ReadResult> read) mutable {
           if (read) {
-            result.high_watermark = result.last_stable_offset = read->high_watermark;
+            result.high_watermark = read->high_watermark;
+            result.last_stable_offset = read->last_stable_offset;
             result.log_start_offset = read->log_start_offset;
-            bool left_out = goes_on(*read);
+            bool left_out = goes_on(*read, isolation);
             // A read returns more bytes than requested only if they are one
             // batch. Only the first batch of a reply may be that large.
             if (read->bytes <= max_bytes || !round->got_bytes) {
               result.batches = std::move(read->batches);
+              result.aborted = std::move(read->aborted);
               result.bytes = read->bytes;
               round->got_bytes |= read->bytes > 0;
               round->budget -= std::min(round->budget, read->bytes);
@@ -294,7 +305,8 @@ void FetchService::read_next(const std::shared_ptr<LocalRound>& round) {
           round->answers.push_back({nth, std::move(result)});
           round->answered = true;
           if (!round->reading) read_next(round);
-        });
+        },
+        item.isolation);
     if (!round->answered) {
       round->reading = false;  // the callback continues the round
       return;
@@ -312,6 +324,7 @@ void FetchService::add_watch(ShardId origin, CallId call, const std::vector<Item
   auto watch = std::make_shared<Watch>();
   watch->origin = origin;
   watch->call = call;
+  watch->committed = items.front().isolation == Isolation::read_committed;
   for (const Item& item : items) {
     watch->partitions.push_back(item.id);
     watched_[item.id].all.push_back(watch);
@@ -336,9 +349,22 @@ void FetchService::remove_watch(ShardId origin, CallId call) {
   }
 }
 
+void FetchService::hold_watches(const Item& item, Offset stable) {
+  const auto at = watched_.find(item.id);
+  if (at == watched_.end()) return;
+  at.value().held_at = stable;
+  at.value().group = item.group;
+}
+
+bool FetchService::is_still_held(const PartitionId& partition, const Watches& watches) const {
+  if (!watches.held_at || !std::ranges::all_of(watches.all, &Watch::committed)) return false;
+  const auto local = local_partition(*context_.shard, watches.group, partition);
+  return local && local->partition->state.last_stable_offset() == watches.held_at;
+}
+
 void FetchService::partition_changed(const PartitionId& partition) {
   const auto at = watched_.find(partition);
-  if (at == watched_.end()) return;
+  if (at == watched_.end() || is_still_held(partition, at->second)) return;
   const std::vector<std::shared_ptr<Watch>> told = std::move(at.value().all);
   watched_.erase(at);
   for (const auto& watch : told) {

@@ -51,6 +51,7 @@ class FetchService {
     RaftGroupId group;
     PartitionId id;
     FetchPart part;
+    Isolation isolation{};
   };
   struct Answer {
     std::size_t nth = 0;
@@ -62,11 +63,15 @@ class FetchService {
     CallId call = 0;
     std::vector<PartitionId> partitions;
     bool over = false;
+    bool committed = false;  ///< its call reads only committed records
   };
   /// The watches of one partition. Watches that are over are removed when they are half of all.
   struct Watches {
     std::vector<std::shared_ptr<Watch>> all;
     std::size_t over = 0;
+    /// An open transaction begins at this offset. Until it ends, new records wake no reader of committed records.
+    std::optional<Offset> held_at;
+    RaftGroupId group;  ///< with held_at
   };
   struct WatchKey {
     ShardId origin;
@@ -95,6 +100,8 @@ class FetchService {
   void read_local(ShardId origin, CallId call, std::vector<Item> items, std::size_t max_bytes, bool watch);
   void add_watch(ShardId origin, CallId call, const std::vector<Item>& items);
   void remove_watch(ShardId origin, CallId call);
+  void hold_watches(const Item& item, Offset stable);
+  bool is_still_held(const PartitionId& partition, const Watches& watches) const;
   struct LocalRound;
   static void read_next(const std::shared_ptr<LocalRound>& round);
 
