@@ -33,7 +33,6 @@ struct AppendRequest {
   UniqueFunction<void(Result<AppendResult>)> done;
   bool keeps_offset = false;                   ///< it is stored only at the base offset of `header`
   std::optional<Offset> unchanged_since = {};  ///< see ProducePart
-  bool keeps_offset = false;                   ///< it is stored only at the base offset of `header`
   Verification verified = {};                  ///< of a transactional batch
 };
 
