@@ -66,6 +66,7 @@ ShardOptions shard_options(const Settings& settings, const NodeIdentity& identit
   options.producer_expiry_ms = settings.producer_expiry_ms;
   options.min_free_bytes = settings.disk_min_free_bytes;
   options.reserve_bytes = settings.disk_reserve_bytes;
+  if (settings.tune_shard) settings.tune_shard(options);
   return options;
 }
 
@@ -139,6 +140,7 @@ ServiceOptions options_with_needs(const Settings& settings, const NodeIdentity& 
     file->change([kind](NodeIdentity& stored) { stored.add_need(kNeeds[static_cast<std::size_t>(kind)]); },
                  std::move(done));
   };
+  if (settings.tune_services) settings.tune_services(options);
   return options;
 }
 

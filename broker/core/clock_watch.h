@@ -17,6 +17,8 @@ inline constexpr Nanos kNotableStep = std::chrono::seconds(10);  ///< of the wal
 
 class ClockWatch {
  public:
+  explicit ClockWatch(Nanos agree_for = kClocksAgreeFor) : agree_for_(agree_for) {}
+
   /// Returns how far the wall clock was set since the last look, if that is notable.
   std::optional<Nanos> look(WallTime wall, SteadyTime since_boot) {
     const Nanos apart = Nanos(wall) - since_boot;
@@ -24,13 +26,14 @@ class ClockWatch {
     const bool first = !std::exchange(looked_, true);
     const bool notable = step >= kNotableStep || step <= -kNotableStep;
     if (first || notable) agreed_since_ = since_boot;
-    trusted_ = since_boot - agreed_since_ >= kClocksAgreeFor;
+    trusted_ = since_boot - agreed_since_ >= agree_for_;
     return notable && !first ? std::optional(step) : std::nullopt;
   }
   /// The result of the last look.
   bool trusted() const { return trusted_; }
 
  private:
+  Nanos agree_for_;
   Nanos apart_{0};
   SteadyTime agreed_since_{0};
   bool looked_ = false;

@@ -15,7 +15,6 @@ constexpr Nanos kStartsWithin = std::chrono::seconds(2);
 /// Quiet time after which the journal's last flush is marked as durable: more than a client takes to send the next
 /// record.
 constexpr Nanos kIdleMarkAfter = std::chrono::milliseconds(10);
-constexpr Nanos kHousekeepingEvery = std::chrono::seconds(1);
 constexpr Nanos kLongestJournalWrite = std::chrono::seconds(30);
 /// Of spills at one time. A device serves what it is given in turn, so that a small write of the journal waits for this
 /// much: where somebody waits for the journal it is no more than the journal has under way itself, or little.
@@ -382,7 +381,7 @@ void Shard::checkpoint_done(Result<void> result) {
 // ---- Housekeeping, once a second ----
 
 void Shard::arm_housekeeping() {
-  seams_.clock.call_after(kHousekeepingEvery, [this, alive = std::weak_ptr(alive_)] {
+  seams_.clock.call_after(options_.housekeeping, [this, alive = std::weak_ptr(alive_)] {
     if (alive.expired() || dead_) return;
     housekeep();
     arm_housekeeping();
@@ -436,7 +435,7 @@ bool Shard::checkpoint_quiet() {
 /// ended.
 void Shard::check_journal_write(SteadyTime now) {
   const std::uint64_t oldest = journal_->oldest_write();
-  const Nanos passed = std::min<Nanos>(now - std::exchange(write_checked_, now), 2 * kHousekeepingEvery);
+  const Nanos passed = std::min<Nanos>(now - std::exchange(write_checked_, now), 2 * options_.housekeeping);
   slow_write_for_ = oldest != 0 && oldest == slow_write_ ? slow_write_for_ + passed : Nanos(0);
   slow_write_ = oldest;
   if (slow_write_for_ < kLongestJournalWrite) return;
@@ -459,7 +458,7 @@ void Shard::look_at_clocks() {
   if (const auto step = clocks_.look(seams_.clock.wall(), seams_.clock.since_boot()))
     log_warn("the wall clock was set by {} s: retention by time pauses until it has held for {} s",
              std::chrono::duration_cast<std::chrono::seconds>(*step).count(),
-             std::chrono::duration_cast<std::chrono::seconds>(kClocksAgreeFor).count());
+             std::chrono::duration_cast<std::chrono::seconds>(options_.clocks_agree_for).count());
   if (!trusted && clocks_.trusted()) retention_due_ = SteadyTime(0);
 }
 

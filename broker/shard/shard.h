@@ -59,6 +59,8 @@ struct ShardOptions {
   std::size_t checkpoint_logs_at_once = 64;        ///< that a checkpoint syncs
   Millis idle_checkpoint{10'000};  ///< quiet time after which a group is checkpointed and frees its tails
   Millis retention_check{60'000};
+  Millis housekeeping{1'000};
+  Nanos clocks_agree_for = kClocksAgreeFor;
   std::int64_t producer_expiry_ms = 24LL * 3600 * 1000;
   std::uint64_t min_free_bytes = 64ULL << 20;  ///< produce is refused below this plus what is unspilled
   std::uint64_t reserve_bytes = 16ULL << 20;   ///< the reserve file that keeps control commands possible
@@ -243,7 +245,7 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   SteadyTime pressure_checked_{0};
   SteadyTime space_checked_{0};
   SteadyTime retention_due_{0};
-  ClockWatch clocks_;
+  ClockWatch clocks_{options_.clocks_agree_for};
   SyncWatch syncs_;
   std::vector<DiskProbe> probes_;             ///< of a member; one for each disk
   std::map<RaftGroupId, DamageMark> damage_;  ///< of a member

@@ -21,6 +21,9 @@
 
 namespace sluice::broker {
 
+struct ServiceOptions;
+struct ShardOptions;
+
 /// The value of `tls.cert` that switches TLS off.
 inline constexpr std::string_view kNoTls = "none";
 
@@ -104,6 +107,10 @@ struct Settings {
   std::int64_t producer_expiry_ms = 24LL * 3600 * 1000;
   std::uint64_t max_producers = 100'000;  ///< of the node
   std::int64_t loop_spin_us = 50;
+
+  /// These are no settings. Simulators lower limits and times with them.
+  std::function<void(ShardOptions&)> tune_shard = {};
+  std::function<void(ServiceOptions&)> tune_services = {};
 };
 
 /// Sets the setting `name` (`topics.auto_create`, `shards`). Sizes take KiB, MiB, GiB and TiB.
