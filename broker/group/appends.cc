@@ -176,6 +176,7 @@ std::optional<LeaderEpoch> Appends::admit(AppendRequest& request, std::span<Pend
   }
   const auto epoch = partition->state.leader_epoch(group_.log.term());
   if (!epoch) return refuse(epoch.error());
+  if (request.unchanged_since && !meets_condition(*partition, request, open)) return std::nullopt;
   return *epoch;
 }
 
@@ -223,6 +224,7 @@ void Appends::place(AppendRequest request, MutableByteSpan batch, LeaderEpoch ep
   header.base_offset = base;
   header.leader_epoch = epoch;
   header.control() ? state.submitted_marker(*parse_marker(request.batch)) : state.submitted(header);
+  if (!group_.context.key_tables.empty()) group_.context.key_tables.submitted(request.partition, header, batch);
   if (!refused_batches_.empty() && header.idempotent()) refused_batches_.taken(request.partition, header);
   ++group_.context.counters.appended_batches;
   if (!header.control()) group_.context.counters.appended_records += static_cast<std::uint64_t>(header.record_count);

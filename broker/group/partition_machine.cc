@@ -176,6 +176,7 @@ void PartitionMachine::follow(const Error& why) {
     else
       partition->state.discard_speculation();
     partition->pending_bytes = partition->pending_batches = 0;
+    group_.context.key_tables.drop(id);
   }
 }
 

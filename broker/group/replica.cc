@@ -57,13 +57,6 @@ Result<void> Replica::start() {
 
 // ---- Look-ups ----
 
-namespace {
-bool has_majority(const GroupReplicas& replicas) {
-  const auto is_in_sync = [&](NodeId node) { return std::ranges::binary_search(replicas.in_sync, node); };
-  return 2 * std::ranges::count_if(replicas.voters, is_in_sync) > std::ssize(replicas.voters);
-}
-}  // namespace
-
 bool Replica::ready() const { return !group_.stopped && log_.ready(); }
 
 GroupLeadership Replica::leadership() const {
@@ -87,12 +80,7 @@ void Replica::read_applied(const PartitionId& id, Offset offset, std::size_t max
   if (partition->failed) return done(fail(damage_error(id)));
   const Offset start = partition->state.start_offset(), end = partition->state.end_offset();
   // 'Out of range' makes a consumer lose its position. It may have read further at a leader that this one does not know of.
-  // A leader that hands over takes no entries, and its successor may have acknowledged some already.
-  const auto is_newest = [this] {
-    return ready() && (!log_.replicated() || log_.takes(0)) &&
-           has_majority(log_.replicas(Millis(context_.raft_options.election_timeout_ms / 2)));
-  };
-  if (offset > end && !is_newest())
+  if (offset > end && !group_.is_newest_leader())
     return done(fail(Errc::not_leader, fmt::format("group {} may have another leader", group_.id.value)));
   if (offset < start || offset > end)
     return done(fail(Errc::offset_out_of_range,

@@ -1,5 +1,7 @@
 #include "broker/group/replica_context.h"
 
+#include <algorithm>
+
 #include "broker/group/capture.h"
 #include "broker/group/group_log.h"
 #include "protocol/base/log.h"
@@ -12,6 +14,14 @@ bool ReplicaContext::journal_is_shared() const {
 }
 
 bool GroupShared::ready() const { return !stopped && log.ready(); }
+
+bool GroupShared::is_newest_leader() const {
+  // A leader that hands over takes no entries, and its successor may have acknowledged some already.
+  if (!ready() || (log.replicated() && !log.takes(0))) return false;
+  const GroupReplicas replicas = log.replicas(Millis(context.raft_options.election_timeout_ms / 2));
+  const auto is_in_sync = [&](NodeId node) { return std::ranges::binary_search(replicas.in_sync, node); };
+  return 2 * std::ranges::count_if(replicas.voters, is_in_sync) > std::ssize(replicas.voters);
+}
 
 void GroupShared::before_change(Partition& partition) const {
   if (capture) capture->before_change(partition);

@@ -132,6 +132,11 @@ constexpr std::array kShardMetrics{
                 SLUICE_OF_SHARD(s.shard.counters.appended_bytes)},
     ShardMetric{"sluice_duplicate_batches_total", "Retried batches of idempotent producers that were there already.",
                 kCounter, SLUICE_OF_SHARD(s.shard.counters.duplicate_batches)},
+    ShardMetric{"sluice_conditional_batches_total", "Conditional batches whose keys were unchanged.", kCounter,
+                SLUICE_OF_SHARD(s.shard.counters.conditional_batches)},
+    ShardMetric{"sluice_conditional_conflicts_total",
+                "Conditional batches that were refused, because a key may have changed.", kCounter,
+                SLUICE_OF_SHARD(s.shard.counters.conflicts)},
     ShardMetric{"sluice_fetched_bytes_total", "Bytes of record batches given to readers.", kCounter,
                 SLUICE_OF_SHARD(s.services.fetched_bytes)},
     // Journal and segments.

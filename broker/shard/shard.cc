@@ -414,6 +414,7 @@ void Shard::housekeep() {
   }
   if (now >= retention_due_) {
     retention_due_ = now + options_.retention_check;
+    context_.key_tables.drop_idle(now);
     for (auto& replica : replicas_)
       replica->expire({clocks_.trusted() && !context_.time.is_disputed(), options_.producer_expiry_ms});
   }

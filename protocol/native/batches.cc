@@ -25,7 +25,10 @@ Result<PublishedBatch> read_part(const pb::PublishPart& part, PayloadCutter& pay
   if (!partition) return fail(partition.error());
   Result<SharedBytes> batch = cut_batches(payload, part.batch_bytes());
   if (!batch) return fail(batch.error());
-  return PublishedBatch{*topic, *partition, std::move(*batch)};
+  if (!part.has_unchanged_since()) return PublishedBatch{*topic, *partition, std::move(*batch)};
+  const Result<Offset> since = to_offset(part.unchanged_since());
+  if (!since) return fail(since.error());
+  return PublishedBatch{*topic, *partition, std::move(*batch), *since};
 }
 
 Result<DeliveredPart> read_part(const pb::Deliver::Part& part, PayloadCutter& payload) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "broker/service/records/condition_check.h"
 #include "broker/shard/shard.h"
 
 namespace sluice::broker {
@@ -20,9 +21,14 @@ Result<ProduceService::Item> ProduceService::prepare(const ProduceRequest& reque
   limits.max_behind_ms = settings.timestamp_before_ms;
   auto header = validate_batch(part.batch, limits);
   if (!header) return fail(header.error());
+  if (part.unchanged_since)
+    if (auto allowed = allows_condition(context_, settings, *header, request.acks); !allowed)
+      return fail(allowed.error());
   if (header->transactional()) return fail(Errc::invalid_record, "transactions are not offered");
   shard = route->shard;
-  return Item{nth, route->group, {route->id, *header, part.batch, request.acks == Acks::leader, {}}};
+  Item item{nth, route->group, {route->id, *header, part.batch, request.acks == Acks::leader, {}}};
+  item.append.unchanged_since = part.unchanged_since;
+  return item;
 }
 
 void ProduceService::produce(ProduceRequest request, const CallerPtr& caller,

@@ -77,6 +77,8 @@ ShardSnapshot sample_shard(std::uint32_t id) {
   s.subscriptions = ++next;
   s.subscribed_partitions = ++next;
   s.shard.counters.stopped_partitions = static_cast<std::size_t>(++next);
+  s.shard.counters.conditional_batches = 31;
+  s.shard.counters.conflicts = 32;
   return s;
 }
 

@@ -186,6 +186,7 @@ void add_publish(Samples& out) {
                          auto& second = *m.add_parts();
                          second.set_topic_id(other_id());
                          second.set_batch_bytes(static_cast<std::uint32_t>(two.size()));
+                         second.set_unchanged_since(0);
                        },
                        {one, two});
   out.add<pb::Published>(FrameKind::published, 7, [](pb::Published& m) {

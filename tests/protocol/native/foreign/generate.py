@@ -155,7 +155,7 @@ def vectors():
         (n, "LAYOUT_CHANGED", 6, LayoutChanged(revision=10)),
         (p, "PUBLISH", 7, Publish(acks=ACKS_LEADER, timeout_ms=1500, parts=[
             PublishPart(topic="orders.created", partition=1, batch_bytes=len(one)),
-            PublishPart(topic_id=OTHER_ID, batch_bytes=len(two))]), one + two),
+            PublishPart(topic_id=OTHER_ID, batch_bytes=len(two), unchanged_since=0)]), one + two),
         (n, "PUBLISHED", 7, Published(parts=[
             PublishedPart(base_offset=42, append_time_ms=NOON, leader_epoch=7, memory=True),
             PublishedPart(leader_epoch=-1, error=an_error(503, "no acknowledgement within 1500 ms", retriable=True))])),

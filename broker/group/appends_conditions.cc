@@ -1,0 +1,64 @@
+// The leader's check of a conditional batch (appends.h). It follows the check for duplicates, so a retry of a stored
+// batch succeeds.
+#include <fmt/core.h>
+
+#include <utility>
+
+#include "broker/group/appends.h"
+
+namespace sluice::broker {
+namespace {
+
+/// Returns the submitted batch that ends at `end`. The entries of `open` follow those of `pending`.
+PendingAppend& append_ending_at(const PartitionId& partition, Offset end, std::deque<PendingEntry>& pending,
+                                std::span<PendingEntry* const> open) {
+  PendingAppend* last = nullptr;
+  const auto look_in = [&](PendingEntry& entry) {
+    for (PendingAppend& append : entry.appends)
+      if (append.base_offset < end && append.partition == partition) last = &append;
+  };
+  for (PendingEntry* const entry : open) look_in(*entry);
+  for (auto entry = pending.rbegin(); last == nullptr && entry != pending.rend(); ++entry) look_in(*entry);
+  CHECK(last != nullptr, "a speculative batch belongs to no pending entry");
+  return *last;
+}
+
+}  // namespace
+
+bool Appends::meets_condition(const Partition& partition, AppendRequest& request, std::span<PendingEntry* const> open) {
+  ReplicaContext& context = group_.context;
+  const Offset wanted = *request.unchanged_since, end = partition.state.end_offset();
+  const auto refuse = [&](Error why) {
+    not_pending(request.partition, request.batch.size());
+    request.done(fail(std::move(why)));
+    return false;
+  };
+  if (wanted > end && !group_.is_newest_leader())
+    return refuse({Errc::not_leader, fmt::format("group {} may have another leader", group_.id.value)});
+  if (wanted > end)
+    return refuse(
+        {Errc::offset_out_of_range, fmt::format("the condition names offset {}, and {} ends at {}", wanted.value,
+                                                context.observer.text_of(request.partition), end.value)});
+  const auto since = context.key_tables.unchanged_since(request.partition, partition.state.next_offset(), request.batch,
+                                                        context.clock.steady());
+  if (!since) return refuse(since.error());
+  if (*since <= wanted) {
+    ++context.counters.conditional_batches;
+    return true;
+  }
+
+  ++context.counters.conflicts;
+  Error conflict{Errc::conflict, fmt::format("a key may have changed since offset {}; read {} up to offset {}",
+                                             wanted.value, context.observer.text_of(request.partition), since->value)};
+  if (*since <= end) return refuse(std::move(conflict));
+  // The cause may still be lost with this leader, and a late copy of the batch would then pass at the next one.
+  not_pending(request.partition, request.batch.size());
+  append_ending_at(request.partition, *since, pending_, open)
+      .duplicates.emplace_back(
+          [conflict = std::move(conflict), done = std::move(request.done)](const Result<AppendResult>& cause) mutable {
+            done(fail(cause ? conflict : cause.error()));
+          });
+  return false;
+}
+
+}  // namespace sluice::broker
