@@ -125,6 +125,7 @@ SharedBytes OutgoingBatch::wire(const std::shared_ptr<OutgoingBatch>& self) {
 }
 
 void OutgoingBatch::reuse() {
+  condition.reset();
   tags.clear();
   calls.clear();
   compressed_.clear();

@@ -36,6 +36,11 @@ class OutgoingBatch {
   static SharedBytes wire(const std::shared_ptr<OutgoingBatch>& self);
   void reuse();
 
+  struct Condition {
+    std::int64_t unchanged_since = 0;
+    std::optional<TopicId> topic = {};  ///< the offset means nothing in another topic with the same name
+  };
+  std::optional<Condition> condition;
   // Its messages' outcomes.
   std::vector<std::uint64_t> tags;
   std::vector<std::pair<std::int32_t, Callback<void(Result<Published>)>>> calls;  ///< by place in the batch

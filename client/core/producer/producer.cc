@@ -42,10 +42,10 @@ void Producer::Impl::start() {
 }
 
 Result<void> Producer::Impl::send(std::string_view name, const Message& message, std::uint64_t tag,
-                                  Callback<void(Result<Published>)> call, Then next) {
+                                  Callback<void(Result<Published>)> call, Then next, OutgoingBatchPtr conditional) {
   if (inherited()) return inherited_error();  // first, because another thread may have held the lock
   std::unique_lock lock(mutex_);
-  auto taken = take(lock, name, message, tag, std::move(call), next);
+  auto taken = take(lock, name, message, tag, std::move(call), next, std::move(conditional));
   const bool queued = std::exchange(queued_, false);
   lock.unlock();
   if (!queued) return taken;
@@ -58,14 +58,14 @@ Result<void> Producer::Impl::send(std::string_view name, const Message& message,
 }
 
 Result<void> Producer::Impl::take(std::unique_lock<std::mutex>& lock, std::string_view name, const Message& message,
-                                  std::uint64_t tag, Callback<void(Result<Published>)> call, Then next) {
-  const std::size_t size = OutgoingBatch::most_bytes(message);
+                                  std::uint64_t tag, Callback<void(Result<Published>)> call, Then next,
+                                  OutgoingBatchPtr conditional) {
+  const std::size_t size = conditional ? conditional->bytes() : OutgoingBatch::most_bytes(message);
   if (size > kMostMessage) {
     return make_error(ErrorCode::too_large,
                       fmt::format("a message for '{}' has {} bytes and {} are the most", name, size, kMostMessage));
   }
-  const bool has_time = message.timestamp_ms >= 0 || options_.keep_times;
-  const std::int64_t timestamp_ms = has_time ? message.timestamp_ms : core_->runtime->wall_ms();
+  const std::int64_t timestamp_ms = time_of(message);
   const auto full = [&] { return buffered_ != 0 && buffered_ + size > options_.buffer_bytes; };
   if (full() && !closed_) {
     if (options_.when_full == WhenFull::drop_oldest)
@@ -97,7 +97,9 @@ Result<void> Producer::Impl::take(std::unique_lock<std::mutex>& lock, std::strin
   ++counts_.sent;
   ++counts_.waiting;
   if (!topic.has(message.partition))
-    put_off(topic, message, timestamp_ms, tag, std::move(call));
+    put_off(topic, message, timestamp_ms, tag, std::move(call), std::move(conditional));
+  else if (conditional)
+    put_conditional(topic, message, std::move(conditional), generation_, std::move(call));
   else
     put(topic, message, timestamp_ms, tag, generation_, std::move(call));
   return {};
@@ -114,7 +116,7 @@ Producer::Impl::Topic& Producer::Impl::topic_of(std::string_view name) {
 }
 
 void Producer::Impl::put_off(Topic& topic, const Message& message, std::int64_t timestamp_ms, std::uint64_t tag,
-                             Callback<void(Result<Published>)> call) {
+                             Callback<void(Result<Published>)> call, OutgoingBatchPtr conditional) {
   auto held = std::make_unique<Unplaced>();
   std::size_t size = (message.key ? message.key->size() : 0) + (message.value ? message.value->size() : 0);
   for (const Header& header : message.headers) size += header.key.size() + (header.value ? header.value->size() : 0);
@@ -133,6 +135,7 @@ void Producer::Impl::put_off(Topic& topic, const Message& message, std::int64_t 
   held->timestamp_ms = timestamp_ms;
   held->tag = tag;
   held->call = std::move(call);
+  held->conditional = std::move(conditional);
   held->generation = generation_;
   held->number = ++last_number_;
   buffered_ += OutgoingBatch::most_bytes(held->message);
@@ -145,7 +148,7 @@ void Producer::Impl::put(Topic& topic, const Message& message, std::int64_t time
                          std::uint64_t generation, Callback<void(Result<Published>)> call) {
   Partition& partition = *topic.partitions[static_cast<std::size_t>(choose(topic, message))];
   const bool fits =
-      !partition.waiting.empty() &&
+      !partition.waiting.empty() && !partition.waiting.back()->condition &&
       partition.waiting.back()->bytes() + OutgoingBatch::most_bytes(message) <= std::min(most_batch_, topic.most_batch);
   if (!fits) {
     const bool sticky = partition.index == topic.sticky;
@@ -340,6 +343,15 @@ Pending<Published> Producer::publish(std::string_view topic, const Message& mess
   auto pending = impl_->pending();
   const auto done = pending.finisher();
   if (auto taken = impl_->send(topic, message, 0, done, Impl::Then::wait); !taken) done(taken.error());
+  return pending;
+}
+Pending<Published> Producer::publish_if(std::string_view topic, const Message& message,
+                                        std::int64_t unchanged_since) const {
+  if (!impl_) return kNoProducer;
+  auto pending = impl_->pending();
+  const auto done = pending.finisher();
+  if (auto taken = impl_->send_if(topic, {&message, 1}, {unchanged_since}, done, Impl::Then::wait); !taken)
+    done(taken.error());
   return pending;
 }
 Pending<void> Producer::room(std::chrono::milliseconds timeout) const {

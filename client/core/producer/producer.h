@@ -13,6 +13,7 @@
 //   retry appends once.
 // - The producer may give up a batch without knowing whether it was appended. It then also gives up all later batches
 //   in the same state, and the partition continues with the producer's next epoch.
+// - A conditional batch is the only one of its partition in flight.
 // - Bytes that wait or are in flight are counted once. They exceed buffer_bytes by one message at most.
 //
 // Thread safety: the mutex guards members marked `lock`. The others belong to the loop's thread.
@@ -73,6 +74,7 @@ struct Producer::Impl final : ClusterObserver, std::enable_shared_from_this<Prod
     bool charged = true;       ///< its bytes count as buffered
     SteadyTime at{0};
     Callback<void(Result<Published>)> call;
+    OutgoingBatchPtr conditional;  ///< the batch that begins with the message
   };
   struct Topic {
     std::string name;
@@ -95,7 +97,10 @@ struct Producer::Impl final : ClusterObserver, std::enable_shared_from_this<Prod
   enum class Then : std::uint8_t { go_on, never_block, wait };  ///< what the caller does next, or must not
   // From every thread.
   Result<void> send(std::string_view topic, const Message& message, std::uint64_t tag,
-                    Callback<void(Result<Published>)> call, Then next);
+                    Callback<void(Result<Published>)> call, Then next, OutgoingBatchPtr conditional = nullptr);
+  /// Sends one batch to the partition of the first message. `call` gets that message's outcome.
+  Result<void> send_if(std::string_view topic, std::span<const Message> messages, OutgoingBatch::Condition condition,
+                       Callback<void(Result<Published>)> call, Then next);
   std::weak_ptr<sluice_detail::Driver> driver() const { return core_->runtime->driver(); }
   Pending<Published> pending() const { return core_->pending<Published>(); }
   bool inherited() const { return core_->runtime->inherited(); }
@@ -114,14 +119,20 @@ struct Producer::Impl final : ClusterObserver, std::enable_shared_from_this<Prod
   void start();
 
  private:
+  std::int64_t time_of(const Message& message) const {
+    return message.timestamp_ms >= 0 || options_.keep_times ? message.timestamp_ms : core_->runtime->wall_ms();
+  }
+
   // lock
   Result<void> take(std::unique_lock<std::mutex>& lock, std::string_view topic, const Message& message,
-                    std::uint64_t tag, Callback<void(Result<Published>)> call, Then next);
+                    std::uint64_t tag, Callback<void(Result<Published>)> call, Then next, OutgoingBatchPtr conditional);
   Topic& topic_of(std::string_view name);
   void put(Topic& topic, const Message& message, std::int64_t timestamp_ms, std::uint64_t tag, std::uint64_t generation,
            Callback<void(Result<Published>)> call);
   void put_off(Topic& topic, const Message& message, std::int64_t timestamp_ms, std::uint64_t tag,
-               Callback<void(Result<Published>)> call);
+               Callback<void(Result<Published>)> call, OutgoingBatchPtr conditional);
+  void put_conditional(Topic& topic, const Message& first, OutgoingBatchPtr batch, std::uint64_t generation,
+                       Callback<void(Result<Published>)> call);
   void begun(std::uint64_t generation) { ++pending_[generation]; }
   void ended(std::uint64_t generation);
   std::int32_t choose(Topic& topic, const Message& message);
@@ -162,6 +173,8 @@ struct Producer::Impl final : ClusterObserver, std::enable_shared_from_this<Prod
   void send(Parcel& parcel);
   void send_frame(Connection& connection, std::vector<Sent> batches);
   void refuse_too_large(std::vector<Sent>& batches);
+  void refuse_unfit_conditions(const Connection& connection, std::vector<Sent>& batches);
+  void conditional_refused(Partition& partition, const OutgoingBatchPtr& batch, const Error& error);
   void answered(std::vector<Sent> batches, Result<native::Frame> answer);
   void refused(Partition& partition, OutgoingBatch& batch, const Error& error);
   void retry_later(Partition& partition);

@@ -93,7 +93,10 @@ void Producer::Impl::place(Topic& topic) {
     for (auto& one : std::exchange(topic.unplaced, {})) {
       if (known && topic.has(one->message.partition)) {
         buffered_ -= OutgoingBatch::most_bytes(one->message);
-        put(topic, one->message, one->timestamp_ms, one->tag, one->generation, std::move(one->call));
+        if (one->conditional)
+          put_conditional(topic, one->message, std::move(one->conditional), one->generation, std::move(one->call));
+        else
+          put(topic, one->message, one->timestamp_ms, one->tag, one->generation, std::move(one->call));
         ended(one->generation);
         continue;
       }

@@ -12,7 +12,7 @@ using native::FrameKind;
 namespace {
 
 constexpr std::size_t kMostFramePayload = std::size_t{1} << 20;
-constexpr std::size_t kPartHeader = 32;                    ///< of a part of PUBLISH, beside its topic's name
+constexpr std::size_t kPartHeader = 48;                    ///< of a part of PUBLISH, beside its topic's name
 constexpr std::size_t kMostUnsent = std::size_t{1} << 20;  ///< of a connection, without acknowledgement
 constexpr Nanos kMostPublishTime = std::chrono::seconds(30);
 constexpr Nanos kLeastGrace = std::chrono::milliseconds(50), kMostGrace = std::chrono::seconds(5);
@@ -207,7 +207,8 @@ void Producer::Impl::take_waiting(Partition& partition, Parcel& parcel) {
       const std::lock_guard lock(mutex_);
       if (partition.waiting.empty()) return;
       const OutgoingBatchPtr& front = partition.waiting.front();
-      const bool full = partition.waiting.size() > 1 || front->bytes() >= options_.batch_bytes;
+      if (!partition.in_flight.empty() && (front->condition || partition.in_flight.back()->condition)) return;
+      const bool full = partition.waiting.size() > 1 || front->condition || front->bytes() >= options_.batch_bytes;
       if (!full && answers && !partition.in_flight.empty()) return;
       if (!full && flushing_ == 0) {
         if (front->first_at == SteadyTime(0)) front->first_at = now;
@@ -280,6 +281,7 @@ void Producer::Impl::refuse_too_large(std::vector<Sent>& batches) {
 
 void Producer::Impl::send_frame(Connection& connection, std::vector<Sent> batches) {
   if (options_.acks == Acks::none) refuse_too_large(batches);
+  refuse_unfit_conditions(connection, batches);
   if (batches.empty()) return;
   native::pb::Publish publish;
   publish.set_acks(options_.acks == Acks::all      ? native::pb::ACKS_ALL
@@ -293,7 +295,12 @@ void Producer::Impl::send_frame(Connection& connection, std::vector<Sent> batche
   std::size_t bytes = 0;
   for (const Sent& sent : batches) {
     auto* part = publish.add_parts();
-    part->set_topic(sent.partition->topic->name);
+    const auto& condition = sent.batch->condition;
+    if (condition) part->set_unchanged_since(condition->unchanged_since);
+    if (condition && condition->topic)
+      part->set_topic_id(native::topic_id_bytes(*condition->topic));
+    else
+      part->set_topic(sent.partition->topic->name);
     part->set_partition(sent.partition->index);
     payload.push_back(OutgoingBatch::wire(sent.batch));
     part->set_batch_bytes(static_cast<std::uint32_t>(payload.back().size()));
@@ -379,6 +386,8 @@ void Producer::Impl::refused(Partition& partition, OutgoingBatch& batch, const E
   const bool missing = error.code == ErrorCode::unknown_topic || error.code == ErrorCode::unknown_topic_id;
   if (error.code == ErrorCode::not_leader || missing) core_->cluster.refresh_layout();
   if (error.retriable || missing) return retry_later(partition);
+  if (batch.condition && error.code != ErrorCode::invalid_producer_epoch)
+    return conditional_refused(partition, *itself, error);
   if (error.code == ErrorCode::unauthorized) {
     // A new identity for each denied batch would use up the node's producers. The first batch that is allowed again
     // gets out_of_order_sequence, and asks for one.
