@@ -1,6 +1,7 @@
 // Client: connecting, closing, and what makes the rest. See sluice/client.h.
 #include <fmt/core.h>
 
+#include "client/core/key_value/view.h"
 #include "client/core/no_handle.h"
 #include "client/core/platform/admin.h"
 #include "client/core/platform/config.h"
@@ -157,6 +158,12 @@ Service Client::service(std::string name) const {
   return impl_ ? start_service(impl_->core, std::move(name)) : Service();
 }
 
+Pending<KeyValue> Client::key_value(std::string topic, KeyValueOptions options,
+                                    std::chrono::milliseconds timeout) const {
+  if (!impl_) return kNoClient;
+  return start_view(impl_->core, std::move(topic), std::move(options), timeout);
+}
+
 Pending<Lock> Client::lock(std::string name, LockOptions options, std::chrono::milliseconds timeout) const {
   if (!impl_) return kNoClient;
   return start_lock(impl_->core, std::move(name), std::move(options), timeout);
@@ -281,10 +288,12 @@ CloseReport Client::Impl::close(std::chrono::milliseconds timeout) {
       leaving.push_back(Registration(registration).close(std::max(timeout, std::chrono::milliseconds(1))));
     finish_requests(responders, producers, timeout);
     for (auto& pending : leaving) (void)pending.get();
+    close_views(*core, std::chrono::duration_cast<Millis>(deadline - std::chrono::steady_clock::now()), true);
     timeout = std::chrono::duration_cast<std::chrono::milliseconds>(deadline - std::chrono::steady_clock::now());
   }
   if (here) {
     // Nothing can be waited for: what has no outcome yet will have none.
+    close_views(*core, timeout, false);
     for (auto& producer : producers) report.undelivered += producer->undelivered();
   } else {
     std::vector<Pending<CloseReport>> closing;

@@ -1,7 +1,7 @@
 // Notices that compaction has removed tombstones between two deliveries of a partition.
 //
 // A tombstone goes only after the older records of its key. So a reader is safe if it has passed the purged offsets, or if
-// all its records come from a log with the same purges. Pure. Owner: Inbox::Part.
+// all its records come from a log with the same purges. Pure. Owner: Inbox::Part or TopicFollower.
 #pragma once
 
 #include <cstdint>

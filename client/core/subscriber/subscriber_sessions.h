@@ -3,7 +3,7 @@
 // Each node gets the same SUBSCRIBE, with the groups that it leads and a share of the credit. A handle of the nth of n
 // nodes appears as handle * n + nth. The sessions begin and end together: after any change of leaders, the subscriber
 // opens new ones at its positions. With a single node this class only passes frames on.
-// Thread safety: the loop's thread. Owner: Subscriber::Impl.
+// Thread safety: the loop's thread. Owner: Subscriber::Impl or TopicFollower.
 #pragma once
 
 #include <memory>

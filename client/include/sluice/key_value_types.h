@@ -52,8 +52,8 @@ struct KeyValueWrite {
 /// A view of a topic. It follows the topic over lost connections, and shows only states that each partition really had.
 /// Copies are handles of one view, and the end of the last one closes it. Any thread may call any function.
 ///
-/// A write completes when the view has it, and gives the new revision. After outcome_unknown it may be stored, even
-/// later. After all other errors it is not: timed_out, unauthorized, unknown_topic, too_large, buffer_full, closed.
+/// A write completes when the view has it, and gives the new revision. After outcome_unknown or no_space it may be
+/// stored, even later. After other errors it is not: timed_out, unauthorized, unknown_topic, too_large, buffer_full.
 class KeyValue {
  public:
   /// The longest time of a call; 0 = that of the client.

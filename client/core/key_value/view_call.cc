@@ -1,0 +1,146 @@
+// A call's deadline, its waits, and its questions about the topic. See view_call.h.
+#include "client/core/key_value/view_call.h"
+
+#include <fmt/core.h>
+
+#include "client/core/positions.h"
+#include "protocol/native/values.h"
+
+namespace sluice {
+
+using native::FrameKind;
+namespace pb = native::pb;
+
+namespace {
+
+constexpr Nanos kViewAskAgain = std::chrono::milliseconds(50);
+
+bool is_compacted(const pb::TopicDescription& topic) {
+  return std::ranges::any_of(topic.settings(), [](const auto& setting) {
+    return setting.name() == "cleanup.policy" && setting.value().find("compact") != std::string::npos;
+  });
+}
+
+}  // namespace
+
+void ViewCall::start(SteadyTime deadline) {
+  deadline_ = deadline;
+  timer_ = core().runtime->clock().call_at(deadline, [self = shared_from_this()] {
+    self->timer_ = 0;
+    const bool is_held_back = self->follower().is_current() && !self->targets_.empty();
+    self->fail(make_error(ErrorCode::timed_out,
+                          fmt::format("the view of '{}' did not catch up in time{}", self->view_->topic,
+                                      is_held_back ? "; an open transaction may hold its records back" : ""),
+                          true));
+  });
+  writes_.empty() ? catch_up() : step();
+}
+
+void ViewCall::step() {
+  const auto self = shared_from_this();
+  if (!follower().id() || (!targets_.empty() && follower().id() != id_)) return catch_up();
+  for (; !targets_.empty(); targets_.erase(targets_.begin())) {
+    std::tie(wait_.partition, wait_.position) = *targets_.begin();
+    if (follower().position(wait_.partition) < wait_.position) return view_->resume_at(wait_);
+  }
+  stored_at_ || writes_.empty() ? finish(stored_at_.value_or(0)) : write();
+}
+
+void ViewCall::fail(const Error& why) {
+  if (!under_way_ && !stored_at_) return finish(why);
+  finish(make_error(ErrorCode::outcome_unknown,
+                    fmt::format("the write of {} {} stored, but {}", quoted_key(writes_.front().key),
+                                stored_at_ ? "was" : "may be", why.message)));
+}
+
+void ViewCall::finish(Result<std::int64_t> outcome) {
+  const auto self = shared_from_this();
+  if (timer_ != 0) core().runtime->clock().cancel(std::exchange(timer_, 0));
+  if (done_) std::exchange(done_, nullptr)(std::move(outcome));
+  view_->call_ended(wait_);
+}
+
+// ---- Catching up ----
+
+template <class Reply>
+void ViewCall::ask(FrameKind kind, std::shared_ptr<ProtoMessage> question, void (ViewCall::*take)(const Reply&)) {
+  core().cluster.ask(kind, std::move(question), true, deadline_,
+                     [self = shared_from_this(), take](Result<native::Frame> answer) {
+                       if (!self->done_) return;
+                       if (!answer) return self->question_failed(answer.error());
+                       Reply reply;
+                       if (const auto parsed = parse_header(*answer, reply); !parsed)
+                         return self->fail(to_public(parsed.error()));
+                       (*self.*take)(reply);
+                     });
+}
+
+void ViewCall::question_failed(const Error& why) {
+  if (why.code == ErrorCode::unknown_topic && !view_->is_open && view_->options.create) return create_topic();
+  // Another client may be creating or deleting the topic.
+  const bool passes = why.retriable || why.code == ErrorCode::topic_exists || why.code == ErrorCode::unknown_topic_id;
+  passes ? catch_up_later() : fail(why);
+}
+
+void ViewCall::catch_up() {
+  targets_.clear();
+  auto question = std::make_shared<pb::DescribeTopic>();
+  question->set_name(view_->topic);
+  ask(FrameKind::describe_topic, std::move(question), &ViewCall::described);
+}
+
+void ViewCall::catch_up_later() {
+  core().runtime->clock().call_after(kViewAskAgain, [weak = weak_from_this()] {
+    if (const auto self = weak.lock(); self && self->done_) self->catch_up();
+  });
+}
+
+void ViewCall::create_topic() {
+  auto question = std::make_shared<pb::CreateTopic>();
+  question->set_name(view_->topic);
+  question->set_partitions(view_->options.partitions);
+  auto& policy = *question->add_settings();
+  policy.set_name("cleanup.policy");
+  policy.set_value("compact");
+  ask(FrameKind::create_topic, std::move(question), &ViewCall::created);
+}
+
+void ViewCall::described(const pb::TopicDescription& told) {
+  const std::string& topic = view_->topic;
+  const auto id = native::to_topic_id(told.topic().topic_id());
+  if (!id || told.partitions_size() == 0)
+    return fail(make_error(ErrorCode::malformed, "TOPIC_DESCRIPTION lacks the topic's id or partitions"));
+  if (told.topic().storage() == pb::STORAGE_MEMORY)
+    return fail(make_error(ErrorCode::invalid_argument,
+                           fmt::format("'{}' is a memory topic, and a key-value view needs one on disk", topic)));
+  if (!follower().id() && !is_compacted(told))
+    core().cluster.log(LogLevel::warn, fmt::format("'{0}' is not compacted, so retention deletes its keys. Run "
+                                                   "`sluice topic alter {0} --set cleanup.policy=compact`",
+                                                   topic));
+  id_ = *id;
+  if (!follower().follow(id_, static_cast<std::size_t>(told.partitions_size()))) return catch_up_later();
+  // The description's ends include open transactions.
+  auto question = std::make_shared<pb::Offsets>();
+  for (std::int32_t partition = 0; partition < told.partitions_size(); ++partition) {
+    auto& part = *question->add_parts();
+    part.set_topic_id(told.topic().topic_id());
+    part.set_partition(partition);
+    fill_position(*part.mutable_position(), Position::end());
+  }
+  ask(FrameKind::offsets, std::move(question), &ViewCall::take_ends);
+}
+
+void ViewCall::take_ends(const pb::OffsetsReply& told) {
+  for (std::int32_t partition = 0; partition < told.parts_size(); ++partition) {
+    if (!told.parts(partition).has_error()) {
+      targets_[partition] = told.parts(partition).offset();
+      continue;
+    }
+    const Error why = to_public(told.parts(partition).error());
+    return why.code == ErrorCode::unknown_topic ? catch_up_later() : question_failed(why);  // its leader may lag
+  }
+  caught_up_ = true;
+  step();
+}
+
+}  // namespace sluice

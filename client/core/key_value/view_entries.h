@@ -1,0 +1,47 @@
+// The entries that a view shows. Pure.
+//
+// A key can have a copy in several partitions, if its writers use different hashes or the topic has grown. The copy
+// with the latest timestamp is shown. So the result does not depend on the order in which the partitions were read.
+// Owner: KeyValue::Impl.
+#pragma once
+
+#include <sluice/key_value.h>
+
+#include <functional>
+#include <map>
+#include <set>
+
+#include "client/core/key_value/staged_records.h"
+
+namespace sluice {
+
+class ViewEntries {
+ public:
+  using Changes = std::vector<KeyValueChange>;
+  struct Copy {
+    std::string value;
+    std::int64_t revision = 0, timestamp_ms = 0;
+    std::int32_t partition = 0;
+  };
+
+  /// nullptr: the key does not exist.
+  const Copy* shown(std::string_view key) const;
+  /// Returns any other copy of the key, or nullptr.
+  const Copy* hidden(std::string_view key) const;
+  std::optional<KeyValueEntry> get(std::string_view key) const;
+  std::vector<KeyValueEntry> with_prefix(std::string_view prefix) const;
+  std::size_t size_bytes() const { return bytes_; }
+
+  // These add to `changes`, unless it is nullptr.
+  void apply(std::int32_t partition, PartitionUpdate update, Changes* changes);
+  void clear(Changes* changes);
+
+ private:
+  void set(std::int32_t partition, KeyedRecord record, Changes* changes);
+
+  std::multimap<std::string, Copy, std::less<>> copies_;
+  std::set<std::int32_t> loaded_;  ///< the partitions that may have copies
+  std::size_t bytes_ = 0;
+};
+
+}  // namespace sluice
