@@ -56,12 +56,13 @@ Command whole_table(Session& session) {
   root.examples = {{"sluice topic create orders --partitions 3", "make a topic"},
                    {"sluice produce orders --file events.txt", "every line of a file becomes a record"},
                    {"sluice consume orders --from @-5m --format json", "the last five minutes as JSON"}};
-  root.commands = {topic_verbs(session),   produce_verb(session), consume_verb(session),  tail_verb(session),
-                   group_verbs(session),   config_verbs(session), service_verbs(session), lock_verb(session),
-                   session_verbs(session), request_verb(session), reply_verb(session),    backup_verb(session),
-                   restore_verb(session),  bench_verbs(session),  status_verb(session),   changes_verb(session),
-                   console_verb(session),  client_verbs(session), cluster_verbs(session), node_verbs(session),
-                   auth_verbs(session),    login_verb(session),   context_verbs(session), completion_verb(session)};
+  root.commands = {topic_verbs(session),    produce_verb(session),    consume_verb(session), tail_verb(session),
+                   group_verbs(session),    key_value_verbs(session), config_verbs(session), service_verbs(session),
+                   lock_verb(session),      session_verbs(session),   request_verb(session), reply_verb(session),
+                   backup_verb(session),    restore_verb(session),    bench_verbs(session),  status_verb(session),
+                   changes_verb(session),   console_verb(session),    client_verbs(session), cluster_verbs(session),
+                   node_verbs(session),     auth_verbs(session),      login_verb(session),   context_verbs(session),
+                   completion_verb(session)};
   root.aliases = {{"-C", "consume"},      {"-P", "produce"},    {"-L", "topic list"},     {"--list", "topic list"},
                   {"list", "topic list"}, {"ls", "topic list"}, {"-G", "consume --group"}};
   root.foreign = {{"-X", "--broker HOST:PORT names the broker, and other settings are not needed"},
@@ -70,7 +71,6 @@ Command whole_table(Session& session) {
                   {"logout", "`sluice context remove NAME` forgets a login"},
                   {"acl", "`sluice auth` works with users and rules"},
                   {"user", "`sluice auth user` works with users"},
-                  {"kv", "`sluice config` works with the same keys as `consul kv`"},
                   {"catalog", "`sluice service list` shows the services"},
                   {"services", "`sluice service` works with the instances of services"},
                   {"stream", "records are in topics: `sluice topic --help`"}};

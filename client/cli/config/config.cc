@@ -88,6 +88,17 @@ std::string value_text(std::string_view value) {
   return fmt::format("{}... ({})", visible(value.substr(0, end)), size_text(value.size()));
 }
 
+std::string for_output(const Session& session, std::string_view bytes) {
+  if (!session.terminal.out) return std::string(bytes);
+  std::string text;
+  while (!bytes.empty()) {
+    const std::string_view part = bytes.substr(0, bytes.find_first_of("\n\t"));
+    text.append(visible(part)).append(bytes.substr(part.size(), 1));
+    bytes.remove_prefix(std::min(part.size() + 1, bytes.size()));
+  }
+  return text;
+}
+
 void put_bytes(nlohmann::ordered_json& into, const std::string& name, const std::optional<std::string>& bytes) {
   if (!bytes)
     into[name] = nullptr;

@@ -65,18 +65,6 @@ ordered_json entry_json(const ConfigEntry& entry) {
   return json;
 }
 
-/// A terminal gets no control characters except line feeds and tabs.
-std::string for_output(const Session& session, std::string_view bytes) {
-  if (!session.terminal.out) return std::string(bytes);
-  std::string text;
-  while (!bytes.empty()) {
-    const std::string_view part = bytes.substr(0, bytes.find_first_of("\n\t"));
-    text.append(visible(part)).append(bytes.substr(part.size(), 1));
-    bytes.remove_prefix(std::min(part.size() + 1, bytes.size()));
-  }
-  return text;
-}
-
 int print_variables(const Session& session, const std::vector<ConfigEntry>& entries) {
   std::string text;
   for (const auto& [name, value] : variables_of(session, entries))

@@ -1,0 +1,52 @@
+#include "client/cli/key_value/key_value.h"
+
+#include <fmt/core.h>
+
+namespace sluice::cli {
+
+Command key_verb(std::string name, std::string summary, KeyOptions& given) {
+  Command verb;
+  verb.name = std::move(name);
+  verb.summary = std::move(summary);
+  verb.arguments = {topic_argument("the compacted topic", &given.topic)};
+  verb.flags = {output_flag(given.output)};
+  return verb;
+}
+
+int with_view(Session& session, const KeyOptions& given, bool create, const std::function<int(const KeyValue&)>& use) {
+  constexpr std::size_t kMostViewBytes = std::size_t{2} << 30;
+  session.warns = true;
+  const auto client = session.connect();
+  if (!client) return kFailed;
+  const auto view =
+      client->key_value(given.topic, {.max_bytes = kMostViewBytes, .prefix = given.key, .create = create}).get();
+  if (view) return use(*view);
+  const std::string attempt = fmt::format("cannot load the keys of '{}'", visible(given.topic));
+  const std::string problem = fmt::format("{}: {}", attempt, visible(view.error().message));
+  switch (view.error().code) {
+    case ErrorCode::unknown_topic:
+      return session.complain(problem, "`sluice topic list` shows the topics, and `sluice kv put` creates one");
+    case ErrorCode::timed_out: return session.complain(problem, "a large topic needs a longer --timeout");
+    default: return session.complain(attempt, view.error());
+  }
+}
+
+Command key_value_verbs(Session& session) {
+  Command family;
+  family.name = "kv";
+  family.summary = "read and write a compacted topic as keys with values";
+  family.details = {
+      "A key's value is its last record, and its revision is that record's offset. Each verb reads the whole topic, so "
+      "it needs the right to read it. The exit status is 3 if `get` finds no key, and 4 if a condition does not hold.",
+      "These are not the keys of `consul kv`. `sluice config` works with those."};
+  family.examples = {{"sluice kv put prices apple 3", "set a key, and create the topic if it is missing"},
+                     {"sluice kv get prices apple", "print its value"},
+                     {"sluice kv watch prices", "all keys, and then each change"}};
+  family.commands = {key_get_verb(session), key_put_verb(session), key_delete_verb(session), key_list_verb(session),
+                     key_watch_verb(session)};
+  family.foreign = {{"import", "`sluice config import` reads the files of `consul kv export`"},
+                    {"export", "`sluice config export` prints the keys of `consul kv`"}};
+  return family;
+}
+
+}  // namespace sluice::cli
