@@ -30,6 +30,8 @@ struct SearchRequest {
   bool ignore_case = false;
   std::optional<std::int64_t> from_ms = {}, to_ms = {};
   std::int64_t offset = 0;
+  /// The record that stands in if `offset` is a marker, or compaction has removed it.
+  enum class Instead : std::uint8_t { none, next, previous } instead = Instead::none;
   std::size_t limit = 50;
   std::size_t shown_bytes = 512;  ///< keys, values and headers are cut to this size
 };

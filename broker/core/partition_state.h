@@ -16,6 +16,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -127,7 +128,8 @@ class PartitionState {
   /// transactions follow. It may lie beyond last_stable_offset().
   Offset committed_end() const;
   std::optional<OpenTransaction> oldest_transaction() const;
-  std::size_t producer_count() const;  ///< in memory, including expired ones
+  std::map<ProducerId, Offset> transaction_starts() const;  ///< of all open ones
+  std::size_t producer_count() const;                       ///< in memory, including expired ones
   /// See ProducerTable::describe().
   bool describe_producers(ProducerId& from, std::size_t most, std::vector<PartitionProducer>& into) const;
   OldestWrites oldest_writes() const;

@@ -81,6 +81,13 @@ Offset PartitionState::last_stable_offset() const {
 
 Offset PartitionState::committed_end() const { return std::max(impl_->start, impl_->committed_end); }
 
+std::map<ProducerId, Offset> PartitionState::transaction_starts() const {
+  std::map<ProducerId, Offset> starts;
+  if (impl_->producers)
+    for (const auto& [first, producer] : impl_->producers->transactions()) starts[producer] = first;
+  return starts;
+}
+
 std::optional<OpenTransaction> PartitionState::oldest_transaction() const {
   if (!impl_->producers || impl_->producers->transactions().empty()) return std::nullopt;
   const auto& [first_offset, producer] = *impl_->producers->transactions().begin();

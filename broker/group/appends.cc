@@ -174,6 +174,9 @@ std::optional<LeaderEpoch> Appends::admit(AppendRequest& request, std::span<Pend
       join(std::move(request), verdict.offset, open);
     return std::nullopt;
   }
+  if (request.keeps_offset && request.header.base_offset != verdict.offset)
+    return refuse({Errc::conflict, fmt::format("the batch belongs at offset {}, and the partition ends at {}",
+                                               request.header.base_offset.value, verdict.offset.value)});
   const auto epoch = partition->state.leader_epoch(group_.log.term());
   if (!epoch) return refuse(epoch.error());
   if (request.unchanged_since && !meets_condition(*partition, request, open)) return std::nullopt;

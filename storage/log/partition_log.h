@@ -207,7 +207,7 @@ class PartitionLog {
   ///
   /// Fillers are cut to [offset, limit). The batches are of the generation that the log has when `done` is called.
   void read(Offset offset, std::size_t max_bytes, Offset limit, UniqueFunction<void(Result<LogRead>)> done);
-  /// The same, with LogRead::aborted. `limit` is at most the last stable offset.
+  /// The same, with LogRead::aborted. Behind the last stable offset, more transactions may still abort.
   void read_committed(Offset offset, std::size_t max_bytes, Offset limit, UniqueFunction<void(Result<LogRead>)> done);
   /// Finds the first batch with offsets in [from, limit) whose header claims a record
   /// at or after `timestamp_ms`; nullopt if there is none. If TimeScan (batch_times.h)

@@ -33,10 +33,10 @@ function base64Of(bytes: Uint8Array): string {
 
 const cutParts = (record: StoredRecord) => PARTS.filter((part) => (bytesOf(record, part)?.length ?? 0) < (record[`${part}_bytes`] ?? 0));
 
-/** Undefined if the record can't be read whole, or was deleted meanwhile. */
+/** Undefined if the record is not committed, can't be read whole, or was deleted meanwhile. */
 async function wholeRecord(listed: StoredRecord): Promise<StoredRecord | undefined> {
   const { topic, partition, offset } = listed;
-  if (listed.unreadable) return undefined;
+  if (listed.unreadable || listed.transaction) return undefined;
   if (listed.has_all_headers && cutParts(listed).length === 0) return listed;
   try {
     const record = await get<StoredRecord>("record", { topic, partition, offset });

@@ -184,6 +184,7 @@ export interface StoredRecord extends Bytes<"key" | "value"> {
   timestamp_ms: number;
   headers?: Bytes<"name" | "value">[];
   has_all_headers?: boolean;
+  transaction?: "open" | "aborted";
   key_bytes?: number;
   value_bytes?: number;
   unreadable?: string;

@@ -20,6 +20,8 @@ JsonText record_json(std::string_view topic, const FoundRecord& record) {
                                     {"timestamp_ms", record.timestamp_ms}});
   if (!record.unreadable.empty())
     return json.add({{"unreadable", record.unreadable}, {"last_offset", record.last_offset}});
+  if (record.visibility != Visibility::committed)
+    json.add("transaction", record.visibility == Visibility::open ? "open" : "aborted");
   const JsonText headers = JsonText::list(record.headers, [](const RecordHeader& header) {
     return JsonText::object().add_bytes("name", header.key).add_bytes("value", header.value);
   });
@@ -118,8 +120,10 @@ void get_records(const ApiCallPtr& call) {
 void get_record(const ApiCallPtr& call) {
   static constexpr std::array<std::string_view, 3> kParts = {"json", "key", "value"};
   const std::string_view part = call->given.choice("part", kParts);
-  const SearchRequest request =
-      one_record(call->given, part == "json" ? kShownOfOneBytes : RecordStream::kMostRecordBytes);
+  static constexpr std::array<std::string_view, 3> kInstead = {"none", "next", "previous"};
+  SearchRequest request = one_record(call->given, part == "json" ? kShownOfOneBytes : RecordStream::kMostRecordBytes);
+  if (const std::string_view instead = call->given.choice("instead", kInstead); instead != "none")
+    request.instead = instead == "next" ? SearchRequest::Instead::next : SearchRequest::Instead::previous;
   if (call->refuses_arguments()) return;
   with_record(call, request, [call, part, topic = request.topic](FoundRecord record) {
     if (part == "json") return call->reply(record_json(topic, record));

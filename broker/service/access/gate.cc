@@ -23,8 +23,13 @@ void Gate::produce(const CallerPtr& caller, ProduceRequest request,
   for (const ProducePart& part : request.parts) bytes += part.batch.size();
   access().count(*caller, Traffic::produce, bytes, context_.clock.steady());
   Sieve sieve(context_, *caller);
-  sieve.sift(std::move(request.parts), std::move(done), on_its_topic(sieve, Operation::write),
-             RefusedAs<ProducePartResult>(), [&](auto allowed, auto then) {
+  const auto may_write = [&](const ProducePart& part) {
+    auto denial = sieve.check(Operation::write, part.topic);
+    if (!denial && request.restores) denial = sieve.check(Operation::alter, part.topic);
+    return denial;
+  };
+  sieve.sift(std::move(request.parts), std::move(done), may_write, RefusedAs<ProducePartResult>(),
+             [&](auto allowed, auto then) {
                request.parts = std::move(allowed);
                services_.produce(caller, std::move(request), std::move(then));
              });

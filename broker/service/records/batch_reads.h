@@ -14,8 +14,9 @@ struct BatchRead {
 };
 struct BatchesRead {
   std::optional<Error> error;
-  Offset start = {}, end = {};  ///< of the log
-  std::vector<SharedBytes> batches = {};
+  Offset start = {}, end = {};                ///< of the log
+  std::vector<SharedBytes> batches = {};      ///< without markers and fillers; empty: no record follows
+  std::vector<Visibility> visibilities = {};  ///< one for each batch
 };
 
 /// The results are in the order of the reads. `done` is called on this thread, and never inside this call.

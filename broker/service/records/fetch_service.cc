@@ -4,17 +4,12 @@
 #include <utility>
 
 #include "broker/group/replica.h"
+#include "broker/service/records/batch_filters.h"
 
 namespace sluice::broker {
 namespace {
 /// The number of a fetch's partitions that are looked at in one turn.
 constexpr std::size_t kReadATurn = 256;
-
-/// Whether there are more records after those that were read.
-bool goes_on(const ReadResult& read, Isolation isolation) {
-  const Offset end = isolation == Isolation::read_committed ? read.last_stable_offset : read.high_watermark;
-  return !read.batches.empty() && parse_batch_header(read.batches.back())->next_offset() < end;
-}
 }  // namespace
 
 FetchService::~FetchService() {
@@ -219,7 +214,44 @@ struct FetchService::LocalRound {
   bool got_bytes = false;
   bool reading = false;   ///< inside read_next's loop
   bool answered = false;  ///< a read called back inside the loop
+
+  void take(Result<ReadResult> read, std::size_t max_bytes, FetchPartResult result);
 };
+
+/// Answers the last item. If its read has brought no record, the item is read again behind the fillers.
+void FetchService::LocalRound::take(Result<ReadResult> read, std::size_t max_bytes, FetchPartResult result) {
+  Item& item = items[next - 1];
+  if (!read) {
+    result.error = read.error();
+    return answers.push_back({item.nth, std::move(result)});
+  }
+  const Offset behind = offset_behind(read->batches, item.part.offset);
+  const Offset end = item.isolation == Isolation::read_committed ? read->last_stable_offset : read->high_watermark;
+  bool left_out = item.part.offset < behind && behind < end;
+  read->bytes -= drop_fillers(read->batches, item.part.offset);
+  if (read->batches.empty() && left_out) {
+    item.part.offset = behind;
+    item.part.last_fetched_epoch.reset();  // it belongs to the client's offset
+    --next;
+    return;
+  }
+  result.high_watermark = read->high_watermark;
+  result.last_stable_offset = read->last_stable_offset;
+  result.log_start_offset = read->log_start_offset;
+  // A read returns more bytes than requested only if they are one batch. Only the first batch of a reply may be that large.
+  if (read->bytes <= max_bytes || !got_bytes) {
+    result.batches = std::move(read->batches);
+    result.aborted = std::move(read->aborted);
+    result.bytes = read->bytes;
+    got_bytes |= read->bytes > 0;
+    budget -= std::min(budget, read->bytes);
+  } else {
+    left_out = true;
+  }
+  // Batches are not cut, but min_bytes counts as if they were. So until trim(), a part counts as full if a batch had no room.
+  if (left_out) result.bytes = std::max(result.bytes, max_bytes);
+  answers.push_back({item.nth, std::move(result)});
+}
 
 void FetchService::read_local(ShardId origin, CallId call, std::vector<Item> items, std::size_t max_bytes, bool watch) {
   if (watch) add_watch(origin, call, items);
@@ -278,31 +310,8 @@ void FetchService::read_next(const std::shared_ptr<LocalRound>& round) {
     round->answered = false;
     local->replica->read_applied(
         item.id, item.part.offset, max_bytes,
-        [round, max_bytes, nth = item.nth, isolation = item.isolation,
-         result = std::move(result)](Result<ReadResult> read) mutable {
-          if (read) {
-            result.high_watermark = read->high_watermark;
-            result.last_stable_offset = read->last_stable_offset;
-            result.log_start_offset = read->log_start_offset;
-            bool left_out = goes_on(*read, isolation);
-            // A read returns more bytes than requested only if they are one
-            // batch. Only the first batch of a reply may be that large.
-            if (read->bytes <= max_bytes || !round->got_bytes) {
-              result.batches = std::move(read->batches);
-              result.aborted = std::move(read->aborted);
-              result.bytes = read->bytes;
-              round->got_bytes |= read->bytes > 0;
-              round->budget -= std::min(round->budget, read->bytes);
-            } else {
-              left_out = true;
-            }
-            // Batches are not cut, but min_bytes counts as if they were. So
-            // until trim(), a part counts as full if a batch had no room.
-            if (left_out) result.bytes = std::max(result.bytes, max_bytes);
-          } else {
-            result.error = read.error();
-          }
-          round->answers.push_back({nth, std::move(result)});
+        [round, max_bytes, result = std::move(result)](Result<ReadResult> read) mutable {
+          round->take(std::move(read), max_bytes, std::move(result));
           round->answered = true;
           if (!round->reading) read_next(round);
         },

@@ -3,6 +3,7 @@
 // A call makes rounds. In each round, all shards involved read within the budget. If the sum is below min_bytes,
 // the call waits until one of its partitions moves or its time is over. The owning shard keeps a watch for that.
 // Budgets apply in the order of the request. The first batch of the first non-empty part is always given.
+// A reply never has a filler (batch_filters.h).
 //
 // Bounds: one watch per waiting call and shard, which is removed when the call ends. When a call waits for
 // more, it releases the batches that the round has read, and reads them again at its end. Owner: ShardServices.

@@ -36,6 +36,8 @@ void answer_read(ServiceContext& context, const TopicRef& topic, const pb::Quest
                  answer.set_number(static_cast<std::uint64_t>(results.front().end.value));
                  for (const SharedBytes& batch : results.front().batches)
                    answer.add_batches(std::string(as_text(batch)));
+                 for (const Visibility one : results.front().visibilities)
+                   answer.add_visibilities(static_cast<std::uint32_t>(one));
                  done(std::move(answer));
                });
 }
@@ -114,6 +116,8 @@ void forward_part(ServiceContext& context, const PartitionRoute& to, const Batch
   context.service<Leaders>().ask(to.group, question, [done = std::move(done)](const pb::Answer& answer) mutable {
     BatchesRead read{error_of(answer), Offset(answer.offset()), Offset(static_cast<std::int64_t>(answer.number()))};
     for (const std::string& batch : answer.batches()) read.batches.push_back(SharedBytes::copy_of(as_bytes(batch)));
+    for (const std::uint32_t one : answer.visibilities()) read.visibilities.push_back(static_cast<Visibility>(one));
+    read.visibilities.resize(read.batches.size());
     done(std::move(read));
   });
 }

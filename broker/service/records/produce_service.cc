@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "broker/service/cluster/transaction_formats.h"
 #include "broker/service/records/condition_check.h"
 #include "broker/shard/shard.h"
 
@@ -19,20 +20,36 @@ Result<ProduceService::Item> ProduceService::prepare(const ProduceRequest& reque
   limits.now_ms = settings.log_append_time || context_.is_time_disputed() ? 0 : context_.cluster_time().count();
   limits.max_ahead_ms = settings.timestamp_after_ms;
   limits.max_behind_ms = settings.timestamp_before_ms;
+  limits.allows_gaps = request.restores;
   auto header = validate_batch(part.batch, limits);
   if (!header) return fail(header.error());
   if (part.unchanged_since)
     if (auto allowed = allows_condition(context_, settings, *header, request.acks); !allowed)
       return fail(allowed.error());
   if (header->transactional()) return fail(Errc::invalid_record, "transactions are not offered");
+  if (request.restores && (header->idempotent() || settings.storage == TopicStorage::memory))
+    return fail(Errc::invalid_record, "a restored batch has no producer, and goes to a topic on disk");
   shard = route->shard;
   Item item{nth, route->group, {route->id, *header, part.batch, request.acks == Acks::leader, {}}};
   item.append.unchanged_since = part.unchanged_since;
+  item.append.keeps_offset = request.restores;
   return item;
+}
+
+void ProduceService::allow_and_produce(ProduceRequest request, const CallerPtr& caller, std::string_view what,
+                                       UniqueFunction<void(std::vector<ProducePartResult>)> done) {
+  auto then = [this, request = std::move(request), caller,
+               done = std::move(done)](const Result<void>& allowed) mutable {
+    if (allowed) return produce(std::move(request), caller, std::move(done));
+    done(std::vector(request.parts.size(), ProducePartResult{allowed.error()}));
+  };
+  allow_transaction_formats(context_, Errc::unsupported, what, std::move(then));
 }
 
 void ProduceService::produce(ProduceRequest request, const CallerPtr& caller,
                              UniqueFunction<void(std::vector<ProducePartResult>)> done) {
+  if (request.restores && !has_transaction_formats(context_))
+    return allow_and_produce(std::move(request), caller, "offsets with gaps", std::move(done));
   // Only the producers of users count towards a share of the node.
   const CallerPtr user = caller->login.is_user() && context_.auth.policy().login ? caller : nullptr;
   auto call = std::make_shared<Call>();

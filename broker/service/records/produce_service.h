@@ -4,6 +4,7 @@
 
 #include <deque>
 #include <memory>
+#include <string_view>
 #include <vector>
 
 #include "broker/service/records/producer_shares.h"
@@ -43,6 +44,9 @@ class ProduceService {
     Result<AppendResult> result;
   };
 
+  /// Shuts older releases out first. `what` names the feature, and must be a literal.
+  void allow_and_produce(ProduceRequest request, const CallerPtr& caller, std::string_view what,
+                         UniqueFunction<void(std::vector<ProducePartResult>)> done);
   Result<Item> prepare(const ProduceRequest& request, std::size_t nth, ShardId& shard) const;
   void append_local(std::vector<Item> items, const Caller* user, UniqueFunction<void(std::vector<Answer>)> done);
   void take_answers(const std::shared_ptr<Call>& call, std::vector<Answer> answers);

@@ -56,7 +56,7 @@ void ChangeLog::read_feed(std::size_t nth) {
 void ChangeLog::scan_feed(std::size_t nth, const TopicId& topic, std::int64_t end) {
   Feed& feed = feeds_[nth];
   ScanVisitor visitor;
-  visitor.record = [&feed](std::int32_t, const RecordView& record) {
+  visitor.record = [&feed](std::int32_t, const RecordView& record, Visibility) {
     auto change = feed.reader.take({record.offset.value, record.timestamp_ms, as_text(record.key.value_or(ByteSpan())),
                                     record.value ? std::optional(as_text(*record.value)) : std::nullopt,
                                     parse_record_headers(record).value_or(std::vector<RecordHeader>())});

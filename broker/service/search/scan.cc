@@ -68,13 +68,14 @@ void Scan::take(BatchesRead read, Nanos took) {
   if (!read.error && read.batches.empty() && read.end.value < range.to)
     return end(Error{Errc::not_ready, "the partition's leader has changed; retry"});
   const std::int64_t from = range.from;
-  for (SharedBytes& batch : read.batches) {
+  for (std::size_t nth = 0; nth < read.batches.size(); ++nth) {
+    SharedBytes& batch = read.batches[nth];
     const auto header = parse_batch_header(batch);
     if (!header || header->size_bytes != batch.size())
       return end(Error{Errc::malformed, "another node has sent a damaged batch"});
     if (header->base_offset.value >= range.to) break;
     range.from = std::max(range.from, header->next_offset().value);
-    items_.push_back({std::move(batch), *header});
+    items_.push_back({std::move(batch), *header, read.visibilities[nth]});
   }
   if (range.from == from || range.from >= range.to) {
     items_.push_back({.error = std::move(read.error)});
@@ -114,6 +115,7 @@ bool Scan::begin_item() {
   }
   if (moved_ && thread_.context.clock.steady() >= until_) return false;
   stream_.emplace(std::move(item.batch), item.header);
+  visibility_ = item.visibility;
   return true;
 }
 
@@ -127,10 +129,10 @@ bool Scan::visit_some(RecordStream& stream) {
                                                     : fail(Errc::too_large, "the batch unpacks to more than 256 MiB");
     bytes_ = bytes_before + stream.unpacked_bytes();
     if (!got || !*got || record.offset.value >= range.to) break;
-    if (record.offset.value < range.from || stream.header().control()) continue;
+    if (record.offset.value < range.from) continue;
     ++records_;
     range.from = record.offset.value + 1;
-    if (!visitor_.record(range.partition, record)) return false;
+    if (!visitor_.record(range.partition, record, visibility_)) return false;
   }
   if (got && *got && record.offset.value < range.to) return true;
   const ScanRange left{range.partition, std::max(range.from, stream.header().base_offset.value),

@@ -36,7 +36,7 @@ struct ScanRange {
 
 struct ScanVisitor {
   /// Returns false to end the scan behind this record.
-  UniqueFunction<bool(std::int32_t partition, const RecordView&)> record;
+  UniqueFunction<bool(std::int32_t partition, const RecordView&, Visibility)> record;
   /// The same for offsets that can't be read.
   UniqueFunction<bool(const ScanRange& offsets, std::int64_t time_ms, const Error& why)> unreadable;
 };
@@ -61,6 +61,7 @@ class Scan : public std::enable_shared_from_this<Scan> {
   struct Item {
     SharedBytes batch = {};
     BatchHeader header = {};
+    Visibility visibility = Visibility::committed;
     std::optional<Error> error = {};
   };
 
@@ -81,6 +82,7 @@ class Scan : public std::enable_shared_from_this<Scan> {
   UniqueFunction<void(ScanEnd)> done_;  ///< empty: the scan has ended
   std::deque<Item> items_;
   std::optional<RecordStream> stream_;
+  Visibility visibility_ = Visibility::committed;  ///< of that batch
   SteadyTime next_read_{0};
   std::uint64_t records_ = 0, bytes_ = 0, turn_ends_at_bytes_ = 0;
   bool reading_ = false, working_ = false, moved_ = false;

@@ -18,10 +18,11 @@ std::string first_bytes(std::string_view bytes, std::size_t most) {
 
 }  // namespace
 
-void SearchJob::keep(std::int32_t partition, const RecordView& record) {
+void SearchJob::keep(std::int32_t partition, const RecordView& record, Visibility visibility) {
   constexpr std::size_t kBytesOfARow = 192, kBytesOfAHeader = 32;
   const std::size_t most = request.shown_bytes;
   FoundRecord found{partition, record.offset.value, record.timestamp_ms};
+  found.visibility = visibility;
   if (record.key) found.key = first_bytes(as_text(*record.key), most);
   if (record.value) found.value = first_bytes(as_text(*record.value), most);
   found.key_bytes = record.key.value_or(ByteSpan()).size();
@@ -83,9 +84,9 @@ void look_up(const SearchJobPtr& job, const std::vector<SearchJob::Question>& qu
 void scan_for(const SearchJobPtr& job, std::vector<ScanRange> ranges, SteadyTime until,
               std::function<bool()> wants_more, UniqueFunction<void(ScanEnd)> then) {
   ScanVisitor visitor;
-  visitor.record = [job, wants_more](std::int32_t partition, const RecordView& record) {
+  visitor.record = [job, wants_more](std::int32_t partition, const RecordView& record, Visibility visibility) {
     if (job->filter.matches(record))
-      job->keep(partition, record);
+      job->keep(partition, record, visibility);
     else if (const std::string_view why = job->filter.why_not_searched(); !why.empty())
       job->keep_unreadable({partition, record.offset.value, record.offset.value + 1}, record.timestamp_ms,
                            {Errc::too_large, std::string(why)});

@@ -29,7 +29,7 @@ struct SearchJob {
 
   Clock& clock() const { return thread.context.clock; }
   /// Adds a record to the step.
-  void keep(std::int32_t partition, const RecordView& record);
+  void keep(std::int32_t partition, const RecordView& record, Visibility visibility);
   void keep_unreadable(const ScanRange& offsets, std::int64_t time_ms, const Error& why);
   /// Sorts the step's records, the newest first.
   void sort();

@@ -15,23 +15,54 @@ bool is_change_of_leader(const Error& error) {
          error.code == Errc::offset_not_available;
 }
 
+/// The step gets the first record of the range.
+void read_first(const SearchJobPtr& job, ScanRange range, UniqueFunction<void()> then) {
+  scan_for(
+      job, {range}, SteadyTime::max(), [] { return false; },
+      [then = std::move(then)](const ScanEnd&) mutable { then(); });
+}
+
+/// The step gets the last record of the range. A log is read forwards, so this is a bisection that begins at `guess`.
+void read_last(const SearchJobPtr& job, ScanRange range, std::int64_t guess, UniqueFunction<void()> then) {
+  if (range.from >= range.to) return then();
+  read_first(job, {range.partition, guess, range.to}, [job, range, guess, then = std::move(then)]() mutable {
+    std::vector<FoundRecord>& found = job->step.records;
+    if (found.size() > 1) found.erase(found.begin());
+    if (!found.empty() && found.back().offset >= guess)
+      range.from = found.back().offset + 1;
+    else
+      range.to = guess;
+    read_last(job, range, std::midpoint(range.from, range.to), std::move(then));
+  });
+}
+
+auto no_record(const SearchJob& job, std::string_view why) {
+  return fail(Errc::not_found, fmt::format("partition {} of '{}' has no record at offset {}; {}",
+                                           job.partitions.front(), job.request.topic, job.request.offset, why));
+}
+
+void read_one_of(const SearchJobPtr& job, const ScanRange& log, std::shared_ptr<const void> turn) {
+  const std::int64_t offset = job->request.offset;
+  if (log.from == log.to) return job->finish(no_record(*job, "it is empty"));
+  if (offset < log.from || offset >= log.to)
+    return job->finish(no_record(*job, fmt::format("its offsets are {} to {}", log.from, log.to - 1)));
+  auto then = [job, turn = std::move(turn)] {
+    if (!job->step.records.empty()) return job->finish();
+    job->finish(no_record(*job, "a transaction ends there, or compaction has removed the record"));
+  };
+  using Instead = SearchRequest::Instead;
+  if (job->request.instead == Instead::previous)
+    return read_last(job, {log.partition, log.from, offset + 1}, offset, std::move(then));
+  read_first(job, {log.partition, offset, job->request.instead == Instead::next ? log.to : offset + 1},
+             std::move(then));
+}
+
 void read_one(const SearchJobPtr& job) {
   job->await_turn([job](std::shared_ptr<const void> turn) {
-    look_up(job, {{job->partitions.front(), OffsetQuery::earliest}, {job->partitions.front(), OffsetQuery::latest}},
-            [job, turn = std::move(turn)](const std::vector<std::int64_t>& ends) {
-              const std::int64_t offset = job->request.offset;
-              const auto no_record =
-                  fail(Errc::not_found,
-                       fmt::format("partition {} of '{}' has no record at offset {}; {}", job->partitions.front(),
-                                   job->request.topic, offset,
-                                   ends[0] == ends[1] ? "it is empty"
-                                                      : fmt::format("its offsets are {} to {}", ends[0], ends[1] - 1)));
-              if (offset < ends[0] || offset >= ends[1]) return job->finish(no_record);
-              scan_for(
-                  job, {{job->partitions.front(), offset, offset + 1}}, SteadyTime::max(), [] { return false; },
-                  [job, turn, no_record](const ScanEnd&) {
-                    job->finish(job->step.records.empty() ? Result<void>(no_record) : Result<void>());
-                  });
+    const std::int32_t partition = job->partitions.front();
+    look_up(job, {{partition, OffsetQuery::earliest}, {partition, OffsetQuery::latest}},
+            [job, partition, turn = std::move(turn)](const std::vector<std::int64_t>& ends) {
+              read_one_of(job, {partition, ends[0], ends[1]}, turn);
             });
   });
 }

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "broker/group/replica.h"
+#include "broker/service/records/batch_filters.h"
 #include "broker/service/subscriptions/subscription_service.h"
 
 namespace sluice::broker {
@@ -22,27 +23,35 @@ void PartitionFeeds::ask(FeedQuestion question) {
   }
   const PartitionState& state = local->partition->state;
   result.log_start_offset = state.start_offset();
-  result.high_watermark = state.end_offset();
+  result.high_watermark = state.end_for(question.isolation);
   result.leader_epoch = local->epoch;
-  if (question.offset == state.end_offset()) return wait(std::move(question));
+  if (question.offset >= result.high_watermark && question.offset <= state.end_offset())
+    return wait(std::move(question));
   // The replica refuses an offset that is not there, without reading.
   const bool is_there = question.offset >= state.start_offset() && question.offset < state.end_offset();
   const std::size_t unreserved = question.reserved ? 0 : question.max_bytes;
   if (is_there && (question.max_bytes == 0 || unreserved_ + unreserved > kMostUnreserved))
     return answer(question, std::move(result));
-  local->replica->read(question.partition, question.offset, question.max_bytes,
-                       [this, question, reading = Unreserved(*this, unreserved),
-                        result = std::move(result)](Result<ReadResult> read) mutable {
-                         if (read) {
-                           result.high_watermark = read->high_watermark;
-                           result.log_start_offset = read->log_start_offset;
-                           result.batches = std::move(read->batches);
-                           result.bytes = read->bytes;
-                         } else {
-                           result.error = read.error();
-                         }
-                         answer(question, std::move(result));
-                       });
+  auto took = [this, question, reading = Unreserved(*this, unreserved),
+               result = std::move(result)](Result<ReadResult> read) mutable {
+    if (read) return answer_with(question, std::move(*read));
+    result.error = read.error();
+    answer(question, std::move(result));
+  };
+  local->replica->read(question.partition, question.offset, question.max_bytes, std::move(took), question.isolation);
+}
+
+/// Compaction may have switched the files during the read. So the end and the purges are those of this moment.
+void PartitionFeeds::answer_with(const FeedQuestion& question, ReadResult read) {
+  const auto local = local_partition(*context_.shard, question.group, question.partition);
+  if (!local) return answer(question, {.error = local.error()});
+  const auto& log = local->partition->log;
+  if (log) hide_behind_fillers(read.batches, question.offset, read.aborted);
+  answer(question, {.log_start_offset = read.log_start_offset,
+                    .high_watermark = local->partition->state.end_for(question.isolation),
+                    .leader_epoch = local->epoch,
+                    .batches = std::move(read.batches),
+                    .purged_below = log ? log->purged_below() : Offset(0)});
 }
 
 void PartitionFeeds::answer(const FeedQuestion& question, FeedAnswer result) {

@@ -17,6 +17,8 @@
 
 namespace sluice::broker {
 
+struct ReadResult;
+
 using SubscriptionId = std::uint64_t;  ///< unique on the shard of the connection
 
 /// The owner of a feed. A question also has a number: an answer to an older one is stale.
@@ -35,14 +37,16 @@ struct FeedQuestion {
   Offset offset;
   std::size_t max_bytes = 0;  ///< 0: the answer only says that there are records
   bool reserved = false;      ///< the subscriber has reserved these bytes; if not, only a few such reads run at a time
+  Isolation isolation = Isolation::read_committed;
 };
 
 struct FeedAnswer {
-  std::optional<Error> error;
-  Offset log_start_offset{-1}, high_watermark{-1};  ///< also with offset_out_of_range
+  std::optional<Error> error = {};
+  /// Also with offset_out_of_range. For a committed reader, the second is the last stable offset.
+  Offset log_start_offset{-1}, high_watermark{-1};
   LeaderEpoch leader_epoch{-1};
-  std::vector<SharedBytes> batches;  ///< empty: there are records, but the question asked for no bytes
-  std::size_t bytes = 0;
+  std::vector<SharedBytes> batches = {};  ///< empty: there are records, but the question asked for no bytes
+  Offset purged_below{0};
 };
 
 class PartitionFeeds {
@@ -89,6 +93,7 @@ class PartitionFeeds {
   };
   void wait(FeedQuestion question);
   void look_at_moved();
+  void answer_with(const FeedQuestion& question, ReadResult read);
   void answer(const FeedQuestion& question, FeedAnswer answer);
 
   ServiceContext& context_;

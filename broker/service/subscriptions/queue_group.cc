@@ -177,6 +177,7 @@ void QueueGroups::Group::deliver(Delivery delivery) {
   const OffsetRange all{header->base_offset, header->next_offset()};
   const auto wanted = partition.wanted(all);
   if (!wanted) return look_again(handle);
+  if (header->filler()) return settle(partition, all);  // members expect gaps, and a filler would cost them a claim
   std::optional<SplitBatch> split;
   if (all.from < partition.end || ranks_.rbegin()->records < header->record_count)
     split = SplitBatch::open(delivery.batches.front());

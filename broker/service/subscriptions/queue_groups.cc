@@ -25,6 +25,7 @@ std::string identity_of(const SubscribeRequest& request) {
                                               : fmt::format("s {} {}", single.topic.name, single.partition.value));
   }
   if (!request.caller->login.is_anonymous()) parts.push_back("u " + request.caller->login.principal());
+  if (request.uncommitted) parts.emplace_back("uncommitted");
   std::ranges::sort(parts);
   std::string identity = fmt::format("{}:{}", request.queue_group.size(), request.queue_group);
   for (const std::string& part : parts) identity += '\n' + part;

@@ -10,7 +10,7 @@ constexpr std::size_t kPieceBytes = 1U << 20;
 
 std::optional<SplitBatch> SplitBatch::open(SharedBytes batch) {
   const auto header = parse_batch_header(batch);
-  if (!header) return std::nullopt;
+  if (!header || header->last_offset_delta == kMostFillerOffsets - 1) return std::nullopt;
   SplitBatch split;
   split.batch_ = std::move(batch);
   split.epoch_ = header->leader_epoch;
@@ -30,12 +30,12 @@ std::optional<SplitBatch::Piece> SplitBatch::cut(const OffsetRange& range, std::
   if (next == records_.end() || next->offset >= range.to || most <= 0) return std::nullopt;
   BatchBuilder piece({});
   const Offset first = next->offset;
-  // A batch of this builder can't have gaps between its offsets.
-  for (Offset due = first; next != records_.end() && next->offset == due && due < range.to; ++next, due = due.next()) {
+  for (; next != records_.end() && next->offset < range.to; ++next) {
     if (piece.count() == most || piece.uncompressed_bytes() >= kPieceBytes) break;
+    piece.skip(next->offset.value - first.value - piece.offsets());
     piece.add(next->timestamp_ms, next->key, next->value, *parse_record_headers(*next));
   }
-  const Offset end = first.plus(piece.count());
+  const Offset end = first.plus(piece.offsets());
   std::vector<std::byte> bytes = piece.build();
   stamp_batch(bytes, first, epoch_);
   return Piece{SharedBytes::take(std::move(bytes)), {first, end}};

@@ -21,6 +21,7 @@ struct LocatePart {
   TopicRef topic;
   PartitionIndex partition;
   StartPosition position;
+  Isolation isolation = Isolation::read_committed;
 };
 struct LocateResult {
   std::optional<Error> error;
@@ -132,6 +133,7 @@ class ActiveSubscription final : public std::enable_shared_from_this<ActiveSubsc
   void consume(Cursor& cursor, FeedAnswer answer);
   void hand_over(const Cursor& cursor, const FeedAnswer& answer, Delivery delivery);
   void failed(Cursor& cursor, const FeedAnswer& answer);
+  Isolation isolation() const { return request_.uncommitted ? Isolation::read_uncommitted : Isolation::read_committed; }
   bool has_credit() const { return credit_records_ > 0 && credit_bytes_ > 0; }
 
   SubscriptionService& service_;

@@ -24,7 +24,7 @@ void locate_local(ServiceContext& owner, const PartitionRoute& to, const LocateP
     return done(std::move(result));
   }
   const PartitionState& state = local->partition->state;
-  result.high_watermark = result.offset = state.end_offset();
+  result.high_watermark = result.offset = state.end_for(part.isolation);
   result.leader_epoch = local->epoch;
   const LeaderEpoch before_leap(local->epoch.value - kLeastEpochLeap / 2);
   if (const auto ended = state.epoch_end(before_leap, local->epoch))
@@ -41,6 +41,7 @@ void locate_local(ServiceContext& owner, const PartitionRoute& to, const LocateP
     case StartAt::time: {
       ListOffsetsPart look_up;
       look_up.query = OffsetQuery::at_time;
+      look_up.isolation = part.isolation;
       look_up.timestamp_ms = part.position.value;
       return OffsetService::list_local(owner, to, look_up,
                                        [result, done = std::move(done)](ListOffsetsResult found) mutable {
@@ -78,7 +79,7 @@ void ActiveSubscription::locate(std::vector<std::uint32_t> handles, UniqueFuncti
     if (cursor == nullptr) continue;
     cursor->placing = true;
     located.push_back({handle, ++cursor->looked_up, {}});
-    parts.push_back({{{}, cursor->id.topic}, cursor->id.index, cursor->from});
+    parts.push_back({{{}, cursor->id.topic}, cursor->id.index, cursor->from, isolation()});
   }
   ask_leaders<LocatePart, LocateResult>(context_, std::move(parts), kLocateLimit, locate_local,
                                         [self = weak_from_this(), located = std::move(located),

@@ -48,8 +48,14 @@ void ActiveSubscription::start(SubscriptionSink& sink) {
 void ActiveSubscription::ask(Cursor& cursor, std::size_t max_bytes) {
   cursor.asked = true;
   const bool reserved = cursor.reserved > 0;
-  const FeedQuestion question{
-      {context_.id, id_, cursor.handle}, ++cursor.round, cursor.group, cursor.id, cursor.offset, max_bytes, reserved};
+  const FeedQuestion question{{context_.id, id_, cursor.handle},
+                              ++cursor.round,
+                              cursor.group,
+                              cursor.id,
+                              cursor.offset,
+                              max_bytes,
+                              reserved,
+                              isolation()};
   context_.post_to<PartitionFeeds>(context_.shard_of(cursor.group),
                                    [question](PartitionFeeds& owner) { owner.ask(question); });
 }
@@ -192,6 +198,7 @@ void ActiveSubscription::hand_over(const Cursor& cursor, const FeedAnswer& answe
   delivery.generation = cursor.generation;
   delivery.high_watermark = answer.high_watermark;
   delivery.leader_epoch = answer.leader_epoch;
+  delivery.purged_below = answer.purged_below;
   sink_->deliver(std::move(delivery));
 }
 

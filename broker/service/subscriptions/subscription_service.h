@@ -8,6 +8,7 @@
 //
 // Invariants: the credit is above zero whenever a batch is delivered, and all of that batch is
 // subtracted. The batches of a partition are delivered without gaps, except those that reset() reports.
+// Fillers stand for markers and aborted batches (batch_filters.h).
 // The cursors, names and patterns of a shard are bounded, and so are the bytes that its cursors read at
 // a time when they are behind. Owner: ShardServices. Thread safety: the shard's thread.
 #pragma once

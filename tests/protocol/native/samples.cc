@@ -179,6 +179,7 @@ void add_publish(Samples& out) {
                        [&](pb::Publish& m) {
                          m.set_acks(pb::ACKS_LEADER);
                          m.set_timeout_ms(1500);
+                         m.set_restores(true);
                          auto& first = *m.add_parts();
                          first.set_topic("orders.created");
                          first.set_partition(1);
@@ -226,6 +227,7 @@ void add_subscribe(Samples& out) {
     second.set_topic_id(other_id());
     fill_position(*second.mutable_from(), pb::Position::AT_END);
     fill_position(*m.mutable_from(), pb::Position::AT_TIME, kNoon);
+    m.set_uncommitted(true);
     m.set_queue_group("workers");
     m.set_credit_records(1000);
     m.set_credit_bytes(1 << 20);
@@ -258,6 +260,7 @@ void add_subscribe(Samples& out) {
                          one.set_base_offset(42);
                          one.set_generation(2);
                          one.set_high_watermark(99);
+                         one.set_purged_below(30);
                          one.set_leader_epoch(7);
                          auto& two = *m.add_parts();
                          two.set_handle(4);
@@ -357,6 +360,7 @@ void add_requests(Samples& out) {
 
 void add_offsets(Samples& out) {
   out.add<pb::Offsets>(FrameKind::offsets, 12, [](pb::Offsets& m) {
+    m.set_uncommitted(true);
     auto& one = *m.add_parts();
     one.set_topic("orders.created");
     one.set_partition(1);

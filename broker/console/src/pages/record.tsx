@@ -58,10 +58,14 @@ function SendAgain({ record, onClose }: Closes & { record: StoredRecord }) {
   );
 }
 
-/** `place` is PARTITION:OFFSET. A link from a group names that group. */
+export const Uncommitted = ({ record }: { record?: StoredRecord }) =>
+  record?.transaction ? <><Badge kind="warning">{record.transaction === "open" ? "open transaction" : "aborted"}</Badge>{" "}</> : null;
+
+/** `place` is PARTITION:OFFSET. The next record stands in for a missing one, unless `:previous` follows. A link from a group names that group. */
 export function RecordDetails({ topic, place, group }: { topic: string; place: string; group?: string }) {
-  const [partition, offset] = place.split(":");
-  const { data: record, error } = usePoll<StoredRecord>("record", { topic, partition, offset }, { everyMs: 86_400_000 });
+  const [partition, asked, instead = "next"] = place.split(":");
+  const { data: record, error } = usePoll<StoredRecord>("record", { topic, partition, offset: asked, instead }, { everyMs: 86_400_000 });
+  const offset = record?.offset ?? asked;
   const positions = usePoll<Group>("group", { id: group }, { everyMs: 10_000, when: group !== undefined }).data?.partitions;
   const isHere = group !== undefined && positions?.some((one) => one.topic === topic && `${one.partition}:${Math.max(one.position ?? 0, one.start ?? 0)}` === place);
   const heading = useRef<HTMLHeadingElement>(null);
@@ -71,11 +75,11 @@ export function RecordDetails({ topic, place, group }: { topic: string; place: s
     <section class="record">
       <div class="heading">
         <h2 ref={heading} tabIndex={-1}>
-          Partition {visible(partition)}, offset {number(Number(offset))} {isHere && <Badge kind="warning">{visible(group!, 100)} is here</Badge>}
+          Partition {visible(partition)}, offset {number(Number(offset))} <Uncommitted record={record} />{isHere && <Badge kind="warning">{visible(group!, 100)} is here</Badge>}
         </h2>
         <div class="actions">
           {record && <Opens label="Send again">{(close) => <SendAgain record={record} onClose={close} />}</Opens>}
-          {Number(offset) > 0 && <a class="button" href={hrefWith({ record: `${partition}:${Number(offset) - 1}`, group: null })}>Previous</a>}
+          {Number(offset) > 0 && <a class="button" href={hrefWith({ record: `${partition}:${Number(offset) - 1}:previous`, group: null })}>Previous</a>}
           <a class="button" href={hrefWith({ record: `${partition}:${Number(offset) + 1}`, group: null })}>Next</a>
           <a class="button" href={hrefWith({ record: null, group: null })} aria-label="Close the record">Close</a>
         </div>

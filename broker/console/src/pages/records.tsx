@@ -10,7 +10,7 @@ import { href, hrefWith, parameter, withQuery } from "../route";
 import { useStoredSchemas } from "../schemas";
 import { MOST_RECORDS, type Search, placeOf, useSearch } from "../search";
 import { bytesOf } from "../values/bytes";
-import { RecordDetails } from "./record";
+import { RecordDetails, Uncommitted } from "./record";
 
 interface Asked {
   [name: string]: string | undefined;
@@ -118,7 +118,7 @@ export function Records({ topic }: { topic: string }) {
           { name: "Partition", figure: true, cell: (record) => record.partition },
           { name: "Offset", figure: true, cell: (record) => number(record.offset) + (record.unreadable ? " to " + number(record.last_offset) : "") },
           { name: "Key", cell: (record) => !record.unreadable && <Preview bytes={bytesOf(record, "key")} of={asked.topic + " key"} size={record.key_bytes} most={40} /> },
-          { name: "Value", cell: (record) => record.unreadable ? <><Badge kind="problem">unreadable</Badge> {visible(record.unreadable)}</> : <Preview bytes={bytesOf(record, "value")} of={asked.topic + " value"} size={record.value_bytes} most={160} /> },
+          { name: "Value", cell: (record) => record.unreadable ? <><Badge kind="problem">unreadable</Badge> {visible(record.unreadable)}</> : <><Uncommitted record={record} /><Preview bytes={bytesOf(record, "value")} of={asked.topic + " value"} size={record.value_bytes} most={160} /></> },
           { name: "Size", figure: true, cell: (record) => !record.unreadable && size(record.value_bytes) },
         ]} />
       )}

@@ -35,7 +35,7 @@ function ExportDialog({ asked, command, format, onClose }: ExportProps & Closes 
       <Failure error={error} always />
       {!isSaved && !error && <p><button onClick={() => (job.isStopped = true)}>Stop and save</button></p>}
       {isSaved && !job.isWhole && <Notice kind="warning" label="Not all">The file has only the newest matches. This command exports all: <Command text={command} /></Notice>}
-      {job.leftOut > 0 && <Notice kind="warning" label="Left out">{count(job.leftOut, "row")} could not be read whole.</Notice>}
+      {job.leftOut > 0 && <Notice kind="warning" label="Left out">{count(job.leftOut, "row")} could not be read whole, or lacked the commit of a transaction.</Notice>}
     </Dialog>
   );
 }

@@ -153,7 +153,7 @@ def vectors():
         (n, "LAYOUT_REPLY", 5, LayoutReply(revision=9, nodes=NODES, topics=[layout], errors=[an_error(topic="orders.paid")])),
         (p, "WATCH_LAYOUT", 6, WatchLayout(known_revision=9)),
         (n, "LAYOUT_CHANGED", 6, LayoutChanged(revision=10)),
-        (p, "PUBLISH", 7, Publish(acks=ACKS_LEADER, timeout_ms=1500, parts=[
+        (p, "PUBLISH", 7, Publish(acks=ACKS_LEADER, timeout_ms=1500, restores=True, parts=[
             PublishPart(topic="orders.created", partition=1, batch_bytes=len(one)),
             PublishPart(topic_id=OTHER_ID, batch_bytes=len(two), unchanged_since=0)]), one + two),
         (n, "PUBLISHED", 7, Published(parts=[
@@ -166,7 +166,7 @@ def vectors():
             names=["orders.created"], patterns=["audit.>"],
             partitions=[PartitionStart(topic="orders.paid", partition=2, **{"from": Position(at=Position.AT_OFFSET, value=7)}),
                         PartitionStart(topic_id=OTHER_ID, **{"from": Position(at=Position.AT_END)})],
-            queue_group="workers", credit_records=1000, credit_bytes=1 << 20, max_deliver_bytes=1 << 16,
+            uncommitted=True, queue_group="workers", credit_records=1000, credit_bytes=1 << 20, max_deliver_bytes=1 << 16,
             member=0x0123456789abcdef, known=[GroupPosition(topic_id=OTHER_ID, partition=1, offset=50, unclaimed=[
                 OffsetRange(**{"from": 40}, to=45)])],
             **{"from": at_time})),
@@ -174,7 +174,8 @@ def vectors():
             handle=4, topic="orders.paid", topic_id=OTHER_ID, offset=-1, leader_epoch=-1, storage=STORAGE_LOG)],
             claims=True)),
         (n, "DELIVER", 9, Deliver(parts=[
-            Deliver.Part(handle=3, bytes=len(one) + len(two), base_offset=42, generation=2, high_watermark=99, leader_epoch=7),
+            Deliver.Part(handle=3, bytes=len(one) + len(two), base_offset=42, generation=2, high_watermark=99, leader_epoch=7,
+                         purged_below=30),
             Deliver.Part(handle=4, bytes=len(two), base_offset=1000, high_watermark=1002, leader_epoch=1)]),
             batch(b"first", base=42, epoch=7) + batch(b"second", b"third", base=43, epoch=7) +
             batch(b"second", b"third", base=1000, epoch=1)),
@@ -201,7 +202,7 @@ def vectors():
         (p, "REQUEST", 11, Request(subject="orders.price", timeout_ms=1000, headers=headers), b"42 apples"),
         (n, "RESPONSE", 11, Response(error=failed, headers=headers), b"12.60"),
         (p, "OFFSETS", 12, Offsets(parts=[Offsets.Part(topic="orders.created", partition=1, position=at_time),
-                                          Offsets.Part(topic_id=OTHER_ID, position=Position(at=Position.AT_MAX_TIME))])),
+                                          Offsets.Part(topic_id=OTHER_ID, position=Position(at=Position.AT_MAX_TIME))], uncommitted=True)),
         (n, "OFFSETS_REPLY", 12, OffsetsReply(parts=[
             OffsetsReply.Part(offset=42, timestamp_ms=NOON, leader_epoch=7),
             OffsetsReply.Part(offset=-1, timestamp_ms=-1, leader_epoch=-1, error=an_error())])),
