@@ -5,7 +5,7 @@ sluice_library(sluice_cli LEVEL plain PCH cli EXCLUDE main.cc
   PkgConfig::YAML
   FAST "records/consume.cc records/consume_group.cc records/reading.cc records/record_*.cc base/output.cc"
        "records/produce.cc base/line_reader.cc bench/bench_request.cc bench/bench_topics.cc bench/load.cc
-        backup/backup_copy.cc backup/backup_partition.cc backup/restore_topic.cc")
+        backup/backup_copy.cc backup/backup_partition.cc backup/batch_packer.cc backup/restore_topic.cc")
 sluice_program(sluice PCH cli FILES main.cc DEPENDS sluice_cli)
 # It uses few of the libraries that sluice_core and sluice_sasl name.
 target_link_options(sluice PRIVATE LINKER:--as-needed)

@@ -58,25 +58,24 @@ Outcome ask_offsets(const Session& session, const Admin& admin, Backup& backup) 
   return {};
 }
 
-/// Gets the retention of each topic: its own setting, or the broker's default.
+/// Gets the retention and the cleanup.policy of each topic: its own settings, or the broker's defaults.
 Outcome ask_retention(const Session& session, const Admin& admin, Backup& backup) {
-  std::optional<std::int64_t> usual;
-  for (BackupTopic& topic : backup.topics) {
-    const auto set = std::ranges::find(topic.settings, "retention.ms", &Setting::name);
-    if (set != topic.settings.end()) {
-      topic.retention_ms = std::strtoll(set->value.c_str(), nullptr, 10);
-      continue;
+  if (backup.topics.empty()) return {};
+  const std::string& any = backup.topics.front().name;
+  const auto told = admin.describe_topic(any, session.timeout()).get();
+  if (!told)
+    return Problem{fmt::format("cannot read the settings of '{}': {}", any, told.error().message),
+                   std::string(told.error().advice())};
+  for (BackupTopic& topic : backup.topics)
+    for (const SettingInfo& usual : told->settings) {
+      const auto own = std::ranges::find(topic.settings, usual.name, &Setting::name);
+      const bool is_own = own != topic.settings.end();
+      if (usual.name == "retention.ms")
+        topic.retention_ms = std::strtoll((is_own ? own->value : usual.default_value).c_str(), nullptr, 10);
+      // Another broker's default must not delete the keys.
+      if (usual.name == "cleanup.policy" && !is_own && !topic.memory && usual.default_value != "delete")
+        topic.settings.push_back({usual.name, usual.default_value});
     }
-    if (!usual) {
-      auto told = admin.describe_topic(topic.name, session.timeout()).get();
-      if (!told)
-        return Problem{fmt::format("cannot read the settings of '{}': {}", topic.name, told.error().message),
-                       std::string(told.error().advice())};
-      for (const SettingInfo& setting : told->settings)
-        if (setting.name == "retention.ms") usual = std::strtoll(setting.default_value.c_str(), nullptr, 10);
-    }
-    topic.retention_ms = usual.value_or(-1);
-  }
   return {};
 }
 
@@ -221,6 +220,8 @@ int back_up(Session& session, const BackupOptions& given) {
     return session.complain("a backup can't hold '_config'", "leave it out, and use --all or `sluice config export`");
   if (std::ranges::any_of(*topics, [](const TopicInfo& topic) { return topic.name == "_discovery"; }))
     return session.complain("a backup can't hold '_discovery'", "leave it out; instances register again");
+  if (std::ranges::count(given.names, "__transaction_state") != 0)
+    return session.complain("a backup can't hold '__transaction_state'", "leave it out; a backup has no transactions");
   Backup backup{cluster->cluster_id, wall_ms(), {}, {}};
   for (const TopicInfo& topic : *topics) {
     BackupTopic& into = backup.topics.emplace_back();
@@ -258,6 +259,7 @@ int back_up(Session& session, const BackupOptions& given) {
     if (!copy.gone().contains(name))
       session.note(fmt::format("{} of '{}' {} deleted meanwhile, and {} not in the backup", count_of(records, "record"),
                                name, records == 1 ? "was" : "were", records == 1 ? "is" : "are"));
+  lower_positions(backup);
   if (auto problem = target.keep()) return failed(*problem);
   return finish(session, given, backup);
 }
@@ -293,6 +295,8 @@ Command backup_verb(Session& session) {
       "their times and headers. `sluice restore` makes the topics anew. The records are compressed, synced to the "
       "disk, "
       "and read back to check them. A backup that fails leaves nothing behind.",
+      "Of transactions only the committed records are copied, up to the oldest open one. A compacted partition is read "
+      "until the backup has caught up with its writers.",
       "Of memory topics only the settings are copied. The positions that consumer groups have in the copied topics "
       "are part of the backup.",
       "With --all, an administrator also copies the configuration, the routes, and the users with their rules. Such a "

@@ -22,7 +22,8 @@ BackupCheck check_backup(const std::filesystem::path& directory, const Backup& b
   crew.run(partitions.size(), [&](std::size_t nth) {
     const BackupTopic& topic = backup.topics[partitions[nth].first];
     const BackupPartition& partition = topic.partitions[partitions[nth].second];
-    const std::int64_t oldest_ms = topic.retention_ms < 0 ? 0 : now_ms - topic.retention_ms;
+    const std::int64_t oldest_ms =
+        topic.retention_ms < 0 || !topic.has_policy("delete") ? 0 : now_ms - topic.retention_ms;
     std::uint64_t too_old = 0, seen = 0;
     ReadMemory memory;
     auto problem =

@@ -16,6 +16,7 @@ namespace {
 
 constexpr std::size_t kPartitionsOfShare = 32;
 constexpr std::uint64_t kRecordsOfShare = 100'000;
+constexpr int kMostRounds = 10;
 constexpr auto kPollWait = std::chrono::milliseconds(200);
 
 bool is_gone(const Error& why) {
@@ -26,17 +27,28 @@ Problem broker_problem(std::string_view attempt, const Error& error) {
   return {fmt::format("{}: {}", attempt, error.message), std::string(error.advice())};
 }
 
+Problem damage_at_broker(const TopicPartition& name, std::int64_t from, std::int64_t to) {
+  return {fmt::format("'{}' partition {} is damaged at the broker: its records {} to {} cannot be read", name.topic,
+                      name.partition, from, to - 1),
+          "back up the other topics by name, and look at the broker's log"};
+}
+
 }  // namespace
 
 struct BackupCopy::Part {
   Part(const BackupCopy& of, std::size_t topic_at, std::size_t index)
       : topic(topic_at),
         name{of.backup_.topics[topic_at].name, static_cast<std::int32_t>(index)},
+        compacted(of.backup_.topics[topic_at].has_policy("compact")),
+        next(of.backup_.topics[topic_at].partitions[index].start),
         end(of.backup_.topics[topic_at].partitions[index].end),
-        file(of.directory_, name.topic, index, of.backup_.topics[topic_at].partitions[index].start) {}
+        file(of.directory_, name.topic, index, next) {}
   const std::size_t topic;
   const TopicPartition name;
-  const std::int64_t end;
+  const bool compacted;
+  std::int64_t next;  ///< all offsets below it have been read
+  std::int64_t end;   ///< that of a compacted partition moves on until the reading catches up
+  int rounds = 1;
   PartitionWriter file;
   bool done = false;
 };
@@ -106,7 +118,8 @@ Outcome BackupCopy::copy_share(const Share& share) {
   while (parts.left != 0 && !crew_.stopped()) {
     auto batch = subscriber.poll(kPollWait);
     if (!batch) return broker_problem("cannot read the records", batch.error());
-    if (batch->empty()) {
+    const std::optional<BatchExtent> extent = batch->extent();
+    if (!extent) {
       if (auto problem = look_at_silent(parts, subscriber)) return problem;
       if (std::chrono::steady_clock::now() - heard < timeout_) continue;
       return Problem{fmt::format("the broker has sent nothing for {} s, and {} not whole",
@@ -114,10 +127,11 @@ Outcome BackupCopy::copy_share(const Share& share) {
                                  count_of(parts.left, "partition") + (parts.left == 1 ? " is" : " are")),
                      "look at the broker's log, or give it more time with --timeout"};
     }
-    Part* const part = parts.find({std::string(batch->begin()->topic), batch->begin()->partition});
+    Part* const part = parts.find({std::string(extent->topic), extent->partition});
     if (part == nullptr) continue;
-    if (auto problem = take(*part, *batch)) return problem;
-    if (part->file.next() >= part->end) {
+    if (auto problem = extent->missed_deletes ? begin_again(*part, subscriber) : take(*part, *batch, *extent))
+      return problem;
+    if (part->next >= part->end) {
       if (auto problem = end_of(parts, *part)) return problem;
       if (parts.left != 0) (void)subscriber.pause({part->name}).get();  // others may keep writing to this partition
     }
@@ -132,13 +146,14 @@ Outcome BackupCopy::subscribe(Parts& parts, Subscriber& into) {
   while (parts.left != 0) {
     SubscribeOptions options;
     options.credit_bytes = std::uint64_t{4} << 20;
+    options.empty_batches = true;
     options.on_notice = [gone = parts.gone](const SubscriptionNotice& notice) {
       if (notice.kind != SubscriptionNotice::Kind::gone) return;
       const std::lock_guard lock(gone->mutex);
       gone->notices.push_back(notice);
     };
     for (const auto& [name, part] : parts.all)
-      if (!part->done) options.partitions.push_back({part->name, Position::offset(part->file.next())});
+      if (!part->done) options.partitions.push_back({part->name, Position::offset(part->next)});
     auto subscriber = client_.subscribe(std::move(options), timeout_).get();
     if (subscriber) {
       into = std::move(*subscriber);
@@ -182,32 +197,42 @@ Outcome BackupCopy::look_at_silent(Parts& parts, const Subscriber& subscriber) {
   return {};
 }
 
-Outcome BackupCopy::take(Part& part, const Batch& batch) const {
+Outcome BackupCopy::take(Part& part, const Batch& batch, const BatchExtent& extent) const {
+  // Compaction may have replaced a record by one behind the end that the partition had at first.
+  if (part.compacted) part.end = batch.high_watermark();
+  if (extent.damaged) return damage_at_broker(part.name, extent.from, extent.to);
+  if (auto problem = skip_to(part, std::max(part.next, std::min(extent.from, part.end)))) return problem;
   const std::uint64_t before = part.file.written().bytes;
   std::uint64_t records = 0;
   for (const Record& record : batch) {
-    if (record.offset >= part.end) {
-      if (auto problem = skip_to(part, part.end)) return problem;
-      break;
-    }
-    if (record.offset < part.file.next()) continue;
-    if (auto problem = skip_to(part, record.offset)) return problem;
+    if (record.offset < part.next || record.offset >= part.end) continue;
     if (auto problem = part.file.add(record)) return problem;
     ++records;
   }
+  part.next = std::max(part.next, extent.to);
   crew_.did(records, part.file.written().bytes - std::min(before, part.file.written().bytes));
   return {};
 }
 
-/// The next record has this offset. If records before it were deleted, the file has to begin there.
+/// The file may have keys whose tombstones are gone.
+Outcome BackupCopy::begin_again(Part& part, const Subscriber& subscriber) const {
+  if (++part.rounds > kMostRounds)
+    return Problem{
+        fmt::format("compaction removes the tombstones of '{}' faster than they are read", part.name.topic),
+        fmt::format("`sluice topic alter {} --set delete.retention.ms=1d` keeps them longer", part.name.topic)};
+  const auto start = subscriber.seek(part.name, Position::start(), timeout_).get();
+  if (!start) return broker_problem("cannot read the records", start.error());
+  part.next = *start;
+  return part.file.begin_anew(*start);
+}
+
+/// Reading goes on at this offset. If records before it were deleted, the file has to begin there.
 Outcome BackupCopy::skip_to(Part& part, std::int64_t offset) const {
-  if (offset == part.file.next()) return {};
+  if (offset == part.next) return {};
   auto start = client_.admin().offsets({{part.name, Position::start()}}, timeout_).get();
   if (!start) return broker_problem("cannot read the records", start.error());
-  if (start->front().offset < offset)
-    return Problem{fmt::format("'{}' partition {} is damaged at the broker: its records {} to {} cannot be read",
-                               part.name.topic, part.name.partition, part.file.next(), offset - 1),
-                   "back up the other topics by name, and look at the broker's log"};
+  if (start->front().offset < offset) return damage_at_broker(part.name, part.next, offset);
+  part.next = offset;
   return part.file.begin_anew(offset);
 }
 

@@ -38,6 +38,16 @@ Outcome ask_groups(const Session& session, const Admin& admin, Backup& backup) {
   return {};
 }
 
+void lower_positions(Backup& backup) {
+  for (BackupGroup& group : backup.groups)
+    for (GroupPosition& position : group.positions) {
+      const BackupTopic* const topic = topic_of(backup, position.partition.topic);
+      const auto index = static_cast<std::size_t>(position.partition.partition);
+      if (topic != nullptr && index < topic->partitions.size())
+        position.offset = std::min(position.offset, topic->partitions[index].end);
+    }
+}
+
 Outcome check_groups(const Session& session, const Admin& admin, const Backup& backup) {
   for (const BackupGroup& group : backup.groups) {
     const auto told = admin.describe_group(group.name, session.timeout()).get();

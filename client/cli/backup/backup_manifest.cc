@@ -23,7 +23,7 @@ namespace {
 using nlohmann::json;
 using nlohmann::ordered_json;
 
-constexpr std::int64_t kFormat = 1;
+constexpr std::int64_t kDenseFormat = 1, kFormat = 2;
 constexpr std::uintmax_t kMostManifest = std::uintmax_t{1} << 30;
 constexpr const char* kManifest = "manifest.json";
 
@@ -36,11 +36,13 @@ std::uint64_t sum_of(const Parts& parts, Count count) {
 ordered_json to_json(const BackupTopic& topic) {
   ordered_json settings = ordered_json::object(), partitions = ordered_json::array();
   for (const Setting& setting : topic.settings) settings[setting.name] = setting.value;
-  for (const BackupPartition& partition : topic.partitions)
+  for (const BackupPartition& partition : topic.partitions) {
     partitions.push_back({{"start", partition.start},
                           {"end", partition.end},
                           {"bytes", partition.bytes},
                           {"crc32c", fmt::format("{:08x}", partition.crc)}});
+    if (partition.gaps != 0) partitions.back()["gaps"] = partition.gaps;
+  }
   ordered_json told = {{"name", topic.name},
                        {"storage", topic.memory ? "memory" : "log"},
                        {"retention_ms", topic.retention_ms},
@@ -83,6 +85,9 @@ BackupPartition partition_from(const json& from) {
   if (read.ec != std::errc() || read.ptr != crc.data() + crc.size()) throw "'" + crc + "' is no CRC";
   if (partition.start < 0 || partition.end < partition.start)
     throw fmt::format("a partition can't reach from {} to {}", partition.start, partition.end);
+  partition.gaps = from.value("gaps", std::int64_t{0});
+  if (partition.gaps < 0 || (partition.gaps > 0 && partition.gaps >= partition.end - partition.start))
+    throw fmt::format("a partition from {} to {} can't have {} gaps", partition.start, partition.end, partition.gaps);
   return partition;
 }
 BackupTopic topic_from(const json& from) {
@@ -116,7 +121,7 @@ Outcome parse(const std::filesystem::path& path, Backup& into) {
   try {
     std::ifstream file(path, std::ios::binary);
     const json read = json::parse(file);
-    if (const auto format = read.at("format").get<std::int64_t>(); format != kFormat)
+    if (const auto format = read.at("format").get<std::int64_t>(); format < kDenseFormat || format > kFormat)
       return Problem{fmt::format("{} has format {}, and this program knows {}", path_text(path), format, kFormat),
                      "use a newer `sluice`"};
     into.cluster_id = read.at("cluster_id").get<std::string>();
@@ -155,6 +160,11 @@ Outcome choose(const std::vector<std::string>& names_and_patterns, Backup& from)
 
 }  // namespace
 
+bool BackupTopic::has_policy(std::string_view word) const {
+  const auto policy = std::ranges::find(settings, "cleanup.policy", &Setting::name);
+  return policy == settings.end() ? word == "delete" : policy->value.find(word) != std::string::npos;
+}
+bool BackupTopic::has_gaps() const { return std::ranges::any_of(partitions, &BackupPartition::gaps); }
 std::uint64_t BackupTopic::records() const {
   return sum_of(partitions, [](const auto& part) { return part.records(); });
 }
@@ -196,11 +206,12 @@ Outcome write_manifest(const std::filesystem::path& directory, const Backup& bac
   ordered_json topics = ordered_json::array(), groups = ordered_json::array();
   for (const BackupTopic& topic : backup.topics) topics.push_back(to_json(topic));
   for (const BackupGroup& group : backup.groups) groups.push_back(to_json(group));
-  ordered_json manifest = {{"format", kFormat},
-                           {"cluster_id", backup.cluster_id},
-                           {"time_ms", backup.time_ms},
-                           {"topics", std::move(topics)},
-                           {"groups", std::move(groups)}};
+  ordered_json manifest = {
+      {"format", std::ranges::any_of(backup.topics, &BackupTopic::has_gaps) ? kFormat : kDenseFormat},
+      {"cluster_id", backup.cluster_id},
+      {"time_ms", backup.time_ms},
+      {"topics", std::move(topics)},
+      {"groups", std::move(groups)}};
   if (backup.platform) manifest["platform_crc32c"] = backup.platform->crc;
   const std::filesystem::path path = directory / kManifest, unfinished = directory / "manifest.json.unfinished";
   const int fd = open(unfinished.c_str(), O_CREAT | O_EXCL | O_WRONLY | O_CLOEXEC, 0666);

@@ -13,6 +13,7 @@
 // `settings` are those that were set explicitly. `retention_ms` is the retention in force,
 // which may be the default. A partition has the records from `start` to just before `end`;
 // `bytes` and `crc32c` are those of its file. The partitions of a memory topic have no records.
+// Offsets without a record make it `format` 2, and their partition has their number as "gaps". A record is last.
 // A topic with schemas also has "schemas": [{"part": "value", "name": "order.proto", "message": "", "texts": ["..."]}].
 // A muted group also has `"muted": true`.
 // `groups` is missing in backups of early releases. With --all, `platform_crc32c` is the CRC of platform.json.
@@ -47,7 +48,8 @@ struct BackupPartition {
   std::int64_t start = 0, end = 0;
   std::uint64_t bytes = 0;
   std::uint32_t crc = 0;
-  std::uint64_t records() const { return static_cast<std::uint64_t>(end - start); }
+  std::int64_t gaps = 0;  ///< the number of offsets without a record
+  std::uint64_t records() const { return static_cast<std::uint64_t>(end - start - gaps); }
 };
 struct BackupTopic {
   std::string name;
@@ -56,6 +58,9 @@ struct BackupTopic {
   std::vector<Setting> settings;
   std::vector<BackupPartition> partitions;
   std::vector<TopicSchema> schemas = {};
+  /// Whether its cleanup.policy has this word.
+  bool has_policy(std::string_view word) const;
+  bool has_gaps() const;
   std::uint64_t records() const;
   std::uint64_t bytes() const;
 };

@@ -13,14 +13,8 @@
 namespace sluice::cli {
 namespace {
 
-constexpr std::size_t kBackupBatchBytes = std::size_t{256}
-                                          << 10;  ///< where a batch is closed; a larger record stands alone
+constexpr std::size_t kBackupBatchBytes = std::size_t{256} << 10;
 constexpr std::size_t kMostUnpacked = std::size_t{256} << 20;  ///< of one batch
-
-std::optional<ByteSpan> bytes_of(const std::optional<std::string_view>& text) {
-  if (!text) return std::nullopt;
-  return as_bytes(*text);
-}
 
 /// Reads exactly `size` bytes, and appends them to `into`. Returns
 /// 0, or errno. ENODATA means that the file ends before that.
@@ -55,7 +49,7 @@ PartitionWriter::PartitionWriter(std::filesystem::path directory, std::string to
       topic_(std::move(topic)),
       partition_(partition),
       written_{.start = start, .end = start},
-      batch_({.codec = Codec::zstd}) {}
+      packer_(new_packer()) {}
 
 PartitionWriter::~PartitionWriter() { close_file(); }
 
@@ -67,20 +61,16 @@ void PartitionWriter::close_file() {
   if (fd_ >= 0) close(std::exchange(fd_, -1));
 }
 
-Outcome PartitionWriter::add(const Record& record) {
-  CHECK(record.offset == next(), "offsets follow each other");
-  headers_.clear();
-  if (record.header_count != 0)
-    for (const Header& header : record.headers())
-      headers_.push_back(
-          {std::string(header.key), header.value ? std::optional<std::string>(*header.value) : std::nullopt});
-  batch_.add(record.timestamp_ms, bytes_of(record.key), bytes_of(record.value), headers_);
-  ++written_.end;
-  return batch_.uncompressed_bytes() < kBackupBatchBytes ? std::nullopt : write_batch();
+BatchPacker PartitionWriter::new_packer() {
+  return {written_.start, Codec::zstd, kBackupBatchBytes, [this](ByteSpan batch) { return write_batch(batch); }};
 }
 
-Outcome PartitionWriter::write_batch() {
-  if (batch_.count() == 0) return {};
+Outcome PartitionWriter::add(const Record& record) {
+  written_.gaps += record.offset - std::exchange(written_.end, record.offset + 1);
+  return packer_.add(record);
+}
+
+Outcome PartitionWriter::write_batch(ByteSpan batch) {
   if (fd_ < 0) {
     std::error_code error;
     std::filesystem::create_directory(path().parent_path(), error);
@@ -88,25 +78,22 @@ Outcome PartitionWriter::write_batch() {
     fd_ = open(path().c_str(), O_CREAT | O_EXCL | O_WRONLY | O_CLOEXEC, 0666);
     if (fd_ < 0) return file_problem("make", path(), errno);
   }
-  const Offset base(written_.end - batch_.count());
-  std::vector<std::byte> bytes = batch_.build();
-  stamp_batch(bytes, base, LeaderEpoch(0));
-  if (const int reason = write_whole(fd_, as_text(bytes)); reason != 0) return file_problem("write", path(), reason);
-  written_.bytes += bytes.size();
-  written_.crc = crc32c(bytes, written_.crc);
+  if (const int reason = write_whole(fd_, as_text(batch)); reason != 0) return file_problem("write", path(), reason);
+  written_.bytes += batch.size();
+  written_.crc = crc32c(batch, written_.crc);
   return {};
 }
 
 Outcome PartitionWriter::begin_anew(std::int64_t start) {
-  if (batch_.count() != 0) (void)batch_.build();
   if (fd_ >= 0 && unlink(path().c_str()) != 0) return file_problem("remove", path(), errno);
   close_file();
   written_ = {.start = start, .end = start};
+  packer_ = new_packer();
   return {};
 }
 
 Outcome PartitionWriter::finish() {
-  if (auto problem = write_batch()) return problem;
+  if (auto problem = packer_.flush()) return problem;
   if (fd_ < 0) return {};
   if (fsync(fd_) != 0) return file_problem("sync", path(), errno);
   (void)posix_fadvise(fd_, 0, 0, POSIX_FADV_DONTNEED);  // so that the check below reads from the disk
@@ -131,7 +118,7 @@ Outcome read_partition(const std::filesystem::path& directory, std::string_view 
   if (const std::uintmax_t size = std::filesystem::file_size(path, error); !error && size != expected.bytes)
     return Problem{fmt::format("{} is damaged: it has {} bytes instead of {}", path_text(path), size, expected.bytes),
                    "use another backup"};
-  std::uint64_t left = expected.bytes;
+  std::uint64_t left = expected.bytes, records = 0;
   std::uint32_t crc = 0;
   bool more = true;
   while (left != 0) {
@@ -147,18 +134,20 @@ Outcome read_partition(const std::filesystem::path& directory, std::string_view 
     if (!batch_crc_holds(batch)) return damaged("a CRC does not hold");
     if (header->base_offset.value != next) return damaged(fmt::format("offset {} follows", header->base_offset.value));
     const auto read = for_each_record(batch, scratch.records, kMostUnpacked, [&](const RecordView& record) {
-      if (record.offset.value != next) return false;
-      ++next;
+      next = record.offset.value + 1;
+      ++records;
       return more = visit(record);
     });
     if (!read) return damaged(read.error().message);
     if (!more) return {};
+    if (header->filler() && left > batch.size()) next = header->next_offset().value;
     if (next != header->next_offset().value) return damaged("a record is missing");
     crc = crc32c(batch, crc);
     left -= batch.size();
   }
   if (next != expected.end) return damaged(fmt::format("the records up to {} are missing", expected.end));
-  if (crc != expected.crc) return damaged("the file is not the one that the manifest describes");
+  if (crc != expected.crc || records != expected.records())
+    return damaged("the file is not the one that the manifest describes");
   return {};
 }
 

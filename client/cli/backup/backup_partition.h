@@ -10,22 +10,21 @@
 #include <vector>
 
 #include "client/cli/backup/backup_manifest.h"
+#include "client/cli/backup/batch_packer.h"
 #include "protocol/base/record_batch.h"
 
 namespace sluice::cli {
 
-/// Writes the records of one partition. Invariant: offsets have no gaps.
+/// Writes the records of one partition. Invariant: the file ends with a record.
 class PartitionWriter {
  public:
-  /// `start` is the offset of the first record.
+  /// `start` is the partition's first offset.
   PartitionWriter(std::filesystem::path directory, std::string topic, std::size_t partition, std::int64_t start);
   ~PartitionWriter();
   PartitionWriter(const PartitionWriter&) = delete;
   PartitionWriter& operator=(const PartitionWriter&) = delete;
 
-  /// The offset of the next record.
-  std::int64_t next() const { return written_.end; }
-  /// Adds the record with that offset.
+  /// Adds a record behind all others.
   Outcome add(const Record& record);
   /// Drops all records so far. `start` is the new start.
   Outcome begin_anew(std::int64_t start);
@@ -35,19 +34,19 @@ class PartitionWriter {
 
  private:
   std::filesystem::path path() const;
-  Outcome write_batch();
+  BatchPacker new_packer();
+  Outcome write_batch(ByteSpan batch);
   void close_file();
 
   const std::filesystem::path directory_;
   const std::string topic_;
   const std::size_t partition_;
   BackupPartition written_;
-  BatchBuilder batch_;
-  std::vector<RecordHeader> headers_;  ///< of the record that is being added
+  BatchPacker packer_;
   int fd_ = -1;
 };
 
-/// Reads a partition of a backup and checks all of it: its size, all CRCs, and that no offset is missing.
+/// Reads a partition of a backup and checks all of it: its size, all CRCs, and that no record is missing.
 /// `visit` gets each record, and stops the reading by returning false. `scratch` is memory for reuse.
 struct ReadMemory {
   std::vector<std::byte> batch, records;

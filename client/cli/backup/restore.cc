@@ -132,6 +132,18 @@ Outcome ask_broker(const Session& session, const Admin& admin, const Backup& bac
   return problem;
 }
 
+/// A broker takes offsets with gaps if it takes compacted topics.
+Outcome ask_for_gaps(const Session& session, const Admin& admin, const Backup& backup) {
+  const auto topic = std::ranges::find_if(backup.topics, &BackupTopic::has_gaps);
+  if (topic == backup.topics.end()) return {};
+  TopicSpec spec{.name = topic->name, .settings = {{"cleanup.policy", "compact"}}};
+  spec.validate_only = true;
+  const auto told = admin.create_topic(std::move(spec), session.timeout()).get();
+  if (told || told.error().code != ErrorCode::invalid_setting) return {};  // ask_broker() reports other errors
+  return Problem{fmt::format("the offsets of '{}' have gaps, and this broker does not take them yet", topic->name),
+                 "upgrade the broker; in a cluster, run `sluice cluster upgrade --finish` after that"};
+}
+
 void warn_of_old(const Session& session, const BackupCheck& found) {
   const std::uint64_t records = std::accumulate(found.too_old.begin(), found.too_old.end(), std::uint64_t{0});
   const auto topics = std::ranges::count_if(found.too_old, [](std::uint64_t count) { return count != 0; });
@@ -242,6 +254,7 @@ int restore(Session& session, const RestoreOptions& given) {
   if (given.without_groups) backup.groups.clear();
   if (auto problem = check_groups(session, admin, backup)) return refused(*problem);
   if (auto problem = ask_for_room(session, admin, backup)) return refused(*problem);
+  if (auto problem = ask_for_gaps(session, admin, backup)) return refused(*problem);
   if (backup.platform)
     if (auto problem = check_platform(session, admin, given.skip_existing, *backup.platform)) return refused(*problem);
   BackupCheck found;

@@ -6,20 +6,25 @@
 #include <array>
 #include <memory>
 #include <mutex>
+#include <span>
 #include <utility>
 
 #include "client/cli/backup/backup_partition.h"
+#include "client/cli/backup/restore_gaps.h"
 
 namespace sluice::cli {
 namespace {
 
-constexpr std::array<std::pair<std::string_view, std::string_view>, 6> kHeld{
+constexpr std::array<std::pair<std::string_view, std::string_view>, 7> kHeld{
     {{"retention.ms", "-1"},
      {"retention.bytes", "-1"},
      {"max.message.bytes", "33554432"},
      {"message.timestamp.type", "CreateTime"},
      {"message.timestamp.after.max.ms", "9223372036854775807"},
-     {"message.timestamp.before.max.ms", "9223372036854775807"}}};
+     {"message.timestamp.before.max.ms", "9223372036854775807"},
+     {"cleanup.policy", "delete"}}};
+/// Earlier releases hold back only these.
+constexpr auto kMarksUnfinished = std::span(kHeld).first<6>();
 
 constexpr auto kWait = std::chrono::milliseconds(200);  ///< between checks whether to continue
 constexpr std::uint64_t kLook = 1024;                   ///< records between these checks
@@ -146,7 +151,7 @@ TopicSpec spec_of(const BackupTopic& topic, bool filling) {
 }
 
 bool is_unfinished(const TopicInfo& topic) {
-  return std::ranges::all_of(kHeld, [&](const auto& held) {
+  return std::ranges::all_of(kMarksUnfinished, [&](const auto& held) {
     const Setting* const setting = find(topic.settings, held.first);
     return setting != nullptr && setting->value == held.second;
   });
@@ -164,20 +169,23 @@ Outcome restore_topic(const RestoreContext& context, const BackupTopic& topic, R
   state = topic.memory ? RestoreState::restored : RestoreState::unfinished;
   if (topic.memory) return {};
   if (topic.records() != 0)
-    if (auto problem = send_records(context, topic)) return problem;
+    if (auto problem = topic.has_gaps() ? send_records_with_gaps(context, topic) : send_records(context, topic))
+      return problem;
   if (context.crew.stopped()) return {};
   std::vector<SettingChange> changes;
   for (const auto& [name, value] : kHeld) {
     const Setting* const own = find(topic.settings, name);
     changes.push_back({std::string(name), own ? std::optional(own->value) : std::nullopt});
   }
-  // This broker may have another default than that of the backup. A shorter one would delete the restored records.
+  // This broker may have other defaults than that of the backup. They must not delete the restored records.
   const auto told = admin.describe_topic(topic.name, context.timeout).get();
   if (!told) return failed(topic.name, told.error());
-  const auto usual = std::ranges::find(told->settings, "retention.ms", &SettingInfo::name);
-  SettingChange& retention = *std::ranges::find(changes, "retention.ms", &SettingChange::name);
-  if (!retention.value && usual != told->settings.end() && usual->default_value != std::to_string(topic.retention_ms))
-    retention.value = std::to_string(topic.retention_ms);
+  for (const Setting& old :
+       {Setting{"retention.ms", std::to_string(topic.retention_ms)}, Setting{"cleanup.policy", "delete"}}) {
+    const auto usual = std::ranges::find(told->settings, old.name, &SettingInfo::name);
+    SettingChange& change = *std::ranges::find(changes, old.name, &SettingChange::name);
+    if (!change.value && usual != told->settings.end() && usual->default_value != old.value) change.value = old.value;
+  }
   auto changed = admin.alter_topic(topic.name, std::move(changes), false, context.timeout).get();
   if (!changed) return failed(topic.name, changed.error());
   state = RestoreState::restored;

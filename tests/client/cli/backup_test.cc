@@ -77,6 +77,23 @@ TEST_F(BackupFiles, BeganAnewOnlyWhatFollowsIsThere) {
   EXPECT_EQ(files, 1U);
 }
 
+TEST_F(BackupFiles, GapsOfAnyLengthKeepTheOffsets) {
+  const std::vector<std::int64_t> offsets{
+      7, 8, 20, 3 + kMostFillerOffsets, 4 + kMostFillerOffsets, 5 * kMostFillerOffsets};
+  PartitionWriter writer(directory_, "orders", 0, 5);
+  for (const std::int64_t offset : offsets) EXPECT_FALSE(writer.add({.offset = offset, .value = "a"}));
+  EXPECT_EQ(text(writer.finish()), "");
+  std::vector<std::int64_t> found;
+  ReadMemory memory;
+  const auto note = [&](const RecordView& record) { return found.emplace_back(record.offset.value) >= 0; };
+  BackupPartition described = writer.written();
+  EXPECT_FALSE(read_partition(directory_, "orders", 0, described, memory, note));
+  EXPECT_EQ(found, offsets);
+  EXPECT_EQ(described.records(), offsets.size());
+  described.gaps = 0;
+  EXPECT_TRUE(read_partition(directory_, "orders", 0, described, memory, note)) << "format 1 has no gaps";
+}
+
 TEST_F(BackupFiles, EveryDamagedByteIsFound) {
   const Backup backup = write(3);
   const std::filesystem::path path = directory_ / "orders-0/00000000000000000120.log";
@@ -135,7 +152,7 @@ TEST_F(BackupFiles, AManifestIsNotTrusted) {
   };
   const std::string good = R"({"start": 1, "end": 2, "bytes": 3, "crc32c": "0000000a"})";
   EXPECT_EQ(told("[" + topic("a", good) + "]"), "");
-  EXPECT_NE(told("[" + topic("a", good) + "]", 2).find("format 2"), std::string::npos);
+  EXPECT_NE(told("[" + topic("a", good) + "]", 3).find("format 3"), std::string::npos);
   for (const std::string& topics : {std::string("[1]"), std::string("{"), "[" + topic("../a", good) + "]",
                                     "[" + topic("a", "") + "]", "[" + topic("a", good) + "," + topic("a", good) + "]",
                                     "[" + topic("a", R"({"start": 3, "end": 2, "bytes": 3, "crc32c": "a"})") + "]",
