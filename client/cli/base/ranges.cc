@@ -5,11 +5,11 @@
 namespace sluice::cli {
 
 Result<Ranges> ranges_of(const Admin& admin, const std::string& topic, const std::vector<std::int32_t>& partitions,
-                         std::chrono::milliseconds timeout) {
+                         std::chrono::milliseconds timeout, bool uncommitted) {
   std::vector<OffsetQuery> queries;
   for (const std::int32_t partition : partitions) {
-    queries.push_back({{topic, partition}, Position::start()});
-    queries.push_back({{topic, partition}, Position::end()});
+    queries.push_back({{topic, partition}, Position::start(), uncommitted});
+    queries.push_back({{topic, partition}, Position::end(), uncommitted});
   }
   auto answers = admin.offsets(std::move(queries), timeout).get();
   if (!answers) return answers.error();
@@ -27,7 +27,7 @@ Result<Ranges> ranges_of(const Admin& admin, const std::string& topic, const std
 // a record that arrives between the two questions is behind that end. So it is neither skipped nor deleted.
 Result<std::map<std::int32_t, std::int64_t>> places_in(const Admin& admin, const std::string& topic,
                                                        const Ranges& ranges, From place,
-                                                       std::chrono::milliseconds timeout) {
+                                                       std::chrono::milliseconds timeout, bool uncommitted) {
   std::map<std::int32_t, std::int64_t> places;
   std::vector<OffsetQuery> queries;
   for (const auto& [partition, range] : ranges) {
@@ -39,7 +39,7 @@ Result<std::map<std::int32_t, std::int64_t>> places_in(const Admin& admin, const
       case From::At::before_end: offset = std::max(range.start, range.end - place.value); break;
       case From::At::time:
         offset = range.end;
-        queries.push_back({{topic, partition}, Position::time(place.value)});
+        queries.push_back({{topic, partition}, Position::time(place.value), uncommitted});
         break;
     }
   }

@@ -19,13 +19,14 @@ struct Range {
 };
 using Ranges = std::map<std::int32_t, Range>;  ///< by partition
 
+/// A partition ends before its oldest open transaction, unless `uncommitted` is set.
 Result<Ranges> ranges_of(const Admin& admin, const std::string& topic, const std::vector<std::int32_t>& partitions,
-                         std::chrono::milliseconds timeout);
+                         std::chrono::milliseconds timeout, bool uncommitted = false);
 
 /// The offset of a place in each partition. For a time it is the first record of that time or later, or the end if
 /// there is none. An offset is returned as it is, even if the partition does not have it.
 Result<std::map<std::int32_t, std::int64_t>> places_in(const Admin& admin, const std::string& topic,
                                                        const Ranges& ranges, From place,
-                                                       std::chrono::milliseconds timeout);
+                                                       std::chrono::milliseconds timeout, bool uncommitted = false);
 
 }  // namespace sluice::cli

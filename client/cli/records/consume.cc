@@ -10,6 +10,7 @@
 
 #include "client/cli/base/moment.h"
 #include "client/cli/base/ranges.h"
+#include "client/cli/records/last_records.h"
 #include "client/cli/records/reading.h"
 #include "client/cli/verbs.h"
 
@@ -34,9 +35,10 @@ class Consuming {
 
  private:
   int check_flags();
-  int find_reaches(const Admin& admin);
+  int find_reaches(Client& client);
+  Result<std::map<std::int32_t, std::int64_t>> offsets_of(Client& client, const Ranges& ranges, From place) const;
   int check_place(const Ranges& ranges);
-  Result<void> limit(const Admin& admin, const Ranges& ranges);
+  Result<void> limit(Client& client, const Ranges& ranges);
   bool ends_later() const { return given_.follow && to_ && to_->at == From::At::time && to_->value > wall_ms(); }
   /// Whether only a signal or --count ends the reading.
   bool endless() const { return given_.follow && !to_; }
@@ -83,7 +85,16 @@ int Consuming::check_flags() {
   return kDone;
 }
 
-int Consuming::find_reaches(const Admin& admin) {
+Result<std::map<std::int32_t, std::int64_t>> Consuming::offsets_of(Client& client, const Ranges& ranges,
+                                                                   From place) const {
+  if (place.at == From::At::before_end)
+    return find_last_records(client, {given_.topic, place.value, given_.uncommitted, most_named(), session_.timeout()},
+                             ranges);
+  return places_in(client.admin(), given_.topic, ranges, place, session_.timeout(), given_.uncommitted);
+}
+
+int Consuming::find_reaches(Client& client) {
+  const Admin admin = client.admin();
   const std::string attempt = fmt::format("cannot consume '{}'", given_.topic);
   auto topics = admin.list_topics({given_.topic}, session_.timeout()).get();
   if (!topics) return session_.complain(attempt, topics.error());
@@ -97,13 +108,13 @@ int Consuming::find_reaches(const Admin& admin) {
   std::vector<std::int32_t> partitions;
   for (std::int32_t partition = 0; partition < count; ++partition)
     if (!given_.partition || partition == *given_.partition) partitions.push_back(partition);
-  const auto ranges = ranges_of(admin, given_.topic, partitions, session_.timeout());
+  const auto ranges = readable_ranges(session_, admin, given_, given_.topic, partitions);
   if (!ranges) return session_.complain(attempt, ranges.error());
-  const auto places = places_in(admin, given_.topic, *ranges, from_, session_.timeout());
+  const auto places = offsets_of(client, *ranges, from_);
   if (!places) return session_.complain(attempt, places.error());
   for (const auto& [partition, range] : *ranges) reaches_[partition] = {places->at(partition), range.end};
   if (const int wrong = check_place(*ranges); wrong != kDone) return wrong;
-  if (const auto limited = limit(admin, *ranges); !limited) return session_.complain(attempt, limited.error());
+  if (const auto limited = limit(client, *ranges); !limited) return session_.complain(attempt, limited.error());
   for (auto& [partition, reach] : reaches_) {
     reach.done = reach.from >= reach.to;
     open_ += reach.done ? 0U : 1U;
@@ -136,14 +147,14 @@ int Consuming::check_place(const Ranges& ranges) {
 }
 
 /// Applies --to. Without --follow, reading also ends at the present ends of the partitions.
-Result<void> Consuming::limit(const Admin& admin, const Ranges& ranges) {
+Result<void> Consuming::limit(Client& client, const Ranges& ranges) {
   if (!to_) return {};
   if (ends_later()) {
     until_ms_ = to_->value;
     for (auto& [partition, reach] : reaches_) reach.to = std::numeric_limits<std::int64_t>::max();
     return {};
   }
-  const auto places = places_in(admin, given_.topic, ranges, *to_, session_.timeout());
+  const auto places = offsets_of(client, ranges, *to_);
   if (!places) return places.error();
   for (auto& [partition, reach] : reaches_)
     reach.to = given_.follow ? places->at(partition) : std::min(reach.to, places->at(partition));
@@ -152,7 +163,7 @@ Result<void> Consuming::limit(const Admin& admin, const Ranges& ranges) {
 
 /// Subscribes to as many partitions as may be named. The others are read after these have reached their ends.
 SubscribeOptions Consuming::subscription() {
-  SubscribeOptions options;
+  SubscribeOptions options{.uncommitted = given_.uncommitted};
   // Subscribe to the topic, to include partitions that it gets later.
   if (endless() && !given_.partition) options.topics = {given_.topic};
   const auto all = place_in_all(from_);
@@ -174,8 +185,9 @@ void Consuming::reached(std::int32_t partition) {
 }
 
 void Consuming::take(Reading& reading, const Batch& batch) {
-  if (batch.empty()) return;
-  const std::int32_t partition = batch.records().front().partition;
+  const std::optional<BatchExtent> extent = batch.extent();
+  if (!extent) return;
+  const std::int32_t partition = extent->partition;
   Reach* const reach = endless() ? nullptr : &reaches_[partition];
   // Stop this partition: if it keeps growing behind its limit, it would hold up the others.
   if (reach && reach->done && !std::exchange(reach->left, true)) reading.leave({given_.topic, partition});
@@ -186,10 +198,10 @@ void Consuming::take(Reading& reading, const Batch& batch) {
     reading.write(format_, record);
     if (given_.count && --left_ == 0) return;
   }
-  if (reach && batch.records().back().offset + 1 >= reach->to) reached(partition);
+  if (reach && extent->to >= reach->to) reached(partition);
 }
 
-/// Records that retention or damage removed count as read.
+/// Fillers, and records that retention or damage removed, count as read.
 void Consuming::look_at_positions(const Reading& reading) {
   if (endless()) return;
   for (const PartitionPosition& position : reading.positions()) {
@@ -204,9 +216,9 @@ void Consuming::look_at_clock(Reading& reading, const Admin& admin) {
   std::vector<std::int32_t> open;
   for (const auto& [partition, reach] : reaches_)
     if (!reach.done) open.push_back(partition);
-  const auto ranges = ranges_of(admin, given_.topic, open, session_.timeout());
+  const auto ranges = ranges_of(admin, given_.topic, open, session_.timeout(), given_.uncommitted);
   if (!ranges) return reading.fail(ranges.error());
-  const auto places = places_in(admin, given_.topic, *ranges, *to_, session_.timeout());
+  const auto places = places_in(admin, given_.topic, *ranges, *to_, session_.timeout(), given_.uncommitted);
   if (!places) return reading.fail(places.error());
   for (const auto& [partition, place] : *places) reaches_[partition].to = place;
   until_ms_.reset();
@@ -228,7 +240,7 @@ int Consuming::run() {
   auto client = session_.connect();
   if (!client) return kFailed;
   const Admin admin = client->admin();
-  if (const int wrong = find_reaches(admin); wrong != kDone) return wrong;
+  if (const int wrong = find_reaches(*client); wrong != kDone) return wrong;
   if (done()) {
     if (from_.at == From::At::end && !given_.follow)
       session_.note("nothing is behind the end yet; --follow waits for what comes");
@@ -244,6 +256,20 @@ int Consuming::run() {
 }
 
 }  // namespace
+
+Result<Ranges> readable_ranges(const Session& session, const Admin& admin, const ConsumeOptions& given,
+                               const std::string& topic, const std::vector<std::int32_t>& partitions) {
+  auto all = ranges_of(admin, topic, partitions, session.timeout(), true);
+  if (!all || given.uncommitted) return all;
+  auto stable = ranges_of(admin, topic, partitions, session.timeout());
+  const auto is_held = [&](const auto& entry) { return entry.second.end < all->at(entry.first).end; };
+  if (stable && !given.follow && std::ranges::any_of(*stable, is_held))
+    session.note(
+        fmt::format("reading of '{}' ends before an open transaction; --uncommitted reads on, and `sluice transaction "
+                    "list` names it",
+                    topic));
+  return stable;
+}
 
 Command consume_verb(Session& session) {
   auto given = std::make_shared<ConsumeOptions>();
@@ -298,6 +324,7 @@ Command consume_verb(Session& session) {
       known_as("-p", {"--partition", "N", "this one alone [all]", &given->partition}),
       known_as("-n,-c,--num,--max-messages", {"--count", "N", "end after so many records were written", &given->count}),
       {"--follow", "", "go on behind the end", &given->follow},
+      {"--uncommitted", "", "also the records of open and aborted transactions", &given->uncommitted},
       known_as("-g",
                {"--group",
                 "GROUP",
@@ -307,7 +334,8 @@ Command consume_verb(Session& session) {
                 Completes::groups}),
       known_as("--output,-f", {"--format", "F", "what to write of each record, or json ['%v\\n']", &given->format})};
   verb.aliases = {{"--from-beginning", ""}, {"-e", ""}, {"-q", ""}, {"-u", ""}, {"-J", "--format json"}};
-  verb.foreign = {{"-K", "--format '%k:%v\\n' writes the keys, too"},
+  verb.foreign = {{"--isolation-level", "only committed records are read, unless --uncommitted is given"},
+                  {"-K", "--format '%k:%v\\n' writes the keys, too"},
                   {"-D", "--format says what stands behind each record: '%v\\n'"},
                   {"--property", "--format says what is written: '%k %v\\n'"},
                   {"--regex", "`sluice tail` takes patterns of topics: 'orders.>'"}};

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "client/cli/base/ranges.h"
 #include "client/cli/base/session.h"
 #include "client/cli/records/record_filter.h"
 
@@ -17,8 +18,12 @@ struct ConsumeOptions {
   std::optional<std::string> since, to, group;
   std::optional<std::int64_t> partition, count;
   RecordFilter filter = {};
-  bool follow = false;
+  bool follow = false, uncommitted = false;
 };
+
+/// The ranges that the flags let a reader see. Tells the user if an open transaction holds records back.
+Result<Ranges> readable_ranges(const Session& session, const Admin& admin, const ConsumeOptions& given,
+                               const std::string& topic, const std::vector<std::int32_t>& partitions);
 
 /// Reads as a member of the consumer group `given.group`. Returns the exit status.
 int consume_in_group(Session& session, const ConsumeOptions& given);

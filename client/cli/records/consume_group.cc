@@ -71,7 +71,7 @@ int GroupConsuming::find_ends(const Admin& admin) {
     std::vector<std::int32_t> partitions;
     for (std::size_t nth = 0; nth < topic.partitions.size(); ++nth)
       partitions.push_back(static_cast<std::int32_t>(nth));
-    const auto ranges = ranges_of(admin, topic.name, partitions, session_.timeout());
+    const auto ranges = readable_ranges(session_, admin, given_, topic.name, partitions);
     if (!ranges) return session_.complain(attempt_, ranges.error());
     for (const auto& [partition, range] : *ranges) ends_[{topic.name, partition}] = range.end;
   }
@@ -123,6 +123,7 @@ int GroupConsuming::run() {
   options.topics = given_.topics;
   options.group = *given_.group;
   options.from = from_;
+  options.uncommitted = given_.uncommitted;
   if (!reading.start(*client, std::move(options))) return kFailed;
   while (reading.goes_on()) {
     const Batch* batch = reading.next();

@@ -33,7 +33,7 @@ struct ProduceOptions {
   std::optional<std::string> key_delimiter, key, value;
   std::vector<std::string> headers;
   std::optional<std::int64_t> partition;
-  bool create = false, crlf = false, whole = false;
+  bool create = false, crlf = false, whole = false, tombstones = false;
 };
 
 bool is_blank(std::string_view line) { return line.find_first_not_of(" \t\r") == std::string_view::npos; }
@@ -126,6 +126,9 @@ int Producing::check_flags() {
   if (json_ && given_.crlf) return session_.misused("--crlf is for --format lines", "JSON needs no such flag");
   if (json_ && (given_.key_delimiter || given_.key))
     return session_.misused("with --format json the key stands in the record", "leave --key and --key-delimiter out");
+  if (given_.tombstones && !given_.key && !given_.key_delimiter)
+    return session_.misused("--tombstones needs --key or --key-delimiter",
+                            R"(with --format json, a tombstone has "value":null)");
   if (given_.key_delimiter) {
     auto delimiter = unescaped(*given_.key_delimiter);
     if (!delimiter) return session_.misused(delimiter.error().message, "for example --key-delimiter '\\t'");
@@ -237,6 +240,7 @@ Producing::Step Producing::take_line(std::string_view line, std::uint64_t number
     message.key = line.substr(0, at);
     message.value = line.substr(at + delimiter_.size());
   }
+  if (given_.tombstones && message.value == "") message.value.reset();
   if (given_.partition) message.partition = static_cast<std::int32_t>(*given_.partition);
   return publish(message, number);
 }
@@ -459,6 +463,9 @@ Command produce_verb(Session& session) {
                {"--key-delimiter", "D", "what stands between key and value in each line, as : or \\t",
                 &given->key_delimiter}),
       known_as("-k", {"--key", "KEY", "the key of all records", &given->key}),
+      known_as("-Z",
+               {"--tombstones", "", "an empty value is sent as no value, which deletes the key in a compacted topic",
+                &given->tombstones}),
       known_as("-H", {"--header", "NAME=VALUE", "a header of all records, as often as needed", &given->headers}),
       {"--acks",
        "WHO",
@@ -473,6 +480,7 @@ Command produce_verb(Session& session) {
       {"--create", "", "make the topic if it is not there", &given->create}};
   verb.examples = {{"sluice produce orders --file events.txt", "every line of a file"},
                    {"sluice produce orders paid --key 17", "one record"},
+                   {"sluice produce prices '' --key plum --tombstones", "delete a key of a compacted topic"},
                    {"sluice produce orders --file order.json --whole", "a file as one record"},
                    {"echo '17:paid' | sluice produce orders --key-delimiter :", "the key 17 and the value paid"},
                    {"sluice consume orders --format json | sluice produce copy --create --format json",

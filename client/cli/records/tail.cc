@@ -16,6 +16,7 @@ struct TailOptions {
   std::string from = "end";
   std::optional<std::string> since, format;
   std::optional<std::int64_t> count;
+  bool uncommitted = false;
 };
 
 bool is_pattern(const std::string& text) { return text.find_first_of("*>") != std::string::npos; }
@@ -62,6 +63,7 @@ int tail(Session& session, const TailOptions& given) {
   SubscribeOptions options;
   options.topics = given.patterns;
   options.from = *from;
+  options.uncommitted = given.uncommitted;
   if (!reading.start(*client, std::move(options))) return kFailed;
   if (session.terminal.err && reading.positions().empty()) session.note("no topic is named so yet; waiting for one");
   std::int64_t left = given.count.value_or(-1);
@@ -103,6 +105,7 @@ Command tail_verb(Session& session) {
       known_as("--offset,-o", {"--from", "WHERE", "end, start, or @TIME as for `sluice consume` [end]", &given->from}),
       {"--since", "TIME", "5m, 2h or 1d ago, or a time", &given->since},
       known_as("-n,-c,--num", {"--count", "N", "end after so many records", &given->count}),
+      {"--uncommitted", "", "also the records of open and aborted transactions", &given->uncommitted},
       known_as("--output",
                {"--format", "F", "what to write of each record, as for `sluice consume`, or json", &given->format})};
   verb.aliases = {{"-f", ""}};  // tail always follows
