@@ -1,0 +1,168 @@
+"""Each kind of reader meets fillers, thinned batches, markers, and aborted and open records."""
+import contextlib
+import json
+
+import clients
+import wire
+from broker import wait_until
+from console_api import ApiTest, ConsoleSetUp
+from gaps import FILLER_MOST, GapsSetUp, extents, restore, thinned
+from logins import LoginTest
+from native_client import Messages, NativeClient
+from nodes import NodesTest
+
+LABELS = [(0, None), (1, "aborted"), (2, "aborted"), (4, None), (6, "open")]
+
+
+def labels(api):
+    return sorted((one["offset"], one.get("transaction")) for one in api.search(topic="t"))
+
+
+class ReadersTest(GapsSetUp, ApiTest):
+    def setUp(self):
+        super().setUp()
+        self.client = self.enterContext(NativeClient(self.node.native_port))
+        self.backup = self.scratch / "backup"
+
+    def subscribe(self, offset, credit_records=100, **fields):
+        id_, start = self.client.next_id(), {"topic": "t", "from": {"at": Messages.Position.AT_OFFSET, "value": offset}}
+        self.client.send("SUBSCRIBE", id_, partitions=[start], credit_records=credit_records, credit_bytes=1 << 20, **fields)
+        self.client.await_frame(id_, "SUBSCRIBED")
+        return id_
+
+    def delivered(self, id_, end):
+        """Returns the batches up to `end`. `self.part` is the last part."""
+        found = []
+        while not found or found[-1][1] < end:
+            _, _, message, payload = self.client.await_frame(id_, "DELIVER")
+            self.part = message.parts[-1]
+            found += extents(payload)
+        return found
+
+    def move_by_backup(self):
+        """Goes on with a new broker. Returns the backup's format."""
+        self.ok("backup", str(self.backup))
+        self.node = self.broker(**self.BROKER)
+        self.ok("restore", str(self.backup))
+        return json.loads((self.backup / "manifest.json").read_text())["format"]
+
+    def position(self, group):
+        return self.ok("group", "describe", group, "--output", "json").json()["partitions"][0]["position"]
+
+
+class PreparedLog(ReadersTest):
+    def setUp(self):
+        super().setUp()
+        self.prepare(self.client, "t")
+        self.end = self.PREPARED[-1] + 1
+
+    def fetch(self, offset, **limits):
+        with contextlib.closing(wire.Connection(self.node)) as connection:
+            connection.send(wire.fetch(0, -1, [("t", 0, offset)], **limits))
+            told = wire.fetched(connection.reply()[1], 11).partitions["t", 0]
+        self.assertEqual(told.error, 0)
+        return [base for base, _, _ in extents(told.records)]
+
+    def test_fetch_reads_on_to_the_next_record_whatever_its_limit(self):
+        far = 50 + FILLER_MOST
+        self.assertEqual(self.fetch(0), [10, 40, far])
+        self.assertEqual(restore(self.client, "t", thinned(self.end, self.end + 5)), 0)
+        for from_disk in (False, True):
+            if from_disk:
+                self.node.restart()
+            for offset, bases in {0: [10], 15: [10], 16: [40], 25: [40], 47: [40], 48: [far], self.end: []}.items():
+                self.assertEqual(self.fetch(offset, partition_bytes=1, max_bytes=1), bases, offset)
+
+    def test_subscriptions_get_cut_fillers_and_queue_groups_get_pieces_with_gaps(self):
+        self.assertEqual(self.delivered(self.subscribe(25), self.end)[:3], [(25, 30, 0), (30, 40, 0), (40, 50, 2)])
+        member = self.subscribe(0, credit_records=1, queue_group="workers", member=7)
+        self.assertEqual(self.delivered(member, 12), [(11, 12, 1)])
+        self.client.send("CREDIT", member, records=4)
+        self.assertEqual(self.delivered(member, 48), [(12, 16, 2), (40, 50, 2)])
+
+    def test_the_command_line_and_the_console_count_records(self):
+        for last in (1, 3, 6, 7, 100):
+            self.assertEqual(self.offsets("t", "--from", f"-{last}"), self.PREPARED[-last:])
+        self.assertEqual(self.offsets("t", "--from", "16", "--to", "100"), [40, 47])
+        self.assertEqual(self.offsets("t", "--since", "1h"), self.PREPARED)
+        self.assertEqual(labels(self.api), [(offset, None) for offset in self.PREPARED])
+        for offset, instead, found in ((16, "next", 40), (39, "previous", 15), (12, "previous", 12), (FILLER_MOST, "previous", 47)):
+            self.assertEqual(self.api.read("record", topic="t", offset=offset, instead=instead)["offset"], found)
+        for offset, instead in ((16, "none"), (10, "previous")):
+            self.assertEqual(self.api.call("GET", "record", topic="t", offset=offset, instead=instead)[0], 404)
+
+    def test_a_restore_keeps_the_offsets_and_shuts_older_releases_out(self):
+        self.assertEqual(self.move_by_backup(), 2)
+        self.assertIn("transactions", json.loads((self.node.data / "node.json").read_text())["needs"])
+        self.assertEqual([int(value) for value in clients.values(self.node, "t")], self.PREPARED)
+        self.assertEqual(self.offsets("t"), self.PREPARED)
+
+
+class Transactions(ReadersTest):
+    def test_readers_wait_for_the_commit_and_never_see_a_marker(self):
+        writer = self.transact("t")
+        waiting = self.subscribe(0)
+        self.assertEqual(self.delivered(waiting, 6), [(0, 1, 1), (1, 4, 0), (4, 5, 1), (5, 6, 0)])
+        self.assertEqual(self.part.high_watermark, 6)
+        self.assertEqual(self.delivered(self.subscribe(2), 6)[0], (2, 4, 0))
+        self.assertEqual(self.offsets("t", "--from", "-2"), [0, 4])
+        self.assertIn("open transaction", self.ok("consume", "t").err)
+        self.assertEqual(self.offsets("t", "--uncommitted"), [0, 1, 2, 4, 6])
+        self.begin("late", "t", "7").commit_transaction(30)
+        self.await_end("t", 9)
+        self.assertEqual(labels(self.api), [*LABELS, (7, None)])
+        member = self.subscribe(0, queue_group="workers")
+        writer.abort_transaction(30)
+        self.assertEqual(self.delivered(waiting, 10), [(6, 7, 0), (7, 8, 1), (8, 10, 0)])
+        self.assertEqual(self.delivered(member, 8), [(0, 1, 1), (4, 5, 1), (7, 8, 1)])
+
+    def test_a_backup_ends_with_the_last_committed_record(self):
+        self.transact("t")
+        self.assertEqual((self.offsets("t", "--group", "g"), self.position("g")), ([0, 4], 6))
+        self.refused("backup", str(self.backup), "__transaction_state", says=["__transaction_state"])
+        self.assertEqual(self.move_by_backup(), 2)
+        self.assertEqual((self.offsets("t"), self.position("g"), clients.watermarks(self.node, "t")), ([0, 4], 5, (0, 5)))
+
+
+class Compaction(ReadersTest):
+    def test_a_backup_has_the_keys_and_tombstones_and_the_policy(self):
+        def records():
+            return self.ok("consume", "t", "--format", "%o %k %S\n").lines()
+        self.ok("produce", self.topic("t", "--partitions", "1"), "older than the policy")
+        self.ok("topic", "alter", "t", "--set", "cleanup.policy=compact", "--set", "max.compaction.lag.ms=100", "--yes")
+        self.refused("produce", "t", "--tombstones", status=2, says=["--key"])
+        for lines in (b"a:1\nb:1\na:22\nb:\n", b"c:1\n"):
+            self.ok("produce", "t", "--key-delimiter", ":", "--tombstones", given=lines)
+        left = ["0  21", "3 a 2", "4 b -1", "5 c 1"]
+        wait_until(lambda: records() == left, "a pass", 60)
+        self.assertEqual((self.move_by_backup(), records()), (2, left))
+        self.refused("produce", "t", "no key")
+
+    def test_a_backup_without_gaps_keeps_format_1(self):
+        self.ok("produce", self.topic("t", "--compact"), "1", "--key", "a")
+        self.assertEqual(self.move_by_backup(), 1)
+
+
+class RestoredBatches(LoginTest):
+    def test_they_need_alter_and_their_own_offset(self):
+        writer, owner = (self.native(f"{user}:{self.add(f'{user} {right} t')}") for user, right in (("w", "--produce"), ("o", "--own")))
+        self.assertEqual(restore(writer, "t", thinned(0, 5, 4)), 801)
+        self.assertEqual(restore(owner, "t", thinned(1, 5, 4)), 903)
+        self.assertNotEqual(restore(owner, "t", thinned(0, 5, 4), restores=False), 0)
+        for bad in (thinned(0, 5, 3, 2), thinned(0, 5, 5), thinned(0, 0), wire.record_batch([b"x"], producer=1, sequence=0)):
+            self.assertNotEqual(restore(owner, "t", bad), 0)
+        self.assertEqual([restore(owner, "t", thinned(0, 5, 4)) for _ in range(2)], [0, 903])
+
+
+class ThreeNodes(GapsSetUp, ConsoleSetUp, NodesTest):
+    def test_each_node_labels_reads_and_restores(self):
+        self.machine()
+        nodes = self.grow()
+        self.transact("t")
+        self.assertEqual([labels(self.api_of(node)) for node in nodes], [LABELS] * 3)
+        self.ok("backup", str(self.scratch / "backup"))
+        for node in nodes:
+            self.node = node
+            self.assertEqual(self.offsets("t"), [0, 4])
+            self.ok("topic", "delete", "t", "--yes")
+            self.ok("restore", str(self.scratch / "backup"))
