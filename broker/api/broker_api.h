@@ -34,6 +34,7 @@ class NodeApi;
 class RegistryApi;
 class TableApi;
 class TopicApi;
+class TransactionApi;
 // request_api.h
 class Responder;
 class ResponderSink;
@@ -228,6 +229,7 @@ class BrokerApi {
 
   virtual AccessApi& access() = 0;
   virtual GroupApi& groups() = 0;
+  virtual TransactionApi& transactions() = 0;
   virtual TopicApi& topics() = 0;
   virtual NodeApi& nodes() = 0;
   virtual TableApi& rows() = 0;

@@ -179,11 +179,13 @@ bool FetchSessions::Reply::lists(const kafka::FetchPartitionResponse& outcome) {
   const Entries::iterator entry = next_++;
   const bool has_records = outcome.records && outcome.records->size_bytes() > 0;
   const bool failed = outcome.error_code != ErrorCode::none;
-  const bool told =
-      entry->high_watermark == outcome.high_watermark && entry->log_start_offset == outcome.log_start_offset;
+  const bool told = entry->high_watermark == outcome.high_watermark &&
+                    entry->last_stable_offset == outcome.last_stable_offset &&
+                    entry->log_start_offset == outcome.log_start_offset;
   const bool listed = full_ || has_records || failed || !told || outcome.diverging_epoch != kafka::EpochEndOffset{};
   // When the error is gone the client must be told, so the values do not count as told.
   entry->high_watermark = failed ? Offset(-1) : outcome.high_watermark;
+  entry->last_stable_offset = outcome.last_stable_offset;
   entry->log_start_offset = outcome.log_start_offset;
   // Only records spend the budget. A partition that is listed without records keeps its place.
   // Otherwise one whose high watermark moves all the time would never come to the front.

@@ -116,6 +116,7 @@ class FetchSessions {
     FetchPlan::Part part;
     // The values that the client was told last; -1: the next reply lists the partition in any case.
     Offset high_watermark{-1};
+    Offset last_stable_offset{-1};
     Offset log_start_offset{-1};
   };
   using Entries = std::list<Entry>;

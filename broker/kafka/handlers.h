@@ -28,9 +28,17 @@ inline constexpr Right kDescribeTopic{Resource::topic, Operation::describe};
 inline Refusal refusal_without(const KafkaCall& call, Right right, std::string_view name) {
   const Result<void> allowed = call.require(right, name);
   if (allowed) return {};
-  const bool of_transaction = right.resource == Resource::transactional_id;
-  return {of_transaction ? kafka::ErrorCode::transactional_id_authorization_failed : call.code(allowed.error()),
-          allowed.error().message};
+  return {call.code(allowed.error()), allowed.error().message};
+}
+
+inline TransactionVersion transaction_version_of(const KafkaCall& call) {
+  return kafka::has_transactions_v2(call.api(), call.version()) ? TransactionVersion::v2 : TransactionVersion::v1;
+}
+/// The sender of a request within a transaction.
+TransactionWriter transaction_writer_of(const auto& request, const KafkaCall& call) {
+  return {std::string(request.transactional_id),
+          {request.producer_id, request.producer_epoch},
+          transaction_version_of(call)};
 }
 
 // One handler for each row of SLUICE_KAFKA_APIS: handle_produce(),

@@ -44,6 +44,10 @@
   X(delete_records,               21, DeleteRecords,               0,  2,  2,  changes, lists,   lists,   offsets,     topic,   remove)           \
   X(init_producer_id,             22, InitProducerId,              0,  5,  2,  looks,   lists,   small,   producer_id, cluster, idempotent_write) \
   X(offset_for_leader_epoch,      23, OffsetForLeaderEpoch,        2,  4,  4,  looks,   lists,   lists,   offsets,     topic,   describe)         \
+  X(add_partitions_to_txn,        24, AddPartitionsToTxn,          0,  3,  3,  changes, lists,   small,   transaction, transactional_id, write)   \
+  X(add_offsets_to_txn,           25, AddOffsetsToTxn,             0,  4,  3,  changes, lists,   small,   transaction, transactional_id, write)   \
+  X(end_txn,                      26, EndTxn,                      0,  5,  3,  changes, lists,   small,   transaction, transactional_id, write)   \
+  X(txn_offset_commit,            28, TxnOffsetCommit,             0,  5,  3,  appends, lists,   lists,   group,       transactional_id, write)   \
   X(describe_acls,                29, DescribeAcls,                1,  3,  2,  looks,   lists,   lists,   other,       cluster, describe)         \
   X(create_acls,                  30, CreateAcls,                  1,  3,  2,  changes, lists,   lists,   other,       cluster, alter)            \
   X(delete_acls,                  31, DeleteAcls,                  1,  3,  2,  changes, lists,   lists,   other,       cluster, alter)            \
@@ -65,6 +69,8 @@
   X(describe_quorum,              55, DescribeQuorum,              0,  2,  0,  looks,   lists,   lists,   other,       cluster, describe)         \
   X(describe_cluster,             60, DescribeCluster,             0,  2,  0,  looks,   lists,   lists,   other,       cluster, none)             \
   X(describe_producers,           61, DescribeProducers,           0,  0,  0,  looks,   lists,   lists,   other,       topic,   read)             \
+  X(describe_transactions,        65, DescribeTransactions,        0,  0,  0,  looks,   lists,   lists,   transaction, transactional_id, describe)\
+  X(list_transactions,            66, ListTransactions,            0,  2,  0,  looks,   lists,   lists,   transaction, transactional_id, describe)\
   X(consumer_group_heartbeat,     68, ConsumerGroupHeartbeat,      0,  1,  0,  looks,   lists,   small,   group,       group,   read)             \
   X(consumer_group_describe,      69, ConsumerGroupDescribe,       0,  1,  0,  looks,   lists,   lists,   group,       group,   describe)         \
   X(list_config_resources,        74, ListConfigResources,         0,  1,  0,  looks,   lists,   lists,   other,       cluster, describe_configs) \
@@ -106,6 +112,7 @@ enum class ErrorFamily : std::uint8_t {
   metadata,
   coordinator,  ///< look-ups of a coordinator
   group,        ///< requests to a group's coordinator
+  transaction,  ///< requests to a transaction's coordinator
   producer_id,
   controller,  ///< changes of topics and settings
   other,
@@ -151,6 +158,12 @@ inline constexpr std::array kApis = {
 inline constexpr std::int16_t kFirstServedProduceVersion = 3;
 /// From this version on, Produce names topics by their ids.
 inline constexpr std::int16_t kFirstProduceWithTopicIds = 13;
+
+/// Whether a request follows version 2 of the protocol of transactions (KIP-890).
+constexpr bool has_transactions_v2(ApiKey api, std::int16_t version) {
+  if (api == ApiKey::produce) return version >= 12;
+  return (api == ApiKey::end_txn || api == ApiKey::txn_offset_commit) && version >= 5;
+}
 
 namespace detail {
 constexpr bool ascends_by_key() {

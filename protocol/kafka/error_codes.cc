@@ -21,6 +21,7 @@ ErrorCode elsewhere(Family f) {
     case Family::offsets: return ErrorCode::not_leader_or_follower;
     case Family::metadata: return ErrorCode::leader_not_available;
     case Family::coordinator: return ErrorCode::coordinator_not_available;
+    case Family::transaction:
     case Family::group: return ErrorCode::not_coordinator;
     // Any node hands out producer ids. With 15 and 16 Java looks up a transaction
     // coordinator, which a producer that is only idempotent does not have.
@@ -146,6 +147,7 @@ ErrorCode group_error(Errc code) {
     case Errc::stale_member_epoch: return ErrorCode::stale_member_epoch;
     case Errc::unreleased_instance: return ErrorCode::unreleased_instance_id;
     case Errc::unsupported_assignor: return ErrorCode::unsupported_assignor;
+    case Errc::unstable_position: return ErrorCode::unstable_offset_commit;
     case Errc::invalid_pattern: return ErrorCode::invalid_regular_expression;
     case Errc::unknown_topic:
     case Errc::unknown_topic_id: return ErrorCode::unknown_topic_or_partition;
@@ -162,7 +164,50 @@ ErrorCode group_error(Errc code) {
   }
 }
 
+/// TxnOffsetCommit goes to a group's coordinator, but a producer reads the answer. It knows no epochs of members.
+ErrorCode transactional_commit_error(Errc code, std::int16_t version) {
+  switch (code) {
+    case Errc::unknown_group:
+    case Errc::fenced_member_epoch:
+    case Errc::stale_member_epoch: return ErrorCode::illegal_generation;
+    case Errc::producer_fenced:
+    case Errc::invalid_producer_epoch: return ErrorCode::invalid_producer_epoch;
+    case Errc::not_in_transaction:
+      return version >= 4 ? ErrorCode::transaction_abortable : ErrorCode::invalid_txn_state;
+    case Errc::invalid_transaction_state: return ErrorCode::invalid_txn_state;
+    case Errc::unknown_transaction: return ErrorCode::invalid_producer_id_mapping;
+    case Errc::concurrent_transactions: return ErrorCode::concurrent_transactions;
+    default: return group_error(code);
+  }
+}
+
 }  // namespace
+
+/// Producers treat codes as the clients of groups do: see group_error().
+ErrorCode transaction_error(Errc code, ApiKey api, std::int16_t version) {
+  switch (code) {
+    case Errc::transaction_unauthorized: return ErrorCode::transactional_id_authorization_failed;
+    case Errc::unknown_transaction:
+      return api == ApiKey::describe_transactions ? ErrorCode::transactional_id_not_found
+                                                  : ErrorCode::invalid_producer_id_mapping;
+    case Errc::producer_fenced:
+    case Errc::invalid_producer_epoch: {
+      const bool knows_fenced = version >= (api == ApiKey::init_producer_id ? 4 : 2);  // KIP-588
+      return knows_fenced ? ErrorCode::producer_fenced : ErrorCode::invalid_producer_epoch;
+    }
+    case Errc::concurrent_transactions: return ErrorCode::concurrent_transactions;
+    case Errc::not_in_transaction:
+    case Errc::invalid_transaction_state: return ErrorCode::invalid_txn_state;
+    case Errc::invalid_transaction_timeout: return ErrorCode::invalid_transaction_timeout;
+    case Errc::not_attempted: return ErrorCode::operation_not_attempted;
+    case Errc::invalid_topic: return ErrorCode::invalid_topic;
+    case Errc::invalid_record: return ErrorCode::invalid_record;
+    // A new id waits until an idle one goes. A transaction with too many partitions can only abort.
+    case Errc::limit_reached:
+      return api == ApiKey::init_producer_id ? ErrorCode::coordinator_load_in_progress : ErrorCode::policy_violation;
+    default: return group_error(code);
+  }
+}
 
 std::string_view error_name(ErrorCode code) {
   switch (code) {
@@ -179,10 +224,13 @@ ErrorCode to_kafka(Errc code, ApiKey api, std::int16_t version) {
   if (code == Errc::topic_unauthorized) return ErrorCode::topic_authorization_failed;
   if (f != Family::fetch) {  // Java's consumer ends if a fetch has one of these
     if (code == Errc::group_unauthorized) return ErrorCode::group_authorization_failed;
+    if (code == Errc::transaction_unauthorized) return ErrorCode::transactional_id_authorization_failed;
     if (code == Errc::unauthorized) return ErrorCode::cluster_authorization_failed;
     if (code == Errc::unauthenticated) return ErrorCode::sasl_authentication_failed;
   }
   if (f == Family::fetch) return fetch_error(code, version);
+  if (f == Family::transaction) return transaction_error(code, api, version);
+  if (api == ApiKey::txn_offset_commit) return transactional_commit_error(code, version);
   if (f == Family::group) return group_error(code);
   switch (code) {
     // Invalid records are the client's fault, and permanent: 87, since clients retry on 2.
@@ -222,6 +270,16 @@ ErrorCode to_kafka(Errc code, ApiKey api, std::int16_t version) {
     case Errc::duplicate_sequence: return ErrorCode::duplicate_sequence_number;  // clients count it as delivered
     case Errc::invalid_timestamp: return ErrorCode::invalid_timestamp;
     case Errc::invalid_record: return ErrorCode::invalid_record;
+
+    // Only Produce has these. All producers send a batch again on 19, and only those of v2 do so on 51.
+    case Errc::producer_fenced: return ErrorCode::invalid_producer_epoch;
+    case Errc::unknown_transaction: return ErrorCode::invalid_producer_id_mapping;
+    case Errc::invalid_transaction_state: return ErrorCode::invalid_txn_state;
+    case Errc::not_in_transaction:
+      return version >= 11 ? ErrorCode::transaction_abortable : ErrorCode::invalid_txn_state;
+    case Errc::not_verified: return ErrorCode::not_enough_replicas;
+    case Errc::concurrent_transactions:
+      return has_transactions_v2(api, version) ? ErrorCode::concurrent_transactions : ErrorCode::not_enough_replicas;
 
     case Errc::not_leader: return elsewhere(f);
     case Errc::leadership_lost: return no_answer(api);

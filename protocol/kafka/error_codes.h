@@ -71,5 +71,7 @@ std::string_view error_name(ErrorCode code);
 /// reactions: on some codes they retry, and others they take as permanent. error_codes.cc has the
 /// reason at each line. Only the three APIs whose clients know `throttling_quota_exceeded` (89) get it.
 ErrorCode to_kafka(Errc code, ApiKey api, std::int16_t version);
+/// The same for a request to a transaction's coordinator. InitProducerId is one only if it has a transactional id.
+ErrorCode transaction_error(Errc code, ApiKey api, std::int16_t version);
 
 }  // namespace sluice::kafka

@@ -3,6 +3,8 @@
 #pragma once
 
 #include "protocol/kafka/acls.h"
+#include "protocol/kafka/add_offsets_to_txn.h"
+#include "protocol/kafka/add_partitions_to_txn.h"
 #include "protocol/kafka/api_versions.h"
 #include "protocol/kafka/client_quotas.h"
 #include "protocol/kafka/configs.h"
@@ -19,7 +21,9 @@
 #include "protocol/kafka/describe_producers.h"
 #include "protocol/kafka/describe_quorum.h"
 #include "protocol/kafka/describe_topic_partitions.h"
+#include "protocol/kafka/describe_transactions.h"
 #include "protocol/kafka/elect_leaders.h"
+#include "protocol/kafka/end_txn.h"
 #include "protocol/kafka/fetch.h"
 #include "protocol/kafka/find_coordinator.h"
 #include "protocol/kafka/heartbeat.h"
@@ -29,6 +33,7 @@
 #include "protocol/kafka/list_config_resources.h"
 #include "protocol/kafka/list_groups.h"
 #include "protocol/kafka/list_offsets.h"
+#include "protocol/kafka/list_transactions.h"
 #include "protocol/kafka/metadata.h"
 #include "protocol/kafka/offset_commit.h"
 #include "protocol/kafka/offset_delete.h"
@@ -40,6 +45,7 @@
 #include "protocol/kafka/sasl_handshake.h"
 #include "protocol/kafka/scram_credentials.h"
 #include "protocol/kafka/sync_group.h"
+#include "protocol/kafka/txn_offset_commit.h"
 
 namespace sluice::kafka {
 

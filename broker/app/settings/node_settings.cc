@@ -26,6 +26,7 @@ constexpr std::array kAliases{
     Alias{"num.partitions", "topics.default_partitions", SettingType::int32},
     Alias{"producer.id.expiration.ms", "log.producer_expiry_ms", SettingType::int32},
     Alias{"socket.request.max.bytes", "kafka.max_request_bytes", SettingType::int32},
+    Alias{"transaction.max.timeout.ms", "transactions.max_timeout_ms", SettingType::int32},
 };
 
 /// Settings that Kafka's tools ask for by name and that nobody can change here, with their
@@ -42,7 +43,8 @@ constexpr std::string_view kOneNode = "Kept for Kafka's tools: the cluster has o
 constexpr std::string_view kNoSecurity =
     "Kept for Kafka's tools: TLS and logins are always available, and `sluice auth status` shows what is required.";
 constexpr std::string_view kAllSynced = "Kept for Kafka's tools: records are synced before they are acknowledged.";
-constexpr std::string_view kNoTransactions = "Kept for Kafka's tools: there are no transactions.";
+constexpr std::string_view kTransactionsTopicHelp =
+    "The topic of the transactions' state has 50 partitions, and is replicated like all others.";
 constexpr std::array kFixed{
     Fixed{"authorizer.class.name", "", SettingType::text, kNoSecurity},
     Fixed{"auto.leader.rebalance.enable", "false", SettingType::boolean, kOneNode},
@@ -76,10 +78,14 @@ constexpr std::array kFixed{
     Fixed{"security.inter.broker.protocol", "PLAINTEXT", SettingType::text, kNoSecurity},
     Fixed{"ssl.client.auth", "none", SettingType::text, kNoSecurity},
     Fixed{"super.users", "", SettingType::text, kNoSecurity},
-    Fixed{"transaction.max.timeout.ms", "900000", SettingType::int32, kNoTransactions},
-    Fixed{"transaction.state.log.min.isr", "1", SettingType::int32, kNoTransactions},
-    Fixed{"transaction.state.log.num.partitions", "50", SettingType::int32, kNoTransactions},
-    Fixed{"transaction.state.log.replication.factor", "1", SettingType::int32, kNoTransactions},
+    Fixed{"transaction.partition.verification.enable", "true", SettingType::boolean,
+          "A partition asks the coordinator before it opens a transaction."},
+    Fixed{"transaction.state.log.min.isr", "1", SettingType::int32, kTransactionsTopicHelp},
+    Fixed{"transaction.state.log.num.partitions", "50", SettingType::int32, kTransactionsTopicHelp},
+    Fixed{"transaction.state.log.replication.factor", "1", SettingType::int32, kTransactionsTopicHelp},
+    Fixed{"transaction.two.phase.commit.enable", "false", SettingType::boolean, "Every transaction has a timeout."},
+    Fixed{"transactional.id.expiration.ms", "604800000", SettingType::int32,
+          "An idle transactional id is removed after this time."},
     Fixed{"unclean.leader.election.enable", "false", SettingType::boolean, kOneNode},
 };
 

@@ -110,6 +110,9 @@ class Access {
   mutable std::array<Remembered, 2> last_;  ///< a topic, and any other resource
 };
 
+inline constexpr Right kToWriteTransactions{Resource::transactional_id, Operation::write};
+inline constexpr Right kToDescribeTransactions{Resource::transactional_id, Operation::describe};
+
 /// The operations that a Kafka client sees among the authorized operations of a resource.
 inline constexpr Operations kClusterOperations =
     operation_bits(Operation::create, Operation::alter, Operation::describe, Operation::cluster_action,

@@ -24,6 +24,7 @@ struct Denial {
 /// The code of an error about this type of resource.
 constexpr Errc unauthorized_on(Resource resource) {
   if (resource == Resource::topic) return Errc::topic_unauthorized;
+  if (resource == Resource::transactional_id) return Errc::transaction_unauthorized;
   return resource == Resource::group ? Errc::group_unauthorized : Errc::unauthorized;
 }
 

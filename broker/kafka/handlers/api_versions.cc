@@ -12,6 +12,7 @@ namespace sluice::broker {
 namespace {
 
 constexpr std::int16_t kFirstWithSoftware = 3;
+constexpr std::int16_t kFirstWithMinimumZero = 4;  ///< older clients fail on a supported feature whose minimum is 0
 
 /// Whether a client may use this text as its name or version:
 /// letters, digits, '-' and '.', with a letter or digit at both ends.
@@ -24,12 +25,15 @@ bool is_software_name(std::string_view text) {
 }
 
 /// `group.version` 1 is Kafka's word for the new protocol of groups. A single node has the level of its program.
-void tell_features(const ClusterView& cluster, kafka::ApiVersionsResponse& response) {
+void tell_features(const ClusterView& cluster, std::int16_t version, kafka::ApiVersionsResponse& response) {
   const auto level = static_cast<std::int16_t>(cluster.level() == 0 ? kLevel : cluster.level());
   const std::int16_t most = std::max(level, static_cast<std::int16_t>(kLevel));
   response.supported_features = {{"group.version", 1, 1}, {"sluice.level", 1, most}};
   response.finalized_features = {{"group.version", 1, 1}, {"sluice.level", level, level}};
   response.finalized_features_epoch = level;
+  if (static_cast<std::uint32_t>(level) < kLevelOfTransactions) return;
+  if (version >= kFirstWithMinimumZero) response.supported_features.push_back({"transaction.version", 0, 2});
+  response.finalized_features.push_back({"transaction.version", 2, 2});
 }
 
 }  // namespace
@@ -40,7 +44,7 @@ void handle_api_versions(CallPtr call) {
   if (answer.response.error_code == kafka::ErrorCode::none) {
     const auto request = call->decode<kafka::ApiVersionsRequest>();
     if (!request) return;
-    tell_features(call->cluster(), answer.response);
+    tell_features(call->cluster(), call->version(), answer.response);
     if (call->version() >= kFirstWithSoftware &&
         !(is_software_name(request->client_software_name) && is_software_name(request->client_software_version))) {
       answer.response = {};

@@ -1,9 +1,8 @@
 // FindCoordinator: clients ask for a coordinator before they begin.
 //
-// A node coordinates the groups of the partitions that it leads. There are no transactions yet. A transactional producer
-// can do nothing without a coordinator. So it gets an error that its client takes as final: nobody may use a transactional
-// id here.
+// A node coordinates the groups and transactional ids of the partitions that it leads.
 #include "broker/api/group_api.h"
+#include "broker/api/transaction_api.h"
 #include "broker/core/coordinator_topics.h"
 #include "broker/kafka/handlers.h"
 #include "broker/kafka/leader_hints.h"
@@ -33,13 +32,32 @@ void reply_with(KafkaCall& call, std::vector<kafka::Coordinator> found) {
   call.reply(response);
 }
 
-/// nullptr: the leader of the group's partition, or its address, is not known.
-const NodeInfo* coordinator_node(const ClusterView& cluster, std::string_view group) {
-  const TopicInfo* const topic = cluster.find(kGroupsTopic);
-  const auto index = static_cast<std::size_t>(coordinator_partition(group).value);
+/// nullptr: the leader of the key's partition, or its address, is not known.
+const NodeInfo* coordinator_node(const ClusterView& cluster, std::string_view topic_name, std::string_view key) {
+  const TopicInfo* const topic = cluster.find(topic_name);
+  const auto index = static_cast<std::size_t>(coordinator_partition(key).value);
   if (topic == nullptr || index >= topic->partitions.size()) return nullptr;
   const auto node = cluster.nodes().find(cluster.leadership(topic->partitions[index].group).leader);
   return node == cluster.nodes().end() ? nullptr : &node->second;
+}
+
+kafka::Coordinator coordinator_of(const KafkaCall& call, std::string_view topic, const std::string& key,
+                                  const Result<void>& prepared) {
+  kafka::Coordinator answer;
+  answer.key = key;
+  if (!prepared) {
+    const Error& error = prepared.error();
+    answer.error_code = error.code == Errc::invalid_group ? kafka::ErrorCode::invalid_group_id : call.code(error);
+    answer.error_message = error.message;
+  } else if (const NodeInfo* const node = coordinator_node(call.cluster(), topic, key)) {
+    answer.node_id = node->id;
+    answer.host = node->kafka_host;
+    answer.port = node->kafka_port;
+  } else {
+    answer.error_code = kafka::ErrorCode::coordinator_not_available;
+    answer.error_message = "the node is starting";
+  }
+  return answer;
 }
 
 }  // namespace
@@ -49,42 +67,21 @@ void handle_find_coordinator(CallPtr call) {
   if (!request || sends_elsewhere(*call)) return;
   std::vector<std::string> keys(request->coordinator_keys.begin(), request->coordinator_keys.end());
   if (call->version() < kFirstOfManyKeys) keys = {std::string(request->key)};
-  if (request->key_type != kGroupKey) {
-    const bool transaction = request->key_type == kTransactionKey;
-    std::vector<kafka::Coordinator> refused;
-    for (const std::string& key : keys) {
-      kafka::Coordinator& answer = refused.emplace_back();
-      answer.key = key;
-      answer.error_code =
-          transaction ? kafka::ErrorCode::transactional_id_authorization_failed : kafka::ErrorCode::invalid_request;
-      answer.error_message = transaction ? "transactions are not supported by this broker" : "unknown key type";
-    }
-    return reply_with(*call, std::move(refused));
-  }
-  GroupApi& groups = call->broker().groups();
+  BrokerApi& broker = call->broker();
   const CallerPtr caller = call->caller();
-  groups.find_coordinators(
-      caller, keys, kMostWait, [call = std::move(call), keys](const std::vector<Result<void>>& results) {
-        std::vector<kafka::Coordinator> found;
-        for (std::size_t nth = 0; nth < keys.size(); ++nth) {
-          kafka::Coordinator& answer = found.emplace_back();
-          answer.key = keys[nth];
-          const NodeInfo* const node = coordinator_node(call->cluster(), keys[nth]);
-          if (!results[nth]) {
-            answer.error_code = results[nth].error().code == Errc::invalid_group ? kafka::ErrorCode::invalid_group_id
-                                                                                 : call->code(results[nth].error());
-            answer.error_message = results[nth].error().message;
-          } else if (node == nullptr) {
-            answer.error_code = kafka::ErrorCode::coordinator_not_available;
-            answer.error_message = "the node is starting";
-          } else {
-            answer.node_id = node->id;
-            answer.host = node->kafka_host;
-            answer.port = node->kafka_port;
-          }
-        }
-        reply_with(*call, std::move(found));
-      });
+  const std::string_view topic = request->key_type == kGroupKey ? kGroupsTopic : kTransactionsTopic;
+  auto answer = [call = std::move(call), keys, topic](const std::vector<Result<void>>& results) {
+    std::vector<kafka::Coordinator> found;
+    for (std::size_t nth = 0; nth < keys.size(); ++nth)
+      found.push_back(coordinator_of(*call, topic, keys[nth], results[nth]));
+    reply_with(*call, std::move(found));
+  };
+  switch (request->key_type) {
+    case kGroupKey: return broker.groups().find_coordinators(caller, std::move(keys), kMostWait, std::move(answer));
+    case kTransactionKey:
+      return broker.transactions().find_coordinators(caller, std::move(keys), kMostWait, std::move(answer));
+    default: return answer(std::vector<Result<void>>(keys.size(), fail(Errc::invalid_argument, "unknown key type")));
+  }
 }
 
 }  // namespace sluice::broker

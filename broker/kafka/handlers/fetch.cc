@@ -57,6 +57,13 @@ void fill_in(kafka::FetchPartitionResponse& entry, FetchPartResult result, const
   }
 }
 
+std::vector<kafka::AbortedTransaction> aborted_among(const FetchPartResult& result) {
+  std::vector<kafka::AbortedTransaction> aborted;
+  aborted.reserve(result.aborted.size());
+  for (const AbortedTransaction& one : result.aborted) aborted.push_back({one.producer, one.first_offset});
+  return aborted;
+}
+
 bool same_topic(const TopicRef& a, const TopicRef& b) { return &a == &b || (a.id == b.id && a.name == b.name); }
 
 kafka::FetchResponse to_reply(const FetchPlan& plan, Isolation isolation, std::vector<FetchPartResult> results,
@@ -76,8 +83,7 @@ kafka::FetchResponse to_reply(const FetchPlan& plan, Isolation isolation, std::v
     const FetchPlan::Part& part = plan.parts[nth];
     kafka::FetchPartitionResponse entry;
     entry.partition_index = part.partition.partition;
-    // There are no transactions to abort.
-    if (isolation == Isolation::read_committed) entry.aborted_transactions.emplace();
+    if (isolation == Isolation::read_committed) entry.aborted_transactions = aborted_among(results[nth]);
     fill_in(entry, std::move(results[nth]), call);
     if (!reply.lists(entry)) continue;
     if (entry.error_code != ErrorCode::none) {

@@ -1,4 +1,4 @@
-// OffsetCommit, OffsetFetch and OffsetDelete: the positions of consumer groups.
+// OffsetCommit, TxnOffsetCommit, OffsetFetch and OffsetDelete: the positions of consumer groups.
 #include <algorithm>
 #include <iterator>
 #include <memory>
@@ -8,6 +8,7 @@
 #include "protocol/kafka/offset_commit.h"
 #include "protocol/kafka/offset_delete.h"
 #include "protocol/kafka/offset_fetch.h"
+#include "protocol/kafka/txn_offset_commit.h"
 
 namespace sluice::broker {
 namespace {
@@ -18,6 +19,21 @@ constexpr std::int16_t kFirstWithError = 2;         ///< OffsetFetch; before, on
 constexpr std::int16_t kFirstOfManyGroups = 8;      ///< OffsetFetch
 constexpr std::int16_t kFirstWithUnknownGroup = 9;  ///< OffsetCommit; older clients know 'illegal generation'
 constexpr std::int16_t kFirstWithEpochs = 9;        ///< OffsetCommit
+
+/// The part that OffsetCommit and TxnOffsetCommit share.
+CommitRequest commit_of(const auto& request, std::int32_t generation) {
+  CommitRequest commit;
+  commit.group = request.group_id;
+  commit.name.member = request.member_id;
+  if (request.group_instance_id) commit.name.instance.emplace(*request.group_instance_id);
+  commit.generation = generation;
+  for (const auto& topic : request.topics)
+    for (const auto& partition : topic.partitions)
+      commit.parts.push_back({std::string(cut_topic_name(topic.name)), partition.partition_index,
+                              partition.committed_offset, partition.committed_leader_epoch,
+                              std::string(partition.committed_metadata.value_or(""))});
+  return commit;
+}
 
 /// The response has exactly the topics and partitions of the request: some clients insist on that.
 template <class Response, class Topics>
@@ -42,7 +58,7 @@ std::vector<kafka::OffsetFetchResponseTopic> topics_of(const OffsetsReply& reply
     entry.partition_index = part.partition;
     entry.metadata.emplace();
     if (part.error) entry.error_code = call.code(*part.error);
-    if (!part.committed) continue;
+    if (part.error || !part.committed) continue;
     entry.committed_offset = part.committed->offset;
     entry.committed_leader_epoch = part.committed->leader_epoch;
     entry.metadata = part.committed->metadata;
@@ -51,8 +67,10 @@ std::vector<kafka::OffsetFetchResponseTopic> topics_of(const OffsetsReply& reply
 }
 
 OffsetsRequest question_of(std::string_view group,
-                           const std::optional<std::vector<kafka::OffsetFetchRequestTopic>>& topics) {
+                           const std::optional<std::vector<kafka::OffsetFetchRequestTopic>>& topics,
+                           bool require_stable) {
   OffsetsRequest question{std::string(group), std::nullopt};
+  question.require_stable = require_stable;
   if (!topics) return question;
   question.parts.emplace();
   for (const kafka::OffsetFetchRequestTopic& topic : *topics)
@@ -83,18 +101,9 @@ std::vector<kafka::OffsetFetchResponseTopic> failed_topics(const kafka::OffsetFe
 void handle_offset_commit(CallPtr call) {
   auto request = call->decode<kafka::OffsetCommitRequest>();
   if (!request) return;
-  CommitRequest commit;
-  commit.group = request->group_id;
-  commit.name.member = request->member_id;
-  if (request->group_instance_id) commit.name.instance.emplace(*request->group_instance_id);
-  commit.generation = request->generation_id_or_member_epoch;
+  CommitRequest commit = commit_of(*request, request->generation_id_or_member_epoch);
   commit.retention = Millis(request->retention_time_ms);
   commit.knows_epochs = call->version() >= kFirstWithEpochs;
-  for (const auto& topic : request->topics)
-    for (const auto& partition : topic.partitions)
-      commit.parts.push_back({std::string(cut_topic_name(topic.name)), partition.partition_index,
-                              partition.committed_offset, partition.committed_leader_epoch,
-                              std::string(partition.committed_metadata.value_or(""))});
   GroupApi& groups = call->broker().groups();
   const CallerPtr caller = call->caller();
   groups.commit(caller, std::move(commit), [call = std::move(call), request = std::move(*request)](CommitReply reply) {
@@ -106,13 +115,28 @@ void handle_offset_commit(CallPtr call) {
   });
 }
 
+void handle_txn_offset_commit(CallPtr call) {
+  auto request = call->decode<kafka::TxnOffsetCommitRequest>();
+  if (!request) return;
+  CommitRequest commit = commit_of(*request, request->generation_id);
+  commit.transaction = transaction_writer_of(*request, *call);
+  GroupApi& groups = call->broker().groups();
+  const CallerPtr caller = call->caller();
+  groups.commit(caller, std::move(commit),
+                [call = std::move(call), request = std::move(*request)](const CommitReply& reply) {
+                  kafka::TxnOffsetCommitResponse response;
+                  copy_topics(request.topics, response, reply, *call);
+                  call->reply(response);
+                });
+}
+
 void handle_offset_fetch(CallPtr call) {
   auto request = call->decode<kafka::OffsetFetchRequest>();
   if (!request) return;
   GroupApi& groups = call->broker().groups();
   const CallerPtr caller = call->caller();
   if (call->version() < kFirstOfManyGroups) {
-    OffsetsRequest question = question_of(request->group_id, request->topics);
+    OffsetsRequest question = question_of(request->group_id, request->topics, request->require_stable);
     return groups.offsets(caller, std::move(question),
                           [call = std::move(call), request = std::move(*request)](const OffsetsReply& reply) {
                             kafka::OffsetFetchResponse response;
@@ -135,7 +159,7 @@ void handle_offset_fetch(CallPtr call) {
   for (std::size_t nth = 0; nth < request->groups.size(); ++nth) {
     const kafka::OffsetFetchRequestGroup& group = request->groups[nth];
     gathered->response.groups[nth].group_id = group.group_id;
-    OffsetsRequest question = question_of(group.group_id, group.topics);
+    OffsetsRequest question = question_of(group.group_id, group.topics, request->require_stable);
     question.name.member = group.member_id.value_or("");
     question.epoch = group.member_epoch;
     groups.offsets(caller, std::move(question), [gathered, nth](const OffsetsReply& reply) {

@@ -27,11 +27,6 @@ Refusal refusal_of(const kafka::ProduceRequest& request, const KafkaCall& call) 
   if (call.version() < kafka::kFirstServedProduceVersion) {
     return {ErrorCode::unsupported_version, "message formats before record batches (magic 2) are not stored"};
   }
-  if (request.transactional_id) {
-    Refusal refusal = refusal_without(call, {Resource::transactional_id, Operation::write}, *request.transactional_id);
-    return refusal.code != ErrorCode::none ? refusal
-                                           : Refusal{ErrorCode::invalid_request, "transactions are not supported"};
-  }
   if (request.acks < -1 || request.acks > 1)
     return {ErrorCode::invalid_required_acks, "acks is one of 0, 1 and -1 (all)"};
   return {};
@@ -139,6 +134,8 @@ void handle_produce(CallPtr call) {
   work.acks = static_cast<Acks>(request->acks);
   work.timeout = std::max(call->bounded_wait(request->timeout_ms), kLeastTimeout);
   work.parts = std::move(plan.parts);
+  if (request->transactional_id) work.transactional_id = *request->transactional_id;
+  work.transaction_version = transaction_version_of(*call);
   BrokerApi& broker = call->broker();
   const CallerPtr caller = call->caller();
   broker.produce(caller, std::move(work),

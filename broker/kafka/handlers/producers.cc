@@ -1,4 +1,4 @@
-// DescribeProducers: the idempotent producers that partitions remember. There are no transactions.
+// DescribeProducers: the producers that partitions remember, and their open transactions.
 #include "broker/kafka/handlers.h"
 #include "protocol/kafka/describe_producers.h"
 
@@ -40,7 +40,8 @@ void handle_describe_producers(CallPtr call) {
               entry.active_producers.push_back({.producer_id = producer.id,
                                                 .producer_epoch = producer.epoch,
                                                 .last_sequence = producer.last_sequence,
-                                                .last_timestamp = producer.last_write_ms});
+                                                .last_timestamp = producer.last_write_ms,
+                                                .current_txn_start_offset = producer.transaction_start.value});
           }
         }
         call->reply(response);

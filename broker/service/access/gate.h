@@ -13,6 +13,7 @@
 #include "broker/service/access/node_gate.h"
 #include "broker/service/access/platform_gate.h"
 #include "broker/service/access/topic_gate.h"
+#include "broker/service/access/transaction_gate.h"
 
 namespace sluice::broker {
 
@@ -51,6 +52,7 @@ class Gate final : public BrokerApi {
   void end_producer(const CallerPtr& caller, ProducerIdentity producer) override;
 
   GroupApi& groups() override { return groups_; }
+  TransactionApi& transactions() override { return transactions_; }
   TopicApi& topics() override { return topics_; }
   NodeApi& nodes() override { return nodes_; }
   TableApi& rows() override { return platform_; }
@@ -84,6 +86,7 @@ class Gate final : public BrokerApi {
   NodeGate nodes_;
   PlatformGate platform_;
   LockGate locks_{context_, services_};
+  TransactionGate transactions_{context_, services_};
 };
 
 }  // namespace sluice::broker

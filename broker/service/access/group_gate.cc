@@ -122,8 +122,10 @@ void GroupGate::beat(const CallerPtr& caller, std::string group, ConsumerBeat re
 
 void GroupGate::commit(const CallerPtr& caller, CommitRequest request, UniqueFunction<void(CommitReply)> done) {
   Sieve sieve(context_, *caller);
-  if (auto error = sieve.check(kToReadGroup, request.group))
-    return sieve.refuse(std::move(done), CommitReply{error, {}});
+  std::optional<Error> error;
+  if (request.transaction) error = sieve.check(kToWriteTransactions, request.transaction->id);
+  if (!error) error = sieve.check(kToReadGroup, request.group);
+  if (error) return sieve.refuse(std::move(done), CommitReply{error, {}});
   if (sift_positions(sieve, request.parts, done)) inner().commit(caller, std::move(request), std::move(done));
 }
 
@@ -140,7 +142,7 @@ void GroupGate::offsets(const CallerPtr& caller, OffsetsRequest request, UniqueF
           std::erase_if(reply.parts,
                         [&](const OffsetsReply::Part& part) { return !later.allows(kToDescribeTopic, part.topic); });
         for (OffsetsReply::Part& part : reply.parts) {
-          part.error = later.check(kToDescribeTopic, part.topic);
+          if (auto denied = later.check(kToDescribeTopic, part.topic)) part.error = std::move(denied);
           if (part.error) part.committed.reset();
         }
         done(std::move(reply));

@@ -9,6 +9,9 @@
 
 namespace sluice::broker {
 
+template <class Outcome>
+struct RefusedAs;
+
 class Sieve {
  public:
   Sieve(ServiceContext& context, const Caller& caller)
@@ -30,6 +33,16 @@ class Sieve {
   template <class Done, class Outcome>
   void refuse(Done done, Outcome outcome) {
     context_.defer([done = std::move(done), outcome = std::move(outcome)]() mutable { done(std::move(outcome)); });
+  }
+
+  /// Refuses `count` parts for one reason.
+  template <class Outcome>
+  void refuse_all(std::size_t count, UniqueFunction<void(std::vector<Outcome>)> done, const Error& error) {
+    std::vector<Outcome> outcomes;
+    for (std::size_t nth = 0; nth < count; ++nth)
+      outcomes.push_back(
+          RefusedAs<Outcome>()(nth, nth < kMostExplainedDenials ? error : Error{error.code, "not allowed"}));
+    refuse(std::move(done), std::move(outcomes));
   }
 
   /// Passes on the parts for which `check(part)` returns nothing, with `forward(parts, done)`. `done` gets the outcomes of all
@@ -85,6 +98,12 @@ inline auto on_its_topic(Sieve& sieve, Operation operation) {
 }
 inline auto on_its_name(Sieve& sieve, Operation operation) {
   return [&sieve, operation](const auto& topic) { return sieve.check({Resource::topic, operation}, topic.name); };
+}
+
+/// An operator's abort needs Write on the id, or Alter on the cluster.
+inline std::optional<Error> check_to_abort(Sieve& sieve, std::string_view id) {
+  if (sieve.allows({Resource::cluster, Operation::alter}, kClusterName)) return std::nullopt;
+  return sieve.check(kToWriteTransactions, id);
 }
 
 /// A refusal for sift(): an outcome that has nothing but its error.

@@ -19,6 +19,7 @@
 #include "tests/broker/connection/fake_registry.h"
 #include "tests/broker/connection/fake_rows.h"
 #include "tests/broker/connection/fake_topics.h"
+#include "tests/broker/connection/fake_transactions.h"
 
 namespace sluice::broker {
 
@@ -42,6 +43,7 @@ class FakeBroker final : public BrokerApi {
   std::vector<NodeSetting> settings;
   std::deque<AskedCall<std::optional<ProducerIdentity>, Result<ProducerIdentity>>> identities;
   FakeGroups fake_groups;
+  FakeTransactions fake_transactions;
   FakeAccess fake_access;
   FakeRows fake_rows;
   FakeLocks fake_locks;
@@ -119,6 +121,7 @@ class FakeBroker final : public BrokerApi {
     offsets.push_back({{std::move(parts), isolation}, std::move(done)});
   }
   GroupApi& groups() override { return fake_groups; }
+  TransactionApi& transactions() override { return fake_transactions; }
   NodeApi& nodes() override { return fake_nodes; }
   TopicApi& topics() override { return fake_topics; }
   AccessApi& access() override { return fake_access; }
