@@ -70,7 +70,10 @@ Result<WallTime> Recovery::read() {
 }
 
 Result<std::vector<std::string>> Recovery::run() {
-  auto done = begin().and_then([this] { return mend_rows(); }).and_then([this] { return forget_producers(); });
+  auto done =
+      begin().and_then([this] { return mend_rows(); }).and_then([this] { return end_transactions(); }).and_then([this] {
+        return forget_producers();
+      });
   for (const auto& [name, topic] : view_.topics())
     if (done) done = mend_topic(topic);
   if (const TopicInfo* const positions = view_.find(kGroupsTopic))
@@ -141,6 +144,14 @@ Result<void> Recovery::submit(RaftGroupId group, Command command) {
   return await_answers();
 }
 
+Result<void> Recovery::append(RaftGroupId group, const PartitionId& partition, const SharedBytes& batch) {
+  ++unanswered_;
+  replica(group).append(
+      {partition, parse_batch_header(batch).value(), batch, false,
+       [this](const Result<AppendResult>& result) { take_answer(result.map([](const AppendResult&) {})); }});
+  return await_answers();
+}
+
 Result<void> Recovery::write_rows(std::vector<TableWrite> writes) {
   return submit(kControllerGroup, WriteTableCommand{std::string(kClusterTable), std::move(writes)});
 }
@@ -207,13 +218,9 @@ Result<void> Recovery::mend_positions(const TopicInfo& positions, PartitionIndex
     batches.push_back(SharedBytes::take(builder.build()));
     return true;
   });
-  for (const SharedBytes& batch : batches) {
-    ++unanswered_;
-    replica(positions.partitions[static_cast<std::size_t>(index.value)].group)
-        .append({stored->state.id(), parse_batch_header(batch).value(), batch, false,
-                 [this](const Result<AppendResult>& result) { take_answer(result.map([](const AppendResult&) {})); }});
-    if (auto appended = await_answers(); !appended) return appended;
-  }
+  const RaftGroupId group = positions.partitions[static_cast<std::size_t>(index.value)].group;
+  for (const SharedBytes& batch : batches)
+    if (auto appended = append(group, stored->state.id(), batch); !appended) return appended;
   return {};
 }
 

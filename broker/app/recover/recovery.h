@@ -56,6 +56,11 @@ class Recovery final : private ApplyObserver {
   Result<void> write_rows(std::vector<TableWrite> writes);
   Result<void> begin();
   Result<void> mend_rows();
+  Result<void> append(RaftGroupId group, const PartitionId& partition, const SharedBytes& batch);
+  Result<void> append_marker(const PartitionId& partition, const Marker& marker);
+  Result<void> end_transactions();
+  Result<void> remove_transactional_ids(const TopicInfo& ids, PartitionIndex index);
+  Result<void> abort_transactions(const TopicInfo& topic, PartitionIndex index);
   Result<void> forget_producers();
   Result<void> mend_topic(const TopicInfo& topic);
   Result<void> mend_positions(const TopicInfo& positions, PartitionIndex index);
