@@ -101,6 +101,9 @@ ServiceOptions service_options(const Settings& settings, const NodeIdentity& ide
   options.consumer_groups.limits.consumer_session = Millis(settings.groups_session_timeout_ms);
   options.consumer_groups.stuck_after = Millis(settings.groups_stuck_ms);
   options.consumer_groups.offsets_retention_ms = settings.groups_offsets_retention_ms;
+  options.transactions.most_timeout = Millis(settings.transactions_max_timeout_ms);
+  options.transactions.id_expiry = Millis(settings.transactions_id_expiry_ms);
+  options.transactions.most_ids = settings.transactions_max_ids;
   return options;
 }
 

@@ -73,6 +73,7 @@ void ShardServices::arm_sweep() {
   context_.clock.call_after(kSweepEvery, [this, alive = std::weak_ptr(alive_)] {
     if (alive.expired()) return;
     produce_.sweep();
+    transactions_.sweep();
     defaults_.spread();
     node_admin_.apply_log_level();
     if (context_.view.find(kGroupsTopic) != nullptr) look_for_stored_groups();  // a copy of a group may bring them
@@ -84,6 +85,7 @@ void ShardServices::drain() {
   context_.draining = true;
   fetch_.drain();
   groups_.drain();
+  transactions_.drain();
   registry_.stop();
   locks_.timers().set_reachable(false);
 }
@@ -150,7 +152,8 @@ void ShardServices::subscribe(const CallerPtr& caller, SubscribeRequest request,
 void ShardServices::partition_changed(const PartitionId& partition, bool) {
   fetch_.partition_changed(partition);
   feeds_.partition_changed(partition);
-  if (!node_admin_.has_stored_groups() && keeps_latest_records(partition.topic)) look_for_stored_groups();
+  if (!node_admin_.has_stored_groups() && partition.topic == coordinator_topic_id(kGroupsTopic))
+    look_for_stored_groups();
 }
 
 void ShardServices::table_row_changed(const std::string& table, const std::string& key,
@@ -169,6 +172,7 @@ void ShardServices::locks_applied(std::uint64_t token, LockOutcome&& outcome) {
 
 void ShardServices::leadership_changed(RaftGroupId group, const GroupLeadership& leadership) {
   groups_.leadership_changed(group, leadership.ready);
+  transactions_.leadership_changed(group, leadership.ready);
   leaders_.changed(group, leadership);
   if (group == kControllerGroup && leadership.ready) context_.defer([this] { topic_jobs_.resume(); });
 }

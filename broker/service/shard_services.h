@@ -42,6 +42,7 @@
 #include "broker/service/topics/topic_change_service.h"
 #include "broker/service/topics/topic_jobs.h"
 #include "broker/service/topics/topic_service.h"
+#include "broker/service/transactions/transaction_service.h"
 
 namespace sluice::broker {
 
@@ -92,6 +93,7 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
   TableApi& rows() override { return rows_; }
   RegistryApi& instances() override { return registrars_; }
   LockService& locks() override { return locks_; }
+  TransactionService& transactions() override { return transactions_; }
   GroupService& group_service() { return groups_; }
   const ClusterView& cluster(const CallerPtr&) const override { return context_.view; }
   const std::string& cluster_id() const override { return context_.options.cluster_id; }
@@ -179,6 +181,7 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
   NodeAdmin node_admin_{context_, tables_};
   ProducerIdService producer_ids_;
   GroupService groups_;
+  TransactionService transactions_{context_};
   Gate gate_{context_, *this};
   AccessApi::Watch rules_watch_;
   std::uint64_t layout_revision_ = 1;

@@ -27,6 +27,7 @@ constexpr std::array kAliases{
     Alias{"producer.id.expiration.ms", "log.producer_expiry_ms", SettingType::int32},
     Alias{"socket.request.max.bytes", "kafka.max_request_bytes", SettingType::int32},
     Alias{"transaction.max.timeout.ms", "transactions.max_timeout_ms", SettingType::int32},
+    Alias{"transactional.id.expiration.ms", "transactions.id_expiry_ms", SettingType::int64},
 };
 
 /// Settings that Kafka's tools ask for by name and that nobody can change here, with their
@@ -84,8 +85,6 @@ constexpr std::array kFixed{
     Fixed{"transaction.state.log.num.partitions", "50", SettingType::int32, kTransactionsTopicHelp},
     Fixed{"transaction.state.log.replication.factor", "1", SettingType::int32, kTransactionsTopicHelp},
     Fixed{"transaction.two.phase.commit.enable", "false", SettingType::boolean, "Every transaction has a timeout."},
-    Fixed{"transactional.id.expiration.ms", "604800000", SettingType::int32,
-          "An idle transactional id is removed after this time."},
     Fixed{"unclean.leader.election.enable", "false", SettingType::boolean, kOneNode},
 };
 

@@ -70,6 +70,13 @@ void TransactionGate::end(const CallerPtr& caller, TransactionWriter writer, Dec
   inner().end(caller, std::move(writer), decision, std::move(done));
 }
 
+void TransactionGate::attach(const CallerPtr& caller, TransactionWriter writer,
+                             UniqueFunction<void(Result<void>)> done) {
+  Sieve sieve(context_, *caller);
+  if (auto error = sieve.check(kToWriteTransactions, writer.id)) return sieve.refuse(std::move(done), fail(*error));
+  inner().attach(caller, std::move(writer), std::move(done));
+}
+
 void TransactionGate::abort(const CallerPtr& caller, std::string id, UniqueFunction<void(Result<void>)> done) {
   Sieve sieve(context_, *caller);
   if (auto error = check_to_abort(sieve, id)) return sieve.refuse(std::move(done), fail(*error));

@@ -20,6 +20,7 @@ class TransactionGate final : public TransactionApi {
                      UniqueFunction<void(Result<void>)> done) override;
   void end(const CallerPtr& caller, TransactionWriter writer, Decision decision,
            UniqueFunction<void(Result<ProducerIdentity>)> done) override;
+  void attach(const CallerPtr& caller, TransactionWriter writer, UniqueFunction<void(Result<void>)> done) override;
   void abort(const CallerPtr& caller, std::string id, UniqueFunction<void(Result<void>)> done) override;
   void describe(const CallerPtr& caller, std::vector<std::string> ids,
                 UniqueFunction<void(std::vector<TransactionDescription>)> done) override;

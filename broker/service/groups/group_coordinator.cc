@@ -24,7 +24,7 @@ Error GroupCoordinator::no_group(std::string_view group) {
 
 std::size_t GroupsOfShard::offsets() const {
   std::size_t sum = 0;
-  for (const LatestRecords* const each : records) sum += each->size();
+  for (const LatestRecords* const each : records) sum += each->size() + each->pending().size();
   return sum;
 }
 std::size_t GroupsOfShard::offset_bytes() const {

@@ -61,6 +61,8 @@ class GroupCoordinator final : private GroupHost {
   std::vector<Result<void>> leave(const std::string& group, const std::vector<MemberName>& members);
   void beat(const std::string& group, ConsumerBeat request, UniqueFunction<void(ConsumerBeatReply)> done);
   void commit(const CommitRequest& request, UniqueFunction<void(CommitReply)> done, std::string_view client_id = {});
+  void commit_in_transaction(const CommitRequest& request, Verification verified,
+                             UniqueFunction<void(CommitReply)> done);
   OffsetsReply offsets(const OffsetsRequest& request);
   std::vector<ListedGroup> list() const;
   GroupLags lags(const LogRanges& ranges);
@@ -162,7 +164,11 @@ class GroupCoordinator final : private GroupHost {
   bool is_current(std::string_view topic, const CommittedOffset& offset) const;
   /// The row of a part; nullopt: nothing has to be written.
   Result<std::optional<CoordinatorRow>> row_of(const CommitRequest& request, const CommitPart& part);
-  void write_positions(const CommitRequest& request, UniqueFunction<void(CommitReply)> done);
+  void write_positions(const CommitRequest& request, UniqueFunction<void(CommitReply)> done,
+                       std::optional<RowWriter::Within> transaction = std::nullopt);
+  /// The keys of the group's positions in open transactions, including those that are being written.
+  std::set<std::string, std::less<>> unstable_keys(std::string_view group) const;
+  void mark_unstable(const OffsetsRequest& request, OffsetsReply& reply) const;
   bool has_expired(const OffsetKey& key, const LatestRecord& record, std::int64_t now_ms);
   /// Deletes the group's record if nothing is left of it.
   void expire_group(const std::string& group, std::string_view key, std::int64_t now_ms,

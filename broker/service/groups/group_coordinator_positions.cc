@@ -39,7 +39,8 @@ Result<TopicId> GroupCoordinator::topic_with(std::string_view name, PartitionInd
 }
 
 bool GroupCoordinator::has_offsets(std::string_view group) const {
-  return !records_->for_each(offset_prefix(group), "", [](std::string_view, const LatestRecord&) { return false; });
+  return !records_->for_each(offset_prefix(group), "", [](std::string_view, const LatestRecord&) { return false; }) ||
+         !unstable_keys(group).empty();
 }
 
 std::vector<std::string> GroupCoordinator::groups_with_offsets() const {
@@ -80,7 +81,7 @@ void GroupCoordinator::start_new_partitions(const std::string& topic, std::size_
     for (std::size_t index = first; index < first + count; ++index) {
       std::string key = offset_key(group, topic, PartitionIndex(static_cast<std::int32_t>(index)));
       const auto record = records_->find(key);
-      if (!pending.contains(key) && (!record || is_old(key, *record)))
+      if (!pending.contains(key) && !records_->pending().contains(key) && (!record || is_old(key, *record)))
         rows.push_back({std::move(key), encode_offset(start), offset_headers(start)});
     }
   }
@@ -122,13 +123,14 @@ Result<std::optional<CoordinatorRow>> GroupCoordinator::row_of(const CommitReque
   const std::int64_t now = wall_ms();
   CommittedOffset next{part.offset, part.leader_epoch, part.metadata, now, -1, now, topic_mark(*topic)};
   if (request.retention > Millis(0)) next.expires_ms = now + std::min(request.retention.count(), INT64_MAX - now);
+  std::string key = offset_key(request.group, part.topic, part.partition);
   const auto old = committed(request.group, part.topic, part.partition);
   if (old && old->topic_mark == next.topic_mark && old->offset == next.offset) {
     next.since_ms = old->since_ms;
     // Consumers commit every few seconds, even if they have read nothing.
     const bool same = old->leader_epoch == next.leader_epoch && old->metadata == next.metadata;
-    if (same && next.expires_ms < 0 && old->expires_ms < 0 && writer_.idle() &&
-        now - old->committed_ms < options.offsets_retention_ms / 10)
+    if (same && next.expires_ms < 0 && old->expires_ms < 0 && writer_.idle() && !request.transaction &&
+        !records_->pending().contains(key) && now - old->committed_ms < options.offsets_retention_ms / 10)
       return std::nullopt;
   }
   const std::size_t shards = shard_.context.shard_count;
@@ -137,8 +139,7 @@ Result<std::optional<CoordinatorRow>> GroupCoordinator::row_of(const CommitReque
     return fail(Errc::limit_reached, fmt::format("the node keeps {} positions of groups, and takes no more: delete "
                                                  "groups that nobody needs",
                                                  shard_.offsets() * shards));
-  return CoordinatorRow{offset_key(request.group, part.topic, part.partition), encode_offset(next),
-                        offset_headers(next)};
+  return CoordinatorRow{std::move(key), encode_offset(next), offset_headers(next)};
 }
 
 void GroupCoordinator::commit(const CommitRequest& request, UniqueFunction<void(CommitReply)> done,
@@ -149,7 +150,8 @@ void GroupCoordinator::commit(const CommitRequest& request, UniqueFunction<void(
   write_positions(request, std::move(done));
 }
 
-void GroupCoordinator::write_positions(const CommitRequest& request, UniqueFunction<void(CommitReply)> done) {
+void GroupCoordinator::write_positions(const CommitRequest& request, UniqueFunction<void(CommitReply)> done,
+                                       std::optional<RowWriter::Within> transaction) {
   CommitReply reply;
   std::vector<CoordinatorRow> rows;
   for (const CommitPart& part : request.parts) {
@@ -158,11 +160,13 @@ void GroupCoordinator::write_positions(const CommitRequest& request, UniqueFunct
     if (row && *row && !undoes_skip(request, part)) rows.push_back(std::move(**row));
   }
   if (rows.empty()) return done(std::move(reply));
-  writer_.write(RowWriter::Kind::positions, std::move(rows),
-                [reply = std::move(reply), done = std::move(done)](const Result<void>& written) mutable {
-                  if (!written) reply.error = written.error();
-                  done(std::move(reply));
-                });
+  writer_.write(
+      RowWriter::Kind::positions, std::move(rows),
+      [reply = std::move(reply), done = std::move(done)](const Result<void>& written) mutable {
+        if (!written) reply.error = written.error();
+        done(std::move(reply));
+      },
+      transaction);
 }
 
 OffsetsReply GroupCoordinator::offsets(const OffsetsRequest& request) {
@@ -178,15 +182,16 @@ OffsetsReply GroupCoordinator::offsets(const OffsetsRequest& request) {
       if (offset && !is_current(part.topic, *offset)) offset.reset();
       reply.parts.push_back({part.topic, part.partition, std::move(offset)});
     }
-    return reply;
+  } else {
+    records_->for_each(offset_prefix(request.group), "", [&](std::string_view key, const LatestRecord& record) {
+      const auto of = parse_offset_key(key);
+      auto offset = decode_offset(record.value, record.headers);
+      if (of && offset && is_current(of->topic, *offset))
+        reply.parts.push_back({std::string(of->topic), of->partition, std::move(*offset)});
+      return true;
+    });
   }
-  records_->for_each(offset_prefix(request.group), "", [&](std::string_view key, const LatestRecord& record) {
-    const auto of = parse_offset_key(key);
-    auto offset = decode_offset(record.value, record.headers);
-    if (of && offset && is_current(of->topic, *offset))
-      reply.parts.push_back({std::string(of->topic), of->partition, std::move(*offset)});
-    return true;
-  });
+  if (request.require_stable) mark_unstable(request, reply);
   return reply;
 }
 
@@ -222,7 +227,8 @@ bool GroupCoordinator::expire_some() {
   const auto pending = writer_.pending_keys();
   const bool done = records_->for_each("", expired_to_, [&](std::string_view key, const LatestRecord& record) {
     expired_to_ = key;
-    if (pending.contains(key)) return true;  // a tombstone would delete the newer row
+    // A tombstone would delete the newer row.
+    if (pending.contains(key) || records_->pending().contains(key)) return true;
     if (const auto offset = parse_offset_key(key)) {
       if (has_expired(*offset, record, now)) rows.push_back({std::string(key), std::nullopt});
     } else if (const auto group = parse_group_key(key)) {

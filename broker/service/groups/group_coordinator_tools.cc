@@ -194,6 +194,7 @@ void GroupCoordinator::remove(const std::string& group, UniqueFunction<void(Resu
     rows.push_back({std::string(key), std::nullopt});
     return true;
   });
+  for (const std::string& key : unstable_keys(group)) rows.push_back({key, std::nullopt});
   if (there != nullptr)
     for (std::string key : {group_key(group), consumer_group_key(group)})
       rows.push_back({std::move(key), std::nullopt});
@@ -222,6 +223,7 @@ void GroupCoordinator::remove_offsets(const std::string& group, const std::vecto
            there->classic->protocol_type() != kConsumers)
     reply.error = not_empty(group);
   if (reply.error) return done(std::move(reply));
+  const auto unstable = unstable_keys(group);
   std::map<std::string_view, bool> read;
   std::vector<CoordinatorRow> rows;
   for (const OffsetsRequest::Part& part : parts) {
@@ -233,7 +235,8 @@ void GroupCoordinator::remove_offsets(const std::string& group, const std::vecto
     else if (at->second)
       reply.errors.back() =
           Error{Errc::subscribed, fmt::format("members of group '{}' read topic '{}'", group, part.topic)};
-    else if (std::string key = offset_key(group, part.topic, part.partition); records_->find(key))
+    else if (std::string key = offset_key(group, part.topic, part.partition);
+             records_->find(key) || unstable.contains(key))
       rows.push_back({std::move(key), std::nullopt});
   }
   if (rows.empty()) return done(std::move(reply));

@@ -6,7 +6,7 @@
 
 #include "broker/core/coordinator_topics.h"
 #include "broker/service/gather.h"
-#include "broker/service/topics/topic_service.h"
+#include "broker/service/records/verification.h"
 #include "broker/shard/shard.h"
 #include "protocol/base/utf8.h"
 
@@ -15,7 +15,6 @@ namespace {
 
 constexpr std::size_t kMostGroupId = 1'024;
 constexpr Nanos kExpireEvery = std::chrono::minutes(10);
-constexpr Nanos kFindAgainAfter = std::chrono::milliseconds(20);
 constexpr Millis kMostWaitForList{30'000}, kMostWaitForLags{2'000};
 
 Result<void> check_group_id(std::string_view group) {
@@ -43,7 +42,11 @@ struct All {
 }  // namespace
 
 GroupService::GroupService(ServiceContext& context, const GroupOptions& options)
-    : context_(context), options_(options), time_(context.clock), shard_{context, options_, time_} {
+    : context_(context),
+      options_(options),
+      time_(context.clock),
+      shard_{context, options_, time_},
+      lookup_(context, kGroupsTopic, "group", check_group_id) {
   context.offer(*this);
 }
 
@@ -187,46 +190,7 @@ void GroupService::expire(PartitionIndex from) {
 
 void GroupService::find_coordinators(const CallerPtr&, std::vector<std::string> groups, Millis timeout,
                                      UniqueFunction<void(std::vector<Result<void>>)> done) {
-  const SteadyTime until = context_.clock.steady() + timeout;
-  if (context_.view.find(kGroupsTopic) != nullptr) return find_when_ready(std::move(groups), until, std::move(done));
-  context_.post_to<TopicService>(
-      context_.shard_of(kControllerGroup), [this, origin = context_.id, groups = std::move(groups), until,
-                                            done = std::move(done)](TopicService& controller) mutable {
-        controller.create_coordinators(
-            std::string(kGroupsTopic),
-            [this, origin, groups = std::move(groups), until, done = std::move(done),
-             &controller](const Result<void>&) mutable {  // without the topic, the groups have no coordinator yet
-              controller.context().post(
-                  origin, [this, groups = std::move(groups), until, done = std::move(done)](ServiceContext&) mutable {
-                    find_when_ready(std::move(groups), until, std::move(done));
-                  });
-            });
-      });
-}
-
-/// Answers when all groups have a leader, or when the time is over.
-void GroupService::find_when_ready(std::vector<std::string> groups, SteadyTime until,
-                                   UniqueFunction<void(std::vector<Result<void>>)> done) {
-  std::vector<Result<void>> results;
-  bool all = true;
-  for (const std::string& group : groups) {
-    if (auto valid = check_group_id(group); !valid) {
-      results.emplace_back(fail(valid.error()));
-      continue;
-    }
-    const auto route = context_.route({std::string(kGroupsTopic), {}}, coordinator_partition(group));
-    const bool ready = route && context_.view.leadership(route->group).ready;
-    all &= ready;
-    results.push_back(ready ? Result<void>()
-                            : fail(Errc::not_ready, fmt::format("group '{}' has no coordinator yet; retry", group)));
-  }
-  if (all || context_.clock.steady() >= until || context_.draining)
-    return context_.defer(
-        [results = std::move(results), done = std::move(done)]() mutable { done(std::move(results)); });
-  context_.clock.call_after(kFindAgainAfter, [this, alive = std::weak_ptr(alive_), groups = std::move(groups), until,
-                                              done = std::move(done)]() mutable {
-    if (!alive.expired()) find_when_ready(std::move(groups), until, std::move(done));
-  });
+  lookup_.find(std::move(groups), timeout, std::move(done));
 }
 
 // ---- Requests ----
@@ -291,12 +255,28 @@ void GroupService::beat(const CallerPtr&, std::string group, ConsumerBeat reques
       std::move(done));
 }
 
+/// The group checks the member after the verification. Otherwise a new owner could read the old position in between.
 void GroupService::commit(const CallerPtr& caller, CommitRequest request, UniqueFunction<void(CommitReply)> done) {
+  if (!request.transaction || !check_group_id(request.group) || context_.view.find(kGroupsTopic) == nullptr)
+    return commit_verified(caller, std::move(request), {}, std::move(done));
+  const TransactionWriter writer = *request.transaction;
+  const PartitionId partition = partition_of(coordinator_partition(request.group));
+  verify_partitions(context_, writer, {partition},
+                    [this, caller, request = std::move(request),
+                     done = std::move(done)](const std::vector<Result<Verification>>& results) mutable {
+                      if (!results.front()) return done(refusal<CommitReply>(results.front().error()));
+                      commit_verified(caller, std::move(request), *results.front(), std::move(done));
+                    });
+}
+
+void GroupService::commit_verified(const CallerPtr& caller, CommitRequest request, Verification verified,
+                                   UniqueFunction<void(CommitReply)> done) {
   const std::string group = request.group;
   ask<CommitReply>(
       group,
-      [caller, request = std::move(request)](GroupCoordinator& there,
-                                             UniqueFunction<void(CommitReply)> answer) mutable {
+      [caller, verified, request = std::move(request)](GroupCoordinator& there,
+                                                       UniqueFunction<void(CommitReply)> answer) mutable {
+        if (request.transaction) return there.commit_in_transaction(request, verified, std::move(answer));
         there.commit(request, std::move(answer), caller->client_id);
       },
       std::move(done));

@@ -16,6 +16,7 @@
 #include "broker/service/groups/group_coordinator.h"
 #include "broker/service/groups/waiting_times.h"
 #include "broker/service/service_context.h"
+#include "broker/service/topics/coordinator_lookup.h"
 
 namespace sluice::broker {
 
@@ -80,8 +81,8 @@ class GroupService final : public GroupApi {
   /// The coordinator of a partition that is led here. Errors: not_leader, not_ready.
   Result<GroupCoordinator*> coordinator(PartitionIndex partition);
   void load(RaftGroupId group);
-  void find_when_ready(std::vector<std::string> groups, SteadyTime until,
-                       UniqueFunction<void(std::vector<Result<void>>)> done);
+  void commit_verified(const CallerPtr& caller, CommitRequest request, Verification verified,
+                       UniqueFunction<void(CommitReply)> done);
   void arm_expiry();
   void expire(PartitionIndex from);
 
@@ -89,6 +90,7 @@ class GroupService final : public GroupApi {
   const GroupOptions options_;
   GroupTime time_;
   GroupsOfShard shard_;
+  CoordinatorLookup lookup_;
   std::map<PartitionIndex, std::unique_ptr<GroupCoordinator>> coordinators_;
   WaitingTimes waiting_times_{context_};
   Clock::TimerId expiry_timer_ = 0;

@@ -17,9 +17,9 @@ std::size_t bytes_of(const CoordinatorRow& row) { return row.key.size() + (row.v
 
 }  // namespace
 
-void RowWriter::write(Kind kind, std::vector<CoordinatorRow> rows, Done done) {
+void RowWriter::write(Kind kind, std::vector<CoordinatorRow> rows, Done done, std::optional<Within> transaction) {
   CHECK(!rows.empty());
-  writes_.push_back({kind, std::move(rows), std::move(done)});
+  writes_.push_back({kind, std::move(rows), std::move(done), transaction});
   if (writes_.size() == 1) send();
 }
 
@@ -27,6 +27,14 @@ std::unordered_set<std::string_view> RowWriter::pending_keys() const {
   std::unordered_set<std::string_view> keys;
   for (const Write& write : writes_)
     for (const CoordinatorRow& row : write.rows) keys.insert(row.key);
+  return keys;
+}
+
+std::unordered_set<std::string_view> RowWriter::transactional_keys() const {
+  std::unordered_set<std::string_view> keys;
+  for (const Write& write : writes_)
+    if (write.transaction)
+      for (const CoordinatorRow& row : write.rows) keys.insert(row.key);
   return keys;
 }
 
@@ -38,7 +46,7 @@ std::vector<const CoordinatorRow*> RowWriter::take_batch() {
     std::size_t with_all = bytes;
     if (!batch.empty())
       for (const CoordinatorRow& row : write.rows) with_all += bytes_of(row);
-    if (with_all > kMostBatchBytes) break;
+    if (with_all > kMostBatchBytes || write.transaction) break;
     for (; write.taken < write.rows.size(); ++write.taken) {
       bytes += bytes_of(write.rows[write.taken]);
       if (!batch.empty() && bytes > (write.kind == Kind::group ? kMostGroupBytes : kMostBatchBytes)) return batch;
@@ -49,11 +57,25 @@ std::vector<const CoordinatorRow*> RowWriter::take_batch() {
 }
 
 void RowWriter::send() {
-  const std::vector<const CoordinatorRow*> rows = take_batch();
+  if (!writes_.front().transaction) return send_batch(0, take_batch());
+  for (std::size_t nth = 0; nth < writes_.size() && writes_[nth].transaction; ++nth) {
+    std::vector<const CoordinatorRow*> rows;
+    for (const CoordinatorRow& row : writes_[nth].rows) rows.push_back(&row);
+    writes_[nth].taken = rows.size();
+    send_batch(nth, rows);
+  }
+}
+
+void RowWriter::send_batch(std::size_t first, const std::vector<const CoordinatorRow*>& rows) {
+  const std::optional<Within>& transaction = writes_[first].transaction;
   std::unordered_map<std::string_view, const CoordinatorRow*> last;
   for (const CoordinatorRow* const row : rows) last[row->key] = row;
   const std::int64_t now = context_.cluster_time().count();
-  BatchBuilder builder({});
+  BatchBuilder::Options options;
+  if (transaction)
+    options = {
+        .producer_id = transaction->producer.id, .producer_epoch = transaction->producer.epoch, .transactional = true};
+  BatchBuilder builder(options);
   for (const CoordinatorRow* const row : rows)
     if (last[row->key] == row)
       builder.add(now, as_bytes(row->key), row->value ? std::optional(as_bytes(*row->value)) : std::nullopt,
@@ -64,26 +86,33 @@ void RowWriter::send() {
   waited_from_ = context_.clock.steady();
   watch_time();
   const std::weak_ptr alive = alive_;
-  replica_.append({partition_, *header, batch, false, [this, alive](const Result<AppendResult>& result) {
-                     if (alive.expired()) return;
-                     if (result) return sent({});
-                     // A refusal may come inside append().
-                     context_.defer([this, alive, why = result.error()] {
-                       if (!alive.expired()) sent(fail(why));
-                     });
-                   }});
+  auto appended = [this, alive, first](const Result<AppendResult>& result) {
+    if (alive.expired()) return;
+    if (result) return sent(first, {});
+    // A refusal may come inside append().
+    context_.defer([this, alive, first, why = result.error()] {
+      if (!alive.expired()) sent(first, fail(why));
+    });
+  };
+  AppendRequest request{partition_, *header, batch, false, std::move(appended)};
+  if (transaction) request.verified = transaction->verified;
+  ++batches_under_way_;
+  replica_.append(std::move(request));
 }
 
-void RowWriter::sent(const Result<void>& result) {
-  std::vector<Done> answers;
+void RowWriter::sent(std::size_t first, Result<void> outcome) {
+  writes_[first].outcome = outcome;
+  if (--batches_under_way_ > 0) return;
+  std::vector<std::pair<Done, Result<void>>> answers;
   while (!writes_.empty() && writes_.front().taken > 0) {
     Write& write = writes_.front();
-    if (result && write.done && write.taken < write.rows.size()) break;
-    if (write.done) answers.push_back(std::move(write.done));
+    if (write.transaction) outcome = write.outcome;
+    if (outcome && write.done && write.taken < write.rows.size()) break;
+    if (write.done) answers.emplace_back(std::move(write.done), outcome);
     writes_.pop_front();
   }
   if (!writes_.empty()) send();
-  for (Done& done : answers) done(result);
+  for (auto& [done, result] : answers) done(std::move(result));
 }
 
 /// One timer serves many batches.

@@ -1,6 +1,7 @@
 // Writes the rows of a coordinator's partition. One batch is under way at a time, and the rows that arrive meanwhile
 // form the next one. So a busy coordinator writes large batches and an idle one answers at once. Of several rows with
-// the same key, a batch has the last. Owner: GroupCoordinator. Thread safety: the shard's thread.
+// the same key, a batch has the last. The rows of a transaction have a batch of their own, and several of these may be
+// under way together. Owner: GroupCoordinator, TransactionCoordinator. Thread safety: the shard's thread.
 #pragma once
 
 #include <cstdint>
@@ -31,15 +32,23 @@ class RowWriter {
     group,      ///< goes into one batch, up to 6 MiB; waits without a limit
   };
 
+  /// The transaction that a write belongs to.
+  struct Within {
+    ProducerIdentity producer;
+    Verification verified;
+  };
+
   RowWriter(ServiceContext& context, Replica& replica, const PartitionId& partition)
       : context_(context), replica_(replica), partition_(partition) {}
 
   /// Writes the rows in their order. `done` is called when all of them are applied, or with the first error; never
   /// inside this call. `rows` must have some.
-  void write(Kind kind, std::vector<CoordinatorRow> rows, Done done);
+  void write(Kind kind, std::vector<CoordinatorRow> rows, Done done, std::optional<Within> transaction = std::nullopt);
   bool idle() const { return writes_.empty(); }
   /// The keys of rows that are not applied yet. They are valid until the next write() or answer.
   std::unordered_set<std::string_view> pending_keys() const;
+  /// The same, but only of transactions.
+  std::unordered_set<std::string_view> transactional_keys() const;
   /// Answers everybody who waits. The log decides what becomes of the batch under way.
   void stop(const Error& why);
 
@@ -47,12 +56,16 @@ class RowWriter {
   struct Write {
     Kind kind{};
     std::vector<CoordinatorRow> rows;
-    Done done;              ///< empty: it was answered early
-    std::size_t taken = 0;  ///< rows that are in a batch
+    Done done;  ///< empty: it was answered early
+    std::optional<Within> transaction;
+    std::size_t taken = 0;      ///< rows that are in a batch
+    Result<void> outcome = {};  ///< of the batch that begins with this write
   };
   std::vector<const CoordinatorRow*> take_batch();
   void send();
-  void sent(const Result<void>& result);
+  /// `first` is the place of the batch's first write.
+  void send_batch(std::size_t first, const std::vector<const CoordinatorRow*>& rows);
+  void sent(std::size_t first, Result<void> outcome);
   void watch_time();
   /// Answers the writes of this kind early, and drops those that are in no batch.
   void give_up(Kind kind, const Error& why);
@@ -61,6 +74,7 @@ class RowWriter {
   Replica& replica_;
   const PartitionId partition_;
   std::deque<Write> writes_;  ///< a batch is under way unless this is empty; its writes come first
+  std::size_t batches_under_way_ = 0;
   SteadyTime waited_from_{0};
   bool watching_ = false;
   const std::shared_ptr<int> alive_ = std::make_shared<int>(0);  ///< callbacks hold it weakly

@@ -26,11 +26,15 @@ Result<ProduceService::Item> ProduceService::prepare(const ProduceRequest& reque
   if (part.unchanged_since)
     if (auto allowed = allows_condition(context_, settings, *header, request.acks); !allowed)
       return fail(allowed.error());
-  if (header->transactional()) return fail(Errc::invalid_record, "transactions are not offered");
+  if (header->transactional() && request.transactional_id.empty())
+    return fail(Errc::transaction_unauthorized, "a transactional batch needs a transactional id in its request");
+  if (header->transactional() && settings.storage == TopicStorage::memory)
+    return fail(Errc::invalid_record, "a memory topic takes no transactions: use a topic on disk");
   if (request.restores && (header->idempotent() || settings.storage == TopicStorage::memory))
     return fail(Errc::invalid_record, "a restored batch has no producer, and goes to a topic on disk");
   shard = route->shard;
-  Item item{nth, route->group, {route->id, *header, part.batch, request.acks == Acks::leader, {}}};
+  const bool when_durable = request.acks == Acks::leader && !header->transactional();
+  Item item{nth, route->group, {route->id, *header, part.batch, when_durable, {}}};
   item.append.unchanged_since = part.unchanged_since;
   item.append.keeps_offset = request.restores;
   return item;
@@ -59,6 +63,8 @@ void ProduceService::produce(ProduceRequest request, const CallerPtr& caller,
   call->began = context_.clock.steady();
   call->deadline = call->began + request.timeout;
   call->done = std::move(done);
+  call->transactional_id = request.transactional_id;
+  call->transaction_version = request.transaction_version;
 
   std::vector<std::vector<Item>> by_shard(context_.shard_count);
   std::vector<Answer> refused;
@@ -78,21 +84,22 @@ void ProduceService::produce(ProduceRequest request, const CallerPtr& caller,
     call->under_way += by_shard[shard].size();
     context_.post_to<ProduceService>(ShardId(shard), [items = std::move(by_shard[shard]), call, user,
                                                       origin = context_.id](ProduceService& owner) mutable {
-      owner.append_local(std::move(items), user.get(), [call, origin, &owner](std::vector<Answer> answers) mutable {
-        owner.context_.post_to<ProduceService>(origin,
-                                               [call, answers = std::move(answers)](ProduceService& asker) mutable {
-                                                 call->under_way -= answers.size();
-                                                 asker.take_answers(call, std::move(answers));
-                                               });
-      });
+      owner.append_local(std::move(items), *call, user.get(),
+                         [call, origin, &owner](std::vector<Answer> answers) mutable {
+                           owner.context_.post_to<ProduceService>(
+                               origin, [call, answers = std::move(answers)](ProduceService& asker) mutable {
+                                 call->under_way -= answers.size();
+                                 asker.take_answers(call, std::move(answers));
+                               });
+                         });
     });
   }
   if (!refused.empty() || request.parts.empty())
     context_.defer([this, call, refused = std::move(refused)]() mutable { take_answers(call, std::move(refused)); });
-  if (request.acks == Acks::all) calls_.push_back(call);
+  if (request.acks == Acks::all || !request.transactional_id.empty()) calls_.push_back(call);
 }
 
-void ProduceService::append_local(std::vector<Item> items, const Caller* user,
+void ProduceService::append_local(std::vector<Item> items, const Call& call, const Caller* user,
                                   UniqueFunction<void(std::vector<Answer>)> done) {
   struct Collector {
     std::vector<Answer> answers;
@@ -121,8 +128,12 @@ void ProduceService::append_local(std::vector<Item> items, const Caller* user,
     item.append.done = [collector, nth = item.nth](Result<AppendResult> result) {
       collector->take(nth, std::move(result));
     };
-    replica->produce(std::move(item.append));
+    if (item.append.header.transactional())
+      unverified_.produce(call.transactional_id, *replica, std::move(item.append));
+    else
+      replica->produce(std::move(item.append));
   }
+  if (!call.transactional_id.empty()) unverified_.ask(call.transactional_id, call.transaction_version);
 }
 
 void ProduceService::settle(Call& call, std::size_t nth, const Result<AppendResult>& result) {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "broker/service/records/producer_shares.h"
+#include "broker/service/records/unverified_batches.h"
 
 namespace sluice::broker {
 
@@ -33,6 +34,9 @@ class ProduceService {
     UniqueFunction<void(std::vector<ProducePartResult>)> done;
     bool told = false;  ///< `done` was called
     std::vector<bool> answered;
+    // These two are constant, and the shards of the partitions read them.
+    std::string transactional_id;
+    TransactionVersion transaction_version{};
   };
   struct Item {
     std::size_t nth = 0;  ///< its index in the request's parts
@@ -48,7 +52,8 @@ class ProduceService {
   void allow_and_produce(ProduceRequest request, const CallerPtr& caller, std::string_view what,
                          UniqueFunction<void(std::vector<ProducePartResult>)> done);
   Result<Item> prepare(const ProduceRequest& request, std::size_t nth, ShardId& shard) const;
-  void append_local(std::vector<Item> items, const Caller* user, UniqueFunction<void(std::vector<Answer>)> done);
+  void append_local(std::vector<Item> items, const Call& call, const Caller* user,
+                    UniqueFunction<void(std::vector<Answer>)> done);
   void take_answers(const std::shared_ptr<Call>& call, std::vector<Answer> answers);
   void tell(Call& call);
   static void settle(Call& call, std::size_t nth, const Result<AppendResult>& result);
@@ -56,6 +61,7 @@ class ProduceService {
   ServiceContext& context_;
   std::deque<std::weak_ptr<Call>> calls_;
   ProducerShares shares_{context_};
+  UnverifiedBatches unverified_{context_};
 };
 
 }  // namespace sluice::broker

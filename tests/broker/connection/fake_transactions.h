@@ -21,6 +21,7 @@ struct FakeTransactions final : TransactionApi {
   std::deque<AskedCall<Within<std::vector<TransactionPart>>, std::vector<Result<void>>>> added_partitions;
   std::deque<AskedCall<Within<std::string>, Result<void>>> added_positions;
   std::deque<AskedCall<Within<Decision>, Result<ProducerIdentity>>> ends;
+  std::deque<AskedCall<TransactionWriter, Result<void>>> attachments;
   std::deque<AskedCall<std::string, Result<void>>> aborts;
   std::deque<AskedCall<std::vector<std::string>, std::vector<TransactionDescription>>> descriptions;
   std::deque<AskedCall<TransactionFilter, TransactionList>> lists;
@@ -43,6 +44,9 @@ struct FakeTransactions final : TransactionApi {
   void end(const CallerPtr&, TransactionWriter writer, Decision decision,
            UniqueFunction<void(Result<ProducerIdentity>)> done) override {
     ends.push_back({{std::move(writer), decision}, std::move(done)});
+  }
+  void attach(const CallerPtr&, TransactionWriter writer, UniqueFunction<void(Result<void>)> done) override {
+    attachments.push_back({std::move(writer), std::move(done)});
   }
   void abort(const CallerPtr&, std::string id, UniqueFunction<void(Result<void>)> done) override {
     aborts.push_back({std::move(id), std::move(done)});

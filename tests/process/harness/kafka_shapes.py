@@ -3,6 +3,7 @@
 A field is a letter, with `NAME:` before it if a test reads it. The letters b, h, i, q, d and ? are those of `struct`.
 The others are: s string, y bytes, u topic id, I array of int32, B array of int8, S array of strings. `[...]` is an array
 of structures, `(...)` a structure, and `{...}` a structure that may be null. The values of a request follow its fields.
+An `api` is a name in SHAPES, or a row of the same form.
 """
 import functools
 import re
@@ -142,7 +143,7 @@ def _decode(fields, reader):
 @functools.lru_cache(maxsize=64)
 def _reply(api, body):
     """Many users get the same long reply, so the cache saves most of the time of a test."""
-    _, _, flexible, _, shape = SHAPES[api]
+    _, _, flexible, _, shape = SHAPES.get(api, api)
     reader = Reader(body, flexible)
     reader.tags()
     reply = _decode(_fields(shape), reader)
@@ -171,7 +172,7 @@ def _answers(reply):
 
 
 def frame_of(api, *values):
-    key, version, flexible, shape, _ = SHAPES[api]
+    key, version, flexible, shape, _ = SHAPES.get(api, api)
     return request(key, version, _encode(_fields(shape), values, flexible), tags=b"\0" * flexible)
 
 

@@ -71,13 +71,13 @@ def record(value, nth=0):
     return varint(len(body)) + body
 
 
-def record_batch(values, producer=-1, sequence=-1, codec=0, records=None, count=None, time_ms=None):
+def record_batch(values, producer=-1, sequence=-1, codec=0, records=None, count=None, time_ms=None, epoch=0):
     """A batch of these values, or of the bytes `records`, which need not be valid, with `count` as their number."""
     time_ms = int(time.time() * 1000) if time_ms is None else time_ms
     records = b"".join(record(value, nth) for nth, value in enumerate(values)) if records is None else records
     count = len(values) if count is None else count
     checked = struct.pack(">hiqqqhii", codec, count - 1, time_ms, time_ms, producer,
-                          0 if producer >= 0 else -1, sequence, count) + records
+                          epoch if producer >= 0 else -1, sequence, count) + records
     return struct.pack(">qiibI", 0, len(checked) + 9, 0, 2, crc32c(checked)) + checked
 
 

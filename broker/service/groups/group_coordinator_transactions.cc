@@ -1,0 +1,59 @@
+// See group_coordinator.h: positions in transactions. They are pending rows of the partition's LatestRecords. Each
+// replica applies their marker there, so it takes effect in every state of the group.
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include "broker/service/groups/group_coordinator.h"
+
+namespace sluice::broker {
+
+void GroupCoordinator::commit_in_transaction(const CommitRequest& request, Verification verified,
+                                             UniqueFunction<void(CommitReply)> done) {
+  const bool names_member = request.generation >= 0 || !request.name.member.empty() || request.name.instance;
+  if (auto refusal = names_member ? may_commit(request) : std::nullopt;
+      refusal && refusal->code != Errc::rebalance_in_progress) {
+    // A producer knows only this error for a member that is out of date.
+    if (refusal->code == Errc::stale_member_epoch || refusal->code == Errc::unknown_group)
+      refusal->code = Errc::illegal_generation;
+    return done({std::move(refusal), {}});
+  }
+  write_positions(request, std::move(done), RowWriter::Within{request.transaction->producer, verified});
+}
+
+std::set<std::string, std::less<>> GroupCoordinator::unstable_keys(std::string_view group) const {
+  const std::string prefix = offset_prefix(group);
+  std::set<std::string, std::less<>> keys;
+  for (const std::string_view key : writer_.transactional_keys())
+    if (key.starts_with(prefix)) keys.emplace(key);
+  const PendingRows::Map& pending = records_->pending();
+  for (auto at = pending.lower_bound(prefix); at != pending.end() && at->first.starts_with(prefix); ++at) {
+    const auto of = parse_offset_key(at->first);
+    const auto newest = decode_offset(at->second.back().value, at->second.back().headers);
+    if (of && newest && is_current(of->topic, *newest)) keys.insert(at->first);
+  }
+  return keys;
+}
+
+void GroupCoordinator::mark_unstable(const OffsetsRequest& request, OffsetsReply& reply) const {
+  const auto unstable = unstable_keys(request.group);
+  if (unstable.empty()) return;
+  const auto is_unstable = [&](const OffsetsReply::Part& part) {
+    return unstable.contains(offset_key(request.group, part.topic, part.partition));
+  };
+  if (!request.parts) {  // a partition's first position belongs to the list, too
+    std::erase_if(reply.parts, is_unstable);
+    for (const std::string& key : unstable)
+      if (const auto of = parse_offset_key(key))
+        reply.parts.push_back({std::string(of->topic), of->partition, std::nullopt});
+    std::ranges::sort(reply.parts, {},
+                      [](const OffsetsReply::Part& part) { return std::tie(part.topic, part.partition); });
+  }
+  for (OffsetsReply::Part& part : reply.parts) {
+    if (!is_unstable(part)) continue;
+    part.committed.reset();
+    part.error = Error{Errc::unstable_position, "an open transaction has a position for the partition; retry"};
+  }
+}
+
+}  // namespace sluice::broker
