@@ -228,7 +228,8 @@ void Appends::place(AppendRequest request, MutableByteSpan batch, LeaderEpoch ep
   header.leader_epoch = epoch;
   header.control() ? state.submitted_marker(*parse_marker(request.batch)) : state.submitted(header);
   if (!group_.context.key_tables.empty()) group_.context.key_tables.submitted(request.partition, header, batch);
-  if (!refused_batches_.empty() && header.idempotent()) refused_batches_.taken(request.partition, header);
+  if (!refused_batches_.empty() && header.idempotent() && !header.control())
+    refused_batches_.taken(request.partition, header);
   ++group_.context.counters.appended_batches;
   if (!header.control()) group_.context.counters.appended_records += static_cast<std::uint64_t>(header.record_count);
   group_.context.counters.appended_bytes += request.batch.size();
