@@ -20,6 +20,10 @@ struct DefaultName {
 };
 inline constexpr std::array kDefaultNames{
     DefaultName{"compression.type", "compression.type"},
+    DefaultName{"log.cleaner.delete.retention.ms", "delete.retention.ms"},
+    DefaultName{"log.cleaner.max.compaction.lag.ms", "max.compaction.lag.ms"},
+    DefaultName{"log.cleaner.min.cleanable.ratio", "min.cleanable.dirty.ratio"},
+    DefaultName{"log.cleaner.min.compaction.lag.ms", "min.compaction.lag.ms"},
     DefaultName{"log.cleanup.policy", "cleanup.policy"},
     DefaultName{"log.message.timestamp.after.max.ms", "message.timestamp.after.max.ms"},
     DefaultName{"log.message.timestamp.before.max.ms", "message.timestamp.before.max.ms"},

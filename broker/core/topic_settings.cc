@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <cmath>
 #include <limits>
 #include <tuple>
 #include <utility>
@@ -121,7 +122,6 @@ std::string storage_name(const TopicSettings& settings) {
 
 Result<void> set_storage(TopicSettings& settings, std::string_view name, std::string_view value);
 
-constexpr std::string_view kCleanupPolicy = "delete";
 constexpr std::string_view kTrue = "true", kFalse = "false", kLocal = "-2", kUnlimited = "9223372036854775807";
 
 /// Keeps a setting that tunes Kafka and changes nothing here.
@@ -164,9 +164,47 @@ Result<void> set_min_insync_replicas(TopicSettings& settings, std::string_view n
 }
 std::string get_min_insync_replicas(const TopicSettings& settings) { return settings.needs_two_replicas ? "2" : "1"; }
 
+std::vector<std::string_view> entries_of(std::string_view list);
+
+std::string get_cleanup_policy(const TopicSettings& settings) {
+  return !settings.compacts() ? "delete" : settings.deletes() ? "compact,delete" : "compact";
+}
+Result<void> set_cleanup_policy(TopicSettings& settings, std::string_view name, std::string_view value) {
+  const std::vector<std::string_view> entries = entries_of(value);
+  const auto count = [&](std::string_view word) {
+    return std::ranges::count_if(entries, [word](std::string_view entry) { return same_word(entry, word); });
+  };
+  const auto compacts = count("compact"), deletes = count("delete");
+  if (entries.empty() || compacts + deletes < std::ssize(entries))
+    return refused(name, value, "'delete', 'compact' or 'compact,delete'");
+  settings.cleanup = compacts == 0  ? CleanupPolicy::deletes
+                     : deletes == 0 ? CleanupPolicy::compacts
+                                    : CleanupPolicy::both;
+  forget_text(settings, name);
+  if (compacts > 0 && same_word(entries.front(), "delete")) keep_text(settings, name, "delete,compact");
+  return {};
+}
+
+constexpr std::string_view kDeleteRetention = "delete.retention.ms", kMinLag = "min.compaction.lag.ms",
+                           kMaxLag = "max.compaction.lag.ms", kDirtyRatio = "min.cleanable.dirty.ratio";
+
+/// Reads one of these four settings, or segment.ms. The ratio is in millionths.
+Result<std::int64_t> parse_compaction(std::string_view name, std::string_view value) {
+  if (name != kDirtyRatio) return parse_number(name, value, {name == kMaxLag ? 1 : 0, kNoMost});
+  double ratio = 0;
+  const auto [end, error] = std::from_chars(value.data(), value.data() + value.size(), ratio);
+  if (error != std::errc{} || end != value.data() + value.size() || std::isnan(ratio) || ratio < 0 || ratio > 1)
+    return refused(name, value, "a number from 0 to 1");
+  return std::llround(ratio * 1e6);
+}
+Result<void> keep_compaction(TopicSettings& settings, std::string_view name, std::string_view value) {
+  if (auto number = parse_compaction(name, value); !number) return fail(number.error());
+  return keep<SettingType::text>(settings, name, value);
+}
+
 constexpr std::array kSettings{
-    Setting{"cleanup.policy", 1U << 0, SettingType::list, set_only<kCleanupPolicy>, get_only<kCleanupPolicy>,
-            "What becomes of old records: they are deleted."},
+    Setting{"cleanup.policy", 1U << 0, SettingType::list, set_cleanup_policy, get_cleanup_policy,
+            "What becomes of old records: delete (by age or size), compact (the last of each key stays), or both."},
     Setting{"compression.gzip.level", 0, SettingType::int32, keep<SettingType::int32>, nullptr,
             "Kept for Kafka's tools: nothing is compressed here.", "-1"},
     Setting{"compression.lz4.level", 0, SettingType::int32, keep<SettingType::int32>, nullptr,
@@ -175,9 +213,8 @@ constexpr std::array kSettings{
             "Kept for Kafka's tools: batches stay as their producer compressed them.", "producer"},
     Setting{"compression.zstd.level", 0, SettingType::int32, keep<SettingType::int32>, nullptr,
             "Kept for Kafka's tools: nothing is compressed here.", "3"},
-    Setting{"delete.retention.ms", 0, SettingType::int64, keep<SettingType::int64>, nullptr,
-            "Kept for Kafka's tools: how long compaction keeps marks of deleted keys; no topic is compacted.",
-            "86400000"},
+    Setting{kDeleteRetention, 0, SettingType::int64, keep_compaction, nullptr,
+            "How long a tombstone stays after compaction has removed the older values of its key.", "86400000"},
     Setting{"file.delete.delay.ms", 0, SettingType::int64, keep<SettingType::int64>, nullptr,
             "Kept for Kafka's tools: here files go with the next checkpoint.", "60000"},
     Setting{"flush.messages", 0, SettingType::int64, keep<SettingType::int64>, nullptr,
@@ -195,8 +232,8 @@ constexpr std::array kSettings{
             "With tiered storage, which there is not, how much stays on the broker's own disk."},
     Setting{"local.retention.ms", 1U << 27, SettingType::int64, set_only<kLocal>, get_only<kLocal>,
             "With tiered storage, which there is not, how long records stay on the broker's own disk."},
-    Setting{"max.compaction.lag.ms", 0, SettingType::int64, keep<SettingType::int64>, nullptr,
-            "Kept for Kafka's tools: no topic is compacted.", "9223372036854775807"},
+    Setting{kMaxLag, 0, SettingType::int64, keep_compaction, nullptr,
+            "Compaction begins at the latest when a record has waited for this long.", "9223372036854775807"},
     Setting{
         "max.message.bytes", 1U << 2, SettingType::int32,
         set_number<&TopicSettings::max_message_bytes, kKafkasSize, kMessage>,
@@ -222,10 +259,10 @@ constexpr std::array kSettings{
               return std::string(settings.log_append_time ? "LogAppendTime" : "CreateTime");
             },
             "Whether a record's time is its producer's (CreateTime) or the broker's (LogAppendTime)."},
-    Setting{"min.cleanable.dirty.ratio", 0, SettingType::text, keep<SettingType::text>, nullptr,
-            "Kept for Kafka's tools: no topic is compacted.", "0.5"},
-    Setting{"min.compaction.lag.ms", 0, SettingType::int64, keep<SettingType::int64>, nullptr,
-            "Kept for Kafka's tools: no topic is compacted.", "0"},
+    Setting{kDirtyRatio, 0, SettingType::text, keep_compaction, nullptr,
+            "Compaction begins when this share of a partition's sealed bytes is new.", "0.5"},
+    Setting{kMinLag, 0, SettingType::int64, keep_compaction, nullptr,
+            "Compaction leaves records alone that are younger than this.", "0"},
     Setting{"min.insync.replicas", 1U << 4, SettingType::int32, set_min_insync_replicas, get_min_insync_replicas,
             "Replicas that must have a record before acks=all is answered; a topic has one replica."},
     Setting{"preallocate", 0, SettingType::boolean, keep<SettingType::boolean>, nullptr,
@@ -302,12 +339,16 @@ Result<void> set_storage(TopicSettings& settings, std::string_view name, std::st
   return {};
 }
 
-/// Reads a value as Kafka does: without the spaces around it, and a truth value in capitals, too.
-std::string plain_value(SettingType type, std::string_view value) {
+std::string_view without_blanks(std::string_view value) {
   const auto is_space = [](char c) { return c >= 0 && c <= ' '; };
   while (!value.empty() && is_space(value.front())) value.remove_prefix(1);
   while (!value.empty() && is_space(value.back())) value.remove_suffix(1);
-  std::string plain(value);
+  return value;
+}
+
+/// Reads a value as Kafka does: without the spaces around it, and a truth value in capitals, too.
+std::string plain_value(SettingType type, std::string_view value) {
+  std::string plain(without_blanks(value));
   if (type != SettingType::boolean) return plain;
   std::ranges::transform(plain, plain.begin(), lower_case);
   return plain;
@@ -325,17 +366,32 @@ std::vector<std::string_view> entries_of(std::string_view list) {
   std::vector<std::string_view> entries;
   while (!list.empty()) {
     const std::size_t comma = std::min(list.find(','), list.size());
-    if (comma > 0) entries.push_back(list.substr(0, comma));
+    if (const std::string_view entry = without_blanks(list.substr(0, comma)); !entry.empty()) entries.push_back(entry);
     list.remove_prefix(std::min(comma + 1, list.size()));
   }
   return entries;
+}
+
+Result<std::int64_t> compaction_value(const TopicSettings& settings, std::string_view name) {
+  return parse_compaction(name, value_of(**find_setting(name), settings));
+}
+
+/// Older releases have stored the texts unchecked. The default applies in place of a bad one.
+CompactionSettings compaction_of(const TopicSettings& settings) {
+  const CompactionSettings usual;
+  if (!settings.compacts()) return usual;
+  return {compaction_value(settings, kDeleteRetention).value_or(usual.delete_retention_ms),
+          compaction_value(settings, kMinLag).value_or(usual.min_lag_ms),
+          compaction_value(settings, kMaxLag).value_or(usual.max_lag_ms),
+          compaction_value(settings, "segment.ms").value_or(usual.roll_ms),
+          static_cast<std::uint32_t>(compaction_value(settings, kDirtyRatio).value_or(usual.dirty_ppm))};
 }
 
 /// Returns `list` with the entries of `value` added at the end, or removed.
 std::string changed_list(const std::string& list, std::string_view value, bool append) {
   std::vector<std::string_view> entries = entries_of(list);
   for (const std::string_view entry : entries_of(value)) {
-    const auto at = std::ranges::find(entries, entry);
+    const auto at = find_word(entries, entry);
     if (append && at == entries.end()) entries.push_back(entry);
     if (!append && at != entries.end()) entries.erase(at);
   }
@@ -365,20 +421,25 @@ Result<void> set_topic_setting(TopicSettings& settings, std::string_view name, s
   const Setting& found = **setting;
   if (!value) {
     restore_default(found, settings);
-    return {};
+  } else {
+    if (auto set = found.set(settings, name, plain_value(found.type, *value)); !set) return set;
+    settings.given |= found.bit;
   }
-  if (auto set = found.set(settings, name, plain_value(found.type, *value)); !set) return set;
-  settings.given |= found.bit;
+  settings.compaction = compaction_of(settings);
   return {};
 }
 
 TopicSettings with_defaults(TopicSettings settings, const TopicDefaults& defaults) {
   const TopicDefaults before = std::exchange(settings.inherited, defaults);
-  if (settings.storage == TopicStorage::memory) settings.inherited.erase("retention.bytes");
+  if (settings.storage == TopicStorage::memory) {
+    settings.inherited.erase("retention.bytes");
+    settings.inherited.erase("cleanup.policy");
+  }
   if (settings.inherited == before) return settings;
   for (const Setting& setting : kSettings)
     if ((before.contains(setting.name) || settings.inherited.contains(setting.name)) && !is_given(setting, settings))
       restore_default(setting, settings);
+  settings.compaction = compaction_of(settings);
   return settings;
 }
 
@@ -396,7 +457,20 @@ Result<TopicSettings> change_topic_settings(const TopicSettings& from, std::span
                 fmt::format("storage can't be changed from '{}' to '{}': it is fixed when a topic is made; "
                             "make another topic and move its producers and consumers",
                             storage_name(from), storage_name(settings)));
+  if (auto sound = check_compaction(settings); !sound) return fail(sound.error());
   return settings;
+}
+
+Result<void> check_compaction(const TopicSettings& settings) {
+  if (!settings.compacts()) return {};
+  if (settings.storage == TopicStorage::memory)
+    return refused("cleanup.policy", get_cleanup_policy(settings), "only 'delete' for a memory topic");
+  for (const std::string_view name : {kDeleteRetention, kMinLag, kMaxLag, kDirtyRatio})
+    if (auto value = compaction_value(settings, name); !value) return fail(value.error());
+  if (settings.compaction.min_lag_ms > settings.compaction.max_lag_ms)
+    return refused(kMaxLag, std::to_string(settings.compaction.max_lag_ms),
+                   fmt::format("at least {}, which is {}", kMinLag, settings.compaction.min_lag_ms));
+  return {};
 }
 
 Result<void> check_topic_settings(const TopicSettings& settings) {

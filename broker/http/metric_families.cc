@@ -174,6 +174,18 @@ constexpr std::array kShardMetrics{
                 SLUICE_OF_SHARD(s.shard.disk_full ? 1 : 0)},
     ShardMetric{"sluice_unspilled_bytes", "Committed data in memory that is not in segments yet.", kGauge,
                 SLUICE_OF_SHARD(s.shard.unspilled_bytes)},
+    // Compaction.
+    ShardMetric{"sluice_compaction_passes_total", "Passes of compaction that have reached their end.", kCounter,
+                SLUICE_OF_SHARD(s.shard.counters.compaction_passes)},
+    ShardMetric{"sluice_compaction_failures_total", "Passes of compaction that have failed. They are tried again.",
+                kCounter, SLUICE_OF_SHARD(s.shard.counters.compaction_failures)},
+    ShardMetric{"sluice_compaction_removed_bytes_total", "Bytes by which compaction has shrunk segments.", kCounter,
+                SLUICE_OF_SHARD(s.shard.counters.compaction_removed_bytes)},
+    ShardMetric{"sluice_compaction_purges_total",
+                "Tombstones and abort markers that compaction has removed for their age.", kCounter,
+                SLUICE_OF_SHARD(s.shard.counters.compaction_purges)},
+    ShardMetric{"sluice_compaction_failing_partitions", "Partitions whose last pass of compaction has failed.", kGauge,
+                SLUICE_OF_SHARD(s.shard.failing_compactions)},
     // Groups.
     ShardMetric{"sluice_raft_groups", "Raft groups with a replica here.", kGauge, SLUICE_OF_SHARD(s.shard.groups)},
     ShardMetric{"sluice_raft_groups_led", "Raft groups that are led here and serve.", kGauge,

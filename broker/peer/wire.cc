@@ -217,6 +217,7 @@ peer::pb::Answer encode_answer(const Result<CopyAnswer>& answer) {
   }
   header.set_checkpoint(answer->checkpoint.value);
   header.set_bound(answer->bound);
+  header.set_purged_below(answer->purged_below.value);
   header.set_pause_us(static_cast<std::uint32_t>(answer->pause / std::chrono::microseconds(1)));
   for (const SharedBytes& piece : answer->pieces) header.add_sizes(static_cast<std::uint32_t>(piece.size()));
   return header;
@@ -225,7 +226,11 @@ peer::pb::Answer encode_answer(const Result<CopyAnswer>& answer) {
 Result<CopyAnswer> decode_answer(const peer::pb::Answer& header, const SharedBytes& payload) {
   if (header.error() != 0)
     return fail(kAnswerErrors[header.error() <= kAnswerErrors.size() ? header.error() - 1 : 0], header.why());
-  CopyAnswer answer{LogIndex(header.checkpoint()), header.bound(), {}, std::chrono::microseconds(header.pause_us())};
+  CopyAnswer answer{LogIndex(header.checkpoint()),
+                    header.bound(),
+                    {},
+                    std::chrono::microseconds(header.pause_us()),
+                    Offset(header.purged_below())};
   Slices pieces(payload);
   for (const std::uint32_t size : header.sizes()) answer.pieces.push_back(pieces.next(size));
   if (!pieces.fit()) return fail(Errc::malformed, "the sizes of an answer's pieces do not add up to its frame");

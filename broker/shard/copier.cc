@@ -230,6 +230,10 @@ void Copier::begin_partition(const CheckpointedPartition& wanted) {
 
 void Copier::end_partition(CheckpointedPartition& wanted) {
   log_->advance_start(std::min(wanted.log.start_offset, log_->end_offset()));
+  storage::CompactionState compaction = log_->compaction();
+  compaction.purged_below =
+      std::max(compaction.purged_below, std::min(purged_at_start_.value_or(Offset(0)), log_->end_offset()));
+  log_->set_compaction(std::move(compaction));
   log_->mark();
   log_->sync(resume([this, &wanted](Result<storage::LogState> synced) {
     if (!synced) return disk_failed(synced.error());
@@ -261,10 +265,24 @@ Result<storage::PartitionLog*> Copier::open_log(const CheckpointedPartition& wan
 
 void Copier::take_batches(const Result<CopyAnswer>& answer) {
   if (!answer && answer.error().code == Errc::unknown_topic) return next_partition(false);
+  if (answer && !continues_log(*answer)) {
+    log_info("{} is copied from its start: node {} has purged records below offset {}",
+             context_.observer.text_of(checkpoint_.partitions[next_].id), source_.value, answer->purged_below.value);
+    ++context_.counters.whole_copies;
+    return log_->begin_anew();
+  }
   if (const Result<void> appended = answer ? append(*answer) : fail(answer.error()); !appended)
     return turn_to_next_source(appended.error());
   fails_since_.reset();
   pause_until(asked_at_ + std::min(answer->pause, CopyStep::kLongestPause));
+}
+
+/// False if the log may have a record whose tombstone or abort marker would never follow.
+bool Copier::continues_log(const CopyAnswer& answer) {
+  const Offset end = log_->end_offset();
+  if (log_->start_offset() >= end || answer.pieces.empty()) purged_at_start_ = answer.purged_below;
+  return answer.purged_below == purged_at_start_ ||
+         end >= std::max(answer.purged_below, purged_at_start_.value_or(end));
 }
 
 Result<void> Copier::append(const CopyAnswer& answer) {
@@ -294,6 +312,7 @@ Result<void> Copier::append(const CopyAnswer& answer) {
 void Copier::next_partition(bool exists) {
   if (!exists) deleted_.insert(checkpoint_.partitions[next_].id);
   log_ = nullptr;
+  purged_at_start_.reset();
   fails_since_.reset();
   ++next_;
 }

@@ -12,6 +12,9 @@
 // checkpoint. If the leader has moved on meanwhile, it offers a newer checkpoint, and the next copy takes only the rest.
 // The leader is the first source. If a source fails, the copier asks the next replica.
 //
+// The source may have purged a tombstone or an abort marker behind the end of the own log, which still has the records
+// that it stood for. Then the partition is copied from its start, as a new generation beside the old files.
+//
 // Invariants: one question and one disk operation are under way at most. The next batches arrive while the last ones
 // are written. A copy is abandoned if the Raft log grows, or has the checkpoint's last entry, or if somebody else closes
 // the replica.
@@ -69,6 +72,7 @@ class Copier {
   void end_partition(CheckpointedPartition& wanted);
   Result<storage::PartitionLog*> open_log(const CheckpointedPartition& wanted);
   void take_batches(const Result<CopyAnswer>& answer);
+  bool continues_log(const CopyAnswer& answer);
   Result<void> append(const CopyAnswer& answer);
   void next_partition(bool exists);
   bool close();
@@ -100,6 +104,7 @@ class Copier {
   std::size_t next_ = 0;         ///< the partitions before it have their own logs in `checkpoint_`
   storage::PartitionLog* log_ = nullptr;                      ///< of partition `next_`
   std::vector<std::unique_ptr<storage::PartitionLog>> made_;  ///< of partitions that the replica does not have
+  std::optional<Offset> purged_at_start_;                     ///< the source's `purged_below` when that log was empty
   std::set<PartitionId> deleted_;
   std::shared_ptr<int> alive_ = std::make_shared<int>(0);  ///< callbacks hold it weakly
 };

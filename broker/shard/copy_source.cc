@@ -27,6 +27,14 @@ void read_checkpoint_piece(const Replica& replica, storage::Disk& disk, const Co
   });
 }
 
+/// A filler has the leader epoch of its last offset, and the read may have cut it.
+void stamp_cut_filler(SharedBytes& batch, const PartitionState& state) {
+  const BatchHeader header = *parse_batch_header(batch);
+  if (!header.filler() || header.last_offset() < state.start_offset()) return;
+  const LeaderEpoch epoch = state.epoch_at(header.last_offset()).value_or(header.leader_epoch);
+  batch = SharedBytes::copy_of(encode_filler(header.base_offset, header.next_offset(), epoch));
+}
+
 void read_batches(Replica& replica, const CopyQuestion& question, CopyAnswered done) {
   Partition* const partition = replica.find(*question.partition);
   if (partition == nullptr)
@@ -39,9 +47,14 @@ void read_batches(Replica& replica, const CopyQuestion& question, CopyAnswered d
   CopyAnswer answer{question.checkpoint, start.value, {}};
   if (from >= end) return done(std::move(answer));
   partition->read(from, std::min(question.max_bytes, kMostCopiedAtOnce), end,
-                  [answer = std::move(answer), done = std::move(done)](Result<storage::LogRead> read) mutable {
+                  [&replica, id = *question.partition, answer = std::move(answer),
+                   done = std::move(done)](Result<storage::LogRead> read) mutable {
                     if (!read) return done(fail(std::move(read.error())));
+                    const Partition* const still = replica.find(id);
+                    if (still == nullptr) return done(fail(Errc::unknown_topic, "there is no partition " + id.text()));
                     answer.pieces = std::move(read->batches);
+                    answer.purged_below = still->log->purged_below();
+                    if (!answer.pieces.empty()) stamp_cut_filler(answer.pieces.back(), still->state);
                     done(std::move(answer));
                   });
 }

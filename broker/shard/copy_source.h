@@ -1,5 +1,6 @@
 // The questions with which a replica copies a group from another node, and the node's answers. Any replica that has
-// applied the checkpoint's entries can answer, because committed batches are the same on every node.
+// applied the checkpoint's entries can answer, because committed batches are the same on every node. Compaction
+// removes different ones on each, but a filler always ends where a batch ended.
 // Thread safety: the shard's thread. Owner: Shard.
 #pragma once
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "broker/shard/compactor.h"
 #include "broker/shard/journal_size.h"
 #include "protocol/base/log.h"
 
@@ -72,7 +73,8 @@ Shard::Shard(ShardOptions options, ShardSeams seams)
              {.min_free_bytes = options_.min_free_bytes,
               .reserve_bytes = options_.reserve_bytes,
               .journal_bytes = options_.journal.capacity_bytes * options_.shards},
-             std::move(seams_.unspilled)) {
+             std::move(seams_.unspilled)),
+      compactor_(std::make_unique<Compactor>(replicas_, context_, space_, options_.compaction)) {
   if (!journal_is_beside_data(options_))
     journal_disk_.emplace(seams_.disk, seams_.clock, options_.journal.directory,
                           SpaceLimits{.journal_bytes = options_.journal.capacity_bytes * options_.shards}, nullptr);
@@ -131,6 +133,7 @@ ShardReport Shard::report() const {
   }
   report.disk_full = disk_full();
   report.clock_trusted = clocks_.trusted();
+  compactor_->report(report);
   return report;
 }
 
@@ -171,6 +174,7 @@ bool Shard::turn() {
   if (!dead_) relieve_pressure();
   if (!dead_ && checkpointer_) worked |= checkpointer_->step();
   if (!dead_ && !checkpointer_ && quiet_due_) worked |= quiet_due_ = checkpoint_quiet();
+  if (!dead_ && !draining_ && compactor_->has_work()) worked |= compactor_->step();
   if (!dead_) arm_tick_timer();
   if (draining_ && !dead_) continue_drain();
   return worked;
@@ -349,7 +353,9 @@ void Shard::relieve_pressure() {
   for (auto& replica : replicas_)
     if (replica->entries_since_checkpoint() >= options_.checkpoint_entries && checkpoint(replica->group())) return;
   for (auto& replica : replicas_)
-    if ((replica->grows_after_checkpoint() || wants_room_back(replica->garbage())) && checkpoint(replica->group()))
+    if ((replica->grows_after_checkpoint() || wants_room_back(replica->garbage()) ||
+         compactor_->wants_checkpoint(*replica)) &&
+        checkpoint(replica->group()))
       return;
 }
 
@@ -390,7 +396,7 @@ void Shard::arm_housekeeping() {
 
 void Shard::housekeep() {
   const SteadyTime now = seams_.clock.steady();
-  bool all_quiet = true;
+  bool all_quiet = !compactor_->has_work();
   for (std::size_t i = 0; i < replicas_.size(); ++i) {
     Replica& replica = *replicas_[i];
     if (quiet_[i].applied != replica.applied_index()) quiet_[i] = {replica.applied_index(), now};
@@ -408,6 +414,8 @@ void Shard::housekeep() {
   memory_freed_ &= all_quiet;
   check_journal_write(now);
   look_at_clocks();
+  const bool clock_trusted = clocks_.trusted() && !context_.time.is_disputed();
+  if (!draining_) compactor_->look(clock_trusted);
   for (auto& replica : replicas_) {
     replica->expire_memory();
     replica->end_quiet_direct_writes();
@@ -415,8 +423,7 @@ void Shard::housekeep() {
   if (now >= retention_due_) {
     retention_due_ = now + options_.retention_check;
     context_.key_tables.drop_idle(now);
-    for (auto& replica : replicas_)
-      replica->expire({clocks_.trusted() && !context_.time.is_disputed(), options_.producer_expiry_ms});
+    for (auto& replica : replicas_) replica->expire({clock_trusted, options_.producer_expiry_ms});
   }
   seams_.wake();
 }

@@ -35,6 +35,8 @@
 
 namespace sluice::broker {
 
+class Compactor;
+
 struct ShardOptions {
   ShardId id;
   std::uint32_t shards = 1;  ///< of the node: they share its disks
@@ -219,6 +221,7 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   CopyPace copy_pace_{options_.copy_bytes_per_s};        ///< of the copies that other nodes take
   std::unique_ptr<Copier> copier_;                       ///< one copy at a time
   std::map<RaftGroupId, SteadyTime> copies_again_at_;    ///< of groups whose stuck copy has given way
+  std::unique_ptr<Compactor> compactor_;
   struct Leaving {
     LogIndex left_at;
     UniqueFunction<void()> done;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "broker/shard/compactor.h"
 #include "broker/shard/shard.h"
 #include "protocol/base/log.h"
 
@@ -14,6 +15,7 @@ Result<void> Shard::open(RaftGroupId group, const std::vector<GroupLog::Unapplie
   auto place = std::ranges::find(replicas_, group, &Replica::group);
   if (place == replicas_.end()) place = replicas_.emplace(place);
   TableMachine::Revisions told = *place ? (*place)->tables().revisions() : TableMachine::Revisions();
+  compactor_->forget(group);
   place->reset();  // the closed replica returns its memory and its files first
   *place = std::make_unique<Replica>(group, group_directory(group), context_);
   quiet_.resize(replicas_.size());
@@ -72,6 +74,7 @@ bool Shard::remove_closed() {
   Leaving leaving = std::move(leaving_.extract(group).mapped());
   finished_checkpointer_.reset();
   quiet_.erase(quiet_.begin() + (closed - replicas_.begin()));
+  compactor_->forget(group);
   replicas_.erase(closed);
   const std::string directory = group_directory(group);
   auto removed = seams_.disk.rename(directory, fmt::format("{}.removed-{}", directory, leaving.left_at.value));

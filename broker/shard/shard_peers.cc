@@ -1,6 +1,7 @@
 // Shard, as its links to other nodes see it.
 #include <fmt/core.h>
 
+#include "broker/shard/compactor.h"
 #include "broker/shard/shard.h"
 
 namespace sluice::broker {
@@ -49,6 +50,7 @@ void Shard::attach(RaftGroupId group, RaftMessage append, std::size_t max_bytes,
 void Shard::answer(const CopyQuestion& question, CopyAnswered done) {
   Replica* const replica = dead_ ? nullptr : this->replica(question.group);
   if (replica == nullptr) return done(fail(Errc::not_ready, fmt::format("group {} is not here", question.group.value)));
+  compactor_->serves_copy(question.group);
   const CopyStep step = copy_pace_.next(question.max_bytes, context_.journal_is_shared(), journal_->stats().bytes);
   CopyQuestion bounded = question;
   if (question.partition) bounded.max_bytes = step.most_bytes;

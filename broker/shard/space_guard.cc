@@ -80,6 +80,12 @@ void SpaceGuard::check(std::uint64_t unspilled_bytes, std::uint64_t checkpoint_b
   if (!full_) restore_reserve();
 }
 
+bool SpaceGuard::has_room_to_compact(std::uint64_t file_bytes) const {
+  const auto space = disk_.space(directory_);
+  const std::uint64_t quarter = limits_.min_free_bytes / 4;
+  return space && space->free_bytes >= unspilled_->bytes() + (file_bytes <= quarter ? 2 : 5) * quarter;
+}
+
 void SpaceGuard::write_refused(const std::string& why) {
   refused_until_ = clock_.steady() + 2 * kRetryAfter;
   if (full_) return;

@@ -56,6 +56,9 @@ class SpaceGuard {
   bool full() const { return full_; }
   /// The disk has little room left: files that nobody needs are to be deleted now.
   bool scarce() const { return full_ || scarce_; }
+  /// Whether compaction may let a new file grow to this size. A large file must not make the disk full. A small one may
+  /// be written on a full disk, because that may be the only way to free it.
+  bool has_room_to_compact(std::uint64_t file_bytes) const;
   Result<storage::DiskSpace> space() const { return disk_.space(directory_); }
 
  private:

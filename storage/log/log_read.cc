@@ -42,7 +42,7 @@ void cut_fillers(LogRead& read, Offset from, Offset limit) {
     if (!header.filler() || (header.base_offset >= from && header.next_offset() <= limit)) continue;
     const auto cut =
         encode_filler(std::max(header.base_offset, from), std::min(header.next_offset(), limit), header.leader_epoch);
-    *batch = SharedBytes::take(std::vector<std::byte>(cut.begin(), cut.end()));
+    *batch = SharedBytes::copy_of(cut);
   }
 }
 

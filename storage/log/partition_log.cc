@@ -36,6 +36,7 @@ void PartitionLog::Impl::open(const LogState& state) {
   segments_.reserve(state.segments.size());
   for (const SegmentState& given : state.segments) {
     segments_.push_back(make_segment(given));
+    segments_.back().closed = given.base < state.compaction.clean_end;
     last_generation_ = std::max(last_generation_, given.generation);
     if (given.first_aborted) aborts_end_ = end_;
   }

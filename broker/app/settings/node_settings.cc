@@ -37,7 +37,6 @@ struct Fixed {
   SettingType type;
   std::string_view help;
 };
-constexpr std::string_view kNoCompaction = "Kept for Kafka's tools: no topic is compacted.";
 constexpr std::string_view kGroupsTopicHelp =
     "The topic in which consumer groups keep their positions is always like this.";
 constexpr std::string_view kOneNode = "Kept for Kafka's tools: the cluster has one node.";
@@ -56,13 +55,9 @@ constexpr std::array kFixed{
     Fixed{"inter.broker.protocol.version", "3.9-IV0", SettingType::text,
           "The version of Kafka whose requests are served, as far as there is what they ask for."},
     Fixed{"listener.security.protocol.map", "PLAINTEXT:PLAINTEXT", SettingType::text, kNoSecurity},
-    Fixed{"log.cleaner.backoff.ms", "15000", SettingType::int64, kNoCompaction},
-    Fixed{"log.cleaner.delete.retention.ms", "86400000", SettingType::int64, kNoCompaction},
-    Fixed{"log.cleaner.enable", "false", SettingType::boolean, kNoCompaction},
-    Fixed{"log.cleaner.max.compaction.lag.ms", "9223372036854775807", SettingType::int64, kNoCompaction},
-    Fixed{"log.cleaner.min.cleanable.ratio", "0.5", SettingType::text, kNoCompaction},
-    Fixed{"log.cleaner.min.compaction.lag.ms", "0", SettingType::int64, kNoCompaction},
-    Fixed{"log.cleaner.threads", "0", SettingType::int32, kNoCompaction},
+    Fixed{"log.cleaner.backoff.ms", "1000", SettingType::int64, "How often a shard looks for partitions to compact."},
+    Fixed{"log.cleaner.enable", "true", SettingType::boolean,
+          "Whether topics with cleanup.policy=compact are compacted."},
     Fixed{"log.flush.interval.messages", "1", SettingType::int64, kAllSynced},
     Fixed{"log.flush.interval.ms", "0", SettingType::int64, kAllSynced},
     Fixed{"log.message.format.version", "3.0-IV1", SettingType::text,
@@ -106,6 +101,8 @@ std::vector<NodeSetting> describe_node_settings(const Settings& settings, const 
                        alias.type, own.help, own.name});
   all.push_back(fixed("broker.id", fmt::format("{}", identity.node.value), SettingType::int32, "The node's id."));
   all.push_back(fixed("node.id", fmt::format("{}", identity.node.value), SettingType::int32, "The node's id."));
+  all.push_back(fixed("log.cleaner.threads", fmt::format("{}", identity.shards), SettingType::int32,
+                      "Each shard compacts its own partitions."));
   constexpr std::int64_t kMinute = 60'000;
   all.push_back(fixed("offsets.retention.minutes", fmt::format("{}", settings.groups_offsets_retention_ms / kMinute),
                       SettingType::int32, "As groups.offsets_retention_ms, which holds."));

@@ -45,7 +45,9 @@ NodeFacts ShardUnit::facts_behind(const NodeSnapshot& node, const NodeStatus& st
                             .raft_groups_led = one.shard.groups_led,
                             .stopped_partitions = one.shard.counters.stopped_partitions,
                             .disk_full = one.shard.disk_full,
-                            .clock_trusted = one.shard.clock_trusted});
+                            .clock_trusted = one.shard.clock_trusted,
+                            .failing_compactions = one.shard.failing_compactions,
+                            .compaction_failure = one.shard.compaction_failure});
     facts.connections.used += one.connections + one.native_connections;
   }
   facts.connections.limit = status.max_connections;

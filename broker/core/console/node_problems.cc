@@ -93,6 +93,14 @@ struct Finder {
           "raise topics.max_partitions, or delete topics");
   }
 
+  void compaction() {
+    const auto shard = std::ranges::max_element(node.shards, {}, &NodeFacts::Shard::failing_compactions);
+    if (const auto failing = sum(&NodeFacts::Shard::failing_compactions))
+      add(Severity::warning, "compaction_fails",
+          fmt::format("the compaction of {} fails: {}", phrase::count(failing, "partition"), shard->compaction_failure),
+          "the broker's log names the topics; free or repair the disk, and the broker tries again by itself");
+  }
+
   void cluster() {
     const ClusterHealth& health = node.cluster;
     if (health.without_leader > 0)
@@ -266,6 +274,7 @@ std::vector<Problem> find_problems(const NodeFacts& node) {
   finder.process();
   finder.disks();
   finder.partitions();
+  finder.compaction();
   finder.journal();
   finder.memory();
   finder.clients();

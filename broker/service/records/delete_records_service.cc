@@ -21,6 +21,10 @@ void remove_local(ServiceContext& owner, const PartitionRoute& to, const DeleteR
   const auto local = local_partition(*owner.shard, to.group, to.id);
   if (!local) return refuse(local.error());
   const PartitionState& state = local->partition->state;
+  if (!state.settings().deletes())
+    return refuse({Errc::against_policy,
+                   "the topic has cleanup.policy=compact, which keeps the last record of each key; write a tombstone "
+                   "to delete a key, or set cleanup.policy=compact,delete"});
   const Offset end = state.end_offset();
   const Offset before = part.before.value_or(end);
   if (before < Offset(0) || before > end)

@@ -5,6 +5,7 @@
 #include "broker/service/cluster/transaction_formats.h"
 #include "broker/service/records/condition_check.h"
 #include "broker/shard/shard.h"
+#include "storage/log/compaction/keyed_records.h"
 
 namespace sluice::broker {
 
@@ -32,6 +33,8 @@ Result<ProduceService::Item> ProduceService::prepare(const ProduceRequest& reque
     return fail(Errc::invalid_record, "a memory topic takes no transactions: use a topic on disk");
   if (request.restores && (header->idempotent() || settings.storage == TopicStorage::memory))
     return fail(Errc::invalid_record, "a restored batch has no producer, and goes to a topic on disk");
+  if (settings.compacts() && !request.restores)
+    if (auto keyed = storage::check_keys(*header, part.batch); !keyed) return fail(keyed.error());
   shard = route->shard;
   const bool when_durable = request.acks == Acks::leader && !header->transactional();
   Item item{nth, route->group, {route->id, *header, part.batch, when_durable, {}}};

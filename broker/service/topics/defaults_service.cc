@@ -5,6 +5,7 @@
 #include "broker/core/levels.h"
 #include "broker/core/topic_defaults.h"
 #include "broker/service/cluster/on_shard.h"
+#include "broker/service/topics/compaction_level.h"
 #include "broker/service/topics/topic_service.h"
 #include "broker/shard/shard.h"
 
@@ -53,6 +54,11 @@ void DefaultsService::alter_here(const AlterDefaultsRequest& request, const RowA
   const auto planned = plan(context_.view.topic_defaults(), request);
   if (!planned) return done(fail(planned.error()));
   if (planned->empty() || request.validate_only) return store(request, attributes, std::move(done));
+  if (with_defaults({}, *planned).compacts() && !has_transaction_formats(context_))
+    return allow_compaction(context_,
+                            [this, request, attributes, done = std::move(done)](const Result<void>& allowed) mutable {
+                              allowed ? alter_here(request, attributes, std::move(done)) : done(allowed);
+                            });
   context_.options.before_storing(
       StoredKind::defaults, [this, request, attributes, done = std::move(done)](const Result<void>& prepared) mutable {
         if (!prepared) return done(prepared);

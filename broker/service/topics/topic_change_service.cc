@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include "broker/service/topics/ask_controller.h"
+#include "broker/service/topics/compaction_level.h"
 #include "broker/service/topics/topic_service.h"
 
 namespace sluice::broker {
@@ -37,21 +38,26 @@ void TopicChangeService::change_here(Request request,
                                      Result<TopicInfo> (TopicChangeService::*plan)(const Request&) const,
                                      Answer answer) {
   const std::string name = request.name;
-  jobs_.when_free(name,
-                  [this, request = std::move(request), plan, answer = std::move(answer)](Result<void> ok) mutable {
-                    if (ok) ok = jobs_.controller_ready();
-                    if (!ok) return answer(std::move(ok));
-                    auto topic = (this->*plan)(request);
-                    if (!topic) return answer(fail(topic.error()));
-                    if (request.validate_only || (topic->growing.empty() && !topic->altering)) return answer({});
-                    jobs_.change(std::move(*topic), request.attributes,
-                                 [answer = std::move(answer)](std::optional<Error> error) mutable {
-                                   if (!error) return answer({});
-                                   // Somebody else has changed the topic's row. The client only has to try again.
-                                   if (error->code == Errc::conflict) error->code = Errc::not_ready;
-                                   answer(fail(std::move(*error)));
-                                 });
-                  });
+  jobs_.when_free(
+      name, [this, request = std::move(request), plan, answer = std::move(answer)](Result<void> ok) mutable {
+        if (ok) ok = jobs_.controller_ready();
+        if (!ok) return answer(std::move(ok));
+        auto topic = (this->*plan)(request);
+        if (!topic) return answer(fail(topic.error()));
+        if (request.validate_only || (topic->growing.empty() && !topic->altering)) return answer({});
+        if (topic->settings.compacts() && !has_transaction_formats(context_))
+          return allow_compaction(
+              context_, [this, request, plan, answer = std::move(answer)](const Result<void>& allowed) mutable {
+                allowed ? change_here(request, plan, std::move(answer)) : answer(allowed);
+              });
+        jobs_.change(std::move(*topic), request.attributes,
+                     [answer = std::move(answer)](std::optional<Error> error) mutable {
+                       if (!error) return answer({});
+                       // Somebody else has changed the topic's row. The client only has to try again.
+                       if (error->code == Errc::conflict) error->code = Errc::not_ready;
+                       answer(fail(std::move(*error)));
+                     });
+      });
 }
 
 Result<TopicInfo> TopicChangeService::live_topic(const std::string& name) const {
@@ -103,6 +109,7 @@ Result<TopicInfo> TopicChangeService::plan_settings(const AlterTopicRequest& req
   if (!settings) return fail(settings.error());
   if (!topic->settings.needs_two_replicas)
     if (auto enough = check_replicas_for(context_, *settings); !enough) return fail(enough.error());
+  if (auto known = check_level_for(context_, *settings); !known) return fail(known.error());
   topic->altering = *settings != topic->settings;
   topic->settings = *settings;
   return topic;

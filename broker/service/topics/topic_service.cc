@@ -8,6 +8,7 @@
 #include "broker/core/commands.h"
 #include "broker/core/coordinator_topics.h"
 #include "broker/service/topics/ask_controller.h"
+#include "broker/service/topics/compaction_level.h"
 #include "broker/shard/shard.h"
 
 namespace sluice::broker {
@@ -26,6 +27,17 @@ std::vector<NodeId> replica_nodes(const ServiceContext& context) {
 /// A node that has joined a moment ago counts, because its replicas follow by themselves.
 std::size_t replica_count(const ServiceContext& context) {
   return std::clamp<std::size_t>(context.view.member_count(), 1, kMostVoters);
+}
+
+/// A cluster's level shuts older releases out. The mark stays when `sluiced recover` makes a single node of the member.
+void mark_member_for(ServiceContext& context, const TopicInfo* topic) {
+  if (topic == nullptr || !(topic->settings.compacts() || topic->name == kTransactionsTopic)) return;
+  if (context.nodes == nullptr || context.id != context.shard_of(kControllerGroup) || !context.options.before_storing)
+    return;
+  if (std::exchange(context.marked_for_transactions, true)) return;
+  context.options.before_storing(StoredKind::transactions, [&context](const Result<void>& marked) {
+    context.marked_for_transactions = marked.has_value();
+  });
 }
 
 }  // namespace
@@ -158,6 +170,8 @@ Result<CreateTopicResult> TopicService::plan(const CreateTopicRequest& request) 
   }
   if (auto enough = check_replicas_for(context_, topic.settings); !enough) return fail(enough.error());
   topic.settings = with_defaults(std::move(topic.settings), context_.view.topic_defaults());
+  if (auto sound = check_compaction(topic.settings); !sound) return fail(sound.error());
+  if (auto known = check_level_for(context_, topic.settings); !known) return fail(known.error());
   auto first_offsets = check_first_offsets(request, *count, topic.settings.storage);
   if (!first_offsets) return fail(first_offsets.error());
   topic.first_offsets = std::move(*first_offsets);
@@ -193,6 +207,13 @@ void TopicService::create_now(const CreateTopicRequest& request, UniqueFunction<
     return done(std::move(refused));
   }
   if (request.validate_only) return done(std::move(*planned));
+  if (planned->topic.settings.compacts() && !has_transaction_formats(context_))
+    return allow_compaction(context_, [this, request, done = std::move(done)](const Result<void>& allowed) mutable {
+      if (allowed) return create_here(request, std::move(done));
+      CreateTopicResult refused;
+      refused.error = allowed.error();
+      done(std::move(refused));
+    });
   TopicInfo topic = planned->topic;
   metric_names_.emplace(metric_name(topic.name), topic.name);
   jobs_.create(std::move(topic), request.attributes,
@@ -239,6 +260,7 @@ void TopicService::create_coordinators_now(const std::string& name, UniqueFuncti
 }
 
 void TopicService::topic_changed(const std::string& name) {
+  mark_member_for(context_, context_.view.find(name));
   if (context_.view.find(name) != nullptr)
     metric_names_.emplace(metric_name(name), name);
   else

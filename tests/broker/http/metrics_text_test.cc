@@ -50,6 +50,11 @@ ShardSnapshot sample_shard(std::uint32_t id) {
   s.shard.memory_topic_bytes = 7;
   s.shard.unspilled_bytes = ++next;
   s.shard.disk_full = true;
+  s.shard.counters.compaction_passes = 31;
+  s.shard.counters.compaction_failures = 32;
+  s.shard.counters.compaction_removed_bytes = 33;
+  s.shard.counters.compaction_purges = 34;
+  s.shard.failing_compactions = 35;
   s.services.produce_ns.record(500'000);
   s.services.fetch_ns.record(20'000);
   s.services.fetched_bytes = ++next;

@@ -1,0 +1,172 @@
+#include "broker/shard/compactor.h"
+
+#include <algorithm>
+
+#include "protocol/base/log.h"
+
+namespace sluice::broker {
+
+namespace {
+
+using storage::Progress;
+
+constexpr Nanos kCompactionSlice = std::chrono::microseconds(200);
+constexpr int kMostStepsASlice = 2048;  // the clock of a simulator stands still
+/// Between two slices, while the journal writes and while it can't keep up. Without any slice the disk would fill.
+constexpr Nanos kRestBesideWrites = std::chrono::milliseconds(1), kRestBesideBacklog = std::chrono::milliseconds(10);
+
+}  // namespace
+
+bool Compactor::Target::may_be_compacted() const {
+  return partition != nullptr && partition->state.settings().compacts() && !partition->failed && !replica->stopped() &&
+         !replica->held();
+}
+
+Compactor::Target Compactor::find(const Key& key) const {
+  const auto replica = std::ranges::find(replicas_, key.first, &Replica::group);
+  return replica == replicas_.end() ? Target() : Target{replica->get(), (*replica)->find(key.second)};
+}
+
+CompactionFacts Compactor::facts_of(const Target& target) const {
+  const storage::PartitionLog& log = *target.partition->log;
+  return {.settings = target.partition->state.settings(),
+          .log = log.spilled_state(),
+          .size_bytes = log.size_bytes(),
+          .sealed_end = log.sealed_end(),
+          .stable_end = target.partition->state.last_stable_offset(),
+          .unsealed_since_ms = log.unsealed_since_ms(),
+          .wall_ms = context_.time.now(context_.clock).count(),
+          .now = context_.clock.steady(),
+          .may_purge = may_purge(target.replica->group())};
+}
+
+bool Compactor::may_purge(RaftGroupId group) const {
+  const auto again = purges_again_at_.find(group);
+  return clock_trusted_ && (again == purges_again_at_.end() || context_.clock.steady() >= again->second);
+}
+
+void Compactor::serves_copy(RaftGroupId group) {
+  purges_again_at_[group] = context_.clock.steady() + options_.purge_pause_after_copy;
+}
+
+void Compactor::look(bool clock_trusted) {
+  clock_trusted_ = clock_trusted;
+  std::erase_if(schedules_, [this](const auto& item) { return !find(item.first).may_be_compacted(); });
+  std::multimap<double, Key> by_ratio;
+  for (const auto& replica : replicas_) {
+    // The journal may still have runs for the segments of a replica that recovers.
+    if (replica->recovering()) continue;
+    for (const PartitionId& id : replica->compacted()) {
+      const Target target{replica.get(), replica->find(id)};
+      if (!target.may_be_compacted()) continue;
+      auto& [key, schedule] = *schedules_.try_emplace(Key(replica->group(), id), options_).first;
+      const CompactionFacts facts = facts_of(target);
+      if (const auto due = schedule.due(facts)) by_ratio.emplace(due->dirty_ratio, key);
+      if (schedule.take_roll(facts)) replica->roll_log(*target.partition);
+    }
+  }
+  // A round ends before the next one begins, so that the cleanest partition gets its turn, too.
+  if (due_.empty())
+    for (const auto& [ratio, key] : by_ratio) due_.push_back(key);
+}
+
+bool Compactor::step() {
+  if (!pass_) {
+    begin_pass(due_.back());
+    due_.pop_back();
+    return true;
+  }
+  const Target target = find(passing_);
+  const bool purges = pass_->plan().purge_below > Offset(0);
+  if (!target.may_be_compacted() || !schedules_.contains(passing_) || (purges && !may_purge(passing_.first))) {
+    end_pass(target);
+    return true;
+  }
+  if (yields_to_journal()) return false;
+  const std::size_t in_flight = context_.disk.in_flight();
+  const Result<Progress> progress = run_slice();
+  target.replica->count_log(*target.partition);
+  if (progress == Progress::worked) return true;
+  if (progress == Progress::waits) return context_.disk.in_flight() > in_flight;  // the next turn submits it
+  if (progress) {
+    ++context_.counters.compaction_passes;
+    schedules_.at(passing_).passed(pass_->outcome(), context_.clock.steady());
+    target.replica->log_compacted(*target.partition);
+  } else if (progress.error().code != Errc::offset_out_of_range) {
+    pass_failed(target, progress.error());
+  }
+  end_pass(target);
+  return true;
+}
+
+/// The end of the journal's write brings the next turn.
+bool Compactor::yields_to_journal() const {
+  const storage::Journal& journal = context_.journal;
+  if (journal.clean() || journal.waits_for_space()) return false;
+  return context_.clock.steady() - last_slice_ <
+         (journal.flushes_waiting() > 0 ? kRestBesideBacklog : kRestBesideWrites);
+}
+
+void Compactor::begin_pass(const Key& key) {
+  const Target target = find(key);
+  const auto schedule = schedules_.find(key);
+  if (!target.may_be_compacted() || schedule == schedules_.end()) return;
+  const auto due = schedule->second.due(facts_of(target));
+  if (!due) return;
+  passing_ = key;
+  pass_ = std::make_unique<storage::CompactionPass>(
+      storage::PassContext{*target.partition->log, context_.disk, options_, [this] { context_.wake(); },
+                           [this](std::uint64_t bytes) { return space_.has_room_to_compact(bytes); }},
+      due->plan);
+}
+
+Result<Progress> Compactor::run_slice() {
+  const SteadyTime end = context_.clock.steady() + kCompactionSlice;
+  const std::int64_t wall_ms = context_.time.now(context_.clock).count();
+  for (int steps = 1;; ++steps) {
+    Result<Progress> progress = pass_->step(wall_ms);
+    if (progress != Progress::worked) return progress;
+    last_slice_ = context_.clock.steady();
+    if (last_slice_ >= end || steps == kMostStepsASlice) return progress;
+  }
+}
+
+void Compactor::pass_failed(const Target& target, const Error& why) {
+  ++context_.counters.compaction_failures;
+  CompactionSchedule& schedule = schedules_.at(passing_);
+  if (schedule.failure().empty())
+    log_warn("{}: compaction has failed, and is tried again: {}", context_.observer.text_of(passing_.second),
+             why.message);
+  schedule.failed(why.message, context_.clock.steady());
+  // In a cluster a sound replica takes over. A single node goes on serving the records that are sound.
+  if (why.code == Errc::corrupt && target.replica->log().replicated())
+    target.replica->read_failed(passing_.second, why);
+}
+
+void Compactor::end_pass(const Target& target) {
+  if (target.partition != nullptr) pass_->abandon();
+  context_.counters.compaction_removed_bytes += pass_->removed_bytes();
+  context_.counters.compaction_purges += pass_->purges();
+  pass_.reset();
+}
+
+void Compactor::forget(RaftGroupId group) {
+  if (pass_ && passing_.first == group) end_pass({});
+  std::erase_if(schedules_, [group](const auto& item) { return item.first.first == group; });
+}
+
+bool Compactor::wants_checkpoint(const Replica& replica) const {
+  const Garbage& garbage = replica.garbage();
+  if (replica.compacted().empty() || !garbage.since) return false;
+  return garbage.bytes >= options_.switch_bytes || context_.clock.steady() - *garbage.since >= options_.pause;
+}
+
+void Compactor::report(ShardReport& into) const {
+  for (const auto& [key, schedule] : schedules_) {
+    if (schedule.failure().empty()) continue;
+    ++into.failing_compactions;
+    into.compaction_failure = schedule.failure();
+  }
+}
+
+}  // namespace sluice::broker
