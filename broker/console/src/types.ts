@@ -69,6 +69,7 @@ export interface Change {
 export interface TopicSums {
   name: string;
   storage: string;
+  compacted: boolean;
   internal: boolean;
   records: number | null;
   bytes: number | null;

@@ -139,9 +139,12 @@ void post_topic_settings(const ApiCallPtr& call) {
       plan->depends_on(plan->effects.back());
     }
   const auto shrinks = [](std::int64_t old, std::int64_t limit) { return limit >= 0 && (old < 0 || limit < old); };
-  if (shrinks(topic->settings.retention_ms, changed->retention_ms) ||
-      shrinks(topic->settings.retention_bytes, changed->retention_bytes))
+  if (changed->deletes() &&
+      (!topic->settings.deletes() || shrinks(topic->settings.retention_ms, changed->retention_ms) ||
+       shrinks(topic->settings.retention_bytes, changed->retention_bytes)))
     plan->effects.emplace_back("Records beyond the new retention are deleted for good.");
+  if (changed->compacts() && !topic->settings.compacts())
+    plan->effects.emplace_back("Records whose key has a later one are deleted for good. New records need a key.");
   if (plan->effects.empty()) plan->effects = {"No value changes."};
   if (plan->goes_ahead(*call))
     call->broker.topics().alter_topics(
@@ -157,6 +160,9 @@ void post_topic_trim(const ApiCallPtr& call) {
   if (call->refuses_arguments()) return;
   const TopicInfo* const topic = own_topic_for(*call, Operation::remove, name);
   if (topic == nullptr) return;
+  if (!topic->settings.deletes())
+    return call->fail({Errc::invalid_argument,
+                       "the topic has cleanup.policy=compact; send a record without a value to delete a key"});
   if (target.offset && !only && topic->partitions.size() > 1)
     return call->fail({Errc::invalid_argument, "an offset belongs to one partition; give `partition`"});
   std::vector<std::pair<std::string, std::int32_t>> partitions;
@@ -189,7 +195,8 @@ void post_topic_delete(const ApiCallPtr& call) {
     plan->command = "sluice topic delete " + shell_word(name);
     plan->depends_on(topic->id.hex());
     plan->effects = {fmt::format("Topic {} is deleted for good, with {} ({}).", name,
-                                 phrase::count(sums.records, "record"), size_text(sums.bytes))};
+                                 (topic->settings.compacts() ? "at most " : "") + phrase::count(sums.records, "record"),
+                                 size_text(sums.bytes))};
     add_readers(*call, *figures, name, *plan, [](const PositionFigures& one) { return one.lag().value_or(0); });
     if (sums.newest_ms >= 0)
       plan->effects.push_back(

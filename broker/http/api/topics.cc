@@ -89,6 +89,7 @@ void reply_with_topic(const ApiCallPtr& call, const std::string& name, bool fres
                    : reply_with_topic(call, name, true);
     call->reply(topic_json(*sums).add({{"time_ms", figures->time_ms},
                                        {"partitions", partitions_json(*call, *topic, figures->partitions_of(*sums))},
+                                       {"compacted", topic->settings.compacts()},
                                        {"may_read", call->rights().allows({Resource::topic, Operation::read}, name)},
                                        {"groups", readers_json(*call, *figures, name)},
                                        {"settings", topic_settings_json(*call, *topic)}}));
@@ -120,7 +121,8 @@ void get_topics(const ApiCallPtr& call) {
       const TopicFigures sums = one.sums != nullptr ? *one.sums
                                                     : TopicFigures{topic.name, topic.id, topic.internal,
                                                                    topic.settings.storage == TopicStorage::memory};
-      return topic_json(sums).add({{"partitions", topic.partitions.size()}, {"groups", sums.groups}});
+      return topic_json(sums).add(
+          {{"partitions", topic.partitions.size()}, {"groups", sums.groups}, {"compacted", topic.settings.compacts()}});
     });
     if (const Totals totals = totals_of(*figures); may_see_cluster(rights) && totals.fullest != nullptr) {
       const auto left = totals.until_full();

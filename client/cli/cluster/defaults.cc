@@ -8,6 +8,7 @@
 #include "broker/core/topic_defaults.h"
 #include "client/cli/base/output.h"
 #include "client/cli/topics/set_flag.h"
+#include "client/cli/topics/topic_facts.h"
 #include "client/cli/verbs.h"
 
 namespace sluice::cli {
@@ -36,7 +37,9 @@ bool lowers_retention(const std::vector<SettingInfo>& defaults, const std::vecto
   for (const SettingChange& change : changes) {
     const broker::DefaultName* const name = broker::find_default(change.name);
     for (const SettingInfo& one : defaults) {
-      if (name == nullptr || one.name != name->topic || !one.name.starts_with("retention.")) continue;
+      if (name == nullptr || one.name != name->topic) continue;
+      if (starts_deleting(one, change)) return true;
+      if (!one.name.starts_with("retention.")) continue;
       const std::int64_t before = std::strtoll(one.value.c_str(), nullptr, 10);
       const std::int64_t after = std::strtoll(change.value.value_or(one.default_value).c_str(), nullptr, 10);
       if (after >= 0 && (before < 0 || after < before)) return true;

@@ -19,7 +19,7 @@ struct TopicOptions {
   std::string name;
   std::vector<std::string> names, set, unset;
   std::optional<std::int64_t> partitions, replication;
-  bool yes = false, if_missing = false, dry_run = false;
+  bool yes = false, if_missing = false, dry_run = false, compact = false;
 };
 using Shared = std::shared_ptr<TopicOptions>;
 
@@ -47,10 +47,14 @@ int create(Session& session, const TopicOptions& given) {
     return session.misused("--partitions and --replication are positive numbers",
                            "leave them out for the broker's default");
   spec.partitions = static_cast<std::uint32_t>(given.partitions.value_or(0));
+  spec.compacted = given.compact;
   spec.replication = static_cast<std::uint32_t>(given.replication.value_or(0));
   for (const std::string& text : given.set) {
     auto setting = topic_setting_of(session, text);
     if (!setting) return kUsage;
+    if (given.compact && setting->name == "cleanup.policy" && !policy_has(setting->value, "compact"))
+      return session.misused("--compact contradicts this cleanup.policy",
+                             "for both, give --set cleanup.policy=compact,delete");
     spec.settings.push_back(std::move(*setting));
   }
   auto client = session.connect();
@@ -82,12 +86,14 @@ Command create_verb(Session& session) {
       known_as(
           "-c,--config,--topic-config",
           {"--set", "NAME=VALUE", "a setting, as often as needed; storage=memory makes a memory topic", &given->set}),
+      {"--compact", "", "keep the last record of each key for ever: cleanup.policy=compact", &given->compact},
       known_as("--if-not-exists",
                {"--if-missing", "", "a topic of this name that is there already is no error", &given->if_missing}),
       {"--dry-run", "", "only say whether it could be made", &given->dry_run}};
   verb.examples = {
       {"sluice topic create orders --partitions 3 --set retention.ms=1d", "three partitions, kept for a day"},
       {"sluice topic create placed paid shipped --set retention.bytes=1GiB", "three topics with the same settings"},
+      {"sluice topic create customers --compact", "a table: a later record replaces the one with the same key"},
       {"sluice topic create prices --set storage=memory", "records that live in the broker's memory only"}};
   verb.run = [given, &session] { return create(session, *given); };
   return verb;
@@ -103,7 +109,7 @@ void note_of_old(const Session& session, const Admin& admin, const TopicOptions&
       change == changes.end() || !change->value ? -1 : std::strtoll(change->value->c_str(), nullptr, 10);
   if (ms < 0) return;
   const auto told = admin.describe_topic(given.name, session.timeout()).get();
-  if (!told || told->topic.memory) return;
+  if (!told || told->topic.memory || retention_of(*told).compacts) return;
   Ranges ranges;
   for (std::size_t at = 0; at < told->partitions.size(); ++at)
     ranges[static_cast<std::int32_t>(at)] = {told->partitions[at].start_offset, told->partitions[at].end_offset};
@@ -116,6 +122,20 @@ void note_of_old(const Session& session, const Admin& admin, const TopicOptions&
     session.note(fmt::format("{} of '{}' {} older than {}: the broker {} {} soon", count_of(records, "record"),
                              given.name, records == 1 ? "is" : "are", duration_text(ms),
                              given.dry_run ? "would delete" : "deletes", records == 1 ? "it" : "them"));
+}
+
+/// Returns what the change would break in a compacted topic, as sentences; empty: nothing.
+std::string risks_of(const TopicDescription& told, const TopicOptions& given,
+                     const std::vector<SettingChange>& changes) {
+  std::string risks;
+  if (!retention_of(told).compacts) return risks;
+  if (given.partitions > std::ssize(told.partitions))
+    risks += " More partitions move its keys, so their old values are never replaced.";
+  for (const SettingChange& change : changes)
+    for (const SettingInfo& setting : told.settings)
+      if (setting.name == change.name && starts_deleting(setting, change))
+        risks += " The policy 'delete' removes all old records, also the last value of a key.";
+  return risks.empty() ? risks : fmt::format("'{}' is compacted.{}", given.name, risks);
 }
 
 int alter(Session& session, const TopicOptions& given) {
@@ -134,6 +154,13 @@ int alter(Session& session, const TopicOptions& given) {
   if (!client) return kFailed;
   const Admin admin = client->admin();
   const std::string attempt = fmt::format("cannot change the topic '{}'", given.name);
+  const auto told = admin.describe_topic(given.name, session.timeout()).get();
+  if (const std::string risks = told ? risks_of(*told, given, changes) : ""; !risks.empty()) {
+    if (given.dry_run)
+      session.note(risks);
+    else if (!session.may_destroy(given.yes, risks + " Change it?"))
+      return kFailed;
+  }
   if (given.partitions) {
     auto grown =
         Admin(admin)
@@ -165,7 +192,8 @@ Command alter_verb(Session& session) {
       known_as("-c,--config,--add-config", {"--set", "NAME=VALUE", "a setting, as often as needed", &given->set}),
       known_as("--delete-config", {"--unset", "NAME", "back to the default", &given->unset}),
       {"--partitions", "N", "how many it is to have; keys go to other partitions then", &given->partitions},
-      {"--dry-run", "", "only say whether it could be changed", &given->dry_run}};
+      {"--dry-run", "", "only say whether it could be changed", &given->dry_run},
+      known_as("-y", {"--yes", "", "do not ask before a change that harms a compacted topic", &given->yes})};
   verb.examples = {
       {"sluice topic alter orders --set max.message.bytes=8MiB", "take messages of up to 8 MiB"},
       {"sluice topic alter orders --unset retention.ms --partitions 6", "the default retention, and six partitions"}};
@@ -184,8 +212,8 @@ int remove(Session& session, const TopicOptions& given) {
   for (const std::string& name : given.names) {
     auto told = admin.describe_topic(name, session.timeout()).get();
     if (!told) return session.complain(fmt::format("cannot delete the topic '{}'", name), told.error());
-    question +=
-        fmt::format("{}'{}' with {}", question.empty() ? "Delete " : ", ", name, count_of(records_of(*told), "record"));
+    question += fmt::format("{}'{}' with {}", question.empty() ? "Delete " : ", ", name,
+                            at_most_if(retention_of(*told).compacts) + count_of(records_of(*told), "record"));
   }
   if (!session.may_destroy(given.yes, question + "?")) return kFailed;
   for (const std::string& name : given.names) {

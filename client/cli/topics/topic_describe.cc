@@ -53,6 +53,7 @@ ordered_json describe_json(const TopicDescription& told) {
 }
 
 std::string partitions_table(const TopicDescription& told, bool colour) {
+  const std::string at_most = at_most_if(retention_of(told).compacts);
   std::vector<std::vector<std::string>> rows;
   for (std::size_t at = 0; at < told.partitions.size(); ++at) {
     const PartitionDescription& partition = told.partitions[at];
@@ -63,9 +64,10 @@ std::string partitions_table(const TopicDescription& told, bool colour) {
     if (partition.error)
       row.insert(row.end(), {"?", "?", "?", partition.error->message});
     else
-      row.insert(row.end(), {std::to_string(partition.start_offset), std::to_string(partition.end_offset),
-                             count_text(static_cast<std::uint64_t>(partition.end_offset - partition.start_offset)),
-                             size_text(partition.size_bytes)});
+      row.insert(row.end(),
+                 {std::to_string(partition.start_offset), std::to_string(partition.end_offset),
+                  at_most + count_text(static_cast<std::uint64_t>(partition.end_offset - partition.start_offset)),
+                  size_text(partition.size_bytes)});
     rows.push_back(std::move(row));
   }
   return table({{"PARTITION", true},
@@ -116,7 +118,8 @@ std::string describe_table(const TopicDescription& told, bool with_all, bool col
       "size         {}\n\n",
       told.topic.name, told.topic.id,
       told.topic.memory ? "memory: the records are not on disk, and end with the process" : "log", retention_text(told),
-      wrapped(retention_meaning(told), kValues), told.replication, count_text(records_of(told)), size_text(bytes));
+      wrapped(retention_meaning(told), kValues), told.replication,
+      at_most_if(retention_of(told).compacts) + count_text(records_of(told)), size_text(bytes));
   text += partitions_table(told, colour);
   if (with_all) return text + "\n" + all_settings(told, colour);
   std::vector<const SettingInfo*> changed;

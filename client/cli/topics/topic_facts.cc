@@ -6,6 +6,7 @@
 #include <cstdlib>
 
 #include "client/cli/base/terminal.h"
+#include "protocol/base/words.h"
 
 namespace sluice::cli {
 
@@ -17,7 +18,19 @@ Retention retention_of(const TopicDescription& told) {
     (setting.name == "retention.ms" ? found.ms : found.bytes) = std::strtoll(setting.value.c_str(), nullptr, 10);
     found.is_default &= setting.is_default;
   }
+  const auto policy = std::ranges::find(told.settings, "cleanup.policy", &SettingInfo::name);
+  found.compacts = policy != told.settings.end() && policy_has(policy->value, "compact");
+  if (found.compacts && !policy_has(policy->value, "delete")) found.ms = found.bytes = -1;
   return found;
+}
+
+bool policy_has(std::string_view policy, std::string_view word) {
+  return !std::ranges::search(policy, word, {}, lower_case).empty();
+}
+
+bool starts_deleting(const SettingInfo& setting, const SettingChange& change) {
+  return setting.name == "cleanup.policy" && !policy_has(setting.value, "delete") &&
+         policy_has(change.value.value_or(setting.default_value), "delete");
 }
 
 std::string duration_text(std::int64_t ms) {
@@ -41,6 +54,7 @@ std::string retention_text(const TopicDescription& told) {
   const std::string size = kept.bytes < 0
                                ? "of any size"
                                : fmt::format("up to {} a partition", size_text(static_cast<std::uint64_t>(kept.bytes)));
+  if (kept.compacts) return fmt::format("the last record of each key, {}, {}", time, size);
   return fmt::format("{}, {}{}", time, size, kept.is_default ? " (the default)" : "");
 }
 
@@ -53,6 +67,7 @@ std::string retention_meaning(const TopicDescription& told) {
   if (kept.bytes >= 0)
     deleted += fmt::format("{}the oldest segments of a partition while the others have at least {}",
                            deleted.empty() ? "" : ", and ", size_text(static_cast<std::uint64_t>(kept.bytes)));
+  if (kept.compacts) deleted += fmt::format("{}records whose key has a later one", deleted.empty() ? "" : ", and ");
   if (deleted.empty()) return "The broker deletes no records by itself.";
   return fmt::format("The broker deletes {}.{}", deleted,
                      kept.ms >= 0 ? " retention.ms=-1 keeps records of any age." : "");

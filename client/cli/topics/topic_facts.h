@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 namespace sluice::cli {
 
@@ -13,8 +14,13 @@ struct Retention {
   std::int64_t bytes = -1;      ///< of a partition; -1: no limit
   bool is_default = true;       ///< neither limit was set
   bool by_append_time = false;  ///< records get the broker's time, whatever their producer sends
+  bool compacts = false;        ///< only the last record of each key is sure to stay
 };
 Retention retention_of(const TopicDescription& told);
+/// Whether a value of cleanup.policy has this word.
+bool policy_has(std::string_view policy, std::string_view word);
+/// Whether the change lets retention delete records that a compacted topic keeps so far.
+bool starts_deleting(const SettingInfo& setting, const SettingChange& change);
 
 /// `7 days, of any size (the default)`
 std::string retention_text(const TopicDescription& told);
@@ -29,5 +35,7 @@ std::string age_text(std::int64_t ms);
 /// `log` or `memory`
 const char* storage_of(const TopicInfo& topic);
 std::uint64_t records_of(const TopicDescription& told);
+/// The words before a count of records. It counts offsets, and compaction leaves some of them without a record.
+inline std::string at_most_if(bool compacts) { return compacts ? "at most " : ""; }
 
 }  // namespace sluice::cli

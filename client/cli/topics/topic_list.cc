@@ -61,6 +61,11 @@ std::string settings_text(const TopicInfo& topic) {
   return visible(text);
 }
 
+bool is_compacted(const TopicInfo& topic) {
+  const auto policy = std::ranges::find(topic.settings, "cleanup.policy", &Setting::name);
+  return policy != topic.settings.end() && policy_has(policy->value, "compact");
+}
+
 /// Cuts names and settings only on a terminal. Scripts that read the table from a pipe need all of them.
 std::string list_table(const List& list, bool with_usage, const Terminal& terminal) {
   std::vector<Column> columns = {{"TOPIC", false, terminal.out ? Cut::middle : Cut::nothing}, {"PARTITIONS", true}};
@@ -73,7 +78,7 @@ std::string list_table(const List& list, bool with_usage, const Terminal& termin
     std::vector<std::string>& row = rows.emplace_back();
     row = {topic.name, std::to_string(topic.partitions.size())};
     if (with_usage && usage)
-      row.insert(row.end(), {count_text(usage->records), size_text(usage->size_bytes),
+      row.insert(row.end(), {at_most_if(is_compacted(topic)) + count_text(usage->records), size_text(usage->size_bytes),
                              usage->newest_ms < 0 ? "-" : age_text(now_ms - usage->newest_ms)});
     else if (with_usage)
       row.insert(row.end(), {"?", "?", "?"});

@@ -157,6 +157,8 @@ Pending<TopicInfo> Admin::create_topic(TopicSpec spec, Timeout timeout) const {
   question->set_replication_factor(spec.replication);
   question->set_validate_only(spec.validate_only);
   question->set_timeout_ms(timeout_field(*impl_->core, timeout));
+  if (spec.compacted && std::ranges::count(spec.settings, "cleanup.policy", &Setting::name) == 0)
+    spec.settings.push_back({"cleanup.policy", "compact"});
   for (const Setting& setting : spec.settings) {
     auto* into = question->add_settings();
     into->set_name(setting.name);

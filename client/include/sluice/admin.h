@@ -29,6 +29,8 @@ struct TopicSpec {
   /// The offset of the first record in each partition, to copy a topic with its offsets:
   /// one for each of `partitions`. Empty = all begin at 0. Memory topics do not support it.
   std::vector<std::int64_t> first_offsets = {};
+  /// Keeps the last record of each key for ever, and removes the older ones. A `cleanup.policy` in `settings` goes first.
+  bool compacted = false;
 };
 /// The leader of a partition.
 struct PartitionInfo {

@@ -12,11 +12,13 @@ import type { Topics } from "../types";
 function CreateTopic({ onClose }: Closes) {
   const [name, setName] = useState("");
   const [partitions, setPartitions] = useState("");
-  const body = name.trim() ? { name: name.trim(), partitions: partitions || null } : undefined;
+  const [compacted, setCompacted] = useState(false);
+  const body = name.trim() ? { name: name.trim(), partitions: partitions || null, ...(compacted && { settings: { "cleanup.policy": "compact" } }) } : undefined;
   return (
     <ChangeDialog title="Create a topic" call="topics/create" body={body} action="Create" then={href("topic", { name: name.trim() })} onClose={onClose}>
       <Field label="Name" value={name} onChange={setName} />
       <Field label="Partitions" kind="number" hint="default" value={partitions} onChange={setPartitions} />
+      <label><input type="checkbox" checked={compacted} onChange={(event) => setCompacted(event.currentTarget.checked)} /> Keep only the last record of each key</label>
     </ChangeDialog>
   );
 }
@@ -47,7 +49,7 @@ export function TopicsPage() {
           {topics.total > 0 && (
             <Table label="Topics" rows={topics.items} keyOf={(topic) => topic.name} sorted={sort} columns={[
               { name: "Topic", sort: "name", cell: ({ name, storage }) => <><a href={href("topic", { name })}>{name}</a> {storage === "memory" && <Badge kind="note">memory</Badge>}</> },
-              { name: "Records", sort: "records", figure: true, cell: (topic) => number(topic.records) },
+              { name: "Records", sort: "records", figure: true, cell: (topic) => (topic.compacted ? "at most " : "") + number(topic.records) },
               { name: "Size", sort: "size", figure: true, cell: (topic) => size(topic.bytes) },
               { name: "Growth a day", sort: "growth", figure: true, cell: (topic) => size(topic.growth_bytes_per_day) },
               { name: "Records/s", sort: "rate", figure: true, cell: (topic) => decimal(topic.records_per_second) },
