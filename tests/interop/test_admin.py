@@ -217,7 +217,7 @@ class Admin(BrokerTest):
         for changes, said in [([("no.such.thing", SET, "1")], "no.such.thing"),
                               ([("retention.ms", SET, "-2")], "retention.ms"),
                               ([("retention.ms", SET, "5"), ("segment.bytes", SET, "0")], "segment.bytes"),
-                              ([("cleanup.policy", APPEND, "compact")], "cleanup.policy"),
+                              ([("cleanup.policy", APPEND, "shred")], "cleanup.policy"),
                               ([("cleanup.policy", SUBTRACT, "delete")], "cleanup.policy"),
                               ([("retention.ms", APPEND, "5")], "retention.ms is no list")]:
             with self.subTest(changes=changes):

@@ -144,7 +144,7 @@ class Topics(BrokerTest):
             "many": (NewTopic("many", 30_000, 1), KafkaError.POLICY_VIOLATION),  # more than topics.max_partitions
             "config": (NewTopic("config", 1, 1, config={"no.such.setting": "1"}), KafkaError.INVALID_CONFIG),
             "value": (NewTopic("value", 1, 1, config={"retention.ms": "soon"}), KafkaError.INVALID_CONFIG),
-            "policy": (NewTopic("policy", 1, 1, config={"cleanup.policy": "compact"}), KafkaError.INVALID_CONFIG),
+            "policy": (NewTopic("policy", 1, 1, config={"cleanup.policy": "shred"}), KafkaError.INVALID_CONFIG),
             "assignment": (NewTopic("assigned", 1, replica_assignment=[[99]]), None),
         }
         for what, (topic, code) in cases.items():

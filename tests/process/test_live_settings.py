@@ -81,7 +81,7 @@ class Defaults(LiveSettingsTest):
     def test_refusals_and_trials_store_nothing(self):
         good = ("log.retention.ms", SET, "-1")
         for name, value in (("message.max.bytes", "x"), ("log.dirs", "/"), ("storage", "memory"), ("min.insync.replicas", "2"),
-                            ("log.cleanup.policy", "compact"), ("log.roll.ms", "0" * 99 + "1")):
+                            ("log.cleanup.policy", "shred"), ("log.roll.ms", "0" * 99 + "1")):
             self.assertEqual(self.alter(BROKER, "", good, (name, SET, value)), INVALID_CONFIG, name)
         self.assertEqual(self.alter(BROKER, "1", good), INVALID_REQUEST)
         self.assertEqual(self.alter(BROKER, "", good, validate=True), 0)

@@ -49,7 +49,7 @@ TEST(NodeSettings, KafkasWordsFollowOurs) {
 TEST(NodeSettings, ToolsFindWhatTheyAskForByName) {
   const auto told = described({});
   EXPECT_EQ(told.at("inter.broker.protocol.version").value, "3.9-IV0");
-  EXPECT_EQ(told.at("log.cleaner.enable").value, "false");
+  EXPECT_EQ(told.at("log.cleaner.enable").value, "true");
   EXPECT_TRUE(told.contains("log.cleaner.backoff.ms"));
 }
 

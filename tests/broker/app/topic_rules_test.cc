@@ -69,7 +69,7 @@ TEST_F(TopicRules, WhatIsRefusedAndHow) {
   EXPECT_EQ(code({"t", 30'000, 1, {}, {}}, true), "policy_violation");
   EXPECT_EQ(code({"t", -1, -1, {{PartitionIndex(0), {NodeId(7)}}}, {}}), "invalid_replica_assignment");
   EXPECT_EQ(code({"t", -1, -1, {{PartitionIndex(0), {NodeId(1), NodeId(2)}}}, {}}), "invalid_replica_assignment");
-  EXPECT_EQ(code({"t", 1, 1, {}, {{"cleanup.policy", "compact"}}}), "invalid_config");
+  EXPECT_EQ(code({"t", 1, 1, {}, {{"cleanup.policy", "shred"}}}), "invalid_config");
   EXPECT_EQ(code({"t", 1, 1, {}, {{"retention.minutes", "1"}}}), "invalid_config");
   EXPECT_EQ(code({"t", 1, 1, {}, {{"retention.bytes", std::nullopt}}}), "invalid_config");
   EXPECT_FALSE(exists("t"));

@@ -78,13 +78,27 @@ TEST(TopicSettings, KafkasDefaultsAreTaken) {
 }
 
 TEST(TopicSettings, WhatWouldPromiseSomethingElseIsRefused) {
-  constexpr std::pair<std::string_view, std::string_view> kPromises[] = {{"cleanup.policy", "compact"},
-                                                                         {"min.insync.replicas", "3"},
+  constexpr std::pair<std::string_view, std::string_view> kPromises[] = {{"min.insync.replicas", "3"},
                                                                          {"remote.storage.enable", "true"},
                                                                          {"unclean.leader.election.enable", "true"},
                                                                          {"message.downconversion.enable", "false"},
                                                                          {"local.retention.ms", "1000"}};
   for (const auto& [name, value] : kPromises) set_error(name, value);
+}
+
+TEST(TopicSettings, AnUncheckedValueOfAnOlderReleaseIsNamedWhenCompactionBegins) {
+  TopicSettings old;
+  old.kept = {{"min.cleanable.dirty.ratio", "abc"}};
+  EXPECT_TRUE(check_topic_settings(old));
+  std::vector<TopicSettingChange> changes{{.name = "retention.ms", .value = "5"}};
+  EXPECT_TRUE(change_topic_settings(old, changes, false));
+  changes.push_back({.name = "cleanup.policy", .value = "compact"});
+  const auto refused = change_topic_settings(old, changes, false);
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(refused.error().message, "min.cleanable.dirty.ratio can't be 'abc': allowed is a number from 0 to 1");
+  changes.push_back({.name = "min.cleanable.dirty.ratio", .value = "1.0E-2"});
+  EXPECT_EQ(change_topic_settings(old, changes, false).value().compaction.dirty_ppm, 10'000U);
+  EXPECT_EQ(with_defaults(old, {{"cleanup.policy", "compact"}}).compaction, CompactionSettings());
 }
 
 // Applications declare topics with these settings. If one is refused, they go on with a default topic, which may have
@@ -124,7 +138,8 @@ TEST(TopicSettings, RefusesValuesOutsideTheirRange) {
             "segment.bytes can't be '0': allowed is a whole number from 1 to 2147483647");
   EXPECT_EQ(set_error("max.message.bytes", "0"),
             "max.message.bytes can't be '0': allowed is a whole number from 1 to 2147483647");
-  EXPECT_EQ(set_error("cleanup.policy", "compact"), "cleanup.policy can't be 'compact': allowed is only 'delete'");
+  EXPECT_EQ(set_error("cleanup.policy", "shred"),
+            "cleanup.policy can't be 'shred': allowed is 'delete', 'compact' or 'compact,delete'");
   EXPECT_EQ(set_error("message.timestamp.type", "RecordTime"),
             "message.timestamp.type can't be 'RecordTime': allowed is CreateTime or LogAppendTime");
   for (const std::string_view bad : {"", " ", "1 1", "1x", "+1", "0x10", "9223372036854775808", "1e3"}) {
@@ -305,11 +320,11 @@ TEST(TopicSettings, ListsAloneAreAppendedToAndSubtractedFrom) {
                    : std::string(errc_name(changed.error().code)) + ": " + changed.error().message;
   };
   EXPECT_EQ(refusal({"cleanup.policy", Operation::append, "delete"}), "taken") << "it is there already";
-  EXPECT_EQ(refusal({"cleanup.policy", Operation::append, "compact"}),
-            "config: cleanup.policy can't be 'delete,compact': allowed is only 'delete'");
+  EXPECT_EQ(refusal({"cleanup.policy", Operation::append, "shred"}),
+            "config: cleanup.policy can't be 'delete,shred': allowed is 'delete', 'compact' or 'compact,delete'");
   EXPECT_EQ(refusal({"cleanup.policy", Operation::subtract, "compact"}), "taken");
   EXPECT_EQ(refusal({"cleanup.policy", Operation::subtract, "delete"}),
-            "config: cleanup.policy can't be '': allowed is only 'delete'");
+            "config: cleanup.policy can't be '': allowed is 'delete', 'compact' or 'compact,delete'");
   EXPECT_EQ(refusal({"retention.ms", Operation::append, "1"}),
             "config: retention.ms is no list: nothing can be appended to it");
   EXPECT_EQ(refusal({"retention.ms", Operation::subtract, "1"}),
