@@ -28,7 +28,7 @@ std::string_view option_for(Right right) {
       if (operation == read || operation == describe) return "--consume";
       return operation == write || operation == create ? "--produce" : "--own";
     case Resource::group: return operation == read || operation == describe ? "--group" : "--own";
-    case Resource::transactional_id: return "--own";
+    case Resource::transactional_id: return operation == write || operation == describe ? "--transactions" : "--own";
     case Resource::service: return operation == serve ? "--serve" : "--call";
     case Resource::config: return operation == read ? "--read-keys" : "--write-keys";
     case Resource::cluster: return operation == describe || operation == describe_configs ? "--monitor" : "";
@@ -60,6 +60,23 @@ std::string_view service_of_denied_layer(const Denial& denial) {
   return check_service_name(name) ? name : std::string_view();
 }
 
+/// Applications end their transactional ids with counters and random numbers: Kafka Streams has APPLICATION-UUID-N.
+/// Returns the pattern for all such ids, or the id itself if it has no such ending.
+std::string ids_of_application(std::string_view id) {
+  constexpr std::string_view kDigits = "0123456789", kHexDigits = "0123456789abcdef";
+  constexpr std::size_t kLeastRandomDigits = 8;
+  std::string pattern(id);
+  for (std::size_t cut = id.find_last_of("-._"); cut != 0 && cut != id.npos; cut = id.find_last_of("-._")) {
+    const std::string_view word = id.substr(cut + 1);
+    if (word.empty() || word.find_first_not_of(kHexDigits) != word.npos) break;
+    // A short word such as `feed` counts only within a UUID, which begins with a long one.
+    if (word.size() >= kLeastRandomDigits || word.find_first_not_of(kDigits) == word.npos)
+      pattern = fmt::format("{}>", id.substr(0, cut + 1));
+    id = id.substr(0, cut);
+  }
+  return pattern;
+}
+
 std::string command_for(const Denial& denial, const Access& access, std::string_view name, bool is_prefix) {
   const std::string who = who_text(denial.principal);
   if (denial.right.operation == Operation::idempotent_write)
@@ -67,9 +84,8 @@ std::string command_for(const Denial& denial, const Access& access, std::string_
   if (option_for(denial.right).empty()) return fmt::format("sluice auth role add admin {}", who);
   if (const Rule* const rule = access.denying_rule(denial.right, name)) {
     const std::string names = rule->prefixed ? rule->name + ">" : rule->name == kEveryName ? ">" : rule->name;
-    // Only --own covers a rule that denies all operations on a topic or a group.
-    const bool is_whole =
-        rule->operation == Operation::all && (rule->resource == Resource::topic || rule->resource == Resource::group);
+    // Only --own covers a rule that denies all operations on a topic, a group or a transactional id.
+    const bool is_whole = rule->operation == Operation::all && option_for({rule->resource, Operation::all}) == "--own";
     return fmt::format("sluice auth forget {} --denied {}", who_text(rule->principal),
                        rights_text({rule->resource, is_whole ? Operation::all : denial.right.operation}, names));
   }
@@ -77,7 +93,8 @@ std::string command_for(const Denial& denial, const Access& access, std::string_
     return fmt::format("sluice auth allow {} {}", who, rights_text({Resource::service, Operation::serve}, service));
   // A client must not get a command for many names by asking for one that looks like a pattern.
   const bool is_pattern = denial.name.ends_with('>') || denial.name == kEveryName;
-  const std::string names = is_pattern ? "NAME" : is_prefix ? denial.name + ">" : denial.name;
+  std::string names = is_pattern ? "NAME" : is_prefix ? denial.name + ">" : denial.name;
+  if (denial.right.resource == Resource::transactional_id) names = ids_of_application(names);
   return fmt::format("sluice auth allow {} {}", who, rights_text(denial.right, names));
 }
 

@@ -22,6 +22,7 @@ std::vector<Flag> RightsFlags::flags() {
                "read the topic, in the groups of --group or else in the group of the same name as the user",
                Completes::topics),
           flag(Kind::group, "GROUP", "be a member of the consumer group", Completes::groups),
+          flag(Kind::transactions, "ID", "run, describe and abort transactions with this transactional id"),
           flag(Kind::own, "NAME",
                "do everything with the topics, groups and transactional ids of this name, and with the group of the "
                "same name as the user",

@@ -90,6 +90,10 @@ Expansion expand(const std::string& principal, const Grant& grant, bool deny, bo
       break;
     case GrantKind::read_keys: add(made.core, Resource::config, name, {Operation::read}); break;
     case GrantKind::group: add(made.core, Resource::group, name, {Operation::read}); break;
+    case GrantKind::transactions:
+      add(made.core, Resource::transactional_id, name, {Operation::write});
+      add(made.implied, Resource::transactional_id, name, {Operation::describe});
+      break;
   }
   if (deny) made.implied.clear();
   return made;
@@ -122,8 +126,8 @@ bool obstructs(const Rule& deny, const Rule& core) {
 
 std::string_view option_of(Grant::Kind kind) {
   constexpr std::array<std::string_view, kGrantKinds> kOptions = {
-      "--monitor", "--own",       "--produce",    "--consume",   "--serve",
-      "--call",    "--configure", "--write-keys", "--read-keys", "--group"};
+      "--monitor",   "--own",        "--produce",   "--consume", "--serve",       "--call",
+      "--configure", "--write-keys", "--read-keys", "--group",   "--transactions"};
   return kOptions[static_cast<std::size_t>(kind)];
 }
 

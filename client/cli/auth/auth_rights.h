@@ -27,12 +27,13 @@ struct Grant {
     write_keys,
     read_keys,
     group,
+    transactions,
   };
   Kind kind{};
   std::string name = {};
   friend auto operator<=>(const Grant&, const Grant&) = default;
 };
-inline constexpr std::size_t kGrantKinds = 10;
+inline constexpr std::size_t kGrantKinds = 11;
 using Grants = std::vector<Grant>;
 
 /// `--consume`

@@ -99,6 +99,16 @@ TEST_F(AuthWriteTest, TheCommandOfADenialIsSafeToPaste) {
   EXPECT_EQ(cure({Resource::topic, Operation::read}, "payments"), "sluice auth forget '*' --denied --consume 'pay>'");
 }
 
+TEST_F(AuthWriteTest, TheDenialOfATransactionalIdCoversItsApplication) {
+  const std::string allow = "sluice auth allow anna --transactions ";
+  EXPECT_EQ(cure(kToDescribeTransactions, "news-feed-5c1f0a7e-3b2d-4e61-9a08-7d4c2f6b1e93-1"), allow + "'news-feed->'");
+  EXPECT_EQ(cure(kToWriteTransactions, "flink-0-412"), allow + "'flink->'");
+  EXPECT_EQ(cure(kToWriteTransactions, "billing.5c1f0a7e3b2d4e61"), allow + "'billing.>'");
+  EXPECT_EQ(cure(kToWriteTransactions, "connect-cluster-shop"), allow + "connect-cluster-shop");
+  EXPECT_EQ(cure(kToWriteTransactions, "412"), allow + "412");
+  EXPECT_EQ(cure(kToWriteTransactions, ">"), allow + "NAME");
+}
+
 TEST(UserBudgetTest, AllowsABurstAndThenTheRate) {
   using std::chrono::seconds;
   UserBudget budget;

@@ -45,6 +45,13 @@ TEST(AuthRights, AConsumerGetsOneGroup) {
   EXPECT_EQ(operations_in(rules_to_deny(kWeb, {{group, "g"}})), RightWords{"no read on group g"});
 }
 
+TEST(AuthRights, ForgettingTransactionsKeepsTheMonitor) {
+  const Grant every_id{Grant::Kind::transactions, ">"};
+  EXPECT_EQ(summary_of(rules_to_allow(kWeb, {every_id})), RightWords{"--transactions '>'"});
+  EXPECT_EQ(left_after(rules_to_allow(kWeb, {every_id}), {every_id}), RightWords{});
+  EXPECT_EQ(left_after(rules_to_allow(kWeb, {every_id, {monitor}}), {every_id}), RightWords{"--monitor"});
+}
+
 TEST(AuthRights, EverybodyDoesNotGetEveryGroup) {
   for (const Rule& rule : rules_to_allow("User:*", {{consume, "a"}, {own, "b"}}))
     EXPECT_NE(rule.name, "*") << rule_text(rule);
