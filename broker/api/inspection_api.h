@@ -1,5 +1,5 @@
-// The calls that the console and the command line share: the figures of requests, the connections, and the schemas of
-// topics. All calls cover the whole cluster, and check the caller's rights. The messages are those of the native protocol.
+// The calls that the console and the command line share: the figures of requests, connections, schemas and
+// transactions. All calls cover the whole cluster, and check the caller's rights. The messages are those of the native protocol.
 // Thread safety: the listener's thread. A callback may come inside its call.
 #pragma once
 
@@ -30,6 +30,12 @@ class InspectionApi {
   /// Errors: unknown_topic, invalid_argument, too_large, limit_reached, config (a downgrade is still possible).
   virtual void set_schema(const CallerPtr& caller, const native::pb::TopicSchema& schema,
                           UniqueFunction<void(Result<void>)> done) = 0;
+  /// Lists the oldest transactions that are open or ending, and that the caller may describe.
+  virtual void transactions(const CallerPtr& caller, std::string_view find,
+                            UniqueFunction<void(native::pb::TransactionList)> done) = 0;
+  /// Errors: unknown_transaction, not_ready.
+  virtual void transaction(const CallerPtr& caller, const std::string& id,
+                           UniqueFunction<void(Result<native::pb::TransactionDescription>)> done) = 0;
 
  protected:
   ~InspectionApi() = default;

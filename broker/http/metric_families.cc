@@ -3,6 +3,7 @@
 #include <array>
 
 #include "broker/http/request_metrics.h"
+#include "broker/http/transaction_metrics.h"
 #include "protocol/base/version.h"
 
 namespace sluice::broker {
@@ -440,9 +441,6 @@ MetricFamily cluster_groups(const Source& source) {
   return family;
 }
 
-MetricFamily service_requests(const Source& source) { return request_counts_family(source.node); }
-MetricFamily service_times(const Source& source) { return request_times_family(source.node); }
-
 MetricFamily tls_connections(const Source& source) {
   MetricFamily family{"sluice_tls_connections", "Open connections that use TLS, of all listeners.", kGauge, {}};
   add(family, {}, static_cast<double>(source.node.tls.connections));
@@ -486,6 +484,12 @@ MetricFamily denials(const Source& source) {
   return family;
 }
 
+/// For the families of other files.
+template <MetricFamily (*Make)(const NodeSnapshot&)>
+MetricFamily of_snapshot(const Source& source) {
+  return Make(source.node);
+}
+
 constexpr std::array kOthers{build_info,
                              disk_space,
                              journal_disk_space,
@@ -499,6 +503,9 @@ constexpr std::array kOthers{build_info,
                              group_muted,
                              group_restarts,
                              group_unknown_lags,
+                             of_snapshot<ended_transactions_family>,
+                             of_snapshot<transactional_ids_family>,
+                             of_snapshot<oldest_transaction_family>,
                              http_requests,
                              http_times,
                              http_connections,
@@ -506,8 +513,8 @@ constexpr std::array kOthers{build_info,
                              service_instances,
                              service_leases,
                              service_expiries,
-                             service_requests,
-                             service_times,
+                             of_snapshot<request_counts_family>,
+                             of_snapshot<request_times_family>,
                              dns_queries,
                              cluster_nodes,
                              cluster_groups,

@@ -2,6 +2,7 @@
 
 #include <array>
 
+#include "broker/core/access/access.h"
 #include "broker/native/session.h"
 
 namespace sluice::broker {
@@ -136,6 +137,11 @@ constexpr auto kRules = std::to_array<NativeRule>({
     {.kind = FrameKind::list_connections, .right = on_cluster(Operation::describe), .handler = handle_list_connections,
      .large_answer = true},
     {.kind = FrameKind::close_connection, .right = on_cluster(Operation::alter), .handler = handle_close_connection},
+    {.kind = FrameKind::list_transactions, .right = kToDescribeTransactions, .handler = handle_list_transactions,
+     .large_answer = true},
+    {.kind = FrameKind::describe_transaction, .right = kToDescribeTransactions, .handler = handle_describe_transaction,
+     .large_answer = true},
+    {.kind = FrameKind::abort_transaction, .right = kToWriteTransactions, .handler = handle_abort_transaction},
     {.kind = FrameKind::read_schemas, .right = on_topic(Operation::read), .handler = handle_read_schemas,
      .large_answer = true},
     {.kind = FrameKind::set_schema, .right = on_topic(Operation::alter_configs), .handler = handle_set_schema},

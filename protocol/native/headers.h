@@ -126,6 +126,11 @@ bool visit_header(FrameKind kind, Visit&& visit) {
     case FrameKind::list_connections: return visit(pb::ListConnections()), true;
     case FrameKind::connection_list: return visit(pb::ConnectionList()), true;
     case FrameKind::close_connection: return visit(pb::CloseConnection()), true;
+    case FrameKind::list_transactions: return visit(pb::ListTransactions()), true;
+    case FrameKind::transaction_list: return visit(pb::TransactionList()), true;
+    case FrameKind::describe_transaction: return visit(pb::DescribeTransaction()), true;
+    case FrameKind::transaction_description: return visit(pb::TransactionDescription()), true;
+    case FrameKind::abort_transaction: return visit(pb::AbortTransaction()), true;
     case FrameKind::read_schemas: return visit(pb::ReadSchemas()), true;
     case FrameKind::schemas: return visit(pb::Schemas()), true;
     case FrameKind::set_schema: return visit(pb::SetSchema()), true;

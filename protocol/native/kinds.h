@@ -26,7 +26,8 @@ inline constexpr std::uint64_t kFeatureGroupChanges = 256;  ///< the node serves
 inline constexpr std::uint64_t kFeatureInspection = 512;    ///< the node lists subjects, connections and schemas
 inline constexpr std::uint64_t kFeatureStandings = 1024;    ///< the node takes STANDING
 inline constexpr std::uint64_t kFeatureFillers = 2048;  ///< PUBLISH takes `restores`, and readers may be `uncommitted`
-inline constexpr std::uint64_t kFeatureConditions = 4096;  ///< PUBLISH takes `unchanged_since`
+inline constexpr std::uint64_t kFeatureConditions = 4096;         ///< PUBLISH takes `unchanged_since`
+inline constexpr std::uint64_t kFeatureTransactionTools = 16384;  ///< the node lists and aborts transactions
 
 enum class FrameKind : std::uint16_t {
   hello = 1,
@@ -147,6 +148,12 @@ enum class FrameKind : std::uint16_t {
   set_schema = 175,
 
   standing = 184,
+
+  list_transactions = 200,
+  transaction_list = 201,
+  describe_transaction = 202,
+  transaction_description = 203,
+  abort_transaction = 204,
 };
 
 enum class Sender : std::uint8_t { client, node, both };
@@ -293,6 +300,12 @@ inline constexpr std::array kKinds = {
     KindInfo{FrameKind::set_schema, "SET_SCHEMA", Sender::client, IdOf::request},
 
     KindInfo{FrameKind::standing, "STANDING", Sender::client, IdOf::request},
+
+    KindInfo{FrameKind::list_transactions, "LIST_TRANSACTIONS", Sender::client, IdOf::request},
+    KindInfo{FrameKind::transaction_list, "TRANSACTION_LIST", Sender::node, IdOf::request},
+    KindInfo{FrameKind::describe_transaction, "DESCRIBE_TRANSACTION", Sender::client, IdOf::request},
+    KindInfo{FrameKind::transaction_description, "TRANSACTION_DESCRIPTION", Sender::node, IdOf::request},
+    KindInfo{FrameKind::abort_transaction, "ABORT_TRANSACTION", Sender::client, IdOf::request},
 };
 
 namespace detail {

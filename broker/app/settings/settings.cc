@@ -353,7 +353,9 @@ const std::vector<Setting>& all_settings() {
        number(&Settings::topics_default_partitions, 1, 10'000)},
       {"topics.max_partitions", "20000", "partitions of all topics",
        number(&Settings::topics_max_partitions, 1, 1'000'000)},
-      {"groups.stuck_ms", "60000", "a partition counts as stuck if its group has not moved past a record for so long",
+      {"groups.stuck_ms", "60000",
+       "a partition counts as stuck if its group has not moved past a record for so long, and a transaction if it is "
+       "open for so long",
        number(&Settings::groups_stuck_ms, 1'000, 86'400'000)},
       {"groups.initial_delay_ms", "200", "a new consumer group waits so long for more members after each one",
        number(&Settings::groups_initial_delay_ms, 0, 60'000)},

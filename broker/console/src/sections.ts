@@ -12,6 +12,7 @@ import { ServicePage, ServicesPage } from "./pages/services";
 import { SettingsPage } from "./pages/settings";
 import { TopicPage } from "./pages/topic";
 import { TopicsPage } from "./pages/topics";
+import { TransactionPage, TransactionsPage } from "./pages/transactions";
 import type { Entry } from "./parts/navigation";
 
 export interface Section extends Entry {
@@ -24,6 +25,7 @@ export const SECTIONS: Section[] = [
 
   { area: "Messaging", name: "Topics", icon: "topics", key: "2", pages: { topics: [TopicsPage], topic: [TopicPage, "name"], records: [TopicPage, "topic"] } },
   { area: "Messaging", name: "Groups", icon: "groups", key: "3", pages: { groups: [GroupsPage], group: [GroupPage, "id"] } },
+  { area: "Messaging", name: "Transactions", icon: "transactions", pages: { transactions: [TransactionsPage], transaction: [TransactionPage, "id"] } },
 
   { area: "Platform", name: "Services", icon: "services", key: "4", pages: { services: [ServicesPage], service: [ServicePage, "name"] } },
   { area: "Platform", name: "Configuration", icon: "configuration", key: "5", pages: { config: [SettingsPage], settings: [SettingsPage] } },

@@ -121,6 +121,7 @@ export interface Client {
 
 export interface Cause {
   code: string;
+  transaction?: string;
   severity: "warning" | "notice";
   text: string;
   advice: string;

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "broker/core/transactions/held_back.h"
+
 namespace sluice::broker {
 namespace {
 
@@ -24,7 +26,15 @@ double increase(std::uint64_t earlier, std::uint64_t later) {
 
 std::optional<std::uint64_t> PositionFigures::lag() const {
   if (position < 0 || end < 0) return std::nullopt;
-  return static_cast<std::uint64_t>(std::max<std::int64_t>(end - next(), 0));
+  return static_cast<std::uint64_t>(std::max<std::int64_t>(end - uncommitted_tail - next(), 0));
+}
+
+bool PositionFigures::waits_for_transaction() const {
+  return transaction && is_held_back(next(), stable, end - uncommitted_tail, stuck && transaction->stuck);
+}
+
+TransactionFigures TransactionFigures::seen_by(const Access& rights) const {
+  return rights.allows(kToDescribeTransactions, id) ? *this : TransactionFigures{{}, {}, age_ms, stuck, held_back};
 }
 
 GroupFigures GroupFigures::seen_by(const Access& rights) const {
@@ -32,6 +42,8 @@ GroupFigures GroupFigures::seen_by(const Access& rights) const {
   seen.hidden_positions =
       std::erase_if(seen.positions, [&](const PositionFigures& one) { return !may_see_topic(rights, one.topic); });
   std::erase_if(seen.facts.missing_topics, [&](const std::string& name) { return !may_see_topic(rights, name); });
+  for (PositionFigures& one : seen.positions)
+    if (one.transaction) one.transaction = std::make_shared<TransactionFigures>(one.transaction->seen_by(rights));
   return seen;
 }
 
@@ -64,6 +76,8 @@ void Figures::add_up() {
       sum.bytes += one.bytes;
       sum.appended_bytes += one.appended_bytes;
       sum.newest_ms = std::max(sum.newest_ms, one.newest_ms);
+      if (const auto open = transactions.find(one.open_producer); open != transactions.end())
+        open->second->held_back += static_cast<std::uint64_t>(sum.internal ? 0 : one.end - one.stable);
     }
   for (GroupFigures& reader : groups) {
     const TopicFigures* read = nullptr;
@@ -77,6 +91,10 @@ void Figures::add_up() {
       const PartitionFigures& range = partitions_of(*read)[static_cast<std::size_t>(one.partition)];
       one.start = range.start;
       one.end = range.end;
+      one.uncommitted_tail = range.uncommitted_tail;
+      one.stable = range.stable;
+      if (const auto open = transactions.find(range.open_producer); open != transactions.end())
+        one.transaction = open->second;
       // A member may have read and committed records since this node looked at the end.
       one.beyond_end = one.end >= 0 && one.position > one.end &&
                        one.since_ms <= time_ms - (reader.members.empty() ? 0 : kEndIsKnownAfterMs);

@@ -2,6 +2,7 @@
 // anybody's rights. Owner: Survey (broker/service/console), which shares them with all requests.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -20,6 +21,19 @@ struct PartitionFigures {
   std::int64_t start = -1, end = -1;  ///< -1: unknown
   std::uint64_t bytes = 0, appended_bytes = 0;
   std::int64_t newest_ms = -1;
+  std::int64_t uncommitted_tail = 0;  ///< the offsets behind the last committed record
+  std::int64_t stable = -1;           ///< the first offset of the oldest open transaction
+  ProducerId open_producer{-1};       ///< of that transaction; -1: there is none
+};
+
+/// A transaction that has been open for some seconds.
+struct TransactionFigures {
+  std::string id, owner;  ///< empty: the reader may not describe the id
+  std::int64_t age_ms = 0;
+  bool stuck = false;
+  std::uint64_t held_back = 0;  ///< in the partitions where it is the oldest
+
+  TransactionFigures seen_by(const Access& rights) const;
 };
 
 struct TopicFigures {
@@ -55,12 +69,16 @@ struct PositionFigures {
   std::optional<std::size_t> member = {};
   bool stuck = false;
   bool beyond_end = false;
+  std::int64_t uncommitted_tail = 0, stable = -1;              ///< as in PartitionFigures
+  std::shared_ptr<const TransactionFigures> transaction = {};  ///< that begins at `stable`
 
   /// Records that were deleted unread are no lag. Otherwise an empty topic would have one.
   std::int64_t next() const { return std::max(position, start); }
+  /// It ends with the last committed record, or a marker would leave a lag of 1 for ever.
   std::optional<std::uint64_t> lag() const;
+  bool waits_for_transaction() const;
   /// An empty partition has no lag, even without a position.
-  bool has_known_lag() const { return end >= 0 && (position >= 0 || start == end); }
+  bool has_known_lag() const { return end >= 0 && (position >= 0 || start == end - uncommitted_tail); }
   std::uint64_t missed() const {
     return position < 0 || start <= position ? 0 : static_cast<std::uint64_t>(start - position);
   }
@@ -90,6 +108,7 @@ struct Figures {
   std::vector<PartitionFigures> partitions;
   std::vector<GroupFigures> groups;  ///< by id
   bool has_all_groups = true;
+  std::map<ProducerId, std::shared_ptr<TransactionFigures>> transactions;
   NodeId self = {};                    ///< the node that has collected them
   std::vector<pb::NodeFigures> nodes;  ///< by id
   std::vector<NodeId> missing;         ///< the nodes that have not answered

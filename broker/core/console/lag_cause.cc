@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "broker/core/console/phrases.h"
+#include "broker/core/console/transaction_problem.h"
 
 namespace sluice::broker {
 namespace {
@@ -79,6 +80,15 @@ std::optional<LagCause> crash_loop_of(const GroupFigures& group) {
                   advice + " " + bad_record_text(*at), at};
 }
 
+std::optional<LagCause> awaited_transaction_of(const GroupFigures& group) {
+  const PositionFigures* const at = worst_by(
+      group, [](const PositionFigures& one) { return one.waits_for_transaction() ? one.transaction->age_ms : 0; });
+  if (at == nullptr) return std::nullopt;
+  return LagCause{"transaction", fmt::format("{} waits for {}.", place_text(*at), transaction_text(*at->transaction)),
+                  "Look at its writer, and start that again. An abort frees the readers too, but discards its records.",
+                  at};
+}
+
 /// The causes that need no lag.
 std::optional<LagCause> cause_without_lag(const GroupFigures& group) {
   if (const auto& missing = group.facts.missing_topics; !missing.empty())
@@ -87,8 +97,9 @@ std::optional<LagCause> cause_without_lag(const GroupFigures& group) {
                                 missing.size() == 1 ? "a topic that does not exist" : "topics that do not exist",
                                 phrase::shortened(fmt::format("{}", fmt::join(missing, ", ")))),
                     "Correct the name in the consumers, or create the topic."};
-  const PositionFigures* const at =
-      worst_by(group, [](const PositionFigures& one) { return one.position < 0 ? one.end - one.start : 0; });
+  const PositionFigures* const at = worst_by(group, [](const PositionFigures& one) {
+    return one.position < 0 ? one.end - one.uncommitted_tail - one.start : 0;
+  });
   if (at == nullptr) return std::nullopt;
   return LagCause{"no_position",
                   fmt::format("{} has records, and no position. {}", place_text(*at),
@@ -127,8 +138,9 @@ std::optional<LagCause> cause_among_members(const GroupFigures& group, const Pos
                     fmt::format("A rebalance waits for the member {}{}. {}", member_text(*awaited),
                                 is_gone(awaited->contact) ? ", whose connection has ended" : "", lag),
                     "That member has to ask for records again. Look at its log, or restart it.", &largest};
-  const PositionFigures* const stuck =
-      worst_by(group, [](const PositionFigures& one) { return one.stuck ? one.lag().value_or(0) : 0; });
+  const PositionFigures* const stuck = worst_by(group, [](const PositionFigures& one) {
+    return one.stuck && !one.waits_for_transaction() ? one.lag().value_or(0) : 0;
+  });
   if (stuck == nullptr) return std::nullopt;
   return LagCause{"stuck",
                   fmt::format("{} has been stuck at {} for {}. {}", place_text(*stuck), phrase::number(stuck->next()),
@@ -153,6 +165,7 @@ std::optional<LagCause> cause_of_lag(const GroupFigures& group, std::int64_t now
   const PositionFigures* const largest =
       worst_by(group, [](const PositionFigures& one) { return one.lag().value_or(0); });
   if (auto cause = largest ? cause_among_members(group, *largest, now_ms) : std::nullopt) return cause;
+  if (auto cause = awaited_transaction_of(group)) return cause;
   if (const PositionFigures* const at =
           worst_by(group, [](const PositionFigures& one) { return one.beyond_end ? 1 : 0; }))
     return LagCause{"beyond_end",

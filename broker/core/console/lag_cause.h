@@ -9,7 +9,8 @@ namespace sluice::broker {
 inline constexpr std::uint32_t kLongGrowthMinutes = 10;
 
 struct LagCause {
-  /// crash_loop, no_members, member_gone, rebalance, stuck, beyond_end, deleted_unread, slow, behind, missing_topic or no_position
+  /// crash_loop, no_members, member_gone, rebalance, stuck, transaction, beyond_end, deleted_unread, slow, behind,
+  /// missing_topic or no_position
   std::string_view code;
   std::string text, advice;
   const PositionFigures* position = nullptr;  ///< the one of the group that the text is about, if any

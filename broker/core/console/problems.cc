@@ -9,6 +9,7 @@
 #include "broker/core/console/group_problem.h"
 #include "broker/core/console/node_problems.h"
 #include "broker/core/console/phrases.h"
+#include "broker/core/console/transaction_problem.h"
 #include "protocol/base/shell_word.h"
 #include "protocol/base/size_text.h"
 
@@ -198,6 +199,7 @@ std::vector<Problem> problems_of(const Figures& figures, const Access& rights, c
                           "some topics or groups are not served, so figures are missing", "tell an administrator", true,
                           "groups"});
   }
+  if (auto problem = problem_of_transactions(figures, rights)) list.found.push_back(std::move(*problem));
   list.groups();
   const auto gravity = [](const Problem& one) { return std::pair(one.severity, one.is_urgent); };
   std::vector<Problem> sorted;

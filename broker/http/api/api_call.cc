@@ -30,10 +30,12 @@ int api_status_of(Errc code) {
     case Errc::not_found:
     case Errc::unknown_topic:
     case Errc::unknown_topic_id:
+    case Errc::unknown_transaction:
     case Errc::unknown_group: return 404;
     case Errc::conflict:
     case Errc::topic_exists:
     case Errc::unknown_member:
+    case Errc::invalid_transaction_state:
     case Errc::group_not_empty: return 409;
     case Errc::too_large: return 413;
     case Errc::limit_reached: return 429;

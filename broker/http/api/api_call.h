@@ -106,6 +106,10 @@ void post_group_mute(const ApiCallPtr& call);
 void post_group_remove_member(const ApiCallPtr& call);
 void post_group_reset(const ApiCallPtr& call);
 void post_group_delete(const ApiCallPtr& call);
+// transactions.cc
+void get_transactions(const ApiCallPtr& call);
+void get_transaction(const ApiCallPtr& call);
+void post_transaction_abort(const ApiCallPtr& call);
 // services.cc
 void get_service_list(const ApiCallPtr& call);
 void get_service(const ApiCallPtr& call);

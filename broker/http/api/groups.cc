@@ -11,13 +11,17 @@ JsonText cause_json(const GroupFigures& group, std::int64_t now_ms) {
   if (!cause) return nullptr;
   const auto problem = problem_of_group(group, now_ms);
   const PositionFigures* const at = cause->position;
-  return JsonText::object({{"code", cause->code},
-                           {"severity", problem ? problem->severity_name() : "notice"},
-                           {"text", cause->text},
-                           {"advice", cause->advice},
-                           {"topic", at != nullptr ? JsonText(at->topic) : JsonText()},
-                           {"partition", at != nullptr ? JsonText(at->partition) : JsonText()},
-                           {"offset", JsonText::known(at != nullptr && at->next() < at->end ? at->next() : -1)}});
+  const bool waits = cause->code == "transaction";  // no record is at fault
+  JsonText json = JsonText::object(
+      {{"code", cause->code},
+       {"severity", problem ? problem->severity_name() : "notice"},
+       {"text", cause->text},
+       {"advice", cause->advice},
+       {"topic", at != nullptr ? JsonText(at->topic) : JsonText()},
+       {"partition", at != nullptr ? JsonText(at->partition) : JsonText()},
+       {"offset", JsonText::known(at != nullptr && !waits && at->next() < at->end ? at->next() : -1)}});
+  if (waits && at != nullptr && !at->transaction->id.empty()) json.add("transaction", at->transaction->id);
+  return json;
 }
 
 JsonText position_json(const GroupFigures& group, const PositionFigures& one, std::int64_t now_ms) {

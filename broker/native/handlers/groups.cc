@@ -11,6 +11,7 @@
 #include "broker/core/coordinator_topics.h"
 #include "broker/core/groups/consumer_protocol.h"
 #include "broker/native/handlers.h"
+#include "broker/native/handlers/group_ends.h"
 #include "protocol/base/topic_pattern.h"
 #include "protocol/base/utf8.h"
 #include "protocol/native/groups.pb.h"
@@ -202,28 +203,6 @@ void fill(pb::GroupDescription& group, Places& places, const GroupDescription& t
   }
 }
 
-/// The last step: where the partitions begin and end.
-void add_ends(NativeCallPtr call, pb::GroupDescription group) {
-  std::vector<DescribePartitionPart> parts;
-  for (const auto& partition : group.partitions())
-    parts.push_back({{partition.topic(), {}}, PartitionIndex(partition.partition())});
-  if (parts.empty()) return call->reply(FrameKind::group_description, group);
-  BrokerApi& broker = call->broker();
-  const CallerPtr caller = call->caller();
-  const Millis timeout = call->context().settings.usual_timeout;
-  broker.describe_partitions(
-      caller, std::move(parts), timeout,
-      [call = std::move(call), group = std::move(group)](const std::vector<PartitionDescription>& described) mutable {
-        for (std::size_t nth = 0; nth < described.size(); ++nth) {
-          if (described[nth].error) continue;
-          auto& entry = *group.mutable_partitions(static_cast<int>(nth));
-          entry.set_start_offset(described[nth].log_start_offset.value);
-          entry.set_end_offset(described[nth].high_watermark.value);
-        }
-        call->reply(FrameKind::group_description, group);
-      });
-}
-
 void add_positions(NativeCallPtr call, const std::string& name, pb::GroupDescription group, Places places) {
   GroupApi& groups = call->broker().groups();
   const CallerPtr caller = call->caller();
@@ -240,7 +219,7 @@ void add_positions(NativeCallPtr call, const std::string& name, pb::GroupDescrip
                    pb::GroupDescription in_order = group;
                    in_order.mutable_partitions()->Clear();
                    for (const auto& [place, nth] : places) *in_order.add_partitions() = group.partitions(nth);
-                   add_ends(std::move(call), std::move(in_order));
+                   reply_with_ends(std::move(call), std::move(in_order));
                  });
 }
 

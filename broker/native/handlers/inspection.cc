@@ -1,9 +1,10 @@
-// LIST_SUBJECTS, LIST_CONNECTIONS, CLOSE_CONNECTION, READ_SCHEMAS and SET_SCHEMA.
+// The frames of protocol/native/inspection.proto: subjects, connections, schemas and transactions.
 #include <type_traits>
 #include <utility>
 
 #include "broker/api/access_api.h"
 #include "broker/api/inspection_api.h"
+#include "broker/api/transaction_api.h"
 #include "broker/core/registry/instance.h"
 #include "broker/native/handlers.h"
 #include "protocol/base/words.h"
@@ -20,7 +21,8 @@ void inspect(NativeCallPtr call, native::FrameKind kind, Ask ask) {
   const auto asked = call->parse<Question>();
   if (!asked) return;
   InspectionApi* const api = call->context().inspection;
-  if (api == nullptr) return call->fail(Errc::unsupported, "this node lists no subjects, connections or schemas");
+  if (api == nullptr)
+    return call->fail(Errc::unsupported, "this node lists no subjects, connections, schemas or transactions");
   if (call->context().inspections_under_way == kMostInspections)
     return call->fail(Errc::busy, "many lists are being made at the moment; retry");
   ++call->context().inspections_under_way;
@@ -91,6 +93,32 @@ void handle_set_schema(NativeCallPtr call) {
                                        [](InspectionApi& api, const CallerPtr& caller, const auto& asked, auto done) {
                                          api.set_schema(caller, asked.schema(), std::move(done));
                                        });
+}
+
+void handle_list_transactions(NativeCallPtr call) {
+  inspect<native::pb::ListTransactions, native::pb::TransactionList>(
+      std::move(call), native::FrameKind::transaction_list,
+      [](InspectionApi& api, const CallerPtr& caller, const auto& asked, auto done) {
+        api.transactions(caller, asked.find(), std::move(done));
+      });
+}
+
+void handle_describe_transaction(NativeCallPtr call) {
+  inspect<native::pb::DescribeTransaction, native::pb::TransactionDescription>(
+      std::move(call), native::FrameKind::transaction_description,
+      [](InspectionApi& api, const CallerPtr& caller, const auto& asked, auto done) {
+        api.transaction(caller, asked.id(), std::move(done));
+      });
+}
+
+void handle_abort_transaction(NativeCallPtr call) {
+  const auto asked = call->parse<native::pb::AbortTransaction>();
+  if (!asked) return;
+  TransactionApi& transactions = call->broker().transactions();
+  const CallerPtr caller = call->caller();
+  transactions.abort(caller, asked->id(), [call = std::move(call)](const Result<void>& aborted) {
+    aborted ? call->reply(native::FrameKind::done, native::pb::Done()) : call->fail(aborted.error());
+  });
 }
 
 }  // namespace sluice::broker

@@ -150,8 +150,16 @@ PartitionFigures figures_of_partition(ServiceContext& context, RaftGroupId group
   Replica* const replica = context.shard->replica(group);
   const Partition* const partition = replica == nullptr ? nullptr : replica->find(id);
   if (partition == nullptr || (partition->memory && !replica->ready())) return {};
-  return {partition->state.start_offset().value, partition->state.end_offset().value, partition->size_bytes(),
-          partition->appended_bytes, partition->newest_ms()};
+  const PartitionState& state = partition->state;
+  const auto open = state.oldest_transaction();
+  return {.start = state.start_offset().value,
+          .end = state.end_offset().value,
+          .bytes = partition->size_bytes(),
+          .appended_bytes = partition->appended_bytes,
+          .newest_ms = partition->newest_ms(),
+          .uncommitted_tail = state.end_offset().value - state.committed_end().value,
+          .stable = state.last_stable_offset().value,
+          .open_producer = open ? open->producer.id : ProducerId(-1)};
 }
 
 ConsoleAnswers::ConsoleAnswers(ServiceContext& context, AskNodeStatus status, AskListeners listeners)

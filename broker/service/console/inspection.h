@@ -24,6 +24,11 @@ class Inspection final : public InspectionApi {
                UniqueFunction<void(Result<native::pb::Schemas>)> done) override;
   void set_schema(const CallerPtr& caller, const native::pb::TopicSchema& schema,
                   UniqueFunction<void(Result<void>)> done) override;
+  /// These two are in inspection_transactions.cc.
+  void transactions(const CallerPtr& caller, std::string_view find,
+                    UniqueFunction<void(native::pb::TransactionList)> done) override;
+  void transaction(const CallerPtr& caller, const std::string& id,
+                   UniqueFunction<void(Result<native::pb::TransactionDescription>)> done) override;
 
  private:
   using Answers = std::map<NodeId, pb::ConsoleAnswer>;

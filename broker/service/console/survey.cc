@@ -3,11 +3,13 @@
 #include <algorithm>
 #include <set>
 
+#include "broker/api/open_transactions.h"
 #include "broker/core/console/lag_cause.h"
 #include "broker/core/coordinator_topics.h"
 #include "broker/core/stored_values.h"
 #include "broker/service/ask_leaders.h"
 #include "broker/service/records/batch_reads.h"
+#include "broker/service/shard_services.h"
 
 namespace sluice::broker {
 namespace {
@@ -122,6 +124,7 @@ void Survey::begin_round() {
   ask_shards(round);
   ask_leaders(round);
   ask_nodes(round);
+  ask_transactions(round);
 }
 
 void Survey::ask_shards(const RoundPtr& round) {
@@ -200,6 +203,23 @@ void Survey::ask_nodes(const RoundPtr& round) {
                std::erase(into.missing, id);
              }));
   }
+}
+
+/// Readers always wait for some young transaction, so these explain nothing.
+void Survey::ask_transactions(const RoundPtr& round) {
+  constexpr Millis kYoung{5'000};
+  if (context_.view.find(kTransactionsTopic) == nullptr) return;
+  const Millis stuck_after = context_.options.consumer_groups.stuck_after;
+  TransactionFilter filter = unfinished_transactions();
+  filter.longer_than = std::min(kYoung, stuck_after);
+  const auto take = [stuck_after](Figures& into, const TransactionList& list) {
+    for (const TransactionDescription& one : list.transactions) {
+      const std::int64_t age_ms = age_ms_of(one, WallTime(into.time_ms));
+      into.transactions[one.producer.id] =
+          std::make_shared<TransactionFigures>(one.id, one.owner, age_ms, age_ms >= stuck_after.count());
+    }
+  };
+  context_.service<ShardServices>().transactions().list(nullptr, std::move(filter), part_of(round, take));
 }
 
 void Survey::add_up(const RoundPtr& round) {
@@ -342,6 +362,7 @@ void Survey::sample(const Figures& figures) {
   if (keeps_history_) history_.record(*minute);
   minute->groups = {};
   minute->partitions = {};
+  minute->transactions = {};
   // While nobody looks, only the counters stay in memory.
   latest_ = sampled_ = minute;
   has_groups_ = false;

@@ -47,6 +47,7 @@ class Survey {
   void ask_shards(const RoundPtr& round);
   void ask_leaders(const RoundPtr& round);
   void ask_nodes(const RoundPtr& round);
+  void ask_transactions(const RoundPtr& round);
   /// Returns the callback for one more part of the round.
   template <class Take>
   auto part_of(const RoundPtr& round, Take take);

@@ -36,7 +36,7 @@ void collect_log_ranges(ServiceContext& context, UniqueFunction<void(std::shared
       std::vector<std::pair<PartitionId, LogRange>> own;
       for (const auto& replica : there.shard->replicas())
         for (const auto& [id, partition] : replica->partitions())
-          own.emplace_back(id, LogRange{partition->state.start_offset(), partition->state.end_offset(), id.topic});
+          own.emplace_back(id, LogRange{partition->state.start_offset(), partition->state.committed_end(), id.topic});
       there.post(asker, [call, own = std::move(own)](ServiceContext&) {
         call->all->insert(own.begin(), own.end());
         if (--call->waiting == 0) call->done(std::move(call->all));

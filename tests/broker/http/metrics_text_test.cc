@@ -63,6 +63,7 @@ ShardSnapshot sample_shard(std::uint32_t id) {
   s.kafka.connections_refused = 5;
   s.kafka.received_bytes = ++next;
   s.kafka.sent_bytes = ++next;
+  s.services.transactions = {.commits = 90, .aborts = 7, .timeouts = 2, .open = 3, .ids = 11, .oldest_ms = 2500};
   for (std::size_t api = 0; api < s.kafka.requests.size(); ++api) s.kafka.requests[api] = 1000 + api;
   s.kafka.errors[{kafka::ApiKey::produce, kafka::ErrorCode::kafka_storage_error}] = ++next;
   s.kafka.errors[{kafka::ApiKey::fetch, kafka::ErrorCode::offset_out_of_range}] = ++next;

@@ -782,6 +782,35 @@ void add_cluster(Samples& out) {
   });
 }
 
+void add_transaction_tools(Samples& out) {
+  out.add<pb::ListTransactions>(FrameKind::list_transactions, 80, [](pb::ListTransactions& m) { m.set_find("flink"); });
+  out.add<pb::TransactionList>(FrameKind::transaction_list, 80, [](pb::TransactionList& m) {
+    m.add_transactions()->set_id("flink-0");
+    m.set_total(2);
+    m.set_incomplete(true);
+  });
+  out.add<pb::DescribeTransaction>(FrameKind::describe_transaction, 81,
+                                   [](pb::DescribeTransaction& m) { m.set_id("flink-0"); });
+  out.add<pb::TransactionDescription>(FrameKind::transaction_description, 81, [](pb::TransactionDescription& m) {
+    m.set_id("flink-0");
+    m.set_state("open");
+    m.set_owner("User:flink");
+    m.set_producer_id(7);
+    m.set_producer_epoch(2);
+    m.set_start_ms(1700000000000);
+    m.set_age_ms(9000);
+    m.set_timeout_ms(60000);
+    m.set_partition_count(1);
+    m.set_held_back(30);
+    auto& one = *m.add_partitions();
+    one.set_topic("orders");
+    one.set_partition(3);
+    one.set_first_offset(12);
+    one.set_held_back(30);
+  });
+  out.add<pb::AbortTransaction>(FrameKind::abort_transaction, 82, [](pb::AbortTransaction& m) { m.set_id("flink-0"); });
+}
+
 void add_inspection(Samples& out) {
   out.add<pb::ListSubjects>(FrameKind::list_subjects, 60, [](pb::ListSubjects& m) { m.set_service("stock"); });
   out.add<pb::SubjectList>(FrameKind::subject_list, 60, [](pb::SubjectList& m) {
@@ -829,6 +858,7 @@ void add_inspection(Samples& out) {
   });
   out.add<pb::CloseConnection>(FrameKind::close_connection, 62,
                                [](pb::CloseConnection& m) { m.set_id("1-00c0ffee00"); });
+  add_transaction_tools(out);
   out.add<pb::ReadSchemas>(FrameKind::read_schemas, 63, [](pb::ReadSchemas& m) { m.set_topic("orders"); });
   out.add<pb::Schemas>(FrameKind::schemas, 63, [](pb::Schemas& m) {
     auto& one = *m.add_schemas();

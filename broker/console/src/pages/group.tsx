@@ -77,6 +77,7 @@ function Details({ group }: { group: Group }) {
         <Notice kind={kindOf(cause)} label={cause.code.replace("_", " ")}>
           <p>
             {visible(cause.text)}{" "}
+            {cause.transaction && <a href={href("transaction", { id: cause.transaction })}>Show the transaction</a>}
             {cause.offset !== null && <a href={recordLink(group.group, cause.topic!, cause.partition!, cause.offset)}>Show the record at {number(cause.offset)}</a>}
           </p>
           <p class="quiet">{cause.advice}</p>

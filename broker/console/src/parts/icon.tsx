@@ -16,6 +16,7 @@ const PATHS = {
   services: "M8 1.5 14 5v6l-6 3.5L2 11V5zM2 5l6 3 6-3M8 8v6.5",
   sluice: "M3 4.5h10M3 8h7M3 11.5h10",
   topics: "M1.5 4h13v8h-13zM5 4v8M8.5 4v8",
+  transactions: "M4.5 2.5H2v11h2.5M11.5 2.5H14v11h-2.5M5.5 8.25 7.25 10l3.25-4",
 };
 
 export type IconName = keyof typeof PATHS;

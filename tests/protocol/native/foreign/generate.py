@@ -71,6 +71,7 @@ KINDS = {
     "CLUSTER_STATUS": 136, "CLUSTER_STATUS_REPLY": 137, "CHANGE_CLUSTER": 138, "CLUSTER_CHANGED": 139,
     "LOCK": 152, "LOCKED": 153, "UNLOCK": 154, "LIST_SESSIONS": 155, "SESSIONS": 156, "END_SESSION": 157,
     "LIVE_SETTINGS": 144, "LIVE_SETTINGS_REPLY": 145, "ALTER_DEFAULTS": 146, "SET_LOG_LEVEL": 147,
+    "LIST_TRANSACTIONS": 200, "TRANSACTION_LIST": 201, "DESCRIBE_TRANSACTION": 202, "TRANSACTION_DESCRIPTION": 203, "ABORT_TRANSACTION": 204,
     "LIST_SUBJECTS": 168, "SUBJECT_LIST": 169, "LIST_CONNECTIONS": 170, "CONNECTION_LIST": 171, "CLOSE_CONNECTION": 172,
     "READ_SCHEMAS": 173, "SCHEMAS": 174, "SET_SCHEMA": 175, "STANDING": 184}
 
@@ -313,6 +314,14 @@ def vectors():
             address="10.0.0.7:51234", tls=True, age_ms=9000, idle_ms=20, received_bytes=900, sent_bytes=1800,
             received_bytes_a_second=100, sent_bytes_a_second=200, requests_an_hour=7200)])),
         (p, "CLOSE_CONNECTION", 62, CloseConnection(id=b"1-00c0ffee00")),
+        (p, "LIST_TRANSACTIONS", 80, ListTransactions(find=b"flink")),
+        (n, "TRANSACTION_LIST", 80, TransactionList(total=2, incomplete=True, transactions=[TransactionDescription(id=b"flink-0")])),
+        (p, "DESCRIBE_TRANSACTION", 81, DescribeTransaction(id=b"flink-0")),
+        (n, "TRANSACTION_DESCRIPTION", 81, TransactionDescription(
+            id=b"flink-0", state="open", owner=b"User:flink", producer_id=7, producer_epoch=2, start_ms=1700000000000, age_ms=9000,
+            timeout_ms=60000, partition_count=1, held_back=30,
+            partitions=[TransactionDescription.Partition(topic="orders", partition=3, first_offset=12, held_back=30)])),
+        (p, "ABORT_TRANSACTION", 82, AbortTransaction(id=b"flink-0")),
         (p, "READ_SCHEMAS", 63, ReadSchemas(topic=b"orders")),
         (n, "SCHEMAS", 63, Schemas(schemas=[TopicSchema(
             topic=b"orders", of_key=True, name=b"id.proto", message_type=b"Id", texts=[b"message Id {}"])])),

@@ -1,0 +1,153 @@
+// The part of Inspection for transactions. The gate gives what the coordinators know, as far as the caller may see it.
+// This node's replicas add the records that each transaction holds back.
+#include <algorithm>
+#include <array>
+#include <functional>
+#include <span>
+#include <tuple>
+
+#include "broker/api/open_transactions.h"
+#include "broker/core/coordinator_topics.h"
+#include "broker/group/replica.h"
+#include "broker/service/ask_leaders.h"
+#include "broker/service/console/inspection.h"
+#include "broker/service/shard_services.h"
+#include "protocol/base/words.h"
+
+namespace sluice::broker {
+namespace {
+
+constexpr std::size_t kMostListedTransactions = 2'000, kMostListedIdBytes = 512U << 10;
+constexpr std::size_t kMostDescribedPartitions = 2'000;
+constexpr Millis kHoldsLimit{2'000};
+/// In the order of TransactionState.
+constexpr std::array kTransactionStateWords = {"empty", "open", "committing", "aborting", "committed", "aborted"};
+
+struct HoldQuestion {
+  TopicRef topic;
+  PartitionIndex partition;
+  ProducerId producer;
+};
+/// The open records of a transaction in one partition.
+struct Hold {
+  std::optional<Error> error;
+  Offset first_offset{-1};
+  std::uint64_t records = 0;
+};
+
+void look_up_hold(ServiceContext& owner, const PartitionRoute& to, const HoldQuestion& asked,
+                  UniqueFunction<void(Hold)> done) {
+  const auto partition = replicated_partition(*owner.shard, to.group, to.id);
+  if (!partition) return done({partition.error()});
+  const PartitionState& state = (*partition)->state;
+  std::vector<PartitionProducer> next;
+  ProducerId from = asked.producer;
+  state.describe_producers(from, 1, next);
+  if (next.empty() || next.front().id != asked.producer || next.front().transaction_start.value < 0) return done({});
+  const Offset first = std::max(next.front().transaction_start, state.start_offset());
+  // Pending positions don't hide those of other groups.
+  const std::int64_t records = asked.topic.name == kGroupsTopic ? 0 : state.end_offset().value - first.value;
+  done({std::nullopt, first, static_cast<std::uint64_t>(records)});
+}
+
+std::vector<HoldQuestion> hold_questions(const std::vector<TransactionDescription>& transactions) {
+  std::vector<HoldQuestion> questions;
+  for (const TransactionDescription& one : transactions)
+    for (const TransactionPart& part : one.partitions)
+      questions.push_back({{part.topic, {}}, part.partition, one.producer.id});
+  return questions;
+}
+
+native::pb::TransactionDescription summary_of_transaction(const TransactionDescription& transaction,
+                                                          std::span<const Hold> holds, WallTime now) {
+  const bool is_unfinished = std::ranges::count(unfinished_transactions().states, transaction.state) > 0;
+  native::pb::TransactionDescription told;
+  told.set_id(transaction.id);
+  told.set_state(kTransactionStateWords.at(static_cast<std::size_t>(transaction.state)));
+  told.set_owner(transaction.owner);
+  told.set_producer_id(transaction.producer.id.value);
+  told.set_producer_epoch(transaction.producer.epoch);
+  told.set_start_ms(transaction.start_ms);
+  told.set_age_ms(is_unfinished ? age_ms_of(transaction, now) : -1);
+  told.set_timeout_ms(static_cast<std::uint64_t>(transaction.timeout.count()));
+  told.set_partition_count(static_cast<std::uint32_t>(holds.size()));
+  for (const Hold& hold : holds) told.set_held_back(told.held_back() + hold.records);
+  return told;
+}
+
+void add_largest_holds(const std::vector<TransactionPart>& parts, std::span<const Hold> holds,
+                       native::pb::TransactionDescription& into) {
+  std::vector<std::tuple<std::uint64_t, std::string_view, std::int32_t, std::size_t>> order;
+  for (std::size_t nth = 0; nth < parts.size(); ++nth)
+    order.emplace_back(~holds[nth].records, parts[nth].topic, parts[nth].partition.value, nth);
+  std::ranges::sort(order);
+  order.resize(std::min(order.size(), kMostDescribedPartitions));
+  for (const auto& [rank, topic, partition, nth] : order) {
+    auto& told = *into.add_partitions();
+    told.set_topic(std::string(topic));
+    told.set_partition(partition);
+    told.set_first_offset(holds[nth].first_offset.value);
+    told.set_held_back(holds[nth].records);
+  }
+}
+
+void keep_oldest(std::vector<TransactionDescription>& transactions) {
+  std::ranges::sort(transactions, {}, [](const TransactionDescription& one) { return std::tie(one.start_ms, one.id); });
+  std::size_t kept = 0;
+  for (std::size_t bytes = 0;
+       kept < std::min(transactions.size(), kMostListedTransactions) && bytes < kMostListedIdBytes; ++kept)
+    bytes += transactions[kept].id.size();
+  transactions.resize(kept);
+}
+
+TransactionApi& checked_transactions(ServiceContext& context) {
+  return context.service<ShardServices>().gate().transactions();
+}
+
+}  // namespace
+
+void Inspection::transactions(const CallerPtr& caller, std::string_view find,
+                              UniqueFunction<void(native::pb::TransactionList)> done) {
+  auto measure = [this, alive = std::weak_ptr(alive_), wanted = lower_cased(find),
+                  done = std::move(done)](TransactionList list) mutable {
+    if (alive.expired()) return;
+    std::erase_if(list.transactions, [&](const TransactionDescription& one) {
+      return lower_cased(one.id + '\n' + one.owner).find(wanted) == std::string::npos;
+    });
+    const std::size_t total = list.transactions.size();
+    keep_oldest(list.transactions);
+    std::vector<HoldQuestion> questions = hold_questions(list.transactions);
+    auto answer = [alive, total, now = access_.now(), list = std::move(list),
+                   done = std::move(done)](const std::vector<Hold>& holds) mutable {
+      native::pb::TransactionList told;
+      told.set_total(total);
+      told.set_incomplete(list.error.has_value());
+      for (std::span rest(holds); const TransactionDescription& one : list.transactions) {
+        *told.add_transactions() = summary_of_transaction(one, rest.first(one.partitions.size()), now);
+        rest = rest.subspan(one.partitions.size());
+      }
+      if (!alive.expired()) done(std::move(told));
+    };
+    ask_leaders<HoldQuestion, Hold>(context_, std::move(questions), kHoldsLimit, look_up_hold, std::move(answer));
+  };
+  checked_transactions(context_).list(caller, unfinished_transactions(), std::move(measure));
+}
+
+void Inspection::transaction(const CallerPtr& caller, const std::string& id,
+                             UniqueFunction<void(Result<native::pb::TransactionDescription>)> done) {
+  auto measure = [this, alive = std::weak_ptr(alive_),
+                  done = std::move(done)](const std::vector<TransactionDescription>& found) mutable {
+    if (alive.expired()) return;
+    if (found.front().error) return done(fail(*found.front().error));
+    auto answer = [alive, now = access_.now(), one = found.front(),
+                   done = std::move(done)](const std::vector<Hold>& holds) mutable {
+      native::pb::TransactionDescription told = summary_of_transaction(one, holds, now);
+      add_largest_holds(one.partitions, holds, told);
+      if (!alive.expired()) done(std::move(told));
+    };
+    ask_leaders<HoldQuestion, Hold>(context_, hold_questions(found), kHoldsLimit, look_up_hold, std::move(answer));
+  };
+  checked_transactions(context_).describe(caller, {id}, std::move(measure));
+}
+
+}  // namespace sluice::broker
