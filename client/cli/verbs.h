@@ -18,6 +18,7 @@ Command produce_verb(Session& session);
 Command consume_verb(Session& session);
 Command tail_verb(Session& session);
 Command group_verbs(Session& session);
+Command transaction_verbs(Session& session);
 Command group_list_verb(Session& session);
 Command group_describe_verb(Session& session);
 Command group_reset_verb(Session& session);

@@ -28,6 +28,7 @@ struct GroupDescribeOptions {
 void find_times(const Client& client, GroupView& view) {
   SubscribeOptions options;
   options.on_notice = [](const SubscriptionNotice&) {};
+  options.uncommitted = true;  // the next record may lie behind an open transaction
   Partitions missing;
   for (std::size_t nth = 0; nth < view.told.partitions.size() && missing.size() < kMostTimes; ++nth) {
     const GroupPartition& partition = view.told.partitions[nth];
@@ -115,7 +116,8 @@ Command group_describe_verb(Session& session) {
       "\"committed_ms\", \"unmoved_since_ms\", \"member\"}], \"muted\", \"missing_topics\", \"joins\", \"leaves\", "
       "\"restarts\", \"history\": [{\"time_ms\", \"event\", \"text\", \"member\", \"host\"}]}. With --watch it is one "
       "object a line, and each partition "
-      "has \"records_per_second\"."};
+      "has \"records_per_second\". A group that waits for open transactions has \"transactions\": [{\"id\", \"owner\", "
+      "\"age_ms\"}]."};
   verb.arguments = {group_argument("its name", &given->name)};
   verb.flags = {
       known_as("-w", {"--watch", "", "show it again every two seconds, with the rate, until Ctrl-C", &given->watch}),

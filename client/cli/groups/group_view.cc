@@ -8,6 +8,7 @@
 #include "client/cli/base/output.h"
 #include "client/cli/base/terminal.h"
 #include "client/cli/topics/topic_facts.h"
+#include "protocol/base/shell_word.h"
 
 namespace sluice::cli {
 namespace {
@@ -77,6 +78,21 @@ std::string member_history_table(const GroupView& view, bool colour) {
   return table({{"AGO", true}, {"MEMBER"}, {"HOST"}, {"EVENT"}}, std::move(rows), colour);
 }
 
+std::string wait_text(const GroupDescription::Wait& wait) {
+  if (wait.id.empty())
+    return fmt::format(
+        "waits for a transaction, open for at least {}. Next: sluice transaction list, as a user with --monitor",
+        age_text(wait.age_ms));
+  const std::string id = visible(wait.id);
+  return fmt::format("waits for the transaction '{}' of {}, open for {}. Next: sluice transaction describe {}{}", id,
+                     visible(wait.owner), age_text(wait.age_ms), id.starts_with('-') ? "-- " : "", shell_word(id));
+}
+
+ordered_json wait_json(const GroupDescription::Wait& wait) {
+  const auto known = [](const std::string& text) { return text.empty() ? ordered_json(nullptr) : ordered_json(text); };
+  return {{"id", known(wait.id)}, {"owner", known(wait.owner)}, {"age_ms", wait.age_ms}};
+}
+
 }  // namespace
 
 std::vector<std::string> member_names(const std::vector<GroupMember>& members) {
@@ -94,7 +110,7 @@ std::vector<std::string> member_names(const std::vector<GroupMember>& members) {
 
 bool is_absent(const GroupMember& member) { return member.connection == "ended" || member.connection == "closed"; }
 
-std::vector<GroupNote> notes_of(const GroupDescription& told) {
+std::vector<GroupNote> notes_of(const GroupDescription& told, std::int64_t least_age_ms) {
   std::uint64_t deleted = 0, beyond = 0;
   for (const GroupPartition& partition : told.partitions) {
     if (partition.position < 0 || partition.end_offset < 0) continue;
@@ -118,6 +134,8 @@ std::vector<GroupNote> notes_of(const GroupDescription& told) {
     notes.push_back({"restarts", fmt::format("members joined {} and left {} within 15 min;\n         if a record is "
                                              "the cause, it is at the position or behind it",
                                              count_of(told.joins, "time"), count_of(told.leaves, "time"))});
+  if (!told.transactions.empty() && told.transactions.front().age_ms >= least_age_ms)
+    notes.push_back({"held", wait_text(told.transactions.front())});
   return notes;
 }
 
@@ -130,8 +148,7 @@ std::optional<std::uint64_t> lag_of(const GroupDescription& told) {
   if (told.partitions.empty()) return std::nullopt;
   std::uint64_t lag = 0;
   for (const GroupPartition& partition : told.partitions) {
-    if (partition.end_offset < 0 || (partition.position < 0 && partition.end_offset > partition.start_offset))
-      return std::nullopt;
+    if (partition.end_offset < 0 || (partition.position < 0 && partition.lag() > 0)) return std::nullopt;
     lag += lag_of(partition).value_or(0);
   }
   return lag;
@@ -148,7 +165,7 @@ std::string group_table(const GroupView& view, bool colour) {
   std::string text = fmt::format("group    {}\nstate    {}\nmembers  {}\nlag      {}\n", visible(view.name),
                                  visible(view.told.state), count_text(view.told.members.size()),
                                  lag ? count_of(*lag, "record") : std::string("not known: ") + why);
-  for (const GroupNote& note : notes_of(view.told)) text += fmt::format("{:<8} {}\n", note.word, note.text);
+  for (const GroupNote& note : notes_of(view.told, 0)) text += fmt::format("{:<8} {}\n", note.word, note.text);
   if (!view.told.partitions.empty()) text += "\n" + partitions_table(view, colour);
   if (!view.told.members.empty()) text += "\n" + members_table(view, colour);
   if (!view.told.history.empty()) text += "\n" + member_history_table(view, colour);
@@ -191,17 +208,18 @@ std::string group_json(const GroupView& view, int indent) {
     partitions.push_back(std::move(one));
   }
   const auto total = lag_of(view.told);
-  const ordered_json all = {{"group", view.name},
-                            {"state", view.told.state},
-                            {"lag", total ? ordered_json(*total) : ordered_json(nullptr)},
-                            {"members", std::move(members)},
-                            {"partitions", std::move(partitions)},
-                            {"muted", view.told.muted},
-                            {"missing_topics", view.told.missing_topics},
-                            {"joins", view.told.joins},
-                            {"leaves", view.told.leaves},
-                            {"restarts", view.told.restarts},
-                            {"history", std::move(history)}};
+  ordered_json all = {{"group", view.name},
+                      {"state", view.told.state},
+                      {"lag", total ? ordered_json(*total) : ordered_json(nullptr)},
+                      {"members", std::move(members)},
+                      {"partitions", std::move(partitions)},
+                      {"muted", view.told.muted},
+                      {"missing_topics", view.told.missing_topics},
+                      {"joins", view.told.joins},
+                      {"leaves", view.told.leaves},
+                      {"restarts", view.told.restarts},
+                      {"history", std::move(history)}};
+  for (const GroupDescription::Wait& wait : view.told.transactions) all["transactions"].push_back(wait_json(wait));
   return all.dump(indent, ' ', false, ordered_json::error_handler_t::replace) + "\n";
 }
 

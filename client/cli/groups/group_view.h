@@ -38,7 +38,8 @@ bool is_absent(const GroupMember& member);
 struct GroupNote {
   std::string word, text;
 };
-std::vector<GroupNote> notes_of(const GroupDescription& told);
+/// Readers always wait for some young transaction, so one needs `least_age_ms` for a note.
+std::vector<GroupNote> notes_of(const GroupDescription& told, std::int64_t least_age_ms = 5'000);
 
 std::string group_table(const GroupView& view, bool colour);
 /// `indent` as for nlohmann's dump(): -1 is one line.

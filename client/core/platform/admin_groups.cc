@@ -102,6 +102,8 @@ Pending<GroupDescription> Admin::describe_group(std::string name, Timeout timeou
         group.joins = reply.joins();
         group.leaves = reply.leaves();
         group.restarts = reply.restarts();
+        for (const auto& told : reply.transactions())
+          group.transactions.push_back({told.id(), told.owner(), told.age_ms()});
         for (const auto& told : reply.partitions()) {
           GroupPartition& entry = group.partitions.emplace_back();
           entry.partition = {told.topic(), told.partition()};
@@ -112,6 +114,7 @@ Pending<GroupDescription> Admin::describe_group(std::string name, Timeout timeou
           entry.since_ms = told.since_ms();
           entry.start_offset = told.start_offset();
           entry.end_offset = told.end_offset();
+          if (told.has_committed_end()) entry.committed_end = told.committed_end();
         }
         return group;
       },

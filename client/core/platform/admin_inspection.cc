@@ -1,4 +1,4 @@
-// Admin: subjects, connections and schemas. See sluice/admin.h.
+// Admin: subjects, connections, schemas and transactions. See sluice/admin.h.
 #include <sluice/inspection.h>
 
 #include "client/core/no_handle.h"
@@ -53,6 +53,20 @@ Result<std::vector<TopicSchema>> topic_schemas_of(const native::pb::Schemas& tol
   return all;
 }
 
+TransactionInfo transaction_info_of(const native::pb::TransactionDescription& told) {
+  TransactionInfo info{told.id(),       told.state(),  told.owner(),      told.producer_id(),     told.producer_epoch(),
+                       told.start_ms(), told.age_ms(), told.timeout_ms(), told.partition_count(), told.held_back()};
+  for (const auto& one : told.partitions())
+    info.partitions.push_back({one.topic(), one.partition(), one.first_offset(), one.held_back()});
+  return info;
+}
+
+Result<TransactionReport> transaction_report_of(const native::pb::TransactionList& told) {
+  TransactionReport report{.total = told.total(), .complete = !told.incomplete()};
+  for (const auto& one : told.transactions()) report.transactions.push_back(transaction_info_of(one));
+  return report;
+}
+
 Result<void> inspection_done(const native::pb::Done&) { return {}; }
 
 }  // namespace
@@ -102,6 +116,32 @@ Pending<void> Admin::set_schema(const TopicSchema& schema, Timeout timeout) cons
   for (const std::string& text : schema.texts) into.add_texts(text);
   return impl_->ask<void, native::pb::Done>(native::FrameKind::set_schema, question, true, timeout, inspection_done,
                                             native::kFeatureInspection);
+}
+
+Pending<TransactionReport> Admin::list_transactions(std::string find, Timeout timeout) const {
+  if (!impl_) return kNoInspectingAdmin;
+  auto question = std::make_shared<native::pb::ListTransactions>();
+  question->set_find(std::move(find));
+  return impl_->ask<TransactionReport, native::pb::TransactionList>(native::FrameKind::list_transactions, question,
+                                                                    true, timeout, transaction_report_of,
+                                                                    native::kFeatureTransactionTools);
+}
+
+Pending<TransactionInfo> Admin::describe_transaction(std::string id, Timeout timeout) const {
+  if (!impl_) return kNoInspectingAdmin;
+  auto question = std::make_shared<native::pb::DescribeTransaction>();
+  question->set_id(std::move(id));
+  return impl_->ask<TransactionInfo, native::pb::TransactionDescription>(native::FrameKind::describe_transaction,
+                                                                         question, true, timeout, transaction_info_of,
+                                                                         native::kFeatureTransactionTools);
+}
+
+Pending<void> Admin::abort_transaction(std::string id, Timeout timeout) const {
+  if (!impl_) return kNoInspectingAdmin;
+  auto question = std::make_shared<native::pb::AbortTransaction>();
+  question->set_id(std::move(id));
+  return impl_->ask<void, native::pb::Done>(native::FrameKind::abort_transaction, question, false, timeout,
+                                            inspection_done, native::kFeatureTransactionTools);
 }
 
 }  // namespace sluice

@@ -144,14 +144,23 @@ struct GroupPartition {
   std::int64_t committed_ms = -1;                   ///< when it was committed, ms since 1970
   std::int64_t since_ms = -1;                       ///< since when it has been the same
   std::int64_t start_offset = -1, end_offset = -1;  ///< of the partition; -1 = unknown
+  /// The offset behind the last committed record, if markers or uncommitted records follow it; otherwise -1.
+  std::int64_t committed_end = -1;
   /// The number of records that the group has not processed; -1 = unknown.
   std::int64_t lag() const {
     if (end_offset < 0) return -1;
-    return end_offset - (position < start_offset ? start_offset : position);
+    const std::int64_t next = position < start_offset ? start_offset : position;
+    if (committed_end < 0 || next > end_offset) return end_offset - next;
+    return next < committed_end ? committed_end - next : 0;
   }
 };
 /// Everything that is known about a consumer group.
 struct GroupDescription {
+  /// An open transaction that holds the group back.
+  struct Wait {
+    std::string id = {}, owner = {};  ///< empty = this client may not describe the id, or it is not known
+    std::int64_t age_ms = 0;          ///< without an id, this is a lower bound
+  };
   std::string state = {};
   std::vector<GroupMember> members = {};
   std::vector<GroupPartition> partitions = {};   ///< by topic and number
@@ -160,6 +169,7 @@ struct GroupDescription {
   std::vector<GroupEvent> history = {};          ///< the newest first; it begins anew with each coordinator
   /// These count the last 15 minutes. A restart is a join that follows the end of another member.
   std::uint32_t joins = 0, leaves = 0, restarts = 0;
+  std::vector<Wait> transactions = {};  ///< the oldest first; up to 8
 };
 /// A position to set.
 struct GroupPosition {
@@ -374,6 +384,13 @@ class Admin {
   /// Stores a schema. One without texts removes the stored one. Errors: unknown_topic, invalid_argument, too_large,
   /// limit_reached, invalid_setting (a downgrade of the cluster is still possible).
   Pending<void> set_schema(const sluice_inspection::TopicSchema& schema, Timeout timeout = {}) const;
+  /// Lists the transactions that are open or ending. `find` is a part of the id or of the owner, in any letter case.
+  /// This call and the next two fail with `unsupported` if the node is of an earlier release.
+  Pending<sluice_inspection::TransactionReport> list_transactions(std::string find = {}, Timeout timeout = {}) const;
+  /// Describes a transactional id. Errors: unknown_transaction.
+  Pending<sluice_inspection::TransactionInfo> describe_transaction(std::string id, Timeout timeout = {}) const;
+  /// Fences the id's writer, and aborts its transaction if one is open. Errors: unknown_transaction.
+  Pending<void> abort_transaction(std::string id, Timeout timeout = {}) const;
   /// Returns the state of the connected node, and the problems that it sees in its cluster.
   /// Errors: unsupported (its version is 0.1, or an early 0.2).
   Pending<BrokerStatus> status(Timeout timeout = {}) const;

@@ -1,4 +1,4 @@
-// The answers of Admin::subjects(), connections() and schemas(). Only tools for operators need this header.
+// The answers of Admin::subjects(), connections(), schemas() and list_transactions(). Only tools for operators need them.
 #pragma once
 
 #include <sluice/client.h>
@@ -8,4 +8,5 @@ namespace sluice {
 using sluice_inspection::ClientConnection, sluice_inspection::ConnectionPage;
 using sluice_inspection::SubjectFigures, sluice_inspection::SubjectReport;
 using sluice_inspection::TopicSchema;
+using sluice_inspection::TransactionInfo, sluice_inspection::TransactionReport;
 }  // namespace sluice

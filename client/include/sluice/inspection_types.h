@@ -54,4 +54,32 @@ struct TopicSchema {
   std::string message = {};             ///< of Protobuf; empty = the first one
 };
 
+/// A transactional id, and its latest transaction. The figures leave out topics that this client may not describe.
+struct TransactionInfo {
+  /// A partition of the transaction.
+  struct Partition {
+    std::string topic = {};
+    std::int32_t partition = 0;
+    std::int64_t first_offset = -1;  ///< -1 = the transaction has no open record here
+    std::uint64_t held_back = 0;     ///< the offsets from there to the end
+  };
+  std::string id = {};
+  std::string state = {};  ///< `empty`, `open`, `committing`, `aborting`, `committed` or `aborted`
+  std::string owner = {};  ///< the principal of its writer
+  std::int64_t producer_id = -1;
+  std::int32_t producer_epoch = -1;
+  std::int64_t start_ms = -1;  ///< ms since 1970; -1 = no transaction has begun
+  std::int64_t age_ms = -1;    ///< -1 = none is open or ending
+  std::uint64_t timeout_ms = 0;
+  std::uint32_t partition_count = 0;
+  std::uint64_t held_back = 0;             ///< in all partitions
+  std::vector<Partition> partitions = {};  ///< the 2,000 that hold back most; lists have none
+};
+/// The answer of Admin::list_transactions().
+struct TransactionReport {
+  std::vector<TransactionInfo> transactions = {};  ///< the oldest first; up to 2,000
+  std::uint64_t total = 0;                         ///< before that limit
+  bool complete = true;                            ///< false = a coordinator has not answered
+};
+
 }  // namespace sluice_inspection
