@@ -36,6 +36,16 @@ bool answer_all(FakeBroker& broker, int& count) {
   each(broker.fake_topics.creates, [&](auto& r) { return with_errors(std::vector<CreateTopicResult>(r.size())); });
   each(broker.fake_topics.deletes, [&](auto& r) { return with_errors(std::vector<DeleteTopicResult>(r.size())); });
   each(broker.identities, [](auto&) { return Result<ProducerIdentity>(ProducerIdentity{ProducerId(1), 0}); });
+  each(broker.fake_groups.commits,
+       [&](auto& r) { return CommitReply{error(), std::vector<std::optional<Error>>(r.parts.size())}; });
+  FakeTransactions& transactions = broker.fake_transactions;
+  each(transactions.finds, [](auto& r) { return std::vector<Result<void>>(r.size()); });
+  each(transactions.inits, [](auto&) { return Result<ProducerIdentity>(fail(Errc::producer_fenced, "fuzzed")); });
+  each(transactions.added_partitions, [](auto& r) { return std::vector<Result<void>>(r.what.size()); });
+  each(transactions.added_positions, [](auto&) { return Result<void>(); });
+  each(transactions.ends, [](auto& r) { return Result<ProducerIdentity>(r.writer.producer); });
+  each(transactions.descriptions, [&](auto& r) { return with_errors(std::vector<TransactionDescription>(r.size())); });
+  each(transactions.lists, [&](auto&) { return TransactionList{error(), {{"id"}}}; });
   return any;
 }
 

@@ -64,11 +64,6 @@ class Producing(BrokerTest):
             clients.produce(self.node, "ahead", ["x"], timestamps=[int(time.time() * 1000) + 2 * 3_600_000])
         self.assertEqual(raised.exception.args[0].code(), KafkaError.INVALID_TIMESTAMP)
 
-    def test_transactions_are_refused_clearly(self):
-        producer = Producer(clients.common(self.node) | {"transactional.id": "t", "socket.timeout.ms": 5000})
-        with self.assertRaises(KafkaException):
-            producer.init_transactions(5)
-
 
 class Offsets(BrokerTest):
     def test_watermarks_and_times(self):

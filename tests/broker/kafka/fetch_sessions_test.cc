@@ -24,6 +24,7 @@ class FetchSessionsTest : public ::testing::Test {
     std::int64_t start = 0;
     ErrorCode error = ErrorCode::none;
     bool diverges = false;
+    std::int64_t stable = 0;
   };
   struct Told {
     ErrorCode error = ErrorCode::none;
@@ -96,6 +97,7 @@ class FetchSessionsTest : public ::testing::Test {
       kafka::FetchPartitionResponse outcome;
       outcome.error_code = state.error;
       outcome.high_watermark = Offset(state.end);
+      outcome.last_stable_offset = Offset(state.stable);
       outcome.log_start_offset = Offset(state.start);
       if (state.diverges) outcome.diverging_epoch = {LeaderEpoch(1), Offset(2)};
       if (part.partition.fetch_offset.value < state.end && budget > 0) {
@@ -440,6 +442,13 @@ TEST_F(FetchSessionsTest, TheBoundsHoldWhateverClientsDo) {
     ASSERT_LE(sessions_.session_count(), 3U) << step;
     ASSERT_LE(sessions_.partition_count(), 10U) << step;
   }
+}
+
+TEST_F(FetchSessionsTest, ANewStableOffsetIsListedOnce) {
+  const std::int32_t session = open("a0 a1");
+  states_["a1"].stable = 5;
+  EXPECT_EQ(fetch({.session = session, .epoch = 1}).listed, Names{"a1"});
+  EXPECT_EQ(fetch({.session = session, .epoch = 2}).listed, Names{});
 }
 
 }  // namespace

@@ -234,18 +234,14 @@ TEST_F(ClusterHandlers, ThereIsNoAuthenticationToBegin) {
   }
 }
 
-TEST_F(ClusterHandlers, ATransactionIsRefusedForGood) {
+TEST_F(ClusterHandlers, AShareGroupHasNoCoordinator) {
   for (std::int16_t version = 1; version <= 6; ++version) {
     SCOPED_TRACE(version);
     kafka::FindCoordinatorRequest request;
     request.key = "t";
     request.coordinator_keys = {"t"};
-    request.key_type = 1;
-    auto response = client_->ask<kafka::FindCoordinatorResponse>(version, request);
-    EXPECT_EQ(version < 4 ? response.error_code : response.coordinators.at(0).error_code,
-              ErrorCode::transactional_id_authorization_failed);
     request.key_type = 2;
-    response = client_->ask<kafka::FindCoordinatorResponse>(version, request);
+    const auto response = client_->ask<kafka::FindCoordinatorResponse>(version, request);
     EXPECT_EQ(version < 4 ? response.error_code : response.coordinators.at(0).error_code, ErrorCode::invalid_request);
   }
 }

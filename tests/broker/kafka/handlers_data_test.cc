@@ -116,9 +116,6 @@ TEST_F(DataHandlers, ProduceBeforeRecordBatchesIsUnsupported) {
 }
 
 TEST_F(DataHandlers, ProduceRefusesWhatTheProtocolForbids) {
-  auto transactional = produce_of(batch_);
-  transactional.transactional_id = "tx";
-  EXPECT_EQ(refused(8, transactional).error_code, ErrorCode::invalid_request);
   auto quorum = produce_of(batch_);
   quorum.acks = 2;
   EXPECT_EQ(refused(8, quorum).error_code, ErrorCode::invalid_required_acks);
@@ -474,9 +471,6 @@ TEST_F(DataHandlers, InitProducerIdWithAnIdentity) {
   EXPECT_EQ(client_->take<kafka::InitProducerIdResponse>(1, 4).error_code, ErrorCode::producer_fenced);
   request.producer_epoch = -1;
   EXPECT_EQ(client_->ask<kafka::InitProducerIdResponse>(4, request).error_code, ErrorCode::invalid_request);
-  kafka::InitProducerIdRequest transactional;
-  transactional.transactional_id = "tx";
-  EXPECT_EQ(client_->ask<kafka::InitProducerIdResponse>(4, transactional).error_code, ErrorCode::invalid_request);
   EXPECT_TRUE(broker_.identities.empty());
 }
 

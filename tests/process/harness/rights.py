@@ -26,6 +26,7 @@ CLUSTER = "kafka-cluster"
 TOPIC, NEW_TOPIC, OLD_TOPIC = "shop.orders", "shop.new", "shop.old"
 GROUP, LIVE_GROUP, OLD_GROUP = "shop.team", "shop.live", "shop.past"
 SERVICE, KEY = "billing", "config/billing/pool"
+TRANSACTION = "shop.writer"
 
 KAFKA_OPERATIONS = {"read": 3, "write": 4, "create": 5, "delete": 6, "alter": 7, "describe": 8, "cluster_action": 9,
                     "describe_configs": 10, "alter_configs": 11, "idempotent_write": 12}
@@ -41,6 +42,7 @@ class Resource(NamedTuple):
 RESOURCES = {
     "topic": Resource((TOPIC, NEW_TOPIC, OLD_TOPIC), "shop.", tuple(KAFKA_OPERATIONS)),
     "group": Resource((GROUP, LIVE_GROUP, OLD_GROUP), "shop.", tuple(KAFKA_OPERATIONS)),
+    "transactional_id": Resource((TRANSACTION,), "shop.", ("write", "describe", "read", "create")),
     "cluster": Resource((CLUSTER,), CLUSTER, tuple(KAFKA_OPERATIONS)),
     "service": Resource((SERVICE,), "bill", ("serve", "call", "read", "alter", "describe")),
     "config": Resource((KEY, "config/billing,default/size"), "config/billing", ("read", "alter", "write", "describe", "serve")),
@@ -92,8 +94,9 @@ class Case(NamedTuple):
 def _cases():
     yield Case("nobody", None, [])
     for resource, (names, prefix, operations) in RESOURCES.items():
-        # Some requests need a group and a topic. The case varies one of them, and has all rights on the other.
-        other = {"topic": [allow("all", "group", "shop.>")], "group": [allow("all", "topic", "shop.>")]}.get(resource, [])
+        # Some requests need several of these. The case varies one of them, and has all rights on the others.
+        together = ("topic", "group", "transactional_id")
+        other = [allow("all", one, "shop.>") for one in together if one != resource and resource in together]
         everything = allow("all", resource, CLUSTER if resource == "cluster" else prefix[:2] + ">")
         yield Case(f"{resource}.only", None, [everything])
         if resource != "cluster":
@@ -278,6 +281,16 @@ class RightsTest(BrokerTest):
 
     def await_coordinator(self):
         wait_until(lambda: self.root.answers("FindCoordinator v0", GROUP) == {}, "the groups have a coordinator")
+
+    def begin_transaction(self):
+        """Opens a transaction of the id TRANSACTION in TOPIC and GROUP. Returns the id, its producer id and its epoch."""
+        self.await_coordinator()
+        wait_until(lambda: self.root.answers("FindCoordinator", 1, [TRANSACTION]) == {TRANSACTION: 0}, "the id has a coordinator")
+        told = wait_until(lambda: (one := self.root.ask("InitProducerId", TRANSACTION, 900_000))["error"] == 0 and one, "a producer id")
+        writer = (TRANSACTION, *list(told.values())[2:])
+        self.assertEqual(self.root.answers("AddPartitionsToTxn", *writer, [(TOPIC, [0])]), {TOPIC: 0})
+        self.assertEqual(self.root.answers("AddOffsetsToTxn", *writer, GROUP), {})
+        return writer
 
     def check_table(self, rows, connect):
         """Sends the requests of each row as the user of each case, and compares the answers with the row."""

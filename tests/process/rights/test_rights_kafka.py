@@ -3,11 +3,13 @@ import functools
 
 from broker import wait_until
 from kafka_shapes import SHAPES, frame_of
-from rights import (BATCH, GROUP, LEFT_OUT, LIVE_GROUP, NEW_TOPIC, OLD_GROUP, OLD_TOPIC, TOPIC, Need, RightsTest, Row,
-                    may_on_cluster, may_write_some_topic, names_of)
+from rights import (BATCH, GROUP, LEFT_OUT, LIVE_GROUP, NEW_TOPIC, OLD_GROUP, OLD_TOPIC, TOPIC, TRANSACTION, Need, RightsTest, Row,
+                    allow, may_on_cluster, may_write_some_topic, names_of)
+from wire import record_batch
 
 NO_ID, WAIT_MS, MIB = bytes(16), 10_000, 1 << 20
 UNKNOWN_MEMBER, INVALID_REQUEST, NO_SUCH_CREDENTIAL, ELECTION_NOT_NEEDED = 25, 42, 91, 84
+INVALID_TIMEOUT, NOT_ATTEMPTED, FENCED = 50, 55, 90
 OF_TOPIC, OF_BROKER, OF_LOGGER, OF_GROUP = 2, 4, 8, 32  # the resource types of settings
 
 
@@ -127,13 +129,30 @@ CLUSTER_ROWS = [
     row("ListConfigResources", [cluster("describe_configs")], lambda names: ([OF_TOPIC] * len(names),)),
 ]
 
+
+def transaction_rows(writer):
+    """None of the requests ends the transaction of `writer`."""
+    write, describe = Need("write", "transactional_id", 53), Need("describe", "transactional_id", 53)
+    return [
+        row("FindCoordinator, of transactions", [describe], lambda names: (1, names), "transactional_id"),
+        row("InitProducerId, with an id", [write], lambda _: (TRANSACTION, -5), passed=INVALID_TIMEOUT, long=None),
+        row("AddPartitionsToTxn", [write, topic("write")], lambda names: (*writer, each(names, [0])), "topic", passed_long=NOT_ATTEMPTED),
+        row("Produce, with an id", [write, topic("write")], lambda names: (TRANSACTION, 1, WAIT_MS, each(names, [(0, BATCH)])), "topic"),
+        row("AddOffsetsToTxn", [write, group("read")], lambda _: (*writer, GROUP), long=None),
+        row("TxnOffsetCommit", [write, group("read"), topic("read")], lambda names: (TRANSACTION, GROUP, *writer[1:], each(names, [(0, 1, "")])), "topic"),
+        row("EndTxn", [write], lambda _: (*writer[:2], 99, True), passed=FENCED, long=None),
+        row("DescribeTransactions", [describe], lambda names: (names,), "transactional_id"),
+        row("ListTransactions", [describe._replace(refusal=LEFT_OUT)], lambda _: ([], []), "transactional_id", long=None),
+    ]
+
+
 # They need no right: the user of each case sends them to log in.
 LOGIN_APIS = {"SaslHandshake", "SaslAuthenticate"}
 
 
 class KafkaRights(RightsTest):
     def test_each_advertised_api_has_a_row(self):
-        with_rows = {SHAPES[api][0] for api in names_of(TOPIC_ROWS + GROUP_ROWS + CLUSTER_ROWS) | LOGIN_APIS}
+        with_rows = {SHAPES[api][0] for api in names_of(TOPIC_ROWS + GROUP_ROWS + CLUSTER_ROWS + transaction_rows(())) | LOGIN_APIS}
         self.assertEqual({api["key"] for api in self.root.ask("ApiVersions")["apis"]}, with_rows)
 
     def test_topics(self):
@@ -150,3 +169,19 @@ class KafkaRights(RightsTest):
 
     def test_the_cluster(self):
         self.check_table(CLUSTER_ROWS, self.kafka)
+
+    def test_transactions(self):
+        self.check_table(transaction_rows(self.begin_transaction()), self.kafka)
+
+    def test_other_users_neither_enter_an_open_transaction_nor_pass_its_positions(self):
+        self.users(other=[allow("write", "topic", TOPIC), allow("describe", "group", GROUP)], viewer=[allow("describe", "transactional_id", TRANSACTION)])
+        _, producer, epoch = self.begin_transaction()
+
+        def produce(user, transactional_id, sequence):
+            batch = record_batch([b"x"], producer, sequence, codec=16)  # the attribute 'transactional'
+            return self.kafka(user).answers("Produce", transactional_id, -1, WAIT_MS, [(TOPIC, [(0, batch)])])[TOPIC]
+        self.assertEqual(produce("root", TRANSACTION, 0), 0)
+        self.assertEqual([produce("other", name, 1) for name in (None, "", TRANSACTION)], [53] * 3)
+        self.root.ask("TxnOffsetCommit", TRANSACTION, GROUP, producer, epoch, [(TOPIC, [(0, 1, "")])])
+        self.assertEqual(self.kafka("other").answers("OffsetFetch v7", GROUP, [(TOPIC, [0])], True), {TOPIC: 88})
+        self.assertEqual([len(self.kafka(user).ask("DescribeTransactions", [TRANSACTION])["states"][0]["topics"]) for user in ("root", "viewer")], [2, 0])

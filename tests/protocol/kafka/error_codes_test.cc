@@ -98,6 +98,43 @@ TEST(ErrorCodes, OfCoordinationAndAdministration) {
   EXPECT_EQ(code(Errc::invalid_argument, ApiKey::incremental_alter_configs, 1), 40);
 }
 
+TEST(ErrorCodes, OfTransactionsChangeWithTheVersion) {
+  const struct {
+    ApiKey api;
+    Errc error;
+    int before, from_version, after;
+  } rows[] = {
+      {ApiKey::produce, Errc::not_in_transaction, 48, 11, 120},
+      {ApiKey::produce, Errc::concurrent_transactions, 19, 12, 51},
+      {ApiKey::produce, Errc::not_verified, 19, 0, 19},
+      {ApiKey::produce, Errc::producer_fenced, 47, 0, 47},
+      {ApiKey::produce, Errc::invalid_transaction_state, 48, 0, 48},
+      {ApiKey::produce, Errc::transaction_unauthorized, 53, 0, 53},
+      {ApiKey::find_coordinator, Errc::transaction_unauthorized, 53, 0, 53},
+      {ApiKey::add_partitions_to_txn, Errc::producer_fenced, 47, 2, 90},
+      {ApiKey::add_partitions_to_txn, Errc::not_attempted, 55, 0, 55},
+      {ApiKey::add_partitions_to_txn, Errc::unknown_topic, 3, 0, 3},
+      {ApiKey::add_offsets_to_txn, Errc::producer_fenced, 47, 2, 90},
+      {ApiKey::add_offsets_to_txn, Errc::concurrent_transactions, 51, 0, 51},
+      {ApiKey::end_txn, Errc::producer_fenced, 47, 2, 90},
+      {ApiKey::end_txn, Errc::unknown_transaction, 49, 0, 49},
+      {ApiKey::end_txn, Errc::not_ready, 14, 0, 14},
+      {ApiKey::end_txn, Errc::leadership_lost, 16, 0, 16},
+      {ApiKey::txn_offset_commit, Errc::not_in_transaction, 48, 4, 120},
+      {ApiKey::txn_offset_commit, Errc::not_verified, 14, 0, 14},
+      {ApiKey::txn_offset_commit, Errc::producer_fenced, 47, 0, 47},
+      {ApiKey::txn_offset_commit, Errc::stale_member_epoch, 22, 0, 22},
+      {ApiKey::offset_fetch, Errc::unstable_position, 88, 0, 88},
+      {ApiKey::describe_transactions, Errc::unknown_transaction, 105, 0, 105},
+      {ApiKey::list_transactions, Errc::invalid_pattern, 128, 0, 128},
+  };
+  for (const auto& row : rows)
+    for (std::int16_t version = api_info(row.api).min; version <= api_info(row.api).max; ++version)
+      EXPECT_EQ(static_cast<int>(to_kafka(row.error, row.api, version)),
+                version < row.from_version ? row.before : row.after)
+          << api_info(row.api).name << " v" << version << " " << errc_name(row.error);
+}
+
 TEST(ErrorCodes, AFetchGetsOnlyWhatTheJavaConsumerExpects) {
   const std::set<int> expected = {-1, 1, 2, 3, 6, 9, 29, 56, 74, 75, 76, 78, 100, 103};
   for (const Errc error : all_errors()) {

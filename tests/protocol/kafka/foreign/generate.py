@@ -53,6 +53,10 @@ APIS = {  # name: (key, first version, last version)
     "delete_records": (21, 0, 2),
     "init_producer_id": (22, 0, 5),
     "offset_for_leader_epoch": (23, 2, 4),
+    "add_partitions_to_txn": (24, 0, 3),
+    "add_offsets_to_txn": (25, 0, 4),
+    "end_txn": (26, 0, 5),
+    "txn_offset_commit": (28, 0, 5),
     "describe_acls": (29, 1, 3),
     "create_acls": (30, 1, 3),
     "delete_acls": (31, 1, 3),
@@ -74,6 +78,8 @@ APIS = {  # name: (key, first version, last version)
     "describe_quorum": (55, 0, 2),
     "describe_cluster": (60, 0, 2),
     "describe_producers": (61, 0, 0),
+    "describe_transactions": (65, 0, 0),
+    "list_transactions": (66, 0, 2),
     "consumer_group_heartbeat": (68, 0, 1),
     "consumer_group_describe": (69, 0, 1),
     "list_config_resources": (74, 0, 1),
@@ -122,7 +128,8 @@ class Values:
 
 
 def kafka_name(field, kafka_type):
-    return field.name + "_ms" if kafka_type in ("timedelta_i32", "timedelta_i64", "datetime_i64") else field.name
+    name = field.name.replace("v3_and_below", "").strip("_")  # Sluice has no later version of AddPartitionsToTxn
+    return name + "_ms" if kafka_type in ("timedelta_i32", "timedelta_i64", "datetime_i64") else name
 
 
 def to_kio(kafka_type, value):
