@@ -4,7 +4,8 @@ import json
 
 from broker import wait_until
 from console_api import OPENAPI, Api
-from rights import GROUP, KEY, LEFT_OUT, NEW_TOPIC, SERVICE, TOPIC, Need, RightsTest, Row, allow, may_on_cluster, secret_of, to_look_up, write_rows
+from rights import (GROUP, KEY, LEFT_OUT, NEW_TOPIC, SERVICE, TOPIC, TRANSACTION, Need, RightsTest, Row, allow, may_on_cluster, secret_of, to_look_up,
+                    write_rows)
 
 FORBIDDEN = 403
 
@@ -40,6 +41,8 @@ ROWS = [
     row("topic/trim", ["delete topic", "describe topic"], name=TOPIC, to="end"), row("topic/delete", ["delete topic"], name=TOPIC),
     row("records/send", ["write topic"], topic=TOPIC, value="x"), row("records/copy", ["read topic", "write topic"], topic=TOPIC, offset=0),
     row("group/reset", ["read group", "describe group", "read topic", "describe topic"], id=GROUP, topic=TOPIC, to="start"),
+    row("transactions", ["describe transactional_id"], TRANSACTION), row("transaction", ["describe transactional_id"], id=TRANSACTION),
+    row("transaction/abort", [Need("write", "transactional_id", FORBIDDEN, may_on_cluster("alter"))], id=TRANSACTION)._replace(also=("cluster",)),
     row("group/mute", ["read group", "describe group"], id=GROUP),
     row("group/delete", ["delete group", "describe group"], id=GROUP), row("service/drain", ["serve service"], name=SERVICE, id="first"),
     row("node/drain", ["alter cluster"], node=1, end=True), row("settings/write", ["alter config"], key=KEY, value="small"),
@@ -64,6 +67,7 @@ class ConsoleRights(RightsTest):
 
     def test_each_call_needs_its_rights(self):
         self.assertEqual({one.name for one in ROWS} | OWN_TESTS, {path[1:] for path in OPENAPI["paths"]})
+        self.begin_transaction()
         self.check_table(ROWS, self.api)
 
     def test_removing_a_member_needs_read_on_its_group(self):

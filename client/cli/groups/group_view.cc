@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "broker/core/console/phrases.h"
 #include "client/cli/base/output.h"
 #include "client/cli/base/terminal.h"
 #include "client/cli/topics/topic_facts.h"
@@ -82,10 +83,11 @@ std::string wait_text(const GroupDescription::Wait& wait) {
   if (wait.id.empty())
     return fmt::format(
         "waits for a transaction, open for at least {}. Next: sluice transaction list, as a user with --monitor",
-        age_text(wait.age_ms));
+        broker::phrase::duration(wait.age_ms));
   const std::string id = visible(wait.id);
   return fmt::format("waits for the transaction '{}' of {}, open for {}. Next: sluice transaction describe {}{}", id,
-                     visible(wait.owner), age_text(wait.age_ms), id.starts_with('-') ? "-- " : "", shell_word(id));
+                     visible(wait.owner), broker::phrase::duration(wait.age_ms), id.starts_with('-') ? "-- " : "",
+                     shell_word(id));
 }
 
 ordered_json wait_json(const GroupDescription::Wait& wait) {

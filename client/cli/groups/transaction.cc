@@ -5,6 +5,7 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
+#include "broker/core/console/phrases.h"
 #include "client/cli/base/figures.h"
 #include "client/cli/base/output.h"
 #include "client/cli/topics/topic_facts.h"
@@ -123,7 +124,7 @@ int abort_transaction(Session& session, const TransactionVerbOptions& given) {
         fmt::format("{}: it has no open transaction; its state is {}", attempt, visible(told->state)),
         "`sluice transaction list` shows the open ones");
   const std::string facts =
-      told ? fmt::format(" of {}, open for {}", visible(told->owner), age_text(told->age_ms)) : "";
+      told ? fmt::format(" of {}, open for {}", visible(told->owner), broker::phrase::duration(told->age_ms)) : "";
   const std::string question = fmt::format(
       "An abort discards the records for good, and Flink counts those of an open transaction as written. Abort '{}'{}?",
       visible(given.id), facts);

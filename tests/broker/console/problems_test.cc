@@ -55,6 +55,20 @@ TEST(LagCause, TheMostSpecificCauseWins) {
   EXPECT_EQ(cause_code(group), "no_members");
 }
 
+TEST(LagCause, ATransactionExplainsOnlyTheGroupsThatItStops) {
+  GroupFigures group = billing();
+  PositionFigures& at = group.positions[0];
+  at.transaction = std::make_shared<TransactionFigures>("flink-0", "User:flink", 14 * kOneMinuteMs, true);
+  at.stable = at.position + 100;
+  EXPECT_EQ(cause_code(group), "behind") << "the group still has work";
+  at.stuck = true;
+  EXPECT_EQ(cause_code(group), "transaction") << "aborted records lie in between";
+  at.stable = at.position - 1;
+  EXPECT_EQ(cause_code(group), "stuck") << "the group reads uncommitted records";
+  at.uncommitted_tail = at.end - at.position;
+  EXPECT_FALSE(is_stuck(group, at, kSampleNowMs + 99 * kOneMinuteMs, Millis(kOneMinuteMs))) << "only markers follow";
+}
+
 TEST(LagCause, ASmallLagOfMembersThatWorkHasNone) {
   GroupFigures group = billing();
   group.positions[0].position = group.positions[0].end - 2;

@@ -6,7 +6,7 @@ import threading
 import urllib.parse
 
 import jsonschema
-from confluent_kafka import TopicPartition
+from confluent_kafka import Producer, TopicPartition
 
 import clients
 from broker import wait_until
@@ -88,6 +88,17 @@ class ConsoleSetUp:
         with NativeClient(self.node.native_port) as client:
             parts = client.ask("GROUP_COMMIT", group=group, parts=[{"topic": topic, "partition": partition, "offset": offset}])[0].parts
         self.assertEqual([part.error.code for part in parts], [0])
+
+    def open_transaction(self, name, topic, records=3):
+        """Returns a producer whose open transaction has records in partition 0."""
+        writer = Producer(clients.common(self.node) | {"transactional.id": name, "transaction.timeout.ms": 900_000})
+        writer.list_topics(topic, 20)
+        writer.init_transactions(20)
+        writer.begin_transaction()
+        for _ in range(records):
+            writer.produce(topic, b"open", partition=0)
+        self.assertEqual(writer.flush(20), 0)
+        return writer
 
     def idle_member(self, group, topic, client="billing-7f"):
         """A member that commits its first positions again and again. Returns the function that ends it."""

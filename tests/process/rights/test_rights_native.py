@@ -4,7 +4,7 @@ import re
 
 from broker import wait_until
 from native_client import ROOT, NativeError, message_of
-from rights import (BATCH, GROUP, KEY, LEFT_OUT, LIVE_GROUP, NEW_TOPIC, OLD_GROUP, OLD_TOPIC, SERVICE, TOPIC, UNAUTHORIZED, Need,
+from rights import (BATCH, GROUP, KEY, LEFT_OUT, LIVE_GROUP, NEW_TOPIC, OLD_GROUP, OLD_TOPIC, SERVICE, TOPIC, TRANSACTION, UNAUTHORIZED, Need,
                     RightsTest, Row, allow, may_on_cluster, may_write_some_topic, names_of, to_list, to_look_up, write_rows)
 from wire import record_batch
 
@@ -163,6 +163,12 @@ def platform_rows(key):
     ]
 
 
+TRANSACTION_ROWS = [
+    single("LIST_TRANSACTIONS", [need("describe", "transactional_id", LEFT_OUT)], shows(TRANSACTION)),
+    single("DESCRIBE_TRANSACTION", [need("describe", "transactional_id"), need("describe", "topic", LEFT_OUT)], shows(TOPIC), id=TRANSACTION.encode()),
+    single("ABORT_TRANSACTION", [need("write", "transactional_id", unless=may_on_cluster("alter"))], more={"also": ("cluster",)}, id=TRANSACTION.encode()),
+]
+
 # These kinds refer to the id of an earlier frame, which has needed the right.
 SUBSCRIBE = ("SUBSCRIBE", {"names": [TOPIC], "from": {"at": "AT_START"}, "credit_records": 9, "credit_bytes": 999})
 SERVE = ("SERVE", {"subject": SUBJECT, "max_in_flight": 1})
@@ -185,7 +191,7 @@ OTHER_KINDS |= {"LIST_SESSIONS", "END_SESSION"}  # test_rights_sessions.py has t
 class NativeRights(RightsTest):
     def test_each_kind_that_clients_send_has_a_row(self):
         kinds = re.findall(r'"(\w+)",\s+Sender::(?:client|both)', (ROOT / "protocol/native/kinds.h").read_text())
-        self.assertEqual(set(kinds), names_of(TOPIC_ROWS + GROUP_ROWS + platform_rows("")) | set(FOLLOWERS) | OTHER_KINDS)
+        self.assertEqual(set(kinds), names_of(TOPIC_ROWS + GROUP_ROWS + TRANSACTION_ROWS + platform_rows("")) | set(FOLLOWERS) | OTHER_KINDS)
 
     def test_topics(self):
         self.create_topic(OLD_TOPIC)
@@ -204,6 +210,10 @@ class NativeRights(RightsTest):
         self.owner.ask(SERVE[0], **SERVE[1])
         key = self.owner.ask("REGISTER", instance=INSTANCE, external=True)[0].key
         self.check_table(platform_rows(key), self.native)
+
+    def test_the_tools_for_transactions(self):
+        self.begin_transaction()
+        self.check_table(TRANSACTION_ROWS, self.native)
 
     def test_a_refused_id_is_of_no_use(self):
         self.users(nobody=[])
