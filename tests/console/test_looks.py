@@ -11,7 +11,7 @@ from browser import NARROW, WIDE, PageTest, pictures
 from native_client import ROOT
 
 LISTS = {"": "Over time", "topics": "The disk has", "groups": "", "services": "", "config": "all keys", "changes": "", "access": "Denials", "nodes": "May stop",
-         "clients": "connect"}
+         "clients": "connect", "transactions": "no open transaction"}
 DETAILS = {"topic?name=payments&tab=settings": "retention.ms", "topic?name=payments&tab=activity": "Writers and readers",
            "records?topic=payments&record=3:120&group=billing&view=back": "(guessed)",
            "group?id=billing": "Positions", "service?name=orders": "Versions that are up"}
