@@ -51,6 +51,9 @@ constexpr auto kRules = std::to_array<NativeRule>({
     {.kind = FrameKind::init_producer, .right = on_cluster(Operation::idempotent_write),
      .handler = handle_init_producer},
     {.kind = FrameKind::end_producer, .right = on_cluster(Operation::idempotent_write), .handler = handle_end_producer},
+    {.kind = FrameKind::init_transactions, .right = kWriteTransactions, .handler = handle_init_transactions},
+    {.kind = FrameKind::keep_transactions, .right = kWriteTransactions, .handler = handle_keep_transactions},
+    {.kind = FrameKind::end_transaction, .right = kWriteTransactions, .handler = handle_end_transaction},
 
     {.kind = FrameKind::subscribe, .right = on_topic(Operation::read),
      .session_handler = ask<kSubscriptions, &NativeSubscriptions::subscribe>, .large_answer = true},

@@ -6,6 +6,7 @@
 #include "protocol/base/right.h"
 #include "protocol/native/layout.pb.h"
 #include "protocol/native/session.pb.h"
+#include "protocol/native/transaction_writer.pb.h"
 
 namespace sluice::broker {
 
@@ -46,6 +47,9 @@ void handle_watch_layout(NativeSession& session, NativeCallPtr call);
 void handle_publish(NativeCallPtr call);
 void handle_init_producer(NativeCallPtr call);
 void handle_end_producer(NativeCallPtr call);
+void handle_init_transactions(NativeCallPtr call);
+void handle_keep_transactions(NativeCallPtr call);
+void handle_end_transaction(NativeCallPtr call);
 void handle_request(NativeCallPtr call);
 void handle_offsets(NativeCallPtr call);
 void handle_create_topic(NativeCallPtr call);
@@ -85,6 +89,7 @@ void handle_alter_defaults(NativeCallPtr call);
 void handle_set_log_level(NativeCallPtr call);
 
 inline constexpr Right kSeeTopic{Resource::topic, Operation::describe};
+inline constexpr Right kWriteTransactions{Resource::transactional_id, Operation::write};
 
 /// Adds the nodes whose native listeners are known.
 void fill_nodes(const ClusterView& cluster, proto::Repeated<native::pb::Node>& nodes);
@@ -92,5 +97,7 @@ void fill_nodes(const ClusterView& cluster, proto::Repeated<native::pb::Node>& n
 void fill_topic(const NativeCall& call, const TopicInfo& topic, bool with_settings, native::pb::TopicLayout& into);
 /// Converts a topic's name or id in a message for the service.
 Result<TopicRef> topic_ref(const std::string& name, const std::string& id);
+/// Errors: invalid_argument.
+Result<TransactionWriter> transaction_writer(const native::pb::WriterIdentity& told);
 
 }  // namespace sluice::broker

@@ -18,6 +18,7 @@
 #include "protocol/native/status.pb.h"
 #include "protocol/native/subscribe.pb.h"
 #include "protocol/native/topics.pb.h"
+#include "protocol/native/transaction_writer.pb.h"
 
 namespace sluice::native {
 
@@ -134,6 +135,9 @@ bool visit_header(FrameKind kind, Visit&& visit) {
     case FrameKind::read_schemas: return visit(pb::ReadSchemas()), true;
     case FrameKind::schemas: return visit(pb::Schemas()), true;
     case FrameKind::set_schema: return visit(pb::SetSchema()), true;
+    case FrameKind::init_transactions: return visit(pb::InitTransactions()), true;
+    case FrameKind::keep_transactions: return visit(pb::KeepTransactions()), true;
+    case FrameKind::end_transaction: return visit(pb::EndTransaction()), true;
     case FrameKind::standing: return visit(pb::Standing()), true;
   }
   return false;

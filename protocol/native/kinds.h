@@ -27,6 +27,7 @@ inline constexpr std::uint64_t kFeatureInspection = 512;    ///< the node lists 
 inline constexpr std::uint64_t kFeatureStandings = 1024;    ///< the node takes STANDING
 inline constexpr std::uint64_t kFeatureFillers = 2048;  ///< PUBLISH takes `restores`, and readers may be `uncommitted`
 inline constexpr std::uint64_t kFeatureConditions = 4096;         ///< PUBLISH takes `unchanged_since`
+inline constexpr std::uint64_t kFeatureTransactions = 8192;       ///< the node serves the writers of transactions
 inline constexpr std::uint64_t kFeatureTransactionTools = 16384;  ///< the node lists and aborts transactions
 
 enum class FrameKind : std::uint16_t {
@@ -148,6 +149,9 @@ enum class FrameKind : std::uint16_t {
   set_schema = 175,
 
   standing = 184,
+  init_transactions = 185,
+  keep_transactions = 186,
+  end_transaction = 187,
 
   list_transactions = 200,
   transaction_list = 201,
@@ -300,6 +304,9 @@ inline constexpr std::array kKinds = {
     KindInfo{FrameKind::set_schema, "SET_SCHEMA", Sender::client, IdOf::request},
 
     KindInfo{FrameKind::standing, "STANDING", Sender::client, IdOf::request},
+    KindInfo{FrameKind::init_transactions, "INIT_TRANSACTIONS", Sender::client, IdOf::request},
+    KindInfo{FrameKind::keep_transactions, "KEEP_TRANSACTIONS", Sender::client, IdOf::request},
+    KindInfo{FrameKind::end_transaction, "END_TRANSACTION", Sender::client, IdOf::request},
 
     KindInfo{FrameKind::list_transactions, "LIST_TRANSACTIONS", Sender::client, IdOf::request},
     KindInfo{FrameKind::transaction_list, "TRANSACTION_LIST", Sender::node, IdOf::request},

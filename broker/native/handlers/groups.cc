@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "broker/api/access_api.h"
 #include "broker/api/group_api.h"
@@ -23,6 +24,8 @@ using native::FrameKind;
 namespace pb = native::pb;
 
 constexpr Millis kCoordinatorWait{5'000};
+/// A member asks this often for a partition whose position is in an open transaction.
+constexpr Millis kUnstableInterval{100};
 
 /// Calls `go(call)` when the group has a coordinator. The first call for any group makes the coordinators' topic.
 template <class Go>
@@ -131,6 +134,35 @@ void answer_beat(NativeCallPtr call, const std::string& group, const ConsumerBea
                      entry.set_topic_known(of_topic != positions.end() && of_topic->first.first == entry.topic());
                    }
                    call->reply(FrameKind::group_beaten, reply);
+                 });
+}
+
+/// Holds new partitions back while an open transaction has their positions. The member does not name them as owned
+/// then, so the group assigns them again. This also protects libraries that know no transactions.
+void answer_with_stable_partitions(NativeCallPtr call, const std::string& group, ConsumerBeatReply told,
+                                   const std::set<PartitionId>& owned, std::uint64_t topics_revision) {
+  std::vector<PartitionId> added;
+  std::vector<OffsetsRequest::Part> parts;
+  for (const PartitionId& partition : *told.assignment) {
+    const TopicInfo* const topic = call->cluster().find(partition.topic);
+    if (topic == nullptr || owned.contains(partition)) continue;
+    added.push_back(partition);
+    parts.push_back({topic->name, partition.index});
+  }
+  if (added.empty()) return answer_beat(std::move(call), group, told, topics_revision);
+  GroupApi& groups = call->broker().groups();
+  const CallerPtr caller = call->caller();
+  groups.offsets(caller, {.group = group, .parts = std::move(parts), .require_stable = true},
+                 [call = std::move(call), group, told = std::move(told), added = std::move(added),
+                  topics_revision](const OffsetsReply& offsets) mutable {
+                   if (offsets.error) return call->fail(*offsets.error);
+                   for (std::size_t nth = 0; nth < offsets.parts.size(); ++nth) {
+                     const std::optional<Error>& error = offsets.parts[nth].error;
+                     if (!error || error->code != Errc::unstable_position) continue;
+                     std::erase(*told.assignment, added[nth]);
+                     told.interval = std::min(told.interval, kUnstableInterval);
+                   }
+                   answer_beat(std::move(call), group, told, topics_revision);
                  });
 }
 
@@ -274,11 +306,14 @@ void handle_group_beat(NativeCallPtr call) {
     std::uint64_t revision = 0;
     if (beat.epoch == kJoins)
       for (const auto& [name, topic] : on->cluster().topics()) revision = std::max(revision, topic.revision);
-    groups.beat(caller, group, std::move(beat),
-                [call = std::move(on), group, revision](const ConsumerBeatReply& told) mutable {
-                  if (told.error) return call->fail(*told.error);
-                  answer_beat(std::move(call), group, told, revision);
-                });
+    auto owned = *beat.owned;
+    groups.beat(
+        caller, group, std::move(beat),
+        [call = std::move(on), group, revision, owned = std::move(owned)](const ConsumerBeatReply& told) mutable {
+          if (told.error) return call->fail(*told.error);
+          if (!told.assignment) return answer_beat(std::move(call), group, told, revision);
+          answer_with_stable_partitions(std::move(call), group, told, {owned.begin(), owned.end()}, revision);
+        });
   });
 }
 
@@ -290,6 +325,11 @@ void handle_group_commit(NativeCallPtr call) {
   commit.name.member = asked->member();
   if (!asked->instance().empty()) commit.name.instance = asked->instance();
   commit.generation = asked->member().empty() ? -1 : asked->epoch();
+  if (asked->has_transaction()) {
+    auto writer = transaction_writer(asked->transaction());
+    if (!writer) return call->fail(writer.error());
+    commit.transaction = std::move(*writer);
+  }
   for (const auto& part : asked->parts()) {
     const auto offset = native::to_offset(part.offset());
     if (!offset) return call->fail(offset.error());
@@ -303,6 +343,8 @@ void handle_group_commit(NativeCallPtr call) {
     groups.commit(caller, std::move(commit), [call = std::move(on), outside](const CommitReply& told) {
       if (told.error && told.error->code == Errc::unknown_member && outside)
         return call->fail(Errc::group_not_empty, "the group has members, which keep its positions: end them first");
+      if (told.error && told.error->code == Errc::illegal_generation && !outside)
+        return call->fail(Errc::stale_member_epoch, told.error->message);
       if (told.error) return call->fail(*told.error);
       pb::GroupCommitted reply;
       for (const std::optional<Error>& error : told.errors) {

@@ -90,6 +90,10 @@ void handle_publish(NativeCallPtr call) {
   work.acks = *acks;
   work.restores = message.restores();
   work.timeout = call->timeout(message.timeout_ms());
+  if (!message.transactional_id().empty()) {
+    work.transactional_id = message.transactional_id();
+    work.transaction_version = TransactionVersion::v2;
+  }
   work.parts.reserve(parts->size());
   std::vector<Target> targets;
   targets.reserve(parts->size());

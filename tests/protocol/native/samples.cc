@@ -876,6 +876,22 @@ void add_inspection(Samples& out) {
   });
 }
 
+void add_transaction_writer(Samples& out) {
+  out.add<pb::InitTransactions>(FrameKind::init_transactions, 80, [](pb::InitTransactions& m) {
+    m.mutable_writer()->set_id("import");
+    m.mutable_writer()->set_producer_id(7);
+    m.mutable_writer()->set_producer_epoch(2);
+    m.set_timeout_ms(30000);
+    m.set_continues(true);
+  });
+  out.add<pb::KeepTransactions>(FrameKind::keep_transactions, 81,
+                                [](pb::KeepTransactions& m) { m.mutable_writer()->set_id("import"); });
+  out.add<pb::EndTransaction>(FrameKind::end_transaction, 82, [](pb::EndTransaction& m) {
+    m.mutable_writer()->set_id("import");
+    m.set_commit(true);
+  });
+}
+
 void add_locks(Samples& out) {
   out.add<pb::Lock>(FrameKind::lock, 40, [](pb::Lock& m) {
     m.set_key("jobs/.lock");
@@ -962,6 +978,7 @@ std::vector<Sample> samples() {
   add_cluster(out);
   add_live_settings(out);
   add_inspection(out);
+  add_transaction_writer(out);
   add_locks(out);
   return out.take();
 }

@@ -50,6 +50,7 @@ from protocol.native.session_pb2 import *  # noqa: E402,F403
 from protocol.native.status_pb2 import *  # noqa: E402,F403
 from protocol.native.subscribe_pb2 import *  # noqa: E402,F403
 from protocol.native.topics_pb2 import *  # noqa: E402,F403
+from protocol.native.transaction_writer_pb2 import *  # noqa: E402,F403
 
 KINDS = {
     "HELLO": 1, "WELCOME": 2, "ERROR": 3, "NOTICE": 4, "FLOW": 5, "PING": 6, "PONG": 7, "GOAWAY": 8, "DONE": 9,
@@ -73,6 +74,7 @@ KINDS = {
     "LIVE_SETTINGS": 144, "LIVE_SETTINGS_REPLY": 145, "ALTER_DEFAULTS": 146, "SET_LOG_LEVEL": 147,
     "LIST_TRANSACTIONS": 200, "TRANSACTION_LIST": 201, "DESCRIBE_TRANSACTION": 202, "TRANSACTION_DESCRIPTION": 203, "ABORT_TRANSACTION": 204,
     "LIST_SUBJECTS": 168, "SUBJECT_LIST": 169, "LIST_CONNECTIONS": 170, "CONNECTION_LIST": 171, "CLOSE_CONNECTION": 172,
+    "INIT_TRANSACTIONS": 185, "KEEP_TRANSACTIONS": 186, "END_TRANSACTION": 187,
     "READ_SCHEMAS": 173, "SCHEMAS": 174, "SET_SCHEMA": 175, "STANDING": 184}
 
 TOPIC_ID = bytes.fromhex("c0ffee00112233445566778899aabbcc")
@@ -327,6 +329,10 @@ def vectors():
             topic=b"orders", of_key=True, name=b"id.proto", message_type=b"Id", texts=[b"message Id {}"])])),
         (p, "SET_SCHEMA", 64, SetSchema(schema=TopicSchema(topic=b"orders"))),
         (p, "STANDING", 65, Standing(service="orders", available=True, version="1.5.0")),
+        (p, "INIT_TRANSACTIONS", 80, InitTransactions(
+            writer=WriterIdentity(id="import", producer_id=7, producer_epoch=2), timeout_ms=30000, continues=True)),
+        (p, "KEEP_TRANSACTIONS", 81, KeepTransactions(writer=WriterIdentity(id="import"))),
+        (p, "END_TRANSACTION", 82, EndTransaction(writer=WriterIdentity(id="import"), commit=True)),
         (p, "LOCK", 40, Lock(key="jobs/.lock", session_high=1, session_low=2, fence=7, value=b"host", ttl_ms=10000, delay_ms=1000, wait_ms=500)),
         (n, "LOCKED", 40, Locked(fence=7, session="id")),
         (p, "UNLOCK", 41, Unlock(key="jobs/.lock", session_high=1, session_low=2)),
