@@ -12,6 +12,8 @@
 #include "client/core/requests.h"
 #include "client/core/stop_signals.h"
 #include "client/core/subscriber/subscriber.h"
+#include "client/core/transactions/processor.h"
+#include "client/core/transactions/transaction.h"
 #include "protocol/base/utf8.h"
 
 namespace sluice {
@@ -40,7 +42,7 @@ void stop_subscribers(Core& core) {
 /// Waits until handlers and loops have finished their present records. A tenth of the time remains for the commits.
 void finish_records(Core& core, const std::vector<std::shared_ptr<Subscriber::Impl>>& subscribers,
                     std::chrono::milliseconds timeout) {
-  std::vector<Pending<void>> working;
+  std::vector<Pending<void>> working = close_processors(core, timeout - timeout / 10);
   for (const auto& subscriber : subscribers) {
     if (subscriber->is_member()) subscriber->halt_handlers();
     if (!subscriber->works_apart()) continue;
@@ -132,6 +134,17 @@ Producer Client::producer(ProducerOptions options) const {
 Pending<Subscriber> Client::subscribe(SubscribeOptions options, std::chrono::milliseconds timeout) const {
   if (!impl_) return kNoClient;
   return start_subscriber(impl_->core, std::move(options), timeout);
+}
+
+Pending<TransactionWriter> Client::transactions(TransactionOptions options, std::chrono::milliseconds timeout) const {
+  if (!impl_) return kNoClient;
+  return start_writer(impl_->core, std::move(options), timeout);
+}
+
+Pending<Processor> Client::process(ProcessOptions options, sluice_transactions::ProcessFunction function,
+                                   std::chrono::milliseconds timeout) const {
+  if (!impl_) return kNoClient;
+  return start_processor(impl_->core, std::move(options), std::move(function), timeout);
 }
 
 Pending<Reply> Client::request(Request request, std::chrono::milliseconds timeout) const {
@@ -289,6 +302,7 @@ CloseReport Client::Impl::close(std::chrono::milliseconds timeout) {
     finish_requests(responders, producers, timeout);
     for (auto& pending : leaving) (void)pending.get();
     close_views(*core, std::chrono::duration_cast<Millis>(deadline - std::chrono::steady_clock::now()), true);
+    finish_transactions(*core, std::chrono::duration_cast<Millis>(deadline - std::chrono::steady_clock::now()));
     timeout = std::chrono::duration_cast<std::chrono::milliseconds>(deadline - std::chrono::steady_clock::now());
   }
   if (here) {
@@ -318,6 +332,7 @@ CloseReport Client::Impl::close(std::chrono::milliseconds timeout) {
   release_locks(*core, timeout, !here);  // the work that they protect has ended
   Pending<void> over;
   core->post([core = core, producers, subscribers, responders, registrations, done = over.finisher()] {
+    abandon_transactions(*core);
     for (auto& producer : producers) producer->abandon();
     for (auto& subscriber : subscribers) subscriber->abandon();
     for (auto& responder : responders) responder->abandon();

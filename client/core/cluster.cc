@@ -265,6 +265,7 @@ void Cluster::ask(Addressee to, Question question, Answer done) {
             if (const auto apart = elsewhere(**connection, node)) return done(*apart);
             if ((question.features & ~(*connection)->welcome().features()) != 0)
               return done(make_error(ErrorCode::unsupported, "this broker is too old for it; upgrade the broker"));
+            if (question.sends) ++*question.sends;
             (*connection)
                 ->ask(question.kind, *question.header, {}, deadline,
                       [again, has_time, kind = question.kind, in_cluster = waits_for_leaders && nodes_.size() > 1,

@@ -74,6 +74,7 @@ class Cluster final : public Connection::Owner {
     SteadyTime deadline{0};
     std::uint64_t features = 0;
     std::optional<SteadyTime> first_asked = {};
+    std::shared_ptr<int> sends = {};  ///< if it is set, it counts how often the question went out
   };
   /// The node that has to answer: the coordinator of a consumer group, or else one node, or else any.
   struct Addressee {

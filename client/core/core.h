@@ -92,6 +92,8 @@ struct Core : std::enable_shared_from_this<Core> {
   const std::shared_ptr<Standings> standings = std::make_shared<Standings>(*runtime);
   /// The marks of the values that each Config refuses (protocol/base/refusal_mark.h). The loop's thread.
   std::map<const void*, std::vector<std::string>> refused_settings;
+  /// Those that are not over, oldest first. The loop's thread.
+  std::vector<std::shared_ptr<sluice_transactions::Transaction::Impl>> transactions;
   std::atomic<bool> ended{false};  ///< close() has ended the connections
 
   std::mutex mutex;
@@ -100,6 +102,7 @@ struct Core : std::enable_shared_from_this<Core> {
   std::vector<std::shared_ptr<Responder::Impl>> responders;                          ///< likewise
   std::vector<std::shared_ptr<sluice_discovery::Registration::Impl>> registrations;  ///< likewise
   std::vector<std::shared_ptr<sluice_lock::Lock::Impl>> locks;                       ///< likewise
+  std::vector<std::shared_ptr<sluice_transactions::Processor::Impl>> processors;     ///< likewise
   std::vector<std::shared_ptr<sluice_key_value::KeyValue::Impl>> views;              ///< likewise
   bool closing = false;                                                              ///< likewise
   bool stopped = false;                                                              ///< likewise

@@ -11,6 +11,7 @@ namespace sluice {
 namespace {
 
 constexpr std::size_t kLeastBuffer = 2048;
+constexpr int kTransactionalBit = 16;
 constexpr std::size_t kMostNumber = 10;  ///< of a varint's bytes
 
 std::uint64_t zigzag(std::int64_t value) {
@@ -107,7 +108,8 @@ void OutgoingBatch::stamp() {
   store_be(at + 8, static_cast<std::int32_t>(size - kBatchLengthEnd));
   store_be(at + 12, std::int32_t{-1});
   store_be(at + 16, std::int8_t{2});
-  store_be(at + 21, static_cast<std::int16_t>(codec_));
+  store_be(at + 21,
+           static_cast<std::int16_t>(static_cast<int>(codec_) | (identity_.transactional ? kTransactionalBit : 0)));
   store_be(at + 23, count_ - 1);
   store_be(at + 27, base_ms_);
   store_be(at + 35, max_ms_);

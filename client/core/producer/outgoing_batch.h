@@ -26,6 +26,7 @@ class OutgoingBatch {
     ProducerId id{-1};
     std::int16_t epoch = -1;
     std::int32_t sequence = -1;
+    bool transactional = false;
   };
   /// Fills in the header and compresses. What wire() gives is valid from here on.
   void seal(Codec codec, Identity identity);

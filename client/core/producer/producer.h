@@ -118,6 +118,17 @@ struct Producer::Impl final : ClusterObserver, std::enable_shared_from_this<Prod
   void let_go();
   void start();
 
+  // A producer can serve one transaction, and has no identity of its own then (producer_transaction.cc).
+  struct TransactionLink {
+    std::string id;
+    UniqueFunction<void(const Error&)> failed;  ///< a message has; it must not call the producer
+  };
+  /// In place of start(). Messages wait for send_as().
+  void start_within(TransactionLink transaction);
+  void send_as(ProducerId id, std::int16_t epoch);
+  /// Accepts no more messages, and calls `done` when all have an outcome.
+  void drain(UniqueFunction<void()> done);
+
  private:
   std::int64_t time_of(const Message& message) const {
     return message.timestamp_ms >= 0 || options_.keep_times ? message.timestamp_ms : core_->runtime->wall_ms();
@@ -195,6 +206,7 @@ struct Producer::Impl final : ClusterObserver, std::enable_shared_from_this<Prod
   const std::shared_ptr<Core> core_;
   ProducerOptions options_;
   const bool idempotent_;
+  std::optional<TransactionLink> transaction_;
 
   mutable std::mutex mutex_;
   std::condition_variable has_room_;                                // lock

@@ -182,6 +182,7 @@ void Producer::Impl::fail(const Topic& topic, std::deque<std::unique_ptr<Unplace
 
 /// Messages failed, and the program asked to hear of none of them. The log says so, and close() counts them.
 void Producer::Impl::complain(const Topic& topic, std::size_t messages, const Error& error) {
+  if (transaction_) return transaction_->failed(error);
   if (messages == 0 || error.code == ErrorCode::dropped) return;  // which is what WhenFull::drop_oldest asks for
   {
     const std::lock_guard lock(mutex_);

@@ -80,7 +80,7 @@ void Producer::Impl::pump() {
 }
 
 void Producer::Impl::ask_identity() {
-  if (std::exchange(asking_identity_, true)) return;
+  if (transaction_ || std::exchange(asking_identity_, true)) return;
   auto question = std::make_shared<native::pb::InitProducer>();
   if (identity_) {
     question->set_producer_id(identity_->id.value);
@@ -229,7 +229,7 @@ void Producer::Impl::take_waiting(Partition& partition, Parcel& parcel) {
     }
     OutgoingBatch::Identity identity;
     if (idempotent_) {
-      identity = {partition.producer, partition.epoch, partition.next_sequence};
+      identity = {partition.producer, partition.epoch, partition.next_sequence, transaction_.has_value()};
       // From 2147483647 on to 0.
       partition.next_sequence =
           static_cast<std::int32_t>((static_cast<std::int64_t>(partition.next_sequence) + batch->count()) & 0x7fffffff);
@@ -284,6 +284,7 @@ void Producer::Impl::send_frame(Connection& connection, std::vector<Sent> batche
   refuse_unfit_conditions(connection, batches);
   if (batches.empty()) return;
   native::pb::Publish publish;
+  if (transaction_) publish.set_transactional_id(transaction_->id);
   publish.set_acks(options_.acks == Acks::all      ? native::pb::ACKS_ALL
                    : options_.acks == Acks::leader ? native::pb::ACKS_LEADER
                                                    : native::pb::ACKS_NONE);
@@ -373,7 +374,7 @@ void Producer::Impl::refused(Partition& partition, OutgoingBatch& batch, const E
     if (error.code == ErrorCode::leadership_lost) core_->cluster.refresh_layout();
     return retry_later(partition);
   }
-  if (error.code == ErrorCode::out_of_order_sequence && idempotent_) {
+  if (error.code == ErrorCode::out_of_order_sequence && idempotent_ && !(first && transaction_)) {
     if (first) {
       // All before it succeeded, so the node has forgotten them; it would know this one had it been appended.
       batch.ambiguous = false;

@@ -84,6 +84,7 @@ void ConsumerGroupMember::beat() {
     question->set_max_hold_ms(static_cast<std::uint32_t>(std::clamp<std::int64_t>(patience, 1, INT32_MAX)));
     for (const std::string& topic : options_.topics) question->add_topics(topic);
   }
+  dropped_parts_ = false;
   TopicId last;
   pb::GroupPartitions* owned = nullptr;
   const auto own = [&](const Part& part) {  // those of a topic are neighbours
@@ -137,10 +138,7 @@ void ConsumerGroupMember::beaten(Result<Frame> answer) {
   if (has_left()) return;
   if (!answer) {
     const Error& why = answer.error();
-    if (is_out(why)) {
-      lose_partitions(why);
-      return beat();
-    }
+    if (is_out(why)) return join_again(why);
     if (!why.retriable && why.code != ErrorCode::connection_lost && why.code != ErrorCode::not_connected) {
       if (why.code != ErrorCode::closed) lose_partitions(why);
       return owner_.end(why);
@@ -172,7 +170,7 @@ void ConsumerGroupMember::assigned(const pb::GroupBeaten& told) {
     // One that is leaving is given up first, and comes back with a later answer.
     if (inbox_.parts().contains({partition.topic(), partition.partition()})) continue;
     // A second choice of positions could skip records. The node names the partitions again when the first is done.
-    if (!choosing_.empty()) continue;
+    if (!choosing_.empty() || dropped_parts_) continue;
     auto part = std::make_shared<Part>();
     part->name = {partition.topic(), partition.partition()};
     part->id = *id;
@@ -218,11 +216,7 @@ void ConsumerGroupMember::begin_at(std::vector<PartPtr> parts) {
         if (!answer) return again(answer.error());
         if (!parse_header(*answer, reply) || reply.parts_size() != static_cast<int>(parts.size()))
           return again(make_error(ErrorCode::malformed, "OFFSETS_REPLY does not answer what was asked"));
-        auto commit = std::make_shared<pb::GroupCommit>();
-        commit->set_group(self->options_.group);
-        commit->set_member(self->id_);
-        commit->set_instance(self->options_.instance);
-        commit->set_epoch(self->epoch_);
+        const auto commit = self->new_commit();
         for (std::size_t nth = 0; nth < parts.size(); ++nth) {
           const auto& at = reply.parts(static_cast<int>(nth));
           if (at.has_error()) return again(to_public(at.error()));
@@ -300,7 +294,7 @@ void ConsumerGroupMember::leave_partitions() {
     const std::int64_t next = next_of(*part);
     const bool by_itself = options_.commit_every.count() != 0;
     const bool commits = committing_ || !next_commits_.empty();
-    const bool moved = next >= 0 && next != part->committed;
+    const bool moved = !transactional_ && next >= 0 && next != part->committed;
     if (!by_itself && moved && !part->commit_by) leave_partitions_at(part->commit_by.emplace(now + kCommitGrace));
     const bool waits = by_itself ? moved : !part->may_go || commits || (moved && now < *part->commit_by);
     if (!waits || now >= without_lock(part->leave_by)) {
@@ -311,6 +305,7 @@ void ConsumerGroupMember::leave_partitions() {
   }
   if (uncommitted) commit_positions();  // and then comes back here
   if (over.empty()) return;
+  dropped_parts_ = true;
   {
     const MutexLock lock(inbox_.mutex);
     missed_ |= missed;
@@ -331,6 +326,7 @@ void ConsumerGroupMember::leave_partitions() {
 
 void ConsumerGroupMember::lose_partitions(const Error& why) {
   epoch_ = 0;
+  dropped_parts_ = true;
   choosing_.clear();
   Inbox::Parts lost;
   {
@@ -347,6 +343,12 @@ void ConsumerGroupMember::lose_partitions(const Error& why) {
     owner_.notice({.kind = SubscriptionNotice::Kind::gone, .partition = part->name, .why = why});
   }
   if (!lost.empty()) owner_.reopen(Nanos(0));
+}
+
+void ConsumerGroupMember::join_again(const Error& why) {
+  if (has_left()) return;
+  lose_partitions(why);
+  beat();
 }
 
 // ---- Leaving ----

@@ -35,7 +35,8 @@
 
 namespace sluice::native::pb {
 class GroupBeaten;
-}
+class GroupCommit;
+}  // namespace sluice::native::pb
 
 namespace sluice {
 
@@ -81,6 +82,22 @@ class ConsumerGroupMember {
   bool ticked() EXCLUDES(inbox_.mutex);
   void commit(UniqueFunction<void(Result<void>)> done);
 
+  // For transactions (transactions/consumed_positions.h):
+  std::shared_ptr<ConsumerGroupMember> shared_from_this() { return inbox_.share(this); }
+  Inbox& inbox() const { return inbox_; }
+  bool belongs_to(const Core& core) const { return &core == &core_; }
+  /// Only transactions commit the positions from now on.
+  void leave_commits_to_transactions() { transactional_ = true; }
+  bool is_committing() const { return committing_; }
+  /// Returns a GROUP_COMMIT of this member, without parts.
+  std::shared_ptr<native::pb::GroupCommit> new_commit() const;
+  /// The records from `offset` on are fetched anew. The batches that the application has stop counting.
+  void read_again(const Inbox::PartPtr& part, std::int64_t offset) REQUIRES(&Inbox::mutex);
+  /// A transaction has stopped holding the partition.
+  void released(const Part& part) REQUIRES(&Inbox::mutex);
+  /// Drops all partitions, and gets them back with the positions that the group has.
+  void join_again(const Error& why);
+
   /// Commits, gives all partitions up, and tells the node.
   void leave_group();
   /// The node knows that the member has left, or the time for that is over.
@@ -101,7 +118,6 @@ class ConsumerGroupMember {
   static bool is_out(const Error& error) {
     return error.code == ErrorCode::unknown_member || error.code == ErrorCode::fenced_member_epoch;
   }
-  std::shared_ptr<ConsumerGroupMember> shared_from_this() { return inbox_.share(this); }
   std::weak_ptr<ConsumerGroupMember> weak_from_this() { return shared_from_this(); }
 
   void beat();
@@ -143,7 +159,9 @@ class ConsumerGroupMember {
   std::optional<SteadyTime> unpolled_since_;  ///< records wait, and the application does not ask for them
   bool resigned_ = false;                     ///< it has left the group until the application polls again
   bool committing_ = false, commit_again_ = false;
-  bool commits_fail_ = false;  ///< the log says so
+  bool commits_fail_ = false;   ///< the log says so
+  bool dropped_parts_ = false;  ///< since the last GROUP_BEAT went out, so its answer may have outdated positions
+  std::atomic<bool> transactional_{false};
   std::size_t batch_size_ GUARDED_BY(&Inbox::mutex) = 32;
   std::vector<PartPtr> left_parts_ GUARDED_BY(&Inbox::mutex);  ///< those with `left_at`
   int left_ticks_ GUARDED_BY(&Inbox::mutex) = 0;               ///< since the first of them

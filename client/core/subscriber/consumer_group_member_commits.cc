@@ -17,6 +17,15 @@ std::int64_t ConsumerGroupMember::next_of(const Part& part) const {
   return part.first_unfinished(next);
 }
 
+std::shared_ptr<pb::GroupCommit> ConsumerGroupMember::new_commit() const {
+  auto question = std::make_shared<pb::GroupCommit>();
+  question->set_group(options_.group);
+  question->set_member(id_);
+  question->set_instance(options_.instance);
+  question->set_epoch(epoch_);
+  return question;
+}
+
 void ConsumerGroupMember::commit_later() {
   if (options_.commit_every.count() <= 0 || has_left()) return;
   commit_timer_ = core_.runtime->clock().call_after(options_.commit_every, [self = shared_from_this()] {
@@ -27,6 +36,9 @@ void ConsumerGroupMember::commit_later() {
 }
 
 void ConsumerGroupMember::commit(UniqueFunction<void(Result<void>)> done) {
+  if (transactional_)
+    return done(make_error(ErrorCode::unsupported,
+                           "transactions commit the positions of this subscriber; use Transaction::consumed()"));
   std::optional<Error> ended;
   bool missed = false;
   {
@@ -49,15 +61,11 @@ void ConsumerGroupMember::commit_positions() {
     commit_again_ = true;
     return;
   }
-  auto question = std::make_shared<pb::GroupCommit>();
-  question->set_group(options_.group);
-  question->set_member(id_);
-  question->set_instance(options_.instance);
-  question->set_epoch(epoch_);
+  const auto question = new_commit();
   std::vector<std::pair<PartPtr, std::int64_t>> sent;
   for (const auto& [name, part] : inbox_.parts()) {
     const std::int64_t position = next_of(*part);
-    if (position < 0 || position == part->committed) continue;
+    if (transactional_ || position < 0 || position == part->committed) continue;
     auto* into = question->add_parts();
     into->set_topic(part->name.topic);
     into->set_partition(part->name.partition);
@@ -94,8 +102,7 @@ void ConsumerGroupMember::committed(Result<Frame> answer, const std::vector<std:
   }
   for (auto& done : std::exchange(commits_, {})) done(outcome);
   if (!outcome && is_out(outcome.error()) && !has_left()) {
-    lose_partitions(outcome.error());
-    beat();
+    join_again(outcome.error());
   } else if (outcome && std::exchange(commits_fail_, false)) {
     core_.cluster.log(LogLevel::warn, fmt::format("group '{}': positions are committed again", options_.group));
   } else if (!outcome) {

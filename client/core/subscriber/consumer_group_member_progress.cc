@@ -25,8 +25,12 @@ bool ConsumerGroupMember::still_counts(const Inbox::Slice& slice) {
     missed_ |= part.lost;
     return false;
   }
-  if (part.is_leaving()) core_.post([self = shared_from_this()] { self->leave_partitions(); });
+  released(part);
   return true;
+}
+
+void ConsumerGroupMember::released(const Part& part) {
+  if (part.is_leaving()) core_.post([self = shared_from_this()] { self->leave_partitions(); });
 }
 
 void ConsumerGroupMember::finished_records(const Inbox::Held& held, std::size_t count) {
@@ -56,22 +60,27 @@ void ConsumerGroupMember::finished_batch(const Inbox::Held& held, std::size_t co
   if (held.paced_at == nullptr && count >= batch_size()) batch_size_ = 2 * batch_size();
   // A handler does not poll. It shows that it goes on by finishing a record of a later call.
   if (options_.on_batch && count != 0 && held.number > left_after_) skip_left_records();
+  if (held.consumed) return;
   const std::int64_t offset = held.offset_of(count);
   if (again) {
     // Other batches of the partition that the application still has are not processed either: they come again, too.
-    part->taken = part->first_unfinished(offset);
-    part->forget_held();
-    part->rests = true;  // until the seek is sent, later batches may still arrive
-    core_.post([self = shared_from_this(), part, from = part->taken, round = part->held_round] {
-      if (part->is_leaving()) return;
-      self->go_back_to(part, from, round);
-      self->owner_.offer();  // drops the queued batches, which may hold all the credit
-    });
+    read_again(part, part->first_unfinished(offset));
   } else if (count < held.slice.records.size()) {
     left_after_ = inbox_.slices;
     if (!part->left_at) left_parts_.push_back(part);
     part->left_at = std::min(offset, part->left_at.value_or(offset));
   }
+}
+
+void ConsumerGroupMember::read_again(const PartPtr& part, std::int64_t offset) {
+  part->taken = offset;
+  part->forget_held();
+  part->rests = true;  // until the seek is sent, later batches may still arrive
+  core_.post([self = shared_from_this(), part, from = part->taken, round = part->held_round] {
+    if (part->is_leaving()) return;
+    self->go_back_to(part, from, round);
+    self->owner_.offer();  // drops the queued batches, which may hold all the credit
+  });
 }
 
 void ConsumerGroupMember::skip_left_records() {

@@ -156,6 +156,7 @@ class Inbox {
     Slice slice;
     std::uint64_t number = 0;  ///< of all `slices`, from 1
     bool by_record = false;
+    bool consumed GUARDED_BY(&Inbox::mutex) = false;  ///< a transaction decides whether its records are finished
     const Record* paced_at GUARDED_BY(&Inbox::mutex) = nullptr;  ///< `at`, when the Pacer last found it in a loop
     /// The number of records that a loop has passed.
     std::size_t passed() const;

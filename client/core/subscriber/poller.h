@@ -66,6 +66,7 @@ class Poller {
       : owner_(owner), core_(core), options_(options), inbox_(inbox), claims_(claims) {}
   /// Called before anything is polled.
   void report_to(ConsumerGroupMember& group) { group_ = &group; }
+  ConsumerGroupMember* group() const { return group_; }
 
   // From every thread:
   /// Returns nullptr if no records are ready.
@@ -129,6 +130,7 @@ class Poller {
 };
 
 struct BatchAccess {
+  static bool was_released(const Batch& batch) { return batch.empty() && batch.progress_ != nullptr; }
   static Poller::Held* held(const Batch& batch) {
     auto* const held = static_cast<Poller::Held*>(batch.held_.get());
     return held != nullptr && held->poller ? held : nullptr;

@@ -172,4 +172,8 @@ struct Subscriber::Impl final : ClusterObserver,
   Nanos pause_{0};
 };
 
+struct SubscriberAccess {
+  static Subscriber::Impl& impl(const Subscriber& handle) { return *handle.impl_; }
+};
+
 }  // namespace sluice

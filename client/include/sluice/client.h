@@ -16,6 +16,7 @@
 #include <sluice/requests.h>
 #include <sluice/standard_library.h>
 #include <sluice/subscriber.h>
+#include <sluice/transaction_types.h>
 
 #include <functional>
 
@@ -82,6 +83,17 @@ class Client {
   /// Subscribes to topics. The call completes when the node has accepted the
   /// subscription. Errors: unknown_topic, invalid_argument, limit_reached.
   Pending<Subscriber> subscribe(SubscribeOptions options, std::chrono::milliseconds timeout = {}) const;
+  /// Takes a transactional id (sluice/transactions.h). That fences its earlier writer, and aborts that one's open
+  /// transaction. Errors: invalid_argument, invalid_transaction_timeout, unauthorized, timed_out, unsupported (by a
+  /// node of an earlier release, or before the cluster's upgrade is finished).
+  Pending<sluice_transactions::TransactionWriter> transactions(sluice_transactions::TransactionOptions options,
+                                                               std::chrono::milliseconds timeout = {}) const;
+  /// Calls `function` for each record, on a thread of its own. Its output and the group's positions are committed
+  /// together. After an exception or an abort the records come again, so the function may run twice for a record.
+  /// The call completes when the group has its new member. Errors: those of transactions() and subscribe().
+  Pending<sluice_transactions::Processor> process(sluice_transactions::ProcessOptions options,
+                                                  sluice_transactions::ProcessFunction function,
+                                                  std::chrono::milliseconds timeout = {}) const;
   /// Sends a request to a service. After a lost connection the request waits for
   /// services that may also be reconnecting, for up to `reconnect_most`. Errors:
   /// no_responders, responders_busy, responder_gone, timed_out, service_error.

@@ -158,7 +158,8 @@ class Subscriber {
   /// unsupported (in a queue group), timed_out (the seek still happens as soon as the node can be asked).
   Pending<std::int64_t> seek(TopicPartition partition, Position to, std::chrono::milliseconds timeout = {}) const;
   /// In a consumer group, commits the positions behind the finished records and released batches. The call completes when
-  /// they are durable. Errors: unsupported (without a group), unknown_member (others read the partitions now).
+  /// they are durable. Errors: unsupported (without a group, or after Transaction::consumed()), unknown_member (others
+  /// read the partitions now).
   Pending<void> commit() const;
   /// Returns the partitions that are read, and the position of poll() in each.
   std::vector<PartitionPosition> positions() const;
@@ -175,6 +176,7 @@ class Subscriber {
   explicit Subscriber(std::shared_ptr<Impl> impl) : impl_(std::move(impl)) {}
 
  private:
+  friend struct SubscriberAccess;
   std::shared_ptr<Impl> impl_;
 };
 
