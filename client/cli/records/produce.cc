@@ -1,6 +1,5 @@
 // `sluice produce`: publishes lines, or records as JSON, to a topic. The exit status tells whether all records
 // were acknowledged. The verb stops at the first record that was not, so that later records do not overtake it.
-#include <fcntl.h>
 #include <fmt/core.h>
 #include <unistd.h>
 
@@ -12,7 +11,9 @@
 #include "client/cli/base/line_reader.h"
 #include "client/cli/base/moment.h"
 #include "client/cli/base/whole_file.h"
+#include "client/cli/records/input_file.h"
 #include "client/cli/records/outcomes.h"
+#include "client/cli/records/produce_transaction.h"
 #include "client/cli/records/record_format.h"
 #include "client/cli/records/record_json.h"
 #include "client/cli/topics/topic_facts.h"
@@ -30,7 +31,7 @@ constexpr auto kLookAgain = std::chrono::milliseconds(20);
 
 struct ProduceOptions {
   std::string topic, file = "-", acks = "all", compression = "none", format = "lines";
-  std::optional<std::string> key_delimiter, key, value;
+  std::optional<std::string> key_delimiter, key, value, transaction;
   std::vector<std::string> headers;
   std::optional<std::int64_t> partition;
   bool create = false, crlf = false, whole = false, tombstones = false;
@@ -44,21 +45,6 @@ bool opens_json(std::string_view line) {
   return line.find_first_of("{[") == 0 && line.find_last_of("{[,") == line.size() - 1 && !line.empty() &&
          (line.find_first_not_of("{[ ") == std::string_view::npos || line[line.find_first_not_of("{[ ")] == '"');
 }
-
-/// The input. The destructor closes a file that this object opened.
-class Input {
- public:
-  explicit Input(const std::string& path)
-      : own_(path != "-"), fd_(own_ ? open(path.c_str(), O_RDONLY | O_CLOEXEC) : STDIN_FILENO) {}
-  ~Input() {
-    if (own_ && fd_ >= 0) close(fd_);
-  }
-  int fd() const { return fd_; }
-
- private:
-  const bool own_;
-  const int fd_;
-};
 
 /// The sum of the end offsets of all partitions.
 std::uint64_t ends_of(const TopicDescription& told) {
@@ -102,6 +88,7 @@ class Producing {
   std::size_t most_message_ = kMostValue;  ///< the topic's limit, uncompressed
   Retention retention_;
   Producer producer_;
+  std::optional<ProduceTransaction> transaction_;  ///< takes the records in place of the producer
   const std::shared_ptr<Outcomes> outcomes_ = std::make_shared<Outcomes>();
   std::optional<Interrupt> interrupt_;
   std::optional<Progress> progress_;
@@ -121,6 +108,8 @@ int Producing::check_flags() {
     return session_.misused("VALUE excludes --file and --whole", "`--file F --whole` sends a file as one record");
   if (given_.crlf && (given_.value || given_.whole))
     return session_.misused("--crlf is for lines", "a single record is sent as it is");
+  if (given_.transaction && given_.acks != "all")
+    return session_.misused("a transaction always has --acks all", "leave --acks out");
   if (given_.key_delimiter && given_.key)
     return session_.misused("--key and --key-delimiter exclude each other", "choose one");
   if (json_ && given_.crlf) return session_.misused("--crlf is for --format lines", "JSON needs no such flag");
@@ -200,8 +189,8 @@ Producing::Step Producing::broken(std::uint64_t number, std::string_view why, st
 /// Shows the progress. Returns false after a record has failed.
 bool Producing::goes_on() {
   connection_->look(*progress_);
-  progress_->update(producer_.statistics().delivered, bytes_);
-  return !outcomes_->any();
+  progress_->update(transaction_ ? transaction_->records() : producer_.statistics().delivered, bytes_);
+  return transaction_ ? !transaction_->has_failed() : !outcomes_->any();
 }
 
 Producing::Step Producing::publish(const Message& message, std::uint64_t number) {
@@ -211,7 +200,8 @@ Producing::Step Producing::publish(const Message& message, std::uint64_t number)
         number,
         fmt::format("it has {}, and '{}' takes {} at once", size_text(size), given_.topic, size_text(most_message_)),
         fmt::format("split it, or `sluice topic alter {} --set max.message.bytes=BYTES`", given_.topic));
-  while (true) {
+  if (transaction_) transaction_->send(given_.topic, message);
+  while (!transaction_) {
     auto taken = producer_.try_send(given_.topic, message, number);
     if (taken) break;
     if (taken.error().code != ErrorCode::buffer_full)
@@ -397,6 +387,8 @@ int Producing::finish(Client& client) {
     goes_on();
   }
   progress_->clear();
+  if (transaction_)
+    return transaction_->end(interrupted_ || interrupt_->raised() ? kInterrupted : input_broken_ ? kFailed : kDone);
   if (given_.acks != "none") return report(0);
   const auto lost = missing(client);
   return lost ? report(*lost) : kFailed;
@@ -405,7 +397,7 @@ int Producing::finish(Client& client) {
 int Producing::run() {
   if (const int wrong = check_flags(); wrong != kDone) return wrong;
   if (const int wrong = read_single(); wrong != kDone) return wrong;
-  const Input input(single_ ? "-" : given_.file);
+  const InputFile input(single_ ? "-" : given_.file);
   if (input.fd() < 0)
     return session_.complain(fmt::format("cannot open '{}': {}", given_.file, std::strerror(errno)), "look at --file");
   auto client = session_.connect();
@@ -420,8 +412,11 @@ int Producing::run() {
   options.delivery_timeout = session_.timeout();
   options.create_topics = false;
   options.on_delivery = [told = outcomes_](const DeliveryReport& report) { told->tell(report); };
+  if (given_.transaction && !transaction_.emplace(session_).begin(*client, *given_.transaction, options.compression))
+    return kFailed;
   interrupt_.emplace();
-  progress_.emplace(session_.terminal.err && !(given_.file == "-" && session_.terminal.in), "acknowledged");
+  progress_.emplace(session_.terminal.err && !(given_.file == "-" && session_.terminal.in),
+                    transaction_ ? "sent" : "acknowledged");
   connection_.emplace(session_, *client);
   start_ = std::chrono::steady_clock::now();
   producer_ = client->producer(std::move(options));
@@ -477,6 +472,7 @@ Command produce_verb(Session& session) {
                {"--compression", "CODEC", "none, lz4 or zstd [none]", &given->compression, {"none", "lz4", "zstd"}}),
       known_as("-p", {"--partition", "N", "the partition of all records [by the key's hash; without a key any]",
                       &given->partition}),
+      {"--transaction", "ID", "publish all of the input or nothing, with this transactional id", &given->transaction},
       {"--create", "", "make the topic if it is not there", &given->create}};
   verb.examples = {{"sluice produce orders --file events.txt", "every line of a file"},
                    {"sluice produce orders paid --key 17", "one record"},
