@@ -32,6 +32,7 @@ TEST_F(ClientSimulation, KeepsItsPromisesUnderEverySeed) {
   Asking::Counts asked;
   Jobs::Counts jobs;
   Billing::Counts billed;
+  Transfers::Counts transfers;
   const std::uint64_t count = run_every_seed(world_of, [&](ClientWorld& world) {
     world_counts.cuts += world.counts().cuts;
     world_counts.blocks += world.counts().blocks;
@@ -54,6 +55,10 @@ TEST_F(ClientSimulation, KeepsItsPromisesUnderEverySeed) {
     billed.left += world.users().billing->counts().left;
     billed.given_back += world.users().billing->counts().given_back;
     billed.lost += world.users().billing->counts().lost;
+    transfers.committed += world.users().transfers->counts().committed;
+    transfers.aborted += world.users().transfers->counts().aborted;
+    transfers.unknown += world.users().transfers->counts().unknown;
+    transfers.copied += world.users().transfers->counts().copied;
     asked.replies += world.users().asking->counts().replies;
     asked.unserved += world.users().asking->counts().unserved;
     asked.busy += world.users().asking->counts().busy;
@@ -81,6 +86,9 @@ TEST_F(ClientSimulation, KeepsItsPromisesUnderEverySeed) {
   EXPECT_GT(billed.left, count / 2);
   EXPECT_GT(billed.given_back, count / 2);
   EXPECT_GT(billed.lost, 0U);
+  EXPECT_GT(transfers.committed, count * 10);
+  EXPECT_GT(transfers.copied, count * 20);
+  EXPECT_GT(std::min(transfers.aborted, transfers.unknown), count);
   EXPECT_GT(asked.replies, count * 50);
   EXPECT_GT(asked.unserved, count);
   EXPECT_GT(asked.busy, count);

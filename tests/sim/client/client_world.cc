@@ -40,6 +40,8 @@ ClientWorld::ClientWorld(std::uint64_t seed)
   settings_.log_max_open_files = 16;
   settings_.disk_min_free_bytes = kMiB;
   settings_.disk_reserve_bytes = 256 << 10;
+  // Writers get a new producer id after a few transactions.
+  settings_.tune_services = [](broker::ServiceOptions& options) { options.transactions.first_epoch = INT16_MAX - 8; };
   settings_.checkpoint_idle_ms = 200;
   settings_.log_run_bytes = one_in(2) ? 4 << 10 : 0;
   settings_.log_run_batch_bytes = 1;

@@ -26,6 +26,8 @@ FailoverWorld::FailoverWorld(std::uint64_t seed)
   settings_.memory_budget_bytes = 128U << 20;
   settings_.disk_min_free_bytes = 1U << 20;
   settings_.disk_reserve_bytes = 64U << 10;
+  // Writers get a new producer id after a few transactions.
+  settings_.tune_services = [](broker::ServiceOptions& options) { options.transactions.first_epoch = INT16_MAX - 8; };
   settings_.cluster_hand_back_ms = 200;
   users_.emplace(scheduler_, network_, random_, promises_, fmt::format("machine-1:{}", broker::sim::kSimNativePort));
   users_->flow->allow_disorder_in_memory();

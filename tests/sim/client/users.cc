@@ -29,10 +29,12 @@ Users::Users(SimScheduler& scheduler, SimNetwork& network, Random& random, Promi
   jobs.emplace(scheduler, promises, random.next(), publisher, workers_);
   for (std::uint64_t count = 1 + random.below(4); count > 0; --count) members_.push_back(add_process());
   billing.emplace(scheduler, promises, random.next(), publisher, members_);
+  transfers.emplace(promises, random.next(), publisher, members_);
 }
 
 Users::~Users() {
   // The handles go first: they belong to the clients, which end with their processes.
+  transfers.reset();
   billing.reset();
   jobs.reset();
   asking.reset();
@@ -56,12 +58,14 @@ void Users::step(bool busy) {
   asking->step(busy);
   jobs->step(busy);
   billing->step(busy);
+  transfers->step(busy);
 }
 
 std::string Users::unsettled() const {
   if (!flow->settled()) return flow->unsettled();
   if (!jobs->settled()) return jobs->unsettled();
   if (!billing->settled()) return billing->unsettled();
+  if (std::string missing = transfers->unsettled(); !missing.empty()) return missing;
   return asking->settled() ? "" : "requests are under way or unanswered";
 }
 

@@ -6,6 +6,7 @@
 #include "tests/sim/client/billing.h"
 #include "tests/sim/client/flow.h"
 #include "tests/sim/client/jobs.h"
+#include "tests/sim/client/transfers.h"
 
 namespace sluice::client::sim {
 
@@ -32,6 +33,7 @@ class Users {
   std::optional<Asking> asking;
   std::optional<Jobs> jobs;
   std::optional<Billing> billing;
+  std::optional<Transfers> transfers;
 
  private:
   SimScheduler& scheduler_;
