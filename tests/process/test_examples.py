@@ -70,6 +70,11 @@ class Examples(BrokerTest):
             made += [line.upper() for line in part]
         self.assertEqual(self.read(1000)["orders.loud"], made)
 
+    def test_atomic_publish(self):
+        self.run_example("atomic_publish", self.address, status=1, given="returns lost\nbroken\n")
+        self.assertEqual(self.run_example("atomic_publish", self.address, given="orders.a 1\norders.b 2\n")[0], ["2 committed"])
+        self.assertEqual(self.read(2), {"orders.a": ["1"], "orders.b": ["2"]})
+
     def test_the_guides_program(self):
         self.assertEqual(self.run_example("guide", self.address)[0],
                          ["kept at offset 0", "1000 more kept", "1002 read", "apples: 240 cents", "0 dropped", "2.40", "order 0",

@@ -34,6 +34,10 @@ struct Service {
   int port = 80;
 };
 static_assert(Service{}.port == 80, "only sluice/discovery.h has a sluice::Service");
+struct Transaction {
+  int cents = 5;
+};
+static_assert(Transaction{}.cents == 5, "only sluice/transactions.h has a sluice::Transaction");
 namespace detail {
 constexpr int kOwn = 1;
 }

@@ -185,6 +185,7 @@ FOLLOWERS = {
 }
 # HELLO is the login, and PONG has no effect. The answer to END_PRODUCER shows no right, so it has its own test.
 OTHER_KINDS = {"HELLO", "PONG", "END_PRODUCER"}
+OTHER_KINDS |= {"INIT_TRANSACTIONS", "KEEP_TRANSACTIONS", "END_TRANSACTION"}  # see test_a_writer_needs_its_transactional_id
 OTHER_KINDS |= {"LIST_SESSIONS", "END_SESSION"}  # test_rights_sessions.py has these
 
 
@@ -225,6 +226,19 @@ class NativeRights(RightsTest):
                 client.send(kind, client.last_id, **fields)
                 client.ask("LAYOUT", all=True)
                 self.assertLessEqual({frame[0] for frame in client.kept}, {"ERROR", "NOTICE", "UNSUBSCRIBED", "UNSERVED"})
+
+    def test_a_writer_needs_its_transactional_id(self):
+        rights = [allow("write", "topic", TOPIC), allow("read", "topic", TOPIC), allow("read", "group", GROUP)]
+        self.users(other=[*rights, allow("describe", "transactional_id", "w")], shop=[*rights, allow("write", "transactional_id", "w")])
+        other, shop, writer = self.native("other"), self.native("shop"), {"id": "w"}
+        for kind, fields in (("INIT_TRANSACTIONS", {"writer": writer, "timeout_ms": 600_000}), ("KEEP_TRANSACTIONS", {"writer": writer}),
+                             ("GROUP_COMMIT", {"transaction": writer, "group": GROUP, "parts": parts([TOPIC], offset=1)}),
+                             ("END_TRANSACTION", {"writer": writer, "commit": True})):
+            with self.assertRaisesRegex(NativeError, f"^{UNAUTHORIZED}.*'write' on transactional_id"):
+                other.ask(kind, **fields)
+            told = shop.ask(kind, **fields)[0]
+            if kind == "INIT_TRANSACTIONS":
+                writer.update(producer_id=told.producer_id, producer_epoch=told.producer_epoch)
 
     def test_a_user_who_may_not_be_a_producer_ends_none(self):
         self.users(nobody=[], shop=[allow("write", "topic", TOPIC)])
