@@ -11,6 +11,7 @@
 #include <tuple>
 #include <utility>
 
+#include "broker/core/comma_list.h"
 #include "protocol/base/words.h"
 
 namespace sluice::broker {
@@ -164,13 +165,11 @@ Result<void> set_min_insync_replicas(TopicSettings& settings, std::string_view n
 }
 std::string get_min_insync_replicas(const TopicSettings& settings) { return settings.needs_two_replicas ? "2" : "1"; }
 
-std::vector<std::string_view> entries_of(std::string_view list);
-
 std::string get_cleanup_policy(const TopicSettings& settings) {
   return !settings.compacts() ? "delete" : settings.deletes() ? "compact,delete" : "compact";
 }
 Result<void> set_cleanup_policy(TopicSettings& settings, std::string_view name, std::string_view value) {
-  const std::vector<std::string_view> entries = entries_of(value);
+  const std::vector<std::string_view> entries = comma_list::entries_of(value);
   const auto count = [&](std::string_view word) {
     return std::ranges::count_if(entries, [word](std::string_view entry) { return same_word(entry, word); });
   };
@@ -339,16 +338,9 @@ Result<void> set_storage(TopicSettings& settings, std::string_view name, std::st
   return {};
 }
 
-std::string_view without_blanks(std::string_view value) {
-  const auto is_space = [](char c) { return c >= 0 && c <= ' '; };
-  while (!value.empty() && is_space(value.front())) value.remove_prefix(1);
-  while (!value.empty() && is_space(value.back())) value.remove_suffix(1);
-  return value;
-}
-
 /// Reads a value as Kafka does: without the spaces around it, and a truth value in capitals, too.
 std::string plain_value(SettingType type, std::string_view value) {
-  std::string plain(without_blanks(value));
+  std::string plain(comma_list::without_blanks(value));
   if (type != SettingType::boolean) return plain;
   std::ranges::transform(plain, plain.begin(), lower_case);
   return plain;
@@ -360,16 +352,6 @@ Result<const Setting*> find_setting(std::string_view name) {
   std::string known;
   for (const Setting& setting : kSettings) known += (known.empty() ? "" : ", ") + std::string(setting.name);
   return fail(Errc::config, fmt::format("there is no topic setting '{}': known are {}", name.substr(0, 100), known));
-}
-
-std::vector<std::string_view> entries_of(std::string_view list) {
-  std::vector<std::string_view> entries;
-  while (!list.empty()) {
-    const std::size_t comma = std::min(list.find(','), list.size());
-    if (const std::string_view entry = without_blanks(list.substr(0, comma)); !entry.empty()) entries.push_back(entry);
-    list.remove_prefix(std::min(comma + 1, list.size()));
-  }
-  return entries;
 }
 
 Result<std::int64_t> compaction_value(const TopicSettings& settings, std::string_view name) {
@@ -387,17 +369,6 @@ CompactionSettings compaction_of(const TopicSettings& settings) {
           static_cast<std::uint32_t>(compaction_value(settings, kDirtyRatio).value_or(usual.dirty_ppm))};
 }
 
-/// Returns `list` with the entries of `value` added at the end, or removed.
-std::string changed_list(const std::string& list, std::string_view value, bool append) {
-  std::vector<std::string_view> entries = entries_of(list);
-  for (const std::string_view entry : entries_of(value)) {
-    const auto at = find_word(entries, entry);
-    if (append && at == entries.end()) entries.push_back(entry);
-    if (!append && at != entries.end()) entries.erase(at);
-  }
-  return fmt::format("{}", fmt::join(entries, ","));
-}
-
 Result<void> make_change(TopicSettings& settings, const TopicSettingChange& change) {
   using Operation = TopicSettingChange::Operation;
   if (change.operation == Operation::remove) return set_topic_setting(settings, change.name, std::nullopt);
@@ -410,7 +381,8 @@ Result<void> make_change(TopicSettings& settings, const TopicSettingChange& chan
   if ((*setting)->type != SettingType::list)
     return fail(Errc::config, fmt::format("{} is no list: nothing can be {} it", change.name,
                                           append ? "appended to" : "subtracted from"));
-  return set_topic_setting(settings, change.name, changed_list(value_of(**setting, settings), *change.value, append));
+  return set_topic_setting(settings, change.name,
+                           comma_list::changed(value_of(**setting, settings), *change.value, append));
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-// What compaction and copies need of a log: sealed segments, and new generations in their place.
+// Seals segments, and puts new generations in their place. Compaction and copies use this.
 //
 // Readers get a new segment at once. The replaced ones are garbage, so their files stay until a checkpoint names the
 // new one. That checkpoint covers all entries that wrote to them. So a replay finds the files that it needs.

@@ -35,7 +35,7 @@ class SegmentWriter {
   const SegmentState& state() const { return state_; }
 
  private:
-  /// What an operation of the disk needs, also after the writer is gone.
+  /// An operation of the disk needs these, also after the writer is gone.
   struct Output {
     std::unique_ptr<File> segment, index;
     AlignedBuffer blocks;

@@ -20,7 +20,7 @@ enum class Progress : std::uint8_t {
   done,
 };
 
-/// What all parts of a pass share. Only steps use the log, so it may be destroyed before them.
+/// All parts of a pass share this. Only steps use the log, so it may be destroyed before them.
 struct PassContext {
   PartitionLog& log;
   Disk& disk;
