@@ -75,6 +75,16 @@ class Examples(BrokerTest):
         self.assertEqual(self.run_example("atomic_publish", self.address, given="orders.a 1\norders.b 2\n")[0], ["2 committed"])
         self.assertEqual(self.read(2), {"orders.a": ["1"], "orders.b": ["2"]})
 
+    def test_key_value(self):
+        self.assertEqual(self.run_example("key_value", "words", self.address, given="a\nb\na\n")[0], ["a 1", "b 1", "a 2"])
+        self.assertEqual(self.run_example("key_value", "words", self.address, given="a\n")[0], ["a 3"])
+
+    def test_publish_if_never_overdraws_an_account(self):
+        self.assertEqual(self.run_example("publish_if", "anna", "100", self.address)[0], ["anna has 100"])
+        takers = [subprocess.Popen([self.directory / "publish_if", "anna", "-40", self.address], stdout=subprocess.PIPE, text=True) for _ in range(4)]
+        self.assertEqual(sorted(taker.communicate(timeout=60)[0].strip() for taker in takers),
+                         ["anna has 20", "anna has 60", "anna has only 20", "anna has only 20"])
+
     def test_the_guides_program(self):
         self.assertEqual(self.run_example("guide", self.address)[0],
                          ["kept at offset 0", "1000 more kept", "1002 read", "apples: 240 cents", "0 dropped", "2.40", "order 0",
