@@ -61,6 +61,10 @@ class Commands(CliTest):
         self.assertEqual(printed.count("order 17: 12.60 EUR"), 3, printed)
         self.assertEqual(printed.splitlines()[-1], "64")
 
+    def test_key_value_topics(self):
+        self.type_line("PATH=build/release:$PATH")
+        self.assertRegex(self.type_block(blocks("docs/develop/key-value.md", "sh")[0]), r"apple +1 +4")
+
     def test_first_records_with_a_kill_after_each_step(self):
         for block in blocks("docs/start/first-records.md", "sh"):
             self.type_block(block)
