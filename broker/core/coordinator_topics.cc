@@ -45,6 +45,7 @@ std::optional<TopicId> coordinator_topic_id(std::string_view name) {
   return std::nullopt;
 }
 
+bool is_groups_topic(const TopicId& topic) { return topic == kGroupsTopicId; }
 bool keeps_latest_records(const TopicId& topic) { return topic == kGroupsTopicId || topic == kTransactionsTopicId; }
 
 TopicSettings coordinator_topic_settings(std::uint64_t disk_bytes) {

@@ -22,6 +22,7 @@ inline constexpr std::int32_t kCoordinatorPartitions = 50;
 
 /// The constant id of a coordinators' topic; nullopt for any other name.
 std::optional<TopicId> coordinator_topic_id(std::string_view name);
+bool is_groups_topic(const TopicId& topic);
 /// Whether replicas keep the latest records of this topic's partitions.
 bool keeps_latest_records(const TopicId& topic);
 /// All partitions together take at most a tenth of the disk.

@@ -152,8 +152,7 @@ void ShardServices::subscribe(const CallerPtr& caller, SubscribeRequest request,
 void ShardServices::partition_changed(const PartitionId& partition, bool) {
   fetch_.partition_changed(partition);
   feeds_.partition_changed(partition);
-  if (!node_admin_.has_stored_groups() && partition.topic == coordinator_topic_id(kGroupsTopic))
-    look_for_stored_groups();
+  if (!node_admin_.has_stored_groups() && is_groups_topic(partition.topic)) look_for_stored_groups();
 }
 
 void ShardServices::table_row_changed(const std::string& table, const std::string& key,

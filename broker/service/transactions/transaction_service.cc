@@ -46,7 +46,9 @@ TransactionDescription description_of(std::string id, const TransactionRow& row,
 }  // namespace
 
 TransactionService::TransactionService(ServiceContext& context)
-    : context_(context), lookup_(context, kTransactionsTopic, "transactional id", check_transactional_id) {
+    : context_(context),
+      lookup_(context, kTransactionsTopic, "transactional id", check_transactional_id),
+      clocks_(std::min<Nanos>(kClocksAgreeFor, context.options.transactions.id_expiry)) {
   context.offer(*this);
   add_marker_handler(context);
   context.service<QuestionHandlers>().add_for_leader(
@@ -109,7 +111,8 @@ void TransactionService::sweep() {
   }
   stats.oldest_ms = static_cast<std::uint64_t>(now_ms - first_start_ms);
   orphans_.sweep();
-  if (!context_.is_time_disputed()) expire(PartitionIndex(0));
+  clocks_.look(context_.clock.wall(), context_.clock.since_boot());
+  if (clocks_.trusted() && !context_.is_time_disputed()) expire(PartitionIndex(0));
 }
 
 /// Looks at the coordinators from this one on, one in a step.

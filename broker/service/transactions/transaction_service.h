@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "broker/api/transaction_api.h"
+#include "broker/core/clock_watch.h"
 #include "broker/service/service_context.h"
 #include "broker/service/topics/coordinator_lookup.h"
 #include "broker/service/transactions/orphan_watch.h"
@@ -72,6 +73,7 @@ class TransactionService final : public TransactionApi {
 
   ServiceContext& context_;
   CoordinatorLookup lookup_;
+  ClockWatch clocks_;
   OrphanWatch orphans_{context_};
   std::map<PartitionIndex, std::unique_ptr<TransactionCoordinator>> coordinators_;
 };
