@@ -25,6 +25,8 @@ if(RDKAFKA_FOUND)
   sluice_bench(bench_sdk_rdkafka FILES sdk_rdkafka.cc DEPENDS sluice_bench_client PkgConfig::RDKAFKA)
 endif()
 
+sluice_program(bench_stuck_process LEVEL plain FILES stuck_process.cc DEPENDS sluice_client)
+
 # Its package is installed by ./dev bench, and not needed for anything else.
 find_package(benchmark QUIET)
 if(benchmark_FOUND)

@@ -54,9 +54,9 @@ def java_version() -> str:
     return re.findall(r'version "([\d.]+)', said)[0]
 
 
-def class_path() -> str:
+def class_path(artifact: str = "kafka_2.13") -> str:
     cache = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache") / "sluice"
-    folder = cache / f"kafka-{VERSION}"
+    folder = cache / f"{artifact}-{VERSION}"
     if not folder.exists():
         maven = shutil.which("mvn")
         if not maven:
@@ -64,7 +64,7 @@ def class_path() -> str:
         print(f"bench: getting Apache Kafka {VERSION} into {folder}", file=sys.stderr)
         part = folder.with_name(folder.name + ".part")
         subprocess.run([maven, "-q", "-B", "-f", servers.ROOT / "tests" / "interop" / "java" / "pom.xml", "dependency:copy-dependencies",
-                        "-Dkafka.artifact=kafka_2.13", f"-Dkafka.version={VERSION}", f"-DoutputDirectory={part}"], check=True)
+                        f"-Dkafka.artifact={artifact}", f"-Dkafka.version={VERSION}", f"-DoutputDirectory={part}"], check=True)
         part.rename(folder)
     return f"{folder}/*"
 
@@ -86,6 +86,7 @@ class Kafka:
 
     def __init__(self, directory: pathlib.Path) -> None:
         self.port, controller = free_ports(2)
+        self.address = f"127.0.0.1:{self.port}"
         self.launch(directory, SETTINGS.format(directory=directory, port=self.port, controller=controller), new_cluster_id(), "--standalone")
         servers.process.wait_until(self.answers, "Kafka serves", 60)
 
@@ -122,7 +123,7 @@ class Sluice:
 
     def __init__(self, directory: pathlib.Path) -> None:
         self.broker = load.broker(directory).start()
-        self.port = self.broker.port
+        self.port, self.address = self.broker.port, self.broker.address
 
     def cpu_seconds(self) -> float:
         return self.broker.cpu_seconds()
