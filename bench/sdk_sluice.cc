@@ -6,10 +6,13 @@
 // The modes batches, records, handler and awaited consume as a member of a new group, each in its way.
 // Each message's value begins with its number, which is verified. The
 // program prints one line of JSON with the CPU seconds of all its threads.
+// The mode put_if prints the median latencies of a publish and of a conditional write instead.
 #include <fmt/core.h>
 #include <sluice/client.h>
+#include <sluice/key_value.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <atomic>
 #include <cstdlib>
 #include <cstring>
@@ -95,11 +98,44 @@ void consume(const Client& client, const bench::SdkLoad& load) {
   poll_batches(subscriber, load);
 }
 
+/// The two kinds of writes take turns, so that both meet the same disk. The publishing client has no view.
+void compare_put_if(const Client& publisher, const Client& viewer, const bench::SdkLoad& load) {
+  constexpr int kTurn = 100;
+  const std::string plain = load.topic + "-plain", value(bench::kSdkValue, 'v');
+  wanted(publisher.admin()
+             .create_topic({.name = plain, .partitions = 1, .settings = {{"cleanup.policy", "compact"}}})
+             .get());
+  const Producer producer = publisher.producer();
+  const KeyValue view = wanted(viewer.key_value(load.topic).get());
+  std::int64_t revision = wanted(view.put("key", value).get());
+  const auto take_turn = [](std::vector<double>& times_us, const auto& write) {
+    for (int nth = 0; nth < kTurn; ++nth) {
+      const auto begin = std::chrono::steady_clock::now();
+      write();
+      times_us.push_back(std::chrono::duration<double, std::micro>(std::chrono::steady_clock::now() - begin).count());
+    }
+  };
+  std::vector<double> publish_us, put_if_us;
+  do {
+    take_turn(publish_us, [&] { wanted(producer.publish(plain, {.key = "key", .value = value}).get()); });
+    take_turn(put_if_us, [&] { revision = wanted(view.put_if("key", value, revision).get()); });
+  } while (put_if_us.size() < load.messages);
+  std::ranges::sort(publish_us);
+  std::ranges::sort(put_if_us);
+  const std::size_t median = put_if_us.size() / 2;
+  fmt::print("{{\"publish_us\": {:.1f}, \"put_if_us\": {:.1f}}}\n", publish_us[median], put_if_us[median]);
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
   const bench::SdkLoad load = bench::sdk_load(argc, argv);
-  const Client client = wanted(Client::connect({.brokers = {fmt::format("127.0.0.1:{}", load.port)}}).get());
+  const ClientOptions options{.brokers = {fmt::format("127.0.0.1:{}", load.port)}};
+  const Client client = wanted(Client::connect(options).get());
+  if (load.mode == "put_if") {
+    compare_put_if(client, wanted(Client::connect(options).get()), load);
+    return 0;
+  }
   std::uint64_t batches = 0;
   if (load.produces)
     batches = produce(client, load);
