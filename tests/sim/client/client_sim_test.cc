@@ -33,6 +33,7 @@ TEST_F(ClientSimulation, KeepsItsPromisesUnderEverySeed) {
   Jobs::Counts jobs;
   Billing::Counts billed;
   Transfers::Counts transfers;
+  Tally::Counts tallied;
   const std::uint64_t count = run_every_seed(world_of, [&](ClientWorld& world) {
     world_counts.cuts += world.counts().cuts;
     world_counts.blocks += world.counts().blocks;
@@ -59,6 +60,8 @@ TEST_F(ClientSimulation, KeepsItsPromisesUnderEverySeed) {
     transfers.aborted += world.users().transfers->counts().aborted;
     transfers.unknown += world.users().transfers->counts().unknown;
     transfers.copied += world.users().transfers->counts().copied;
+    tallied.steps += world.users().tally->counts().steps;
+    tallied.conflicts += world.users().tally->counts().conflicts;
     asked.replies += world.users().asking->counts().replies;
     asked.unserved += world.users().asking->counts().unserved;
     asked.busy += world.users().asking->counts().busy;
@@ -89,6 +92,8 @@ TEST_F(ClientSimulation, KeepsItsPromisesUnderEverySeed) {
   EXPECT_GT(transfers.committed, count * 10);
   EXPECT_GT(transfers.copied, count * 20);
   EXPECT_GT(std::min(transfers.aborted, transfers.unknown), count);
+  EXPECT_GT(tallied.steps, count * 10);
+  EXPECT_GT(tallied.conflicts, count * 3);
   EXPECT_GT(asked.replies, count * 50);
   EXPECT_GT(asked.unserved, count);
   EXPECT_GT(asked.busy, count);

@@ -2,6 +2,8 @@
 
 #include <fmt/core.h>
 
+#include "broker/shard/shard.h"
+
 namespace sluice::client::sim {
 namespace {
 
@@ -47,6 +49,11 @@ ClientWorld::ClientWorld(std::uint64_t seed)
   settings_.log_run_batch_bytes = 1;
   settings_.log_run_most_bytes = 32 << 10;
   settings_.log_run_segment_bytes = 64 << 10;
+  // Views miss tombstones only if a purge fits into a short outage.
+  settings_.tune_shard = [](broker::ShardOptions& options) {
+    options.housekeeping = options.compaction.pause = 100ms;
+    options.clocks_agree_for = 0ms;
+  };
   identity_.cluster_id = "simulated";
   identity_.shards = static_cast<std::uint32_t>(1 + random_.below(3));
   store_.make_durable_dirs(std::string(kData));

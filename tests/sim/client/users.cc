@@ -10,8 +10,9 @@ Users::Users(SimScheduler& scheduler, SimNetwork& network, Random& random, Promi
   const auto millis = [&](std::uint64_t least, std::uint64_t most) {
     return Millis(least + random.below(most - least));
   };
-  const auto add_process = [&] {
+  const auto add_process = [&](Millis timeout = ClientOptions().timeout) {
     ClientOptions options;
+    options.timeout = timeout;
     options.brokers = {address};
     options.log = [](LogLevel, std::string_view) {};
     options.connect_timeout = millis(50, 3'000);
@@ -30,11 +31,15 @@ Users::Users(SimScheduler& scheduler, SimNetwork& network, Random& random, Promi
   for (std::uint64_t count = 1 + random.below(4); count > 0; --count) members_.push_back(add_process());
   billing.emplace(scheduler, promises, random.next(), publisher, members_);
   transfers.emplace(promises, random.next(), publisher, members_);
+  const std::chrono::hours patience(1);
+  const std::vector holders = {add_process(patience), add_process(patience)};
+  tally.emplace(promises, random.next(), holders);
 }
 
 Users::~Users() {
   // The handles go first: they belong to the clients, which end with their processes.
   transfers.reset();
+  tally.reset();
   billing.reset();
   jobs.reset();
   asking.reset();
@@ -59,6 +64,7 @@ void Users::step(bool busy) {
   jobs->step(busy);
   billing->step(busy);
   transfers->step(busy);
+  tally->step(busy);
 }
 
 std::string Users::unsettled() const {
@@ -66,6 +72,7 @@ std::string Users::unsettled() const {
   if (!jobs->settled()) return jobs->unsettled();
   if (!billing->settled()) return billing->unsettled();
   if (std::string missing = transfers->unsettled(); !missing.empty()) return missing;
+  if (std::string missing = tally->unsettled(); !missing.empty()) return missing;
   return asking->settled() ? "" : "requests are under way or unanswered";
 }
 
@@ -74,6 +81,7 @@ void Users::close() {
   asking->close();
   jobs->close();
   billing->close();
+  tally->close();
 }
 
 bool Users::closed() const { return flow->closed() && asking->closed() && jobs->closed() && billing->closed(); }

@@ -6,6 +6,7 @@
 #include "tests/sim/client/billing.h"
 #include "tests/sim/client/flow.h"
 #include "tests/sim/client/jobs.h"
+#include "tests/sim/client/tally.h"
 #include "tests/sim/client/transfers.h"
 
 namespace sluice::client::sim {
@@ -34,6 +35,7 @@ class Users {
   std::optional<Jobs> jobs;
   std::optional<Billing> billing;
   std::optional<Transfers> transfers;
+  std::optional<Tally> tally;
 
  private:
   SimScheduler& scheduler_;
