@@ -1,6 +1,8 @@
 """Each kind of reader meets fillers, thinned batches, markers, and aborted and open records."""
 import contextlib
 import json
+import os
+import signal
 
 import clients
 import wire
@@ -94,7 +96,7 @@ class PreparedLog(ReadersTest):
     def test_a_restore_keeps_the_offsets_and_shuts_older_releases_out(self):
         self.assertEqual(self.move_by_backup(), 2)
         self.assertIn("transactions", json.loads((self.node.data / "node.json").read_text())["needs"])
-        self.assertEqual([int(value) for value in clients.values(self.node, "t")], self.PREPARED)
+        self.assertEqual([int(value) for value in clients.kcat(self.node, "-C", "-e", "-t", "t").split()], self.PREPARED)
         self.assertEqual(self.offsets("t"), self.PREPARED)
 
 
@@ -138,6 +140,29 @@ class Compaction(ReadersTest):
         self.assertEqual((self.move_by_backup(), records()), (2, left))
         self.refused("produce", "t", "no key")
 
+    def test_a_backup_begins_again_if_a_tombstone_is_purged_unread(self):
+        def keys(*flags):
+            return self.ok("consume", "t", "--format", "%k\n", *flags).lines()
+        self.topic("t", "--compact", "--partitions", "1", "--set", "max.compaction.lag.ms=100", "--set", "delete.retention.ms=1")
+        count = 400
+        self.ok("produce", "t", "--key-delimiter", ":", given=b"".join(b"%d:%s\n" % (key, os.urandom(50_000).hex().encode()) for key in range(count)))
+        backup = self.start("backup", str(self.backup), "--timeout", "120")
+        wait_until((self.backup / "t-0").exists, "the backup has the first key")
+        backup.send_signal(signal.SIGSTOP)
+        if self.has_read_most(count * 50_000):
+            self.skipTest("the backup was faster than the signal")
+        for line in (b"0:\n", b"last:1\n"):
+            self.ok("produce", "t", "--key-delimiter", ":", "--tombstones", given=line)
+        wait_until(lambda: keys("--from", str(count)) == ["last"], "the purge", 90)
+        backup.send_signal(signal.SIGCONT)
+        self.assertEqual(backup.wait(60), 0)
+        self.node = self.broker(**self.BROKER)
+        self.ok("restore", str(self.backup))
+        self.assertEqual(keys(), [*map(str, range(1, count)), "last"])
+
+    def has_read_most(self, packed_bytes):
+        return sum(file.stat().st_size for file in (self.backup / "t-0").iterdir()) > packed_bytes * 3 // 4
+
     def test_a_backup_without_gaps_keeps_format_1(self):
         self.ok("produce", self.topic("t", "--compact"), "1", "--key", "a")
         self.assertEqual(self.move_by_backup(), 1)
@@ -145,7 +170,7 @@ class Compaction(ReadersTest):
 
 class RestoredBatches(LoginTest):
     def test_they_need_alter_and_their_own_offset(self):
-        writer, owner = (self.native(f"{user}:{self.add(f'{user} {right} t')}") for user, right in (("w", "--produce"), ("o", "--own")))
+        writer, owner = (self.native(self.add(words)) for words in ("w --produce t", "o --own t"))
         self.assertEqual(restore(writer, "t", thinned(0, 5, 4)), 801)
         self.assertEqual(restore(owner, "t", thinned(1, 5, 4)), 903)
         self.assertNotEqual(restore(owner, "t", thinned(0, 5, 4), restores=False), 0)
