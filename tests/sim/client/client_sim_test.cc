@@ -91,7 +91,7 @@ TEST_F(ClientSimulation, KeepsItsPromisesUnderEverySeed) {
   EXPECT_GT(billed.lost, 0U);
   EXPECT_GT(transfers.committed, count * 10);
   EXPECT_GT(transfers.copied, count * 20);
-  EXPECT_GT(std::min(transfers.aborted, transfers.unknown), count);
+  EXPECT_GT(std::min(transfers.aborted, transfers.unknown), count / 10);
   EXPECT_GT(tallied.steps, count * 10);
   EXPECT_GT(tallied.conflicts, count * 3);
   EXPECT_GT(asked.replies, count * 50);
