@@ -248,9 +248,9 @@ TEST_F(AdminHandlers, DescribeConfigsOfThisNode) {
                        {ConfigResource::broker, "1x", std::nullopt}};
   const auto response = client_->ask<kafka::DescribeConfigsResponse>(4, request);
   ASSERT_EQ(response.results.size(), 4U);
-  ASSERT_EQ(response.results[0].configs.size(), 15U) << "with the defaults for topics, and two addresses";
-  EXPECT_EQ(response.results[0].configs[13].name, "advertised.listeners");
-  EXPECT_TRUE(response.results[0].configs[13].value->starts_with("PLAINTEXT://"));
+  ASSERT_EQ(response.results[0].configs.size(), 19U) << "with the defaults for topics, and two addresses";
+  EXPECT_EQ(response.results[0].configs[17].name, "advertised.listeners");
+  EXPECT_TRUE(response.results[0].configs[17].value->starts_with("PLAINTEXT://"));
   const auto& config = response.results[0].configs[1];
   EXPECT_EQ(config.name, "auto.create.topics.enable");
   EXPECT_EQ(config.value, "false");
