@@ -29,6 +29,7 @@ int main(int count, char** arguments) {
   set(settings, "auto.offset.reset", "earliest");
   set(settings, "enable.auto.offset.store", "false");  // the library commits what was processed, and not what it has fetched
   set(settings, "auto.commit.interval.ms", "100");
+  if (getenv("FETCH_BYTES")) set(settings, "max.partition.fetch.bytes", getenv("FETCH_BYTES"));
   for (int nth = 4; nth < count; ++nth) {
     char* value = strchr(arguments[nth], '=');
     if (!value) return 2;

@@ -26,7 +26,7 @@ var franzChecks = []check{
 	{"franz-too-large", franzTooLarge},
 	{"franz-group", franzGroup},
 	{"franz-new-group", franzNewGroup},
-	{"franz-transaction", franzTransaction},
+	{"franz-transaction", abortAndCommit("franz")},
 }
 
 func franz(address string, options ...kgo.Opt) (*kgo.Client, *kadm.Client, error) {
@@ -379,22 +379,6 @@ func franzGroupWith(address, topic string, newer bool) error {
 func franzGroup(address string) error { return franzGroupWith(address, "franz-group", false) }
 
 func franzNewGroup(address string) error { return franzGroupWith(address, "franz-new-group", true) }
-
-func franzTransaction(address string) error {
-	client, _, err := franz(address, kgo.TransactionalID("t"))
-	if err != nil {
-		return err
-	}
-	defer client.Close()
-	return prompt(func() error {
-		if err := client.BeginTransaction(); err != nil {
-			return err
-		}
-		ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
-		defer cancel()
-		return client.ProduceSync(ctx, &kgo.Record{Topic: "franz-none", Value: []byte("x")}).FirstErr()
-	})
-}
 
 // stream writes 0, 1, ... to partition 0 through whatever happens to the broker: number n must be told to be at offset n.
 func stream(address, topic string, count int) error {

@@ -1,6 +1,7 @@
 // Clients in Go against a broker: `interop ADDRESS [NAME]` runs the checks (whose name contains NAME), and
 // `interop ADDRESS stream TOPIC COUNT` writes numbers with an idempotent producer. One line a check.
 // `interop ADDRESS member CLIENT GROUP TOPIC` reads in a group (member.go).
+// `interop ADDRESSES writer TOPIC CLIENT` writes transactions (writer.go).
 package main
 
 import (
@@ -87,6 +88,13 @@ func main() {
 	}
 	if len(os.Args) > 5 && os.Args[2] == "member" {
 		if err := member(address, os.Args[3], os.Args[4], os.Args[5]); err != nil {
+			fmt.Fprintln(os.Stderr, err)
+			os.Exit(1)
+		}
+		return
+	}
+	if len(os.Args) > 4 && os.Args[2] == "writer" {
+		if err := writers[os.Args[4]](strings.Split(address, ","), os.Args[3], os.Stdin); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 			os.Exit(1)
 		}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
+	"strconv"
 	"syscall"
 	"time"
 
@@ -14,6 +15,13 @@ import (
 )
 
 const session = 6 * time.Second
+
+func fetchBytes() int {
+	if size, err := strconv.Atoi(os.Getenv("FETCH_BYTES")); err == nil {
+		return size
+	}
+	return 1 << 20
+}
 
 func member(address, client, group, topic string) error {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
@@ -36,7 +44,7 @@ func franzMember(ctx context.Context, address, group, topic string) error {
 	// The client's own context stays valid, so that it can commit and leave in the end.
 	client, err := kgo.NewClient(kgo.SeedBrokers(address), kgo.WithContext(context.WithoutCancel(ctx)), kgo.ConsumerGroup(group), kgo.ConsumeTopics(topic),
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()), kgo.SessionTimeout(session), kgo.HeartbeatInterval(500*time.Millisecond),
-		kgo.DisableAutoCommit(), kgo.BlockRebalanceOnPoll())
+		kgo.DisableAutoCommit(), kgo.BlockRebalanceOnPoll(), kgo.FetchMaxPartitionBytes(int32(fetchBytes())))
 	if err != nil {
 		return err
 	}
@@ -58,7 +66,7 @@ func franzMember(ctx context.Context, address, group, topic string) error {
 
 func segmentioMember(ctx context.Context, address, group, topic string) error {
 	reader := kafka.NewReader(kafka.ReaderConfig{Brokers: []string{address}, GroupTopics: []string{topic}, GroupID: group, StartOffset: kafka.FirstOffset,
-		MaxWait: 100 * time.Millisecond, SessionTimeout: session, HeartbeatInterval: 500 * time.Millisecond, RebalanceTimeout: session})
+		MaxBytes: fetchBytes(), MaxWait: 100 * time.Millisecond, SessionTimeout: session, HeartbeatInterval: 500 * time.Millisecond, RebalanceTimeout: session})
 	for {
 		message, err := reader.FetchMessage(ctx)
 		if ctx.Err() != nil {

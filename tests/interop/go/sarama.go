@@ -21,7 +21,7 @@ var saramaChecks = []check{
 	{"sarama-admin", saramaAdmin},
 	{"sarama-too-large", saramaTooLarge},
 	{"sarama-group", saramaGroup},
-	{"sarama-transaction", saramaTransaction},
+	{"sarama-transaction", abortAndCommit("sarama")},
 }
 
 func saramaConfig(version sarama.KafkaVersion) *sarama.Config {
@@ -279,19 +279,4 @@ func saramaGroup(address string) error {
 		}
 	}
 	return nil
-}
-
-func saramaTransaction(address string) error {
-	return prompt(func() error {
-		config := saramaConfig(sarama.V2_8_0_0)
-		config.Producer.Idempotent = true
-		config.Producer.Transaction.ID = "t"
-		config.Net.MaxOpenRequests = 1
-		producer, err := sarama.NewAsyncProducer([]string{address}, config)
-		if err != nil {
-			return err
-		}
-		defer producer.Close()
-		return nil
-	})
 }

@@ -145,11 +145,19 @@ async function kafkajsTooLarge() {
 
 async function kafkajsTransaction() {
   const producer = kafka.producer({ transactionalId: "t", idempotent: true, maxInFlightRequests: 1 });
-  await prompt(async () => {
-    await producer.connect();
-    await producer.transaction();
-  });
+  const topic = "kafkajs-transaction";
+  await producer.connect();
+  for (const end of ["abort", "commit"]) {
+    const transaction = await producer.transaction();
+    await transaction.send({ topic, messages: [{ value: end }] });
+    await transaction[end]();
+  }
   await producer.disconnect();
+  const consumer = kafka.consumer({ groupId: topic, maxWaitTimeInMs: 100 });
+  await consumer.subscribe({ topics: [topic], fromBeginning: true });
+  const { message } = await new Promise((resolve) => consumer.run({ eachMessage: async (first) => resolve(first) }));
+  await consumer.disconnect();
+  equal(message.value.toString(), "commit");
 }
 
 async function platformaticRoundTrip(compression, settings = {}) {

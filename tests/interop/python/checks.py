@@ -205,8 +205,14 @@ def confluent_group():
 
 
 def confluent_transaction():
-    with prompt(KafkaException):
-        confluent_kafka.Producer(confluent(transactional_id="t")).init_transactions(LIMIT_S)
+    topic, producer = "confluent-transaction", confluent_kafka.Producer(confluent(transactional_id="t"))
+    producer.init_transactions(LIMIT_S)
+    for value, end in ((b"aborted", producer.abort_transaction), (b"committed", producer.commit_transaction)):
+        producer.begin_transaction()
+        producer.produce(topic, value)
+        producer.flush(LIMIT_S)
+        end(LIMIT_S)
+    equal(confluent_read(topic, 1)[0][1], b"committed")
 
 
 # ---- kafka-python ----
@@ -282,9 +288,13 @@ def python_group():
 
 def python_transaction():
     producer = kafka.KafkaProducer(bootstrap_servers=ADDRESS, transactional_id="t")
-    with prompt():
-        producer.init_transactions()
+    producer.init_transactions()
+    for value, end in ((b"aborted", producer.abort_transaction), (b"committed", producer.commit_transaction)):
+        producer.begin_transaction()
+        producer.send("python-transaction", value).get(LIMIT_S)
+        end()
     producer.close(timeout=2)
+    equal(confluent_read("python-transaction", 1)[0][1], b"committed")
 
 
 # ---- aiokafka ----
@@ -357,10 +367,12 @@ async def aio_group():
 
 
 async def aio_transaction():
-    producer = aiokafka.AIOKafkaProducer(bootstrap_servers=ADDRESS, transactional_id="t")
-    with prompt():
-        await asyncio.wait_for(producer.start(), LIMIT_S)
-    await producer.stop()
+    async with aiokafka.AIOKafkaProducer(bootstrap_servers=ADDRESS, transactional_id="t") as producer:
+        for value, end in ((b"aborted", producer.abort_transaction), (b"committed", producer.commit_transaction)):
+            await producer.begin_transaction()
+            await producer.send_and_wait("aio-transaction", value)
+            await end()
+    equal(confluent_read("aio-transaction", 1)[0][1], b"committed")
 
 
 def coroutine(function, *arguments):

@@ -3,6 +3,7 @@
 It prints the partition and the offset of each record once it has processed it, and leaves at SIGTERM.
 """
 import asyncio
+import os
 import signal
 import sys
 
@@ -12,6 +13,7 @@ import kafka
 from aiokafka.abc import ConsumerRebalanceListener
 
 ADDRESS, CLIENT, GROUP, TOPIC = sys.argv[1:5]
+FETCH_BYTES = int(os.environ.get("FETCH_BYTES", 1 << 20))
 running = True
 
 
@@ -21,7 +23,7 @@ def processed(partition, offset):
 
 def confluent(**protocol):
     consumer = confluent_kafka.Consumer({"bootstrap.servers": ADDRESS, "group.id": GROUP, "auto.offset.reset": "earliest",
-                                         "enable.auto.commit": False, "reconnect.backoff.max.ms": 200} | protocol)
+                                         "enable.auto.commit": False, "reconnect.backoff.max.ms": 200, "max.partition.fetch.bytes": FETCH_BYTES} | protocol)
 
     def commit(*_):
         """A commit during a rebalance fails, and is made again before the partitions are given up."""
@@ -42,7 +44,7 @@ def confluent(**protocol):
 
 def python():
     consumer = kafka.KafkaConsumer(bootstrap_servers=ADDRESS, group_id=GROUP, auto_offset_reset="earliest", enable_auto_commit=False,
-                                   session_timeout_ms=6000, heartbeat_interval_ms=500)
+                                   session_timeout_ms=6000, heartbeat_interval_ms=500, max_partition_fetch_bytes=FETCH_BYTES)
 
     def commit():
         try:
@@ -63,7 +65,7 @@ def python():
 
 async def aio():
     consumer = aiokafka.AIOKafkaConsumer(bootstrap_servers=ADDRESS, group_id=GROUP, auto_offset_reset="earliest", enable_auto_commit=False,
-                                         session_timeout_ms=6000, heartbeat_interval_ms=500)
+                                         session_timeout_ms=6000, heartbeat_interval_ms=500, max_partition_fetch_bytes=FETCH_BYTES)
 
     async def commit():
         try:

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
+	"strconv"
 	"syscall"
 	"time"
 
@@ -43,6 +44,9 @@ func main() {
 	config.Consumer.Offsets.Initial = sarama.OffsetOldest
 	config.Consumer.Group.Session.Timeout = 6 * time.Second
 	config.Consumer.Group.Heartbeat.Interval = 500 * time.Millisecond
+	if size, err := strconv.Atoi(os.Getenv("FETCH_BYTES")); err == nil {
+		config.Consumer.Fetch.Default = int32(size)
+	}
 	for ctx.Err() == nil {
 		client, err := sarama.NewConsumerGroup([]string{address}, group, config)
 		if err != nil { // the broker is away

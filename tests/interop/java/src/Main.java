@@ -1,4 +1,7 @@
-/** `Main ADDRESS [NAME]` runs the checks (whose name contains NAME); `Main ADDRESS stream TOPIC COUNT` writes; `Main ADDRESS member PROTOCOL GROUP TOPIC` reads. */
+/**
+ * `Main ADDRESS [NAME]` runs the checks (whose name contains NAME); `Main ADDRESS stream TOPIC COUNT` writes;
+ * `Main ADDRESS member PROTOCOL GROUP TOPIC` reads; `Main ADDRESS writer TOPIC ID` writes transactions.
+ */
 public final class Main {
   /** The client's major version. */
   static int kafka() {
@@ -13,11 +16,15 @@ public final class Main {
     if (arguments.length > 4 && arguments[1].equals("member")) {
       Member.run(clients, arguments[2], arguments[3], arguments[4]);
     }
+    if (arguments.length > 3 && arguments[1].equals("writer")) {
+      Transactions.write(clients, arguments[2], arguments[3], new java.util.Scanner(System.in));
+      return;
+    }
     Checks checks = new Checks(arguments.length > 1 ? arguments[1] : null);
     new DataChecks(clients).run(checks);
     new AdminChecks(clients).run(checks);
     new GroupChecks(clients).run(checks);
-    new NotYetChecks(clients).run(checks);
+    checks.run("transactions", () -> Transactions.abortAndCommit(clients));
     System.exit(checks.status());
   }
 }

@@ -12,6 +12,8 @@ final class Member {
     List<String> settings = new ArrayList<>(List.of("group.id", group, "auto.offset.reset", "earliest"));
     if (Main.kafka() >= 4) settings.addAll(List.of("group.protocol", protocol));
     if (protocol.equals("classic")) settings.addAll(List.of("session.timeout.ms", "6000", "heartbeat.interval.ms", "500"));
+    String fetchBytes = System.getenv("FETCH_BYTES");
+    if (fetchBytes != null) settings.addAll(List.of("max.partition.fetch.bytes", fetchBytes, "fetch.max.bytes", fetchBytes));
     KafkaConsumer<byte[], byte[]> consumer = clients.consumer(settings.toArray(new String[0]));
     Thread main = Thread.currentThread();
     Runtime.getRuntime().addShutdownHook(new Thread(() -> {

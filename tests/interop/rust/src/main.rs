@@ -27,6 +27,7 @@ fn main() {
         .set("auto.commit.interval.ms", "100")
         .set("session.timeout.ms", "6000")
         .set("heartbeat.interval.ms", "500")
+        .set("max.partition.fetch.bytes", std::env::var("FETCH_BYTES").unwrap_or("1048576".into()))
         .create()
         .expect("valid settings");
     consumer.subscribe(&[&arguments[3]]).expect("a valid topic");
