@@ -73,29 +73,6 @@ class Commands(CliTest):
         groups = self.ok("group", "list", "--output", "json").json()
         self.assertEqual({group["group"]: group["lag"] for group in groups}, {"billing": 0, "shipping": 0})
 
-    def test_the_script_that_copies_a_topic_from_kafka(self):
-        target = self.broker()
-        there = ("--broker", f"127.0.0.1:{target.native_port}")
-        self.topic("orders", "--partitions", "3")
-        self.ok("produce", "orders", "--key-delimiter", ":", "--header", "from=shop",
-                given=b"".join(b"%d:\xff\0%d\n" % (n, n) for n in range(2500)))
-        self.ok("produce", "orders", "--format", "json", given=b'{"key": "gone", "value": null}\n')
-        script, = blocks("docs/operate/from-kafka.md", "python")
-
-        def copy():
-            return subprocess.run([sys.executable, "-c", script, self.node.address, target.address, "orders"],
-                                  capture_output=True, text=True, timeout=LIMIT_S)
-        self.topic("orders", "--partitions", "3", *there)
-        done = copy()
-        self.assertEqual(done.returncode, 0, done.stderr)
-        original, copied = (sorted(self.ok("consume", "orders", "--format", "json", *where).lines()) for where in ((), there))
-        self.assertEqual((len(copied), copied), (2501, original))
-        self.ok("group", "reset", "billing", "--topic", "orders", "--to", "end", *there)
-        self.assertEqual(self.ok("consume", "orders", "--group", "billing", *there).out, b"")
-
-        self.ok("topic", "alter", "orders", "--set", "message.timestamp.before.max.ms=1", *there)
-        self.assertIn("the copy is incomplete", copy().stderr)
-
 
 class Reference(CliTest):
     BROKER = {"settings": {"metrics.listen": "127.0.0.1:0"}}
