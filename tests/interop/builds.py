@@ -1,6 +1,6 @@
 """Fetches and builds the clients of the trials into build/interop, in the versions that their manifests pin.
 
-What is there already is kept. Callers build one program at a time.
+What is there already is kept.
 """
 import functools
 import json
@@ -9,6 +9,7 @@ import pathlib
 import shutil
 import subprocess
 import sys
+import threading
 
 HERE = pathlib.Path(__file__).resolve().parent
 BUILD = HERE.parent.parent / "build" / "interop"
@@ -18,6 +19,17 @@ LIGHT_JVM = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData"]
 
 class Missing(Exception):
     """A tool that is not installed."""
+
+
+def once(build):
+    """Remembers the results of a function. A thread waits while another one makes the same call."""
+    cached, locks = functools.cache(build), {}
+
+    @functools.wraps(build)
+    def call(*arguments, **options):
+        with locks.setdefault(arguments, threading.Lock()):
+            return cached(*arguments, **options)
+    return call
 
 
 def tool(name, package):
@@ -35,26 +47,36 @@ def prepare(command, **options):
         raise RuntimeError(f"{' '.join(map(str, command))} ended with {done.returncode}:\n{done.stdout[-4000:]}")
 
 
-def jars(version, artifact="kafka-clients", manifest="java"):
-    """The library and all it needs, as a class path."""
-    folder = BUILD / "java" / f"{artifact}-{version}"
+@once
+def maven_folder(name, manifest, *flags):
+    """A folder with the libraries of the pom.xml in the folder `manifest`."""
+    folder = BUILD / "java" / name
     if not folder.exists():
-        prepare([tool("mvn", "Maven"), "-q", "-B", f"-Dkafka.artifact={artifact}", f"-Dkafka.version={version}",
-                 "dependency:copy-dependencies", f"-DoutputDirectory={folder}.part"], cwd=HERE / manifest,
+        prepare([tool("mvn", "Maven"), "-q", "-B", *flags, "dependency:copy-dependencies", f"-DoutputDirectory={folder}.part"], cwd=manifest,
                 env=os.environ | {"MAVEN_OPTS": f"{os.environ.get('MAVEN_OPTS', '')} -XX:TieredStopAtLevel=1"})
         folder.with_name(folder.name + ".part").rename(folder)
+    return folder
+
+
+def jars(version, artifact="kafka-clients", manifest="java"):
+    """The library and all it needs, as a class path."""
+    folder = maven_folder(f"{artifact}-{version}", HERE / manifest, f"-Dkafka.artifact={artifact}", f"-Dkafka.version={version}")
     return f"{folder}/*"
 
 
-@functools.cache
-def java_program(version, log_level):
+@once
+def java_classes(version):
     classes = BUILD / "java" / f"classes-{version}"
     sources = [*(HERE / "java" / "src").glob("*.java"), HERE / "java" / ("older" if version < "3" else "newer") / "NewerAdmin.java"]
     prepare([tool("javac", "a JDK 17"), *(f"-J{flag}" for flag in LIGHT_JVM), "-nowarn", "-d", classes, "-cp", jars(version), *sources])
-    return ["java", *LIGHT_JVM, f"-Dorg.slf4j.simpleLogger.defaultLogLevel={log_level}", "-cp", f"{classes}:{jars(version)}", "Main"]
+    return classes
 
 
-@functools.cache
+def java_program(version, log_level):
+    return ["java", *LIGHT_JVM, f"-Dorg.slf4j.simpleLogger.defaultLogLevel={log_level}", "-cp", f"{java_classes(version)}:{jars(version)}", "Main"]
+
+
+@once
 def go_program(package="", folder="go", target="."):
     """The build is not optimised, because compiling takes more CPU than running."""
     program = BUILD / folder / (package or "interop")
@@ -63,6 +85,7 @@ def go_program(package="", folder="go", target="."):
     return program
 
 
+@once
 def node_folder(name, manifest="package.json", only=None, flag="--ignore-scripts", sources="js", **environment):
     """A folder with the scripts and the libraries of a manifest, or `only` one of these libraries."""
     tool("node", "Node.js 20 or later")
@@ -77,7 +100,7 @@ def node_folder(name, manifest="package.json", only=None, flag="--ignore-scripts
     return folder
 
 
-@functools.cache
+@once
 def interpreter(name):
     """A Python that has the libraries of NAME/requirements.txt."""
     folder = BUILD / name
@@ -88,6 +111,7 @@ def interpreter(name):
     return folder / "bin" / "python"
 
 
+@once
 def unpacked(*packages):
     """The files of Debian packages. They are not installed, because that would start their services."""
     folder = BUILD / "debian" / packages[0]
@@ -101,6 +125,7 @@ def unpacked(*packages):
     return folder
 
 
+@once
 def conda_folder(name, version):
     folder = BUILD / f"{name}-{version}"
     if not folder.exists():

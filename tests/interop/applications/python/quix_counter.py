@@ -1,0 +1,24 @@
+"""`quix_counter.py SETTINGS GUARANTEE` counts the records of each key. ../trial.py has the rules."""
+import json
+import sys
+
+from quixstreams import Application
+from quixstreams.kafka import ConnectionConfig
+
+SETTINGS, GUARANTEE = sys.argv[1:]
+
+
+def count(value, state):
+    if value == 0:
+        state.delete("count")
+    elif GUARANTEE == "exactly-once" or value == state.get("count", 0) + 1:
+        state.set("count", state.get("count", 0) + 1)
+    return state.get("count", 0)
+
+
+connection = ConnectionConfig.from_librdkafka_dict(json.loads(SETTINGS), ignore_extras=True)
+app = Application(connection, consumer_group="quix", auto_offset_reset="earliest",
+                  processing_guarantee=GUARANTEE, commit_interval=0.5, state_dir="state", consumer_extra_config={"group.instance.id": "only"},
+                  producer_extra_config={"transactional.id": "quix-1"} if GUARANTEE == "exactly-once" else {})
+app.dataframe(app.topic("orders")).apply(count, stateful=True).to_topic(app.topic("totals"))
+app.run()
