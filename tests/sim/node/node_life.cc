@@ -48,6 +48,7 @@ NodeLife::NodeLife(SimScheduler& scheduler, SimStore& store, const Settings& set
 }
 
 NodeLife::~NodeLife() {
+  for (auto& ends : before_end_) ends();
   scheduler_.cancel_owner(owner_);
   shards_.clear();  // this ends their connections, and schedules messages to other shards
   scheduler_.cancel_owner(owner_);

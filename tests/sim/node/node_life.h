@@ -65,6 +65,8 @@ class NodeLife {
   /// Drains requests first, then storage, as the process does when it is asked to stop.
   void drain();
   bool drained() const { return shards_drained_ == shards_.size(); }
+  /// `ends` is called before the shards are destroyed. A client's subscription must not outlive them.
+  void before_end(UniqueFunction<void()> ends) { before_end_.push_back(std::move(ends)); }
 
   /// The owner of all events and connections of this life.
   OwnerId owner() const { return owner_; }
@@ -102,6 +104,7 @@ class NodeLife {
   const OwnerId owner_;
   SeededRandom random_;
   std::vector<std::unique_ptr<ShardThread>> shards_;
+  std::vector<UniqueFunction<void()>> before_end_;
   std::optional<Error> fatal_;
   bool dismissed_ = false;
   std::size_t requests_drained_ = 0, shards_drained_ = 0;

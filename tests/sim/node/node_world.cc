@@ -22,7 +22,7 @@ constexpr std::uint64_t kMiB = 1U << 20;
 
 }  // namespace
 
-NodeWorld::NodeWorld(std::uint64_t seed)
+NodeWorld::NodeWorld(std::uint64_t seed, Clients clients)
     : seed_(seed),
       random_(seed * 7919 + 1),
       scheduler_(TieBreak::seeded, seed),
@@ -59,6 +59,7 @@ NodeWorld::NodeWorld(std::uint64_t seed)
     settings_.log_run_segment_bytes = random_.below(32 << 10);
   }
   store_.make_durable_dirs(std::string(kData));
+  if (clients == Clients::transactions) add_transactions();
 }
 
 NodeWorld::~NodeWorld() {
@@ -66,6 +67,9 @@ NodeWorld::~NodeWorld() {
 }
 
 std::string NodeWorld::summary() const {
+  if (transactions_)
+    return fmt::format("seed {}: {} lives, {} events, {}", seed_, counts_.lives, scheduler_.events_run(),
+                       txn::text_of(transactions_->counts()));
   return fmt::format(
       "seed {}: {} shards, {} lives ({} power losses, {} kills, {} stops, {} ended by device errors, {} died starting, "
       "{} "
@@ -88,14 +92,14 @@ std::string NodeWorld::run() {
     bring_up(false);
     if (ok()) live();
   }
-  if (ok()) finish();
-  return history_.violation();
+  if (ok()) transactions_ ? finish_transactions() : finish();
+  return violation();
 }
 
 // ---- Life and death ----
 
 void NodeWorld::live() {
-  const SteadyTime end = scheduler_.now() + millis(20, one_in(3) ? 2'200 : 700);
+  const SteadyTime end = scheduler_.now() + millis(20, one_in(3) && !transactions_ ? 2'200 : 700);
   if (one_in(5)) fill_disk();
   if (one_in(4)) break_device();
   const SteadyTime room_again = scheduler_.now() + millis(100, 1'500);
@@ -108,6 +112,7 @@ void NodeWorld::live() {
       life_->shard(group.value % identity_.shards).checkpoint(group);
     }
   }
+  if (transactions_ && !life_->fatal() && one_in(2)) transactions_->run_into_commit();
   if (!ok()) return;
   if (life_->fatal()) {
     ++counts_.fatal;
@@ -126,19 +131,42 @@ void NodeWorld::live() {
   if (ok() && one_in(4)) flip_something();
 }
 
-void NodeWorld::die(bool power_lost) {
+void NodeWorld::clients_up() {
+  serves_ = true;
+  if (transactions_) return transactions_->wire().expect_disk_errors(damaged_segment_.has_value());
+  workload_.node_up(*life_);
+  changes_.node_up(*life_);
+  subscribers_.node_up(*life_);
+  callers_.node_up(*life_);
+  group_members_.node_up(*life_);
+  config_.node_up(*life_);
+}
+
+void NodeWorld::clients_down() {
+  serves_ = false;
   workload_.node_down();
   changes_.node_down();
   subscribers_.node_down();
   callers_.node_down();
   group_members_.node_down();
   config_.node_down();
+}
+
+void NodeWorld::expect_io_errors() {
+  if (transactions_) transactions_->wire().expect_disk_errors(true);
+  workload_.expect_io_errors();
+  subscribers_.expect_io_errors();
+}
+
+void NodeWorld::die(bool power_lost) {
+  clients_down();
   ++(power_lost ? counts_.crashes : counts_.kills);
   if (power_lost)
     store_.crash(random_);
   else
     store_.kill();
   life_.reset();
+  mend_segment();
   store_.clear_faults();
   history_.note(30, power_lost ? 1 : 0);
   log_info("---- {} at {} ms", power_lost ? "power lost" : "killed",
@@ -146,12 +174,7 @@ void NodeWorld::die(bool power_lost) {
 }
 
 void NodeWorld::stop_cleanly() {
-  workload_.node_down();
-  changes_.node_down();
-  subscribers_.node_down();
-  callers_.node_down();
-  group_members_.node_down();
-  config_.node_down();
+  clients_down();
   store_.clear_faults();
   store_.set_capacity(0);
   life_->drain();
@@ -234,14 +257,8 @@ bool NodeWorld::start_once(bool quiet) {
   }
   store_.clear_faults();
   if (checkpoint_flipped) flip_.reset();  // it was not used
-  workload_.node_up(*life_);
-  changes_.node_up(*life_);
-  subscribers_.node_up(*life_);
-  callers_.node_up(*life_);
-  group_members_.node_up(*life_);
-  config_.node_up(*life_);
-  if (fault_planned_) workload_.expect_io_errors();
-  if (fault_planned_) subscribers_.expect_io_errors();
+  clients_up();
+  if (fault_planned_) expect_io_errors();
   return true;
 }
 
@@ -268,8 +285,7 @@ void NodeWorld::fill_disk() {
 void NodeWorld::break_device() {
   ++counts_.device_errors;
   fault_planned_ = true;
-  workload_.expect_io_errors();
-  subscribers_.expect_io_errors();
+  expect_io_errors();
   constexpr SimOp kOps[] = {SimOp::write, SimOp::write, SimOp::sync,   SimOp::sync,     SimOp::sync_dir,
                             SimOp::read,  SimOp::open,  SimOp::rename, SimOp::truncate, SimOp::remove};
   constexpr const char* kPaths[] = {"journal", "journal", ".log", ".log", ".index", "checkpoint", "group-", ""};
@@ -307,6 +323,7 @@ void NodeWorld::flip_something() {
   };
   if (flip_ && !as_flipped()) flip_.reset();
   if (kind >= 2 && flip_) return;
+  if (kind == 0 && transactions_) return damage_for_one_life(segments);
   if (kind == 0) any_of(segments);
   if (kind == 1) any_of(indexes);
   if (kind == 2) any_of(checkpoints);

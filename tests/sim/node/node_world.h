@@ -25,12 +25,15 @@
 #include "tests/sim/node/subscribers.h"
 #include "tests/sim/node/topic_changes.h"
 #include "tests/sim/node/workload.h"
+#include "tests/sim/transactions/workload.h"
 
 namespace sluice::broker::sim {
 
 class NodeWorld {
  public:
-  explicit NodeWorld(std::uint64_t seed);
+  /// The clients of transactions run without the others, so their seeds are cheap.
+  enum class Clients : std::uint8_t { general, transactions };
+  explicit NodeWorld(std::uint64_t seed, Clients clients = Clients::general);
   ~NodeWorld();
 
   /// Returns the first violation, or an empty string.
@@ -43,6 +46,7 @@ class NodeWorld {
   const Callers& callers() const { return callers_; }
   const GroupMembers& group_members() const { return group_members_; }
   const ConfigClients& config() const { return config_; }
+  const txn::Workload& transactions() const { return *transactions_; }
 
   struct Counts {
     std::uint64_t lives = 0, crashes = 0, kills = 0, stops = 0, fatal = 0, refused = 0, died_starting = 0;
@@ -58,7 +62,10 @@ class NodeWorld {
     std::vector<std::byte> file;  ///< the content with the flipped bit
   };
 
-  bool ok() const { return history_.violation().empty(); }
+  const std::string& violation() const {
+    return transactions_ && history_.violation().empty() ? transactions_->violation() : history_.violation();
+  }
+  bool ok() const { return violation().empty(); }
   bool one_in(std::uint64_t n) { return random_.one_in(n); }
   Millis millis(std::uint64_t least, std::uint64_t most) { return Millis(least + random_.below(most - least)); }
 
@@ -66,6 +73,9 @@ class NodeWorld {
   void bring_up(bool quiet);
   bool start_once(bool quiet);
   void refused(const Error& error);
+  void clients_up();
+  void clients_down();
+  void expect_io_errors();
   void die(bool power_lost);
   void stop_cleanly();
   void fill_disk();
@@ -79,6 +89,13 @@ class NodeWorld {
   void read_everything();
   void no_leftovers();
 
+  // node_transactions.cc
+  void add_transactions();
+  void damage_for_one_life(const std::vector<std::string>& segments);
+  void mend_segment();
+  void finish_transactions();
+  void await_transactions();
+
   const std::uint64_t seed_;
   SeededRandom random_;
   SimScheduler scheduler_;
@@ -90,13 +107,15 @@ class NodeWorld {
   Callers callers_;
   GroupMembers group_members_;
   ConfigClients config_;
+  std::optional<txn::Workload> transactions_;
   Settings settings_;
   NodeIdentity identity_;
   std::unique_ptr<NodeLife> life_;
-  bool formatted_ = false;
+  bool formatted_ = false, serves_ = false;
   bool fault_planned_ = false;  ///< a device error is or was possible in this life
   bool disk_full_ = false;      ///< the capacity is or was limited in this life
   std::optional<Flip> flip_;    ///< in a journal or checkpoint
+  std::optional<Flip> damaged_segment_;
   Counts counts_;
 };
 

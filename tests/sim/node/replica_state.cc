@@ -20,6 +20,9 @@ std::map<std::string, std::string> state_of(const Replica& replica) {
       state[fmt::format("latest record {}", key)] = record.value;
       return true;
     });
+    for (const auto& [key, rows] : partition->latest->pending())
+      for (const PendingRows::Row& row : rows)
+        state["pending rows " + key] += fmt::format("{}={}{};", row.producer.value, row.value, row.headers);
   }
   for (const std::string_view name : {kClusterTable, kConfigTable, kDiscoveryTable, kAuthTable})
     if (const TableState* const table = replica.table(name))

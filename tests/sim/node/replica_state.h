@@ -1,4 +1,5 @@
 // The equality check of replicas. It finds an apply whose result depends on its node.
+// Files may differ, because each replica compacts on its own. txn::audit() compares the values of their keys.
 #pragma once
 
 #include <string>

@@ -32,6 +32,7 @@ class Machine {
   void boot();
   /// Lets the first node accept others, once it serves.
   void invite() { invites_ = true; }
+  bool accepts_nodes() const { return connected_; }
   void look();
   /// A machine without power loses what it has not synced.
   void die(bool without_power);

@@ -4,6 +4,7 @@
 
 #include "tests/sim/nodes/nodes_world.h"
 #include "tests/sim/seeds/seeds.h"
+#include "tests/sim/transactions/coverage.h"
 
 namespace sluice::broker::sim {
 namespace {
@@ -13,6 +14,7 @@ struct NodesSimulation : sluice::sim::SeededSimulation {
 };
 
 NodesWorld world_of(std::uint64_t seed) { return NodesWorld(seed); }
+NodesWorld transactions_of(std::uint64_t seed) { return NodesWorld(seed, NodesWorld::Plot::transactions); }
 
 TEST_F(NodesSimulation, KeepsItsPromisesUnderEverySeed) {
   std::uint64_t answers = 0, copies = 0, locks = 0, slow_failovers = 0;
@@ -32,6 +34,16 @@ TEST_F(NodesSimulation, KeepsItsPromisesUnderEverySeed) {
 }
 
 TEST_F(NodesSimulation, IsTheSameForTheSameSeed) { run_twice(world_of); }
+
+TEST_F(NodesSimulation, KeepsTransactionsWholeUnderEverySeed) {
+  txn::Coverage coverage;
+  run_every_seed(transactions_of, [&](NodesWorld& world) { coverage.add(world.transactions()); });
+  coverage.expect_all_kinds();
+  coverage.expect("whole copies", 15);
+  coverage.expect("leaders that had missed a purge", 15);
+}
+
+TEST_F(NodesSimulation, HasTheSameTransactionsForTheSameSeed) { run_twice(transactions_of); }
 
 }  // namespace
 }  // namespace sluice::broker::sim

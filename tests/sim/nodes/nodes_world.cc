@@ -20,8 +20,9 @@ constexpr Nanos kLongestFailover = 3s;
 
 }  // namespace
 
-NodesWorld::NodesWorld(std::uint64_t seed)
+NodesWorld::NodesWorld(std::uint64_t seed, Plot plot)
     : seed_(seed),
+      plot_(plot),
       random_(seed * 7919 + 3),
       scheduler_(sluice::sim::TieBreak::seeded, seed),
       network_(scheduler_, seed) {
@@ -37,6 +38,9 @@ NodesWorld::NodesWorld(std::uint64_t seed)
   settings_.cluster_hand_back_ms = 500;
   settings_.cluster_downgrade_ms = 1'000;
   users_ = std::make_unique<Users>(*this);
+  if (plot == Plot::general && seed % 8 != 0) return;
+  transactions_.emplace(scheduler_, [this] { return serving(); }, seed + 101, plot == Plot::general ? 800ms : 250ms);
+  transactions_->tune(settings_, 1s);
 }
 
 NodesWorld::~NodesWorld() { machines_.clear(); }
@@ -48,6 +52,9 @@ void NodesWorld::violate(const std::string& what) {
 }
 
 std::string NodesWorld::summary() {
+  if (plot_ == Plot::transactions)
+    return fmt::format("seed {}: {} ms, {} events, {}", seed_, scheduler_.now() / 1ms, scheduler_.events_run(),
+                       txn::text_of(transactions_->counts()));
   return fmt::format("seed {}: {} answers, {} deaths, {} copies, {} replaced, failover in {} ms, {} events", seed_,
                      counts_.answers, counts_.deaths, counts_.copies, counts_.replaced,
                      std::chrono::duration_cast<Millis>(counts_.failover).count(), scheduler_.events_run());
@@ -67,9 +74,23 @@ std::vector<Machine*> NodesWorld::running() const {
   return found;
 }
 
+std::vector<NodeLife*> NodesWorld::serving() const {
+  std::vector<NodeLife*> found;
+  for (const auto& machine : machines_)
+    if (machine->serves()) found.push_back(machine->life());
+  return found;
+}
+
 std::string NodesWorld::run() {
+  plot_ == Plot::general ? play_all() : play_transactions();
+  return violation_;
+}
+
+void NodesWorld::play_all() {
   add_machine();
-  users_->begin();
+  users_->begin([this] {
+    if (transactions_) transactions_->begin();
+  });
   scheduler_.schedule_after(up_to(1s), 0, [this] { machines_.front()->invite(); });
   for (int joins = 0; joins < 2; ++joins) scheduler_.schedule_after(up_to(2s), 0, [this] { add_machine(); });
   storm();
@@ -80,14 +101,15 @@ std::string NodesWorld::run() {
   end_maintenance();
   make_one_wrong();
   users_->wind_down();
+  end_transactions();
   run_until(kCalm, [this] { return users_->waits_for(); });
   run_until(kCalm, [this] { return disagreement(); });
+  check_transactions();
   if (ok()) fail_over();
   if (ok()) users_->check_everything();
   run_until(kCalm, [this] { return users_->waits_for(); });
   if (ok() && random_.one_in(3)) recover_survivor();
   for (const auto& machine : machines_) counts_.copies += machine->copies();
-  return violation_;
 }
 
 void NodesWorld::run_until(Nanos limit, const std::function<std::string()>& missing) {
@@ -98,8 +120,13 @@ void NodesWorld::run_until(Nanos limit, const std::function<std::string()>& miss
   }
 }
 
+void NodesWorld::run_for(Nanos time) {
+  for (const SteadyTime end = scheduler_.now() + time; ok() && scheduler_.now() < end;) step();
+}
+
 void NodesWorld::step() {
   scheduler_.run_for(kStep);
+  if (transactions_ && !transactions_->violation().empty()) violate(transactions_->violation());
   for (const auto& machine : machines_) {
     machine->look();
     if (revives_ && random_.one_in(80)) machine->boot();
@@ -190,7 +217,7 @@ void NodesWorld::storm() {
   const std::uint64_t trouble_one_in = 20 + random_.below(100);
   for (const SteadyTime end = scheduler_.now() + kStorm; ok() && scheduler_.now() < end; step())
     if (random_.one_in(trouble_one_in)) trouble();
-  for (const SteadyTime end = scheduler_.now() + 2s; ok() && scheduler_.now() < end;) step();  // all trouble ends
+  run_for(2s);  // all trouble ends
 }
 
 void NodesWorld::die(Machine& machine) {

@@ -6,13 +6,17 @@
 // all nodes must agree on topics, leaders and settings. One node is alive and wrong for a while (nodes_faults.cc).
 // Then the controller's node dies. The other two must have new leaders in time, and everything that was acknowledged.
 // In some seeds a second node is lost, and the survivor is recovered.
+//
+// The clients of transactions take part in every eighth seed. They also have a short plot of their own (nodes_transactions.cc).
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "tests/sim/nodes/machine.h"
+#include "tests/sim/transactions/workload.h"
 
 namespace sluice::broker::sim {
 
@@ -20,7 +24,8 @@ class Users;
 
 class NodesWorld {
  public:
-  explicit NodesWorld(std::uint64_t seed);
+  enum class Plot : std::uint8_t { general, transactions };
+  explicit NodesWorld(std::uint64_t seed, Plot plot = Plot::general);
   ~NodesWorld();
 
   /// Returns what was violated; empty: nothing.
@@ -44,15 +49,19 @@ class NodesWorld {
     Nanos failover{0};  ///< from the last death until both other nodes know a leader of each group
   };
   Counts& counts() { return counts_; }
+  const txn::Workload& transactions() const { return *transactions_; }
 
  private:
   bool ok() const { return violation_.empty(); }
   Nanos up_to(Millis most) { return Nanos(1 + random_.below(static_cast<std::uint64_t>(Nanos(most).count()))); }
   Machine& any_machine() { return *machines_[random_.below(machines_.size())]; }
+  std::vector<NodeLife*> serving() const;
+  void play_all();
   std::vector<HostPort> invitation() const;
   void add_machine();
   void die(Machine& machine);
   void step();
+  void run_for(Nanos time);
   void storm();
   void trouble();
   void begin_maintenance();
@@ -82,13 +91,28 @@ class NodesWorld {
   void kill_whenever_allowed();
   void recover_survivor();
 
+  // nodes_transactions.cc
+  void play_transactions();
+  void make_whole();
+  void end_transactions();
+  void check_transactions();
+  void interrupt_commit();
+  void squall();
+  void spoil_machine();
+  void miss_purge();
+  void outrun_journals();
+  void interrupt_copy(Machine& follower);
+  void read_table_at(Machine& leader);
+
   const std::uint64_t seed_;
+  const Plot plot_;
   SeededRandom random_;
   SimScheduler scheduler_;
   sluice::sim::SimNetwork network_;
   Settings settings_;
   std::vector<std::unique_ptr<Machine>> machines_;
   std::unique_ptr<Users> users_;
+  std::optional<txn::Workload> transactions_;
   NodeId to_remove_, to_drain_;  ///< the operator asks for these again and again
   Machine* to_restore_ = nullptr;
   bool upgrades_ = false;

@@ -70,16 +70,17 @@ ShardServices* Users::leader_of(std::string_view topic, PartitionIndex partition
       asked->cluster().leadership(known->partitions[static_cast<std::size_t>(partition.value)].group).leader);
 }
 
-void Users::begin() {
+void Users::begin(const std::function<void()>& others) {
   for (std::int32_t partition = 0; partition < kPartitions; ++partition)
     producers_.push_back({PartitionIndex(partition)});
-  const auto begin_all = [this] {
+  const auto begin_all = [this, others] {
     create(kOrders, [this] {
       for (Producer& producer : producers_) get_id(producer);
       commit();
     });
     change_topic(0);
     begin_searches();
+    others();
   };
   create(kProbed, begin_all, kMostGroups);  // the first topic is spread over all groups
   configure();

@@ -23,7 +23,8 @@ class Users {
   static const CallerPtr& caller();
 
   explicit Users(NodesWorld& world) : world_(world) {}
-  void begin();
+  /// Other clients may create their topics when `others` is called.
+  void begin(const std::function<void()>& others);
   /// No client begins another request.
   void wind_down() {
     winding_down_ = true;
