@@ -124,12 +124,17 @@ void TransactionalId::end(const End& request, Identified done) {
   if (decided && (raises ? request.writer == row_.previous : is_owner(request.writer)))
     return repeat_end(request, std::move(done));
   if (!is_owner(request.writer)) return answer(std::move(done), fail(not_owner(request.writer)));
-  if (is_ending(row_.state)) return done(fail(still_ending()));
+  if (is_ending(row_.state)) {
+    // The owner gets its epoch before slow markers are applied. It may abort its next transaction, but has nothing to commit.
+    if (request.decision == Decision::abort) return done(fail(still_ending()));
+    return answer(std::move(done), fail(refusal(Errc::producer_fenced, "is still ending its previous epoch")));
+  }
   // With v2 a writer may not know whether its first batch has begun a transaction. The new epoch fences that batch.
   if (!open && (!raises || request.decision == Decision::commit))
     return answer(std::move(done), fail(refusal(Errc::invalid_transaction_state, "has no open transaction")));
 
-  if (raises) raise_epoch();
+  // A late request of the previous epoch must neither wipe out this outcome, nor take it for its own.
+  raises ? raise_epoch() : row_.previous.reset();
   open ? decide(request.decision, EndCause::writer) : enter(TransactionState::complete_abort);
   replace_exhausted(request.unused);
   if (!open) return answer(std::move(done), row_.producer);
