@@ -2,6 +2,7 @@
 import contextlib
 import copy
 import json
+import shutil
 
 import clients
 import transactions as tx
@@ -89,10 +90,10 @@ class Ids(TransactionTest):
     def test_only_a_valid_request_shuts_out_older_releases(self):
         def needs():
             return json.loads((self.node.data / "node.json").read_text()).get("needs", [])
-        bad = [("", 1000), ("x" * 1025, 1000), ("w", 0), ("w", 3_600_001)]
+        bad = [("", 1000), ("x" * 2049, 1000), ("w", 0), ("w", 3_600_001)]
         self.assertEqual([ask(self.node, tx.INIT, name, timeout_ms, -1, -1)["error"] for name, timeout_ms in bad], [42, 42, 50, 50])
         self.assertNotIn("transactions", needs())
-        Writer(self.node, timeout_ms=3_600_000)  # Flink's default
+        Writer(self.node, "x" * 2048, timeout_ms=3_600_000)  # Flink's default timeout
         self.assertIn("transactions", needs())
 
     def test_a_new_owner_fences_the_old_one(self):
@@ -117,10 +118,13 @@ class Ids(TransactionTest):
         Writer(self.node, "Aa")
         self.assertEqual(Writer(self.node, "open").send(b"a"), 0)
         self.assertEqual([listed(), listed(["Ongoing"]), listed(expression="A.")], [["Aa", "open"], ["open"], ["Aa"]])
+        for nth in range(48):  # several of them share a coordinator
+            Writer(self.node, f"more-{nth}")
+        Writer(self.node, "Aa")
         self.assertEqual(self.connect().ask(tx.INIT, "BB", 1000, -1, -1)["error"], 14, "it has the same coordinator as Aa")
         self.node.settings["transactions.id_expiry_ms"] = "1000"
         self.node.restart()
-        wait_until(lambda: listed() == ["open"], "the idle id expires")
+        wait_until(lambda: listed() == ["open"], "the idle ids expire")
         Writer(self.node, "BB")
 
     def test_a_recovery_aborts_open_transactions(self):
@@ -155,6 +159,16 @@ class Positions(TransactionTest):
         self.assertEqual([writer.end(COMMIT), self.position()], [0, 5])
         newer = Writer(self.node)
         self.assertEqual([writer.position(7), newer.position(9), newer.end(ABORT), self.position()], [47, 0, 0, 5])
+
+    def test_transactions_end_on_a_full_disk(self):
+        if shutil.disk_usage(self.scratch).free >= 1 << 40:
+            self.skipTest("this disk has more free space than the setting can demand")
+        self.assertEqual([Writer(self.node, "old").send(b"x"), self.writer.send(b"a")], [0, 0])
+        self.node.settings["disk.min_free_bytes"] = "1TiB"
+        self.node.restart()
+        self.assertEqual([self.writer.send(b"x", 1), self.writer.position(5), self.writer.end(COMMIT)], [56, 0, 0])
+        Writer(self.node, "old")
+        self.assertEqual((committed(self.node), self.position()), ([b"a"], 5))
 
     def test_later_writes_drop_a_pending_position(self):
         self.assertEqual([self.writer.position(1), self.writer.end(COMMIT), self.writer.position(5)], [0, 0, 0])

@@ -30,7 +30,7 @@ Result<void> Recovery::append_marker(const PartitionId& partition, const Marker&
 }
 
 Result<void> Recovery::remove_transactional_ids(const TopicInfo& ids, PartitionIndex index) {
-  constexpr int kRemovedAtOnce = 500;
+  constexpr int kRemovedAtOnce = 250;
   const Partition* const stored = find(ids, index);
   while (stored != nullptr && stored->latest->size() > 0) {
     std::vector<TransactionRow> committed;

@@ -9,7 +9,8 @@
 namespace sluice::broker {
 namespace {
 
-constexpr std::size_t kMostTransactionalIdBytes = 1'024;
+/// Applications append to the name of their group, which may have 1,024 bytes.
+constexpr std::size_t kMostTransactionalIdBytes = 2'048;
 
 void store_identity(ProducerIdentity identity, pb::TransactionRow::Identity& into) {
   into.set_id(identity.id.value);

@@ -7,6 +7,7 @@
 #include "broker/core/coordinator_topics.h"
 #include "broker/group/replica.h"
 #include "broker/service/transactions/markers.h"
+#include "broker/service/transactions/transaction_questions.h"
 #include "protocol/base/log.h"
 
 namespace sluice::broker {
@@ -99,10 +100,21 @@ void TransactionCoordinator::touch(const std::string& id) {
 
 void TransactionCoordinator::init(const std::string& id, TransactionalId::Init request,
                                   TransactionalId::Identified done) {
+  const std::size_t share = std::max<std::size_t>(1, options_.most_ids / kCoordinatorPartitions);
+  if (id_count() < share || row(id)) return init_counted(id, true, std::move(request), std::move(done));
+  auto counted = [this, alive = std::weak_ptr(alive_), id, request = std::move(request),
+                  done = std::move(done)](std::size_t ids) mutable {
+    if (alive.expired()) return done(fail(Errc::not_leader, "the transactional id has another coordinator"));
+    init_counted(id, ids < options_.most_ids, std::move(request), std::move(done));
+  };
+  ask_for_id_count(context_, share, std::move(counted));
+}
+
+void TransactionCoordinator::init_counted(const std::string& id, bool has_room, TransactionalId::Init request,
+                                          TransactionalId::Identified done) {
   TransactionalId* found = find(id);
   if (found == nullptr) {
-    const std::size_t share = std::max<std::size_t>(1, options_.most_ids / kCoordinatorPartitions);
-    if (records_->size() >= share && !remove_longest_idle(options_.evictable_after))
+    if (!has_room && !remove_longest_idle(options_.evictable_after))
       return done(fail(Errc::limit_reached, fmt::format("there is no room for the transactional id '{}': use fewer "
                                                         "ids, or raise transactions.max_ids, which is {}",
                                                         id, options_.most_ids)));

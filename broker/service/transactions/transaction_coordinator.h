@@ -31,7 +31,8 @@ class TransactionCoordinator final : private TransactionHost {
   void stop(const Error& why);
   RaftGroupId raft_group() const { return raft_group_; }
 
-  /// Makes the id if it is new. Errors: also limit_reached.
+  /// Makes the id if it is new. Beyond its share of the limit, the coordinator first counts the ids of the cluster.
+  /// Errors: also limit_reached.
   void init(const std::string& id, TransactionalId::Init request, TransactionalId::Identified done);
   /// Calls `work(TransactionalId&, done)`. Errors: unknown_transaction.
   template <class Done, class Work>
@@ -67,6 +68,8 @@ class TransactionCoordinator final : private TransactionHost {
   void send_markers(const std::string& id, const TransactionRow& row, UniqueFunction<void()> done) override;
   void note_end(const std::string& id, Decision decision, EndCause cause) override;
 
+  void init_counted(const std::string& id, bool has_room, TransactionalId::Init request,
+                    TransactionalId::Identified done);
   TransactionalId* find(const std::string& id);
   TransactionalId& activate(const std::string& id, TransactionRow row);
   /// To be called after whatever may have changed the id.
@@ -86,7 +89,7 @@ class TransactionCoordinator final : private TransactionHost {
   std::set<std::string, std::less<>> removing_;  ///< their tombstones are under way
   IdleIds idle_ids_;
   DeadlineQueue<Deadline> deadlines_;
-  const std::shared_ptr<int> alive_ = std::make_shared<int>(0);  ///< markers under way hold it weakly
+  const std::shared_ptr<int> alive_ = std::make_shared<int>(0);  ///< questions under way hold it weakly
 };
 
 }  // namespace sluice::broker

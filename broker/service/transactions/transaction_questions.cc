@@ -153,6 +153,25 @@ void ask_to_abort(ServiceContext& context, const std::string& id, UniqueFunction
   });
 }
 
+/// The question has no id.
+void ask_for_id_count(ServiceContext& context, std::size_t assumed, UniqueFunction<void(std::size_t)> done) {
+  constexpr Millis kCountedWithin{2'000};
+  struct Count {
+    std::optional<Error> error;
+    std::size_t ids = 0;
+  };
+  auto add_up = [assumed, done = std::move(done)](const std::vector<Count>& counts) mutable {
+    std::size_t sum = 0;
+    for (const Count& count : counts) sum += count.error ? assumed : count.ids;
+    done(sum);
+  };
+  const auto gather = Gather<Count>::begin(context.clock, kCoordinatorPartitions, kCountedWithin, std::move(add_up));
+  for (PartitionIndex index(0); index.value < kCoordinatorPartitions; index = index.next())
+    ask_transaction_coordinator(context, index, {}, [gather, index](const pb::Answer& answer) {
+      gather->take(static_cast<std::size_t>(index.value), {error_of(answer), answer.number()});
+    });
+}
+
 void answer_transaction_question(TransactionCoordinator& coordinator, const pb::Question::Transaction& question,
                                  WallTime now, QuestionHandlers::Reply done) {
   if (question.has_verify()) return answer_verification(coordinator, question, std::move(done));
@@ -165,6 +184,7 @@ void answer_transaction_question(TransactionCoordinator& coordinator, const pb::
                             [](TransactionalId& id, auto then) { id.abort(std::move(then)); });
   }
   pb::Answer answer;
+  if (question.id().empty()) answer.set_number(coordinator.id_count());
   if (const auto row = coordinator.row(question.id())) add_transaction_row(answer, question.id(), *row);
   done(std::move(answer));
 }

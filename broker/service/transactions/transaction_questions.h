@@ -24,6 +24,8 @@ void ask_for_rows(ServiceContext& context, const TransactionFilter& filter, Uniq
 /// Errors of both: invalid_argument, unknown_transaction, not_ready.
 void ask_for_row(ServiceContext& context, const std::string& id, UniqueFunction<void(Result<TransactionRow>)> done);
 void ask_to_abort(ServiceContext& context, const std::string& id, UniqueFunction<void(Result<void>)> done);
+/// Counts the ids of all coordinators. One that does not answer soon counts as `assumed`.
+void ask_for_id_count(ServiceContext& context, std::size_t assumed, UniqueFunction<void(std::size_t)> done);
 
 void answer_transaction_question(TransactionCoordinator& coordinator, const pb::Question::Transaction& question,
                                  WallTime now, QuestionHandlers::Reply done);
