@@ -7,6 +7,7 @@
 #include <limits>
 #include <map>
 #include <memory>
+#include <span>
 
 #include "client/cli/base/moment.h"
 #include "client/cli/base/ranges.h"
@@ -36,7 +37,7 @@ class Consuming {
  private:
   int check_flags();
   int find_reaches(Client& client);
-  Result<std::map<std::int32_t, std::int64_t>> offsets_of(Client& client, const Ranges& ranges, From place) const;
+  Result<FoundRecords> offsets_of(Client& client, const Ranges& ranges, From place) const;
   int check_place(const Ranges& ranges);
   Result<void> limit(Client& client, const Ranges& ranges);
   bool ends_later() const { return given_.follow && to_ && to_->at == From::At::time && to_->value > wall_ms(); }
@@ -45,6 +46,8 @@ class Consuming {
   std::size_t most_named() const { return kMostNames / (given_.topic.size() + kName); }
   SubscribeOptions subscription();
   void read(Reading& reading, const Admin& admin);
+  void write(Reading& reading, std::span<const Record> records, Reach* reach);
+  void write_found(Reading& reading);
   void take(Reading& reading, const Batch& batch);
   void look_at_positions(const Reading& reading);
   void look_at_clock(Reading& reading, const Admin& admin);
@@ -58,6 +61,7 @@ class Consuming {
   std::optional<From> to_;
   std::optional<std::int64_t> until_ms_;  ///< --to, if that is in the future
   std::map<std::int32_t, Reach> reaches_;
+  FoundRecords found_;          ///< at --from
   std::size_t open_ = 0;        ///< the number of partitions that have not reached their end
   std::size_t subscribed_ = 0;  ///< those of them that are being read
   std::int64_t left_ = 0;
@@ -85,12 +89,13 @@ int Consuming::check_flags() {
   return kDone;
 }
 
-Result<std::map<std::int32_t, std::int64_t>> Consuming::offsets_of(Client& client, const Ranges& ranges,
-                                                                   From place) const {
+Result<FoundRecords> Consuming::offsets_of(Client& client, const Ranges& ranges, From place) const {
   if (place.at == From::At::before_end)
     return find_last_records(client, {given_.topic, place.value, given_.uncommitted, most_named(), session_.timeout()},
                              ranges);
-  return places_in(client.admin(), given_.topic, ranges, place, session_.timeout(), given_.uncommitted);
+  auto places = places_in(client.admin(), given_.topic, ranges, place, session_.timeout(), given_.uncommitted);
+  if (!places) return places.error();
+  return FoundRecords{std::move(*places)};
 }
 
 int Consuming::find_reaches(Client& client) {
@@ -110,9 +115,10 @@ int Consuming::find_reaches(Client& client) {
     if (!given_.partition || partition == *given_.partition) partitions.push_back(partition);
   const auto ranges = readable_ranges(session_, admin, given_, given_.topic, partitions);
   if (!ranges) return session_.complain(attempt, ranges.error());
-  const auto places = offsets_of(client, *ranges, from_);
-  if (!places) return session_.complain(attempt, places.error());
-  for (const auto& [partition, range] : *ranges) reaches_[partition] = {places->at(partition), range.end};
+  auto found = offsets_of(client, *ranges, from_);
+  if (!found) return session_.complain(attempt, found.error());
+  found_ = std::move(*found);
+  for (const auto& [partition, range] : *ranges) reaches_[partition] = {found_.places.at(partition), range.end};
   if (const int wrong = check_place(*ranges); wrong != kDone) return wrong;
   if (const auto limited = limit(client, *ranges); !limited) return session_.complain(attempt, limited.error());
   for (auto& [partition, reach] : reaches_) {
@@ -154,10 +160,10 @@ Result<void> Consuming::limit(Client& client, const Ranges& ranges) {
     for (auto& [partition, reach] : reaches_) reach.to = std::numeric_limits<std::int64_t>::max();
     return {};
   }
-  const auto places = offsets_of(client, ranges, *to_);
-  if (!places) return places.error();
+  const auto found = offsets_of(client, ranges, *to_);
+  if (!found) return found.error();
   for (auto& [partition, reach] : reaches_)
-    reach.to = given_.follow ? places->at(partition) : std::min(reach.to, places->at(partition));
+    reach.to = given_.follow ? found->places.at(partition) : std::min(reach.to, found->places.at(partition));
   return {};
 }
 
@@ -184,6 +190,29 @@ void Consuming::reached(std::int32_t partition) {
   --subscribed_;
 }
 
+void Consuming::write(Reading& reading, std::span<const Record> records, Reach* reach) {
+  for (const Record& record : records) {
+    if (reach && until_ms_ && record.timestamp_ms >= *until_ms_) reach->to = std::min(reach->to, record.offset);
+    if (reach && record.offset >= reach->to) return;
+    if (!given_.filter.takes(record)) continue;
+    reading.write(format_, record);
+    if (given_.count && --left_ == 0) return;
+  }
+}
+
+/// The search for --from has read these records already.
+void Consuming::write_found(Reading& reading) {
+  const FoundRecords found = std::move(found_);
+  subscribed_ = open_;
+  for (const auto& [partition, records] : found.first) {
+    if (done() || !reading.goes_on()) return;
+    Reach& reach = reaches_[partition];
+    write(reading, records, endless() ? nullptr : &reach);
+    reach.from = records.back().offset + 1;
+    if (reach.from >= reach.to) reached(partition);
+  }
+}
+
 void Consuming::take(Reading& reading, const Batch& batch) {
   const std::optional<BatchExtent> extent = batch.extent();
   if (!extent) return;
@@ -191,13 +220,7 @@ void Consuming::take(Reading& reading, const Batch& batch) {
   Reach* const reach = endless() ? nullptr : &reaches_[partition];
   // Stop this partition: if it keeps growing behind its limit, it would hold up the others.
   if (reach && reach->done && !std::exchange(reach->left, true)) reading.leave({given_.topic, partition});
-  for (const Record& record : batch) {
-    if (reach && until_ms_ && record.timestamp_ms >= *until_ms_) reach->to = std::min(reach->to, record.offset);
-    if (reach && record.offset >= reach->to) break;
-    if (!given_.filter.takes(record)) continue;
-    reading.write(format_, record);
-    if (given_.count && --left_ == 0) return;
-  }
+  write(reading, batch.records(), reach);
   if (reach && extent->to >= reach->to) reached(partition);
 }
 
@@ -248,10 +271,11 @@ int Consuming::run() {
   }
   Reading reading(session_, fmt::format("cannot consume '{}'", given_.topic),
                   {.by_itself = !given_.follow, .counted = given_.count || to_});
-  do {
+  write_found(reading);
+  while (!done() && reading.goes_on()) {
     if (!reading.start(*client, subscription())) return kFailed;
     read(reading, admin);
-  } while (!done() && reading.goes_on());
+  }
   return reading.finish();
 }
 
@@ -259,11 +283,13 @@ int Consuming::run() {
 
 Result<Ranges> readable_ranges(const Session& session, const Admin& admin, const ConsumeOptions& given,
                                const std::string& topic, const std::vector<std::int32_t>& partitions) {
+  if (given.follow || given.uncommitted)
+    return ranges_of(admin, topic, partitions, session.timeout(), given.uncommitted);
   auto all = ranges_of(admin, topic, partitions, session.timeout(), true);
-  if (!all || given.uncommitted) return all;
+  if (!all) return all;
   auto stable = ranges_of(admin, topic, partitions, session.timeout());
   const auto is_held = [&](const auto& entry) { return entry.second.end < all->at(entry.first).end; };
-  if (stable && !given.follow && std::ranges::any_of(*stable, is_held))
+  if (stable && std::ranges::any_of(*stable, is_held))
     session.note(
         fmt::format("reading of '{}' ends before an open transaction; --uncommitted reads on, and `sluice transaction "
                     "list` names it",

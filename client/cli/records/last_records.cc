@@ -4,6 +4,8 @@
 #include <utility>
 #include <vector>
 
+#include "client/cli/topics/topic_facts.h"
+
 namespace sluice::cli {
 namespace {
 
@@ -17,9 +19,11 @@ class Countdown {
   /// The window then begins at the result.
   bool is_over() const { return missing_ == 0 || window_.end - start_ <= missing_; }
   const Range& window() const { return window_; }
+  std::int64_t next() const { return runs_.empty() ? window_.start : runs_.back().end; }
+  bool has_met_gap() const { return has_met_gap_; }
 
   void note(std::int64_t offset) {
-    if (offset >= window_.end) return;
+    has_met_gap_ |= offset != next();
     if (runs_.empty() || runs_.back().end != offset) runs_.push_back({offset, offset});
     ++runs_.back().end;
   }
@@ -30,6 +34,7 @@ class Countdown {
       missing_ -= taken;
       if (missing_ == 0) window_.start = runs_.back().end - taken;
     }
+    has_met_gap_ |= missing_ != 0;
     if (missing_ != 0) move_before(window_.start, 2 * (window_.end - window_.start));
   }
 
@@ -37,25 +42,67 @@ class Countdown {
   void move_before(std::int64_t end, std::int64_t length) { window_ = {std::max(start_, end - length), end}; }
 
   std::int64_t start_, missing_;
+  bool has_met_gap_ = false;
   Range window_;
   std::vector<Range> runs_;  ///< of the window's records
 };
 
-Result<void> count_windows(Client& client, const LastRecords& wanted, std::map<std::int32_t, Countdown*> open) {
+/// The search in all partitions.
+class RecordCount {
+ public:
+  RecordCount(Client& client, const LastRecords& wanted, const Ranges& ranges)
+      : client_(client), wanted_(wanted), topic_(wanted.topic) {
+    for (const auto& [partition, range] : ranges) searches_.try_emplace(partition, range, wanted.count);
+    found_.bytes = std::make_unique<std::pmr::monotonic_buffer_resource>();
+  }
+
+  /// With `copies`, it stops when these are full. The next call goes on.
+  Result<void> count(bool copies);
+  bool is_full() const { return copied_bytes_ >= kMostCopiedBytes; }
+  bool suspects_gaps() const;
+  FoundRecords result() &&;
+
+ private:
+  static constexpr std::size_t kMostCopiedBytes = 8U << 20;
+
+  Result<void> count_windows(std::map<std::int32_t, Countdown*> open, bool copies);
+  void take(Countdown& search, const Batch& batch, bool copies);
+  std::string_view copy_of(std::string_view bytes);
+
+  Client& client_;
+  const LastRecords wanted_;
+  const std::string topic_;
+  std::map<std::int32_t, Countdown> searches_;
+  FoundRecords found_;
+  std::size_t copied_bytes_ = 0;
+};
+
+Result<void> RecordCount::count(bool copies) {
+  while (!copies || !is_full()) {
+    std::map<std::int32_t, Countdown*> open;
+    for (auto& [partition, search] : searches_)
+      if (!search.is_over() && open.size() < wanted_.partitions_at_once) open[partition] = &search;
+    if (open.empty()) break;
+    if (auto counted = count_windows(std::move(open), copies); !counted) return counted;
+  }
+  return {};
+}
+
+Result<void> RecordCount::count_windows(std::map<std::int32_t, Countdown*> open, bool copies) {
   constexpr auto kLookAtPositions = std::chrono::milliseconds(100);
-  SubscribeOptions options{.credit_bytes = 1U << 20, .uncommitted = wanted.uncommitted, .empty_batches = true};
+  SubscribeOptions options{.credit_bytes = 1U << 20, .uncommitted = wanted_.uncommitted, .empty_batches = true};
   options.on_notice = [](const SubscriptionNotice&) {};  // the reading that follows reports them
   for (const auto& [partition, search] : open)
-    options.partitions.push_back({{wanted.topic, partition}, Position::offset(search->window().start)});
-  const auto subscriber = client.subscribe(std::move(options), wanted.timeout).get();
+    options.partitions.push_back({{topic_, partition}, Position::offset(search->next())});
+  const auto subscriber = client_.subscribe(std::move(options), wanted_.timeout).get();
   if (!subscriber) return subscriber.error();
   const auto reached = [&](std::int32_t partition, std::int64_t offset) {
     if (!open.contains(partition) || offset < open.at(partition)->window().end) return;
     open.extract(partition).mapped()->count();
-    subscriber->pause({{wanted.topic, partition}}).forget();
+    subscriber->pause({{topic_, partition}}).forget();
   };
-  for (auto heard = std::chrono::steady_clock::now(); !open.empty();) {
-    if (std::chrono::steady_clock::now() - heard > wanted.timeout)
+  for (auto heard = std::chrono::steady_clock::now(); !open.empty() && !(copies && is_full());) {
+    if (std::chrono::steady_clock::now() - heard > wanted_.timeout)
       return Error{ErrorCode::timed_out, "the broker has not sent the last records in time", true, 0};
     const auto batch = subscriber->poll(kLookAtPositions);
     if (!batch) return batch.error();
@@ -63,7 +110,7 @@ Result<void> count_windows(Client& client, const LastRecords& wanted, std::map<s
       // Retention may have removed a window.
       for (const PartitionPosition& at : subscriber->positions()) reached(at.partition.partition, at.position);
     } else if (const auto search = open.find(extent->partition); search != open.end()) {
-      for (const Record& record : *batch) search->second->note(record.offset);
+      take(*search->second, *batch, copies);
       reached(extent->partition, extent->to);
       heard = std::chrono::steady_clock::now();
     }
@@ -71,22 +118,56 @@ Result<void> count_windows(Client& client, const LastRecords& wanted, std::map<s
   return subscriber->close().get();
 }
 
+void RecordCount::take(Countdown& search, const Batch& batch, bool copies) {
+  for (const Record& record : batch) {
+    if (record.offset >= search.window().end) break;
+    search.note(record.offset);
+    if (!copies || search.has_met_gap()) continue;
+    Record& copy = found_.first[record.partition].emplace_back(record);
+    copied_bytes_ += sizeof copy;
+    copy.topic = wanted_.topic;
+    if (record.key) copy.key = copy_of(*record.key);
+    if (record.value) copy.value = copy_of(*record.value);
+    copy.encoded_headers = copy_of(record.encoded_headers);
+  }
+}
+
+std::string_view RecordCount::copy_of(std::string_view bytes) {
+  copied_bytes_ += bytes.size();
+  auto* const copy = static_cast<char*>(found_.bytes->allocate(bytes.size(), 1));
+  return {copy, bytes.copy(copy, bytes.size())};
+}
+
+bool RecordCount::suspects_gaps() const {
+  const auto has_met_gap = [](const auto& entry) { return entry.second.has_met_gap(); };
+  if (std::ranges::any_of(searches_, has_met_gap)) return true;
+  const auto told = client_.admin().describe_topic(topic_, wanted_.timeout).get();
+  if (told && retention_of(*told).compacts) return true;
+  Ranges ends;
+  for (const auto& [partition, search] : searches_)
+    if (!search.is_over()) ends[partition] = {search.window().end - 2, search.window().end};
+  LastRecords one = wanted_;
+  one.count = 1;
+  RecordCount last(client_, one, ends);
+  return !last.count(false) || std::ranges::any_of(last.searches_, has_met_gap);
+}
+
+FoundRecords RecordCount::result() && {
+  for (const auto& [partition, search] : searches_) {
+    found_.places[partition] = search.window().start;
+    if (search.has_met_gap()) found_.first.erase(partition);
+  }
+  return std::move(found_);
+}
+
 }  // namespace
 
-Result<std::map<std::int32_t, std::int64_t>> find_last_records(Client& client, const LastRecords& wanted,
-                                                               const Ranges& ranges) {
-  std::map<std::int32_t, Countdown> searches;
-  for (const auto& [partition, range] : ranges) searches.try_emplace(partition, range, wanted.count);
-  while (true) {
-    std::map<std::int32_t, Countdown*> open;
-    for (auto& [partition, search] : searches)
-      if (!search.is_over() && open.size() < wanted.partitions_at_once) open[partition] = &search;
-    if (open.empty()) break;
-    if (const auto counted = count_windows(client, wanted, std::move(open)); !counted) return counted.error();
-  }
-  std::map<std::int32_t, std::int64_t> places;
-  for (const auto& [partition, search] : searches) places[partition] = search.window().start;
-  return places;
+Result<FoundRecords> find_last_records(Client& client, const LastRecords& wanted, const Ranges& ranges) {
+  RecordCount search(client, wanted, ranges);
+  Result<void> counted = search.count(true);
+  if (counted && search.is_full() && search.suspects_gaps()) counted = search.count(false);
+  if (!counted) return counted.error();
+  return std::move(search).result();
 }
 
 }  // namespace sluice::cli
