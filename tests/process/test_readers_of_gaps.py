@@ -2,13 +2,13 @@
 import contextlib
 import json
 import os
-import signal
 
 import clients
 import wire
 from broker import wait_until
 from console_api import ApiTest, ConsoleSetUp
 from gaps import FILLER_MOST, GapsSetUp, extents, restore, thinned
+from gate import Gate
 from logins import LoginTest
 from native_client import Messages, NativeClient
 from nodes import NodesTest
@@ -47,6 +47,12 @@ class ReadersTest(GapsSetUp, ApiTest):
         self.node = self.broker(**self.BROKER)
         self.ok("restore", str(self.backup))
         return json.loads((self.backup / "manifest.json").read_text())["format"]
+
+    def gate(self):
+        """Returns a proxy that holds a reader at the end of its first credit, and the flag that leads there."""
+        gate = self.enterContext(contextlib.closing(Gate("CREDIT")))
+        gate.broker_port = self.node.native_port
+        return gate, f"--broker=127.0.0.1:{gate.port}"
 
     def position(self, group):
         return self.ok("group", "describe", group, "--output", "json").json()["partitions"][0]["position"]
@@ -100,6 +106,32 @@ class PreparedLog(ReadersTest):
         self.assertEqual(self.offsets("t"), self.PREPARED)
 
 
+class LastRecords(ReadersTest):
+    COUNT, SIZE = 300, 100_000
+
+    def fill(self, *flags):
+        lines = b"".join(b"%d:%s\n" % (key, b"x" * self.SIZE) for key in range(self.COUNT))
+        self.ok("produce", self.topic("t", "--partitions", "1"), "--key-delimiter", ":", *flags, given=lines)
+
+    def keys(self, last, *flags):
+        return [int(key) for key in self.ok("consume", "t", "--from", f"-{last}", "--format", "%k\n", *flags).lines()]
+
+    def test_a_topic_without_gaps_is_read_once(self):
+        self.fill()
+        for last in (40, 290):
+            gate, through_gate = self.gate()
+            gate.open.set()
+            self.assertEqual(self.keys(last, through_gate), list(range(self.COUNT - last, self.COUNT)))
+            self.assertAlmostEqual(gate.answered_bytes / (last * self.SIZE), 1, delta=0.2)
+        self.assertEqual(self.keys(5, "--to", "-3"), [295, 296])
+        self.assertEqual(self.keys(5, "--follow", "--count", "2"), [295, 296])
+
+    def test_a_marker_behind_many_records_does_not_count(self):
+        self.fill("--transaction", "import")
+        self.await_end("t", self.COUNT + 1)
+        self.assertEqual(self.keys(290), list(range(10, self.COUNT)))
+
+
 class Transactions(ReadersTest):
     def test_readers_wait_for_the_commit_and_never_see_a_marker(self):
         writer = self.transact("t")
@@ -144,24 +176,19 @@ class Compaction(ReadersTest):
         def keys(*flags):
             return self.ok("consume", "t", "--format", "%k\n", *flags).lines()
         self.topic("t", "--compact", "--partitions", "1", "--set", "max.compaction.lag.ms=100", "--set", "delete.retention.ms=1")
-        count = 400
+        count = 120  # three times the credit of a backup
         self.ok("produce", "t", "--key-delimiter", ":", given=b"".join(b"%d:%s\n" % (key, os.urandom(50_000).hex().encode()) for key in range(count)))
-        backup = self.start("backup", str(self.backup), "--timeout", "120")
-        wait_until((self.backup / "t-0").exists, "the backup has the first key")
-        backup.send_signal(signal.SIGSTOP)
-        if self.has_read_most(count * 50_000):
-            self.skipTest("the backup was faster than the signal")
+        gate, through_gate = self.gate()
+        backup = self.start("backup", str(self.backup), "--timeout", "120", through_gate)
+        self.assertTrue(gate.reached.wait(60), "the backup has the first key")
         for line in (b"0:\n", b"last:1\n"):
             self.ok("produce", "t", "--key-delimiter", ":", "--tombstones", given=line)
         wait_until(lambda: keys("--from", str(count)) == ["last"], "the purge", 90)
-        backup.send_signal(signal.SIGCONT)
+        gate.open.set()
         self.assertEqual(backup.wait(60), 0)
         self.node = self.broker(**self.BROKER)
         self.ok("restore", str(self.backup))
         self.assertEqual(keys(), [*map(str, range(1, count)), "last"])
-
-    def has_read_most(self, packed_bytes):
-        return sum(file.stat().st_size for file in (self.backup / "t-0").iterdir()) > packed_bytes * 3 // 4
 
     def test_a_backup_without_gaps_keeps_format_1(self):
         self.ok("produce", self.topic("t", "--compact"), "1", "--key", "a")

@@ -38,6 +38,11 @@ struct Transaction {
   int cents = 5;
 };
 static_assert(Transaction{}.cents == 5, "only sluice/transactions.h has a sluice::Transaction");
+struct KeyValue {};
+struct Processor {};
+struct TransactionInfo {};
+struct TransactionOptions {};
+static_assert(sizeof(KeyValue) + sizeof(Processor) + sizeof(TransactionInfo) + sizeof(TransactionOptions) == 4);
 namespace detail {
 constexpr int kOwn = 1;
 }
