@@ -109,6 +109,10 @@ class Compaction(NodesTest):
         self.ok("cluster", "defaults", "--set", "log.cleanup.policy=compact", "--set", "log.cleaner.max.compaction.lag.ms=1")
         self.assertTrue(self.is_marked(self.node))
         self.assertEqual(self.setting("cleanup.policy", "memory"), "delete")
+        self.assertEqual([line.split()[0] for line in self.ok("topic", "list").lines() if "at most" in line], ["t"])
+        self.ok("backup", str(self.scratch / "backup"))
+        saved = json.loads((self.scratch / "backup" / "manifest.json").read_text())["topics"]
+        self.assertEqual([topic["settings"].get("cleanup.policy") for topic in saved], [None, "compact"])
         self.refused("cluster", "defaults", "--unset", "cleanup.policy", says=["--yes"])
         wait_until(lambda: self.metric(self.node, "passes_total"), "a pass")
         self.node.restart()

@@ -61,7 +61,9 @@ Outcome ask_offsets(const Session& session, const Admin& admin, Backup& backup) 
 /// Gets the retention and the cleanup.policy of each topic: its own settings, or the broker's defaults.
 Outcome ask_retention(const Session& session, const Admin& admin, Backup& backup) {
   if (backup.topics.empty()) return {};
-  const std::string& any = backup.topics.front().name;
+  // Memory topics and the broker's own ones do not inherit the default policy, so another one has to tell it.
+  const auto is_special = [](const BackupTopic& one) { return std::pair(one.memory, one.name.starts_with('_')); };
+  const std::string& any = std::ranges::min_element(backup.topics, {}, is_special)->name;
   const auto told = admin.describe_topic(any, session.timeout()).get();
   if (!told)
     return Problem{fmt::format("cannot read the settings of '{}': {}", any, told.error().message),

@@ -61,13 +61,22 @@ std::string settings_text(const TopicInfo& topic) {
   return visible(text);
 }
 
-bool is_compacted(const TopicInfo& topic) {
+bool is_compacted(const TopicInfo& topic, bool by_default) {
   const auto policy = std::ranges::find(topic.settings, "cleanup.policy", &Setting::name);
-  return policy != topic.settings.end() && policy_has(policy->value, "compact");
+  return policy == topic.settings.end() ? by_default && !topic.memory : policy_has(policy->value, "compact");
+}
+
+/// Asks a topic that follows the default policy, because the cluster's defaults need another right.
+bool compacts_by_default(const Session& session, const Admin& admin, const List& list) {
+  const auto follower = std::ranges::find_if(
+      list, [](const Listed& one) { return is_compacted(one.topic, true) != is_compacted(one.topic, false); });
+  if (follower == list.end()) return false;
+  const auto told = admin.describe_topic(follower->topic.name, session.timeout()).get();
+  return told && retention_of(*told).compacts;
 }
 
 /// Cuts names and settings only on a terminal. Scripts that read the table from a pipe need all of them.
-std::string list_table(const List& list, bool with_usage, const Terminal& terminal) {
+std::string list_table(const List& list, bool with_usage, bool usually_compacted, const Terminal& terminal) {
   std::vector<Column> columns = {{"TOPIC", false, terminal.out ? Cut::middle : Cut::nothing}, {"PARTITIONS", true}};
   if (with_usage) columns.insert(columns.end(), {{"RECORDS", true}, {"SIZE", true}, {"NEWEST", true}});
   const bool with_settings = std::ranges::any_of(list, [](const Listed& one) { return !one.topic.settings.empty(); });
@@ -78,8 +87,9 @@ std::string list_table(const List& list, bool with_usage, const Terminal& termin
     std::vector<std::string>& row = rows.emplace_back();
     row = {topic.name, std::to_string(topic.partitions.size())};
     if (with_usage && usage)
-      row.insert(row.end(), {at_most_if(is_compacted(topic)) + count_text(usage->records), size_text(usage->size_bytes),
-                             usage->newest_ms < 0 ? "-" : age_text(now_ms - usage->newest_ms)});
+      row.insert(row.end(),
+                 {at_most_if(is_compacted(topic, usually_compacted)) + count_text(usage->records),
+                  size_text(usage->size_bytes), usage->newest_ms < 0 ? "-" : age_text(now_ms - usage->newest_ms)});
     else if (with_usage)
       row.insert(row.end(), {"?", "?", "?"});
     if (with_settings) row.push_back(settings_text(topic));
@@ -135,7 +145,8 @@ int list(Session& session, const ListOptions& given) {
   for (const auto& [topic, usage] : list)
     if (usage && usage->error)
       session.note(fmt::format("the figures of '{}' leave out a partition: {}", topic.name, usage->error->message));
-  if (!list.empty()) return session.print(list_table(list, with_usage, session.terminal));
+  if (!list.empty())
+    return session.print(list_table(list, with_usage, compacts_by_default(session, admin, list), session.terminal));
   session.note(given.names.empty() ? "no topics yet; `sluice topic create NAME` makes one"
                                    : "no topic is named so; `sluice topic list` shows all");
   return kDone;
