@@ -187,7 +187,7 @@ Result<void> set_cleanup_policy(TopicSettings& settings, std::string_view name, 
 constexpr std::string_view kDeleteRetention = "delete.retention.ms", kMinLag = "min.compaction.lag.ms",
                            kMaxLag = "max.compaction.lag.ms", kDirtyRatio = "min.cleanable.dirty.ratio";
 
-/// Reads one of these four settings, or segment.ms. The ratio is in millionths.
+/// Reads one of these four settings, or a limit of segments. The ratio is in millionths.
 Result<std::int64_t> parse_compaction(std::string_view name, std::string_view value) {
   if (name != kDirtyRatio) return parse_number(name, value, {name == kMaxLag ? 1 : 0, kNoMost});
   double ratio = 0;
@@ -362,10 +362,13 @@ Result<std::int64_t> compaction_value(const TopicSettings& settings, std::string
 CompactionSettings compaction_of(const TopicSettings& settings) {
   const CompactionSettings usual;
   if (!settings.compacts()) return usual;
+  // People ask for tiny segments to get compaction soon. A short time stands in for a size that can't be applied.
+  constexpr std::int64_t kTinySegmentMs = 5'000;
+  const bool tiny = compaction_value(settings, "segment.bytes").value_or(kNoMost) < kSegment.least;
   return {compaction_value(settings, kDeleteRetention).value_or(usual.delete_retention_ms),
           compaction_value(settings, kMinLag).value_or(usual.min_lag_ms),
           compaction_value(settings, kMaxLag).value_or(usual.max_lag_ms),
-          compaction_value(settings, "segment.ms").value_or(usual.roll_ms),
+          std::min(compaction_value(settings, "segment.ms").value_or(usual.roll_ms), tiny ? kTinySegmentMs : kNoMost),
           static_cast<std::uint32_t>(compaction_value(settings, kDirtyRatio).value_or(usual.dirty_ppm))};
 }
 

@@ -1,6 +1,8 @@
 #include "broker/shard/compactor.h"
 
 #include <algorithm>
+#include <iterator>
+#include <set>
 
 #include "protocol/base/log.h"
 
@@ -12,6 +14,8 @@ using storage::Progress;
 
 constexpr Nanos kCompactionSlice = std::chrono::microseconds(200);
 constexpr int kMostStepsASlice = 2048;  // the clock of a simulator stands still
+/// Of one group. It bounds the time of a look, and the number of logs that are spilled for a roll.
+constexpr std::size_t kMostPartitionsALook = 128;
 /// Between two slices, while the journal writes and while it can't keep up. Without any slice the disk would fill.
 constexpr Nanos kRestBesideWrites = std::chrono::milliseconds(1), kRestBesideBacklog = std::chrono::milliseconds(10);
 
@@ -51,23 +55,36 @@ void Compactor::serves_copy(RaftGroupId group) {
 
 void Compactor::look(bool clock_trusted) {
   clock_trusted_ = clock_trusted;
-  std::erase_if(schedules_, [this](const auto& item) { return !find(item.first).may_be_compacted(); });
-  std::multimap<double, Key> by_ratio;
-  for (const auto& replica : replicas_) {
-    // The journal may still have runs for the segments of a replica that recovers.
-    if (replica->recovering()) continue;
-    for (const PartitionId& id : replica->compacted()) {
-      const Target target{replica.get(), replica->find(id)};
-      if (!target.may_be_compacted()) continue;
-      auto& [key, schedule] = *schedules_.try_emplace(Key(replica->group(), id), options_).first;
-      const CompactionFacts facts = facts_of(target);
-      if (const auto due = schedule.due(facts)) by_ratio.emplace(due->dirty_ratio, key);
-      if (schedule.take_roll(facts)) replica->roll_log(*target.partition);
-    }
-  }
+  // The journal may still have runs for the segments of a replica that recovers.
+  for (const auto& replica : replicas_)
+    if (!replica->recovering()) look_at_next_partitions(*replica);
   // A round ends before the next one begins, so that the cleanest partition gets its turn, too.
-  if (due_.empty())
-    for (const auto& [ratio, key] : by_ratio) due_.push_back(key);
+  if (!due_.empty()) return;
+  std::multimap<double, Key> by_ratio;
+  for (const auto& [key, ratio] : std::exchange(next_round_, {})) by_ratio.emplace(ratio, key);
+  for (const auto& [ratio, key] : by_ratio) due_.push_back(key);
+}
+
+void Compactor::look_at_next_partitions(Replica& replica) {
+  const RaftGroupId group = replica.group();
+  const std::set<PartitionId>& compacted = replica.compacted();
+  PartitionId& from = looks_from_[group];
+  auto id = compacted.lower_bound(from);
+  for (std::size_t count = 0; id != compacted.end() && count < kMostPartitionsALook; ++count, ++id)
+    look_at({group, *id}, {&replica, replica.find(*id)});
+  // The same range may have schedules of partitions that are gone.
+  const auto end = schedules_.lower_bound(id == compacted.end() ? Key(group.next(), {}) : Key(group, *id));
+  for (auto known = schedules_.lower_bound({group, from}); known != end;)
+    known = find(known->first).may_be_compacted() ? std::next(known) : schedules_.erase(known);
+  from = id == compacted.end() ? PartitionId() : *id;
+}
+
+void Compactor::look_at(const Key& key, const Target& target) {
+  if (!target.may_be_compacted()) return;
+  CompactionSchedule& schedule = schedules_.try_emplace(key, options_).first->second;
+  const CompactionFacts facts = facts_of(target);
+  if (const auto due = schedule.due(facts)) next_round_[key] = due->dirty_ratio;
+  if (schedule.take_roll(facts)) target.replica->roll_log(*target.partition);
 }
 
 bool Compactor::step() {

@@ -25,6 +25,7 @@ class Compactor {
       : replicas_(replicas), context_(context), space_(space), options_(options) {}
 
   /// Once a second: rolls logs, and finds the passes that are due. Only a trusted clock purges.
+  /// The partitions of a large group take turns, so that the cost of a look has a limit.
   void look(bool clock_trusted);
   bool has_work() const { return pass_ || !due_.empty(); }
   /// Only if has_work(). Works for one slice, unless the journal comes first. Returns whether it did something.
@@ -47,6 +48,8 @@ class Compactor {
   Target find(const Key& key) const;
   CompactionFacts facts_of(const Target& target) const;
   bool may_purge(RaftGroupId group) const;
+  void look_at_next_partitions(Replica& replica);
+  void look_at(const Key& key, const Target& target);
   bool yields_to_journal() const;
   void begin_pass(const Key& key);
   Result<storage::Progress> run_slice();
@@ -58,7 +61,9 @@ class Compactor {
   const SpaceGuard& space_;
   const storage::CompactionOptions options_;
   std::map<Key, CompactionSchedule> schedules_;
-  std::vector<Key> due_;  ///< the last one is next
+  std::vector<Key> due_;              ///< the last one is next
+  std::map<Key, double> next_round_;  ///< with their dirty ratios
+  std::map<RaftGroupId, PartitionId> looks_from_;
   std::unique_ptr<storage::CompactionPass> pass_;
   Key passing_;
   SteadyTime last_slice_{0};

@@ -15,12 +15,12 @@ struct Compacting : ::testing::Test {
     settings.compaction = compaction;
     m.create(settings);
   }
-  void put(std::string_view key, std::optional<std::string_view> value) {
+  void put(std::string_view key, std::optional<std::string_view> value, int partition = 0) {
     BatchBuilder builder({});
     builder.add(m.clock().wall().count(), as_bytes(key), value ? std::optional(as_bytes(*value)) : std::nullopt);
     const SharedBytes bytes = SharedBytes::take(builder.build());
     bool stored = false;
-    m.replica().append({ShardMachine::partition(), *parse_batch_header(bytes), bytes, false,
+    m.replica().append({ShardMachine::partition(partition), *parse_batch_header(bytes), bytes, false,
                         [&stored](const Result<AppendResult>& result) { stored = result.has_value(); }});
     m.run_until([&] { return stored; });
   }
@@ -85,6 +85,27 @@ TEST_F(Compacting, YoungRecordsAndASmallDirtyPartWait) {
   EXPECT_EQ(after(Seconds(60)), (Values{"2", "3", "4"}));
   for (const char* value : {"5", "6", "7"}) put("a", value);
   EXPECT_EQ(after(Seconds(60)), (Values{"3", "7"}));
+}
+
+TEST_F(Compacting, TinySegmentsAreSealedByTime) {
+  create(with_defaults({}, {{"cleanup.policy", "compact"}, {"segment.bytes", "200"}}).compaction);
+  for (const char* value : {"1", "2"}) put("a", value);
+  EXPECT_EQ(after(Seconds(10)), (Values{"2"}));
+}
+
+TEST_F(Compacting, ManyPartitionsTakeTurnsAndThenRest) {
+  constexpr int kPartitions = 150;
+  ASSERT_TRUE(m.start());
+  for (int nth = 0; nth < kPartitions; ++nth) {
+    m.create(with_defaults({}, {{"cleanup.policy", "compact"}, {"max.compaction.lag.ms", "5000"}}), nth);
+    for (const char* value : {"1", "2"}) put("a", value, nth);
+  }
+  m.run(Seconds(40));
+  for (int nth = 0; nth < kPartitions; ++nth) EXPECT_EQ(m.values(nth), (Values{"2"})) << nth;
+  const ShardCounters before = counters();
+  m.run(Seconds(60));
+  EXPECT_EQ(counters().compaction_passes, before.compaction_passes);
+  EXPECT_EQ(counters().checkpoints, before.checkpoints);
 }
 
 TEST_F(Compacting, AFailedPassIsTriedAgain) {
