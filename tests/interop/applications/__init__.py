@@ -5,6 +5,8 @@ Each application has a module. trial.py has their common scenario, and site.py t
 import functools
 import typing
 
+from members import BUILDERS
+
 from . import connect, flink, karapace, mirror_maker, python_streams, readers, spring, streams, transactions
 from .site import GUARDED, ONE, THREE, Shape
 
@@ -36,7 +38,8 @@ CHECKS = [
     *on(WITH_RIGHTS, "spring", spring.run),
     *on(OPEN, "flink-incrementing", flink.run, naming="INCREMENTING"),
     *on(WITH_RIGHTS, "flink-pooling", flink.run, naming="POOLING"),
-    *on((ONE,), "readers", readers.run),
+    *on((ONE,), "readers-debian", readers.debian),
+    *(check for language in BUILDERS for check in on((ONE,), f"readers-{language}", readers.of_language, language=language)),
     *on(OPEN, "writers", transactions.writers),
     *on(OPEN, "kafka-transactions", transactions.tool),
 ]

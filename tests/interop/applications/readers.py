@@ -4,14 +4,14 @@ The log begins with removed batches, and has more in its middle. Other batches h
 """
 import contextlib
 import itertools
+import re
 
 import kafka
 import members
-from builds import Missing
 
 from .topics import LIMIT_S
 
-TOPIC = "prices"
+TOPIC, SIZES = "prices", (None, 1)
 # Each letter is the key of a record. A capital one has no value.
 BATCHES = ["xxx", "xx", "xab", "cxd", "efx", "x", "xxx", "gxx", "A", "xx", "hix", "x", "z"]
 
@@ -53,20 +53,16 @@ def read_with_debians_clients(site, size, count):
         yield "kafka-python", [record.offset for record in itertools.islice(reader, count)]
 
 
-def run(site):
-    expected, got, missing = prepare_log(site), {}, []
-    for size in (None, 1):
-        got |= {f"Debian's {title}, {size}": offsets for title, offsets in read_with_debians_clients(site, size, len(expected))}
-    for client in members.CLIENTS:
-        try:
-            command = client.build()
-        except Missing as error:
-            missing.append(f"{client.title}: {error}")
-            continue
-        for size in (None, 1):
-            name = f"{client.title.replace('/', ' ')}, {size}"
-            got[name] = read_as_member(site, name, command, size, expected[-1])
-    wrong = {name: offsets for name, offsets in got.items() if offsets != expected}
-    assert not wrong, f"the topic has {expected}, but these clients and fetch sizes got {wrong}"
-    if missing:
-        raise Missing(f"all clients pass, except {'; '.join(missing)}")
+def debian(site):
+    expected = prepare_log(site)
+    for size in SIZES:
+        for title, got in read_with_debians_clients(site, size, len(expected)):
+            assert got == expected, f"{title} with the fetch size {size} got {got}, and not {expected}"
+
+
+def of_language(site, language):
+    commands = {client.title: client.build() for client in members.CLIENTS if client.language == language}
+    expected = prepare_log(site)
+    for (title, command), size in itertools.product(commands.items(), SIZES):
+        got = read_as_member(site, re.sub(r"\W+", "-", f"{title} {size}"), command, size, expected[-1])
+        assert got == expected, f"{title} with the fetch size {size} got {got}, and not {expected}"

@@ -65,9 +65,10 @@ class Site:
             node.directory.mkdir()
             ends.callback(node.kill)
             self.nodes.append(node.start())
-        self.environment["SLUICE_BROKER"] = str(self.nodes[0].data)
+        first = self.nodes[0]
+        self.environment["SLUICE_BROKER"] = str(first.data) if self.shape.guarded else f"127.0.0.1:{first.native_port}"
         for node in self.nodes[1:]:
-            self.sluice("cluster", "join", "--broker", node.data, given=self.sluice("cluster", "invite"))
+            self.sluice("cluster", "join", "--broker", node.data, given=self.sluice("cluster", "invite", "--broker", first.data))
         self.await_whole()
 
     def add_administrator(self):
