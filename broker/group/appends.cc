@@ -25,8 +25,10 @@ void Appends::submit(Command command, UniqueFunction<void(Result<std::uint64_t>)
 }
 
 void Appends::refuse(AppendRequest request, const Error& why) {
+  // Such a batch never comes again, and librdkafka goes on behind it. This error makes the client take a new epoch.
+  const Errc for_later = why.code == Errc::not_in_transaction ? Errc::out_of_order_sequence : why.code;
   if (request.header.idempotent() && !request.header.control() && group_.find(request.partition) != nullptr)
-    refused_batches_.refused(request.partition, request.header, why.code);
+    refused_batches_.refused(request.partition, request.header, for_later);
   request.done(fail(why));
 }
 

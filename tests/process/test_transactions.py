@@ -7,6 +7,7 @@ import shutil
 import clients
 import transactions as tx
 from broker import BrokerTest, run_to_end, wait_until
+from confluent_kafka import KafkaException, Producer
 from kafka_shapes import KafkaClient, frame_of
 from transactions import ABORT, COMMIT, Writer, ask, ask_part, committed, describe
 
@@ -69,6 +70,25 @@ class Records(TransactionTest):
         self.assertEqual(writer.end(COMMIT), 0)
         writer.name = "unknown"
         self.assertEqual([writer.send(b"x"), writer.add(0), writer.end(ABORT)], [49, [49], 49])
+
+    def test_a_producer_outlives_a_topic_that_is_made_again_during_its_transaction(self):
+        producer = Producer(clients.common(self.node) | {"transactional.id": "w"})
+        tx.patiently(producer.init_transactions)
+        producer.begin_transaction()
+        producer.produce("t", "deleted", partition=0)
+        producer.flush(clients.LIMIT_S)
+        clients.delete_topic(self.node, "t")
+        clients.create_topic(self.node, "t", 2)
+
+        def commits():
+            producer.produce("t", "a", partition=0)
+            with contextlib.suppress(KafkaException):
+                tx.patiently(producer.commit_transaction)
+                return True
+            tx.patiently(producer.abort_transaction)
+            producer.begin_transaction()
+        self.assertTrue(any(commits() for _ in range(4)))
+        self.assertEqual(wait_until(lambda: committed(self.node), "the marker is applied"), [b"a"])
 
     def test_a_deleted_topic_does_not_stop_a_commit(self):
         clients.create_topic(self.node, "gone")
