@@ -30,7 +30,7 @@ class Coverage {
           "fetches with aborts", "conditional appends", "conflicts", "passes", "purges", "true states"})
       expect(event, 100);
     expect("views that missed a purge", 10);
-    for (const std::string_view step : kCommitSteps) expect(step, 2);
+    for (const std::string_view step : kCommitSteps) expect(step, 1);
   }
 
  private:

@@ -34,6 +34,18 @@ void list_offset(Scene& scene, PartitionNumber partition, OffsetQuery query, con
       scene.expect<ListOffsetsResult>([then](const ListOffsetsResult& listed) { then(listed.offset); }));
 }
 
+/// Sends some of the markers again, as a deposed coordinator does when it wakes up. They must end no later transaction.
+void repeat_markers(Scene& scene, const Address& address, const std::vector<SharedBytes>& batches) {
+  for (const SharedBytes& batch : batches) {
+    auto marker = parse_marker(batch);
+    NodeLife* const leader = marker && scene.random.one_in(4) ? scene.wire.leader_of(address, Manner::rough) : nullptr;
+    if (leader == nullptr) continue;
+    marker->first_offset = Offset(-1);  // only the partition knows it
+    const LocalPartition at = replica_on(*leader, address);
+    if (at.replica->ready()) at.replica->append_marker(at.partition->state.id(), *marker, [](const Result<void>&) {});
+  }
+}
+
 /// One reading of a replica. It begins again after a purge, as a view does.
 struct Audit : std::enable_shared_from_this<Audit> {
   Audit(Scene& in, NodeId of, PartitionNumber read, Step done)
@@ -102,6 +114,7 @@ void follow(Scene& scene, PartitionNumber partition, Offset from) {
         if (!answer->aborted.empty()) ++scene.counts["fetches with aborts"];
         scene.history.saw_stable_offset(partition, floor, poll->stable);
         scene.history.polled(*poll, scene.wire.now());
+        repeat_markers(scene, kAddresses[partition], answer->batches);
         go_on(poll->next);
       });
 }
