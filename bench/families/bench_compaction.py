@@ -80,7 +80,7 @@ def sizes_later() -> list[float]:
         for moment, directory in due:
             time.sleep(max(0, moment - time.monotonic()))
             sizes.append(segment_bytes(directory) / 1e6)
-        return sizes
+    return sizes
 
 
 def run(options: argparse.Namespace) -> Table:

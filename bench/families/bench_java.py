@@ -2,7 +2,6 @@
 # mypy: disallow-untyped-defs
 import contextlib
 import pathlib
-import subprocess
 import sys
 from collections.abc import Iterator
 
@@ -10,11 +9,12 @@ import bench_kafka
 import bench_servers as servers
 
 Server = bench_kafka.Kafka | bench_kafka.Sluice
-PEER_AND_BROKER = bench_kafka.Kafka, bench_kafka.Sluice
+Kind = type[bench_kafka.Kafka] | type[bench_kafka.Sluice]
+PEER_AND_BROKER: tuple[Kind, Kind] = bench_kafka.Kafka, bench_kafka.Sluice
 
 
 @contextlib.contextmanager
-def serving(kind: type[bench_kafka.Kafka] | type[bench_kafka.Sluice]) -> Iterator[tuple[Server, pathlib.Path]]:
+def serving(kind: Kind) -> Iterator[tuple[Server, pathlib.Path]]:
     """A new server, and its directory."""
     with servers.Scratch() as directory:
         server = kind(directory)
