@@ -118,7 +118,8 @@ Result<void> ClusterView::apply_default(std::string_view name, std::optional<std
   return {};
 }
 
-void ClusterView::set_down(NodeId node, bool down) {
+void ClusterView::set_down(NodeId node, bool down, SteadyTime now) {
+  if (down && !is_down(node)) down_since_[node] = now;
   if (down ? down_.insert(node).second : down_.erase(node) > 0) list_nodes();
 }
 

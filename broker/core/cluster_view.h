@@ -22,6 +22,7 @@
 
 #include "broker/core/node_faults.h"
 #include "broker/core/topic_settings.h"
+#include "protocol/base/clock.h"
 #include "protocol/base/error.h"
 #include "protocol/base/ids.h"
 
@@ -131,7 +132,7 @@ class ClusterView {
   void set_replicas(RaftGroupId group, GroupReplicas replicas) { replicas_[group] = std::move(replicas); }
 
   /// This node has no connection to a node that is down.
-  void set_down(NodeId node, bool down);
+  void set_down(NodeId node, bool down, SteadyTime now);
   void set_faults(NodeId node, NodeFaults faults) { faults_[node] = std::move(faults); }
 
   /// Counts the changes of topics.
@@ -146,6 +147,8 @@ class ClusterView {
   const std::map<NodeId, NodeInfo>& node_rows() const { return node_rows_; }
   bool is_down(NodeId node) const { return down_.contains(node); }
   const std::set<NodeId>& down() const { return down_; }
+  /// Whether the node is down, and was up at that time or later.
+  bool went_down_after(NodeId node, SteadyTime time) const { return is_down(node) && down_since_.at(node) >= time; }
   /// The faults that the node has told last.
   const NodeFaults& faults(NodeId node) const;
   /// The number of nodes in the state `member`.
@@ -184,6 +187,7 @@ class ClusterView {
   TopicDefaults topic_defaults_;
   std::map<NodeId, NodeInfo> node_rows_, nodes_;
   std::set<NodeId> down_;
+  std::map<NodeId, SteadyTime> down_since_;
   std::map<NodeId, NodeFaults> faults_;
   std::uint64_t max_batch_bytes_ = UINT64_MAX;
   std::map<RaftGroupId, GroupLeadership> groups_;

@@ -233,7 +233,7 @@ void ShardServices::look_for_stored_groups() {
 
 void ShardServices::tell_down(NodeId node, bool down) {
   tell_all([node, down](ShardServices& thread) {
-    thread.context_.view.set_down(node, down);
+    thread.context_.view.set_down(node, down, thread.context_.clock.steady());
     thread.layout_moved();
     thread.registry_.nodes_changed(down);
   });

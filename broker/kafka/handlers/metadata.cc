@@ -6,6 +6,7 @@
 #include <set>
 
 #include "broker/api/topic_api.h"
+#include "broker/core/coordinator_topics.h"
 #include "broker/kafka/authorized_operations.h"
 #include "broker/kafka/handlers.h"
 #include "broker/kafka/leader_hints.h"
@@ -111,12 +112,23 @@ Created all_pending(const std::vector<CreateTopicRequest>& wanted) {
   return pending;
 }
 
+/// librdkafka 2.10 and later hang in a transaction if the node of their group leaves the list before they have looked
+/// for the next one (librdkafka 5511). Tools that ask every listed node name no topics, so they do not wait for it.
+bool stays_listed(const NodeInfo& node, const kafka::MetadataRequest& request, const KafkaCall& call) {
+  constexpr std::int16_t kVersionOfTheseClients = 13;
+  constexpr Millis kListedWhileDown{30'000};
+  return call.version() >= kVersionOfTheseClients && request.topics && !request.topics->empty() && !node.joining() &&
+         call.cluster().went_down_after(node.id, call.now() - kListedWhileDown) &&
+         call.cluster().find(kTransactionsTopic) != nullptr;
+}
+
 kafka::MetadataResponse make_reply(const kafka::MetadataRequest& request, const Created& created,
                                    const KafkaCall& call) {
   kafka::MetadataResponse response;
   const ClusterView& cluster = call.cluster();
-  for (const auto& [id, node] : cluster.nodes()) {
-    response.brokers.push_back({id, node.kafka_host, node.kafka_port, std::nullopt});
+  for (const auto& [id, node] : cluster.node_rows()) {
+    if (cluster.nodes().contains(id) || stays_listed(node, request, call))
+      response.brokers.push_back({id, node.kafka_host, node.kafka_port, std::nullopt});
   }
   response.cluster_id = call.broker().cluster_id();
   response.controller_id = call.broker().self();  // any node passes on requests for the controller

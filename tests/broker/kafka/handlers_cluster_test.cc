@@ -1,6 +1,7 @@
 // ApiVersions, Metadata, FindCoordinator, CreateTopics and DeleteTopics.
 #include <gtest/gtest.h>
 
+#include "broker/core/coordinator_topics.h"
 #include "tests/broker/kafka/harness.h"
 
 namespace sluice::broker {
@@ -194,6 +195,19 @@ TEST_F(ClusterHandlers, WhatCreationSaysIsPassedOn) {
   EXPECT_EQ(created("c", Error{Errc::timed_out, ""}, false).error_code, ErrorCode::leader_not_available);
   EXPECT_EQ(created("d", Error{Errc::limit_reached, ""}, false).error_code, ErrorCode::policy_violation);
   EXPECT_EQ(created("e", Error{Errc::busy, ""}, false).error_code, ErrorCode::leader_not_available);
+}
+
+TEST_F(ClusterHandlers, ALostNodeStaysListedForAWhileWhereTransactionsAreUsed) {
+  broker_.add_node(2, "broker-2.test", 9093);
+  broker_.add_node(3, "broker-3.test", 9094);
+  broker_.add_topic("orders", 1);
+  broker_.view.set_down(NodeId(2), true, clock_.steady());
+  broker_.view.set_down(NodeId(3), true, clock_.steady() - Millis(31'000));
+  EXPECT_EQ(metadata(13, about({"orders"})).brokers.size(), 1U);
+  broker_.add_topic(std::string(kTransactionsTopic), 1);
+  EXPECT_EQ(metadata(13, about({"orders"})).brokers.back().node_id, NodeId(2));
+  EXPECT_EQ(metadata(13, about({})).brokers.size(), 1U);
+  EXPECT_EQ(metadata(12, about({"orders"})).brokers.size(), 1U);
 }
 
 TEST_F(ClusterHandlers, MetadataTellsWhatOneMayDoToWhoAsks) {
