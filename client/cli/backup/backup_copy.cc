@@ -118,7 +118,7 @@ Outcome BackupCopy::copy_share(const Share& share) {
   while (parts.left != 0 && !crew_.stopped()) {
     auto batch = subscriber.poll(kPollWait);
     if (!batch) return broker_problem("cannot read the records", batch.error());
-    const std::optional<BatchExtent> extent = batch->extent();
+    const std::optional<Batch::Extent> extent = batch->extent();
     if (!extent) {
       if (auto problem = look_at_silent(parts, subscriber)) return problem;
       if (std::chrono::steady_clock::now() - heard < timeout_) continue;
@@ -197,7 +197,7 @@ Outcome BackupCopy::look_at_silent(Parts& parts, const Subscriber& subscriber) {
   return {};
 }
 
-Outcome BackupCopy::take(Part& part, const Batch& batch, const BatchExtent& extent) const {
+Outcome BackupCopy::take(Part& part, const Batch& batch, const Batch::Extent& extent) const {
   // Compaction may have replaced a record by one behind the end that the partition had at first.
   if (part.compacted) part.end = batch.high_watermark();
   if (extent.damaged) return damage_at_broker(part.name, extent.from, extent.to);

@@ -39,7 +39,7 @@ class BackupCopy {
   Outcome copy_share(const Share& share);
   Outcome subscribe(Parts& parts, Subscriber& into);
   Outcome look_at_silent(Parts& parts, const Subscriber& subscriber);
-  Outcome take(Part& part, const Batch& batch, const BatchExtent& extent) const;
+  Outcome take(Part& part, const Batch& batch, const Batch::Extent& extent) const;
   Outcome begin_again(Part& part, const Subscriber& subscriber) const;
   Outcome skip_to(Part& part, std::int64_t offset) const;
   Outcome end_of(Parts& parts, Part& part);

@@ -214,7 +214,7 @@ void Consuming::write_found(Reading& reading) {
 }
 
 void Consuming::take(Reading& reading, const Batch& batch) {
-  const std::optional<BatchExtent> extent = batch.extent();
+  const std::optional<Batch::Extent> extent = batch.extent();
   if (!extent) return;
   const std::int32_t partition = extent->partition;
   Reach* const reach = endless() ? nullptr : &reaches_[partition];

@@ -90,18 +90,18 @@ Batch& Batch::operator=(Batch&& other) noexcept {
 }
 Batch::~Batch() = default;
 
-std::optional<BatchExtent> Batch::extent() const {
+std::optional<Batch::Extent> Batch::extent() const {
   const Poller::Held* const held = BatchAccess::held(*this);
   if (held == nullptr) return std::nullopt;
   const Inbox::Slice& slice = held->slice;
-  return BatchExtent{.topic = slice.part()->name.topic,
-                     .partition = slice.part()->name.partition,
-                     .from = slice.from(),
-                     .to = slice.to(),
-                     .caught_up = slice.to() >= high_watermark_,
-                     .missed_deletes = slice.of->missed_deletes,
-                     .damaged = slice.of->damaged,
-                     .purged_below = slice.of->delivered.purged_below};
+  return Batch::Extent{.topic = slice.part()->name.topic,
+                       .partition = slice.part()->name.partition,
+                       .from = slice.from(),
+                       .to = slice.to(),
+                       .caught_up = slice.to() >= high_watermark_,
+                       .missed_deletes = slice.of->missed_deletes,
+                       .damaged = slice.of->damaged,
+                       .purged_below = slice.of->delivered.purged_below};
 }
 
 // `held_` stays until the destructor, because the iterators of a loop may still point to it.

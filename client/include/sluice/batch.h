@@ -110,26 +110,26 @@ class BatchSpan : public std::span<const Record> {
 };
 }  // namespace sluice_detail
 
-/// The offsets that a batch covers. Compaction and transactions leave offsets without a record.
-struct BatchExtent {
-  std::string_view topic = {};  ///< valid as long as the batch's records
-  std::int32_t partition = 0;
-  std::int64_t from = 0, to = 0;  ///< the next batch begins at `to`, except after a reset or in a queue group
-  /// `to` was the partition's end when the batch was sent. Only then is a copy of a compacted partition complete, because
-  /// compaction may have replaced unread records by later ones.
-  bool caught_up = false;
-  /// Compaction has removed tombstones before this subscriber read them, so its copy may have deleted keys. Drop the copy,
-  /// and seek to the start. All batches say so until then.
-  bool missed_deletes = false;
-  bool damaged = false;  ///< some records could not be read; a `corrupt` notice names them
-  /// Compaction has removed tombstones below this offset. A saved copy that ends below it may have deleted keys.
-  std::int64_t purged_below = 0;
-};
-
 /// Records of one partition, in order, as views into the receive
 /// buffer. release() or destruction returns the memory and the credit.
 class Batch {
  public:
+  /// The offsets that a batch covers. Compaction and transactions leave offsets without a record.
+  struct Extent {
+    std::string_view topic = {};  ///< valid as long as the batch's records
+    std::int32_t partition = 0;
+    std::int64_t from = 0, to = 0;  ///< the next batch begins at `to`, except after a reset or in a queue group
+    /// `to` was the partition's end when the batch was sent. Only then is a copy of a compacted partition complete, because
+    /// compaction may have replaced unread records by later ones.
+    bool caught_up = false;
+    /// Compaction has removed tombstones before this subscriber read them, so its copy may have deleted keys. Drop the copy,
+    /// and seek to the start. All batches say so until then.
+    bool missed_deletes = false;
+    bool damaged = false;  ///< some records could not be read; a `corrupt` notice names them
+    /// Compaction has removed tombstones below this offset. A saved copy that ends below it may have deleted keys.
+    std::int64_t purged_below = 0;
+  };
+
   Batch() = default;
   Batch(Batch&&) noexcept;
   Batch& operator=(Batch&&) noexcept;
@@ -151,7 +151,7 @@ class Batch {
   /// The partition's end when this batch was sent. It tells how far behind the subscriber is.
   std::int64_t high_watermark() const { return high_watermark_; }
   /// The offsets that the batch covers. It has none after release(), or if nothing came in time.
-  std::optional<BatchExtent> extent() const;
+  std::optional<Extent> extent() const;
   /// Returns the memory and the credit at once. The batch is then empty. In a consumer group, all its records now count
   /// as processed. The destructor counts only those that the program's loop has passed.
   void release();
