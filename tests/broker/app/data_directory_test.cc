@@ -98,8 +98,8 @@ TEST_F(NodeFile, NeedsThatThisReleaseDoesNotKnow) {
     return read(fmt::format(R"({{"format": 2, "cluster_id": "c", "node_id": 1, "shards": 1, "needs": {}}})", needs));
   };
   EXPECT_EQ(with(R"(["groups"])"), "c/1/1");
-  EXPECT_EQ(with(R"(["groups", "transactions"])"), "unsupported");
-  EXPECT_EQ(message_, path_ + ": the directory holds 'transactions', which this sluiced does not know; upgrade it");
+  EXPECT_EQ(with(R"(["groups", "teleports"])"), "unsupported");
+  EXPECT_EQ(message_, path_ + ": the directory holds 'teleports', which this sluiced does not know; upgrade it");
 }
 
 TEST_F(NodeFile, ContentOutOfRange) {
