@@ -143,7 +143,8 @@ void Producer::Impl::report(const Topic& topic, std::int32_t partition, Outgoing
     ended(batch.generation);
   }
   has_room_.notify_all();
-  if (error && !options_.on_delivery) complain(topic, report.count - batch.calls.size(), *error);
+  // The one call of a conditional batch hears of all its messages.
+  if (error && !options_.on_delivery && !batch.condition) complain(topic, report.count - batch.calls.size(), *error);
   tell_outcome(*this, options_.on_delivery, report, batch.calls);
 }
 

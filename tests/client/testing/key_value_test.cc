@@ -107,6 +107,18 @@ TEST_F(KeyValueTest, RepeatsAWriteAfterAFalseConflict) {
   EXPECT_EQ(outcome(same), "conflict");
 }
 
+TEST_F(KeyValueTest, AConflictIsNoLostMessage) {
+  const KeyValue view = open();
+  broker_.stop();  // so the broker finds the conflict, and not the view
+  view.put("a", "1").forget();
+  const auto both = view.write_if({{"a", "x", KeyValue::kAbsent}, {"b", "x"}});
+  ASSERT_TRUE(broker_.start());
+  EXPECT_EQ(outcome(both), "conflict");
+  EXPECT_EQ(outcome(publish_if("a", 0)), "conflict");
+  EXPECT_EQ(first_.close().undelivered + second_.close().undelivered, 0U);
+  EXPECT_FALSE(has_logged("not published"));
+}
+
 TEST_F(KeyValueTest, AWatchGetsTheEntriesAndThenEachChange) {
   const KeyValue view = open();
   ASSERT_TRUE(view.write_if({{"a", "1"}, {"b", "1"}}).get());

@@ -48,6 +48,7 @@ TEST_F(ProcessorTest, RepeatedCallsHaveOneOutput) {
   ASSERT_TRUE(reaches(job, 5));
   EXPECT_EQ(outcome(job.close()), "done");
   EXPECT_EQ(output(), (Values{"a", "b", "c", "d", "e"}));
+  EXPECT_EQ(client_.close().undelivered, 0U);
 }
 
 TEST_F(ProcessorTest, ABadRecordStopsOnlyTheRestOfItsPartition) {

@@ -56,6 +56,7 @@ TEST_F(TransactionsTest, OneFailedMessageAbortsAll) {
   }
   EXPECT_EQ(outcome(with("kept").commit()), "done");
   EXPECT_EQ(output(), Values{"kept"});
+  EXPECT_EQ(client_.close().undelivered, 0U);
 }
 
 TEST_F(TransactionsTest, ANewWriterFencesTheOldOneForGood) {
