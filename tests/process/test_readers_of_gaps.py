@@ -157,6 +157,28 @@ class Transactions(ReadersTest):
         self.assertEqual(self.move_by_backup(), 2)
         self.assertEqual((self.offsets("t"), self.position("g"), clients.watermarks(self.node, "t")), ([0, 4], 5, (0, 5)))
 
+    def test_a_backup_warns_of_records_behind_an_open_transaction(self):
+        writer = self.transact("t")
+        self.ok("produce", "t", "7")
+        held = self.ok("backup", str(self.backup), "--output", "json")
+        self.assertRegex(held.err, "(?s)lacks 2 offsets of 't' partition 0.*sluice transaction list")
+        self.assertEqual(held.json()["held_back"], [{"topic": "t", "partition": 0, "from": 6, "offsets": 2}])
+        writer.abort_transaction(30)
+        self.await_end("t", 9)
+        whole = self.ok("backup", str(self.scratch / "whole"), "--output", "json")
+        self.assertNotIn("held_back", whole.json())
+        self.assertNotIn("transaction", whole.err)
+
+    def test_the_verbs_of_keys_point_to_an_open_transaction(self):
+        writer, hint = self.transact("t"), "`sluice transaction list`"
+        # The timeout also covers the steps before the write.
+        wait_until(lambda: "do not write it again" in self.refused("kv", "put", "t", "a", "1", "--timeout", "1").err, "a stored write")
+        self.refused("kv", "get", "t", "a", status=3, says=[hint])
+        self.assertIn(hint, self.ok("kv", "list", "t").err)
+        writer.abort_transaction(30)
+        wait_until(lambda: hint not in self.ok("kv", "list", "t").err, "the marker")
+        self.assertEqual(self.ok("kv", "get", "t", "a").lines(), ["1"])
+
 
 class Compaction(ReadersTest):
     def test_a_backup_has_the_keys_and_tombstones_and_the_policy(self):

@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <map>
 #include <memory>
 #include <nlohmann/json.hpp>
 
@@ -14,6 +15,7 @@
 #include "client/cli/backup/backup_json.h"
 #include "client/cli/backup/backup_platform.h"
 #include "client/cli/base/moment.h"
+#include "client/cli/base/ranges.h"
 #include "client/cli/verbs.h"
 
 namespace sluice::cli {
@@ -29,15 +31,16 @@ struct BackupOptions {
 
 // ---- The topics ----
 
-/// Gets the present start and end of each partition.
-Outcome ask_offsets(const Session& session, const Admin& admin, Backup& backup) {
+/// Gets the present start and end of each partition. Only an `uncommitted` end lies behind open transactions.
+Outcome ask_offsets(const Session& session, const Admin& admin, bool uncommitted, Backup& backup) {
   std::vector<OffsetQuery> queries;
   std::vector<std::int64_t*> into;
   for (BackupTopic& topic : backup.topics)
     for (std::size_t index = 0; index < topic.partitions.size() && !topic.memory; ++index)
       for (const bool at_end : {false, true}) {
-        queries.push_back(
-            {{topic.name, static_cast<std::int32_t>(index)}, at_end ? Position::end() : Position::start()});
+        queries.push_back({{topic.name, static_cast<std::int32_t>(index)},
+                           at_end ? Position::end() : Position::start(),
+                           uncommitted});
         into.push_back(at_end ? &topic.partitions[index].end : &topic.partitions[index].start);
       }
   if (queries.empty()) return {};
@@ -55,6 +58,25 @@ Outcome ask_offsets(const Session& session, const Admin& admin, Backup& backup) 
   for (BackupTopic& topic : backup.topics)
     for (BackupPartition& partition : topic.partitions)
       partition.end = std::max(partition.start, partition.end);  // retention may have come between the requests
+  return {};
+}
+
+/// The offsets from the oldest open transaction to the end, by topic. Other partitions have no entry.
+using HeldRanges = std::map<std::string, Ranges>;
+
+/// Gets the offsets to copy, and those that are held back.
+Outcome ask_ranges(const Session& session, const Admin& admin, Backup& backup, HeldRanges& held) {
+  // In this order, records that arrive between the questions do not look held back.
+  Backup whole = backup;
+  if (auto problem = ask_offsets(session, admin, true, whole)) return problem;
+  if (auto problem = ask_offsets(session, admin, false, backup)) return problem;
+  for (std::size_t at = 0; at < backup.topics.size(); ++at) {
+    const BackupTopic& topic = backup.topics[at];
+    for (std::size_t index = 0; index < topic.partitions.size(); ++index) {
+      const Range range{topic.partitions[index].end, whole.topics[at].partitions[index].end};
+      if (range.start < range.end) held[topic.name][static_cast<std::int32_t>(index)] = range;
+    }
+  }
   return {};
 }
 
@@ -169,12 +191,40 @@ Outcome drop_gone(const Session& session, const Admin& admin, const std::vector<
   return {};
 }
 
-int finish(const Session& session, const BackupOptions& given, const Backup& backup) {
+/// Warns of the held offsets that the finished backup lacks, and returns them for its JSON.
+ordered_json warn_of_held(const Session& session, const Backup& backup, const HeldRanges& held) {
+  auto lacking = ordered_json::array();
+  for (const BackupTopic& topic : backup.topics) {
+    if (!held.contains(topic.name)) continue;
+    for (const auto& [index, range] : held.at(topic.name)) {
+      // The copy of a compacted partition reads on if the transaction ends meanwhile.
+      const std::int64_t from = std::max(range.start, topic.partitions[static_cast<std::size_t>(index)].end);
+      if (from >= range.end) continue;
+      const auto offsets = static_cast<std::uint64_t>(range.end - from);
+      session.note(fmt::format(
+          "warning: the backup lacks {} of '{}' partition {}, from offset {} on, because of an open transaction",
+          count_of(offsets, "offset"), topic.name, index, from));
+      lacking.push_back({{"topic", topic.name}, {"partition", index}, {"from", from}, {"offsets", offsets}});
+    }
+  }
+  if (!lacking.empty())
+    session.note(
+        "committed records may be among them, and a restored group does not write those again. `sluice transaction "
+        "list` shows the open transactions; back up again when they have ended");
+  return lacking;
+}
+
+int finish(const Session& session, const BackupOptions& given, const Backup& backup, const HeldRanges& held) {
   const auto in_memory = std::ranges::count_if(backup.topics, &BackupTopic::memory);
   if (in_memory != 0)
     session.note(fmt::format("of {} only the settings are in it, and no records",
                              count_of(static_cast<std::uint64_t>(in_memory), "memory topic")));
-  if (given.output == "json") return session.print(json_text(backup_json(given.directory, backup)));
+  const ordered_json lacking = warn_of_held(session, backup, held);
+  if (given.output == "json") {
+    ordered_json told = backup_json(given.directory, backup);
+    if (!lacking.empty()) told["held_back"] = lacking;
+    return session.print(json_text(told));
+  }
   return session.print(fmt::format("{} with {} {} in {} ({}, checked){}\n", count_of(backup.topics.size(), "topic"),
                                    count_of(backup.records(), "record"), backup.topics.size() == 1 ? "is" : "are",
                                    path_text(given.directory), size_text(backup.bytes()), other_parts_text(backup)));
@@ -243,7 +293,8 @@ int back_up(Session& session, const BackupOptions& given) {
   if (given.all)
     if (auto problem = ask_platform(session, admin, true, backup.platform.emplace())) return failed(*problem);
   if (auto problem = ask_groups(session, admin, backup)) return failed(*problem);
-  if (auto problem = ask_offsets(session, admin, backup)) return failed(*problem);
+  HeldRanges held;
+  if (auto problem = ask_ranges(session, admin, backup, held)) return failed(*problem);
   if (auto problem = ask_retention(session, admin, backup)) return failed(*problem);
   if (auto problem = ask_schemas(session, admin, backup)) return failed(*problem);
   if (auto problem = target.make(backup)) return failed(*problem);
@@ -263,7 +314,7 @@ int back_up(Session& session, const BackupOptions& given) {
                                name, records == 1 ? "was" : "were", records == 1 ? "is" : "are"));
   lower_positions(backup);
   if (auto problem = target.keep()) return failed(*problem);
-  return finish(session, given, backup);
+  return finish(session, given, backup, held);
 }
 
 int verify(Session& session, const BackupOptions& given) {

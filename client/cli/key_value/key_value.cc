@@ -2,7 +2,28 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
+#include <numeric>
+
+#include "client/cli/base/ranges.h"
+
 namespace sluice::cli {
+namespace {
+
+/// Whether an open transaction hides records of the topic. It is false if the broker does not tell.
+bool hides_changes(const Session& session, const Admin& admin, const std::string& topic) {
+  const auto told = admin.describe_topic(topic, session.timeout()).get();
+  if (!told) return false;
+  std::vector<std::int32_t> partitions(told->partitions.size());
+  std::iota(partitions.begin(), partitions.end(), 0);
+  const auto all = ranges_of(admin, topic, partitions, session.timeout(), true);
+  if (!all) return false;
+  const auto stable = ranges_of(admin, topic, partitions, session.timeout());
+  return stable &&
+         std::ranges::any_of(*stable, [&](const auto& one) { return one.second.end < all->at(one.first).end; });
+}
+
+}  // namespace
 
 Command key_verb(std::string name, std::string summary, KeyOptions& given) {
   Command verb;
@@ -20,6 +41,11 @@ int with_view(Session& session, const KeyOptions& given, bool create, const std:
   if (!client) return kFailed;
   const auto view =
       client->key_value(given.topic, {.max_bytes = kMostViewBytes, .prefix = given.key, .create = create}).get();
+  if (view && hides_changes(session, client->admin(), given.topic))
+    session.note(
+        fmt::format("reading of '{}' ends before an open transaction, so later changes do not show yet; `sluice "
+                    "transaction list` names it",
+                    given.topic));
   if (view) return use(*view);
   const std::string attempt = fmt::format("cannot load the keys of '{}'", visible(given.topic));
   const std::string problem = fmt::format("{}: {}", attempt, visible(view.error().message));

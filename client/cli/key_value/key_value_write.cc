@@ -26,6 +26,12 @@ int report_key_written(const Session& session, const KeyOptions& given, const Re
     session.note(fmt::format("revision {}: {} changed", *revision, visible(given.key)));
   if (revision) return kDone;
   const Error& error = revision.error();
+  // Behind a transaction, `kv get` would show the old value.
+  if (error.message.ends_with("`sluice transaction list` names it"))
+    return session.complain(visible(error.message),
+                            error.code == ErrorCode::timed_out
+                                ? "nothing was written; try again when the transaction has ended"
+                                : "do not write it again; the change shows when the transaction has ended");
   if (error.code != ErrorCode::conflict && error.code != ErrorCode::outcome_unknown)
     return session.complain("cannot write the key", error);
   session.complain(visible(error.message),

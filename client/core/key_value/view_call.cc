@@ -28,10 +28,10 @@ void ViewCall::start(SteadyTime deadline) {
   timer_ = core().runtime->clock().call_at(deadline, [self = shared_from_this()] {
     self->timer_ = 0;
     const bool is_held_back = self->follower().is_current() && !self->targets_.empty();
+    const std::string_view cause =
+        is_held_back ? "; an open transaction may hold its records back, and `sluice transaction list` names it" : "";
     self->fail(make_error(ErrorCode::timed_out,
-                          fmt::format("the view of '{}' did not catch up in time{}", self->view_->topic,
-                                      is_held_back ? "; an open transaction may hold its records back" : ""),
-                          true));
+                          fmt::format("the view of '{}' did not catch up in time{}", self->view_->topic, cause), true));
   });
   writes_.empty() ? catch_up() : step();
 }
