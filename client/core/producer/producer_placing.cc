@@ -2,6 +2,7 @@
 #include <fmt/core.h>
 
 #include "client/core/producer/producer.h"
+#include "protocol/base/denial_text.h"
 
 namespace sluice {
 
@@ -60,7 +61,8 @@ void Producer::Impl::adopt(Topic& topic, const TopicLayout& layout) {
 /// Fails messages for a topic that does not exist. Messages that came after the node was asked stay, because the topic
 /// may have been created since. Returns whether messages are left.
 bool Producer::Impl::refuse_unplaced(Topic& topic) {
-  const auto refusal = core_->cluster.refusal(topic.name, options_.create_topics);
+  auto refusal = core_->cluster.refusal(topic.name, options_.create_topics);
+  if (refusal) reword_for_producer(refusal->error.message);
   const std::uint64_t next = core_->cluster.next_look();
   std::deque<std::unique_ptr<Unplaced>> refused;
   {
