@@ -38,15 +38,15 @@ def running(*command: object) -> Iterator[Iterator[str]]:
 
 
 @contextlib.contextmanager
-def java(*words: object) -> Iterator[Iterator[str]]:
-    class_path = ":".join(map(bench_kafka.class_path, ("kafka-streams", "kafka-tools")))
+def java(artifact: str, *words: object) -> Iterator[Iterator[str]]:
+    class_path = bench_kafka.class_path(artifact)
     with servers.Scratch() as directory, running(bench_kafka.java(), "-Xmx512M", "-Dorg.slf4j.simpleLogger.defaultLogLevel=error",
                                                  f"-Djava.io.tmpdir={directory}", "-cp", class_path, *words) as lines:
         yield lines
 
 
 def load(server: Server, topic: str, *words: object) -> contextlib.AbstractContextManager[Iterator[str]]:
-    return java(servers.ROOT / "bench" / "Loads.java", server.address, topic, *words)
+    return java("kafka-streams", servers.ROOT / "bench" / "Loads.java", server.address, topic, *words)
 
 
 def result_of(server: Server, topic: str, *words: object) -> float:

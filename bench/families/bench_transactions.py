@@ -20,7 +20,7 @@ def producer_test(server: Server, topic: str, in_transactions: bool) -> float:
     """MB/s of kafka-producer-perf-test."""
     clients.create_topic(server, topic)
     flags = ["--transaction-duration-ms", 100] if in_transactions else []
-    with bench_java.java("org.apache.kafka.tools.ProducerPerformance", "--bootstrap-server", server.address, "--topic", topic,
+    with bench_java.java("kafka-tools", "org.apache.kafka.tools.ProducerPerformance", "--bootstrap-server", server.address, "--topic", topic,
                          "--num-records", RECORDS, "--record-size", 1000, "--throughput", -1, *flags) as lines:
         summary = next(line for line in lines if "99.9th" in line)
     clients.delete_topic(server, topic)
