@@ -1,5 +1,8 @@
 #include "broker/service/records/unverified_batches.h"
 
+#include <algorithm>
+#include <iterator>
+
 #include "broker/service/records/verification.h"
 #include "broker/shard/shard.h"
 
@@ -31,6 +34,15 @@ void UnverifiedBatches::ask(const std::string& id, TransactionVersion version) {
 void UnverifiedBatches::release(const Key& key, const Result<Verification>& verified) {
   Queue queue = std::move(waiting_.extract(key).mapped());
   Replica* const replica = context_.shard->replica(queue.group);
+  // The first batch may be a late one, and the others may belong to a transaction that began after the question.
+  const bool asks_again = !verified && verified.error().code == Errc::not_in_transaction && queue.batches.size() > 1;
+  if (asks_again) {
+    const auto& [partition, producer, id] = key;
+    Queue& rest = waiting_.emplace(key, Queue{queue.group}).first->second;
+    std::move(queue.batches.begin() + 1, queue.batches.end(), std::back_inserter(rest.batches));
+    queue.batches.resize(1);
+    unasked_[producer].push_back(partition);
+  }
   for (AppendRequest& append : queue.batches) {
     if (replica == nullptr) {
       append.done(fail(not_served(queue.group)));
@@ -41,6 +53,7 @@ void UnverifiedBatches::release(const Key& key, const Result<Verification>& veri
       replica->produce(std::move(append));
     }
   }
+  if (asks_again) ask(std::get<std::string>(key), TransactionVersion::v1);
 }
 
 }  // namespace sluice::broker

@@ -1,5 +1,6 @@
 // Transactional batches wait here until the coordinator has confirmed their transaction (verification.h). Only the first
 // batch of a transaction in a partition causes a question. Later ones wait behind it, and share its outcome.
+// They ask again if it was outside of any transaction.
 //
 // Invariants: a writer's batches for one partition keep their order. The memory of requests bounds those that wait.
 // Owner: ProduceService, on the shard of the partitions. Thread safety: the shard's thread.
