@@ -16,10 +16,10 @@ TOPIC, SIZES = "prices", (None, 1)
 BATCHES = ["xxx", "xx", "xab", "cxd", "efx", "x", "xxx", "gxx", "A", "xx", "hix", "x", "z"]
 
 
-def prepare_log(site):
+def prepare_log(site, codec="gzip"):
     """Returns the offsets that stay. Each third batch is a transaction, whose marker goes, too."""
     site.topics.create(TOPIC, policy="compact", partitions=1)
-    plain, packed, atomic = (site.topics.producer({"linger.ms": 200} | own) for own in ({}, {"compression.type": "gzip"}, {"transactional.id": TOPIC}))
+    plain, packed, atomic = (site.topics.producer({"linger.ms": 200} | own) for own in ({}, {"compression.type": codec}, {"transactional.id": TOPIC}))
     atomic.init_transactions(LIMIT_S)
     for keys, producer in zip(BATCHES, itertools.cycle((plain, packed, atomic))):
         if producer is atomic:
@@ -62,7 +62,7 @@ def debian(site):
 
 def of_language(site, language):
     commands = {client.title: client.build() for client in members.CLIENTS if client.language == language}
-    expected = prepare_log(site)
+    expected = prepare_log(site, "lz4" if language == "rust" else "gzip")  # the Rust member is built without zlib
     for (title, command), size in itertools.product(commands.items(), SIZES):
         got = read_as_member(site, re.sub(r"\W+", "-", f"{title} {size}"), command, size, expected[-1])
         assert got == expected, f"{title} with the fetch size {size} got {got}, and not {expected}"
