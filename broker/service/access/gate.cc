@@ -14,7 +14,7 @@ constexpr Right kToLookUp{Resource::service, Operation::describe};
 constexpr Right kToBeIdempotent{Resource::cluster, Operation::idempotent_write};
 
 /// A partition verifies only the first batch of a transaction. So a batch without an id could enter another user's.
-std::optional<Error> check_transactional_id(Sieve& sieve, const ProduceRequest& request) {
+std::optional<Error> denial_of_transactional_id(Sieve& sieve, const ProduceRequest& request) {
   if (!request.transactional_id.empty()) return sieve.check(kToWriteTransactions, request.transactional_id);
   for (const ProducePart& part : request.parts)
     if (const auto header = parse_batch_header(part.batch.span()); header && header->transactional())
@@ -34,7 +34,7 @@ void Gate::produce(const CallerPtr& caller, ProduceRequest request,
   for (const ProducePart& part : request.parts) bytes += part.batch.size();
   access().count(*caller, Traffic::produce, bytes, context_.clock.steady());
   Sieve sieve(context_, *caller);
-  if (auto error = check_transactional_id(sieve, request))
+  if (auto error = denial_of_transactional_id(sieve, request))
     return sieve.refuse_all(request.parts.size(), std::move(done), *error);
   const auto may_write = [&](const ProducePart& part) {
     auto denial = sieve.check(Operation::write, part.topic);
