@@ -6,14 +6,12 @@ import collections
 import os
 import pathlib
 import random
-import subprocess
 import threading
 
 import clients
 from broker import spawn, wait_until
 from cli import LIMIT_S
 from confluent_kafka import Consumer, Producer, TopicPartition
-from logins import LoginTest
 from nodes import NodesTest
 
 KILLS = int(os.environ.get("SLUICE_TEST_KILLS", "4"))
@@ -113,20 +111,3 @@ class MoveMoney(NodesTest):
         second = self.teller()
         self.goes_on()
         self.audit([second])
-
-
-class MissingRight(LoginTest):
-    def test_writers_propose_the_right_to_produce(self):
-        self.local("produce transfers bad --create")
-        secret = self.add("bank --consume transfers --group bank --transactions bank.>")
-        (self.scratch / "line").write_text(f"sluice://bank:{secret}@{self.broker_text()}")
-        line = f"file:{self.scratch}/line"
-        grant = "auth allow bank --produce transfers.refused"
-        self.refused("produce", "transfers.refused", "x", "--broker", line, status=78, says=[grant])
-        program, log = pathlib.Path(os.environ["SLUICED"]).parent / "examples" / "move_money", self.scratch / "log"
-        job = self.enterContext(subprocess.Popen([program, line], stderr=self.enterContext(log.open("w"))))
-        self.addCleanup(job.kill)
-        wait_until(lambda: grant in log.read_text(), "the proposal")
-        self.local("topic create transfers.refused")
-        self.local(grant)
-        wait_until(lambda: self.local("consume transfers.refused").lines() == ["bad"], "the output")

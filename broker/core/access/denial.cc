@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "broker/core/registry/instance.h"
-#include "protocol/base/denial_text.h"
 #include "protocol/base/shell_word.h"
 #include "protocol/base/utf8.h"
 
@@ -114,7 +113,7 @@ Error Denial::error() const {
       right.resource == Resource::cluster ? "the cluster" : fmt::format("{} '{}'", resource_name(right.resource), name);
   // Clients describe a topic before they do anything else, so the node cannot tell what this one wants.
   const bool is_unclear = right.resource == Resource::topic && right.operation == Operation::describe;
-  std::string otherwise(is_unclear ? kOrForProducer : "");
+  std::string otherwise = is_unclear ? ", or with --produce for a producer" : "";
   if (const std::string_view service = service_of_denied_layer(*this);
       !service.empty() && command.find(" --serve") != std::string::npos)
     otherwise = fmt::format(". That covers all layers of the settings of {}, and its registration", service);

@@ -18,7 +18,6 @@
 #include "client/cli/records/record_json.h"
 #include "client/cli/topics/topic_facts.h"
 #include "client/cli/verbs.h"
-#include "protocol/base/denial_text.h"
 #include "protocol/base/saved_text.h"
 
 namespace sluice::cli {
@@ -162,9 +161,7 @@ int Producing::look_at_topic(Client& client) {
     if (told.error().code == ErrorCode::unknown_topic)
       return session_.complain(fmt::format("there is no topic '{}'", given_.topic),
                                fmt::format("`sluice topic create {}` makes it, or give --create", given_.topic));
-    Error why = told.error();
-    reword_for_producer(why.message);
-    return session_.complain(fmt::format("cannot produce to '{}'", given_.topic), why);
+    return session_.complain(fmt::format("cannot produce to '{}'", given_.topic), told.error());
   }
   if (given_.partition && *given_.partition >= static_cast<std::int64_t>(told->partitions.size()))
     return session_.complain(fmt::format("'{}' has no partition {}", given_.topic, *given_.partition),

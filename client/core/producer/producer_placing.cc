@@ -2,7 +2,6 @@
 #include <fmt/core.h>
 
 #include "client/core/producer/producer.h"
-#include "protocol/base/denial_text.h"
 
 namespace sluice {
 
@@ -61,8 +60,7 @@ void Producer::Impl::adopt(Topic& topic, const TopicLayout& layout) {
 /// Fails messages for a topic that does not exist. Messages that came after the node was asked stay, because the topic
 /// may have been created since. Returns whether messages are left.
 bool Producer::Impl::refuse_unplaced(Topic& topic) {
-  auto refusal = core_->cluster.refusal(topic.name, options_.create_topics);
-  if (refusal) reword_for_producer(refusal->error.message);
+  const auto refusal = core_->cluster.refusal(topic.name, options_.create_topics);
   const std::uint64_t next = core_->cluster.next_look();
   std::deque<std::unique_ptr<Unplaced>> refused;
   {
