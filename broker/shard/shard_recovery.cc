@@ -3,10 +3,12 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "broker/shard/shard.h"
 #include "protocol/base/log.h"
 #include "storage/journal/journal_format.h"
+#include "storage/log/segment.h"
 
 namespace sluice::broker {
 namespace {
@@ -53,6 +55,23 @@ Result<void> make_dirs_durable(storage::Disk& disk, const std::string& path) {
   for (const std::string& parent : parents)
     if (auto synced = storage::sync_dir_blocking(disk, parent); !synced) return synced;
   return {};
+}
+
+/// Whether compaction has removed segments that a replaced checkpoint names. The journal can't bring these back.
+bool names_replaced_segments(storage::Disk& disk, const std::string& directory, const Checkpoint& checkpoint) {
+  return std::ranges::any_of(checkpoint.partitions, [&](const CheckpointedPartition& partition) {
+    const auto entries = disk.list(directory + "/" + partition.id.text());
+    if (!entries) return entries.error().code != Errc::not_found;
+    std::set<std::pair<Offset, std::uint32_t>> files;
+    for (const storage::DirEntry& entry : *entries)
+      if (const auto name = storage::parse_log_file_name(entry.name); name.kind == storage::LogFileKind::segment)
+        files.emplace(name.base, name.generation);
+    const auto is_missing = [&](const storage::SegmentState& one) {
+      return !files.contains({one.base, one.generation});
+    };
+    const bool compacted = std::ranges::any_of(files, [](const auto& file) { return file.second > 0; });
+    return compacted && std::ranges::any_of(partition.log.segments, is_missing);
+  });
 }
 
 std::string journal_id_text(std::uint64_t id) { return fmt::format("{:016x}\n", id); }
@@ -110,6 +129,7 @@ Result<std::optional<Shard::Loaded>> Shard::load_checkpoint(RaftGroupId group) {
     auto checkpoint = read_checkpoint(seams_.disk, path);
     if (!checkpoint && checkpoint.error().code != Errc::corrupt && checkpoint.error().code != Errc::malformed)
       return fail(checkpoint.error());
+    if (checkpoint && newest_error && names_replaced_segments(seams_.disk, directory, *checkpoint)) break;
     if (checkpoint && checkpoint->snapshot.last_index == index)
       return std::optional(Loaded{std::move(*checkpoint), indexes.front()});
     const Error why = checkpoint ? Error{Errc::corrupt, "its name and its content disagree"} : checkpoint.error();
