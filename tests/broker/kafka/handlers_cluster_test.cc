@@ -202,12 +202,13 @@ TEST_F(ClusterHandlers, ALostNodeStaysListedForAWhileWhereTransactionsAreUsed) {
   broker_.add_node(3, "broker-3.test", 9094);
   broker_.add_topic("orders", 1);
   broker_.view.set_down(NodeId(2), true, clock_.steady());
-  broker_.view.set_down(NodeId(3), true, clock_.steady() - Millis(31'000));
-  EXPECT_EQ(metadata(13, about({"orders"})).brokers.size(), 1U);
+  EXPECT_EQ(metadata(13, about({"orders"})).brokers.size(), 2U);
   broker_.add_topic(std::string(kTransactionsTopic), 1);
-  EXPECT_EQ(metadata(13, about({"orders"})).brokers.back().node_id, NodeId(2));
-  EXPECT_EQ(metadata(13, about({})).brokers.size(), 1U);
-  EXPECT_EQ(metadata(12, about({"orders"})).brokers.size(), 1U);
+  EXPECT_EQ(metadata(13, about({"orders"})).brokers.size(), 3U);
+  EXPECT_EQ(metadata(13, about({})).brokers.size(), 2U);
+  EXPECT_EQ(metadata(12, about({"orders"})).brokers.size(), 2U);
+  for (const bool down : {false, true}) broker_.view.set_down(NodeId(2), down, clock_.steady() - Millis(31'000));
+  EXPECT_EQ(metadata(13, about({"orders"})).brokers.size(), 2U);
 }
 
 TEST_F(ClusterHandlers, MetadataTellsWhatOneMayDoToWhoAsks) {
