@@ -228,6 +228,8 @@ TEST_F(GuardedBroker, AMemberOfAGroupEndsWithoutARight) {
   allow(group);
   for (const Rule& rule : {topic, group}) {
     const Subscriber member = need(join());
+    need(owner_.producer().publish("a", {.value = "1"}).get());
+    ASSERT_FALSE(need(member.poll(60s)).empty());  // its subscription is open
     take_back(rule);
     EXPECT_EQ(end_of(member), ErrorCode::unauthorized) << rule.name;
     allow(rule);
