@@ -28,7 +28,7 @@ inline constexpr std::int64_t kMemoryRetentionBytes = 64LL << 20;  ///< the defa
 /// Where a topic's records are kept: in the journal and in segments, or in bounded memory of the process alone.
 enum class TopicStorage : std::uint8_t { log = 0, memory = 1 };
 
-/// What becomes of a topic's old records.
+/// The policy for a topic's old records.
 enum class CleanupPolicy : std::uint8_t { deletes, compacts, both };
 
 /// The settings of a compacted topic, as they apply. Their texts are in `kept` or `inherited`.
