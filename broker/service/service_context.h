@@ -47,7 +47,9 @@ enum class ServiceName : std::uint8_t {
   producer_ids,
   questions,
   queue_groups,
+  queue_leaders,
   queue_notes,
+  queues,
   registrars,
   registry,
   requests,
@@ -60,11 +62,22 @@ enum class ServiceName : std::uint8_t {
   topic_changes,
   topics,
   transactions,
+  work,
 };
-inline constexpr std::size_t kServiceNames = static_cast<std::size_t>(ServiceName::transactions) + 1;
+inline constexpr std::size_t kServiceNames = static_cast<std::size_t>(ServiceName::work) + 1;
 
 /// The kinds of stored data that not every release can read.
-enum class StoredKind : std::uint8_t { groups, platform, discovery, auth, defaults, catalog, locks, transactions };
+enum class StoredKind : std::uint8_t {
+  groups,
+  platform,
+  discovery,
+  auth,
+  defaults,
+  catalog,
+  locks,
+  transactions,
+  queues
+};
 
 class NodeAccess;
 class Peers;

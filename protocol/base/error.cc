@@ -68,6 +68,10 @@ std::string_view errc_name(Errc code) {
     case Errc::not_attempted: return "not_attempted";
     case Errc::unstable_position: return "unstable_position";
     case Errc::transaction_unauthorized: return "transaction_unauthorized";
+    case Errc::unknown_queue: return "unknown_queue";
+    case Errc::queue_exists: return "queue_exists";
+    case Errc::name_taken: return "name_taken";
+    case Errc::lease_lost: return "lease_lost";
     case Errc::io_error: return "io_error";
     case Errc::not_found: return "not_found";
     case Errc::in_use: return "in_use";

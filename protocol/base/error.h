@@ -83,6 +83,11 @@ enum class Errc {
   not_attempted,                ///< another part of the request failed
   unstable_position,            ///< an open transaction has a position for this partition; ask again
   transaction_unauthorized,     ///< the caller lacks a right on the transactional id
+  // Work queues.
+  unknown_queue,  ///< no such queue, or it has another id
+  queue_exists,
+  name_taken,  ///< a consumer group has the queue's name, or a queue has the consumer group's
+  lease_lost,  ///< the worker does not hold the job, which may run again
   // The machine.
   io_error,   ///< the device failed; see the message
   not_found,  ///< no such file or directory

@@ -28,15 +28,17 @@ namespace sluice::broker {
 inline constexpr std::string_view kNeedsGroups = "groups", kNeedsPlatform = "platform", kNeedsDiscovery = "discovery",
                                   kNeedsAuth = "auth", kNeedsDefaults = "defaults", kNeedsCatalog = "catalog",
                                   kNeedsLocks = "locks";
-/// Logs may have fillers, generations or markers. This is the last StoredKind.
+/// Logs may have fillers, generations or markers.
 inline constexpr std::string_view kNeedsTransactions = "transactions";
+/// Entries and checkpoints may have work queues. This is the last StoredKind.
+inline constexpr std::string_view kNeedsQueues = "queues";
 /// A member of a cluster may get any kind of data from the others.
 inline constexpr std::string_view kNeedsCluster = "cluster";
 /// `sluiced recover` is making a single node of a member, or has made one. It keeps the cluster's groups and data.
 inline constexpr std::string_view kNeedsRecovering = "recovering", kNeedsRecovered = "recovered";
-inline constexpr std::array kNeeds = {kNeedsGroups,   kNeedsPlatform,   kNeedsDiscovery, kNeedsAuth,
-                                      kNeedsDefaults, kNeedsCatalog,    kNeedsLocks,     kNeedsTransactions,
-                                      kNeedsCluster,  kNeedsRecovering, kNeedsRecovered};
+inline constexpr std::array kNeeds = {kNeedsGroups,   kNeedsPlatform, kNeedsDiscovery,  kNeedsAuth,
+                                      kNeedsDefaults, kNeedsCatalog,  kNeedsLocks,      kNeedsTransactions,
+                                      kNeedsQueues,   kNeedsCluster,  kNeedsRecovering, kNeedsRecovered};
 
 inline constexpr std::uint32_t kGroupsAShard = 4, kMostGroups = kGroupsAShard * kMostShards + 1;
 
