@@ -42,7 +42,7 @@ LEVEL = {folder: level for level, folders in enumerate(ORDER) for folder in fold
 SERVICE = "broker/service/"
 SERVICE_WIRING = "shard_services"
 SERVICE_ORDER = [["cluster", "requests"], ["records", "tables"], ["access", "locks", "nodes", "registry", "topics"], ["groups", "subscriptions"],
-                 ["transactions"], [SERVICE_WIRING], ["search"], ["console"]]
+                 ["spool", "transactions"], ["work"], ["jobs"], ["queues"], [SERVICE_WIRING], ["search"], ["console"]]
 SERVICE_LEVEL = {part: level for level, parts in enumerate(SERVICE_ORDER) for part in parts}
 ALONE = {"raft.h": "broker/raft", "asio.hpp": "broker/net", "asio/": "broker/net", "liburing.h": "storage/io",
          "openssl/ssl.h": "broker/net",

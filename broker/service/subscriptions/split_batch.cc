@@ -8,7 +8,7 @@ namespace {
 constexpr std::size_t kPieceBytes = 1U << 20;
 }
 
-std::optional<SplitBatch> SplitBatch::open(SharedBytes batch) {
+std::optional<SplitBatch> SplitBatch::open(SharedBytes batch, std::size_t most_bytes) {
   const auto header = parse_batch_header(batch);
   if (!header || header->last_offset_delta == kMostFillerOffsets - 1) return std::nullopt;
   SplitBatch split;
@@ -16,13 +16,18 @@ std::optional<SplitBatch> SplitBatch::open(SharedBytes batch) {
   split.epoch_ = header->leader_epoch;
   split.end_ = header->next_offset();
   bool fits = true;
-  const auto read = for_each_record(split.batch_, split.unpacked_, kMostBytes, [&](const RecordView& record) {
-    fits = split.memory_bytes() < kMostBytes && parse_record_headers(record);
+  const auto read = for_each_record(split.batch_, split.unpacked_, most_bytes, [&](const RecordView& record) {
+    fits = split.memory_bytes() < most_bytes && parse_record_headers(record);
     if (fits) split.records_.push_back(record);
     return fits;
   });
   if (!read || !fits) return std::nullopt;
   return split;
+}
+
+const RecordView* SplitBatch::find(Offset offset) const {
+  const auto found = std::ranges::lower_bound(records_, offset, {}, &RecordView::offset);
+  return found != records_.end() && found->offset == offset ? &*found : nullptr;
 }
 
 std::optional<SplitBatch::Piece> SplitBatch::cut(const OffsetRange& range, std::int64_t most) const {

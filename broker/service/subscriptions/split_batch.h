@@ -1,5 +1,5 @@
 // A record batch that is taken apart, so that its records can go to several members
-// of a queue group in batches of their own. Pure. Owner: QueueGroups::Group.
+// of a queue group, or to workers, in batches of their own. Pure. Owner: whoever has opened it.
 #pragma once
 
 #include <cstddef>
@@ -18,8 +18,8 @@ class SplitBatch {
   /// The most memory that a batch may take when it is taken apart.
   static constexpr std::size_t kMostBytes = 16U << 20;
 
-  /// Takes a batch apart. nullopt: it would need more than kMostBytes, or its records do not follow their format.
-  static std::optional<SplitBatch> open(SharedBytes batch);
+  /// Takes a batch apart. nullopt: it would need more than `most_bytes`, or its records do not follow their format.
+  static std::optional<SplitBatch> open(SharedBytes batch, std::size_t most_bytes = kMostBytes);
 
   struct Piece {
     SharedBytes batch;  ///< uncompressed, with the offsets and times that the records had
@@ -28,6 +28,10 @@ class SplitBatch {
   /// Returns the first records within `range`, at most `most` of them and about 1 MiB; nullopt: there are none.
   std::optional<Piece> cut(const OffsetRange& range, std::int64_t most) const;
 
+  const std::vector<RecordView>& records() const { return records_; }
+  /// nullptr: the batch has no record with this offset.
+  const RecordView* find(Offset offset) const;
+  LeaderEpoch epoch() const { return epoch_; }
   Offset end() const { return end_; }
   std::size_t memory_bytes() const { return batch_.size() + unpacked_.size() + records_.size() * sizeof(RecordView); }
 

@@ -1,0 +1,102 @@
+// The runs of a spool. A run is a range of the spool's offsets, the places, whose jobs are sorted by due time. Pure.
+//
+// The runs lie in blocks, in the order of their places. Each block knows its earliest due times, so no run needs an index
+// entry. Copies of a set share the blocks until they change. So a copy is a cheap snapshot.
+//
+// Commands and checkpoints have runs in this form, little endian:
+//   last i64, jobs u32, bytes u32, next due i64, last due i64, head i64, lowest i64, highest i64, kind u8
+// Invariants: runs do not overlap. No run and no block is empty. Owner: the state of a queue in a partition.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "protocol/base/error.h"
+#include "protocol/base/ids.h"
+
+namespace sluice::broker {
+
+enum class RunKind : std::uint8_t {
+  waiting,
+  redriven,    ///< all jobs are due at the run's time, and have used no attempt
+  dead,        ///< the due times are the times of death
+  unreadable,  ///< dead jobs without records
+};
+inline bool is_dead(RunKind kind) { return kind >= RunKind::dead; }
+
+/// A job's due time in milliseconds, and its offset. Jobs become due in this order.
+using DueOrder = std::pair<std::int64_t, Offset>;
+
+struct SpoolRun {
+  Offset last;             ///< the place of the last job. It names the run
+  std::uint32_t jobs = 0;  ///< 0 in an edit removes the run
+  std::uint32_t bytes = 0;
+  std::int64_t next_due_ms = 0, last_due_ms = 0;
+  Offset head = {};                  ///< the next job
+  Offset lowest = {}, highest = {};  ///< no job lies outside of these
+  RunKind kind = RunKind::waiting;
+
+  Offset next() const { return last.plus(1 - std::int64_t{jobs}); }
+  DueOrder order() const { return {next_due_ms, head}; }
+  friend bool operator==(const SpoolRun&, const SpoolRun&) = default;
+};
+static_assert(sizeof(SpoolRun) == 64);
+
+/// Returns an edit for RunSet::apply().
+std::string encode_runs(std::span<const SpoolRun> runs);
+
+class RunSet {
+ public:
+  /// Each run of the edit replaces the one with its name. Errors: malformed; nothing has changed then.
+  Result<void> apply(std::string_view edit);
+  /// Returns some runs from a place on as an edit, and moves `from` behind them. Empty: no run follows.
+  std::string chunk(Offset& from) const;
+
+  std::size_t size() const { return total_.runs; }
+  bool empty() const { return blocks_.empty(); }
+  std::uint64_t bytes() const { return total_.bytes; }
+  std::uint64_t waiting_jobs() const { return total_.jobs[0]; }  ///< including due ones
+  std::uint64_t dead_jobs() const { return total_.jobs[1]; }
+  std::optional<DueOrder> first_due() const { return total_.first[0]; }
+  std::optional<DueOrder> first_dead() const { return total_.first[1]; }
+  /// An estimate, which takes the due times within a run as evenly spread. It is 0 only if no job is due.
+  std::uint64_t due_jobs(std::int64_t now_ms) const;
+  std::size_t memory_bytes() const;
+
+  /// The first run that ends at this place or later; nullptr: there is none. It is valid until the next edit.
+  const SpoolRun* from(Offset place) const;
+  /// The dead runs, or the others, whose heads are due first. They are in that order, and due at `until_ms`.
+  std::vector<SpoolRun> earliest(bool dead, std::int64_t until_ms, std::size_t most) const;
+
+  friend bool operator==(const RunSet& one, const RunSet& other);
+
+ private:
+  /// The arrays have the dead runs in their second places.
+  struct Sums {
+    std::size_t runs = 0;
+    std::uint64_t bytes = 0;
+    std::array<std::uint64_t, 2> jobs = {};
+    std::array<std::optional<DueOrder>, 2> first = {};
+  };
+  struct Block {
+    std::shared_ptr<std::vector<SpoolRun>> runs;
+    std::optional<Sums> sums = {};  ///< nullopt during an edit of the block
+    std::vector<SpoolRun>& edit();
+  };
+  std::size_t block_from(Offset place) const;
+  void put(const SpoolRun& run);
+  void remove(Offset last);
+  void sum_up();
+
+  std::vector<Block> blocks_;
+  Sums total_;
+};
+
+}  // namespace sluice::broker

@@ -1,0 +1,37 @@
+// Takes an operator's request about jobs from any thread to the partition's leader, on any node. The caller has checked
+// the rights. `done` is called once, on the asking thread, and never inside the call.
+//
+// Long work travels in short steps. A step that meets a change of the leader is repeated for up to 10 seconds. The count
+// of a redrive or a purge may be too low then.
+// Errors: unknown_queue (it is not attached there), unknown_topic, not_leader, not_ready, leadership_lost, busy, io_error.
+#pragma once
+
+#include "broker/core/queues/job_requests.h"
+#include "broker/service/service_context.h"
+
+namespace sluice::broker {
+
+struct JobsAddress {
+  RaftGroupId group;
+  PartitionId partition;
+  QueueId queue;
+};
+using JobsCounted = UniqueFunction<void(Result<std::uint64_t>)>;
+
+/// Errors: also invalid_argument (the cursor).
+void peek_jobs(ServiceContext& context, const JobsAddress& at, const JobPeek& peek,
+               UniqueFunction<void(Result<PeekedJobs>)> done);
+/// Errors: also offset_out_of_range (the partition has never had this offset).
+void look_up_job(ServiceContext& context, const JobsAddress& at, const JobLookup& lookup,
+                 UniqueFunction<void(Result<JobFacts>)> done);
+/// The jobs lose their attempts and are due now. Errors: also invalid_argument (the one chosen job is unreadable).
+void redrive_jobs(ServiceContext& context, const JobsAddress& at, const JobChoice& choice, JobsCounted done);
+/// Unread jobs are counted by their offsets. Errors: also invalid_argument (the one chosen job is running or unread).
+void purge_jobs(ServiceContext& context, const JobsAddress& at, const JobChoice& choice, JobsCounted done);
+/// Drops all jobs, dead and running ones too. The queue goes on at `next`, or at the nearest offset of the log.
+void reset_jobs(ServiceContext& context, const JobsAddress& at, Offset next, UniqueFunction<void(Result<void>)> done);
+
+/// Makes this shard answer these requests. ShardServices calls it.
+void add_jobs_handler(ServiceContext& context);
+
+}  // namespace sluice::broker

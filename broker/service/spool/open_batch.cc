@@ -1,0 +1,73 @@
+#include "broker/service/spool/open_batch.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include "protocol/base/record_stream.h"
+
+namespace sluice::broker {
+namespace {
+
+constexpr std::size_t kLargePartBytes = 4U << 20;
+constexpr std::size_t kMostJobHeaders = SplitBatch::kMostBytes / sizeof(RecordHeader);
+
+/// Returns the first records from `from` on as an uncompressed batch. The first part also checks the rest.
+Result<SharedBytes> part_of_large_batch(const SharedBytes& batch, const BatchHeader& header, Offset from) {
+  RecordStream stream(batch, header);
+  BatchBuilder part({});
+  Offset end = std::min(header.next_offset(), from.plus(kMostFillerOffsets / 2));
+  for (RecordView record;;) {
+    const auto more = stream.next(record);
+    if (!more) return fail(more.error());
+    if (!*more) break;
+    if (stream.unpacked_bytes() > kMostJobBatchBytes)
+      return fail(Errc::too_large, fmt::format("it unpacks to more than {} MiB", kMostJobBatchBytes >> 20));
+    if (record.offset < from) continue;
+    if (part.uncompressed_bytes() + static_cast<std::size_t>(part.count()) * sizeof(RecordView) >= kLargePartBytes)
+      end = std::min(end, record.offset);
+    if (record.offset >= end && from > header.base_offset) break;
+    if (std::cmp_greater(record.header_count, kMostJobHeaders))
+      return fail(Errc::too_large, fmt::format("a record has {} headers", record.header_count));
+    const auto headers = parse_record_headers(record);
+    if (!headers) return fail(headers.error());
+    if (record.offset >= end) continue;
+    part.skip(record.offset.value - from.value - part.offsets());
+    part.add(record.timestamp_ms, record.key, record.value, *headers);
+  }
+  if (part.count() == 0) return SharedBytes::copy_of(encode_filler(from, end, header.leader_epoch));
+  part.skip(end.value - from.value - part.offsets());
+  std::vector<std::byte> bytes = part.build();
+  stamp_batch(bytes, from, header.leader_epoch);
+  return SharedBytes::take(std::move(bytes));
+}
+
+Result<OpenedBatch> open_large_batch(const SharedBytes& batch, Offset from) {
+  const auto header = parse_batch_header(batch);
+  if (!header) return fail("the batch can't be read", header.error());
+  auto part = part_of_large_batch(batch, *header, std::max(from, header->base_offset));
+  if (!part)
+    return fail(fmt::format("the batch with the offsets {} to {} can't be read", header->base_offset.value,
+                            header->last_offset().value),
+                part.error());
+  auto split = SplitBatch::open(std::move(*part), SIZE_MAX);
+  CHECK(split.has_value(), "a batch that was built here can be read");
+  return std::make_shared<const SplitBatch>(std::move(*split));
+}
+
+}  // namespace
+
+void open_batch(ServiceContext& context, SharedBytes batch, Offset from,
+                UniqueFunction<void(Result<OpenedBatch>)> done) {
+  if (auto split = SplitBatch::open(batch)) return done(std::make_shared<const SplitBatch>(std::move(*split)));
+  // The thread of long requests follows the shards. The simulators have none.
+  const ShardId helper = context.peers.size() > context.shard_count ? ShardId(context.shard_count) : context.id;
+  context.post(helper, [batch = std::move(batch), from, origin = context.id,
+                        done = std::move(done)](ServiceContext& there) mutable {
+    there.post(origin, [opened = open_large_batch(batch, from), done = std::move(done)](ServiceContext&) mutable {
+      done(std::move(opened));
+    });
+  });
+}
+
+}  // namespace sluice::broker

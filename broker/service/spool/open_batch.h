@@ -1,0 +1,25 @@
+// Opens the batches whose records are jobs. A batch that is too large for SplitBatch is read on the thread of long
+// requests, and only a part of it comes back. So its size does not decide the memory that a queue needs.
+#pragma once
+
+#include <memory>
+
+#include "broker/service/service_context.h"
+#include "broker/service/subscriptions/split_batch.h"
+
+namespace sluice::broker {
+
+/// A batch that unpacks to more is unreadable.
+inline constexpr std::uint64_t kMostJobBatchBytes = 256U << 20;
+
+using OpenedBatch = std::shared_ptr<const SplitBatch>;
+
+/// The result has all records from `from` up to its end(), which lies behind `from`. The end() of a large batch's part is
+/// before the batch's end: open the batch again from there. `from` is below the batch's end.
+///
+/// `done` is called on this thread, and inside this call unless the batch is large or damaged. An error means that the
+/// batch is unreadable from `from` on. Its text is the reason of the dead job.
+void open_batch(ServiceContext& context, SharedBytes batch, Offset from,
+                UniqueFunction<void(Result<OpenedBatch>)> done);
+
+}  // namespace sluice::broker
