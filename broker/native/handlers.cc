@@ -23,6 +23,7 @@ constexpr auto kSubscriptions = &NativeSession::subscriptions;
 constexpr auto kServices = &NativeSession::services;
 constexpr auto kReads = &NativeSession::reads;
 constexpr auto kInstances = &NativeSession::instances;
+constexpr auto kWorkers = &NativeSession::workers;
 
 Result<void> take_ping(NativeSession& session, const native::Frame& frame) {
   session.answer_ping(frame);
@@ -65,6 +66,14 @@ constexpr auto kRules = std::to_array<NativeRule>({
     {.kind = FrameKind::claim, .right = kNoRight, .order = tell<kSubscriptions, &NativeSubscriptions::claim>},
     {.kind = FrameKind::unsubscribe, .right = kNoRight,
      .order = tell<kSubscriptions, &NativeSubscriptions::unsubscribe>},
+
+    {.kind = FrameKind::enlist, .right = on_group(Operation::read), .handler = handle_enlist},
+    {.kind = FrameKind::work, .right = on_group(Operation::read),
+     .session_handler = ask<kWorkers, &NativeWorkers::open>},
+    {.kind = FrameKind::take, .right = kNoRight, .session_handler = ask<kWorkers, &NativeWorkers::take>,
+     .large_answer = true},
+    {.kind = FrameKind::settle, .right = kNoRight, .session_handler = ask<kWorkers, &NativeWorkers::settle>},
+    {.kind = FrameKind::end_work, .right = kNoRight, .session_handler = ask<kWorkers, &NativeWorkers::close>},
 
     {.kind = FrameKind::serve, .right = on_service(Operation::serve),
      .session_handler = ask<kServices, &NativeServices::serve>},

@@ -47,6 +47,7 @@ void handle_watch_layout(NativeSession& session, NativeCallPtr call);
 void handle_publish(NativeCallPtr call);
 void handle_init_producer(NativeCallPtr call);
 void handle_end_producer(NativeCallPtr call);
+void handle_enlist(NativeCallPtr call);
 void handle_init_transactions(NativeCallPtr call);
 void handle_keep_transactions(NativeCallPtr call);
 void handle_end_transaction(NativeCallPtr call);

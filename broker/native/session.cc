@@ -149,7 +149,8 @@ void NativeSession::greet(const native::Frame& frame) {
                        native::kFeatureDiscovery | native::kFeatureAuth | native::kFeatureCluster |
                        native::kFeatureLiveSettings | native::kFeatureLocks | native::kFeatureGroupChanges |
                        native::kFeatureInspection | native::kFeatureStandings | native::kFeatureFillers |
-                       native::kFeatureConditions | native::kFeatureTransactions | native::kFeatureTransactionTools);
+                       native::kFeatureConditions | native::kFeatureTransactions | native::kFeatureTransactionTools |
+                       native::kFeatureQueues);
   if (!caller_->login.is_anonymous()) welcome.set_principal(caller_->login.principal());
   welcome.set_idle_timeout_ms(
       static_cast<std::uint32_t>(std::chrono::duration_cast<Millis>(settings.limits.idle_timeout).count()));

@@ -23,6 +23,7 @@
 #include "broker/native/reads.h"
 #include "broker/native/requests.h"
 #include "broker/native/subscriptions.h"
+#include "broker/native/workers.h"
 #include "protocol/native/frame.h"
 #include "protocol/native/session.pb.h"
 
@@ -81,6 +82,7 @@ class NativeSession final : public Connection, public NativeSink {
   NativeServices& services() { return services_; }
   NativeReads& reads() { return reads_; }
   NativeInstances& instances() { return instances_; }
+  NativeWorkers& workers() { return workers_; }
   /// The bytes that subscriptions may add now; 0: room_grew() tells them when to try again.
   std::size_t delivery_room();
   /// The same for records, which count against the user's limit.
@@ -126,6 +128,7 @@ class NativeSession final : public Connection, public NativeSink {
     services_.end();
     reads_.end();
     instances_.end();
+    workers_.end();
   }
   void room_grew() override {
     reads_.room_grew();
@@ -167,6 +170,7 @@ class NativeSession final : public Connection, public NativeSink {
   NativeInstances instances_{*this};
   NativeServices services_{*this};
   NativeReads reads_{*this};
+  NativeWorkers workers_{*this};
   bool welcomed_ = false;
   bool login_ended_ = false;
   std::string_view objection_;  ///< a constant; it stays once loses_login() has found one

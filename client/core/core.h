@@ -104,6 +104,7 @@ struct Core : std::enable_shared_from_this<Core> {
   std::vector<std::shared_ptr<sluice_lock::Lock::Impl>> locks;                       ///< likewise
   std::vector<std::shared_ptr<sluice_transactions::Processor::Impl>> processors;     ///< likewise
   std::vector<std::shared_ptr<sluice_key_value::KeyValue::Impl>> views;              ///< likewise
+  std::vector<std::shared_ptr<sluice_work::Worker::Impl>> workers;                   ///< likewise
   bool closing = false;                                                              ///< likewise
   bool stopped = false;                                                              ///< likewise
   std::optional<Error> run_failure;                                                  ///< likewise

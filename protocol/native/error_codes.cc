@@ -78,6 +78,11 @@ constexpr std::array kErrors = {
     ErrorInfo{C::fenced_instance, "fenced_instance", Errc::fenced_instance, false},
     ErrorInfo{C::unreleased_instance, "unreleased_instance", Errc::unreleased_instance, true},
 
+    ErrorInfo{C::unknown_queue, "unknown_queue", Errc::unknown_queue, false},
+    ErrorInfo{C::queue_exists, "queue_exists", Errc::queue_exists, false},
+    ErrorInfo{C::name_taken, "name_taken", Errc::name_taken, false},
+    ErrorInfo{C::lease_lost, "lease_lost", Errc::lease_lost, false},
+
     ErrorInfo{C::unauthenticated, "unauthenticated", Errc::unauthenticated, false},
     ErrorInfo{C::unauthorized, "unauthorized", Errc::unauthorized, false},
 

@@ -75,6 +75,11 @@ enum class ErrorCode : std::uint32_t {
   stale_member_epoch = 705,
   fenced_instance = 706,
   unreleased_instance = 707,
+  // Work queues.
+  unknown_queue = 710,
+  queue_exists = 711,
+  name_taken = 712,  ///< queues and consumer groups share their names
+  lease_lost = 713,  ///< the worker does not hold the job, which may run again
   // Access.
   unauthenticated = 800,
   unauthorized = 801,

@@ -19,6 +19,7 @@
 #include "protocol/native/subscribe.pb.h"
 #include "protocol/native/topics.pb.h"
 #include "protocol/native/transaction_writer.pb.h"
+#include "protocol/native/work.pb.h"
 
 namespace sluice::native {
 
@@ -135,6 +136,16 @@ bool visit_header(FrameKind kind, Visit&& visit) {
     case FrameKind::read_schemas: return visit(pb::ReadSchemas()), true;
     case FrameKind::schemas: return visit(pb::Schemas()), true;
     case FrameKind::set_schema: return visit(pb::SetSchema()), true;
+    case FrameKind::enlist: return visit(pb::Enlist()), true;
+    case FrameKind::enlisted: return visit(pb::Enlisted()), true;
+    case FrameKind::work: return visit(pb::Work()), true;
+    case FrameKind::working: return visit(pb::Working()), true;
+    case FrameKind::ready: return visit(pb::Ready()), true;
+    case FrameKind::take: return visit(pb::Take()), true;
+    case FrameKind::jobs: return visit(pb::Jobs()), true;
+    case FrameKind::settle: return visit(pb::Settle()), true;
+    case FrameKind::settled: return visit(pb::Settled()), true;
+    case FrameKind::end_work: return visit(pb::EndWork()), true;
     case FrameKind::init_transactions: return visit(pb::InitTransactions()), true;
     case FrameKind::keep_transactions: return visit(pb::KeepTransactions()), true;
     case FrameKind::end_transaction: return visit(pb::EndTransaction()), true;

@@ -29,6 +29,7 @@ inline constexpr std::uint64_t kFeatureFillers = 2048;  ///< PUBLISH takes `rest
 inline constexpr std::uint64_t kFeatureConditions = 4096;         ///< PUBLISH takes `unchanged_since`
 inline constexpr std::uint64_t kFeatureTransactions = 8192;       ///< the node serves the writers of transactions
 inline constexpr std::uint64_t kFeatureTransactionTools = 16384;  ///< the node lists and aborts transactions
+inline constexpr std::uint64_t kFeatureQueues = 32768;            ///< the node has work queues
 
 enum class FrameKind : std::uint16_t {
   hello = 1,
@@ -158,6 +159,17 @@ enum class FrameKind : std::uint16_t {
   describe_transaction = 202,
   transaction_description = 203,
   abort_transaction = 204,
+
+  enlist = 210,
+  enlisted = 211,
+  work = 212,
+  working = 213,
+  ready = 214,
+  take = 215,
+  jobs = 216,
+  settle = 217,
+  settled = 218,
+  end_work = 219,
 };
 
 enum class Sender : std::uint8_t { client, node, both };
@@ -170,6 +182,7 @@ enum class IdOf : std::uint8_t {
   service,       ///< chosen with SERVE
   read,          ///< chosen with READ_ROWS or READ_CONFIG
   instance,      ///< chosen with REGISTER
+  worker,        ///< chosen with WORK
   any,           ///< that of the frame it answers; only ERROR
 };
 
@@ -313,6 +326,17 @@ inline constexpr std::array kKinds = {
     KindInfo{FrameKind::describe_transaction, "DESCRIBE_TRANSACTION", Sender::client, IdOf::request},
     KindInfo{FrameKind::transaction_description, "TRANSACTION_DESCRIPTION", Sender::node, IdOf::request},
     KindInfo{FrameKind::abort_transaction, "ABORT_TRANSACTION", Sender::client, IdOf::request},
+
+    KindInfo{FrameKind::enlist, "ENLIST", Sender::client, IdOf::request},
+    KindInfo{FrameKind::enlisted, "ENLISTED", Sender::node, IdOf::request},
+    KindInfo{FrameKind::work, "WORK", Sender::client, IdOf::worker},
+    KindInfo{FrameKind::working, "WORKING", Sender::node, IdOf::worker},
+    KindInfo{FrameKind::ready, "READY", Sender::node, IdOf::worker},
+    KindInfo{FrameKind::take, "TAKE", Sender::client, IdOf::request},
+    KindInfo{FrameKind::jobs, "JOBS", Sender::node, IdOf::request, true, true},
+    KindInfo{FrameKind::settle, "SETTLE", Sender::client, IdOf::request},
+    KindInfo{FrameKind::settled, "SETTLED", Sender::node, IdOf::request},
+    KindInfo{FrameKind::end_work, "END_WORK", Sender::client, IdOf::request},
 };
 
 namespace detail {

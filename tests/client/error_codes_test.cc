@@ -77,6 +77,10 @@ std::optional<native::ErrorCode> of_protocol(ErrorCode code) {
     case ErrorCode::stale_member_epoch: return Native::stale_member_epoch;
     case ErrorCode::fenced_instance: return Native::fenced_instance;
     case ErrorCode::unreleased_instance: return Native::unreleased_instance;
+    case ErrorCode::unknown_queue: return Native::unknown_queue;
+    case ErrorCode::queue_exists: return Native::queue_exists;
+    case ErrorCode::name_taken: return Native::name_taken;
+    case ErrorCode::lease_lost: return Native::lease_lost;
     case ErrorCode::unauthenticated: return Native::unauthenticated;
     case ErrorCode::unauthorized: return Native::unauthorized;
     case ErrorCode::conflict: return Native::conflict;

@@ -17,6 +17,7 @@
 #include <sluice/standard_library.h>
 #include <sluice/subscriber.h>
 #include <sluice/transaction_types.h>
+#include <sluice/worker_types.h>
 
 #include <functional>
 
@@ -94,6 +95,12 @@ class Client {
   Pending<sluice_transactions::Processor> process(sluice_transactions::ProcessOptions options,
                                                   sluice_transactions::ProcessFunction function,
                                                   std::chrono::milliseconds timeout = {}) const;
+  /// Works on the jobs of a queue (sluice/worker.h), which the first worker creates. `handler` gets each job on one of the
+  /// worker's own threads. Without a handler there are no threads, and Worker::next() returns the jobs.
+  /// Errors: invalid_argument, unknown_topic, not_found (without `create`), name_taken, limit_reached, unauthorized,
+  /// timed_out, unsupported (as for transactions()).
+  Pending<sluice_work::Worker> work(sluice_work::WorkOptions options, sluice_work::JobHandler handler = {},
+                                    std::chrono::milliseconds timeout = {}) const;
   /// Sends a request to a service. After a lost connection the request waits for
   /// services that may also be reconnecting, for up to `reconnect_most`. Errors:
   /// no_responders, responders_busy, responder_gone, timed_out, service_error.
@@ -143,10 +150,11 @@ class Client {
   Result<void> stop_on_signals() const;
   /// Ends all loops and handlers of subscribers behind their present record, and lets run() go on. poll() returns
   /// `closed`. Other calls work until close(). It does not block, so handlers may call it. Signal handlers may not.
+  /// Workers take no more jobs, and end when theirs have outcomes.
   void stop() const;
   /// Whether stop() or close() was called.
   bool stopped() const;
-  /// Lets handlers and loops finish their present record, and deregisters instances.
+  /// Lets handlers and loops finish their present record or job, and deregisters instances.
   /// Closes services, producers and subscribers, and then the connections. Services accept no more requests, and may
   /// still answer the ones that they have. Producers wait for outcomes. Both take no longer than `timeout` together.
   /// Returns the number of messages that were not delivered. Blocks, except within a callback: there it does not wait,

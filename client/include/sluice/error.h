@@ -79,6 +79,10 @@ enum class ErrorCode : std::uint16_t {
   stale_member_epoch = 705,
   fenced_instance = 706,
   unreleased_instance = 707,
+  unknown_queue = 710,
+  queue_exists = 711,
+  name_taken = 712,       ///< queues and consumer groups share their names
+  lease_lost = 713,       ///< the worker does not hold the job, which may run again
   unauthenticated = 800,  ///< the broker requires a login, or refuses this one
   unauthorized = 801,     ///< the user lacks a right; the message has the command that grants it
   io_error = 900,

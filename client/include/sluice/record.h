@@ -51,6 +51,9 @@ struct Message {
   /// Milliseconds since 1970 UTC; -1 = the present time. A record that is
   /// older than the topic's `retention.ms` is acknowledged, and deleted soon.
   std::int64_t timestamp_ms = -1;
+  /// Queues begin the job at this time, in milliseconds since 1970 UTC; -1 = at once. It becomes the header
+  /// `sluice-due`. Other readers see the record at once.
+  std::int64_t due_ms = -1;
 };
 
 /// A record that was read. All its views refer to the Batch that it belongs to, and live as long as that.
