@@ -1,4 +1,4 @@
-// What operators ask about the jobs of a queue in one partition, and the answers. Plain values.
+// The requests of operators about the jobs of a queue in one partition, and their answers. Plain values.
 #pragma once
 
 #include <cstddef>

@@ -1,5 +1,5 @@
 // A record batch that is taken apart, so that its records can go to several members
-// of a queue group, or to workers, in batches of their own. Pure. Owner: whoever has opened it.
+// of a queue group, or to workers, in batches of their own. Pure. Owner: the caller of open().
 #pragma once
 
 #include <cstddef>

@@ -1,0 +1,143 @@
+#include "broker/core/queues/spool_batch.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+namespace sluice::broker {
+namespace {
+
+constexpr std::uint8_t kSpoolVersion = 1;
+constexpr std::size_t kMostRecordFrameBytes = 20;
+constexpr std::size_t kMostJobFrameBytes = 64;
+
+void write_job_part(ByteWriter& out, std::optional<ByteSpan> part) {
+  out.zigzag64(part ? std::ssize(*part) : -1);
+  if (part) out.raw(*part);
+}
+
+std::optional<ByteSpan> read_job_part(ByteReader& in) {
+  const std::int64_t size = in.zigzag64();
+  return size == -1 ? std::nullopt : std::optional(in.take(static_cast<std::size_t>(size)));
+}
+
+bool read_spooled_job(ByteSpan value, SpooledJob& job) {
+  ByteReader in(value);
+  if (in.le<std::uint8_t>() != kSpoolVersion) return false;
+  job.record.offset = Offset(in.zigzag64());
+  job.due_ms = in.zigzag64();
+  job.attempts = static_cast<std::uint32_t>(in.zigzag64());
+  job.epoch = LeaderEpoch(in.zigzag32());
+  job.record.timestamp_ms = in.zigzag64();
+  job.record.header_count = in.zigzag32();
+  job.reason = as_text(read_job_part(in).value_or(ByteSpan()));
+  job.record.key = read_job_part(in);
+  job.record.value = read_job_part(in);
+  job.record.headers = in.take(in.remaining());
+  job.bytes = static_cast<std::uint32_t>(value.size());
+  return !in.failed() && job.record.offset >= Offset(0) && job.record.offset < Offset(INT64_MAX);
+}
+
+}  // namespace
+
+SpooledJob SpooledJob::within(const SpoolRun& run) const {
+  SpooledJob job = *this;
+  if (run.kind != RunKind::redriven) return job;
+  job.due_ms = run.last_due_ms;
+  job.attempts = 0;
+  return job;
+}
+
+Result<std::vector<SpooledJob>> read_spool_batch(ByteSpan batch) {
+  const auto header = parse_batch_header(batch);
+  if (!header) return fail(header.error());
+  if (header->codec() != Codec::none) return fail(Errc::unsupported, "a batch of a spool is compressed");
+  std::vector<SpooledJob> jobs;
+  std::vector<std::byte> unused;
+  std::size_t frames = batch.size();
+  const auto read = for_each_record(batch, unused, 0, [&](const RecordView& record) {
+    SpooledJob job;
+    if (!read_spooled_job(record.value.value_or(ByteSpan()), job)) return false;
+    job.place = record.offset;
+    frames -= job.bytes;
+    jobs.push_back(job);
+    return true;
+  });
+  if (!read) return fail(read.error());
+  if (jobs.empty() || std::ssize(jobs) - 1 != header->last_offset_delta)
+    return fail(Errc::malformed,
+                fmt::format("a job in the spool's batch at {} does not follow its format", header->base_offset.value));
+  jobs.back().bytes += static_cast<std::uint32_t>(frames);
+  return jobs;
+}
+
+SharedBytes batch_of_record(const RecordView& record, LeaderEpoch epoch) {
+  BatchBuilder builder({});
+  builder.add(record.timestamp_ms, record.key, record.value,
+              parse_record_headers(record).value_or(std::vector<RecordHeader>()));
+  std::vector<std::byte> bytes = builder.build();
+  stamp_batch(bytes, record.offset, epoch);
+  return SharedBytes::take(std::move(bytes));
+}
+
+std::size_t RunWriter::most_bytes_of(const SpooledJob& job) {
+  return kBatchHeaderSize + kMostRecordFrameBytes + kMostJobFrameBytes + job.reason.size() + job.record.headers.size() +
+         job.record.key.value_or(ByteSpan()).size() + job.record.value.value_or(ByteSpan()).size();
+}
+
+void RunWriter::add(const SpooledJob& job) {
+  const std::size_t position = values_.size();
+  values_.le(kSpoolVersion);
+  values_.zigzag64(job.record.offset.value);
+  values_.zigzag64(job.due_ms);
+  values_.zigzag64(job.attempts);
+  values_.zigzag32(job.epoch.value);
+  values_.zigzag64(job.record.timestamp_ms);
+  values_.zigzag32(job.record.header_count);
+  write_job_part(values_, as_bytes(job.reason));
+  write_job_part(values_, job.record.key);
+  write_job_part(values_, job.record.value);
+  values_.raw(job.record.headers);
+  jobs_.push_back({job.order(), position, values_.size() - position});
+}
+
+RunWriter::Written RunWriter::finish(Offset first_place, std::size_t batch_bytes) {
+  std::ranges::sort(jobs_, {}, &Added::order);
+  Written written;
+  SpoolRun& run = written.run;
+  BatchBuilder builder({});
+  const auto end_batch = [&] {
+    const Offset base = first_place.plus(run.jobs);
+    run.jobs += static_cast<std::uint32_t>(builder.count());
+    std::vector<std::byte> bytes = builder.build();
+    stamp_batch(bytes, base, LeaderEpoch(-1));
+    run.bytes += static_cast<std::uint32_t>(bytes.size());
+    written.batches.push_back(SharedBytes::take(std::move(bytes)));
+  };
+  for (const Added& job : jobs_) {
+    const std::size_t with_job = kBatchHeaderSize + builder.uncompressed_bytes() + kMostRecordFrameBytes + job.size;
+    if (builder.count() > 0 && with_job > batch_bytes) end_batch();
+    builder.add(-1, std::nullopt, values_.span().subspan(job.position, job.size));
+    written.jobs.push_back(job.order.second);
+  }
+  end_batch();
+  run.last = first_place.plus(run.jobs - 1);
+  run.next_due_ms = jobs_.front().order.first;
+  run.last_due_ms = jobs_.back().order.first;
+  run.head = written.jobs.front();
+  run.lowest = std::ranges::min(written.jobs);
+  run.highest = std::ranges::max(written.jobs);
+  run.kind = kind_;
+  return written;
+}
+
+SpoolRun run_behind(SpoolRun run, std::span<const SpooledJob> jobs, std::size_t taken) {
+  for (const SpooledJob& job : jobs.first(taken)) run.bytes -= std::min(run.bytes, job.bytes);
+  run.jobs -= static_cast<std::uint32_t>(taken);
+  const SpooledJob head = jobs[std::min(taken, jobs.size() - 1)].within(run);
+  run.next_due_ms = std::min(head.due_ms, run.last_due_ms);
+  run.head = head.record.offset;
+  return run;
+}
+
+}  // namespace sluice::broker

@@ -1,0 +1,72 @@
+// The batches of a spool. They are uncompressed record batches, and the value of each record is one job. Pure.
+//
+//   version        u8, 1
+//   offset, due time in ms, attempts, leader epoch, timestamp, number of headers: a zigzag varint each
+//   reason, key, value: a zigzag length each (-1 = none), and the bytes
+//   headers        the rest, as in a record
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string_view>
+#include <vector>
+
+#include "broker/core/queues/run_set.h"
+#include "protocol/base/record_batch.h"
+
+namespace sluice::broker {
+
+/// Its views point into the bytes that it was read from.
+struct SpooledJob {
+  RecordView record;  ///< with the job's offset
+  LeaderEpoch epoch;
+  std::int64_t due_ms = 0;  ///< of a dead job: the time of its death
+  std::uint32_t attempts = 0;
+  std::string_view reason = {};
+  Offset place = {};        ///< in the spool
+  std::uint32_t bytes = 0;  ///< its share of its batch
+
+  DueOrder order() const { return {due_ms, record.offset}; }
+  /// A redrive changes only the run. This returns the job with that change.
+  SpooledJob within(const SpoolRun& run) const;
+};
+
+/// Errors: malformed, unsupported.
+Result<std::vector<SpooledJob>> read_spool_batch(ByteSpan batch);
+/// Returns an uncompressed batch with only this record, at its offset. Its headers must follow their format.
+SharedBytes batch_of_record(const RecordView& record, LeaderEpoch epoch);
+
+/// Collects copies of jobs, and makes the batches of one run.
+class RunWriter {
+ public:
+  explicit RunWriter(RunKind kind) : kind_(kind) {}
+
+  /// An upper bound of the size of a batch with only this job.
+  static std::size_t most_bytes_of(const SpooledJob& job);
+  void add(const SpooledJob& job);
+  std::size_t bytes() const { return values_.size(); }
+  bool empty() const { return jobs_.empty(); }
+
+  struct Written {
+    SpoolRun run;
+    std::vector<SharedBytes> batches;  ///< stamped with their places
+    std::vector<Offset> jobs;          ///< in the order of their places
+  };
+  /// Sorts the jobs, of which there must be some. Only a batch with one job exceeds `batch_bytes`.
+  Written finish(Offset first_place, std::size_t batch_bytes);
+
+ private:
+  struct Added {
+    DueOrder order;
+    std::size_t position = 0, size = 0;
+  };
+  RunKind kind_;
+  ByteWriter values_;
+  std::vector<Added> jobs_;
+};
+
+/// Returns the run without its first `taken` jobs. `jobs` begin at its head. If they are all taken, the next job is unknown.
+/// The run then keeps the last one's due time, which is not later.
+SpoolRun run_behind(SpoolRun run, std::span<const SpooledJob> jobs, std::size_t taken);
+
+}  // namespace sluice::broker
