@@ -94,7 +94,7 @@ def type_of(family: re.Match[str]) -> str:
 
 def metrics() -> list[Metric]:
     found = []
-    for path in (ROOT / "broker/http").glob("*.cc"):
+    for path in (ROOT / "broker/http").rglob("*.cc"):
         source = path.read_text(encoding="utf-8")
         functions = {function[1]: function[0] for function in FUNCTION.finditer(source)}
         for family in FAMILY.finditer(source):

@@ -1,12 +1,12 @@
-#include "broker/http/request_metrics.h"
-
+// The metrics of requests between clients. They are sums over the shards, because they have many series.
 #include <limits>
 #include <map>
 #include <utility>
 
+#include "broker/http/families/family.h"
 #include "protocol/base/utf8.h"
 
-namespace sluice::broker {
+namespace sluice::broker::metrics {
 namespace {
 
 std::map<std::pair<std::string, std::string>, RequestTotals> requests_of_node(const NodeSnapshot& node) {
@@ -21,31 +21,24 @@ std::map<std::pair<std::string, std::string>, RequestTotals> requests_of_node(co
   return all;
 }
 
-}  // namespace
-
-prometheus::MetricFamily request_counts_family(const NodeSnapshot& node) {
-  prometheus::MetricFamily family{"sluice_service_requests_total",
-                                  "Requests between clients that have ended.",
-                                  prometheus::MetricType::Counter,
-                                  {}};
-  for (const auto& [name, totals] : requests_of_node(node))
+MetricFamily request_counts(const FamilySource& source) {
+  MetricFamily family{"sluice_service_requests_total", "Requests between clients that have ended.", kCounter, {}};
+  for (const auto& [name, totals] : requests_of_node(source.node))
     for (std::size_t nth = 0; nth < kRequestEnds.size(); ++nth) {
       // The usual outcomes begin at 0, so that rate() sees the first failure.
       if (totals.ends[nth] == 0 && nth > static_cast<std::size_t>(RequestEnd::timed_out)) continue;
-      prometheus::ClientMetric& metric = family.metric.emplace_back();
+      ClientMetric& metric = family.metric.emplace_back();
       metric.label = {{"subject", name.first}, {"version", name.second}, {"outcome", std::string(kRequestEnds[nth])}};
       metric.counter.value = static_cast<double>(totals.ends[nth]);
     }
   return family;
 }
 
-prometheus::MetricFamily request_times_family(const NodeSnapshot& node) {
-  prometheus::MetricFamily family{"sluice_service_request_seconds",
-                                  "From a request that a server got to its end.",
-                                  prometheus::MetricType::Histogram,
-                                  {}};
-  for (const auto& [name, totals] : requests_of_node(node)) {
-    prometheus::ClientMetric metric;
+MetricFamily request_times(const FamilySource& source) {
+  MetricFamily family{
+      "sluice_service_request_seconds", "From a request that a server got to its end.", MetricType::Histogram, {}};
+  for (const auto& [name, totals] : requests_of_node(source.node)) {
+    ClientMetric metric;
     metric.label = {{"subject", name.first}, {"version", name.second}};
     metric.histogram.sample_sum = static_cast<double>(totals.sum_us) / 1e6;
     for (std::size_t nth = 0; nth < totals.buckets.size(); ++nth) {
@@ -60,4 +53,8 @@ prometheus::MetricFamily request_times_family(const NodeSnapshot& node) {
   return family;
 }
 
-}  // namespace sluice::broker
+}  // namespace
+
+void list_request_families(Families& all) { all.insert(all.end(), {request_counts, request_times}); }
+
+}  // namespace sluice::broker::metrics

@@ -1,0 +1,57 @@
+// The metrics of TLS, logins and rights.
+#include "broker/http/families/family.h"
+
+namespace sluice::broker::metrics {
+namespace {
+
+MetricFamily tls_connections(const FamilySource& source) {
+  MetricFamily family{"sluice_tls_connections", "Open connections that use TLS, of all listeners.", kGauge, {}};
+  add_sample(family, {}, static_cast<double>(source.node.tls.connections));
+  return family;
+}
+MetricFamily tls_handshakes(const FamilySource& source) {
+  MetricFamily family{"sluice_tls_handshakes_total", "TLS handshakes that clients began.", kCounter, {}};
+  add_sample(family, {{"result", "ok"}}, static_cast<double>(source.node.tls.handshakes));
+  add_sample(family, {{"result", "failed"}}, static_cast<double>(source.node.tls.failed_handshakes));
+  add_sample(family, {{"result", "refused"}}, static_cast<double>(source.node.tls.refused_connections));
+  return family;
+}
+MetricFamily tls_certificate(const FamilySource& source) {
+  MetricFamily family{"sluice_tls_certificate_days_left", "Days until the certificate in use expires.", kGauge, {}};
+  if (const auto& left = source.node.tls.certificate_left)
+    add_sample(family, {}, std::chrono::duration<double, std::chrono::days::period>(*left).count());
+  return family;
+}
+MetricFamily unauthenticated_connections(const FamilySource& source) {
+  MetricFamily family{"sluice_unauthenticated_connections", "Connections that must still log in.", kGauge, {}};
+  add_sample(family, {}, static_cast<double>(source.node.unauthenticated.connections));
+  return family;
+}
+MetricFamily unauthenticated_closed(const FamilySource& source) {
+  MetricFamily family{
+      "sluice_unauthenticated_closed_total", "Connections that did not log in soon enough.", kCounter, {}};
+  add_sample(family, {{"reason", "timeout"}}, static_cast<double>(source.node.unauthenticated.timed_out));
+  add_sample(family, {{"reason", "evicted"}}, static_cast<double>(source.node.unauthenticated.evicted));
+  return family;
+}
+MetricFamily failed_logins(const FamilySource& source) {
+  MetricFamily family{"sluice_auth_failed_logins_total", "Logins that failed.", kCounter, {}};
+  for (const auto& [mechanism, count] : source.node.access.failed_logins)
+    add_sample(family, {{"mechanism", std::string(mechanism)}}, static_cast<double>(count));
+  return family;
+}
+MetricFamily denials(const FamilySource& source) {
+  MetricFamily family{"sluice_auth_denials_total", "Operations that were denied.", kCounter, {}};
+  for (const auto& [operation, count] : source.node.access.denials)
+    add_sample(family, {{"operation", std::string(operation)}}, static_cast<double>(count));
+  return family;
+}
+
+}  // namespace
+
+void list_access_families(Families& all) {
+  all.insert(all.end(), {tls_connections, tls_handshakes, tls_certificate, unauthenticated_connections,
+                         unauthenticated_closed, failed_logins, denials});
+}
+
+}  // namespace sluice::broker::metrics
