@@ -104,6 +104,8 @@ ServiceOptions service_options(const Settings& settings, const NodeIdentity& ide
   options.transactions.most_timeout = Millis(settings.transactions_max_timeout_ms);
   options.transactions.id_expiry = Millis(settings.transactions_id_expiry_ms);
   options.transactions.most_ids = settings.transactions_max_ids;
+  options.queues.lease = Millis(settings.queues_lease_ms);
+  options.queues.memory_bytes = settings.queues_memory_bytes;
   return options;
 }
 

@@ -152,14 +152,67 @@ Result<Command> decode(const pb::WriteTable& message) {
   return Command(std::move(command));
 }
 
-template <class Message>
-Result<Command> decode_as(ByteSpan body) {
+void store_attached_rules(const QueueRules& rules, pb::AttachedRules& into) {
+  into.set_lease_ms(static_cast<std::uint32_t>(rules.lease.count()));
+  into.set_attempts(rules.attempts);
+  into.set_running(rules.running);
+  into.set_read_uncommitted(rules.isolation == Isolation::read_uncommitted);
+  for (const Millis step : rules.backoff) into.add_backoff_ms(static_cast<std::uint64_t>(step.count()));
+  into.set_keep(rules.keep);
+  into.set_per_key(rules.per_key);
+  into.set_timeout_ms(static_cast<std::uint64_t>(rules.timeout.count()));
+  into.set_paused(rules.paused);
+}
+QueueRules load_attached_rules(const pb::AttachedRules& from) {
+  const auto time = [](std::uint64_t ms) { return Millis(std::min<std::uint64_t>(ms, kLongestJobWait.count())); };
+  QueueRules rules{.lease = Millis(from.lease_ms()),
+                   .attempts = from.attempts(),
+                   .running = from.running(),
+                   .isolation = from.read_uncommitted() ? Isolation::read_uncommitted : Isolation::read_committed,
+                   .keep = from.keep(),
+                   .per_key = from.per_key(),
+                   .timeout = time(from.timeout_ms()),
+                   .paused = from.paused()};
+  for (const std::uint64_t step : from.backoff_ms()) rules.backoff.push_back(time(step));
+  return rules;
+}
+
+template <class QueueCommand>
+  requires requires(QueueCommand command) { command.queue; }
+std::string encode(const QueueCommand& command) {
+  pb::AttachedQueue message;
+  store_partition(command.partition, *message.mutable_partition());
+  message.set_queue(command.queue.value);
+  store_sent(command.sent, message);
+  if constexpr (requires { command.rules; }) store_attached_rules(command.rules, *message.mutable_rules());
+  if constexpr (requires { command.name; }) {
+    message.set_name(command.name);
+    message.set_next(command.next.value);
+  }
+  return serialized(message);
+}
+Result<Command> decode(const pb::AttachedQueue& message, CommandKind kind) {
+  const Result<PartitionId> partition = load_partition(message.partition());
+  if (!partition) return fail(partition.error());
+  const QueueId queue(message.queue());
+  if (queue == QueueId()) return fail(Errc::malformed, "a command of a queue names none");
+  if (kind == CommandKind::detach_queue) return DetachQueueCommand{*partition, queue, load_sent(message)};
+  const QueueRules rules = load_attached_rules(message.rules());
+  if (kind == CommandKind::alter_queue) return AlterQueueCommand{*partition, queue, rules, load_sent(message)};
+  const Offset next(std::max<std::int64_t>(message.next(), 0));
+  return AttachQueueCommand{*partition, queue, message.name(), rules, next, load_sent(message)};
+}
+
+std::string encode(const ChangeQueuesCommand& command) { return command.changes; }
+
+template <class Message, class... Kind>
+Result<Command> decode_as(ByteSpan body, Kind... kind) {
   Message message;
   if (!message.ParseFromArray(body.data(), static_cast<int>(body.size()))) {
     return fail(Errc::malformed,
                 fmt::format("a command's body of {} bytes is not the message of its kind", body.size()));
   }
-  return decode(message);
+  return decode(message, kind...);
 }
 
 }  // namespace
@@ -173,6 +226,10 @@ CommandKind kind_of(const Command& command) {
     CommandKind operator()(const ExpireProducersCommand&) const { return CommandKind::expire_producers; }
     CommandKind operator()(const WriteTableCommand&) const { return CommandKind::write_table; }
     CommandKind operator()(const ReserveOffsetsCommand&) const { return CommandKind::reserve_offsets; }
+    CommandKind operator()(const AttachQueueCommand&) const { return CommandKind::attach_queue; }
+    CommandKind operator()(const AlterQueueCommand&) const { return CommandKind::alter_queue; }
+    CommandKind operator()(const DetachQueueCommand&) const { return CommandKind::detach_queue; }
+    CommandKind operator()(const ChangeQueuesCommand&) const { return CommandKind::change_queues; }
   };
   return std::visit(Kind{}, command);
 }
@@ -192,6 +249,10 @@ Result<Command> decode_body(CommandKind kind, ByteSpan body) {
     case CommandKind::expire_producers: return decode_as<pb::ExpireProducers>(body);
     case CommandKind::write_table: return decode_as<pb::WriteTable>(body);
     case CommandKind::reserve_offsets: return decode_as<pb::ReserveOffsets>(body);
+    case CommandKind::attach_queue:
+    case CommandKind::alter_queue:
+    case CommandKind::detach_queue: return decode_as<pb::AttachedQueue>(body, kind);
+    case CommandKind::change_queues: return ChangeQueuesCommand{std::string(as_text(body))};
     case CommandKind::append:
     case CommandKind::append_run: break;
   }

@@ -14,6 +14,7 @@
 //   append            topic id 16, partition i32, zero u32, one record batch (stamped with its base offset)
 //   append_run        topic id 16, partition i32, zero u32, segment i64, position u64, opened ms i64, then the headers
 //                     (61 bytes each) of the record batches that are durable in that segment from `position` on
+//   change_queues     see queues/queue_changes.h
 //   everything else   the Protobuf message of the same name in commands.proto
 // The format belongs to this folder; Replica (broker/group) writes and applies it.
 #pragma once
@@ -25,6 +26,7 @@
 #include <variant>
 #include <vector>
 
+#include "broker/core/queues/queue_types.h"
 #include "broker/core/row_attributes.h"
 #include "broker/core/topic_settings.h"
 #include "protocol/base/bytes.h"
@@ -44,6 +46,11 @@ enum class CommandKind : std::uint8_t {
   write_table = 7,
   reserve_offsets = 8,
   append_run = 9,
+  // From level 2 on:
+  attach_queue = 10,
+  alter_queue = 11,
+  detach_queue = 12,
+  change_queues = 13,
 };
 
 /// The largest offset at which a new partition may begin. Half of all offsets lie beyond it.
@@ -128,9 +135,36 @@ struct WriteTableCommand {
   /// An encoded LockRequest in the place of `writes`. Each replica derives the rows from it (locks/lock_rules.h).
   std::string lock_request = {};
 };
+/// Idempotent: a queue that is attached stays as it is. Errors: unknown_topic, invalid_topic.
+struct AttachQueueCommand {
+  PartitionId partition;
+  QueueId queue;
+  std::string name;
+  QueueRules rules;
+  Offset next{0};  ///< of the first job. An offset outside of the partition means its start or its end
+  SentIn sent = {};
+};
+/// Applies all rules except `per_key`. It is a no-op if the queue is not attached.
+struct AlterQueueCommand {
+  PartitionId partition;
+  QueueId queue;
+  QueueRules rules;
+  SentIn sent = {};
+};
+/// Idempotent. It drops the jobs and the spool, and so does the deletion of the partition.
+struct DetachQueueCommand {
+  PartitionId partition;
+  QueueId queue;
+  SentIn sent = {};
+};
+/// The decisions of the leader for all queues of its group.
+struct ChangeQueuesCommand {
+  std::string changes;
+};
 
 using Command = std::variant<CreatePartitionCommand, DeletePartitionCommand, AdvanceStartCommand, AlterPartitionCommand,
-                             ExpireProducersCommand, WriteTableCommand, ReserveOffsetsCommand>;
+                             ExpireProducersCommand, WriteTableCommand, ReserveOffsetsCommand, AttachQueueCommand,
+                             AlterQueueCommand, DetachQueueCommand, ChangeQueuesCommand>;
 
 inline constexpr std::size_t kEntryHeaderSize = 16;
 inline constexpr std::size_t kCommandHeaderSize = 8;

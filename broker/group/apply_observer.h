@@ -18,6 +18,9 @@ class ApplyObserver {
   virtual ~ApplyObserver() = default;
   /// The high watermark of a partition moved (or its start did, or it is gone: `gone`).
   virtual void partition_changed(const PartitionId& partition, bool gone) = 0;
+  /// The queues of a partition that is led here were attached, altered or detached, or they delay retention. nullopt: this
+  /// node begins or ceases to lead all queues of the group.
+  virtual void queues_changed(RaftGroupId, const std::optional<PartitionId>&) {}
   /// A row of a table was written; nullopt: deleted.
   virtual void table_row_changed(const std::string& table, const std::string& key,
                                  const std::optional<std::string>& value, std::uint64_t revision) = 0;

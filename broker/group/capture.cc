@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "broker/core/queues/queue_snapshot.h"
+
 namespace sluice::broker {
 
 void Capture::add_partitions(Partitions& partitions, std::vector<PartitionId> deleting, const ProducerExpiry& expiry) {
@@ -13,6 +15,10 @@ void Capture::add_partitions(Partitions& partitions, std::vector<PartitionId> de
     ids_.push_back(id);
     if (partition->latest) latest_.push_back({id, std::make_unique<LatestSnapshot>(partition->latest)});
   }
+}
+
+void Capture::add_queue(std::shared_ptr<QueueState> queue) {
+  queues_.push_back(std::make_shared<QueueSnapshot>(std::move(queue), kept_bytes_));
 }
 
 Capture::Taken Capture::take(Partition& partition) {

@@ -24,6 +24,9 @@
 
 namespace sluice::broker {
 
+class QueueSnapshot;
+struct QueueState;
+
 class Capture {
  public:
   using Partitions = tsl::robin_map<PartitionId, std::unique_ptr<Partition>>;
@@ -33,6 +36,7 @@ class Capture {
   /// `partitions` as they are now, and those whose files are not removed yet.
   void add_partitions(Partitions& partitions, std::vector<PartitionId> deleting, const ProducerExpiry& expiry);
   void add_table(const TableState& table) { tables_.push_back(std::make_unique<TableSnapshot>(table)); }
+  void add_queue(std::shared_ptr<QueueState> queue);
 
   const CheckpointHeader& header() const { return header_; }
   std::uint64_t number() const { return number_; }
@@ -62,6 +66,8 @@ class Capture {
     std::unique_ptr<LatestSnapshot> records;
   };
   std::deque<Latest>& latest() { return latest_; }
+  /// The same for queues.
+  std::deque<std::shared_ptr<QueueSnapshot>>& queues() { return queues_; }
   /// Tables whose chunks are not all taken; the caller takes them.
   std::vector<std::unique_ptr<TableSnapshot>>& tables() { return tables_; }
   /// Deleted before they were in the checkpoint: their logs can't be vouched for, and the journal confirms it.
@@ -79,10 +85,11 @@ class Capture {
   std::vector<PartitionId> ids_;  ///< of partitions_ at the index
   std::size_t next_ = 0;
   ProducerExpiry expiry_;
-  std::size_t kept_bytes_ = 0;  ///< of all snapshots of partitions; before those
+  std::size_t kept_bytes_ = 0;  ///< of all snapshots of partitions and queues; before those
   std::deque<Taken> early_;
   std::size_t early_bytes_ = 0;  ///< what they take themselves
   std::deque<Latest> latest_;
+  std::deque<std::shared_ptr<QueueSnapshot>> queues_;
   std::vector<std::unique_ptr<TableSnapshot>> tables_;
   std::vector<PartitionId> deleting_;
   std::vector<PartitionId> with_garbage_;

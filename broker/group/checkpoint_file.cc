@@ -217,6 +217,13 @@ Result<void> read_latest_records(const std::string& body, Checkpoint& out) {
   return {};
 }
 
+Result<void> read_queue_chunk(const std::string& body, Checkpoint& out) {
+  pb::CheckpointQueueChunk message;
+  if (!message.ParseFromString(body)) return fail(Errc::malformed, "a queue's section can't be read");
+  out.queues.push_back(std::move(*message.mutable_chunk()));
+  return {};
+}
+
 }  // namespace
 
 std::string checkpoint_file_name(LogIndex index) { return fmt::format("{}{:020}", kNamePrefix, index.value); }
@@ -327,6 +334,13 @@ void CheckpointWriter::add_latest_records(const PartitionId& id, std::string chu
   ++latest_chunks_;
 }
 
+void CheckpointWriter::add_queue_chunk(std::string chunk) {
+  pb::CheckpointQueueChunk message;
+  message.set_chunk(std::move(chunk));
+  add_section(Section::queue_chunk, message);
+  ++queue_chunks_;
+}
+
 void CheckpointWriter::add_deleting(const PartitionId& id) {
   pb::CheckpointDeleting message;
   message.set_topic_id(topic_bytes(id.topic));
@@ -341,12 +355,14 @@ void CheckpointWriter::end() {
   end.set_table_chunks(table_chunks_);
   end.set_deleting(deleting_);
   end.set_latest_chunks(latest_chunks_);
+  end.set_queue_chunks(queue_chunks_);
   add_section(Section::end, end);
 }
 
 std::vector<std::byte> encode_checkpoint(const Checkpoint& checkpoint) {
   CheckpointWriter out(checkpoint);
   for (const CheckpointedRecords& records : checkpoint.latest) out.add_latest_records(records.id, records.chunk);
+  for (const std::string& chunk : checkpoint.queues) out.add_queue_chunk(chunk);
   for (const CheckpointedPartition& partition : checkpoint.partitions) {
     out.begin_partition(partition.id, partition.state.size());
     out.add_state(partition.state);
@@ -383,6 +399,7 @@ Result<Checkpoint> read_checkpoint(Source& source) {
         ++chunks;
         break;
       case Section::latest_records: read = read_latest_records(body, out); break;
+      case Section::queue_chunk: read = read_queue_chunk(body, out); break;
       case Section::deleting: {
         pb::CheckpointDeleting message;
         PartitionId id;
@@ -397,7 +414,8 @@ Result<Checkpoint> read_checkpoint(Source& source) {
         const auto at_end = sections.at_end();
         if (!at_end) return fail(at_end.error());
         if (!end.ParseFromString(body) || end.partitions() != out.partitions.size() || end.table_chunks() != chunks ||
-            end.deleting() != out.deleting.size() || end.latest_chunks() != out.latest.size() || !*at_end)
+            end.deleting() != out.deleting.size() || end.latest_chunks() != out.latest.size() ||
+            end.queue_chunks() != out.queues.size() || !*at_end)
           return fail(Errc::corrupt, "the end does not count what stands before it");
         return out;
       }

@@ -6,7 +6,7 @@
 //   8  frames, each:
 //      0 length u32  of the payload, at most 64 KiB
 //      4 crc    u32  CRC-32C of everything from byte 8 of the frame to its end
-//      8 kind   u8   1 header, 2 partition, 3 table chunk, 4 deleting, 5 end, 6 latest records
+//      8 kind   u8   1 header, 2 partition, 3 table chunk, 4 deleting, 5 end, 6 latest records, 7 queue chunk
 //      9 last   u8   1: the section ends with this frame; 0: it goes on in the next one
 //     10 zero   u16
 //     12 payload
@@ -68,8 +68,9 @@ struct Checkpoint : CheckpointHeader {
   std::vector<CheckpointedPartition> partitions;
   std::vector<CheckpointedTable> tables;
   std::vector<CheckpointedRecords> latest;
-  std::vector<PartitionId> deleting;  ///< their files may be unlinked
-  std::uint64_t file_bytes = 0;       ///< size of the file that it was read from
+  std::vector<PartitionId> deleting;     ///< their files may be unlinked
+  std::uint64_t file_bytes = 0;          ///< size of the file that it was read from
+  std::vector<std::string> queues = {};  ///< chunks for restore_queue_chunk()
 };
 
 inline constexpr std::size_t kCheckpointFrameBytes = 64U << 10;
@@ -81,6 +82,7 @@ enum class CheckpointSection : std::uint8_t {
   deleting = 4,
   end = 5,
   latest_records = 6,
+  queue_chunk = 7,
 };
 
 std::string checkpoint_file_name(LogIndex index);
@@ -99,6 +101,7 @@ class CheckpointWriter {
   /// The chunks of a table stand one behind the other.
   void add_table_chunk(const std::string& table, std::string rows);
   void add_latest_records(const PartitionId& id, std::string chunk);
+  void add_queue_chunk(std::string chunk);
   void add_deleting(const PartitionId& id);
   void end();
   /// What was built and not taken yet, in bytes. A frame counts once it is full, or the section's last.
@@ -113,7 +116,7 @@ class CheckpointWriter {
   ByteWriter out_;
   std::string frame_;              ///< payload of the one that is being filled
   std::size_t state_to_come_ = 0;  ///< bytes of the state of the partition that is being added
-  std::uint64_t partitions_ = 0, table_chunks_ = 0, deleting_ = 0, latest_chunks_ = 0;
+  std::uint64_t partitions_ = 0, table_chunks_ = 0, deleting_ = 0, latest_chunks_ = 0, queue_chunks_ = 0;
 };
 
 /// The file's bytes, all at once.

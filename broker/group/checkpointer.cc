@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "broker/core/queues/queue_snapshot.h"
 #include "protocol/base/log.h"
 
 namespace sluice::broker {
@@ -41,6 +42,7 @@ bool Checkpointer::step() {
     return true;
   }
   if (!capture_.latest().empty()) return write_latest_records();
+  if (!capture_.queues().empty()) return write_queues();
   bool worked = take_partitions();
   if (!failed_) worked |= write_partitions();
   if (all_taken_ && syncing_.empty() && synced_.empty() && !failed_) worked |= take_the_rest();
@@ -56,6 +58,17 @@ bool Checkpointer::write_latest_records() {
     Capture::Latest& next = latest.front();
     writer_.add_latest_records(next.id, next.records->next(kCheckpointFrameBytes / 2));
     if (next.records->done()) latest.pop_front();
+  }
+  return (!writing_ && write_piece()) || room;
+}
+
+bool Checkpointer::write_queues() {
+  auto& queues = capture_.queues();
+  const bool room = writer_.buffered() < kMostBuffered;
+  const std::size_t until = std::min(kMostBuffered, writer_.buffered() + kCheckpointFrameBytes / 2);
+  while (!queues.empty() && writer_.buffered() < until) {
+    writer_.add_queue_chunk(queues.front()->next(kCheckpointFrameBytes / 2));
+    if (queues.front()->done()) queues.pop_front();
   }
   return (!writing_ && write_piece()) || room;
 }

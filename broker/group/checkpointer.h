@@ -33,6 +33,7 @@ class Checkpointer {
 
  private:
   bool write_latest_records();
+  bool write_queues();
   bool take_partitions();
   void sync_log(Capture::Taken taken);
   void log_synced(std::list<Capture::Taken>::iterator of, Result<storage::LogState> state);

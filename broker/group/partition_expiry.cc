@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "broker/group/partition_machine.h"
+#include "broker/group/queue_machine.h"
 #include "protocol/base/log.h"
 
 namespace sluice::broker {
@@ -11,6 +12,19 @@ constexpr std::size_t kProducersATurn = 1024;
 constexpr std::size_t kPartitionsATurn = 64;
 /// Some applications take a new producer id for each transaction. A late marker or batch does not travel for so long.
 constexpr std::int64_t kKeptAfterMarkerMs = 3'600'000;
+
+/// `retention.ms` waits for the queues, and `retention.bytes` does not.
+std::optional<Offset> cut_beside_queues(const GroupShared& group, Partition& partition,
+                                        std::span<const RetentionSegment> segments, Offset wanted) {
+  const std::optional<Offset> held = group.queues->holds_from(partition.state.id());
+  if (!held || *held >= wanted) return wanted;
+  partition.expired_below = wanted;
+  group.context.observer.queues_changed(group.id, partition.state.id());
+  std::optional<Offset> cut = retention_cut(partition.state.settings(), segments, std::nullopt);
+  for (const RetentionSegment& segment : segments)
+    if (segment.next <= *held) cut = std::max(cut, std::optional(segment.next));
+  return cut;
+}
 
 }  // namespace
 
@@ -26,6 +40,7 @@ void PartitionMachine::enforce_retention(bool clock_trusted) {
   std::vector<RetentionSegment> segments;
   for (auto& [id, partition] : group_.partitions) {
     const TopicSettings& settings = partition->state.settings();
+    partition->expired_below = Offset(0);
     if (partition->memory || !settings.deletes() || (settings.retention_ms < 0 && settings.retention_bytes < 0))
       continue;
     segments.clear();
@@ -33,6 +48,7 @@ void PartitionMachine::enforce_retention(bool clock_trusted) {
       segments.push_back({segment.next, segment.size_bytes, segment.max_timestamp_ms});
     auto cut = retention_cut(settings, segments, time);
     if (time && settings.retention_ms >= 0) cut = std::max(cut, cut_stamped_ahead(*partition, segments));
+    if (cut) cut = cut_beside_queues(group_, *partition, segments, *cut);
     if (!cut || *cut <= partition->state.start_offset()) continue;
     appends_.submit(AdvanceStartCommand{id, *cut}, [this, where = id, to = *cut](const Result<std::uint64_t>& done) {
       if (done) log_info("{}: retention moved its start to {}", group_.context.observer.text_of(where), to.value);

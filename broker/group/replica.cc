@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "broker/core/table_feed.h"
+#include "broker/group/queue_machine.h"
 #include "protocol/base/log.h"
 
 namespace sluice::broker {
@@ -13,7 +14,9 @@ Replica::Replica(RaftGroupId group, std::string directory, ReplicaContext& conte
     : context_(context),
       log_(group, context, *this),
       group_{.id = group, .directory = std::move(directory), .context = context, .log = log_},
-      deleted_logs_(context.disk, group_.directory) {
+      deleted_logs_(context.disk, group_.directory),
+      queues_(std::make_unique<QueueMachine>(group_, appends_, partitions_)),
+      state_(group_, {queues_.get(), &partitions_, &tables_}) {
   group_.stop = [this](const Error& why, bool fatal) { stop(why, fatal); };
   if (group_.id == kControllerGroup) tables_.add(kClusterTable);
 }

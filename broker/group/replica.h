@@ -102,6 +102,8 @@ class Replica final : private GroupLog::Events {
   const GroupShared::Partitions& partitions() const { return group_.partitions; }
   const TableState* table(std::string_view name) const { return tables_.find(name); }
   const TableMachine& tables() const { return tables_; }
+  QueueMachine& queues() { return *queues_; }
+  const QueueMachine& queues() const { return *queues_; }
   /// Partitions whose files wait for a checkpoint before they are unlinked.
   std::vector<PartitionId> deleting() const { return deleted_logs_.ids(); }
   std::int64_t group_time_ms() const { return group_.time_ms; }
@@ -116,8 +118,8 @@ class Replica final : private GroupLog::Events {
   bool grows_after_checkpoint() const { return group_.grows && direct_.empty() && last_run_ > checkpoint_index_; }
   const Garbage& garbage() const { return spill_.garbage(); }
   std::size_t queued_bytes() const { return group_.queued_bytes; }
-  /// Appends wait, or a run's entry does.
-  bool wants_to_append() const { return group_.queued_bytes > 0 || !direct_.empty(); }
+  /// Appends wait, or a run's entry, or the changes of queues.
+  bool wants_to_append() const;
   std::size_t unspilled_bytes() const { return spill_.unspilled_bytes(); }
   std::uint64_t memory_appends() const { return memory_.count(); }
   bool stopped() const { return group_.stopped; }
@@ -238,7 +240,8 @@ class Replica final : private GroupLog::Events {
 
   PartitionMachine partitions_{group_, appends_, spill_, direct_, memory_, deleted_logs_};
   TableMachine tables_{group_, spill_};
-  GroupState state_{group_, {&partitions_, &tables_}};
+  const std::unique_ptr<QueueMachine> queues_;
+  GroupState state_;
 
   LogIndex checkpoint_index_;
   LogIndex last_run_;  ///< the last applied entry of a direct write

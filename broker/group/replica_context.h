@@ -22,6 +22,7 @@ namespace sluice::broker {
 
 class Capture;
 class GroupLog;
+class QueueMachine;
 
 /// When a partition's appends go to its segment directly, and not through the journal (direct_writes.h).
 struct DirectWriteOptions {
@@ -93,6 +94,7 @@ struct GroupShared {
   std::int64_t time_ms = 0;              ///< the largest time of an applied entry
   std::size_t queued_bytes = 0;          ///< of appends that have no place in the log yet
   Capture* capture = nullptr;            ///< while a checkpoint is taken
+  const QueueMachine* queues = nullptr;
   bool stopped = false;
   std::size_t damaged_partitions = 0;
   SteadyTime damaged_at{0};  ///< when the last of them was found

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "broker/group/queue_machine.h"
 #include "broker/group/replica.h"
 #include "protocol/base/log.h"
 
@@ -47,9 +48,15 @@ void Replica::append_marker(const PartitionId& id, const Marker& marker, UniqueF
           }});
 }
 
+bool Replica::wants_to_append() const {
+  return group_.queued_bytes > 0 || !direct_.empty() || queues_->wants_to_submit();
+}
+
 bool Replica::submit_pending(std::size_t append_entries) {
   bool worked = log_.write_waiting();
   if (group_.stopped || !log_.ready() || log_.waits_for_journal()) return worked;
+  // The changes of queues are paced like appends, because other commands need the journal's reserve.
+  if (append_entries > 0 && queues_->wants_to_submit()) queues_->submit();
   worked |= appends_.submit_commands();
   worked |= direct_.submit(append_entries);
   for (; append_entries > 0 && appends_.submit_appends(); --append_entries) worked = true;

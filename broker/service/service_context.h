@@ -18,6 +18,7 @@
 #include "broker/api/certificate_source.h"
 #include "broker/core/access/auth_view.h"
 #include "broker/core/cluster_view.h"
+#include "broker/core/queues/queue_options.h"
 #include "broker/core/transactions/transaction_options.h"
 #include "broker/service/group_options.h"
 #include "broker/service/service_stats.h"
@@ -114,6 +115,7 @@ struct ServiceOptions {
   std::uint32_t level = 0;                               ///< of this program
   Millis downgrade_within{0};  ///< the cluster keeps its level for so long after this program's first start
   TransactionOptions transactions = {};
+  QueueOptions queues = {};
 };
 
 /// The place of a partition.

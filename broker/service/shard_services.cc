@@ -86,6 +86,7 @@ void ShardServices::drain() {
   fetch_.drain();
   groups_.drain();
   transactions_.drain();
+  work_.drain();
   registry_.stop();
   locks_.timers().set_reachable(false);
 }
@@ -152,6 +153,7 @@ void ShardServices::subscribe(const CallerPtr& caller, SubscribeRequest request,
 void ShardServices::partition_changed(const PartitionId& partition, bool) {
   fetch_.partition_changed(partition);
   feeds_.partition_changed(partition);
+  work_.partition_changed(partition);
   if (!node_admin_.has_stored_groups() && is_groups_topic(partition.topic)) look_for_stored_groups();
 }
 

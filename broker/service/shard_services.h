@@ -43,6 +43,7 @@
 #include "broker/service/topics/topic_jobs.h"
 #include "broker/service/topics/topic_service.h"
 #include "broker/service/transactions/transaction_service.h"
+#include "broker/service/work/work_service.h"
 
 namespace sluice::broker {
 
@@ -116,6 +117,9 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
 
   // ApplyObserver
   void partition_changed(const PartitionId& partition, bool gone) override;
+  void queues_changed(RaftGroupId group, const std::optional<PartitionId>& partition) override {
+    work_.queues_changed(group, partition);
+  }
   void table_row_changed(const std::string& table, const std::string& key, const std::optional<std::string>& value,
                          std::uint64_t revision) override;
   void locks_applied(std::uint64_t token, LockOutcome&& outcome) override;
@@ -182,6 +186,7 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
   ProducerIdService producer_ids_;
   GroupService groups_;
   TransactionService transactions_{context_};
+  WorkService work_{context_};
   Gate gate_{context_, *this};
   AccessApi::Watch rules_watch_;
   std::uint64_t layout_revision_ = 1;

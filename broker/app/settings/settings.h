@@ -79,6 +79,9 @@ struct Settings {
   std::int64_t transactions_id_expiry_ms = 7LL * 24 * 3600 * 1000;
   std::uint64_t transactions_max_ids = 500'000;
 
+  std::int64_t queues_lease_ms = 30'000;
+  std::uint64_t queues_memory_bytes = 128ULL << 20;
+
   std::uint64_t kafka_max_request_bytes = 64ULL << 20;
   std::uint64_t kafka_max_connections = 10'000;  ///< of the node
   std::int64_t kafka_idle_timeout_ms = 600'000;

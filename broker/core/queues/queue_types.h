@@ -41,6 +41,8 @@ enum class JobOutcome : std::uint8_t {
 /// The header with a job's due time, in decimal milliseconds since 1970.
 inline constexpr std::string_view kDueHeader = "sluice-due";
 inline constexpr std::size_t kMostReasonBytes = 256;
+/// Longer back-offs, delays and time-outs are cut to this.
+inline constexpr Millis kLongestJobWait = std::chrono::years(100);
 
 /// Where a queue begins in a partition.
 struct QueueStart {

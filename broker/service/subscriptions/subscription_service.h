@@ -51,6 +51,9 @@ class SubscriptionService {
   std::size_t count() const { return subscriptions_.size(); }
   /// Checks that `more` partitions, names and patterns may be held. Errors: limit_reached.
   Result<void> may_hold(std::size_t more) const;
+  /// The partitions of workers count towards the same limit.
+  void hold(std::size_t partitions) { held_ += partitions; }
+  void let_go(std::size_t partitions) { held_ -= partitions; }
   std::size_t cursor_count() const { return cursors_; }
   /// Whether more than half of the limit is in use.
   bool crowded() const { return (cursors_ + held_) * 2 > context_.options.max_subscribed_partitions; }

@@ -1,0 +1,117 @@
+#include "broker/core/queues/job_board.h"
+
+#include <algorithm>
+
+#include "broker/core/queues/spool_id.h"
+
+namespace sluice::broker {
+
+JobBoard::JobBoard(const QueueState& applied, QueueChanges& changes, JobMemory& memory)
+    : state_(QueueHead(applied)), index_(memory), changes_(changes) {
+  state_.jobs.set_watcher(&index_);
+  for (const auto& [from, range] : applied.jobs.ranges()) {
+    state_.jobs.put({from, range.to}, range.job);
+    last_line_ = std::max(last_line_, range.job.line);
+  }
+  // The last leader may have freed a key with its last command.
+  for (const auto& [key, line, offset] : index_.blocked)
+    if (has_room(key) && (freed_keys_.empty() || freed_keys_.back() != key)) freed_keys_.push_back(key);
+}
+
+void JobBoard::put(OffsetRange range, OpenJob job) {
+  if (job.key != 0 && job.line == 0) note_freed_keys(range);
+  if (job.reason && index_.memory.used_bytes + memory_of(job) > index_.memory.share_bytes) {
+    const OpenJob* const old = jobs().find(range.from);
+    if (old == nullptr || old->reason_text().size() < job.reason->size()) job.reason = nullptr;
+  }
+  changes_.of(state_).put(range, job);
+  state_.jobs.put(range, std::move(job));
+}
+
+void JobBoard::line_up(OffsetRange range, OpenJob job) {
+  job.state = JobState::ready;
+  if (job.key != 0 && job.line == 0) {
+    job.line = ++last_line_;
+    if (!has_room(job.key) || first_blocked(job.key)) job.state = JobState::blocked;
+  }
+  put(range, std::move(job));
+}
+
+std::uint64_t JobBoard::erase(OffsetRange range) {
+  note_freed_keys(range);
+  const std::uint64_t erased = state_.jobs.erase(range);
+  if (erased != 0) changes_.of(state_).erase(range);
+  return erased;
+}
+
+void JobBoard::note_freed_keys(const OffsetRange& range) {
+  if (index_.blocked.empty()) return;
+  for (auto at = jobs().from(range.from); at != jobs().ranges().end() && at->first < range.to; ++at)
+    if (const OpenJob& job = at->second.job; job.line != 0 && job.state != JobState::blocked)
+      freed_keys_.push_back(job.key);
+}
+
+bool JobBoard::has_room(std::uint64_t key) const {
+  const auto ahead = index_.unblocked.find(key);
+  return ahead == index_.unblocked.end() || ahead->second < state_.rules.per_key;
+}
+
+std::optional<Offset> JobBoard::first_blocked(std::uint64_t key) const {
+  const auto first = index_.blocked.lower_bound({key, 0, Offset(0)});
+  if (first == index_.blocked.end() || std::get<0>(*first) != key) return std::nullopt;
+  return std::get<Offset>(*first);
+}
+
+bool JobBoard::unblock_next(std::int64_t now_ms) {
+  for (; !freed_keys_.empty(); freed_keys_.pop_back()) {
+    const std::uint64_t key = freed_keys_.back();
+    const std::optional<Offset> next = has_room(key) ? first_blocked(key) : std::nullopt;
+    if (!next) continue;
+    OpenJob job = *jobs().find(*next);
+    job.state = JobState::ready;
+    job.time_ms = now_ms;
+    put(range_of(*next), std::move(job));
+    return true;
+  }
+  return false;
+}
+
+void JobBoard::set_next(Offset next) {
+  if (std::exchange(state_.next, next) != next) changes_.of(state_).set_next(next);
+}
+
+void JobBoard::count(JobEvent event, std::uint64_t jobs) {
+  state_.tally(event).count += jobs;
+  if (jobs != 0) changes_.of(state_).count(event, jobs);
+}
+
+void JobBoard::note(JobEvent event, JobNote note) {
+  changes_.of(state_).note(event, note);
+  state_.tally(event).last = std::move(note);
+}
+
+void JobBoard::set_spool(const TopicId& spool, std::uint64_t segment_bytes) {
+  CHECK(!state_.spool, "a spool stays until its queue is detached");
+  state_.spool = PartitionId{spool, kSpoolIndex};
+  changes_.of(state_).set_spool(spool, segment_bytes);
+}
+
+void JobBoard::edit_runs(std::string_view edit) {
+  CHECK(state_.runs.apply(edit).has_value(), "the leader's edit fits its runs");
+  changes_.of(state_).edit_runs(edit);
+}
+
+void JobBoard::set_moving(OffsetRange range, bool moving) {
+  OpenJob job = *jobs().find(range.from);
+  CHECK(job.state != JobState::running);
+  job.moving = moving;
+  state_.jobs.put(range, std::move(job));
+}
+
+void JobBoard::set_lease_end(OffsetRange range, Nanos ends) {
+  OpenJob job = *jobs().find(range.from);
+  job.lease_ends = ends;
+  state_.jobs.put(range, std::move(job));
+}
+
+}  // namespace sluice::broker

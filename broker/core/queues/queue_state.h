@@ -1,0 +1,66 @@
+// The state of a queue in a partition. It is plain data, because the leader decides everything and logs the results
+// (queue_changes.h). Pure.
+//
+// Invariant: an unfinished job below `next` is either open or in a run. Owner: QueueMachine has the applied state, and the
+// leader's JobBoard has a copy that is ahead of it.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "broker/core/queues/open_jobs.h"
+#include "broker/core/queues/run_set.h"
+
+namespace sluice::broker {
+
+/// `retried` counts failed attempts that were not the last.
+enum class JobEvent : std::uint8_t { done, retried, dead, purged, expired, lost };
+inline constexpr std::size_t kJobEvents = 6;
+
+/// The last job that had an event.
+struct JobNote {
+  Offset offset{-1};  ///< -1: there is no note
+  std::uint32_t attempts = 0;
+  std::int64_t time_ms = 0;
+  JobReason reason = {};
+};
+struct JobTally {
+  std::uint64_t count = 0;
+  JobNote last;  ///< only of `retried`, `dead` and `lost`
+};
+
+/// All of the state but the open jobs. A copy is cheap.
+struct QueueHead {
+  /// The index of the entry that attached the queue. Changes name it, so they never reach a queue that was attached again.
+  LogIndex attached;
+  PartitionId partition;
+  QueueId id;
+  std::string name;
+  QueueRules rules;
+  Offset next;  ///< the first unread offset
+  std::optional<PartitionId> spool = {};
+  RunSet runs = {};
+  std::array<JobTally, kJobEvents> tallies = {};
+
+  JobTally& tally(JobEvent event) { return tallies[static_cast<std::size_t>(event)]; }
+  const JobTally& tally(JobEvent event) const { return tallies[static_cast<std::size_t>(event)]; }
+};
+
+struct QueueState : QueueHead {
+  explicit QueueState(QueueHead head) : QueueHead(std::move(head)) {}
+  QueueState(const QueueState&) = delete;
+  QueueState& operator=(const QueueState&) = delete;
+
+  /// The lowest offset that `retention.ms` must not delete; nullopt: there is none.
+  std::optional<Offset> holds_from() const {
+    for (const auto& [from, range] : jobs.ranges())
+      if (!range.job.is_spooled() && !range.job.unreadable) return from;
+    return rules.keep || rules.per_key != 0 ? std::optional(next) : std::nullopt;
+  }
+
+  OpenJobs jobs;
+};
+
+}  // namespace sluice::broker
