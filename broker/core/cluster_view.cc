@@ -47,7 +47,7 @@ Result<void> ClusterView::apply_row(std::string_view key, std::optional<std::str
     epoch_floor_ = floor;
     epoch_floor_revision_ = value ? revision : 0;
   }
-  return {};
+  return queues_.apply_row(key, value, revision);
 }
 
 Result<void> ClusterView::apply_topic(std::string_view name, std::optional<std::string_view> value,

@@ -10,6 +10,7 @@
 //   level            NumberRow       see levels.h; a single node has none
 //   log_level/ID     LogLevelRow     see log_level_row.h
 //   default/NAME     text            see topic_defaults.h
+//   queue/NAME, queue_topic/...      see queues/queue_view.h
 #pragma once
 
 #include <cstdint>
@@ -21,6 +22,7 @@
 #include <vector>
 
 #include "broker/core/node_faults.h"
+#include "broker/core/queues/queue_view.h"
 #include "broker/core/topic_settings.h"
 #include "protocol/base/clock.h"
 #include "protocol/base/error.h"
@@ -141,6 +143,7 @@ class ClusterView {
   const TopicInfo* find(const TopicId& id) const;
   const std::map<std::string, TopicInfo, std::less<>>& topics() const { return topics_; }
   const TopicDefaults& topic_defaults() const { return topic_defaults_; }
+  const QueueView& queues() const { return queues_; }
   /// The nodes that clients can use.
   const std::map<NodeId, NodeInfo>& nodes() const { return nodes_; }
   /// The rows of all nodes, also of those that join, are down or were removed.
@@ -185,6 +188,7 @@ class ClusterView {
   std::map<std::string, TopicInfo, std::less<>> topics_;
   std::map<TopicId, std::string> names_by_id_;
   TopicDefaults topic_defaults_;
+  QueueView queues_;
   std::map<NodeId, NodeInfo> node_rows_, nodes_;
   std::set<NodeId> down_;
   std::map<NodeId, SteadyTime> down_since_;

@@ -142,7 +142,7 @@ struct ServiceContext {
   std::vector<Mailbox*> mailboxes = {};     ///< from here to each shard, itself included
   std::array<void*, kServiceNames> services = {};  ///< the services that were offered, by ServiceName
   bool draining = false;
-  bool marked_for_transactions = false;  ///< see cluster/transaction_formats.h
+  std::uint32_t marked_formats = 0;  ///< see cluster/stored_formats.h
   bool ended = false;                    ///< the services are being destroyed, and must not send messages any more
   ServiceStats stats = {};
   TopicClients clients = {};

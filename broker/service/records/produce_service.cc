@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "broker/service/cluster/transaction_formats.h"
+#include "broker/service/cluster/stored_formats.h"
 #include "broker/service/records/condition_check.h"
 #include "broker/shard/shard.h"
 #include "storage/log/compaction/keyed_records.h"
@@ -50,12 +50,12 @@ void ProduceService::allow_and_produce(ProduceRequest request, const CallerPtr& 
     if (allowed) return produce(std::move(request), caller, std::move(done));
     done(std::vector(request.parts.size(), ProducePartResult{allowed.error()}));
   };
-  allow_transaction_formats(context_, Errc::unsupported, what, std::move(then));
+  allow_formats(context_, kTransactionFormats, Errc::unsupported, what, std::move(then));
 }
 
 void ProduceService::produce(ProduceRequest request, const CallerPtr& caller,
                              UniqueFunction<void(std::vector<ProducePartResult>)> done) {
-  if (request.restores && !has_transaction_formats(context_))
+  if (request.restores && !has_formats(context_, kTransactionFormats))
     return allow_and_produce(std::move(request), caller, "offsets with gaps", std::move(done));
   // Only the producers of users count towards a share of the node.
   const CallerPtr user = caller->login.is_user() && context_.auth.policy().login ? caller : nullptr;

@@ -5,7 +5,7 @@
 #include "broker/core/coordinator_topics.h"
 #include "broker/core/transactions/transaction_row.h"
 #include "broker/service/cluster/leaders.h"
-#include "broker/service/cluster/transaction_formats.h"
+#include "broker/service/cluster/stored_formats.h"
 
 namespace sluice::broker {
 namespace {
@@ -28,7 +28,7 @@ Result<void> check_askable(const ServiceContext& context, const std::string& id)
     return fail(Errc::unknown_transaction, valid.error().message);
   if (context.view.find(kTransactionsTopic) != nullptr) return {};
   if (context.view.node_rows().size() < 2) return fail(no_transactional_id(id));
-  return check_transaction_formats(context, Errc::transaction_unauthorized, "transactions");
+  return check_formats(context, kTransactionFormats, Errc::transaction_unauthorized, "transactions");
 }
 
 void refuse_question(ServiceContext& context, const Error& why, QuestionHandlers::Reply done) {

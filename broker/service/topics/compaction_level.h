@@ -4,7 +4,7 @@
 #include <string_view>
 #include <utility>
 
-#include "broker/service/cluster/transaction_formats.h"
+#include "broker/service/cluster/stored_formats.h"
 
 namespace sluice::broker {
 
@@ -12,12 +12,12 @@ inline constexpr std::string_view kCompactedTopics = "compacted topics";
 
 /// Errors: config, not_ready.
 inline Result<void> check_level_for(const ServiceContext& context, const TopicSettings& settings) {
-  return settings.compacts() ? check_transaction_formats(context, Errc::config, kCompactedTopics) : Result<void>();
+  return settings.compacts() ? check_formats(context, kTransactionFormats, Errc::config, kCompactedTopics) : Result<void>();
 }
 
 /// Marks the data directory. The caller plans its change again afterwards, because others may have come first.
 inline void allow_compaction(ServiceContext& context, UniqueFunction<void(Result<void>)> done) {
-  allow_transaction_formats(context, Errc::config, kCompactedTopics, std::move(done));
+  allow_formats(context, kTransactionFormats, Errc::config, kCompactedTopics, std::move(done));
 }
 
 }  // namespace sluice::broker

@@ -54,7 +54,7 @@ void DefaultsService::alter_here(const AlterDefaultsRequest& request, const RowA
   const auto planned = plan(context_.view.topic_defaults(), request);
   if (!planned) return done(fail(planned.error()));
   if (planned->empty() || request.validate_only) return store(request, attributes, std::move(done));
-  if (with_defaults({}, *planned).compacts() && !has_transaction_formats(context_))
+  if (with_defaults({}, *planned).compacts() && !has_formats(context_, kTransactionFormats))
     return allow_compaction(context_,
                             [this, request, attributes, done = std::move(done)](const Result<void>& allowed) mutable {
                               allowed ? alter_here(request, attributes, std::move(done)) : done(allowed);

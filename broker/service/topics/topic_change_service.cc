@@ -45,7 +45,7 @@ void TopicChangeService::change_here(Request request,
         auto topic = (this->*plan)(request);
         if (!topic) return answer(fail(topic.error()));
         if (request.validate_only || (topic->growing.empty() && !topic->altering)) return answer({});
-        if (topic->settings.compacts() && !has_transaction_formats(context_))
+        if (topic->settings.compacts() && !has_formats(context_, kTransactionFormats))
           return allow_compaction(
               context_, [this, request, plan, answer = std::move(answer)](const Result<void>& allowed) mutable {
                 allowed ? change_here(request, plan, std::move(answer)) : answer(allowed);

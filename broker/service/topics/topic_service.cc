@@ -29,17 +29,6 @@ std::size_t replica_count(const ServiceContext& context) {
   return std::clamp<std::size_t>(context.view.member_count(), 1, kMostVoters);
 }
 
-/// A cluster's level shuts older releases out. The mark stays when `sluiced recover` makes a single node of the member.
-void mark_member_for(ServiceContext& context, const TopicInfo* topic) {
-  if (topic == nullptr || !(topic->settings.compacts() || topic->name == kTransactionsTopic)) return;
-  if (context.nodes == nullptr || context.id != context.shard_of(kControllerGroup) || !context.options.before_storing)
-    return;
-  if (std::exchange(context.marked_for_transactions, true)) return;
-  context.options.before_storing(StoredKind::transactions, [&context](const Result<void>& marked) {
-    context.marked_for_transactions = marked.has_value();
-  });
-}
-
 }  // namespace
 
 Result<void> check_replicas_for(const ServiceContext& context, const TopicSettings& settings) {
@@ -207,7 +196,7 @@ void TopicService::create_now(const CreateTopicRequest& request, UniqueFunction<
     return done(std::move(refused));
   }
   if (request.validate_only) return done(std::move(*planned));
-  if (planned->topic.settings.compacts() && !has_transaction_formats(context_))
+  if (planned->topic.settings.compacts() && !has_formats(context_, kTransactionFormats))
     return allow_compaction(context_, [this, request, done = std::move(done)](const Result<void>& allowed) mutable {
       if (allowed) return create_here(request, std::move(done));
       CreateTopicResult refused;
@@ -260,8 +249,9 @@ void TopicService::create_coordinators_now(const std::string& name, UniqueFuncti
 }
 
 void TopicService::topic_changed(const std::string& name) {
-  mark_member_for(context_, context_.view.find(name));
-  if (context_.view.find(name) != nullptr)
+  const TopicInfo* const topic = context_.view.find(name);
+  if (topic != nullptr && (topic->settings.compacts() || name == kTransactionsTopic)) mark_member(context_, kTransactionFormats);
+  if (topic != nullptr)
     metric_names_.emplace(metric_name(name), name);
   else
     metric_names_.erase({metric_name(name), name});
