@@ -31,10 +31,12 @@ class AccessApi;
 class GroupApi;
 class LockApi;
 class NodeApi;
+class QueueApi;
 class RegistryApi;
 class TableApi;
 class TopicApi;
 class TransactionApi;
+class WorkApi;
 // request_api.h
 class Responder;
 class ResponderSink;
@@ -230,6 +232,8 @@ class BrokerApi {
   virtual AccessApi& access() = 0;
   virtual GroupApi& groups() = 0;
   virtual TransactionApi& transactions() = 0;
+  virtual QueueApi& queues() = 0;
+  virtual WorkApi& work() = 0;
   virtual TopicApi& topics() = 0;
   virtual NodeApi& nodes() = 0;
   virtual TableApi& rows() = 0;

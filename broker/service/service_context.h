@@ -143,7 +143,7 @@ struct ServiceContext {
   std::array<void*, kServiceNames> services = {};  ///< the services that were offered, by ServiceName
   bool draining = false;
   std::uint32_t marked_formats = 0;  ///< see cluster/stored_formats.h
-  bool ended = false;                    ///< the services are being destroyed, and must not send messages any more
+  bool ended = false;                ///< the services are being destroyed, and must not send messages any more
   ServiceStats stats = {};
   TopicClients clients = {};
 

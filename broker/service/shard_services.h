@@ -47,6 +47,8 @@
 
 namespace sluice::broker {
 
+class QueueService;
+
 class ShardServices final : public BrokerApi, public ApplyObserver {
  public:
   static constexpr ServiceName kName = ServiceName::cluster;
@@ -95,6 +97,8 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
   RegistryApi& instances() override { return registrars_; }
   LockService& locks() override { return locks_; }
   TransactionService& transactions() override { return transactions_; }
+  QueueApi& queues() override;
+  WorkApi& work() override { return work_.api(); }
   GroupService& group_service() { return groups_; }
   const ClusterView& cluster(const CallerPtr&) const override { return context_.view; }
   const std::string& cluster_id() const override { return context_.options.cluster_id; }
@@ -187,6 +191,7 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
   GroupService groups_;
   TransactionService transactions_{context_};
   WorkService work_{context_};
+  const std::unique_ptr<QueueService> queues_;
   Gate gate_{context_, *this};
   AccessApi::Watch rules_watch_;
   std::uint64_t layout_revision_ = 1;

@@ -63,6 +63,7 @@ class Recovery final : private ApplyObserver {
   Result<void> abort_transactions(const TopicInfo& topic, PartitionIndex index);
   Result<void> forget_producers();
   Result<void> mend_topic(const TopicInfo& topic);
+  Result<void> mend_queues();
   Result<void> mend_positions(const TopicInfo& positions, PartitionIndex index);
   Result<void> finish();
 

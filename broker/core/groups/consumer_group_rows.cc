@@ -10,7 +10,8 @@
 namespace sluice::broker {
 namespace {
 
-constexpr std::int16_t kConsumerGroupKey = 100, kConsumerKey = 101, kMuteKey = 102;
+constexpr std::int16_t kConsumerGroupKey = 100, kConsumerKey = 101, kMuteKey = 102, kShareGroupKey = 103,
+                       kShareMemberKey = 104;
 
 std::string key_with(std::int16_t version, std::string_view group, std::optional<std::string_view> member = {}) {
   ByteWriter out;
@@ -81,6 +82,12 @@ std::optional<std::string> parse_consumer_group_key(std::string_view key) {
 }
 std::string mute_key(std::string_view group) { return key_with(kMuteKey, group); }
 std::optional<std::string> parse_mute_key(std::string_view key) { return group_in_key(kMuteKey, key); }
+std::string share_group_key(std::string_view queue) { return key_with(kShareGroupKey, queue); }
+std::string share_groups_prefix() { return {'\0', static_cast<char>(kShareGroupKey)}; }
+std::optional<std::string> parse_share_group_key(std::string_view key) { return group_in_key(kShareGroupKey, key); }
+std::string share_member_key(std::string_view queue, std::optional<std::string_view> member) {
+  return key_with(kShareMemberKey, queue, member);
+}
 
 std::string encode_consumer_group(const StoredConsumerGroup& group) {
   pb::ConsumerGroupRow row;

@@ -3,6 +3,8 @@
 //   group   key  i16 100, group                value  ConsumerGroupRow  (consumer_group.proto)
 //   member  key  i16 101, group, member id     value  ConsumerMemberRow
 //   mute    key  i16 102, group                value  one byte, 1. A group of either protocol may have this record
+//   queue   key  i16 103, queue                value  ShareGroupRow. It claims the name
+//   sharer  key  i16 104, queue, member id     value  ShareMemberRow
 //
 // Texts have an i16 length before them. Kafka's tools skip the versions of keys that they don't know. Pure.
 #pragma once
@@ -50,6 +52,11 @@ std::string consumer_groups_prefix();
 std::optional<std::string> parse_consumer_group_key(std::string_view key);
 std::string mute_key(std::string_view group);
 std::optional<std::string> parse_mute_key(std::string_view key);
+std::string share_group_key(std::string_view queue);
+std::string share_groups_prefix();
+std::optional<std::string> parse_share_group_key(std::string_view key);
+/// Without a member, it is the beginning of the keys of all members.
+std::string share_member_key(std::string_view queue, std::optional<std::string_view> member);
 
 std::string encode_consumer_group(const StoredConsumerGroup& group);
 std::string encode_consumer(const StoredConsumer& member);

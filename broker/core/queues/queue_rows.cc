@@ -19,8 +19,9 @@ constexpr std::size_t kLongestQueueName = 255;
 Result<void> check_queue_name(std::string_view name) {
   if (name.empty() || name.size() > kLongestQueueName || !is_utf8(name) ||
       std::ranges::any_of(name, [](unsigned char c) { return c < ' ' || c == 0x7f; }))
-    return fail(Errc::invalid_group,
-                fmt::format("a queue's name is UTF-8 text of 1 to {} bytes without control characters", kLongestQueueName));
+    return fail(
+        Errc::invalid_group,
+        fmt::format("a queue's name is UTF-8 text of 1 to {} bytes without control characters", kLongestQueueName));
   return {};
 }
 

@@ -8,6 +8,7 @@
 
 #include "broker/core/comma_list.h"
 #include "protocol/base/setting_units.h"
+#include "protocol/base/words.h"
 
 namespace sluice::broker {
 namespace {
@@ -20,12 +21,6 @@ using Text = std::string_view;
 constexpr Millis kYear = 365 * 24h;
 constexpr std::size_t kMostSteps = 16, kMostStored = 16, kMostTextBytes = 255;
 constexpr Text kByDuration = "by_duration:";
-
-std::string in_lower_case(Text text) {
-  std::string lower(text);
-  for (char& c : lower) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  return lower;
-}
 
 template <class Number>
 bool read_number(Text text, std::int64_t least, std::int64_t most, Number& into) {
@@ -111,7 +106,9 @@ constexpr Rule kRules[] = {
     {"lease", "share.record.lock.duration.ms", SettingType::int32, "a time from 1s to 1h",
      "The attempt of a silent worker fails after this time.",
      [](Text text, Queue& queue) { return read_time(text, 1s, 1h, queue.rules.lease); },
-     [](const Queue& queue, bool kafka) { return kafka ? std::to_string(queue.rules.lease.count()) : time_text(queue.rules.lease); }},
+     [](const Queue& queue, bool kafka) {
+       return kafka ? std::to_string(queue.rules.lease.count()) : time_text(queue.rules.lease);
+     }},
     {"attempts", "share.delivery.count.limit", SettingType::int32, "a number up to 32767, or 0 for no limit",
      "A job is dead after so many attempts; 0 is no limit.",
      [](Text text, Queue& queue) { return read_number(text, 0, INT16_MAX, queue.rules.attempts); },
@@ -141,7 +138,9 @@ constexpr Rule kRules[] = {
      [](const Queue& queue, bool) { return queue.rules.per_key == 0 ? "off" : std::to_string(queue.rules.per_key); }},
     {"timeout", "sluice.timeout", SettingType::text, "off, or a time up to 365d, such as 10m",
      "A worker can't renew the lease of a job that has run for so long.",
-     [](Text text, Queue& queue) { return has_unit(text) && read_time(zero_if_off(text), 0ms, kYear, queue.rules.timeout); },
+     [](Text text, Queue& queue) {
+       return has_unit(text) && read_time(zero_if_off(text), 0ms, kYear, queue.rules.timeout);
+     },
      [](const Queue& queue, bool) { return queue.rules.timeout == 0ms ? "off" : time_text(queue.rules.timeout); }},
     {"paused", "sluice.paused", SettingType::boolean, "true or false", "A paused queue hands out no jobs.",
      [](Text text, Queue& queue) { return read_flag(text, queue.rules.paused); },
@@ -149,7 +148,8 @@ constexpr Rule kRules[] = {
 };
 
 const Rule* rule_of(Text name) {
-  const Rule* const at = std::ranges::find_if(kRules, [&](const Rule& rule) { return rule.name == name || rule.kafka_name == name; });
+  const Rule* const at =
+      std::ranges::find_if(kRules, [&](const Rule& rule) { return rule.name == name || rule.kafka_name == name; });
   return at == std::end(kRules) ? nullptr : at;
 }
 
@@ -164,16 +164,21 @@ void set_defaults(Queue& queue) {
 }
 
 Result<void> read_value(const Rule& rule, Text name, Text value, Queue& queue) {
-  if (value.size() <= kMostTextBytes && rule.read(in_lower_case(comma_list::without_blanks(value)), queue)) return {};
-  return fail(Errc::config, fmt::format("{} can't be {:?}: write {}", name, value.substr(0, kMostTextBytes), rule.allowed));
+  if (value.size() <= kMostTextBytes && rule.read(lower_cased(comma_list::without_blanks(value)), queue)) return {};
+  return fail(Errc::config,
+              fmt::format("{} can't be {:?}: write {}", name, value.substr(0, kMostTextBytes), rule.allowed));
 }
 
 Result<void> check_stored_name(Text name) {
   const Text shown = name.substr(0, kMostTextBytes);
   if (name.find("deadletter") != Text::npos || name.find("dlq") != Text::npos)
-    return fail(Errc::config, fmt::format("{:?}: Sluice has no dead letter topics. Dead jobs stay in their queue: `sluice queue peek "
-                                          "--dead` shows them, and `sluice queue redrive` runs them again", shown));
-  if (name.starts_with("share.") && name == shown && name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789._-") == Text::npos) return {};
+    return fail(Errc::config,
+                fmt::format("{:?}: Sluice has no dead letter topics. Dead jobs stay in their queue: `sluice queue peek "
+                            "--dead` shows them, and `sluice queue redrive` runs them again",
+                            shown));
+  if (name.starts_with("share.") && name == shown &&
+      name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789._-") == Text::npos)
+    return {};
   std::string names;
   for (const Rule& rule : kRules) names.append(names.empty() ? "" : ", ").append(rule.name);
   return fail(Errc::config, fmt::format("a queue has no setting {:?}; it has {}", shown, names));
@@ -189,10 +194,14 @@ Result<void> make_change(const TopicSettingChange& change, Queue& queue) {
   if (change.operation != set || !change.value)
     return fail(Errc::config, fmt::format("{} can only be set to a value, or be removed", change.name));
   if (rule != nullptr)
-    return read_value(*rule, change.name, *change.value, queue).map([&] { queue.given[name] = rule->text(queue, false); });
+    return read_value(*rule, change.name, *change.value, queue).map([&] {
+      queue.given[name] = rule->text(queue, false);
+    });
   const auto stored = std::ranges::count_if(queue.given, [](const auto& one) { return rule_of(one.first) == nullptr; });
   if (std::cmp_greater_equal(stored, kMostStored) || change.value->size() > kMostTextBytes)
-    return fail(Errc::config, fmt::format("{}: a queue stores up to {} settings that have no effect, with {} bytes each", name, kMostStored, kMostTextBytes));
+    return fail(Errc::config,
+                fmt::format("{}: a queue stores up to {} settings that have no effect, with {} bytes each", name,
+                            kMostStored, kMostTextBytes));
   queue.given[name] = *change.value;
   return {};
 }
@@ -232,8 +241,9 @@ std::vector<TopicSettingText> describe_queue_settings(const QueueView& view, std
   const bool kafka = spelling == WorkerKind::kafka;
   std::vector<TopicSettingText> texts;
   for (const auto& rule : queue_setting::kRules)
-    texts.push_back({std::string(kafka ? rule.kafka_name : rule.name), rule.text(queue, kafka), !queue.given.contains(rule.name),
-                     rule.text(plain, kafka), kafka ? rule.kafka_type : SettingType::text, rule.help});
+    texts.push_back({std::string(kafka ? rule.kafka_name : rule.name), rule.text(queue, kafka),
+                     !queue.given.contains(rule.name), rule.text(plain, kafka),
+                     kafka ? rule.kafka_type : SettingType::text, rule.help});
   for (const auto& [stored, value] : queue.given)
     if (queue_setting::rule_of(stored) == nullptr)
       texts.push_back({stored, value, false, "", SettingType::text, "Sluice only stores this setting."});

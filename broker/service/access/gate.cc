@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <map>
 
+#include "broker/service/access/queue_gate.h"
 #include "broker/service/access/sieve.h"
+#include "broker/service/access/work_gate.h"
 #include "protocol/base/record_batch.h"
 
 namespace sluice::broker {
@@ -24,6 +26,18 @@ std::optional<Error> denial_of_transactional_id(Sieve& sieve, const ProduceReque
 }
 
 }  // namespace
+
+Gate::Gate(ServiceContext& context, BrokerApi& services)
+    : context_(context),
+      services_(services),
+      groups_(context, services),
+      topics_(context, services),
+      nodes_(context, services),
+      platform_(context, services),
+      queues_(std::make_unique<QueueGate>(context, services)),
+      work_(std::make_unique<WorkGate>(context, services)) {}
+
+Gate::~Gate() = default;
 
 // ---- Records ----
 

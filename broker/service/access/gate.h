@@ -19,13 +19,8 @@ namespace sluice::broker {
 
 class Gate final : public BrokerApi {
  public:
-  Gate(ServiceContext& context, BrokerApi& services)
-      : context_(context),
-        services_(services),
-        groups_(context, services),
-        topics_(context, services),
-        nodes_(context, services),
-        platform_(context, services) {}
+  Gate(ServiceContext& context, BrokerApi& services);
+  ~Gate() override;
 
   void produce(const CallerPtr& caller, ProduceRequest request,
                UniqueFunction<void(std::vector<ProducePartResult>)> done) override;
@@ -53,6 +48,8 @@ class Gate final : public BrokerApi {
 
   GroupApi& groups() override { return groups_; }
   TransactionApi& transactions() override { return transactions_; }
+  QueueApi& queues() override { return *queues_; }
+  WorkApi& work() override { return *work_; }
   TopicApi& topics() override { return topics_; }
   NodeApi& nodes() override { return nodes_; }
   TableApi& rows() override { return platform_; }
@@ -85,6 +82,8 @@ class Gate final : public BrokerApi {
   TopicGate topics_;
   NodeGate nodes_;
   PlatformGate platform_;
+  const std::unique_ptr<QueueApi> queues_;
+  const std::unique_ptr<WorkApi> work_;
   LockGate locks_{context_, services_};
   TransactionGate transactions_{context_, services_};
 };

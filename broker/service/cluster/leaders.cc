@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "broker/service/cluster/on_shard.h"
 #include "broker/shard/shard.h"
 
 namespace sluice::broker {
@@ -52,6 +53,11 @@ void ask_any_leader(ServiceContext& context, RaftGroupId group, pb::Question que
     if (is_led_elsewhere(there, group)) return there.service<Leaders>().ask(group, question, std::move(answered));
     there.service<QuestionHandlers>().answer_as_leader(question, std::move(answered));
   });
+}
+
+void catch_up_view(ServiceContext& context, UniqueFunction<void(Result<void>)> done) {
+  on_shard_of(context, kControllerGroup, std::chrono::seconds(10), std::move(done),
+              [](ServiceContext& there, auto caught) { there.service<Leaders>().catch_up(std::move(caught)); });
 }
 
 void tell_all_nodes(ServiceContext& context, const pb::Question& question) {

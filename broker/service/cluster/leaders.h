@@ -33,6 +33,9 @@ void submit_to_leader(ServiceContext& context, RaftGroupId group, Command comman
 /// asking thread, and never inside this call.
 void ask_any_leader(ServiceContext& context, RaftGroupId group, pb::Question question, QuestionHandlers::Reply done);
 
+/// Leaders::catch_up() from any thread. `done` is called on that thread, whose view then has the rows; never inside this call.
+void catch_up_view(ServiceContext& context, UniqueFunction<void(Result<void>)> done);
+
 /// Sends a question that needs no answer to the controller's shard of each other node that is up.
 void tell_all_nodes(ServiceContext& context, const pb::Question& question);
 

@@ -17,7 +17,7 @@ Result<void> check_formats(const ServiceContext& context, StoredFormats formats,
 }
 
 void allow_formats(ServiceContext& context, StoredFormats formats, Errc refusal, std::string_view what,
-                               UniqueFunction<void(Result<void>)> done) {
+                   UniqueFunction<void(Result<void>)> done) {
   using Done = UniqueFunction<void(Result<void>)>;
   constexpr Millis kMarkedWithin = std::chrono::seconds(30);
   const auto remembering = [formats](ServiceContext& here, Done then) -> Done {

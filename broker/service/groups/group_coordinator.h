@@ -30,6 +30,8 @@
 
 namespace sluice::broker {
 
+class ShareGroups;
+
 /// All coordinators of a shard share this.
 struct GroupsOfShard {
   ServiceContext& context;
@@ -73,6 +75,9 @@ class GroupCoordinator final : private GroupHost {
   void remove(const std::string& group, UniqueFunction<void(Result<void>)> done);
   void remove_offsets(const std::string& group, const std::vector<OffsetsRequest::Part>& parts,
                       UniqueFunction<void(CommitReply)> done);
+
+  /// The queues whose names belong here.
+  ShareGroups& shares() { return *shares_; }
 
   /// The topic gets `count` more partitions. Each group with positions in the topic gets position 0 in them. Otherwise a
   /// consumer that begins at the end would skip the records that arrive before it sees the partitions.
@@ -156,6 +161,8 @@ class GroupCoordinator final : private GroupHost {
   std::vector<std::string> groups_with_offsets() const;
   /// The id of the topic, if it has this partition. Errors: unknown_topic.
   Result<TopicId> topic_with(std::string_view name, PartitionIndex partition) const;
+  /// Whether a consumer group has this name, or will have it after the writes under way.
+  bool has_name(std::string_view group);
   bool has_offsets(std::string_view group) const;
   std::optional<Error> may_commit(const CommitRequest& request);
   std::optional<CommittedOffset> committed(std::string_view group, std::string_view topic,
@@ -183,6 +190,7 @@ class GroupCoordinator final : private GroupHost {
   std::map<std::string, Expelled, std::less<>> expelled_;  ///< by group
   std::map<std::string, Skip> skips_;                      ///< by the keys of their positions
   DeadlineQueue<Deadline> deadlines_;
+  std::unique_ptr<ShareGroups> shares_;
   std::string expired_to_;  ///< the key that expire_some() looked at last
   bool stopped_ = false;
 };

@@ -20,6 +20,8 @@
 
 namespace sluice::broker {
 
+struct ShareBeatReply;
+
 class GroupService final : public GroupApi {
  public:
   static constexpr ServiceName kName = ServiceName::groups;
@@ -37,6 +39,14 @@ class GroupService final : public GroupApi {
   void lags(UniqueFunction<void(GroupLags)> done);
   /// The groups of one partition of `__consumer_offsets`, which this node leads.
   void standings(PartitionIndex partition, UniqueFunction<void(GroupStandings)> done);
+  /// The coordinator of a partition that is led here. Errors: not_leader, not_ready.
+  Result<GroupCoordinator*> coordinator(PartitionIndex partition);
+
+  // These bring the calls of QueueApi to the coordinators.
+  void share_beat(std::string queue, ConsumerBeat request, UniqueFunction<void(ShareBeatReply)> done);
+  void describe_shares(std::vector<std::string> queues,
+                       UniqueFunction<void(std::vector<ConsumerGroupDescription>)> done);
+  void list_shares(UniqueFunction<void(GroupList)> done) { list_kind(true, std::move(done)); }
 
   // GroupApi
   void find_coordinators(const CallerPtr&, std::vector<std::string> groups, Millis timeout,
@@ -51,7 +61,7 @@ class GroupService final : public GroupApi {
             UniqueFunction<void(ConsumerBeatReply)> done) override;
   void commit(const CallerPtr&, CommitRequest request, UniqueFunction<void(CommitReply)> done) override;
   void offsets(const CallerPtr&, OffsetsRequest request, UniqueFunction<void(OffsetsReply)> done) override;
-  void list(const CallerPtr&, UniqueFunction<void(GroupList)> done) override;
+  void list(const CallerPtr&, UniqueFunction<void(GroupList)> done) override { list_kind(false, std::move(done)); }
   void describe(const CallerPtr&, std::vector<std::string> groups,
                 UniqueFunction<void(std::vector<GroupDescription>)> done) override;
   void describe_consumers(const CallerPtr&, std::vector<std::string> groups,
@@ -78,8 +88,7 @@ class GroupService final : public GroupApi {
   void describe_each(std::vector<std::string> groups, Describe describe,
                      UniqueFunction<void(std::vector<Description>)> done);
 
-  /// The coordinator of a partition that is led here. Errors: not_leader, not_ready.
-  Result<GroupCoordinator*> coordinator(PartitionIndex partition);
+  void list_kind(bool shares, UniqueFunction<void(GroupList)> done);
   void load(RaftGroupId group);
   void commit_verified(const CallerPtr& caller, CommitRequest request, Verification verified,
                        UniqueFunction<void(CommitReply)> done);

@@ -12,7 +12,8 @@ inline constexpr std::string_view kCompactedTopics = "compacted topics";
 
 /// Errors: config, not_ready.
 inline Result<void> check_level_for(const ServiceContext& context, const TopicSettings& settings) {
-  return settings.compacts() ? check_formats(context, kTransactionFormats, Errc::config, kCompactedTopics) : Result<void>();
+  return settings.compacts() ? check_formats(context, kTransactionFormats, Errc::config, kCompactedTopics)
+                             : Result<void>();
 }
 
 /// Marks the data directory. The caller plans its change again afterwards, because others may have come first.

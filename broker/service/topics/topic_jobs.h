@@ -5,6 +5,9 @@
 //   change   row with `growing` and `altering` -> a create command for each new partition, an alter
 //                                                 command for each old one                          -> row without
 //   remove   row `deleting`                    -> a delete command for each partition               -> no row, floor up
+//   command  a queue's command for each partition. The queue's rows say what is left to do (queues/queue_jobs.h)
+//
+// New partitions get the topic's queues before the last row.
 //
 // A job ends when every shard has seen its last row. Each step is idempotent. A controller that begins to lead
 // continues with every unfinished row. Clients see only partitions whose commands were applied. Invariants: at
@@ -50,11 +53,14 @@ class TopicJobs {
   void change(TopicInfo topic, const RowAttributes& attributes, Done done);
   void remove(TopicInfo topic, const RowAttributes& attributes, Done done);
 
+  /// Sends a queue's command to each partition. An attach with `since` begins at the first record from that time on.
+  void command(TopicInfo topic, Command of_queue, std::optional<WallTime> since, Done done);
+
   /// Continues unfinished jobs. Called when the controller's group begins to lead.
   void resume();
 
  private:
-  enum class Kind : std::uint8_t { create, change, remove };
+  enum class Kind : std::uint8_t { create, change, remove, command };
   struct Job {
     Kind kind = Kind::create;
     TopicInfo topic;          ///< as in its present row
@@ -62,6 +68,10 @@ class TopicJobs {
     std::size_t waiting = 0;
     Term controller;  ///< the job ends when this node does not lead the controller in that term any more
     Done done;
+    std::vector<Command>
+        of_queues;  ///< if there are any, the steps bring each of them to each partition from `first` on
+    std::size_t first = 0;
+    std::optional<WallTime> since;
   };
   using JobPtr = std::shared_ptr<Job>;
   /// A command for one partition's group.
@@ -80,6 +90,7 @@ class TopicJobs {
   void send_commands(const JobPtr& job);
   void send_command(const JobPtr& job, std::size_t nth);
   void take_answer(const JobPtr& job, std::size_t nth, const Result<std::uint64_t>& answer);
+  void attach_queues(const JobPtr& job);
   void write_end(const JobPtr& job);
   void write_last(const JobPtr& job, const TableWrite& row);
   bool in_time(const Job& job) const;

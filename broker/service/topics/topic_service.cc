@@ -250,7 +250,8 @@ void TopicService::create_coordinators_now(const std::string& name, UniqueFuncti
 
 void TopicService::topic_changed(const std::string& name) {
   const TopicInfo* const topic = context_.view.find(name);
-  if (topic != nullptr && (topic->settings.compacts() || name == kTransactionsTopic)) mark_member(context_, kTransactionFormats);
+  if (topic != nullptr && (topic->settings.compacts() || name == kTransactionsTopic))
+    mark_member(context_, kTransactionFormats);
   if (topic != nullptr)
     metric_names_.emplace(metric_name(name), name);
   else

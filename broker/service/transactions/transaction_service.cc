@@ -130,7 +130,8 @@ Result<PartitionRoute> TransactionService::route(const std::string& id) const {
   if (auto valid = check_transactional_id(id); !valid) return fail(valid.error());
   auto found = context_.route({{}, *coordinator_topic_id(kTransactionsTopic)}, coordinator_partition(id));
   if (found || found.error().code != Errc::unknown_topic_id) return found;
-  if (auto allowed = check_formats(context_, kTransactionFormats, Errc::transaction_unauthorized, "transactions"); !allowed)
+  if (auto allowed = check_formats(context_, kTransactionFormats, Errc::transaction_unauthorized, "transactions");
+      !allowed)
     return fail(allowed.error());
   return fail(Errc::not_leader, "transactions have no coordinator yet; look for it");
 }

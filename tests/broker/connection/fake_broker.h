@@ -16,6 +16,7 @@
 #include "tests/broker/connection/fake_groups.h"
 #include "tests/broker/connection/fake_locks.h"
 #include "tests/broker/connection/fake_nodes.h"
+#include "tests/broker/connection/fake_queues.h"
 #include "tests/broker/connection/fake_registry.h"
 #include "tests/broker/connection/fake_rows.h"
 #include "tests/broker/connection/fake_topics.h"
@@ -44,6 +45,8 @@ class FakeBroker final : public BrokerApi {
   std::deque<AskedCall<std::optional<ProducerIdentity>, Result<ProducerIdentity>>> identities;
   FakeGroups fake_groups;
   FakeTransactions fake_transactions;
+  FakeQueues fake_queues;
+  FakeWork fake_work;
   FakeAccess fake_access;
   FakeRows fake_rows;
   FakeLocks fake_locks;
@@ -121,6 +124,8 @@ class FakeBroker final : public BrokerApi {
     offsets.push_back({{std::move(parts), isolation}, std::move(done)});
   }
   GroupApi& groups() override { return fake_groups; }
+  QueueApi& queues() override { return fake_queues; }
+  WorkApi& work() override { return fake_work; }
   TransactionApi& transactions() override { return fake_transactions; }
   NodeApi& nodes() override { return fake_nodes; }
   TopicApi& topics() override { return fake_topics; }
