@@ -70,8 +70,7 @@ constexpr auto kRules = std::to_array<NativeRule>({
     {.kind = FrameKind::enlist, .right = on_group(Operation::read), .handler = handle_enlist},
     {.kind = FrameKind::work, .right = on_group(Operation::read),
      .session_handler = ask<kWorkers, &NativeWorkers::open>},
-    {.kind = FrameKind::take, .right = kNoRight, .session_handler = ask<kWorkers, &NativeWorkers::take>,
-     .large_answer = true},
+    {.kind = FrameKind::take, .right = kNoRight, .session_handler = ask<kWorkers, &NativeWorkers::take>},
     {.kind = FrameKind::settle, .right = kNoRight, .session_handler = ask<kWorkers, &NativeWorkers::settle>},
     {.kind = FrameKind::end_work, .right = kNoRight, .session_handler = ask<kWorkers, &NativeWorkers::close>},
 

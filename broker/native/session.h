@@ -133,6 +133,7 @@ class NativeSession final : public Connection, public NativeSink {
   void room_grew() override {
     reads_.room_grew();
     subscriptions_.room_grew();
+    workers_.room_grew();
   }
   void draining() override;
 

@@ -107,6 +107,7 @@ bool NativeSession::is_throttled() {
       throttle_timer_ = 0;
       const auto self = shared_from_this();
       subscriptions_.room_grew();
+      workers_.room_grew();
     });
   return wait > Nanos(0);
 }

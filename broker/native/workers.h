@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <set>
 #include <unordered_map>
 
 #include "broker/native/call.h"
@@ -24,6 +25,7 @@ class NativeWorkers {
   void take(NativeCallPtr call);
   void settle(NativeCallPtr call);
   void close(NativeCallPtr call);
+  void room_grew();
   /// The connection has ended.
   void end();
 
@@ -35,7 +37,8 @@ class NativeWorkers {
 
   NativeSession& session_;
   std::unordered_map<std::uint32_t, std::shared_ptr<Entry>> entries_;
-  std::size_t promised_bytes_ = 0;  ///< that the TAKEs under way may bring
+  std::set<std::uint32_t> starved_;  ///< their TAKE found no room for records, so they await READY
+  std::size_t promised_bytes_ = 0;   ///< that the TAKEs under way may bring
 };
 
 }  // namespace sluice::broker

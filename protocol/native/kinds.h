@@ -329,7 +329,7 @@ inline constexpr std::array kKinds = {
 
     KindInfo{FrameKind::enlist, "ENLIST", Sender::client, IdOf::request},
     KindInfo{FrameKind::enlisted, "ENLISTED", Sender::node, IdOf::request},
-    KindInfo{FrameKind::work, "WORK", Sender::client, IdOf::worker},
+    KindInfo{FrameKind::work, "WORK", Sender::client, IdOf::worker, true, true},
     KindInfo{FrameKind::working, "WORKING", Sender::node, IdOf::worker},
     KindInfo{FrameKind::ready, "READY", Sender::node, IdOf::worker},
     KindInfo{FrameKind::take, "TAKE", Sender::client, IdOf::request},

@@ -185,6 +185,7 @@ FOLLOWERS = {
 }
 # HELLO is the login, and PONG has no effect. The answer to END_PRODUCER shows no right, so it has its own test.
 OTHER_KINDS = {"HELLO", "PONG", "END_PRODUCER"}
+OTHER_KINDS |= {"ENLIST", "WORK", "TAKE", "SETTLE", "END_WORK"}  # see test_a_worker_reads_its_queue_and_its_topic
 OTHER_KINDS |= {"INIT_TRANSACTIONS", "KEEP_TRANSACTIONS", "END_TRANSACTION"}  # see test_a_writer_needs_its_transactional_id
 OTHER_KINDS |= {"LIST_SESSIONS", "END_SESSION"}  # test_rights_sessions.py has these
 
@@ -239,6 +240,30 @@ class NativeRights(RightsTest):
             told = shop.ask(kind, **fields)[0]
             if kind == "INIT_TRANSACTIONS":
                 writer.update(producer_id=told.producer_id, producer_epoch=told.producer_epoch)
+
+    def test_a_worker_reads_its_queue_and_its_topic(self):
+        topic, queue = allow("read", "topic", TOPIC), allow("read", "group", "mailer")
+        self.users(reader=[topic], member=[queue], shop=[topic, queue])
+        enlist = {"queue": "mailer", "topics": [TOPIC], "create": True}
+        shop, others = self.native("shop"), [self.native("reader"), self.native("member")]
+        for other in others:
+            with self.assertRaisesRegex(NativeError, f"^{UNAUTHORIZED}"):
+                other.ask("ENLIST", **enlist)
+        enlisted = shop.ask("ENLIST", **enlist)[0]
+        self.assertTrue(enlisted.created)
+        self.assertIn("sluice queue set mailer keep=true", enlisted.hint)
+        topic_id = shop.ask("LAYOUT", names=[TOPIC])[0].topics[0].topic_id
+        work = {"queue": "mailer", "queue_id": enlisted.queue_id, "worker": 1, "topics": [{"topic_id": topic_id, "partitions": [0]}]}
+        shop.ask("WORK", **work)
+        session = shop.last_id
+        for other in others:
+            with self.assertRaisesRegex(NativeError, f"^{UNAUTHORIZED}"):
+                other.ask("WORK", **work)
+            for kind, refused in (("TAKE", other.last_id), ("SETTLE", other.last_id), ("TAKE", session)):
+                with self.assertRaisesRegex(NativeError, "no open session"):
+                    other.ask(kind, session=refused)
+            other.ask("END_WORK", session=session)
+        shop.ask("TAKE", session=session, most_jobs=1)
 
     def test_a_user_who_may_not_be_a_producer_ends_none(self):
         self.users(nobody=[], shop=[allow("write", "topic", TOPIC)])

@@ -181,7 +181,7 @@ TEST(Document, ListsEveryKindAndEveryErrorCode) {
 TEST(Document, NamesEveryFieldOfEveryMessage) {
   const std::string document = read_text("docs/internals/protocol.md");
   for (const char* family : {"session", "layout", "publish", "subscribe", "request", "topics", "rows", "instances",
-                             "auth", "cluster", "transaction_writer"}) {
+                             "auth", "cluster", "transaction_writer", "work"}) {
     std::istringstream lines(read_text(std::string("protocol/native/") + family + ".proto"));
     for (std::string line; std::getline(lines, line);) {
       const std::size_t equals = line.find(" = ");

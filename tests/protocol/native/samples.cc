@@ -892,6 +892,63 @@ void add_transaction_writer(Samples& out) {
   });
 }
 
+void add_work(Samples& out) {
+  out.add<pb::Enlist>(FrameKind::enlist, 110, [](pb::Enlist& m) {
+    m.set_queue("mailer");
+    m.set_queue_id(9);
+    m.add_topics("mail");
+    m.set_create(true);
+  });
+  out.add<pb::Enlisted>(FrameKind::enlisted, 110, [](pb::Enlisted& m) {
+    m.set_queue_id(9);
+    m.set_created(true);
+    m.set_hint("keep");
+    m.add_refused()->set_topic("mail");
+  });
+  out.add<pb::Work>(FrameKind::work, 111, [](pb::Work& m) {
+    m.set_queue("mailer");
+    m.set_queue_id(9);
+    m.set_worker(5);
+    m.set_generation(2);
+    m.set_name("host");
+    auto& topic = *m.add_topics();
+    topic.add_partitions(0);
+    topic.add_partitions(3);
+  });
+  out.add<pb::Working>(FrameKind::working, 111);
+  out.add<pb::Ready>(FrameKind::ready, 111);
+  out.add<pb::Take>(FrameKind::take, 112, [](pb::Take& m) {
+    m.set_session(111);
+    m.set_most_jobs(8);
+  });
+  out.add<pb::Jobs>(FrameKind::jobs, 112, [](pb::Jobs& m) {
+    m.set_more(true);
+    auto& part = *m.add_parts();
+    part.set_partition(3);
+    part.set_lease_ms(30000);
+    part.set_by_key(true);
+    auto& range = *part.add_ranges();
+    range.set_to(2);
+    range.set_attempt(1);
+  });
+  out.add<pb::Settle>(FrameKind::settle, 113, [](pb::Settle& m) {
+    m.set_session(111);
+    auto& outcome = *m.add_outcomes();
+    outcome.mutable_job()->set_offset(1);
+    outcome.mutable_job()->set_term(4);
+    outcome.mutable_job()->set_serial(6);
+    outcome.set_kind(pb::JobOutcome::KIND_RETRY);
+    outcome.set_reason("busy");
+    outcome.set_after_ms(0);
+  });
+  out.add<pb::Settled>(FrameKind::settled, 113,
+                       [](pb::Settled& m) { m.add_refused()->mutable_error()->set_code(713); });
+  out.add<pb::EndWork>(FrameKind::end_work, 114, [](pb::EndWork& m) {
+    m.set_session(111);
+    m.set_comes_back(true);
+  });
+}
+
 void add_locks(Samples& out) {
   out.add<pb::Lock>(FrameKind::lock, 40, [](pb::Lock& m) {
     m.set_key("jobs/.lock");
@@ -979,6 +1036,7 @@ std::vector<Sample> samples() {
   add_live_settings(out);
   add_inspection(out);
   add_transaction_writer(out);
+  add_work(out);
   add_locks(out);
   return out.take();
 }

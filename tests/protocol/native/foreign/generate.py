@@ -51,6 +51,7 @@ from protocol.native.status_pb2 import *  # noqa: E402,F403
 from protocol.native.subscribe_pb2 import *  # noqa: E402,F403
 from protocol.native.topics_pb2 import *  # noqa: E402,F403
 from protocol.native.transaction_writer_pb2 import *  # noqa: E402,F403
+from protocol.native.work_pb2 import *  # noqa: E402,F403
 
 KINDS = {
     "HELLO": 1, "WELCOME": 2, "ERROR": 3, "NOTICE": 4, "FLOW": 5, "PING": 6, "PONG": 7, "GOAWAY": 8, "DONE": 9,
@@ -75,6 +76,8 @@ KINDS = {
     "LIST_TRANSACTIONS": 200, "TRANSACTION_LIST": 201, "DESCRIBE_TRANSACTION": 202, "TRANSACTION_DESCRIPTION": 203, "ABORT_TRANSACTION": 204,
     "LIST_SUBJECTS": 168, "SUBJECT_LIST": 169, "LIST_CONNECTIONS": 170, "CONNECTION_LIST": 171, "CLOSE_CONNECTION": 172,
     "INIT_TRANSACTIONS": 185, "KEEP_TRANSACTIONS": 186, "END_TRANSACTION": 187,
+    "ENLIST": 210, "ENLISTED": 211, "WORK": 212, "WORKING": 213, "READY": 214,
+    "TAKE": 215, "JOBS": 216, "SETTLE": 217, "SETTLED": 218, "END_WORK": 219,
     "READ_SCHEMAS": 173, "SCHEMAS": 174, "SET_SCHEMA": 175, "STANDING": 184}
 
 TOPIC_ID = bytes.fromhex("c0ffee00112233445566778899aabbcc")
@@ -333,6 +336,17 @@ def vectors():
             writer=WriterIdentity(id="import", producer_id=7, producer_epoch=2), timeout_ms=30000, continues=True)),
         (p, "KEEP_TRANSACTIONS", 81, KeepTransactions(writer=WriterIdentity(id="import"))),
         (p, "END_TRANSACTION", 82, EndTransaction(writer=WriterIdentity(id="import"), commit=True)),
+        (p, "ENLIST", 110, Enlist(queue="mailer", queue_id=9, topics=["mail"], create=True)),
+        (n, "ENLISTED", 110, Enlisted(queue_id=9, created=True, hint="keep", refused=[Error(topic="mail")])),
+        (p, "WORK", 111, Work(queue="mailer", queue_id=9, worker=5, generation=2, name="host", topics=[Work.Topic(partitions=[0, 3])])),
+        (n, "WORKING", 111, Working()),
+        (n, "READY", 111, Ready()),
+        (p, "TAKE", 112, Take(session=111, most_jobs=8)),
+        (n, "JOBS", 112, Jobs(more=True, parts=[Jobs.Part(partition=3, lease_ms=30000, by_key=True, ranges=[Jobs.Range(to=2, attempt=1)])])),
+        (p, "SETTLE", 113, Settle(session=111, outcomes=[
+            JobOutcome(job=Lease(offset=1, term=4, serial=6), kind=JobOutcome.KIND_RETRY, reason=b"busy", after_ms=0)])),
+        (n, "SETTLED", 113, Settled(refused=[RefusedOutcome(error=Error(code=713))])),
+        (p, "END_WORK", 114, EndWork(session=111, comes_back=True)),
         (p, "LOCK", 40, Lock(key="jobs/.lock", session_high=1, session_low=2, fence=7, value=b"host", ttl_ms=10000, delay_ms=1000, wait_ms=500)),
         (n, "LOCKED", 40, Locked(fence=7, session="id")),
         (p, "UNLOCK", 41, Unlock(key="jobs/.lock", session_high=1, session_low=2)),
