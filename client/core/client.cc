@@ -14,6 +14,7 @@
 #include "client/core/subscriber/subscriber.h"
 #include "client/core/transactions/processor.h"
 #include "client/core/transactions/transaction.h"
+#include "client/core/worker/worker_calls.h"
 #include "protocol/base/utf8.h"
 
 namespace sluice {
@@ -28,7 +29,7 @@ std::shared_ptr<Core> core_for(ClientOptions options, const BrokerEntries& broke
   return std::make_shared<Core>(std::move(options), brokers, std::move(runtime));
 }
 
-void stop_subscribers(Core& core) {
+void stop_readers(Core& core) {
   std::vector<std::shared_ptr<Subscriber::Impl>> subscribers;
   {
     const std::lock_guard lock(core.mutex);
@@ -36,6 +37,7 @@ void stop_subscribers(Core& core) {
     subscribers = core.subscribers;
   }
   for (const auto& subscriber : subscribers) subscriber->poller().halt();
+  stop_workers(core);
   core.run_ends.notify_all();
 }
 
@@ -43,6 +45,7 @@ void stop_subscribers(Core& core) {
 void finish_records(Core& core, const std::vector<std::shared_ptr<Subscriber::Impl>>& subscribers,
                     std::chrono::milliseconds timeout) {
   std::vector<Pending<void>> working = close_processors(core, timeout - timeout / 10);
+  for (Pending<void>& worker : close_workers(core, timeout - timeout / 10)) working.push_back(std::move(worker));
   for (const auto& subscriber : subscribers) {
     if (subscriber->is_member()) subscriber->halt_handlers();
     if (!subscriber->works_apart()) continue;
@@ -147,6 +150,12 @@ Pending<Processor> Client::process(ProcessOptions options, sluice_transactions::
   return start_processor(impl_->core, std::move(options), std::move(function), timeout);
 }
 
+Pending<Worker> Client::work(WorkOptions options, sluice_work::JobHandler handler,
+                             std::chrono::milliseconds timeout) const {
+  if (!impl_) return kNoClient;
+  return start_worker(impl_->core, std::move(options), std::move(handler), timeout);
+}
+
 Pending<Reply> Client::request(Request request, std::chrono::milliseconds timeout) const {
   if (!impl_) return kNoClient;
   return send_request(impl_->core, std::move(request), timeout);
@@ -224,14 +233,14 @@ Result<void> Client::stop_on_signals() const {
     core->signals = signals;
     core->runtime->watch(StopSignals::fd(), [core] {  // until close()
       core->runtime->unwatch(StopSignals::fd());
-      stop_subscribers(*core);
+      stop_readers(*core);
     });
   });
   return {};
 }
 
 void Client::stop() const {
-  if (impl_ && !impl_->core->runtime->inherited()) stop_subscribers(*impl_->core);
+  if (impl_ && !impl_->core->runtime->inherited()) stop_readers(*impl_->core);
 }
 
 bool Client::stopped() const {
@@ -333,6 +342,7 @@ CloseReport Client::Impl::close(std::chrono::milliseconds timeout) {
   Pending<void> over;
   core->post([core = core, producers, subscribers, responders, registrations, done = over.finisher()] {
     abandon_transactions(*core);
+    abandon_workers(*core);
     for (auto& producer : producers) producer->abandon();
     for (auto& subscriber : subscribers) subscriber->abandon();
     for (auto& responder : responders) responder->abandon();
@@ -342,7 +352,7 @@ CloseReport Client::Impl::close(std::chrono::milliseconds timeout) {
     core->cluster.close();
     core->ended = true;
     if (std::exchange(core->signals, nullptr)) core->runtime->unwatch(StopSignals::fd());
-    stop_subscribers(*core);  // ends run()
+    stop_readers(*core);  // ends run()
     done(Result<void>());
   });
   if (!here) (void)over.get();

@@ -414,15 +414,19 @@ void Cluster::take_layout(const native::pb::LayoutReply& reply, std::uint64_t lo
   tell_observers();
 }
 
-void Cluster::tell_observers() {
+void Cluster::tell_observers(bool of_layout) {
+  tells_of_layout_ |= of_layout;
   if (telling_ || closed_) return;
   telling_ = true;
   runtime_.defer([this, weak = std::weak_ptr(alive_)] {
     if (weak.expired()) return;
     telling_ = false;
-    const auto all = observers_;
-    for (ClusterObserver* observer : all)
-      if (std::ranges::find(observers_, observer) != observers_.end()) observer->cluster_changed();
+    const auto tell = [](const std::vector<ClusterObserver*>& present) {
+      for (ClusterObserver* observer : std::vector(present))
+        if (std::ranges::find(present, observer) != present.end()) observer->cluster_changed();
+    };
+    tell(observers_);
+    if (std::exchange(tells_of_layout_, false)) tell(layout_observers_);
     refusals_.clear();
   });
 }

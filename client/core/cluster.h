@@ -116,7 +116,12 @@ class Cluster final : public Connection::Owner {
   std::string principal() const;
 
   void observe(ClusterObserver* observer) { observers_.push_back(observer); }
-  void forget(ClusterObserver* observer) { std::erase(observers_, observer); }
+  /// The same for an observer that need not hear of each write.
+  void observe_layout(ClusterObserver* observer) { layout_observers_.push_back(observer); }
+  void forget(ClusterObserver* observer) {
+    std::erase(observers_, observer);
+    std::erase(layout_observers_, observer);
+  }
   void close();
   bool closed() const { return closed_; }
   ClientStatistics& statistics() { return statistics_; }
@@ -126,7 +131,7 @@ class Cluster final : public Connection::Owner {
   void lost(Connection& connection, Error why) override;
   void going_away(Connection& connection, const std::string& why) override;
   void noticed(const native::pb::Notice& notice) override;
-  void window_grew(Connection&) override { tell_observers(); }
+  void window_grew(Connection&) override { tell_observers(false); }
   void cluster_grew() override { follow_nodes(); }
 
  private:
@@ -182,7 +187,7 @@ class Cluster final : public Connection::Owner {
   void watch(Connection& connection);
   void ask_layout();
   void take_layout(const native::pb::LayoutReply& reply, std::uint64_t look, bool made_missing);
-  void tell_observers();
+  void tell_observers(bool of_layout = true);
   /// Begins to use a connection that was welcomed.
   void admit(Connection& connection);
   // cluster_identity.cc
@@ -203,7 +208,7 @@ class Cluster final : public Connection::Owner {
   void leave_node_without_controller(NodeId node);
   void ask_another_than(NodeId node);
   void abandon_avoided_question();
-  bool wanted() const { return !waiters_.empty() || !observers_.empty(); }
+  bool wanted() const { return !waiters_.empty() || !observers_.empty() || !layout_observers_.empty(); }
 
   Runtime& runtime_;
   const ClientOptions& options_;
@@ -230,6 +235,7 @@ class Cluster final : public Connection::Owner {
   std::map<std::string, TopicRefusal, std::less<>> refusals_;
   std::set<std::string> create_;             ///< missing topics that the next question asks the node to create
   std::vector<ClusterObserver*> observers_;  ///< told in this order: who came first
+  std::vector<ClusterObserver*> layout_observers_;
   std::vector<NodeId> nodes_, group_leaders_;
   std::map<std::string, NodeId> coordinators_;  ///< by consumer group: the node to try first
   NodeId avoided_;                              ///< questions for any node go to it last
@@ -242,7 +248,7 @@ class Cluster final : public Connection::Owner {
   bool lost_one_ = false;        ///< a connection, and none came since
   SteadyTime back_until_{0};     ///< others that lost theirs at the same time may not be back before
   bool others_next_ = false;     ///< the next question is for topics that are not to be made
-  bool asking_layout_ = false, layout_stale_ = false, closed_ = false, telling_ = false;
+  bool asking_layout_ = false, layout_stale_ = false, closed_ = false, telling_ = false, tells_of_layout_ = false;
   Connection* watching_ = nullptr;
   std::shared_ptr<int> alive_ = std::make_shared<int>(0);
 };

@@ -40,6 +40,14 @@ class Examples(BrokerTest):
     def test_fire_and_forget(self):
         self.assertEqual(self.run_example("fire_and_forget", self.address, "20000")[0], ["20000 sent, 0 dropped, 0 failed"])
 
+    def test_send_mail(self):
+        self.publish("mail", ["nobody", "anna@example.org", "bob@example.org"])
+        worker = self.enterContext(subprocess.Popen([self.directory / "send_mail", self.address], stdout=subprocess.PIPE, text=True))
+        self.addCleanup(worker.kill)
+        self.assertEqual({worker.stdout.readline() for _ in range(2)}, {"sent to anna@example.org\n", "sent to bob@example.org\n"})
+        worker.terminate()
+        self.assertEqual((worker.communicate(timeout=60)[0], worker.returncode), ("2 sent\n", 0))
+
     def test_durable_publish_and_subscribe_pattern(self):
         self.assertEqual(self.publish("orders.paid", LINES), ["500 kept, 0 not, of those 0 at the close"])
         self.node.kill()

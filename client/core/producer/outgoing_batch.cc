@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include <string>
 
 #include "protocol/base/compression.h"
 #include "protocol/base/crc32c.h"
@@ -41,11 +42,29 @@ std::size_t bytes_of(std::string_view bytes) {
 }
 std::size_t bytes_of(const std::optional<std::string_view>& bytes) { return bytes ? bytes_of(*bytes) : 1; }
 
+constexpr std::string_view kDueHeaderName = "sluice-due";
+
+/// Calls `visit` for each header of the record, and returns their number. `due_ms` replaces a header of its name.
+template <class Visit>
+std::int64_t visit_headers(const Message& message, Visit visit) {
+  const bool delayed = message.due_ms >= 0;
+  std::int64_t count = 0;
+  for (const Header& header : message.headers) {
+    if (delayed && header.key == kDueHeaderName) continue;
+    visit(header);
+    ++count;
+  }
+  if (!delayed) return count;
+  const std::string due = std::to_string(message.due_ms);
+  visit(Header{kDueHeaderName, due});
+  return count + 1;
+}
+
 std::size_t payload_bytes(const Message& message) {
-  std::size_t size = bytes_of(message.key) + bytes_of(message.value) +
-                     varint_bytes(zigzag(static_cast<std::int64_t>(message.headers.size())));
-  for (const Header& header : message.headers) size += bytes_of(header.key) + bytes_of(header.value);
-  return size;
+  std::size_t size = bytes_of(message.key) + bytes_of(message.value);
+  const std::int64_t count =
+      visit_headers(message, [&](const Header& header) { size += bytes_of(header.key) + bytes_of(header.value); });
+  return size + varint_bytes(zigzag(count));
 }
 
 }  // namespace
@@ -77,8 +96,8 @@ void OutgoingBatch::add(const Message& message, std::int64_t timestamp_ms) {
   at = put_varint(at, offset_delta);
   at = put_optional(at, message.key);
   at = put_optional(at, message.value);
-  at = put_varint(at, zigzag(static_cast<std::int64_t>(message.headers.size())));
-  for (const Header& header : message.headers) at = put_optional(put_bytes(at, header.key), header.value);
+  at = put_varint(at, zigzag(visit_headers(message, [](const Header&) {})));
+  visit_headers(message, [&](const Header& header) { at = put_optional(put_bytes(at, header.key), header.value); });
   used_ = static_cast<std::size_t>(at - buffer_.get());
   ++count_;
 }

@@ -132,6 +132,7 @@ void Producer::Impl::put_off(Topic& topic, const Message& message, std::int64_t 
     held->headers.push_back({keep(header.key), header.value ? std::optional(keep(*header.value)) : std::nullopt});
   held->message.headers = held->headers;
   held->message.partition = message.partition;
+  held->message.due_ms = message.due_ms;
   held->timestamp_ms = timestamp_ms;
   held->tag = tag;
   held->call = std::move(call);

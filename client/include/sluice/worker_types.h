@@ -21,7 +21,7 @@ struct WorkOptions {
   /// Names or patterns, as in SubscribeOptions. A topic that appears later joins from its start.
   std::vector<std::string> topics = {};
   std::string queue = {};      ///< the queue's name; no consumer group may have it
-  std::uint32_t parallel = 1;  ///< the most jobs without an outcome
+  std::uint32_t parallel = 1;  ///< the most jobs without an outcome, up to 100,000
   bool create = true;          ///< creates the queue and attaches its topics. Otherwise a missing one gives not_found
   bool create_topics = true;   ///< with `create`: creates missing topics, if the node allows it
   std::string name = {};       ///< for `sluice queue describe`; empty = the host and the process id
@@ -51,6 +51,8 @@ class Job {
   /// Whether another worker may get the job, so that this one should stop. With `per_key` it reads the clock, and is
   /// therefore also right after a pause of the process. Once it is true, it stays true.
   bool lost() const;
+  /// The time until lost(), if no further renewal succeeds. Without `per_key` it is milliseconds::max() until then.
+  std::chrono::milliseconds time_left() const;
   /// Calls `call` once on the library's thread if the job is lost before it has an outcome, or was lost already.
   void on_lost(sluice::Callback<void()> call) const;
 
@@ -69,7 +71,6 @@ class Job {
   explicit Job(std::shared_ptr<Impl> impl) : impl_(std::move(impl)) {}
 
  private:
-  friend struct Impl;
   std::shared_ptr<Impl> impl_;
 };
 
@@ -107,7 +108,8 @@ class Worker {
   sluice::Pending<void> ended() const;
   /// Waits for ended(), and returns its error, if it has one.
   std::optional<sluice::Error> wait() const;
-  /// Returns the error that stopped the worker, such as unknown_queue or unauthorized. Client::run() returns it, too.
+  /// Returns the error that stopped the worker, such as unknown_queue or unauthorized. Its jobs are lost() then.
+  /// If the worker has a handler, Client::run() returns the error, too.
   std::optional<sluice::Error> failure() const;
 
   /// Whether this worker has created its queue. The library logs that, too.

@@ -43,6 +43,9 @@ struct Processor {};
 struct TransactionInfo {};
 struct TransactionOptions {};
 static_assert(sizeof(KeyValue) + sizeof(Processor) + sizeof(TransactionInfo) + sizeof(TransactionOptions) == 4);
+struct Job {};
+struct Worker {};
+static_assert(sizeof(Job) + sizeof(Worker) == 2, "only sluice/worker.h has a sluice::Job");
 namespace detail {
 constexpr int kOwn = 1;
 }
