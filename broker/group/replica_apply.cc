@@ -62,6 +62,7 @@ Result<void> Replica::apply_entry(LogIndex index, const SharedBytes& payload) {
       if (pending && pending->command_done) std::exchange(pending->command_done, nullptr)(std::move(result));
     }
   }
+  if (context_.witness) context_.witness(*this, payload);
   return {};
 }
 

@@ -3,6 +3,7 @@
 
 #include <tsl/robin_map.h>
 
+#include <functional>
 #include <memory>
 #include <set>
 #include <string>
@@ -22,6 +23,10 @@ namespace sluice::broker {
 
 class Capture;
 class GroupLog;
+class Replica;
+
+/// Gets each entry with commands when a replica has applied it, also during a replay. It must change nothing.
+using EntryWitness = std::function<void(const Replica&, const SharedBytes& entry)>;
 class QueueMachine;
 
 /// When a partition's appends go to its segment directly, and not through the journal (direct_writes.h).
@@ -59,6 +64,7 @@ struct ReplicaContext {
   /// Takes a message of a group to another node, or loses it; must not call back. An append only names its entries
   /// (GroupLog::attach()). None where all groups have one server.
   UniqueFunction<void(RaftGroupId, RaftMessage)> send = {};
+  EntryWitness witness = {};
   ShardCounters counters = {};
   ClusterTime time = {};
   KeyTables key_tables = {};

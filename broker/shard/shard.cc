@@ -68,6 +68,7 @@ Shard::Shard(ShardOptions options, ShardSeams seams)
                .wake = {},
                .no_space = {},
                .send = std::move(seams_.send),
+               .witness = options_.witness,
                .counters = {}},
       space_(seams_.disk, seams_.clock, fmt::format("{}/shard-{}", options_.data_directory, options_.id.value),
              {.min_free_bytes = options_.min_free_bytes,

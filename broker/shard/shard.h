@@ -66,6 +66,7 @@ struct ShardOptions {
   std::int64_t producer_expiry_ms = 24LL * 3600 * 1000;
   std::uint64_t min_free_bytes = 64ULL << 20;  ///< produce is refused below this plus what is unspilled
   std::uint64_t reserve_bytes = 16ULL << 20;   ///< the reserve file that keeps control commands possible
+  EntryWitness witness = {};                   ///< only simulators have one
 };
 
 /// What a shard needs of the world.
