@@ -27,6 +27,7 @@ namespace sluice::broker {
 
 class KafkaCall;
 class LongRequests;
+struct ShareSessions;
 
 /// The receiver of a call's outcome: the connection that the call came from.
 class ReplySink {
@@ -49,6 +50,8 @@ class ReplySink {
   virtual void note_software(std::string_view /*name*/, std::string_view /*version*/) {}
   /// Returns true once if the client knows only this node, and there are others by now.
   virtual bool take_outdated_nodes() { return false; }
+  /// Only a session has them, so their requests are never passed on.
+  virtual std::shared_ptr<ShareSessions> share_sessions() { return nullptr; }
 };
 
 /// API and version, as log lines show them.
@@ -101,7 +104,7 @@ class KafkaCall {
   }
   const KafkaSettings& settings() const { return context_->settings; }
   /// The budget of a fetch, which bounds what it may bring back, however much the client asks for.
-  std::unique_ptr<ReadBudget> fetch_budget() const {
+  std::unique_ptr<FetchBudget> fetch_budget() const {
     return std::make_unique<FetchBudget>(context_->memory, context_->clock, charge_.bytes(), standing_,
                                          context_->cancellation);
   }
@@ -109,6 +112,7 @@ class KafkaCall {
   std::uint64_t connection() const { return context_->connection; }
   std::string_view client_id() const { return request_.header.client_id.value_or(std::string_view()); }
   KafkaStats& stats() { return *context_->stats; }
+  Clock& clock() const { return context_->clock; }
   SteadyTime now() const { return context_->clock.steady(); }
   const SharedBytes& frame() const { return frame_; }
   kafka::ApiKey api() const { return request_.header.api_key; }
@@ -125,6 +129,11 @@ class KafkaCall {
       offload();  // or it is malformed, which is reported there in the same words
       return std::nullopt;
     }
+    return decode_here<Message>();
+  }
+  /// The same for a request that needs the state of its connection. It is never passed on.
+  template <class Message>
+  std::optional<Message> decode_here() {
     Result<Message> message = kafka::decode<Message>(request_.body, version());
     if (message) return std::move(*message);
     refuse_text(message.error().message);

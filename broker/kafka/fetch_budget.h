@@ -44,6 +44,8 @@ class FetchBudget final : public ReadBudget, private ConnectionMemory::Account, 
     memory_->holds(*this, {0, std::max(bytes, least)});
     return bytes;
   }
+  /// The read that has begun needs less than it was allowed.
+  void hold_only(std::size_t bytes) { memory_->holds(*this, {0, bytes}); }
   void end_read() override { memory_->holds(*this, {}); }
   void waits(UniqueFunction<void()> enough) override {
     enough_ = std::move(enough);

@@ -5,6 +5,7 @@
 
 #include "broker/kafka/handlers.h"
 #include "broker/kafka/long_requests.h"
+#include "broker/kafka/share/share_sessions.h"
 #include "protocol/base/log.h"
 
 namespace sluice::broker {
@@ -60,6 +61,12 @@ void KafkaSession::ended() {
   context_->memory->resume(*this);
   context_->fetch_sessions->disconnect(context_->connection, clock().steady());
   if (known_there_) context_->long_requests->disconnect(context_->connection);
+  share_sessions_.reset();
+}
+
+std::shared_ptr<ShareSessions> KafkaSession::share_sessions() {
+  if (!share_sessions_) share_sessions_ = std::make_shared<ShareSessions>(ShareSessions{context_});
+  return share_sessions_;
 }
 
 void KafkaSession::tell_growth() {

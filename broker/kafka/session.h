@@ -48,6 +48,7 @@ class KafkaSession final : public Connection, public ReplySink, private Connecti
   const Caller* client() const override { return caller_.get(); }
   std::string_view software() const override { return software_; }
   bool take_outdated_nodes() override { return std::exchange(has_outdated_nodes_, false); }
+  std::shared_ptr<ShareSessions> share_sessions() override;
 
   /// Makes the client ask for the nodes again. The protocol has no message for that. Java's client asks when it loses a
   /// connection. Others ask only when a request fails, so their next Produce or Fetch does.
@@ -133,6 +134,7 @@ class KafkaSession final : public Connection, public ReplySink, private Connecti
   std::unique_ptr<Sasl> sasl_;
   Clock::TimerId login_timer_ = 0;  ///< for the end of a token, or for the delay of a failed login
   std::string software_;
+  std::shared_ptr<ShareSessions> share_sessions_;  ///< null until a request needs them
 };
 
 }  // namespace sluice::broker

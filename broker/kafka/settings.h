@@ -25,7 +25,9 @@ struct KafkaSettings {
   /// The most that one Fetch may bring back, however much the client asks for (a first batch may be larger).
   std::size_t max_fetch_bytes = 16U << 20;
 
-  FetchSessionLimits fetch_sessions = {};  ///< of a shard
+  FetchSessionLimits fetch_sessions = {};        ///< of a shard
+  std::size_t max_share_sessions = 10'000;       ///< of a connection
+  std::size_t max_share_partitions = 1'000'000;  ///< in the share sessions of a shard
 
   ConnectionLimits limits = {.stalled_under_pressure = std::chrono::seconds(1)};
   Nanos sweep_interval = std::chrono::seconds(5);                 ///< how often the limits are checked

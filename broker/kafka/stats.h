@@ -19,6 +19,8 @@ struct KafkaStats : ConnectionStats {
   std::array<std::uint64_t, kafka::kApis.size()> requests{};
   /// Error codes in replies. The number of APIs and codes bounds the map.
   std::map<std::pair<kafka::ApiKey, kafka::ErrorCode>, std::uint64_t> errors;
+  /// The partitions in all share sessions. A session itself counts as some more.
+  std::size_t share_partitions = 0;
 
   void started(kafka::ApiKey api) {
     if (const kafka::ApiInfo* known = kafka::find_api(api))

@@ -74,7 +74,14 @@
   X(consumer_group_heartbeat,     68, ConsumerGroupHeartbeat,      0,  1,  0,  looks,   lists,   small,   group,       group,   read)             \
   X(consumer_group_describe,      69, ConsumerGroupDescribe,       0,  1,  0,  looks,   lists,   lists,   group,       group,   describe)         \
   X(list_config_resources,        74, ListConfigResources,         0,  1,  0,  looks,   lists,   lists,   other,       cluster, describe_configs) \
-  X(describe_topic_partitions,    75, DescribeTopicPartitions,     0,  0,  0,  looks,   lists,   lists,   other,       topic,   describe)
+  X(describe_topic_partitions,    75, DescribeTopicPartitions,     0,  0,  0,  looks,   lists,   lists,   other,       topic,   describe)         \
+  X(share_group_heartbeat,        76, ShareGroupHeartbeat,         1,  1,  0,  looks,   lists,   small,   share_group, group,   read)             \
+  X(share_group_describe,         77, ShareGroupDescribe,          1,  1,  0,  looks,   lists,   lists,   share_group, group,   describe)         \
+  X(share_fetch,                  78, ShareFetch,                  1,  2,  0,  changes, lists,   records, jobs,        group,   read)             \
+  X(share_acknowledge,            79, ShareAcknowledge,            1,  2,  0,  changes, lists,   lists,   jobs,        group,   read)             \
+  X(describe_share_group_offsets, 90, DescribeShareGroupOffsets,   0,  1,  0,  looks,   lists,   lists,   share_group, group,   describe)         \
+  X(alter_share_group_offsets,    91, AlterShareGroupOffsets,      0,  0,  0,  changes, lists,   lists,   share_group, group,   read)             \
+  X(delete_share_group_offsets,   92, DeleteShareGroupOffsets,     0,  0,  0,  changes, lists,   lists,   share_group, group,   remove)
 // clang-format on
 
 namespace sluice::kafka {
@@ -112,6 +119,8 @@ enum class ErrorFamily : std::uint8_t {
   metadata,
   coordinator,  ///< look-ups of a coordinator
   group,        ///< requests to a group's coordinator
+  share_group,  ///< requests to a share group's coordinator
+  jobs,         ///< the partitions in requests of a share session
   transaction,  ///< requests to a transaction's coordinator
   producer_id,
   controller,  ///< changes of topics and settings

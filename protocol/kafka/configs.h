@@ -1,4 +1,4 @@
-// DescribeConfigs, AlterConfigs, IncrementalAlterConfigs: settings of topics and nodes (APIs 32, 33, 44).
+// DescribeConfigs, AlterConfigs, IncrementalAlterConfigs: settings of topics, nodes and groups (APIs 32, 33, 44).
 // Source: Apache Kafka's public message definitions of that name. Owner: protocol/kafka.
 #pragma once
 
@@ -24,6 +24,7 @@ enum class ConfigSource : std::int8_t {
   static_broker = 4,
   default_value = 5,
   dynamic_broker_logger = 6,
+  group = 8,
 };
 
 struct DescribeConfigsResource {

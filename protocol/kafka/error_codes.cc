@@ -18,10 +18,12 @@ ErrorCode elsewhere(Family f) {
   switch (f) {
     case Family::produce:
     case Family::fetch:
+    case Family::jobs:
     case Family::offsets: return ErrorCode::not_leader_or_follower;
     case Family::metadata: return ErrorCode::leader_not_available;
     case Family::coordinator: return ErrorCode::coordinator_not_available;
     case Family::transaction:
+    case Family::share_group:
     case Family::group: return ErrorCode::not_coordinator;
     // Any node hands out producer ids. With 15 and 16 Java looks up a transaction
     // coordinator, which a producer that is only idempotent does not have.
@@ -131,6 +133,8 @@ ErrorCode fetch_error(Errc code, std::int16_t version) {
 ErrorCode group_error(Errc code) {
   switch (code) {
     case Errc::invalid_group: return ErrorCode::invalid_group_id;
+    case Errc::name_taken:
+    case Errc::unknown_queue:
     case Errc::unknown_group: return ErrorCode::group_id_not_found;
     case Errc::group_not_empty: return ErrorCode::non_empty_group;
     case Errc::group_full: return ErrorCode::group_max_size_reached;
@@ -161,6 +165,30 @@ ErrorCode group_error(Errc code) {
     case Errc::shutting_down: return ErrorCode::not_coordinator;
     case Errc::internal: return ErrorCode::unknown_server_error;
     default: return ErrorCode::coordinator_load_in_progress;
+  }
+}
+
+ErrorCode share_group_error(Errc code) {
+  switch (code) {
+    case Errc::limit_reached: return ErrorCode::group_max_size_reached;
+    case Errc::invalid_topic:
+    case Errc::config: return ErrorCode::invalid_request;
+    case Errc::offset_out_of_range: return ErrorCode::offset_out_of_range;
+    default: return group_error(code);
+  }
+}
+
+/// Share consumers know the same codes as other consumers. On 6 they drop their acknowledgements, and look for the leader.
+ErrorCode job_error(Errc code) {
+  switch (code) {
+    case Errc::lease_lost: return ErrorCode::invalid_record_state;
+    case Errc::unknown_topic_id: return ErrorCode::unknown_topic_id;
+    case Errc::unknown_topic: return ErrorCode::unknown_topic_or_partition;
+    case Errc::malformed:
+    case Errc::corrupt:
+    case Errc::io_error: return ErrorCode::kafka_storage_error;
+    case Errc::internal: return ErrorCode::unknown_server_error;
+    default: return ErrorCode::not_leader_or_follower;
   }
 }
 
@@ -222,6 +250,7 @@ std::string_view error_name(ErrorCode code) {
 ErrorCode to_kafka(Errc code, ApiKey api, std::int16_t version) {
   const Family f = family(api);
   if (code == Errc::topic_unauthorized) return ErrorCode::topic_authorization_failed;
+  if (f == Family::jobs) return job_error(code);
   if (f != Family::fetch) {  // Java's consumer ends if a fetch has one of these
     if (code == Errc::group_unauthorized) return ErrorCode::group_authorization_failed;
     if (code == Errc::transaction_unauthorized) return ErrorCode::transactional_id_authorization_failed;
@@ -231,7 +260,9 @@ ErrorCode to_kafka(Errc code, ApiKey api, std::int16_t version) {
   if (f == Family::fetch) return fetch_error(code, version);
   if (f == Family::transaction) return transaction_error(code, api, version);
   if (api == ApiKey::txn_offset_commit) return transactional_commit_error(code, version);
+  if (api == ApiKey::join_group && code == Errc::name_taken) return ErrorCode::inconsistent_group_protocol;
   if (f == Family::group) return group_error(code);
+  if (f == Family::share_group) return share_group_error(code);
   switch (code) {
     // Invalid records are the client's fault, and permanent: 87, since clients retry on 2.
     case Errc::malformed: return f == Family::produce ? ErrorCode::invalid_record : ErrorCode::invalid_request;
@@ -300,6 +331,8 @@ ErrorCode to_kafka(Errc code, ApiKey api, std::int16_t version) {
     case Errc::io_error: return storage_error(api, version);
     case Errc::against_policy: return ErrorCode::policy_violation;
     case Errc::config: return ErrorCode::invalid_config;
+    case Errc::invalid_group:
+    case Errc::name_taken: return ErrorCode::invalid_request;  // of a group's settings
     default:  // groups have a family of their own, and Kafka has no requests between clients
     case Errc::no_responders:
     case Errc::responders_busy:

@@ -44,6 +44,9 @@
 #include "protocol/kafka/sasl_authenticate.h"
 #include "protocol/kafka/sasl_handshake.h"
 #include "protocol/kafka/scram_credentials.h"
+#include "protocol/kafka/share_fetch.h"
+#include "protocol/kafka/share_groups.h"
+#include "protocol/kafka/share_offsets.h"
 #include "protocol/kafka/sync_group.h"
 #include "protocol/kafka/txn_offset_commit.h"
 

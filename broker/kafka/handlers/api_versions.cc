@@ -31,9 +31,13 @@ void tell_features(const ClusterView& cluster, std::int16_t version, kafka::ApiV
   response.supported_features = {{"group.version", 1, 1}, {"sluice.level", 1, most}};
   response.finalized_features = {{"group.version", 1, 1}, {"sluice.level", level, level}};
   response.finalized_features_epoch = level;
-  if (static_cast<std::uint32_t>(level) < kLevelOfTransactions) return;
-  if (version >= kFirstWithMinimumZero) response.supported_features.push_back({"transaction.version", 0, 2});
-  response.finalized_features.push_back({"transaction.version", 2, 2});
+  const auto tell_from = [&](std::uint32_t first_level, const char* name, std::int16_t value) {
+    if (static_cast<std::uint32_t>(level) < first_level) return;
+    if (version >= kFirstWithMinimumZero) response.supported_features.push_back({name, 0, value});
+    response.finalized_features.push_back({name, value, value});
+  };
+  tell_from(kLevelOfTransactions, "transaction.version", 2);
+  tell_from(kLevelOfQueues, "share.version", 1);
 }
 
 }  // namespace

@@ -1,10 +1,11 @@
-// AlterConfigs and IncrementalAlterConfigs: the settings of topics, their defaults, and the log levels of nodes.
+// AlterConfigs and IncrementalAlterConfigs: the settings of topics, their defaults, share groups and log levels.
 #include <algorithm>
 #include <memory>
 #include <set>
 #include <string>
 
 #include "broker/api/node_api.h"
+#include "broker/api/queue_api.h"
 #include "broker/api/topic_api.h"
 #include "broker/core/topic_defaults.h"
 #include "broker/kafka/handlers/config_requests.h"
@@ -113,6 +114,7 @@ class Alterations : public std::enable_shared_from_this<Alterations<Response>> {
 
   Refusal begin(ConfigResource type, std::string_view name, Changes changes) {
     if (type == ConfigResource::topic) return add_topic(name, std::move(changes));
+    if (type == ConfigResource::group) return change_group(name, std::move(changes));
     if (type == ConfigResource::broker_logger) return change_logger(name, changes);
     if (type != ConfigResource::broker) return unknown_type();
     if (name.empty()) return change_defaults(std::move(changes));
@@ -129,6 +131,19 @@ class Alterations : public std::enable_shared_from_this<Alterations<Response>> {
     std::erase_if(changes, [](const TopicSettingChange& one) { return removes(one) && !is_known_setting(one.name); });
     topics_.push_back({std::string(name), std::move(changes), replace_, validate_only_});
     topic_places_.push_back(await_last());
+    return {};
+  }
+
+  Refusal change_group(std::string_view name, Changes changes) {
+    QueueEdit edit{.kind = QueueEdit::Kind::configure,
+                   .queue = std::string(name),
+                   .settings = std::move(changes),
+                   .replace = replace_,
+                   .validate_only = validate_only_};
+    call_->broker().queues().edit(call_->caller(), std::move(edit),
+                                  [taker = taker_of_last()](const Result<EditedQueue>& edited) mutable {
+                                    taker(edited ? Result<void>() : fail(edited.error()));
+                                  });
     return {};
   }
 

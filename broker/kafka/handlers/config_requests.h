@@ -32,7 +32,8 @@ bool is_repeated(const ResourceCounts& counts, const Resource& resource) {
 }
 inline Refusal repeated() { return {kafka::ErrorCode::invalid_request, "the request names this resource twice"}; }
 inline Refusal unknown_type() {
-  return {kafka::ErrorCode::invalid_request, "settings are those of topics (2), brokers (4) and their loggers (8)"};
+  return {kafka::ErrorCode::invalid_request,
+          "settings are those of topics (2), brokers (4), their loggers (8) and groups (32)"};
 }
 
 template <class Resource>

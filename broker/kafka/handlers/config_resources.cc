@@ -1,4 +1,4 @@
-// ListConfigResources: the resources that have settings. Groups and clients' metrics have settings only in Kafka.
+// ListConfigResources: the resources that have settings. Clients' metrics have settings only in Kafka.
 #include <algorithm>
 #include <array>
 
@@ -26,7 +26,7 @@ void handle_list_config_resources(CallPtr call) {
   if (response.error_code != kafka::ErrorCode::none) return call->reply(response);
   if (call->version() == 0) return call->reply(response);  // version 0 asks only for clients' metrics
   const ClusterView& cluster = call->cluster();
-  if (call->offloaded(cluster.topics().size())) return;
+  if (call->offloaded(cluster.topics().size() + cluster.queues().rows().size())) return;
   const auto& types = request->resource_types;
   const auto wanted = [&](std::int8_t type) { return types.empty() || std::ranges::find(types, type) != types.end(); };
   if (std::ranges::any_of(types,
@@ -36,6 +36,9 @@ void handle_list_config_resources(CallPtr call) {
   if (wanted(kTopic))
     for (const auto& [name, topic] : cluster.topics())
       if (is_listed_for_kafka(*call, topic)) response.config_resources.push_back({name, kTopic});
+  if (wanted(kGroup))
+    for (const auto& [name, queue] : cluster.queues().rows())
+      if (queue.phase != QueuePhase::deleting) response.config_resources.push_back({name, kGroup});
   for (const std::int8_t type : {kBroker, kBrokerLogger})
     if (wanted(type))
       for (const auto& [id, node] : cluster.nodes())

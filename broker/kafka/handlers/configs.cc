@@ -1,10 +1,12 @@
-// DescribeConfigs: the settings of topics, their defaults, the node's settings and its log level.
+// DescribeConfigs: the settings of topics, their defaults, share groups, the node and its log.
 #include "protocol/kafka/configs.h"
 
 #include <algorithm>
 #include <cctype>
 
 #include "broker/api/node_api.h"
+#include "broker/api/queue_api.h"
+#include "broker/core/queues/queue_settings.h"
 #include "broker/core/topic_defaults.h"
 #include "broker/kafka/handlers.h"
 #include "broker/kafka/handlers/config_requests.h"
@@ -105,6 +107,21 @@ Refusal describe_topic(const KafkaCall& call, const Describer& describer,
   return {};
 }
 
+/// As in Kafka, a group that does not exist has the defaults.
+Refusal describe_share_group(const KafkaCall& call, const Describer& describer,
+                             const kafka::DescribeConfigsResource& resource,
+                             std::vector<kafka::DescribedConfig>& configs) {
+  if (resource.resource_name.empty()) return {ErrorCode::invalid_request, "settings are described group by group"};
+  const Millis lease = call.broker().queues().default_lease();
+  for (const TopicSettingText& one :
+       describe_queue_settings(call.cluster().queues(), resource.resource_name, WorkerKind::kafka, lease))
+    if (describer.wanted(resource, one.name))
+      configs.push_back(
+          describer.describe({one.name, one.value, one.default_value, one.help, one.type, one.is_default, {}},
+                             ConfigSource::group, false));
+  return {};
+}
+
 /// Some of Kafka's settings describe what three nodes do.
 std::optional<std::string_view> value_in_cluster(std::string_view name, const ClusterView& cluster) {
   if (cluster.member_count() < kMostVoters) return std::nullopt;
@@ -176,6 +193,7 @@ Refusal describe_resource(const KafkaCall& call, const Describer& describer,
                           const kafka::DescribeConfigsResource& resource,
                           std::vector<kafka::DescribedConfig>& configs) {
   if (resource.resource_type == ConfigResource::topic) return describe_topic(call, describer, resource, configs);
+  if (resource.resource_type == ConfigResource::group) return describe_share_group(call, describer, resource, configs);
   const bool of_logger = resource.resource_type == ConfigResource::broker_logger;
   if (!of_logger && resource.resource_type != ConfigResource::broker) return unknown_type();
   if (!of_logger && resource.resource_name.empty()) {

@@ -1,8 +1,9 @@
-// ListGroups, DescribeGroups and DeleteGroups: consumer groups as tools see them.
+// ListGroups, DescribeGroups and DeleteGroups: groups as tools see them. The first and the last include share groups.
 #include <algorithm>
 #include <cctype>
 
 #include "broker/api/group_api.h"
+#include "broker/api/queue_api.h"
 #include "broker/kafka/authorized_operations.h"
 #include "broker/kafka/handlers.h"
 #include "protocol/kafka/delete_groups.h"
@@ -15,7 +16,7 @@ namespace {
 using kafka::ErrorCode;
 
 constexpr std::int16_t kFirstUnknownGroup = 6;  ///< DescribeGroups: older versions get a dead group without an error
-constexpr std::string_view kClassic = "classic", kConsumer = "consumer";
+constexpr std::string_view kClassic = "classic", kConsumer = "consumer", kShare = "share";
 
 /// Tools write the names of states and types in any case. An empty list names all.
 bool wanted(const std::vector<std::string_view>& names, std::string_view name) {
@@ -25,24 +26,36 @@ bool wanted(const std::vector<std::string_view>& names, std::string_view name) {
          });
 }
 
+struct GroupListing {
+  CallPtr call;
+  kafka::ListGroupsRequest request;
+  kafka::ListGroupsResponse response = {};
+
+  void add(const GroupList& list, bool of_queues) {
+    if (list.error) response.error_code = call->code(*list.error);
+    for (const ListedGroup& group : list.groups) {
+      const std::string_view type = of_queues ? kShare : group.broker_assigns ? kConsumer : kClassic;
+      if (wanted(request.states_filter, group.state) && wanted(request.types_filter, type))
+        response.groups.push_back({group.id, group.protocol_type, group.state, std::string(type)});
+    }
+  }
+};
+
 }  // namespace
 
 void handle_list_groups(CallPtr call) {
-  const auto request = call->decode<kafka::ListGroupsRequest>();
+  auto request = call->decode<kafka::ListGroupsRequest>();
   if (!request) return;
-  std::vector<std::string> states(request->states_filter.begin(), request->states_filter.end());
-  const bool classic = wanted(request->types_filter, kClassic), consumer = wanted(request->types_filter, kConsumer);
-  GroupApi& groups = call->broker().groups();
-  const CallerPtr caller = call->caller();
-  groups.list(caller, [call = std::move(call), states = std::move(states), classic, consumer](const GroupList& list) {
-    const std::vector<std::string_view> names(states.begin(), states.end());
-    kafka::ListGroupsResponse response;
-    if (list.error) response.error_code = call->code(*list.error);
-    for (const ListedGroup& group : list.groups)
-      if (wanted(names, group.state) && (group.broker_assigns ? consumer : classic))
-        response.groups.push_back(
-            {group.id, group.protocol_type, group.state, std::string(group.broker_assigns ? kConsumer : kClassic)});
-    call->reply(response);
+  const auto listing = std::make_shared<GroupListing>(GroupListing{std::move(call), std::move(*request)});
+  listing->call->broker().groups().list(listing->call->caller(), [listing](const GroupList& groups) {
+    KafkaCall& asking = *listing->call;
+    listing->add(groups, false);
+    if (asking.cluster().queues().rows().empty() || !wanted(listing->request.types_filter, kShare))
+      return asking.reply(listing->response);
+    asking.broker().queues().list_share_groups(asking.caller(), [listing](const GroupList& queues) {
+      listing->add(queues, true);
+      listing->call->reply(listing->response);
+    });
   });
 }
 

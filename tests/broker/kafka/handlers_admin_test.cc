@@ -172,7 +172,7 @@ TEST_F(AdminHandlers, DescribeConfigsOfATopicInEveryVersion) {
       request.resources = {{ConfigResource::topic, "orders", std::nullopt},
                            {ConfigResource::topic, "nowhere", std::nullopt},
                            {ConfigResource::topic, "a b", std::nullopt},
-                           {ConfigResource::group, "g", std::nullopt}};
+                           {ConfigResource::unknown, "g", std::nullopt}};
       request.include_synonyms = with_all;
       request.include_documentation = with_all;
       const auto response = client_->ask<kafka::DescribeConfigsResponse>(version, request);

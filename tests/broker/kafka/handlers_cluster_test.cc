@@ -46,7 +46,7 @@ TEST_F(ClusterHandlers, ApiVersionsInEveryVersion) {
         client_->ask<kafka::ApiVersionsResponse>(version, kafka::ApiVersionsRequest{"librdkafka", "2.0.2"});
     EXPECT_EQ(response.error_code, ErrorCode::none);
     EXPECT_EQ(response.api_keys.size(), kafka::kApis.size());
-    EXPECT_EQ(response.finalized_features.size(), version >= 3 ? 3U : 0U);
+    EXPECT_EQ(response.finalized_features.size(), version >= 3 ? 4U : 0U);
     EXPECT_EQ(response.finalized_features_epoch > 0, version >= 3);
   }
 }

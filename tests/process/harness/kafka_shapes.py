@@ -85,6 +85,14 @@ SHAPES = {
     "ListConfigResources": (74, 1, True, "B", "i error:h resources:[resource:s b]"),
     "DescribeTopicPartitions": (75, 0, True, "[s] i {s i}",
                                 "i topics:[error:h name:s id:u ? parts:[h i i i I I I I I] operations:i] {s i}"),
+    "ShareGroupHeartbeat": (76, 1, True, "s s i s S", "i error:h message:s s epoch:i i assignment:{topics:[id:u parts:I]}"),
+    "ShareGroupDescribe": (77, 1, True, "S ?", "i groups:[error:h s name:s state:s i i s members:[id:s s i s s topics:S ([u s I])] i]"),
+    "ShareFetch": (78, 2, True, "s s i i i i i i b ? [u [i [q q B]]] [u I]", "i error:h s lease:i topics:[name:u parts:[index:i error:h s "
+                   "acknowledged:h s leader:(id:i i) records:y acquired:[first:q last:q attempt:h]]] [i s i s]"),
+    "ShareAcknowledge": (79, 2, True, "s s i ? [u [i [q q B]]]", "i error:h s lease:i topics:[name:u parts:[i error:h s (i i)]] [i s i s]"),
+    "DescribeShareGroupOffsets": (90, 1, True, "[s [s I]]", "i groups:[s topics:[name:s u parts:[i start:q i lag:q error:h s]] error:h s]"),
+    "AlterShareGroupOffsets": (91, 0, True, "s [s [i q]]", "i error:h s [name:s u [i error:h s]]"),
+    "DeleteShareGroupOffsets": (92, 0, True, "s [s]", "i error:h s [name:s u error:h s]"),
 }
 
 

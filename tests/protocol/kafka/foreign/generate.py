@@ -84,6 +84,13 @@ APIS = {  # name: (key, first version, last version)
     "consumer_group_describe": (69, 0, 1),
     "list_config_resources": (74, 0, 1),
     "describe_topic_partitions": (75, 0, 0),
+    "share_group_heartbeat": (76, 1, 1),
+    "share_group_describe": (77, 1, 1),
+    "share_fetch": (78, 1, 2),
+    "share_acknowledge": (79, 1, 2),
+    "describe_share_group_offsets": (90, 0, 1),
+    "alter_share_group_offsets": (91, 0, 0),
+    "delete_share_group_offsets": (92, 0, 0),
 }
 VARIANTS = ("full", "sparse", "empty")
 
