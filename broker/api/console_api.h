@@ -11,8 +11,8 @@
 #include "broker/api/inspection_api.h"
 #include "broker/core/console/changes.h"
 #include "broker/core/console/figures.h"
+#include "broker/core/console/found_record.h"
 #include "broker/core/console/history.h"
-#include "protocol/base/marker.h"
 
 namespace sluice::broker {
 
@@ -34,19 +34,6 @@ struct SearchRequest {
   enum class Instead : std::uint8_t { none, next, previous } instead = Instead::none;
   std::size_t limit = 50;
   std::size_t shown_bytes = 512;  ///< keys, values and headers are cut to this size
-};
-
-struct FoundRecord {
-  std::int32_t partition = 0;
-  std::int64_t offset = 0, timestamp_ms = 0;
-  std::optional<std::string> key = {}, value = {};
-  std::size_t key_bytes = 0, value_bytes = 0;  ///< before the cut
-  std::vector<RecordHeader> headers = {};
-  bool has_all_headers = true;
-  /// If not empty, this stands for the offsets up to `last_offset`, and says why they can't be read.
-  std::string unreadable = {};
-  std::int64_t last_offset = 0;
-  Visibility visibility = Visibility::committed;
 };
 
 struct SearchStep {

@@ -12,6 +12,7 @@
 #include "broker/api/registry_stats.h"
 #include "broker/core/cluster_health.h"
 #include "broker/core/console/problem.h"
+#include "broker/core/console/queue_figures.h"
 #include "broker/core/locks/lock_index.h"
 #include "broker/core/request_figures.h"
 #include "broker/dns/responder.h"
@@ -60,6 +61,7 @@ struct NodeSnapshot {
   std::uint64_t dropped_log_lines = 0;
   GroupLags groups = {};  ///< consumer groups
   HttpStats http = {};    ///< of `http.listen`
+  std::vector<ReportedQueue> queues = {};
   RegistryStats registry = {};
   LockStats locks = {};
   std::vector<Problem> problems = {};

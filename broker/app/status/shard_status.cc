@@ -141,8 +141,9 @@ void ShardUnit::ask_cluster(Asker asker, const Access& rights, UniqueFunction<vo
     FiguresPtr figures = {};
   };
   const auto call = std::make_shared<Call>(rights, std::move(done));
-  const auto answer_if_whole = [this, call] {
+  const auto answer_if_whole = [this, call, asker] {
     if (!call->node || !call->figures) return;
+    if (asker == Asker::metrics) call->node->queues = reported_queues(call->figures->queues);
     NodeStatus whole = status_of(*call->node);
     whole.problems = problems_of(*std::exchange(call->figures, nullptr), call->rights, &whole.problems);
     std::exchange(call->done, nullptr)(std::move(*call->node), std::move(whole));

@@ -10,6 +10,7 @@
 #include "broker/core/console/phrases.h"
 #include "broker/core/console/schema_row.pb.h"
 #include "broker/core/log_level_row.h"
+#include "broker/core/queues/queue_rows.h"
 #include "broker/core/registry/instance_json.h"
 #include "broker/core/row_attributes.h"
 #include "broker/core/schema_rows.h"
@@ -56,9 +57,20 @@ Change schema_change(const FeedRecord& record) {
   return change;
 }
 
+Change queue_change(std::string_view name, const FeedRecord& record) {
+  Change change{"queue", std::string(name)};
+  const auto queue = decode_queue_row(name, record.value.value_or(""));
+  if (!record.value || !queue || !queue->exists()) return change;
+  change.after = queue->made_by == WorkerKind::kafka ? "Kafka's defaults" : "Sluice's defaults";
+  for (const auto& [setting, value] : queue->given)
+    *change.after += fmt::format("{}{}={}", kBetweenFacts, setting, value);
+  return change;
+}
+
 std::optional<Change> cluster_change(const FeedRecord& record) {
   if (record.key.starts_with(kLogLevelKeys)) return log_level_change(record);
   if (record.key.starts_with(kSchemaKeys)) return schema_change(record);
+  if (const auto name = queue_of_row(record.key)) return queue_change(*name, record);
   if (record.key.starts_with(kDefaultKeys))
     return Change{
         "default", std::string(record.key.substr(kDefaultKeys.size())), {}, std::optional<std::string>(record.value)};

@@ -61,6 +61,9 @@ const TopicFigures* Figures::topic(std::string_view name) const {
   return find_sorted(topics, &TopicFigures::name, name);
 }
 const GroupFigures* Figures::group(std::string_view id) const { return find_sorted(groups, &GroupFigures::id, id); }
+const QueueFigures* Figures::queue(std::string_view name) const {
+  return find_sorted(queues, &QueueFigures::name, name);
+}
 const pb::NodeFigures* Figures::node(NodeId id) const {
   const auto found = std::ranges::find(nodes, id.value, &pb::NodeFigures::id);
   return found == nodes.end() ? nullptr : &*found;
@@ -124,6 +127,16 @@ void Figures::compare_with(const Figures& earlier) {
     const double growth = (static_cast<double>(one.bytes) - static_cast<double>(then.bytes)) / seconds;
     one.growth_a_second +=
         (growth - then.growth_a_second) * seconds / std::chrono::duration<double>(one.watched).count();
+  }
+  for (QueueFigures& one : queues) {
+    const QueueFigures* const before = earlier.queue(one.name);
+    if (before == nullptr || before->id != one.id) continue;
+    for (auto& [name, jobs] : one.topics) {
+      const JobSums* const then = before->in_topic(name);
+      if (then == nullptr || !then->is_whole() || !jobs.is_whole()) continue;
+      jobs.done_a_second = smoothed(increase(then->done_total, jobs.done_total), then->done_a_second);
+      jobs.failed_a_second = smoothed(increase(then->failed_total(), jobs.failed_total()), then->failed_a_second);
+    }
   }
   fetched_a_second = smoothed(0, earlier.fetched_a_second);
   for (const pb::NodeFigures& one : nodes)

@@ -1,4 +1,4 @@
-// The figures of the whole cluster at one time: topics, consumer groups and nodes. Plain values. They are not filtered by
+// The figures of the whole cluster at one time: topics, consumer groups, queues and nodes. Plain values. They are not filtered by
 // anybody's rights. Owner: Survey (broker/service/console), which shares them with all requests.
 #pragma once
 
@@ -11,6 +11,7 @@
 
 #include "broker/core/access/access.h"
 #include "broker/core/console/figures.pb.h"
+#include "broker/core/console/queue_figures.h"
 #include "broker/core/groups/group_facts.h"
 #include "protocol/base/clock.h"
 #include "protocol/base/ids.h"
@@ -108,6 +109,7 @@ struct Figures {
   std::vector<PartitionFigures> partitions;
   std::vector<GroupFigures> groups;  ///< by id
   bool has_all_groups = true;
+  std::vector<QueueFigures> queues;  ///< by name
   std::map<ProducerId, std::shared_ptr<TransactionFigures>> transactions;
   NodeId self = {};                    ///< the node that has collected them
   std::vector<pb::NodeFigures> nodes;  ///< by id
@@ -119,6 +121,7 @@ struct Figures {
 
   const TopicFigures* topic(std::string_view name) const;
   const GroupFigures* group(std::string_view id) const;
+  const QueueFigures* queue(std::string_view name) const;
   const pb::NodeFigures* node(NodeId id) const;
   std::span<const PartitionFigures> partitions_of(const TopicFigures& topic) const {
     return std::span(partitions).subspan(topic.first, topic.partitions);

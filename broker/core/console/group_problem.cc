@@ -6,7 +6,6 @@
 
 #include "broker/core/console/lag_cause.h"
 #include "broker/core/console/phrases.h"
-#include "protocol/base/words.h"
 
 namespace sluice::broker {
 namespace {
@@ -15,13 +14,6 @@ namespace {
 constexpr std::int64_t kGivenUpAfterMs = 3'600'000;
 /// A smaller lag is only a notice, if the members have left in order.
 constexpr std::uint64_t kLeastLagOfAWarning = 100;
-
-/// The causes of a lag are whole sentences.
-std::string as_clause(std::string sentence) {
-  if (sentence.ends_with('.')) sentence.pop_back();
-  if (!sentence.empty()) sentence.front() = lower_case(sentence.front());
-  return sentence;
-}
 
 }  // namespace
 
@@ -41,8 +33,8 @@ std::optional<Problem> problem_of_group(const GroupFigures& group, std::int64_t 
                    group.id};
   };
   const auto explained = [&](const char* code, Problem::Severity severity, const std::string& text) {
-    return problem(code, severity, as_clause(text + ". " + cause->text),
-                   as_clause(cause->advice) + "; `sluice group describe GROUP` shows more");
+    return problem(code, severity, phrase::clause(text + ". " + cause->text),
+                   phrase::clause(cause->advice) + "; `sluice group describe GROUP` shows more");
   };
   if (cause->code == "crash_loop") return explained("group_crash_loop", warning, "is in a crash loop");
   if (cause->code == "no_members") {

@@ -28,6 +28,9 @@ std::string History::of_topic(std::string_view topic, std::string_view figure) {
 std::string History::of_lag(std::string_view group, std::string_view topic) {
   return of_topic(topic, "lag ").append(group);
 }
+std::string History::of_queue(std::string_view queue, std::string_view topic, std::string_view figure) {
+  return of_topic(topic, figure).append(" ").append(queue);
+}
 
 void History::Series::add(std::int64_t at, float value) {
   if (value != value_in_ring(minutes, minute, at - 1)) changed = at;
@@ -61,6 +64,13 @@ void History::record(const Figures& figures) {
         add(of_lag(group.id, position.topic), lag);
         add("lag", lag);
       }
+  for (const QueueFigures& queue : figures.queues)
+    for (const auto& [topic, jobs] : queue.topics) {
+      const std::array<double, kOfQueue.size()> values = {
+          static_cast<double>(jobs.ready), static_cast<double>(jobs.dead), jobs.done_a_second, jobs.failed_a_second};
+      for (std::size_t nth = 0; nth < values.size(); ++nth)
+        if (values[nth] > 0) add(of_queue(queue.name, topic, kOfQueue[nth]), values[nth]);
+    }
   const Totals totals = totals_of(figures);
   add("records_in", totals.records_a_second);
   add("bytes_in", totals.bytes_a_second);

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "protocol/base/utf8.h"
+#include "protocol/base/words.h"
 
 namespace sluice::broker::phrase {
 
@@ -31,6 +32,12 @@ std::string shortened(std::string_view text, std::size_t most_bytes) {
   std::size_t size = most_bytes;
   while (size > 0 && (static_cast<unsigned char>(text[size]) & 0xc0) == 0x80) --size;
   return to_utf8(text.substr(0, size)) + "...";
+}
+
+std::string clause(std::string sentence) {
+  if (sentence.ends_with('.')) sentence.pop_back();
+  if (!sentence.empty()) sentence.front() = lower_case(sentence.front());
+  return sentence;
 }
 
 }  // namespace sluice::broker::phrase

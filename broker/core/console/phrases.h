@@ -15,5 +15,7 @@ std::string count(std::uint64_t value, std::string_view thing);
 std::string duration(std::int64_t ms);
 /// The beginning of a text, as UTF-8. Clients choose the names of groups and members, so these may be long and have any bytes.
 std::string shortened(std::string_view text, std::size_t most_bytes = 255);
+/// A sentence in the form of a problem's text: it begins in lower case, and has no full stop.
+std::string clause(std::string sentence);
 
 }  // namespace sluice::broker::phrase

@@ -25,14 +25,16 @@ struct Problem {
   // problems_of() sets the rest.
   bool is_urgent = false;           ///< it comes first among those of its severity
   std::string_view page = {};       ///< of the console, with the details
-  std::string subject = {};         ///< on that page: a consumer group or a user
+  std::string subject = {};         ///< on that page: a consumer group, a queue or a user
   std::optional<NodeId> node = {};  ///< nullopt: it is not the problem of one node
 
   std::string_view severity_name() const {
     return severity == Severity::error ? "error" : severity == Severity::warning ? "warning" : "notice";
   }
-  /// The consumer group or the node, but never a user. It tells the problems of one code apart.
-  std::string public_subject() const { return page == "group" ? subject : node ? std::to_string(node->value) : ""; }
+  /// The consumer group, the queue or the node, but never a user. It tells the problems of one code apart.
+  std::string public_subject() const {
+    return page == "group" || page == "queue" ? subject : node ? std::to_string(node->value) : "";
+  }
 };
 
 }  // namespace sluice::broker

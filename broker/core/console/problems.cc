@@ -9,6 +9,7 @@
 #include "broker/core/console/group_problem.h"
 #include "broker/core/console/node_problems.h"
 #include "broker/core/console/phrases.h"
+#include "broker/core/console/queue_problems.h"
 #include "broker/core/console/transaction_problem.h"
 #include "protocol/base/shell_word.h"
 #include "protocol/base/size_text.h"
@@ -158,6 +159,13 @@ struct ProblemList {
              false, "access", user});
   }
 
+  void queues() {
+    for (Problem& problem : found)
+      if (problem.code == "disk_full" || problem.code == "disk_nearly_full")
+        name_queue_on_disk(figures, rights, problem);
+    for (Problem& problem : problems_of_queues(figures, rights)) found.push_back(std::move(problem));
+  }
+
   void group(const GroupFigures& group) {
     if (auto problem = problem_of_group(group, figures.time_ms)) found.push_back(std::move(*problem));
   }
@@ -201,6 +209,7 @@ std::vector<Problem> problems_of(const Figures& figures, const Access& rights, c
   }
   if (auto problem = problem_of_transactions(figures, rights)) list.found.push_back(std::move(*problem));
   list.groups();
+  list.queues();
   const auto gravity = [](const Problem& one) { return std::pair(one.severity, one.is_urgent); };
   std::vector<Problem> sorted;
   for (Problem& problem : list.found) {

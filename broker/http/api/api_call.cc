@@ -31,8 +31,10 @@ int api_status_of(Errc code) {
     case Errc::unknown_topic:
     case Errc::unknown_topic_id:
     case Errc::unknown_transaction:
+    case Errc::unknown_queue:
     case Errc::unknown_group: return 404;
     case Errc::conflict:
+    case Errc::name_taken:
     case Errc::topic_exists:
     case Errc::unknown_member:
     case Errc::invalid_transaction_state:
@@ -59,6 +61,36 @@ JsonText error_json(std::string_view code, std::string_view message, std::string
       {{"error", code}, {"message", message}, {"command", command.empty() ? JsonText() : JsonText(command)}});
 }
 
+JsonText record_json(std::string_view topic, const FoundRecord& record) {
+  JsonText json = JsonText::object({{"topic", topic},
+                                    {"partition", record.partition},
+                                    {"offset", record.offset},
+                                    {"timestamp_ms", record.timestamp_ms}});
+  if (!record.unreadable.empty())
+    return json.add({{"unreadable", record.unreadable}, {"last_offset", record.last_offset}});
+  if (record.visibility != Visibility::committed)
+    json.add("transaction", record.visibility == Visibility::open ? "open" : "aborted");
+  const JsonText headers = JsonText::list(record.headers, [](const RecordHeader& header) {
+    return JsonText::object().add_bytes("name", header.key).add_bytes("value", header.value);
+  });
+  return json.add_bytes("key", record.key)
+      .add_bytes("value", record.value)
+      .add({{"headers", headers},
+            {"key_bytes", record.key_bytes},
+            {"value_bytes", record.value_bytes},
+            {"has_all_headers", record.has_all_headers}});
+}
+
+JsonText settings_json(const std::vector<TopicSettingText>& settings) {
+  JsonText all = JsonText::object();
+  for (const TopicSettingText& one : settings)
+    all.add(one.name, JsonText::object({{"value", one.value},
+                                        {"default", one.default_value},
+                                        {"is_default", one.is_default},
+                                        {"help", one.help}}));
+  return all;
+}
+
 HttpReply api_error(int status, std::string_view code, std::string_view message) {
   return api_reply(error_json(code, message), status);
 }
@@ -67,6 +99,7 @@ void ApiCall::reply(const JsonText& json, int status) { done(api_reply(json, sta
 void ApiCall::fail(const Error& error, std::string_view command) {
   if (error.code == Errc::unknown_topic) command = "sluice topic list";
   if (error.code == Errc::unknown_group) command = "sluice group list";
+  if (error.code == Errc::unknown_queue) command = "sluice queue list";
   const int status = api_status_of(error.code);
   const ClusterView& view = broker.cluster(caller);
   const auto down = std::ranges::count_if(view.node_rows(), [&](const auto& row) {

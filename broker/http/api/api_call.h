@@ -78,6 +78,9 @@ struct ListPage {
 inline JsonText ids_json(const std::vector<NodeId>& nodes) {
   return JsonText::list(nodes, [](NodeId id) { return id.value; });
 }
+JsonText record_json(std::string_view topic, const FoundRecord& record);
+/// Those of a topic or a queue.
+JsonText settings_json(const std::vector<TopicSettingText>& settings);
 
 // cluster.cc
 void get_status(const ApiCallPtr& call);
@@ -106,6 +109,15 @@ void post_group_mute(const ApiCallPtr& call);
 void post_group_remove_member(const ApiCallPtr& call);
 void post_group_reset(const ApiCallPtr& call);
 void post_group_delete(const ApiCallPtr& call);
+// queues.cc
+void get_queues(const ApiCallPtr& call);
+void get_queue(const ApiCallPtr& call);
+void post_queue_pause(const ApiCallPtr& call);
+// queue_jobs.cc
+void get_jobs(const ApiCallPtr& call);
+void get_job(const ApiCallPtr& call);
+void post_queue_redrive(const ApiCallPtr& call);
+void post_queue_purge(const ApiCallPtr& call);
 // transactions.cc
 void get_transactions(const ApiCallPtr& call);
 void get_transaction(const ApiCallPtr& call);

@@ -5,6 +5,7 @@
 #include "broker/core/console/phrases.h"
 #include "broker/core/console/problems.h"
 #include "broker/core/node_changes.h"
+#include "broker/core/queues/queue_rows.h"
 #include "broker/http/api/plan.h"
 #include "broker/net/address.h"
 #include "protocol/base/version.h"
@@ -89,6 +90,20 @@ void reply_with_series(ApiCall& call, std::span<const std::pair<std::string_view
   call.reply(JsonText::object({{"from_ms", points({}).from_ms}, {"step_ms", points({}).step_ms}, {"series", series}}));
 }
 
+/// The sums over one queue, or over all that the caller may see.
+void reply_with_queue_series(ApiCall& call, const std::optional<std::string>& only, std::string_view span) {
+  if (only && call.lacks(Resource::group, Operation::describe, *only)) return;
+  const QueueView& queues = call.broker.cluster(call.caller).queues();
+  if (only && queues.find(*only) == nullptr) return call.fail(no_queue_named(*only));
+  std::vector<std::pair<std::string_view, std::vector<std::string>>> figures;
+  for (const std::string_view figure : History::kOfQueue) figures.push_back({figure, {}});
+  for (const auto& [topic, names] : queues.by_topic())
+    for (const std::string& name : names)
+      if ((only ? name == *only : may_see_group(call.rights(), name)) && may_see_topic(call.rights(), topic))
+        for (auto& [figure, series] : figures) series.push_back(History::of_queue(name, topic, figure));
+  reply_with_series(call, figures, span);
+}
+
 }  // namespace
 
 /// A caller without Describe on the cluster gets the problems of its own groups.
@@ -134,9 +149,12 @@ void get_history(const ApiCallPtr& call) {
   constexpr std::array<std::string_view, 3> kSpans = {"1h", "1d", "5m"};
   const std::string of = call->given.optional_text("of").value_or("cluster"), name = of.substr(of.find(':') + 1);
   const std::string span(call->given.choice("span", kSpans));
-  if (of != "cluster" && !of.starts_with("topic:") && !of.starts_with("group:"))
-    call->given.refuse("`of` is cluster, topic:NAME or group:NAME");
+  if (of != "cluster" && of != "queues" && !of.starts_with("queue:") && !of.starts_with("topic:") &&
+      !of.starts_with("group:"))
+    call->given.refuse("`of` is cluster, topic:NAME, group:NAME, queue:NAME or queues");
   if (call->refuses_arguments()) return;
+  if (of == "queues") return reply_with_queue_series(*call, std::nullopt, span);
+  if (of.starts_with("queue:")) return reply_with_queue_series(*call, name, span);
   if (of.starts_with("group:")) {
     if (call->lacks(Resource::group, Operation::describe, name)) return;
     return call->console.group(call->caller, name, false, [call, span](const Result<GroupFigures>& group) {

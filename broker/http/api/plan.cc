@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include "protocol/base/log.h"
+#include "protocol/base/shell_word.h"
 #include "protocol/sasl/base64url.h"
 #include "protocol/sasl/crypto.h"
 
@@ -53,6 +54,11 @@ void Plan::report(ApiCall& call, const Result<void>& outcome, std::initializer_l
         "{} at {} has made a change in the console: {}", call.caller->login.principal(), call.caller->address,
         JsonText::list(std::span(effects).first(std::min(effects.size(), kMostLoggedEffects))).add(command).text());
   call.reply(json(true).add(more));
+}
+
+std::string queue_command(std::string_view verb, std::string_view name, std::string_view flags) {
+  return name.starts_with('-') ? fmt::format("sluice queue {}{} -- {}", verb, flags, shell_word(name))
+                               : fmt::format("sluice queue {} {}{}", verb, shell_word(name), flags);
 }
 
 Target::Target(Arguments& given)

@@ -38,6 +38,9 @@ struct Plan {
 };
 using PlanPtr = std::shared_ptr<Plan>;
 
+/// `sluice queue VERB NAME FLAGS`. Each flag begins with a space.
+std::string queue_command(std::string_view verb, std::string_view name, std::string_view flags = {});
+
 /// Where the positions of a group, or the start of a topic, are to go: `to` is start or end, or one of the others is given.
 struct Target {
   explicit Target(Arguments& given);

@@ -13,26 +13,6 @@ namespace {
 
 constexpr std::size_t kShownOfOneBytes = 1U << 20;
 
-JsonText record_json(std::string_view topic, const FoundRecord& record) {
-  JsonText json = JsonText::object({{"topic", topic},
-                                    {"partition", record.partition},
-                                    {"offset", record.offset},
-                                    {"timestamp_ms", record.timestamp_ms}});
-  if (!record.unreadable.empty())
-    return json.add({{"unreadable", record.unreadable}, {"last_offset", record.last_offset}});
-  if (record.visibility != Visibility::committed)
-    json.add("transaction", record.visibility == Visibility::open ? "open" : "aborted");
-  const JsonText headers = JsonText::list(record.headers, [](const RecordHeader& header) {
-    return JsonText::object().add_bytes("name", header.key).add_bytes("value", header.value);
-  });
-  return json.add_bytes("key", record.key)
-      .add_bytes("value", record.value)
-      .add({{"headers", headers},
-            {"key_bytes", record.key_bytes},
-            {"value_bytes", record.value_bytes},
-            {"has_all_headers", record.has_all_headers}});
-}
-
 SearchRequest one_record(Arguments& given, std::size_t shown_bytes) {
   return {.kind = SearchRequest::Kind::one,
           .topic = given.text("topic"),

@@ -42,6 +42,15 @@ void add_readers(const ApiCall& call, const Figures& figures, const std::string&
   }
 }
 
+void add_queues(const ApiCall& call, const Figures& figures, const std::string& topic, Plan& plan,
+                std::string_view fate) {
+  for (const QueueFigures& queue : figures.queues)
+    if (const JobSums* const jobs = queue.in_topic(topic);
+        jobs != nullptr && jobs->unfinished() > 0 && may_see_group(call.rights(), queue.name))
+      plan.effects.push_back(fmt::format("Queue {} has {} in the topic. {}", queue.name,
+                                         phrase::count(jobs->unfinished(), "unfinished job"), fate));
+}
+
 const TopicInfo* own_topic_for(ApiCall& call, Operation operation, const std::string& name) {
   const TopicInfo* const topic = call.topic_for(operation, name);
   if (topic == nullptr || !topic->internal) return topic;
@@ -68,6 +77,7 @@ void trim_to(const ApiCallPtr& call, const PlanPtr& plan, const std::string& nam
                  ? 0
                  : static_cast<std::uint64_t>(std::max<std::int64_t>(starts[one.partition] - one.next(), 0));
     });
+    add_queues(*call, *figures, name, *plan, "It may lose those whose records are deleted.");
     if (plan->goes_ahead(*call))
       call->broker.topics().delete_records(call->caller, std::move(parts), kApiLimit,
                                            [call, plan](const std::vector<DeleteRecordsResult>& results) {
@@ -198,6 +208,7 @@ void post_topic_delete(const ApiCallPtr& call) {
                                  (topic->settings.compacts() ? "at most " : "") + phrase::count(sums.records, "record"),
                                  size_text(sums.bytes))};
     add_readers(*call, *figures, name, *plan, [](const PositionFigures& one) { return one.lag().value_or(0); });
+    add_queues(*call, *figures, name, *plan, "It loses them.");
     if (sums.newest_ms >= 0)
       plan->effects.push_back(
           fmt::format("Its newest record is {} old.", phrase::duration(figures->time_ms - sums.newest_ms)));

@@ -6,6 +6,8 @@
 namespace sluice::broker {
 namespace {
 
+constexpr std::size_t kMostReaders = 500;
+
 struct ListedTopic {
   std::pair<double, std::size_t> order;  ///< the sort key, and the place among the names
   const TopicInfo* topic;
@@ -51,7 +53,6 @@ JsonText partitions_json(const ApiCall& call, const TopicInfo& topic, std::span<
 }
 
 JsonText readers_json(const ApiCall& call, const Figures& figures, const std::string& topic) {
-  constexpr std::size_t kMostReaders = 500;
   JsonText all = JsonText::list();
   std::size_t count = 0;
   for (const GroupFigures& group : figures.groups) {
@@ -68,15 +69,21 @@ JsonText readers_json(const ApiCall& call, const Figures& figures, const std::st
   return all;
 }
 
+JsonText topic_queues_json(const ApiCall& call, const Figures& figures, const std::string& topic) {
+  JsonText all = JsonText::list();
+  std::size_t count = 0;
+  for (const QueueFigures& queue : figures.queues) {
+    const JobSums* const jobs = queue.in_topic(topic);
+    if (jobs == nullptr || !may_see_group(call.rights(), queue.name) || ++count > kMostReaders) continue;
+    all.add(JsonText::object(
+        {{"name", queue.name}, {"worker_count", queue.workers}, {"ready", jobs->ready}, {"dead", jobs->dead}}));
+  }
+  return all;
+}
+
 JsonText topic_settings_json(const ApiCall& call, const TopicInfo& topic) {
   if (!call.rights().allows({Resource::topic, Operation::describe_configs}, topic.name)) return nullptr;
-  JsonText all = JsonText::object();
-  for (const TopicSettingText& one : describe_topic_settings(topic.settings))
-    all.add(one.name, JsonText::object({{"value", one.value},
-                                        {"default", one.default_value},
-                                        {"is_default", one.is_default},
-                                        {"help", one.help}}));
-  return all;
+  return settings_json(describe_topic_settings(topic.settings));
 }
 
 void reply_with_topic(const ApiCallPtr& call, const std::string& name, bool fresh) {
@@ -92,6 +99,7 @@ void reply_with_topic(const ApiCallPtr& call, const std::string& name, bool fres
                                        {"compacted", topic->settings.compacts()},
                                        {"may_read", call->rights().allows({Resource::topic, Operation::read}, name)},
                                        {"groups", readers_json(*call, *figures, name)},
+                                       {"queues", topic_queues_json(*call, *figures, name)},
                                        {"settings", topic_settings_json(*call, *topic)}}));
   });
 }

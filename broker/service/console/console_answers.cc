@@ -7,6 +7,7 @@
 #include "broker/core/groups/consumer_protocol.h"
 #include "broker/core/stored_values.h"
 #include "broker/service/cluster/leaders.h"
+#include "broker/service/console/queue_survey.h"
 #include "broker/service/gather.h"
 #include "broker/service/shard_services.h"
 #include "broker/shard/shard.h"
@@ -204,6 +205,7 @@ void ConsoleAnswers::answer(const pb::ConsoleQuestion& question, ConsoleAnswered
     });
   if (const auto topic = load_topic_id(question.clients_of())) return list_clients(*topic, std::move(done));
   if (question.has_memory_of()) return done(memory_figures(RaftGroupId(question.memory_of())));
+  if (question.has_queues_of()) return done(led_queues_answer(context_, RaftGroupId(question.queues_of())));
   if (question.has_history_of())
     return context_.service<GroupService>().describe(
         nullptr, {question.history_of()},

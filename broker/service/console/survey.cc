@@ -8,6 +8,7 @@
 #include "broker/core/coordinator_topics.h"
 #include "broker/core/stored_values.h"
 #include "broker/service/ask_leaders.h"
+#include "broker/service/console/queue_survey.h"
 #include "broker/service/records/batch_reads.h"
 #include "broker/service/shard_services.h"
 
@@ -68,6 +69,7 @@ GroupFigures group_of(const pb::CoordinatedGroup& told) {
 struct Survey::Round {
   Figures figures;
   std::set<RaftGroupId> with_memory;  ///< groups that other nodes lead
+  CountedWorkers workers;
   std::size_t missing = 0;
   Clock::TimerId timer = 0;
   bool is_over = false;
@@ -125,6 +127,7 @@ void Survey::begin_round() {
   ask_leaders(round);
   ask_nodes(round);
   ask_transactions(round);
+  ask_queues(round);
 }
 
 void Survey::ask_shards(const RoundPtr& round) {
@@ -222,6 +225,17 @@ void Survey::ask_transactions(const RoundPtr& round) {
   context_.service<ShardServices>().transactions().list(nullptr, std::move(filter), part_of(round, take));
 }
 
+void Survey::ask_queues(const RoundPtr& round) {
+  for (const RaftGroupId group : list_queues(context_, round->figures)) {
+    pb::ConsoleQuestion question;
+    question.set_queues_of(group.value);
+    ask_leader_of(context_, group, std::move(question), kRoundLimit,
+                  part_of(round, [this, round](Figures& into, const pb::ConsoleAnswer& answer) {
+                    add_led_queues(context_, answer, round->workers, into);
+                  }));
+  }
+}
+
 void Survey::add_up(const RoundPtr& round) {
   round->is_over = true;
   context_.clock.cancel(round->timer);
@@ -301,7 +315,13 @@ void Survey::follow_traffic() {
   constexpr std::size_t kMostFollowed = 2'000;
   std::size_t followed = latest_->partitions.size();
   for (const GroupFigures& group : latest_->groups) followed += group.positions.size();
-  if (followed > kMostFollowed || (totals_of(*latest_).bytes_a_second == 0 && latest_->fetched_a_second == 0)) return;
+  bool flows = totals_of(*latest_).bytes_a_second > 0 || latest_->fetched_a_second > 0;
+  for (const QueueFigures& queue : latest_->queues)
+    for (const auto& [topic, jobs] : queue.topics) {
+      followed += jobs.partitions;
+      flows |= jobs.done_a_second + jobs.failed_a_second > 0;
+    }
+  if (followed > kMostFollowed || !flows) return;
   if (!follows_until_) await_recent_sample(latest_);
   follows_until_ = latest_->taken + std::chrono::minutes(1);
 }

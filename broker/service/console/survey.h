@@ -1,8 +1,8 @@
 // Collects the figures of the cluster: when somebody asks and the last ones are old, and once a minute for the history.
 // While records flow in a cluster of moderate size, it also does so every five seconds for the recent history.
 //
-// Every node has every partition, so topics are looked at here, 256 partitions a turn. Leaders tell their consumer groups
-// and memory topics, and each node tells its own state. Invariants: one round runs at a time, and all viewers share it.
+// Every node has every partition, so topics are looked at here, 256 partitions a turn. Leaders tell their consumer groups,
+// queues and memory topics, and each node tells its own state. Invariants: one round runs at a time, and all viewers share it.
 // A part that is missing after a second is left out. Owner: PlatformUnit, or the first shard of a node without one.
 // Thread safety: its owner's thread.
 #pragma once
@@ -48,6 +48,7 @@ class Survey {
   void ask_leaders(const RoundPtr& round);
   void ask_nodes(const RoundPtr& round);
   void ask_transactions(const RoundPtr& round);
+  void ask_queues(const RoundPtr& round);
   /// Returns the callback for one more part of the round.
   template <class Take>
   auto part_of(const RoundPtr& round, Take take);

@@ -3,42 +3,13 @@
 #include <algorithm>
 
 #include "broker/service/records/offset_service.h"
-#include "protocol/base/utf8.h"
 
 namespace sluice::broker {
-namespace {
-
-/// Text stays text, so the cut is not inside a character.
-std::string first_bytes(std::string_view bytes, std::size_t most) {
-  if (bytes.size() <= most) return std::string(bytes);
-  for (std::size_t size = most; size > 0 && size + 4 > most; --size)
-    if (is_utf8(bytes.substr(0, size))) return std::string(bytes.substr(0, size));
-  return std::string(bytes.substr(0, most));
-}
-
-}  // namespace
 
 void SearchJob::keep(std::int32_t partition, const RecordView& record, Visibility visibility) {
-  constexpr std::size_t kBytesOfARow = 192, kBytesOfAHeader = 32;
-  const std::size_t most = request.shown_bytes;
-  FoundRecord found{partition, record.offset.value, record.timestamp_ms};
+  FoundRecord found = FoundRecord::of(partition, record, request.shown_bytes);
   found.visibility = visibility;
-  if (record.key) found.key = first_bytes(as_text(*record.key), most);
-  if (record.value) found.value = first_bytes(as_text(*record.value), most);
-  found.key_bytes = record.key.value_or(ByteSpan()).size();
-  found.value_bytes = record.value.value_or(ByteSpan()).size();
-  std::size_t header_bytes = 0;
-  std::vector<RecordHeader> headers;
-  if (record.header_count <= RecordFilter::kMostHeaders)
-    headers = parse_record_headers(record).value_or(std::vector<RecordHeader>());
-  for (RecordHeader& header : headers) {
-    const std::size_t bytes = kBytesOfAHeader + header.key.size() + (header.value ? header.value->size() : 0);
-    if (header_bytes + bytes > 2 * most) continue;
-    header_bytes += bytes;
-    found.headers.push_back(std::move(header));
-  }
-  found.has_all_headers = std::ssize(found.headers) == record.header_count;
-  found_bytes += kBytesOfARow + std::min(found.key_bytes, most) + std::min(found.value_bytes, most) + header_bytes;
+  found_bytes += found.shown_bytes();
   step.records.push_back(std::move(found));
 }
 

@@ -1,0 +1,258 @@
+#include "broker/core/console/queue_causes.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include "broker/core/console/phrases.h"
+#include "protocol/base/shell_word.h"
+#include "protocol/base/size_text.h"
+
+namespace sluice::broker {
+namespace {
+
+/// A shorter wait or run explains nothing.
+constexpr std::int64_t kNoticeableMs = 5'000;
+constexpr std::int64_t kLongUnattendedMs = 300'000, kLongRunMs = 3'600'000;
+/// A death or a loss is new for so long. Nobody has to dismiss its warning.
+constexpr std::int64_t kNewEventMs = 3'600'000;
+constexpr std::int64_t kRecentFailureMs = 60'000, kLossIsToldMs = 7 * 86'400'000LL;
+
+/// `1 job is`, `2 jobs are`
+std::string jobs_are(std::uint64_t count) { return phrase::count(count, "job") + (count == 1 ? " is" : " are"); }
+
+std::string reason_suffix(const SampleJob& job) {
+  return job.reason.empty() ? "" : fmt::format(": \"{}\"", job.reason);
+}
+
+struct QueueCauseList {
+  const QueueFigures& queue;
+  const JobSums& jobs;
+  std::vector<QueueCause> found = {};
+
+  /// People paste these commands, so a name with special characters stays out of them.
+  std::string command(std::string_view verb, std::string_view rest = {}) const {
+    const bool is_plain = shell_word(queue.name) == queue.name && !queue.name.starts_with('-');
+    return fmt::format("`sluice queue {} {}{}{}`", verb, is_plain ? queue.name : "QUEUE", rest.empty() ? "" : " ",
+                       rest);
+  }
+
+  void add(QueueCause cause) {
+    const auto place = cause.is_warning ? std::ranges::find(found, false, &QueueCause::is_warning) : found.end();
+    found.insert(place, std::move(cause));
+  }
+
+  void service() {
+    if (!jobs.is_whole())
+      add({"not_served", true,
+           fmt::format("No leader has answered for {} of {}, so the figures are too low.",
+                       phrase::number(jobs.partitions - jobs.answered), phrase::count(jobs.partitions, "partition")),
+           "A failover takes some seconds. If this lasts, `sluice status` says why."});
+    if (!jobs.unreadable.empty())
+      add({"unreadable",
+           true,
+           fmt::format("The jobs in {} can't be read: {}.", jobs.unreadable, jobs.read_error),
+           "`sluice status` and the broker's log name the fault.",
+           {},
+           true});
+    if (!jobs.disk_full.empty())
+      add({"disk_full", true,
+           fmt::format("The disk with {} is full. Workers go on, but new jobs are refused, and waiting and dead jobs "
+                       "stay in memory.",
+                       jobs.disk_full),
+           "Make room on the disk; `sluice status` says how. The queue then goes on by itself."});
+    if (jobs.partitions == 0)
+      add({"no_topics", false, "The queue has no topic that you may see.",
+           command("set", "--topic TOPIC") + " adds one."});
+    if (queue.rules.paused)
+      add({"paused", true, "The queue is paused, so no job starts.", command("resume") + " ends that."});
+  }
+
+  void losses() {
+    if (!jobs.last_lost || jobs.last_lost->age_ms >= kLossIsToldMs) return;
+    const bool is_new = jobs.last_lost->age_ms < kNewEventMs;
+    add({"lost",
+         is_new,
+         fmt::format(
+             "{} lost, because retention or a trim deleted the records first. The latest loss was {} ago, at {}.",
+             jobs_are(jobs.lost_total), phrase::duration(jobs.last_lost->age_ms), jobs.last_lost->id),
+         "Publish these jobs again. " +
+             (queue.rules.keep ? "Raise the topic's retention.bytes or add workers, and trim only finished jobs."
+                               : command("set", "keep=true") + " makes retention.ms wait for unread jobs."),
+         {},
+         is_new});
+  }
+
+  void workers() {
+    if (queue.rules.paused) return;
+    if (jobs.unattended > 0)
+      add({"no_workers",
+           true,
+           fmt::format("{} ready, and no worker {}. The oldest has waited for {}.", jobs_are(jobs.unattended),
+                       queue.workers == 0 ? "is there" : "takes those in " + jobs.without_worker,
+                       phrase::duration(jobs.oldest_unattended_ms)),
+           fmt::format("Start a worker, or look at its log. {} is for a queue that nobody needs.", command("delete")),
+           {},
+           jobs.oldest_unattended_ms >= kLongUnattendedMs});
+    else if (jobs.ready > 0 && jobs.oldest_ready_ms >= kNoticeableMs && !has("limit") && !has("unreadable"))
+      add({"workers_busy", false,
+           fmt::format("{} ready, and the oldest has waited for {}. {} running at {}.", jobs_are(jobs.ready),
+                       phrase::duration(jobs.oldest_ready_ms), jobs_are(jobs.running),
+                       phrase::count(queue.workers, "worker")),
+           jobs.running > 0 ? "Start more workers, or let each run more jobs at once."
+                            : "Look at the workers' logs if they take no jobs."});
+  }
+
+  bool has(std::string_view code) const { return std::ranges::count(found, code, &QueueCause::code) > 0; }
+
+  std::string blocker_text() const {
+    const JobState state = jobs.blocker->state;
+    return fmt::format("Job {} {}, and blocks {} of its key.", jobs.blocker->id,
+                       state == JobState::running   ? "is running"
+                       : state == JobState::waiting ? "waits for its next attempt"
+                                                    : "is ready",
+                       phrase::count(jobs.blocked_by_it, "job"));
+  }
+
+  std::string blocker_advice() const {
+    if (jobs.blocker->state != JobState::waiting) return "They go on when a worker has finished that job.";
+    const std::string job = "--job " + jobs.blocker->id;
+    return fmt::format("{} runs it now, and {} drops it.", command("redrive", "--waiting " + job),
+                       command("purge", job));
+  }
+
+  /// The cure is that of the thing that keeps jobs in memory.
+  void reading_stops(const std::string& where, std::string_view limit, std::string advice) {
+    std::string text = fmt::format("Reading has stopped in {}, because {}.", where, limit);
+    if (jobs.blocker) {
+      text += " " + blocker_text();
+      advice = blocker_advice() + " " + advice;
+    }
+    if (!jobs.at_spool_limit.empty()) {
+      text += fmt::format(" The waiting and dead jobs in {} fill the topic's retention.bytes.", jobs.at_spool_limit);
+      advice = fmt::format("Raise the topic's retention.bytes, or run {}.", command("purge", "--dead"));
+    } else if (!jobs.at_run_limit.empty()) {
+      text += " The broker has no room for more waiting and dead jobs.";
+      advice = fmt::format("Run {}, or delay fewer jobs.", command("purge", "--dead"));
+    }
+    add({"limit", true, std::move(text), std::move(advice), jobs.blocker ? jobs.blocker->id : "", true});
+  }
+
+  void limits() {
+    const char* const more_memory = "The broker's setting queues.memory_bytes raises the limit.";
+    if (queue.rules.paused) return;
+    if (!jobs.at_blocked_limit.empty())
+      reading_stops(jobs.at_blocked_limit, "blocked jobs fill their share of the memory", more_memory);
+    else if (!jobs.at_memory_limit.empty())
+      reading_stops(jobs.at_memory_limit, "the open jobs of all queues fill their memory", more_memory);
+    else if (!jobs.at_open_limit.empty())
+      reading_stops(jobs.at_open_limit, "the queue has reached its limit of open jobs there",
+                    "More partitions allow more open jobs.");
+    else if (!jobs.at_running_limit.empty())
+      add({"limit", false,
+           fmt::format("{} running in {}, and the queue allows no more.", jobs_are(queue.rules.running),
+                       jobs.at_running_limit),
+           command("set", "running=NUMBER") + " raises the limit."});
+    else if (jobs.blocker)
+      add({"blocked", false, fmt::format("{} blocked by per_key. {}", jobs_are(jobs.blocked), blocker_text()),
+           blocker_advice(), jobs.blocker->id});
+  }
+
+  void long_run() {
+    const std::int64_t lease_ms = queue.rules.lease.count();
+    const auto& job = jobs.longest_running;
+    if (!job || job->age_ms < (lease_ms > 0 ? std::min(lease_ms, kNoticeableMs) : kNoticeableMs)) return;
+    const bool is_long = job->age_ms >= kLongRunMs;
+    std::string advice = job->worker.empty() ? "The attempt fails when its lease ends, unless the worker returns."
+                                             : "If that worker hangs, stop it. The attempt then fails. ";
+    if (!job->worker.empty())
+      advice += queue.rules.timeout > Millis(0) ? fmt::format("The queue's timeout ends it after {}.",
+                                                              phrase::duration(queue.rules.timeout.count()))
+                                                : command("set", "timeout=DURATION") + " limits each attempt.";
+    add({"long_running", is_long,
+         fmt::format("Job {} has been running for {} at {}.", job->id, phrase::duration(job->age_ms),
+                     job->worker.empty() ? "a worker that has lost its connection" : "the worker " + job->worker),
+         std::move(advice), job->id, is_long});
+  }
+
+  void deaths() {
+    if (jobs.dead == 0) return;
+    const auto& job = jobs.last_dead;
+    std::string text = jobs_are(jobs.dead) + " dead.";
+    if (job)
+      text += fmt::format(
+          " Job {} died last, {} ago and {}{}.", job->id, phrase::duration(job->age_ms),
+          job->attempts == 0 ? "before its first attempt" : "after " + phrase::count(job->attempts, "attempt"),
+          reason_suffix(*job));
+    add({"dead", true, std::move(text),
+         fmt::format("{} shows the reasons. After a repair, {} runs the jobs again. {} drops them.",
+                     command("peek", "--dead"), command("redrive"), command("purge", "--dead")),
+         job ? job->id : "", job && job->age_ms < kNewEventMs});
+  }
+
+  /// A failure explains something while its job may still wait for the next attempt.
+  void failures() {
+    const auto& job = jobs.last_retried;
+    if (!job || jobs.unfinished() == jobs.dead) return;
+    const auto& steps = queue.rules.backoff;
+    const std::int64_t backoff_ms = jobs.waiting == 0 || steps.empty()
+                                        ? 0
+                                        : steps[std::clamp<std::size_t>(job->attempts, 1, steps.size()) - 1].count();
+    if (job->age_ms >= kRecentFailureMs + 2 * backoff_ms) return;
+    add({"retrying", false,
+         fmt::format("Attempt {} of job {} failed {} ago{}.", job->attempts, job->id, phrase::duration(job->age_ms),
+                     reason_suffix(*job)),
+         queue.rules.attempts == 0
+             ? fmt::format("A job that always fails is retried for ever. {} sets a limit.",
+                           command("set", "attempts=10"))
+             : fmt::format("A job is dead after {}.", phrase::count(queue.rules.attempts, "attempt")),
+         job->id});
+  }
+
+  void waits() {
+    if (jobs.ready > 0) return;
+    if (jobs.unstable > 0)
+      add({"transaction", false,
+           fmt::format("An open transaction holds back {}.", phrase::count(jobs.unstable, "record")),
+           "The queue reads on when it ends. `sluice transaction list` shows the open ones."});
+    if (jobs.next_due_in_ms && jobs.running == 0)
+      add({"waiting", false,
+           fmt::format("{} waiting for a retry or a due time. The next is due in {}.", jobs_are(jobs.waiting),
+                       phrase::duration(*jobs.next_due_in_ms)),
+           command("redrive", "--waiting") + " runs them now."});
+  }
+
+  void retention() {
+    if (jobs.held_bytes == 0) return;
+    add({"retention",
+         true,
+         fmt::format("Unfinished jobs keep {} that retention would delete.", size_text(jobs.held_bytes)),
+         fmt::format("Let workers finish them, or drop them with {}. The topic's retention.bytes limits the space.",
+                     command("purge")),
+         {},
+         true});
+  }
+};
+
+}  // namespace
+
+std::vector<QueueCause> causes_of(const QueueFigures& queue, const JobSums& jobs) {
+  QueueCauseList list{queue, jobs};
+  list.service();
+  list.losses();
+  list.limits();
+  list.long_run();
+  list.workers();
+  list.deaths();
+  list.failures();
+  list.waits();
+  list.retention();
+  return std::move(list.found);
+}
+
+std::vector<QueueCause> causes_of(const DescribedQueue& described) {
+  const QueueFigures queue = QueueFigures::of(described);
+  return causes_of(queue, queue.seen_by(Access::of_administrator()));
+}
+
+}  // namespace sluice::broker

@@ -1,0 +1,76 @@
+// The metrics of work queues. The leader of a queue's first partition reports the whole queue.
+#include "broker/http/families/family.h"
+
+namespace sluice::broker::metrics {
+namespace {
+
+MetricFamily queue_jobs(const FamilySource& source) {
+  MetricFamily family{
+      "sluice_queue_jobs", "Jobs of the 1,000 largest queues. The ready ones include unread records.", kGauge, {}};
+  for (const ReportedQueue& queue : source.node.queues) {
+    const auto state = [&](const char* name, std::uint64_t count) {
+      add_sample(family, {{"queue", queue.name}, {"state", name}}, static_cast<double>(count));
+    };
+    state("ready", queue.jobs.ready);
+    state("running", queue.jobs.running);
+    state("waiting", queue.jobs.waiting);
+    state("blocked", queue.jobs.blocked);
+    state("dead", queue.jobs.dead);
+  }
+  return family;
+}
+
+MetricFamily queue_oldest(const FamilySource& source) {
+  MetricFamily family{
+      "sluice_queue_oldest_seconds", "Longest time that a job has been ready, running or dead.", kGauge, {}};
+  for (const ReportedQueue& queue : source.node.queues) {
+    const auto state = [&](const char* name, std::int64_t age_ms) {
+      add_sample(family, {{"queue", queue.name}, {"state", name}}, static_cast<double>(age_ms) / 1000);
+    };
+    state("ready", queue.jobs.oldest_ready_ms);
+    state("running", queue.jobs.longest_running ? queue.jobs.longest_running->age_ms : 0);
+    state("dead", queue.jobs.oldest_dead_ms);
+  }
+  return family;
+}
+
+MetricFamily queue_workers(const FamilySource& source) {
+  MetricFamily family{"sluice_queue_workers", "Workers of a queue, including Kafka's members.", kGauge, {}};
+  for (const ReportedQueue& queue : source.node.queues)
+    add_sample(family, {{"queue", queue.name}}, static_cast<double>(queue.workers));
+  return family;
+}
+
+MetricFamily queue_held_bytes(const FamilySource& source) {
+  MetricFamily family{"sluice_queue_held_bytes", "Records that retention would delete without the queue.", kGauge, {}};
+  for (const ReportedQueue& queue : source.node.queues)
+    add_sample(family, {{"queue", queue.name}}, static_cast<double>(queue.jobs.held_bytes));
+  return family;
+}
+
+MetricFamily queue_outcomes(const FamilySource& source) {
+  MetricFamily family{
+      "sluice_queue_outcomes_total", "Jobs that were done, retried, dead, purged, expired or lost.", kCounter, {}};
+  for (const ReportedQueue& queue : source.node.queues) {
+    // A sum that lacks a partition would look like a reset of the counter.
+    if (!queue.jobs.is_whole()) continue;
+    const auto outcome = [&](const char* name, std::uint64_t count) {
+      add_sample(family, {{"queue", queue.name}, {"outcome", name}}, static_cast<double>(count));
+    };
+    outcome("done", queue.jobs.done_total);
+    outcome("retried", queue.jobs.retried_total);
+    outcome("dead", queue.jobs.dead_total);
+    outcome("purged", queue.jobs.purged_total);
+    outcome("expired", queue.jobs.expired_total);
+    outcome("lost", queue.jobs.lost_total);
+  }
+  return family;
+}
+
+}  // namespace
+
+void list_queue_families(Families& all) {
+  all.insert(all.end(), {queue_jobs, queue_oldest, queue_workers, queue_held_bytes, queue_outcomes});
+}
+
+}  // namespace sluice::broker::metrics
