@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/core/queues/spool_id.h"
 #include "broker/group/group_log.h"
 
 namespace sluice::broker {
@@ -232,9 +233,11 @@ void Appends::place(AppendRequest request, MutableByteSpan batch, LeaderEpoch ep
   if (!group_.context.key_tables.empty()) group_.context.key_tables.submitted(request.partition, header, batch);
   if (!refused_batches_.empty() && header.idempotent() && !header.control())
     refused_batches_.taken(request.partition, header);
-  ++group_.context.counters.appended_batches;
-  if (!header.control()) group_.context.counters.appended_records += static_cast<std::uint64_t>(header.record_count);
-  group_.context.counters.appended_bytes += request.batch.size();
+  if (!is_spool(request.partition)) {
+    ++group_.context.counters.appended_batches;
+    if (!header.control()) group_.context.counters.appended_records += static_cast<std::uint64_t>(header.record_count);
+    group_.context.counters.appended_bytes += request.batch.size();
+  }
   entry.appends.push_back(
       {request.partition, base, append_time_ms, request.reply_when_durable, std::move(request.done), {}});
 }

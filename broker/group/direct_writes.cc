@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "broker/core/queues/spool_id.h"
 #include "broker/group/group_log.h"
 
 namespace sluice::broker {
@@ -28,7 +29,8 @@ bool DirectWrites::worth_it(const Partition& partition) const {
   return options.least_bytes > 0 && partition.pending_bytes >= options.least_bytes &&
          partition.pending_bytes / partition.pending_batches >= options.least_batch_bytes && !group_.log.replicated() &&
          !group_.grows && !partition.table_feed && !partition.latest && !partition.marker_waits &&
-         buffers() >= kLeastBuffers && group_.ready() && !group_.log.recovering() && partition.log->takes_runs();
+         !is_spool(partition.state.id()) && buffers() >= kLeastBuffers && group_.ready() && !group_.log.recovering() &&
+         partition.log->takes_runs();
 }
 
 void DirectWrites::begin(Partition& partition) {

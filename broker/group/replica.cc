@@ -66,6 +66,18 @@ GroupLeadership Replica::leadership() const {
   return {group_.stopped ? NodeId{} : log_.leader(), log_.term(), ready()};
 }
 
+std::uint64_t Replica::size_bytes(const Partition& partition) const {
+  std::uint64_t bytes = partition.size_bytes();
+  for (const QueueState* const queue : queues_->in(partition.state.id()))
+    if (const Partition* const spool = queue->spool ? group_.find(*queue->spool) : nullptr)
+      bytes += spool->size_bytes();
+  return bytes;
+}
+
+std::size_t Replica::most_batch_bytes() const {
+  return context_.journal.options().max_entry_bytes - kEntryHeaderSize - append_command_size(0);
+}
+
 void Replica::read(const PartitionId& id, Offset offset, std::size_t max_bytes,
                    UniqueFunction<void(Result<ReadResult>)> done, Isolation isolation) {
   if (!ready()) {

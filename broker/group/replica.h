@@ -104,6 +104,10 @@ class Replica final : private GroupLog::Events {
   const TableMachine& tables() const { return tables_; }
   QueueMachine& queues() { return *queues_; }
   const QueueMachine& queues() const { return *queues_; }
+  /// The size of a partition, with the spools of its queues.
+  std::uint64_t size_bytes(const Partition& partition) const;
+  /// The size of the largest batch that fits an entry.
+  std::size_t most_batch_bytes() const;
   /// Partitions whose files wait for a checkpoint before they are unlinked.
   std::vector<PartitionId> deleting() const { return deleted_logs_.ids(); }
   std::int64_t group_time_ms() const { return group_.time_ms; }

@@ -3,6 +3,8 @@
 #include <fmt/core.h>
 
 #include "broker/core/coordinator_topics.h"
+#include "broker/core/queues/spool_id.h"
+#include "broker/group/queue_machine.h"
 #include "broker/service/cluster/on_shard.h"
 #include "broker/shard/shard.h"
 #include "protocol/base/log.h"
@@ -184,6 +186,12 @@ bool ShardServices::is_listed(const PartitionId& partition) const {
 }
 
 std::string ShardServices::text_of(const PartitionId& partition) const {
+  if (is_spool(partition))
+    for (const auto& replica : context_.shard->replicas())
+      for (const auto& [attached, queue] : replica->queues().all())
+        if (queue->spool == partition)
+          return fmt::format("the spool {} of queue {:?} in {}", partition.text(), queue->name,
+                             text_of(queue->partition));
   const TopicInfo* const topic = context_.view.find(partition.topic);
   if (topic == nullptr) return ApplyObserver::text_of(partition);
   return fmt::format("partition {} of topic '{}' ({})", partition.index.value, topic->name, partition.text());

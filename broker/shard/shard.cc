@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "broker/core/queues/spool_id.h"
 #include "broker/shard/compactor.h"
 #include "broker/shard/journal_size.h"
 #include "protocol/base/log.h"
@@ -128,7 +129,7 @@ ShardReport Shard::report() const {
   report.groups = replicas_.size();
   for (const auto& replica : replicas_) {
     report.groups_led += replica->ready() ? 1 : 0;
-    report.partitions += replica->partitions().size();
+    for (const auto& [id, partition] : replica->partitions()) report.partitions += is_spool(id) ? 0 : 1;
     report.queued_bytes += replica->queued_bytes();
     report.unspilled_bytes += replica->unspilled_bytes();
   }
@@ -414,8 +415,7 @@ void Shard::housekeep() {
   }
   memory_freed_ &= all_quiet;
   check_journal_write(now);
-  look_at_clocks();
-  const bool clock_trusted = clocks_.trusted() && !context_.time.is_disputed();
+  const bool clock_trusted = trusts_clock();
   if (!draining_) compactor_->look(clock_trusted);
   for (auto& replica : replicas_) {
     replica->expire_memory();
@@ -462,13 +462,14 @@ void Shard::free_memory() {
   if (seams_.freed) seams_.freed();
 }
 
-void Shard::look_at_clocks() {
+bool Shard::trusts_clock() {
   const bool trusted = clocks_.trusted();
   if (const auto step = clocks_.look(seams_.clock.wall(), seams_.clock.since_boot()))
     log_warn("the wall clock was set by {} s: retention by time pauses until it has held for {} s",
              std::chrono::duration_cast<std::chrono::seconds>(*step).count(),
              std::chrono::duration_cast<std::chrono::seconds>(options_.clocks_agree_for).count());
   if (!trusted && clocks_.trusted()) retention_due_ = SteadyTime(0);
+  return clocks_.trusted() && !context_.time.is_disputed();
 }
 
 // ---- Drain ----

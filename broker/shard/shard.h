@@ -138,6 +138,8 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   bool ready() const;
   /// Producing is refused: the disk of the data directory has no room, or that of the journal.
   bool disk_full() const { return space_.full() || (journal_disk_ && journal_disk_->full()); }
+  /// Whether things may expire by time. It looks at the clocks first.
+  bool trusts_clock();
   /// Returns the faults of this shard's disks and clock. A member of a cluster calls this several times a second.
   NodeFaults look_for_faults();
   ClusterTime& cluster_time() { return context_.time; }
@@ -200,7 +202,6 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   bool apply_committed();
   bool checkpoint_quiet();
   void free_memory();
-  void look_at_clocks();
   std::uint64_t largest_checkpoint() const;
   void checkpoint_done(Result<void> result);
   void fatal(const Error& error);

@@ -121,7 +121,7 @@ std::optional<double> ShardUnit::partition_value(RaftGroupId group, const Partit
   switch (figure) {
     case PartitionFigure::log_end_offset: return static_cast<double>(partition->state.end_offset().value);
     case PartitionFigure::log_start_offset: return static_cast<double>(partition->state.start_offset().value);
-    case PartitionFigure::size_bytes: return static_cast<double>(partition->size_bytes());
+    case PartitionFigure::size_bytes: return static_cast<double>(replica->size_bytes(*partition));
   }
   return std::nullopt;
 }

@@ -155,7 +155,7 @@ PartitionFigures figures_of_partition(ServiceContext& context, RaftGroupId group
   const auto open = state.oldest_transaction();
   return {.start = state.start_offset().value,
           .end = state.end_offset().value,
-          .bytes = partition->size_bytes(),
+          .bytes = replica->size_bytes(*partition),
           .appended_bytes = partition->appended_bytes,
           .newest_ms = partition->newest_ms(),
           .uncommitted_tail = state.end_offset().value - state.committed_end().value,

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "broker/group/replica.h"
 #include "broker/service/ask_leaders.h"
+#include "broker/shard/shard.h"
 #include "protocol/base/record_batch.h"
 
 namespace sluice::broker {
@@ -35,7 +35,7 @@ void describe_local(ServiceContext& owner, const PartitionRoute& to, const Descr
     result.last_stable_offset = (*local)->state.last_stable_offset();
     result.committed_end = (*local)->state.committed_end();
     result.oldest_transaction = (*local)->state.oldest_transaction();
-    result.size_bytes = (*local)->size_bytes();
+    result.size_bytes = owner.shard->replica(to.group)->size_bytes(**local);
     if (part.with_newest) result.newest_ms = (*local)->newest_ms();
     if (part.with_producers) return describe_producers(owner, to, ProducerId(0), std::move(result), std::move(done));
   } else {
