@@ -66,6 +66,7 @@ void QueueMachine::detach(const PartitionId& partition, QueueId queue) {
   const auto found = by_partition_.extract({partition, queue});
   if (!found) return;
   const auto state = queues_.extract(found.mapped()->attached);
+  state.mapped()->detached = true;
   if (const auto& spool = state.mapped()->spool) partitions_.apply(DeletePartitionCommand{*spool}, group_.time_ms);
   tell(partition);
 }

@@ -101,16 +101,10 @@ void JobBoard::edit_runs(std::string_view edit) {
   changes_.of(state_).edit_runs(edit);
 }
 
-void JobBoard::set_moving(OffsetRange range, bool moving) {
-  OpenJob job = *jobs().find(range.from);
-  CHECK(job.state != JobState::running);
-  job.moving = moving;
-  state_.jobs.put(range, std::move(job));
-}
-
-void JobBoard::set_lease_end(OffsetRange range, Nanos ends) {
+void JobBoard::set_lease_end(OffsetRange range, Nanos ends, bool orphaned) {
   OpenJob job = *jobs().find(range.from);
   job.lease_ends = ends;
+  job.orphaned = orphaned;
   state_.jobs.put(range, std::move(job));
 }
 

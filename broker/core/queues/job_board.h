@@ -43,8 +43,7 @@ class JobBoard {
 
   // ---- Changes for the leader alone. `range` lies within one range of jobs() ----
 
-  void set_moving(OffsetRange range, bool moving);
-  void set_lease_end(OffsetRange range, Nanos ends);
+  void set_lease_end(OffsetRange range, Nanos ends, bool orphaned = false);
   /// Follows the applied state, whose rules only the controller changes.
   void set_rules(const QueueRules& rules) { state_.rules = rules; }
 

@@ -30,7 +30,6 @@ void JobIndex::change(Offset from, const JobRange& range, bool adds) {
     sum(ahead->second, 1U);
     if (ahead->second == 0) unblocked.erase(ahead);
   }
-  if (job.moving) return;
   if (job.state == JobState::running) {
     list(lease_ends, {job.lease_ends, from});
     list(leased, {job.lease->worker, from});

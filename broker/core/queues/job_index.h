@@ -1,6 +1,5 @@
 // The orders in which a leader needs its open jobs. An entry names a range by its first offset. Pure.
-//
-// Invariant: a job that a move has taken is counted, but is only in `places` and in its line. Owner: JobBoard.
+// Owner: JobBoard.
 #pragma once
 
 #include <array>

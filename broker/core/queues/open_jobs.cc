@@ -19,8 +19,8 @@ JobReason job_reason(std::string_view text) {
 
 bool operator==(const OpenJob& one, const OpenJob& other) {
   const auto plain = [](const OpenJob& job) {
-    return std::tie(job.state, job.time_ms, job.attempts, job.was_due, job.unreadable, job.moving, job.place, job.key,
-                    job.line, job.lease_ends);
+    return std::tie(job.state, job.time_ms, job.attempts, job.was_due, job.unreadable, job.place, job.key, job.line,
+                    job.orphaned, job.lease_ends);
   };
   return plain(one) == plain(other) && one.reason_text() == other.reason_text() &&
          (one.lease == other.lease || (one.lease && other.lease && *one.lease == *other.lease));

@@ -35,7 +35,7 @@ struct OpenJob {
   JobState state = JobState::ready;
   bool was_due = false;        ///< of a ready job: it has waited, and takes turns with the other ready jobs
   bool unreadable = false;     ///< of a dead job: it stands for a batch, and has no record
-  bool moving = false;         ///< only at the leader: a move of the spool has the job, so it neither wakes nor runs
+  bool orphaned = false;       ///< only at the leader: the connection of the running job's worker has ended
   std::uint32_t attempts = 0;  ///< including the running one
   /// The wall time at which a waiting job is due. Other jobs have been in their state since then.
   std::int64_t time_ms = 0;

@@ -61,6 +61,7 @@ struct QueueState : QueueHead {
   }
 
   OpenJobs jobs;
+  bool detached = false;  ///< its leader or a checkpoint may hold the state for a moment longer
 };
 
 }  // namespace sluice::broker

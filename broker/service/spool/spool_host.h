@@ -21,6 +21,8 @@ class SpoolHost {
   virtual void commit(UniqueFunction<void(const Result<void>&)> done) = 0;
   /// The leader looks at its board in a later step. commit() includes this.
   virtual void wake() = 0;
+  /// Reads on within the limits until this offset is read, also if the queue is paused or has ready jobs.
+  virtual void read_past(Offset offset) = 0;
   /// The number of single jobs that the limits still allow to be opened.
   virtual std::uint64_t room() const = 0;
 

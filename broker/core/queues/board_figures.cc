@@ -1,0 +1,124 @@
+#include "broker/core/queues/board_figures.h"
+
+#include <algorithm>
+#include <initializer_list>
+
+#include "broker/core/queues/job_intake.h"
+#include "broker/core/stored_values.h"
+
+namespace sluice::broker {
+namespace {
+
+void store_led_job(const JobNote& note, std::int64_t now_ms, pb::LedJob& into) {
+  into.set_offset(note.offset.value);
+  into.set_attempts(note.attempts);
+  if (note.reason) into.set_reason(*note.reason);
+  into.set_age_ms(now_ms - note.time_ms);
+}
+
+void store_led_job(const JobBoard& board, Offset offset, std::int64_t now_ms, pb::LedJob& into) {
+  const OpenJob& job = *board.jobs().find(offset);
+  store_led_job({offset, job.attempts, job.time_ms, job.reason}, now_ms, into);
+  into.set_state(static_cast<std::uint32_t>(job.state));
+  if (job.lease) into.set_worker(job.lease->worker.value);
+}
+
+void add_job_tallies(const QueueState& state, std::int64_t now_ms, pb::LedQueue& into) {
+  into.set_done_total(state.tally(JobEvent::done).count);
+  into.set_retried_total(state.tally(JobEvent::retried).count);
+  into.set_dead_total(state.tally(JobEvent::dead).count);
+  into.set_purged_total(state.tally(JobEvent::purged).count);
+  into.set_expired_total(state.tally(JobEvent::expired).count);
+  into.set_lost_total(state.tally(JobEvent::lost).count);
+  const auto last = [&](JobEvent event, pb::LedJob* (pb::LedQueue::*field)()) {
+    if (const JobNote& note = state.tally(event).last; note.offset >= Offset(0))
+      store_led_job(note, now_ms, *(into.*field)());
+  };
+  last(JobEvent::retried, &pb::LedQueue::mutable_last_retried);
+  last(JobEvent::dead, &pb::LedQueue::mutable_last_dead);
+  last(JobEvent::lost, &pb::LedQueue::mutable_last_lost);
+}
+
+void add_job_ages(const JobBoard& board, std::int64_t now_ms, pb::LedQueue& into) {
+  using First = std::optional<DueOrder>;
+  const auto first = [](const std::set<DueOrder>& order) { return order.empty() ? First() : First(*order.begin()); };
+  const auto earliest = [now_ms](std::initializer_list<First> jobs) {
+    First found;
+    for (const First& job : jobs)
+      if (job && (!found || job < found)) found = job;
+    return found ? found->first - now_ms : 0;
+  };
+  const auto timed = [&](Offset offset) { return DueOrder(board.jobs().find(offset)->time_ms, offset); };
+  const JobIndex& index = board.index();
+  const RunSet& runs = board.state().runs;
+  const First fresh = index.fresh.empty() ? First() : timed(*index.fresh.begin());
+  into.set_oldest_ready_ms(std::max<std::int64_t>(0, -earliest({fresh, first(index.due), runs.first_due()})));
+  into.set_oldest_dead_ms(std::max<std::int64_t>(0, -earliest({first(index.dead), runs.first_dead()})));
+  into.set_next_due_in_ms(
+      std::max<std::int64_t>(0, earliest({first(index.delayed), first(index.retrying), runs.first_due()})));
+  First longest;
+  for (const auto& [worker, offset] : index.leased)
+    if (const DueOrder started = timed(offset); !longest || started < longest) longest = started;
+  if (longest) store_led_job(board, longest->second, now_ms, *into.mutable_longest_running());
+}
+
+void add_blocking_job(const JobBoard& board, std::int64_t now_ms, pb::LedQueue& into) {
+  std::uint64_t longest_key = 0, last_key = 0, length = 0;
+  for (const auto& [key, line, offset] : board.index().blocked) {
+    length = std::exchange(last_key, key) == key ? length + 1 : 1;
+    if (length <= into.blocked_by_it()) continue;
+    into.set_blocked_by_it(length);
+    longest_key = key;
+  }
+  if (longest_key == 0) return;
+  const auto& ranges = board.jobs().ranges();
+  const auto head = std::ranges::find_if(ranges, [&](const auto& range) {
+    const OpenJob& job = range.second.job;
+    return job.key == longest_key && job.line != 0 && job.state != JobState::blocked;
+  });
+  if (head != ranges.end()) store_led_job(board, head->first, now_ms, *into.mutable_blocker());
+}
+
+}  // namespace
+
+void add_board_figures(const JobBoard& board, const QueueOptions& options, Offset end, std::int64_t now_ms,
+                       pb::LedQueue& into) {
+  const QueueState& state = board.state();
+  const JobIndex& index = board.index();
+  into.set_id(state.id.value);
+  into.set_name(state.name);
+  into.set_topic_id(store_topic_id(state.partition.topic));
+  into.set_partition(state.partition.index.value);
+  into.set_paused(state.rules.paused);
+  into.set_keep(state.rules.keep || state.rules.per_key != 0);
+
+  const std::uint64_t due = state.runs.due_jobs(now_ms);
+  into.set_unread(size_of({state.next, std::max(state.next, end)}));
+  into.set_ready(index.count(JobState::ready) + into.unread() + due);
+  into.set_running(index.count(JobState::running));
+  into.set_waiting(index.count(JobState::waiting) + state.runs.waiting_jobs() - due);
+  into.set_blocked(index.count(JobState::blocked));
+  into.set_dead(index.count(JobState::dead) + state.runs.dead_jobs());
+  into.set_next(state.next.value);
+  const auto& ranges = state.jobs.ranges();
+  const auto alive =
+      std::ranges::find_if(ranges, [](const auto& one) { return one.second.job.state != JobState::dead; });
+  into.set_lowest((alive == ranges.end() ? state.next : alive->first).value);
+  into.set_runs(state.runs.size());
+  into.set_open_jobs(state.jobs.size());
+  into.set_memory_bytes(state.jobs.memory_bytes());
+
+  // A limit stops nothing while the workers have jobs to take.
+  const bool has_ready = index.count(JobState::ready) != 0;
+  if (const JobRoom room = room_of(board, options); room.jobs == 0 && into.ready() != 0 && !has_ready) {
+    into.set_at_open_limit(room.limit == JobLimit::open_jobs);
+    into.set_at_memory_limit(room.limit == JobLimit::memory);
+    into.set_at_blocked_limit(room.limit == JobLimit::blocked_memory);
+  }
+  into.set_at_running_limit(into.ready() != 0 && into.running() >= state.rules.running);
+  add_job_ages(board, now_ms, into);
+  add_blocking_job(board, now_ms, into);
+  add_job_tallies(state, now_ms, into);
+}
+
+}  // namespace sluice::broker
