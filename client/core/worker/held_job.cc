@@ -58,7 +58,8 @@ Nanos HeldJob::time_left(SteadyTime now) {
 
 void HeldJob::extend(SteadyTime until) {
   SteadyTime end = lost_at;
-  if (end != kLost && end < until) lost_at.compare_exchange_strong(end, until);
+  while (end != kLost && end < until && !lost_at.compare_exchange_weak(end, until)) {
+  }
 }
 
 std::vector<HeldJobPtr> read_jobs(const native::pb::Jobs::Part& part, const PartitionId& partition, std::string topic,
@@ -75,7 +76,8 @@ std::vector<HeldJobPtr> read_jobs(const native::pb::Jobs::Part& part, const Part
       job.serial = range.serial();
       job.attempt = range.attempt();
       job.lease = Millis(part.lease_ms());
-      if (part.by_key()) job.lost_at = asked + job.lease;
+      job.by_key = part.by_key();
+      job.lost_at = asked + job.lease;
     }
   }
   find_job_records(*bytes, jobs);

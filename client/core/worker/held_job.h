@@ -41,10 +41,12 @@ struct HeldJob {
   std::uint64_t term = 0, serial = 0;
   std::uint32_t attempt = 0;
   Nanos lease{0};
+  bool by_key = false;
   bool has_record = false;  ///< false: its batch is damaged
 
   static constexpr SteadyTime kLost = SteadyTime::min();
-  std::atomic<SteadyTime> lost_at{kNoDeadline};  ///< only `per_key` has a time; kLost stays
+  /// kLost stays. Without `per_key`, a job has a time only until the program gets it, so that it outlives an outage.
+  std::atomic<SteadyTime> lost_at{kNoDeadline};
 
   // The mutex of JobDesk guards these.
   std::optional<JobVerdict> verdict;  ///< the loop's thread owns its content while `settling`

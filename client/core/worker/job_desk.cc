@@ -50,6 +50,7 @@ std::optional<Job> JobDesk::hand_out(SteadyTime now) {
       give_back(std::move(job));
       continue;
     }
+    if (!job->by_key) job->extend(kNoDeadline);
     job->handed_out = true;
     ++out_;
     if (has_handler_) ++handlers_;
