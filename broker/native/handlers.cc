@@ -156,6 +156,19 @@ constexpr auto kRules = std::to_array<NativeRule>({
     {.kind = FrameKind::read_schemas, .right = on_topic(Operation::read), .handler = handle_read_schemas,
      .large_answer = true},
     {.kind = FrameKind::set_schema, .right = on_topic(Operation::alter_configs), .handler = handle_set_schema},
+
+    {.kind = FrameKind::edit_queue, .right = on_group(Operation::alter_configs), .handler = handle_edit_queue,
+     .may_be_long = true},
+    {.kind = FrameKind::delete_queue, .right = on_group(Operation::remove), .handler = handle_delete_queue},
+    {.kind = FrameKind::list_queues, .right = on_group(Operation::describe), .handler = handle_list_queues,
+     .may_be_long = true, .large_answer = true},
+    {.kind = FrameKind::describe_queue, .right = on_group(Operation::describe), .handler = handle_describe_queue,
+     .may_be_long = true, .large_answer = true},
+    {.kind = FrameKind::peek_jobs, .right = on_group(Operation::read), .handler = handle_peek_jobs,
+     .large_answer = true},
+    {.kind = FrameKind::find_job, .right = on_group(Operation::read), .handler = handle_find_job, .large_answer = true},
+    {.kind = FrameKind::redrive_jobs, .right = on_group(Operation::read), .handler = handle_redrive_jobs},
+    {.kind = FrameKind::purge_jobs, .right = on_group(Operation::remove), .handler = handle_purge_jobs},
 });
 // clang-format on
 

@@ -88,6 +88,14 @@ void handle_set_schema(NativeCallPtr call);
 void handle_live_settings(NativeCallPtr call);
 void handle_alter_defaults(NativeCallPtr call);
 void handle_set_log_level(NativeCallPtr call);
+void handle_edit_queue(NativeCallPtr call);
+void handle_delete_queue(NativeCallPtr call);
+void handle_list_queues(NativeCallPtr call);
+void handle_describe_queue(NativeCallPtr call);
+void handle_peek_jobs(NativeCallPtr call);
+void handle_find_job(NativeCallPtr call);
+void handle_redrive_jobs(NativeCallPtr call);
+void handle_purge_jobs(NativeCallPtr call);
 
 inline constexpr Right kSeeTopic{Resource::topic, Operation::describe};
 inline constexpr Right kWriteTransactions{Resource::transactional_id, Operation::write};

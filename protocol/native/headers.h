@@ -12,6 +12,7 @@
 #include "protocol/native/live_settings.pb.h"
 #include "protocol/native/locks.pb.h"
 #include "protocol/native/publish.pb.h"
+#include "protocol/native/queues.pb.h"
 #include "protocol/native/request.pb.h"
 #include "protocol/native/rows.pb.h"
 #include "protocol/native/session.pb.h"
@@ -146,6 +147,19 @@ bool visit_header(FrameKind kind, Visit&& visit) {
     case FrameKind::settle: return visit(pb::Settle()), true;
     case FrameKind::settled: return visit(pb::Settled()), true;
     case FrameKind::end_work: return visit(pb::EndWork()), true;
+    case FrameKind::edit_queue: return visit(pb::EditQueue()), true;
+    case FrameKind::queue_edited: return visit(pb::QueueEdited()), true;
+    case FrameKind::delete_queue: return visit(pb::DeleteQueue()), true;
+    case FrameKind::list_queues: return visit(pb::ListQueues()), true;
+    case FrameKind::queue_list: return visit(pb::QueueList()), true;
+    case FrameKind::describe_queue: return visit(pb::DescribeQueue()), true;
+    case FrameKind::queue_description: return visit(pb::QueueDescription()), true;
+    case FrameKind::peek_jobs: return visit(pb::PeekJobs()), true;
+    case FrameKind::find_job: return visit(pb::FindJob()), true;
+    case FrameKind::job_list: return visit(pb::JobList()), true;
+    case FrameKind::redrive_jobs: return visit(pb::RedriveJobs()), true;
+    case FrameKind::purge_jobs: return visit(pb::PurgeJobs()), true;
+    case FrameKind::jobs_changed: return visit(pb::JobsChanged()), true;
     case FrameKind::init_transactions: return visit(pb::InitTransactions()), true;
     case FrameKind::keep_transactions: return visit(pb::KeepTransactions()), true;
     case FrameKind::end_transaction: return visit(pb::EndTransaction()), true;

@@ -170,6 +170,20 @@ enum class FrameKind : std::uint16_t {
   settle = 217,
   settled = 218,
   end_work = 219,
+
+  edit_queue = 230,
+  queue_edited = 231,
+  delete_queue = 232,
+  list_queues = 233,
+  queue_list = 234,
+  describe_queue = 235,
+  queue_description = 236,
+  peek_jobs = 237,
+  find_job = 238,
+  job_list = 239,
+  redrive_jobs = 240,
+  purge_jobs = 241,
+  jobs_changed = 242,
 };
 
 enum class Sender : std::uint8_t { client, node, both };
@@ -337,6 +351,20 @@ inline constexpr std::array kKinds = {
     KindInfo{FrameKind::settle, "SETTLE", Sender::client, IdOf::request},
     KindInfo{FrameKind::settled, "SETTLED", Sender::node, IdOf::request},
     KindInfo{FrameKind::end_work, "END_WORK", Sender::client, IdOf::request},
+
+    KindInfo{FrameKind::edit_queue, "EDIT_QUEUE", Sender::client, IdOf::request},
+    KindInfo{FrameKind::queue_edited, "QUEUE_EDITED", Sender::node, IdOf::request},
+    KindInfo{FrameKind::delete_queue, "DELETE_QUEUE", Sender::client, IdOf::request},
+    KindInfo{FrameKind::list_queues, "LIST_QUEUES", Sender::client, IdOf::request},
+    KindInfo{FrameKind::queue_list, "QUEUE_LIST", Sender::node, IdOf::request},
+    KindInfo{FrameKind::describe_queue, "DESCRIBE_QUEUE", Sender::client, IdOf::request},
+    KindInfo{FrameKind::queue_description, "QUEUE_DESCRIPTION", Sender::node, IdOf::request},
+    KindInfo{FrameKind::peek_jobs, "PEEK_JOBS", Sender::client, IdOf::request},
+    KindInfo{FrameKind::find_job, "FIND_JOB", Sender::client, IdOf::request},
+    KindInfo{FrameKind::job_list, "JOB_LIST", Sender::node, IdOf::request},
+    KindInfo{FrameKind::redrive_jobs, "REDRIVE_JOBS", Sender::client, IdOf::request},
+    KindInfo{FrameKind::purge_jobs, "PURGE_JOBS", Sender::client, IdOf::request},
+    KindInfo{FrameKind::jobs_changed, "JOBS_CHANGED", Sender::node, IdOf::request},
 };
 
 namespace detail {

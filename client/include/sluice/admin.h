@@ -9,16 +9,14 @@
 #include <sluice/inspection_types.h>
 #include <sluice/lock_types.h>
 #include <sluice/pending.h>
+#include <sluice/queue_types.h>
 #include <sluice/record.h>
+#include <sluice/setting_types.h>
 
 #include <chrono>
 
 namespace sluice {
 
-/// A setting and its value, as text: `retention.ms`, `storage`, `max.message.bytes` and other settings of topics.
-struct Setting {
-  std::string name = {}, value = {};
-};
 /// A topic to create.
 struct TopicSpec {
   std::string name = {};
@@ -45,11 +43,6 @@ struct TopicInfo {
   std::vector<PartitionInfo> partitions = {};
   std::vector<Setting> settings = {};  ///< only those that were set explicitly
 };
-/// A setting's current value, which may be the default.
-struct SettingInfo {
-  std::string name = {}, value = {}, default_value = {}, help = {};
-  bool is_default = true;
-};
 /// The offsets of a partition, and its size on disk or, for a memory topic, in memory.
 struct PartitionDescription {
   std::int64_t start_offset = 0, end_offset = 0;
@@ -69,11 +62,6 @@ struct TopicUsage {
   std::uint64_t records = 0, size_bytes = 0;
   std::int64_t newest_ms = -1;      ///< roughly the time of the newest record, ms since 1970; -1 = there is none
   std::optional<Error> error = {};  ///< the reason why a partition is missing in the figures
-};
-/// A setting to change or to reset.
-struct SettingChange {
-  std::string name = {};
-  std::optional<std::string> value = {};  ///< none = reset to the default
 };
 /// The position whose offset is requested.
 struct OffsetQuery {
@@ -391,6 +379,37 @@ class Admin {
   Pending<sluice_inspection::TransactionInfo> describe_transaction(std::string id, Timeout timeout = {}) const;
   /// Fences the id's writer, and aborts its transaction if one is open. Errors: unknown_transaction.
   Pending<void> abort_transaction(std::string id, Timeout timeout = {}) const;
+
+  /// Creates a work queue (sluice/queues.h). Returns the broker's advice, which is empty unless the queue lacks `keep`.
+  /// The calls for queues fail with `unsupported` before the cluster has level 2, and with `unknown_queue`.
+  /// Errors: queue_exists, name_taken (by a consumer group), invalid_setting, unknown_topic, invalid_topic, limit_reached.
+  Pending<std::string> create_queue(const sluice_queues::QueueSpec& spec, Timeout timeout = {}) const;
+  /// Changes settings and topics, either all or none. Errors: invalid_setting, unknown_topic, invalid_topic, limit_reached.
+  Pending<void> alter_queue(std::string name, const sluice_queues::QueueChange& change, Timeout timeout = {}) const;
+  /// The queue hands out no more jobs. The running ones go on.
+  Pending<void> pause_queue(std::string name, Timeout timeout = {}) const;
+  /// Ends a pause.
+  Pending<void> resume_queue(std::string name, Timeout timeout = {}) const;
+  /// Deletes a queue with its jobs, and ends its workers. The topics keep their records.
+  Pending<void> delete_queue(std::string name, Timeout timeout = {}) const;
+  /// Lists the queues, by name. With a topic, it lists only that topic's queues, and counts only its jobs.
+  Pending<std::vector<sluice_queues::QueueInfo>> list_queues(std::string topic = {}, Timeout timeout = {}) const;
+  /// Describes a queue, and says why its jobs do not move.
+  Pending<sluice_queues::QueueDescription> describe_queue(std::string name, Timeout timeout = {}) const;
+  /// Returns a page of jobs with their records, and takes none. Errors: invalid_argument, and those of job().
+  Pending<sluice_queues::JobPage> peek_jobs(std::string queue, const sluice_queues::PeekOptions& options = {},
+                                            Timeout timeout = {}) const;
+  /// Returns the state of one job, without its record. The state is `unknown` after a search through 64 MiB of waiting and
+  /// dead jobs; peek_jobs() searches on. Errors: invalid_argument, unknown_topic, offset_out_of_range.
+  Pending<sluice_queues::JobInfo> job(std::string queue, const std::string& id, Timeout timeout = {}) const;
+  /// Lets dead or waiting jobs run now, with new attempts. Returns their number. After an error, some may be redriven.
+  Pending<std::uint64_t> redrive_jobs(std::string queue, const sluice_queues::RedriveOptions& options = {},
+                                      Timeout timeout = {}) const;
+  /// Drops jobs, but never running ones. Returns their number. After an error, some may be dropped.
+  /// Errors: invalid_argument (the one job is running or unread).
+  Pending<std::uint64_t> purge_jobs(std::string queue, const sluice_queues::PurgeOptions& options = {},
+                                    Timeout timeout = {}) const;
+
   /// Returns the state of the connected node, and the problems that it sees in its cluster.
   /// Errors: unsupported (its version is 0.1, or an early 0.2).
   Pending<BrokerStatus> status(Timeout timeout = {}) const;
