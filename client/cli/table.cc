@@ -56,13 +56,13 @@ Command whole_table(Session& session) {
   root.examples = {{"sluice topic create orders --partitions 3", "make a topic"},
                    {"sluice produce orders --file events.txt", "every line of a file becomes a record"},
                    {"sluice consume orders --from @-5m --format json", "the last five minutes as JSON"}};
-  root.commands = {topic_verbs(session),   produce_verb(session),      consume_verb(session),    tail_verb(session),
-                   group_verbs(session),   transaction_verbs(session), key_value_verbs(session), config_verbs(session),
-                   service_verbs(session), lock_verb(session),         session_verbs(session),   request_verb(session),
-                   reply_verb(session),    backup_verb(session),       restore_verb(session),    bench_verbs(session),
-                   status_verb(session),   changes_verb(session),      console_verb(session),    client_verbs(session),
-                   cluster_verbs(session), node_verbs(session),        auth_verbs(session),      login_verb(session),
-                   context_verbs(session), completion_verb(session)};
+  root.commands = {topic_verbs(session),     produce_verb(session), consume_verb(session),  tail_verb(session),
+                   group_verbs(session),     work_verb(session),    queue_verbs(session),   transaction_verbs(session),
+                   key_value_verbs(session), config_verbs(session), service_verbs(session), lock_verb(session),
+                   session_verbs(session),   request_verb(session), reply_verb(session),    backup_verb(session),
+                   restore_verb(session),    bench_verbs(session),  status_verb(session),   changes_verb(session),
+                   console_verb(session),    client_verbs(session), cluster_verbs(session), node_verbs(session),
+                   auth_verbs(session),      login_verb(session),   context_verbs(session), completion_verb(session)};
   root.aliases = {{"-C", "consume"},      {"-P", "produce"},    {"-L", "topic list"},     {"--list", "topic list"},
                   {"list", "topic list"}, {"ls", "topic list"}, {"-G", "consume --group"}};
   root.foreign = {{"-X", "--broker HOST:PORT names the broker, and other settings are not needed"},

@@ -24,6 +24,8 @@ Command group_describe_verb(Session& session);
 Command group_reset_verb(Session& session);
 Command group_remove_member_verb(Session& session);
 Command group_mute_verb(Session& session, bool mutes);
+Command work_verb(Session& session);
+Command queue_verbs(Session& session);
 Command config_verbs(Session& session);
 Command key_value_verbs(Session& session);
 Command service_verbs(Session& session);

@@ -16,6 +16,7 @@
 #include "client/cli/backup/backup_platform.h"
 #include "client/cli/base/moment.h"
 #include "client/cli/base/ranges.h"
+#include "client/cli/queues/topic_queues.h"
 #include "client/cli/verbs.h"
 
 namespace sluice::cli {
@@ -253,6 +254,20 @@ void note_what_is_left_out(const Session& session, const Client& client, bool ha
   if (has_users_or_rules(session, client)) session.note("users and rules are not in the backup; --all adds them");
 }
 
+void note_queues_left_out(const Session& session, const Admin& admin, const Backup& backup) {
+  std::set<std::string_view> copied;
+  for (const BackupTopic& topic : backup.topics) copied.insert(topic.name);
+  std::string names;
+  for (const QueueInfo& queue : queues_of_topic(session, admin, ""))
+    if (std::ranges::any_of(queue.topics, [&](const std::string& topic) { return copied.contains(topic); }))
+      names += fmt::format("{}'{}'", names.empty() ? "" : ", ", visible(queue.name));
+  if (names.empty()) return;
+  session.note(
+      fmt::format("queues are not in the backup: {}. Their done jobs would run again after `sluice restore`. "
+                  "Waiting and dead jobs are missing if their topic has deleted the record",
+                  names));
+}
+
 int back_up(Session& session, const BackupOptions& given) {
   if (given.all && !given.names.empty())
     return session.misused("--all copies all topics", "leave out the names, or --all");
@@ -308,6 +323,7 @@ int back_up(Session& session, const BackupOptions& given) {
   }
   if (auto problem = drop_gone(session, admin, *topics, copy.gone(), target, backup)) return failed(*problem);
   if (given.names.empty()) note_what_is_left_out(session, *client, given.all);
+  note_queues_left_out(session, admin, backup);
   for (const auto& [name, records] : copy.deleted())
     if (!copy.gone().contains(name))
       session.note(fmt::format("{} of '{}' {} deleted meanwhile, and {} not in the backup", count_of(records, "record"),
@@ -351,7 +367,7 @@ Command backup_verb(Session& session) {
       "Of transactions only the committed records are copied, up to the oldest open one. A compacted partition is read "
       "until the backup has caught up with its writers.",
       "Of memory topics only the settings are copied. The positions that consumer groups have in the copied topics "
-      "are part of the backup.",
+      "are part of the backup. Queues are not.",
       "With --all, an administrator also copies the configuration, the routes, and the users with their rules. Such a "
       "backup has passwords and the verifiers of secrets, so only its owner can read the files."};
   verb.arguments = {{"DIR", "a directory that is new or empty", &given->directory, true, Completes::files},

@@ -61,6 +61,8 @@ class Offer {
       for (const std::string& context : names_.contexts(flags_)) add(context, "context");
     if (kind == Completes::users && names_.users)
       for (const std::string& user : names_.users(flags_)) add(user, "user");
+    if (kind == Completes::queues && names_.queues)
+      for (const std::string& queue : names_.queues(flags_)) add(queue, "queue");
   }
   void flags(const Command& root, const Command& command) {
     const auto add_all = [&](const std::vector<Flag>& flags) {

@@ -19,11 +19,11 @@ struct Completion {
   bool files = false;  ///< the shell has to offer files
 };
 
-/// The present names of topics, consumer groups, contexts or users.
+/// The present names of topics, consumer groups, contexts, users or queues.
 /// `flags` are the typed flags that have values, by name.
 struct Names {
   using Flags = std::vector<std::pair<std::string, std::string>>;
-  std::function<std::vector<std::string>(const Flags&)> topics, groups, contexts, users = {};
+  std::function<std::vector<std::string>(const Flags&)> topics, groups, contexts, users = {}, queues = {};
 };
 
 /// `words` follow the program's name. The last one is being typed and may be empty.

@@ -11,6 +11,7 @@
 #include "client/cli/base/contexts.h"
 #include "client/cli/base/output.h"
 #include "client/cli/verbs.h"
+#include "protocol/base/shell_word.h"
 
 namespace sluice::cli {
 namespace {
@@ -132,6 +133,17 @@ std::vector<std::string> groups_now(const Names::Flags& flags) {
   return names;
 }
 
+std::vector<std::string> queues_now(const Names::Flags& flags) {
+  const auto client = broker_now(flags);
+  if (!client) return {};
+  auto queues = client->admin().list_queues({}, kPatience).get();
+  std::vector<std::string> names;
+  if (queues)
+    for (const auto& queue : *queues)
+      if (shell_word(queue.name) == queue.name) names.push_back(queue.name);  // bash inserts a name as it is
+  return names;
+}
+
 std::vector<std::string> users_now(const Names::Flags& flags) {
   const auto client = broker_now(flags);
   if (!client) return {};
@@ -156,7 +168,7 @@ std::string_view completion_script(std::string_view shell) {
 }
 
 int print_completion(const Command& root, const std::vector<std::string>& words) {
-  const Completion found = complete(root, words, {topics_now, groups_now, contexts_now, users_now});
+  const Completion found = complete(root, words, {topics_now, groups_now, contexts_now, users_now, queues_now});
   Output output;
   if (found.files) output.write(":files\n");
   for (std::size_t at = 0; at < std::min(found.candidates.size(), kMostCandidates); ++at)
@@ -170,8 +182,8 @@ Command completion_verb(Session& session) {
   verb.name = "completion";
   verb.summary = "write the script by which a shell completes verbs, flags and topics";
   verb.details = {
-      "The names of topics, groups and users are asked from the broker that the words typed so far name, within half a "
-      "second."};
+      "The names of topics, groups, queues and users are asked from the broker that the words typed so far name, "
+      "within half a second."};
   verb.arguments = {
       {.name = "SHELL", .help = "bash, zsh or fish", .into = shell.get(), .choices = {"bash", "zsh", "fish"}}};
   verb.examples = {{"source <(sluice completion bash)", "for this bash; in ~/.bashrc for all"},

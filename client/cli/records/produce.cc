@@ -1,8 +1,11 @@
 // `sluice produce`: publishes lines, or records as JSON, to a topic. The exit status tells whether all records
 // were acknowledged. The verb stops at the first record that was not, so that later records do not overtake it.
+#include "client/cli/records/produce.h"
+
 #include <fmt/core.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstring>
 #include <memory>
 #include <thread>
@@ -17,7 +20,6 @@
 #include "client/cli/records/record_format.h"
 #include "client/cli/records/record_json.h"
 #include "client/cli/topics/topic_facts.h"
-#include "client/cli/verbs.h"
 #include "protocol/base/saved_text.h"
 
 namespace sluice::cli {
@@ -28,14 +30,7 @@ constexpr std::size_t kMostJsonLine = std::size_t{256} << 20;  ///< such a messa
 constexpr std::size_t kBatchBytes = std::size_t{256} << 10;
 constexpr auto kTurn = std::chrono::milliseconds(100);
 constexpr auto kLookAgain = std::chrono::milliseconds(20);
-
-struct ProduceOptions {
-  std::string topic, file = "-", acks = "all", compression = "none", format = "lines";
-  std::optional<std::string> key_delimiter, key, value, transaction;
-  std::vector<std::string> headers;
-  std::optional<std::int64_t> partition;
-  bool create = false, crlf = false, whole = false, tombstones = false;
-};
+constexpr std::string_view kDueTimeHeader = "sluice-due";
 
 bool is_blank(std::string_view line) { return line.find_first_not_of(" \t\r") == std::string_view::npos; }
 
@@ -64,6 +59,8 @@ class Producing {
   enum class Step : std::uint8_t { go_on, stop };
   bool goes_on();
   int check_flags();
+  int check_due_time();
+  std::int64_t due_ms() const { return delay_ms_ ? wall_ms() + *delay_ms_ : at_ms_; }
   int read_single();
   int look_at_topic(Client& client);
   Step take(const LineReader& reader);
@@ -87,6 +84,8 @@ class Producing {
   std::size_t batch_bytes_ = kBatchBytes;
   std::size_t most_message_ = kMostValue;  ///< the topic's limit, uncompressed
   Retention retention_;
+  std::optional<std::int64_t> delay_ms_;
+  std::int64_t at_ms_ = -1;
   Producer producer_;
   std::optional<ProduceTransaction> transaction_;  ///< takes the records in place of the producer
   const std::shared_ptr<Outcomes> outcomes_ = std::make_shared<Outcomes>();
@@ -131,6 +130,20 @@ int Producing::check_flags() {
   }
   if (given_.partition && (*given_.partition < 0 || *given_.partition > INT32_MAX))
     return session_.misused("--partition is a number from 0 on", "`sluice topic describe TOPIC` shows the partitions");
+  return given_.delay || given_.at ? check_due_time() : kDone;
+}
+
+int Producing::check_due_time() {
+  if ((given_.delay && given_.at) || std::ranges::count(headers_, kDueTimeHeader, &Header::key) != 0)
+    return session_.misused("--delay, --at and the header sluice-due exclude each other", "choose one");
+  const auto time = given_.delay ? parse_duration(*given_.delay) : parse_moment(*given_.at, wall_ms());
+  if (!time) return session_.misused(visible(time.error().message), "for example --delay 3d, or --at 2027-01-15T08:00");
+  if (given_.delay) {
+    delay_ms_ = *time;
+    return kDone;
+  }
+  at_ms_ = std::max<std::int64_t>(*time, 0);
+  if (at_ms_ < wall_ms()) session_.note(fmt::format("{} is over, so the jobs are due at once", moment_text(at_ms_)));
   return kDone;
 }
 
@@ -219,7 +232,7 @@ Producing::Step Producing::publish(const Message& message, std::uint64_t number)
 }
 
 Producing::Step Producing::take_line(std::string_view line, std::uint64_t number) {
-  Message message{.value = line, .headers = headers_};
+  Message message{.value = line, .headers = headers_, .due_ms = due_ms()};
   if (given_.key) message.key = *given_.key;
   if (!delimiter_.empty()) {
     const std::size_t at = line.find(delimiter_);
@@ -246,8 +259,9 @@ Producing::Step Producing::take_json(std::string_view line, std::uint64_t number
   if (!read) return broken(number, read.error().message, "`sluice consume TOPIC --format json` writes such lines");
   std::vector<Header> headers = headers_;
   for (const RecordToPublish::Field& field : read->headers)
-    headers.push_back({field.name, field.value ? std::optional<std::string_view>(*field.value) : std::nullopt});
-  Message message{.headers = headers, .timestamp_ms = read->timestamp_ms};
+    if (field.name != kDueTimeHeader || due_ms() < 0)
+      headers.push_back({field.name, field.value ? std::optional<std::string_view>(*field.value) : std::nullopt});
+  Message message{.headers = headers, .timestamp_ms = read->timestamp_ms, .due_ms = due_ms()};
   if (read->key) message.key = *read->key;
   if (read->value) message.value = *read->value;
   if (given_.partition) message.partition = static_cast<std::int32_t>(*given_.partition);
@@ -429,66 +443,6 @@ int Producing::run() {
 
 }  // namespace
 
-Command produce_verb(Session& session) {
-  auto given = std::make_shared<ProduceOptions>();
-  Command verb;
-  verb.name = "produce";
-  verb.also = {"pub", "publish"};
-  verb.summary = "publish lines, or records as JSON, to a topic";
-  verb.details = {
-      "Every line is a record's value, without its line feed: an empty line is an empty value, the last line needs no "
-      "line feed, and NUL bytes and all others stand for themselves. Only a byte-order mark at the start is left out. "
-      "Values with line feeds in them, records without a value and headers of their own come with --format json, as "
-      "`sluice consume --format json` writes them; blank lines between them are skipped.",
-      "It ends once a record is refused, and tells how many were not acknowledged, which was the first, and up to "
-      "which "
-      "line the others were sent; the exit status is 0 only if all were."};
-  verb.arguments = {topic_argument("where to", &given->topic),
-                    {"VALUE", "the value of a single record [the lines of the input]", &given->value, false}};
-  verb.flags = {
-      {"--file", "F", "what to read, - for standard input [-]", &given->file, {}, Completes::files},
-      {"--format",
-       "FORMAT",
-       "lines, or json: one record a line, as consume writes it [lines]",
-       &given->format,
-       {"lines", "json"}},
-      {"--whole", "", "the whole input is one record, byte for byte", &given->whole},
-      {"--crlf", "", "lines end with CR LF, as on Windows", &given->crlf},
-      known_as("-K,--key-separator",
-               {"--key-delimiter", "D", "what stands between key and value in each line, as : or \\t",
-                &given->key_delimiter}),
-      known_as("-k", {"--key", "KEY", "the key of all records", &given->key}),
-      known_as("-Z",
-               {"--tombstones", "", "an empty value is sent as no value, which deletes the key in a compacted topic",
-                &given->tombstones}),
-      known_as("-H", {"--header", "NAME=VALUE", "a header of all records, as often as needed", &given->headers}),
-      {"--acks",
-       "WHO",
-       "all: on stable storage of a majority; leader; none: the broker answers nothing, and the topic's end tells "
-       "whether all came in [all]",
-       &given->acks,
-       {"all", "leader", "none"}},
-      known_as("-z",
-               {"--compression", "CODEC", "none, lz4 or zstd [none]", &given->compression, {"none", "lz4", "zstd"}}),
-      known_as("-p", {"--partition", "N", "the partition of all records [by the key's hash; without a key any]",
-                      &given->partition}),
-      {"--transaction", "ID", "publish all of the input or nothing, with this transactional id", &given->transaction},
-      {"--create", "", "make the topic if it is not there", &given->create}};
-  verb.examples = {{"sluice produce orders --file events.txt", "every line of a file"},
-                   {"sluice produce orders paid --key 17", "one record"},
-                   {"sluice produce prices '' --key plum --tombstones", "delete a key of a compacted topic"},
-                   {"sluice produce orders --file order.json --whole", "a file as one record"},
-                   {"echo '17:paid' | sluice produce orders --key-delimiter :", "the key 17 and the value paid"},
-                   {"sluice consume orders --format json | sluice produce copy --create --format json",
-                    "copy a topic, keys and headers too"}};
-  verb.aliases = {{"-l", "--file"}, {"-q", ""}};
-  verb.foreign = {{"--property", "--key-delimiter says what stands between key and value: --key-delimiter :"},
-                  {"-D", "each line is a record; --format json takes values with line feeds in them"},
-                  {"--output", "--format says how the input is read"}};
-  verb.instead =
-      "quote a VALUE with spaces; several records are lines of the input: `echo hello | sluice produce TOPIC`";
-  verb.run = [given, &session] { return Producing(session, *given).run(); };
-  return verb;
-}
+int produce_records(Session& session, const ProduceOptions& given) { return Producing(session, given).run(); }
 
 }  // namespace sluice::cli

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "client/cli/base/broker_choice.h"
+#include "client/cli/base/descriptor.h"
 
 namespace sluice::cli {
 namespace {
@@ -24,26 +25,6 @@ using Clock = std::chrono::steady_clock;
 Error failed(std::string_view what, int reason) {
   return {ErrorCode::io_error, fmt::format("{}: {}", what, std::strerror(reason)), false, 0};
 }
-
-struct Pipe {
-  int read_end = -1, write_end = -1;
-  Pipe() {
-    int ends[2];
-    if (pipe2(ends, O_CLOEXEC) != 0) return;
-    read_end = ends[0];
-    write_end = ends[1];
-  }
-  ~Pipe() {
-    close_read();
-    close_write();
-  }
-  void close_read() { shut(read_end); }
-  void close_write() { shut(write_end); }
-  static void shut(int& end) {
-    if (end >= 0) close(end);
-    end = -1;
-  }
-};
 
 std::vector<std::string> command_variables(const std::string& subject, std::string_view caller) {
   constexpr std::string_view kBroker = "SLUICE_BROKER=";
@@ -63,8 +44,8 @@ int spawn(const std::string& command, std::vector<std::string> variables, const 
           pid_t& child) {
   posix_spawn_file_actions_t actions;
   posix_spawn_file_actions_init(&actions);
-  posix_spawn_file_actions_adddup2(&actions, in.read_end, STDIN_FILENO);
-  posix_spawn_file_actions_adddup2(&actions, out.write_end, STDOUT_FILENO);
+  posix_spawn_file_actions_adddup2(&actions, in.read_end.fd(), STDIN_FILENO);
+  posix_spawn_file_actions_adddup2(&actions, out.write_end.fd(), STDOUT_FILENO);
   posix_spawnattr_t attributes;
   posix_spawnattr_init(&attributes);
   sigset_t defaults;
@@ -88,22 +69,22 @@ int spawn(const std::string& command, std::vector<std::string> variables, const 
 /// Writes `input` to the command and reads its output, until the command closes that. Returns nothing on success.
 std::optional<Error> talk(Pipe& in, Pipe& out, std::string_view input, Clock::time_point deadline, std::size_t most,
                           std::string& output) {
-  fcntl(in.write_end, F_SETFL, O_NONBLOCK);
+  fcntl(in.write_end.fd(), F_SETFL, O_NONBLOCK);
   while (true) {
-    if (input.empty()) in.close_write();
+    if (input.empty()) in.write_end.reset();
     const auto left = std::chrono::duration_cast<std::chrono::milliseconds>(deadline - Clock::now()).count();
     if (left <= 0) return Error{ErrorCode::timed_out, "the command took longer than the caller waits", false, 0};
-    pollfd waited[] = {{out.read_end, POLLIN, 0}, {in.write_end, POLLOUT, 0}};
+    pollfd waited[] = {{out.read_end.fd(), POLLIN, 0}, {in.write_end.fd(), POLLOUT, 0}};
     if (poll(waited, 2, static_cast<int>(std::min<std::int64_t>(left, 60'000))) < 0 && errno != EINTR)
       return failed("poll", errno);
     if (waited[1].revents != 0) {
-      const ssize_t sent = write(in.write_end, input.data(), input.size());
+      const ssize_t sent = write(in.write_end.fd(), input.data(), input.size());
       if (sent > 0) input.remove_prefix(static_cast<std::size_t>(sent));
       if (sent < 0 && errno != EAGAIN && errno != EINTR) input = {};  // the command does not read the rest
     }
     if (waited[0].revents == 0) continue;
     char piece[65536];
-    const ssize_t got = read(out.read_end, piece, sizeof piece);
+    const ssize_t got = read(out.read_end.fd(), piece, sizeof piece);
     if (got == 0) return std::nullopt;
     if (got < 0 && errno != EINTR) return failed("reading its output", errno);
     if (got > 0) output.append(piece, static_cast<std::size_t>(got));
@@ -135,12 +116,12 @@ Result<std::string> run_command(const std::string& command, const std::string& s
                                 std::string_view input, std::chrono::milliseconds limit, std::size_t most_output) {
   const auto deadline = Clock::now() + limit;
   Pipe in, out;
-  if (in.read_end < 0 || out.read_end < 0) return failed("making a pipe", errno);
+  if (!in.open() || !out.open()) return failed("making a pipe", errno);
   pid_t child = -1;
   if (const int failure = spawn(command, command_variables(subject, caller), in, out, child); failure != 0)
     return failed("starting /bin/sh", failure);
-  in.close_read();
-  out.close_write();
+  in.read_end.reset();
+  out.write_end.reset();
   std::string output;
   std::optional<Error> problem = talk(in, out, input, deadline, most_output, output);
   std::optional<int> status;

@@ -1,35 +1,19 @@
 #include "client/cli/services/child_process.h"
 
-#include <fcntl.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <array>
-#include <cerrno>
 #include <csignal>
 #include <cstdlib>
-#include <cstring>
 #include <utility>
 
 #include "client/cli/services/keeper.h"
+#include "client/cli/services/kept_program.h"
 
 namespace sluice::cli {
 namespace {
 
-constexpr int kCannotRun = 126, kNoSuchProgram = 127, kBySignal = 128;
-
-Error cannot_run(int reason) {
-  return {ErrorCode::io_error, std::strerror(reason), false, reason == ENOENT ? kNoSuchProgram : kCannotRun};
-}
-
-std::vector<char*> pointers_to(std::vector<std::string>& words) {
-  std::vector<char*> pointers;
-  pointers.reserve(words.size() + 1);
-  for (std::string& word : words) pointers.push_back(word.data());
-  pointers.push_back(nullptr);
-  return pointers;
-}
+constexpr int kBySignal = 128;
 
 int shell_status(int status) { return WIFSIGNALED(status) ? kBySignal + WTERMSIG(status) : WEXITSTATUS(status); }
 
@@ -61,44 +45,17 @@ Result<void> ChildProcess::start(std::vector<std::string> command, const std::ma
   for (char** one = environ; *one != nullptr; ++one) environment.emplace_back(*one);
   for (const auto& [name, value] : variables)
     if (std::getenv(name.c_str()) == nullptr) environment.emplace_back(name).append("=").append(value);
-  const std::vector<char*> words = pointers_to(command), pairs = pointers_to(environment);
   sigfillset(&awaited_);
   sigdelset(&awaited_, SIGPIPE);
   sigset_t before;
   pthread_sigmask(SIG_BLOCK, &awaited_, &before);
   if (!first_mask_) first_mask_ = before;
   status_.reset();
-  std::signal(SIGCHLD, SIG_DFL);
-  std::array<int, 2> failure{};  // the pipe has a reason if exec fails, and is closed otherwise
-  std::array<int, 2> status{};
-  if (pipe2(failure.data(), O_CLOEXEC) != 0 || pipe2(status.data(), O_CLOEXEC | O_NONBLOCK) != 0)
-    return cannot_run(errno);
-  const pid_t owner = getpid();
-  keeper_ = fork();
-  if (keeper_ == 0) {
-    become_keeper();
-    const pid_t keeper = getpid(), program = fork();
-    if (program > 0) {
-      keep_program(owner, program, status[1], kill_after, lease);
-      _exit(0);
-    }
-    if (program == 0) {
-      prctl(PR_SET_PDEATHSIG, SIGKILL);
-      std::signal(SIGPIPE, SIG_DFL);
-      sigprocmask(SIG_SETMASK, &*first_mask_, nullptr);
-      if (getppid() == keeper) execvpe(words[0], words.data(), pairs.data());
-    }
-    const int reason = errno;
-    (void)!write(failure[1], &reason, sizeof reason);
-    _exit(kCannotRun);
-  }
-  int reason = keeper_ < 0 ? errno : 0;
-  status_pipe_ = status[0];
-  close(status[1]);
-  close(failure[1]);
-  if (keeper_ > 0) (void)!read(failure[0], &reason, sizeof reason);
-  close(failure[0]);
-  if (reason != 0) return cannot_run(reason);
+  const auto kept = start_kept_program(std::move(command), std::move(environment), kill_after, lease,
+                                       [this] { sigprocmask(SIG_SETMASK, &*first_mask_, nullptr); });
+  if (!kept) return kept.error();
+  keeper_ = kept->keeper;
+  status_pipe_ = kept->status_pipe;
   return {};
 }
 

@@ -124,10 +124,14 @@ void keep_program(pid_t owner, pid_t program, int status_pipe, std::chrono::mill
     (void)!write(report, &*status, sizeof *status);
     kill(owner, SIGCHLD);
   }
-  if (getppid() == owner && has_living_children()) {
+  const auto may_end_in_order = [&] {
+    if (lease != nullptr && lease->kills_at_once && (lease->ended || now() >= lease->until.load())) return false;
+    return getppid() == owner && has_living_children();
+  };
+  if (may_end_in_order()) {
     const auto end = (lease == nullptr ? now() : std::min(now(), lease->until.load())) + kill_after;
     for (const int number : {SIGTERM, SIGCONT}) signal_descendants(program, number);
-    while (has_living_children() && getppid() == owner && now() < end)
+    while (may_end_in_order() && now() < end)
       if (const siginfo_t got = await_signal(&kKeeperTurn); got.si_pid == owner)
         signal_descendants(program, got.si_signo);
   }

@@ -1,4 +1,4 @@
-// The keeper is the process between `sluice service run` and its program. It inherits the program's orphans, also those
+// The keeper is the process between `sluice` and a program that it runs. It inherits the program's orphans, also those
 // in other sessions, and ends them. It outlives a `sluice` that is killed, and then kills them all.
 //
 //   sluice --- signals ---> keeper --- signals ---> program

@@ -16,6 +16,7 @@ struct ProgramLease {
 
   std::atomic<Time> until{Time()};
   std::atomic<bool> ended{false};  ///< the keeper has begun to stop the program
+  bool kills_at_once = false;      ///< its end brings SIGKILL, and no SIGTERM first
 
   /// Later children of this process share the lease. nullptr: there is no memory.
   static std::shared_ptr<ProgramLease> make() {

@@ -8,6 +8,7 @@
 
 #include "client/cli/base/output.h"
 #include "client/cli/base/ranges.h"
+#include "client/cli/queues/topic_queues.h"
 #include "client/cli/topics/set_flag.h"
 #include "client/cli/topics/topic_facts.h"
 #include "client/cli/verbs.h"
@@ -212,6 +213,7 @@ int remove(Session& session, const TopicOptions& given) {
   for (const std::string& name : given.names) {
     auto told = admin.describe_topic(name, session.timeout()).get();
     if (!told) return session.complain(fmt::format("cannot delete the topic '{}'", name), told.error());
+    warn_of_unfinished_jobs(session, admin, name, "they are deleted with the topic");
     question += fmt::format("{}'{}' with {}", question.empty() ? "Delete " : ", ", name,
                             at_most_if(retention_of(*told).compacts) + count_of(records_of(*told), "record"));
   }

@@ -8,6 +8,8 @@
 
 #include "client/cli/base/help.h"
 #include "client/cli/base/output.h"
+#include "client/cli/queues/queue.h"
+#include "client/cli/queues/topic_queues.h"
 #include "client/cli/topics/topic_facts.h"
 #include "client/cli/verbs.h"
 
@@ -80,21 +82,6 @@ std::string partitions_table(const TopicDescription& told, bool colour) {
                rows, colour);
 }
 
-std::string settings_table(const std::vector<const SettingInfo*>& settings, bool explained, bool colour) {
-  std::vector<std::vector<std::string>> rows;
-  for (const SettingInfo* setting : settings) rows.push_back({setting->name, setting->value, setting->default_value});
-  std::string lines = table({{"SETTING"}, {"VALUE"}, {"DEFAULT"}}, rows, colour);
-  if (!explained) return lines;
-  std::size_t at = lines.find('\n') + 1;
-  std::string text = lines.substr(0, at);
-  for (const SettingInfo* setting : settings) {
-    const std::size_t end = lines.find('\n', at) + 1;
-    text += lines.substr(at, end - at) + wrapped(setting->help, 4);
-    at = end;
-  }
-  return text;
-}
-
 /// All settings: the important ones first, and those that exist only for Kafka's tools last.
 std::string all_settings(const TopicDescription& told, bool colour) {
   std::vector<const SettingInfo*> own, kept;
@@ -109,18 +96,22 @@ std::string all_settings(const TopicDescription& told, bool colour) {
   return text;
 }
 
-std::string describe_table(const TopicDescription& told, bool with_all, bool colour) {
+std::string describe_table(const TopicDescription& told, const std::vector<QueueInfo>& queues, bool with_all,
+                           bool colour) {
   std::uint64_t bytes = 0;
   for (const PartitionDescription& partition : told.partitions) bytes += partition.size_bytes;
   constexpr std::size_t kValues = 13;  ///< the column where the values begin
   std::string text = fmt::format(
       "topic        {}\nid           {}\nstorage      {}\nretention    {}\n{}replication  {}\nrecords      {}\n"
-      "size         {}\n\n",
+      "size         {}\n",
       told.topic.name, told.topic.id,
       told.topic.memory ? "memory: the records are not on disk, and end with the process" : "log", retention_text(told),
       wrapped(retention_meaning(told), kValues), told.replication,
       at_most_if(retention_of(told).compacts) + count_text(records_of(told)), size_text(bytes));
-  text += partitions_table(told, colour);
+  for (const QueueInfo& queue : queues)
+    text += fmt::format("queue        {}: {}\n", visible(queue.name), jobs_text(queue));
+  if (!queues.empty()) text += wrapped("The jobs of a queue can keep records beyond retention.ms.", kValues);
+  text += "\n" + partitions_table(told, colour);
   if (with_all) return text + "\n" + all_settings(told, colour);
   std::vector<const SettingInfo*> changed;
   for (const SettingInfo& setting : told.settings)
@@ -133,8 +124,12 @@ int describe(Session& session, const DescribeOptions& given) {
   if (!client) return kFailed;
   auto told = client->admin().describe_topic(given.name, session.timeout()).get();
   if (!told) return session.complain(fmt::format("cannot describe the topic '{}'", given.name), told.error());
-  return session.print(given.output == "json" ? describe_json(*told).dump(2) + "\n"
-                                              : describe_table(*told, given.settings, session.terminal.colour_out));
+  const std::vector<QueueInfo> queues = queues_of_topic(session, client->admin(), given.name);
+  if (given.output != "json")
+    return session.print(describe_table(*told, queues, given.settings, session.terminal.colour_out));
+  ordered_json json = describe_json(*told);
+  for (const QueueInfo& queue : queues) json["queues"].push_back(queue.name);
+  return session.print(queue_json_text(json));
 }
 
 }  // namespace

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "client/cli/base/help.h"
+#include "client/cli/base/output.h"
 #include "client/cli/base/terminal.h"
 #include "protocol/base/words.h"
 
@@ -46,6 +48,22 @@ std::string age_text(std::int64_t ms) {
   for (const auto& [unit, letter] : kUnits)
     if (ms >= unit) return fmt::format("{}{}", ms / unit, letter);
   return "now";
+}
+
+std::string settings_table(const std::vector<const SettingInfo*>& settings, bool explained, bool colour) {
+  std::vector<std::vector<std::string>> rows;
+  for (const SettingInfo* setting : settings)
+    rows.push_back({setting->name, visible(setting->value), setting->default_value});
+  std::string lines = table({{"SETTING"}, {"VALUE"}, {"DEFAULT"}}, rows, colour);
+  if (!explained) return lines;
+  std::size_t at = lines.find('\n') + 1;
+  std::string text = lines.substr(0, at);
+  for (const SettingInfo* setting : settings) {
+    const std::size_t end = lines.find('\n', at) + 1;
+    text += lines.substr(at, end - at) + wrapped(setting->help, 4);
+    at = end;
+  }
+  return text;
 }
 
 std::string retention_text(const TopicDescription& told) {

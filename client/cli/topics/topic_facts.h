@@ -22,6 +22,9 @@ bool policy_has(std::string_view policy, std::string_view word);
 /// Whether the change lets retention delete records that a compacted topic keeps so far.
 bool starts_deleting(const SettingInfo& setting, const SettingChange& change);
 
+/// The values and defaults. With `explained`, each setting has its help below it.
+std::string settings_table(const std::vector<const SettingInfo*>& settings, bool explained, bool colour);
+
 /// `7 days, of any size (the default)`
 std::string retention_text(const TopicDescription& told);
 /// Explains the retention: which records the broker deletes.

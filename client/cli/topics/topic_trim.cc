@@ -7,6 +7,7 @@
 
 #include "client/cli/base/output.h"
 #include "client/cli/base/ranges.h"
+#include "client/cli/queues/topic_queues.h"
 #include "client/cli/verbs.h"
 
 namespace sluice::cli {
@@ -134,6 +135,7 @@ int Trimming::run() {
   const Admin admin = client->admin();
   if (const int wrong = find_pieces(admin, *before); wrong != kDone) return wrong;
   const std::uint64_t records = records_of(pieces_);
+  if (records != 0) warn_of_unfinished_jobs(session_, admin, given_.name, "those of the deleted records can be lost");
   if (given_.dry_run) return report(false);
   if (records != 0) {
     const std::string question =

@@ -1,0 +1,106 @@
+#include "client/cli/queues/job_program.h"
+
+#include <poll.h>
+#include <sys/ioctl.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <csignal>
+
+#include "client/cli/base/descriptor.h"
+#include "client/cli/base/output.h"
+#include "client/cli/queues/failure_reason.h"
+#include "client/cli/records/record_json.h"
+#include "client/cli/services/kept_program.h"
+
+namespace sluice::cli {
+namespace {
+
+/// The processes that a program leaves behind get SIGKILL so long after their SIGTERM.
+constexpr std::chrono::seconds kLeftoverPatience{2};
+constexpr char kJobVariable[] = "SLUICE_JOB=", kAttemptVariable[] = "SLUICE_ATTEMPT=";
+
+/// Returns 0, or errno.
+int write_job_input(int fd, const Record& record, bool as_json) {
+  if (!as_json) return write_whole(fd, record.value.value_or(""));
+  std::string line;
+  write_json(record, line);
+  return write_whole(fd, line += '\n');
+}
+
+/// Copies the bytes that are in the pipe now. Returns whether there were some.
+bool pass_errors_on(int fd, FailureReason& reason) {
+  int size = 0;
+  if (ioctl(fd, FIONREAD, &size) != 0 || size <= 0) return false;
+  std::string piece(static_cast<std::size_t>(size), '\0');
+  const ssize_t got = read(fd, piece.data(), piece.size());
+  if (got <= 0) return false;
+  piece.resize(static_cast<std::size_t>(got));
+  reason.add(piece);
+  (void)write_whole(STDERR_FILENO, piece);
+  return true;
+}
+
+/// Returns when the keeper has ended. It does not wait for the end of `errors`, which any process may hold open.
+std::optional<int> follow_job_program(int status_pipe, int errors, FailureReason& reason) {
+  pollfd waited[] = {{status_pipe, 0, 0}, {errors, POLLIN, 0}};
+  while (waited[0].revents == 0)
+    if (poll(waited, 2, -1) > 0 && waited[1].revents != 0 && !pass_errors_on(errors, reason)) waited[1].fd = -1;
+  pass_errors_on(errors, reason);
+  int status = 0;
+  return read(status_pipe, &status, sizeof status) > 0 ? std::optional(status) : std::nullopt;
+}
+
+}  // namespace
+
+JobProgram::JobProgram(std::vector<std::string> command, bool takes_json)
+    : command_(std::move(command)), takes_json_(takes_json) {
+  for (char** one = environ; *one != nullptr; ++one)
+    if (const std::string_view text = *one; !text.starts_with(kJobVariable) && !text.starts_with(kAttemptVariable))
+      environment_.emplace_back(text);
+  getrlimit(RLIMIT_NOFILE, &open_files_);
+  const rlimit raised{open_files_.rlim_max, open_files_.rlim_max};
+  setrlimit(RLIMIT_NOFILE, &raised);
+}
+
+void JobProgram::prepare_process(int input, int errors) const {
+  setsid();
+  dup2(input, STDIN_FILENO);
+  dup2(errors, STDERR_FILENO);
+  setrlimit(RLIMIT_NOFILE, &open_files_);
+  // Ignoring drops a signal that has come for our process group before setsid().
+  for (const int number : {SIGINT, SIGTERM}) {
+    std::signal(number, SIG_IGN);
+    std::signal(number, SIG_DFL);
+  }
+  sigset_t none;
+  sigemptyset(&none);
+  sigprocmask(SIG_SETMASK, &none, nullptr);
+}
+
+Result<JobProgram::Ending> JobProgram::run(const Job& job, ProgramLease& lease) const {
+  Descriptor input(memfd_create("job", MFD_CLOEXEC));
+  Pipe errors;
+  if (input.fd() < 0 || !errors.open()) return cannot_run(errno);
+  if (const int failure = write_job_input(input.fd(), job.record(), takes_json_)) return cannot_run(failure);
+  lseek(input.fd(), 0, SEEK_SET);
+  std::vector<std::string> environment = environment_;
+  environment.push_back(kJobVariable + job.id());
+  environment.push_back(kAttemptVariable + std::to_string(job.attempt()));
+  const auto kept = start_kept_program(command_, std::move(environment), kLeftoverPatience, &lease,
+                                       [&] { prepare_process(input.fd(), errors.write_end.fd()); });
+  if (!kept) return kept.error();
+  const Descriptor status_pipe(kept->status_pipe);
+  input.reset();
+  errors.write_end.reset();
+  FailureReason reason;
+  std::optional<int> status = follow_job_program(status_pipe.fd(), errors.read_end.fd(), reason);
+  waitpid(kept->keeper, nullptr, 0);
+  if (!status && lease.ended) return Ending();
+  if (!status) status = W_EXITCODE(0, SIGKILL);  // the program is killed with its keeper
+  return Ending{status, reason.text(*status)};
+}
+
+}  // namespace sluice::cli

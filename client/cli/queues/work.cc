@@ -1,0 +1,216 @@
+// `sluice work`: runs a program for each job of a queue. The worker's threads wait for the programs (job_runs.h).
+// The verb's thread watches leases, signals and the queue.
+#include <fmt/core.h>
+#include <sluice/worker.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <memory>
+#include <sstream>
+#include <thread>
+
+#include "client/cli/base/moment.h"
+#include "client/cli/queues/job_runs.h"
+#include "client/cli/queues/queue.h"
+#include "client/cli/topics/topic_facts.h"
+#include "client/cli/verbs.h"
+#include "protocol/base/topic_pattern.h"
+
+namespace sluice::cli {
+namespace {
+
+constexpr std::int64_t kMostParallelJobs = 1024;
+constexpr std::chrono::milliseconds kWorkTurn{25}, kAskIfEmptyEvery{200};
+/// A keeper gives up after 5 seconds.
+constexpr std::chrono::seconds kKilledJobsPatience{6};
+
+struct WorkVerbOptions {
+  std::string topics, queue, format = "value", grace = "25s";
+  std::vector<std::string> command;
+  std::int64_t parallel = 1;
+  bool until_empty = false, create = false;
+};
+
+/// One run of the verb.
+class Working {
+ public:
+  Working(Session& session, const WorkVerbOptions& given) : session_(session), given_(given) {}
+  int run();
+
+ private:
+  using Clock = std::chrono::steady_clock;
+  int check_flags();
+  int begin(const Client& client);
+  bool must_stop() const { return interrupt_->raised() || runs_->stopped() || worker_.failure() || failure_; }
+  bool is_empty(const Admin& admin);
+  bool has_our_jobs(const QueueDescription::Partition& partition) const;
+  void await_programs(std::chrono::milliseconds limit) const;
+  Result<void> wind_down() const;
+  int report(const Result<void>& closed) const;
+
+  Session& session_;
+  const WorkVerbOptions& given_;
+  std::vector<TopicPattern> topics_;
+  std::chrono::milliseconds grace_{0};
+  std::optional<Interrupt> interrupt_;
+  std::shared_ptr<JobRuns> runs_;
+  Worker worker_;
+  // For --until-empty:
+  std::optional<Pending<QueueDescription>> question_;
+  Clock::time_point asked_{};
+  std::uint64_t taken_when_asked_ = 0;
+  std::optional<Error> failure_;
+};
+
+int Working::check_flags() {
+  constexpr std::string_view kExample = "for example `sluice work mail --queue mailer -- ./send-mail`";
+  if (given_.queue.empty()) return session_.misused("--queue is missing: it names the queue", kExample);
+  if (given_.parallel < 1 || given_.parallel > kMostParallelJobs)
+    return session_.misused(fmt::format("--parallel is 1 to {}", kMostParallelJobs), "start more workers for more");
+  const bool is_number = given_.grace.find_first_not_of("0123456789") == std::string::npos;
+  const auto grace = parse_duration(is_number ? given_.grace + "s" : given_.grace);
+  if (!grace || std::chrono::milliseconds(*grace) > std::chrono::days(365))
+    return session_.misused("--grace takes a time of up to 365d", "for example --grace 90s, or --grace 0");
+  grace_ = std::chrono::milliseconds(*grace);
+  std::istringstream names(given_.topics + ",");
+  for (std::string name; std::getline(names, name, ',');) {
+    auto pattern = TopicPattern::parse(name);
+    if (!pattern) return session_.misused(visible(pattern.error().message), kExample);
+    topics_.push_back(std::move(*pattern));
+  }
+  return kDone;
+}
+
+int Working::begin(const Client& client) {
+  runs_ =
+      std::make_shared<JobRuns>(session_, interrupt_.emplace(), JobProgram(given_.command, given_.format == "json"));
+  WorkOptions options{
+      .queue = given_.queue, .parallel = static_cast<std::uint32_t>(given_.parallel), .create_topics = given_.create};
+  for (const TopicPattern& topic : topics_) options.topics.push_back(topic.text());
+  auto worker = client.work(options, [runs = runs_](Job job) { runs->run(std::move(job)); }, session_.timeout()).get();
+  if (!worker && worker.error().code == ErrorCode::unknown_topic && !given_.create)
+    return session_.complain(visible(worker.error().message), "`sluice topic create NAME` makes it, or give --create");
+  if (!worker) return complain_of_queue(session_, "work on", given_.queue, worker.error());
+  worker_ = std::move(*worker);
+  session_.note(fmt::format("working on the queue '{}'{}", visible(given_.queue),
+                            worker_.created() ? ", which this worker has created" : ""));
+  return kDone;
+}
+
+/// The queue may have further topics, for other workers.
+bool Working::has_our_jobs(const QueueDescription::Partition& partition) const {
+  if (!partition.error && partition.jobs.ready + partition.jobs.running == 0) return false;
+  return std::ranges::any_of(topics_, [&](const TopicPattern& topic) { return topic.matches(partition.topic); });
+}
+
+/// It asks only while this worker is idle, and never waits for the answer.
+bool Working::is_empty(const Admin& admin) {
+  const WorkerStatistics counts = worker_.statistics();
+  if (!question_ && counts.held == 0 && Clock::now() >= asked_ + kAskIfEmptyEvery) {
+    question_ = admin.describe_queue(given_.queue, session_.timeout());
+    asked_ = Clock::now();
+    taken_when_asked_ = counts.taken;
+  }
+  if (!question_ || !question_->ready()) return false;
+  const auto told = std::exchange(question_, std::nullopt)->get();
+  if (!told && told.error().code == ErrorCode::unauthorized) failure_ = told.error();
+  return told && counts.taken == taken_when_asked_ &&
+         std::ranges::none_of(told->partitions, [this](const auto& partition) { return has_our_jobs(partition); });
+}
+
+void Working::await_programs(std::chrono::milliseconds limit) const {
+  for (const auto end = Clock::now() + limit; runs_->running() != 0 && Clock::now() < end;) {
+    runs_->give_back();
+    runs_->renew();
+    std::this_thread::sleep_for(kWorkTurn);
+  }
+}
+
+Result<void> Working::wind_down() const {
+  worker_.set_parallel(0);
+  runs_->stop();
+  if (const std::size_t jobs = runs_->running(); jobs != 0 && grace_.count() != 0 && !worker_.failure())
+    session_.note(fmt::format("waiting up to {} for {}", duration_text(grace_.count()), count_of(jobs, "job")));
+  await_programs(grace_);
+  runs_->kill();
+  await_programs(kKilledJobsPatience);
+  const Pending<void> closed = worker_.close(std::chrono::seconds(1));
+  for (; !closed.ready(); std::this_thread::sleep_for(std::chrono::milliseconds(1))) runs_->give_back();
+  // A thread that hangs in a write to standard error must not outlive the verb's objects.
+  if (runs_->running() != 0) std::_Exit(kFailed);
+  return closed.get();
+}
+
+int Working::report(const Result<void>& closed) const {
+  const WorkerStatistics counts = worker_.statistics();
+  std::string summary = count_of(counts.done, "job") + " done";
+  for (const auto& [count, what] :
+       {std::pair(counts.retried, "failed"), std::pair(counts.rejected, "dead"),
+        std::pair(counts.postponed, "given back"), std::pair(counts.lost, "without a confirmed outcome")})
+    if (count != 0) summary += fmt::format(", {} {}", count_text(count), what);
+  session_.note(summary);
+  if (const auto failure = runs_->start_failure()) {
+    session_.complain(fmt::format("cannot start '{}': {}", visible(given_.command.front()), failure->message),
+                      "name the program behind --, with its path; a line for the shell needs `sh -c`");
+    return failure->service_code;
+  }
+  if (const auto failure = failure_ ? failure_ : worker_.failure())
+    return complain_of_queue(session_, "go on with", given_.queue, *failure);
+  if (!closed && counts.lost != 0)
+    return session_.complain("the broker has not confirmed the last outcomes", "expect that these jobs run again");
+  return given_.until_empty && interrupt_->raised() ? kInterrupted : kDone;
+}
+
+int Working::run() {
+  if (const int wrong = check_flags(); wrong != kDone) return wrong;
+  session_.warns = true;
+  const auto client = session_.connect();
+  if (!client) return kFailed;
+  if (const int wrong = begin(*client); wrong != kDone) return wrong;
+  const Admin admin = client->admin();
+  while (!must_stop() && !(given_.until_empty && is_empty(admin))) {
+    runs_->renew();
+    interrupt_->sleep(kWorkTurn);
+  }
+  return report(wind_down());
+}
+
+}  // namespace
+
+Command work_verb(Session& session) {
+  auto given = std::make_shared<WorkVerbOptions>();
+  Command verb;
+  verb.name = "work";
+  verb.summary = "run a program for each job of a queue";
+  verb.details = {
+      "The program gets the record's value as its input, and the variables SLUICE_JOB and SLUICE_ATTEMPT. Exit status "
+      "0 "
+      "means done, and 65 means dead. After any other end the job is retried later. The queue keeps the end of "
+      "standard "
+      "error as the reason. The first worker creates the queue, and `sluice queue set` changes it.",
+      "After SIGTERM or Ctrl-C, running programs get --grace to finish. Then they are killed, and their jobs are given "
+      "back. The program of a job that has lost its lease is killed too. No process outlives its job.",
+      "If the program can't be started, its job is given back, and the exit status is 126 or 127."};
+  verb.arguments = {topic_argument("a name or a pattern; several by commas", &given->topics),
+                    {"COMMAND", "the program and its arguments, behind --", &given->command, true, Completes::files}};
+  verb.flags = {
+      known_as("-q",
+               {"--queue", "NAME", "the queue; its workers share the jobs", &given->queue, {}, Completes::queues}),
+      known_as("--concurrency,-j", {"--parallel", "N", "so many jobs at a time [1]", &given->parallel}),
+      {"--format",
+       "FORMAT",
+       "the input: value, or json for the whole record as consume writes it [value]",
+       &given->format,
+       {"value", "json"}},
+      {"--grace", "TIME", "how long running jobs may take after SIGTERM [25s]", &given->grace},
+      {"--until-empty", "", "end when no job of these topics is ready or running", &given->until_empty},
+      {"--create", "", "make the topic if it is not there", &given->create}};
+  verb.foreign = {{"--group", "--queue NAME names the queue"}};
+  verb.instead = "put -- before the program, so that its flags are not read as ours";
+  verb.examples = {{"sluice work mail --queue mailer --parallel 8 -- ./send-mail", "eight jobs at a time"},
+                   {"sluice work mail --queue archive --until-empty -- gzip", "do the ready jobs, and end"}};
+  verb.run = [given, &session] { return Working(session, *given).run(); };
+  return verb;
+}
+
+}  // namespace sluice::cli

@@ -1,0 +1,68 @@
+#include "client/cli/services/kept_program.h"
+
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <csignal>
+#include <cstring>
+
+#include "client/cli/base/descriptor.h"
+#include "client/cli/services/keeper.h"
+
+namespace sluice::cli {
+namespace {
+
+constexpr int kCannotRun = 126, kNoSuchProgram = 127;
+
+std::vector<char*> pointers_to(std::vector<std::string>& words) {
+  std::vector<char*> pointers;
+  pointers.reserve(words.size() + 1);
+  for (std::string& word : words) pointers.push_back(word.data());
+  pointers.push_back(nullptr);
+  return pointers;
+}
+
+}  // namespace
+
+Error cannot_run(int reason) {
+  return {ErrorCode::io_error, std::strerror(reason), false, reason == ENOENT ? kNoSuchProgram : kCannotRun};
+}
+
+Result<KeptProgram> start_kept_program(std::vector<std::string> command, std::vector<std::string> environment,
+                                       std::chrono::milliseconds kill_after, ProgramLease* lease,
+                                       const std::function<void()>& prepare) {
+  const std::vector<char*> words = pointers_to(command), pairs = pointers_to(environment);
+  std::signal(SIGCHLD, SIG_DFL);
+  Pipe failure;  // it has a reason if exec fails, and is closed otherwise
+  Pipe status;
+  if (!failure.open() || !status.open(O_NONBLOCK)) return cannot_run(errno);
+  const pid_t owner = getpid(), keeper = fork();
+  if (keeper < 0) return cannot_run(errno);
+  if (keeper == 0) {
+    become_keeper();
+    const pid_t parent = getpid(), program = fork();
+    if (program > 0) {
+      keep_program(owner, program, status.write_end.fd(), kill_after, lease);
+      _exit(0);
+    }
+    if (program == 0) {
+      prctl(PR_SET_PDEATHSIG, SIGKILL);
+      std::signal(SIGPIPE, SIG_DFL);
+      prepare();
+      if (getppid() == parent) execvpe(words[0], words.data(), pairs.data());
+    }
+    const int reason = errno;
+    (void)!write(failure.write_end.fd(), &reason, sizeof reason);
+    _exit(kCannotRun);
+  }
+  failure.write_end.reset();
+  int reason = 0;
+  (void)!read(failure.read_end.fd(), &reason, sizeof reason);
+  if (reason == 0) return KeptProgram{keeper, status.read_end.release()};
+  waitpid(keeper, nullptr, 0);
+  return cannot_run(reason);
+}
+
+}  // namespace sluice::cli

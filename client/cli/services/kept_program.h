@@ -1,0 +1,31 @@
+// Starts a program below its keeper (keeper.h). Several threads may do so at once.
+#pragma once
+
+#include <sluice/error.h>
+#include <sys/types.h>
+
+#include <chrono>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "client/cli/services/program_lease.h"
+
+namespace sluice::cli {
+
+/// The caller waits for the keeper, and closes the pipe.
+struct KeptProgram {
+  pid_t keeper = 0;
+  int status_pipe = -1;  ///< it does not block, and it ends with the keeper
+};
+
+/// The error for an errno. Its `service_code` is a shell's exit status: 127 if there is no such program, else 126.
+Error cannot_run(int reason);
+
+/// `prepare` runs in the program's process, before the program. All signals are blocked until it changes that.
+/// keep_program() explains `kill_after` and `lease`. Errors: those of cannot_run().
+Result<KeptProgram> start_kept_program(std::vector<std::string> command, std::vector<std::string> environment,
+                                       std::chrono::milliseconds kill_after, ProgramLease* lease,
+                                       const std::function<void()>& prepare);
+
+}  // namespace sluice::cli
