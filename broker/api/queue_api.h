@@ -46,7 +46,7 @@ struct EditedQueue {
   bool created = false;
   std::string note = {};  ///< for the caller's log: the queue lacks `keep`, and this command turns it on
   /// Only of enlist(): the topics that the worker does not get. Errors: unknown_topic, invalid_topic (memory or internal),
-  /// topic_unauthorized, limit_reached, not_ready (it is being created), not_found (it is not attached, and `create` is false).
+  /// topic_unauthorized, limit_reached, not_found (it is not attached, and `create` is false).
   std::map<std::string, Error> refused = {};
 };
 

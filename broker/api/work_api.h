@@ -38,7 +38,7 @@ using Settled = std::vector<std::optional<Error>>;
 
 struct WorkRequest {
   std::string queue;
-  QueueId id;
+  QueueId id;  ///< 0: the gate takes that of the name
   WorkerId worker;
   WorkerKind kind = WorkerKind::native;
   std::string name = {};  ///< for descriptions: a member's id, or a worker's host and process

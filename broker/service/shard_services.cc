@@ -6,6 +6,7 @@
 #include "broker/core/queues/spool_id.h"
 #include "broker/group/queue_machine.h"
 #include "broker/service/cluster/on_shard.h"
+#include "broker/service/queues/queue_service.h"
 #include "broker/shard/shard.h"
 #include "protocol/base/log.h"
 
@@ -42,7 +43,8 @@ ShardServices::ShardServices(ServiceOptions options, ShardId id, unsigned shard_
       topics_(context_, topic_jobs_),
       topic_changes_(context_, topic_jobs_),
       producer_ids_(context_, tables_),
-      groups_(context_, context_.options.consumer_groups) {
+      groups_(context_, context_.options.consumer_groups),
+      queues_(std::make_unique<QueueService>(context_, topic_jobs_)) {
   context_.offer(*this);
   // The topics that a client sees depend on its rights.
   rules_watch_ = access_.watch([this] {
@@ -92,6 +94,8 @@ void ShardServices::drain() {
   registry_.stop();
   locks_.timers().set_reachable(false);
 }
+
+QueueApi& ShardServices::queues() { return *queues_; }
 
 void ShardServices::produce(const CallerPtr& caller, ProduceRequest request,
                             UniqueFunction<void(std::vector<ProducePartResult>)> done) {
@@ -177,7 +181,11 @@ void ShardServices::leadership_changed(RaftGroupId group, const GroupLeadership&
   groups_.leadership_changed(group, leadership.ready);
   transactions_.leadership_changed(group, leadership.ready);
   leaders_.changed(group, leadership);
-  if (group == kControllerGroup && leadership.ready) context_.defer([this] { topic_jobs_.resume(); });
+  if (group == kControllerGroup && leadership.ready)
+    context_.defer([this] {
+      topic_jobs_.resume();
+      queues_->resume();
+    });
 }
 
 bool ShardServices::is_listed(const PartitionId& partition) const {
@@ -198,10 +206,12 @@ std::string ShardServices::text_of(const PartitionId& partition) const {
 }
 
 void ShardServices::take_row(const std::string& key, const std::optional<std::string>& value, std::uint64_t revision) {
+  const QueueId queue = queues_->queue_in_row(key);
   auto taken = context_.view.apply_row(key, value ? std::optional<std::string_view>(*value) : std::nullopt, revision);
   if (!taken) log_error("row '{}' of {} can't be read and is ignored: {}", key, kClusterTable, taken.error().message);
   layout_moved();
   defaults_.row_changed(key);
+  queues_->row_changed(key, queue);
   const auto name = topic_of_row(key);
   if (!name) return;
   groups_.topic_changed(*name);

@@ -79,6 +79,7 @@ Result<std::vector<std::string>> Recovery::run() {
   if (const TopicInfo* const positions = view_.find(kGroupsTopic))
     for (PartitionIndex index(0); done && index.value < kCoordinatorPartitions; index = index.next())
       done = mend_positions(*positions, index);
+  if (done) done = mend_queues();
   return done.and_then([this] { return finish(); }).map([this] { return mended_; });
 }
 

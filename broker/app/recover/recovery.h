@@ -64,6 +64,9 @@ class Recovery final : private ApplyObserver {
   Result<void> forget_producers();
   Result<void> mend_topic(const TopicInfo& topic);
   Result<void> mend_queues();
+  Result<void> detach_unknown_queues(RaftGroupId group);
+  Result<void> mend_queue(QueueDefinition queue);
+  Result<void> mend_claim(const std::string& queue);
   Result<void> mend_positions(const TopicInfo& positions, PartitionIndex index);
   Result<void> finish();
 

@@ -71,17 +71,20 @@ std::vector<const TopicInfo*> attached_topics(const ClusterView& view, std::stri
   return topics;
 }
 
-Result<void> check_queue_partitions(const ClusterView& view, std::size_t more, std::size_t most) {
-  if (more == 0) return {};
+std::size_t queue_partition_count(const ClusterView& view) {
   std::size_t have = 0;
   for (const auto& [name, queues] : view.queues().by_topic())
     if (const TopicInfo* const topic = view.find(name))
       have += queues.size() * (topic->partitions.size() + topic->growing.size());
-  if (have + more <= most) return {};
+  return have;
+}
+
+Result<void> check_queue_partitions(std::size_t count, std::size_t most) {
+  if (count <= most) return {};
   return fail(Errc::limit_reached,
               fmt::format("all queues together would have {} partitions, and may have {}: delete queues that nobody "
                           "needs, or raise topics.max_partitions",
-                          have + more, most));
+                          count, most));
 }
 
 }  // namespace sluice::broker

@@ -85,7 +85,9 @@ class QueueView {
 const TopicInfo* attached_topic(const ClusterView& view, std::string_view queue, std::string_view topic);
 /// All such topics, by name.
 std::vector<const TopicInfo*> attached_topics(const ClusterView& view, std::string_view queue);
-/// Checks that queues may have `more` partitions, if `most` are allowed in all. Errors: limit_reached.
-Result<void> check_queue_partitions(const ClusterView& view, std::size_t more, std::size_t most);
+/// Queues times their partitions.
+std::size_t queue_partition_count(const ClusterView& view);
+/// Checks such a count against its limit. Errors: limit_reached.
+Result<void> check_queue_partitions(std::size_t count, std::size_t most);
 
 }  // namespace sluice::broker

@@ -172,18 +172,26 @@ void GroupGate::describe(const CallerPtr& caller, std::vector<std::string> group
 
 void GroupGate::describe_consumers(const CallerPtr& caller, std::vector<std::string> groups,
                                    UniqueFunction<void(std::vector<ConsumerGroupDescription>)> done) {
-  Sieve sieve(context_, *caller);
+  describe_allowed_groups(context_, caller, std::move(groups), std::move(done),
+                          [&](std::vector<std::string> allowed, GroupsDescribed then) {
+                            inner().describe_consumers(caller, std::move(allowed), std::move(then));
+                          });
+}
+
+void describe_allowed_groups(ServiceContext& context, const CallerPtr& caller, std::vector<std::string> groups,
+                             GroupsDescribed done,
+                             UniqueFunction<void(std::vector<std::string>, GroupsDescribed)> describe) {
+  Sieve sieve(context, *caller);
   if (!sieve.is_open())
-    done = [this, caller, done = std::move(done)](std::vector<ConsumerGroupDescription> described) mutable {
-      Sieve later(context_, *caller);
+    done = [&context, caller, done = std::move(done)](std::vector<ConsumerGroupDescription> described) mutable {
+      Sieve later(context, *caller);
       for (ConsumerGroupDescription& group : described)
         if (auto error = check_topics_of(later, group))
           group = refused_description<ConsumerGroupDescription>(group.group, *error);
       done(std::move(described));
     };
   sieve.sift(std::move(groups), std::move(done), on_each_group(sieve, Operation::describe),
-             refused_description<ConsumerGroupDescription>,
-             [&](auto allowed, auto then) { inner().describe_consumers(caller, std::move(allowed), std::move(then)); });
+             refused_description<ConsumerGroupDescription>, std::move(describe));
 }
 
 void GroupGate::change(const CallerPtr& caller, GroupChange change, UniqueFunction<void(Result<void>)> done) {

@@ -6,6 +6,12 @@
 
 namespace sluice::broker {
 
+using GroupsDescribed = UniqueFunction<void(std::vector<ConsumerGroupDescription>)>;
+/// Calls `describe` for the groups that the caller may describe. A group whose topics it may not describe gets an error.
+void describe_allowed_groups(ServiceContext& context, const CallerPtr& caller, std::vector<std::string> groups,
+                             GroupsDescribed done,
+                             UniqueFunction<void(std::vector<std::string>, GroupsDescribed)> describe);
+
 class GroupGate final : public GroupApi {
  public:
   GroupGate(ServiceContext& context, BrokerApi& services) : context_(context), services_(services) {}

@@ -19,11 +19,15 @@ pb::Answer refusing_answer(const Error& error) {
   return answer;
 }
 
+Errc errc_named(std::string_view name) {
+  auto code = Errc();
+  while (code != Errc::internal && errc_name(code) != name) code = Errc(static_cast<int>(code) + 1);
+  return code;
+}
+
 std::optional<Error> error_of(const pb::Answer& answer) {
   if (answer.error().empty()) return std::nullopt;
-  auto code = Errc();
-  while (code != Errc::internal && errc_name(code) != answer.error()) code = Errc(static_cast<int>(code) + 1);
-  return Error{code, answer.why()};
+  return Error{errc_named(answer.error()), answer.why()};
 }
 
 Error not_served(RaftGroupId group) {

@@ -18,6 +18,8 @@ namespace sluice::broker {
 
 void set_error(pb::Answer& answer, const Error& error);
 pb::Answer refusing_answer(const Error& error);
+/// A name that errc_name() never returns gives `internal`.
+Errc errc_named(std::string_view name);
 std::optional<Error> error_of(const pb::Answer& answer);
 /// The error for a group that this node does not lead.
 Error not_served(RaftGroupId group);

@@ -7,6 +7,7 @@
 
 #include "broker/core/groups/consumer_protocol.h"
 #include "broker/core/groups/member_checks.h"
+#include "broker/service/groups/share_groups.h"
 #include "protocol/base/log.h"
 
 namespace sluice::broker {
@@ -31,6 +32,12 @@ std::size_t GroupsOfShard::offset_bytes() const {
   std::size_t sum = 0;
   for (const LatestRecords* const each : records) sum += each->memory_bytes();
   return sum;
+}
+
+/// Positions may take half of this, so they never keep members out.
+Result<void> GroupsOfShard::check_memory_for_members() const {
+  if (offset_bytes() < 2 * options.most_offset_bytes / context.shard_count) return {};
+  return fail(Errc::group_full, "the node has no memory for more groups: delete groups that nobody needs");
 }
 
 bool GroupCoordinator::Group::reads(std::string_view topic) const {
@@ -71,6 +78,8 @@ GroupCoordinator::GroupCoordinator(GroupsOfShard& shard, Replica& replica, const
             touch(deadline.group);
           }) {
   shard_.records.push_back(records_.get());
+  shares_ = std::make_unique<ShareGroups>(shard_, host(), *records_,
+                                          [this](std::string_view name) { return has_name(name); });
 }
 
 GroupCoordinator::~GroupCoordinator() {
@@ -124,6 +133,13 @@ GroupCoordinator::Group* GroupCoordinator::find(std::string_view group) {
   return &made;
 }
 
+bool GroupCoordinator::has_name(std::string_view group) {
+  const auto is_its_position = [prefix = offset_prefix(group)](std::string_view key) {
+    return key.starts_with(prefix);
+  };
+  return find(group) != nullptr || has_offsets(group) || std::ranges::any_of(writer_.pending_keys(), is_its_position);
+}
+
 std::unique_ptr<ConsumerGroup> GroupCoordinator::load_consumer_group(std::string_view group) {
   const auto record = records_->find(consumer_group_key(group));
   if (!record) return nullptr;
@@ -148,9 +164,7 @@ Result<GroupCoordinator::Group*> GroupCoordinator::add(const std::string& group)
   if (shard_.groups >= shard_.options.most_groups / shard_.context.shard_count)
     return fail(Errc::group_full,
                 fmt::format("the node has {} groups with members, and may have no more", shard_.options.most_groups));
-  // Positions may take half of this, so they never keep members out.
-  if (shard_.offset_bytes() >= 2 * shard_.options.most_offset_bytes / shard_.context.shard_count)
-    return fail(Errc::group_full, "the node has no memory for more groups: delete groups that nobody needs");
+  if (auto room = shard_.check_memory_for_members(); !room) return fail(room.error());
   ++shard_.groups;
   return &groups_[group];
 }
@@ -243,6 +257,7 @@ void GroupCoordinator::join(const std::string& group, JoinRequest request, Uniqu
     done(std::move(refusal));
   };
   if (auto valid = check_request(request, shard_.options.limits); !valid) return refuse(valid.error());
+  if (auto taken = shares_->refusal(group, Errc::inconsistent_protocol)) return refuse(*taken);
   Group* there = find(group);
   if (there == nullptr) {
     if (!request.name.member.empty()) return refuse(no_members(group));
@@ -296,6 +311,7 @@ void GroupCoordinator::beat(const std::string& group, ConsumerBeat request,
     done(std::move(refusal));
   };
   if (auto valid = check_request(request); !valid) return refuse(valid.error());
+  if (auto taken = shares_->refusal(group)) return refuse(*taken);
   Group* there = find(group);
   // Clients survive this error, and join again. They end with the one that Kafka has for a group that is gone.
   if ((there == nullptr || there->classic) && request.epoch != kJoins) return refuse(no_members(group));

@@ -42,6 +42,8 @@ struct GroupsOfShard {
   std::vector<const LatestRecords*> records = {};  ///< of the partitions that are coordinated here
   std::size_t offsets() const;
   std::size_t offset_bytes() const;
+  /// Errors: group_full.
+  Result<void> check_memory_for_members() const;
 };
 
 class GroupCoordinator final : private GroupHost {

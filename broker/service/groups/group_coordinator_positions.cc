@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "broker/service/groups/group_coordinator.h"
+#include "broker/service/groups/share_groups.h"
 #include "protocol/base/log.h"
 
 namespace sluice::broker {
@@ -152,6 +153,7 @@ void GroupCoordinator::commit(const CommitRequest& request, UniqueFunction<void(
 
 void GroupCoordinator::write_positions(const CommitRequest& request, UniqueFunction<void(CommitReply)> done,
                                        std::optional<RowWriter::Within> transaction) {
+  if (auto taken = shares_->refusal(request.group)) return done({std::move(taken), {}});
   CommitReply reply;
   std::vector<CoordinatorRow> rows;
   for (const CommitPart& part : request.parts) {

@@ -6,6 +6,7 @@
 
 #include "broker/core/groups/consumer_protocol.h"
 #include "broker/service/groups/group_coordinator.h"
+#include "broker/service/groups/share_groups.h"
 #include "protocol/base/log.h"
 
 namespace sluice::broker {
@@ -167,7 +168,7 @@ GroupDescription GroupCoordinator::describe(const std::string& group) {
   description.state = "Empty";
   if (has_offsets(group)) return description;
   description.state = "Dead";
-  description.error = no_group(group);
+  description.error = shares_->refusal(group).value_or(no_group(group));
   return description;
 }
 
@@ -198,7 +199,7 @@ void GroupCoordinator::remove(const std::string& group, UniqueFunction<void(Resu
   if (there != nullptr)
     for (std::string key : {group_key(group), consumer_group_key(group)})
       rows.push_back({std::move(key), std::nullopt});
-  if (rows.empty()) return done(fail(no_group(group)));
+  if (rows.empty()) return done(fail(shares_->refusal(group).value_or(no_group(group))));
   if (records_->find(mute_key(group))) rows.push_back({mute_key(group), std::nullopt});
   for (const CoordinatorRow& row : rows) skips_.erase(row.key);
   expelled_.erase(group);

@@ -3,9 +3,11 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <functional>
 
 #include "broker/core/coordinator_topics.h"
 #include "broker/service/gather.h"
+#include "broker/service/groups/share_groups.h"
 #include "broker/service/records/verification.h"
 #include "broker/shard/shard.h"
 #include "protocol/base/utf8.h"
@@ -292,7 +294,7 @@ void GroupService::offsets(const CallerPtr&, OffsetsRequest request, UniqueFunct
       std::move(done));
 }
 
-void GroupService::list(const CallerPtr&, UniqueFunction<void(GroupList)> done) {
+void GroupService::list_kind(bool shares, UniqueFunction<void(GroupList)> done) {
   if (context_.view.find(kGroupsTopic) == nullptr)
     return context_.defer([done = std::move(done)]() mutable { done({}); });
   auto gather = Gather<GroupList>::begin(context_.clock, kCoordinatorPartitions, kMostWaitForList,
@@ -310,7 +312,9 @@ void GroupService::list(const CallerPtr&, UniqueFunction<void(GroupList)> done) 
   for (std::int32_t index = 0; index < kCoordinatorPartitions; ++index)
     ask_partition<GroupList>(
         PartitionIndex(index),
-        [](GroupCoordinator& there, UniqueFunction<void(GroupList)> answer) { answer({std::nullopt, there.list()}); },
+        [shares](GroupCoordinator& there, UniqueFunction<void(GroupList)> answer) {
+          answer({std::nullopt, shares ? there.shares().list() : there.list()});
+        },
         [gather, index](GroupList part) { gather->take(static_cast<std::size_t>(index), std::move(part)); });
 }
 
@@ -354,7 +358,7 @@ void GroupService::describe_each(std::vector<std::string> groups, Describe descr
     ask<Description>(
         groups[nth],
         [group = groups[nth], describe](GroupCoordinator& there, UniqueFunction<void(Description)> answer) {
-          answer((there.*describe)(group));
+          answer(std::invoke(describe, there, group));
         },
         [all, nth, group = groups[nth]](Description description) {
           description.group = group;
@@ -370,6 +374,23 @@ void GroupService::describe(const CallerPtr&, std::vector<std::string> groups,
 void GroupService::describe_consumers(const CallerPtr&, std::vector<std::string> groups,
                                       UniqueFunction<void(std::vector<ConsumerGroupDescription>)> done) {
   describe_each<ConsumerGroupDescription>(std::move(groups), &GroupCoordinator::describe_consumers, std::move(done));
+}
+
+void GroupService::describe_shares(std::vector<std::string> queues,
+                                   UniqueFunction<void(std::vector<ConsumerGroupDescription>)> done) {
+  describe_each<ConsumerGroupDescription>(
+      std::move(queues),
+      [](GroupCoordinator& there, const std::string& queue) { return there.shares().describe(queue); },
+      std::move(done));
+}
+
+void GroupService::share_beat(std::string queue, ConsumerBeat request, UniqueFunction<void(ShareBeatReply)> done) {
+  ask<ShareBeatReply>(
+      queue,
+      [queue, request = std::move(request)](GroupCoordinator& there, UniqueFunction<void(ShareBeatReply)> answer) {
+        there.shares().beat(queue, request, std::move(answer));
+      },
+      std::move(done));
 }
 
 void GroupService::change(const CallerPtr&, GroupChange change, UniqueFunction<void(Result<void>)> done) {

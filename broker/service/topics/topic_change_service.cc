@@ -91,6 +91,11 @@ Result<TopicInfo> TopicChangeService::plan_growth(const GrowTopicRequest& reques
       assignments.emplace_back(static_cast<std::int32_t>(have) + static_cast<std::int32_t>(assignments.size()), nodes);
     if (auto ok = check_assignments(context_, have, assignments); !ok) return fail(ok.error());
   }
+  if (const std::size_t queues = context_.view.queues().queues_of(request.name).size(); queues > 0) {
+    const std::size_t count = queue_partition_count(context_.view) + queues * static_cast<std::size_t>(more);
+    if (auto room = check_queue_partitions(count, static_cast<std::size_t>(context_.options.max_partitions)); !room)
+      return fail(room.error());
+  }
   if (request.validate_only) {
     if (auto room = jobs_.has_room_for(static_cast<std::size_t>(more)); !room) return fail(room.error());
     return topic;

@@ -7,6 +7,7 @@
 #include "broker/core/schema_rows.h"
 #include "broker/core/topic_author.h"
 #include "broker/service/cluster/leaders.h"
+#include "broker/service/records/offset_service.h"
 #include "broker/shard/shard.h"
 #include "protocol/base/log.h"
 
@@ -25,6 +26,24 @@ PartitionId partition_id(const TopicInfo& topic, std::size_t index) {
 bool may_pass(Errc code) {
   return code == Errc::not_leader || code == Errc::not_ready || code == Errc::leadership_lost || code == Errc::busy ||
          code == Errc::no_space || code == Errc::timed_out;
+}
+
+/// Submits an attach that begins at the first record from `since` on. The end is looked up first, so that a record that arrives
+/// in between is not skipped. A partition that can't be searched begins at its start.
+void attach_since(ServiceContext& owner, RaftGroupId group, const AttachQueueCommand& command, WallTime since,
+                  OffsetQuery query, Submitted done) {
+  const ListOffsetsPart part{
+      {{}, command.partition.topic}, command.partition.index, query, since.count(), std::nullopt, true};
+  OffsetService::list_local(
+      owner, {command.partition, group, owner.id}, part,
+      [&owner, group, attach = command, since, query, done = std::move(done)](const ListOffsetsResult& found) mutable {
+        if (found.error && (may_pass(found.error->code) || found.error->code == Errc::offset_not_available))
+          return done(fail(Errc::not_ready, found.error->message));
+        if (found.error || found.offset >= Offset(0)) attach.next = found.error ? Offset(0) : found.offset;
+        if (query == OffsetQuery::latest)
+          return attach_since(owner, group, attach, since, OffsetQuery::at_time, std::move(done));
+        submit_to_leader(owner, group, std::move(attach), std::move(done));
+      });
 }
 
 }  // namespace
@@ -119,6 +138,15 @@ void TopicJobs::remove(TopicInfo topic, const RowAttributes& attributes, Done do
   write(job, {first_row_of(*job, attributes)}, &TopicJobs::send_commands);
 }
 
+void TopicJobs::command(TopicInfo topic, Command of_queue, std::optional<WallTime> since, Done done) {
+  // Partitions that a failed job has left half made may have queues. They get new ones when that job goes on.
+  if (std::holds_alternative<AttachQueueCommand>(of_queue)) topic.growing.clear();
+  const JobPtr job = begin(Kind::command, std::move(topic), 0, std::move(done));
+  job->of_queues.push_back(std::move(of_queue));
+  job->since = since;
+  send_commands(job);
+}
+
 void TopicJobs::resume() {
   std::vector<TopicInfo> unfinished;
   for (const auto& [name, topic] : context_.view.topics()) {
@@ -197,12 +225,25 @@ void TopicJobs::write_last(const JobPtr& job, const TableWrite& row) {
 }
 
 std::size_t TopicJobs::step_count(const Job& job) {
+  if (!job.of_queues.empty())
+    return job.of_queues.size() * (job.topic.partitions.size() + job.topic.growing.size() - job.first);
   if (job.kind != Kind::change) return job.topic.partitions.size();
   return (job.topic.altering ? job.topic.partitions.size() : 0) + job.topic.growing.size();
 }
 
 TopicJobs::Step TopicJobs::step_of(const Job& job, std::size_t nth) {
   const TopicInfo& topic = job.topic;
+  if (!job.of_queues.empty()) {
+    const std::size_t index = job.first + nth / job.of_queues.size(), old = topic.partitions.size();
+    Step step{(index < old ? topic.partitions[index] : topic.growing[index - old]).group,
+              job.of_queues[nth % job.of_queues.size()]};
+    std::visit(
+        [&]<class Body>(Body& body) {
+          if constexpr (requires { body.queue; }) body.partition = partition_id(topic, index);
+        },
+        step.command);
+    return step;
+  }
   if (job.kind == Kind::remove) return {topic.partitions[nth].group, DeletePartitionCommand{partition_id(topic, nth)}};
   if (job.kind == Kind::create) {
     const PartitionPlacement& made = topic.partitions[nth];
@@ -233,11 +274,15 @@ void TopicJobs::send_command(const JobPtr& job, std::size_t nth) {
       },
       step.command);
   const ShardId shard = context_.shard_of(step.group);
-  context_.post(shard, [this, job, nth, step = std::move(step), home = context_.id](ServiceContext& owner) mutable {
+  context_.post(shard, [this, job, nth, step = std::move(step), since = job->since,
+                        home = context_.id](ServiceContext& owner) mutable {
     auto answer = [this, job, nth, home, &owner](Result<std::uint64_t> result) {
       owner.post(home,
                  [this, job, nth, result = std::move(result)](ServiceContext&) { take_answer(job, nth, result); });
     };
+    if (since)
+      return attach_since(owner, step.group, std::get<AttachQueueCommand>(step.command), *since, OffsetQuery::latest,
+                          std::move(answer));
     submit_to_leader(owner, step.group, std::move(step.command), std::move(answer));
   });
 }
@@ -264,7 +309,22 @@ void TopicJobs::take_answer(const JobPtr& job, std::size_t nth, const Result<std
   if (--job->waiting == 0) write_end(job);
 }
 
+/// A queue whose rows change after this sends its own commands, when this job has ended.
+void TopicJobs::attach_queues(const JobPtr& job) {
+  const QueueView& queues = context_.view.queues();
+  job->first = job->topic.partitions.size();
+  for (const std::string& name : queues.queues_of(job->topic.name)) {
+    const QueueTie& tie = queues.ties_of(name).at(job->topic.name);
+    const QueueDefinition* const queue = queues.find(name);
+    if (queue != nullptr && tie.topic == job->topic.id && tie.phase != QueueTie::Phase::detaching)
+      job->of_queues.emplace_back(AttachQueueCommand{{}, queue->id, name, queue->rules});
+  }
+  job->of_queues.empty() ? write_end(job) : send_commands(job);
+}
+
 void TopicJobs::write_end(const JobPtr& job) {
+  if (job->kind == Kind::command) return finish(job, std::nullopt);
+  if (!job->topic.growing.empty() && job->first < job->topic.partitions.size()) return attach_queues(job);
   if (job->kind == Kind::remove)
     return write_last(job, {topic_row_key(job->topic.name), std::nullopt, job->topic.revision});
   TopicInfo& topic = job->topic;
