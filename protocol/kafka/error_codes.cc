@@ -260,7 +260,6 @@ ErrorCode to_kafka(Errc code, ApiKey api, std::int16_t version) {
   if (f == Family::fetch) return fetch_error(code, version);
   if (f == Family::transaction) return transaction_error(code, api, version);
   if (api == ApiKey::txn_offset_commit) return transactional_commit_error(code, version);
-  if (api == ApiKey::join_group && code == Errc::name_taken) return ErrorCode::inconsistent_group_protocol;
   if (f == Family::group) return group_error(code);
   if (f == Family::share_group) return share_group_error(code);
   switch (code) {

@@ -41,6 +41,24 @@ struct GroupListing {
   }
 };
 
+/// A name that no consumer group has may be a queue's. Deletes those queues one by one, from result `nth` on, and replies.
+void delete_share_groups(CallPtr call, kafka::DeleteGroupsResponse response, std::size_t nth) {
+  const auto is_queue = [&](const auto& result) {
+    return result.error_code == ErrorCode::group_id_not_found &&
+           call->cluster().queues().find(result.group_id) != nullptr;
+  };
+  while (nth < response.results.size() && !is_queue(response.results[nth])) ++nth;
+  if (nth == response.results.size()) return call->reply(response);
+  QueueApi& queues = call->broker().queues();
+  const CallerPtr caller = call->caller();
+  std::string name = response.results[nth].group_id;
+  queues.remove(caller, std::move(name), true,
+                [call = std::move(call), response = std::move(response), nth](const Result<void>& removed) mutable {
+                  response.results[nth].error_code = removed ? ErrorCode::none : call->code(removed.error());
+                  delete_share_groups(std::move(call), std::move(response), nth + 1);
+                });
+}
+
 }  // namespace
 
 void handle_list_groups(CallPtr call) {
@@ -97,11 +115,11 @@ void handle_delete_groups(CallPtr call) {
   std::vector<std::string> names(request->groups_names.begin(), request->groups_names.end());
   GroupApi& groups = call->broker().groups();
   const CallerPtr caller = call->caller();
-  groups.remove(caller, names, [call = std::move(call), names](const std::vector<Result<void>>& results) {
+  groups.remove(caller, names, [call = std::move(call), names](const std::vector<Result<void>>& results) mutable {
     kafka::DeleteGroupsResponse response;
     for (std::size_t nth = 0; nth < results.size(); ++nth)
       response.results.push_back({names[nth], results[nth] ? ErrorCode::none : call->code(results[nth].error())});
-    call->reply(response);
+    delete_share_groups(std::move(call), std::move(response), 0);
   });
 }
 
