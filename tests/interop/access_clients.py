@@ -3,7 +3,7 @@ import functools
 import typing
 
 from access_site import TOKEN_URL
-from builds import BUILD, HERE, LIGHT_JVM, go_program, interpreter, jars, node_folder, prepare, tool
+from builds import BUILD, HERE, LIGHT_JVM, go_program, interpreter, jars, newest_librdkafka, node_folder, prepare, tool
 
 SECRETS = ("SCRAM-SHA-256", "SCRAM-SHA-512", "PLAIN")
 MECHANISMS = (*SECRETS, "OAUTHBEARER")
@@ -69,8 +69,7 @@ def c():
 
 
 def newest_c():
-    """The makers of librdkafka put their own build, which has libcurl, into confluent-kafka's wheel."""
-    [library] = interpreter("python").parents[1].glob("lib/*/site-packages/confluent_kafka.libs/librdkafka*")
+    library = newest_librdkafka()
     link = BUILD / "c" / "newest" / "librdkafka.so.1"
     link.parent.mkdir(parents=True, exist_ok=True)
     link.unlink(missing_ok=True)

@@ -111,6 +111,12 @@ def interpreter(name):
     return folder / "bin" / "python"
 
 
+def newest_librdkafka():
+    """The makers of librdkafka put their own build, which has libcurl, into confluent-kafka's wheel."""
+    [library] = interpreter("python").parents[1].glob("lib/*/site-packages/confluent_kafka.libs/librdkafka*")
+    return library
+
+
 @once
 def unpacked(*packages):
     """The files of Debian packages. They are not installed, because that would start their services."""

@@ -5,11 +5,12 @@ from broker import wait_until
 from kafka_shapes import SHAPES, frame_of
 from rights import (BATCH, GROUP, LEFT_OUT, LIVE_GROUP, NEW_TOPIC, OLD_GROUP, OLD_TOPIC, TOPIC, TRANSACTION, Need, RightsTest, Row,
                     allow, may_on_cluster, may_write_some_topic, names_of)
+from share_member import ACCEPT, ShareMember, jobs_of
 from wire import record_batch
 
 NO_ID, WAIT_MS, MIB = bytes(16), 10_000, 1 << 20
 UNKNOWN_MEMBER, INVALID_REQUEST, NO_SUCH_CREDENTIAL, ELECTION_NOT_NEEDED = 25, 42, 91, 84
-INVALID_TIMEOUT, NOT_ATTEMPTED, FENCED = 50, 55, 90
+INVALID_TIMEOUT, NOT_ATTEMPTED, FENCED, NOT_HELD = 50, 55, 90, 121
 OF_TOPIC, OF_BROKER, OF_LOGGER, OF_GROUP = 2, 4, 8, 32  # the resource types of settings
 
 
@@ -49,11 +50,11 @@ def rules_of(names):
 
 
 def setting_rows(api, operation, fields, *end):
-    """Groups have no settings, nobody may change the broker's, and a request may name the broker only once."""
+    """Nobody may change the broker's settings, and a request may name the broker only once."""
     def values(kind, name=None):
         return lambda names: ([(kind, name or one, fields) for one in names], *end)
     return [row(f"{api}, of topics", [topic(operation)], values(OF_TOPIC), "topic"),
-            row(f"{api}, of groups", [group(operation)], values(OF_GROUP), "group", passed=INVALID_REQUEST),
+            row(f"{api}, of groups", [group(operation)], values(OF_GROUP), "group"),
             row(f"{api}, of the broker", [cluster(operation)], values(OF_BROKER, "1"),
                 passed=0 if operation == "describe_configs" else INVALID_REQUEST, passed_long=INVALID_REQUEST)]
 
@@ -146,13 +147,37 @@ def transaction_rows(writer):
     ]
 
 
+def share_rows(topic_id):
+    """LIVE_GROUP has a member, and GROUP has none. A request of a session is never a long one."""
+    def opening(_):
+        return LIVE_GROUP, "member", 0, 0, 0, MIB, 1, 1, 0, False, [(topic_id, [(0, [])])], []
+
+    def acknowledge(client, names):
+        client.ask("ShareFetch", *opening(names))
+        answers = client.answers("ShareAcknowledge", LIVE_GROUP, "member", 1, False, [(topic_id, [(0, [(0, 0, [ACCEPT])])])])
+        return answers[topic_id] if isinstance(answers, dict) else answers
+    working = [group("read"), topic("read")]
+    return [
+        row("ShareGroupHeartbeat", working, lambda names: (LIVE_GROUP, "member", 0, None, [TOPIC] * len(names))),
+        row("ShareGroupDescribe", [group("describe"), topic("describe")], lambda names: (names, False), "group", target=LIVE_GROUP),
+        row("ShareFetch", working, opening, long=None),
+        Row("ShareAcknowledge", working, acknowledge, passed=NOT_HELD, long=None),
+        row("DescribeShareGroupOffsets", [group("describe"), topic("describe")], lambda names: ([(LIVE_GROUP, each(names, [0]))],), "topic"),
+        row("DescribeShareGroupOffsets, of all topics", [group("describe"), topic("describe", LEFT_OUT)], lambda _: ([(LIVE_GROUP, None)],), "topic", long=None),
+        row("AlterShareGroupOffsets", working, lambda names: (GROUP, each(names, [(0, 0)])), "topic"),
+        row("DeleteShareGroupOffsets", [group("delete"), topic("read")], lambda names: (GROUP, each(names)), "topic",
+            restore=lambda test: test.root.ask("AlterShareGroupOffsets", GROUP, [(TOPIC, [(0, 0)])])),
+        row("ListGroups, of queues", [group("describe", LEFT_OUT, unless=may_on_cluster("describe"))], lambda _: ([],), "group", long=None, also=("cluster",)),
+    ]
+
+
 # They need no right: the user of each case sends them to log in.
 LOGIN_APIS = {"SaslHandshake", "SaslAuthenticate"}
 
 
 class KafkaRights(RightsTest):
     def test_each_advertised_api_has_a_row(self):
-        with_rows = {SHAPES[api][0] for api in names_of(TOPIC_ROWS + GROUP_ROWS + CLUSTER_ROWS + transaction_rows(())) | LOGIN_APIS}
+        with_rows = {SHAPES[api][0] for api in names_of(TOPIC_ROWS + GROUP_ROWS + CLUSTER_ROWS + transaction_rows(()) + share_rows(NO_ID)) | LOGIN_APIS}
         self.assertEqual({api["key"] for api in self.root.ask("ApiVersions")["apis"]}, with_rows)
 
     def test_topics(self):
@@ -172,6 +197,24 @@ class KafkaRights(RightsTest):
 
     def test_transactions(self):
         self.check_table(transaction_rows(self.begin_transaction()), self.kafka)
+
+    def test_share_groups(self):
+        ShareMember(self.root, LIVE_GROUP, TOPIC)
+        self.root.ask("AlterShareGroupOffsets", GROUP, [(TOPIC, [(0, 0)])])
+        self.check_table(share_rows(self.topic_id), self.kafka)
+
+    def test_a_revoked_right_ends_a_share_fetch_that_waits(self):
+        rules = {29: allow("read", "topic", TOPIC), 30: allow("read", "group", GROUP)}
+        for refusal, rule in rules.items():
+            self.users(worker=rules.values())
+            member = ShareMember(self.kafka("worker"), GROUP, TOPIC)
+            member.fetch(wait_ms=0)
+            member.begin_fetch(wait_ms=200_000)
+            self.revoke("worker", rule)
+            self.assertEqual(jobs_of(member.client.take("ShareFetch")), [])
+            member.epoch = 0
+            member.begin_fetch()
+            self.assertIn(member.client.take_answers("ShareFetch"), (refusal, {self.topic_id: refusal}))
 
     def test_other_users_neither_enter_an_open_transaction_nor_pass_its_positions(self):
         self.users(other=[allow("write", "topic", TOPIC), allow("describe", "group", GROUP)], viewer=[allow("describe", "transactional_id", TRANSACTION)])

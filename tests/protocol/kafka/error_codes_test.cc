@@ -144,6 +144,15 @@ TEST(ErrorCodes, AFetchGetsOnlyWhatTheJavaConsumerExpects) {
   }
 }
 
+TEST(ErrorCodes, AShareFetchGetsOnlyWhatShareConsumersExpect) {
+  const std::set<int> expected = {-1, 3, 6, 29, 56, 100};
+  for (const Errc error : all_errors()) {
+    const auto code = static_cast<int>(to_kafka(error, ApiKey::share_fetch, 2));
+    EXPECT_TRUE(error == Errc::lease_lost ? code == 121 : expected.contains(code)) << errc_name(error);
+  }
+  EXPECT_EQ(to_kafka(Errc::limit_reached, ApiKey::share_group_heartbeat, 1), ErrorCode::group_max_size_reached);
+}
+
 TEST(ErrorCodes, AnErrorIsNeverSuccessAndQuotaOnlyWhereClientsKnowIt) {
   for (const ApiInfo& api : kApis) {
     for (std::int16_t version = api.min; version <= api.max; ++version) {
