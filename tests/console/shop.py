@@ -21,3 +21,18 @@ def stock(test):
     for nth, version in enumerate(("1.4.2", "1.4.2", "1.5.0")):
         test.consul().register("orders", f"orders-{nth}", Address=f"10.0.0.{nth + 1}", Port=8080, Meta={"version": version},
                                Check={"TTL": "1h", "Status": "passing"})
+
+
+def stock_queues(test):
+    """The queue mailer has 4 done jobs, 2 dead ones, 1 that waits, 1 that runs and 2 that are ready. The queue invoices has no worker."""
+    def send(*names, flags=()):
+        test.send_records("mail", *({"key": name, "value": json.dumps({"to": name + "@example.com", "template": "welcome"})} for name in names), flags=flags)
+    test.topic("mail", "--partitions", "1")
+    send("ann", "bob", "cleo", "dan")
+    test.work_off("mail", "mailer")
+    send("eve", "finn")
+    test.work_off("mail", "mailer", 65, "550 no such user")
+    send("gus", flags=("--delay", "3d"))
+    send("hal", "ida", "jo")
+    test.hanging_worker("mail", "mailer")
+    test.ok("queue", "create", "invoices", "--topic", "mail")

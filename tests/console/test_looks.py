@@ -47,7 +47,7 @@ class LooksTest(PageTest):
 
 class Empty(LooksTest):
     def test_empty_pages_show_the_next_command(self):
-        self.check_all("empty", LISTS | {"groups": "sluice consume", "services": "sluice service run", "changes": "sluice config set"})
+        self.check_all("empty", LISTS | {"queues": "sluice work", "groups": "sluice consume", "services": "sluice service run", "changes": "sluice config set"})
         self.topic("payments")
         self.check_all("empty", {"topic?name=payments&tab=activity": "No client", "records?topic=payments": "sluice produce payments"})
 
@@ -82,6 +82,11 @@ class Full(LooksTest):
                 self.ok("config", "set", "db.timeout=5s", "--service", "orders", "--comment", "slow queries")
             wait_until(lambda: sum("/status" in name for _, name in self.page.requests()) > poll, "the graphs get a point")
         self.check_all("full", {**LISTS, **DETAILS, "config": "db.pool", "changes": "sale is over", "": "stuck"})
+
+    def test_full_queues(self):
+        shop.stock_queues(self)
+        self.check_all("full", {"queues": "no workers", "queue?name=mailer": "550 no such user", "queue?name=mailer&tab=waiting": "in 2 days",
+                                "queue?name=mailer&job=mail/0/4&tab=dead": "(guessed)"})
 
 
 class Faulty(LooksTest):

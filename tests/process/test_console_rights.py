@@ -50,6 +50,7 @@ ROWS = [
 ]
 OWN_TESTS = {"login", "changes", "settings/rollback", "group/remove-member"}
 OWN_TESTS |= {"sessions", "session/end"}  # in test_rights_sessions.py
+OWN_TESTS |= {"queues", "queue", "jobs", "job", "queue/pause", "queue/redrive", "queue/purge"}  # in test_console_queues.py
 
 
 class ConsoleRights(RightsTest):

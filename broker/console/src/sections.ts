@@ -8,6 +8,8 @@ import { GroupsPage } from "./pages/groups";
 import { LocksPage } from "./pages/locks";
 import { NodesPage } from "./pages/nodes";
 import { OverviewPage } from "./pages/overview";
+import { QueuePage } from "./pages/queue";
+import { QueuesPage } from "./pages/queues";
 import { ServicePage, ServicesPage } from "./pages/services";
 import { SettingsPage } from "./pages/settings";
 import { TopicPage } from "./pages/topic";
@@ -25,6 +27,7 @@ export const SECTIONS: Section[] = [
 
   { area: "Messaging", name: "Topics", icon: "topics", key: "2", pages: { topics: [TopicsPage], topic: [TopicPage, "name"], records: [TopicPage, "topic"] } },
   { area: "Messaging", name: "Groups", icon: "groups", key: "3", pages: { groups: [GroupsPage], group: [GroupPage, "id"] } },
+  { area: "Messaging", name: "Queues", icon: "queues", pages: { queues: [QueuesPage], queue: [QueuePage, "name"] } },
   { area: "Messaging", name: "Transactions", icon: "transactions", pages: { transactions: [TransactionsPage], transaction: [TransactionPage, "id"] } },
 
   { area: "Platform", name: "Services", icon: "services", key: "4", pages: { services: [ServicesPage], service: [ServicePage, "name"] } },

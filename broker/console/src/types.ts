@@ -105,6 +105,7 @@ export interface Topic extends TopicSums {
   partitions: { partition: number; leader: number | null; start: number | null; end: number | null; bytes: number; newest_ms: number | null }[];
   may_read: boolean;
   groups: GroupSums[];
+  queues: { name: string; worker_count: number; ready: number; dead: number }[];
   settings: Record<string, TopicSetting> | null;
 }
 
@@ -318,4 +319,57 @@ export interface ClusterNode {
   disk?: Disk | null;
   memory?: { used_bytes: number };
   connections?: { kafka: number; native: number };
+}
+
+type JobCounts = Record<"ready" | "running" | "waiting" | "blocked" | "dead", number>;
+
+export interface JobSums extends JobCounts {
+  complete: boolean;
+  done: number;
+  purged: number;
+  expired: number;
+  lost: number;
+  oldest_ready_ms: number | null;
+  next_due_in_ms: number | null;
+  spool_bytes: number;
+  done_per_second: number;
+  failed_per_second: number;
+}
+
+export interface QueueCause {
+  code: string;
+  severity: "notice" | "warning";
+  text: string;
+  advice: string;
+  job: string | null;
+}
+
+export interface QueueSums {
+  name: string;
+  paused: boolean;
+  worker_count: number;
+  jobs: JobSums;
+  causes: QueueCause[];
+}
+
+export interface Queue extends QueueSums {
+  time_ms: number;
+  topics: string[];
+  may_read: boolean;
+  settings: Record<string, TopicSetting>;
+  partition_count: number;
+  partitions: (Partial<JobCounts> & { topic: string; partition: number; leader: number | null; error?: string; next?: number })[];
+  workers: { id: string; name: string; protocol: string; client_id: string; user: string; address: string; running: number }[];
+}
+
+export interface Job {
+  id: string;
+  state: string;
+  attempts: number;
+  time_ms: number | null;
+  reason: string;
+  worker: string | null;
+  unreadable: boolean;
+  shortened: boolean;
+  record?: StoredRecord;
 }

@@ -26,7 +26,7 @@ struct FeedRecord {
 
 struct Change {
   static constexpr std::size_t kMostValueBytes = 512;
-  /// topic, default, node, log_level, setting, user, secret, role, rule, limit, policy, route or version
+  /// topic, queue, default, node, log_level, setting, user, secret, role, rule, limit, policy, route or version
   std::string_view kind;
   std::string subject;  ///< of a setting: its key
   /// The values are cut to kMostValueBytes. nullopt: the subject did not exist, or does not exist any more.

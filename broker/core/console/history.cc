@@ -66,8 +66,8 @@ void History::record(const Figures& figures) {
       }
   for (const QueueFigures& queue : figures.queues)
     for (const auto& [topic, jobs] : queue.topics) {
-      const std::array<double, kOfQueue.size()> values = {
-          static_cast<double>(jobs.ready), static_cast<double>(jobs.dead), jobs.done_a_second, jobs.failed_a_second};
+      const std::array<double, kOfQueue.size()> values = {static_cast<double>(jobs.ready), jobs.done_a_second,
+                                                          jobs.failed_a_second};
       for (std::size_t nth = 0; nth < values.size(); ++nth)
         if (values[nth] > 0) add(of_queue(queue.name, topic, kOfQueue[nth]), values[nth]);
     }

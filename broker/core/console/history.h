@@ -45,7 +45,7 @@ class History {
   /// `figure` is records_in or bytes_in.
   static std::string of_topic(std::string_view topic, std::string_view figure);
   static std::string of_lag(std::string_view group, std::string_view topic);
-  static constexpr std::array<std::string_view, 4> kOfQueue = {"ready", "dead", "done", "failed"};
+  static constexpr std::array<std::string_view, 3> kOfQueue = {"ready", "done", "failed"};
   static std::string of_queue(std::string_view queue, std::string_view topic, std::string_view figure);
 
  private:

@@ -129,6 +129,7 @@ TEST(MetricsText, EveryFamilyIsThereOnceWithHelpAndTypeAndUnitsLast) {
   node.registry.services = {{"orders"}};
   node.dns[{"A", "NOERROR"}] = 1;
   node.access = {{{"PLAIN", 1}}, {{"read", 1}}};
+  node.queues = {{"mailer"}};
   node.problems.resize(1);
   node.groups.signs = {{"billing", 1, 1, 1}};
   node.shards[0].requests = {{"stock.reserve", "1.0", {1}, {1}}};
@@ -163,6 +164,14 @@ TEST(MetricsText, AProblemNamesItsGroupButNoUser) {
                 .find("sluice_problem{code=\"group_stuck\",subject=\"billing\",severity=\"warning\"} 1\n"
                       "sluice_problem{code=\"secret_expires\",subject=\"\",severity=\"notice\"} 1\n"),
             std::string::npos);
+}
+
+TEST(MetricsText, AQueueThatLacksAPartitionHasNoCounters) {
+  NodeSnapshot node = sample_node(1);
+  node.queues = {{"mailer", 0, {.partitions = 2, .answered = 1, .ready = 7, .done_total = 9}}};
+  const std::string text = whole_text(node, kProcess);
+  EXPECT_NE(text.find("sluice_queue_jobs{queue=\"mailer\",state=\"ready\"} 7\n"), std::string::npos);
+  EXPECT_EQ(text.find("sluice_queue_outcomes_total"), std::string::npos);
 }
 
 TEST(MetricsText, StaysSmallForManyShards) { EXPECT_LT(whole_text(sample_node(64), kProcess).size(), 1U << 20); }

@@ -100,6 +100,14 @@ class ConsoleSetUp:
         self.assertEqual(writer.flush(20), 0)
         return writer
 
+    def work_off(self, topic, queue, status=0, reason=""):
+        """Ends each ready job with this exit status. Returns when no job is left."""
+        self.ok("work", topic, "--queue", queue, "--until-empty", "--", "sh", "-c", f'printf %s "$0" >&2; exit {status}', reason)
+
+    def hanging_worker(self, topic, queue):
+        """Its one job runs until the worker ends."""
+        return self.start("work", topic, "--queue", queue, "--parallel", "1", "--", "sh", "-c", "exec tail --pid=$PPID -f /dev/null")
+
     def idle_member(self, group, topic, client="billing-7f"):
         """A member that commits its first positions again and again. Returns the function that ends it."""
         member = clients.consumer(self.node, **{"group.id": group, "client.id": client, "auto.offset.reset": "earliest"})

@@ -61,6 +61,22 @@ function SendAgain({ record, onClose }: Closes & { record: StoredRecord }) {
 export const Uncommitted = ({ record }: { record?: StoredRecord }) =>
   record?.transaction ? <><Badge kind="warning">{record.transaction === "open" ? "open transaction" : "aborted"}</Badge>{" "}</> : null;
 
+/** The rows of a `<dl class="facts">`. */
+export function RecordFacts({ record, onDownload }: { record: StoredRecord; onDownload: (part: "key" | "value") => Promise<void> }) {
+  return (
+    <>
+      <dt>Time</dt><dd>{moment(record.timestamp_ms, true)}</dd>
+      <dt>Key</dt><dd><Value name="key" topic={record.topic} bytes={bytesOf(record, "key")} size={record.key_bytes ?? 0} onDownload={() => onDownload("key")} /></dd>
+      <dt>Value</dt><dd><Value name="value" topic={record.topic} bytes={bytesOf(record, "value")} size={record.value_bytes ?? 0} onDownload={() => onDownload("value")} /></dd>
+      <dt>Headers</dt>
+      <dd>
+        {record.headers?.map((header) => <div><Preview bytes={bytesOf(header, "name")} most={200} />: <Preview bytes={bytesOf(header, "value")} most={2_000} /></div>)}
+        <span class="quiet">{!record.has_all_headers ? "Some headers are too large or damaged, and are not shown." : record.headers?.length === 0 && "none"}</span>
+      </dd>
+    </>
+  );
+}
+
 /** `place` is PARTITION:OFFSET. The next record stands in for a missing one, unless `:previous` follows. A link from a group names that group. */
 export function RecordDetails({ topic, place, group }: { topic: string; place: string; group?: string }) {
   const [partition, asked, instead = "next"] = place.split(":");
@@ -70,7 +86,7 @@ export function RecordDetails({ topic, place, group }: { topic: string; place: s
   const isHere = group !== undefined && positions?.some((one) => one.topic === topic && `${one.partition}:${Math.max(one.position ?? 0, one.start ?? 0)}` === place);
   const heading = useRef<HTMLHeadingElement>(null);
   useEffect(() => heading.current?.focus(), []);
-  const save = (part: string) => () => download("record", { topic, partition, offset, part }, `${topic}-${partition}-${offset}.${part}`);
+  const save = (part: string) => download("record", { topic, partition, offset, part }, `${topic}-${partition}-${offset}.${part}`);
   return (
     <section class="record">
       <div class="heading">
@@ -85,18 +101,7 @@ export function RecordDetails({ topic, place, group }: { topic: string; place: s
         </div>
       </div>
       <Failure error={error} />
-      {record && (
-        <dl class="facts">
-          <dt>Time</dt><dd>{moment(record.timestamp_ms, true)}</dd>
-          <dt>Key</dt><dd><Value name="key" topic={topic} bytes={bytesOf(record, "key")} size={record.key_bytes ?? 0} onDownload={save("key")} /></dd>
-          <dt>Value</dt><dd><Value name="value" topic={topic} bytes={bytesOf(record, "value")} size={record.value_bytes ?? 0} onDownload={save("value")} /></dd>
-          <dt>Headers</dt>
-          <dd>
-            {record.headers?.map((header) => <div><Preview bytes={bytesOf(header, "name")} most={200} />: <Preview bytes={bytesOf(header, "value")} most={2_000} /></div>)}
-            <span class="quiet">{!record.has_all_headers ? "Some headers are too large or damaged, and are not shown." : record.headers?.length === 0 && "none"}</span>
-          </dd>
-        </dl>
-      )}
+      {record && <dl class="facts"><RecordFacts record={record} onDownload={save} /></dl>}
     </section>
   );
 }

@@ -116,6 +116,17 @@ function Activity({ topic }: { topic: Topic }) {
           ]} />
         </section>
       )}
+      {topic.queues.length > 0 && (
+        <section>
+          <h2>Queues</h2>
+          <Table label="Queues" most={10} rows={topic.queues} keyOf={({ name }) => name} columns={[
+            { name: "Queue", cell: ({ name }) => <a href={href("queue", { name })}>{visible(name, 200)}</a> },
+            { name: "Workers", figure: true, cell: (queue) => number(queue.worker_count) },
+            { name: "Ready here", figure: true, cell: (queue) => number(queue.ready) },
+            { name: "Dead here", figure: true, cell: (queue) => number(queue.dead) },
+          ]} />
+        </section>
+      )}
     </>
   );
 }

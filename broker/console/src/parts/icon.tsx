@@ -13,6 +13,7 @@ const PATHS = {
   more: "M2.75 7.75h.5v.5h-.5zM7.75 7.75h.5v.5h-.5zM12.75 7.75h.5v.5h-.5z",
   nodes: "M2 2.5h12v4H2zM2 9.5h12v4H2zM4.5 4.5H5M4.5 11.5H5",
   overview: "M1.5 8.5h3L6.5 3l3 10 2-4.5h3",
+  queues: "M2 9v4.5h12V9h-3.5l-1 1.75h-3L5.5 9zM3.5 6h9M5 3h6",
   services: "M8 1.5 14 5v6l-6 3.5L2 11V5zM2 5l6 3 6-3M8 8v6.5",
   sluice: "M3 4.5h10M3 8h7M3 11.5h10",
   topics: "M1.5 4h13v8h-13zM5 4v8M8.5 4v8",

@@ -30,6 +30,9 @@ export function Command({ text }: { text: string }) {
   return <span class="command"><code>{shown}</code> <Copy text={shown} /></span>;
 }
 
+/** The parts between backticks are commands. */
+export const Advice = ({ text }: { text: string }) => <p class="quiet">{text.split("`").map((part, nth) => (nth % 2 ? <code>{part}</code> : part))}</p>;
+
 interface NoticeProps {
   kind: "problem" | "warning" | "good" | "note";
   label?: string;

@@ -4,7 +4,7 @@ import { count, number, visible } from "../format";
 import { usePoll } from "../poll";
 import { href } from "../route";
 import type { GroupSums, List, Problem } from "../types";
-import { Meter, Notice } from "./page";
+import { Advice, Meter, Notice } from "./page";
 
 const ROWS_AT_FIRST = 3;
 /** A box with several problems has this title behind their number. */
@@ -16,12 +16,19 @@ const TITLES: Record<string, string> = {
   group_stuck: "groups are stuck",
   group_without_members: "groups have lag and no members",
   lag_grows: "groups fall further behind",
+  queue_dead: "queues have new dead jobs",
+  queue_limit: "queues have stopped reading",
+  queue_long_running: "queues have a job that runs for over an hour",
+  queue_lost: "queues have lost jobs",
+  queue_no_workers: "queues have jobs and no workers",
+  queue_retention: "queues delay retention",
 };
 
 const kindOf = ({ severity }: Problem) => (severity === "error" ? "problem" : severity === "warning" ? "warning" : "note");
 
 function linkOf({ page, subject }: Problem): [address: string, label: string] {
   if (page === "group") return [href(page, { id: subject }), "Why?"];
+  if (page === "queue") return [href(page, { name: subject }), "Show the queue"];
   if (page === "topics") return [href(page, { sort: "size" }), "Topics by size"];
   return [href(page, { who: subject || null }), "Show " + page];
 }
@@ -57,9 +64,7 @@ function Box({ problems }: { problems: Problem[] }) {
       {problems.length > ROWS_AT_FIRST && (
         <p><button class="link" aria-expanded={showsAll} onClick={() => setShowsAll(!showsAll)}>{showsAll ? "Show fewer" : `Show ${number(problems.length - ROWS_AT_FIRST)} more`}</button></p>
       )}
-      {[...new Set(shown.map((problem) => problem.advice))].map((advice) => (
-        <p class="quiet">{sentence(advice).split("`").map((part, nth) => (nth % 2 ? <code>{part}</code> : part))}</p>
-      ))}
+      {[...new Set(shown.map((problem) => problem.advice))].map((advice) => <Advice text={sentence(advice)} />)}
     </Notice>
   );
 }
