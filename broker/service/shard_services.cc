@@ -6,6 +6,7 @@
 #include "broker/core/queues/spool_id.h"
 #include "broker/group/queue_machine.h"
 #include "broker/service/cluster/on_shard.h"
+#include "broker/service/jobs/job_operations.h"
 #include "broker/service/queues/queue_service.h"
 #include "broker/shard/shard.h"
 #include "protocol/base/log.h"
@@ -46,6 +47,7 @@ ShardServices::ShardServices(ServiceOptions options, ShardId id, unsigned shard_
       groups_(context_, context_.options.consumer_groups),
       queues_(std::make_unique<QueueService>(context_, topic_jobs_)) {
   context_.offer(*this);
+  add_jobs_handler(context_);
   // The topics that a client sees depend on its rights.
   rules_watch_ = access_.watch([this] {
     layout_moved();

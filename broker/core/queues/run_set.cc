@@ -31,6 +31,15 @@ void keep_earlier(std::optional<DueOrder>& first, const DueOrder& other) {
 
 }  // namespace
 
+std::uint32_t SpoolRun::due_jobs(std::int64_t now_ms) const {
+  if (next_due_ms > now_ms) return 0;
+  if (last_due_ms <= now_ms) return jobs;
+  const auto since = [this](std::int64_t time_ms) {
+    return static_cast<double>(static_cast<std::uint64_t>(time_ms) - static_cast<std::uint64_t>(next_due_ms));
+  };
+  return 1 + static_cast<std::uint32_t>(since(now_ms) / since(last_due_ms) * (jobs - 1));
+}
+
 std::string encode_runs(std::span<const SpoolRun> runs) {
   ByteWriter out;
   for (const SpoolRun& run : runs) {
@@ -128,14 +137,7 @@ std::uint64_t RunSet::due_jobs(std::int64_t now_ms) const {
   std::uint64_t due = 0;
   for (const Block& block : blocks_) {
     if (!block.sums->first[0] || block.sums->first[0]->first > now_ms) continue;
-    for (const SpoolRun& run : *block.runs) {
-      if (is_dead(run.kind) || run.next_due_ms > now_ms) continue;
-      const auto since = [&run](std::int64_t time_ms) {
-        return static_cast<double>(static_cast<std::uint64_t>(time_ms) - static_cast<std::uint64_t>(run.next_due_ms));
-      };
-      const double share = run.last_due_ms <= now_ms ? 1 : since(now_ms) / since(run.last_due_ms);
-      due += 1 + static_cast<std::uint64_t>(share * (run.jobs - 1));
-    }
+    for (const SpoolRun& run : *block.runs) due += is_dead(run.kind) ? 0 : run.due_jobs(now_ms);
   }
   return due;
 }
@@ -150,6 +152,16 @@ const SpoolRun* RunSet::from(Offset place) const {
   const std::size_t index = block_from(place);
   if (index == blocks_.size()) return nullptr;
   return &*std::ranges::lower_bound(*blocks_[index].runs, place, {}, &SpoolRun::last);
+}
+
+const SpoolRun* RunSet::at(Offset place) const {
+  const SpoolRun* const run = from(place);
+  return run != nullptr && run->next() <= place ? run : nullptr;
+}
+
+bool RunSet::contains(const SpoolRun& run) const {
+  const SpoolRun* const own = from(run.last);
+  return own != nullptr && *own == run;
 }
 
 std::vector<SpoolRun> RunSet::earliest(bool dead, std::int64_t until_ms, std::size_t most) const {

@@ -3,8 +3,10 @@
 // The runs lie in blocks, in the order of their places. Each block knows its earliest due times, so no run needs an index
 // entry. Copies of a set share the blocks until they change. So a copy is a cheap snapshot.
 //
-// Commands and checkpoints have runs in this form, little endian:
+// Commands and checkpoints have runs in this form, little endian.
+//
 //   last i64, jobs u32, bytes u32, next due i64, last due i64, head i64, lowest i64, highest i64, kind u8
+//
 // Invariants: runs do not overlap. No run and no block is empty. Owner: the state of a queue in a partition.
 #pragma once
 
@@ -45,6 +47,9 @@ struct SpoolRun {
 
   Offset next() const { return last.plus(1 - std::int64_t{jobs}); }
   DueOrder order() const { return {next_due_ms, head}; }
+  /// An estimate, which takes the due times as evenly spread. It is 0 only if no job is due.
+  std::uint32_t due_jobs(std::int64_t now_ms) const;
+  SpoolRun removed() const { return {.last = last}; }
   friend bool operator==(const SpoolRun&, const SpoolRun&) = default;
 };
 static_assert(sizeof(SpoolRun) == 64);
@@ -66,12 +71,14 @@ class RunSet {
   std::uint64_t dead_jobs() const { return total_.jobs[1]; }
   std::optional<DueOrder> first_due() const { return total_.first[0]; }
   std::optional<DueOrder> first_dead() const { return total_.first[1]; }
-  /// An estimate, which takes the due times within a run as evenly spread. It is 0 only if no job is due.
   std::uint64_t due_jobs(std::int64_t now_ms) const;
   std::size_t memory_bytes() const;
 
   /// The first run that ends at this place or later; nullptr: there is none. It is valid until the next edit.
   const SpoolRun* from(Offset place) const;
+  /// The run that has a job at this place, or nullptr.
+  const SpoolRun* at(Offset place) const;
+  bool contains(const SpoolRun& run) const;
   /// The dead runs, or the others, whose heads are due first. They are in that order, and due at `until_ms`.
   std::vector<SpoolRun> earliest(bool dead, std::int64_t until_ms, std::size_t most) const;
 

@@ -71,15 +71,6 @@ Result<std::vector<SpooledJob>> read_spool_batch(ByteSpan batch) {
   return jobs;
 }
 
-SharedBytes batch_of_record(const RecordView& record, LeaderEpoch epoch) {
-  BatchBuilder builder({});
-  builder.add(record.timestamp_ms, record.key, record.value,
-              parse_record_headers(record).value_or(std::vector<RecordHeader>()));
-  std::vector<std::byte> bytes = builder.build();
-  stamp_batch(bytes, record.offset, epoch);
-  return SharedBytes::take(std::move(bytes));
-}
-
 std::size_t RunWriter::most_bytes_of(const SpooledJob& job) {
   return kBatchHeaderSize + kMostRecordFrameBytes + kMostJobFrameBytes + job.reason.size() + job.record.headers.size() +
          job.record.key.value_or(ByteSpan()).size() + job.record.value.value_or(ByteSpan()).size();
@@ -98,37 +89,57 @@ void RunWriter::add(const SpooledJob& job) {
   write_job_part(values_, job.record.key);
   write_job_part(values_, job.record.value);
   values_.raw(job.record.headers);
-  jobs_.push_back({job.order(), position, values_.size() - position});
+  jobs_.push_back({job.order(), job.place, static_cast<std::uint32_t>(position),
+                   static_cast<std::uint32_t>(values_.size() - position)});
 }
+
+std::size_t RunWriter::bytes() const { return values_.size() + jobs_.size() * kMostRecordFrameBytes / 2; }
 
 RunWriter::Written RunWriter::finish(Offset first_place, std::size_t batch_bytes) {
   std::ranges::sort(jobs_, {}, &Added::order);
   Written written;
-  SpoolRun& run = written.run;
   BatchBuilder builder({});
+  std::size_t value_bytes = 0;
   const auto end_batch = [&] {
-    const Offset base = first_place.plus(run.jobs);
-    run.jobs += static_cast<std::uint32_t>(builder.count());
+    const Offset base = first_place.plus(std::ssize(written.entries) - builder.count());
     std::vector<std::byte> bytes = builder.build();
     stamp_batch(bytes, base, LeaderEpoch(-1));
-    run.bytes += static_cast<std::uint32_t>(bytes.size());
+    written.entries.back().bytes += static_cast<std::uint32_t>(bytes.size() - std::exchange(value_bytes, 0));
     written.batches.push_back(SharedBytes::take(std::move(bytes)));
   };
   for (const Added& job : jobs_) {
     const std::size_t with_job = kBatchHeaderSize + builder.uncompressed_bytes() + kMostRecordFrameBytes + job.size;
     if (builder.count() > 0 && with_job > batch_bytes) end_batch();
     builder.add(-1, std::nullopt, values_.span().subspan(job.position, job.size));
-    written.jobs.push_back(job.order.second);
+    value_bytes += job.size;
+    written.entries.push_back({job.order, first_place.plus(std::ssize(written.entries)), job.size});
+    written.former_places.push_back(job.place);
   }
   end_batch();
-  run.last = first_place.plus(run.jobs - 1);
-  run.next_due_ms = jobs_.front().order.first;
-  run.last_due_ms = jobs_.back().order.first;
-  run.head = written.jobs.front();
-  run.lowest = std::ranges::min(written.jobs);
-  run.highest = std::ranges::max(written.jobs);
-  run.kind = kind_;
   return written;
+}
+
+SpoolRun run_of(std::span<const RunEntry> entries, RunKind kind) {
+  const auto [due_ms, head] = entries.front().order;
+  SpoolRun run{
+      entries.back().place, static_cast<std::uint32_t>(entries.size()), 0, due_ms, due_ms, head, head, head, kind};
+  for (const RunEntry& entry : entries) {
+    run.bytes += entry.bytes;
+    run.last_due_ms = std::max(run.last_due_ms, entry.order.first);
+    run.lowest = std::min(run.lowest, entry.order.second);
+    run.highest = std::max(run.highest, entry.order.second);
+  }
+  return run;
+}
+
+std::string edit_without(const SpoolRun& run, std::span<const SpooledJob> jobs, Offset place) {
+  std::vector<RunEntry> before, behind;
+  for (const SpooledJob& job : jobs)
+    if (job.place != place)
+      (job.place < place ? before : behind).push_back({job.within(run).order(), job.place, job.bytes});
+  std::vector<SpoolRun> edit{behind.empty() ? run.removed() : run_of(behind, run.kind)};
+  if (!before.empty()) edit.push_back(run_of(before, run.kind));
+  return encode_runs(edit);
 }
 
 SpoolRun run_behind(SpoolRun run, std::span<const SpooledJob> jobs, std::size_t taken) {

@@ -33,24 +33,35 @@ struct SpooledJob {
 
 /// Errors: malformed, unsupported.
 Result<std::vector<SpooledJob>> read_spool_batch(ByteSpan batch);
-/// Returns an uncompressed batch with only this record, at its offset. Its headers must follow their format.
-SharedBytes batch_of_record(const RecordView& record, LeaderEpoch epoch);
+
+/// A job in a spool, as far as its run must know it.
+struct RunEntry {
+  DueOrder order;
+  Offset place;
+  std::uint32_t bytes = 0;
+};
+/// The entries are not empty, and their places follow each other.
+SpoolRun run_of(std::span<const RunEntry> entries, RunKind kind);
+/// Returns the run without its first `taken` jobs. `jobs` begin at its head. If they are all taken, the next job is unknown.
+/// The run then keeps the last one's due time, which is not later.
+SpoolRun run_behind(SpoolRun run, std::span<const SpooledJob> jobs, std::size_t taken);
+/// Returns the edit that takes one job out of a run, and leaves two runs at most. `jobs` are all of the run.
+std::string edit_without(const SpoolRun& run, std::span<const SpooledJob> jobs, Offset place);
 
 /// Collects copies of jobs, and makes the batches of one run.
 class RunWriter {
  public:
-  explicit RunWriter(RunKind kind) : kind_(kind) {}
-
   /// An upper bound of the size of a batch with only this job.
   static std::size_t most_bytes_of(const SpooledJob& job);
   void add(const SpooledJob& job);
-  std::size_t bytes() const { return values_.size(); }
+  /// The approximate size of the batches.
+  std::size_t bytes() const;
   bool empty() const { return jobs_.empty(); }
 
   struct Written {
-    SpoolRun run;
     std::vector<SharedBytes> batches;  ///< stamped with their places
-    std::vector<Offset> jobs;          ///< in the order of their places
+    std::vector<RunEntry> entries;
+    std::vector<Offset> former_places;  ///< of the entries
   };
   /// Sorts the jobs, of which there must be some. Only a batch with one job exceeds `batch_bytes`.
   Written finish(Offset first_place, std::size_t batch_bytes);
@@ -58,15 +69,11 @@ class RunWriter {
  private:
   struct Added {
     DueOrder order;
-    std::size_t position = 0, size = 0;
+    Offset place;
+    std::uint32_t position = 0, size = 0;
   };
-  RunKind kind_;
   ByteWriter values_;
   std::vector<Added> jobs_;
 };
-
-/// Returns the run without its first `taken` jobs. `jobs` begin at its head. If they are all taken, the next job is unknown.
-/// The run then keeps the last one's due time, which is not later.
-SpoolRun run_behind(SpoolRun run, std::span<const SpooledJob> jobs, std::size_t taken);
 
 }  // namespace sluice::broker

@@ -16,7 +16,7 @@ struct SpoolOptions {
   std::size_t move_at_jobs = 1000;          ///< a move begins when so many open jobs are waiting or dead
   std::uint64_t garbage_bytes = 8U << 20;   ///< less garbage is not worth a move
   std::size_t most_runs = 1'000'000;        ///< of the node, in equal shares for the Raft groups
-  std::uint64_t search_bytes = 64U << 20;   ///< of a look-up, and of one step of a longer search
+  std::uint64_t search_bytes = 64U << 20;   ///< of a look-up
   Millis open_ahead{1000};                  ///< a job may leave its run so long before it is due
   std::size_t opened_jobs = 4096;           ///< due jobs stay in their runs while so many others from there are ready
 };

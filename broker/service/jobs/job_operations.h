@@ -21,12 +21,12 @@ using JobsCounted = UniqueFunction<void(Result<std::uint64_t>)>;
 /// Errors: also invalid_argument (the cursor).
 void peek_jobs(ServiceContext& context, const JobsAddress& at, const JobPeek& peek,
                UniqueFunction<void(Result<PeekedJobs>)> done);
-/// Errors: also offset_out_of_range (the partition has never had this offset).
+/// Errors: also invalid_argument (a negative offset).
 void look_up_job(ServiceContext& context, const JobsAddress& at, const JobLookup& lookup,
                  UniqueFunction<void(Result<JobFacts>)> done);
 /// The jobs lose their attempts and are due now. Errors: also invalid_argument (the one chosen job is unreadable).
 void redrive_jobs(ServiceContext& context, const JobsAddress& at, const JobChoice& choice, JobsCounted done);
-/// Unread jobs are counted by their offsets. Errors: also invalid_argument (the one chosen job is running or unread).
+/// Unread jobs are counted by their offsets. Errors: also invalid_argument (the one chosen job is running).
 void purge_jobs(ServiceContext& context, const JobsAddress& at, const JobChoice& choice, JobsCounted done);
 /// Drops all jobs, dead and running ones too. The queue goes on at `next`, or at the nearest offset of the log.
 void reset_jobs(ServiceContext& context, const JobsAddress& at, Offset next, UniqueFunction<void(Result<void>)> done);

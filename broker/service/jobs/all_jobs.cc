@@ -1,0 +1,92 @@
+// Redrives or purges all jobs in some states, or resets the queue. It walks over the open jobs, and then over the runs. Each
+// part of the walk waits for its command. It reads and appends nothing, so it works on a full disk.
+#include <algorithm>
+
+#include "broker/service/jobs/jobs_step.h"
+
+namespace sluice::broker {
+namespace {
+
+void count_changed(JobsStep& step, std::uint64_t jobs) {
+  step.answer.set_changed(step.answer.changed() + jobs);
+  if (!step.question.has_redrive()) step.site.board().count(JobEvent::purged, jobs);
+}
+
+/// Unread offsets count as jobs, because only reading could tell the markers from them.
+void skip_unread(JobsStep& step, Offset next) {
+  const Offset from = step.site.state().next, start = std::max(from, step.site.partition().start_offset());
+  step.site.board().count(JobEvent::lost, size_of({from, start}));
+  if (next > start) count_changed(step, size_of({start, next}));
+  step.site.board().set_next(next);
+}
+
+/// A reset may go back, so it sets `next` only when no run is left.
+void end_walk(const JobsStepPtr& step) {
+  SpoolSite& site = step->site;
+  if (step->question.has_reset()) {
+    count_changed(*step, site.board().erase({Offset(0), site.state().next}));
+    skip_unread(*step, std::clamp(Offset(step->question.reset()), site.partition().start_offset(),
+                                  site.partition().end_offset()));
+  }
+  --site.walks;
+  site.commit([step] { step->finish(); });
+}
+
+/// A run counts as waiting until its last job is due.
+void walk_runs(const JobsStepPtr& step, Offset from) {
+  const RunSet& runs = step->site.state().runs;
+  const bool redrives = step->question.has_redrive();
+  const std::size_t most = step->site.step_bytes() / sizeof(SpoolRun);
+  std::vector<SpoolRun> edit;
+  std::uint64_t jobs = 0;
+  for (std::size_t seen = 0; seen < most && runs.from(from) != nullptr; ++seen) {
+    SpoolRun run = *runs.from(from);
+    from = run.last.next();
+    const JobState state = is_dead(run.kind)                ? JobState::dead
+                           : run.last_due_ms > step->now_ms ? JobState::waiting
+                                                            : JobState::ready;
+    if (!step->chooses(state) || (redrives && run.kind == RunKind::unreadable)) continue;
+    jobs += run.jobs;
+    run.kind = RunKind::redriven;
+    run.next_due_ms = run.last_due_ms = step->now_ms;
+    edit.push_back(redrives ? run : run.removed());
+  }
+  if (!edit.empty()) step->site.board().edit_runs(encode_runs(edit));
+  count_changed(*step, jobs);
+  if (runs.from(from) == nullptr) return end_walk(step);
+  step->site.commit([step, from] { walk_runs(step, from); });
+}
+
+void walk_open_jobs(const JobsStepPtr& step, OffsetRange rest) {
+  JobBoard& board = step->site.board();
+  const bool redrives = step->question.has_redrive();
+  for (std::size_t seen = 0; seen < kWalkedAtOnce; ++seen) {
+    const auto next = board.jobs().from(rest.from);
+    if (next == board.jobs().ranges().end() || std::max(next->first, rest.from) >= rest.to)
+      return walk_runs(step, Offset(0));
+    const OffsetRange jobs{std::max(next->first, rest.from), std::min(next->second.to, rest.to)};
+    rest.from = jobs.to;
+    if (!step->chooses(next->second.job.state) || (redrives && next->second.job.unreadable)) continue;
+    if (redrives)
+      board.put(jobs, step->redriven(next->second.job));
+    else
+      board.erase(jobs);
+    count_changed(*step, size_of(jobs));
+    step->site.may_end_command();
+  }
+  step->site.commit([step, rest] { walk_open_jobs(step, rest); });
+}
+
+}  // namespace
+
+void answer_for_all_jobs(const JobsStepPtr& step) {
+  SpoolSite& site = step->site;
+  ++site.walks;
+  if (step->question.has_reset()) return walk_runs(step, Offset(0));
+  const Offset next = site.state().next;
+  if (step->chooses(JobState::ready))
+    skip_unread(*step, std::max(next, site.partition().end_for(site.state().rules.isolation)));
+  walk_open_jobs(step, {Offset(0), next});
+}
+
+}  // namespace sluice::broker

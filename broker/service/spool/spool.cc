@@ -1,0 +1,116 @@
+#include "broker/service/spool/spool.h"
+
+#include <algorithm>
+
+#include "broker/core/queues/led_queues.pb.h"
+#include "broker/service/spool/spool_mover.h"
+#include "broker/service/spool/spool_opener.h"
+#include "broker/service/spool/spool_sweeper.h"
+
+namespace sluice::broker {
+namespace {
+constexpr Millis kSpoolTick{1000};
+}
+
+struct Spool::Parts {
+  Parts(ServiceContext& context, SpoolHost& host, SpoolShare& share) : site(context, host, share) {}
+
+  bool needs_ticks() const {
+    const Partition* const spool = site.spool();
+    return resting_jobs(site.board().index()) > 0 || mover.rests() || opener.has_cache() || site.oldest_place() ||
+           (spool != nullptr && spool->state.start_offset() < spool->state.next_offset());
+  }
+
+  SpoolSite site;
+  SpoolOpener opener{site};
+  SpoolMover mover{site};
+  SpoolSweeper sweeper{site};
+  Clock::TimerId timer = 0;
+  SteadyTime timer_at{0};
+  std::optional<SteadyTime> tick_at;
+};
+
+Spool::Spool(ServiceContext& context, SpoolHost& host, SpoolShare& share)
+    : context_(context), host_(host), share_(share) {}
+
+Spool::~Spool() {
+  if (parts_ && parts_->timer != 0) context_.clock.cancel(parts_->timer);
+}
+
+Spool::Parts& Spool::parts() {
+  if (!parts_) parts_ = std::make_unique<Parts>(context_, host_, share_);
+  return *parts_;
+}
+
+SpoolSite& Spool::site() { return parts().site; }
+
+void Spool::poke() {
+  if (!parts_ && !host_.board().state().spool && resting_jobs(host_.board().index()) == 0) return;
+  Parts& all = parts();
+  all.opener.poke();
+  all.mover.poke();
+  if (all.opener.lacks_room()) all.mover.press();
+  set_timer();
+}
+
+void Spool::press() {
+  if (resting_jobs(host_.board().index()) > 0) parts().mover.press();
+}
+
+void Spool::free_below(Offset offset) { parts().mover.free_below(offset); }
+
+void Spool::set_timer() {
+  Parts& all = *parts_;
+  const std::optional<std::int64_t> round_ms = all.opener.lacks_room() ? std::nullopt : all.opener.next_round_ms();
+  if (!all.tick_at && !all.needs_ticks()) return;
+  if (!all.tick_at) all.tick_at = context_.clock.steady() + kSpoolTick;
+  SteadyTime at = *all.tick_at;
+  if (round_ms)
+    at = std::min(at,
+                  context_.clock.steady() + std::clamp(Millis(*round_ms - all.site.now_ms()), Millis(0), kSpoolTick));
+  if (all.timer != 0 && all.timer_at <= at + Millis(1)) return;
+  if (all.timer != 0) context_.clock.cancel(all.timer);
+  all.timer_at = at;
+  all.timer = context_.clock.call_at(at, all.site.guarded([this] { on_timer(); }));
+}
+
+void Spool::on_timer() {
+  Parts& all = *parts_;
+  all.timer = 0;
+  if (context_.draining) return;
+  if (context_.clock.steady() >= all.tick_at) {
+    all.tick_at.reset();
+    all.sweeper.tick();
+    all.opener.tick();
+    all.mover.tick();
+  }
+  poke();
+}
+
+bool Spool::may_wake(const DueOrder& job) const {
+  const QueueState& state = host_.board().state();
+  if (state.rules.per_key == 0 || job <= state.runs.first_due().value_or(job)) return true;
+  // If only such jobs fill a limit, the earlier one would wait for them for ever.
+  const JobIndex& index = host_.board().index();
+  return parts_ && parts_->opener.lacks_room() && resting_jobs(index) == state.jobs.size();
+}
+
+bool Spool::is_behind() const { return parts_ && (parts_->mover.is_behind() || parts_->opener.claims_room()); }
+
+void Spool::read(std::vector<Offset> places, UniqueFunction<void(Result<std::vector<SharedBytes>>)> done) {
+  parts().opener.read(std::move(places), std::move(done));
+}
+
+void Spool::add_figures(pb::LedQueue& into) const {
+  if (const auto& id = host_.board().state().spool)
+    if (const Partition* const spool = host_.replica()->find(*id)) into.set_spool_bytes(spool->size_bytes());
+  if (!parts_) return;
+  const SpoolMover::Obstacles& obstacles = parts_->mover.obstacles();
+  into.set_disk_full(into.disk_full() || obstacles.disk_full);
+  into.set_at_spool_limit(obstacles.spool_limit);
+  into.set_at_run_limit(obstacles.run_limit);
+  if (const auto& error = obstacles.error ? obstacles.error : parts_->opener.error())
+    into.set_read_error(error->message);
+}
+
+}  // namespace sluice::broker

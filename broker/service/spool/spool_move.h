@@ -1,0 +1,32 @@
+// One move: it copies jobs to the end of the spool, and then changes the board in one command. A crash in between leaves
+// garbage. A job that has changed meanwhile is left out, which splits the new run.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "broker/service/spool/spool_reads.h"
+
+namespace sluice::broker {
+
+/// It has either open jobs or runs.
+struct MovePlan {
+  std::optional<RunKind> kind = {};  ///< of the new run; nullopt: the jobs stay open, and only get new places
+  std::vector<SeenJob> jobs = {};
+  std::vector<SpoolRun> runs = {};
+  std::size_t most_bytes = 0;  ///< of open jobs; the last one may exceed it
+  std::size_t spare_runs = 0;  ///< so many may be added
+
+  bool empty() const { return jobs.empty() && runs.empty(); }
+};
+
+struct Moved {
+  std::size_t jobs = 0, bytes = 0;
+  std::size_t compacted = 0;           ///< these jobs have lost their records, and are done
+  std::vector<Offset> unmovable = {};  ///< these fit no entry, or have no record
+};
+
+/// The spool exists. `done` is guarded by the site. Errors: those of reading and of Replica::produce().
+void move_jobs(SpoolSite& site, MovePlan plan, UniqueFunction<void(Result<Moved>)> done);
+
+}  // namespace sluice::broker

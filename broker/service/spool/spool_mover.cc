@@ -1,0 +1,96 @@
+#include "broker/service/spool/spool_mover.h"
+
+#include <algorithm>
+
+#include "protocol/base/log.h"
+
+namespace sluice::broker {
+
+void SpoolMover::poke() {
+  const std::uint64_t resting = resting_jobs(site_.board().index());
+  staying_jobs_ = std::min(staying_jobs_, resting);
+  if (resting - staying_jobs_ >= site_.options().move_at_jobs) ask_for_turn();
+}
+
+void SpoolMover::press() {
+  pressed_ = true;
+  if (resting_jobs(site_.board().index()) > staying_jobs_) ask_for_turn();
+}
+
+void SpoolMover::free_below(Offset offset) {
+  free_below_ = offset;
+  ask_for_turn();
+}
+
+/// During a move the leader may read the jobs of the next one.
+bool SpoolMover::is_behind() const {
+  constexpr std::uint64_t kMovesAhead = 12;
+  return busy_ && resting_jobs(site_.board().index()) >=
+                      staying_jobs_ + site_.options().move_at_jobs * (has_turn_ ? kMovesAhead : 1);
+}
+
+void SpoolMover::tick() {
+  std::erase_if(unmovable_, [this](Offset job) { return site_.board().jobs().find(job) == nullptr; });
+  const Partition* const spool = site_.spool();
+  if (std::exchange(rests_, false) || pressed_ || free_below_ > Offset(0) ||
+      resting_jobs(site_.board().index()) >= site_.options().move_at_jobs ||
+      site_.context.clock.steady() < site_.share.joins_until ||
+      (spool != nullptr && is_mostly_garbage(spool->size_bytes())))
+    ask_for_turn();
+}
+
+void SpoolMover::ask_for_turn() {
+  if (busy_ || rests_ || site_.walks != 0) return;
+  busy_ = true;
+  ticket_.ask([this] { site_.defer([this] { take_turn(); }); });
+}
+
+void SpoolMover::take_turn() {
+  has_turn_ = true;
+  MovePlan plan = site_.context.draining ? MovePlan() : next_plan();
+  // Only a recovered copy lacks its spool, and its queue was being deleted.
+  if (plan.empty() || (site_.state().spool && site_.spool() == nullptr)) {
+    rests_ = !plan.empty() || site_.context.draining || obstacles_.disk_full || obstacles_.spool_limit ||
+             obstacles_.run_limit;
+    pressed_ &= rests_;
+    obstacles_.error.reset();
+    return end_turn();
+  }
+  if (!site_.state().spool) {
+    site_.board().set_spool(site_.context.random.topic_id(), site_.options().segment_bytes);
+    return site_.commit([this] { take_turn(); });
+  }
+  const bool stays_open = !plan.kind;
+  move_jobs(site_, std::move(plan), [this, stays_open](const Result<Moved>& moved) {
+    took(moved, stays_open);
+    end_turn();
+    ask_for_turn();
+  });
+}
+
+void SpoolMover::took(const Result<Moved>& moved, bool stayed_open) {
+  rests_ = !moved || moved->jobs + moved->compacted + moved->unmovable.size() == 0;
+  if (!moved) {
+    const Errc code = moved.error().code;
+    obstacles_.disk_full = code == Errc::no_space;
+    if (code == Errc::no_space || code == Errc::not_ready || code == Errc::not_leader || code == Errc::conflict) return;
+    if (!std::exchange(obstacles_.error, moved.error()))
+      log_warn("queue {:?} can't move jobs to its spool, and keeps trying: {}", site_.state().name,
+               moved.error().message);
+    return;
+  }
+  pressed_ &= rests_;
+  obstacles_.error.reset();
+  unmovable_.insert(moved->unmovable.begin(), moved->unmovable.end());
+  if (!stayed_open) return;
+  placed_jobs_ += moved->jobs;
+  placed_bytes_ += moved->bytes;
+}
+
+void SpoolMover::end_turn() {
+  ticket_.give_back();
+  busy_ = has_turn_ = false;
+  site_.host.wake();
+}
+
+}  // namespace sluice::broker

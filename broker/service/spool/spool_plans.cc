@@ -1,0 +1,197 @@
+// SpoolMover's choice of the jobs for the next move.
+#include <algorithm>
+#include <map>
+
+#include "broker/group/queue_machine.h"
+#include "broker/service/spool/spool_mover.h"
+#include "broker/shard/shard.h"
+
+namespace sluice::broker {
+namespace {
+
+constexpr std::size_t kMostMovedJobs = 8192;
+constexpr std::size_t kErasedJobChangeBytes = 12;
+constexpr std::size_t kMostMovedRuns = 256;
+constexpr std::size_t kRunsOfJoinSearch = 16384;
+constexpr Nanos kJoinsFor = std::chrono::seconds(3);
+
+RunKind kind_of_run_for(const OpenJob& job) {
+  return job.state != JobState::dead ? RunKind::waiting : job.unreadable ? RunKind::unreadable : RunKind::dead;
+}
+
+/// The copies of redriven jobs have the new times and attempts.
+RunKind kind_of_copy(const SpoolRun& run) { return run.kind == RunKind::redriven ? RunKind::waiting : run.kind; }
+
+/// Adds a run if it fits the others. The plan's `most_bytes` are their sum.
+void add_run_to(MovePlan& plan, const SpoolRun& run, std::size_t move_bytes) {
+  if (!plan.empty() && (plan.kind != kind_of_copy(run) || plan.most_bytes + run.bytes > move_bytes ||
+                        plan.runs.size() == kMostMovedRuns))
+    return;
+  plan.kind = kind_of_copy(run);
+  plan.most_bytes += run.bytes;
+  plan.runs.push_back(run);
+}
+
+}  // namespace
+
+MovePlan SpoolMover::next_plan() {
+  obstacles_ = {.error = obstacles_.error};
+  MovePlan plan = plan_for_retention();
+  if (plan.empty()) free_below_ = Offset(0);
+  if (MovePlan resting = plan_resting(); !resting.empty()) plan = std::move(resting);
+  if (site_.context.shard->disk_full()) {
+    obstacles_.disk_full = !plan.empty();
+    return {};
+  }
+  if (!plan.empty()) plan = within_limits(std::move(plan));
+  if (plan.empty()) plan = plan_joining();
+  cleans_first_ = !cleans_first_;
+  if (plan.empty() || cleans_first_)
+    if (MovePlan cleaning = plan_cleaning(); !cleaning.empty()) return cleaning;
+  return plan;
+}
+
+// ---- Limits ----
+
+std::size_t SpoolMover::most_jobs() const {
+  return std::min(kMostMovedJobs, site_.step_bytes() / kErasedJobChangeBytes);
+}
+
+std::size_t SpoolMover::spare_runs() const {
+  // The controller's group has no queues, unless it is the only one.
+  const std::size_t groups = std::max<std::size_t>(site_.context.options.groups.size(), 2) - 1;
+  const std::size_t share = std::max<std::size_t>(site_.options().most_runs / groups, 1);
+  std::size_t runs = site_.state().runs.size();
+  for (const auto& [attached, queue] : site_.replica().queues().all())
+    if (attached != site_.state().attached) runs += queue->runs.size();
+  return share - std::min(share, runs);
+}
+
+MovePlan SpoolMover::within_limits(MovePlan plan) {
+  plan.most_bytes = site_.options().move_bytes;
+  plan.spare_runs = spare_runs();
+  if (plan.kind && plan.spare_runs == 0) {
+    obstacles_.run_limit = true;
+    site_.share.joins_until = site_.context.clock.steady() + kJoinsFor;
+    return {};
+  }
+  const std::int64_t limit = site_.partition().settings().retention_bytes;
+  const std::uint64_t used = site_.state().runs.bytes();
+  if (limit < 0) return plan;
+  if (std::cmp_less(used, limit)) {
+    plan.most_bytes = std::min<std::size_t>(plan.most_bytes, static_cast<std::uint64_t>(limit) - used);
+    return plan;
+  }
+  // Jobs from the spool may go back. While they are open, due jobs may find no room.
+  obstacles_.spool_limit = true;
+  plan.jobs.clear();
+  const std::int64_t soon = soon_ms();
+  for (const auto& [place, offset] : site_.board().index().places) {
+    const OpenJob& job = *site_.board().jobs().find(offset);
+    const bool rests =
+        job.state == JobState::dead || (job.state == JobState::waiting && job.line == 0 && job.time_ms > soon);
+    if (rests && !add_range(plan, offset, offset.next(), most_jobs())) break;
+  }
+  return plan;
+}
+
+// ---- Open jobs ----
+
+/// Adds the jobs of a range, if they belong into the same run as the others. Returns false if the plan is full.
+bool SpoolMover::add_range(MovePlan& plan, Offset first, Offset below, std::size_t most) const {
+  const JobRange& range = site_.board().jobs().from(first)->second;
+  if (plan.empty()) plan.kind = kind_of_run_for(range.job);
+  if (plan.kind != kind_of_run_for(range.job)) return true;
+  for (Offset job = first; job < std::min(range.to, below) && plan.jobs.size() < most; job = job.next())
+    if (!unmovable_.contains(job)) plan.jobs.push_back({job, range.job});
+  return plan.jobs.size() < most;
+}
+
+MovePlan SpoolMover::plan_resting() {
+  const JobIndex& index = site_.board().index();
+  const std::size_t least = pressed_ ? 1 : site_.options().move_at_jobs, most = most_jobs();
+  if (resting_jobs(index) < least) return {};
+  const std::int64_t soon = soon_ms();
+  const Offset end = site_.state().next;
+  std::array<MovePlan, 3> plans;
+  auto& [waiting, dead, unreadable] = plans;
+  for (auto job = index.delayed.rbegin(); job != index.delayed.rend() && job->first > soon; ++job)
+    if (!add_range(waiting, job->second, end, most)) break;
+  for (const auto& [died_ms, first] : index.dead)
+    if (!add_range(site_.board().jobs().find(first)->unreadable ? unreadable : dead, first, end, most)) break;
+  const std::size_t found = waiting.jobs.size() + dead.jobs.size() + unreadable.jobs.size();
+  if (found < most) staying_jobs_ = resting_jobs(index) - found;
+  if (found < std::min(least, most)) return {};
+  return std::move(*std::ranges::max_element(plans, {}, [](const MovePlan& plan) { return plan.jobs.size(); }));
+}
+
+/// Without `keep`, ready jobs move too, so that a queue without workers holds no log. One of them stays open. Otherwise the
+/// leader would read on, and the whole topic would end up in the spool.
+MovePlan SpoolMover::plan_for_retention() const {
+  const std::int64_t soon = soon_ms();
+  const std::size_t most = most_jobs();
+  const bool keeps = site_.keeps();
+  MovePlan plan;
+  for (const auto& [first, range] : site_.board().jobs().ranges()) {
+    const OpenJob& job = range.job;
+    if (first >= free_below_) break;
+    if (job.is_spooled() || job.unreadable || job.line != 0 || job.state == JobState::running) continue;
+    const bool is_ready = job.state == JobState::ready;
+    if (is_ready ? keeps : job.state == JobState::waiting && job.time_ms <= soon) continue;
+    if (MovePlan one;
+        is_ready && site_.board().index().spooled_ready_jobs == 0 && !add_range(one, first, free_below_, 1))
+      return {.jobs = std::move(one.jobs)};
+    if (!add_range(plan, first, free_below_, most)) break;
+  }
+  return plan;
+}
+
+// ---- Jobs of the spool ----
+
+bool SpoolMover::is_mostly_garbage(std::uint64_t bytes) const {
+  const std::uint64_t open_job_bytes = placed_jobs_ == 0 ? 0 : placed_bytes_ / placed_jobs_;
+  const std::uint64_t live = site_.state().runs.bytes() + site_.board().index().places.size() * open_job_bytes;
+  return bytes > live + std::max(live, site_.options().garbage_bytes);
+}
+
+MovePlan SpoolMover::plan_cleaning() const {
+  const Partition* const spool = site_.spool();
+  const std::optional<Offset> oldest = site_.oldest_place();
+  if (spool == nullptr || !oldest || !is_mostly_garbage(spool->size_bytes())) return {};
+  // Garbage before the oldest job needs no move.
+  std::uint64_t bytes = 0;
+  for (const auto& segment : spool->log->segments()) bytes += segment.base >= *oldest ? segment.size_bytes : 0;
+  if (!is_mostly_garbage(bytes)) return {};
+
+  const Offset middle = oldest->plus((spool->state.end_offset().value - oldest->value) / 2);
+  const RunSet& runs = site_.state().runs;
+  MovePlan plan{.spare_runs = spare_runs()};
+  const SpoolRun* run = runs.at(*oldest);
+  for (std::size_t seen = 0; run != nullptr && run->next() <= middle && seen < kMostMovedRuns; ++seen) {
+    add_run_to(plan, *run, site_.options().move_bytes);
+    run = runs.from(run->last.next());
+  }
+  if (!plan.empty()) return plan;
+  plan.most_bytes = site_.options().move_bytes;
+  for (const auto& [place, job] : site_.board().index().places) {
+    if (place > middle || plan.jobs.size() == most_jobs() || unmovable_.contains(job)) break;
+    plan.jobs.push_back({job, *site_.board().jobs().find(job)});
+  }
+  return plan;
+}
+
+MovePlan SpoolMover::plan_joining() {
+  const RunSet& runs = site_.state().runs;
+  if (runs.size() < 2 || site_.context.clock.steady() >= site_.share.joins_until || spare_runs() > 0) return {};
+  std::map<RunKind, MovePlan> plans;
+  const SpoolRun* run = runs.from(runs.size() <= kRunsOfJoinSearch ? Offset(0) : joins_from_);
+  for (std::size_t seen = 0; run != nullptr && seen < kRunsOfJoinSearch; ++seen, run = runs.from(run->last.next()))
+    if (run->bytes <= site_.options().move_bytes / 2)
+      add_run_to(plans[kind_of_copy(*run)], *run, site_.options().move_bytes);
+  for (auto& [kind, plan] : plans)
+    if (plan.runs.size() > 1) return std::move(plan);
+  joins_from_ = run == nullptr ? Offset(0) : run->last;
+  return {};
+}
+
+}  // namespace sluice::broker
