@@ -4,6 +4,7 @@
 #include "tests/sim/node/access_world.h"
 #include "tests/sim/node/node_world.h"
 #include "tests/sim/node/registry_world.h"
+#include "tests/sim/queues/coverage.h"
 #include "tests/sim/seeds/seeds.h"
 #include "tests/sim/transactions/coverage.h"
 
@@ -16,6 +17,7 @@ struct NodeSimulation : sluice::sim::SeededSimulation {
 
 NodeWorld world_of(std::uint64_t seed) { return NodeWorld(seed); }
 NodeWorld transactions_of(std::uint64_t seed) { return NodeWorld(seed, NodeWorld::Clients::transactions); }
+NodeWorld queues_of(std::uint64_t seed) { return NodeWorld(seed, NodeWorld::Clients::queues); }
 
 TEST_F(NodeSimulation, KeepsItsPromisesUnderEverySeed) {
   std::uint64_t acknowledged = 0, in_memory = 0, fatal = 0, flips = 0, died_starting = 0, grown = 0, altered = 0,
@@ -74,12 +76,20 @@ TEST_F(NodeSimulation, KeepsItsPromisesUnderEverySeed) {
 TEST_F(NodeSimulation, IsTheSameForTheSameSeed) { run_twice(world_of); }
 
 TEST_F(NodeSimulation, KeepsTransactionsWholeUnderEverySeed) {
-  txn::Coverage coverage;
-  run_every_seed(transactions_of, [&](NodeWorld& world) { coverage.add(world.transactions()); });
-  coverage.expect_all_kinds();
+  Coverage coverage;
+  run_every_seed(transactions_of, [&](NodeWorld& world) { coverage.add(world.stage()); });
+  txn::expect_all_kinds(coverage);
 }
 
 TEST_F(NodeSimulation, HasTheSameTransactionsForTheSameSeed) { run_twice(transactions_of); }
+
+TEST_F(NodeSimulation, KeepsTheJobsOfQueuesUnderEverySeed) {
+  Coverage coverage;
+  run_every_seed(queues_of, [&](NodeWorld& world) { coverage.add(world.stage()); });
+  queues::expect_all_kinds(coverage);
+}
+
+TEST_F(NodeSimulation, HasTheSameQueuesForTheSameSeed) { run_twice(queues_of); }
 
 TEST_F(NodeSimulation, OffersLivingInstancesUnderEverySeed) {
   RegistryWorld::Counts all;

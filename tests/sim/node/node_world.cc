@@ -59,7 +59,7 @@ NodeWorld::NodeWorld(std::uint64_t seed, Clients clients)
     settings_.log_run_segment_bytes = random_.below(32 << 10);
   }
   store_.make_durable_dirs(std::string(kData));
-  if (clients == Clients::transactions) add_transactions();
+  if (clients != Clients::general) add_shared_workload(clients);
 }
 
 NodeWorld::~NodeWorld() {
@@ -67,9 +67,9 @@ NodeWorld::~NodeWorld() {
 }
 
 std::string NodeWorld::summary() const {
-  if (transactions_)
+  if (shared_)
     return fmt::format("seed {}: {} lives, {} events, {}", seed_, counts_.lives, scheduler_.events_run(),
-                       txn::text_of(transactions_->counts()));
+                       text_of(stage().all_counts()));
   return fmt::format(
       "seed {}: {} shards, {} lives ({} power losses, {} kills, {} stops, {} ended by device errors, {} died starting, "
       "{} "
@@ -92,14 +92,14 @@ std::string NodeWorld::run() {
     bring_up(false);
     if (ok()) live();
   }
-  if (ok()) transactions_ ? finish_transactions() : finish();
+  if (ok()) shared_ ? finish_shared_workload() : finish();
   return violation();
 }
 
 // ---- Life and death ----
 
 void NodeWorld::live() {
-  const SteadyTime end = scheduler_.now() + millis(20, one_in(3) && !transactions_ ? 2'200 : 700);
+  const SteadyTime end = scheduler_.now() + millis(20, one_in(3) && !shared_ ? 2'200 : 700);
   if (one_in(5)) fill_disk();
   if (one_in(4)) break_device();
   const SteadyTime room_again = scheduler_.now() + millis(100, 1'500);
@@ -112,7 +112,7 @@ void NodeWorld::live() {
       life_->shard(group.value % identity_.shards).checkpoint(group);
     }
   }
-  if (transactions_ && !life_->fatal() && one_in(2)) transactions_->run_into_commit();
+  if (shared_ && !life_->fatal() && one_in(2)) shared_->run_to_weak_moment();
   if (!ok()) return;
   if (life_->fatal()) {
     ++counts_.fatal;
@@ -133,7 +133,7 @@ void NodeWorld::live() {
 
 void NodeWorld::clients_up() {
   serves_ = true;
-  if (transactions_) return transactions_->wire().expect_disk_errors(damaged_segment_.has_value());
+  if (shared_) return shared_->stage().wire.expect_disk_errors(damaged_segment_.has_value());
   workload_.node_up(*life_);
   changes_.node_up(*life_);
   subscribers_.node_up(*life_);
@@ -153,7 +153,7 @@ void NodeWorld::clients_down() {
 }
 
 void NodeWorld::expect_io_errors() {
-  if (transactions_) transactions_->wire().expect_disk_errors(true);
+  if (shared_) shared_->stage().wire.expect_disk_errors(true);
   workload_.expect_io_errors();
   subscribers_.expect_io_errors();
 }
@@ -323,7 +323,7 @@ void NodeWorld::flip_something() {
   };
   if (flip_ && !as_flipped()) flip_.reset();
   if (kind >= 2 && flip_) return;
-  if (kind == 0 && transactions_) return damage_for_one_life(segments);
+  if (kind == 0 && shared_) return damage_for_one_life(segments);
   if (kind == 0) any_of(segments);
   if (kind == 1) any_of(indexes);
   if (kind == 2) any_of(checkpoints);

@@ -25,14 +25,14 @@
 #include "tests/sim/node/subscribers.h"
 #include "tests/sim/node/topic_changes.h"
 #include "tests/sim/node/workload.h"
-#include "tests/sim/transactions/workload.h"
+#include "tests/sim/stage/shared_workload.h"
 
 namespace sluice::broker::sim {
 
 class NodeWorld {
  public:
-  /// The clients of transactions run without the others, so their seeds are cheap.
-  enum class Clients : std::uint8_t { general, transactions };
+  /// The clients of transactions and those of queues run without the others, so their seeds are cheap.
+  enum class Clients : std::uint8_t { general, transactions, queues };
   explicit NodeWorld(std::uint64_t seed, Clients clients = Clients::general);
   ~NodeWorld();
 
@@ -46,7 +46,7 @@ class NodeWorld {
   const Callers& callers() const { return callers_; }
   const GroupMembers& group_members() const { return group_members_; }
   const ConfigClients& config() const { return config_; }
-  const txn::Workload& transactions() const { return *transactions_; }
+  const Stage& stage() const { return shared_->stage(); }
 
   struct Counts {
     std::uint64_t lives = 0, crashes = 0, kills = 0, stops = 0, fatal = 0, refused = 0, died_starting = 0;
@@ -63,7 +63,7 @@ class NodeWorld {
   };
 
   const std::string& violation() const {
-    return transactions_ && history_.violation().empty() ? transactions_->violation() : history_.violation();
+    return shared_ && history_.violation().empty() ? stage().violation() : history_.violation();
   }
   bool ok() const { return violation().empty(); }
   bool one_in(std::uint64_t n) { return random_.one_in(n); }
@@ -89,12 +89,12 @@ class NodeWorld {
   void read_everything();
   void no_leftovers();
 
-  // node_transactions.cc
-  void add_transactions();
+  // node_shared_workload.cc
+  void add_shared_workload(Clients clients);
   void damage_for_one_life(const std::vector<std::string>& segments);
   void mend_segment();
-  void finish_transactions();
-  void await_transactions();
+  void finish_shared_workload();
+  void await_shared_workload();
 
   const std::uint64_t seed_;
   SeededRandom random_;
@@ -107,7 +107,7 @@ class NodeWorld {
   Callers callers_;
   GroupMembers group_members_;
   ConfigClients config_;
-  std::optional<txn::Workload> transactions_;
+  std::unique_ptr<SharedWorkload> shared_;
   Settings settings_;
   NodeIdentity identity_;
   std::unique_ptr<NodeLife> life_;

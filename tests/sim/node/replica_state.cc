@@ -5,6 +5,7 @@
 #include <map>
 
 #include "broker/core/tables.h"
+#include "broker/group/queue_machine.h"
 
 namespace sluice::broker::sim {
 namespace {
@@ -24,6 +25,8 @@ std::map<std::string, std::string> state_of(const Replica& replica) {
       for (const PendingRows::Row& row : rows)
         state["pending rows " + key] += fmt::format("{}={}{};", row.producer.value, row.value, row.headers);
   }
+  for (const auto& [index, queue] : replica.queues().all())
+    state[fmt::format("queue {} in {}", queue->name, queue->partition.text())] = encode_queue(*queue);
   for (const std::string_view name : {kClusterTable, kConfigTable, kDiscoveryTable, kAuthTable})
     if (const TableState* const table = replica.table(name))
       for (const auto& [key, row] : table->rows())

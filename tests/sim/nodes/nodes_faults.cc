@@ -182,7 +182,7 @@ void NodesWorld::recover_survivor() {
   users_->check_everything();
   expect_service();
   run_until(kSettlesWithin, [this] { return users_->waits_for(); });
-  check_transactions();
+  check_shared_workload();
 }
 
 void NodesWorld::kill_when_allowed() {

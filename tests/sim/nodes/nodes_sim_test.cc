@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "tests/sim/nodes/nodes_world.h"
+#include "tests/sim/queues/coverage.h"
 #include "tests/sim/seeds/seeds.h"
 #include "tests/sim/transactions/coverage.h"
 
@@ -15,6 +16,7 @@ struct NodesSimulation : sluice::sim::SeededSimulation {
 
 NodesWorld world_of(std::uint64_t seed) { return NodesWorld(seed); }
 NodesWorld transactions_of(std::uint64_t seed) { return NodesWorld(seed, NodesWorld::Plot::transactions); }
+NodesWorld queues_of(std::uint64_t seed) { return NodesWorld(seed, NodesWorld::Plot::queues); }
 
 TEST_F(NodesSimulation, KeepsItsPromisesUnderEverySeed) {
   std::uint64_t answers = 0, copies = 0, locks = 0, slow_failovers = 0;
@@ -36,14 +38,23 @@ TEST_F(NodesSimulation, KeepsItsPromisesUnderEverySeed) {
 TEST_F(NodesSimulation, IsTheSameForTheSameSeed) { run_twice(world_of); }
 
 TEST_F(NodesSimulation, KeepsTransactionsWholeUnderEverySeed) {
-  txn::Coverage coverage;
-  run_every_seed(transactions_of, [&](NodesWorld& world) { coverage.add(world.transactions()); });
-  coverage.expect_all_kinds();
+  Coverage coverage;
+  run_every_seed(transactions_of, [&](NodesWorld& world) { coverage.add(world.stage()); });
+  txn::expect_all_kinds(coverage);
   coverage.expect("whole copies", 15);
   coverage.expect("leaders that had missed a purge", 15);
 }
 
 TEST_F(NodesSimulation, HasTheSameTransactionsForTheSameSeed) { run_twice(transactions_of); }
+
+TEST_F(NodesSimulation, KeepsTheJobsOfQueuesUnderEverySeed) {
+  Coverage coverage;
+  run_every_seed(queues_of, [&](NodesWorld& world) { coverage.add(world.stage()); });
+  queues::expect_all_kinds(coverage);
+  coverage.expect("leaders with a copied spool", 10);
+}
+
+TEST_F(NodesSimulation, HasTheSameQueuesForTheSameSeed) { run_twice(queues_of); }
 
 }  // namespace
 }  // namespace sluice::broker::sim

@@ -38,9 +38,7 @@ NodesWorld::NodesWorld(std::uint64_t seed, Plot plot)
   settings_.cluster_hand_back_ms = 500;
   settings_.cluster_downgrade_ms = 1'000;
   users_ = std::make_unique<Users>(*this);
-  if (plot == Plot::general && seed % 8 != 0) return;
-  transactions_.emplace(scheduler_, [this] { return serving(); }, seed + 101, plot == Plot::general ? 800ms : 250ms);
-  transactions_->tune(settings_, 1s);
+  if (plot != Plot::general || seed % 4 == 0) add_shared_workload();
 }
 
 NodesWorld::~NodesWorld() { machines_.clear(); }
@@ -52,9 +50,9 @@ void NodesWorld::violate(const std::string& what) {
 }
 
 std::string NodesWorld::summary() {
-  if (plot_ == Plot::transactions)
+  if (plot_ != Plot::general)
     return fmt::format("seed {}: {} ms, {} events, {}", seed_, scheduler_.now() / 1ms, scheduler_.events_run(),
-                       txn::text_of(transactions_->counts()));
+                       text_of(stage().all_counts()));
   return fmt::format("seed {}: {} answers, {} deaths, {} copies, {} replaced, failover in {} ms, {} events", seed_,
                      counts_.answers, counts_.deaths, counts_.copies, counts_.replaced,
                      std::chrono::duration_cast<Millis>(counts_.failover).count(), scheduler_.events_run());
@@ -82,14 +80,14 @@ std::vector<NodeLife*> NodesWorld::serving() const {
 }
 
 std::string NodesWorld::run() {
-  plot_ == Plot::general ? play_all() : play_transactions();
+  plot_ == Plot::general ? play_all() : play_short_plot();
   return violation_;
 }
 
 void NodesWorld::play_all() {
   add_machine();
   users_->begin([this] {
-    if (transactions_) transactions_->begin();
+    if (shared_) shared_->begin();
   });
   scheduler_.schedule_after(up_to(1s), 0, [this] { machines_.front()->invite(); });
   for (int joins = 0; joins < 2; ++joins) scheduler_.schedule_after(up_to(2s), 0, [this] { add_machine(); });
@@ -99,12 +97,17 @@ void NodesWorld::play_all() {
   if (ok()) begin_maintenance();
   storm();
   end_maintenance();
+  if (has_queues()) {  // their witness would take the entries of an old copy or of a recovery for the true ones
+    run_until(kCalm, [this] { return health_of_all(); });
+    end_shared_workload();
+    check_shared_workload();
+  }
   make_one_wrong();
   users_->wind_down();
-  end_transactions();
+  end_shared_workload();
   run_until(kCalm, [this] { return users_->waits_for(); });
   run_until(kCalm, [this] { return disagreement(); });
-  check_transactions();
+  check_shared_workload();
   if (ok()) fail_over();
   if (ok()) users_->check_everything();
   run_until(kCalm, [this] { return users_->waits_for(); });
@@ -126,7 +129,7 @@ void NodesWorld::run_for(Nanos time) {
 
 void NodesWorld::step() {
   scheduler_.run_for(kStep);
-  if (transactions_ && !transactions_->violation().empty()) violate(transactions_->violation());
+  if (shared_ && !stage().violation().empty()) violate(stage().violation());
   for (const auto& machine : machines_) {
     machine->look();
     if (revives_ && random_.one_in(80)) machine->boot();

@@ -7,16 +7,16 @@
 // Then the controller's node dies. The other two must have new leaders in time, and everything that was acknowledged.
 // In some seeds a second node is lost, and the survivor is recovered.
 //
-// The clients of transactions take part in every eighth seed. They also have a short plot of their own (nodes_transactions.cc).
+// The clients of transactions take part in every eighth seed, and so do those of queues. Both also have a short plot of their
+// own (nodes_short_plots.cc).
 #pragma once
 
 #include <memory>
-#include <optional>
 #include <string>
 #include <vector>
 
 #include "tests/sim/nodes/machine.h"
-#include "tests/sim/transactions/workload.h"
+#include "tests/sim/stage/shared_workload.h"
 
 namespace sluice::broker::sim {
 
@@ -24,7 +24,7 @@ class Users;
 
 class NodesWorld {
  public:
-  enum class Plot : std::uint8_t { general, transactions };
+  enum class Plot : std::uint8_t { general, transactions, queues };
   explicit NodesWorld(std::uint64_t seed, Plot plot = Plot::general);
   ~NodesWorld();
 
@@ -49,7 +49,7 @@ class NodesWorld {
     Nanos failover{0};  ///< from the last death until both other nodes know a leader of each group
   };
   Counts& counts() { return counts_; }
-  const txn::Workload& transactions() const { return *transactions_; }
+  const Stage& stage() const { return shared_->stage(); }
 
  private:
   bool ok() const { return violation_.empty(); }
@@ -91,18 +91,22 @@ class NodesWorld {
   void kill_whenever_allowed();
   void recover_survivor();
 
-  // nodes_transactions.cc
-  void play_transactions();
+  // nodes_short_plots.cc
+  bool has_queues() const { return plot_ == Plot::queues || (plot_ == Plot::general && seed_ % 8 == 4); }
+  void add_shared_workload();
+  void play_short_plot();
   void make_whole();
-  void end_transactions();
-  void check_transactions();
-  void interrupt_commit();
+  void end_shared_workload();
+  void check_shared_workload();
+  void hit_weak_moment();
   void squall();
   void spoil_machine();
   void miss_purge();
-  void outrun_journals();
-  void interrupt_copy(Machine& follower);
-  void read_table_at(Machine& leader);
+  void miss_moves();
+  void switch_off(Machine& machine);
+  void outrun_journals(const Address& address);
+  void return_and_lead(Machine& absent, const Address& address);
+  void interrupt_copy(Machine& follower, const Address& address);
 
   const std::uint64_t seed_;
   const Plot plot_;
@@ -110,9 +114,9 @@ class NodesWorld {
   SimScheduler scheduler_;
   sluice::sim::SimNetwork network_;
   Settings settings_;
+  std::unique_ptr<SharedWorkload> shared_;
   std::vector<std::unique_ptr<Machine>> machines_;
   std::unique_ptr<Users> users_;
-  std::optional<txn::Workload> transactions_;
   NodeId to_remove_, to_drain_;  ///< the operator asks for these again and again
   Machine* to_restore_ = nullptr;
   bool upgrades_ = false;

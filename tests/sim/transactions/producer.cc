@@ -50,8 +50,7 @@ Producer::Batch Producer::make_batch(PartitionNumber partition, const std::vecto
                         .producer_epoch = writer_.producer.epoch,
                         .base_sequence = sequences_[partition],
                         .transactional = !writer_.id.empty()});
-  const WallTime now =
-      sluice::sim::SimClockOptions().wall_start + std::chrono::duration_cast<Millis>(scene_.wire.now());
+  const WallTime now = scene_.true_time();
   Batch batch{{Acks::all, kTimeLimit, {}, writer_.id, writer_.version}, {}};
   for (const Change& change : changes) {
     batch.records.push_back(scene_.history.write(transaction_, partition, change, unchanged_since));

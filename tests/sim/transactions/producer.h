@@ -13,8 +13,6 @@
 
 namespace sluice::broker::sim::txn {
 
-using Done = Reply<void>;
-
 class Producer {
  public:
   /// Without an id it writes plain batches.

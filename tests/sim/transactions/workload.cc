@@ -22,24 +22,8 @@ Workload::Workload(SimScheduler& scheduler, ServingNodes nodes, std::uint64_t se
 }
 
 void Workload::tune(Settings& settings, Nanos clocks_agree_for) {
-  Random& random = scene_.random;
-  const Millis beat = std::chrono::duration_cast<Millis>(scene_.pace) / 2;
-  storage::CompactionOptions compaction;
-  compaction.table_bytes = std::size_t{128} << random.below(5);
-  compaction.read_bytes = std::size_t{256} << random.below(8);
-  compaction.roll_bytes = std::uint64_t{1024} << random.below(6);
-  compaction.merge_bytes = std::uint64_t{1024} << random.below(6);
-  compaction.switch_bytes = std::uint64_t{256} << random.below(10);
-  compaction.pause = compaction.retry_pause = beat;
-  compaction.purge_pause_after_copy = random.one_in(2) ? Millis(0) : 4 * beat;
-  settings.tune_shard = [=, tail_bytes = random.below(8'000)](ShardOptions& options) {
-    options.compaction = compaction;
-    options.housekeeping = beat;
-    options.clocks_agree_for = clocks_agree_for;
-    options.log.index_interval_bytes = 512;
-    options.log.tail_bytes = tail_bytes;
-  };
-  settings.tune_services = [epochs = static_cast<int>(2 + random.below(12))](ServiceOptions& options) {
+  scene_.tune_logs(settings, clocks_agree_for);
+  settings.tune_services = [epochs = static_cast<int>(2 + scene_.random.below(12))](ServiceOptions& options) {
     options.transactions.first_epoch = static_cast<std::int16_t>(INT16_MAX - epochs);
   };
 }
@@ -51,40 +35,15 @@ void Workload::begin() { create_topic(0); }
 void Workload::create_topic(PartitionNumber partition) {
   if (partition == kAddresses.size()) return find_coordinators();
   Random& random = scene_.random;
-  CreateTopicRequest request{std::string(kAddresses[partition].topic), 1, -1, {}, {{"retention.ms", "-1"}}};
+  decltype(CreateTopicRequest::settings) settings{{"retention.ms", "-1"}};
   if (partition != kLedger) {
-    request.settings.emplace_back("cleanup.policy", partition == kTable ? "compact" : "compact,delete");
-    request.settings.emplace_back("delete.retention.ms", std::to_string(keeps_tombstones_.count()));
-    request.settings.emplace_back("min.cleanable.dirty.ratio", random.one_in(2) ? "0.01" : "0.5");
-    request.settings.emplace_back("min.compaction.lag.ms", random.one_in(4) ? "50" : "0");
-    request.settings.emplace_back("max.compaction.lag.ms", std::to_string(50 + random.below(300)));
+    settings.emplace_back("cleanup.policy", partition == kTable ? "compact" : "compact,delete");
+    settings.emplace_back("delete.retention.ms", std::to_string(keeps_tombstones_.count()));
+    settings.emplace_back("min.cleanable.dirty.ratio", random.one_in(2) ? "0.01" : "0.5");
+    settings.emplace_back("min.compaction.lag.ms", random.one_in(4) ? "50" : "0");
+    settings.emplace_back("max.compaction.lag.ms", std::to_string(50 + random.below(300)));
   }
-  scene_.wire.call<CreateTopicResult>(
-      {"creating " + request.name},
-      [request](ShardServices& api, const Reply<CreateTopicResult>& reply) {
-        api.topics().create_topics(
-            kSomebody, {request}, kTimeLimit,
-            [reply](const std::vector<CreateTopicResult>& all) { reply(unless_failed(all.front())); });
-      },
-      [=, this](const Result<CreateTopicResult>& made) {
-        if (!made && made.error().code != Errc::topic_exists) return scene_.unexpected(made.error());
-        shrink_segments(partition, [=, this] { create_topic(partition + 1); });
-      });
-}
-
-/// No client may ask for such small segments.
-void Workload::shrink_segments(PartitionNumber partition, const Step& then) {
-  scene_.wire.call<std::uint64_t>(
-      {"shrinking segments", kAddresses[partition]},
-      [=, this](ShardServices&, const Reply<std::uint64_t>& reply) {
-        const LocalPartition at =
-            replica_on(*scene_.wire.leader_of(kAddresses[partition], Manner::orderly), kAddresses[partition]);
-        TopicSettings settings = at.partition->state.settings();
-        settings.segment_bytes = kMinRawSegmentBytes;
-        if (scene_.random.one_in(2)) settings.segment_ms = static_cast<std::int64_t>(20 + scene_.random.below(400));
-        at.replica->submit(AlterPartitionCommand{at.partition->state.id(), settings}, reply);
-      },
-      scene_.expect<std::uint64_t>([then](std::uint64_t) { then(); }));
+  scene_.create_topic(kAddresses[partition], settings, [=, this] { create_topic(partition + 1); });
 }
 
 void Workload::find_coordinators() {
@@ -110,7 +69,7 @@ void Workload::start_clients() {
   for (PartitionNumber partition = 0; partition < kAddresses.size(); ++partition) follow(scene_, partition, Offset(0));
   look_around();
   cut_window();
-  watch_nodes();
+  scene_.watch_nodes();
 }
 
 // ---- Small clients ----
@@ -124,29 +83,13 @@ void Workload::look_around() {
 
 /// The new start may lie within a batch, a filler or an open transaction.
 void Workload::cut_window() {
-  const Address& window = kAddresses[kWindow];
   const std::int64_t before =
       scene_.history.end_offset(kWindow).value - static_cast<std::int64_t>(scene_.random.below(60));
-  const DeleteRecordsPart part{window.topic_ref(), window.partition, Offset(std::max<std::int64_t>(before, 0))};
-  scene_.wire.call<DeleteRecordsResult>(
-      {"deleting records", window, Manner::current},
-      [part](ShardServices& api, const Reply<DeleteRecordsResult>& reply) {
-        api.topics().delete_records(
-            kSomebody, {part}, kTimeLimit,
-            [reply](const std::vector<DeleteRecordsResult>& all) { reply(unless_failed(all.front())); });
-      },
-      scene_.expect<DeleteRecordsResult>(
-          [this](const DeleteRecordsResult&) { scene_.later([this] { cut_window(); }, 10); }));
+  scene_.delete_records(kAddresses[kWindow], Offset(std::max<std::int64_t>(before, 0)),
+                        [this] { scene_.later([this] { cut_window(); }, 10); });
 }
 
-void Workload::watch_nodes() {
-  for (NodeLife* const node : scene_.wire.nodes())
-    for (std::uint32_t shard = 0; shard < node->shard_count(); ++shard)
-      shards_[{node->owner(), shard}] = node->shard(shard).report().counters;
-  scene_.later([this] { watch_nodes(); });
-}
-
-NodeLife* Workload::run_into_commit() { return txn::run_into_commit(scheduler_, scene_, kIds[0]); }
+NodeLife* Workload::run_to_weak_moment() { return run_into_commit(scheduler_, scene_, kIds[0]); }
 
 // ---- The end ----
 
@@ -191,23 +134,6 @@ void Workload::check_id(const std::string& id) {
         if (!described && described.error().code != Errc::unknown_transaction) scene_.unexpected(described.error());
         if (--unchecked_ids_ == 0) scene_.history.finish();
       });
-}
-
-Counts Workload::counts() const {
-  Counts counts = scene_.counts;
-  for (const auto& [shard, counters] : shards_) {
-    counts["passes"] += counters.compaction_passes;
-    counts["failed passes"] += counters.compaction_failures;
-    counts["purges"] += counters.compaction_purges;
-    counts["whole copies"] += counters.whole_copies;
-  }
-  return counts;
-}
-
-std::string text_of(const Counts& counts) {
-  std::string text;
-  for (const auto& [event, count] : counts) text += fmt::format("{}{} {}", text.empty() ? "" : ", ", count, event);
-  return text;
 }
 
 }  // namespace sluice::broker::sim::txn

@@ -1,17 +1,17 @@
-#include "tests/sim/transactions/wire.h"
+#include "tests/sim/stage/wire.h"
 
 #include <algorithm>
 
 #include "protocol/base/log.h"
 
-namespace sluice::broker::sim::txn {
+namespace sluice::broker::sim {
 namespace {
 
 constexpr Millis kPatience{500}, kLongestDelay{800};
 
 std::optional<RaftGroupId> group_of(const ClusterView& view, const Address& address) {
   const TopicInfo* const topic = view.find(address.topic);
-  if (topic == nullptr) return std::nullopt;
+  if (topic == nullptr || address.partition.value >= std::ssize(topic->partitions)) return std::nullopt;
   return topic->partitions[static_cast<std::size_t>(address.partition.value)].group;
 }
 
@@ -55,6 +55,7 @@ bool Wire::may_be_retried(Errc code) const {
     case Errc::shutting_down:
     case Errc::no_space:
     case Errc::unknown_topic:  // of a node that is behind
+    case Errc::unknown_topic_id:
     case Errc::offset_not_available:
     case Errc::concurrent_transactions:
     case Errc::not_verified:
@@ -104,4 +105,4 @@ void Wire::send_late(const Address& to, std::function<void(ShardServices&)> send
 
 std::string Wire::waits_for() const { return under_way_.empty() ? "" : *under_way_.begin(); }
 
-}  // namespace sluice::broker::sim::txn
+}  // namespace sluice::broker::sim

@@ -1,6 +1,6 @@
 // The way from the clients to the nodes of a simulation. It finds leaders, and repeats a request until an answer is final.
 // It also loses answers, delays requests, and delivers copies of them long after their calls have ended.
-// Owner: Workload. One thread.
+// Owner: Stage. One thread.
 #pragma once
 
 #include <functional>
@@ -15,7 +15,7 @@
 
 #include "tests/sim/node/node_life.h"
 
-namespace sluice::broker::sim::txn {
+namespace sluice::broker::sim {
 
 /// Returns the nodes that clients can reach.
 using ServingNodes = std::function<std::vector<NodeLife*>()>;
@@ -104,4 +104,4 @@ class Wire {
   bool disk_errors_ = false;
 };
 
-}  // namespace sluice::broker::sim::txn
+}  // namespace sluice::broker::sim

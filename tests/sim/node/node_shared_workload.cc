@@ -1,20 +1,25 @@
-// NodeWorld with the clients of transactions. Half of its lives end within a commit.
+// NodeWorld with the clients of transactions or of queues. Half of its lives end at a weak moment of theirs.
 #include <algorithm>
 #include <utility>
 
 #include "protocol/base/log.h"
 #include "tests/sim/node/node_world.h"
+#include "tests/sim/queues/workload.h"
+#include "tests/sim/transactions/workload.h"
 
 namespace sluice::broker::sim {
 
-void NodeWorld::add_transactions() {
+void NodeWorld::add_shared_workload(Clients clients) {
   settings_.journal_file_bytes = 128U << 10;
   settings_.journal_capacity_bytes = 1U << 20;
   settings_.kafka_max_request_bytes = settings_.disk_reserve_bytes = 64U << 10;
   const auto serving = [this] { return serves_ ? std::vector{life_.get()} : std::vector<NodeLife*>(); };
-  transactions_.emplace(scheduler_, serving, seed_ + 101, Millis(120));
-  transactions_->tune(settings_, Millis(50));
-  transactions_->begin();
+  if (clients == Clients::queues)
+    shared_ = queues::make_workload(scheduler_, serving, seed_ + 101, Millis(120));
+  else
+    shared_ = std::make_unique<txn::Workload>(scheduler_, serving, seed_ + 101, Millis(120));
+  shared_->tune(settings_, Millis(50));
+  shared_->begin();
 }
 
 /// The partition may stop, but no reader and no pass may take the damage for data.
@@ -43,19 +48,19 @@ void NodeWorld::mend_segment() {
     store_.flip_bit(flip->path, flip->offset, flip->bit);
 }
 
-void NodeWorld::finish_transactions() {
+void NodeWorld::finish_shared_workload() {
   mend_segment();
   bring_up(true);
-  transactions_->wind_down();
-  await_transactions();
-  if (ok()) transactions_->check_everything();
-  await_transactions();
+  shared_->wind_down();
+  await_shared_workload();
+  if (ok()) shared_->check_everything();
+  await_shared_workload();
 }
 
-void NodeWorld::await_transactions() {
+void NodeWorld::await_shared_workload() {
   for (const SteadyTime limit = scheduler_.now() + std::chrono::seconds(30); ok(); scheduler_.run_for(Millis(10))) {
     if (life_->fatal()) return history_.violate("the node gave up without a fault: " + life_->fatal()->message);
-    const std::string what = transactions_->waits_for();
+    const std::string what = shared_->waits_for();
     if (what.empty()) return;
     if (scheduler_.now() > limit) history_.violate("it does not come right: " + what);
   }
