@@ -65,6 +65,14 @@ class Commands(CliTest):
         self.type_line("PATH=build/release:$PATH")
         self.assertRegex(self.type_block(blocks("docs/develop/key-value.md", "sh")[0]), r"apple +1 +4")
 
+    def test_work_queues(self):
+        self.type_line("PATH=build/release:$PATH")
+        self.assertRegex("".join(map(self.type_block, blocks("docs/develop/queues.md", "sh"))), r"mailer +0 +0 +1 +0 ")
+        self.ok("produce", "mail", given=b"poison\n" * 20)
+        self.ok("work", "mail", "--queue", "mailer", "--until-empty", "--parallel", "4", "--", "sh", "-c", "echo no mailbox >&2; exit 65")
+        commands = re.sub(r"(redrive|purge) .*", r"\g<0> --yes", "".join(blocks("docs/operate/queues.md", "sh")))
+        self.assertRegex(self.type_block(commands), r"mail/0/17 +dead +1 .* no mailbox +- +poison")
+
     def test_first_records_with_a_kill_after_each_step(self):
         for block in blocks("docs/start/first-records.md", "sh"):
             self.type_block(block)

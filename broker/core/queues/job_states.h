@@ -1,6 +1,7 @@
 // The words for the states of jobs, in the native protocol and in the console's API. Pure.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <optional>
 #include <string_view>
@@ -9,9 +10,12 @@
 
 namespace sluice::broker {
 
+/// In the order of JobState.
+inline constexpr std::array<std::string_view, 8> kJobStateWords = {"ready", "running", "waiting",  "blocked",
+                                                                   "dead",  "unread",  "finished", "unknown"};
+
 inline std::string_view job_state_word(JobState state) {
-  constexpr std::array kWords = {"ready", "running", "waiting", "blocked", "dead", "unread", "finished", "unknown"};
-  return static_cast<std::size_t>(state) < kWords.size() ? kWords[static_cast<std::size_t>(state)] : kWords.back();
+  return kJobStateWords[std::min(static_cast<std::size_t>(state), kJobStateWords.size() - 1)];
 }
 
 /// Returns the state of this word, if a peek can list it.

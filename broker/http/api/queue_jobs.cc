@@ -1,11 +1,11 @@
 // The jobs of a queue are listed, shown, redriven and purged.
 #include <fmt/core.h>
 
-#include <charconv>
-
 #include "broker/api/queue_api.h"
 #include "broker/core/console/phrases.h"
+#include "broker/core/queues/job_states.h"
 #include "broker/http/api/plan.h"
+#include "protocol/base/job_id.h"
 #include "protocol/base/record_stream.h"
 #include "protocol/base/shell_word.h"
 
@@ -13,25 +13,16 @@ namespace sluice::broker {
 namespace {
 
 constexpr std::size_t kShownOfAListedJobBytes = 512;
-/// In the order of JobState.
-constexpr std::array<std::string_view, 8> kJobStateWords = {"ready", "running", "waiting",  "blocked",
-                                                            "dead",  "unread",  "finished", "unknown"};
-
-std::string_view job_state_word(JobState state) {
-  return kJobStateWords[std::min(static_cast<std::size_t>(state), kJobStateWords.size() - 1)];
-}
 
 std::string job_id_text(const JobName& job) {
   return fmt::format("{}/{}/{}", job.topic, job.partition.value, job.offset.value);
 }
 
 JobName job_named(Arguments& given, const std::string& id) {
-  JobName job{id.substr(0, id.find('/')), {}, {}};
-  std::from_chars(id.data() + (id.find('/') + 1), id.data() + id.size(), job.partition.value);
-  std::from_chars(id.data() + (id.rfind('/') + 1), id.data() + id.size(), job.offset.value);
-  if (job_id_text(job) != id || job.partition.value < 0 || job.offset.value < 0)
-    given.refuse("a job's id is topic/partition/offset, such as mail/0/17");
-  return job;
+  if (const auto parts = split_job_id(id))
+    return {parts->topic, PartitionIndex(parts->partition), Offset(parts->offset)};
+  given.refuse("a job's id is topic/partition/offset, such as mail/0/17");
+  return {};
 }
 
 std::optional<FoundRecord> record_of_job(const NamedJob& job, std::size_t shown_bytes) {
@@ -139,7 +130,7 @@ void get_jobs(const ApiCallPtr& call) {
                .most_jobs = static_cast<std::uint32_t>(call->given.optional_number("limit", 1, 500).value_or(50))};
   if (call->given.optional_text("state")) {
     const auto listed = std::span(kJobStateWords).first(static_cast<std::size_t>(JobState::unread));
-    peek.state = static_cast<JobState>(std::ranges::find(listed, call->given.choice("state", listed)) - listed.begin());
+    peek.state = listed_job_state(call->given.choice("state", listed));
   }
   if (call->refuses_arguments() || call->lacks(Resource::group, Operation::read, queue)) return;
   call->broker.queues().peek(call->caller, queue, std::move(peek), [call](const Result<JobPage>& page) {

@@ -11,6 +11,7 @@
 
 #include "client/cli/base/descriptor.h"
 #include "client/cli/base/output.h"
+#include "client/cli/queues/error_stream.h"
 #include "client/cli/queues/failure_reason.h"
 #include "client/cli/records/record_json.h"
 #include "client/cli/services/kept_program.h"
@@ -31,7 +32,7 @@ int write_job_input(int fd, const Record& record, bool as_json) {
 }
 
 /// Copies the bytes that are in the pipe now. Returns whether there were some.
-bool pass_errors_on(int fd, FailureReason& reason) {
+bool pass_errors_on(int fd, const ProgramLease& lease, FailureReason& reason) {
   int size = 0;
   if (ioctl(fd, FIONREAD, &size) != 0 || size <= 0) return false;
   std::string piece(static_cast<std::size_t>(size), '\0');
@@ -39,16 +40,16 @@ bool pass_errors_on(int fd, FailureReason& reason) {
   if (got <= 0) return false;
   piece.resize(static_cast<std::size_t>(got));
   reason.add(piece);
-  (void)write_whole(STDERR_FILENO, piece);
+  write_errors(piece, [&lease] { return lease.ended || std::chrono::steady_clock::now() >= lease.until.load(); });
   return true;
 }
 
 /// Returns when the keeper has ended. It does not wait for the end of `errors`, which any process may hold open.
-std::optional<int> follow_job_program(int status_pipe, int errors, FailureReason& reason) {
+std::optional<int> follow_job_program(int status_pipe, int errors, const ProgramLease& lease, FailureReason& reason) {
   pollfd waited[] = {{status_pipe, 0, 0}, {errors, POLLIN, 0}};
   while (waited[0].revents == 0)
-    if (poll(waited, 2, -1) > 0 && waited[1].revents != 0 && !pass_errors_on(errors, reason)) waited[1].fd = -1;
-  pass_errors_on(errors, reason);
+    if (poll(waited, 2, -1) > 0 && waited[1].revents != 0 && !pass_errors_on(errors, lease, reason)) waited[1].fd = -1;
+  pass_errors_on(errors, lease, reason);
   int status = 0;
   return read(status_pipe, &status, sizeof status) > 0 ? std::optional(status) : std::nullopt;
 }
@@ -96,7 +97,7 @@ Result<JobProgram::Ending> JobProgram::run(const Job& job, ProgramLease& lease) 
   input.reset();
   errors.write_end.reset();
   FailureReason reason;
-  std::optional<int> status = follow_job_program(status_pipe.fd(), errors.read_end.fd(), reason);
+  std::optional<int> status = follow_job_program(status_pipe.fd(), errors.read_end.fd(), lease, reason);
   waitpid(kept->keeper, nullptr, 0);
   if (!status && lease.ended) return Ending();
   if (!status) status = W_EXITCODE(0, SIGKILL);  // the program is killed with its keeper

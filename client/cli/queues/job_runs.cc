@@ -8,6 +8,7 @@
 #include <csignal>
 
 #include "client/cli/base/output.h"
+#include "client/cli/queues/error_stream.h"
 #include "client/cli/queues/failure_reason.h"
 #include "client/cli/services/kept_program.h"
 
@@ -68,7 +69,7 @@ bool JobRuns::settle(const Job& job, const Result<JobProgram::Ending>& ending) {
   }
   if (!ending->status) {
     job.retry("the lease was not renewed, so `sluice work` killed the program");
-    session_.note(fmt::format("job {} has lost its lease, so its program was killed", job.id()));
+    note_of_work(fmt::format("job {} has lost its lease, so its program was killed", job.id()));
     return true;
   }
   const int status = *ending->status;
@@ -80,8 +81,8 @@ bool JobRuns::settle(const Job& job, const Result<JobProgram::Ending>& ending) {
   // By default, systemd sends its SIGTERM to the programs too.
   if (!is_dead && ((interrupt_.raised() && has_ended_by_sigterm(status)) || has_lost_output_reader())) return false;
   is_dead ? job.reject(ending->reason) : job.retry(ending->reason);
-  session_.note(fmt::format("job {} {} attempt {}: {}", job.id(), is_dead ? "is dead after" : "has failed in",
-                            job.attempt(), ending_text(status)));
+  note_of_work(fmt::format("job {} {} attempt {}: {}", job.id(), is_dead ? "is dead after" : "has failed in",
+                           job.attempt(), ending_text(status)));
   return true;
 }
 

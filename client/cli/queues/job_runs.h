@@ -11,15 +11,14 @@
 #include <utility>
 #include <vector>
 
-#include "client/cli/base/session.h"
+#include "client/cli/base/terminal.h"
 #include "client/cli/queues/job_program.h"
 
 namespace sluice::cli {
 
 class JobRuns {
  public:
-  JobRuns(const Session& session, const Interrupt& interrupt, JobProgram program)
-      : session_(session), interrupt_(interrupt), program_(std::move(program)) {}
+  JobRuns(const Interrupt& interrupt, JobProgram program) : interrupt_(interrupt), program_(std::move(program)) {}
 
   /// Runs the job's program, and waits for it.
   void run(Job job);
@@ -42,7 +41,6 @@ class JobRuns {
   /// Returns false if the job is not to blame for its failure.
   bool settle(const Job& job, const Result<JobProgram::Ending>& ending);
 
-  const Session& session_;
   const Interrupt& interrupt_;
   const JobProgram program_;
   mutable std::mutex mutex_;  ///< guards the members below

@@ -10,6 +10,7 @@
 #include <thread>
 
 #include "client/cli/base/moment.h"
+#include "client/cli/queues/error_stream.h"
 #include "client/cli/queues/job_runs.h"
 #include "client/cli/queues/queue.h"
 #include "client/cli/topics/topic_facts.h"
@@ -44,7 +45,7 @@ class Working {
   bool must_stop() const { return interrupt_->raised() || runs_->stopped() || worker_.failure() || failure_; }
   bool is_empty(const Admin& admin);
   bool has_our_jobs(const QueueDescription::Partition& partition) const;
-  void await_programs(std::chrono::milliseconds limit) const;
+  void await_programs(std::chrono::milliseconds limit, bool with_outcomes) const;
   Result<void> wind_down() const;
   int report(const Result<void>& closed) const;
 
@@ -82,8 +83,7 @@ int Working::check_flags() {
 }
 
 int Working::begin(const Client& client) {
-  runs_ =
-      std::make_shared<JobRuns>(session_, interrupt_.emplace(), JobProgram(given_.command, given_.format == "json"));
+  runs_ = std::make_shared<JobRuns>(interrupt_.emplace(), JobProgram(given_.command, given_.format == "json"));
   WorkOptions options{
       .queue = given_.queue, .parallel = static_cast<std::uint32_t>(given_.parallel), .create_topics = given_.create};
   for (const TopicPattern& topic : topics_) options.topics.push_back(topic.text());
@@ -92,8 +92,8 @@ int Working::begin(const Client& client) {
     return session_.complain(visible(worker.error().message), "`sluice topic create NAME` makes it, or give --create");
   if (!worker) return complain_of_queue(session_, "work on", given_.queue, worker.error());
   worker_ = std::move(*worker);
-  session_.note(fmt::format("working on the queue '{}'{}", visible(given_.queue),
-                            worker_.created() ? ", which this worker has created" : ""));
+  note_of_work(fmt::format("working on the queue '{}'{}", visible(given_.queue),
+                           worker_.created() ? ", which this worker has created" : ""));
   return kDone;
 }
 
@@ -118,8 +118,11 @@ bool Working::is_empty(const Admin& admin) {
          std::ranges::none_of(told->partitions, [this](const auto& partition) { return has_our_jobs(partition); });
 }
 
-void Working::await_programs(std::chrono::milliseconds limit) const {
-  for (const auto end = Clock::now() + limit; runs_->running() != 0 && Clock::now() < end;) {
+void Working::await_programs(std::chrono::milliseconds limit, bool with_outcomes) const {
+  const auto is_busy = [&] {
+    return runs_->running() != 0 || (with_outcomes && worker_.statistics().held != 0 && !worker_.failure());
+  };
+  for (const auto end = Clock::now() + limit; is_busy() && Clock::now() < end;) {
     runs_->give_back();
     runs_->renew();
     std::this_thread::sleep_for(kWorkTurn);
@@ -130,13 +133,14 @@ Result<void> Working::wind_down() const {
   worker_.set_parallel(0);
   runs_->stop();
   if (const std::size_t jobs = runs_->running(); jobs != 0 && grace_.count() != 0 && !worker_.failure())
-    session_.note(fmt::format("waiting up to {} for {}", duration_text(grace_.count()), count_of(jobs, "job")));
-  await_programs(grace_);
+    note_of_work(fmt::format("waiting up to {} for {}", duration_text(grace_.count()), count_of(jobs, "job")));
+  await_programs(grace_, true);
   runs_->kill();
-  await_programs(kKilledJobsPatience);
+  await_programs(kKilledJobsPatience, false);
+  runs_->give_back();
   const Pending<void> closed = worker_.close(std::chrono::seconds(1));
   for (; !closed.ready(); std::this_thread::sleep_for(std::chrono::milliseconds(1))) runs_->give_back();
-  // A thread that hangs in a write to standard error must not outlive the verb's objects.
+  // A thread that still hangs must not outlive the verb's objects.
   if (runs_->running() != 0) std::_Exit(kFailed);
   return closed.get();
 }
@@ -148,7 +152,7 @@ int Working::report(const Result<void>& closed) const {
        {std::pair(counts.retried, "failed"), std::pair(counts.rejected, "dead"),
         std::pair(counts.postponed, "given back"), std::pair(counts.lost, "without a confirmed outcome")})
     if (count != 0) summary += fmt::format(", {} {}", count_text(count), what);
-  session_.note(summary);
+  note_of_work(summary);
   if (const auto failure = runs_->start_failure()) {
     session_.complain(fmt::format("cannot start '{}': {}", visible(given_.command.front()), failure->message),
                       "name the program behind --, with its path; a line for the shell needs `sh -c`");

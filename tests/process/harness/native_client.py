@@ -12,7 +12,7 @@ import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 FAMILIES = ("session", "layout", "publish", "subscribe", "request", "topics", "status", "rows", "instances", "groups", "auth",
-            "cluster", "transaction_writer", "work", "live_settings", "locks", "inspection")
+            "cluster", "transaction_writer", "work", "queues", "live_settings", "locks", "inspection")
 KINDS = {
     "HELLO": 1, "WELCOME": 2, "ERROR": 3, "NOTICE": 4, "FLOW": 5, "PING": 6, "PONG": 7, "GOAWAY": 8, "DONE": 9,
     "LAYOUT": 16, "LAYOUT_REPLY": 17, "WATCH_LAYOUT": 18, "LAYOUT_CHANGED": 19,
@@ -38,6 +38,8 @@ KINDS = {
     "INIT_TRANSACTIONS": 185, "KEEP_TRANSACTIONS": 186, "END_TRANSACTION": 187,
     "ENLIST": 210, "ENLISTED": 211, "WORK": 212, "WORKING": 213, "READY": 214,
     "TAKE": 215, "JOBS": 216, "SETTLE": 217, "SETTLED": 218, "END_WORK": 219,
+    "EDIT_QUEUE": 230, "QUEUE_EDITED": 231, "DELETE_QUEUE": 232, "LIST_QUEUES": 233, "QUEUE_LIST": 234, "DESCRIBE_QUEUE": 235,
+    "QUEUE_DESCRIPTION": 236, "PEEK_JOBS": 237, "FIND_JOB": 238, "JOB_LIST": 239, "REDRIVE_JOBS": 240, "PURGE_JOBS": 241, "JOBS_CHANGED": 242,
     "READ_SCHEMAS": 173, "SCHEMAS": 174, "SET_SCHEMA": 175, "STANDING": 184}
 NAMES = {number: name for name, number in KINDS.items()}
 OTHER_NAMES = {"GOAWAY": "GoAway"}

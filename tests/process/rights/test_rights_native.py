@@ -169,6 +169,23 @@ TRANSACTION_ROWS = [
     single("ABORT_TRANSACTION", [need("write", "transactional_id", unless=may_on_cluster("alter"))], more={"also": ("cluster",)}, id=TRANSACTION.encode()),
 ]
 
+
+def make_queue(test, name=OLD_GROUP):
+    test.owner.ask("EDIT_QUEUE", queue=name.encode(), create=True, attach=[TOPIC.encode()])
+
+
+QUEUE, JOB = {"queue": GROUP.encode()}, {"topic": TOPIC.encode()}
+QUEUE_ROWS = [
+    single("EDIT_QUEUE", [need("alter_configs", "group")], **QUEUE, changes=[{"name": b"attempts", "value": b"3"}]),
+    single("LIST_QUEUES", [need("describe", "group", LEFT_OUT), need("describe", "topic", LEFT_OUT)], shows(TOPIC)),
+    single("DESCRIBE_QUEUE", [need("describe", "group"), need("describe", "topic", LEFT_OUT)], shows(TOPIC), **QUEUE),
+    single("PEEK_JOBS", [need("read", "group"), need("read", "topic", LEFT_OUT)], shows("payment"), **QUEUE),
+    single("FIND_JOB", [need("read", "group"), need("read", "topic")], **QUEUE, job=JOB),
+    single("REDRIVE_JOBS", [need("read", "group"), need("read", "topic")], **QUEUE),
+    single("PURGE_JOBS", [need("delete", "group")], **QUEUE, dead=True),
+    single("DELETE_QUEUE", [need("delete", "group")], more={"restore": make_queue}, queue=OLD_GROUP.encode()),
+]
+
 # These kinds refer to the id of an earlier frame, which has needed the right.
 SUBSCRIBE = ("SUBSCRIBE", {"names": [TOPIC], "from": {"at": "AT_START"}, "credit_records": 9, "credit_bytes": 999})
 SERVE = ("SERVE", {"subject": SUBJECT, "max_in_flight": 1})
@@ -193,7 +210,7 @@ OTHER_KINDS |= {"LIST_SESSIONS", "END_SESSION"}  # test_rights_sessions.py has t
 class NativeRights(RightsTest):
     def test_each_kind_that_clients_send_has_a_row(self):
         kinds = re.findall(r'"(\w+)",\s+Sender::(?:client|both)', (ROOT / "protocol/native/kinds.h").read_text())
-        self.assertEqual(set(kinds), names_of(TOPIC_ROWS + GROUP_ROWS + TRANSACTION_ROWS + platform_rows("")) | set(FOLLOWERS) | OTHER_KINDS)
+        self.assertEqual(set(kinds), names_of(TOPIC_ROWS + GROUP_ROWS + TRANSACTION_ROWS + QUEUE_ROWS + platform_rows("")) | set(FOLLOWERS) | OTHER_KINDS)
 
     def test_topics(self):
         self.create_topic(OLD_TOPIC)
@@ -216,6 +233,12 @@ class NativeRights(RightsTest):
     def test_the_tools_for_transactions(self):
         self.begin_transaction()
         self.check_table(TRANSACTION_ROWS, self.native)
+
+    def test_the_tools_for_queues(self):
+        self.await_coordinator()
+        for name in (GROUP, OLD_GROUP):
+            make_queue(self, name)
+        self.check_table(QUEUE_ROWS, self.native)
 
     def test_a_refused_id_is_of_no_use(self):
         self.users(nobody=[])

@@ -892,6 +892,33 @@ void add_transaction_writer(Samples& out) {
   });
 }
 
+void add_queues(Samples& out) {
+  out.add<pb::EditQueue>(FrameKind::edit_queue, 120, [](pb::EditQueue& m) {
+    m.set_queue("mailer");
+    m.set_create(true);
+    m.add_attach("mail");
+    auto& change = *m.add_changes();
+    change.set_name("keep");
+    change.set_value("");
+  });
+  out.add<pb::QueueEdited>(FrameKind::queue_edited, 120, [](pb::QueueEdited& m) { m.set_note("no keep"); });
+  out.add<pb::DeleteQueue>(FrameKind::delete_queue, 121, [](pb::DeleteQueue& m) { m.set_queue("mailer"); });
+  out.add<pb::ListQueues>(FrameKind::list_queues, 122, [](pb::ListQueues& m) { m.set_topic("mail"); });
+  out.add<pb::QueueList>(FrameKind::queue_list, 122,
+                         [](pb::QueueList& m) { m.add_queues()->mutable_jobs()->set_dead(3); });
+  out.add<pb::DescribeQueue>(FrameKind::describe_queue, 123, [](pb::DescribeQueue& m) { m.set_queue("mailer"); });
+  out.add<pb::QueueDescription>(FrameKind::queue_description, 123, [](pb::QueueDescription& m) {
+    m.add_workers()->set_id(5);
+    m.add_causes()->set_code("dead");
+  });
+  out.add<pb::PeekJobs>(FrameKind::peek_jobs, 124, [](pb::PeekJobs& m) { m.set_state("dead"); });
+  out.add<pb::FindJob>(FrameKind::find_job, 125, [](pb::FindJob& m) { m.mutable_job()->set_offset(17); });
+  out.add<pb::JobList>(FrameKind::job_list, 125, [](pb::JobList& m) { m.add_jobs()->set_time_ms(kNoon); });
+  out.add<pb::RedriveJobs>(FrameKind::redrive_jobs, 126, [](pb::RedriveJobs& m) { m.set_waiting(true); });
+  out.add<pb::PurgeJobs>(FrameKind::purge_jobs, 127, [](pb::PurgeJobs& m) { m.set_dead(true); });
+  out.add<pb::JobsChanged>(FrameKind::jobs_changed, 127, [](pb::JobsChanged& m) { m.set_count(3); });
+}
+
 void add_work(Samples& out) {
   out.add<pb::Enlist>(FrameKind::enlist, 110, [](pb::Enlist& m) {
     m.set_queue("mailer");
@@ -1037,6 +1064,7 @@ std::vector<Sample> samples() {
   add_inspection(out);
   add_transaction_writer(out);
   add_work(out);
+  add_queues(out);
   add_locks(out);
   return out.take();
 }

@@ -44,6 +44,7 @@ from protocol.native.layout_pb2 import *  # noqa: E402,F403
 from protocol.native.live_settings_pb2 import *  # noqa: E402,F403
 from protocol.native.locks_pb2 import *  # noqa: E402,F403
 from protocol.native.publish_pb2 import *  # noqa: E402,F403
+from protocol.native.queues_pb2 import *  # noqa: E402,F403
 from protocol.native.request_pb2 import *  # noqa: E402,F403
 from protocol.native.rows_pb2 import *  # noqa: E402,F403
 from protocol.native.session_pb2 import *  # noqa: E402,F403
@@ -78,6 +79,8 @@ KINDS = {
     "INIT_TRANSACTIONS": 185, "KEEP_TRANSACTIONS": 186, "END_TRANSACTION": 187,
     "ENLIST": 210, "ENLISTED": 211, "WORK": 212, "WORKING": 213, "READY": 214,
     "TAKE": 215, "JOBS": 216, "SETTLE": 217, "SETTLED": 218, "END_WORK": 219,
+    "EDIT_QUEUE": 230, "QUEUE_EDITED": 231, "DELETE_QUEUE": 232, "LIST_QUEUES": 233, "QUEUE_LIST": 234, "DESCRIBE_QUEUE": 235,
+    "QUEUE_DESCRIPTION": 236, "PEEK_JOBS": 237, "FIND_JOB": 238, "JOB_LIST": 239, "REDRIVE_JOBS": 240, "PURGE_JOBS": 241, "JOBS_CHANGED": 242,
     "READ_SCHEMAS": 173, "SCHEMAS": 174, "SET_SCHEMA": 175, "STANDING": 184}
 
 TOPIC_ID = bytes.fromhex("c0ffee00112233445566778899aabbcc")
@@ -347,6 +350,19 @@ def vectors():
             JobOutcome(job=Lease(offset=1, term=4, serial=6), kind=JobOutcome.KIND_RETRY, reason=b"busy", after_ms=0)])),
         (n, "SETTLED", 113, Settled(refused=[RefusedOutcome(error=Error(code=713))])),
         (p, "END_WORK", 114, EndWork(session=111, comes_back=True)),
+        (p, "EDIT_QUEUE", 120, EditQueue(queue=b"mailer", create=True, attach=[b"mail"], changes=[EditQueue.Change(name=b"keep", value=b"")])),
+        (n, "QUEUE_EDITED", 120, QueueEdited(note=b"no keep")),
+        (p, "DELETE_QUEUE", 121, DeleteQueue(queue=b"mailer")),
+        (p, "LIST_QUEUES", 122, ListQueues(topic=b"mail")),
+        (n, "QUEUE_LIST", 122, QueueList(queues=[QueueEntry(jobs=JobFigures(dead=3))])),
+        (p, "DESCRIBE_QUEUE", 123, DescribeQueue(queue=b"mailer")),
+        (n, "QUEUE_DESCRIPTION", 123, QueueDescription(workers=[QueueDescription.Worker(id=5)], causes=[QueueDescription.Cause(code="dead")])),
+        (p, "PEEK_JOBS", 124, PeekJobs(state=b"dead")),
+        (p, "FIND_JOB", 125, FindJob(job=JobPlace(offset=17))),
+        (n, "JOB_LIST", 125, JobList(jobs=[JobList.Entry(time_ms=NOON)])),
+        (p, "REDRIVE_JOBS", 126, RedriveJobs(waiting=True)),
+        (p, "PURGE_JOBS", 127, PurgeJobs(dead=True)),
+        (n, "JOBS_CHANGED", 127, JobsChanged(count=3)),
         (p, "LOCK", 40, Lock(key="jobs/.lock", session_high=1, session_low=2, fence=7, value=b"host", ttl_ms=10000, delay_ms=1000, wait_ms=500)),
         (n, "LOCKED", 40, Locked(fence=7, session="id")),
         (p, "UNLOCK", 41, Unlock(key="jobs/.lock", session_high=1, session_low=2)),

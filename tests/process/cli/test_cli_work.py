@@ -1,0 +1,151 @@
+"""`sluice work` with real programs."""
+import json
+import os
+import pathlib
+import signal
+
+from broker import wait_until
+from cli import LIMIT_S, OnTerminal
+from job_queue import WORK, QueueTest
+
+# It prints the ids of its processes. They ignore SIGTERM, and one has a session of its own.
+STUBBORN = "trap '' TERM; setsid sleep 600 & echo $$ $!; wait"
+
+
+def living(line):
+    return [pid for pid in line.split() if pathlib.Path(f"/proc/{int(pid)}").exists()]
+
+
+class Programs(QueueTest):
+    def test_the_first_worker_creates_the_queue_and_each_job_runs_once(self):
+        self.ok("produce", "mail", "--create", given=b"".join(b"%d\n" % nth for nth in range(60)))
+        done = self.ok(*WORK, "--parallel", "8", "--until-empty", "--", "sh", "-c", "echo $SLUICE_JOB $SLUICE_ATTEMPT $(cat)", SLUICE_JOB="outer")
+        self.assertCountEqual(done.lines(), [f"mail/0/{nth} 1 {nth}" for nth in range(60)])
+        self.assertRegex(done.err, "has created\n.* 60 jobs done\n$")
+        again = self.drain("cat")
+        self.assertEqual((again.out, "created" in again.err, self.counts()), (b"", False, {"done": 60}))
+
+    def test_the_input_is_exact_and_need_not_be_read(self):
+        value = bytes(range(256)) * 3000
+        self.ok("produce", "mail", "--create", "--whole", "--key", "k", "--header", "a=b", given=value)
+
+        def output(queue, *words):
+            return self.ok("work", "mail", "--queue", queue, "--until-empty", *words).out
+        self.assertEqual(output("bytes", "--", "cat"), value)
+        self.assertEqual(json.loads(output("json", "--format", "json", "--", "cat")), self.ok("consume", "mail", "--format", "json").json())
+        self.assertEqual(output("deaf", "--", "echo", "[a,b]", "", "--queue", "--", "work"), b"[a,b]  --queue -- work\n")
+        self.assertEqual(output("files", "--", "sh", "-c", "ls /proc/$$/fd; true").split(), [b"0", b"1", b"2"])
+        self.assertEqual(output("signals", "--", "grep", "SigBlk", "/proc/self/status").split()[1], b"0" * 16)
+
+    def test_the_status_is_the_outcome_and_the_end_of_standard_error_is_the_reason(self):
+        ends = {"echo no such mailbox >&2; exit 65": ("dead", "no such mailbox"),
+                "exit 127": ("waiting", "exit status 127"),
+                "exec 2>&- <&-; exit 3": ("waiting", "exit status 3"),
+                "echo so far >&2; kill -KILL $$": ("waiting", "killed by SIGKILL: so far"),
+                "kill 0": ("waiting", "killed by SIGTERM"),
+                "(head -c 5000000 /dev/zero; echo; echo last words) >&2; exit 1": ("waiting", "last words")}
+        self.queue("backoff=1h", jobs=[*ends, "echo a warning >&2"])
+        done = self.drain('eval "$(cat)"', "--parallel", "3")
+        self.assertEqual({job["record"]["value"]: (job["state"], job["reason"]) for job in self.jobs()}, ends)
+        self.assertEqual(done.err.count("\0"), 5_000_000)
+        self.assertTrue(done.err.endswith("1 job done, 5 failed, 1 dead\n"), done.err[-200:])
+
+    def test_processes_that_a_program_leaves_behind_end_with_its_job(self):
+        self.queue(jobs=["a"])
+        done = self.drain("sleep 600 & echo $!; setsid sleep 600 & echo $!")
+        self.assertEqual((len(done.lines()), living(done.out), self.counts()), (2, [], {"done": 1}))
+
+    def test_a_program_that_cannot_start_uses_no_attempt(self):
+        self.queue(jobs="abcde")
+        for program, status in (("./missing", 127), (str(self.scratch), 126)):
+            self.refused(*WORK, "--parallel", "3", "--", program, status=status, says=[f"cannot start '{program}'"])
+        self.assertEqual(self.drain("echo $SLUICE_ATTEMPT").lines(), ["1"] * 5)
+
+    def test_a_closed_output_uses_no_attempt(self):
+        self.queue(jobs="abc")
+        worker = self.worker("yes")
+        worker.stdout.close()
+        self.assertEqual(worker.wait(LIMIT_S), 0)
+        self.assertEqual(self.drain("echo $SLUICE_ATTEMPT").lines(), ["1"] * 3)
+
+    def test_until_empty_counts_only_the_workers_topics(self):
+        self.queue(jobs="a")
+        for topic in ("sms.eu", "sms.us", "fax"):
+            self.ok("produce", topic, "--create", "b")
+        self.assertEqual(self.ok("work", "sms.*,fax", "--queue", "mailer", "--until-empty", "--", "cat").out, b"bbb")
+        self.assertEqual(self.counts(), {"ready": 1, "done": 3})
+
+    def test_mistakes(self):
+        self.refused("work", "mail", "--", "cat", status=2, says=["--queue is missing"])
+        self.refused(*WORK, status=2, says=["COMMAND"])
+        self.refused("work", "mail,", "--queue", "mailer", "--", "cat", status=2)
+        for flag, value in (("--parallel", "0"), ("--grace", "soon"), ("--format", "xml")):
+            self.refused(*WORK, flag, value, "--", "cat", status=2, says=[flag])
+        self.refused(*WORK, "--", "cat", says=["mail", "--create"])
+        self.assertEqual(self.ok("queue", "list", "--output", "json").json(), [])
+        self.drain("cat", "--create")
+
+
+class Endings(QueueTest):
+    def test_ctrl_c_lets_the_running_job_finish(self):
+        self.queue(jobs="ab")
+        os.mkfifo(gate := self.scratch / "gate")
+        terminal = OnTerminal(self, *WORK, "--grace", "1h", "--", "sh", "-c", f"echo begun; cat {gate}")
+        terminal.expect("begun")
+        terminal.type("\x03")
+        terminal.expect("waiting up to 1 hour for 1 job")
+        gate.write_text("go on")
+        self.assertEqual((terminal.end(), self.counts()), (0, {"ready": 1, "done": 1}))
+
+    def test_after_the_grace_the_programs_are_killed_and_their_jobs_given_back(self):
+        self.queue(jobs="abc")
+        worker = self.worker(STUBBORN, "--grace", "50ms", "--parallel", "2")
+        processes = worker.stdout.readline() + worker.stdout.readline()
+        worker.terminate()
+        self.assertEqual((worker.wait(LIMIT_S), living(processes)), (0, []))
+        self.assertIn(b"2 given back", worker.stderr.read())
+        self.assertEqual(self.drain("echo $SLUICE_ATTEMPT").lines(), ["1"] * 3)
+
+    def test_sigterm_ends_a_worker_whose_standard_error_nobody_reads(self):
+        self.queue(jobs="a")
+        worker = self.worker("head -c 70000 /dev/zero >&2; echo $$; exec yes >&2", "--grace", "50ms")
+        process = worker.stdout.readline()
+        worker.terminate()
+        self.assertEqual((worker.wait(LIMIT_S), living(process)), (0, []))
+        self.assertEqual(self.drain("echo $SLUICE_ATTEMPT").lines(), ["1"])
+
+    def test_no_process_outlives_a_killed_worker(self):
+        self.queue(jobs="a")
+        worker = self.worker(STUBBORN)
+        processes = worker.stdout.readline()
+        self.assertEqual(len(living(processes)), 2)
+        worker.kill()
+        wait_until(lambda: not living(processes), "the processes end")
+
+    def test_the_program_of_a_stopped_worker_ends_with_the_lease_of_its_key(self):
+        self.queue("per_key=1", "lease=2s", "backoff=none")
+        self.ok("produce", "mail", "a", "--key", "k")
+        worker = self.worker(STUBBORN)
+        processes = worker.stdout.readline()
+        worker.send_signal(signal.SIGSTOP)
+        self.assertGreater(int(self.drain("echo $SLUICE_ATTEMPT").lines()[0]), 1)
+        wait_until(lambda: not living(processes), "the processes end")
+
+    def test_a_job_goes_on_through_a_crash_of_the_broker(self):
+        self.queue(jobs="a")
+        os.mkfifo(gate := self.scratch / "gate")
+        worker = self.worker(f"echo $SLUICE_ATTEMPT; cat {gate}", "--until-empty")
+        self.assertEqual(worker.stdout.readline(), b"1\n")
+        self.node.kill()
+        gate.write_text("")
+        self.node.start()
+        self.assertEqual((worker.wait(LIMIT_S), worker.stdout.read(), self.counts()), (0, b"", {"done": 1}))
+
+    def test_a_deleted_queue_ends_its_worker_and_the_programs(self):
+        self.queue(jobs="a")
+        worker = self.worker(STUBBORN, "--grace", "1h")
+        processes = worker.stdout.readline()
+        self.refused("queue", "delete", "mailer", says=["1 running; 1 worker", "--yes"])
+        self.ok("queue", "delete", "mailer", "--yes")
+        self.assertEqual((worker.wait(LIMIT_S), living(processes)), (1, []))
+        self.assertEqual(self.ok("queue", "list", "--output", "json").json(), [])
