@@ -29,7 +29,7 @@ USERS = {"anna": "--admin", "shop": "--produce orders --own shop.>", "billing": 
 
 class Node(Broker):
     def __init__(self, directory: pathlib.Path, number: int, program: pathlib.Path) -> None:
-        self.host = f"{NETWORK}.{number}"
+        self.host = self.ip = f"{NETWORK}.{number}"
         super().__init__(directory / str(number), settings=SETTINGS | {"peer.listen": f"{self.host}:{PEER_PORT}"})
         self.directory.mkdir(exist_ok=True)
         self.program, self.port, self.native_port = str(program), KAFKA_PORT, NATIVE_PORT

@@ -1,13 +1,20 @@
 """A guarded node and a guarded cluster of a release open completely, and take new changes. make_guarded_data.py made them."""
+import contextlib
 import json
 import os
 import pathlib
 
+from access_data import secret_of
 from archives import unpack
-from broker import BrokerTest
+from broker import BrokerTest, wait_until
 from guarded_site import Site, known_part
+from kafka_shapes import KafkaClient
 
 HERE = pathlib.Path(__file__).resolve().parent
+
+
+def needs_queues(node):
+    return "queues" in json.loads((node.data / "node.json").read_text())["needs"]
 
 
 class ReleasedGuardedData(BrokerTest):
@@ -40,6 +47,11 @@ class ReleasedGuardedData(BrokerTest):
         node.restart()  # it reads the files that the new version wrote
         self.is_as_it_was(node)
         self.takes_changes(node)
+        self.site.run(node, "queue list")
+        self.assertIn("no topic", self.site.attempt(node, "queue create jobs --topic missing").stderr)
+        self.assertFalse(needs_queues(node))
+        self.site.run(node, "queue create jobs --topic orders")
+        self.assertTrue(needs_queues(node))
 
     def test_a_cluster(self):
         first, second, third = self.open("cluster", 3, "b11f1df")
@@ -49,3 +61,20 @@ class ReleasedGuardedData(BrokerTest):
         self.assertEqual(first.terminate()[0], 0)
         self.is_as_it_was(third)
         self.takes_changes(third)
+
+    def test_a_cluster_has_queues_only_after_its_upgrade_is_finished(self):
+        nodes = self.open("cluster", 3, "b11f1df")
+        for node in nodes:
+            for words in ("queue create jobs --topic orders", "work orders --queue jobs -- true", "queue describe jobs", "queue delete jobs --yes"):
+                self.assertIn("sluice cluster upgrade --finish", self.site.attempt(node, words).stderr)
+            self.site.run(node, "queue list")
+            with contextlib.closing(KafkaClient(node).logged_in("anna", secret_of("anna"))) as kafka:
+                refusal = kafka.ask("ShareGroupHeartbeat", "jobs", "member", 0, None, ["orders"])
+                self.assertEqual((refusal["error"], "upgrade --finish" in refusal["message"]), (35, True))
+                self.assertEqual(kafka.answers("IncrementalAlterConfigs", [(32, "jobs", [("sluice.keep", 0, "true")])], False), {"jobs": 35})
+                self.assertEqual(kafka.answers("AlterShareGroupOffsets", "jobs", [("orders", [(0, 0)])]), 35)
+        self.assertFalse(any(map(needs_queues, nodes)))
+        self.site.run(nodes[0], "cluster upgrade --finish")
+        self.site.run(nodes[1], "queue create jobs --topic orders")
+        self.site.run(nodes[2], "queue describe jobs")
+        wait_until(lambda: all(map(needs_queues, nodes)), "all directories shut the release out")

@@ -125,11 +125,11 @@ void describe_queue_figures(ServiceContext& context, const QueueRights& rights, 
       queue,
       {},
       describe_queue_settings(context.view.queues(), queue.name, WorkerKind::native, context.options.queues.lease)};
-  std::vector<std::pair<RaftGroupId, bool>> places;  // of each partition: its group, and whether the caller may read it
+  std::vector<std::pair<RaftGroupId, bool>> places;  // of each partition: its group, and whether the caller may peek
   for (const TopicInfo* const topic : topics)
     for (PartitionIndex index(0); const PartitionPlacement& placed : topic->partitions) {
       described.partitions.push_back({topic->name, {topic->id, index}, context.view.leadership(placed.group).leader});
-      places.emplace_back(placed.group, rights.may_read(topic->name));
+      places.emplace_back(placed.group, rights.may_peek(queue.name, topic->name));
       index = index.next();
     }
   const auto census = std::make_shared<QueueCensus>();
@@ -141,10 +141,10 @@ void describe_queue_figures(ServiceContext& context, const QueueRights& rights, 
     for (auto& [id, worker] : one.workers) described.workers.push_back(std::move(worker));
     for (std::size_t nth = 0; nth < places.size(); ++nth) {
       DescribedQueue::Part& part = described.partitions[nth];
-      const auto& [group, may_read] = places[nth];
+      const auto& [group, may_peek] = places[nth];
       if (const auto led = counted.partitions.find(part.id); led != counted.partitions.end()) {
         part.figures = std::move(led->second);
-        if (!may_read) drop_reasons(part.figures);
+        if (!may_peek) drop_reasons(part.figures);
         continue;
       }
       const auto error = counted.errors.find(group);

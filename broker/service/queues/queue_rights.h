@@ -26,7 +26,9 @@ class QueueRights {
     return allows({Resource::cluster, Operation::describe}, kClusterName) ||
            allows({Resource::group, Operation::describe}, queue);
   }
-  bool may_read(std::string_view topic) const { return allows({Resource::topic, Operation::read}, topic); }
+  bool may_peek(std::string_view queue, std::string_view topic) const {
+    return allows({Resource::group, Operation::read}, queue) && allows({Resource::topic, Operation::read}, topic);
+  }
   /// The queue's topics on which the caller has this right.
   std::vector<const TopicInfo*> topics_of(std::string_view queue, Operation operation) const {
     std::vector<const TopicInfo*> topics = attached_topics(view_, queue);

@@ -69,6 +69,31 @@ class Survivor(NodesTest):
         self.node = third
         self.assertEqual(sorted(self.ok("consume", "t").lines()), ["a", "b", "c", "d"])
 
+    def test_a_queue_keeps_its_jobs_and_its_name(self):
+        first = self.machine()
+        survivor = self.join(self.machine())
+        self.await_whole(first, survivor)
+        self.topic("t", "--partitions", "4")
+        self.ok("produce", "t", given=b"0\n65\n")
+        self.ok("work", "t", "--queue", "jobs", "--until-empty", "--", "sh", "-c", "exit $(cat)")
+        self.ok("produce", "t", "--delay", "3d", given=b"later\n")
+        self.ok("produce", "t", given=b"unread\n")
+        self.await_whole(survivor.restart())
+        self.rebuild(first)
+        survivor.kill()
+
+        self.assertEqual(recover(survivor, "--yes")[::2], (0, ""))
+        self.assertIn("queues", identity(survivor)["needs"])
+        self.node = survivor.start()
+        work = ("work", "t", "--queue", "jobs", "--until-empty", "--", "xargs")
+        self.assertEqual(self.ok(*work).lines(), ["unread"])
+        self.ok("queue", "redrive", "jobs", "--yes")
+        self.ok("queue", "redrive", "jobs", "--waiting", "--yes")
+        self.assertEqual(sorted(self.ok(*work).lines()), ["65", "later"])
+        self.refused("consume", "t", "--group", "jobs", says=["is a queue"])
+        self.ok("queue", "delete", "jobs", "--yes")
+        self.assertEqual(len(self.ok("consume", "t", "--group", "jobs").lines()), 4)
+
     def test_the_second_of_two_keeps_its_logins_and_its_separate_journal(self):
         first = self.machine({"auth.new_directory": "guarded"})
         login = self.at(first, "auth", "user", "add", "anna", "--admin").lines()[0].split("@")[0]

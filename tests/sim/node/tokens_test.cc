@@ -3,55 +3,17 @@
 
 #include "broker/service/access/signing_keys.h"
 #include "protocol/sasl/crypto.h"
-#include "tests/sim/node/node_life.h"
+#include "tests/sim/node/lone_node.h"
 
 namespace sluice::broker::sim {
 namespace {
 
 using namespace std::chrono_literals;
 
-class NodeTokens : public testing::Test {
+class NodeTokens : public LoneNode {
  protected:
-  NodeTokens() {
-    settings_.data_dir = "data";
-    settings_.journal_file_bytes = 1 << 20;
-    settings_.journal_capacity_bytes = 4 << 20;
-    settings_.kafka_max_request_bytes = 256 << 10;
-    settings_.memory_budget_bytes = 128 << 20;
-    settings_.disk_min_free_bytes = 1 << 20;
-    settings_.disk_reserve_bytes = 256 << 10;
-    identity_.cluster_id = "simulated";
-    identity_.shards = 3;
-    store_.make_durable_dirs(settings_.data_dir);
-    start(true);
-  }
-  ~NodeTokens() override { store_.kill(); }
-
-  void start(bool format) {
-    life_.emplace(scheduler_, store_, settings_, identity_, ++lives_);
-    life_->set_wall_skew(skew_);
-    CHECK(life_->start(format).has_value());
-    scheduler_.run_for(5s);
-    CHECK(life_->ready());
-  }
-  void lose_power() {
-    SeededRandom random(lives_);
-    store_.crash(random);
-    life_.reset();
-    start(false);
-  }
-  void skip(Millis time) { life_->set_wall_skew(skew_ += time); }
-
   AccessApi& access(std::uint32_t shard = 0) { return life_->api(shard).access(); }
   std::size_t keys() { return access().view().signing_keys().size(); }
-  template <class Value, class Ask>
-  Result<Value> answer_to(Ask ask) {
-    std::optional<Result<Value>> answer;
-    ask([&](Result<Value> told) { answer = std::move(told); });
-    for (int step = 0; !answer && step < 5'000; ++step) scheduler_.run_for(1ms);
-    CHECK(answer.has_value(), "the node answers");
-    return std::move(*answer);
-  }
   void write(std::vector<RowChange> rows) {
     const auto owner = std::make_shared<const Caller>(Caller{.login = {.kind = Login::Kind::owner}});
     ASSERT_TRUE(answer_to<std::uint64_t>([&](auto done) {
@@ -74,14 +36,6 @@ class NodeTokens : public testing::Test {
   std::string published_keys() {
     return answer_to<std::string>([&](auto done) { access(2).published_keys(done); }).value();
   }
-
-  SimScheduler scheduler_;
-  SimStore store_{1};
-  Settings settings_;
-  NodeIdentity identity_;
-  Millis skew_{0};
-  std::uint64_t lives_ = 0;
-  std::optional<NodeLife> life_;
 };
 
 TEST_F(NodeTokens, TheFirstNeedMakesOneKeyForAllThreads) {

@@ -1,0 +1,126 @@
+"""As many queues, partitions of queues and workers as the limits allow. One more is refused, and the others work."""
+import contextlib
+
+from bounds import FULL, BoundsTest, MemoryWatch, scaled
+from kafka_shapes import KafkaClient, frame_of
+from native_client import NativeClient, NativeError
+from wire import record_batch
+
+AT_ONCE, DONE, TOO_MANY = 100, 1, 81
+
+
+class QueueBounds(BoundsTest):
+    runs_apart = 0
+    budget_mib = 128
+
+    def setUp(self):
+        super().setUp()
+        self.connect()
+        for witness in self.witnesses:
+            witness.phase("during")
+
+    def connect(self):
+        self.watch = MemoryWatch(self.node)
+        self.client = self.enterContext(NativeClient(self.node.native_port, timeout_s=120))
+        self.kafka = self.enterContext(contextlib.closing(KafkaClient(self.node, limit_s=120)))
+
+    def ask_all(self, kind, requests):
+        """Returns the id and the answer of each request."""
+        answers = []
+        for first in range(0, len(requests), AT_ONCE):
+            some = {self.client.next_id(): fields for fields in requests[first:first + AT_ONCE]}
+            for id_, fields in some.items():
+                self.client.send(kind, id_, **fields)
+            answers += [self.client.await_frame(id_)[1:3] for id_ in some]
+            del self.client.kept[:-AT_ONCE]  # old frames READY
+        return answers
+
+    def limit_reached(self, says):
+        return self.assertRaisesRegex(NativeError, f"^502.*{says}")
+
+    def add_topic(self, partitions, jobs):
+        self.partitions = range(partitions)
+        self.topic_id = self.client.ask("CREATE_TOPIC", name="jobs", partitions=partitions)[0].topic.topic_id
+        for partition in self.partitions:
+            self.client.publish("jobs", record_batch([b"job"] * jobs), partition)
+
+    def enlist(self, *queues):
+        answers = self.ask_all("ENLIST", [{"queue": queue, "topics": ["jobs"], "create": True} for queue in queues])
+        return [{"queue": queue, "queue_id": told.queue_id} for queue, (_, told) in zip(queues, answers)]
+
+    def open_sessions(self, queue, workers):
+        topics = [{"topic_id": self.topic_id, "partitions": self.partitions}]
+        return [id_ for id_, _ in self.ask_all("WORK", [queue | {"worker": worker + 1, "generation": 1, "topics": topics} for worker in workers])]
+
+    def listed(self):
+        return self.client.ask("LIST_QUEUES")[0].queues
+
+
+class ManyQueues(QueueBounds):
+    most = scaled(20_000, 200)
+    settings = {} if FULL else {"topics.max_partitions": str(most)}
+
+    def fill(self, partitions):
+        self.add_topic(partitions, 1)
+        queues = self.enlist(*(f"q{nth}" for nth in range(self.most // partitions)))
+        with self.limit_reached("topics.max_partitions"):
+            self.enlist("one-more")
+        self.assertEqual(self.kafka.answers("ShareGroupHeartbeat", "one-more", "m", 0, None, ["jobs"]), TOO_MANY)
+        with self.limit_reached("queues"):
+            self.client.ask("GROW_TOPIC", name="jobs", partitions=partitions + 1)
+        self.serve("during")
+        peak, told = self.watch.stop(), [witness.end() for witness in self.witnesses]
+        self.node.kill()
+        self.node.start()
+        self.connect()
+        self.assertEqual([queue.jobs.ready for queue in self.listed()], [partitions] * len(queues))
+        self.client.ask("DELETE_QUEUE", queue=b"q0")
+        [session] = self.open_sessions(*self.enlist("one-more"), [0])
+        self.client.await_frame(session, "READY")
+        self.assertEqual(len(self.client.ask("TAKE", session=session, most_jobs=1)[0].parts), 1)
+        self.account(told)
+        self.report(f"{len(queues)} queues of {partitions} partitions", max(peak, self.watch.stop()), told)
+
+    def test_many_queues(self):
+        self.fill(1)
+        self.assertEqual(self.kafka.answers("IncrementalAlterConfigs", [(32, "only-settings", [("lease", 0, "1s")])], False), {"only-settings": TOO_MANY})
+
+    def test_wide_queues(self):
+        self.fill(scaled(1_000, 50))
+
+
+class ManyWorkers(QueueBounds):
+    """These limits are no settings, so only the full size reaches them."""
+    of_queue = scaled(5_000, 200)
+    settings = {"queues.lease_ms": "600000", "groups.session_timeout_ms": "600000"}
+
+    def test_many_workers(self):
+        self.add_topic(4, self.of_queue // 4)
+        first, second, third = self.enlist("first", "second", "third")
+        sessions = self.open_sessions(first, range(self.of_queue))
+        if FULL:
+            with self.limit_reached("first"):
+                self.open_sessions(first, [self.of_queue])
+        sessions += self.open_sessions(second, range(self.of_queue))
+        if FULL:
+            with self.limit_reached("connection"):
+                self.open_sessions(third, [0])
+        taken = self.ask_all("TAKE", [{"session": session, "most_jobs": 1} for session in sessions])
+        self.assertEqual([(queue.workers, queue.jobs.running) for queue in self.listed()], [(self.of_queue, self.of_queue)] * 2 + [(0, 0)])
+        self.assertEqual(len(self.client.ask("DESCRIBE_QUEUE", queue=b"first")[0].workers), self.of_queue)
+        leases = [{"topic_id": self.topic_id, "partition": part.partition, "offset": job.to - 1, "term": job.term, "serial": job.serial}
+                  for _, jobs in taken for part in jobs.parts for job in part.ranges]
+        self.ask_all("SETTLE", [{"session": session, "outcomes": [{"job": lease, "kind": DONE}]} for session, lease in zip(sessions, leases)])
+        self.assertEqual([queue.jobs.ready + queue.jobs.running for queue in self.listed()], [0, 0, self.of_queue])
+        self.serve("during")
+        self.end(f"{len(sessions)} workers of 2 queues", self.watch.stop())
+
+    def test_many_share_members(self):
+        self.add_topic(4, 1)
+        for first in range(0, self.of_queue, AT_ONCE):
+            self.kafka.send(b"".join(frame_of("ShareGroupHeartbeat", "q", f"m{first + nth}", 0, None, ["jobs"]) for nth in range(AT_ONCE)))
+            self.assertEqual({self.kafka.take("ShareGroupHeartbeat")["error"] for _ in range(AT_ONCE)}, {0})
+        self.assertEqual(len(self.kafka.ask("ShareGroupDescribe", ["q"], False)["groups"][0]["members"]), self.of_queue)
+        self.assertEqual(self.kafka.ask("ShareGroupHeartbeat", "q", "one-more", 0, None, ["jobs"])["error"], scaled(TOO_MANY, 0))
+        self.serve("during")
+        self.end(f"{self.of_queue} members", self.watch.stop())
