@@ -21,7 +21,6 @@ namespace sluice::broker {
 namespace {
 
 using native::FrameKind;
-namespace pb = native::pb;
 
 constexpr Millis kCoordinatorWait{5'000};
 /// A member asks this often for a partition whose position is in an open transaction.
@@ -61,7 +60,7 @@ std::string expression_of(const std::vector<TopicPattern>& patterns) {
   return expression;
 }
 
-Result<void> read_topics(const pb::GroupBeat& asked, ConsumerBeat& beat) {
+Result<void> read_topics(const native::pb::GroupBeat& asked, ConsumerBeat& beat) {
   std::vector<TopicPattern> patterns;
   beat.topics.emplace();
   for (const std::string& text : asked.topics()) {
@@ -76,7 +75,7 @@ Result<void> read_topics(const pb::GroupBeat& asked, ConsumerBeat& beat) {
   return {};
 }
 
-Result<ConsumerBeat> read_beat(const pb::GroupBeat& asked, const Caller& caller) {
+Result<ConsumerBeat> read_beat(const native::pb::GroupBeat& asked, const Caller& caller) {
   ConsumerBeat beat;
   beat.name.member = asked.member();
   if (!asked.instance().empty()) beat.name.instance = asked.instance();
@@ -101,7 +100,7 @@ Result<ConsumerBeat> read_beat(const pb::GroupBeat& asked, const Caller& caller)
 /// Answers with the partitions of the member, and with the group's position in each.
 void answer_beat(NativeCallPtr call, const std::string& group, const ConsumerBeatReply& told,
                  std::uint64_t topics_revision) {
-  pb::GroupBeaten reply;
+  native::pb::GroupBeaten reply;
   reply.set_topics_revision(topics_revision);
   reply.set_epoch(told.epoch);
   reply.set_interval_ms(static_cast<std::uint32_t>(told.interval.count()));
@@ -170,8 +169,8 @@ void answer_with_stable_partitions(NativeCallPtr call, const std::string& group,
 
 using Places = std::map<std::pair<std::string, std::int32_t>, int>;
 
-pb::GroupDescription::Partition& place_of(pb::GroupDescription& group, Places& places, const std::string& topic,
-                                          PartitionIndex partition) {
+native::pb::GroupDescription::Partition& place_of(native::pb::GroupDescription& group, Places& places,
+                                                  const std::string& topic, PartitionIndex partition) {
   const auto [at, added] = places.try_emplace({topic, partition.value}, group.partitions_size());
   if (!added) return *group.mutable_partitions(at->second);
   auto& entry = *group.add_partitions();
@@ -188,7 +187,7 @@ pb::GroupDescription::Partition& place_of(pb::GroupDescription& group, Places& p
 
 /// Kafka's clients may have any bytes in their names, and in the topics that they assign.
 template <class Member>
-void add_member(pb::GroupDescription& group, const Member& member) {
+void add_member(native::pb::GroupDescription& group, const Member& member) {
   auto& entry = *group.add_members();
   entry.set_id(to_utf8(member.name.member));
   entry.set_instance(to_utf8(member.name.instance.value_or("")));
@@ -197,7 +196,7 @@ void add_member(pb::GroupDescription& group, const Member& member) {
   entry.set_connection(std::string(contact_name(member.contact)));
 }
 
-void add_group_facts(NativeCall& call, pb::GroupDescription& group, const GroupFacts& facts) {
+void add_group_facts(NativeCall& call, native::pb::GroupDescription& group, const GroupFacts& facts) {
   group.set_muted(facts.muted);
   for (const std::string& topic : facts.missing_topics)
     if (call.broker().access().allows(*call.caller(), kSeeTopic, topic)) group.add_missing_topics(to_utf8(topic));
@@ -214,7 +213,7 @@ void add_group_facts(NativeCall& call, pb::GroupDescription& group, const GroupF
   }
 }
 
-void fill(pb::GroupDescription& group, Places& places, const ConsumerGroupDescription& told) {
+void fill(native::pb::GroupDescription& group, Places& places, const ConsumerGroupDescription& told) {
   group.set_state(told.state);
   for (const auto& member : told.members) {
     add_member(group, member);
@@ -223,7 +222,7 @@ void fill(pb::GroupDescription& group, Places& places, const ConsumerGroupDescri
   }
 }
 
-void fill(pb::GroupDescription& group, Places& places, const GroupDescription& told) {
+void fill(native::pb::GroupDescription& group, Places& places, const GroupDescription& told) {
   group.set_state(told.state);
   for (const auto& member : told.members) {
     add_member(group, member);
@@ -235,7 +234,7 @@ void fill(pb::GroupDescription& group, Places& places, const GroupDescription& t
   }
 }
 
-void add_positions(NativeCallPtr call, const std::string& name, pb::GroupDescription group, Places places) {
+void add_positions(NativeCallPtr call, const std::string& name, native::pb::GroupDescription group, Places places) {
   GroupApi& groups = call->broker().groups();
   const CallerPtr caller = call->caller();
   groups.offsets(caller, {name, std::nullopt},
@@ -248,7 +247,7 @@ void add_positions(NativeCallPtr call, const std::string& name, pb::GroupDescrip
                      entry.set_committed_ms(part.committed->committed_ms);
                      entry.set_since_ms(part.committed->since_ms);
                    }
-                   pb::GroupDescription in_order = group;
+                   native::pb::GroupDescription in_order = group;
                    in_order.mutable_partitions()->Clear();
                    for (const auto& [place, nth] : places) *in_order.add_partitions() = group.partitions(nth);
                    reply_with_ends(std::move(call), std::move(in_order));
@@ -256,7 +255,7 @@ void add_positions(NativeCallPtr call, const std::string& name, pb::GroupDescrip
 }
 
 /// Deletes the positions that the group has in some topics.
-void remove_positions(NativeCallPtr call, const pb::DeleteGroup& asked, const OffsetsReply& offsets) {
+void remove_positions(NativeCallPtr call, const native::pb::DeleteGroup& asked, const OffsetsReply& offsets) {
   if (offsets.error) return call->fail(*offsets.error);
   std::vector<OffsetsRequest::Part> parts;
   for (const OffsetsReply::Part& part : offsets.parts)
@@ -270,11 +269,11 @@ void remove_positions(NativeCallPtr call, const pb::DeleteGroup& asked, const Of
     if (removed.error) return call->fail(*removed.error);
     for (const std::optional<Error>& error : removed.errors)
       if (error) return call->fail(*error);
-    call->reply(FrameKind::done, pb::Done());
+    call->reply(FrameKind::done, native::pb::Done());
   });
 }
 
-void check_rights_to_change(NativeCall& call, const pb::ChangeGroup& asked) {
+void check_rights_to_change(NativeCall& call, const native::pb::ChangeGroup& asked) {
   std::optional<Error> missing;
   std::size_t denials = 0;
   const auto need = [&](Resource resource, const std::string& name) {
@@ -289,13 +288,13 @@ void check_rights_to_change(NativeCall& call, const pb::ChangeGroup& asked) {
   need(Resource::group, asked.name());
   for (const auto& part : asked.positions())
     if (denials < kMostExplainedDenials) need(Resource::topic, part.topic());
-  missing ? call.fail(*missing) : call.reply(FrameKind::done, pb::Done());
+  missing ? call.fail(*missing) : call.reply(FrameKind::done, native::pb::Done());
 }
 
 }  // namespace
 
 void handle_group_beat(NativeCallPtr call) {
-  const auto asked = call->parse<pb::GroupBeat>();
+  const auto asked = call->parse<native::pb::GroupBeat>();
   if (!asked) return;
   auto beat = read_beat(*asked, *call->caller());
   if (!beat) return call->fail(beat.error());
@@ -318,7 +317,7 @@ void handle_group_beat(NativeCallPtr call) {
 }
 
 void handle_group_commit(NativeCallPtr call) {
-  const auto asked = call->parse_short<pb::GroupCommit>();
+  const auto asked = call->parse_short<native::pb::GroupCommit>();
   if (!asked || call->offloaded(static_cast<std::size_t>(asked->parts_size()))) return;
   CommitRequest commit;
   commit.group = asked->group();
@@ -346,7 +345,7 @@ void handle_group_commit(NativeCallPtr call) {
       if (told.error && told.error->code == Errc::illegal_generation && !outside)
         return call->fail(Errc::stale_member_epoch, told.error->message);
       if (told.error) return call->fail(*told.error);
-      pb::GroupCommitted reply;
+      native::pb::GroupCommitted reply;
       for (const std::optional<Error>& error : told.errors) {
         auto& entry = *reply.add_parts();
         if (error) call->fill(*entry.mutable_error(), *error);
@@ -357,13 +356,13 @@ void handle_group_commit(NativeCallPtr call) {
 }
 
 void handle_list_groups(NativeCallPtr call) {
-  if (!call->parse<pb::ListGroups>() || call->offloaded()) return;
+  if (!call->parse<native::pb::ListGroups>() || call->offloaded()) return;
   GroupApi& groups = call->broker().groups();
   const CallerPtr caller = call->caller();
   groups.list(caller, [call = std::move(call)](GroupList list) {
     if (list.error) return call->fail(*list.error);
     std::ranges::sort(list.groups, {}, &ListedGroup::id);
-    pb::GroupList reply;
+    native::pb::GroupList reply;
     for (const ListedGroup& group : list.groups) {
       auto& entry = *reply.add_groups();
       entry.set_name(group.id);
@@ -375,7 +374,7 @@ void handle_list_groups(NativeCallPtr call) {
 }
 
 void handle_describe_group(NativeCallPtr call) {
-  const auto asked = call->parse<pb::DescribeGroup>();
+  const auto asked = call->parse<native::pb::DescribeGroup>();
   if (!asked || call->offloaded()) return;
   if (auto allowed = call->require({Resource::group, Operation::describe}, asked->name()); !allowed)
     return call->fail(allowed.error());
@@ -386,7 +385,7 @@ void handle_describe_group(NativeCallPtr call) {
   const std::string& name = asked->name();
   groups.describe_consumers(
       caller, {name}, [call = std::move(call), name](const std::vector<ConsumerGroupDescription>& consumers) mutable {
-        pb::GroupDescription group;
+        native::pb::GroupDescription group;
         Places places;
         const ConsumerGroupDescription& found = consumers.front();
         if (!found.error) {
@@ -400,7 +399,7 @@ void handle_describe_group(NativeCallPtr call) {
         again.describe(asker, {name},
                        [call = std::move(call), name](const std::vector<GroupDescription>& classic) mutable {
                          if (classic.front().error) return call->fail(*classic.front().error);
-                         pb::GroupDescription described;
+                         native::pb::GroupDescription described;
                          Places seats;
                          fill(described, seats, classic.front());
                          add_group_facts(*call, described, classic.front().facts);
@@ -410,7 +409,7 @@ void handle_describe_group(NativeCallPtr call) {
 }
 
 void handle_change_group(NativeCallPtr call) {
-  const auto asked = call->parse_short<pb::ChangeGroup>();
+  const auto asked = call->parse_short<native::pb::ChangeGroup>();
   if (!asked || call->offloaded(static_cast<std::size_t>(asked->positions_size()))) return;
   if (asked->check_rights()) return check_rights_to_change(*call, *asked);
   GroupChange change{.group = asked->name(), .interrupts = true, .member = asked->remove_member()};
@@ -427,13 +426,13 @@ void handle_change_group(NativeCallPtr call) {
     const CallerPtr caller = on->caller();
     groups.change(caller, std::move(change), [call = std::move(on)](const Result<void>& outcome) {
       if (!outcome) return call->fail(outcome.error());
-      call->reply(FrameKind::done, pb::Done());
+      call->reply(FrameKind::done, native::pb::Done());
     });
   });
 }
 
 void handle_delete_group(NativeCallPtr call) {
-  const auto asked = call->parse<pb::DeleteGroup>();
+  const auto asked = call->parse<native::pb::DeleteGroup>();
   if (!asked) return;
   if (auto allowed = call->require({Resource::group, Operation::remove}, asked->name()); !allowed)
     return call->fail(allowed.error());
@@ -452,7 +451,7 @@ void handle_delete_group(NativeCallPtr call) {
                           });
   groups.remove(caller, {asked->name()}, [call = std::move(call)](const std::vector<Result<void>>& removed) {
     if (!removed.front()) return call->fail(removed.front().error());
-    call->reply(FrameKind::done, pb::Done());
+    call->reply(FrameKind::done, native::pb::Done());
   });
 }
 

@@ -17,7 +17,7 @@
 namespace sluice::broker {
 namespace {
 
-constexpr std::size_t kMostOutputBytes = 256, kMostReasonBytes = 1U << 10;
+constexpr std::size_t kMostOutputBytes = 256, kMostMaintenanceReasonBytes = 1U << 10;
 
 bool is_drained_by_others(const Instance& instance) { return instance.drain && !instance.drain->empty(); }
 
@@ -211,8 +211,8 @@ void RegistryService::registered(const Registration& asked) {
 
 void RegistryService::change(const CallerPtr& caller, std::optional<HolderId> holder, InstanceChange change,
                              InstanceDone done) {
-  if (change.reason.size() > kMostReasonBytes)
-    return done(fail(Errc::too_large, fmt::format("a reason has at most {} bytes", kMostReasonBytes)));
+  if (change.reason.size() > kMostMaintenanceReasonBytes)
+    return done(fail(Errc::too_large, fmt::format("a reason has at most {} bytes", kMostMaintenanceReasonBytes)));
   if (auto room = hosts_.check_room(holder); !room) return done(fail(room.error()));
   if (!holder && (change.key.starts_with(kNodeKeys) || change.what >= InstanceChange::What::add_parts))
     return change_catalog(caller, std::move(change), std::move(done));

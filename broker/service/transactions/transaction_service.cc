@@ -182,13 +182,12 @@ void TransactionService::find_coordinators(const CallerPtr&, std::vector<std::st
   if (std::ranges::none_of(checked, [](const Result<void>& valid) { return valid.has_value(); }))
     return context_.defer(
         [checked = std::move(checked), done = std::move(done)]() mutable { done(std::move(checked)); });
-  allow_transaction_formats(
-      context_, Errc::transaction_unauthorized, "transactions",
-      [this, ids = std::move(ids), timeout, done = std::move(done)](Result<void> allowed) mutable {
-        if (allowed) return lookup_.find(std::move(ids), timeout, std::move(done));
-        if (allowed.error().code != Errc::transaction_unauthorized) allowed.error().code = Errc::not_ready;
-        done(outcome_of_all(ids.size(), allowed));
-      });
+  allow_formats(context_, kTransactionFormats, Errc::transaction_unauthorized, "transactions",
+                [this, ids = std::move(ids), timeout, done = std::move(done)](Result<void> allowed) mutable {
+                  if (allowed) return lookup_.find(std::move(ids), timeout, std::move(done));
+                  if (allowed.error().code != Errc::transaction_unauthorized) allowed.error().code = Errc::not_ready;
+                  done(outcome_of_all(ids.size(), allowed));
+                });
 }
 
 void TransactionService::init(const CallerPtr& caller, InitTransactions request,
