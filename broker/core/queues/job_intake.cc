@@ -15,6 +15,12 @@ constexpr std::int64_t kRangeSpansMs = 1000;
 
 std::uint64_t room_below(std::uint64_t limit, std::uint64_t used) { return limit - std::min(limit, used); }
 
+/// A job that is due already must not pass the delayed jobs of its key that are late.
+bool has_earlier_job(const JobBoard& board, const DueOrder& job) {
+  const std::set<DueOrder>& delayed = board.index().delayed;
+  return (!delayed.empty() && *delayed.begin() < job) || board.state().runs.first_due().value_or(job) < job;
+}
+
 }  // namespace
 
 JobRoom room_of(const JobBoard& board, const QueueOptions& options) {
@@ -94,7 +100,8 @@ bool JobIntake::add_record(const RecordView& record, std::int64_t since_ms) {
   } else if (!due_ms) {
     job.reason = job_reason("the header sluice-due is malformed: it must have the milliseconds since 1970 in decimal");
     leases_.bury(range_of(record.offset), std::move(job), now_);
-  } else if (*due_ms > now_.wall_ms) {
+  } else if (*due_ms > now_.wall_ms || (*due_ms > 0 && has_earlier_job(board_, {*due_ms, record.offset}))) {
+    job.time_ms = *due_ms;
     job.state = JobState::waiting;
     board_.put(range_of(record.offset), std::move(job));
   } else {

@@ -8,7 +8,8 @@
 namespace sluice::broker {
 namespace {
 constexpr std::string_view kWorkerIsGone = "the worker's connection ended";
-}
+constexpr Nanos kLeaseNotSent = Nanos::max();
+}  // namespace
 
 template <class Change>
 void JobLeases::for_running(OffsetRange range, Change change) {
@@ -56,7 +57,7 @@ void JobLeases::grant(const OffsetRange& range, std::shared_ptr<const JobLease> 
   job.attempts += job.attempts < UINT32_MAX ? 1 : 0;
   job.time_ms = now.wall_ms;
   job.lease = std::move(lease);
-  job.lease_ends = Nanos::max();
+  job.lease_ends = kLeaseNotSent;
   board_.put(range, std::move(job));
 }
 
@@ -72,10 +73,14 @@ void JobLeases::bury(const OffsetRange& range, OpenJob job, const JobTime& now) 
 
 // ---- Running jobs ----
 
-void JobLeases::begin(const OffsetRange& range, const LeaseNumber& lease, const JobTime& now) {
+bool JobLeases::begin(const OffsetRange& range, const LeaseNumber& lease, const JobTime& now) {
+  bool found = false;
   for_running(range, [&](const OffsetRange& part, const OpenJob& job) {
-    if (job.lease->number == lease && !job.orphaned) board_.set_lease_end(part, now.leases + job.lease->length);
+    if (job.lease->number != lease) return;
+    board_.set_lease_end(part, now.leases + job.lease->length);
+    found = true;
   });
+  return found;
 }
 
 bool JobLeases::holds(WorkerId worker, const JobClaim& claim) const {
@@ -90,7 +95,10 @@ bool JobLeases::holds(WorkerId worker, const JobClaim& claim) const {
 }
 
 bool JobLeases::is_late(const OpenJob& job, const JobTime& now) const {
-  return rules().timeout > Millis(0) && now.wall_ms - rules().timeout.count() >= job.time_ms;
+  if (rules().timeout == Millis(0)) return false;
+  // Somebody may set the wall clock, so it counts only for the leases of earlier leaders.
+  if (job.lease->granted) return now.leases - *job.lease->granted >= rules().timeout;
+  return now.wall_ms - rules().timeout.count() >= job.time_ms;
 }
 
 bool JobLeases::time_out(const OffsetRange& range, const JobTime& now) {
@@ -196,16 +204,18 @@ void JobLeases::worker_returned(WorkerId worker, std::uint64_t generation, std::
 
 void JobLeases::connection_ended(WorkerId worker, const JobTime& now) {
   for_jobs_of(worker, [&](const OffsetRange& range, OpenJob job) {
+    if (job.lease_ends == kLeaseNotSent) return give_back(range, std::move(job), Millis(0), now);
     if (rules().per_key == 0 && job.lease->kind == WorkerKind::kafka)
       return fail(range, std::move(job), job_reason(kWorkerIsGone), std::nullopt, now);
-    const Millis left = rules().per_key == 0 ? options_.return_within : job.lease->length;
-    board_.set_lease_end(range, std::min<Nanos>(job.lease_ends, now.leases + left), true);
+    const Nanos soon = std::min<Nanos>(job.lease_ends, now.leases + options_.return_within);
+    board_.set_lease_end(range, rules().per_key == 0 ? soon : job.lease_ends, true);
   });
 }
 
 void JobLeases::worker_left(WorkerId worker, const JobTime& now) {
   for_jobs_of(worker, [&](const OffsetRange& range, OpenJob job) {
-    if (job.lease->kind == WorkerKind::native) return give_back(range, std::move(job), Millis(0), now);
+    if (job.lease->kind == WorkerKind::native || job.lease_ends == kLeaseNotSent)
+      return give_back(range, std::move(job), Millis(0), now);
     fail(range, std::move(job), job_reason("the worker closed without an outcome"), std::nullopt, now);
   });
 }

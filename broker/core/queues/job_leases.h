@@ -47,8 +47,8 @@ class JobLeases {
   void bury(const OffsetRange& range, OpenJob job, const JobTime& now);
 
   // ---- Running jobs ----
-  /// The lease is committed, and its jobs are sent.
-  void begin(const OffsetRange& range, const LeaseNumber& lease, const JobTime& now);
+  /// The lease is committed, and its jobs are sent. False: they were given back meanwhile.
+  bool begin(const OffsetRange& range, const LeaseNumber& lease, const JobTime& now);
   /// Whether the worker holds each offset.
   bool holds(WorkerId worker, const JobClaim& claim) const;
   /// Whether one of the jobs is beyond `timeout`. Its attempt then fails, unless the queue has `per_key`.

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -21,6 +22,7 @@ struct JobLease {
   WorkerKind kind = WorkerKind::native;
   std::uint64_t generation = 0;  ///< of the native session that took the job
   Millis length{0};
+  std::optional<Nanos> granted = {};  ///< only at the leader that gave the lease, by its LeaseClock
   friend bool operator==(const JobLease&, const JobLease&) = default;
 };
 

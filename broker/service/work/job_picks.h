@@ -9,7 +9,7 @@
 
 namespace sluice::broker {
 
-/// What a take may still get. It travels from shard to shard.
+/// The jobs and bytes that a take may still get. It travels from shard to shard.
 struct TakeBudget {
   TakeRequest left;
   bool has_jobs = false;

@@ -17,6 +17,14 @@ QueueDesk::~QueueDesk() {
 
 void QueueDesk::add(std::shared_ptr<QueueLeader> leader) {
   const PartitionId partition = leader->state().partition;
+  for (const auto& [id, offset] : leader->board().index().leased) {
+    const auto found = workers_.find(id);
+    if (found == workers_.end()) continue;
+    Worker& worker = found->second;
+    if (worker.arrival.key.kind != WorkerKind::native || !worker.crew->first.contains(partition)) continue;
+    worker.unlisted = partition;
+    if (worker.is_idle) call(worker);
+  }
   leaders_[partition].leader = std::move(leader);
   for (auto& [partitions, crew] : crews_) crew.missing -= partitions.count(partition);
 }

@@ -65,6 +65,7 @@ class QueueDesk {
     Crews::iterator crew = {};
     std::list<Worker*>::iterator place = {};
     bool is_idle = false;
+    std::optional<PartitionId> unlisted = {};  ///< its leader came after the list of leases, and needs a new one
     PartitionId called_for = {};
     std::uint64_t called_in = 0;  ///< the round; 0: it is not called
   };

@@ -35,6 +35,11 @@ void QueueDesk::serve(const std::shared_ptr<Take>& take) {
   take->progress.replaced = worker == nullptr;
   if (worker == nullptr) return take->answer({take->progress, std::vector<TakenPart>()});
   set_idle(*worker, false);
+  if (const auto partition = std::exchange(worker->unlisted, std::nullopt)) {
+    take->progress.more = true;
+    take->parts.push_back({*partition, Error{Errc::not_ready, "the partition has a new leader; open a new session"}});
+    return take->answer({take->progress, std::move(take->parts)});
+  }
   if (QueueLeader* const loading = take_in_turns(*take, *worker); loading && !take->progress.budget.has_jobs) {
     take->waited_for = loading->state().partition;
     return loading->after_load([this, take] { serve(take); });

@@ -24,7 +24,7 @@ class LedQueue;
 }
 class QueueLeader;
 
-/// What the leaders of a shard share.
+/// The leaders of a shard share these.
 struct QueuesOfShard {
   ServiceContext& context;
   UniqueFunction<void(QueueLeader&)> wake;  ///< asks for its review()

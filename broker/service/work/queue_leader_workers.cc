@@ -42,6 +42,7 @@ std::uint64_t QueueLeader::offered() const {
 TakenPart QueueLeader::take(JobLease lease, TakeBudget& budget, bool patient) {
   lease.number = {replica_.log().term(), ++shard_.last_lease};
   lease.length = leases_.length();
+  lease.granted = now().leases;
   TakenPart part{.partition = state().partition, .lease = lease.length, .by_key = state().rules.per_key != 0};
   Taking taking{std::make_shared<const JobLease>(lease), now(), budget};
   wake();
@@ -153,7 +154,10 @@ void QueueLeader::send(TakenPart part, UniqueFunction<void(TakenPart)> done) {
         if (!leader || leader->replica() == nullptr)
           return done({part.partition, Error{Errc::not_ready, "the queue no longer has this partition"}});
         const JobTime time = leader->now();
-        for (const LeasedJobs& jobs : part.jobs) leader->leases_.begin(jobs.range, jobs.lease, time);
+        bool is_held = false;
+        for (const LeasedJobs& jobs : part.jobs) is_held |= leader->leases_.begin(jobs.range, jobs.lease, time);
+        if (!is_held)
+          return done({part.partition, Error{Errc::not_ready, "the jobs were given back before they were sent"}});
         leader->arm_timer(time);
         done(std::move(part));
       });

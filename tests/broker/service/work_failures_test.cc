@@ -1,4 +1,4 @@
-// What failures of workers, leaders and disks do to the leases and the jobs of a queue.
+// The leases and the jobs of a queue when workers, leaders and disks fail.
 #include "tests/broker/service/work_machine.h"
 
 namespace sluice::broker {
@@ -14,7 +14,7 @@ struct WorkFailures : ::testing::Test, WorkMachine {
     EXPECT_EQ(take(*(own = &worker()), {1}), "0");
     EXPECT_EQ(take(*(member = &worker(WorkerKind::kafka)), {1}), "1");
   }
-  /// What another worker gets after this time.
+  /// Returns the jobs that another worker gets after this time.
   std::string free_after(Millis time) {
     run(time);
     TestWorker& other = worker();
@@ -79,6 +79,25 @@ TEST_F(WorkFailures, AWorkerThatReturnsKeepsOnlyTheJobsThatItLists) {
   connect(one, {1});
   EXPECT_EQ(free_after(20s), "0 2") << "the end of an older session does not count";
   EXPECT_EQ(settle(one, 1), "ok");
+}
+
+TEST_F(WorkFailures, AWorkerThatCameBeforeTheLeaderHasToListItsLeasesAgain) {
+  begin_with_leases();
+  restart_without_leaders();
+  connect(*own);
+  lead();
+  EXPECT_EQ(take(*own), "not_ready");
+  connect(*own);
+  EXPECT_EQ(take(*own), "0-1");
+}
+
+TEST_F(WorkFailures, AJobThatWasNeverSentUsesNoAttempt) {
+  begin({.attempts = 1});
+  TestWorker& one = worker(WorkerKind::kafka);
+  publish(1);
+  clock().call_after(1us, [&] { one.session.reset(); });
+  EXPECT_EQ(take(one), "not_ready");
+  EXPECT_EQ(free_after(0s), "0");
 }
 
 TEST_F(WorkFailures, ALateSessionGivesNoNewerLeaseBack) {
@@ -147,6 +166,7 @@ TEST_F(WorkFailures, ADeposedLeaderConfirmsNoRenewalOfAKeyAndSendsNoJob) {
 
 TEST_F(WorkFailures, TheTimeoutRefusesRenewals) {
   begin_with_leases({.timeout = 10s});
+  clock().set_wall_skew(1h);
   run(9s);
   EXPECT_EQ(settle(*own, 0, JobOutcome::renew), "ok");
   EXPECT_EQ(free_after(2s), "1#2");

@@ -163,6 +163,20 @@ TEST_F(WorkJobs, AKeyStaysBlockedDuringARetryAndADeadJobFreesIt) {
   EXPECT_EQ(take(one), "0") << "a delayed job joins the end of its line";
 }
 
+TEST_F(WorkJobs, ADueRecordDoesNotPassAnEarlierJobOfItsKeyInTheSpool) {
+  options.queues.spool.move_at_jobs = 1;
+  begin({.per_key = 1});
+  publish({{.key = "a", .due = in(60s)}});
+  run(5s);
+  ASSERT_EQ(figures().runs(), 1U);
+  alter({.paused = true});
+  publish({{.key = "a", .due = in(60s)}});
+  run(70s);
+  alter({});
+  run();
+  EXPECT_EQ(take(worker()), "0");
+}
+
 TEST_F(WorkJobs, SeveralJobsOfAKeyMayRun) {
   begin({.per_key = 2});
   publish(std::vector<TestJob>(5, {.key = "tenant"}));

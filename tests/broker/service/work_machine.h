@@ -59,9 +59,15 @@ class WorkMachine : public ShardMachine {
   }
   /// Cuts the power. The workers lose their sessions.
   void restart() {
+    restart_without_leaders();
+    lead();
+  }
+  void restart_without_leaders() {
     end_services();
     CHECK(crash().has_value());
     begin_services();
+  }
+  void lead() {
     for (const RaftGroupId group : groups) queues_changed(group, std::nullopt);
     run(Millis(1));
   }
