@@ -1,5 +1,6 @@
 """Bad states of a queue. `sluice queue describe` explains each one, and no job disappears without being counted."""
 import os
+import shutil
 
 from broker import wait_until
 from job_queue import QueueTest
@@ -38,12 +39,12 @@ class BadStates(QueueTest):
         self.assertEqual(self.drain("cat").out, b"tomorrow")
 
     def test_a_full_disk(self):
-        """No disk has the free space that the broker requires here."""
+        if shutil.disk_usage(self.scratch).free >= 1 << 40:
+            self.skipTest("this disk has more free space than the setting can demand")
         self.queue("paused=true", jobs=["true", "exit 65"])
         self.ok("produce", "mail", "--delay", "1d", given=b"true\n" * 1500)
-        self.node.terminate()
-        self.node.settings["disk.min_free_bytes"] = str(1 << 50)
-        self.node.start()
+        self.node.settings["disk.min_free_bytes"] = "1TiB"
+        self.node.restart()
         wait_until(lambda: b"disk_full" in self.run_cli("status", "--output", "json").out, "the disk counts as full")
         self.assertIn("is full", self.cause("disk_full"))
         self.ok("queue", "resume", "mailer")

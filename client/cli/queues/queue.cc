@@ -27,8 +27,6 @@ int complain_of_queue(const Session& session, std::string_view verb, std::string
     return session.complain(attempt + ": " + error.message, "`sluice help queue set` lists the settings");
   if (error.code == ErrorCode::invalid_topic)
     return session.complain(attempt + ": " + error.message, "name a topic on disk; `sluice topic list` shows them");
-  if (error.code == ErrorCode::offset_out_of_range)
-    return session.complain(attempt + ": " + error.message, "`sluice queue peek QUEUE` shows the ids of its jobs");
   return session.complain(attempt, error);
 }
 

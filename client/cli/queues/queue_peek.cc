@@ -91,6 +91,7 @@ std::string job_details_text(const JobInfo& job) {
          fmt::format("{} ({})", moment_text(job.time_ms), job_time_text(job)));
   line("worker", job.worker);
   line("last error", job.reason);
+  if (!job.record && job.state == "unread") line("value", "the topic has no record at this offset");
   if (!job.record) return text;
   line("published", moment_text(job.record->timestamp_ms));
   for (const Header& header : job.record->headers())

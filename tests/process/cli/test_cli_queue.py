@@ -107,8 +107,9 @@ class Verbs(QueueTest):
             self.refused("queue", "create", *words, says=[said])
         for job in ("", "17", "mail/17", "mail/0/", "mail/-1/0", "mail/0/1x", "/0/0", "mail/0/0/0", "mail/4294967296/0"):
             self.refused("queue", "purge", "mailer", "--yes", "--job", job, status=2, says=["TOPIC/PARTITION/OFFSET"])
-        for job in ("sms/0/0", "mail/1/0", "mail/0/99"):
+        for job in ("sms/0/0", "mail/1/0"):
             self.refused("queue", "peek", "mailer", "--job", job)
+        self.assertIn(b"no record", self.ok("queue", "peek", "mailer", "--job", "mail/0/99").out)
         for words in (["set", "mailer"], ["set", "mailer", "attempts"], ["peek", "mailer", "--dead", "--ready"], ["peek", "mailer", "--count", "0"]):
             self.refused("queue", *words, status=2)
         for flags in (["--delay", "3"], ["--at", "noon"], ["--delay", "1s", "--at", "now"], ["--delay", "1s", "--header", "sluice-due=1"]):
