@@ -241,7 +241,7 @@ TEST_F(WorkFailures, WithoutKeepUnreadJobsAreLostAndCounted) {
 
 TEST_F(WorkFailures, RetentionByBytesWins) {
   begin_with_retention({.keep = true}, 20'000);
-  EXPECT_EQ(start_after(70s), 4);
+  EXPECT_EQ(start_after(130s), 4);
   restart();
   EXPECT_EQ(jobs(), "2 ready, 4 lost");
 }
