@@ -85,8 +85,7 @@ class Full(LooksTest):
 
     def test_full_queues(self):
         shop.stock_queues(self)
-        self.check_all("full", {"queues": "no workers", "queue?name=mailer": "550 no such user", "queue?name=mailer&tab=waiting": "in 2 days",
-                                "queue?name=mailer&job=mail/0/4&tab=dead": "(guessed)"})
+        self.check_all("full", {"queues": "no workers", "queue?name=mailer": "550 no such user", "queue?name=mailer&job=mail/0/4&tab=dead": "(guessed)"})
 
 
 class Faulty(LooksTest):

@@ -25,7 +25,7 @@ class Queues(PageTest):
         self.confirm("Redrive", "has redriven 1 job")
         self.assertEqual([one["id"] for one in self.api.read("jobs", queue="mailer", state="dead")["items"]], ["mail/0/4"])
         for tab, text in (("Ready", "mail/0/5"), ("Running", "mail/0/7"), ("Blocked", "is blocked"), ("Partitions", "mail 0 node 1 3 1 1 0 1"),
-                          ("Settings", "attempts 10 default")):
+                          ("Waiting", "mail/0/6"), ("Settings", "attempts 10 default")):
             self.page.click(tab, ".tabs a")
             self.page.sees(text)
             self.page.driver.save_screenshot(str(pictures() / f"queue-{tab.lower()}.png"))

@@ -25,7 +25,7 @@ def queue_metrics(*nodes):
 
 
 class OneNode(ConsoleSetUp, CliTest):
-    BROKER = {"settings": SETTINGS}
+    BROKER = {"settings": SETTINGS | {"log.retention_check_ms": "200"}}
 
     def setUp(self):
         super().setUp()
@@ -62,6 +62,22 @@ class OneNode(ConsoleSetUp, CliTest):
         self.ok("queue", "set", "q", "keep=false")
         self.assertEqual(self.problems(), {"queue_lost": "notice"})
 
+    def test_a_key_a_transaction_and_retention_are_explained(self):
+        def causes():
+            return {one["code"]: one for one in self.api.read("queue", name="keyed")["causes"]}
+        self.topic("t", "--partitions", "1", "--set", "retention.ms=1000")
+        self.ok("queue", "create", "keyed", "--topic", "t", "per_key=1", "backoff=1h")
+        self.send_records("t", *[{"key": "customer-7", "value": "x"}] * 3)
+        self.work_off("t", "keyed", 1)
+        wait_until(lambda: "queue_retention" in self.problems(), "the blocked jobs delay retention")
+        self.assertGreater(queue_metrics(self.node)["held_bytes"], 0)
+        self.open_transaction("writer", "t")
+        self.assertLessEqual({"blocked", "retrying", "transaction"}, set(causes()))
+        self.assertNotIn("customer", json.dumps(causes()))
+        self.ok(*shlex.split(causes()["blocked"]["advice"].split("`")[1])[1:], "--yes")
+        self.work_off("t", "keyed")
+        self.assertEqual(list(causes()), ["transaction"])
+
     def test_bad_arguments_and_a_plan_for_an_earlier_queue(self):
         for job in ("", "mail", "mail/0", "mail/0/", "mail/-1/0", "mail/0/1x", "mail/0/1/1", "mail/0/" + "9" * 30):
             self.assertEqual(self.api.call("POST", "queue/purge", name="q", job=job)[0], 400, job)
@@ -86,7 +102,7 @@ class OneNode(ConsoleSetUp, CliTest):
         self.assertEqual((stranger.read("queues")["jobs"]["dead"], stranger.read("status")["problems"], stranger.read("topic", name="mail")["queues"]), (0, [], []))
         for api, hidden in ((monitor, "no such user"), (of_other_topic, "mail")):
             self.assertNotIn(hidden, json.dumps([api.read("queues"), api.read("queue", name="q"), api.read("status")]))
-        self.assertEqual(of_other_topic.read("jobs", queue="q")["items"], [])
+        self.assertEqual((of_other_topic.call("GET", "jobs", queue="q")[0], of_other_topic.read("queue", name="q")["may_read"]), (403, False))
 
 
 class InCluster(ConsoleSetUp, NodesTest):

@@ -164,7 +164,7 @@ struct QueueCauseList {
     if (!job || job->age_ms < (lease_ms > 0 ? std::min(lease_ms, kNoticeableMs) : kNoticeableMs)) return;
     const bool is_long = job->age_ms >= kLongRunMs;
     std::string advice = job->worker.empty() ? "The attempt fails when its lease ends, unless the worker returns."
-                                             : "If that worker hangs, stop it. The attempt then fails. ";
+                                             : "If that worker hangs, stop it, so that another one gets the job. ";
     if (!job->worker.empty())
       advice += queue.rules.timeout > Millis(0) ? fmt::format("The queue's timeout ends it after {}.",
                                                               phrase::duration(queue.rules.timeout.count()))

@@ -28,11 +28,11 @@ void take_sample_jobs(std::string_view topic, const pb::LedQueue& led, JobSums& 
     return SampleJob{fmt::format("{}/{}/{}", topic, led.partition(), job.offset()), job.attempts(), job.age_ms(),
                      static_cast<JobState>(job.state()), phrase::shortened(job.reason(), kMostReasonBytes)};
   };
-  if (led.running() > 0) into.longest_running = sample(led.longest_running());
-  if (led.retried_total() > 0) into.last_retried = sample(led.last_retried());
-  if (led.dead() > 0 && led.dead_total() > 0) into.last_dead = sample(led.last_dead());
-  if (led.lost_total() > 0) into.last_lost = sample(led.last_lost());
-  if (led.blocked_by_it() > 0) into.blocker = sample(led.blocker());
+  if (led.has_longest_running()) into.longest_running = sample(led.longest_running());
+  if (led.has_last_retried()) into.last_retried = sample(led.last_retried());
+  if (led.dead() > 0 && led.has_last_dead()) into.last_dead = sample(led.last_dead());
+  if (led.has_last_lost()) into.last_lost = sample(led.last_lost());
+  if (led.has_blocker()) into.blocker = sample(led.blocker());
   into.blocked_by_it = led.blocked_by_it();
 }
 

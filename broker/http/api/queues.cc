@@ -76,6 +76,13 @@ std::span<const Row> first_queue_rows(const std::vector<Row>& rows) {
   return std::span(rows).first(std::min(rows.size(), kMostRowsOfAQueue));
 }
 
+bool may_read_jobs(const Access& rights, const QueueSummary& queue) {
+  return rights.allows({Resource::group, Operation::read}, queue.name) &&
+         std::ranges::any_of(queue.topics, [&](const std::string& topic) {
+           return rights.allows({Resource::topic, Operation::read}, topic);
+         });
+}
+
 /// The counts are those of this moment. Only the survey has rates.
 void reply_with_queue(ApiCall& call, const DescribedQueue& described, const Figures& figures) {
   const QueueFigures queue = QueueFigures::of(described);
@@ -88,7 +95,7 @@ void reply_with_queue(ApiCall& call, const DescribedQueue& described, const Figu
   call.reply(queue_json(queue, jobs)
                  .add({{"time_ms", call.clock.wall().count()},
                        {"topics", JsonText::list(described.summary.topics)},
-                       {"may_read", call.rights().allows({Resource::group, Operation::read}, queue.name)},
+                       {"may_read", may_read_jobs(call.rights(), described.summary)},
                        {"settings", settings_json(described.settings)},
                        {"partition_count", jobs.partitions},
                        {"partitions", JsonText::list(first_queue_rows(described.partitions), queue_partition_json)},

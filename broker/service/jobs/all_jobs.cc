@@ -16,6 +16,7 @@ void count_changed(JobsStep& step, std::uint64_t jobs) {
 void skip_unread(JobsStep& step, Offset next) {
   const Offset from = step.site.state().next, start = std::max(from, step.site.partition().start_offset());
   step.site.board().count(JobEvent::lost, size_of({from, start}));
+  if (start > from) step.site.board().note(JobEvent::lost, {.offset = start.plus(-1), .time_ms = step.site.now_ms()});
   if (next > start) count_changed(step, size_of({start, next}));
   step.site.board().set_next(next);
 }

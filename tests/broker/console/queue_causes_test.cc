@@ -92,6 +92,7 @@ TEST_F(QueueCauses, AHangingWorkerIsNamed) {
 
 TEST_F(QueueCauses, OnlyANewLossWithKeepIsAProblemOfTheBroker) {
   led().set_lost_total(100);
+  set(led().mutable_last_lost(), 59);
   EXPECT_EQ(codes(), "lost! queue_lost ");
   queue.definition.rules.keep = true;
   EXPECT_EQ(codes(), "lost! queue_lost! ");

@@ -36,7 +36,7 @@ function Activity({ queue }: { queue: Queue }) {
   const causes = queue.causes.filter(({ code }) => code !== "waiting");
   return (
     <>
-      {causes.map((cause) => <Cause key={cause.code} queue={queue} cause={cause} />)}
+      <div class="causes">{causes.map((cause) => <Cause key={cause.code} queue={queue} cause={cause} />)}</div>
       {causes.length === 0 && <p><Healthy>{jobs.ready + jobs.running > 0 ? "The workers keep up." : "No job is due."}</Healthy></p>}
       <JobGraphs of={"queue:" + name} jobs={jobs} timeMs={queue.time_ms} related={{ queue: name, topics, clients: [name, ...workers.map((worker) => worker.client_id)] }} />
       <section>
@@ -120,7 +120,7 @@ export function QueuePage() {
           <Tabs label="Views of the queue" current={tab} tabs={TABS.map((one) => [one, href("queue", { name, tab: one === "Activity" ? null : one.toLowerCase() })])} />
           {job && queue.may_read && <JobDetails key={job} queue={queue} id={job} />}
           {tab === "Activity" && <Activity queue={queue} />}
-          {state && (queue.may_read ? <Jobs key={state} queue={queue} state={state} /> : <Notice kind="note" label="Hidden">You lack the right to read the jobs of this queue.</Notice>)}
+          {state && (queue.may_read ? <Jobs key={state} queue={queue} state={state} /> : <Notice kind="note" label="Hidden">The queue has no topic whose jobs you may read.</Notice>)}
           {tab === "Partitions" && <Partitions queue={queue} />}
           {tab === "Settings" && <Settings queue={queue} />}
         </>

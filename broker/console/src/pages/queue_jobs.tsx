@@ -77,7 +77,7 @@ export function JobDetails({ queue, id }: { queue: Queue; id: string }) {
       {job && (
         <dl class="facts">
           <dt>State</dt><dd>{job.state} <span class="quiet">{job.unreadable ? "It stands for a batch that can't be read." : STATE_NOTES[job.state]}</span></dd>
-          {job.time_ms !== null && <><dt>{TIME_LABELS[job.state]}</dt><dd>{moment(job.time_ms)} <span class="quiet">{timeOf(queue, job)}</span></dd></>}
+          {job.time_ms !== null && <><dt>{TIME_LABELS[job.state]}</dt><dd>{moment(job.time_ms)} <span class="quiet">({timeOf(queue, job)})</span></dd></>}
           {job.worker && <><dt>Worker</dt><dd>{workerOf(queue, job)}</dd></>}
           {job.attempts > 0 && <><dt>Attempts</dt><dd>{number(job.attempts)}</dd></>}
           {job.reason && <><dt>Last reason</dt><dd><pre>{visibleLines(job.reason)}</pre></dd></>}
