@@ -39,6 +39,7 @@ class OneNode(ConsoleSetUp, CliTest):
 
     def test_dead_jobs_are_a_notice_until_they_are_redriven_or_purged(self):
         self.assertEqual((self.problems(), queue_metrics(self.node)), ({"queue_dead": "notice"}, {"jobs dead": 2, "outcomes_total dead": 2}))
+        self.assertEqual(len({one["direction"] for one in self.api.read("clients", topic="mail")["items"]}), 2, "the worker counts as a reader")
         (cause,) = self.api.read("queue", name="q")["causes"]
         self.assertRegex(cause["text"], 'Job mail/0/1 died last, .* after 1 attempt: ".*no such user"')
         first = self.api.read("jobs", queue="q", state="dead", limit=1)

@@ -6,6 +6,7 @@
 #include "broker/service/spool/spool_mover.h"
 #include "broker/service/spool/spool_opener.h"
 #include "broker/service/spool/spool_sweeper.h"
+#include "broker/shard/shard.h"
 
 namespace sluice::broker {
 namespace {
@@ -102,6 +103,7 @@ void Spool::read(std::vector<Offset> places, UniqueFunction<void(Result<std::vec
 }
 
 void Spool::add_figures(pb::LedQueue& into) const {
+  into.set_disk_full(context_.shard->disk_full());
   if (const auto& id = host_.board().state().spool)
     if (const Partition* const spool = host_.replica()->find(*id)) into.set_spool_bytes(spool->size_bytes());
   if (!parts_) return;
