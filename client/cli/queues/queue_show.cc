@@ -80,7 +80,8 @@ int list_queues(Session& session, const QueueShowOptions& given) {
     return session.print(queue_json_text(json));
   }
   if (!queues->empty()) return session.print(queue_list_table(*queues, session.terminal.colour_out));
-  session.note("there is no queue that you may see; `sluice work` or `sluice queue create` makes one");
+  session.note(fmt::format("there is no queue{} that you may see; `sluice work` or `sluice queue create` makes one",
+                           given.topic.empty() ? "" : " of this topic"));
   return kDone;
 }
 

@@ -60,6 +60,7 @@ class Working {
   std::optional<Pending<QueueDescription>> question_;
   Clock::time_point asked_{};
   std::uint64_t taken_when_asked_ = 0;
+  bool is_paused_ = false;
   std::optional<Error> failure_;
 };
 
@@ -114,6 +115,8 @@ bool Working::is_empty(const Admin& admin) {
   if (!question_ || !question_->ready()) return false;
   const auto told = std::exchange(question_, std::nullopt)->get();
   if (!told && told.error().code == ErrorCode::unauthorized) failure_ = told.error();
+  if (told && !std::exchange(is_paused_, told->queue.paused) && is_paused_)
+    note_of_work("the queue is paused, so its ready jobs wait for `sluice queue resume`");
   return told && counts.taken == taken_when_asked_ &&
          std::ranges::none_of(told->partitions, [this](const auto& partition) { return has_our_jobs(partition); });
 }

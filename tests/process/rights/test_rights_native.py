@@ -179,7 +179,7 @@ QUEUE_ROWS = [
     single("EDIT_QUEUE", [need("alter_configs", "group")], **QUEUE, changes=[{"name": b"attempts", "value": b"3"}]),
     single("LIST_QUEUES", [need("describe", "group", LEFT_OUT), need("describe", "topic", LEFT_OUT)], shows(TOPIC)),
     single("DESCRIBE_QUEUE", [need("describe", "group"), need("describe", "topic", LEFT_OUT)], shows(TOPIC), **QUEUE),
-    single("PEEK_JOBS", [need("read", "group"), need("read", "topic", LEFT_OUT)], shows("payment"), **QUEUE),
+    single("PEEK_JOBS", [need("read", "group"), need("read", "topic")], shows("payment"), **QUEUE),
     single("FIND_JOB", [need("read", "group"), need("read", "topic")], **QUEUE, job=JOB),
     single("REDRIVE_JOBS", [need("read", "group"), need("read", "topic")], **QUEUE),
     single("PURGE_JOBS", [need("delete", "group")], **QUEUE, dead=True),
