@@ -1,5 +1,5 @@
 // Fuzzes the decoders of broker/core for journals and checkpoints. The first byte selects: 0 an entry, 1 a partition, 2
-// a table. Accepted input must be usable, and must decode again from its own encoding.
+// a table, 3 a queue. Accepted input must be usable, and must decode again from its own encoding.
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
@@ -9,6 +9,7 @@
 
 #include "broker/core/commands.h"
 #include "broker/core/partition_state.h"
+#include "broker/core/queues/queue_snapshot.h"
 #include "broker/core/table_state.h"
 
 namespace sluice::broker {
@@ -87,6 +88,14 @@ void fuzz_table(std::string_view bytes) {
   require(again->encode(64) == encoded);
 }
 
+/// The input has the changes behind a sound head.
+void fuzz_queue(std::string_view changes) {
+  const QueueState empty(QueueHead{LogIndex(1), {TopicId{{1}}, PartitionIndex(0)}, QueueId(1), "queue", {}, Offset(0)});
+  AttachedQueues queues, again;
+  if (!restore_queue_chunk(encode_queue(empty).append(changes), queues)) return;
+  require(restore_queue_chunk(encode_queue(*queues.at(empty.attached)), again).has_value());
+}
+
 }  // namespace
 }  // namespace sluice::broker
 
@@ -97,6 +106,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     case 0: sluice::broker::fuzz_entry(bytes); break;
     case 1: sluice::broker::fuzz_partition(sluice::as_text(bytes)); break;
     case 2: sluice::broker::fuzz_table(sluice::as_text(bytes)); break;
+    case 3: sluice::broker::fuzz_queue(sluice::as_text(bytes)); break;
     default: break;
   }
   return 0;
