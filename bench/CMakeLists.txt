@@ -19,6 +19,16 @@ if(NATS_FOUND)
   sluice_bench(bench_messaging_nats FILES messaging_load.cc messaging_nats.cc DEPENDS sluice_bench_client PkgConfig::NATS)
 endif()
 
+# The same for jobs.
+sluice_bench(bench_jobs FILES jobs_load.cc jobs_sluice.cc DEPENDS sluice_bench_client sluice_client)
+if(NATS_FOUND)
+  sluice_bench(bench_jobs_nats FILES jobs_load.cc jobs_nats.cc DEPENDS sluice_bench_client PkgConfig::NATS)
+endif()
+pkg_check_modules(RABBITMQ QUIET IMPORTED_TARGET librabbitmq)
+if(RABBITMQ_FOUND)
+  sluice_bench(bench_jobs_rabbitmq FILES jobs_load.cc jobs_rabbitmq.cc DEPENDS sluice_bench_client PkgConfig::RABBITMQ)
+endif()
+
 sluice_bench(bench_sdk FILES sdk_sluice.cc DEPENDS sluice_bench_client sluice_client)
 pkg_check_modules(RDKAFKA QUIET IMPORTED_TARGET rdkafka)
 if(RDKAFKA_FOUND)

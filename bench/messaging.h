@@ -7,13 +7,21 @@
 // each message. Callbacks come on the library's threads, one at a time for each subscriber.
 #pragma once
 
+#include <fmt/core.h>
+
 #include <cstdint>
+#include <cstdlib>
 #include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
 
 namespace sluice::bench {
+
+[[noreturn]] inline void void_run(std::string_view why) {
+  fmt::print(stderr, "the run is void: {}\n", why);
+  std::_Exit(1);
+}
 
 class Publisher {
  public:

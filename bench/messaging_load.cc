@@ -37,10 +37,6 @@ using SteadyClock = std::chrono::steady_clock;
 constexpr std::int64_t kBurstNs = 50'000;  ///< a paced publisher wakes at most this often
 constexpr std::uint64_t kStep = 512;       ///< subscribers report progress in steps of this many messages
 
-[[noreturn]] void void_run(std::string_view why) {
-  fmt::print(stderr, "the run is void: {}\n", why);
-  std::_Exit(1);
-}
 std::int64_t now_ns() { return SteadyClock::now().time_since_epoch().count(); }
 void sleep_until(std::int64_t ns) {
   const timespec when{ns / 1'000'000'000, ns % 1'000'000'000};

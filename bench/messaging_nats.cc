@@ -7,35 +7,10 @@
 #include <cstdlib>
 
 #include "bench/messaging.h"
+#include "bench/nats_calls.h"
 
 namespace sluice::bench {
 namespace {
-
-void wanted(natsStatus status, std::string_view what) {
-  if (status == NATS_OK) return;
-  fmt::print(stderr, "{}: {}\n", what, natsStatus_GetText(status));
-  std::_Exit(1);
-}
-
-/// Each caller gets its own connection, which stays open until the process ends.
-natsConnection* connect(const Target& target, bool send_asap) {
-  natsOptions* options = nullptr;
-  natsConnection* connection = nullptr;
-  wanted(natsOptions_Create(&options), "options");
-  wanted(natsOptions_SetURL(options, fmt::format("nats://127.0.0.1:{}", target.port).c_str()), "address");
-  wanted(natsOptions_SetSendAsap(options, send_asap), "SendAsap");
-  wanted(natsConnection_Connect(&connection, options), "connect");
-  natsOptions_Destroy(options);
-  return connection;
-}
-jsCtx* jetstream(natsConnection* connection) {
-  jsCtx* js = nullptr;
-  wanted(natsConnection_JetStream(&js, connection, nullptr), "JetStream");
-  return js;
-}
-std::string_view body_of(natsMsg* message) {
-  return {natsMsg_GetData(message), static_cast<std::size_t>(natsMsg_GetDataLength(message))};
-}
 
 void on_message(natsConnection*, natsSubscription*, natsMsg* message, void* call) {
   (*static_cast<Messaging::OnMessage*>(call))(body_of(message));
@@ -129,14 +104,7 @@ class NatsMessaging final : public Messaging {
 
   void make_topic(bool durable) override {
     if (!(durable_ = durable)) return;  // NATS subjects need not be created
-    jsStreamConfig config;
-    wanted(jsStreamConfig_Init(&config), "stream");
-    const char* subjects[] = {target_.topic.c_str()};
-    config.Name = target_.topic.c_str();
-    config.Subjects = subjects;
-    config.SubjectsLen = 1;
-    config.Storage = js_FileStorage;
-    wanted(js_AddStream(nullptr, jetstream(connect(target_, false)), &config, nullptr, nullptr), "stream");
+    make_stream(target_);
   }
   void subscribe(OnMessage call) override {
     auto* kept = new OnMessage(std::move(call));  // kept until the process ends

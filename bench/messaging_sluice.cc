@@ -7,23 +7,10 @@
 #include <vector>
 
 #include "bench/messaging.h"
+#include "bench/sluice_calls.h"
 
 namespace sluice::bench {
 namespace {
-
-[[noreturn]] void end(const Error& error) {
-  fmt::print(stderr, "{}\n", error.text());
-  std::_Exit(1);
-}
-template <class T>
-T wanted(Result<T> result) {
-  if (!result) end(result.error());
-  return std::move(*result);
-}
-
-Client connect(const Target& target) {
-  return wanted(Client::connect({.brokers = {fmt::format("127.0.0.1:{}", target.port)}}).get());
-}
 
 class SluicePublisher final : public Publisher {
  public:

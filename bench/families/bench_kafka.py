@@ -38,6 +38,8 @@ log.dirs={directory}/data
 offsets.topic.replication.factor=1
 transaction.state.log.replication.factor=1
 transaction.state.log.min.isr=1
+share.coordinator.state.topic.replication.factor=1
+share.coordinator.state.topic.min.isr=1
 """
 
 
@@ -55,8 +57,7 @@ def java_version() -> str:
 
 
 def class_path(artifact: str = "kafka_2.13") -> str:
-    cache = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache") / "sluice"
-    folder = cache / f"{artifact}-{VERSION}"
+    folder = servers.CACHE / f"{artifact}-{VERSION}"
     if not folder.exists():
         maven = shutil.which("mvn")
         if not maven:

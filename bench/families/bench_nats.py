@@ -27,7 +27,7 @@ def find_server():
     found = os.environ.get("NATS_SERVER") or shutil.which("nats-server")
     if found:
         return found
-    cache = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache") / "sluice" / "bin"
+    cache = servers.CACHE / "bin"
     if not (cache / "nats-server").exists():
         go = shutil.which("go") or shutil.which("go", path="/usr/local/go/bin")
         if not go:

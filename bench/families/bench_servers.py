@@ -16,6 +16,7 @@ import bench_machine
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 BUILD = ROOT / "build" / "release"
+CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache") / "sluice"  # of the peers
 os.environ.setdefault("SLUICED", str(BUILD / "sluiced"))
 sys.path.insert(0, str(ROOT / "tests" / "process" / "harness"))
 sys.dont_write_bytecode = True

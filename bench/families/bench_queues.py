@@ -1,0 +1,140 @@
+"""Work queues against RabbitMQ's quorum queues, JetStream and Kafka's share groups, and beside ten million waiting jobs."""
+# mypy: disallow-untyped-defs
+import argparse
+import contextlib
+import json
+import subprocess
+from collections.abc import Iterator
+from typing import Any, NamedTuple
+
+import bench_java
+import bench_kafka
+import bench_load
+import bench_nats
+import bench_rabbitmq
+import bench_servers as servers
+import clients
+from bench_figures import Figure, Table
+
+WORKERS, JOBS, IDLE_JOBS, KEYS, JAVA_S = 32, 50_000, 500, 10_000, 5
+WARM_RECORDS, RECORDS, RECORDS_OF_WORKERS = 1_000_000, 2_000_000, 1_000_000
+WAITING, DUE_JOBS, DAY_MS = 10_000_000, 20_000, 86_400_000
+
+
+def load(program: str, port: int, topic: str, mode: str, **options: int) -> float:
+    flags = [word for name, value in options.items() for word in ("--" + name.replace("_", "-"), value)]
+    with bench_java.running(servers.BUILD / program, "--port", port, "--topic", topic, "--mode", mode, *flags) as lines:
+        return float(next(lines))
+
+
+def drain(program: str, port: int, topic: str, keys: int = 0) -> float:
+    return load(program, port, topic, "drain", jobs=JOBS, workers=WORKERS, keys=keys)
+
+
+def rate_and_latency(program: str, port: int) -> tuple[float, float]:
+    return drain(program, port, "jobs"), load(program, port, "idle", "idle", jobs=IDLE_JOBS)
+
+
+def sluice(broker: Any, *words: str) -> str:
+    return subprocess.run([servers.BUILD / "sluice", "--broker", f"127.0.0.1:{broker.native_port}", *words],
+                          capture_output=True, text=True, check=True).stdout
+
+
+@contextlib.contextmanager
+def broker_with(**queues: list[str]) -> Iterator[Any]:
+    """A new broker. Each queue has these settings, and a topic with its name."""
+    with bench_java.serving(bench_kafka.Sluice) as (server, _directory):
+        assert isinstance(server, bench_kafka.Sluice)
+        for name, settings in queues.items():
+            sluice(server.broker, "topic", "create", name)
+            sluice(server.broker, "queue", "create", name, "--topic", name, *settings)
+        yield server.broker
+
+
+def jetstream_rate() -> float:
+    with servers.Scratch() as directory, contextlib.ExitStack() as running:
+        server = bench_nats.Nats(directory, None, jetstream=True)
+        running.callback(server.stop)
+        return drain("bench_jobs_nats", server.port, "jobs")
+
+
+class ShareGroup(NamedTuple):
+    rate: float         # of ShareConsumerPerformance
+    cpu_s: float        # of the server, for a million of its records
+    single_rate: float  # of members that take one job at a time
+
+
+def share_group(kind: bench_java.Kind) -> ShareGroup:
+    with bench_java.serving(kind) as (server, _directory):
+        def consume(records: int) -> float:
+            with bench_java.java("kafka-tools", "org.apache.kafka.tools.ShareConsumerPerformance", "--bootstrap-server", server.address,
+                                 "--topic", "jobs", "--group", "jobs", "--num-records", records, "--timeout", 30_000) as lines:
+                return float(dict(zip(next(lines).split(", "), next(lines).split(", ")))["nMsg.sec"])
+
+        clients.create_topic(server, "jobs")
+        bench_java.result_of(server, "jobs", "share")
+        bench_java.result_of(server, "jobs", "keys", KEYS, WARM_RECORDS + RECORDS + RECORDS_OF_WORKERS, 1024)
+        consume(WARM_RECORDS)
+        before = server.cpu_seconds()
+        return ShareGroup(consume(RECORDS), (server.cpu_seconds() - before) * 1e6 / RECORDS,
+                          bench_java.result_of(server, "jobs", "work", WORKERS, JAVA_S))
+
+
+class Beside(NamedTuple):
+    rate: float
+    late_ms: float
+    memory_mib: float
+    restarted_mib: float
+
+
+def beside_waiting_jobs(are_jobs: bool) -> Beside:
+    """Without `are_jobs` the same records go to a topic without a queue, so that both brokers have used their buffers."""
+    with broker_with(jobs=[]) as broker:
+        def await_waiting() -> None:
+            servers.process.wait_until(lambda: json.loads(sluice(broker, "queue", "list", "--output", "json"))[0]["waiting"] == WAITING * are_jobs,
+                                       "all delayed jobs wait", 600)
+
+        sluice(broker, "topic", "create", "plain")
+        load("bench_jobs", broker.native_port, "jobs" if are_jobs else "plain", "delay", jobs=WAITING, size=100, delay_ms=DAY_MS, spread_ms=DAY_MS)
+        await_waiting()
+        rate = drain("bench_jobs", broker.native_port, "jobs")
+        late_ms = load("bench_jobs", broker.native_port, "jobs", "due", jobs=DUE_JOBS, size=100, workers=WORKERS, delay_ms=2000, spread_ms=4000)
+        memory_mib = bench_load.resident_mib(broker)
+        broker.kill()
+        broker.start()
+        await_waiting()
+        return Beside(rate, late_ms, memory_mib, bench_load.resident_mib(broker))
+
+
+def run(options: argparse.Namespace) -> Table:
+    figures: dict[str, Figure] = {}
+
+    def add(name: str, unit: str, peer: str, bound: float | None, theirs: float, ours: float) -> None:
+        figure = Figure("queues", name, unit, peer, bound, at_least=unit == "jobs/s", digits=2 if unit == "s" else 0)
+        figures.setdefault(name, figure).add(theirs, ours)
+
+    for _ in range(options.rounds):
+        with bench_rabbitmq.serving() as port:
+            rabbit_rate, rabbit_us = rate_and_latency("bench_jobs_rabbitmq", port)
+        with broker_with(jobs=[], idle=[], unordered=[], ordered=["per_key=1"]) as broker:
+            rate, latency_us = rate_and_latency("bench_jobs", broker.native_port)
+            unordered, ordered = (drain("bench_jobs", broker.native_port, topic, KEYS) for topic in ("unordered", "ordered"))
+        add(f"{WORKERS} workers, against RabbitMQ", "jobs/s", "RabbitMQ", 3, rabbit_rate, rate)
+        add(f"{WORKERS} workers, against JetStream", "jobs/s", "JetStream", 1, jetstream_rate(), rate)
+        kafka, own = map(share_group, bench_java.PEER_AND_BROKER)
+        add(f"{WORKERS} workers, against Kafka", "jobs/s", "Kafka", 1.5, kafka.single_rate, rate)
+        add("the same with Java's client at both", "jobs/s", "Kafka", None, kafka.single_rate, own.single_rate)
+        add("ShareConsumerPerformance", "jobs/s", "Kafka", 1, kafka.rate, own.rate)
+        add("the server's CPU for a million of these", "s", "Kafka", 0.5, kafka.cpu_s, own.cpu_s)
+        add("from publish to an idle worker, median", "µs", "RabbitMQ", 1, rabbit_us, latency_us)
+        add(f"per_key=1 with {KEYS:,} keys", "jobs/s", "unordered", 0.7, unordered, ordered)
+        none, many = beside_waiting_jobs(False), beside_waiting_jobs(True)
+        add(f"{WAITING:,} waiting jobs: more memory", "MiB", "", 32, 0, many.memory_mib - none.memory_mib)
+        add("the same after kill -9", "MiB", "", 32, 0, many.restarted_mib - none.restarted_mib)
+        add("other jobs of that queue", "jobs/s", "none", 0.9, none.rate, many.rate)
+        add("its due jobs are late, p99", "ms", "", 100, 0, many.late_ms)
+    return Table("queues", "work queues", [
+        f"RabbitMQ {bench_rabbitmq.version()} has a quorum queue. JetStream syncs always ({bench_nats.versions()}).",
+        f"Kafka {bench_kafka.VERSION} syncs nothing. Each server runs alone, and shares all cores with its load.",
+        "Jobs have 1 KiB, and waiting ones 100 B. A topic has one partition. Each worker has its own connection, and one job at a time.",
+    ], list(figures.values()))
