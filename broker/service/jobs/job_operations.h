@@ -21,7 +21,7 @@ using JobsCounted = UniqueFunction<void(Result<std::uint64_t>)>;
 /// Errors: also invalid_argument (the cursor).
 void peek_jobs(ServiceContext& context, const JobsAddress& at, const JobPeek& peek,
                UniqueFunction<void(Result<PeekedJobs>)> done);
-/// Errors: also invalid_argument (a negative offset).
+/// Errors: also offset_out_of_range (a negative offset).
 void look_up_job(ServiceContext& context, const JobsAddress& at, const JobLookup& lookup,
                  UniqueFunction<void(Result<JobFacts>)> done);
 /// The jobs lose their attempts and are due now. Errors: also invalid_argument (the one chosen job is unreadable).

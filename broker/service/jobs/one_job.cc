@@ -109,7 +109,7 @@ void search_job(const JobsStepPtr& step, Offset from) {
 void answer_for_one_job(const JobsStepPtr& step) {
   if (step->question.job() < 0)
     return step->refuse(
-        {Errc::invalid_argument, fmt::format("no job has the offset {}; offsets begin at 0", step->question.job())});
+        {Errc::offset_out_of_range, fmt::format("no job has the offset {}; offsets begin at 0", step->question.job())});
   search_job(step, Offset(step->question.cursor().from()));
 }
 

@@ -31,10 +31,12 @@ bool SpoolMover::is_behind() const {
 
 void SpoolMover::tick() {
   std::erase_if(unmovable_, [this](Offset job) { return site_.board().jobs().find(job) == nullptr; });
+  // The other partitions of the Raft group need this memory, too.
+  const JobIndex& index = site_.board().index();
+  pressed_ |= resting_jobs(index) > 0 && index.memory.used_bytes > index.memory.share_bytes / 4 * 3;
   const Partition* const spool = site_.spool();
   if (std::exchange(rests_, false) || pressed_ || free_below_ > Offset(0) ||
-      resting_jobs(site_.board().index()) >= site_.options().move_at_jobs ||
-      site_.context.clock.steady() < site_.share.joins_until ||
+      resting_jobs(index) >= site_.options().move_at_jobs || site_.context.clock.steady() < site_.share.joins_until ||
       (spool != nullptr && is_mostly_garbage(spool->size_bytes())))
     ask_for_turn();
 }
