@@ -11,6 +11,7 @@ namespace {
 
 constexpr std::size_t kMostMovedJobs = 8192;
 constexpr std::size_t kErasedJobChangeBytes = 12;
+constexpr std::size_t kLeastSpooledJobBytes = 24;
 constexpr std::size_t kMostMovedRuns = 256;
 constexpr std::size_t kRunsOfJoinSearch = 16384;
 constexpr Nanos kJoinsFor = std::chrono::seconds(3);
@@ -54,7 +55,8 @@ MovePlan SpoolMover::next_plan() {
 // ---- Limits ----
 
 std::size_t SpoolMover::most_jobs() const {
-  return std::min(kMostMovedJobs, site_.step_bytes() / kErasedJobChangeBytes);
+  return std::min({kMostMovedJobs, site_.step_bytes() / kErasedJobChangeBytes,
+                   site_.options().move_bytes / kLeastSpooledJobBytes + 1});
 }
 
 std::size_t SpoolMover::spare_runs() const {

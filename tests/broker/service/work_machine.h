@@ -13,6 +13,8 @@
 #include "broker/api/work_api.h"
 #include "broker/core/queues/led_queues.pb.h"
 #include "broker/group/queue_machine.h"
+#include "broker/service/cluster/question_handlers.h"
+#include "broker/service/jobs/job_operations.h"
 #include "broker/service/subscriptions/subscription_service.h"
 #include "broker/service/work/work_service.h"
 #include "tests/broker/shard/shard_machine.h"
@@ -87,6 +89,7 @@ class WorkMachine : public ShardMachine {
     return std::move(*answer);
   }
   static RaftGroupId group_of(int nth) { return RaftGroupId(1 + nth % 2); }
+  ServiceContext& context() { return threads_[0]->context; }
   WorkService& work(RaftGroupId group = kGroup) { return threads_[group.value % 2]->work; }
   void submit(Command what, int nth = 0) {
     EXPECT_TRUE(answer_to<Result<std::uint64_t>>(
@@ -224,6 +227,7 @@ class WorkMachine : public ShardMachine {
     WorkMachine& machine;
     ServiceContext context;
     SubscriptionService subscriptions{context};
+    QuestionHandlers questions{context};
     WorkService work{context};
   };
 
@@ -236,6 +240,7 @@ class WorkMachine : public ShardMachine {
     for (int nth = 0; nth < partitions_; ++nth) topic.partitions.push_back({group_of(nth), LeaderEpoch(0)});
     threads_ = {std::make_unique<Thread>(*this, ShardId(0)), std::make_unique<Thread>(*this, ShardId(1))};
     for (const auto& thread : threads_) {
+      add_jobs_handler(thread->context);
       thread->context.shard = &shard();
       thread->context.peers = {&threads_[0]->context, &threads_[1]->context};
       thread->context.mailboxes = {thread.get(), thread.get()};

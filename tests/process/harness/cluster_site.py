@@ -74,6 +74,20 @@ def as_router(work):
     return result
 
 
+def preload_faults(directory):
+    """Returns the words that give a command the faults of write_faults()."""
+    library = directory / "faulty_machine.so"
+    output(["cc", "-D_GNU_SOURCE", "-shared", "-fPIC", "-o", library, pathlib.Path(__file__).with_name("faulty_machine.c")])
+    (directory / "faults").touch()
+    write_faults(directory)
+    return ["env", f"LD_PRELOAD={library}", f"FAULTS={directory / 'faults'}"]
+
+
+def write_faults(directory, sync_ms=0, hangs=False, full=False, clock_ahead_s=0):
+    with open(directory / "faults", "r+b") as file:
+        file.write(struct.pack("4q", sync_ms, hangs, full, clock_ahead_s))
+
+
 class Node(broker.Broker):
     """Its ports are fixed, because it has a network of its own."""
 
@@ -101,16 +115,11 @@ class Node(broker.Broker):
 
     def allow_faults(self):
         """From its next start on, the node has the faults of set_faults()."""
-        library = self.directory / "faulty_machine.so"
-        output(["cc", "-D_GNU_SOURCE", "-shared", "-fPIC", "-o", library, pathlib.Path(__file__).with_name("faulty_machine.c")])
-        (self.directory / "faults").touch()
-        self.set_faults()
-        self.preload = ["env", f"LD_PRELOAD={library}", f"FAULTS={self.directory / 'faults'}"]
+        self.preload = preload_faults(self.directory)
         self.io_engine, self.settings["journal.sync"] = "threads", "fdatasync"
 
-    def set_faults(self, sync_ms=0, hangs=False, full=False, clock_ahead_s=0):
-        with open(self.directory / "faults", "r+b") as file:
-            file.write(struct.pack("4q", sync_ms, hangs, full, clock_ahead_s))
+    def set_faults(self, **faults):
+        write_faults(self.directory, **faults)
 
     def await_ready(self):
         readable, _, _ = select.select([self.process.stdout], [], [], broker.START_LIMIT_S)
