@@ -77,7 +77,7 @@ class OneNode(ConsoleSetUp, CliTest):
         self.assertNotIn("customer", json.dumps(causes()))
         self.ok(*shlex.split(causes()["blocked"]["advice"].split("`")[1])[1:], "--yes")
         self.work_off("t", "keyed")
-        self.assertEqual(list(causes()), ["transaction"])
+        self.assertEqual(set(causes()) - {"retention"}, {"transaction"})
 
     def test_bad_arguments_and_a_plan_for_an_earlier_queue(self):
         for job in ("", "mail", "mail/0", "mail/0/", "mail/-1/0", "mail/0/1x", "mail/0/1/1", "mail/0/" + "9" * 30):

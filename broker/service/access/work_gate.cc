@@ -38,15 +38,10 @@ class WorkerRights {
       denial_ = Sieve(context_, *caller_).check(Operation::read, {{}, topic});
   }
   void count(const TakenJobs& taken) const {
-    const SteadyTime now = context_.clock.steady();
-    for (const TakenPart& part : taken.parts) {
-      if (part.batches.empty()) continue;
-      std::size_t bytes = 0;
+    std::size_t bytes = 0;
+    for (const TakenPart& part : taken.parts)
       for (const SharedBytes& batch : part.batches) bytes += batch.size();
-      context_.service<AccessService>().count(*caller_, Traffic::fetch, bytes, now);
-      context_.clients.note(caller_, part.partition.topic, Traffic::fetch, bytes, now);
-      context_.stats.fetched_bytes += bytes;
-    }
+    context_.service<AccessService>().count(*caller_, Traffic::fetch, bytes, context_.clock.steady());
   }
 
  private:

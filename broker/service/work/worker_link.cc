@@ -59,6 +59,7 @@ std::vector<WorkedPartitions> WorkerLink::route() {
 }
 
 void WorkerLink::arrive(const CallerPtr& caller, WorkRequest request, UniqueFunction<void(Result<void>)> done) {
+  caller_ = caller;
   partitions_ = std::move(request.partitions);
   std::vector<WorkerArrival> arrivals;
   for (WorkedPartitions& partitions : route())
@@ -197,6 +198,13 @@ void WorkerLink::finish_take() {
   Taking taken = *std::exchange(taking_, std::nullopt);
   told_ = false;
   busy_ = !departed_ && !ended_ && (taken.budget.is_full() || std::ranges::any_of(shards_, &AtShard::promising));
+  for (const TakenPart& part : taken.parts) {
+    std::size_t bytes = 0;
+    for (const SharedBytes& batch : part.batches) bytes += batch.size();
+    context_.stats.fetched_bytes += bytes;
+    if (bytes > 0 && caller_)
+      context_.clients.note(caller_, part.partition.topic, Traffic::fetch, bytes, context_.clock.steady());
+  }
   taken.done({std::move(taken.parts), busy_});
 }
 

@@ -72,6 +72,7 @@ class WorkerLink : public std::enable_shared_from_this<WorkerLink> {
 
   ServiceContext& context_;
   const WorkSessionKey key_;
+  CallerPtr caller_;
   std::vector<AtShard> shards_;
   std::vector<PartitionId> partitions_;
   std::vector<TakenPart> unknown_;  ///< partitions that the view lacks, with their errors
