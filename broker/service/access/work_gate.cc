@@ -87,7 +87,7 @@ class GuardedWorkSession final : public WorkSession {
   }
   void close(UniqueFunction<void()> done) override {
     sink_ = nullptr;
-    inner_->close(std::move(done));
+    inner_ ? inner_->close(std::move(done)) : context_.defer(std::move(done));
   }
 
  private:
@@ -95,14 +95,16 @@ class GuardedWorkSession final : public WorkSession {
   bool review() {
     if (!rights_->denial()) return true;
     context_.defer([this, alive = std::weak_ptr(watch_), why = *rights_->denial()] {
-      if (!alive.expired() && sink_ != nullptr) std::exchange(sink_, nullptr)->ended(why);
+      if (alive.expired() || sink_ == nullptr) return;
+      inner_.reset();  // the listener may keep this object until its client's next request
+      std::exchange(sink_, nullptr)->ended(why);
     });
     return false;
   }
 
   ServiceContext& context_;
   const std::shared_ptr<WorkerRights> rights_;
-  const std::unique_ptr<WorkSession> inner_;
+  std::unique_ptr<WorkSession> inner_;  ///< null only after a denial
   WorkSink* sink_ = nullptr;
   const AccessApi::Watch watch_;
 };

@@ -182,8 +182,9 @@ void QueueService::edit(const CallerPtr& caller, QueueEdit edit, Done<EditedQueu
   for (const std::string& topic : edit.detach) order.add_detach(topic);
   order.set_replace(edit.replace);
   order.set_validate_only(edit.validate_only);
-  edit.only_if_idle ? send_if_idle(caller, std::move(order), std::move(done))
-                    : send(caller, std::move(order), std::move(done));
+  // A worker would attach its topic again at once, and the jobs that are done would run again.
+  edit.only_if_idle || !edit.detach.empty() ? send_if_idle(caller, std::move(order), std::move(done))
+                                            : send(caller, std::move(order), std::move(done));
 }
 
 void QueueService::remove(const CallerPtr& caller, std::string queue, bool only_if_idle, Done<void> done) {

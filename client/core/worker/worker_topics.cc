@@ -103,6 +103,8 @@ void WorkerTopics::joined(const native::pb::Enlisted& reply, std::size_t count) 
   doubts_queue_ = false;
   queue_id_ = reply.queue_id();
   if (reply.created()) owner_.queue_created(reply.hint());
+  // The first topic of a pattern may come after its queue.
+  if (!reply.created() && !reply.hint().empty()) core_.cluster.log(LogLevel::warn, reply.hint());
   std::map<std::string, Error> refusals;
   for (const auto& told : reply.refused()) refusals.emplace(told.topic(), to_public(told));
   for (; count > 0; --count, joining_.pop_front()) {

@@ -6,7 +6,7 @@ from kafka_shapes import KafkaClient, frame_of
 from native_client import NativeClient, NativeError
 from wire import record_batch
 
-AT_ONCE, DONE, TOO_MANY = 100, 1, 81
+AT_ONCE, DONE, AGAINST_POLICY, TOO_MANY = 100, 1, 44, 81
 
 
 class QueueBounds(BoundsTest):
@@ -83,7 +83,7 @@ class ManyQueues(QueueBounds):
 
     def test_many_queues(self):
         self.fill(1)
-        self.assertEqual(self.kafka.answers("IncrementalAlterConfigs", [(32, "only-settings", [("lease", 0, "1s")])], False), {"only-settings": TOO_MANY})
+        self.assertEqual(self.kafka.answers("IncrementalAlterConfigs", [(32, "only-settings", [("lease", 0, "1s")])], False), {"only-settings": AGAINST_POLICY})
 
     def test_wide_queues(self):
         self.fill(scaled(1_000, 50))

@@ -135,7 +135,7 @@ class QueueRights(RightsTest):
         self.enlist("root", TOPIC)
         ShareMember(self.kafka("keeper"), GROUP, TOPIC).leave()  # nor does a member
         self.assertEqual(self.reset("keeper"), GROUP_DENIED)
-        self.assertEqual(self.kafka("keeper").answers("DeleteShareGroupOffsets", GROUP, [TOPIC]), GROUP_DENIED)
+        self.assertEqual(self.kafka("keeper").answers("DeleteShareGroupOffsets", GROUP, [(TOPIC,)]), GROUP_DENIED)
         self.assertEqual(self.kafka("keeper").answers("DeleteGroups", [GROUP]), {GROUP: GROUP_DENIED})
         with self.denied("delete"):
             self.native("keeper").ask("EDIT_QUEUE", queue=GROUP.encode(), detach=[TOPIC.encode()])

@@ -70,6 +70,7 @@ TEST_F(ShareMembers, ToolsWaitUntilTheLastOneHasLeftOrIsSilent) {
   EXPECT_EQ(members(), 2U);
   scheduler_.run_for(30s);
   EXPECT_EQ(members(), 1U);
+  EXPECT_EQ(alter({"-t"}), "group_not_empty");
   EXPECT_EQ(remove("q", true), "group_not_empty");
   EXPECT_EQ(beat(kLeaves), "-1");
   EXPECT_EQ(remove("q", true), "ok");
