@@ -18,7 +18,7 @@ namespace sluice {
 /// The partitions of a worker that one node leads.
 using LedPartitions = std::map<PartitionId, LeaderEpoch>;
 
-/// What the sessions use of their worker.
+/// The worker, as its sessions see it.
 struct SessionOwner {
   virtual ~SessionOwner() = default;
   /// The worker takes a step when this turn's frames are handled.

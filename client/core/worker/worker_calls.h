@@ -1,4 +1,4 @@
-// What a client does with its workers. Thread safety: any thread, unless a comment says otherwise.
+// A client starts and ends its workers with these functions. Thread safety: any thread, unless a comment says otherwise.
 #pragma once
 
 #include <sluice/worker.h>

@@ -35,6 +35,7 @@ class SimRuntime final : public Runtime, sluice_detail::Driver {
   void post(UniqueFunction<void()> work) override;
   void defer(UniqueFunction<void()> work) override;
   std::int64_t wall_ms() const override { return clock_.wall().count(); }
+  SteadyTime any_steady() const override { return clock_.steady(); }
   std::weak_ptr<sluice_detail::Driver> driver() override { return driver_; }
   void resolve(const std::string& host, UniqueFunction<void(base::Result<std::vector<std::string>>)> done) override {
     const auto found = names_.find(host);
