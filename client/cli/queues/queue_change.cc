@@ -146,7 +146,7 @@ Command queue_set_verb(Session& session) {
   verb.name = "set";
   verb.also = {"alter", "edit"};
   verb.summary = "change a queue's settings or topics";
-  verb.details = {"It makes all changes or none, while the workers run.", kQueueSettingsHelp};
+  verb.details = {"It makes all changes or none. The workers must stop only for --remove-topic.", kQueueSettingsHelp};
   verb.arguments = {queue_argument(given->name), queue_settings_argument(given->settings)};
   verb.flags = {{"--unset", "NAME", "back to its default; as often as needed", &given->unset},
                 queue_topic_flag(given->topics),

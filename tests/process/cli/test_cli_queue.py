@@ -60,6 +60,7 @@ class Verbs(QueueTest):
         self.queue("backoff=1h", jobs=["exit 65", "exit 1", "echo; sleep 600", "true", "true"])
         self.worker('eval "$(cat)"').stdout.readline()
         self.await_counts(dead=1, waiting=1, running=1, ready=2)
+        self.refused("queue", "set", "mailer", "--remove-topic", "mail", "--yes", says=["stop its workers"])
         self.assertEqual(self.jobs("--running")[0]["worker"], self.described()["workers"][0]["id"])
         self.refused("queue", "purge", "mailer", says=["(2 ready, 1 waiting)", "--yes"])
         self.refused("queue", "purge", "mailer", "--job", "mail/0/2", "--yes", says=["running"])
