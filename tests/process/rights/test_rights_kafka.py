@@ -158,7 +158,7 @@ def share_rows(topic_id):
         return answers[topic_id] if isinstance(answers, dict) else answers
     working = [group("read"), topic("read")]
     return [
-        row("ShareGroupHeartbeat", working, lambda names: (LIVE_GROUP, "member", 0, None, [TOPIC] * len(names))),
+        row("ShareGroupHeartbeat", [*working, topic("describe")], lambda names: (LIVE_GROUP, "member", 0, None, [TOPIC] * len(names))),
         row("ShareGroupDescribe", [group("describe"), topic("describe")], lambda names: (names, False), "group", target=LIVE_GROUP),
         row("ShareFetch", working, opening, long=None),
         Row("ShareAcknowledge", working, acknowledge, passed=NOT_HELD, long=None),
