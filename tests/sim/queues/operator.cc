@@ -154,8 +154,10 @@ void Operator::give(Queue& queue, Order::Verb verb, const JobChoice& choice, Par
 void Operator::trim() {
   const PartitionNumber partition = scene_.any_partition();
   TrueLog& log = scene_.logs[partition];
-  if (log.records.empty()) return;
-  const Offset before = log.records.rbegin()->first.plus(1 - static_cast<std::int64_t>(scene_.random.below(25)));
+  NodeLife* const leader = scene_.wire.leader_of(kAddresses[partition], Manner::current);
+  if (leader == nullptr) return;
+  const Offset end = replica_on(*leader, kAddresses[partition]).partition->state.end_offset();
+  const Offset before = end.plus(-static_cast<std::int64_t>(scene_.random.below(25)));
   log.trimmed_to = std::max(log.trimmed_to, before);
   scene_.delete_records(kAddresses[partition], log.trimmed_to, [] {});
 }

@@ -118,7 +118,7 @@ void QueueWorkload::create_topic(PartitionNumber partition, const Step& then) {
 void QueueWorkload::start_clients() {
   scene_.ids[kAdded] = {scene_.ids[kMail].topic, kAddresses[kAdded].partition};
   scene_.logs[kAdded] = scene_.logs[kMail];
-  publish(scene_);
+  for (int left = scene_.random.one_in(6) ? 3 : 1; left > 0; --left) publish(scene_);
   if (scene_.random.one_in(3)) publish_in_transactions(scene_);
   operator_.start();
   scene_.watch_nodes();
