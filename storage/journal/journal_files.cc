@@ -318,6 +318,23 @@ std::uint64_t JournalFiles::unneeded_bytes() const {
   return bytes;
 }
 
+void JournalFiles::set_small(bool small) {
+  small_ = small;
+  tight_ = false;
+  if (!small) return;
+  const auto space = disk_.space(options_.directory);
+  tight_ = space && space->free_bytes < 2 * options_.file_bytes;
+}
+
+void JournalFiles::end_early(std::uint64_t sequence) {
+  const JournalFile& file = *live_.back();
+  // Half of the capacity starts checkpoints. The other half must remain for the time that they take.
+  if (!tight_ || preparing_ || file.end <= file.header_bytes + options_.file_bytes / 16 ||
+      2 * used_bytes() >= capacity_bytes())
+    return;
+  static_cast<void>(next_ ? advance(sequence) : prepare_next(sequence));
+}
+
 bool JournalFiles::shrink(std::uint64_t sequence) {
   if (!small_ || preparing_) return false;
   drop_spares();

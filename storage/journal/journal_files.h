@@ -108,7 +108,12 @@ class JournalFiles {
   /// Repeats what failed for lack of space. `sequence`: as for prepare_next().
   void retry(std::uint64_t sequence);
 
-  void set_small(bool small) { small_ = small; }
+  void set_small(bool small);
+  /// Whether the journal has to be small, and the disk has no room for two more files.
+  bool is_tight() const { return tight_; }
+  /// On such a disk a file ends after a sixteenth, and counts as a whole one. So checkpoints release it before the journal
+  /// has used up the rest of the disk. Call it between two flushes.
+  void end_early(std::uint64_t sequence);
   void set_overdraft(bool overdraft) { overdraft_ = overdraft; }
   /// Goes on to the next file if the journal has to be small and that returns much
   /// disk space. Call it only while nothing is being written. Returns whether it did.
@@ -177,7 +182,7 @@ class JournalFiles {
   std::vector<std::string> for_starts_;
   std::uint64_t start_number_ = 0;  ///< of the next file for a start; the numbers up to it are free for such files
   bool making_start_file_ = false;
-  bool small_ = false, overdraft_ = false;
+  bool small_ = false, tight_ = false, overdraft_ = false;
   bool readable_spares_ = false;
   std::string space_error_;
   std::uint64_t highest_number_ = 0;

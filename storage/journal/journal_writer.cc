@@ -64,6 +64,7 @@ Result<void> JournalWriter::open_flush(std::size_t least) {
     if (file.end == file.header_bytes) return std::max<std::uint64_t>(limit > file.end ? limit - file.end : 0, least);
     return limit > file.end ? limit - file.end : 0;
   };
+  files_.end_early(last_record_);
   if (room(*files_.current()) < least) {
     if (auto advanced = files_.advance(last_record_); !advanced) return advanced;
   }
@@ -223,7 +224,7 @@ void JournalWriter::start_write(const FlushPtr& flush) {
 /// beyond the written part costs a sync and changes the file's length, and direct
 /// writes that do so wait for each other. Large flushes would only be written twice.
 void JournalWriter::preallocate(const JournalFilePtr& file) {
-  if (file->zeroing.to != 0 || file->cannot_preallocate) return;
+  if (file->zeroing.to != 0 || file->cannot_preallocate || files_.is_tight()) return;
   const std::uint64_t ahead = preallocation_bytes();
   JournalFile::Range range = file->preallocated;
   if (range.to > file->end + ahead) return;  // enough zeros are left
