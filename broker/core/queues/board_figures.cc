@@ -115,6 +115,7 @@ void add_board_figures(const JobBoard& board, const QueueOptions& options, Offse
     into.set_at_memory_limit(room.limit == JobLimit::memory);
     into.set_at_blocked_limit(room.limit == JobLimit::blocked_memory);
   }
+  if (fresh_jobs_lack_memory(board, options)) into.set_at_memory_limit(true);
   into.set_at_running_limit(into.ready() != 0 && into.running() >= state.rules.running);
   add_job_ages(board, now_ms, into);
   add_blocking_job(board, now_ms, into);

@@ -37,6 +37,22 @@ JobRoom room_of(const JobBoard& board, const QueueOptions& options) {
   return room;
 }
 
+bool fresh_jobs_lack_memory(const JobBoard& board, const QueueOptions& options) {
+  const JobIndex& index = board.index();
+  // These ranges go only after a take, so they must not prevent it.
+  const std::size_t untaken = index.fresh.size() + index.blocked.size();
+  if (index.fresh.empty() || index.memory.used_bytes <= index.memory.share_bytes + untaken * kJobRangeBytes ||
+      board.jobs().ranges().size() < untaken + options.least_open_jobs)
+    return false;
+  const Offset first = *index.fresh.begin();
+  return board.jobs().from(first)->second.to > first.next();
+}
+
+bool may_read_ahead(const JobBoard& board) {
+  const JobMemory& memory = board.index().memory;
+  return memory.used_bytes - memory.blocked_bytes < memory.share_bytes / 4;
+}
+
 std::optional<std::int64_t> due_time_of(const RecordView& record) {
   // Later times are in the year 10000, and count as its start.
   constexpr std::uint64_t kLatestMs = 253'402'300'800'000;
@@ -65,8 +81,7 @@ JobIntake::JobIntake(JobBoard& board, JobLeases& leases, const QueueOptions& opt
     : board_(board), leases_(leases), options_(options), wanted_(wanted), now_(now), next_(board.state().next) {}
 
 bool JobIntake::is_over() const {
-  const JobMemory& memory = board_.index().memory;
-  const std::size_t ahead = memory.used_bytes < memory.share_bytes / 4 ? kRangesReadAhead : 1;
+  const std::size_t ahead = may_read_ahead(board_) ? kRangesReadAhead : 1;
   return stopped_ || ranges_ >= kMostRangesOfIntake || (ranges_ >= ahead && has_enough());
 }
 

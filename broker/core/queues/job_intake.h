@@ -19,6 +19,10 @@ struct JobRoom {
   JobLimit limit = JobLimit::open_jobs;  ///< the nearest one
 };
 JobRoom room_of(const JobBoard& board, const QueueOptions& options);
+/// Whether the next jobs that have not waited lack memory. They were read as one range, which leases and outcomes would split.
+bool fresh_jobs_lack_memory(const JobBoard& board, const QueueOptions& options);
+/// Whether a leader may read jobs that no take has asked for yet.
+bool may_read_ahead(const JobBoard& board);
 
 /// Returns the time in the record's last header kDueHeader, or 0 without one; nullopt: the header is malformed.
 std::optional<std::int64_t> due_time_of(const RecordView& record);

@@ -9,6 +9,7 @@ namespace sluice::broker {
 namespace {
 constexpr std::string_view kWorkerIsGone = "the worker's connection ended";
 constexpr Nanos kLeaseNotSent = Nanos::max();
+constexpr std::size_t kMostBackoffsOfRange = 16;
 }  // namespace
 
 template <class Change>
@@ -159,10 +160,18 @@ void JobLeases::fail(const OffsetRange& range, OpenJob job, JobReason reason, st
   if (!has_attempts_left(job)) return bury(range, std::move(job), now);
   board_.count(JobEvent::retried, size_of(range));
   board_.note(JobEvent::retried, {range.to.plus(-1), job.attempts, now.wall_ms, job.reason});
-  const Millis wait = after ? *after : backoff(job.attempts);
-  // The lowest offset goes first. A job that may fail for ever must not keep that place.
-  job.was_due = wait <= Millis(0) && rules().attempts == 0;
-  run_again(range, std::move(job), wait, now);
+  // Jobs that failed together get back-offs of their own. Otherwise a job that kills its worker would always come with the
+  // same neighbours, and use up their attempts.
+  const JobMemory& memory = board_.index().memory;
+  const bool parts = !after && !rules().backoff.empty() &&
+                     memory.used_bytes + kMostBackoffsOfRange * memory_of(job) <= memory.share_bytes;
+  const auto step = static_cast<std::int64_t>((size_of(range) - 1) / (parts ? kMostBackoffsOfRange : 1) + 1);
+  for (Offset from = range.from; from < range.to; from = from.plus(step)) {
+    const Millis wait = after ? *after : backoff(job.attempts);
+    // The lowest offset goes first. A job that may fail for ever must not keep that place.
+    job.was_due = wait <= Millis(0) && rules().attempts == 0;
+    run_again({from, std::min(from.plus(step), range.to)}, job, wait, now);
+  }
 }
 
 void JobLeases::give_back(const OffsetRange& range, OpenJob job, Millis after, const JobTime& now) {

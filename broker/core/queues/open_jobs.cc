@@ -27,8 +27,10 @@ bool operator==(const OpenJob& one, const OpenJob& other) {
 }
 
 std::size_t memory_of(const OpenJob& job) {
-  constexpr std::size_t kBesideReasonBytes = 80;
-  return kJobRangeBytes + (job.reason ? 2 * (kBesideReasonBytes + job.reason->size()) : 0);
+  constexpr std::size_t kBesideReasonBytes = 112;
+  constexpr std::size_t kLeaseBytes = 208;  // both copies, and a second index
+  return kJobRangeBytes + (job.lease ? kLeaseBytes : 0) +
+         (job.reason ? 2 * (kBesideReasonBytes + job.reason->size()) : 0);
 }
 
 OpenJobs::Map::const_iterator OpenJobs::from(Offset offset) const {

@@ -39,6 +39,7 @@ QueueLeader::QueueLeader(QueuesOfShard& shard, Replica& replica, const std::shar
 }
 
 QueueLeader::~QueueLeader() {
+  shard_.unsent_bytes -= unsent_bytes_;
   if (timer_ != 0) shard_.context.clock.cancel(timer_);
 }
 
@@ -81,7 +82,8 @@ void QueueLeader::review(std::optional<std::size_t> idle_workers) {
   catch_up(time);
   const JobIndex& index = board_.index();
   // The next read overlaps with the work on the last one.
-  const std::uint64_t wanted = idle_workers                        ? 2 * last_wanted_ + *idle_workers
+  const std::uint64_t most = may_read_ahead(board_) ? UINT64_MAX : options().least_open_jobs;
+  const std::uint64_t wanted = idle_workers                        ? std::min(2 * last_wanted_ + *idle_workers, most)
                                : index.count(JobState::ready) == 0 ? 1
                                                                    : 0;
   if (read(wanted, JobRecords::Load::much, time) && state().next < end()) wake();
@@ -90,6 +92,9 @@ void QueueLeader::review(std::optional<std::size_t> idle_workers) {
     unread_since_ms_.reset();
   else if (!unread_since_ms_)
     unread_since_ms_ = time.wall_ms;
+  // Outcomes split ranges, so the memory can also fill while nothing is read.
+  if (index.memory.used_bytes > index.memory.share_bytes && room() == 0) spool_->press();
+  fresh_waits_ = fresh_jobs_lack_memory(board_, options());
   spool_->poke();
   log_->commit_soon();
   arm_timer(time);
@@ -217,7 +222,7 @@ void QueueLeader::arm_timer(const JobTime& time) {
   const auto within = [&](Nanos most) { wait = std::min(most, wait.value_or(kLeaderLooksEvery)); };
   const auto at = [&](const DueOrder& job) { within(std::min(Millis(job.first - time.wall_ms), kLongestJobWait)); };
   // Other queues free the memory of the Raft group without a word.
-  if (waits_for_room_ || records_->error(false) || records_->error(true) || !index.delayed.empty())
+  if (waits_for_room_ || fresh_waits_ || records_->error(false) || records_->error(true) || !index.delayed.empty())
     within(kLeaderLooksEvery);
   if (!index.lease_ends.empty()) within(index.lease_ends.begin()->first - time.leases);
   if (!index.retrying.empty()) at(*index.retrying.begin());

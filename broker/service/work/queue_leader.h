@@ -6,6 +6,7 @@
 // Owner: QueueDesk. Thread safety: the shard's thread.
 #pragma once
 
+#include <deque>
 #include <memory>
 #include <span>
 #include <vector>
@@ -34,6 +35,10 @@ struct QueuesOfShard {
   std::uint64_t last_lease = 0;
   LineBudget loss_lines{20, std::chrono::seconds(5)};
   std::map<RaftGroupId, JobMemory> memory = {};
+  std::size_t unsent_bytes = 0;                           ///< of the batches that wait for the commit of their leases
+  std::deque<std::weak_ptr<QueueLeader>> held_back = {};  ///< their takes wait until fewer bytes are unsent
+
+  bool has_much_unsent() const { return unsent_bytes > context.options.queues.cache_bytes; }
 };
 
 class QueueLeader final : public SpoolHost, public std::enable_shared_from_this<QueueLeader> {
@@ -67,10 +72,12 @@ class QueueLeader final : public SpoolHost, public std::enable_shared_from_this<
   TakenPart take(JobLease lease, TakeBudget& budget, bool patient);
   /// Calls `done` when the leases are committed. They begin then.
   void send(TakenPart part, UniqueFunction<void(TakenPart)> done);
-  bool is_loading() const { return records_->is_loading(); }
+  /// Whether takes wait for records, or for the memory that these need.
+  bool is_loading() const { return held_back_ || records_->is_loading(); }
   bool has_waiting_takes() const { return !after_load_.empty(); }
   void after_load(UniqueFunction<void()> take) { after_load_.push_back(std::move(take)); }
   void resume_takes();
+  static void resume_held_back(QueuesOfShard& shard);
   /// Sets the errors of the settlements. Returns whether the others have to wait for a commit().
   bool settle(WorkerId worker, WorkerKind kind, std::span<const Settlement> settlements,
               std::span<std::optional<Error>> errors);
@@ -108,14 +115,16 @@ class QueueLeader final : public SpoolHost, public std::enable_shared_from_this<
   const std::shared_ptr<JobRecords> records_;
   std::vector<UniqueFunction<void()>> after_load_;
   std::uint64_t last_wanted_ = 1;  ///< by a take
+  std::size_t unsent_bytes_ = 0;   ///< this leader's part of the shard's
   Offset lost_below_{0};           ///< the partition's start at the last look
   std::optional<Offset> read_past_;
   Offset read_to_;  ///< `next` at the last look
   std::optional<std::int64_t> unread_since_ms_;
   Clock::TimerId timer_ = 0;
   SteadyTime timer_at_{0};
-  bool woken_ = false, waits_for_log_ = false, waits_for_room_ = false;
+  bool woken_ = false, waits_for_log_ = false, waits_for_room_ = false, held_back_ = false;
   bool runs_lost_jobs_ = false;  ///< running jobs lie below `lost_below_`
+  bool fresh_waits_ = false;     ///< for memory. Only a review sets it, so that the timer looks again
   bool due_go_first_ = true;     ///< in the next take
   const std::unique_ptr<Spool> spool_;
 };

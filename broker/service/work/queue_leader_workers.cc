@@ -26,6 +26,7 @@ std::optional<Offset> QueueLeader::next_ready(bool due) const {
   const JobIndex& index = board_.index();
   if ((due ? index.due.empty() : index.fresh.empty()) || index.count(JobState::running) >= state().rules.running)
     return std::nullopt;
+  if (!due && fresh_waits_) return std::nullopt;
   const Offset first = due ? index.due.begin()->second : *index.fresh.begin();
   const bool has_error = records_->error(false) || records_->error(true);
   if (has_error && records_->error(board_.jobs().find(first)->is_spooled())) return std::nullopt;
@@ -40,6 +41,10 @@ std::uint64_t QueueLeader::offered() const {
 }
 
 TakenPart QueueLeader::take(JobLease lease, TakeBudget& budget, bool patient) {
+  if (shard_.has_much_unsent()) {
+    if (!std::exchange(held_back_, true)) shard_.held_back.push_back(weak_from_this());
+    return {state().partition};
+  }
   lease.number = {replica_.log().term(), ++shard_.last_lease};
   lease.length = leases_.length();
   lease.granted = now().leases;
@@ -147,20 +152,29 @@ bool QueueLeader::take_spooled(Taking& taking, OffsetRange& wanted, const OpenJo
 }
 
 void QueueLeader::send(TakenPart part, UniqueFunction<void(TakenPart)> done) {
-  commit(
-      [weak = weak_from_this(), part = std::move(part), done = std::move(done)](const Result<void>& committed) mutable {
-        if (!committed) return done({part.partition, committed.error()});
-        const auto leader = weak.lock();
-        if (!leader || leader->replica() == nullptr)
-          return done({part.partition, Error{Errc::not_ready, "the queue no longer has this partition"}});
-        const JobTime time = leader->now();
-        bool is_held = false;
-        for (const LeasedJobs& jobs : part.jobs) is_held |= leader->leases_.begin(jobs.range, jobs.lease, time);
-        if (!is_held)
-          return done({part.partition, Error{Errc::not_ready, "the jobs were given back before they were sent"}});
-        leader->arm_timer(time);
-        done(std::move(part));
-      });
+  std::size_t bytes = 0;
+  for (const SharedBytes& batch : part.batches) bytes += batch.size();
+  unsent_bytes_ += bytes;
+  shard_.unsent_bytes += bytes;
+  commit([weak = weak_from_this(), bytes, part = std::move(part),
+          done = std::move(done)](const Result<void>& committed) mutable {
+    const auto leader = weak.lock();
+    if (leader) {
+      leader->unsent_bytes_ -= bytes;
+      leader->shard_.unsent_bytes -= bytes;
+      if (!leader->shard_.held_back.empty()) leader->wake();  // the next step resumes them
+    }
+    if (!committed) return done({part.partition, committed.error()});
+    if (!leader || leader->replica() == nullptr)
+      return done({part.partition, Error{Errc::not_ready, "the queue no longer has this partition"}});
+    const JobTime time = leader->now();
+    bool is_held = false;
+    for (const LeasedJobs& jobs : part.jobs) is_held |= leader->leases_.begin(jobs.range, jobs.lease, time);
+    if (!is_held)
+      return done({part.partition, Error{Errc::not_ready, "the jobs were given back before they were sent"}});
+    leader->arm_timer(time);
+    done(std::move(part));
+  });
 }
 
 /// Other leaders may displace the records at any time. So the takes, or else the reader, use them at once.
@@ -172,6 +186,16 @@ void QueueLeader::resume_takes() {
     if (after_load_.empty()) read(last_wanted_, JobRecords::Load::nothing, time);
   }
   for (auto& take : std::exchange(after_load_, {})) take();
+}
+
+void QueueLeader::resume_held_back(QueuesOfShard& shard) {
+  while (!shard.held_back.empty() && !shard.has_much_unsent()) {
+    const auto leader = shard.held_back.front().lock();
+    shard.held_back.pop_front();
+    if (!leader) continue;
+    leader->held_back_ = false;
+    leader->resume_takes();
+  }
 }
 
 // ---- Outcomes ----

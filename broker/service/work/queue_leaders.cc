@@ -84,6 +84,7 @@ void QueueLeaders::step() {
   constexpr std::size_t kReviewsAStep = 32;
   follow_changes();
   std::exchange(ended_, {}).clear();
+  QueueLeader::resume_held_back(shard_);
   const std::size_t reviews = std::min(woken_.size(), kReviewsAStep);
   for (std::size_t nth = 0; nth < reviews; ++nth) {
     const auto [partition, queue] = woken_[nth];

@@ -17,6 +17,11 @@ struct WorkLimits : ::testing::Test, WorkMachine {
     run(1s);
     return one;
   }
+  std::size_t memory_bytes() {
+    std::size_t bytes = 0;
+    for (const auto& [attached, queue] : replica().queues().all()) bytes += queue->jobs.memory_bytes();
+    return bytes;
+  }
 };
 
 TEST_F(WorkLimits, ReadingWaitsAtAHundredThousandOpenJobs) {
@@ -40,6 +45,21 @@ TEST_F(WorkLimits, BlockedJobsGetHalfOfTheGroupsMemory) {
   EXPECT_EQ(take(one), "p2 0-499");
 }
 
+TEST_F(WorkLimits, AJobThatKillsItsWorkerUsesUpOnlyItsOwnAttempts) {
+  begin({.attempts = 4, .backoff = {10s}});
+  publish(8);
+  TestWorker* one = &worker();
+  for (int look = 0; look < 1500; ++look, run()) {
+    if (take(*one).starts_with("0")) {
+      std::exchange(one, &worker())->session.reset();
+      continue;
+    }
+    for (const TakenPart& part : one->last.parts)
+      for (const LeasedJobs& leased : part.jobs) settle(*one, {{{part.partition, leased.range, leased.lease}}});
+  }
+  EXPECT_EQ(jobs(), "1 dead");
+}
+
 TEST_F(WorkLimits, WithoutMemorySixteenJobsRunAndLoseTheirReasons) {
   options.queues.memory_bytes = 0;
   begin();
@@ -51,6 +71,103 @@ TEST_F(WorkLimits, WithoutMemorySixteenJobsRunAndLoseTheirReasons) {
   EXPECT_EQ(applied().jobs.find(Offset(0))->reason, nullptr);
   run(3s);
   EXPECT_EQ(take(one), "16-31") << "the spool has taken the dead jobs";
+}
+
+/// Each partition reads all its jobs as one range. Single retries then split these ranges.
+TEST_F(WorkLimits, RetriesStayWithinTheMemoryAfterAllJobsWereRead) {
+  options.queues.memory_bytes = 100 * kJobRangeBytes;
+  begin({.backoff = {1h}}, 7);
+  TestWorker& one = worker();
+  for (const int nth : {0, 2, 4, 6}) publish(80, nth);
+  const auto retry_all = [&] {
+    int jobs = 0;
+    for (; !take(one, {1}).empty(); ++jobs) {
+      const TakenPart& part = one.last.parts[0];
+      EXPECT_EQ(settle(one, {{{part.partition, part.jobs[0].range, part.jobs[0].lease}, JobOutcome::retry}}), "ok");
+      run();
+    }
+    EXPECT_LE(memory_bytes(), options.queues.memory_bytes + 8 * kJobRangeBytes);
+    return jobs;
+  };
+  store.set_capacity(store.used_bytes() + 250'000);
+  run(2s);
+  const int without_spool = retry_all();
+  EXPECT_TRUE(figures().at_memory_limit());
+  const int calls = one.calls;
+  store.set_capacity(1U << 30);
+  run(30s);
+  EXPECT_GT(one.calls, calls);
+  EXPECT_EQ(without_spool + retry_all(), 320);
+}
+
+TEST_F(WorkLimits, ReadingAheadLeavesMemoryForOtherPartitions) {
+  options.queues.memory_bytes = 1000 * kJobRangeBytes;
+  begin({.per_key = 1000}, 7);
+  TestWorker& one = worker();
+  for (const int nth : {0, 2, 4, 6}) {
+    publish(1, nth);
+    EXPECT_NE(take(one, {500}), "");
+  }
+  for (const int nth : {0, 2, 4, 6}) publish(std::vector<TestJob>(500, {.key = "a"}), nth);
+  run(1s);
+  EXPECT_LT(memory_bytes(), options.queues.memory_bytes / 2);
+}
+
+TEST_F(WorkLimits, TakesWaitWhileManyRecordsWaitForTheirCommit) {
+  options.queues.cache_bytes = 100'000;
+  begin({.lease = 1h});
+  std::vector<TestWorker*> all(20);
+  for (TestWorker*& one : all) {
+    one = &worker();
+    publish(std::vector<TestJob>{{std::string(30'000, 'x')}});
+  }
+  store.stall("journal", 3s);
+  std::size_t parts = 0;
+  for (TestWorker* const one : all) one->session->take({1}, [&](const TakenJobs& jobs) { parts += jobs.parts.size(); });
+  run(1s);
+  EXPECT_EQ(jobs(), "16 ready, 4 running");
+  store.stall("journal", 0s);
+  run(10s);
+  EXPECT_EQ(parts, 20U);
+  EXPECT_EQ(jobs(), "20 running");
+}
+
+TEST_F(WorkLimits, OutcomesLeaveTheJournalsReserveToOtherCommands) {
+  journal_bytes = 2U << 20;
+  begin({.lease = 1h});
+  publish(2);
+  TestWorker& one = worker();
+  EXPECT_EQ(take(one, {1}), "0");
+  create({}, 2);
+  store.stall("checkpoint", 20s);
+  std::vector<Answer> appends(600);
+  for (Answer& answer : appends) answer = send(std::string(4000, 'x'), {}, false, 2);
+  run(5s);
+  ASSERT_FALSE(appends.back()->has_value());
+  bool confirmed = false;
+  one.session->settle({{jobs_of(one, 0)}}, [&](const Settled& errors) { confirmed = !errors[0]; });
+  run(1s);
+  alter({.attempts = 3});
+  EXPECT_FALSE(confirmed);
+  store.stall("checkpoint", 0s);
+  run_until([&] { return confirmed; });
+  EXPECT_EQ(take(one), "1");
+}
+
+/// The commands add up to many times the free space, which is less than one file of the journal.
+TEST_F(WorkLimits, WorkersDoNotUseUpTheRestOfAFullDisk) {
+  begin();
+  publish(300);
+  TestWorker& one = worker();
+  store.set_capacity(store.used_bytes() + 250'000);
+  run(2s);
+  ASSERT_TRUE(shard().disk_full());
+  for (int job = 0; job < 300; ++job, run()) {
+    ASSERT_EQ(take(one, {1}), std::to_string(job));
+    ASSERT_EQ(settle(one, job), "ok");
+  }
+  restart();
+  EXPECT_EQ(figures().done_total(), 300U);
 }
 
 TEST_F(WorkLimits, AQueueHasFiveThousandWorkers) {

@@ -1,12 +1,13 @@
-"""As many queues, partitions of queues and workers as the limits allow. One more is refused, and the others work."""
+"""As many queues, partitions of queues, workers and open jobs as the limits allow. One more is refused, and the others work."""
 import contextlib
 
-from bounds import FULL, BoundsTest, MemoryWatch, scaled
+from bounds import FULL, MIB, BoundsTest, MemoryWatch, scaled
+from broker import wait_until
 from kafka_shapes import KafkaClient, frame_of
 from native_client import NativeClient, NativeError
-from wire import record_batch
+from wire import record, record_batch
 
-AT_ONCE, DONE, AGAINST_POLICY, TOO_MANY = 100, 1, 44, 81
+AT_ONCE, DONE, RETRY, AGAINST_POLICY, TOO_MANY = 100, 1, 2, 44, 81
 
 
 class QueueBounds(BoundsTest):
@@ -124,3 +125,55 @@ class ManyWorkers(QueueBounds):
         self.assertEqual(self.kafka.ask("ShareGroupHeartbeat", "q", "one-more", 0, None, ["jobs"])["error"], scaled(TOO_MANY, 0))
         self.serve("during")
         self.end(f"{self.of_queue} members", self.watch.stop())
+
+
+class ManyOpenJobs(QueueBounds):
+    """Jobs with keys never leave the memory, and each one is a range of its own."""
+    budget_mib = 64
+    jobs_mib = scaled(128, 2)
+    settings = {} if FULL else {"queues.memory_bytes": f"{jobs_mib}MiB"}
+    partitions = range(16)
+
+    def fill(self, jobs_a_key, reason=None):
+        """Takes jobs until the memory is full. With a reason they are retried, and otherwise they keep running."""
+        self.topic_id = self.client.ask("CREATE_TOPIC", name="jobs", partitions=len(self.partitions))[0].topic.topic_id
+        for first in range(0, self.jobs_mib * 250, 500):
+            records = b"".join(record(b"job", nth, b"%d" % ((first + nth) // jobs_a_key)) for nth in range(500))
+            batch = record_batch([], records=records, count=500)
+            for partition in self.partitions:
+                self.client.publish("jobs", batch, partition)
+        before = self.node.rss_bytes()
+        rules = {b"per_key": b"1", b"lease": b"1h", b"backoff": b"1h", b"running": b"100000"}
+        self.client.ask("EDIT_QUEUE", queue=b"q", create=True, attach=[b"jobs"], changes=[{"name": name, "value": rules[name]} for name in rules])
+        [session] = self.open_sessions(*self.enlist("q"), [0])
+
+        def is_full():
+            while parts := self.client.ask("TAKE", session=session, most_jobs=scaled(500, 50))[0].parts:
+                leases = [{"topic_id": self.topic_id, "partition": part.partition, "offset": offset, "term": job.term, "serial": job.serial}
+                          for part in parts for job in part.ranges for offset in range(getattr(job, "from"), job.to)]
+                if reason is not None:
+                    self.client.ask("SETTLE", session=session, outcomes=[{"job": lease, "kind": RETRY, "reason": reason} for lease in leases])
+            return any(b"queues.memory_bytes" in cause.advice for cause in self.client.ask("DESCRIBE_QUEUE", queue=b"q")[0].causes)
+        wait_until(is_full, "the open jobs fill their memory")
+        self.serve("during")
+        jobs = self.listed()[0].jobs
+        open_jobs = jobs.running + jobs.waiting + jobs.blocked
+        self.assertTrue(330 < self.jobs_mib * MIB / open_jobs < 1200, f"the bytes for each of {open_jobs} jobs")
+        peak, told = self.watch.stop(), [witness.end() for witness in self.witnesses]
+        self.node.kill()
+        self.node.start()
+        self.connect()
+        again = self.listed()[0].jobs
+        self.assertEqual((again.running, again.waiting, again.ready + again.blocked), (jobs.running, jobs.waiting, jobs.ready + jobs.blocked))
+        self.account(told)
+        self.budget_mib += self.jobs_mib + 2 * 16  # each shard also keeps batches for its workers
+        self.report(f"{open_jobs} open jobs add {(peak - before) / MIB:.0f} MiB", max(peak, self.watch.stop()), told)
+
+    def test_running_jobs(self):
+        self.fill(1)
+
+    def test_blocked_jobs_behind_retries(self):
+        self.fill(2, b"")
+
+    def test_retries_with_long_reasons(self):
+        self.fill(1, b"x" * 256)

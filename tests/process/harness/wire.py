@@ -66,8 +66,9 @@ def varint(number):
     return out + bytes([number])
 
 
-def record(value, nth=0):
-    body = b"\0" + varint(0) + varint(nth) + varint(-1) + varint(len(value)) + value + varint(0)
+def record(value, nth=0, key=None):
+    sized_key = varint(-1) if key is None else varint(len(key)) + key
+    body = b"\0" + varint(0) + varint(nth) + sized_key + varint(len(value)) + value + varint(0)
     return varint(len(body)) + body
 
 

@@ -174,7 +174,7 @@ JobLimits Witness::limits() const {
   return {.open_jobs = options.most_open_jobs + options.least_open_jobs,
           .runs = options.spool.most_runs / scene_.raft_groups + 1,
           .memory_bytes = options.memory_bytes / scene_.raft_groups + 2 * options.least_open_jobs * kJobRangeBytes,
-          .bytes_of_split = 2 * kJobRangeBytes};
+          .bytes_of_split = 3 * kJobRangeBytes};
 }
 
 }  // namespace sluice::broker::sim::queues
