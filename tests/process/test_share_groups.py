@@ -71,6 +71,15 @@ class ShareGroups(CliTest):
         self.publish(100)
         self.assertEqual([len(member.fetch(**limits)) for limits in ({"most": 1}, {"most": 5, "strict": True}, {"most": 5}, {})], [1, 5, 94, 50])
 
+    def test_a_new_session_leaves_a_backlog_to_the_members_that_start_with_it(self):
+        clients.create_topic(self.node, "wide", 4)
+        member = ShareMember(self.connect(), QUEUE, "wide")
+        self.admin.ask("Produce", None, -1, 10_000, [("wide", [(index, record_batch([b"job"])) for index in range(4)])])
+        wait_until(lambda: [queue["ready"] for queue in self.ok("queue", "list", "--output", "json").json()] == [4], "all jobs are ready")
+        parts = [(member.topic_id, [(index, []) for index in range(4)])]
+        replies = [member.client.ask("ShareFetch", QUEUE, member.name, epoch, 15_000, 1, 1 << 20, 500, 500, 0, False, parts, []) for epoch in range(3)]
+        self.assertEqual([len(jobs_of(reply)) for reply in replies], [1, 2, 1])
+
     def test_batches_ascend_with_the_acquired_ranges_and_have_no_other_records(self):
         member = self.member()
         self.publish(4)

@@ -9,9 +9,12 @@
 
 namespace sluice::broker {
 
+inline constexpr std::uint32_t kMostPartsOfTake = 128;
+
 /// The jobs and bytes that a take may still get. It travels from shard to shard.
 struct TakeBudget {
   TakeRequest left;
+  std::uint32_t parts = kMostPartsOfTake;  ///< partitions with jobs
   bool has_jobs = false;
 
   bool is_full() const { return left.most_jobs == 0; }

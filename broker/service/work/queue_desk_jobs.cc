@@ -4,9 +4,6 @@
 #include "broker/service/work/queue_desk.h"
 
 namespace sluice::broker {
-namespace {
-constexpr std::size_t kMostPartsOfTake = 128;
-}
 
 struct QueueDesk::Take {
   WorkSessionKey key;
@@ -80,7 +77,7 @@ QueueLeader* QueueDesk::take_in_turns(Take& take, const Worker& worker) {
     if (part.jobs.empty()) continue;
     turns_.splice(turns_.end(), turns_, turn);
     take.parts.push_back(std::move(part));
-    if (take.parts.size() == kMostPartsOfTake) budget.close();
+    if (--budget.parts == 0) budget.close();
   }
   return loading;
 }

@@ -144,7 +144,7 @@ void WorkerLink::tell_sink() {
 void WorkerLink::take(TakeRequest request, UniqueFunction<void(TakenJobs)> done) {
   CHECK(!taking_, "one take of a session runs at a time");
   if (!unknown_.empty() && routed_at_ != context_.view.topics_revision()) set_partitions(partitions_);
-  taking_ = Taking{{request}, std::move(done), unknown_};
+  taking_ = Taking{{request, most_parts_}, std::move(done), unknown_};
   for (AtShard& shard : shards_) shard.visited = false;
   visit_next();
   send_outcomes();
@@ -197,6 +197,7 @@ void WorkerLink::take_answer(ShardId shard, TakeAnswer answer) {
 void WorkerLink::finish_take() {
   Taking taken = *std::exchange(taking_, std::nullopt);
   told_ = false;
+  if (taken.budget.has_jobs) most_parts_ = std::min(2 * most_parts_, kMostPartsOfTake);
   busy_ = !departed_ && !ended_ && (taken.budget.is_full() || std::ranges::any_of(shards_, &AtShard::promising));
   for (const TakenPart& part : taken.parts) {
     std::size_t bytes = 0;

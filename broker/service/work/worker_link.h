@@ -80,6 +80,9 @@ class WorkerLink : public std::enable_shared_from_this<WorkerLink> {
   WorkSink* sink_ = nullptr;
   std::optional<Taking> taking_;
   std::optional<Error> ended_;
+  /// Of the next take. Kafka's members ask for hundreds of jobs, so the first one would take a whole backlog from those that
+  /// start with it. So a member begins with one partition, and the number doubles with each take of jobs.
+  std::uint32_t most_parts_ = key_.kind == WorkerKind::kafka ? 1 : kMostPartsOfTake;
   std::uint32_t first_shard_ = 0;  ///< of the next take
   bool told_ = false;              ///< ready() was called since the last take
   bool busy_ = false;              ///< the last take said `more`
