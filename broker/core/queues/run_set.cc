@@ -86,6 +86,12 @@ void RunSet::put(const SpoolRun& run) {
     *at = run;
   else
     runs.insert(at, run);
+  if (runs.size() <= kRunsOfBlock) return;
+  // Each purge of one job may add a run here, and each edit sums its whole block up.
+  auto upper = std::make_shared<std::vector<SpoolRun>>(runs.begin() + kRunsOfBlock / 2, runs.end());
+  runs.resize(kRunsOfBlock / 2);
+  runs.shrink_to_fit();
+  blocks_.insert(blocks_.begin() + static_cast<std::ptrdiff_t>(index + 1), Block{std::move(upper)});
 }
 
 void RunSet::remove(Offset last) {

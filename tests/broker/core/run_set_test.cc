@@ -68,6 +68,21 @@ TEST(RunSet, TheLimitOfRunsTakes64BytesEach) {
   EXPECT_EQ(runs.due_jobs(2000), 2001U);
 }
 
+TEST(RunSet, AnEditTouchesFewRunsAfterManyWereSplit) {
+  std::vector<SpoolRun> edit{nth_run(2000, 5)};
+  for (std::int64_t nth = 0; nth < 2000; ++nth) edit.push_back(nth_run(nth * 7 % 2000, 5));
+  RunSet runs;
+  ASSERT_TRUE(runs.apply(encode_runs(edit)));
+  const RunSet snapshot = runs;
+  ASSERT_TRUE(runs.apply(encode_runs({edit.data(), 1})));
+  std::size_t copied = 0;
+  for (const SpoolRun& run : edit) {
+    ASSERT_TRUE(runs.contains(run));
+    copied += runs.at(run.last) == snapshot.at(run.last) ? 0 : 1;
+  }
+  EXPECT_LE(copied, 256U);
+}
+
 TEST(RunSet, ADamagedEditChangesNothing) {
   const std::string edit = encode_runs(std::vector{nth_run(0, 5), nth_run(1, 5)});
   RunSet runs;
