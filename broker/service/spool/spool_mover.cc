@@ -34,6 +34,7 @@ void SpoolMover::tick() {
   // The other partitions of the Raft group need this memory, too.
   const JobIndex& index = site_.board().index();
   pressed_ |= resting_jobs(index) > 0 && index.memory.used_bytes > index.memory.share_bytes / 4 * 3;
+  if (index.places.empty()) placed_jobs_ = placed_bytes_ = 0;
   const Partition* const spool = site_.spool();
   if (std::exchange(rests_, false) || pressed_ || free_below_ > Offset(0) ||
       resting_jobs(index) >= site_.options().move_at_jobs || site_.context.clock.steady() < site_.share.joins_until ||
@@ -85,6 +86,12 @@ void SpoolMover::took(const Result<Moved>& moved, bool stayed_open) {
   obstacles_.error.reset();
   unmovable_.insert(moved->unmovable.begin(), moved->unmovable.end());
   if (!stayed_open) return;
+  // The sums stand for the jobs that are open now. Earlier ones may have had other sizes.
+  const std::uint64_t open = site_.board().index().places.size();
+  if (const std::uint64_t others = open - std::min<std::uint64_t>(open, moved->jobs); placed_jobs_ > others) {
+    placed_bytes_ = placed_bytes_ / placed_jobs_ * others;
+    placed_jobs_ = others;
+  }
   placed_jobs_ += moved->jobs;
   placed_bytes_ += moved->bytes;
 }

@@ -146,6 +146,19 @@ TEST_F(QueueSpool, GarbageGoesFromBehindRunningAndWaitingJobs) {
   EXPECT_EQ(work_for(2s).size(), 16U);
 }
 
+TEST_F(QueueSpool, LargeReadyJobsAreNoGarbageAfterSmallOnes) {
+  begin();
+  publish_delayed(500, 5s);
+  run(10s);
+  EXPECT_EQ(work_for(3s).size(), 500U);
+  const Offset spool_end = replica().find(*applied().spool)->state.end_offset();
+  value_bytes = 30'000;
+  publish_delayed(19, 5s);  // ten of them move
+  run(20s);
+  EXPECT_LE(replica().find(*applied().spool)->state.end_offset().value - spool_end.value, 12);
+  EXPECT_EQ(sorted(work_for(1s)), offsets(500, 519));
+}
+
 TEST_F(QueueSpool, DeadJobsExpireOnlyWithoutKeep) {
   begin_with_retention({.keep = true}, 30s);
   publish_dead(45);
