@@ -22,15 +22,19 @@ void read_log_of(SpoolSite& site, const PartitionId& log, Offset from, std::size
 }
 
 Result<void> add_to_page(SpoolPage& page, const std::vector<SharedBytes>& batches, const PageRange& range) {
+  Offset next = range.first;
   for (const SharedBytes& batch : batches) {
     const auto jobs = read_spool_batch(batch);
     if (!jobs) return fail(jobs.error());
+    // No checksum covers a batch's offset.
+    if (next < jobs->front().place || next > jobs->back().place)
+      return fail(Errc::corrupt, "the queue's spool has no batch at offset " + std::to_string(next.value));
     page.batches.push_back(batch);
     for (const SpooledJob& job : *jobs)
-      if (job.place >= range.first && job.place <= range.last) page.jobs.push_back(job);
+      if (job.place >= next && job.place <= range.last) page.jobs.push_back(job);
     if (jobs->back().place >= range.last) break;
+    next = jobs->back().place.next();
   }
-  CHECK(page.find(range.first) != nullptr, "a log has no gaps");
   return {};
 }
 
