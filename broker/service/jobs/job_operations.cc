@@ -42,9 +42,7 @@ void ask_next_step(const std::shared_ptr<JobsErrand>& errand) {
                    ServiceContext& context = errand->context;
                    Result<pb::JobsAnswer> answer = jobs_answer_in(told);
                    if (!answer) {
-                     const Errc code = answer.error().code;
-                     const bool passes = code == Errc::not_leader || code == Errc::not_ready ||
-                                         code == Errc::leadership_lost || code == Errc::busy;
+                     const bool passes = is_retried_for_jobs(answer.error().code);
                      if (!passes || context.draining || context.clock.steady() - errand->progress_at >= kJobsRetryFor)
                        return errand->done(std::move(answer));
                      context.clock.call_after(kJobsRetryAfter, [errand] { ask_next_step(errand); });

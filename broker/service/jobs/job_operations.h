@@ -18,6 +18,11 @@ struct JobsAddress {
 };
 using JobsCounted = UniqueFunction<void(Result<std::uint64_t>)>;
 
+/// Whether a step is repeated after this error.
+inline bool is_retried_for_jobs(Errc code) {
+  return code == Errc::not_leader || code == Errc::not_ready || code == Errc::leadership_lost || code == Errc::busy;
+}
+
 /// Errors: also invalid_argument (the cursor).
 void peek_jobs(ServiceContext& context, const JobsAddress& at, const JobPeek& peek,
                UniqueFunction<void(Result<PeekedJobs>)> done);

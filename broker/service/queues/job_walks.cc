@@ -21,10 +21,16 @@ struct PartitionWalk {
   std::vector<Result<std::uint64_t>> answers;
   std::size_t begun = 0, ended = 0;
 
+  /// Each further partition would wait as long. So a purge could drop new jobs minutes after its client has given up.
+  void give_up(const Error& why) {
+    for (; begun < answers.size(); ++begun, ++ended) answers[begun] = fail(why);
+  }
+
   static void begin_next(const std::shared_ptr<PartitionWalk>& walk) {
     if (walk->begun == walk->answers.size()) return;
     const std::size_t nth = walk->begun++;
     walk->work(nth, [walk, nth](Result<std::uint64_t> answer) {
+      if (!answer && is_retried_for_jobs(answer.error().code)) walk->give_up(answer.error());
       walk->answers[nth] = std::move(answer);
       if (++walk->ended == walk->answers.size()) return walk->done(walk->answers);
       walk->context.defer([walk] { begin_next(walk); });

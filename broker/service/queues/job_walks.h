@@ -15,6 +15,7 @@ Result<JobsAddress> address_of_job(const ClusterView& view, const QueueDefinitio
 std::vector<JobsAddress> addresses_of_topics(QueueId queue, const std::vector<const TopicInfo*>& topics);
 
 /// Calls `work(nth, answer)` for each number below `count`, a few at a time. `done` gets the answers in that order.
+/// If a leader stays away, the numbers that have not begun get the same error.
 void for_many_partitions(ServiceContext& context, std::size_t count,
                          UniqueFunction<void(std::size_t, JobsCounted)> work,
                          UniqueFunction<void(std::vector<Result<std::uint64_t>>)> done);

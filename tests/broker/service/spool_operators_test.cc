@@ -1,3 +1,4 @@
+#include "broker/service/queues/job_walks.h"
 #include "broker/service/spool/open_batch.h"
 #include "tests/broker/service/spool_machine.h"
 
@@ -145,6 +146,21 @@ TEST_F(JobOperators, ARequestIsAnsweredWhenItsQueueGoes) {
   begin_with_all_states();
   replica().submit(DetachQueueCommand{partition(), kQueue}, [](const auto&) {});
   EXPECT_EQ(purge({all}), "unknown_queue");
+}
+
+TEST_F(JobOperators, AChangeOfManyPartitionsEndsWhenALeaderStaysAway) {
+  begin();
+  for (const Errc code : {Errc::unknown_topic, Errc::not_leader}) {
+    std::size_t asked = 0;
+    const auto refuse = [&](std::size_t, JobsCounted answer) {
+      ++asked;
+      context().defer([code, answer = std::move(answer)]() mutable { answer(fail(code, "no")); });
+    };
+    const auto answers = answer_to<std::vector<Result<std::uint64_t>>>(
+        [&](auto done) { for_many_partitions(context(), 100, refuse, done); });
+    EXPECT_EQ(asked, code == Errc::not_leader ? 16U : 100U);
+    EXPECT_EQ(answers.back().error().code, code);
+  }
 }
 
 TEST_F(JobOperators, AnUnreadableBatchCanOnlyBePurged) {
