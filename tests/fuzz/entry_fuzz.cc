@@ -1,5 +1,6 @@
 // Fuzzes the decoders of broker/core for journals and checkpoints. The first byte selects: 0 an entry, 1 a partition, 2
-// a table, 3 a queue. Accepted input must be usable, and must decode again from its own encoding.
+// a table, 3 a queue, 4 edits of runs, 5 the jobs of a spool. Accepted input must be usable, and must decode
+// again from its own encoding.
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
@@ -10,6 +11,7 @@
 #include "broker/core/commands.h"
 #include "broker/core/partition_state.h"
 #include "broker/core/queues/queue_snapshot.h"
+#include "broker/core/queues/spool_batch.h"
 #include "broker/core/table_state.h"
 
 namespace sluice::broker {
@@ -96,6 +98,46 @@ void fuzz_queue(std::string_view changes) {
   require(restore_queue_chunk(encode_queue(*queues.at(empty.attached)), again).has_value());
 }
 
+void fuzz_runs(std::string_view edit) {
+  RunSet runs, again;
+  if (!runs.apply(edit)) return;
+  for (Offset from; runs.from(from) != nullptr;) require(again.apply(runs.chunk(from)).has_value());
+  require(again == runs && again.size() == runs.size() && runs.due_jobs(0) <= runs.waiting_jobs());
+  for (const bool dead : {false, true})
+    for (const SpoolRun& run : runs.earliest(dead, INT64_MAX, runs.size())) {
+      const SpoolRun removed = run.removed();
+      require(runs.at(run.last) != nullptr && runs.apply(encode_runs({&removed, 1})).has_value());
+    }
+  require(runs.empty() && runs.bytes() == 0);
+}
+
+/// The input has the values of a sound batch, each behind one byte with its length.
+void fuzz_spooled_jobs(ByteSpan bytes) {
+  BatchBuilder builder({});
+  for (ByteReader in(bytes); in.remaining() > 0 && !in.failed();)
+    builder.add(-1, std::nullopt, in.take(in.le<std::uint8_t>()));
+  if (builder.count() == 0) return;
+  const std::vector<std::byte> batch = builder.build();
+  const auto jobs = read_spool_batch(batch);
+  if (!jobs) return;
+  RunWriter writer;
+  for (const SpooledJob& job : *jobs) {
+    static_cast<void>(parse_record_headers(job.record));
+    writer.add(job);
+  }
+  const RunWriter::Written written = writer.finish(Offset(7), SIZE_MAX);
+  const auto again = read_spool_batch(written.batches.front());
+  require(again.has_value() && again->size() == jobs->size());
+  const SpoolRun run = run_of(written.entries, RunKind::waiting);
+  require(run.bytes == written.batches.front().size());
+  // A leader checks that its own edits apply.
+  const SpoolRun rest = run_behind(run, *again, 1);
+  for (const std::string& edit : {encode_runs({&rest, 1}), edit_without(run, *again, run.next().plus(run.jobs / 2))}) {
+    RunSet runs;
+    require(runs.apply(encode_runs({&run, 1}) + edit).has_value() && runs.waiting_jobs() == run.jobs - 1);
+  }
+}
+
 }  // namespace
 }  // namespace sluice::broker
 
@@ -107,6 +149,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     case 1: sluice::broker::fuzz_partition(sluice::as_text(bytes)); break;
     case 2: sluice::broker::fuzz_table(sluice::as_text(bytes)); break;
     case 3: sluice::broker::fuzz_queue(sluice::as_text(bytes)); break;
+    case 4: sluice::broker::fuzz_runs(sluice::as_text(bytes)); break;
+    case 5: sluice::broker::fuzz_spooled_jobs(bytes); break;
     default: break;
   }
   return 0;
