@@ -57,8 +57,9 @@ void add_job_ages(const JobBoard& board, std::int64_t now_ms, pb::LedQueue& into
   into.set_next_due_in_ms(
       std::max<std::int64_t>(0, earliest({first(index.delayed), first(index.retrying), runs.first_due()})));
   First longest;
-  for (const auto& [worker, offset] : index.leased)
-    if (const DueOrder started = timed(offset); !longest || started < longest) longest = started;
+  for_running_ranges(board, [&](Offset from, const JobRange& range) {
+    if (!longest || range.job.time_ms < longest->first) longest = DueOrder(range.job.time_ms, from);
+  });
   if (longest) store_led_job(board, longest->second, now_ms, *into.mutable_longest_running());
 }
 

@@ -13,4 +13,15 @@ namespace sluice::broker {
 void add_board_figures(const JobBoard& board, const QueueOptions& options, Offset end, std::int64_t now_ms,
                        pb::LedQueue& into);
 
+/// Calls `visit(from, range)`. One walk costs much less than a look-up for each of many leases.
+template <class Visit>
+void for_running_ranges(const JobBoard& board, Visit visit) {
+  std::size_t left = board.index().leased.size();
+  for (auto next = board.jobs().ranges().begin(); left > 0; ++next) {
+    if (next->second.job.state != JobState::running) continue;
+    visit(next->first, next->second);
+    --left;
+  }
+}
+
 }  // namespace sluice::broker

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "broker/core/queues/board_figures.h"
 #include "broker/core/queues/led_queues.pb.h"
 
 namespace sluice::broker {
@@ -196,9 +197,9 @@ void QueueDesk::add_figures(RaftGroupId group, pb::LedQueues& into) const {
     for (const auto& [partitions, crew] : crews_)
       if (partitions.contains(partition))
         figures.set_workers(figures.workers() + static_cast<std::uint32_t>(crew.idle.size() + crew.others.size()));
-    const JobBoard& board = served.leader->board();
-    for (const auto& [worker, from] : board.index().leased)
-      running[worker] += size_of({from, board.jobs().from(from)->second.to});
+    for_running_ranges(served.leader->board(), [&](Offset from, const JobRange& range) {
+      running[range.job.lease->worker] += size_of({from, range.to});
+    });
   }
   if (into.partitions_size() == before) return;
   for (const auto& [id, worker] : workers_) {

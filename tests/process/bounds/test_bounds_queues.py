@@ -134,6 +134,9 @@ class ManyOpenJobs(QueueBounds):
     settings = {} if FULL else {"queues.memory_bytes": f"{jobs_mib}MiB"}
     partitions = range(16)
 
+    def counted(self):
+        return wait_until(lambda: [queue.jobs for queue in self.listed() if not queue.incomplete], "all leaders answer")[0]
+
     def fill(self, jobs_a_key, reason=None):
         """Takes jobs until the memory is full. With a reason they are retried, and otherwise they keep running."""
         self.topic_id = self.client.ask("CREATE_TOPIC", name="jobs", partitions=len(self.partitions))[0].topic.topic_id
@@ -156,14 +159,14 @@ class ManyOpenJobs(QueueBounds):
             return any(b"queues.memory_bytes" in cause.advice for cause in self.client.ask("DESCRIBE_QUEUE", queue=b"q")[0].causes)
         wait_until(is_full, "the open jobs fill their memory")
         self.serve("during")
-        jobs = self.listed()[0].jobs
+        jobs = self.counted()
         open_jobs = jobs.running + jobs.waiting + jobs.blocked
         self.assertTrue(330 < self.jobs_mib * MIB / open_jobs < 1200, f"the bytes for each of {open_jobs} jobs")
         peak, told = self.watch.stop(), [witness.end() for witness in self.witnesses]
         self.node.kill()
         self.node.start()
         self.connect()
-        again = self.listed()[0].jobs
+        again = self.counted()
         self.assertEqual((again.running, again.waiting, again.ready + again.blocked), (jobs.running, jobs.waiting, jobs.ready + jobs.blocked))
         self.account(told)
         self.budget_mib += self.jobs_mib + 2 * 16  # each shard also keeps batches for its workers
