@@ -39,14 +39,14 @@ class QueueBounds(BoundsTest):
     def limit_reached(self, says):
         return self.assertRaisesRegex(NativeError, f"^502.*{says}")
 
-    def add_topic(self, partitions, jobs):
+    def add_topic(self, partitions, jobs, name="jobs"):
         self.partitions = range(partitions)
-        self.topic_id = self.client.ask("CREATE_TOPIC", name="jobs", partitions=partitions)[0].topic.topic_id
+        self.topic_id = self.client.ask("CREATE_TOPIC", name=name, partitions=partitions)[0].topic.topic_id
         for partition in self.partitions:
-            self.client.publish("jobs", record_batch([b"job"] * jobs), partition)
+            self.client.publish(name, record_batch([b"job"] * jobs), partition)
 
-    def enlist(self, *queues):
-        answers = self.ask_all("ENLIST", [{"queue": queue, "topics": ["jobs"], "create": True} for queue in queues])
+    def enlist(self, *queues, topic="jobs"):
+        answers = self.ask_all("ENLIST", [{"queue": queue, "topics": [topic], "create": True} for queue in queues])
         return [{"queue": queue, "queue_id": told.queue_id} for queue, (_, told) in zip(queues, answers)]
 
     def open_sessions(self, queue, workers):
@@ -57,13 +57,15 @@ class QueueBounds(BoundsTest):
         return self.client.ask("LIST_QUEUES")[0].queues
 
 
-class ManyQueues(QueueBounds):
+class QueuesAtTheLimit(QueueBounds):
     most = scaled(20_000, 200)
     settings = {} if FULL else {"topics.max_partitions": str(most)}
 
-    def fill(self, partitions):
-        self.add_topic(partitions, 1)
-        queues = self.enlist(*(f"q{nth}" for nth in range(self.most // partitions)))
+    def fill(self, topics, partitions):
+        queues = []
+        for topic in (*(f"t{nth}" for nth in range(1, topics)), "jobs"):
+            self.add_topic(partitions, 1, topic)
+            queues += self.enlist(*(f"q{len(queues) + nth}" for nth in range(self.most // topics // partitions)), topic=topic)
         with self.limit_reached("topics.max_partitions"):
             self.enlist("one-more")
         self.assertEqual(self.kafka.answers("ShareGroupHeartbeat", "one-more", "m", 0, None, ["jobs"]), TOO_MANY)
@@ -82,12 +84,18 @@ class ManyQueues(QueueBounds):
         self.account(told)
         self.report(f"{len(queues)} queues of {partitions} partitions", max(peak, self.watch.stop()), told)
 
+
+class ManyQueues(QueuesAtTheLimit):
+    budget_mib = scaled(384, 128)  # the budget does not count queues, and each takes about 10 KiB
+
     def test_many_queues(self):
-        self.fill(1)
+        self.fill(scaled(400, 4), 1)
         self.assertEqual(self.kafka.answers("IncrementalAlterConfigs", [(32, "only-settings", [("lease", 0, "1s")])], False), {"only-settings": AGAINST_POLICY})
 
+
+class WideQueues(QueuesAtTheLimit):
     def test_wide_queues(self):
-        self.fill(scaled(1_000, 50))
+        self.fill(1, scaled(1_000, 50))
 
 
 class ManyWorkers(QueueBounds):
@@ -100,7 +108,7 @@ class ManyWorkers(QueueBounds):
         first, second, third = self.enlist("first", "second", "third")
         sessions = self.open_sessions(first, range(self.of_queue))
         if FULL:
-            with self.limit_reached("first"):
+            with self.limit_reached("a queue may have"):
                 self.open_sessions(first, [self.of_queue])
         sessions += self.open_sessions(second, range(self.of_queue))
         if FULL:
