@@ -18,7 +18,7 @@ from bench_figures import Figure, Table
 
 WORKERS, JOBS, IDLE_JOBS, KEYS, JAVA_S = 32, 50_000, 500, 10_000, 5
 WARM_RECORDS, RECORDS, RECORDS_OF_WORKERS = 1_000_000, 2_000_000, 1_000_000
-WAITING, DUE_JOBS, DAY_MS = 10_000_000, 20_000, 86_400_000
+WAITING, DUE_JOBS, DAY_MS = 10_000_000, 4_000, 86_400_000
 
 
 def load(program: str, port: int, topic: str, mode: str, **options: int) -> float:
@@ -55,7 +55,8 @@ def jetstream_rate() -> float:
     with servers.Scratch() as directory, contextlib.ExitStack() as running:
         server = bench_nats.Nats(directory, None, jetstream=True)
         running.callback(server.stop)
-        return drain("bench_jobs_nats", server.port, "jobs")
+        rate = drain("bench_jobs_nats", server.port, "jobs")
+    return rate
 
 
 class ShareGroup(NamedTuple):
@@ -137,4 +138,5 @@ def run(options: argparse.Namespace) -> Table:
         f"RabbitMQ {bench_rabbitmq.version()} has a quorum queue. JetStream syncs always ({bench_nats.versions()}).",
         f"Kafka {bench_kafka.VERSION} syncs nothing. Each server runs alone, and shares all cores with its load.",
         "Jobs have 1 KiB, and waiting ones 100 B. A topic has one partition. Each worker has its own connection, and one job at a time.",
+        f"{DUE_JOBS:,} jobs become due within 4 s.",
     ], list(figures.values()))
