@@ -10,8 +10,9 @@
 
 namespace sluice::broker {
 namespace {
-constexpr Millis kSpoolTick{1000};
-}
+/// A second, except in simulators. The opener keeps a record for two ticks or more, so it lasts until its job is due.
+Millis spool_tick_of(const SpoolOptions& options) { return std::max(options.open_ahead, Millis(100)); }
+}  // namespace
 
 struct Spool::Parts {
   Parts(ServiceContext& context, SpoolHost& host, SpoolShare& share) : site(context, host, share) {}
@@ -64,11 +65,11 @@ void Spool::set_timer() {
   Parts& all = *parts_;
   const std::optional<std::int64_t> round_ms = all.opener.lacks_room() ? std::nullopt : all.opener.next_round_ms();
   if (!all.tick_at && !all.needs_ticks()) return;
-  if (!all.tick_at) all.tick_at = context_.clock.steady() + kSpoolTick;
+  const Millis tick = spool_tick_of(all.site.options());
+  if (!all.tick_at) all.tick_at = context_.clock.steady() + tick;
   SteadyTime at = *all.tick_at;
   if (round_ms)
-    at = std::min(at,
-                  context_.clock.steady() + std::clamp(Millis(*round_ms - all.site.now_ms()), Millis(0), kSpoolTick));
+    at = std::min(at, context_.clock.steady() + std::clamp(Millis(*round_ms - all.site.now_ms()), Millis(0), tick));
   if (all.timer != 0 && all.timer_at <= at + Millis(1)) return;
   if (all.timer != 0) context_.clock.cancel(all.timer);
   all.timer_at = at;

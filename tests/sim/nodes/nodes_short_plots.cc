@@ -88,9 +88,21 @@ void NodesWorld::check_shared_workload() {
 /// A node that was paused sends its markers or its jobs when the others have long gone on.
 void NodesWorld::hit_weak_moment() {
   const NodeLife* const involved = shared_->run_to_weak_moment();
-  for (Machine* const node : running())
-    if (node->life() == involved) random_.one_in(2) ? die(*node) : node->pause(Millis(700) + up_to(Millis(700)));
+  for (Machine* const node : running()) {
+    if (node->life() != involved) continue;
+    if (has_queues() && random_.one_in(3)) return isolate(*node);
+    random_.one_in(2) ? die(*node) : node->pause(Millis(700) + up_to(Millis(700)));
+  }
   run_for(up_to(Millis(800)));
+}
+
+/// Only clients reach the node. It may not know yet that it is deposed.
+void NodesWorld::isolate(Machine& leader) {
+  for (const Machine* const other : running())
+    if (other != &leader) network_.block(leader.owner(), other->owner());
+  if (random_.one_in(2)) leader.pause(up_to(Millis(800)));
+  run_for(Millis(500) + up_to(Millis(700)));
+  for (const Machine* const other : running()) network_.unblock(leader.owner(), other->owner());
 }
 
 void NodesWorld::squall() {

@@ -99,6 +99,7 @@ class NodesWorld {
   void end_shared_workload();
   void check_shared_workload();
   void hit_weak_moment();
+  void isolate(Machine& leader);
   void squall();
   void spoil_machine();
   void miss_purge();

@@ -17,6 +17,7 @@ namespace {
 
 QueueOptions any_options(Random& random, Millis pace) {
   QueueOptions options{.lease = 3 * pace, .return_within = pace, .call_more_after = pace / 4};
+  if (random.one_in(3)) options.return_within = Millis(5);
   options.least_open_jobs = 2 + random.below(3);
   if (!random.one_in(3)) options.most_open_jobs = 6 + random.below(30);
   if (random.one_in(3)) options.memory_bytes = 10'000 + random.below(60'000);
