@@ -117,6 +117,8 @@ Error Denial::error() const {
   if (const std::string_view service = service_of_denied_layer(*this);
       !service.empty() && command.find(" --serve") != std::string::npos)
     otherwise = fmt::format(". That covers all layers of the settings of {}, and its registration", service);
+  if (right.resource == Resource::group && right.operation == Operation::alter_configs)
+    otherwise = ". That also permits purging and deleting; kafka-acls.sh can grant AlterConfigs alone";
   return {unauthorized_on(right.resource),
           fmt::format("{} lacks the right '{}' on {}. An administrator grants it with `{}`{}", principal,
                       operation_name(right.operation), what, command, otherwise)};

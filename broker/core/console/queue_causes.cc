@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "broker/core/console/phrases.h"
+#include "broker/core/console/rounded_wait.h"
 #include "protocol/base/shell_word.h"
 #include "protocol/base/size_text.h"
 
@@ -76,7 +77,7 @@ struct QueueCauseList {
          fmt::format(
              "{} lost, because retention or a trim deleted the records first. The latest loss was {} ago, at {}.",
              jobs_are(jobs.lost_total), phrase::duration(jobs.last_lost->age_ms), jobs.last_lost->id),
-         "Publish these jobs again. " +
+         "Publish these jobs again, unless they were meant to expire. " +
              (queue.rules.keep ? "Raise the topic's retention.bytes or add workers, and trim only finished jobs."
                                : command("set", "keep=true") + " makes retention.ms wait for unread jobs."),
          {},
@@ -218,8 +219,9 @@ struct QueueCauseList {
     if (jobs.next_due_in_ms && jobs.running == 0)
       add({"waiting", false,
            fmt::format("{} waiting for a retry or a due time. The next is due in {}.", jobs_are(jobs.waiting),
-                       phrase::duration(*jobs.next_due_in_ms)),
-           command("redrive", "--waiting") + " runs them now."});
+                       phrase::duration(rounded_wait(*jobs.next_due_in_ms))),
+           fmt::format("They become ready by themselves. {} shows them, and {} runs one now.",
+                       command("peek", "--waiting"), command("redrive", "--waiting --job ID"))});
   }
 
   void retention() {

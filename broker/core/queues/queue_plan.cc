@@ -166,7 +166,7 @@ class QueuePlanner {
   Result<const TopicInfo*> readable(const std::string& name) const {
     const TopicInfo* const topic = view_.find(name);
     if (is_reserved_topic_name(name))
-      return fail(Errc::invalid_topic, fmt::format("topic '{}' belongs to the broker, and can't have a queue", name));
+      return fail(Errc::invalid_topic, fmt::format("topic '{}' is internal, and can't have a queue", name));
     if (topic == nullptr || topic->phase == TopicPhase::deleting)
       return fail(Errc::unknown_topic, fmt::format("there is no topic '{}'", name.substr(0, kMaxTopicNameSize)));
     if (topic->settings.storage == TopicStorage::memory)

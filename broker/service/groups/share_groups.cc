@@ -35,17 +35,15 @@ ShareGroups::~ShareGroups() {
 
 std::optional<Error> ShareGroups::refusal(std::string_view name, Errc code) const {
   if (!groups_.contains(name)) return std::nullopt;
-  return Error{
-      code, fmt::format("'{}' is a queue, and no consumer group: choose another name, or run `sluice queue delete {}`",
-                        name, shell_word(name))};
+  return Error{code, fmt::format("'{}' is a queue, and no consumer group: `sluice queue describe {}` shows it", name,
+                                 shell_word(name))};
 }
 
 Result<ShareGroup*> ShareGroups::find_or_add(const std::string& name) {
   if (!groups_.contains(name) && is_taken_(name))
-    return fail(
-        Errc::name_taken,
-        fmt::format("'{}' is a consumer group, and no queue: choose another name, or run `sluice group delete {}`",
-                    name, shell_word(name)));
+    return fail(Errc::name_taken,
+                fmt::format("'{}' is a consumer group, and no queue: `sluice group describe {}` shows it", name,
+                            shell_word(name)));
   return &groups_.try_emplace(name, name, host_, shard_.options.limits).first->second;
 }
 

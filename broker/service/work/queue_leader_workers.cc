@@ -204,9 +204,10 @@ std::optional<Error> QueueLeader::refusal_of(WorkerId worker, const Settlement& 
   const OffsetRange& range = settlement.jobs.range;
   const bool holds = leases_.holds(worker, {range, settlement.jobs.lease});
   if (holds && (settlement.outcome != JobOutcome::renew || !leases_.time_out(range, time))) return std::nullopt;
-  return Error{Errc::lease_lost, fmt::format("{} the job at offset {} of queue '{}', so it may run again",
-                                             holds ? "the timeout has ended" : "the worker does not hold",
-                                             range.from.value, state().name)};
+  return Error{
+      Errc::lease_lost,
+      fmt::format("{} the job at offset {} of queue '{}', so it runs again if it has attempts left",
+                  holds ? "the timeout has ended" : "the worker does not hold", range.from.value, state().name)};
 }
 
 bool QueueLeader::settle(WorkerId worker, WorkerKind kind, std::span<const Settlement> settlements,

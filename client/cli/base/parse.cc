@@ -227,6 +227,9 @@ Parsed parse_ours(const Command& root, int argc, const char* const* argv) {
   }
   const Level& level = named(levels);
   Parsed parsed{level.command, level.path, false, error, ""};
+  // A flag of ours may mean something else in other tools. An error about its value begins with its name.
+  if (error.starts_with("--"))
+    parsed.advice = instead_of(*level.command, *level.command, {error.substr(0, error.find(' '))});
   if (error.empty() && !level.command->run) {
     if (argc <= 1)
       parsed.help = true;
@@ -236,7 +239,7 @@ Parsed parse_ours(const Command& root, int argc, const char* const* argv) {
   // CLI11 reports an unknown verb together with all words behind it.
   if (const auto rest = app.remaining(true); !error.empty() && !level.command->run && !rest.empty())
     if (!rest.front().starts_with('-')) parsed.error = needs_verb(*level.command, level.path, rest.front());
-  if (const auto rest = app.remaining(true); !rest.empty()) {
+  if (const auto rest = app.remaining(true); !rest.empty() && parsed.advice.empty()) {
     const std::string meant = long_flags(*level.command, rest.front());
     parsed.advice = instead_of(root, *level.command, rest);
     if (parsed.advice.empty() && level.command->run)

@@ -19,7 +19,7 @@
 namespace sluice::cli {
 namespace {
 
-/// The processes that a program leaves behind get SIGKILL so long after their SIGTERM.
+/// A program that is stopped, and the processes that one leaves behind, get SIGKILL so long after their SIGTERM.
 constexpr std::chrono::seconds kLeftoverPatience{2};
 constexpr char kJobVariable[] = "SLUICE_JOB=", kAttemptVariable[] = "SLUICE_ATTEMPT=";
 

@@ -5,7 +5,7 @@
 //   standard error   a pipe, which is copied to ours
 //
 // Each run has a session of its own, so that Ctrl-C does not reach it. It also has a keeper (services/keeper.h).
-// Invariant: no process of a run outlives run(), its lease or this process.
+// Invariant: no process of a run outlives run() or this process. The end of its lease stops it.
 // Thread safety: several threads may call run() at once. They must block all signals.
 #pragma once
 

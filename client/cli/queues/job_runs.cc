@@ -4,6 +4,7 @@
 #include <sys/wait.h>
 #include <sysexits.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <csignal>
 
@@ -44,7 +45,8 @@ bool JobRuns::admit(const Job& job, ProgramLease* lease) {
   if (lease == nullptr) start_failure_ = cannot_run(ENOMEM);
   stopped_ |= lease == nullptr || interrupt_.raised();
   if (lease == nullptr || stopped_) return false;
-  lease->kills_at_once = true;
+  // Only per_key limits the time. The next job of the key may begin then, so the program gets no time to clean up.
+  lease->kills_at_once = job.time_left() != std::chrono::milliseconds::max();
   renew_job_lease(job, *lease);
   running_[&job] = lease;
   return true;
@@ -80,7 +82,13 @@ bool JobRuns::settle(const Job& job, const Result<JobProgram::Ending>& ending) {
   const bool is_dead = has_exit_status(status, EX_DATAERR);
   // By default, systemd sends its SIGTERM to the programs too.
   if (!is_dead && ((interrupt_.raised() && has_ended_by_sigterm(status)) || has_lost_output_reader())) return false;
-  is_dead ? job.reject(ending->reason) : job.retry(ending->reason);
+  if (is_dead)
+    job.reject(ending->reason);
+  else
+    job.retry(ending->reason, {},
+              [failures = failures_, id = job.id(), attempt = job.attempt()](const Result<void>& outcome) {
+                failures->add(id, attempt, outcome);
+              });
   note_of_work(fmt::format("job {} {} attempt {}: {}", job.id(), is_dead ? "is dead after" : "has failed in",
                            job.attempt(), ending_text(status)));
   return true;
@@ -100,7 +108,8 @@ void JobRuns::stop() {
 void JobRuns::kill() {
   const std::lock_guard lock(mutex_);
   killed_ = true;
-  for (const auto& [job, lease] : running_) lease->until = ProgramLease::Time();
+  for (const auto& [job, lease] : running_)
+    lease->until = std::min(lease->until.load(), std::chrono::steady_clock::now());
 }
 
 void JobRuns::give_back() {

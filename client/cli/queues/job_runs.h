@@ -6,12 +6,14 @@
 #include <sluice/worker.h>
 
 #include <map>
+#include <memory>
 #include <mutex>
 #include <optional>
 #include <utility>
 #include <vector>
 
 #include "client/cli/base/terminal.h"
+#include "client/cli/queues/failed_attempts.h"
 #include "client/cli/queues/job_program.h"
 
 namespace sluice::cli {
@@ -35,6 +37,7 @@ class JobRuns {
   /// Also true if a program could not be started, or if the reader of standard output has gone.
   bool stopped() const;
   std::optional<Error> start_failure() const;
+  FailedAttempts& failures() const { return *failures_; }
 
  private:
   bool admit(const Job& job, ProgramLease* lease);
@@ -43,6 +46,7 @@ class JobRuns {
 
   const Interrupt& interrupt_;
   const JobProgram program_;
+  const std::shared_ptr<FailedAttempts> failures_ = std::make_shared<FailedAttempts>();
   mutable std::mutex mutex_;  ///< guards the members below
   std::map<const Job*, ProgramLease*> running_;
   std::vector<Job> unwanted_;

@@ -10,6 +10,10 @@
 
 namespace sluice::cli {
 
+void note_timeout_flag(const Session& session) {
+  if (session.options.timeout_s != GlobalOptions().timeout_s) session.note(kJobTimeoutAdvice);
+}
+
 Argument queue_argument(std::string& into) {
   return {"QUEUE", "its name", &into, true, Completes::queues, {}, "--queue,--group"};
 }

@@ -22,6 +22,11 @@ Command queue_peek_verb(Session& session);
 Command queue_redrive_verb(Session& session);
 Command queue_purge_verb(Session& session);
 
+inline constexpr char kJobTimeoutAdvice[] =
+    "--timeout limits only the calls to the broker; `sluice queue set QUEUE timeout=10m` limits the jobs";
+/// Prints that advice if --timeout differs from its default.
+void note_timeout_flag(const Session& session);
+
 Argument queue_argument(std::string& into);
 /// Returns kDone, or reports that the value of --job is no id.
 int check_job_flag(const Session& session, const std::optional<std::string>& id);

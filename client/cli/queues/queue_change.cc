@@ -32,12 +32,23 @@ int read_queue_settings(const Session& session, const std::vector<std::string>& 
   return kDone;
 }
 
+int check_queue_flags(const Session& session, const QueueChangeOptions& given) {
+  note_timeout_flag(session);
+  for (const std::string& topic : given.topics)
+    if (topic.find_first_of("*>") != std::string::npos)
+      return session.misused(
+          fmt::format("--topic takes a name, and '{}' is a pattern", visible(topic)),
+          "give the pattern to the workers, which add its topics: `sluice work PATTERN --queue QUEUE`");
+  return kDone;
+}
+
 int note_queue_state(const Session& session, const std::string& name, std::string_view state) {
   if (session.terminal.err) session.note(fmt::format("the queue '{}' {}", visible(name), state));
   return kDone;
 }
 
 int create_queue(Session& session, const QueueChangeOptions& given) {
+  if (const int wrong = check_queue_flags(session, given); wrong != kDone) return wrong;
   QueueSpec spec{given.name, given.topics};
   if (const int wrong = read_queue_settings(session, given.settings, spec.settings); wrong != kDone) return wrong;
   const auto client = session.connect();
@@ -62,6 +73,7 @@ bool may_remove_queue_topics(const Session& session, const Admin& admin, const Q
 }
 
 int set_queue(Session& session, const QueueChangeOptions& given) {
+  if (const int wrong = check_queue_flags(session, given); wrong != kDone) return wrong;
   QueueChange change{{}, given.topics, given.remove_topics};
   for (const std::string& name : given.unset) change.settings.push_back({name, std::nullopt});
   if (const int wrong = read_queue_settings(session, given.settings, change.settings); wrong != kDone) return wrong;
@@ -136,6 +148,7 @@ Command queue_create_verb(Session& session) {
   verb.examples = {
       {"sluice queue create billing --topic orders per_key=1 backoff=5s,1m,1h", "the jobs of a key run in order"},
       {"sluice queue create mailer --topic mail from=end", "only new records become jobs"}};
+  verb.foreign = {{"--timeout", kJobTimeoutAdvice}};
   verb.run = [given, &session] { return create_queue(session, *given); };
   return verb;
 }
@@ -159,6 +172,7 @@ Command queue_set_verb(Session& session) {
                 known_as("-y", {"--yes", "", "do not ask", &given->yes})};
   verb.examples = {{"sluice queue set mailer attempts=5 timeout=10m", "give up sooner, and end jobs that hang"},
                    {"sluice queue set mailer --topic newsletters", "one more topic"}};
+  verb.foreign = {{"--timeout", kJobTimeoutAdvice}};
   verb.run = [given, &session] { return set_queue(session, *given); };
   return verb;
 }

@@ -39,6 +39,13 @@ int report_changed_jobs(const Session& session, const QueueJobsOptions& given, s
 int complain_of_job_state(const Session& session, const Admin& admin, const QueueJobsOptions& given) {
   const auto job = admin.job(given.name, *given.job, session.timeout()).get();
   const std::string state = job ? job->state : "unknown";
+  if (state == "unread") {
+    const auto page = admin.peek_jobs(given.name, {.job = *given.job}, session.timeout()).get();
+    if (page && !page->jobs.empty() && !page->jobs.front().record)
+      return session.complain(
+          fmt::format("there is no job {}: the topic has no record at this offset", visible(*given.job)),
+          "`sluice queue peek QUEUE` shows the ids");
+  }
   const char* const advice = state == "finished" ? "it is done, purged or lost; `sluice produce` makes a new job"
                              : given.purges      ? "--dead takes only a dead job, and a running job can't be purged"
                                                  : "a redrive takes a dead job, or a waiting one with --waiting";
@@ -58,6 +65,8 @@ int change_jobs(Session& session, const QueueJobsOptions& given) {
     if (!given.job && chosen.complete && !has_jobs(chosen.jobs)) return report_changed_jobs(session, given, 0);
     const std::string jobs = given.job ? fmt::format("the job {} of '{}'", visible(*given.job), visible(given.name))
                                        : fmt::format("jobs of '{}' ({})", visible(given.name), jobs_text(chosen));
+    if (given.waiting && !given.job)
+      session.note("this also runs all delayed jobs before their time, not only the retries; --job runs a single one");
     if (!session.may_destroy(false, given.purges ? "Drop " + jobs + " for good?" : "Run " + jobs + " now?"))
       return kFailed;
   }
@@ -76,6 +85,7 @@ Command changing_jobs_verb(Session& session, const std::shared_ptr<QueueJobsOpti
                 {"--job", "ID", "only this job, such as mail/0/17", &given->job},
                 known_as("-y", {"--yes", "", "do not ask", &given->yes}),
                 output_flag(given->output)};
+  verb.foreign = {{"--dry-run", "`sluice queue peek QUEUE` shows the jobs, and without --yes this verb asks first"}};
   verb.run = [given, &session] { return change_jobs(session, *given); };
   return verb;
 }

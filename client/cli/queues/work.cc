@@ -9,6 +9,7 @@
 #include <sstream>
 #include <thread>
 
+#include "broker/core/cluster_view.h"
 #include "client/cli/base/moment.h"
 #include "client/cli/queues/error_stream.h"
 #include "client/cli/queues/job_runs.h"
@@ -22,8 +23,8 @@ namespace {
 
 constexpr std::int64_t kMostParallelJobs = 1024;
 constexpr std::chrono::milliseconds kWorkTurn{25}, kAskIfEmptyEvery{200};
-/// A keeper gives up after 5 seconds.
-constexpr std::chrono::seconds kKilledJobsPatience{6};
+/// A keeper gives up after 2 seconds of SIGTERM and 5 of SIGKILL.
+constexpr std::chrono::seconds kKilledJobsPatience{8};
 
 struct WorkVerbOptions {
   std::string topics, queue, format = "value", grace = "25s";
@@ -78,6 +79,9 @@ int Working::check_flags() {
   for (std::string name; std::getline(names, name, ',');) {
     auto pattern = TopicPattern::parse(name);
     if (!pattern) return session_.misused(visible(pattern.error().message), kExample);
+    if (broker::is_reserved_topic_name(name))
+      return session_.complain(fmt::format("topic '{}' is internal, and can't have a queue", name),
+                               "`sluice topic list` shows the other topics");
     topics_.push_back(std::move(*pattern));
   }
   return kDone;
@@ -93,8 +97,7 @@ int Working::begin(const Client& client) {
     return session_.complain(visible(worker.error().message), "`sluice topic create NAME` makes it, or give --create");
   if (!worker) return complain_of_queue(session_, "work on", given_.queue, worker.error());
   worker_ = std::move(*worker);
-  note_of_work(fmt::format("working on the queue '{}'{}", visible(given_.queue),
-                           worker_.created() ? ", which this worker has created" : ""));
+  note_of_work(fmt::format("working on the queue '{}'", visible(given_.queue)));
   return kDone;
 }
 
@@ -150,9 +153,10 @@ Result<void> Working::wind_down() const {
 
 int Working::report(const Result<void>& closed) const {
   const WorkerStatistics counts = worker_.statistics();
+  const std::uint64_t used_up = runs_->failures().dead();
   std::string summary = count_of(counts.done, "job") + " done";
   for (const auto& [count, what] :
-       {std::pair(counts.retried, "failed"), std::pair(counts.rejected, "dead"),
+       {std::pair(counts.retried - used_up, "failed"), std::pair(counts.rejected + used_up, "dead"),
         std::pair(counts.postponed, "given back"), std::pair(counts.lost, "without a confirmed outcome")})
     if (count != 0) summary += fmt::format(", {} {}", count_text(count), what);
   note_of_work(summary);
@@ -170,6 +174,7 @@ int Working::report(const Result<void>& closed) const {
 
 int Working::run() {
   if (const int wrong = check_flags(); wrong != kDone) return wrong;
+  note_timeout_flag(session_);
   session_.warns = true;
   const auto client = session_.connect();
   if (!client) return kFailed;
@@ -177,9 +182,14 @@ int Working::run() {
   const Admin admin = client->admin();
   while (!must_stop() && !(given_.until_empty && is_empty(admin))) {
     runs_->renew();
+    runs_->failures().follow(admin, given_.queue);
     interrupt_->sleep(kWorkTurn);
   }
-  return report(wind_down());
+  if (runs_->stopped() && !interrupt_->raised() && !runs_->start_failure())
+    note_of_work("standard output has no reader any more, so this worker takes no further jobs");
+  const Result<void> closed = wind_down();
+  while (runs_->failures().follow(admin, given_.queue)) std::this_thread::sleep_for(kWorkTurn);
+  return report(closed);
 }
 
 }  // namespace
@@ -196,8 +206,10 @@ Command work_verb(Session& session) {
       "standard "
       "error as the reason. The first worker creates the queue, and `sluice queue set` changes it.",
       "After SIGTERM or Ctrl-C, running programs get --grace to finish. Then they are killed, and their jobs are given "
-      "back. The program of a job that has lost its lease is killed too. No process outlives its job.",
-      "If the program can't be started, its job is given back, and the exit status is 126 or 127."};
+      "back. The program of a job that has lost its lease is killed too. SIGTERM comes 2 seconds before SIGKILL, "
+      "except with per_key. No process outlives its job.",
+      "If the program can't be started, its job is given back, and the exit status is 126 or 127. Failed and dead jobs "
+      "do not change the exit status."};
   verb.arguments = {topic_argument("a name or a pattern; several by commas", &given->topics),
                     {"COMMAND", "the program and its arguments, behind --", &given->command, true, Completes::files}};
   verb.flags = {
@@ -212,7 +224,7 @@ Command work_verb(Session& session) {
       {"--grace", "TIME", "how long running jobs may take after SIGTERM [25s]", &given->grace},
       {"--until-empty", "", "end when no job of these topics is ready or running", &given->until_empty},
       {"--create", "", "make the topic if it is not there", &given->create}};
-  verb.foreign = {{"--group", "--queue NAME names the queue"}};
+  verb.foreign = {{"--group", "--queue NAME names the queue"}, {"--timeout", kJobTimeoutAdvice}};
   verb.instead = "put -- before the program, so that its flags are not read as ours";
   verb.examples = {{"sluice work mail --queue mailer --parallel 8 -- ./send-mail", "eight jobs at a time"},
                    {"sluice work mail --queue archive --until-empty -- gzip", "do the ready jobs, and end"}};

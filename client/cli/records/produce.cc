@@ -14,6 +14,7 @@
 #include "client/cli/base/line_reader.h"
 #include "client/cli/base/moment.h"
 #include "client/cli/base/whole_file.h"
+#include "client/cli/records/due_header.h"
 #include "client/cli/records/input_file.h"
 #include "client/cli/records/outcomes.h"
 #include "client/cli/records/produce_transaction.h"
@@ -30,7 +31,6 @@ constexpr std::size_t kMostJsonLine = std::size_t{256} << 20;  ///< such a messa
 constexpr std::size_t kBatchBytes = std::size_t{256} << 10;
 constexpr auto kTurn = std::chrono::milliseconds(100);
 constexpr auto kLookAgain = std::chrono::milliseconds(20);
-constexpr std::string_view kDueTimeHeader = "sluice-due";
 
 bool is_blank(std::string_view line) { return line.find_first_not_of(" \t\r") == std::string_view::npos; }
 
@@ -67,6 +67,7 @@ class Producing {
   Step look_at_start(std::string_view& line);
   void look_at_returns(std::string_view line, std::uint64_t number);
   void look_at_time(std::int64_t time_ms, std::uint64_t number);
+  void look_at_due_time(const Header& header);
   Step take_line(std::string_view line, std::uint64_t number);
   Step take_json(std::string_view line, std::uint64_t number);
   Step publish(const Message& message, std::uint64_t number);
@@ -97,7 +98,7 @@ class Producing {
   std::uint64_t bytes_ = 0;
   std::uint64_t last_line_ = 0;  ///< number of the last line that was sent
   std::uint64_t too_old_ = 0;    ///< records that retention will delete soon
-  bool told_unknown_ = false, told_returns_ = false;
+  bool told_unknown_ = false, told_returns_ = false, told_due_time_ = false;
   std::uint64_t end_before_ = 0;
 };
 
@@ -213,6 +214,7 @@ Producing::Step Producing::publish(const Message& message, std::uint64_t number)
         number,
         fmt::format("it has {}, and '{}' takes {} at once", size_text(size), given_.topic, size_text(most_message_)),
         fmt::format("split it, or `sluice topic alter {} --set max.message.bytes=BYTES`", given_.topic));
+  for (const Header& header : message.headers) look_at_due_time(header);
   if (transaction_) transaction_->send(given_.topic, message);
   while (!transaction_) {
     auto taken = producer_.try_send(given_.topic, message, number);
@@ -266,6 +268,14 @@ Producing::Step Producing::take_json(std::string_view line, std::uint64_t number
   if (read->value) message.value = *read->value;
   if (given_.partition) message.partition = static_cast<std::int32_t>(*given_.partition);
   return publish(message, number);
+}
+
+void Producing::look_at_due_time(const Header& header) {
+  const std::string_view doubt = header.key == kDueTimeHeader ? doubt_of_due_time(header.value.value_or("")) : "";
+  if (doubt.empty() || std::exchange(told_due_time_, true)) return;
+  progress_->clear();
+  session_.note(fmt::format("sluice-due is in milliseconds since 1970, so a job with '{}' {}; --delay and --at set it",
+                            visible(header.value.value_or("")), doubt));
 }
 
 /// Warns about records with old times: they are acknowledged, but soon deleted.
@@ -363,6 +373,8 @@ int Producing::report(std::uint64_t lost_notices) {
     return session_.complain(problem,
                              waits ? "send them again" : "the broker's log and `--acks all` tell what is wrong");
   }
+  if (const auto [partition, offset] = outcomes_->place(); delivered == 1 && offset >= 0 && due_ms() >= 0)
+    session_.note(fmt::format("the job's id is {}/{}/{}", given_.topic, partition, offset));
   if (session_.terminal.err || interrupted_)
     session_.note(fmt::format("{} ({}) {} in {:.2f} s{}", count_of(delivered, "record"), size_text(bytes_),
                               !waits                ? "sent without acknowledgement"

@@ -58,8 +58,7 @@ std::vector<HeldJobPtr> Leases::renewals(SteadyTime now) {
 
 void Leases::lose(HeldJob& job, std::string_view why) {
   if (job.settling || std::exchange(job.renew_at, kNoDeadline) == kNoDeadline) return;
-  if (desk_.lose(job))
-    cluster_.log(LogLevel::warn, fmt::format("job {} is lost, and may run again: {}", job.id(), why));
+  if (desk_.lose(job)) cluster_.log(LogLevel::warn, fmt::format("job {} has lost its lease: {}", job.id(), why));
 }
 
 void Leases::finish(HeldJob& job, const Result<void>& answer) {

@@ -53,7 +53,8 @@ void Worker::Impl::queue_created(const std::string& hint) {
     facts_.created = true;
     facts_.hint = hint;
   }
-  core->cluster.log(LogLevel::info, fmt::format("created the queue '{}'", options_.queue));
+  // It is a warning, because a mistyped name repeats all jobs of the topics.
+  core->cluster.log(LogLevel::warn, fmt::format("this worker has created the queue '{}'", options_.queue));
   if (!hint.empty()) core->cluster.log(LogLevel::warn, hint);
 }
 

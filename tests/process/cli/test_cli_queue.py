@@ -100,12 +100,42 @@ class Verbs(QueueTest):
         self.ok("topic", "trim", "mail", "--before", "2", "--yes")
         self.await_counts(ready=1, lost=2)
 
+    def test_no_advice_runs_all_delayed_jobs_unasked(self):
+        self.queue()
+        self.assertIn("id is mail/0/0", self.ok("produce", "mail", "a", "--delay", "3d").err)
+        self.assertRegex(self.cause("waiting"), "due in 3 days.* --waiting --job ID")
+        self.assertIn(b"in 3d", self.ok("queue", "peek", "mailer").out)
+        self.refused("queue", "redrive", "mailer", "--waiting", says=["all delayed jobs"])
+        self.refused("queue", "redrive", "mailer", "--dry-run", status=2, says=["queue peek"])
+
+    def test_a_due_time_in_another_unit_gets_a_hint(self):
+        self.queue()
+        for due, said in (("60000", "runs at once"), ("1798462944", "runs at once"), ("1798462944" + "0" * 9, "never runs"), ("3d", "is dead")):
+            self.assertEqual(self.ok("produce", "mail", "--header", f"sluice-due={due}", given=b"a\nb\n").err.count(said), 1)
+        self.assertEqual(self.ok("produce", "mail", "a", "--header", "sluice-due=1798462944000").err, "")
+
+    def test_the_flag_timeout_points_to_the_setting(self):
+        self.queue()
+        for verb, rest in ((WORK, ["--until-empty", "--", "cat"]), (["queue", "set", "mailer"], ["attempts=3"]), (["queue", "create", "q"], [])):
+            self.refused(*verb, "--timeout", "10m", *rest, status=2, says=["timeout=10m"])
+            self.assertIn("timeout=10m", self.ok(*verb, "--timeout", "600", *rest).err)
+
+    def test_peek_shows_the_exact_bytes(self):
+        self.queue()
+        self.ok("produce", "mail", given=b"\n\xff\n" + "ä".encode() * 31)
+        self.assertEqual([line.split()[-2:] for line in self.ok("queue", "peek", "mailer").lines()[1:]],
+                         [["-", '""'], ["-", r"\xff"], ["-", "ä" * 30 + "..."]])
+
     def test_mistakes(self):
         self.queue(jobs="a")
         self.ok("consume", "mail", "--group", "readers")
+        self.refused("group", "describe", "mailer", says=["sluice queue describe mailer"])
+        self.refused("queue", "create", "q", "--topic", "mail.*", status=2, says=["is a pattern", "sluice work"])
+        for verb in ("purge", "redrive"):
+            self.refused("queue", verb, "mailer", "--job", "mail/0/99", "--yes", says=["there is no job"])
         for verb, *rest in (["describe"], ["peek"], ["pause"], ["redrive"], ["purge", "--yes"], ["delete", "--yes"], ["set", "attempts=1"]):
             self.refused("queue", verb, "nobody", *rest, says=["'nobody'", "sluice queue list"])
-        for words, said in ((["mailer"], "sluice queue set"), (["readers"], "consumer group"), (["q", "--topic", "nothing"], "nothing"),
+        for words, said in ((["mailer"], "sluice queue set"), (["readers"], "sluice group describe readers"), (["q", "--topic", "nothing"], "nothing"),
                             (["q", "colour=red"], "colour"), (["q", "lease=2h"], "1s to 1h"),
                             (["q", "--topic", self.topic("ticks", "--set", "storage=memory")], "memory")):
             self.refused("queue", "create", *words, says=[said])

@@ -21,7 +21,7 @@ class Programs(QueueTest):
         self.ok("produce", "mail", "--create", given=b"".join(b"%d\n" % nth for nth in range(60)))
         done = self.ok(*WORK, "--parallel", "8", "--until-empty", "--", "sh", "-c", "echo $SLUICE_JOB $SLUICE_ATTEMPT $(cat)", SLUICE_JOB="outer")
         self.assertCountEqual(done.lines(), [f"mail/0/{nth} 1 {nth}" for nth in range(60)])
-        self.assertRegex(done.err, "has created\n.* 60 jobs done\n$")
+        self.assertRegex(done.err, "has created the queue 'mailer'\n.*\n.* 60 jobs done\n$")
         again = self.drain("cat")
         self.assertEqual((again.out, "created" in again.err, self.counts()), (b"", False, {"done": 60}))
 
@@ -66,6 +66,7 @@ class Programs(QueueTest):
         worker = self.worker("yes")
         worker.stdout.close()
         self.assertEqual(worker.wait(LIMIT_S), 0)
+        self.assertIn(b"standard output has no reader", worker.stderr.read())
         self.assertEqual(self.drain("echo $SLUICE_ATTEMPT").lines(), ["1"] * 3)
 
     def test_until_empty_counts_only_the_workers_topics(self):
@@ -75,7 +76,19 @@ class Programs(QueueTest):
         self.assertEqual(self.ok("work", "sms.*,fax", "--queue", "mailer", "--until-empty", "--", "cat").out, b"bbb")
         self.assertEqual(self.counts(), {"ready": 1, "done": 3})
 
+    def test_the_last_attempt_is_reported_as_a_death(self):
+        self.queue("attempts=3", "backoff=none", jobs="a")
+        self.assertRegex(self.drain("false").err, "(?s)mail/0/0 is dead, because attempt 3 .* 2 failed, 1 dead\n$")
+
+    def test_a_worker_says_that_it_has_added_a_topic(self):
+        self.queue()
+        words = ("work", self.topic("sms"), "--queue", "mailer", "--until-empty", "--", "cat")
+        self.assertIn("added the topic 'sms' to the queue 'mailer'", self.ok(*words).err)
+        self.assertNotIn("added", self.ok(*words).err)
+
     def test_mistakes(self):
+        for topic in ("_cluster", "_config", "__consumer_offsets"):
+            self.refused("work", topic, "--queue", "mailer", "--", "cat", says=["is internal"])
         self.refused("work", "mail", "--", "cat", status=2, says=["--queue is missing"])
         self.refused(*WORK, status=2, says=["COMMAND"])
         self.refused("work", "mail,", "--queue", "mailer", "--", "cat", status=2)
@@ -105,6 +118,22 @@ class Endings(QueueTest):
         self.assertEqual((worker.wait(LIMIT_S), living(processes)), (0, []))
         self.assertIn(b"2 given back", worker.stderr.read())
         self.assertEqual(self.drain("echo $SLUICE_ATTEMPT").lines(), ["1"] * 3)
+
+    def test_a_stopped_program_may_clean_up_unless_it_holds_a_key(self):
+        self.ok("produce", "mail", "--create", "a", "--key", "k")
+        for per_key, last_words in (("off", b"clean\n"), ("1", b"")):
+            for cause in ("grace", "timeout"):
+                queue = cause + per_key
+                self.ok("queue", "create", queue, "--topic", "mail", f"per_key={per_key}", "lease=3s", "attempts=1")
+                worker = self.start("work", "mail", "--queue", queue, "--grace", "0", "--until-empty", "--",
+                                    "sh", "-c", "trap 'echo clean; exit' TERM; sleep 600 & echo; wait")
+                worker.stdout.readline()
+                if cause == "grace":
+                    worker.terminate()
+                else:
+                    self.ok("queue", "set", queue, "timeout=1s")
+                self.assertEqual(worker.stdout.read(), last_words, queue)
+                self.assertNotIn(b"is lost", worker.stderr.read())
 
     def test_sigterm_ends_a_worker_whose_standard_error_nobody_reads(self):
         self.queue(jobs="a")

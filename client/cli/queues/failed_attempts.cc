@@ -1,0 +1,50 @@
+#include "client/cli/queues/failed_attempts.h"
+
+#include <fmt/core.h>
+
+#include "client/cli/base/terminal.h"
+#include "client/cli/queues/error_stream.h"
+
+namespace sluice::cli {
+namespace {
+
+/// Beyond these limits, a dead job counts only as failed.
+constexpr std::size_t kMostFailedAttempts = 1024;
+constexpr std::chrono::seconds kJobStatePatience{2};
+
+}  // namespace
+
+void FailedAttempts::add(std::string job, std::uint32_t attempt, Result<void> outcome) {
+  const std::lock_guard lock(mutex_);
+  if (added_.size() < kMostFailedAttempts) added_.push_back({std::move(job), attempt, std::move(outcome)});
+}
+
+bool FailedAttempts::follow(const Admin& admin, const std::string& queue) {
+  std::string lines;
+  for (; !asked_.empty(); asked_.pop_front()) {
+    Attempt& first = asked_.front();
+    if (first.state && !first.state->ready()) break;
+    lines += report(first);
+  }
+  write_errors(lines, [] { return true; });  // the caller renews the leases, so it can't wait for room
+  if (!asked_.empty()) return true;
+  {
+    const std::lock_guard lock(mutex_);
+    asked_.swap(added_);
+  }
+  for (Attempt& one : asked_)
+    if (one.outcome) one.state = admin.job(queue, one.job, kJobStatePatience);
+  return !asked_.empty();
+}
+
+std::string FailedAttempts::report(Attempt& attempt) {
+  if (!attempt.state)
+    return fmt::format("sluice: the outcome of job {} is not confirmed: {}\n", attempt.job,
+                       visible(attempt.outcome.error().message));
+  const auto told = attempt.state->get();
+  if (!told || told->state != "dead" || told->attempts != attempt.number) return "";
+  ++dead_;
+  return fmt::format("sluice: job {} is dead, because attempt {} was its last\n", attempt.job, attempt.number);
+}
+
+}  // namespace sluice::cli
