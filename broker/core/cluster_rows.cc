@@ -9,13 +9,10 @@
 #include "broker/core/cluster_view.h"
 #include "broker/core/commands.h"
 #include "broker/core/stored_values.h"
+#include "protocol/base/reserved_topics.h"
 
 namespace sluice::broker {
 namespace {
-
-/// The broker's own tables, those that it will have, and the topics that are internal to every Kafka client.
-constexpr std::string_view kReservedNames[] = {
-    kClusterTable, "_config", "_discovery", "_auth", "__consumer_offsets", "__transaction_state", "__cluster_metadata"};
 
 template <class Message>
 Result<Message> parse(std::string_view what, std::string_view value) {
@@ -66,7 +63,7 @@ Result<void> check_any_topic_name(std::string_view name) {
 }  // namespace
 
 bool is_reserved_topic_name(std::string_view name) {
-  return name.starts_with('_') && std::ranges::find(kReservedNames, name) != std::end(kReservedNames);
+  return name.starts_with('_') && std::ranges::find(kReservedTopics, name) != std::end(kReservedTopics);
 }
 
 Result<void> check_topic_name(std::string_view name) {

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "broker/core/console/phrases.h"
-#include "broker/core/console/rounded_wait.h"
+#include "protocol/base/rounded_wait.h"
 #include "protocol/base/shell_word.h"
 #include "protocol/base/size_text.h"
 

@@ -5,7 +5,6 @@
 #include <array>
 #include <memory>
 
-#include "broker/core/console/rounded_wait.h"
 #include "client/cli/base/figures.h"
 #include "client/cli/base/moment.h"
 #include "client/cli/base/output.h"
@@ -13,6 +12,7 @@
 #include "client/cli/records/record_json.h"
 #include "client/cli/topics/topic_facts.h"
 #include "client/cli/verbs.h"
+#include "protocol/base/rounded_wait.h"
 #include "protocol/base/utf8.h"
 
 namespace sluice::cli {
@@ -50,7 +50,7 @@ std::string job_time_text(const JobInfo& job) {
   if (job.time_ms < 0) return "-";
   const std::int64_t ahead = job.time_ms - wall_ms();
   if (std::abs(ahead) < 1'000) return "now";
-  return ahead > 0 ? "in " + age_text(broker::rounded_wait(ahead)) : age_text(-ahead) + " ago";
+  return ahead > 0 ? "in " + age_text(rounded_wait(ahead)) : age_text(-ahead) + " ago";
 }
 
 std::string job_cell_text(std::optional<std::string_view> bytes) {

@@ -9,13 +9,13 @@
 #include <sstream>
 #include <thread>
 
-#include "broker/core/cluster_view.h"
 #include "client/cli/base/moment.h"
 #include "client/cli/queues/error_stream.h"
 #include "client/cli/queues/job_runs.h"
 #include "client/cli/queues/queue.h"
 #include "client/cli/topics/topic_facts.h"
 #include "client/cli/verbs.h"
+#include "protocol/base/reserved_topics.h"
 #include "protocol/base/topic_pattern.h"
 
 namespace sluice::cli {
@@ -79,7 +79,7 @@ int Working::check_flags() {
   for (std::string name; std::getline(names, name, ',');) {
     auto pattern = TopicPattern::parse(name);
     if (!pattern) return session_.misused(visible(pattern.error().message), kExample);
-    if (broker::is_reserved_topic_name(name))
+    if (std::ranges::count(kReservedTopics, name) != 0)
       return session_.complain(fmt::format("topic '{}' is internal, and can't have a queue", name),
                                "`sluice topic list` shows the other topics");
     topics_.push_back(std::move(*pattern));

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <initializer_list>
 
-namespace sluice::broker {
+namespace sluice {
 
 constexpr std::int64_t rounded_wait(std::int64_t ms) {
   for (const std::int64_t unit : {86'400'000, 3'600'000, 60'000})
@@ -12,4 +12,4 @@ constexpr std::int64_t rounded_wait(std::int64_t ms) {
   return ms;
 }
 
-}  // namespace sluice::broker
+}  // namespace sluice
