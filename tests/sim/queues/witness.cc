@@ -102,6 +102,13 @@ std::uint64_t Witness::bytes_from(const PartitionId& spool, Offset place) const 
   return bytes;
 }
 
+std::uint64_t Witness::live_bytes(const QueueState& state) const {
+  std::uint64_t bytes = state.runs.bytes();
+  for (const auto& [from, range] : state.jobs.ranges())
+    if (range.job.is_spooled()) bytes += spools_.at(*state.spool).at(range.job.place).bytes;
+  return bytes;
+}
+
 // ---- States ----
 
 void Witness::judge(const Replica& replica, const QueueState& state, std::size_t hash) {

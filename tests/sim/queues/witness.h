@@ -22,6 +22,8 @@ class Witness {
   bool is_true(const PartitionId& spool, const SharedBytes& batch) const;
   /// The bytes of the spool from a place on.
   std::uint64_t bytes_from(const PartitionId& spool, Offset place) const;
+  /// The bytes of the spool that belong to jobs, in runs or open.
+  std::uint64_t live_bytes(const QueueState& state) const;
 
  private:
   struct Copy {

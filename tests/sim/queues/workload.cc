@@ -196,9 +196,10 @@ std::string QueueWorkload::unfinished_in(const Replica& replica) const {
       --spools;
       const auto bytes =
           witness_.bytes_from(*state->spool, replica.partitions().at(*state->spool)->state.start_offset());
+      const std::uint64_t live = witness_.live_bytes(*state);
       const SpoolOptions& options = scene_.options.spool;
-      if (bytes > (drains ? 0 : 2 * state->runs.bytes() + options.garbage_bytes + options.segment_bytes))
-        what = fmt::format("the spool keeps {} bytes for {}", bytes, state->runs.bytes());
+      if (bytes > (drains ? 0 : 2 * live + options.garbage_bytes + options.segment_bytes))
+        what = fmt::format("the spool keeps {} bytes for {}", bytes, live);
     }
     if (!what.empty()) return fmt::format("{} ({}, partition {})", what, queue.name, partition);
   }
