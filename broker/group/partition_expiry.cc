@@ -1,5 +1,6 @@
 // PartitionMachine, what becomes too old: records by retention, and idle producers.
 #include <algorithm>
+#include <utility>
 
 #include "broker/group/partition_machine.h"
 #include "broker/group/queue_machine.h"
@@ -13,16 +14,29 @@ constexpr std::size_t kPartitionsATurn = 64;
 /// Some applications take a new producer id for each transaction. A late marker or batch does not travel for so long.
 constexpr std::int64_t kKeptAfterMarkerMs = 3'600'000;
 
-/// `retention.ms` waits for the queues, and `retention.bytes` does not.
+/// Returns the first waiting or dead job that is not in its spool, or else the end of the range.
+Offset first_job_for_spool(const GroupShared& group, const PartitionId& partition, OffsetRange within) {
+  for (const QueueState* const queue : group.queues->in(partition))
+    for (auto at = queue->jobs.from(within.from); at != queue->jobs.ranges().end() && at->first < within.to; ++at)
+      if (const OpenJob& job = at->second.job;
+          queue->holds_log(job) && (job.state == JobState::waiting || job.state == JobState::dead))
+        within.to = std::max(at->first, within.from);
+  return within.to;
+}
+
+/// `retention.ms` waits for the queues. `retention.bytes` waits for one check, and only for waiting and dead jobs. The
+/// last check has `announced` its cut to the queues.
 std::optional<Offset> cut_beside_queues(const GroupShared& group, Partition& partition,
-                                        std::span<const RetentionSegment> segments, Offset wanted) {
+                                        std::span<const RetentionSegment> segments, Offset wanted, Offset announced) {
   const std::optional<Offset> held = group.queues->holds_from(partition.state.id());
   if (!held || *held >= wanted) return wanted;
   partition.expired_below = wanted;
   group.context.observer.queues_changed(group.id, partition.state.id());
-  std::optional<Offset> cut = retention_cut(partition.state.settings(), segments, std::nullopt);
+  Offset most = retention_cut(partition.state.settings(), segments, std::nullopt).value_or(Offset(0));
+  if (announced < most) most = first_job_for_spool(group, partition.state.id(), {announced, most});
+  std::optional<Offset> cut;
   for (const RetentionSegment& segment : segments)
-    if (segment.next <= *held) cut = std::max(cut, std::optional(segment.next));
+    if (segment.next <= std::max(*held, most)) cut = segment.next;
   return cut;
 }
 
@@ -40,7 +54,7 @@ void PartitionMachine::enforce_retention(bool clock_trusted) {
   std::vector<RetentionSegment> segments;
   for (auto& [id, partition] : group_.partitions) {
     const TopicSettings& settings = partition->state.settings();
-    partition->expired_below = Offset(0);
+    const Offset announced = std::exchange(partition->expired_below, Offset(0));
     if (partition->memory || !settings.deletes() || (settings.retention_ms < 0 && settings.retention_bytes < 0))
       continue;
     segments.clear();
@@ -48,7 +62,7 @@ void PartitionMachine::enforce_retention(bool clock_trusted) {
       segments.push_back({segment.next, segment.size_bytes, segment.max_timestamp_ms});
     auto cut = retention_cut(settings, segments, time);
     if (time && settings.retention_ms >= 0) cut = std::max(cut, cut_stamped_ahead(*partition, segments));
-    if (cut) cut = cut_beside_queues(group_, *partition, segments, *cut);
+    if (cut) cut = cut_beside_queues(group_, *partition, segments, *cut, announced);
     if (!cut || *cut <= partition->state.start_offset()) continue;
     appends_.submit(AdvanceStartCommand{id, *cut}, [this, where = id, to = *cut](const Result<std::uint64_t>& done) {
       if (done) log_info("{}: retention moved its start to {}", group_.context.observer.text_of(where), to.value);

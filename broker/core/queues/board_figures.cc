@@ -48,11 +48,14 @@ void add_job_ages(const JobBoard& board, std::int64_t now_ms, pb::LedQueue& into
       if (job && (!found || job < found)) found = job;
     return found ? found->first - now_ms : 0;
   };
-  const auto timed = [&](Offset offset) { return DueOrder(board.jobs().find(offset)->time_ms, offset); };
   const JobIndex& index = board.index();
   const RunSet& runs = board.state().runs;
-  const First fresh = index.fresh.empty() ? First() : timed(*index.fresh.begin());
-  into.set_oldest_ready_ms(std::max<std::int64_t>(0, -earliest({fresh, first(index.due), runs.first_due()})));
+  // A job that came back has a low offset, but a new time.
+  First ready;
+  for (const auto& [from, range] : board.jobs().ranges())
+    if (range.job.state == JobState::ready && (!ready || range.job.time_ms < ready->first))
+      ready = DueOrder(range.job.time_ms, from);
+  into.set_oldest_ready_ms(std::max<std::int64_t>(0, -earliest({ready, runs.first_due()})));
   into.set_oldest_dead_ms(std::max<std::int64_t>(0, -earliest({first(index.dead), runs.first_dead()})));
   into.set_next_due_in_ms(
       std::max<std::int64_t>(0, earliest({first(index.delayed), first(index.retrying), runs.first_due()})));
@@ -91,7 +94,7 @@ void add_board_figures(const JobBoard& board, const QueueOptions& options, Offse
   into.set_topic_id(store_topic_id(state.partition.topic));
   into.set_partition(state.partition.index.value);
   into.set_paused(state.rules.paused);
-  into.set_keep(state.rules.keep || state.rules.per_key != 0);
+  into.set_keep(state.keeps());
 
   const std::uint64_t due = state.runs.due_jobs(now_ms);
   into.set_unread(size_of({state.next, std::max(state.next, end)}));

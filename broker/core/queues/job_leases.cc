@@ -118,7 +118,9 @@ void JobLeases::settle(const OffsetRange& range, JobOutcome outcome, const JobRe
   for_running(range, [&](const OffsetRange& part, OpenJob job) {
     switch (outcome) {
       case JobOutcome::done: return board_.count(JobEvent::done, board_.erase(part));
-      case JobOutcome::retry: return fail(part, std::move(job), reason, after, now);
+      case JobOutcome::retry:
+        // After a refused renewal, the worker only knows that it had to stop.
+        return fail(part, job, is_late(job, now) ? reason_of_end(job, now) : reason, after, now);
       case JobOutcome::postpone: return give_back(part, std::move(job), after.value_or(Millis(0)), now);
       case JobOutcome::renew: return board_.set_lease_end(part, now.leases + job.lease->length);
       case JobOutcome::reject:

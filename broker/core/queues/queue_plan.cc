@@ -3,12 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <set>
 #include <utility>
 
 #include "broker/core/queues/queue_rows.h"
 #include "broker/core/queues/queue_settings.h"
 #include "protocol/base/shell_word.h"
+#include "protocol/base/topic_pattern.h"
 
 namespace sluice::broker {
 namespace {
@@ -53,6 +55,9 @@ class QueuePlanner {
     plan_.queue.phase = QueuePhase::live;
     plan_.queue.made_by = order_.by_kafka() ? WorkerKind::kafka : WorkerKind::native;
     plan_.queue.awaits_topic = enlists();
+    std::uint64_t newest = 0;
+    for (const auto& [name, topic] : view_.topics()) newest = std::max(newest, topic.revision);
+    plan_.queue.given[std::string(kCreatedAfterSetting)] = std::to_string(newest);
     return {};
   }
 
@@ -136,6 +141,11 @@ class QueuePlanner {
 
   Result<void> attach_one(const std::string& name, std::size_t have) {
     if (order_.creates_nothing()) return fail(Errc::not_found, lacks_topic(name));
+    if (const auto pattern = TopicPattern::parse(name); !enlists() && pattern && !pattern->is_literal())
+      return fail(Errc::invalid_topic,
+                  fmt::format("'{0}' is a pattern, and a queue stores only the names of topics. Leave it out here, and "
+                              "give it to the workers: `sluice work '{0}' --queue {1} -- PROGRAM`",
+                              name, shell_word(name_)));
     const auto topic = readable(name);
     if (!topic) return fail(topic.error());
     if (plan_.queue.rules.keep && !may_keep(name))
@@ -147,9 +157,17 @@ class QueuePlanner {
     const std::size_t with_it = plan_.partitions + (*topic)->partitions.size() + (*topic)->growing.size();
     if (auto room = check_queue_partitions(have + with_it, room_.most); !room) return room;
     plan_.partitions = with_it;
-    plan_.ties[name] = {(*topic)->id, QueueTie::Phase::attaching, order_.from_start()};
+    plan_.ties[name] = {(*topic)->id, QueueTie::Phase::attaching, joins_from_start(**topic)};
     plan_.queue.awaits_topic = false;
     return {};
+  }
+
+  /// Sluice's workers miss no job of a topic that is newer than the queue, even if none of them ran when it appeared.
+  /// A topic's row only tells its last change, so a topic that was altered since then counts as newer, too.
+  bool joins_from_start(const TopicInfo& topic) const {
+    const auto created = before_.given.find(kCreatedAfterSetting);
+    return order_.from_start() || (enlists() && !order_.by_kafka() && created != before_.given.end() &&
+                                   topic.revision > std::strtoull(created->second.c_str(), nullptr, 10));
   }
 
   Result<void> check_names() {

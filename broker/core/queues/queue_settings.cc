@@ -169,6 +169,8 @@ Result<void> read_value(const Rule& rule, Text name, Text value, Queue& queue) {
               fmt::format("{} can't be {:?}: write {}", name, value.substr(0, kMostTextBytes), rule.allowed));
 }
 
+bool is_only_stored(Text name) { return rule_of(name) == nullptr && name != kCreatedAfterSetting; }
+
 Result<void> check_stored_name(Text name) {
   const Text shown = name.substr(0, kMostTextBytes);
   if (name.find("deadletter") != Text::npos || name.find("dlq") != Text::npos)
@@ -197,7 +199,7 @@ Result<void> make_change(const TopicSettingChange& change, Queue& queue) {
     return read_value(*rule, change.name, *change.value, queue).map([&] {
       queue.given[name] = rule->text(queue, false);
     });
-  const auto stored = std::ranges::count_if(queue.given, [](const auto& one) { return rule_of(one.first) == nullptr; });
+  const auto stored = std::ranges::count_if(queue.given, [](const auto& one) { return is_only_stored(one.first); });
   if (std::cmp_greater_equal(stored, kMostStored) || change.value->size() > kMostTextBytes)
     return fail(Errc::config,
                 fmt::format("{}: a queue stores up to {} settings that have no effect, with {} bytes each", name,
@@ -223,7 +225,7 @@ Result<void> derive_queue_rules(QueueDefinition& queue) {
 
 Result<QueueDefinition> change_queue_settings(QueueDefinition queue, std::span<const TopicSettingChange> changes,
                                               bool replace) {
-  if (replace) queue.given.clear();
+  if (replace) std::erase_if(queue.given, [](const auto& one) { return one.first != kCreatedAfterSetting; });
   for (const TopicSettingChange& change : changes)
     if (auto made = queue_setting::make_change(change, queue); !made) return fail(made.error());
   if (auto derived = derive_queue_rules(queue); !derived) return fail(derived.error());
@@ -245,7 +247,7 @@ std::vector<TopicSettingText> describe_queue_settings(const QueueView& view, std
                      !queue.given.contains(rule.name), rule.text(plain, kafka),
                      kafka ? rule.kafka_type : SettingType::text, rule.help});
   for (const auto& [stored, value] : queue.given)
-    if (queue_setting::rule_of(stored) == nullptr)
+    if (queue_setting::is_only_stored(stored))
       texts.push_back({stored, value, false, "", SettingType::text, "Sluice only stores this setting."});
   return texts;
 }

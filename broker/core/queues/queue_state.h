@@ -53,11 +53,17 @@ struct QueueState : QueueHead {
   QueueState(const QueueState&) = delete;
   QueueState& operator=(const QueueState&) = delete;
 
+  bool keeps() const { return rules.keep || rules.per_key != 0; }
+  /// Whether `retention.ms` waits for this job. A job that was only read ahead counts as unread.
+  bool holds_log(const OpenJob& job) const {
+    const bool is_untouched = job.state == JobState::ready && job.attempts == 0 && !job.was_due;
+    return !job.is_spooled() && !job.unreadable && (keeps() || !is_untouched);
+  }
   /// The lowest offset that `retention.ms` must not delete; nullopt: there is none.
   std::optional<Offset> holds_from() const {
     for (const auto& [from, range] : jobs.ranges())
-      if (!range.job.is_spooled() && !range.job.unreadable) return from;
-    return rules.keep || rules.per_key != 0 ? std::optional(next) : std::nullopt;
+      if (holds_log(range.job)) return from;
+    return keeps() ? std::optional(next) : std::nullopt;
   }
 
   OpenJobs jobs;

@@ -12,6 +12,10 @@ namespace sluice::broker {
 namespace {
 /// A second, except in simulators. The opener keeps a record for two ticks or more, so it lasts until its job is due.
 Millis spool_tick_of(const SpoolOptions& options) { return std::max(options.open_ahead, Millis(100)); }
+
+bool has_jobs_for_spool(const JobIndex& index) {
+  return index.count(JobState::waiting) + index.count(JobState::dead) > 0;
+}
 }  // namespace
 
 struct Spool::Parts {
@@ -19,7 +23,7 @@ struct Spool::Parts {
 
   bool needs_ticks() const {
     const Partition* const spool = site.spool();
-    return resting_jobs(site.board().index()) > 0 || mover.rests() || opener.has_cache() || site.oldest_place() ||
+    return has_jobs_for_spool(site.board().index()) || mover.rests() || opener.has_cache() || site.oldest_place() ||
            (spool != nullptr && spool->state.start_offset() < spool->state.next_offset());
   }
 
@@ -47,7 +51,7 @@ Spool::Parts& Spool::parts() {
 SpoolSite& Spool::site() { return parts().site; }
 
 void Spool::poke() {
-  if (!parts_ && !host_.board().state().spool && resting_jobs(host_.board().index()) == 0) return;
+  if (!parts_ && !host_.board().state().spool && !has_jobs_for_spool(host_.board().index())) return;
   Parts& all = parts();
   all.opener.poke();
   all.mover.poke();

@@ -38,7 +38,7 @@ void SpoolMover::tick() {
   const Partition* const spool = site_.spool();
   if (std::exchange(rests_, false) || pressed_ || free_below_ > Offset(0) ||
       resting_jobs(index) >= site_.options().move_at_jobs || site_.context.clock.steady() < site_.share.joins_until ||
-      (spool != nullptr && is_mostly_garbage(spool->size_bytes())))
+      (spool != nullptr && is_mostly_garbage(spool->size_bytes())) || !plan_rescue().empty())
     ask_for_turn();
 }
 

@@ -1,6 +1,6 @@
 // Decides when jobs move to the end of the spool, and which ones. A spool has one move at a time.
 //
-// Open jobs move when many are waiting or dead, when they fill a limit, and when they delay retention. The oldest jobs of the
+// Open jobs move when many are waiting or dead, when they fill a limit, and when retention comes near. The oldest jobs of the
 // spool move again when it is mostly garbage. Small runs are joined at the limit of runs.
 // Owner: Spool. Thread safety: the shard's thread.
 #pragma once
@@ -46,12 +46,15 @@ class SpoolMover {
   MovePlan next_plan();
   MovePlan plan_resting();
   MovePlan plan_for_retention() const;
+  MovePlan plan_rescue() const;
+  Offset endangered_below() const;
   MovePlan plan_cleaning() const;
   MovePlan plan_joining();
   MovePlan within_limits(MovePlan plan);
   bool add_range(MovePlan& plan, Offset first, Offset below, std::size_t most) const;
   std::size_t most_jobs() const;
   std::size_t spare_runs() const;
+  std::uint64_t live_bytes() const;
   bool is_mostly_garbage(std::uint64_t bytes) const;
   /// Jobs that are due by then would come back at once.
   std::int64_t soon_ms() const { return site_.now_ms() + 2 * site_.options().open_ahead.count(); }

@@ -40,6 +40,7 @@ MovePlan SpoolMover::next_plan() {
   MovePlan plan = plan_for_retention();
   if (plan.empty()) free_below_ = Offset(0);
   if (MovePlan resting = plan_resting(); !resting.empty()) plan = std::move(resting);
+  if (MovePlan rescue = plan_rescue(); !rescue.empty()) plan = std::move(rescue);
   if (site_.context.shard->disk_full()) {
     obstacles_.disk_full = !plan.empty();
     return {};
@@ -127,17 +128,17 @@ MovePlan SpoolMover::plan_resting() {
   return std::move(*std::ranges::max_element(plans, {}, [](const MovePlan& plan) { return plan.jobs.size(); }));
 }
 
-/// Without `keep`, ready jobs move too, so that a queue without workers holds no log. One of them stays open. Otherwise the
-/// leader would read on, and the whole topic would end up in the spool.
+/// Without `keep`, ready jobs that have run or waited move too, so that a queue without workers holds no log. One of them
+/// stays open, so that the leader does not read on.
 MovePlan SpoolMover::plan_for_retention() const {
   const std::int64_t soon = soon_ms();
   const std::size_t most = most_jobs();
-  const bool keeps = site_.keeps();
+  const bool keeps = site_.state().keeps();
   MovePlan plan;
   for (const auto& [first, range] : site_.board().jobs().ranges()) {
     const OpenJob& job = range.job;
     if (first >= free_below_) break;
-    if (job.is_spooled() || job.unreadable || job.line != 0 || job.state == JobState::running) continue;
+    if (!site_.state().holds_log(job) || job.line != 0 || job.state == JobState::running) continue;
     const bool is_ready = job.state == JobState::ready;
     if (is_ready ? keeps : job.state == JobState::waiting && job.time_ms <= soon) continue;
     if (MovePlan one;
@@ -148,11 +149,47 @@ MovePlan SpoolMover::plan_for_retention() const {
   return plan;
 }
 
+/// The end of the segments that are halfway to their deletion by `retention.bytes`.
+Offset SpoolMover::endangered_below() const {
+  const PartitionState& partition = site_.partition();
+  const std::int64_t limit = partition.settings().retention_bytes;
+  if (limit < 0 || !partition.settings().deletes()) return Offset(0);
+  const auto segments = site_.replica().find(partition.id())->log->segments();
+  std::uint64_t newer_bytes = 0;
+  for (std::size_t count = segments.size(); count > 1; --count) {
+    newer_bytes += segments[count - 1].size_bytes;
+    if (std::cmp_greater_equal(newer_bytes, limit / 2)) return segments[count - 1].base;
+  }
+  return Offset(0);
+}
+
+/// Saves waiting and dead jobs from `retention.bytes`. A job in a key's line stays open, and only its record moves.
+MovePlan SpoolMover::plan_rescue() const {
+  const Offset below = endangered_below();
+  const std::int64_t soon = soon_ms();
+  const std::size_t most = most_jobs();
+  MovePlan resting, lined;
+  for (const auto& [first, range] : site_.board().jobs().ranges()) {
+    const OpenJob& job = range.job;
+    if (first >= below) break;
+    const bool rests = job.state == JobState::dead || (job.state == JobState::waiting && job.time_ms > soon);
+    if (rests && site_.state().holds_log(job) && !add_range(job.line == 0 ? resting : lined, first, below, most)) break;
+  }
+  // The limit of the runs does not count open jobs.
+  if (!resting.empty() || std::cmp_greater_equal(live_bytes(), site_.partition().settings().retention_bytes))
+    return resting;
+  return {.jobs = std::move(lined.jobs)};
+}
+
 // ---- Jobs of the spool ----
 
-bool SpoolMover::is_mostly_garbage(std::uint64_t bytes) const {
+std::uint64_t SpoolMover::live_bytes() const {
   const std::uint64_t open_job_bytes = placed_jobs_ == 0 ? 0 : placed_bytes_ / placed_jobs_;
-  const std::uint64_t live = site_.state().runs.bytes() + site_.board().index().places.size() * open_job_bytes;
+  return site_.state().runs.bytes() + site_.board().index().places.size() * open_job_bytes;
+}
+
+bool SpoolMover::is_mostly_garbage(std::uint64_t bytes) const {
+  const std::uint64_t live = live_bytes();
   return bytes > live + std::max(live, site_.options().garbage_bytes);
 }
 

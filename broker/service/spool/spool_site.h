@@ -33,7 +33,6 @@ class SpoolSite {
   const PartitionState& partition() const { return replica().find(state().partition)->state; }
   /// nullptr: the queue has no spool yet.
   const Partition* spool() const { return state().spool ? replica().find(*state().spool) : nullptr; }
-  bool keeps() const { return state().rules.keep || state().rules.per_key != 0; }
   /// The lowest place of any job; nullopt: the spool has none.
   std::optional<Offset> oldest_place() const;
   /// The most bytes of changes that may go into one command.

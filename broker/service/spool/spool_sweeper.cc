@@ -15,7 +15,7 @@ void SpoolSweeper::tick() {
   if (std::exchange(busy_, true)) return;
   drop_missing();
   const std::int64_t retention_ms = site_.partition().settings().retention_ms;
-  if (site_.keeps() || retention_ms < 0 || !site_.context.shard->trusts_clock()) return advance_start();
+  if (site_.state().keeps() || retention_ms < 0 || !site_.context.shard->trusts_clock()) return advance_start();
   expire(site_.now_ms() - retention_ms);
 }
 

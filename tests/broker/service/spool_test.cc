@@ -115,11 +115,14 @@ TEST_F(QueueSpool, OneLongDelayKeepsNoLog) {
 TEST_F(QueueSpool, AForgottenQueueWithoutKeepFillsNoDisk) {
   begin_with_retention({}, 1s);
   publish_delayed(500, 0s);
-  const std::int64_t read = applied().next.value;
+  TestWorker& one = worker();
+  EXPECT_EQ(take(one, {20}), "0-19");
+  EXPECT_EQ(settle(one, 0, JobOutcome::retry, 20), "ok");
+  close(one);
   run(190s);
   EXPECT_EQ(topic_start(), 500);
-  EXPECT_EQ(jobs(), fmt::format("{} ready, {} lost", read, 500 - read));
-  EXPECT_EQ(sorted(work_for(1s)), offsets(0, read));
+  EXPECT_EQ(jobs(), "20 ready, 480 lost");
+  EXPECT_EQ(sorted(work_for(1s)), offsets(0, 20));
 }
 
 TEST_F(QueueSpool, ATrimSparesIt) {

@@ -32,6 +32,23 @@ struct WorkFailures : ::testing::Test, WorkMachine {
     begin(rules, 1, settings);
     for (int job = 0; job < 6; ++job) publish({{std::string(10'000, 'x')}});
   }
+  /// Job 0 is dead, job 1 waits for its retry, and job 2 is delayed. Done jobs then exceed `retention.bytes`.
+  void push_out_resting_jobs(std::size_t job_bytes) {
+    TopicSettings settings;
+    settings.retention_bytes = 20'000;
+    settings.segment_bytes = 16U << 10;
+    QueueRules rules{.per_key = 1};
+    rules.backoff = {10min};
+    begin(rules, 1, settings);
+    run(20s);  // the clock is trusted now, so retention checks once a minute
+    for (const char* const key : {"a", "b"}) publish({{std::string(job_bytes, 'x'), key}});
+    publish({{.due = in(10min)}});
+    EXPECT_EQ(take(*(own = &worker())), "0-1");
+    EXPECT_EQ(settle(*own, 0, JobOutcome::reject), "ok");
+    EXPECT_EQ(settle(*own, 1, JobOutcome::retry), "ok");
+    for (int job = 0; job < 6; ++job) publish({{std::string(10'000, 'x')}});
+    EXPECT_EQ(free_after(0s), "3-8");
+  }
   std::int64_t start_after(Millis time) {
     run(time);
     return replica().find(partition())->state.start_offset().value;
@@ -235,8 +252,8 @@ TEST_F(WorkFailures, RetentionByTimeWaitsForAQueueThatKeeps) {
 TEST_F(WorkFailures, WithoutKeepUnreadJobsAreLostAndCounted) {
   begin_with_retention({});
   EXPECT_EQ(start_after(300s), 6);
-  EXPECT_EQ(jobs(), "1 ready, 5 lost");
-  EXPECT_EQ(free_after(0s), "0");
+  EXPECT_EQ(jobs(), "6 lost") << "also the job that was read ahead";
+  EXPECT_FALSE(applied().spool);
 }
 
 TEST_F(WorkFailures, RetentionByBytesWins) {
@@ -244,6 +261,44 @@ TEST_F(WorkFailures, RetentionByBytesWins) {
   EXPECT_EQ(start_after(130s), 4);
   restart();
   EXPECT_EQ(jobs(), "2 ready, 4 lost");
+}
+
+TEST_F(WorkFailures, WaitingAndDeadJobsMoveBeforeRetentionByBytesComes) {
+  push_out_resting_jobs(10);
+  EXPECT_EQ(start_after(30s), 0);
+  EXPECT_EQ(applied().holds_from(), Offset(9));
+  EXPECT_EQ(start_after(130s), 7);
+  restart();
+  EXPECT_EQ(jobs(), "2 waiting, 1 dead");
+  EXPECT_EQ(free_after(12min), "1#2 2");
+}
+
+TEST_F(WorkFailures, RetentionByBytesWaitsOnlyOneCheckForAFullSpool) {
+  push_out_resting_jobs(21'000);
+  EXPECT_EQ(start_after(70s), 1);
+  EXPECT_EQ(start_after(60s), 7);
+  EXPECT_EQ(jobs(), "1 dead, 2 lost");
+}
+
+TEST_F(WorkFailures, AJobThatComesBackDoesNotHideTheAgeOfTheOthers) {
+  begin();
+  publish(10);
+  run(40s);
+  EXPECT_EQ(take(*(own = &worker()), {1}), "0");
+  close(*own);
+  EXPECT_GE(figures().oldest_ready_ms(), 40'000);
+}
+
+TEST_F(WorkFailures, TheTimeoutIsTheReasonAlsoIfTheWorkerEndsTheLease) {
+  QueueRules rules{.per_key = 1};
+  rules.timeout = 10s;
+  begin_with_leases(rules);
+  run(9s);
+  EXPECT_EQ(settle(*own, 0, JobOutcome::renew), "ok");
+  run(2s);
+  EXPECT_EQ(settle(*own, 0, JobOutcome::renew), "lease_lost");
+  EXPECT_EQ(settle(*own, 0, JobOutcome::retry), "ok");
+  EXPECT_EQ(figures().last_retried().reason(), "the job ran longer than the queue's timeout of 10 s");
 }
 
 TEST_F(WorkFailures, ATrimmedJobThatRunsIsLostOnlyIfItFails) {

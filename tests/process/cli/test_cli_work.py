@@ -25,6 +25,16 @@ class Programs(QueueTest):
         again = self.drain("cat")
         self.assertEqual((again.out, "created" in again.err, self.counts()), (b"", False, {"done": 60}))
 
+    def test_a_topic_that_appears_while_no_worker_runs_joins_from_its_start(self):
+        self.ok("produce", "mail.old", "old", "--create")
+        refused = self.run_cli("queue", "create", "mailer", "--topic", "mail.*")
+        self.assertIn("is a pattern", refused.err)
+        self.queue("from=end")
+        self.ok("produce", "mail.new", "new", "--create")
+        self.ok("queue", "set", "mailer", "attempts=3")
+        self.assertEqual(self.ok("work", "mail.*", "--queue", "mailer", "--until-empty", "--", "cat").out, b"new")
+        self.assertNotIn("created_after", str(self.described()))
+
     def test_the_input_is_exact_and_need_not_be_read(self):
         value = bytes(range(256)) * 3000
         self.ok("produce", "mail", "--create", "--whole", "--key", "k", "--header", "a=b", given=value)

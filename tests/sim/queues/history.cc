@@ -58,6 +58,8 @@ void History::applied(AppliedQueue state, WallTime now) {
     if (!unfinished_.contains(next.offset)) return violate("false job", next.offset, "has left, or has never been one");
     Job& job = jobs_.at(next.offset);
     if (next.state == JobState::running && next.lease != job.is.lease) begun.push_back(&job);
+    const auto is_untouched = [](const PlacedJob& one) { return one.state == JobState::ready && one.attempts == 0; };
+    if (is_untouched(job.is) || is_untouched(next)) job.untouched_in_step = steps_;
     change(job, next);
   }
   std::vector<Exits> left;
@@ -79,7 +81,7 @@ void History::check_retention(Offset start) const {
   if (state_.rules.keep && state_.next < start) violate("early retention", state_.next, "is unread");
   for (const PlacedJob& job : state_.jobs)
     if (job.offset >= state_.start && job.offset < start && job.place == PlacedJob::Place::open &&
-        (state_.rules.keep || jobs_.at(job.offset).read_in_step < steps_))
+        (state_.rules.keep || jobs_.at(job.offset).untouched_in_step < steps_))
       violate("early retention", job.offset, "is open");
 }
 
@@ -93,7 +95,7 @@ std::uint64_t History::read_up_to(Offset next) {
     if (is_job(record)) {
       --others;
       unfinished_.insert(offset);
-      jobs_[offset] = {.is = {offset, JobState::unread}, .alive_at = record.written, .read_in_step = steps_};
+      jobs_[offset] = {.is = {offset, JobState::unread}, .alive_at = record.written, .untouched_in_step = steps_};
     } else if (record.fate == TrueRecord::Fate::aborted) {
       around_.count("aborted records skipped");
     } else if (offset >= state_.start && !is_ordered(Order::Verb::purge, offset, false, now_, now_)) {

@@ -74,8 +74,8 @@ class History {
   };
   struct Job {
     PlacedJob is;
-    WallTime alive_at{0};  ///< it has not died before
-    std::uint64_t read_in_step = 0;
+    WallTime alive_at{0};                 ///< it has not died before
+    std::uint64_t untouched_in_step = 0;  ///< the last one in which it was unread, or ready for its first attempt
     bool has_died = false;
     bool holds_key = false;  ///< it has run, and has not died since
     std::vector<Lease> leases = {};
