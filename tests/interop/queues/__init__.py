@@ -1,7 +1,7 @@
 """Kafka's share consumers and tools as the workers of queues (`./dev interop queues`)."""
 import unittest
 
-from .failover import Failover
-from .tools import Tools
+from . import failover, tools  # `./dev test` would run the classes that this module names
 
-CHECKS = {f"queues: {name.removeprefix('test_')}": kind(name) for kind in (Failover, Tools) for name in unittest.defaultTestLoader.getTestCaseNames(kind)}
+CHECKS = {f"queues: {name.removeprefix('test_')}": kind(name)
+          for kind in (failover.Failover, tools.Tools) for name in unittest.defaultTestLoader.getTestCaseNames(kind)}

@@ -32,8 +32,7 @@ class Damage(NodesTest):
         for node in nodes:
             wait_until(lambda node=node: [(one["node"], one["code"]) for one in self.status(node)["faults"]] == [(leader, "partitions_stopped")],
                        "the status names the damage")
-        shown = self.run_cli("cluster", "status")
-        self.assertEqual(shown.status, NOT_WHOLE)
+        [shown] = wait_until(lambda: [ran for ran in [self.run_cli("cluster", "status")] if ran.status == NOT_WHOLE], "other nodes lead")
         self.assertIn(f"Node {leader} has damaged files", shown.lines()[-1])
 
         self.assertEqual([one["code"] for one in self.status(victim.restart())["faults"] if one["code"] != "link_broken"], ["partitions_stopped"])
