@@ -12,7 +12,7 @@ class ConsoleOfCluster(ConsoleSetUp, NodesTest):
         self.machine()
         nodes = self.grow()
         apis = [self.api_of(node) for node in nodes]
-        apis[1].post("topics/create", name="t", partitions=PARTITIONS)
+        apis[1].post("topics/create", name="t", partitions=PARTITIONS, settings={"retention.ms": "-1"})  # its records are of 1970
         apis[2].post("topics/create", name="quick", partitions=PARTITIONS, settings={"storage": "memory"})
         for api in apis:
             self.assertEqual([one["name"] for one in api.read("topics")["items"]], ["quick", "t"])
