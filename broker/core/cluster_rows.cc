@@ -92,6 +92,7 @@ std::string encode_topic_row(const TopicInfo& topic) {
   for (const PartitionPlacement& placement : topic.growing) store_placement(placement, *row.add_growing());
   row.set_altering(topic.altering);
   for (const Offset offset : topic.first_offsets) row.add_first_offsets(offset.value);
+  row.set_after_queues(topic.after_queues);
   return serialized(row);
 }
 
@@ -126,6 +127,7 @@ Result<TopicInfo> decode_topic_row(std::string_view name, std::string_view value
   if (auto ok = load_placements(row->partitions(), topic.partitions); !ok) return broken(ok.error().message);
   if (auto ok = load_placements(row->growing(), topic.growing); !ok) return broken(ok.error().message);
   topic.altering = row->altering();
+  topic.after_queues = row->after_queues();
   if (topic.phase != TopicPhase::live && (!topic.growing.empty() || topic.altering))
     return broken("a topic that is not live changes");
   if (row->first_offsets_size() != 0 &&

@@ -59,6 +59,7 @@ struct TopicInfo {
   bool altering = false;                       ///< of a live topic: `settings` have not reached every partition yet
   std::vector<Offset> first_offsets;           ///< of a topic being created: where `partitions` begin; empty: all at 0
   std::uint64_t revision = 0;                  ///< of its row; not encoded
+  std::uint64_t after_queues = 0;              ///< QueueView::newest_revision() when the topic was created
   friend bool operator==(const TopicInfo&, const TopicInfo&) = default;
 };
 std::string topic_row_key(std::string_view name);

@@ -11,7 +11,6 @@
 #include "broker/core/console/schema_row.pb.h"
 #include "broker/core/log_level_row.h"
 #include "broker/core/queues/queue_rows.h"
-#include "broker/core/queues/queue_settings.h"
 #include "broker/core/registry/instance_json.h"
 #include "broker/core/row_attributes.h"
 #include "broker/core/schema_rows.h"
@@ -64,7 +63,7 @@ Change queue_change(std::string_view name, const FeedRecord& record) {
   if (!record.value || !queue || !queue->exists()) return change;
   change.after = queue->made_by == WorkerKind::kafka ? "Kafka's defaults" : "Sluice's defaults";
   for (const auto& [setting, value] : queue->given)
-    if (setting != kCreatedAfterSetting) *change.after += fmt::format("{}{}={}", kBetweenFacts, setting, value);
+    *change.after += fmt::format("{}{}={}", kBetweenFacts, setting, value);
   return change;
 }
 

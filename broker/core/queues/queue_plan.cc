@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cstdlib>
 #include <set>
 #include <utility>
 
@@ -55,9 +54,8 @@ class QueuePlanner {
     plan_.queue.phase = QueuePhase::live;
     plan_.queue.made_by = order_.by_kafka() ? WorkerKind::kafka : WorkerKind::native;
     plan_.queue.awaits_topic = enlists();
-    std::uint64_t newest = 0;
-    for (const auto& [name, topic] : view_.topics()) newest = std::max(newest, topic.revision);
-    plan_.queue.given[std::string(kCreatedAfterSetting)] = std::to_string(newest);
+    for (const auto& [name, topic] : view_.topics())
+      plan_.queue.after_topics = std::max(plan_.queue.after_topics, topic.revision);
     return {};
   }
 
@@ -163,11 +161,8 @@ class QueuePlanner {
   }
 
   /// Sluice's workers miss no job of a topic that is newer than the queue, even if none of them ran when it appeared.
-  /// A topic's row only tells its last change, so a topic that was altered since then counts as newer, too.
   bool joins_from_start(const TopicInfo& topic) const {
-    const auto created = before_.given.find(kCreatedAfterSetting);
-    return order_.from_start() || (enlists() && !order_.by_kafka() && created != before_.given.end() &&
-                                   topic.revision > std::strtoull(created->second.c_str(), nullptr, 10));
+    return order_.from_start() || (enlists() && !order_.by_kafka() && topic.after_queues > plan_.queue.after_topics);
   }
 
   Result<void> check_names() {

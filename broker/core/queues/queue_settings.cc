@@ -169,7 +169,7 @@ Result<void> read_value(const Rule& rule, Text name, Text value, Queue& queue) {
               fmt::format("{} can't be {:?}: write {}", name, value.substr(0, kMostTextBytes), rule.allowed));
 }
 
-bool is_only_stored(Text name) { return rule_of(name) == nullptr && name != kCreatedAfterSetting; }
+bool is_only_stored(Text name) { return rule_of(name) == nullptr; }
 
 Result<void> check_stored_name(Text name) {
   const Text shown = name.substr(0, kMostTextBytes);
@@ -225,7 +225,7 @@ Result<void> derive_queue_rules(QueueDefinition& queue) {
 
 Result<QueueDefinition> change_queue_settings(QueueDefinition queue, std::span<const TopicSettingChange> changes,
                                               bool replace) {
-  if (replace) std::erase_if(queue.given, [](const auto& one) { return one.first != kCreatedAfterSetting; });
+  if (replace) queue.given.clear();
   for (const TopicSettingChange& change : changes)
     if (auto made = queue_setting::make_change(change, queue); !made) return fail(made.error());
   if (auto derived = derive_queue_rules(queue); !derived) return fail(derived.error());

@@ -14,8 +14,6 @@
 namespace sluice::broker {
 
 inline constexpr std::string_view kKeepSetting = "keep", kPerKeySetting = "per_key";
-/// The broker gives this one to a new queue: the highest revision of the topics' rows. Users neither see nor change it.
-inline constexpr std::string_view kCreatedAfterSetting = "created_after";
 
 /// Sets `from` and `rules` by `made_by` and `given`. Errors: config.
 Result<void> derive_queue_rules(QueueDefinition& queue);

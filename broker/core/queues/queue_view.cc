@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "broker/core/cluster_view.h"
@@ -20,6 +21,7 @@ Result<void> QueueView::apply_row(std::string_view key, std::optional<std::strin
   auto queue = decode_queue_row(*name, *value);
   if (!queue) return fail(std::move(queue.error()));
   queue->revision = revision;
+  newest_revision_ = std::max(newest_revision_, revision);
   rows_.insert_or_assign(std::string(*name), *std::move(queue));
   return {};
 }

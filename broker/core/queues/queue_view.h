@@ -39,6 +39,7 @@ struct QueueDefinition {
   WorkerKind made_by = WorkerKind::kafka;  ///< it chooses the defaults
   bool awaits_topic = false;               ///< a worker has made it, and it has had no topic yet
   GivenQueueSettings given = {};
+  std::uint64_t after_topics = 0;  ///< the highest revision of the topics' rows when the queue was created
   // The rest is not encoded.
   QueueStart from = {};
   QueueRules rules = {};
@@ -68,6 +69,8 @@ class QueueView {
   const QueueDefinition* find(std::string_view name) const;
   /// Includes the names that are absent or being deleted.
   const Definitions& rows() const { return rows_; }
+  /// No queue's row has a higher revision.
+  std::uint64_t newest_revision() const { return newest_revision_; }
   /// These three include ties in any phase, and those of deleted topics.
   const Ties& ties_of(std::string_view queue) const;
   const Names& queues_of(std::string_view topic) const;
@@ -77,6 +80,7 @@ class QueueView {
   Result<void> apply_tie(const std::string& queue, const std::string& topic, std::optional<std::string_view> value);
 
   Definitions rows_;
+  std::uint64_t newest_revision_ = 0;
   std::map<std::string, Ties, std::less<>> ties_;
   std::map<std::string, Names, std::less<>> by_topic_;
 };

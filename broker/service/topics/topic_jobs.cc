@@ -116,6 +116,7 @@ TopicJobs::JobPtr TopicJobs::begin(Kind kind, TopicInfo topic, std::size_t plann
 void TopicJobs::create(TopicInfo topic, const RowAttributes& attributes, Done done) {
   topic.phase = TopicPhase::creating;
   topic.revision = 0;
+  topic.after_queues = context_.view.queues().newest_revision();
   const std::size_t planned = topic.partitions.size();
   const JobPtr job = begin(Kind::create, std::move(topic), planned, std::move(done));
   write(job, {first_row_of(*job, attributes)}, &TopicJobs::send_commands);

@@ -31,9 +31,9 @@ class Programs(QueueTest):
         self.assertIn("is a pattern", refused.err)
         self.queue("from=end")
         self.ok("produce", "mail.new", "new", "--create")
+        self.ok("topic", "alter", "mail.old", "--set", "retention.ms=86400000")
         self.ok("queue", "set", "mailer", "attempts=3")
         self.assertEqual(self.ok("work", "mail.*", "--queue", "mailer", "--until-empty", "--", "cat").out, b"new")
-        self.assertNotIn("created_after", str(self.described()))
 
     def test_the_input_is_exact_and_need_not_be_read(self):
         value = bytes(range(256)) * 3000
