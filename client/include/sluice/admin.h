@@ -384,7 +384,8 @@ class Admin {
   /// The calls for queues fail with `unsupported` before the cluster has level 2, and with `unknown_queue`.
   /// Errors: queue_exists, name_taken (by a consumer group), invalid_setting, unknown_topic, invalid_topic, limit_reached.
   Pending<std::string> create_queue(const sluice_queues::QueueSpec& spec, Timeout timeout = {}) const;
-  /// Changes settings and topics, either all or none. Errors: invalid_setting, unknown_topic, invalid_topic, limit_reached.
+  /// Changes settings and topics, either all or none.
+  /// Errors: invalid_setting, unknown_topic, invalid_topic, limit_reached, group_not_empty.
   Pending<void> alter_queue(std::string name, const sluice_queues::QueueChange& change, Timeout timeout = {}) const;
   /// The queue hands out no more jobs. The running ones go on.
   Pending<void> pause_queue(std::string name, Timeout timeout = {}) const;
@@ -400,13 +401,13 @@ class Admin {
   Pending<sluice_queues::JobPage> peek_jobs(std::string queue, const sluice_queues::PeekOptions& options = {},
                                             Timeout timeout = {}) const;
   /// Returns the state of one job, without its record. The state is `unknown` after a search through 64 MiB of waiting and
-  /// dead jobs; peek_jobs() searches on. Errors: invalid_argument, unknown_topic, offset_out_of_range.
+  /// dead jobs; peek_jobs() searches on. Errors: invalid_argument, unknown_topic.
   Pending<sluice_queues::JobInfo> job(std::string queue, const std::string& id, Timeout timeout = {}) const;
   /// Lets dead or waiting jobs run now, with new attempts. Returns their number. After an error, some may be redriven.
   Pending<std::uint64_t> redrive_jobs(std::string queue, const sluice_queues::RedriveOptions& options = {},
                                       Timeout timeout = {}) const;
   /// Drops jobs, but never running ones. Returns their number. After an error, some may be dropped.
-  /// Errors: invalid_argument (the one job is running or unread).
+  /// Errors: invalid_argument (the one job is running).
   Pending<std::uint64_t> purge_jobs(std::string queue, const sluice_queues::PurgeOptions& options = {},
                                     Timeout timeout = {}) const;
 
