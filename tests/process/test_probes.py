@@ -32,6 +32,14 @@ def ask(address, path):
             return error.code, error.read().decode()
 
 
+def thread_name(thread):
+    """None: the thread has ended."""
+    try:
+        return pathlib.Path(f"/proc/{thread}/comm").read_text().strip()
+    except OSError:
+        return None
+
+
 class Probes(BrokerTest):
     def start_broker(self):
         return self.broker("--metrics-listen", "127.0.0.1:0")
@@ -40,7 +48,7 @@ class Probes(BrokerTest):
         """Stops a thread. Returns a function that resumes it."""
         tasks = pathlib.Path(f"/proc/{node.process.pid}/task")
         # The threads that a shard started have the same name and higher ids.
-        thread = min(int(task.name) for task in tasks.iterdir() if (task / "comm").read_text() == f"{name}\n")
+        thread = next(task for task in sorted(int(one.name) for one in tasks.iterdir()) if thread_name(task) == name)
         try:
             ptrace(PTRACE_SEIZE, thread)
         except OSError:

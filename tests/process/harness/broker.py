@@ -77,6 +77,13 @@ def spawn(command, log, cpus=None):
     return subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=log, preexec_fn=prepare)
 
 
+def open_files(pid):
+    """The targets of a process's descriptors. The process may close some of them meanwhile."""
+    for descriptor in pathlib.Path(f"/proc/{pid}/fd").iterdir():
+        with contextlib.suppress(OSError):
+            yield os.readlink(descriptor)
+
+
 def cpu_seconds(pid):
     """The user and system time of all threads of a process."""
     fields = pathlib.Path(f"/proc/{pid}/stat").read_text().rsplit(")", 1)[1].split()
@@ -216,7 +223,7 @@ class Broker:
 
     def has_open(self, folder):
         """Whether the process has a file of this folder open."""
-        return any(os.path.dirname(os.path.realpath(link)) == os.path.realpath(folder) for link in pathlib.Path(f"/proc/{self.process.pid}/fd").iterdir())
+        return os.path.realpath(folder) in map(os.path.dirname, open_files(self.process.pid))
 
     def _status_bytes(self, field):
         status = pathlib.Path(f"/proc/{self.process.pid}/status").read_text()

@@ -1,22 +1,19 @@
 """Stands between the nodes of a cluster, and cuts one of them off without closing its connections."""
 import contextlib
 import functools
-import os
 import pathlib
 import select
 import socket
 import threading
+
+from broker import open_files
 
 
 def is_of_process(port, pid):
     """Whether the TCP socket with this local port belongs to the process."""
     rows = (line.split() for line in pathlib.Path("/proc/net/tcp").read_text().splitlines()[1:])
     sockets = {f"socket:[{row[9]}]" for row in rows if int(row[1].split(":")[1], 16) == port}
-    for descriptor in pathlib.Path(f"/proc/{pid}/fd").iterdir():
-        with contextlib.suppress(OSError):
-            if os.readlink(descriptor) in sockets:
-                return True
-    return False
+    return not sockets.isdisjoint(open_files(pid))
 
 
 class PeerRelay:
