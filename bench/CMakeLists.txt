@@ -7,8 +7,8 @@ function(sluice_bench name)
   sluice_program(${name} LEVEL fast ${ARGN})
 endfunction()
 
-sluice_library(sluice_bench_client LEVEL fast FILES kafka_client.cc DEPENDS sluice_base PRIVATE OpenSSL::SSL)
-sluice_bench(bench_produce FILES produce.cc DEPENDS sluice_bench_client)
+sluice_library(sluice_bench_client LEVEL fast FILES kafka_client.cc fetch_messages.cc DEPENDS sluice_base PRIVATE OpenSSL::SSL)
+sluice_bench(bench_produce FILES produce.cc tail_reader.cc DEPENDS sluice_bench_client)
 sluice_bench(bench_fetch FILES fetch.cc DEPENDS sluice_bench_client)
 sluice_bench(bench_crowd FILES crowd.cc DEPENDS sluice_bench_client sluice_net)
 

@@ -10,13 +10,12 @@
 // --max-kib limits a Fetch and its partition. The program prints one line of JSON.
 #include <fmt/core.h>
 
-#include <algorithm>
 #include <chrono>
 #include <string>
 #include <vector>
 
+#include "bench/fetch_messages.h"
 #include "bench/kafka_client.h"
-#include "protocol/base/record_batch.h"
 
 namespace {
 
@@ -55,15 +54,7 @@ class Consumer {
 
  private:
   void build(std::int32_t partition, std::int32_t min_bytes) {
-    ByteWriter out = begin_request(1, 4);
-    out.be(std::int32_t{-1});                     // not a replica
-    out.be(std::int32_t{goes_round_ ? 0 : 500});  // the longest wait for more data, in ms
-    out.be(min_bytes);
-    out.be(max_bytes_);
-    out.be(std::int8_t{0});
-    out.be(std::int32_t{1});
-    put_string(out, topic_);
-    out.be(std::int32_t{1});
+    ByteWriter out = begin_fetch(topic_, 1, {goes_round_ ? 0 : 500, min_bytes, max_bytes_});
     out.be(partition);
     offset_at_ = out.size();
     out.be(std::int64_t{0});
@@ -72,38 +63,14 @@ class Consumer {
   }
   void take(ByteSpan reply) {
     ByteReader in(reply);
-    in.skip(4 + 4 + 4);  // correlation, throttle, topics
-    in.skip(static_cast<std::size_t>(in.be<std::int16_t>()));
-    in.skip(4 + 4);  // partitions, the partition
-    const auto error = in.be<std::int16_t>();
-    in.skip(8 + 8);         // high watermark, last stable offset
-    in.be<std::int32_t>();  // aborted transactions: null
-    const auto size = in.be<std::int32_t>();
-    const ByteSpan records = in.take(static_cast<std::size_t>(std::max(size, 0)));
-    if (error != 0 || in.failed()) {
-      fmt::print(stderr, "a Fetch at offset {} was answered with error {}\n", next_, error);
-      std::exit(1);
-    }
+    fetched_partitions(in);
+    const FetchedPartition fetched = next_fetched(in);
     ++outcome_.fetches;
-    outcome_.bytes += records.size();
-    if (records.empty()) {
-      ++outcome_.empty;
-      if (goes_round_) next_ = again_from_;
-      return;
-    }
-    step_over(records);
-  }
-  void step_over(ByteSpan records) {
-    while (records.size() >= kBatchHeaderSize) {
-      const auto header = parse_batch_header(records);
-      if (!header) {
-        fmt::print(stderr, "a batch at offset {}: {}\n", next_, header.error().message);
-        std::exit(1);
-      }
-      if (header->size_bytes > records.size()) return;  // a partial batch; it will come again
-      next_ = header->next_offset().value;
-      records = records.subspan(header->size_bytes);
-    }
+    outcome_.bytes += fetched.bytes;
+    if (fetched.batches > 0) next_ = fetched.next_offset;
+    if (fetched.bytes > 0) return;
+    ++outcome_.empty;
+    if (goes_round_) next_ = again_from_;
   }
 
   Connection& connection_;

@@ -3,23 +3,26 @@
 // The broker and the floor get the same bytes; the floor's replies contain only the correlation id.
 //
 //   bench_produce --port P [--topic T] [--partitions N] [--record-bytes N] [--records N] [--in-flight N]
-//                 [--mib N | --seconds N] [--mb-per-s N | --per-s N] [--tls 1] [--login FILE]
+//                 [--mib N | --seconds N] [--mb-per-s N | --per-s N] [--reader 1] [--tls 1] [--login FILE]
 //
 // --records is the number of records in a batch. --seconds sets the duration, instead of the number of MiB.
 // --mb-per-s limits the speed (0: no limit), and --per-s limits the number of requests a second. The program
 // prints one line of JSON: bytes of batches, seconds, MB/s, latency percentiles in microseconds, errors.
+// With --reader, a latency ends when a consumer has the batch. That needs --mib.
 #include <fmt/core.h>
 #include <sys/prctl.h>
 
 #include <algorithm>
 #include <chrono>
 #include <deque>
+#include <future>
 #include <limits>
 #include <string>
 #include <thread>
 #include <vector>
 
 #include "bench/kafka_client.h"
+#include "bench/tail_reader.h"
 #include "protocol/base/record_batch.h"
 
 namespace {
@@ -87,6 +90,7 @@ struct Outcome {
   std::uint64_t answered = 0, errors = 0;
   double seconds = 0;
   std::vector<double> latencies_us;
+  std::deque<SteadyClock::time_point> sent_at;
 };
 
 class Generator {
@@ -139,6 +143,7 @@ class Generator {
     ++outcome_.answered;
     outcome_.latencies_us.push_back(
         std::chrono::duration<double, std::micro>(SteadyClock::now() - sent_.front()).count());
+    outcome_.sent_at.push_back(sent_.front());
     sent_.pop_front();
   }
 
@@ -153,15 +158,28 @@ class Generator {
   Outcome outcome_;
 };
 
+Outcome run_with_reader(Generator& generator, const Load& load, const Arguments& given) {
+  TailReader reader(given, load.topic, load.partitions);
+  auto reading = std::async(std::launch::async, [&] { return reader.read(load.requests); });
+  Outcome outcome = generator.run();
+  if (outcome.errors > 0 || outcome.answered != load.requests) std::_Exit(1);  // the reader would wait for ever
+  const auto arrivals = reading.get();
+  for (std::size_t nth = 0; nth < load.requests; ++nth) {
+    const auto arrived = arrivals[nth % load.partitions].at(nth / load.partitions);
+    outcome.latencies_us[nth] = std::chrono::duration<double, std::micro>(arrived - outcome.sent_at[nth]).count();
+  }
+  return outcome;
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
   prctl(PR_SET_TIMERSLACK, 1000);
   const Arguments given(argc, argv,
                         "--port P [--topic T] [--partitions N] [--record-bytes N] [--records N] [--in-flight N] "
-                        "[--mib N | --seconds N] [--mb-per-s N | --per-s N] [--tls 1] [--login FILE]",
+                        "[--mib N | --seconds N] [--mb-per-s N | --per-s N] [--reader 1] [--tls 1] [--login FILE]",
                         {"port", "topic", "partitions", "record-bytes", "records", "in-flight", "mib", "seconds",
-                         "mb-per-s", "per-s", "tls", "login"});
+                         "mb-per-s", "per-s", "reader", "tls", "login"});
   Load load{.topic = given.text("topic", "bench"),
             .record_bytes = given.number("record-bytes", 1024),
             .records = std::max<std::uint64_t>(given.number("records", 1), 1),
@@ -175,7 +193,8 @@ int main(int argc, char** argv) {
     load.bytes_per_second = static_cast<double>(rate * batch.size());
   load.requests = std::max<std::uint64_t>(1, (given.number("mib", 1) << 20) / batch.size());
   Connection connection(given);
-  Outcome outcome = Generator(connection, load, batch).run();
+  Generator generator(connection, load, batch);
+  Outcome outcome = given.number("reader", 0) != 0 ? run_with_reader(generator, load, given) : generator.run();
 
   std::vector<double>& latencies = outcome.latencies_us;
   std::ranges::sort(latencies);
@@ -185,7 +204,8 @@ int main(int argc, char** argv) {
   const double bytes = static_cast<double>(outcome.answered) * static_cast<double>(batch.size());
   fmt::print(
       "{{\"bytes\": {:.0f}, \"seconds\": {:.4f}, \"mb_per_s\": {:.1f}, \"p50_us\": {:.1f}, \"p99_us\": {:.1f}, "
-      "\"max_us\": {:.1f}, \"errors\": {}}}\n",
-      bytes, outcome.seconds, bytes / outcome.seconds / 1e6, at(0.5), at(0.99), latencies.back(), outcome.errors);
+      "\"max_us\": {:.1f}, \"requests\": {}, \"errors\": {}}}\n",
+      bytes, outcome.seconds, bytes / outcome.seconds / 1e6, at(0.5), at(0.99), latencies.back(), outcome.answered,
+      outcome.errors);
   return outcome.errors == 0 ? 0 : 1;
 }

@@ -11,6 +11,7 @@
 #include <string_view>
 
 #include "bench/kafka_client.h"
+#include "bench/messaging.h"
 
 namespace sluice::bench {
 
@@ -36,11 +37,6 @@ inline SdkLoad sdk_load(int argc, char** argv) {
           .statistics = given.number("statistics", 0) != 0,
           .topic = given.text("topic", "bench"),
           .mode = given.text("mode", "produce")};
-}
-
-[[noreturn]] inline void void_run(std::string_view why) {
-  fmt::print(stderr, "the run is void: {}\n", why);
-  std::_Exit(1);
 }
 
 inline void verify_value(std::string_view value, std::uint64_t number) {

@@ -19,21 +19,14 @@
 
 #include "bench/kafka_client.h"
 #include "bench/sdk.h"
+#include "bench/sluice_calls.h"
 
 namespace {
 
 using namespace sluice;
 namespace bench = sluice::bench;
-
-[[noreturn]] void end(const Error& error) {
-  fmt::print(stderr, "{}\n", error.text());
-  std::_Exit(1);
-}
-template <class T>
-T wanted(Result<T> result) {
-  if (!result) end(result.error());
-  return std::move(*result);
-}
+using bench::end;
+using bench::wanted;
 
 std::uint64_t produce(const Client& client, const bench::SdkLoad& load) {
   std::atomic<std::uint64_t> delivered{0};

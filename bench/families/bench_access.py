@@ -211,7 +211,7 @@ def run(options: argparse.Namespace, sizes: Sizes = Sizes(), steps: tuple[str, .
         "fetch cpu": Figure("access", "CPU a GB that TLS adds to fetching", "s", "openssl speed", 2.5),
         "produce rate": Figure("access", "producing over TLS, 8 MiB in flight", "MB/s", "plaintext", 0.9, at_least=True, digits=0),
         "deep rate": Figure("access", "producing over TLS, 32 MiB in flight", "MB/s", "plaintext", 0.9, at_least=True, digits=0),
-        "fetch rate": Figure("access", "fetching over TLS", "MB/s", "plaintext", 0.5, at_least=True, digits=0),
+        "fetch rate": Figure("access", "fetching over TLS", "MB/s", "plaintext", 0.6, at_least=True, digits=0),
         "p50": Figure("access", "what TLS adds to p50 of one acknowledged record", "us", "", 20, digits=0),
         "memory": Figure("access", "what TLS adds to an idle connection", "KiB", "", 24, digits=1),
         "handshakes": Figure("access", "full handshakes of a core", "1/s", "s_server", 0.7, at_least=True, digits=0),

@@ -13,7 +13,7 @@ def figures_of(mode):
     def figure(name, unit, bound, at_least=False, digits=0):
         return Figure("events", f"{mode}: {name}", unit, "nats-server", bound, at_least=at_least, digits=digits)
     return {
-        "rate": figure("1 to 1", "messages/s", 1.5, at_least=True),
+        "rate": figure("1 to 1", "messages/s", 3 if mode == "pinned" else 1.5, at_least=True),
         "cpu": figure("1 to 1, CPU a message of broker and clients", "us", 0.7, digits=3),
         "server_cpu": figure("1 to 1, CPU a message of the broker", "us", 0.7, digits=3),
         "p99": figure("1 to 1, p99 at 80 % of nats-server's rate", "us", 1),

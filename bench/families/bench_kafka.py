@@ -84,11 +84,12 @@ def new_cluster_id() -> str:
 
 class Kafka:
     """A node that serves when this returns."""
+    settings = SETTINGS
 
     def __init__(self, directory: pathlib.Path) -> None:
         self.port, controller = free_ports(2)
         self.address = f"127.0.0.1:{self.port}"
-        self.launch(directory, SETTINGS.format(directory=directory, port=self.port, controller=controller), new_cluster_id(), "--standalone")
+        self.launch(directory, self.settings.format(directory=directory, port=self.port, controller=controller), new_cluster_id(), "--standalone")
         servers.process.wait_until(self.answers, "Kafka serves", 60)
 
     def launch(self, directory: pathlib.Path, settings: str, cluster: str, *flags: str) -> None:
@@ -117,6 +118,11 @@ class Kafka:
         self.process.wait()
         assert self.process.stdout
         self.process.stdout.close()
+
+
+class SyncingKafka(Kafka):
+    """It syncs each batch before its acknowledgement, so it is as durable as a broker."""
+    settings = SETTINGS + "log.flush.interval.messages=1\n"
 
 
 class Sluice:

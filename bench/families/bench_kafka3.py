@@ -1,11 +1,13 @@
 """Three nodes against three of Apache Kafka, with a replication factor of 3 and acks=all. Kafka syncs no record to disk."""
 import argparse
 import contextlib
+import math
 import pathlib
 from collections.abc import Iterator
 
 import bench_kafka
 import bench_load as load
+import bench_machine
 import bench_nodes
 import bench_servers as servers
 from bench_cluster import produce
@@ -37,26 +39,30 @@ def kafka(directory: pathlib.Path) -> Iterator[list]:
         yield members
 
 
-def measure(nodes: list) -> tuple[float, float]:
-    """Returns MB/s, and the CPU a GB of all three. The first node leads."""
+def measure(nodes: list, directory: pathlib.Path) -> tuple[float, float, float]:
+    """Returns MB/s, the CPU a GB of all three, and the bytes that each writes for a byte. The first node leads."""
     with contextlib.closing(KafkaClient(nodes[0], load.LIMIT_S)) as client:
         def is_created() -> bool:
             return client.ask("CreateTopics", [("bench", -1, -1, [(0, [1, 2, 3])], [])], 60_000, False)["topics"][0]["error"] == 0
         servers.process.wait_until(is_created, "the topic is created", 60)
         servers.process.wait_until(lambda: client.answers("Produce", None, -1, 60_000, [("bench", [(0, load.batch(100))])]) == {"bench": 0}, "it takes records")
     produce(nodes[:1], mib=WARM_MIB, **servers.BULK)
-    before = sum(node.cpu_seconds() for node in nodes)
+    before, disk = sum(node.cpu_seconds() for node in nodes), bench_machine.DiskUse(directory)
     bulk = produce(nodes[:1], mib=BULK_MIB, **servers.BULK)[0]
-    return bulk["mb_per_s"], (sum(node.cpu_seconds() for node in nodes) - before) / (bulk["bytes"] / 1e9)
+    cpu = (sum(node.cpu_seconds() for node in nodes) - before) / (bulk["bytes"] / 1e9)
+    return bulk["mb_per_s"], cpu, (disk.written_bytes() or math.nan) / len(nodes) / bulk["bytes"]
 
 
 def run(options: argparse.Namespace) -> Table:
-    figures = [Figure("kafka3", "produce rate", "MB/s", "Kafka", 1, at_least=True, digits=0), Figure("kafka3", "CPU a GB, all three", "s", "Kafka", 0.25)]
+    figures = [Figure("kafka3", "produce rate", "MB/s", "Kafka", 1, at_least=True, digits=0), Figure("kafka3", "CPU a GB, all three", "s", "Kafka", 0.25),
+               Figure("kafka3", "written by each node for a produced byte", "bytes", "", 1.1)]
     for _ in range(options.rounds):
-        with servers.Scratch() as directory, kafka(directory) as members:
-            theirs = measure(members)
+        theirs = (math.nan,) * len(figures)
+        if not options.against:
+            with servers.Scratch() as directory, kafka(directory) as members:
+                theirs = measure(members, directory)
         with servers.Scratch() as directory, bench_nodes.three(directory, True, 1, load.DEFAULTS | {"cluster.hand_back_ms": "86400000"}) as nodes:
-            for figure, peer, own in zip(figures, theirs, measure(nodes)):
+            for figure, peer, own in zip(figures, theirs, measure(nodes, directory)):
                 figure.add(peer, own)
     return Table("kafka3", f"three nodes against three of Apache Kafka {bench_kafka.VERSION}", [
         f"One partition with three replicas, acks=all, 64 KiB batches; {BULK_MIB} MiB after {WARM_MIB} MiB to warm up. "

@@ -13,8 +13,8 @@ SPIN_US = 50
 
 
 def run(options):
-    p50 = Figure("latency", "p50", "us", "floor", 1.3, digits=0)
-    p99 = Figure("latency", "p99", "us", "floor", 1.5, digits=0)
+    p50 = Figure("latency", "p50", "us", "floor", 1.15, digits=0)
+    p99 = Figure("latency", "p99", "us", "floor", 1.3, digits=0)
     sleeping = [Figure("latency", f"{q} against a floor that never spins", "us", "floor", None, digits=0)
                 for q in ("p50", "p99")]
     io = "unknown"
