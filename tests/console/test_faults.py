@@ -10,7 +10,7 @@ import threading
 import shop
 from broker import wait_until
 from browser import PageTest
-from test_full_disk import SETTINGS, mount_small, run
+from small_disk import SETTINGS, mount_small, run
 
 
 class Tunnel(socketserver.ThreadingTCPServer):
