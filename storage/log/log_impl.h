@@ -251,6 +251,7 @@ class PartitionLog::Impl final : public TailHolder, public std::enable_shared_fr
   std::string directory_;
   LogOptions options_;
   Offset start_, spilled_end_, end_;
+  Offset spill_until_;             ///< end_ at the last call of spill()
   std::vector<Segment> segments_;  ///< oldest first; the last one is the active segment
   std::vector<Segment> garbage_;
   TailCache tail_;

@@ -36,6 +36,7 @@ struct PartitionLog::Impl::Spill {
   Busy busy;
   Done done;
   bool hurried = false;
+  bool direct = false;  ///< a run has bypassed the page cache, so a small rest does that too
   // The run that is being written.
   std::size_t count = 0;
   std::size_t bytes = 0;
@@ -51,6 +52,7 @@ struct PartitionLog::Impl::Spill {
 
 void PartitionLog::Impl::spill(Done done, bool hurried) {
   if (removing_) return done(fail(gone()));
+  spill_until_ = end_;
   if (spilling_ || runs_under_way_ > 0) return waiting_spills_.push_back(std::move(done));
   if (!tail_.has_unspilled()) return done({});
   spilling_ = true;
@@ -88,7 +90,8 @@ bool PartitionLog::Impl::too_late_for(std::int64_t opened_ms, std::int64_t now_m
 
 void PartitionLog::Impl::spill_next(const std::shared_ptr<Spill>& op) {
   if (removing_) return spill_end(op, fail(gone()));
-  if (!tail_.has_unspilled()) return spill_end(op, {});
+  // Later records gather for the next spill. Otherwise a busy log would write them one by one, without an end.
+  if (spilled_end_ >= spill_until_) return spill_end(op, {});
   const TailBatch& first = tail_[tail_.spilled()];
   const std::uint64_t active_bytes = segments_.empty() ? 0 : segments_.back().size_bytes;
   op->rolls = segments_.empty() || must_roll_ || segments_.back().closed ||
@@ -97,7 +100,7 @@ void PartitionLog::Impl::spill_next(const std::shared_ptr<Spill>& op) {
   const std::int64_t opened_ms = op->rolls ? first.group_ms : segments_.back().opened_ms;
   op->base = op->rolls ? first.base : segments_.back().base;
   op->position = op->rolls ? 0 : active_bytes;
-  const bool large = op->staging.size() >= FilePool::kStagingBytes || files_->large_staging_left();
+  const bool large = files_->large_staging_left();
   const std::size_t most = std::min(large ? kRunBytes : kSmallRunBytes, files_->spills().bound());
   op->count = 1;
   op->bytes = first.bytes.size();
@@ -120,7 +123,8 @@ void PartitionLog::Impl::spill_next(const std::shared_ptr<Spill>& op) {
 /// Writes the chosen batches. The choice does not change while they wait for their turn.
 void PartitionLog::Impl::spill_run(const std::shared_ptr<Spill>& op) {
   if (removing_) return spill_end(op, fail(gone()));
-  if (op->bytes >= options_.direct_run_bytes && op->bytes <= kRunBytes) return spill_direct(op);
+  op->direct |= op->bytes >= options_.direct_run_bytes;
+  if (op->direct && op->bytes <= kRunBytes) return spill_direct(op);
   files_->acquire(spill_path(*op), op->rolls, alive(), [self = shared_from_this(), op](Result<FilePool::Lease> file) {
     if (!file) return self->spill_unopened(op, file.error());
     self->spill_write(op, std::move(*file));
@@ -169,10 +173,7 @@ void PartitionLog::Impl::spill_write(const std::shared_ptr<Spill>& op, FilePool:
 
 /// Takes a buffer for the run and for the bytes before it in its first block.
 void PartitionLog::Impl::take_staging(Spill& op) const {
-  const std::size_t bytes = op.bytes + kDiskBlock;
-  if (op.staging.size() >= bytes) return;
-  if (op.staging.size() > 0) files_->return_staging(std::move(op.staging));
-  op.staging = files_->take_staging(bytes);
+  if (op.staging.size() == 0) op.staging = files_->take_staging(op.bytes + kDiskBlock);
 }
 
 /// Copies the run's batches into one buffer.
@@ -327,8 +328,9 @@ void PartitionLog::Impl::spill_written(const std::shared_ptr<Spill>& op) {
   if (writer_ && writer_->worth_writing()) write_pending_index();
 }
 
-/// Lets the waiting spills go first.
+/// Lets the waiting spills go first. They reuse this one's buffer.
 void PartitionLog::Impl::spill_more(const std::shared_ptr<Spill>& op) {
+  if (op->staging.size() > 0) files_->return_staging(std::move(op->staging));
   op->turn.end();
   spill_next(op);
 }

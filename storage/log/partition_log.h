@@ -218,7 +218,7 @@ class PartitionLog {
   /// time. There are at most two, in order; none if the log is empty.
   void find_max_time(Offset limit, UniqueFunction<void(Result<std::vector<SharedBytes>>)> done);
 
-  /// Writes batches from memory to segments until all are spilled, and begins new segments
+  /// Writes the batches that are in memory now to segments, and begins new segments
   /// as needed. A spill that is requested during another one ends with that one. Errors:
   /// no_space (nothing is lost: call again later), io_error (the process has to exit).
   void spill(UniqueFunction<void(Result<void>)> done);

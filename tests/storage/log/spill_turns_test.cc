@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "storage/log/file_pool.h"
 #include "tests/storage/log/log_machine.h"
 
 namespace sluice::storage {
@@ -119,6 +120,28 @@ TEST(SpillTurns, ManyLogsSpillWithinTheBound) {
   EXPECT_GT(most, kBound / 2);
   EXPECT_LE(most, kBound);
   EXPECT_EQ(log_stats(*files).spilling_bytes, 0U);
+}
+
+TEST(SpillTurns, ASpillLeavesLaterRecordsUnlessItIsAskedAgain) {
+  for (const bool again : {false, true}) {
+    LogMachine m;
+    m.append_many(2);
+    ASSERT_TRUE(m.run<void>([&](auto done) {
+      m.log->spill(std::move(done));
+      m.append_many(3);
+      if (again) m.log->spill([](const Result<void>&) {});
+    }));
+    EXPECT_EQ(m.log->unspilled_batches(), again ? 0U : 3U);
+  }
+}
+
+TEST(SpillTurns, TheSmallRestOfALargeSpillBypassesThePageCacheToo) {
+  LogMachine m(1, LogOptions{});
+  bound_spills(*m.files, 64U << 10);
+  m.append_many(4, 20'000);
+  ASSERT_TRUE(m.spill());
+  EXPECT_EQ(log_stats(*m.files).spill_writes, 2U);
+  EXPECT_EQ(m.files->unsynced_files(), 0U);
 }
 
 }  // namespace
