@@ -18,7 +18,7 @@ from bench_figures import Figure, Table
 
 WORKERS, JOBS, IDLE_JOBS, KEYS, JAVA_S = 32, 50_000, 500, 10_000, 5
 WARM_RECORDS, RECORDS, RECORDS_OF_WORKERS = 1_000_000, 2_000_000, 1_000_000
-WAITING, DUE_JOBS, DAY_MS = 10_000_000, 4_000, 86_400_000
+WAITING, DUE_JOBS, DAY_MS = 10_000_000, 20_000, 86_400_000
 
 
 def load(program: str, port: int, topic: str, mode: str, **options: int) -> float:
