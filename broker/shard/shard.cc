@@ -7,6 +7,7 @@
 #include "broker/core/queues/spool_id.h"
 #include "broker/shard/compactor.h"
 #include "broker/shard/journal_size.h"
+#include "broker/shard/spill_bound.h"
 #include "protocol/base/log.h"
 
 namespace sluice::broker {
@@ -18,9 +19,6 @@ constexpr Nanos kStartsWithin = std::chrono::seconds(2);
 /// record.
 constexpr Nanos kIdleMarkAfter = std::chrono::milliseconds(10);
 constexpr Nanos kLongestJournalWrite = std::chrono::seconds(30);
-/// Of spills at one time. A device serves what it is given in turn, so that a small write of the journal waits for this
-/// much: where somebody waits for the journal it is no more than the journal has under way itself, or little.
-constexpr std::size_t kMostSpilledAtOnce = 8U << 20, kLeastSpilledAtOnce = 512U << 10;
 
 bool journal_is_beside_data(const ShardOptions& options) {
   return options.journal.directory.starts_with(options.data_directory + "/");
@@ -158,13 +156,14 @@ bool Shard::turn() {
     for (auto& replica : replicas_) replica->journal_durable(sequence);
     worked = true;
   }
+  // Applying comes first, because the next command of the queues waits for it.
+  worked |= apply_committed();
   worked |= submit_pending();
   if (!dead_) journal_->flush();
   // Behind the journal's write, which says where the last runs lie: a device may serve one after the other.
   if (runs_allowed_)
     for (auto& replica : replicas_)
       if (!dead_) worked |= replica->write_direct();
-  worked |= apply_committed();
   for (auto& replica : replicas_)
     if (!dead_ && replica->forget_producers()) {
       worked = true;
@@ -172,13 +171,14 @@ bool Shard::turn() {
     }
   if (!dead_ && context_.send) worked |= catch_up();
   if (!dead_ && !leaving_.empty()) worked |= remove_closed();
-  if (!dead_) bound_spills();
   if (!dead_) relieve_pressure();
   if (!dead_ && checkpointer_) worked |= checkpointer_->step();
   if (!dead_ && !checkpointer_ && quiet_due_) worked |= quiet_due_ = checkpoint_quiet();
   if (!dead_ && !draining_ && compactor_->has_work()) worked |= compactor_->step();
   if (!dead_) arm_tick_timer();
   if (draining_ && !dead_) continue_drain();
+  // The disk gets this turn's writes now. Otherwise it would be idle while the loop sends the answers.
+  if (worked && !dead_) seams_.disk.poll();
   return worked;
 }
 
@@ -297,12 +297,11 @@ void Shard::arm_tick_timer() {
 
 // ---- Behind the path: spill and checkpoints ----
 
-void Shard::bound_spills() {
-  std::size_t bytes = kMostSpilledAtOnce;
-  if (context_.journal_is_shared())
-    bytes = std::clamp(journal_->options().flushes_in_flight * journal_->recent_flush_bytes(), kLeastSpilledAtOnce,
-                       kMostSpilledAtOnce);
-  storage::bound_spills(*context_.files, bytes);
+void Shard::bound_spills(bool behind) {
+  const std::size_t journal_bytes = journal_->options().flushes_in_flight * journal_->recent_flush_bytes();
+  const bool hurried = behind || append_room_ * 3 <= journal_->capacity_bytes();
+  storage::bound_spills(*context_.files,
+                        context_.journal_is_shared() ? spill_bound(journal_bytes, hurried) : kMostSpilledAtOnce);
 }
 
 void Shard::relieve_pressure() {
@@ -325,6 +324,7 @@ void Shard::relieve_pressure() {
   else if (std::exchange(recovering_, recovering))
     put_off_ = unspilled;
   const bool urgent = starved || (put_off_ > 0 && context_.many_unspilled());
+  bound_spills(urgent || unspilled > options_.spill_bytes + options_.spill_bytes / 2);
   if (urgent || unspilled > options_.spill_bytes + put_off_)
     for (auto& replica : replicas_)
       if (replica->unspilled_bytes() > 0) replica->spill(urgent);

@@ -1,8 +1,8 @@
 // One thread's share of a node: its Journal, its Replicas, their memory, and the order of a turn. Knows no API:
 // requests and waits belong to broker/service.
 //
-// A turn takes the disk's completions and due ticks, packs waiting requests into entries (groups take turns), starts
-// one flush, and applies what is committed. Now and then it spills, takes a checkpoint, or enforces retention. A shard
+// A turn takes the disk's completions and due ticks, applies what is committed, packs waiting requests into entries
+// (groups take turns), and starts one flush. Now and then it spills, takes a checkpoint, or enforces retention. A shard
 // with new work calls `wake`, and the loop then calls turn() until it returns false. Life: construct, format() for a
 // new data directory, recover(), turn()..., drain(), destroy. Owner: Node (broker/app). Thread safety: one thread, from
 // recover() on.
@@ -192,7 +192,7 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   void check_journal_write(SteadyTime now);
   void arm_tick_timer();
   void arm_idle_mark();
-  void bound_spills();
+  void bound_spills(bool behind);
   void relieve_pressure();
   void check_space(std::size_t unspilled_bytes);
   void try_again();

@@ -113,6 +113,16 @@ TEST(Shard, WhereSomebodyWaitsForTheJournalSpillsWriteLittleAtOnce) {
   EXPECT_EQ(bound(), alone) << "nobody waits any more";
 }
 
+TEST(Shard, BesideSingleRecordsSpillsAreSmall) {
+  ShardMachine m;
+  ASSERT_TRUE(m.start());
+  m.create();
+  m.run();
+  const auto answer = m.send("a");
+  m.run_until([&] { return answer->has_value(); });
+  EXPECT_EQ(m.shard().report().logs.spilling_bound_bytes, 64U << 10);
+}
+
 TEST(Shard, NothingIsAcknowledgedBeforeItsSync) {
   ShardMachine m;
   ASSERT_TRUE(m.start());
