@@ -202,6 +202,9 @@ void QueueLeader::resume_held_back(QueuesOfShard& shard) {
 
 std::optional<Error> QueueLeader::refusal_of(WorkerId worker, const Settlement& settlement, const JobTime& time) {
   const OffsetRange& range = settlement.jobs.range;
+  // A deposed leader knows no lease of its successor, and must not call it lost.
+  if (settlement.jobs.lease && settlement.jobs.lease->term > replica_.log().term())
+    return Error{Errc::not_leader, "a later leader has given this lease; retry"};
   const bool holds = leases_.holds(worker, {range, settlement.jobs.lease});
   if (holds && (settlement.outcome != JobOutcome::renew || !leases_.time_out(range, time))) return std::nullopt;
   return Error{

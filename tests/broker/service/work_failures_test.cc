@@ -181,6 +181,16 @@ TEST_F(WorkFailures, ADeposedLeaderConfirmsNoRenewalOfAKeyAndSendsNoJob) {
   EXPECT_EQ(take(*own), "not_leader");
 }
 
+TEST_F(WorkFailures, ALeaseOfALaterLeaderIsNotCalledLost) {
+  begin_with_leases();
+  HeldJobs later = jobs_of(*own, 0);
+  later.lease = {replica().log().term().next(), 1};
+  Settled renewed;
+  own->session->settle({{later, JobOutcome::renew}}, [&](Settled errors) { renewed = std::move(errors); });
+  run();
+  EXPECT_EQ(renewed.at(0).value_or(Error()).code, Errc::not_leader);
+}
+
 TEST_F(WorkFailures, TheTimeoutRefusesRenewals) {
   begin_with_leases({.timeout = 10s});
   clock().set_wall_skew(1h);
