@@ -55,7 +55,7 @@ void Spool::poke() {
   Parts& all = parts();
   all.opener.poke();
   all.mover.poke();
-  if (all.opener.lacks_room()) all.mover.press();
+  all.mover.make_room(all.opener.lacks_room());
   set_timer();
 }
 
@@ -95,10 +95,7 @@ void Spool::on_timer() {
 
 bool Spool::may_wake(const DueOrder& job) const {
   const QueueState& state = host_.board().state();
-  if (state.rules.per_key == 0 || job <= state.runs.first_due().value_or(job)) return true;
-  // If only such jobs fill a limit, the earlier one would wait for them for ever.
-  const JobIndex& index = host_.board().index();
-  return parts_ && parts_->opener.lacks_room() && resting_jobs(index) == state.jobs.size();
+  return state.rules.per_key == 0 || job <= state.runs.first_due().value_or(job);
 }
 
 bool Spool::is_behind() const { return parts_ && (parts_->mover.is_behind() || parts_->opener.claims_room()); }

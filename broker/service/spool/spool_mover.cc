@@ -17,6 +17,13 @@ void SpoolMover::press() {
   if (resting_jobs(site_.board().index()) > staying_jobs_) ask_for_turn();
 }
 
+void SpoolMover::make_room(bool for_due_jobs) {
+  const bool waited = std::exchange(due_jobs_wait_, for_due_jobs);
+  if (!for_due_jobs) return;
+  if (!waited) staying_jobs_ = 0;  // plan_return() may take those that had to stay
+  press();
+}
+
 void SpoolMover::free_below(Offset offset) {
   free_below_ = offset;
   ask_for_turn();

@@ -24,6 +24,8 @@ class SpoolMover {
   void press();
   void free_below(Offset offset);
   bool is_behind() const;
+  /// Says whether due jobs wait in their runs for room among the open ones.
+  void make_room(bool for_due_jobs);
   /// Once a second.
   void tick();
 
@@ -50,6 +52,7 @@ class SpoolMover {
   Offset endangered_below() const;
   MovePlan plan_cleaning() const;
   MovePlan plan_joining();
+  MovePlan plan_return() const;
   MovePlan within_limits(MovePlan plan);
   bool add_range(MovePlan& plan, Offset first, Offset below, std::size_t most) const;
   std::size_t most_jobs() const;
@@ -62,6 +65,7 @@ class SpoolMover {
   SpoolSite& site_;
   SpoolTurns::Ticket ticket_;
   bool busy_ = false, has_turn_ = false, rests_ = false, pressed_ = false;
+  bool due_jobs_wait_ = false;
   bool cleans_first_ = false;  ///< cleaning and new jobs take turns
   Offset free_below_{0};
   std::uint64_t staying_jobs_ = 0;  ///< resting jobs that could not move at the last look

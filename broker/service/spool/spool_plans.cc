@@ -47,6 +47,7 @@ MovePlan SpoolMover::next_plan() {
   }
   if (!plan.empty()) plan = within_limits(std::move(plan));
   if (plan.empty()) plan = plan_joining();
+  if (plan.empty() && due_jobs_wait_) plan = plan_return();
   cleans_first_ = !cleans_first_;
   if (plan.empty() || cleans_first_)
     if (MovePlan cleaning = plan_cleaning(); !cleaning.empty()) return cleaning;
@@ -85,15 +86,21 @@ MovePlan SpoolMover::within_limits(MovePlan plan) {
     plan.most_bytes = std::min<std::size_t>(plan.most_bytes, static_cast<std::uint64_t>(limit) - used);
     return plan;
   }
-  // Jobs from the spool may go back. While they are open, due jobs may find no room.
   obstacles_.spool_limit = true;
-  plan.jobs.clear();
-  const std::int64_t soon = soon_ms();
+  return plan_return();
+}
+
+/// Jobs from the spool may go back beyond its limits. While they are open, due jobs may find no room.
+MovePlan SpoolMover::plan_return() const {
+  MovePlan plan{.most_bytes = site_.options().move_bytes, .spare_runs = std::max<std::size_t>(spare_runs(), 1)};
+  DueOrder soon(soon_ms(), Offset(INT64_MAX));
+  // With keys, a job can't wake before the earlier ones in the runs.
+  if (due_jobs_wait_ && site_.state().rules.per_key != 0)
+    soon = std::min(soon, site_.state().runs.first_due().value_or(soon));
   for (const auto& [place, offset] : site_.board().index().places) {
     const OpenJob& job = *site_.board().jobs().find(offset);
-    const bool rests =
-        job.state == JobState::dead || (job.state == JobState::waiting && job.line == 0 && job.time_ms > soon);
-    if (rests && !add_range(plan, offset, offset.next(), most_jobs())) break;
+    const bool waits = job.state == JobState::waiting && job.line == 0 && DueOrder(job.time_ms, offset) > soon;
+    if ((waits || job.state == JobState::dead) && !add_range(plan, offset, offset.next(), most_jobs())) break;
   }
   return plan;
 }
@@ -221,7 +228,8 @@ MovePlan SpoolMover::plan_cleaning() const {
 
 MovePlan SpoolMover::plan_joining() {
   const RunSet& runs = site_.state().runs;
-  if (runs.size() < 2 || site_.context.clock.steady() >= site_.share.joins_until || spare_runs() > 0) return {};
+  const bool is_wanted = due_jobs_wait_ || site_.context.clock.steady() < site_.share.joins_until;
+  if (runs.size() < 2 || !is_wanted || spare_runs() > 0) return {};
   std::map<RunKind, MovePlan> plans;
   const SpoolRun* run = runs.from(runs.size() <= kRunsOfJoinSearch ? Offset(0) : joins_from_);
   for (std::size_t seen = 0; run != nullptr && seen < kRunsOfJoinSearch; ++seen, run = runs.from(run->last.next()))

@@ -279,6 +279,18 @@ TEST_F(QueueSpool, SmallRunsAreJoinedAndThenJobsStayOpen) {
   EXPECT_FALSE(figures().at_run_limit());
 }
 
+TEST_F(QueueSpool, JobsThatDieAtBothLimitsNeitherStopNorReorderTheOthers) {
+  options.queues.spool.most_runs = 1;
+  options.queues.most_open_jobs = 20;
+  options.queues.least_open_jobs = 2;
+  begin({.per_key = 1});
+  publish_delayed(20, 20s);
+  publish_delayed(20, 21s);
+  ASSERT_TRUE(figures().at_run_limit());
+  ASSERT_EQ(figures().open_jobs(), 20U);
+  EXPECT_EQ(work_for(60s, JobOutcome::reject), offsets(0, 40));
+}
+
 /// The runs are made up. They lie far behind the spool's end, and are never due.
 TEST_F(QueueSpool, AMillionRunsAreTheLimit) {
   begin();

@@ -118,6 +118,8 @@ void History::change(Job& job, const PlacedJob& next) {
   const Offset offset = was.offset;
   if (next.place != was.place && next.place == PlacedJob::Place::run) around_.count("jobs moved to runs");
   if (next.place != was.place && was.place == PlacedJob::Place::run) around_.count("jobs taken from runs");
+  if (next.place == PlacedJob::Place::run && was.place != next.place && was.place != PlacedJob::Place::open)
+    ++returned_jobs_;
   job.is.place = next.place;
   if (next.state == was.state && next.attempts == was.attempts && next.lease == was.lease) return;
 
@@ -193,7 +195,7 @@ void History::check_limits() const {
   const auto orders = static_cast<std::size_t>(std::ranges::count(around_.orders, &around_.log, &Order::log));
   check("open jobs", open, limits_.open_jobs, orders);
   check("running jobs", running, state_.rules.running, 0);
-  check("runs", state_.runs, limits_.runs, orders);
+  check("runs", state_.runs, limits_.runs, orders + returned_jobs_);
   check("bytes", state_.memory_bytes, limits_.memory_bytes, (splits + orders) * limits_.bytes_of_split);
 }
 

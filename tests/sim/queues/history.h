@@ -106,6 +106,7 @@ class History {
   AppliedQueue state_;
   WallTime now_{0};  ///< of `state_`
   std::uint64_t steps_ = 0, last_unpaused_step_ = 0;
+  std::size_t returned_jobs_ = 0;  ///< went back into runs, which they may do beyond the limit
   std::map<Offset, Job> jobs_;
   std::set<Offset> unfinished_;
 };
