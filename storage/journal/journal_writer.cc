@@ -12,6 +12,8 @@ namespace {
 
 constexpr std::uint64_t kGroundAhead = 64U << 10;
 constexpr std::uint64_t kGroundStretches = 4, kGroundStretchesInLockstep = 32;
+/// One huge page. A virtual disk took three times as long to write the same bytes from small pages.
+constexpr std::size_t kZeroBytes = kGroundStretchesInLockstep * kGroundAhead;
 
 }  // namespace
 
@@ -239,7 +241,7 @@ void JournalWriter::preallocate(const JournalFilePtr& file, std::uint64_t least,
   range.from = range.to > file->end ? range.to : journal_round_up(file->end, kJournalBlock) + ahead;
   range.to = std::min(range.from + more * ahead, options_.file_bytes);
   if (range.from >= range.to || range.from < file->written_bytes) return;
-  if (!zeros_ || zeros_->size() < range.to - range.from) zeros_ = std::make_shared<const AlignedBuffer>(more * ahead);
+  if (!zeros_) zeros_ = std::make_shared<const AlignedBuffer>(kZeroBytes);
   file->zeroing = range;
   file->file->write(range.from, zeros_->span().first(range.to - range.from), WriteSync::none,
                     [this, life = life_, file, zeros = zeros_](Result<void> written) {

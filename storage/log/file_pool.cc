@@ -194,7 +194,6 @@ void FilePool::drop_dead_waiters() {
 
 void FilePool::let_go() {
   staging_.clear();
-  small_staging_.clear();
   indexes_.clear();
   for (auto entry = open_.begin(); entry != open_.end();) {
     const auto here = entry++;
@@ -202,29 +201,27 @@ void FilePool::let_go() {
   }
 }
 
-AlignedBuffer FilePool::take_staging(std::size_t bytes) {
-  const bool small = bytes <= kSmallStagingBytes;
-  std::vector<AlignedBuffer>& kept = small ? small_staging_ : staging_;
-  if (!small) ++large_taken_;
-  if (kept.empty() && small) return AlignedBuffer(kSmallStagingBytes);
-  if (kept.empty()) {
+AlignedBuffer FilePool::take_staging() {
+  ++staging_taken_;
+  if (staging_.empty()) {
     std::optional<AlignedBuffer> ready = staging_ahead_.take_ready();
-    if (large_taken_ < kIdleStaging) staging_ahead_.order();
+    if (staging_taken_ < kIdleStaging) staging_ahead_.order();
     return ready ? std::move(*ready) : AlignedBuffer(kStagingBytes);
   }
-  AlignedBuffer buffer = std::move(kept.back());
-  kept.pop_back();
+  AlignedBuffer buffer = std::move(staging_.back());
+  staging_.pop_back();
   return buffer;
 }
 
 std::shared_ptr<std::byte> FilePool::carve_staging(std::size_t bytes) {
+  bytes = (bytes + kDiskBlock - 1) / kDiskBlock * kDiskBlock;
   if (bytes > kStagingBytes) {
     const auto own = std::make_shared<AlignedBuffer>(bytes);
     return {own, own->data()};
   }
   std::shared_ptr<AlignedBuffer> buffer = carving_.lock();
   if (!buffer || carved_bytes_ + bytes > kStagingBytes) {
-    buffer.reset(new AlignedBuffer(take_staging(kStagingBytes)), [weak = weak_from_this()](AlignedBuffer* used) {
+    buffer.reset(new AlignedBuffer(take_staging()), [weak = weak_from_this()](AlignedBuffer* used) {
       const std::unique_ptr<AlignedBuffer> owned(used);
       if (const auto pool = weak.lock()) pool->return_staging(std::move(*owned));
     });
@@ -235,10 +232,8 @@ std::shared_ptr<std::byte> FilePool::carve_staging(std::size_t bytes) {
 }
 
 void FilePool::return_staging(AlignedBuffer buffer) {
-  const bool small = buffer.size() == kSmallStagingBytes;
-  std::vector<AlignedBuffer>& kept = small ? small_staging_ : staging_;
-  if (!small) --large_taken_;
-  if (kept.size() < (small ? kIdleSmallStaging : kIdleStaging)) kept.push_back(std::move(buffer));
+  --staging_taken_;
+  if (staging_.size() < kIdleStaging) staging_.push_back(std::move(buffer));
 }
 
 }  // namespace sluice::storage

@@ -97,17 +97,10 @@ class FilePool : public std::enable_shared_from_this<FilePool> {
   /// The number of files that stay open until they are synced.
   std::size_t unsynced_files() const { return unsynced_; }
 
-  /// Returns a buffer that joins batches into one write of up to `bytes` <= kStagingBytes.
-  /// Large buffers have huge pages; small ones serve the many small writes of many logs.
-  /// Some are kept for reuse, since memory that is new to a process is expensive.
   static constexpr std::size_t kStagingBytes = std::size_t{2} << 20;
-  static constexpr std::size_t kSmallStagingBytes = std::size_t{256} << 10;
-  AlignedBuffer take_staging(std::size_t bytes);
-  /// Whether another large buffer is free or may be made. If not, smaller writes are better: a checkpoint
-  /// spills many logs at once, and 2 MiB that are new to the process cost more than the copy into them.
-  bool large_staging_left() const { return large_taken_ < kIdleStaging; }
-  void return_staging(AlignedBuffer buffer);
-  /// Returns `bytes` in whole blocks, for as long as the pointer lives. Small runs share a large buffer.
+  /// Returns memory that joins batches into one write, for as long as the pointer lives. It has whole blocks.
+  /// Small writes share a buffer of kStagingBytes, because a device takes a huge page faster than many small ones.
+  /// Some buffers are kept for reuse, since memory that is new to a process is expensive.
   std::shared_ptr<std::byte> carve_staging(std::size_t bytes);
   /// The logs count here whether they have disk space allocated ahead.
   std::size_t& logs_with_runs() { return logs_with_runs_; }
@@ -117,7 +110,6 @@ class FilePool : public std::enable_shared_from_this<FilePool> {
 
  private:
   static constexpr std::size_t kIdleStaging = 8;
-  static constexpr std::size_t kIdleSmallStaging = 64;
   using Key = std::pair<std::string_view, Access>;
   struct Entry {
     std::string path;
@@ -144,6 +136,8 @@ class FilePool : public std::enable_shared_from_this<FilePool> {
   void set_unsynced(Entry& entry, bool unsynced);
   void serve_waiters();
   bool try_acquire(Waiter& waiter);
+  AlignedBuffer take_staging();
+  void return_staging(AlignedBuffer buffer);
 
   Disk& disk_;
   LogStats counted_;  ///< without the values that the pool itself knows
@@ -153,9 +147,9 @@ class FilePool : public std::enable_shared_from_this<FilePool> {
   std::list<Entry> open_;                              ///< most recently used first
   std::map<Key, std::list<Entry>::iterator> by_path_;  ///< without the forgotten ones
   std::deque<Waiter> waiters_;
-  std::vector<AlignedBuffer> staging_, small_staging_;
+  std::vector<AlignedBuffer> staging_;
   BufferStock staging_ahead_;
-  std::size_t large_taken_ = 0;
+  std::size_t staging_taken_ = 0;
   std::weak_ptr<AlignedBuffer> carving_;
   std::size_t carved_bytes_ = 0;
   std::size_t logs_with_runs_ = 0;

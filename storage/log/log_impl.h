@@ -169,7 +169,6 @@ class PartitionLog::Impl final : public TailHolder, public std::enable_shared_fr
   void spill_more(const std::shared_ptr<Spill>& op);
   std::string spill_path(const Spill& op) const;
   Result<void> make_directory();
-  void take_staging(Spill& op) const;
   void gather(const Spill& op, MutableByteSpan into) const;
   void spill_write(const std::shared_ptr<Spill>& op, FilePool::Lease file);
   void spill_direct(const std::shared_ptr<Spill>& op);

@@ -27,7 +27,6 @@ namespace sluice::storage {
 namespace {
 
 constexpr std::size_t kRunBytes = FilePool::kStagingBytes - kDiskBlock;
-constexpr std::size_t kSmallRunBytes = FilePool::kSmallStagingBytes - kDiskBlock;
 
 }  // namespace
 
@@ -44,7 +43,7 @@ struct PartitionLog::Impl::Spill {
   Offset base;  ///< of the segment that the run goes to
   std::uint64_t position = 0;
   SharedBytes single;
-  AlignedBuffer staging;
+  std::shared_ptr<std::byte> staging;
   bool synced = false;  ///< the write synced itself
   bool writes = false;  ///< it has to call end_writing()
   SpillTurns::Turn turn;
@@ -111,8 +110,7 @@ void PartitionLog::Impl::spill_choose(const std::shared_ptr<Spill>& op) {
   const std::int64_t opened_ms = op->rolls ? first.group_ms : segments_.back().opened_ms;
   op->base = op->rolls ? first.base : segments_.back().base;
   op->position = op->rolls ? 0 : active_bytes;
-  const bool large = files_->large_staging_left();
-  const std::size_t most = std::min(large ? kRunBytes : kSmallRunBytes, files_->spills().bound());
+  const std::size_t most = std::min(kRunBytes, files_->spills().bound());
   op->count = 1;
   op->bytes = first.bytes.size();
   for (std::size_t i = tail_.spilled() + 1; i < tail_.size(); ++i) {
@@ -169,8 +167,8 @@ void PartitionLog::Impl::spill_write(const std::shared_ptr<Spill>& op, FilePool:
     op->single = tail_[first].bytes;
     bytes = op->single;
   } else {
-    take_staging(*op);
-    const MutableByteSpan into = op->staging.span().first(op->bytes);
+    op->staging = files_->carve_staging(op->bytes);
+    const MutableByteSpan into(op->staging.get(), op->bytes);
     gather(*op, into);
     bytes = into;
   }
@@ -180,11 +178,6 @@ void PartitionLog::Impl::spill_write(const std::shared_ptr<Spill>& op, FilePool:
     self->spill_written(op);
     self->spill_more(op);
   });
-}
-
-/// Takes a buffer for the run and for the bytes before it in its first block.
-void PartitionLog::Impl::take_staging(Spill& op) const {
-  if (op.staging.size() == 0) op.staging = files_->take_staging(op.bytes + kDiskBlock);
 }
 
 /// Copies the run's batches into one buffer.
@@ -198,7 +191,7 @@ void PartitionLog::Impl::gather(const Spill& op, MutableByteSpan into) const {
 }
 
 void PartitionLog::Impl::spill_direct(const std::shared_ptr<Spill>& op) {
-  take_staging(*op);
+  op->staging = files_->carve_staging(op->position % kDiskBlock + op->bytes);
   files_->acquire(
       spill_path(*op), op->rolls, alive(),
       [self = shared_from_this(), op](Result<FilePool::Lease> file) {
@@ -207,7 +200,7 @@ void PartitionLog::Impl::spill_direct(const std::shared_ptr<Spill>& op) {
         const std::size_t again = op->position % kDiskBlock;
         if (again == 0) return self->spill_blocks(op);
         if (!self->last_block_.is_before(op->base, op->position)) return self->spill_read_back(op);
-        std::memcpy(op->staging.data(), self->last_block_.bytes.get(), again);
+        std::memcpy(op->staging.get(), self->last_block_.bytes.get(), again);
         self->spill_blocks(op);
       },
       FilePool::Access::direct);
@@ -215,7 +208,7 @@ void PartitionLog::Impl::spill_direct(const std::shared_ptr<Spill>& op) {
 
 void PartitionLog::Impl::spill_read_back(const std::shared_ptr<Spill>& op) {
   const std::size_t again = op->position % kDiskBlock;
-  op->file.file().read(op->position - again, op->staging.span().first(kDiskBlock),
+  op->file.file().read(op->position - again, {op->staging.get(), kDiskBlock},
                        [self = shared_from_this(), op, again](Result<std::size_t> count) {
                          if (count && *count < again) {
                            count = fail(Errc::corrupt,
@@ -241,17 +234,16 @@ void PartitionLog::Impl::spill_elsewhere(const std::shared_ptr<Spill>& op, const
 /// Writes whole blocks. In the staging buffer the run follows the bytes of its first block that are written again.
 void PartitionLog::Impl::spill_blocks(const std::shared_ptr<Spill>& op) {
   const std::size_t again = op->position % kDiskBlock;
-  gather(*op, op->staging.span().subspan(again, op->bytes));
+  gather(*op, {op->staging.get() + again, op->bytes});
   const std::size_t used = again + op->bytes, whole = (used + kDiskBlock - 1) / kDiskBlock * kDiskBlock;
-  std::ranges::fill(op->staging.span().subspan(used, whole - used), std::byte{0});
-  op->synced =
-      std::move(op->file).write(op->position - again, op->staging.span().first(whole),
-                                [self = shared_from_this(), op, used](Result<void> result) {
-                                  if (!result) return self->spill_end(op, std::move(result));
-                                  self->keep_last_block(op->base, op->position + op->bytes, op->staging.data() + used);
-                                  self->spill_written(op);
-                                  self->spill_more(op);
-                                });
+  std::memset(op->staging.get() + used, 0, whole - used);
+  op->synced = std::move(op->file).write(
+      op->position - again, {op->staging.get(), whole}, [self = shared_from_this(), op, used](Result<void> result) {
+        if (!result) return self->spill_end(op, std::move(result));
+        self->keep_last_block(op->base, op->position + op->bytes, op->staging.get() + used);
+        self->spill_written(op);
+        self->spill_more(op);
+      });
 }
 
 /// Keeps the segment's last bytes, up to `end`. `behind` points behind them in memory.
@@ -346,7 +338,7 @@ void PartitionLog::Impl::take_spilled(std::size_t count, bool began_segment, std
 
 /// Lets the waiting spills go first. They reuse this one's buffer.
 void PartitionLog::Impl::spill_more(const std::shared_ptr<Spill>& op) {
-  if (op->staging.size() > 0) files_->return_staging(std::move(op->staging));
+  op->staging.reset();
   op->turn.end();
   op->writes = false;
   end_writing();
@@ -357,7 +349,7 @@ void PartitionLog::Impl::spill_end(const std::shared_ptr<Spill>& op, Result<void
   spilling_ = false;
   let_all_go();
   op->single = {};
-  if (op->staging.size() > 0) files_->return_staging(std::move(op->staging));
+  op->staging.reset();
   op->turn.end();
   collect_garbage();
   if (!removing_ && !segments_.empty() && !runs_to_come()) trim_segment(segments_.back());
