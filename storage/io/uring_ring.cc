@@ -89,6 +89,7 @@ class KernelRing final : public Ring {
 
   void submit() override {
     enable();
+    if (io_uring_sq_ready(&ring_) == 0) return;  // only a call of the kernel can leave work without a signal
     while (io_uring_sq_ready(&ring_) > 0) {
       const int result = io_uring_submit(&ring_);
       if (result == -EINTR || result > 0) continue;
