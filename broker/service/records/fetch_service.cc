@@ -10,6 +10,8 @@ namespace sluice::broker {
 namespace {
 /// The number of a fetch's partitions that are looked at in one turn.
 constexpr std::size_t kReadATurn = 256;
+/// A shard may have so many more partitions of a fetch than its share.
+constexpr std::size_t kUnevenParts = 4;
 }  // namespace
 
 FetchService::~FetchService() {
@@ -26,6 +28,7 @@ void FetchService::fetch(const CallerPtr& caller, FetchRequest request,
   call->done = std::move(done);
   call->deadline = context_.clock.steady() + call->request.max_wait;
   call->watched_shards.resize(context_.shard_count);
+  call->shard_of_part.resize(call->request.parts.size());
   if (call->request.budget) call->first_batch = largest_batch(call->request.parts);
   calls_[id] = call;
   begin_round(id);
@@ -43,12 +46,13 @@ std::size_t FetchService::largest_batch(const std::vector<FetchPart>& parts) con
   return largest;
 }
 
-void FetchService::begin_round(CallId id) {
+void FetchService::begin_round(CallId id, std::optional<ShardId> only) {
   const auto found = calls_.find(id);
   if (found == calls_.end()) return;
   Call& call = *found->second;
-  call.moved = false;
-  call.results.assign(call.request.parts.size(), {});
+  call.moved = call.waits = false;
+  call.only = only;
+  if (!only) call.results.assign(call.request.parts.size(), {});
   call.round_bytes = call.request.max_bytes;
   if (call.request.budget) {
     const std::size_t allowed = call.request.budget->begin_read(call.first_batch, [this, id] { begin_round(id); });
@@ -64,16 +68,21 @@ void FetchService::read_round(CallId id) {
   std::vector<std::vector<Item>> by_shard(context_.shard_count);
   bool failed = false;
   for (std::size_t nth = 0; nth < call.request.parts.size(); ++nth) {
+    if (call.only && call.only != call.shard_of_part[nth]) continue;
     const FetchPart& part = call.request.parts[nth];
     auto route = context_.route(part.topic, part.partition);
     if (route) {
-      by_shard[route->shard.value].push_back({nth, route->group, route->id, part, call.request.isolation});
+      call.shard_of_part[nth] = route->shard;
+      std::vector<Item>& items = by_shard[route->shard.value];
+      if (items.empty()) items.reserve(call.request.parts.size() / context_.shard_count + kUnevenParts);
+      items.push_back({nth, route->group, route->id, part, call.request.isolation});
     } else {
       call.results[nth].error = route.error();
       failed = true;
     }
   }
-  const bool watch = !failed && call.request.max_wait.count() > 0 && context_.clock.steady() < call.deadline;
+  const bool watch =
+      !failed && !call.only && call.request.max_wait.count() > 0 && context_.clock.steady() < call.deadline;
   call.shards_reading = 0;
   for (const auto& items : by_shard) call.shards_reading += items.empty() ? 0 : 1;
   if (call.shards_reading == 0) {
@@ -118,7 +127,8 @@ void FetchService::round_done(CallId id) {
     result.aborted.clear();
     result.bytes = 0;
   }
-  if (call.moved) return begin_round(id);
+  if (call.moved || call.only) return begin_round(id);
+  call.waits = true;
   if (call.request.budget)
     call.request.budget->waits([this, id] {
       if (const auto waiting = calls_.find(id); waiting != calls_.end() && waiting->second->shards_reading == 0)
@@ -133,13 +143,14 @@ void FetchService::round_done(CallId id) {
     });
 }
 
-void FetchService::woken(CallId id) {
+void FetchService::woken(CallId id, ShardId by) {
   const auto found = calls_.find(id);
   if (found == calls_.end()) return;
-  if (found->second->shards_reading > 0)
-    found.value()->moved = true;
+  Call& call = *found->second;
+  if (call.shards_reading > 0)
+    call.moved = true;
   else
-    begin_round(id);
+    begin_round(id, call.waits && call.request.min_bytes <= 1 ? std::optional(by) : std::nullopt);
 }
 
 void FetchService::answer(CallId id) {
@@ -334,6 +345,7 @@ void FetchService::add_watch(ShardId origin, CallId call, const std::vector<Item
   watch->origin = origin;
   watch->call = call;
   watch->committed = items.front().isolation == Isolation::read_committed;
+  watch->partitions.reserve(items.size());
   for (const Item& item : items) {
     watch->partitions.push_back(item.id);
     watched_[item.id].all.push_back(watch);
@@ -379,7 +391,8 @@ void FetchService::partition_changed(const PartitionId& partition) {
   for (const auto& watch : told) {
     if (watch->over) continue;
     remove_watch(watch->origin, watch->call);
-    context_.post_to<FetchService>(watch->origin, [call = watch->call](FetchService& origin) { origin.woken(call); });
+    context_.post_to<FetchService>(
+        watch->origin, [call = watch->call, by = context_.id](FetchService& origin) { origin.woken(call, by); });
   }
 }
 

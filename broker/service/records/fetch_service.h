@@ -2,6 +2,7 @@
 //
 // A call makes rounds. In each round, all shards involved read within the budget. If the sum is below min_bytes,
 // the call waits until one of its partitions moves or its time is over. The owning shard keeps a watch for that.
+// If any record ends the call, the next round first asks only the shard that has moved, and leaves no watch.
 // Budgets apply in the order of the request. The first batch of the first non-empty part is always given.
 // A reply never has a filler (batch_filters.h).
 //
@@ -12,6 +13,7 @@
 #include <tsl/robin_map.h>
 
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "broker/service/service_context.h"
@@ -45,7 +47,10 @@ class FetchService {
     std::size_t round_bytes = 0;  ///< the most that the round may read
     std::size_t first_batch = 0;  ///< the largest batch with which the round may begin
     bool moved = false;           ///< a partition moved while a round was under way
+    bool waits = false;           ///< every shard has answered the last round, and keeps a watch
+    std::optional<ShardId> only;  ///< the round asks only this shard, and keeps the empty results of the others
     std::vector<bool> watched_shards;
+    std::vector<ShardId> shard_of_part;
   };
   struct Item {
     std::size_t nth = 0;
@@ -86,7 +91,7 @@ class FetchService {
   };
 
   std::size_t largest_batch(const std::vector<FetchPart>& parts) const;
-  void begin_round(CallId id);
+  void begin_round(CallId id, std::optional<ShardId> only = std::nullopt);
   void read_round(CallId id);
   void round_done(CallId id);
   void answer(CallId id);
@@ -95,7 +100,7 @@ class FetchService {
   /// has read in its own order. The first batch of the request is always kept.
   static void trim(const std::vector<FetchPart>& parts, std::size_t max_bytes, std::vector<FetchPartResult>& results);
   void count(const Call& call);
-  void woken(CallId id);
+  void woken(CallId id, ShardId by);
 
   // On the owning shard.
   void read_local(ShardId origin, CallId call, std::vector<Item> items, std::size_t max_bytes, bool watch);
