@@ -16,45 +16,49 @@
 #include "protocol/base/compression.h"
 #include "protocol/base/record_batch.h"
 #include "protocol/base/record_stream.h"
+#include "protocol/base/zigzag.h"
 
 namespace sluice {
 namespace {
 
-/// Reads a length and that many bytes; the length -1 means none. The reader fails for lengths below -1.
-std::optional<ByteSpan> read_optional(ByteReader& in) {
-  const std::int32_t size = in.zigzag32();
-  if (size == -1) return std::nullopt;
-  if (size < 0) {
-    in.fail();
-    return std::nullopt;
-  }
-  return in.take(static_cast<std::size_t>(size));
+// Each function takes its field from the front of `rest`. It returns false if the bytes do not follow the format.
+
+template <class T>
+[[gnu::always_inline]] inline bool take_number(ByteSpan& rest, T& value) {
+  const std::byte* const end = rest.data() + rest.size();
+  const std::byte* const behind = read_zigzag(rest.data(), end, value);
+  if (behind != nullptr) rest = {behind, end};
+  return behind != nullptr;
 }
 
-/// Reads the record at the front of `in`, without its offset. `in` fails if the record does not follow the format.
-RecordView read_record(ByteReader& in, const BatchHeader& header, std::int32_t& offset_delta) {
-  RecordView record;
-  const std::int32_t size = in.zigzag32();
-  if (size < 0) in.fail();
-  ByteReader body(in.take(static_cast<std::size_t>(std::max(size, 0))));
-  body.skip(1);
-  const std::int64_t timestamp_delta = body.zigzag64();
-  offset_delta = body.zigzag32();
+/// A length and that many bytes; the length -1 means none.
+[[gnu::always_inline]] inline bool take_optional(ByteSpan& rest, std::optional<ByteSpan>& bytes) {
+  std::int32_t size = 0;
+  if (!take_number(rest, size) || size < -1 || size > std::ssize(rest)) return false;
+  bytes.reset();
+  if (size == -1) return true;
+  bytes = rest.first(static_cast<std::size_t>(size));
+  rest = rest.subspan(bytes->size());
+  return true;
+}
+
+/// A record, without its offset.
+bool take_record(ByteSpan& rest, const BatchHeader& header, RecordView& record, std::int32_t& offset_delta) {
+  std::optional<ByteSpan> whole;
+  if (!take_optional(rest, whole) || !whole || whole->empty()) return false;
+  ByteSpan body = whole->subspan(1);
+  std::int64_t timestamp_delta = 0;
+  if (!take_number(body, timestamp_delta) || !take_number(body, offset_delta) || !take_optional(body, record.key) ||
+      !take_optional(body, record.value) || !take_number(body, record.header_count))
+    return false;
   record.timestamp_ms = header.log_append_time()
                             ? header.max_timestamp_ms
                             : static_cast<std::int64_t>(static_cast<std::uint64_t>(header.base_timestamp_ms) +
                                                         static_cast<std::uint64_t>(timestamp_delta));
-  record.key = read_optional(body);
-  record.value = read_optional(body);
-  record.header_count = body.zigzag32();
-  record.headers = body.take(body.remaining());
+  record.headers = body;
   // A header has at least two bytes. So an impossible count is found before it is used.
-  const auto most = static_cast<std::int64_t>(record.headers.size() / 2);
-  if (body.failed() || record.header_count < 0 || record.header_count > most ||
-      (record.header_count == 0 && !record.headers.empty())) {
-    in.fail();
-  }
-  return record;
+  return record.header_count == 0 ? body.empty()
+                                  : record.header_count > 0 && record.header_count <= std::ssize(body) / 2;
 }
 
 }  // namespace
@@ -79,12 +83,11 @@ base::Result<void> for_each_record(ByteSpan batch, std::vector<std::byte>& scrat
     }
     records = scratch;
   }
-  ByteReader in(records);
+  RecordView record;
   std::int32_t last_delta = -1;
   for (std::int32_t i = 0; i < header->record_count; ++i) {
     std::int32_t delta = 0;
-    RecordView record = read_record(in, *header, delta);
-    if (in.failed()) {
+    if (!take_record(records, *header, record, delta)) {
       return fail(Errc::malformed, fmt::format("record {} of {} in the batch at offset {} does not follow its format",
                                                i, header->record_count, header->base_offset.value));
     }
@@ -97,8 +100,8 @@ base::Result<void> for_each_record(ByteSpan batch, std::vector<std::byte>& scrat
     record.offset = header->base_offset.plus(delta);
     if (!visit(record)) return {};
   }
-  if (in.remaining() != 0) {
-    return fail(Errc::malformed, fmt::format("{} bytes follow the {} records of the batch at offset {}", in.remaining(),
+  if (!records.empty()) {
+    return fail(Errc::malformed, fmt::format("{} bytes follow the {} records of the batch at offset {}", records.size(),
                                              header->record_count, header->base_offset.value));
   }
   return {};
@@ -137,16 +140,15 @@ base::Result<bool> RecordStream::next(RecordView& record) {
                   fmt::format("a record unpacks to {} bytes, and {} can be read", size, kMostRecordBytes));
     if (auto unpacked = unpack(length.position() + size); !unpacked) return fail(unpacked.error());
   }
-  ByteReader in(rest_);
+  ByteSpan behind = rest_;
   std::int32_t delta = 0;
-  record = read_record(in, header_, delta);
-  if (in.failed() || delta <= last_delta_ || delta > header_.last_offset_delta)
+  if (!take_record(behind, header_, record, delta) || delta <= last_delta_ || delta > header_.last_offset_delta)
     return fail(Errc::malformed, fmt::format("record {} of the batch does not follow its format", read_));
   ++read_;
   last_delta_ = delta;
   record.offset = header_.base_offset.plus(delta);
-  rest_ = rest_.subspan(in.position());
-  unpacked_bytes_ += in.position();
+  unpacked_bytes_ += rest_.size() - behind.size();
+  rest_ = behind;
   return true;
 }
 
@@ -156,17 +158,15 @@ base::Result<std::vector<RecordHeader>> parse_record_headers(const RecordView& r
     return fail(Errc::malformed, fmt::format("a record of offset {} can't have {} headers in {} bytes",
                                              record.offset.value, record.header_count, record.headers.size()));
   }
-  ByteReader in(record.headers);
-  for (std::int32_t i = 0; i < record.header_count && !in.failed(); ++i) {
-    const std::optional<ByteSpan> key = read_optional(in);
-    const std::optional<ByteSpan> value = read_optional(in);
-    if (!key) in.fail();
-    if (in.failed()) break;
+  ByteSpan rest = record.headers;
+  while (std::ssize(headers) < record.header_count) {
+    std::optional<ByteSpan> key, value;
+    if (!take_optional(rest, key) || !take_optional(rest, value) || !key) break;
     RecordHeader& header = headers.emplace_back();
     header.key = as_text(*key);
     if (value) header.value = as_text(*value);
   }
-  if (in.failed() || in.remaining() != 0) {
+  if (std::ssize(headers) < record.header_count || !rest.empty()) {
     return fail(Errc::malformed,
                 fmt::format("the headers of the record of offset {} do not follow their format", record.offset.value));
   }

@@ -60,12 +60,23 @@ std::int64_t visit_headers(const Message& message, Visit visit) {
   return count + 1;
 }
 
-std::size_t payload_bytes(const Message& message) {
-  std::size_t size = bytes_of(message.key) + bytes_of(message.value);
-  if (message.headers.empty() && message.due_ms < 0) return size + 1;
+bool has_headers(const Message& message) { return !message.headers.empty() || message.due_ms >= 0; }
+
+// Inlined, these two would give each record without headers a large stack frame.
+[[gnu::noinline]] std::size_t header_bytes(const Message& message) {
+  std::size_t size = 0;
   const std::int64_t count =
       visit_headers(message, [&](const Header& header) { size += bytes_of(header.key) + bytes_of(header.value); });
   return size + varint_bytes(zigzag(count));
+}
+[[gnu::noinline]] std::byte* put_headers(std::byte* at, const Message& message) {
+  at = put_varint(at, zigzag(visit_headers(message, [](const Header&) {})));
+  visit_headers(message, [&](const Header& header) { at = put_optional(put_bytes(at, header.key), header.value); });
+  return at;
+}
+
+std::size_t payload_bytes(const Message& message) {
+  return bytes_of(message.key) + bytes_of(message.value) + (has_headers(message) ? header_bytes(message) : 1);
 }
 
 }  // namespace
@@ -97,8 +108,7 @@ void OutgoingBatch::add(const Message& message, std::int64_t timestamp_ms) {
   at = put_varint(at, offset_delta);
   at = put_optional(at, message.key);
   at = put_optional(at, message.value);
-  at = put_varint(at, zigzag(visit_headers(message, [](const Header&) {})));
-  visit_headers(message, [&](const Header& header) { at = put_optional(put_bytes(at, header.key), header.value); });
+  at = has_headers(message) ? put_headers(at, message) : put_varint(at, 0);
   used_ = static_cast<std::size_t>(at - buffer_.get());
   ++count_;
 }
