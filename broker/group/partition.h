@@ -73,7 +73,7 @@ struct Partition {
   bool table_feed = false;                     ///< its batches are those of a table's writes
   bool settling = false;                       ///< Spill::settle() is under way
   std::uint64_t appended_bytes = 0;            ///< since this object was made
-  bool dirty = false;                          ///< in the replica's list of logs to spill
+  bool dirty = false;                          ///< Spill has it in its list, or is spilling it
   std::size_t unspilled_seen = 0;              ///< what of it the replica's sum counts
   std::size_t unspilled_batches_seen = 0;
   std::uint64_t garbage_seen = 0;  ///< what of its segments below the start the replica's sum counts

@@ -163,6 +163,9 @@ class Replica final : private GroupLog::Events {
   /// spill in this life looks at its files, which blocks: unless it is urgent those go one after the other, a turn
   /// each.
   void spill(bool urgent = true) { spill_.start(urgent); }
+  /// See Spill::oldest_ms() and Spill::start_oldest().
+  std::optional<std::int64_t> oldest_to_spill_ms() { return spill_.oldest_ms(); }
+  std::size_t spill_oldest() { return spill_.start_oldest(); }
   bool spilling() const { return spill_.under_way(); }
   /// Entries that the journal held at the start are still to be applied.
   bool recovering() const { return log_.recovering(); }

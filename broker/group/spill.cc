@@ -20,7 +20,7 @@ void Spill::count(Partition& partition) {
   partition.garbage_seen = garbage;
   if (unspilled > 0 && !partition.dirty) {
     partition.dirty = true;
-    dirty_.push_back(partition.state.id());
+    dirty_.emplace(partition.log->unspilled_since_ms(), partition.state.id());
   }
 }
 
@@ -35,26 +35,55 @@ void Spill::add_garbage(std::uint64_t bytes) {
   if (!garbage_.since) garbage_.since = group_.context.clock.steady();
 }
 
-void Spill::start(bool urgent) {
-  // Each once at most: a spill that fails inside the call puts its partition back.
-  // Spills that find their batches written end at once. The newest batches stay, because readers have yet to get them.
-  int begun = under_way_;
-  for (std::size_t left = dirty_.size(); left > 0 && begun < kLogsAtOnce && !dirty_.empty(); --left) {
-    if (group_.stopped || group_.context.clock.steady() < again_) return;
-    const PartitionId id = dirty_.front();  // so that each has gathered as much as memory allows
-    Partition* partition = group_.find(id);
-    const bool alone = partition != nullptr && !urgent && !partition->log->spilled_once();
-    if (alone && under_way_ > 0) return;
-    dirty_.pop_front();
-    if (partition == nullptr) continue;
+/// The partition with the oldest batch, if its spill may begin. That batch keeps the oldest flush buffer in use.
+Partition* Spill::next(bool urgent) {
+  if (group_.stopped || refused()) return nullptr;
+  while (!dirty_.empty()) {
+    const auto [since_ms, id] = *dirty_.begin();
+    Partition* const partition = group_.find(id);
+    const storage::PartitionLog* const log = partition != nullptr ? partition->log.get() : nullptr;
+    if (log != nullptr && log->unspilled_bytes() > 0 && log->unspilled_since_ms() == since_ms)
+      return urgent || under_way_ == 0 || log->spilled_once() ? partition : nullptr;
+    // A checkpoint has spilled the log meanwhile, or its records were deleted.
+    dirty_.erase(dirty_.begin());
+    if (log == nullptr) continue;
     partition->dirty = false;
-    ++begun;
-    ++under_way_;
-    const auto done = [this, alive = std::weak_ptr(alive_), id](const Result<void>& result) {
-      if (!alive.expired()) ended(id, result);
-    };
-    group_.log.recovering() ? partition->log->spill_hurriedly(done) : partition->log->spill(done);
+    count(*partition);
   }
+  return nullptr;
+}
+
+/// Takes the partition of next() from the list. Returns the callback for its spill.
+UniqueFunction<void(Result<void>)> Spill::take_next() {
+  const PartitionId id = dirty_.extract(dirty_.begin()).mapped();
+  ++under_way_;
+  return [this, alive = std::weak_ptr(alive_), id](const Result<void>& result) {
+    if (alive.expired()) return;
+    if (Partition* const spilled = group_.find(id)) spilled->dirty = false;
+    ended(id, result);
+  };
+}
+
+void Spill::start(bool urgent) {
+  // Spills that find their batches written end at once. The newest batches stay, because readers have yet to get them.
+  for (int begun = under_way_; begun < kLogsAtOnce; ++begun) {
+    Partition* const partition = next(urgent);
+    if (partition == nullptr) return;
+    group_.log.recovering() ? partition->log->spill_hurriedly(take_next()) : partition->log->spill(take_next());
+  }
+}
+
+std::optional<std::int64_t> Spill::oldest_ms() {
+  if (under_way_ >= kLogsAtOnce || next(false) == nullptr) return std::nullopt;
+  return dirty_.begin()->first;
+}
+
+std::size_t Spill::start_oldest() {
+  Partition* const partition = next(false);
+  if (partition == nullptr) return 0;
+  const std::size_t bytes = partition->log->unspilled_bytes();
+  partition->log->spill_oldest(take_next());
+  return bytes;
 }
 
 void Spill::ended(const PartitionId& id, const Result<void>& result) {

@@ -4,7 +4,7 @@
 // Owner: Replica. Thread safety: the shard's thread.
 #pragma once
 
-#include <deque>
+#include <map>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -30,6 +30,10 @@ class Spill {
   /// Starts to write what is only in memory, a few logs at a time, unless that is under way. A log's first spill in
   /// this life looks at its files, which blocks: unless it is urgent those go one after the other, a turn each.
   void start(bool urgent = true);
+  /// The time of the oldest batch that start_oldest() would write. nullopt: it can write none now.
+  std::optional<std::int64_t> oldest_ms();
+  /// Starts one write of the log that has this batch. Returns the bytes that the log had to spill before it.
+  std::size_t start_oldest();
   /// An entry with runs is applied when their logs have spilled everything. Returns whether it has to wait for that.
   bool comes_first(const SharedBytes& payload);
   /// Starts to spill this one log, unless that is under way or the disk is full.
@@ -49,10 +53,13 @@ class Spill {
   }
 
  private:
+  Partition* next(bool urgent);
+  UniqueFunction<void(Result<void>)> take_next();
   void ended(const PartitionId& id, const Result<void>& result);
 
   GroupShared& group_;
-  std::deque<PartitionId> dirty_;  ///< partitions with something to spill, longest first; some may be deleted
+  /// The partitions with something to spill, by the time of their oldest batch. next() corrects outdated entries.
+  std::multimap<std::int64_t, PartitionId> dirty_;
   std::size_t unspilled_bytes_ = 0;
   int under_way_ = 0;
   SteadyTime again_{0};                 ///< not before, after the disk was full

@@ -29,6 +29,7 @@
 #include "broker/shard/peer_host.h"
 #include "broker/shard/shard_report.h"
 #include "broker/shard/space_guard.h"
+#include "broker/shard/spill_pace.h"
 #include "broker/shard/sync_watch.h"
 #include "storage/journal/journal.h"
 #include "storage/log/compaction/options.h"
@@ -196,7 +197,10 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   void check_journal_write(SteadyTime now);
   void arm_tick_timer();
   void arm_idle_mark();
-  void bound_spills(bool behind);
+  bool bound_spills(bool behind);
+  void spill_step(std::size_t excess_bytes);
+  Replica* next_to_spill(bool for_memory);
+  void begin_due_checkpoint(bool paced);
   void relieve_pressure();
   void check_space(std::size_t unspilled_bytes);
   void try_again();
@@ -244,6 +248,7 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   Clock::TimerId tick_timer_ = 0;
   SteadyTime tick_at_{0};
   Millis followers_tick_from_{0};  ///< after a pause
+  SpillPace spill_pace_;
   AppendPace pace_;
   Clock::TimerId pace_timer_ = 0;
   std::uint64_t slow_write_ = 0;  ///< the journal's oldest write when it was looked at last; 0: none

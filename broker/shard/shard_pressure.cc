@@ -13,12 +13,42 @@ constexpr Nanos kStartsWithin = std::chrono::seconds(2);
 
 }  // namespace
 
-void Shard::bound_spills(bool behind) {
+/// Returns whether the spills can afford to keep to SpillPace.
+bool Shard::bound_spills(bool behind) {
   const std::size_t journal_bytes = journal_->options().flushes_in_flight * journal_->recent_flush_bytes();
   const bool hurried = behind || append_room_ * 3 <= journal_->capacity_bytes();
   // A client in lockstep waits for each write of a spill, whatever its size. So few large writes delay it less often.
   const bool yields = context_.journal_is_shared() && !journal_->lockstep().holds();
   storage::bound_spills(*context_.files, yields ? spill_bound(journal_bytes, hurried) : kMostSpilledAtOnce);
+  return yields && !hurried && !draining_;
+}
+
+/// The group whose checkpoint waits for steps, or else the group with the oldest batch.
+Replica* Shard::next_to_spill(bool for_memory) {
+  Replica* oldest = nullptr;
+  std::int64_t oldest_ms = 0;
+  for (auto& replica : replicas_) {
+    const auto since_ms = replica->oldest_to_spill_ms();
+    if (!since_ms) continue;
+    if (replica->group() == spill_pace_.owed_group()) return replica.get();
+    if (oldest != nullptr && oldest_ms <= *since_ms) continue;
+    oldest = replica.get();
+    oldest_ms = *since_ms;
+  }
+  return for_memory ? oldest : nullptr;
+}
+
+void Shard::spill_step(std::size_t excess_bytes) {
+  if (excess_bytes == 0 && !spill_pace_.owed_group()) return;
+  const storage::LogStats logs = storage::log_stats(*context_.files);
+  if (logs.spilling_bytes > 0) return;
+  for (std::size_t begun = 0; begun < logs.spilling_bound_bytes;) {
+    Replica* const replica = next_to_spill(begun < excess_bytes);
+    if (replica == nullptr) return;
+    const std::size_t bytes = std::min(replica->spill_oldest(), logs.spilling_bound_bytes);
+    spill_pace_.spilled(replica->group(), bytes);
+    begun += bytes;
+  }
 }
 
 void Shard::relieve_pressure() {
@@ -41,8 +71,10 @@ void Shard::relieve_pressure() {
   else if (std::exchange(recovering_, recovering))
     put_off_ = unspilled;
   const bool urgent = starved || (put_off_ > 0 && context_.many_unspilled());
-  bound_spills(urgent || unspilled > options_.spill_bytes + options_.spill_bytes / 2);
-  if (urgent || unspilled > options_.spill_bytes + put_off_)
+  const bool paced = bound_spills(urgent || unspilled > options_.spill_bytes + options_.spill_bytes / 2);
+  const std::size_t excess = unspilled - std::min(unspilled, options_.spill_bytes + put_off_);
+  if (spill_pace_.allows_step(journal_->stats().flushes) && paced) spill_step(excess);
+  if (urgent || (excess > 0 && !paced))
     for (auto& replica : replicas_)
       if (replica->unspilled_bytes() > 0) replica->spill(urgent);
   if (starved)
@@ -67,15 +99,26 @@ void Shard::relieve_pressure() {
   // The journal that a start finds is as full as checkpoints let it get.
   if (serving_first && (recovering || (put_off_ > 0 && !nearly_full))) return;
   pressure_checked_ = now;
+  begin_due_checkpoint(paced);
+}
+
+void Shard::begin_due_checkpoint(bool paced) {
+  const auto begins_or_waits = [&](const Replica* replica) {
+    if (replica == nullptr || replica->stopped() || !replica->wants_checkpoint()) return false;
+    return (paced && !space_.scarce() && spill_pace_.delays_checkpoint(replica->group(), replica->unspilled_bytes())) ||
+           checkpoint(replica->group());
+  };
   const auto usage = journal_->usage();
   if (usage.used_bytes * 2 >= usage.capacity_bytes)
-    for (RaftGroupId group : usage.oldest_pinned_by)
-      if (checkpoint(group)) return;
+    for (const RaftGroupId group : usage.oldest_pinned_by)
+      if (begins_or_waits(replica(group))) return;
   for (auto& replica : replicas_)
-    if (replica->entries_since_checkpoint() >= options_.checkpoint_entries && checkpoint(replica->group())) return;
+    if (replica->entries_since_checkpoint() >= options_.checkpoint_entries && begins_or_waits(replica.get())) return;
   for (auto& replica : replicas_)
-    if ((wants_room_back(replica->garbage()) || compactor_->wants_checkpoint(*replica)) && checkpoint(replica->group()))
+    if ((wants_room_back(replica->garbage()) || compactor_->wants_checkpoint(*replica)) &&
+        begins_or_waits(replica.get()))
       return;
+  spill_pace_.forget_checkpoint();
 }
 
 bool Shard::checkpoint(RaftGroupId group) {

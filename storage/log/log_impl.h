@@ -52,7 +52,8 @@ class PartitionLog::Impl final : public TailHolder, public std::enable_shared_fr
   void read_committed(Offset offset, std::size_t max_bytes, Offset limit, ReadCallback done, Extent extent);
   void find_time(std::int64_t timestamp_ms, Offset from, Offset limit, BatchCallback done);
   void find_max_time(Offset limit, BatchesCallback done);
-  void spill(Done done, bool hurried = false);
+  enum class SpillKind : std::uint8_t { all, hurried, oldest };
+  void spill(Done done, SpillKind kind = SpillKind::all);
   bool spilled_once() const { return spilled_once_; }
   void mark();
   void sync(SyncCallback done);
@@ -192,7 +193,8 @@ class PartitionLog::Impl final : public TailHolder, public std::enable_shared_fr
   const Run* next_run() const;
   /// The end of the last run in the segment; 0: it has none.
   std::uint64_t runs_end_in(Offset segment) const;
-  Result<void> adopt_runs();
+  /// It ends with the first run that reaches `until`.
+  Result<void> adopt_runs(Offset until);
   void trim_segment(Segment& segment);
   void trim_file(std::uint64_t id, File& file);
 
@@ -268,7 +270,7 @@ class PartitionLog::Impl final : public TailHolder, public std::enable_shared_fr
   std::string directory_;
   LogOptions options_;
   Offset start_, spilled_end_, end_;
-  Offset spill_until_;             ///< end_ at the last call of spill()
+  Offset spill_until_;             ///< the spill ends at or behind it
   std::vector<Segment> segments_;  ///< oldest first; the last one is the active segment
   std::vector<Segment> garbage_;
   TailCache tail_;

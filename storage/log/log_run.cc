@@ -71,15 +71,16 @@ void PartitionLog::Impl::expect_run(const Run& run) {
   if (run.next > spilled_end_) begin_runs().written.push_back(run);
 }
 
-Result<void> PartitionLog::Impl::adopt_runs() {
-  while (tail_.has_unspilled() && next_run() != nullptr && next_run()->place.segment <= spilled_end_) {
+Result<void> PartitionLog::Impl::adopt_runs(Offset until) {
+  while (tail_.has_unspilled() && spilled_end_ < until && next_run() != nullptr &&
+         next_run()->place.segment <= spilled_end_) {
     const RunPlace place = next_run()->place;
     const bool begins = place.segment == spilled_end_;
     if (begins) begin_segment(place.segment, place.opened_ms);
     const bool is_active = !segments_.empty() && segments_.back().base == place.segment;
     std::uint64_t position = is_active ? segments_.back().size_bytes : 0;
     std::size_t count = 0;
-    for (; tail_.spilled() + count < tail_.size() && next_run() != nullptr; ++count) {
+    for (bool enough = false; !enough && tail_.spilled() + count < tail_.size() && next_run() != nullptr; ++count) {
       const Run& run = *next_run();
       const TailBatch& batch = tail_[tail_.spilled() + count];
       if (run.place.segment != place.segment) break;
@@ -88,6 +89,7 @@ Result<void> PartitionLog::Impl::adopt_runs() {
         return fail(Errc::corrupt,
                     fmt::format("the run at {} of segment {} does not have offset {}", run.place.position,
                                 segment_path(directory_, place.segment), batch.base.value));
+      enough = batch.next == run.next && run.next >= until;
       if (batch.next == run.next) runs_->written.pop_front();
     }
     segments_.back().allocated_ahead = true;
@@ -166,7 +168,7 @@ void PartitionLog::Impl::leave_runs() {
 
 bool PartitionLog::Impl::end_runs() {
   if (!runs_) return true;
-  if (writing_ || spilling_ || runs_->left || !adopt_runs() || !runs_->written.empty() || !runs_->announced.empty())
+  if (writing_ || spilling_ || runs_->left || !adopt_runs(end_) || !runs_->written.empty() || !runs_->announced.empty())
     return false;
   if (runs_->allocated_bytes > 0) --files_->logs_with_runs();
   runs_.reset();

@@ -50,14 +50,17 @@ struct PartitionLog::Impl::Spill {
   FilePool::Lease file;
 };
 
-void PartitionLog::Impl::spill(Done done, bool hurried) {
+void PartitionLog::Impl::spill(Done done, SpillKind kind) {
   if (removing_) return done(fail(gone()));
-  spill_until_ = end_;
+  if (kind != SpillKind::oldest)
+    spill_until_ = end_;
+  else if (!spilling_)
+    spill_until_ = spilled_end_.next();
   if (spilling_) return waiting_spills_.push_back(std::move(done));
   if (!tail_.has_unspilled()) return done({});
   spilling_ = true;
   const auto op = std::make_shared<Spill>(shared_from_this(), std::move(done));
-  op->hurried = hurried;
+  op->hurried = kind == SpillKind::hurried;
   prepare([self = shared_from_this(), op](Result<void> result) {
     if (!result) return self->spill_end(op, std::move(result));
     self->spill_ready(op);
@@ -90,7 +93,7 @@ bool PartitionLog::Impl::too_late_for(std::int64_t opened_ms, std::int64_t now_m
 
 void PartitionLog::Impl::spill_next(const std::shared_ptr<Spill>& op) {
   if (removing_) return spill_end(op, fail(gone()));
-  if (auto adopted = adopt_runs(); !adopted) return spill_end(op, std::move(adopted));
+  if (auto adopted = adopt_runs(spill_until_); !adopted) return spill_end(op, std::move(adopted));
   // Later records gather for the next spill. Otherwise a busy log would write them one by one, without an end.
   if (spilled_end_ >= spill_until_) return spill_end(op, {});
   if (op->writes) return spill_choose(op);

@@ -140,7 +140,7 @@ void PartitionLog::Impl::advance_start(Offset start) {
   CHECK(start <= end_, "the start stays within the log");
   if (start <= start_) return;
   start_ = start;
-  if (!spilling_) static_cast<void>(adopt_runs());  // the next spill reports an error
+  if (!spilling_) static_cast<void>(adopt_runs(end_));  // the next spill reports an error
   tail_.drop_below(start);
   note_tail();
   collect_garbage();
@@ -265,6 +265,7 @@ Offset PartitionLog::start_offset() const { return impl_->start(); }
 Offset PartitionLog::end_offset() const { return impl_->end(); }
 std::uint64_t PartitionLog::size_bytes() const { return impl_->size_bytes(); }
 std::size_t PartitionLog::unspilled_bytes() const { return impl_->tail().unspilled_bytes(); }
+std::int64_t PartitionLog::unspilled_since_ms() const { return impl_->tail()[impl_->tail().spilled()].group_ms; }
 bool PartitionLog::spilled_once() const { return impl_->spilled_once(); }
 std::size_t PartitionLog::unspilled_batches() const { return impl_->tail().size() - impl_->tail().spilled(); }
 std::size_t PartitionLog::memory_charge() const { return impl_->memory_charge(); }
@@ -288,7 +289,12 @@ void PartitionLog::find_max_time(Offset limit, UniqueFunction<void(Result<std::v
   impl_->find_max_time(limit, std::move(done));
 }
 void PartitionLog::spill(UniqueFunction<void(Result<void>)> done) { impl_->spill(std::move(done)); }
-void PartitionLog::spill_hurriedly(UniqueFunction<void(Result<void>)> done) { impl_->spill(std::move(done), true); }
+void PartitionLog::spill_hurriedly(UniqueFunction<void(Result<void>)> done) {
+  impl_->spill(std::move(done), Impl::SpillKind::hurried);
+}
+void PartitionLog::spill_oldest(UniqueFunction<void(Result<void>)> done) {
+  impl_->spill(std::move(done), Impl::SpillKind::oldest);
+}
 bool PartitionLog::spilling() const { return impl_->spilling(); }
 void PartitionLog::mark() { impl_->mark(); }
 void PartitionLog::set_segment_limits(std::uint64_t bytes, std::int64_t ms) { impl_->set_segment_limits(bytes, ms); }

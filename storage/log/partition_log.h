@@ -197,6 +197,8 @@ class PartitionLog {
   std::size_t unspilled_bytes() const;
   /// The number of these batches. Each needs kTailBatchBytes besides its bytes.
   std::size_t unspilled_batches() const;
+  /// The `group_time_ms` of the first of them. There must be one.
+  std::int64_t unspilled_since_ms() const;
   /// Whether the log has spilled since the start, or had no files at the start.
   bool spilled_once() const;
   /// The memory that this log keeps alive for batches, spilled or not. Whole buffers count.
@@ -227,6 +229,8 @@ class PartitionLog {
   /// The same for a start, which is in a hurry. Loading the active segment's index
   /// may need a read of a part of the segment, so that is left to a later spill.
   void spill_hurriedly(UniqueFunction<void(Result<void>)> done);
+  /// The same for as many of the oldest batches as one write takes; see bound_spills().
+  void spill_oldest(UniqueFunction<void(Result<void>)> done);
   bool spilling() const;
   /// Whether an operation that changes files is under way. Without one, another log may take over the directory.
   bool busy() const;

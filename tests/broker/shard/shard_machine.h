@@ -52,9 +52,9 @@ class ShardMachine : public ApplyObserver {
     options.journal.capacity_bytes = journal_bytes;
     options.journal.start_files = start_files;
     options.journal.flush_bytes = 64U << 10;
-    options.journal.buffer_bytes = 1U << 20;
+    options.journal.buffer_bytes = buffer_bytes;
     options.journal.max_entry_bytes = 128U << 10;
-    options.spill_bytes = 32U << 10;
+    options.spill_bytes = spill_bytes;
     options.checkpoint_logs_at_once = 1;
     options.max_memory_topic_bytes = kMemoryTopicBytes;
     options.min_free_bytes = 256U << 10;
@@ -214,6 +214,8 @@ class ShardMachine : public ApplyObserver {
   bool waits_until_ready = true;
   std::string journal_directory = "data/shard-0/journal";
   std::uint64_t journal_bytes = 2U << 20;
+  std::uint64_t buffer_bytes = 1U << 20;
+  std::size_t spill_bytes = 32U << 10;
   std::uint32_t start_files = 0;
   DirectWriteOptions direct_writes{.least_bytes = 0};  ///< none, unless a test asks
   std::uint64_t run_backlog_bytes = 64U << 10;

@@ -74,8 +74,10 @@ class History {
     }
   }
   void start_spill() {
-    if (m_.log->spilling()) return;
     const auto done = [](const Result<void>& result) { EXPECT_TRUE(result) << result.error().message; };
+    bound_spills(*m_.files, m_.random.one_in(2) ? 500 : 1U << 20);
+    if (m_.random.one_in(3)) return m_.log->spill_oldest(done);
+    if (m_.log->spilling()) return;
     m_.random.one_in(3) ? m_.log->spill_hurriedly(done) : m_.log->spill(done);
   }
   void start_sync() {

@@ -84,6 +84,15 @@ TEST_F(LogRuns, AreWrittenOnceAndContinueTheirSegment) {
   EXPECT_FALSE(m.log->needs_sync());
 }
 
+TEST_F(LogRuns, ASpillOfTheOldestBatchesLeavesTheLaterRunsInMemory) {
+  for (int i = 0; i < 3; ++i) append_directly(1);
+  ASSERT_TRUE(m.run<void>([&](auto done) { m.log->spill_oldest(std::move(done)); }));
+  EXPECT_EQ(m.log->unspilled_batches(), 2U);
+  append_directly(1);
+  check_files();
+  EXPECT_EQ(spilled_bytes(), 0U);
+}
+
 TEST_F(LogRuns, ReadersAndCheckpointsDoNotSeeThemBeforeTheyAreAppended) {
   announce(2);
   ASSERT_TRUE(write());
