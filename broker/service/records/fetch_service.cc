@@ -103,7 +103,10 @@ void FetchService::take_answers(CallId id, std::vector<Answer> answers) {
   const auto found = calls_.find(id);
   if (found == calls_.end()) return;
   Call& call = *found->second;
-  for (Answer& answer : answers) call.results[answer.nth] = std::move(answer.result);
+  for (Answer& answer : answers) {
+    call.results[answer.nth] = std::move(answer.result);
+    call.lags |= answer.has_more;
+  }
   if (--call.shards_reading == 0) round_done(id);
 }
 
@@ -112,7 +115,7 @@ void FetchService::round_done(CallId id) {
   if (found == calls_.end()) return;
   Call& call = *found->second;
   std::size_t bytes = 0;
-  bool at_once = call.request.parts.empty();
+  bool at_once = call.request.parts.empty() || call.lags;
   for (const FetchPartResult& result : call.results) {
     bytes += result.bytes;
     at_once |= result.error.has_value() || result.diverging.has_value();
@@ -259,9 +262,7 @@ void FetchService::LocalRound::take(Result<ReadResult> read, std::size_t max_byt
   } else {
     left_out = true;
   }
-  // Batches are not cut, but min_bytes counts as if they were. So until trim(), a part counts as full if a batch had no room.
-  if (left_out) result.bytes = std::max(result.bytes, max_bytes);
-  answers.push_back({item.nth, std::move(result)});
+  answers.push_back({item.nth, std::move(result), left_out});
 }
 
 void FetchService::read_local(ShardId origin, CallId call, std::vector<Item> items, std::size_t max_bytes, bool watch) {

@@ -48,6 +48,7 @@ class FetchService {
     std::size_t first_batch = 0;  ///< the largest batch with which the round may begin
     bool moved = false;           ///< a partition moved while a round was under way
     bool waits = false;           ///< every shard has answered the last round, and keeps a watch
+    bool lags = false;  ///< a partition has more than its part of the reply, so a wait would only slow the reader
     std::optional<ShardId> only;  ///< the round asks only this shard, and keeps the empty results of the others
     std::vector<bool> watched_shards;
     std::vector<ShardId> shard_of_part;
@@ -62,6 +63,7 @@ class FetchService {
   struct Answer {
     std::size_t nth = 0;
     FetchPartResult result;
+    bool has_more = false;  ///< the partition has records behind the result
   };
   /// On the owning shard: the call to wake when one of its partitions moves. It is woken once.
   struct Watch {

@@ -31,12 +31,12 @@ class WaitingFetch : public LoneNode {
     scheduler_.run_for(kMoment);
   }
   /// The answer is "batches/high watermark" for each partition.
-  void wait_for(std::size_t min_bytes) {
+  void wait_for(std::size_t min_bytes, std::size_t part_bytes = 1U << 20) {
     FetchRequest request;
     request.max_wait = std::chrono::seconds(30);
     request.min_bytes = min_bytes;
     for (int nth = 0; nth < kPartitions; ++nth)
-      request.parts.push_back({topic_, PartitionIndex(nth), Offset(1), 1U << 20, {}, {}});
+      request.parts.push_back({topic_, PartitionIndex(nth), Offset(1), part_bytes, {}, {}});
     api().fetch(caller_, std::move(request), [this](const std::vector<FetchPartResult>& results) {
       for (const auto& part : results) answer_ += fmt::format("{}/{} ", part.batches.size(), part.high_watermark.value);
     });
@@ -68,6 +68,14 @@ TEST_F(WaitingFetch, AddsUpTheBytesOfAllShards) {
   wait_for(3000);
   for (const int partition : {0, 1, 2}) produce(partition);
   EXPECT_EQ(answer_, "1/2 1/2 1/2 0/1 0/1 0/1 ");
+}
+
+TEST_F(WaitingFetch, EndsWhenAPartitionHasMoreThanItsPart) {
+  wait_for(5000, 1500);
+  produce(0);
+  EXPECT_EQ(answer_, "");
+  produce(0);
+  EXPECT_EQ(answer_, "1/3 0/1 0/1 0/1 0/1 0/1 ");
 }
 
 }  // namespace
