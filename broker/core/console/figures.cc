@@ -99,7 +99,7 @@ void Figures::add_up() {
       if (const auto open = transactions.find(range.open_producer); open != transactions.end())
         one.transaction = open->second;
       // A member may have read and committed records since this node looked at the end.
-      one.beyond_end = one.end >= 0 && one.position > one.end &&
+      one.beyond_end = one.end >= 0 && one.position > one.end && !range.outdated &&
                        one.since_ms <= time_ms - (reader.members.empty() ? 0 : kEndIsKnownAfterMs);
     }
   }

@@ -25,6 +25,7 @@ struct PartitionFigures {
   std::int64_t uncommitted_tail = 0;  ///< the offsets behind the last committed record
   std::int64_t stable = -1;           ///< the first offset of the oldest open transaction
   ProducerId open_producer{-1};       ///< of that transaction; -1: there is none
+  bool outdated = false;              ///< this node's replica is not in sync, so the true end may be later
 };
 
 /// A transaction that has been open for some seconds.

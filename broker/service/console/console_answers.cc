@@ -147,6 +147,12 @@ Result<void> outcome_of(const pb::ConsoleAnswer& answer) {
   return fail(error_of(general).value_or(Error()));
 }
 
+static bool is_in_sync(const ServiceContext& context, const Replica& replica) {
+  if (replica.ready()) return true;
+  const GroupReplicas told = context.view.replicas(replica.group(), context.options.node);
+  return !replica.recovering() && told.all.size() > 1 && std::ranges::binary_search(told.in_sync, context.options.node);
+}
+
 PartitionFigures figures_of_partition(ServiceContext& context, RaftGroupId group, const PartitionId& id) {
   Replica* const replica = context.shard->replica(group);
   const Partition* const partition = replica == nullptr ? nullptr : replica->find(id);
@@ -160,7 +166,8 @@ PartitionFigures figures_of_partition(ServiceContext& context, RaftGroupId group
           .newest_ms = partition->newest_ms(),
           .uncommitted_tail = state.end_offset().value - state.committed_end().value,
           .stable = state.last_stable_offset().value,
-          .open_producer = open ? open->producer.id : ProducerId(-1)};
+          .open_producer = open ? open->producer.id : ProducerId(-1),
+          .outdated = !is_in_sync(context, *replica)};
 }
 
 ConsoleAnswers::ConsoleAnswers(ServiceContext& context, AskNodeStatus status, AskListeners listeners)

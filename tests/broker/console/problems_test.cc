@@ -214,6 +214,17 @@ TEST(Problems, NamesGroupsThatLostTheirMembersNotLongAgo) {
   EXPECT_EQ(problem_codes(figures), "") << "it is not behind";
 }
 
+TEST(Problems, AReplicaThatCatchesUpCallsNoPositionWrong) {
+  for (const bool outdated : {false, true}) {
+    Figures figures = figures_with(billing());
+    figures.time_ms += kOneMinuteMs;
+    figures.topics.push_back({.name = "payments", .id = {}, .partitions = 4});
+    figures.partitions.assign(4, {.start = 0, .end = 100, .outdated = outdated});
+    figures.add_up();
+    EXPECT_EQ(problem_codes(figures), outdated ? "" : "group_beyond_end ");
+  }
+}
+
 TEST(Problems, TheListAndItsTextsAreBounded) {
   GroupFigures group = billing();
   group.positions[0].stuck = true;
