@@ -310,10 +310,8 @@ Command consume_verb(Session& session) {
       "is "
       "UTC, 2026-11-24T13:00:00+01:00 names its zone.",
       "A format takes %t topic, %p partition, %o offset, %T time (milliseconds since 1970), %D the same as a date, %k "
-      "key, %K "
-      "its size, %v value, %S its size, %h headers, %%, and \\n \\r \\t \\0 \\\\ \\xHH. Bytes are written as they are; "
-      "a key or "
-      "value that is not there is empty, and its size -1.",
+      "key, %K its size, %v value, %S its size, %h headers as name=value, %%, and \\n \\r \\t \\0 \\\\ \\xHH. "
+      "Bytes are written as they are; a key or value that is not there is empty, and its size -1.",
       "json is one object a line: {\"topic\", \"partition\", \"offset\", \"timestamp_ms\", \"key\", \"value\", "
       "\"headers\": "
       "[{\"name\", \"value\"}]}. What is not there is null; bytes that are not UTF-8 stand in base64 as "
