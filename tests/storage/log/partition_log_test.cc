@@ -113,6 +113,18 @@ TEST(PartitionLog, NothingAtOrBeyondTheLimitIsRead) {
   }
 }
 
+TEST(PartitionLog, ASpillOfTheOldestBatchesMakesOneWriteAndShortensNoOtherSpill) {
+  LogMachine m;
+  bound_spills(*m.files, 1);
+  m.append_many(5);
+  const auto spill_oldest = [&] { return m.run<void>([&](auto done) { m.log->spill_oldest(std::move(done)); }); };
+  ASSERT_TRUE(spill_oldest());
+  EXPECT_EQ(m.log->unspilled_batches(), 4U);
+  m.log->spill([](const Result<void>& result) { EXPECT_TRUE(result); });
+  ASSERT_TRUE(spill_oldest());
+  EXPECT_EQ(m.log->unspilled_batches(), 0U);
+}
+
 TEST(PartitionLog, TheStateIsWhatWasSpilled) {
   LogMachine m;
   EXPECT_EQ(m.log->spilled_state(), LogState{});
