@@ -207,7 +207,7 @@ class BrokerApi {
   /// `done` is called when the batches were accepted or refused.
   virtual void produce(const CallerPtr& caller, ProduceRequest request,
                        UniqueFunction<void(std::vector<ProducePartResult>)> done) = 0;
-  /// Waits up to max_wait for min_bytes, but answers at once if a part has an error. The results
+  /// Waits up to max_wait for min_bytes, but answers at once if a part has an error or lags. The results
   /// are in the order of the parts, with every part exactly once, even if the budget is spent.
   virtual void fetch(const CallerPtr& caller, FetchRequest request,
                      UniqueFunction<void(std::vector<FetchPartResult>)> done) = 0;

@@ -2,7 +2,8 @@
 //
 // A call makes rounds. In each round, all shards involved read within the budget. If the sum is below min_bytes,
 // the call waits until one of its partitions moves or its time is over. The owning shard keeps a watch for that.
-// If any record ends the call, the next round first asks only the shard that has moved, and leaves no watch.
+// A call does not wait if a partition has more than its part of the reply.
+// With a min_bytes of 1, a woken call first asks only the shard that has moved, and leaves no watch.
 // Budgets apply in the order of the request. The first batch of the first non-empty part is always given.
 // A reply never has a filler (batch_filters.h).
 //
