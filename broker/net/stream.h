@@ -3,6 +3,7 @@
 #pragma once
 
 #include <memory>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -36,6 +37,8 @@ class Stream {
   virtual const std::string& peer() const = 0;
   /// Whether the bytes travel inside TLS.
   virtual bool encrypted() const { return false; }
+  /// The certificates that a client has shown (DER), its own first. It has proved its key. No CA has been checked.
+  virtual std::span<const std::string> peer_certificates() const { return {}; }
   /// Whether the peer is on this machine: it uses loopback or a Unix socket, or both ends have the same address.
   virtual bool local() const {
     const std::string& name = peer();
