@@ -44,7 +44,7 @@ endif()
 if(SLUICE_BROKER)
   add_subdirectory(protocol/sasl)
   add_subdirectory(protocol/peer)
-  foreach(folder core core/console raft group shard service service/search service/console connection kafka native peer http
+  foreach(folder web core core/console raft group shard service service/search service/console connection kafka native peer http
       http/api dns console app)
     add_subdirectory(broker/${folder})
   endforeach()

@@ -2,6 +2,8 @@
 
 #include <fmt/core.h>
 
+#include "broker/web/head.h"
+
 namespace sluice::broker {
 namespace {
 
@@ -32,33 +34,10 @@ int status_for(Errc code) {
 
 }  // namespace
 
-std::string_view http_reason(int status) {
-  switch (status) {
-    case 200: return "OK";
-    case 302: return "Found";
-    case 304: return "Not Modified";
-    case 400: return "Bad Request";
-    case 401: return "Unauthorized";
-    case 403: return "Forbidden";
-    case 404: return "Not Found";
-    case 405: return "Method Not Allowed";
-    case 409: return "Conflict";
-    case 413: return "Content Too Large";
-    case 421: return "Misdirected Request";
-    case 429: return "Too Many Requests";
-    case 431: return "Request Header Fields Too Large";
-    case 501: return "Not Implemented";
-    case 503: return "Service Unavailable";
-    case 505: return "HTTP Version Not Supported";
-    case 507: return "Insufficient Storage";
-    default: return "Internal Server Error";
-  }
-}
-
 HttpReply http_error(int status, std::string_view sentence) {
   HttpReply reply;
   reply.status = status;
-  reply.text = fmt::format("{}: {}\n", http_reason(status), sentence);
+  reply.text = fmt::format("{}: {}\n", web::status_phrase(status), sentence);
   if (status == 401)
     reply.headers = "WWW-Authenticate: Bearer realm=\"sluice\"\r\nWWW-Authenticate: Basic realm=\"sluice\"\r\n";
   return reply;

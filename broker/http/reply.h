@@ -45,6 +45,5 @@ using HttpHandler = UniqueFunction<void(const HttpRequest&, HttpDone done)>;
 HttpReply http_error(int status, std::string_view sentence);
 /// The reply for an error of the broker.
 HttpReply http_error(const Error& error);
-std::string_view http_reason(int status);
 
 }  // namespace sluice::broker

@@ -1,4 +1,4 @@
-// An HTTP request, and the reader that takes requests out of a connection's bytes. http-parser does the framing.
+// An HTTP request, and the reader that takes requests out of a connection's bytes. web::MessageReader does the framing.
 //
 // Invariants: the reader keeps at most kMostHeadBytes and kMostBodyBytes. Pure. Owner: HttpSession.
 #pragma once
@@ -11,6 +11,8 @@
 #include <utility>
 #include <vector>
 
+#include "broker/web/message_reader.h"
+#include "broker/web/url.h"
 #include "protocol/base/error.h"
 #include "protocol/base/unique_function.h"
 
@@ -42,34 +44,32 @@ struct HttpRequest {
   std::vector<std::string> parameters(std::string_view name) const;
 };
 
-/// Decodes `%2F`. A percent sign without two hexadecimal digits stays as it is.
-std::string percent_decoded(std::string_view text);
+using web::percent_decoded;
 
 class HttpRequestReader {
  public:
   static constexpr std::size_t kMostHeadBytes = 16U << 10, kMostBodyBytes = 1U << 20;
   enum class Got : std::uint8_t {
     part,     ///< all bytes are used, and more are needed
-    head,     ///< request() has everything except the body
+    head,     ///< request() has everything except the body, which follows
     request,  ///< take() has the whole request
   };
-
-  HttpRequestReader();
-  ~HttpRequestReader();
 
   /// Uses bytes from the front of `bytes`, up to the end of a head or of a request. After an error the reader is
   /// useless. Errors: malformed, too_large, unsupported (another version of HTTP; with has_head(), a transfer coding).
   Result<Got> feed(std::string_view& bytes);
   /// Whether the head of the current request was read.
-  bool has_head() const;
-  const HttpRequest& request() const;
+  bool has_head() const { return reader_.has_head(); }
+  const HttpRequest& request() const { return request_; }
   /// The size that the body can have at most, once the head is read.
-  std::size_t most_body_bytes() const;
+  std::size_t most_body_bytes() const { return reader_.head().length.value_or(kMostBodyBytes); }
   HttpRequest take();
 
  private:
-  struct Parser;
-  std::unique_ptr<Parser> parser_;
+  Result<Got> feed_head(std::string_view& bytes);
+
+  web::MessageReader reader_{{.most_head_bytes = kMostHeadBytes, .bare_line_feeds = true}};
+  HttpRequest request_;
 };
 
 }  // namespace sluice::broker

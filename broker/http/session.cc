@@ -134,6 +134,7 @@ void HttpSession::take_unread() {
       enter(State::reading, shared_.settings.request_timeout);
       shared_.changed(*this, Doing::work);
     }
+    const bool had_head = reader_.has_head();
     const auto got = reader_.feed(unread_);
     if (!got) {
       const Errc code = got.error().code;
@@ -143,11 +144,10 @@ void HttpSession::take_unread() {
                         : code == Errc::unsupported ? unsupported
                                                     : 400,
                         got.error().message));
-    } else if (*got == HttpRequestReader::Got::head) {
-      take_head();
-    } else if (*got == HttpRequestReader::Got::request) {
-      handle();
+      break;
     }
+    if (!had_head && reader_.has_head()) take_head();
+    if (*got == HttpRequestReader::Got::request && state_ == State::reading) handle();
   }
   if (state_ != State::closed) read();
 }
@@ -213,8 +213,8 @@ void HttpSession::refuse(HttpReply reply) {
 }
 
 std::string HttpSession::head_of(const HttpReply& reply) const {
-  std::string head = fmt::format("HTTP/1.1 {} {}\r\nContent-Type: {}\r\n", reply.status, http_reason(reply.status),
-                                 reply.content_type);
+  std::string head = fmt::format("HTTP/1.1 {} {}\r\nContent-Type: {}\r\n", reply.status,
+                                 web::status_phrase(reply.status), reply.content_type);
   if (last_ || !chunked_) head += last_ ? "Connection: close\r\n" : "Connection: keep-alive\r\n";
   head += date_field(shared_.clock.wall());
   head += reply.headers;

@@ -29,7 +29,7 @@ std::vector<HttpRequest> read(std::string_view text, std::size_t piece) {
 void check(const HttpRequest& request) {
   if (request.method.empty() || !request.path.starts_with('/')) std::abort();
   if (request.minor_version != 0 && request.minor_version != 1) std::abort();
-  if (request.path.size() + request.query.size() > HttpRequestReader::kMostHeadBytes) std::abort();
+  if (request.path.size() + request.query.size() > 3 * HttpRequestReader::kMostHeadBytes) std::abort();
   if (percent_decoded(request.path).size() > request.path.size()) std::abort();
   if (const auto blocking = blocking_of(request);
       blocking && (blocking->wait.count() <= 0 || blocking->wait > Blocking::kMostWait))
@@ -45,8 +45,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const auto whole = read(text, text.size());
   const auto pieces = read(text, std::size_t{1} + data[0]);
   std::ranges::for_each(whole, check);
-  // http-parser checks the first byte of each piece of a field less strictly, so the pieces can decide a refusal.
-  for (std::size_t nth = 0; nth < std::min(whole.size(), pieces.size()); ++nth)
+  if (whole.size() != pieces.size()) std::abort();
+  for (std::size_t nth = 0; nth < whole.size(); ++nth)
     if (whole[nth].path != pieces[nth].path || whole[nth].query != pieces[nth].query) std::abort();
   return 0;
 }

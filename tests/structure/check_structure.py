@@ -23,7 +23,7 @@ ORDER = [
     ["storage/io"],
     ["storage/journal", "storage/log", "storage/sim"],
     ["broker/net"],
-    ["broker/core"],
+    ["broker/web", "broker/core"],
     ["broker/raft"],
     ["broker/group"],
     ["broker/shard"],
@@ -49,7 +49,8 @@ ALONE = {"raft.h": "broker/raft", "asio.hpp": "broker/net", "asio/": "broker/net
          "CLI/": ("broker/app", "client/cli"), "cjose/": "protocol/sasl",
          "nlohmann/": ("protocol/sasl", "broker/core", "broker/app", "broker/http", "client/cli"), "toml++/": "broker/app",
          "prometheus/": "broker/http", "re2/": ("broker/core", "broker/service", "broker/http"),
-         "simdjson.h": "broker/core", "http_parser.h": "broker/http", "nghttp2/": "broker/http", "ldns/": "broker/dns", "yaml.h": "client/cli"}
+         "simdjson.h": "broker/core", "llhttp.h": "broker/web", "uriparser/": "broker/web", "nghttp2/": ("broker/web", "broker/http"),
+         "ldns/": "broker/dns", "yaml.h": "client/cli"}
 BEHIND_THE_API = ("broker/raft", "broker/group", "broker/shard", "broker/service")
 LISTENERS = ("broker/connection", "broker/dns", "broker/kafka", "broker/native")
 PUBLIC = "client/include/"

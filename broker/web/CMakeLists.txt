@@ -1,0 +1,2 @@
+# The broker only reads requests and fetches keys. So the server is a unit of its own, which the broker does not link.
+sluice_library(sluice_web LEVEL fast DEPENDS sluice_net PRIVATE sluice_llhttp PkgConfig::NGHTTP2 PkgConfig::URIPARSER)
