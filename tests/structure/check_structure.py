@@ -35,6 +35,7 @@ ORDER = [
     ["broker/http"],
     ["broker/app"],
     ["client"],
+    ["client/gateway"],
     ["client/cli"],
 ]
 LEVEL = {folder: level for level, folders in enumerate(ORDER) for folder in folders}
@@ -46,8 +47,8 @@ SERVICE_ORDER = [["cluster", "requests"], ["records", "tables"], ["access", "loc
 SERVICE_LEVEL = {part: level for level, parts in enumerate(SERVICE_ORDER) for part in parts}
 ALONE = {"raft.h": "broker/raft", "asio.hpp": "broker/net", "asio/": "broker/net", "liburing.h": "storage/io",
          "openssl/ssl.h": "broker/net",
-         "CLI/": ("broker/app", "client/cli"), "cjose/": "protocol/sasl",
-         "nlohmann/": ("protocol/sasl", "broker/core", "broker/app", "broker/http", "client/cli"), "toml++/": "broker/app",
+         "CLI/": ("broker/app", "client/gateway", "client/cli"), "cjose/": "protocol/sasl",
+         "nlohmann/": ("protocol/sasl", "broker/core", "broker/app", "broker/http", "client/gateway", "client/cli"), "toml++/": "broker/app",
          "prometheus/": "broker/http", "re2/": ("broker/core", "broker/service", "broker/http"),
          "simdjson.h": "broker/core", "llhttp.h": "broker/web", "uriparser/": "broker/web", "nghttp2/": ("broker/web", "broker/http"),
          "ldns/": "broker/dns", "yaml.h": "client/cli"}
@@ -55,7 +56,7 @@ BEHIND_THE_API = ("broker/raft", "broker/group", "broker/shard", "broker/service
 LISTENERS = ("broker/connection", "broker/dns", "broker/kafka", "broker/native")
 PUBLIC = "client/include/"
 CLI = "client/cli"
-CLI_SEES = (CLI + "/", "protocol/sasl/", "protocol/native/connection_line.h", "broker/core/access/rows.h",
+CLI_SEES = (CLI + "/", "client/gateway/definitions/", "protocol/sasl/", "protocol/native/connection_line.h", "broker/core/access/rows.h",
             "broker/core/console/changes.h", "broker/core/topic_defaults.h", "broker/core/console/record_filter.h", "broker/core/console/phrases.h",
             "broker/core/request_figures.h", "broker/core/schema_rows.h",
             "protocol/base/base64.h", "protocol/base/crc32c.h", "protocol/base/histogram.h", "protocol/base/record_batch.h",
@@ -66,6 +67,10 @@ CLI_SEES = (CLI + "/", "protocol/sasl/", "protocol/native/connection_line.h", "b
 # libsluice links nothing of the broker but its network code.
 LIBRARY = "client/core/"
 LIBRARY_SEES = (LIBRARY, "protocol/base/", "protocol/native/", "broker/net/")
+# The gateway reaches the broker only through the library's public headers.
+GATEWAY = "client/gateway"
+GATEWAY_SEES = (GATEWAY + "/", "protocol/base/", "protocol/sasl/", "broker/net/", "broker/web/", "broker/core/access/",
+                "broker/app/process/log_writer.h", "broker/app/process/service_manager.h")
 PUBLIC_WITH_ASIO = PUBLIC + "sluice/awaitable.h"
 
 
@@ -108,6 +113,8 @@ def check_includes(path):
                     problems.append(f"{path}:{number}: a public header may not include {name}")
             if mine == CLI and theirs and not name.startswith(CLI_SEES):
                 problems.append(f"{path}:{number}: {CLI} may see the library's public headers, not {name}")
+            if mine == GATEWAY and theirs and not name.startswith(GATEWAY_SEES):
+                problems.append(f"{path}:{number}: {GATEWAY} may see the library's public headers, not {name}")
             if path.startswith(LIBRARY) and theirs and not name.startswith(LIBRARY_SEES):
                 problems.append(f"{path}:{number}: libsluice may see the native protocol and broker/net, not {name}")
             for start, only in ALONE.items():

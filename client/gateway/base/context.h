@@ -1,0 +1,81 @@
+// The parts that all jobs of a gateway share: its options, its seams, its clients and its problems.
+//
+// Invariants: one loop runs all code of the gateway, and nothing blocks it. The library calls back on threads of its own,
+// so each of its callbacks passes on_loop(). Thread safety: the loop's thread. Owner: Gateway.
+#pragma once
+
+#include <sluice/client.h>
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "broker/web/deadline.h"
+#include "broker/web/ip_address.h"
+#include "broker/web/lifetime.h"
+#include "broker/web/network.h"
+#include "client/gateway/base/problems.h"
+#include "client/gateway/definitions/names.h"
+#include "protocol/base/random.h"
+
+namespace sluice::gateway {
+
+/// After a refusal by the broker, a job tries again after this time. An operator may have granted the right by then.
+inline constexpr Nanos kAskAgainAfter = std::chrono::seconds(5);
+
+/// docs/reference/gateway.md lists these. Tests make them small.
+struct Bounds {
+  std::size_t held_bytes = 128U << 20;
+  std::size_t calls_of_a_service = 1'024;
+  std::size_t ring_bytes = 16U << 20, all_rings_bytes = 256U << 20, catching_up = 64;
+  std::size_t buckets = 1'000'000, tokens = 100'000, metered_callers = 100'000;
+};
+
+struct Options {
+  Names names = {};
+  std::vector<std::string> listen = {};  ///< URLs; the gateway registers the first one
+  std::vector<web::IpRange> trusted_proxies = {}, webhook_allow = {};
+  std::string webhook_ca_file = {};  ///< empty: the system's CAs
+  Millis trust_stale = std::chrono::hours(1);
+  bool access_log = true;
+  Bounds bounds = {};
+};
+
+/// The way from any thread to the loop. It drops work that comes after the loop's end.
+class Mailbox {
+ public:
+  virtual ~Mailbox() = default;
+  virtual void post(UniqueFunction<void()> work) = 0;
+};
+
+/// The real ones are in client/gateway/program. They outlive the gateway.
+struct Seams {
+  /// To services, and to the receivers of webhooks. So a receiver's slow name service delays no service.
+  web::Network &inside, &outside;
+  Random& random;  ///< nobody must be able to guess its numbers
+  std::shared_ptr<Mailbox> mailbox;
+};
+
+/// Each job has its own connections, because one slowed frame delays a whole connection.
+struct Clients {
+  Client control, publishing, reading, logs;
+};
+
+struct Context {
+  const Options options;
+  const Seams seams;
+  const Clients clients;
+  Problems& problems;
+  Clock& clock = seams.inside.clock();
+  const std::uint64_t run = seams.random.next();  ///< tells this process from all others
+
+  /// Returns a callback for the library. Each call runs a copy of `work` on the loop, unless `life` has ended by then.
+  template <class Work>
+  auto on_loop(web::Lifetime& life, Work work) const {
+    return [mailbox = seams.mailbox, guarded = life.guard(std::move(work))](auto... args) {
+      mailbox->post([call = guarded, ... args = std::move(args)]() mutable { call(std::move(args)...); });
+    };
+  }
+};
+
+}  // namespace sluice::gateway

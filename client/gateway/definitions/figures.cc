@@ -1,0 +1,24 @@
+#include "client/gateway/definitions/figures.h"
+
+#include <nlohmann/json.hpp>
+
+namespace sluice::gateway {
+
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Problem, code, text, advice, is_error)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(RouteFigures, calls, failed, refusals, calls_per_second, p99_ms,
+                                                callers, streams)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(WebhookFigures, delivered, failed, last_error)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Figures, gateway, version, state, listen, time_ms, started_ms,
+                                                connections, dropped_log_records, routes, webhooks, problems)
+
+std::string encode_figures(const Figures& figures) {
+  return nlohmann::json(figures).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+}
+
+std::optional<Figures> decode_figures(std::string_view value) try {
+  return nlohmann::json::parse(value).get<Figures>();
+} catch (const nlohmann::json::exception&) {
+  return std::nullopt;
+}
+
+}  // namespace sluice::gateway

@@ -1,0 +1,57 @@
+// The records of the memory topic NAME.figures, which has one partition. Each gateway writes one every 5 seconds, and soon
+// after its problems change. The key is the id of its instance. The value is a JSON object with the members of Figures.
+// Pure. Owner: client/gateway.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace sluice::gateway {
+
+inline constexpr std::int64_t kFiguresEveryMs = 5'000;
+
+struct Problem {
+  std::string code = {};
+  std::string text = {}, advice = {};
+  bool is_error = true;  ///< false: a warning
+  friend bool operator==(const Problem&, const Problem&) = default;
+};
+
+struct RouteFigures {
+  // These count since the gateway's start.
+  std::uint64_t calls = 0;                             ///< with the refused ones
+  std::uint64_t failed = 0;                            ///< calls that got a 5xx
+  std::map<std::string, std::uint64_t> refusals = {};  ///< the gateway's own errors, by their reason
+  // These cover the last one to two minutes.
+  double calls_per_second = 0;
+  double p99_ms = 0;                                  ///< until the head of the answer
+  std::map<std::string, std::uint64_t> callers = {};  ///< the five busiest principals or addresses, with their calls
+
+  std::uint64_t streams = 0;  ///< open streams and tunnels
+};
+
+struct WebhookFigures {
+  std::uint64_t delivered = 0, failed = 0;  ///< attempts since the gateway's start
+  std::string last_error = {};              ///< empty after a success
+};
+
+struct Figures {
+  std::string gateway = {}, version = {};
+  std::string state = {};                ///< starting, up, draining or stopped
+  std::vector<std::string> listen = {};  ///< URLs
+  std::int64_t time_ms = 0, started_ms = 0;
+  std::uint64_t connections = 0, dropped_log_records = 0;
+  std::map<std::string, RouteFigures> routes = {};  ///< a record has the 300 busiest that had calls
+  std::map<std::string, WebhookFigures> webhooks = {};
+  std::vector<Problem> problems = {};  ///< a record has up to 100, errors first
+};
+
+std::string encode_figures(const Figures& figures);
+/// It ignores unknown members.
+std::optional<Figures> decode_figures(std::string_view value);
+
+}  // namespace sluice::gateway
