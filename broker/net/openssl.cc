@@ -107,8 +107,8 @@ Result<Owned<SSL_CTX>> make_context(OSSL_LIB_CTX* library, const SSL_METHOD* sid
   return owned;
 }
 
-Result<Owned<SSL_CTX>> make_server_context(OSSL_LIB_CTX* library, std::string_view chain_pem,
-                                           std::string_view key_pem) {
+Result<void> use_identity(SSL_CTX* context, OSSL_LIB_CTX* library, std::string_view chain_pem,
+                          std::string_view key_pem) {
   const auto chain = read_certificates(chain_pem, library);
   if (!chain) return fail(chain.error());
   const auto key = read_key(key_pem, library);
@@ -117,14 +117,21 @@ Result<Owned<SSL_CTX>> make_server_context(OSSL_LIB_CTX* library, std::string_vi
     ERR_clear_error();
     return fail(Errc::config, "the key does not match the first certificate");
   }
+  bool usable =
+      SSL_CTX_use_certificate(context, chain->front().get()) == 1 && SSL_CTX_use_PrivateKey(context, key->get()) == 1;
+  for (std::size_t i = 1; usable && i < chain->size(); ++i)
+    usable = SSL_CTX_add1_chain_cert(context, (*chain)[i].get()) == 1;
+  if (!usable) return fail(Errc::config, fmt::format("the certificate can't be used ({})", take_error()));
+  return {};
+}
+
+Result<Owned<SSL_CTX>> make_server_context(OSSL_LIB_CTX* library, std::string_view chain_pem,
+                                           std::string_view key_pem) {
   auto context = make_context(library, TLS_server_method());
   if (!context) return context;
   refuse_finite_fields(context->get());
-  bool usable = SSL_CTX_use_certificate(context->get(), chain->front().get()) == 1 &&
-                SSL_CTX_use_PrivateKey(context->get(), key->get()) == 1;
-  for (std::size_t i = 1; usable && i < chain->size(); ++i)
-    usable = SSL_CTX_add1_chain_cert(context->get(), (*chain)[i].get()) == 1;
-  if (!usable) return fail(Errc::config, fmt::format("the certificate can't be used ({})", take_error()));
+  if (auto used = use_identity(context->get(), library, chain_pem, key_pem); !used)
+    return fail(std::move(used.error()));
   return context;
 }
 

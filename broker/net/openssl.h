@@ -45,6 +45,9 @@ bool is_from_own_ca(const X509* certificate);
 
 /// A context with the versions, ciphers and modes of both sides. Errors: internal.
 Result<Owned<SSL_CTX>> make_context(OSSL_LIB_CTX* library, const SSL_METHOD* side);
+/// Gives a context its certificate and key. Errors: config.
+Result<void> use_identity(SSL_CTX* context, OSSL_LIB_CTX* library, std::string_view chain_pem,
+                          std::string_view key_pem);
 /// A server's context. Errors: config (the certificate or the key can't be used, or they don't match), internal.
 Result<Owned<SSL_CTX>> make_server_context(OSSL_LIB_CTX* library, std::string_view chain_pem, std::string_view key_pem);
 

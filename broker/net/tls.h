@@ -7,8 +7,11 @@
 
 #include <atomic>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include "broker/net/event_loop.h"
 #include "broker/net/stream.h"
@@ -39,10 +42,21 @@ class TlsNode {
   virtual ~TlsNode() = default;
   /// The identity for new handshakes. Never blocks for long. Errors: not_ready (it is being made; ask again), others.
   virtual Result<std::shared_ptr<const TlsIdentity>> identity() = 0;
+  /// The identity for a client that names a server (SNI); nullptr: that of identity(). The name is as certificate_name()
+  /// writes it. The thread of the handshakes calls this. Return the same pointer while an identity stays the same.
+  virtual std::shared_ptr<const TlsIdentity> identity_for(std::string_view /*server_name*/) { return nullptr; }
 
   const std::size_t max_connections;
   std::atomic<std::size_t> connections{0};
   std::atomic<std::uint64_t> handshakes{0}, failed_handshakes{0}, refused_connections{0};
+};
+
+struct TlsServerOptions {
+  /// For ALPN, the preferred one first. A client that offers none of them gets no protocol, and no error.
+  std::vector<std::string> protocols = {};
+  /// Called on the loop before each handshake; empty: never. The client may show any certificate, or none. The stream's
+  /// peer_certificates() has the chain from the end of the first read on.
+  std::function<bool()> asks_for_certificate = {};
 };
 
 /// The server's side on one loop. It has an OSSL_LIB_CTX of its own, so that loops share no locks.
@@ -50,7 +64,10 @@ class TlsNode {
 /// Thread safety: the loop's thread. Destroy it and its streams on that thread, or after the thread has ended.
 class TlsServer {
  public:
-  TlsServer(EventLoop& loop, std::shared_ptr<TlsNode> node);
+  /// It keeps the contexts of so many identities, and drops the one that was used longest ago.
+  static constexpr std::size_t kMostContexts = 64;
+
+  TlsServer(EventLoop& loop, std::shared_ptr<TlsNode> node, TlsServerOptions options = {});
   /// Replaces `stream` by a stream that speaks TLS over it. `received` are the bytes that were read from it. No read
   /// or write may be under way. If the handshake fails, the first read fails with `malformed`.
   /// Errors, which leave `stream` as it is: limit_reached.
@@ -70,6 +87,7 @@ struct TlsTrust {
     pin,      ///< `value` is `sha256:` and the hash of a CA's certificate (DER), which the server sends in its chain
     file,     ///< `value` is the path of a PEM file with certificates of CAs
     anybody,  ///< every certificate, for any name
+    pem,      ///< `value` is PEM text with certificates of CAs
   };
   Kind kind = Kind::system;
   std::string value = {};
@@ -78,8 +96,10 @@ struct TlsTrust {
 /// The client's side. Thread safety: any thread.
 class TlsClient {
  public:
-  /// Reads the files that `trust` needs. The client offers `protocol` by ALPN, unless it is empty. Errors: config.
-  static Result<std::shared_ptr<TlsClient>> make(const TlsTrust& trust, std::string_view protocol = {});
+  /// Reads the files that `trust` needs. The client offers `protocol` by ALPN, unless it is empty. It shows
+  /// `identity` to a server that asks for a certificate. Errors: config.
+  static Result<std::shared_ptr<TlsClient>> make(const TlsTrust& trust, std::string_view protocol = {},
+                                                 const TlsIdentity* identity = nullptr);
 
   /// Shakes hands over `stream`, and checks that the certificate names `host`, a name or an address without brackets.
   /// `done` is called once, on the loop, and never inside this call. The handshake has no time limit. The returned

@@ -73,6 +73,7 @@ std::string why_not_accepted(const SSL* ssl, const TlsTrust& trust, const std::s
   if (trust.kind == TlsTrust::Kind::file)
     return fmt::format("is not from a CA in {}. Check the address, or add this server's CA to the file{}", trust.value,
                        other_cause);
+  if (trust.kind == TlsTrust::Kind::pem) return "is not from the given CA. Check the address, or give this server's CA";
   return "is not from a CA that this system trusts. Name the server's CA, or add it to the system's store" +
          other_cause;
 }
@@ -152,13 +153,17 @@ class TlsClientSide final : public TlsSide {
 
 }  // namespace
 
-Result<std::shared_ptr<TlsClient>> TlsClient::make(const TlsTrust& trust, std::string_view protocol) {
+Result<std::shared_ptr<TlsClient>> TlsClient::make(const TlsTrust& trust, std::string_view protocol,
+                                                   const TlsIdentity* identity) {
   if (trust.kind == TlsTrust::Kind::pin && !is_pin(trust.value))
     return fail(Errc::config, "the hash of a CA must be 'sha256:' and 64 hex digits in lower case");
   auto made = openssl::make_context(nullptr, TLS_client_method());
   if (!made) return fail(std::move(made.error()));
   auto context = std::make_shared<Context>(Context{trust, std::move(*made)});
   SSL_CTX* const ssl = context->ssl.get();
+  if (identity != nullptr)
+    if (auto used = openssl::use_identity(ssl, nullptr, identity->chain_pem, identity->key_pem); !used)
+      return fail("the client's certificate and key", used.error());
   if (!protocol.empty()) {
     const std::string list = static_cast<char>(protocol.size()) + std::string(protocol);
     SSL_CTX_set_alpn_protos(ssl, reinterpret_cast<const unsigned char*>(list.data()),
@@ -178,6 +183,12 @@ Result<std::shared_ptr<TlsClient>> TlsClient::make(const TlsTrust& trust, std::s
                                               trust.value, reason));
       }
       break;
+    case TlsTrust::Kind::pem: {
+      const auto authorities = openssl::read_certificates(trust.value, nullptr);
+      if (!authorities) return fail("the CA", authorities.error());
+      for (const auto& one : *authorities) X509_STORE_add_cert(SSL_CTX_get_cert_store(ssl), one.get());
+      break;
+    }
     case TlsTrust::Kind::anybody: break;
   }
   ERR_clear_error();

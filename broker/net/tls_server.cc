@@ -2,9 +2,12 @@
 #include <fmt/core.h>
 #include <openssl/err.h>
 
+#include <algorithm>
 #include <deque>
+#include <list>
 #include <utility>
 
+#include "broker/net/certificates.h"
 #include "broker/net/handshake_thread.h"
 #include "broker/net/tls.h"
 #include "broker/net/tls_stream.h"
@@ -32,21 +35,65 @@ Error explain_to_server(const SSL* ssl) {
 }  // namespace
 
 struct TlsServer::Shared : std::enable_shared_from_this<Shared> {
-  Shared(EventLoop& on, std::shared_ptr<TlsNode> of) : loop(on), node(std::move(of)) {}
+  Shared(EventLoop& on, std::shared_ptr<TlsNode> of, TlsServerOptions chosen)
+      : loop(on), node(std::move(of)), asks_for_certificate(std::move(chosen.asks_for_certificate)) {
+    for (const std::string& protocol : chosen.protocols) {
+      CHECK(!protocol.empty() && protocol.size() <= UINT8_MAX);
+      protocols.push_back(static_cast<unsigned char>(protocol.size()));
+      protocols.insert(protocols.end(), protocol.begin(), protocol.end());
+    }
+  }
+
+  static int choose_protocol(SSL*, const unsigned char** chosen, unsigned char* size, const unsigned char* offered,
+                             unsigned offered_size, void* shared) {
+    const std::vector<unsigned char>& own = static_cast<Shared*>(shared)->protocols;
+    const int outcome = SSL_select_next_proto(const_cast<unsigned char**>(chosen), size, own.data(),
+                                              static_cast<unsigned>(own.size()), offered, offered_size);
+    return outcome == OPENSSL_NPN_NEGOTIATED ? SSL_TLSEXT_ERR_OK : SSL_TLSEXT_ERR_NOACK;
+  }
+
+  static int choose_identity(SSL* ssl, int*, void* shared) {
+    Shared& self = *static_cast<Shared*>(shared);
+    const char* const sent = SSL_get_servername(ssl, TLSEXT_NAMETYPE_host_name);
+    const std::string name = certificate_name(sent != nullptr ? sent : "");
+    const auto identity = name.empty() ? nullptr : self.node->identity_for(name);
+    if (!identity) return SSL_TLSEXT_ERR_NOACK;
+    const auto context = self.context_of(identity);
+    return context && SSL_set_SSL_CTX(ssl, *context) != nullptr ? SSL_TLSEXT_ERR_OK : SSL_TLSEXT_ERR_ALERT_FATAL;
+  }
+
+  /// Only the one step that is under way calls this, on the loop or on the thread. So it needs no lock.
+  Result<SSL_CTX*> context_of(const std::shared_ptr<const TlsIdentity>& identity) {
+    const auto known = std::ranges::find(contexts, identity, [](const Context& one) { return one.identity.lock(); });
+    if (known != contexts.end()) {
+      contexts.splice(contexts.begin(), contexts, known);
+      return known->ssl.get();
+    }
+    openssl::initialise();
+    if (!library) library.reset(OSSL_LIB_CTX_new());
+    auto made = openssl::make_server_context(library.get(), identity->chain_pem, identity->key_pem);
+    if (!made) return fail(std::move(made.error()));
+    SSL_CTX* const context = made->get();
+    SSL_CTX_callback_ctrl(context, SSL_CTRL_SET_TLSEXT_SERVERNAME_CB, reinterpret_cast<void (*)()>(choose_identity));
+    SSL_CTX_set_tlsext_servername_arg(context, this);
+    if (!protocols.empty()) SSL_CTX_set_alpn_select_cb(context, choose_protocol, this);
+    // The handshake proves only that a client has the key of its certificate. The owner of the stream checks the chain.
+    SSL_CTX_set_cert_verify_callback(context, [](X509_STORE_CTX*, void*) { return 1; }, nullptr);
+    // Open connections hold their contexts themselves.
+    contexts.remove_if([](const Context& one) { return one.identity.expired(); });
+    if (contexts.size() >= kMostContexts) contexts.pop_back();
+    contexts.push_front({identity, std::move(*made)});
+    return context;
+  }
 
   Result<openssl::Owned<SSL>> open() {
-    auto current = node->identity();
-    if (!current) return fail(std::move(current.error()));
-    if (*current != identity) {
-      openssl::initialise();
-      if (!library) library.reset(OSSL_LIB_CTX_new());
-      auto made = openssl::make_server_context(library.get(), (*current)->chain_pem, (*current)->key_pem);
-      if (!made) return fail(std::move(made.error()));
-      context = std::move(*made);  // open connections hold the old one
-      identity = std::move(*current);
-    }
-    openssl::Owned<SSL> ssl(SSL_new(context.get()));
+    const auto identity = node->identity();
+    if (!identity) return fail(identity.error());
+    const auto context = context_of(*identity);
+    if (!context) return fail(context.error());
+    openssl::Owned<SSL> ssl(SSL_new(*context));
     if (!ssl) return fail(Errc::internal, "starting TLS: " + openssl::take_error());
+    if (asks_for_certificate && asks_for_certificate()) SSL_set_verify(ssl.get(), SSL_VERIFY_PEER, nullptr);
     SSL_set_accept_state(ssl.get());
     return ssl;
   }
@@ -79,11 +126,16 @@ struct TlsServer::Shared : std::enable_shared_from_this<Shared> {
   }
 
   class Side;
+  struct Context {
+    std::weak_ptr<const TlsIdentity> identity;
+    openssl::Owned<SSL_CTX> ssl;
+  };
   EventLoop& loop;
   const std::shared_ptr<TlsNode> node;
+  const std::function<bool()> asks_for_certificate;
+  std::vector<unsigned char> protocols;  // each behind its length
   openssl::Owned<OSSL_LIB_CTX> library;
-  openssl::Owned<SSL_CTX> context;
-  std::shared_ptr<const TlsIdentity> identity;  // of `context`
+  std::list<Context> contexts;  // the latest first
   std::deque<UniqueFunction<bool()>> steps;
   bool busy = false;             // a step waits or runs
   HandshakeThread thread{loop};  // ends before `library`, in which OpenSSL keeps a state for each thread
@@ -111,8 +163,8 @@ class TlsServer::Shared::Side final : public TlsSide {
   const std::shared_ptr<Shared> shared_;
 };
 
-TlsServer::TlsServer(EventLoop& loop, std::shared_ptr<TlsNode> node)
-    : shared_(std::make_shared<Shared>(loop, std::move(node))) {}
+TlsServer::TlsServer(EventLoop& loop, std::shared_ptr<TlsNode> node, TlsServerOptions options)
+    : shared_(std::make_shared<Shared>(loop, std::move(node), std::move(options))) {}
 
 bool TlsServer::busy() const { return shared_->busy; }
 

@@ -20,6 +20,21 @@ constexpr std::size_t kMostAhead = 128U << 10;
 constexpr std::size_t kTlsSlice = 64U << 10;
 constexpr Nanos kAskForIdentityAfter = std::chrono::milliseconds(5);
 
+/// On the server's side, OpenSSL keeps the client's own certificate apart from the others.
+std::vector<std::string> client_chain_of(const SSL* ssl) {
+  std::vector<std::string> chain;
+  if (SSL_is_server(ssl) != 1 || SSL_get0_peer_certificate(ssl) == nullptr) return chain;
+  const auto add = [&chain](const X509* certificate) {
+    std::string& der = chain.emplace_back(static_cast<std::size_t>(std::max(i2d_X509(certificate, nullptr), 0)), '\0');
+    auto* into = reinterpret_cast<unsigned char*>(der.data());
+    if (!der.empty()) i2d_X509(certificate, &into);
+  };
+  add(SSL_get0_peer_certificate(ssl));
+  const STACK_OF(X509)* const others = SSL_get_peer_cert_chain(ssl);
+  for (int nth = 0; nth < sk_X509_num(others); ++nth) add(sk_X509_value(others, nth));
+  return chain;
+}
+
 }  // namespace
 
 /// Wraps `work` for a queue. It is left out if the stream is closed by then.
@@ -120,6 +135,7 @@ void TlsStream::State::end_handshake(const Result<void>& outcome) {
   if (!outcome) failure = outcome.error();
   if (stepping) return;
   shaking = false;
+  if (outcome) client_chain = client_chain_of(ssl());
   if (read_done) continue_read();
   if (write_done) continue_write();
   side->shaken(outcome);

@@ -65,6 +65,7 @@ class TlsStream final : public Stream {
   void close() override;
   const std::string& peer() const override { return state_->inner->peer(); }
   bool encrypted() const override { return true; }
+  std::span<const std::string> peer_certificates() const override { return state_->client_chain; }
   bool local() const override { return state_->inner->local(); }
   bool owner() const override { return state_->inner->owner(); }
   SteadyTime answered_at() const override { return state_->answered_at; }
@@ -105,6 +106,7 @@ class TlsStream final : public Stream {
     bool peer_ended = false;
     bool receiving = false, flushing = false;  // a read or a write of `inner` is under way
     std::optional<Error> failure;
+    std::vector<std::string> client_chain;
     std::size_t handshake_bytes = 0;
     SteadyTime answered_at{0};
     Clock::TimerId deadline = 0, retry = 0;
