@@ -1,47 +1,15 @@
 #include "protocol/sasl/jwt.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
-#include "protocol/sasl/base64url.h"
+#include "protocol/sasl/json_members.h"
 
 namespace sluice::sasl {
 namespace {
 
-using Json = nlohmann::json;
-
 constexpr std::string_view kTokenType = "at+jwt";
-/// The end of the year 9999. Sums and differences of times below it can't overflow.
-constexpr std::int64_t kLastTokenMs = 253'402'300'799'999;
 
 auto refuse_token(std::string reason) { return fail(Errc::unauthenticated, std::move(reason)); }
-
-/// Returns a value that is not an object if the part is malformed.
-Json json_of_part(std::string_view part) {
-  const auto text = from_base64url(part);
-  return text ? Json::parse(*text, nullptr, false) : Json();
-}
-
-/// Empty if the member is missing or not a string.
-std::string_view text_member(const Json& object, const char* name) {
-  const auto found = object.find(name);
-  return found != object.end() && found->is_string() ? found->get_ref<const std::string&>() : std::string_view();
-}
-
-std::optional<std::int64_t> time_member_ms(const Json& object, const char* name, double unit_ms) {
-  const auto found = object.find(name);
-  if (found == object.end() || !found->is_number()) return std::nullopt;
-  const double ms = found->get<double>() * unit_ms;
-  if (!(ms >= 0 && ms <= static_cast<double>(kLastTokenMs))) return std::nullopt;
-  return static_cast<std::int64_t>(ms);
-}
-
-bool names_audience(const Json& payload, std::string_view audience) {
-  const auto is_it = [&](const Json& one) { return one.is_string() && one.get_ref<const std::string&>() == audience; };
-  const auto found = payload.find("aud");
-  return found != payload.end() &&
-         (found->is_array() ? std::any_of(found->begin(), found->end(), is_it) : is_it(*found));
-}
 
 Result<PublicKey> key_of_header(const Json& header, const TokenVerifier& verifier) {
   if (!header.is_object()) return refuse_token("the token's header is not a JSON object in base64url");
@@ -57,7 +25,7 @@ Result<Claims> claims_of_payload(const Json& payload, const TokenVerifier& verif
   if (!payload.is_object()) return refuse_token("the token's claims are not a JSON object in base64url");
   const std::string_view issuer = text_member(payload, "iss");
   if (!verifier.issuer.empty() && issuer != verifier.issuer) return refuse_token("the token comes from another issuer");
-  if (!names_audience(payload, verifier.audience)) return refuse_token("the token is for another audience");
+  if (!member_has(payload, "aud", verifier.audience)) return refuse_token("the token is for another audience");
   const auto expires = time_member_ms(payload, "exp", 1000);
   const auto issued =
       payload.contains("iat_ms") ? time_member_ms(payload, "iat_ms", 1) : time_member_ms(payload, "iat", 1000);

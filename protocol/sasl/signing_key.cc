@@ -99,4 +99,18 @@ bool verify_jws(const PublicKey& key, std::string_view jws) {
   return jwk && parsed && cjose_jws_verify(parsed.get(), jwk.get(), nullptr);
 }
 
+bool verify_rsa_jws(std::string_view modulus, std::string_view exponent, std::string_view jws) {
+  const ErrorsCleared cleared;
+  const auto signature = from_base64url(jws.substr(jws.rfind('.') + 1));
+  if (!signature || signature->size() != modulus.size()) return false;
+  cjose_jwk_rsa_keyspec spec{};
+  spec.n = key_part(modulus);
+  spec.nlen = modulus.size();
+  spec.e = key_part(exponent);
+  spec.elen = exponent.size();
+  const Jwk jwk(cjose_jwk_create_RSA_spec(&spec, nullptr), cjose_jwk_release);
+  const Jws parsed(cjose_jws_import(jws.data(), jws.size(), nullptr), cjose_jws_release);
+  return jwk && parsed && cjose_jws_verify(parsed.get(), jwk.get(), nullptr);
+}
+
 }  // namespace sluice::sasl
