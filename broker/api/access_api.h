@@ -13,6 +13,7 @@
 #include "broker/core/access/auth_view.h"
 #include "broker/core/access/denial.h"
 #include "broker/core/access/row_rights.h"
+#include "broker/core/console/issuer_state.h"
 #include "broker/core/tables.h"
 #include "protocol/base/clock.h"
 #include "protocol/base/ids.h"
@@ -69,6 +70,7 @@ struct AccessReport {
 struct AccessStats {
   std::map<std::string_view, std::uint64_t> failed_logins;  ///< by mechanism
   std::map<std::string_view, std::uint64_t> denials;        ///< by operation
+  std::vector<IssuerState> issuers;
 };
 
 inline constexpr Millis kSessionLife = std::chrono::hours(12);
@@ -117,6 +119,18 @@ class AccessApi {
 
   /// `address` is the client's, for the log. Errors: unauthenticated, with kLoginFailed.
   virtual Result<Login> log_in(const Credential& credential, std::string_view address) = 0;
+  /// `chain` is as Stream::peer_certificates() has it. nullopt: it is no login, and the client continues without one.
+  virtual std::optional<Login> log_in_by_certificate(std::span<const std::string> chain, std::string_view address) = 0;
+  /// Whether the text is a token whose issuer may have a new key, and one more login may wait.
+  virtual bool lacks_key(std::string_view token) const = 0;
+  /// Only after lacks_key(). Asks for a fetch, and calls `then` when the key is there, or after 2 s; never inside this call.
+  virtual void await_key(std::string token, UniqueFunction<void()> then) = 0;
+  /// Asks for a fetch of an issuer's keys. Errors: unauthorized, not_found.
+  virtual Result<void> refresh_issuer(const Caller& caller, const std::string& name) = 0;
+  /// `key` is that of a webhook in `_config`. `done` may be called inside this call.
+  /// Errors: unauthorized, not_found, invalid_argument, not_ready.
+  virtual void webhook_secrets(const CallerPtr& caller, std::string key,
+                               UniqueFunction<void(Result<std::vector<std::string>>)> done) = 0;
   /// Whether the credential is meant for this cluster, right or wrong. Consul's clients may send tokens of Consul.
   virtual bool is_own(const Credential& credential) const = 0;
   virtual std::unique_ptr<SaslExchange> begin_sasl(SaslMechanism mechanism, std::string address) = 0;

@@ -36,6 +36,10 @@ struct ReadRowsRequest {
   bool follow = false;
   std::size_t page_bytes = 256U << 10;
   std::vector<std::string> names = {};  ///< only the keys of these settings behind the one prefix; empty: all keys
+  /// Of `_auth`: the rows of users' secrets have their SHA-256 and expiry. An anonymous reader gets none. Those of
+  /// administrators are left out, because a person may have chosen the secret.
+  bool with_hashes = false;
+  bool only_current = false;  ///< the read fails with not_ready if this node may lack acknowledged writes
 };
 /// Its destruction ends the read. No page comes after that.
 class RowReader {
@@ -57,6 +61,8 @@ class TableApi {
                           UniqueFunction<void(Result<std::uint64_t>)> done) = 0;
   /// The first page comes by itself. Errors: not_found, invalid_argument, limit_reached.
   virtual std::unique_ptr<RowReader> read_rows(const CallerPtr& caller, ReadRowsRequest request, RowSink sink) = 0;
+  /// Calls `done` when this node has all writes that were acknowledged before the call. Errors: not_ready, timed_out.
+  virtual void catch_up(UniqueFunction<void(Result<void>)> done) = 0;
   /// The cluster's environment: Consul's datacenter, and the profile of callers that name none.
   virtual const std::string& environment() const = 0;
 

@@ -220,7 +220,13 @@ Result<void> Node::open_threads(bool new_directory) {
       to->incoming.push_back(from->outgoing.back().get());
     }
   for (Thread* thread : all) {
-    if (certificates_->offers_tls()) thread->tls = std::make_shared<TlsServer>(thread->loop, certificates_);
+    // Only shards ask for a certificate. At the other threads' ports, a browser would prompt its user.
+    const auto asks = [thread] {
+      return thread->unit && thread->unit->services().access().view().takes_certificates();
+    };
+    if (certificates_->offers_tls())
+      thread->tls =
+          std::make_shared<TlsServer>(thread->loop, certificates_, TlsServerOptions{.asks_for_certificate = asks});
     auto started = start_thread([thread, behind = thread == long_requests_.get(),
                                  platform = thread == platform_.get()] {
       name_this_thread(behind ? "long-requests" : platform ? "platform" : fmt::format("shard-{}", thread->id.value));

@@ -5,6 +5,7 @@
 #include <future>
 #include <tuple>
 
+#include "broker/app/issuer_documents.h"
 #include "broker/app/node_thread.h"
 #include "broker/net/address.h"
 #include "broker/net/resolve.h"
@@ -262,6 +263,7 @@ Result<void> Node::serve() {
     if (thread.listener) thread.platform->http().server().listen(std::move(thread.listener), thread.tls);
     if (thread.dns_listener) thread.platform->dns().listen(std::move(thread.dns_listener));
     for (auto& socket : std::exchange(thread.dns_sockets, {})) thread.platform->dns().listen(std::move(socket));
+    thread.platform->services().access().key_fetcher().begin(fetch_documents_on(thread.loop));
     thread.platform->begin();
   });
   return on_every_shard([&](Thread& thread) -> Result<void> {

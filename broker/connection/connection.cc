@@ -375,6 +375,7 @@ void Connection::on_read(Result<std::size_t> size) {
   stats_.received_bytes += *size;
   traffic_.total.received_bytes += *size;
   if (phase_ == Phase::closing) return advance();
+  if (std::exchange(shakes_hands_, false)) secured();
   frames_.commit(*size);
   if (tls_ && !switch_to_tls()) return;
   advance();
@@ -389,7 +390,8 @@ bool Connection::switch_to_tls() {
   stats_.received_bytes -= frames_.pending();
   const auto switched = tls->upgrade(stream_, frames_.take(frames_.pending()));
   if (!switched) refuse(switched.error().message);
-  return switched.has_value();
+  shakes_hands_ = switched.has_value();
+  return shakes_hands_;
 }
 
 }  // namespace sluice::broker

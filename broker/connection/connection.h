@@ -77,6 +77,7 @@ class Connection : public ConnectionMemory::Account, public std::enable_shared_f
   const std::string& peer() const { return stream_->peer(); }
   /// See Stream. encrypted() has its final value from the first frame on.
   bool encrypted() const { return stream_->encrypted(); }
+  std::span<const std::string> peer_certificates() const { return stream_->peer_certificates(); }
   bool local() const { return stream_->local(); }
   bool owner() const { return stream_->owner(); }
   /// Whether the connection is between await_login() and logged_in().
@@ -134,6 +135,8 @@ class Connection : public ConnectionMemory::Account, public std::enable_shared_f
   /// Called after the connection was closed. Releases everything that the protocol holds elsewhere.
   virtual void ended() = 0;
   virtual void draining() {}
+  /// Called after the handshake of TLS, before the first frame is looked at.
+  virtual void secured() {}
 
   /// From now on the connection counts as unauthenticated: it has a short time
   /// to log in, and it may be closed to make room. A constructor may call this.
@@ -213,6 +216,7 @@ class Connection : public ConnectionMemory::Account, public std::enable_shared_f
   bool advancing_ = false;
   bool output_due_ = false;  // see output_changes_soon()
   bool awaits_login_ = false;
+  bool shakes_hands_ = false;
   /// The phase only moves forward. A draining connection finishes its work; a closing one only writes its output.
   enum class Phase : std::uint8_t { open, draining, closing, closed } phase_ = Phase::open;
   std::vector<std::byte> dropped_;  // receives bytes to drop while the connection lingers

@@ -31,6 +31,8 @@ inline constexpr std::uint32_t kLevelOfTransactions = 2;
 inline constexpr std::uint32_t kLevelOfQueues = 2;
 /// From this level on, the journals of replicated groups may have runs, and an entry may have several.
 inline constexpr std::uint32_t kLevelOfRuns = 2;
+/// From this level on, `_auth` may have outside issuers, their keys and links.
+inline constexpr std::uint32_t kLevelOfIssuers = 2;
 
 /// Whether a program of level `own` can be a member. A cluster's level of 0 is not known yet. Errors: unsupported.
 Result<void> check_level(std::uint32_t cluster, std::uint32_t own);

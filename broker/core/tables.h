@@ -30,7 +30,8 @@ constexpr bool is_platform_table(std::string_view name) {
 constexpr std::size_t platform_table_number(std::string_view name) {
   return name == kConfigTable ? 0 : name == kDiscoveryTable ? 1 : 2;
 }
-/// Readers and the table's feed get an empty value for such a row. Backups are the exception (broker/native/verifiers.h).
+/// Readers and the table's feed get an empty value for such a row. Backups (broker/native/verifiers.h) and
+/// gateways (ReadRowsRequest::with_hashes) are the exceptions.
 constexpr bool is_secret_row(std::string_view table, std::string_view key) {
   return table == kAuthTable && key.starts_with("secret/");
 }

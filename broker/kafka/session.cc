@@ -78,12 +78,13 @@ void KafkaSession::tell_growth() {
 
 bool KafkaSession::may_start(const SharedBytes& frame) {
   if (offloaded_ || changes_under_way_ > 0) return false;
-  if (sasl_ && (sasl_->failed || sasl_->bare)) return !sasl_->failed;
+  if (sasl_ && (sasl_->failed || sasl_->awaits_key)) return false;
+  if (sasl_ && sasl_->bare) return true;
   const kafka::ApiInfo& api = info_of(frame);
   const bool reads_records = api.reply == kafka::ReplySize::records;
   // A new connection waits for its user's debt, too. The frame does not wait while others need its memory.
-  if (sasl_ && (reads_records || api.request == kafka::RequestBody::batches) && !memory().anybody_waits_to_send() &&
-      throttle(reads_records ? Traffic::fetch : Traffic::produce))
+  if (caller_ && caller_->login.budget && (reads_records || api.request == kafka::RequestBody::batches) &&
+      !memory().anybody_waits_to_send() && throttle(reads_records ? Traffic::fetch : Traffic::produce))
     return false;
   if (appends_under_way_ > 0 && api.effect != kafka::Effect::appends) return false;
   const KafkaSettings& settings = context_->settings;
@@ -117,7 +118,7 @@ Result<std::optional<SharedBytes>> KafkaSession::take_large_frame(ByteSpan piece
 }
 
 void KafkaSession::start_frame(SharedBytes frame) {
-  if (sasl_ && sasl_->bare) return take_bare_message(frame);
+  if (sasl_ && sasl_->bare) return with_key_for(as_text(frame), [this, frame] { take_bare_message(frame); });
   const Result<kafka::Request> request = kafka::parse_request(frame);
   if (!request) return Connection::refuse(name_of(frame) + ": " + request.error().message);
   const kafka::RequestHeader& header = request->header;

@@ -101,9 +101,16 @@ class KafkaSession final : public Connection, public ReplySink, private Connecti
     std::unique_ptr<SaslExchange> exchange = {};  ///< null between logins
     bool bare = false;  ///< the client sends the exchange's messages without requests around them
     bool failed = false;
+    bool awaits_key = false;  ///< of the token in its last message
     std::optional<SteadyTime> renewed_at = {};
   };
   void require_login();
+  /// Takes the client's certificate as its login.
+  void secured() override;
+  void take_login(Login login);
+  /// Calls `then` when the node has the key for a token in the message, or has waited for it. It may do so at once.
+  void with_key_for(std::string_view message, UniqueFunction<void()> then);
+  void answer_login(CallPtr call, std::string_view message);
   /// Closes the connection if it may not send this request, and then returns false.
   bool admits(kafka::ApiKey api);
   void take_bare_message(const SharedBytes& message);

@@ -1,5 +1,6 @@
 // KafkaSession, its login: SaslHandshake chooses a mechanism, and SaslAuthenticate carries its messages. After version 0
 // of the handshake, the messages come as bare frames instead. A client may renew its login (KIP-368).
+// A client certificate is a login, too, until a SASL login replaces it.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -7,6 +8,7 @@
 #include "broker/kafka/session.h"
 #include "protocol/kafka/sasl_authenticate.h"
 #include "protocol/kafka/sasl_handshake.h"
+#include "protocol/sasl/oauthbearer.h"
 
 namespace sluice::broker {
 namespace {
@@ -72,8 +74,9 @@ void KafkaSession::begin_login(KafkaCall& call, std::string_view mechanism) {
   kafka::SaslHandshakeResponse response;
   response.error_code = kafka::ErrorCode::illegal_sasl_state;
   const AuthView& view = access().view();
-  const bool renews = caller_->login.is_user();
-  if ((view.users().empty() && !view.policy().login) || (sasl_ && sasl_->exchange) || (admitted_ && !renews))
+  const bool renews = sasl_ && caller_->login.is_user();
+  if ((view.users().empty() && !view.takes_outside_tokens() && !view.policy().login) || (sasl_ && sasl_->exchange) ||
+      (admitted_ && !renews))
     return call.reply(response);
   std::optional<SaslMechanism> chosen;
   for (std::size_t nth = 0; nth < kSaslMechanisms.size(); ++nth) {
@@ -93,6 +96,10 @@ void KafkaSession::begin_login(KafkaCall& call, std::string_view mechanism) {
     sasl_->renewed_at = now;
   } else {
     sasl_ = std::make_unique<Sasl>(Sasl{.mechanism = *chosen, .bare = call.version() == 0});
+    if (caller_->login.is_user()) {
+      take_login({});
+      if (view.policy().login) require_login();
+    }
   }
   sasl_->exchange = access().begin_sasl(*chosen, peer());
   response.error_code = kafka::ErrorCode::none;
@@ -105,12 +112,28 @@ Result<SaslExchange::Step> KafkaSession::take_login_message(std::string_view mes
   sasl_->exchange.reset();
   sasl_->bare = false;
   if (!step) return step;
-  if (const Login& old = caller_->login;
-      old.is_user() && (old.user != step->login->user || old.user_created_ms != step->login->user_created_ms)) {
+  const Login& old = caller_->login;
+  if (old.is_user() && !old.has_user_of(*step->login)) {
     log_failure(LogLevel::warn, "a renewed login must be that of the same user");
     return fail(Errc::unauthenticated, std::string(kLoginFailed));
   }
-  caller_ = caller_as(*caller_, *step->login);
+  if (old.is_user() && !old.has_origin_of(*step->login)) {
+    log_failure(LogLevel::info, "its new token has another issuer, subject or role, so it has to connect again");
+    return fail(Errc::not_ready, std::string(kLoginFailed));
+  }
+  take_login(*step->login);
+  return step;
+}
+
+void KafkaSession::secured() {
+  auto login = access().log_in_by_certificate(peer_certificates(), peer());
+  if (!login) return;
+  caller_ = caller_named(nullptr, {}, peer(), while_open());
+  take_login(std::move(*login));
+}
+
+void KafkaSession::take_login(Login login) {
+  caller_ = caller_as(*caller_, std::move(login));
   logged_in();
   allow_frames_of(context_->settings.max_request_bytes);
   clock().cancel(std::exchange(login_timer_, 0));
@@ -118,9 +141,22 @@ Result<SaslExchange::Step> KafkaSession::take_login_message(std::string_view mes
     login_timer_ = clock().call_after(Millis(end_ms) - access().now(), [this] {
       login_timer_ = 0;
       const auto self = shared();
-      Connection::hang_up("its token has expired");
+      Connection::hang_up(sasl_ ? "its token has expired" : "its certificate has expired");
     });
-  return step;
+}
+
+void KafkaSession::with_key_for(std::string_view message, UniqueFunction<void()> then) {
+  if (!sasl_ || !sasl_->exchange || sasl_->mechanism != SaslMechanism::oauthbearer) return then();
+  const auto bearer = sasl::parse_oauthbearer(message);
+  if (!bearer || !access().lacks_key(bearer->token)) return then();
+  sasl_->awaits_key = true;
+  access().await_key(std::string(bearer->token), [weak = std::weak_ptr(shared()), then = std::move(then)]() mutable {
+    const auto self = weak.lock();
+    if (!self || self->is_closed()) return;
+    self->sasl_->awaits_key = false;
+    then();
+    self->output_changed();
+  });
 }
 
 void KafkaSession::fail_login(UniqueFunction<void()> answer) {
@@ -135,6 +171,10 @@ void KafkaSession::fail_login(UniqueFunction<void()> answer) {
 }
 
 void KafkaSession::continue_login(CallPtr call, std::string_view message) {
+  with_key_for(message, [this, call = std::move(call), message]() mutable { answer_login(std::move(call), message); });
+}
+
+void KafkaSession::answer_login(CallPtr call, std::string_view message) {
   kafka::SaslAuthenticateResponse response;
   if (!sasl_ || !sasl_->exchange) {
     response.error_code = kafka::ErrorCode::illegal_sasl_state;

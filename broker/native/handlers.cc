@@ -29,6 +29,7 @@ Result<void> take_ping(NativeSession& session, const native::Frame& frame) {
   session.answer_ping(frame);
   return {};
 }
+void handle_renew_login(NativeSession& session, NativeCallPtr call) { session.renew_login(std::move(call)); }
 Result<void> take_pong(NativeSession&, const native::Frame&) { return {}; }
 
 constexpr Right on_topic(Operation operation) { return {Resource::topic, operation}; }
@@ -114,6 +115,7 @@ constexpr auto kRules = std::to_array<NativeRule>({
      .session_handler = ask<kReads, &NativeReads::read_config>},
     {.kind = FrameKind::unfollow, .right = kNoRight, .order = tell<kReads, &NativeReads::unfollow>},
     {.kind = FrameKind::write_rows, .right = on_config(Operation::alter), .handler = handle_write_rows},
+    {.kind = FrameKind::catch_up, .right = kNoRight, .handler = handle_catch_up},
 
     {.kind = FrameKind::lock, .right = on_config(Operation::alter), .handler = handle_lock},
     {.kind = FrameKind::unlock, .right = on_config(Operation::alter), .handler = handle_unlock},
@@ -133,6 +135,10 @@ constexpr auto kRules = std::to_array<NativeRule>({
 
     {.kind = FrameKind::auth_status, .right = kNoRight, .handler = handle_auth_status, .large_answer = true},
     {.kind = FrameKind::token, .right = kNoRight, .handler = handle_token},
+    {.kind = FrameKind::renew_login, .right = kNoRight, .session_handler = handle_renew_login},
+    {.kind = FrameKind::check_credential, .right = on_cluster(Operation::describe), .handler = handle_check_credential},
+    {.kind = FrameKind::refresh_issuer, .right = kToActAsGateway, .handler = handle_refresh_issuer},
+    {.kind = FrameKind::webhook_secrets, .right = on_config(Operation::alter), .handler = handle_webhook_secrets},
 
     {.kind = FrameKind::cluster_status, .right = on_cluster(Operation::describe), .handler = handle_cluster_status},
     {.kind = FrameKind::change_cluster, .right = on_cluster(Operation::alter), .handler = handle_change_cluster},

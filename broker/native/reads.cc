@@ -87,7 +87,9 @@ void NativeReads::read_rows(NativeCallPtr call) {
          .prefixes = {asked->prefixes().begin(), asked->prefixes().end()},
          .revision = asked->revision(),
          .follow = asked->follow(),
-         .names = {asked->names().begin(), asked->names().end()}},
+         .names = {asked->names().begin(), asked->names().end()},
+         .with_hashes = asked->with_hashes(),
+         .only_current = asked->only_current()},
         {.follow = asked->follow()}, asked->with_verifiers() && asked->table() == kAuthTable);
 }
 
@@ -114,8 +116,8 @@ void NativeReads::begin(NativeCall& call, ReadRowsRequest request, Read read, bo
     return call.fail(Errc::limit_reached,
                      fmt::format("a connection has at most {} reads of tables, a fixed limit: connect again", most));
   request.page_bytes = std::min(request.page_bytes, session_.max_frame_bytes() / 2);
-  if (request.table == kDiscoveryTable) request.page_bytes /= 4;  // each value is sent in two forms
-  if (with_verifiers) request.page_bytes /= 4;                    // the cursor counts their rows as empty
+  if (request.table == kDiscoveryTable) request.page_bytes /= 4;       // each value is sent in two forms
+  if (with_verifiers || request.with_hashes) request.page_bytes /= 4;  // the cursor counts their rows as empty
   read.reader =
       call.broker().rows().read_rows(call.caller(), std::move(request),
                                      [this, id, &access = call.broker().access(),

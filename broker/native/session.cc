@@ -61,7 +61,7 @@ NativeSession::NativeSession(std::unique_ptr<Stream> stream, std::shared_ptr<Nat
 bool NativeSession::may_start(const SharedBytes& frame) {
   const NativeSettings& settings = context_->settings;
   // The connection's own work comes first: when it ends, may_start() is called again.
-  if (login_ended_ || output_bytes() >= settings.max_output_bytes) return false;
+  if (login_ended_ || key_wait_ == KeyWait::waits || output_bytes() >= settings.max_output_bytes) return false;
   const FrameKind kind = kind_of(frame);
   // A new connection waits for its user's debt, too. The frame does not wait while others need its memory.
   if (kind == FrameKind::publish && welcomed_ && caller_->login.budget && !memory().anybody_waits_to_send() &&
@@ -125,7 +125,7 @@ void NativeSession::greet(const native::Frame& frame) {
     }
     peer_max_frame_bytes_ = hello.max_frame_bytes();
   }
-  if (!log_in(frame.id, hello)) return;
+  if (waits_for_key(frame, hello) || !log_in(frame.id, hello)) return;
   welcomed_ = true;
   log_debug("native client '{}' ({}) connected from {}", caller_->client_id, hello.client_software(), peer());
 
@@ -150,7 +150,8 @@ void NativeSession::greet(const native::Frame& frame) {
                        native::kFeatureLiveSettings | native::kFeatureLocks | native::kFeatureGroupChanges |
                        native::kFeatureInspection | native::kFeatureStandings | native::kFeatureFillers |
                        native::kFeatureConditions | native::kFeatureTransactions | native::kFeatureTransactionTools |
-                       native::kFeatureQueues);
+                       native::kFeatureQueues | native::kFeatureIssuers);
+  welcome.set_login_lifetime_ms(login_lifetime_ms());
   if (!caller_->login.is_anonymous()) welcome.set_principal(caller_->login.principal());
   welcome.set_idle_timeout_ms(
       static_cast<std::uint32_t>(std::chrono::duration_cast<Millis>(settings.limits.idle_timeout).count()));

@@ -78,6 +78,7 @@ class NativeSession final : public Connection, public NativeSink {
   void question_over(native::FrameKind kind, std::size_t bytes) override;
   void offload(CallerPtr caller, native::Frame frame, ConnectionMemory::Charge charge) override;
   void answer_ping(const native::Frame& frame);
+  void renew_login(NativeCallPtr call);
   NativeSubscriptions& subscriptions() { return subscriptions_; }
   NativeServices& services() { return services_; }
   NativeReads& reads() { return reads_; }
@@ -141,6 +142,15 @@ class NativeSession final : public Connection, public NativeSink {
   // In session_login.cc.
   /// Sets the caller. Returns false if the client is refused.
   bool log_in(std::uint32_t id, const native::pb::Hello& hello);
+  /// Whether the HELLO waits for a new key of its token's issuer. It is greeted again after that.
+  bool waits_for_key(const native::Frame& frame, const native::pb::Hello& hello);
+  void finish_renewal(NativeCallPtr call, const std::string& token);
+  /// Sets the caller, and the timer for the end of its token or certificate.
+  void take_login(Caller caller, std::string_view why_it_ends);
+  /// 0: the login has no end.
+  std::uint64_t login_lifetime_ms() const;
+  /// Sends GOAWAY, and ends the login.
+  void ask_to_reconnect(std::string_view why);
   /// Takes no more frames, ends the client's work, and closes the connection soon, even if the client reads nothing.
   void end_login();
   /// Whether the user has fetched more than its limit. If so, room_grew() is called when that is over.
@@ -174,6 +184,8 @@ class NativeSession final : public Connection, public NativeSink {
   NativeWorkers workers_{*this};
   bool welcomed_ = false;
   bool login_ended_ = false;
+  enum class KeyWait : std::uint8_t { none, waits, over } key_wait_ = KeyWait::none;  ///< of HELLO
+  bool renews_ = false;                                                               ///< a RENEW_LOGIN is under way
   std::string_view objection_;  ///< a constant; it stays once loses_login() has found one
   CallerPtr caller_;            ///< set by HELLO
   std::string software_;

@@ -78,6 +78,7 @@ enum class StoredKind : std::uint8_t {
   locks,
   transactions,
   queues,
+  issuers,
   runs
 };
 

@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
@@ -12,6 +13,7 @@
 
 #include "client/core/broker_address.h"
 #include "client/core/errors.h"
+#include "protocol/base/saved_text.h"
 
 namespace sluice {
 namespace {
@@ -29,9 +31,13 @@ std::string absolute_path(std::string_view path) {
   return error ? std::string(path) : whole.string();
 }
 
+Error wrong_file(const std::string& path, std::string_view why) {
+  return wrong_entry(fmt::format("the file {}: {}", path, why));
+}
+
 /// Only a regular file is read, because a pipe would block the loop, and has its content only once.
-Result<native::ConnectionLine> read_line_file(const std::string& path) {
-  const auto failed = [&](std::string_view why) { return wrong_entry(fmt::format("the file {}: {}", path, why)); };
+Result<std::string> read_small_file(const std::string& path) {
+  const auto failed = [&](std::string_view why) { return wrong_file(path, why); };
   const int fd = ::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
   if (fd < 0) return failed(fmt::format("it can't be opened: {}", std::strerror(errno)));
   struct stat facts{};
@@ -43,8 +49,14 @@ Result<native::ConnectionLine> read_line_file(const std::string& path) {
   if (!regular) return failed("it is no regular file");
   if (size < 0) return failed(fmt::format("it can't be read: {}", std::strerror(reason)));
   content.resize(static_cast<std::size_t>(size));
-  auto line = native::first_connection_line(content);
-  if (!line) return failed(line.error().message);
+  return content;
+}
+
+Result<native::ConnectionLine> read_line_file(const std::string& path) {
+  const auto content = read_small_file(path);
+  if (!content) return content.error();
+  auto line = native::first_connection_line(*content);
+  if (!line) return wrong_file(path, line.error().message);
   return std::move(*line);
 }
 
@@ -54,7 +66,31 @@ broker::TlsTrust trust_of(const native::ConnectionLine& line) {
   return {line.tls == Tls::pin ? Kind::pin : line.tls == Tls::file ? Kind::file : Kind::system, line.ca};
 }
 
+Result<std::shared_ptr<broker::TlsClient>> tls_client_of(const native::ConnectionLine& line) {
+  std::optional<broker::TlsIdentity> identity;
+  if (!line.cert_file.empty()) {
+    const auto chain = read_small_file(line.cert_file),
+               key = line.key_file.empty() ? chain : read_small_file(line.key_file);
+    if (!chain || !key) return chain ? key.error() : chain.error();
+    identity = {std::string(trim_saved_text(*chain)), std::string(trim_saved_text(*key))};
+  }
+  auto made = broker::TlsClient::make(trust_of(line), {}, identity ? &*identity : nullptr);
+  if (!made) return wrong_entry(made.error().message);
+  return std::move(*made);
+}
+
 }  // namespace
+
+Result<std::string> read_token_file(const std::string& path) {
+  constexpr std::size_t kMostTokenBytes = 16U << 10;
+  const auto content = read_small_file(path);
+  if (!content) return content.error();
+  const std::string_view token = trim_saved_text(*content);
+  if (token.empty() || token.size() > kMostTokenBytes || token.starts_with('{') ||
+      !std::ranges::all_of(token, [](char c) { return c > ' ' && c <= '~'; }))
+    return wrong_file(path, "it must have one token of up to 16 KiB, and nothing else");
+  return std::string(token);
+}
 
 Result<std::shared_ptr<BrokerEntry>> BrokerEntry::make(const std::string& text) {
   auto entry = std::make_shared<BrokerEntry>();
@@ -93,12 +129,18 @@ Result<void> BrokerEntry::take_line(native::ConnectionLine line) {
     if (!address) return wrong_entry("the connection line has no valid HOST or HOST:PORT");
     addresses.push_back(std::move(*address));
   }
-  if (line.tls == Tls::file) line.ca = absolute_path(line.ca);
+  for (std::string* const path : line.paths()) *path = absolute_path(*path);
+  if (!line.token_file.empty()) {
+    auto token = read_token_file(line.token_file);
+    if (!token) return token.error();
+    line.secret = std::move(*token);
+  }
   if (line.tls == Tls::off) {
     tls_.reset();
-  } else if (line.tls != line_.tls || line.ca != line_.ca || line.tls == Tls::file) {
-    auto made = broker::TlsClient::make(trust_of(line));
-    if (!made) return wrong_entry(made.error().message);
+  } else if (line.tls != line_.tls || line.ca != line_.ca || line.tls == Tls::file || !line.cert_file.empty() ||
+             !line_.cert_file.empty()) {
+    auto made = tls_client_of(line);
+    if (!made) return made.error();
     tls_ = std::move(*made);
   }
   address_ = addresses.front();

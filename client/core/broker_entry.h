@@ -29,6 +29,7 @@ class BrokerEntry {
   const broker::HostPort& address() const { return address_; }
   /// The further nodes that a line names.
   const std::vector<broker::HostPort>& other_addresses() const { return other_addresses_; }
+  /// With `token_file`, its `secret` is the token.
   const native::ConnectionLine& line() const { return line_; }
   /// Null: the entry does not use TLS.
   const std::shared_ptr<broker::TlsClient>& tls() const { return tls_; }
@@ -43,6 +44,9 @@ class BrokerEntry {
   native::ConnectionLine line_;
   std::shared_ptr<broker::TlsClient> tls_;
 };
+
+/// Errors: invalid_argument.
+Result<std::string> read_token_file(const std::string& path);
 
 using BrokerEntries = std::vector<std::shared_ptr<BrokerEntry>>;
 /// Errors: invalid_argument.

@@ -133,6 +133,9 @@ class Cluster final : public Connection::Owner {
   void noticed(const native::pb::Notice& notice) override;
   void window_grew(Connection&) override { tell_observers(false); }
   void cluster_grew() override { follow_nodes(); }
+  void login_not_renewed(const std::string& why) override {
+    complain(LogLevel::warn, "the login was not renewed: " + why);
+  }
 
  private:
   struct Waiter {

@@ -49,6 +49,8 @@ void Connection::start(const std::string& name, const native::ConnectionLine& li
   hello.set_client_name(text);
   hello.set_user(line.user);
   hello.set_credential(line.secret);
+  token_file_ = line.token_file;
+  if (!token_file_.empty()) token_ = line.secret;
   hello.set_client_software(fmt::format("libsluice/{}", kVersion));
   ask(FrameKind::hello, hello, {}, deadline, [this](Result<Frame> frame) {
     if (closed_) return;
@@ -58,6 +60,7 @@ void Connection::start(const std::string& name, const native::ConnectionLine& li
     window_ = welcome_.publish_window_bytes();
     last_traffic_ = last_frame_ = runtime_.clock().steady();
     keep_alive();
+    login_lasts(welcome_.login_lifetime_ms());
     owner_.welcomed(*this);
   });
 }
@@ -303,6 +306,7 @@ void Connection::close(const Error& why) {
   --statistics_.connections;
   stream_->close();
   if (idle_timer_ != 0) runtime_.clock().cancel(idle_timer_);
+  if (renewal_timer_ != 0) runtime_.clock().cancel(renewal_timer_);
   for (auto& [id, listener] : std::exchange(listeners_, {}))
     if (listener->awaited) runtime_.expect(-1);
   held_.clear();

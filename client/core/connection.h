@@ -37,6 +37,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
     virtual void window_grew(Connection& connection) = 0;
     /// The single node has become a cluster.
     virtual void cluster_grew() = 0;
+    /// The old token is still valid, and the connection tries again.
+    virtual void login_not_renewed(const std::string& /*why*/) {}
   };
 
   Connection(Runtime& runtime, Owner& owner, std::unique_ptr<broker::Stream> stream, ClientStatistics& statistics);
@@ -101,6 +103,10 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void request_goes(Call& call, std::size_t bytes);
   void sent(std::size_t bytes);
   void send_held();
+  // In connection_login.cc.
+  void login_lasts(std::uint64_t lifetime_ms);
+  void renew_later();
+  void renew_login();
 
   Runtime& runtime_;
   Owner& owner_;
@@ -116,7 +122,9 @@ class Connection : public std::enable_shared_from_this<Connection> {
   std::size_t publishing_ = 0, window_ = 0;
   std::size_t requests_ = 0, request_bytes_ = 0;  // that the node has
   std::deque<HeldRequest> held_;
-  Clock::TimerId idle_timer_ = 0;
+  Clock::TimerId idle_timer_ = 0, renewal_timer_ = 0;
+  std::string token_file_, token_;  ///< of the login; empty: the line has no such file
+  SteadyTime login_ends_{0};
   SteadyTime last_traffic_{0}, last_frame_{0};
   bool welcomed_ = false, closed_ = false, going_away_ = false, writing_ = false, flush_due_ = false, pinged_ = false;
 };

@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <optional>
 
@@ -16,6 +17,14 @@ namespace {
 constexpr std::string_view kLineSpace = " \t\r\n", kPinPrefix = "sha256:";
 constexpr std::string_view kMadeSecretPrefix = "slu_", kHiddenSecret = "***";
 constexpr std::size_t kPinDigits = 64, kMadeSecretDigits = 43;
+
+struct PathOption {
+  std::string_view start;
+  std::string ConnectionLine::* path;
+};
+constexpr std::array kPathOptions = {PathOption{"token-file=", &ConnectionLine::token_file},
+                                     PathOption{"cert=", &ConnectionLine::cert_file},
+                                     PathOption{"key=", &ConnectionLine::key_file}};
 
 auto bad_line(std::string_view why) { return fail(Errc::invalid_argument, fmt::format("the connection line {}", why)); }
 
@@ -100,20 +109,44 @@ base::Result<void> read_ca(std::string_view value, ConnectionLine& line) {
   return bad_line("has a wrong or incomplete ca: it is sha256: and 64 hexadecimal digits, or file: and a path");
 }
 
+/// A path may begin with `file:`, as that of `ca` does.
+base::Result<void> read_path(const PathOption& option, std::string_view text, ConnectionLine& line) {
+  std::string path = percent_decoded(text.substr(option.start.size())).value_or("");
+  while (path.starts_with(kLineFile)) path.erase(0, kLineFile.size());
+  if (path.empty() || !(line.*option.path).empty())
+    return bad_line(fmt::format("needs one path behind {}", option.start));
+  line.*option.path = std::move(path);
+  return {};
+}
+
+base::Result<void> check_login_files(const ConnectionLine& line) {
+  if (!line.token_file.empty() && !line.secret.empty()) return bad_line("has both a secret and token-file=; keep one");
+  if (!line.key_file.empty() && line.cert_file.empty()) return bad_line("has key= without cert=");
+  if (!line.cert_file.empty() && line.tls == ConnectionLine::Tls::off)
+    return bad_line("has cert= without TLS; add ca=sha256:HASH, ca=file:PATH or tls=on");
+  return {};
+}
+
 /// An unknown option is an error, because a misspelt `ca` would switch TLS off.
 base::Result<void> read_options(std::string_view text, ConnectionLine& line) {
   do {
     const std::string_view option = text.substr(0, text.find('&'));
     text.remove_prefix(std::min(option.size() + 1, text.size()));
-    if (option == "tls=on") {
+    const auto* const file =
+        std::ranges::find_if(kPathOptions, [&](const PathOption& one) { return option.starts_with(one.start); });
+    if (file != kPathOptions.end()) {
+      if (auto read = read_path(*file, option, line); !read) return read;
+    } else if (option == "tls=on") {
       if (line.tls == ConnectionLine::Tls::off) line.tls = ConnectionLine::Tls::system;
     } else if (!option.starts_with("ca=") || !line.ca.empty()) {
-      return bad_line("has a wrong option: it takes one of ca=sha256:HASH, ca=file:PATH and tls=on");
+      return bad_line(
+          "has a wrong option: it takes one of ca=sha256:HASH, ca=file:PATH and tls=on, and also token-file=PATH, "
+          "cert=PATH and key=PATH");
     } else if (auto read = read_ca(option.substr(3), line); !read) {
       return read;
     }
   } while (!text.empty());
-  return {};
+  return check_login_files(line);
 }
 
 /// Hides everything between the user and the last @ of each line.
@@ -174,13 +207,24 @@ std::string line_text(const ConnectionLine& line) {
   std::string text(kLineScheme);
   if (!line.secret.empty()) text += percent_encoded(line.user) + ":" + percent_encoded(line.secret) + "@";
   text += line.address;
+  std::string options;
   switch (line.tls) {
-    case ConnectionLine::Tls::off: return text;
-    case ConnectionLine::Tls::system: return text + "?tls=on";
-    case ConnectionLine::Tls::pin: return text + "?ca=" + line.ca;
-    case ConnectionLine::Tls::file: break;
+    case ConnectionLine::Tls::off: break;
+    case ConnectionLine::Tls::system: options = "&tls=on"; break;
+    case ConnectionLine::Tls::pin: options = "&ca=" + line.ca; break;
+    case ConnectionLine::Tls::file: options = "&ca=file:" + percent_encoded(line.ca); break;
   }
-  return text + "?ca=file:" + percent_encoded(line.ca);
+  for (const auto& [start, path] : kPathOptions)
+    if (!(line.*path).empty()) options += fmt::format("&{}{}", start, percent_encoded(line.*path));
+  return options.empty() ? text : text + "?" + options.substr(1);
+}
+
+std::vector<std::string*> ConnectionLine::paths() {
+  std::vector<std::string*> all;
+  if (tls == Tls::file) all.push_back(&ca);
+  for (const PathOption& option : kPathOptions)
+    if (!(this->*option.path).empty()) all.push_back(&(this->*option.path));
+  return all;
 }
 
 std::string without_secrets(std::string_view text) {

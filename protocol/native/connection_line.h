@@ -2,6 +2,7 @@
 //
 //   sluice://[USER:SECRET@]HOST[:PORT][,...][?ca=sha256:HEX | ?ca=file:PATH | ?tls=on]
 //
+// The further options token-file=PATH, cert=PATH and key=PATH log in without a secret. An & separates options.
 // USER, SECRET and PATH may have %XX for any byte. A token may stand for the secret; USER may then be empty.
 // Invariant: no error quotes a part of a line. Owner: protocol/native.
 #pragma once
@@ -9,6 +10,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "protocol/base/error.h"
 
@@ -25,10 +27,15 @@ struct ConnectionLine {
     pin,     ///< `ca` is `sha256:` and the hash of the CA's certificate
     file,    ///< `ca` is the path of a file with certificates of CAs
   };
-  std::string user = {}, secret = {};  ///< an empty secret: the client does not log in
+  std::string user = {}, secret = {};  ///< both may be empty
   std::string address = {};            ///< HOST[:PORT]; several by commas
   Tls tls = Tls::off;
   std::string ca = {};
+  std::string token_file = {};
+  std::string cert_file = {}, key_file = {};  ///< without `key_file`, the key is in `cert_file`
+
+  /// The members that name a file.
+  std::vector<std::string*> paths();
   friend bool operator==(const ConnectionLine&, const ConnectionLine&) = default;
 };
 

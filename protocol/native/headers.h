@@ -99,6 +99,7 @@ bool visit_header(FrameKind kind, Visit&& visit) {
     case FrameKind::read_config: return visit(pb::ReadConfig()), true;
     case FrameKind::config: return visit(pb::Config()), true;
     case FrameKind::unfollow: return visit(pb::Unfollow()), true;
+    case FrameKind::catch_up: return visit(pb::CatchUp()), true;
     case FrameKind::register_instance: return visit(pb::Register()), true;
     case FrameKind::registered: return visit(pb::Registered()), true;
     case FrameKind::update_instance: return visit(pb::UpdateInstance()), true;
@@ -110,10 +111,17 @@ bool visit_header(FrameKind kind, Visit&& visit) {
     case FrameKind::auth_status_reply: return visit(pb::AuthStatusReply()), true;
     case FrameKind::token: return visit(pb::Token()), true;
     case FrameKind::token_issued: return visit(pb::TokenIssued()), true;
+    case FrameKind::renew_login: return visit(pb::RenewLogin()), true;
+    case FrameKind::login_renewed: return visit(pb::LoginRenewed()), true;
+    case FrameKind::check_credential: return visit(pb::CheckCredential()), true;
+    case FrameKind::credential_checked: return visit(pb::CredentialChecked()), true;
     case FrameKind::cluster_status: return visit(pb::ClusterStatus()), true;
     case FrameKind::cluster_status_reply: return visit(pb::ClusterStatusReply()), true;
     case FrameKind::change_cluster: return visit(pb::ChangeCluster()), true;
     case FrameKind::cluster_changed: return visit(pb::ClusterChanged()), true;
+    case FrameKind::refresh_issuer: return visit(pb::RefreshIssuer()), true;
+    case FrameKind::webhook_secrets: return visit(pb::WebhookSecrets()), true;
+    case FrameKind::webhook_secrets_reply: return visit(pb::WebhookSecretsReply()), true;
     case FrameKind::live_settings: return visit(pb::LiveSettings()), true;
     case FrameKind::live_settings_reply: return visit(pb::LiveSettingsReply()), true;
     case FrameKind::alter_defaults: return visit(pb::AlterDefaults()), true;

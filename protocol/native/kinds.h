@@ -30,6 +30,7 @@ inline constexpr std::uint64_t kFeatureConditions = 4096;         ///< PUBLISH t
 inline constexpr std::uint64_t kFeatureTransactions = 8192;       ///< the node serves the writers of transactions
 inline constexpr std::uint64_t kFeatureTransactionTools = 16384;  ///< the node lists and aborts transactions
 inline constexpr std::uint64_t kFeatureQueues = 32768;            ///< the node has work queues
+inline constexpr std::uint64_t kFeatureIssuers = 65536;           ///< the node has outside issuers, and serves gateways
 
 enum class FrameKind : std::uint16_t {
   hello = 1,
@@ -109,6 +110,7 @@ enum class FrameKind : std::uint16_t {
   read_config = 116,
   config = 117,
   unfollow = 118,
+  catch_up = 119,
 
   register_instance = 120,
   registered = 121,
@@ -122,11 +124,19 @@ enum class FrameKind : std::uint16_t {
   auth_status_reply = 129,
   token = 130,
   token_issued = 131,
+  renew_login = 132,
+  login_renewed = 133,
+  check_credential = 134,
+  credential_checked = 135,
 
   cluster_status = 136,
   cluster_status_reply = 137,
   change_cluster = 138,
   cluster_changed = 139,
+
+  refresh_issuer = 140,
+  webhook_secrets = 141,
+  webhook_secrets_reply = 142,
 
   live_settings = 144,
   live_settings_reply = 145,
@@ -290,6 +300,7 @@ inline constexpr std::array kKinds = {
     KindInfo{FrameKind::read_config, "READ_CONFIG", Sender::client, IdOf::read},
     KindInfo{FrameKind::config, "CONFIG", Sender::node, IdOf::read},
     KindInfo{FrameKind::unfollow, "UNFOLLOW", Sender::client, IdOf::read},
+    KindInfo{FrameKind::catch_up, "CATCH_UP", Sender::client, IdOf::request},
 
     KindInfo{FrameKind::register_instance, "REGISTER", Sender::client, IdOf::instance},
     KindInfo{FrameKind::registered, "REGISTERED", Sender::node, IdOf::instance},
@@ -303,11 +314,19 @@ inline constexpr std::array kKinds = {
     KindInfo{FrameKind::auth_status_reply, "AUTH_STATUS_REPLY", Sender::node, IdOf::request},
     KindInfo{FrameKind::token, "TOKEN", Sender::client, IdOf::request},
     KindInfo{FrameKind::token_issued, "TOKEN_ISSUED", Sender::node, IdOf::request},
+    KindInfo{FrameKind::renew_login, "RENEW_LOGIN", Sender::client, IdOf::request},
+    KindInfo{FrameKind::login_renewed, "LOGIN_RENEWED", Sender::node, IdOf::request},
+    KindInfo{FrameKind::check_credential, "CHECK_CREDENTIAL", Sender::client, IdOf::request},
+    KindInfo{FrameKind::credential_checked, "CREDENTIAL_CHECKED", Sender::node, IdOf::request},
 
     KindInfo{FrameKind::cluster_status, "CLUSTER_STATUS", Sender::client, IdOf::request},
     KindInfo{FrameKind::cluster_status_reply, "CLUSTER_STATUS_REPLY", Sender::node, IdOf::request},
     KindInfo{FrameKind::change_cluster, "CHANGE_CLUSTER", Sender::client, IdOf::request},
     KindInfo{FrameKind::cluster_changed, "CLUSTER_CHANGED", Sender::node, IdOf::request},
+
+    KindInfo{FrameKind::refresh_issuer, "REFRESH_ISSUER", Sender::client, IdOf::request},
+    KindInfo{FrameKind::webhook_secrets, "WEBHOOK_SECRETS", Sender::client, IdOf::request},
+    KindInfo{FrameKind::webhook_secrets_reply, "WEBHOOK_SECRETS_REPLY", Sender::node, IdOf::request},
 
     KindInfo{FrameKind::live_settings, "LIVE_SETTINGS", Sender::client, IdOf::request},
     KindInfo{FrameKind::live_settings_reply, "LIVE_SETTINGS_REPLY", Sender::node, IdOf::request},

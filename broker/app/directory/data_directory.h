@@ -32,15 +32,17 @@ inline constexpr std::string_view kNeedsGroups = "groups", kNeedsPlatform = "pla
 inline constexpr std::string_view kNeedsTransactions = "transactions";
 /// Entries and checkpoints may have work queues.
 inline constexpr std::string_view kNeedsQueues = "queues";
+/// `_auth` may have outside issuers and links.
+inline constexpr std::string_view kNeedsIssuers = "issuers";
 /// The journal may have entries of direct writes that a start needs. A clean stop removes it. This is the last StoredKind.
 inline constexpr std::string_view kNeedsRuns = "runs";
 /// A member of a cluster may get any kind of data from the others.
 inline constexpr std::string_view kNeedsCluster = "cluster";
 /// `sluiced recover` is making a single node of a member, or has made one. It keeps the cluster's groups and data.
 inline constexpr std::string_view kNeedsRecovering = "recovering", kNeedsRecovered = "recovered";
-inline constexpr std::array kNeeds = {kNeedsGroups,  kNeedsPlatform,   kNeedsDiscovery,    kNeedsAuth,   kNeedsDefaults,
-                                      kNeedsCatalog, kNeedsLocks,      kNeedsTransactions, kNeedsQueues, kNeedsRuns,
-                                      kNeedsCluster, kNeedsRecovering, kNeedsRecovered};
+inline constexpr std::array kNeeds = {kNeedsGroups,  kNeedsPlatform, kNeedsDiscovery,    kNeedsAuth,     kNeedsDefaults,
+                                      kNeedsCatalog, kNeedsLocks,    kNeedsTransactions, kNeedsQueues,   kNeedsIssuers,
+                                      kNeedsRuns,    kNeedsCluster,  kNeedsRecovering,   kNeedsRecovered};
 
 inline constexpr std::uint32_t kGroupsAShard = 4, kMostGroups = kGroupsAShard * kMostShards + 1;
 

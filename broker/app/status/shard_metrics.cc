@@ -38,7 +38,7 @@ NodeSnapshot ShardUnit::node_snapshot() {
       std::ranges::count_if(view.topics(), [](const auto& topic) { return !topic.second.internal; }));
   if (links_) node.cluster = health_of(view, identity_.node);
   node.producers = producers_->used();
-  node.access = services_.access().node().stats();
+  node.access = services_.access().stats();
   node.max_producers = producers_->max();
   node.dropped_log_lines = dropped_log_lines();
   if (certificates_) {

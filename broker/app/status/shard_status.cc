@@ -73,6 +73,7 @@ NodeFacts ShardUnit::facts_behind(const NodeSnapshot& node, const NodeStatus& st
                .faults = certificates_ ? certificates_->faults() : CertificateFaults()};
   facts.services = {node.registry.unavailable, node.registry.unavailable_count, node.registry.holds,
                     node.registry.refusing, node.registry.refusing_count};
+  facts.issuers = node.access.issuers;
   return facts;
 }
 

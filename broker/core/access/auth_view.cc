@@ -43,7 +43,10 @@ void AuthView::apply(std::string_view key, const std::optional<std::string>& val
   using Kind = AuthKey::Kind;
   ++changes_;
   access_.clear();
-  last_access_ = nullptr;
+  subject_access_ = {};
+  last_access_ = last_outside_access_ = nullptr;
+  administrators_.reset();
+  revision_ = std::max(revision_, revision);
   const auto parts = parse_auth_key(key);
   if (!parts) return;
   if (!value) revisions_.erase(std::string(key));
@@ -57,6 +60,9 @@ void AuthView::apply(std::string_view key, const std::optional<std::string>& val
     case Kind::limit: store_row(limits_, parts->name, value, decode_limits); break;
     case Kind::signing_key: store_row(signing_keys_, parts->name, value, decode_signing_key); break;
     case Kind::sealed_key: store_row(sealed_keys_, parts->name, value, decode_sealed_key); break;
+    case Kind::issuer: store_row(issuers_, parts->name, value, decode_issuer); break;
+    case Kind::issuer_keys: store_row(issuer_keys_, parts->name, value, decode_issuer_keys); break;
+    case Kind::link: store_row(links_, key, value, decode_link); break;
   }
 }
 
@@ -103,6 +109,22 @@ const std::set<std::string>& AuthView::rule_keys_of(std::string_view principal) 
 
 const std::set<std::string>& AuthView::roles_of(std::string_view user) const { return members_of(roles_, user); }
 
+const std::set<std::string>& AuthView::administrators() const {
+  if (administrators_) return *administrators_;
+  std::set<std::string_view> roles = {kAdminRole}, names;
+  for (const auto& [key, rule] : rules_)
+    if (rule.resource == Resource::cluster && !rule.deny &&
+        (rule.operation == Operation::alter || rule.operation == Operation::all))
+      (rule.principal.starts_with(kRolePrefix) ? roles : names)
+          .insert(std::string_view(rule.principal).substr(rule.principal.find(':') + 1));
+  administrators_.emplace();
+  for (const auto& [name, row] : users_)
+    if (names.contains(name) || names.contains(kEveryName) ||
+        std::ranges::any_of(roles_of(name), [&](const std::string& role) { return roles.contains(role); }))
+      administrators_->insert(name);
+  return *administrators_;
+}
+
 RateLimits AuthView::limits_of(std::string_view user) const {
   RateLimits limits;
   for (const std::string_view name : {kEveryName, user})
@@ -130,16 +152,19 @@ std::string_view AuthView::objection(const Login& login, bool confidential) cons
   if (policy_.tls && !confidential) return "this node requires TLS from clients on other machines";
   if (login.is_anonymous() && policy_.login) return "this node requires a login";
   if (!login.is_user()) return {};
+  if (login.outside)
+    if (const std::string_view why = objection_of_issuer(login); !why.empty() || login.is_subject()) return why;
   const User* const row = user(login.user);
   if (row == nullptr || row->created_ms != login.user_created_ms) return "the user was removed";
   if (!row->enabled) return "the user is disabled";
-  if (login.token_expires_ms != 0 && login.token_issued_ms < row->valid_from_ms)
+  if (!login.outside && login.token_expires_ms != 0 && login.token_issued_ms < row->valid_from_ms)
     return "the user's tokens were revoked";
   return {};
 }
 
 const Access& AuthView::find_access(std::string_view name) const {
   if (const Access* const known = value_named(access_, name)) return *known;
+  if (name.find(':') != std::string_view::npos) return subject_access(name);
   const User* const row = user(name);
   if (row == nullptr || !row->enabled) return nothing_;
   const std::set<std::string>& roles = roles_of(name);

@@ -6,16 +6,20 @@
 #include <map>
 #include <set>
 
+#include "broker/core/access/issuer_write.h"
 #include "broker/core/tables.h"
 
 namespace sluice::broker {
 namespace {
 
+auto no_user_named(std::string_view name) {
+  return fail(Errc::not_found, fmt::format("there is no user '{0}': `sluice auth user add {0}` creates it", name));
+}
+
 class AuthWrite {
  public:
   AuthWrite(const AuthView& view, std::int64_t now_ms) : view_(view), now_ms_(now_ms) {}
 
-  /// The rows of users come first, because the other rows depend on them.
   Result<void> take_user(TableWrite& write, std::string_view name) {
     const User* const old = view_.user(name);
     std::optional<User>& next = users_[std::string(name)];
@@ -34,8 +38,12 @@ class AuthWrite {
     return {};
   }
 
-  Result<void> take_other(TableWrite& write, const AuthKey& key) {
+  Result<void> take(TableWrite& write, const AuthKey& key) {
     using Kind = AuthKey::Kind;
+    if (key.kind == Kind::user) return take_user(write, key.name);
+    if (key.kind == Kind::issuer) return issuers_.take_issuer(write, key.name);
+    if (key.kind == Kind::issuer_keys) return issuers_.take_keys(write, key.name);
+    if (key.kind == Kind::link) return take_link(write, key);
     if (key.kind == Kind::signing_key || key.kind == Kind::sealed_key)
       return fail(Errc::invalid_argument, "only the node writes its signing keys");
     if (!write.value && key.kind == Kind::policy)
@@ -52,17 +60,17 @@ class AuthWrite {
         return {};
       });
     const User* const user = user_after(key.name);
-    if (user == nullptr)
-      return fail(Errc::not_found,
-                  fmt::format("there is no user '{0}': `sluice auth user add {0}` creates it", key.name));
+    if (user == nullptr) return no_user_named(key.name);
     if (key.kind == Kind::secret) return take_secret(write, key, *user);
     write.value = kRoleValue;
     return {};
   }
 
-  /// The keys of the rows that go with the removed users.
+  /// The keys of the rows that go with the removed users and issuers.
   std::set<std::string> orphans() const {
-    std::set<std::string> keys;
+    std::set<std::string> keys = issuers_.orphans();
+    for (const auto& [key, link] : view_.links())
+      if (users_.contains(link.user) && user_after(link.user) == nullptr) keys.insert(key);
     for (const auto& [name, user] : users_) {
       if (user) continue;
       for (std::size_t slot = 0; slot < kSecretsAUser; ++slot)
@@ -74,7 +82,29 @@ class AuthWrite {
     return keys;
   }
 
+  /// Revokes the tokens of each user that has lost a subject.
+  void revoke_unlinked(std::vector<TableWrite>& writes, const RowAttributes& attributes) const {
+    for (const std::string& name : issuers_.unlinked_users()) {
+      const User* const present = user_after(name);
+      if (present == nullptr) continue;
+      User user = *present;
+      user.valid_from_ms = std::max(user.valid_from_ms, now_ms_) + 1;
+      const std::string key = user_key(name);
+      if (users_.contains(name))
+        std::ranges::find(writes, key, &TableWrite::key)->value = encode_row(user);
+      else
+        writes.push_back({key, encode_row(user), view_.revision_of(key), attributes});
+    }
+  }
+
  private:
+  Result<void> take_link(TableWrite& write, const AuthKey& key) {
+    const auto user = issuers_.take_link(write, key);
+    if (!user) return fail(user.error());
+    if (!user->empty() && user_after(*user) == nullptr) return no_user_named(*user);
+    return {};
+  }
+
   const User* user_after(std::string_view name) const {
     const auto written = users_.find(name);
     if (written == users_.end()) return view_.user(name);
@@ -110,6 +140,7 @@ class AuthWrite {
   std::map<std::string, std::optional<User>, std::less<>> users_;  ///< those in this write
   std::map<std::string, std::string> holders_;                     ///< of the secrets in this write, by hash
   std::size_t added_ = 0;
+  IssuerWrite issuers_{view_, now_ms_};
 };
 
 }  // namespace
@@ -117,28 +148,32 @@ class AuthWrite {
 Result<void> complete_auth_write(WriteTableCommand& command, const AuthView& view, std::int64_t now_ms) {
   constexpr std::size_t kEntryRowBytes = 64;  // of a row in an entry, at most
   AuthWrite rows(view, now_ms);
-  for (const bool users : {true, false})
+  // Users and issuers come first, because the other rows depend on them.
+  for (const bool first : {true, false})
     for (TableWrite& write : command.writes) {
       const auto key = parse_auth_key(write.key);
       if (!key) return fail(key.error());
-      if ((key->kind == AuthKey::Kind::user) != users) continue;
+      if ((key->kind == AuthKey::Kind::user || key->kind == AuthKey::Kind::issuer) != first) continue;
       std::erase_if(write.attributes, [](const RowAttribute& one) { return one.name == attribute::kFlags; });
-      if (auto taken = users ? rows.take_user(write, key->name) : rows.take_other(write, *key); !taken)
-        return fail(write.key, taken.error());
+      if (auto taken = rows.take(write, *key); !taken) return fail(write.key, taken.error());
     }
   std::set<std::string> orphans = rows.orphans();
   for (const TableWrite& write : command.writes) orphans.erase(write.key);
   const auto removal = std::ranges::find_if(command.writes, [](const TableWrite& write) { return !write.value; });
   const RowAttributes attributes = orphans.empty() ? RowAttributes() : removal->attributes;
   for (const std::string& key : orphans) command.writes.push_back({key, std::nullopt, {}, attributes});
+  RowAttributes author = command.writes.empty() ? RowAttributes() : command.writes.front().attributes;
+  std::erase_if(
+      author, [](const RowAttribute& one) { return one.name == attribute::kReason || one.name == attribute::kFlags; });
+  rows.revoke_unlinked(command.writes, author);
   std::size_t bytes = 0;
   for (const TableWrite& write : command.writes)
     bytes +=
         write.key.size() + (write.value ? write.value->size() : 0) + attribute_bytes(write.attributes) + kEntryRowBytes;
   if (bytes <= kMostBytesAWrite) return {};
   return fail(Errc::too_large,
-              fmt::format("the write has more than {} bytes, with the rules of the users that it removes: "
-                          "forget some rules first, or make several writes",
+              fmt::format("the write has more than {} bytes, with the rules and links of those that it removes: "
+                          "forget some rules or links first, or make several writes",
                           kMostBytesAWrite));
 }
 

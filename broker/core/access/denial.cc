@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "broker/core/access/issuer_rows.h"
 #include "broker/core/registry/instance.h"
 #include "protocol/base/shell_word.h"
 #include "protocol/base/utf8.h"
@@ -31,7 +32,9 @@ std::string_view option_for(Right right) {
     case Resource::transactional_id: return operation == write || operation == describe ? "--transactions" : "--own";
     case Resource::service: return operation == serve ? "--serve" : "--call";
     case Resource::config: return operation == read ? "--read-keys" : "--write-keys";
-    case Resource::cluster: return operation == describe || operation == describe_configs ? "--monitor" : "";
+    case Resource::cluster:
+      if (operation == cluster_action) return "--gateway sluice-gateway";
+      return operation == describe || operation == describe_configs ? "--monitor" : "";
     default: return {};
   }
 }
@@ -43,7 +46,8 @@ std::string rights_text(Right right, std::string_view name) {
 }
 
 std::string who_text(std::string_view principal) {
-  if (principal.starts_with(kUserPrefix) && !principal.substr(kUserPrefix.size()).starts_with('-'))
+  if (principal.starts_with(kUserPrefix) && !principal.substr(kUserPrefix.size()).starts_with('-') &&
+      !subject_in(principal))
     principal.remove_prefix(kUserPrefix.size());
   return shell_word(principal);
 }
@@ -81,6 +85,8 @@ std::string command_for(const Denial& denial, const Access& access, std::string_
   const std::string who = who_text(denial.principal);
   if (denial.right.operation == Operation::idempotent_write)
     return fmt::format("sluice auth allow {} --produce TOPIC", who);
+  if (const auto subject = subject_in(denial.principal); subject && option_for(denial.right).empty())
+    return fmt::format("sluice auth user link ADMINISTRATOR {} {}", subject->issuer, shell_word(subject->subject));
   if (option_for(denial.right).empty()) return fmt::format("sluice auth role add admin {}", who);
   if (const Rule* const rule = access.denying_rule(denial.right, name)) {
     const std::string names = rule->prefixed ? rule->name + ">" : rule->name == kEveryName ? ">" : rule->name;

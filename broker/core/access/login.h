@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "protocol/base/clock.h"
 
@@ -52,6 +53,15 @@ class UserBudget {
   std::array<std::atomic<std::int64_t>, 2> paid_until_ = {};  ///< steady times, by Traffic
 };
 
+/// The origin of a login by an outside issuer's token or certificate.
+struct OutsideLogin {
+  std::string issuer, subject;
+  std::int64_t epoch = 0;               ///< of the issuer
+  bool is_linked = false;               ///< the login is that of a local user
+  std::vector<std::string> roles = {};  ///< ascending; a linked login has those of its user instead
+  friend bool operator==(const OutsideLogin&, const OutsideLogin&) = default;
+};
+
 struct Login {
   enum class Kind : std::uint8_t {
     anonymous,
@@ -60,14 +70,29 @@ struct Login {
   };
   Kind kind = Kind::anonymous;
   // Only users have the rest.
-  std::string user = {};
+  std::string user = {};                                   ///< a local user, or ISSUER:SUBJECT
   std::int64_t user_created_ms = 0;                        ///< tells the user from a later one with the same name
-  std::int64_t token_issued_ms = 0, token_expires_ms = 0;  ///< 0: the client has shown a secret
+  std::int64_t token_issued_ms = 0, token_expires_ms = 0;  ///< 0: a secret; a certificate has an expiry, too
   std::shared_ptr<UserBudget> budget = {};
   std::int64_t began_ms = 0;  ///< of a session in the console; 0: the login is none
+  std::shared_ptr<const OutsideLogin> outside = {};
 
   bool is_user() const { return kind == Kind::user; }
   bool is_anonymous() const { return kind == Kind::anonymous; }
+  /// Whether it is the subject of an outside issuer, and no local user.
+  bool is_subject() const { return outside && !outside->is_linked; }
+  /// The text from which AuthView::access_of() finds the rights: `user`, and a further line for each role of a subject.
+  std::string holder() const {
+    std::string text = user;
+    if (outside)
+      for (const std::string& role : outside->roles) text.append("\n").append(role);
+    return text;
+  }
+  bool has_user_of(const Login& other) const { return user == other.user && user_created_ms == other.user_created_ms; }
+  /// Whether issuer, subject and roles are the same. Work under way keeps its first login, so a renewal must not change them.
+  bool has_origin_of(const Login& other) const {
+    return outside && other.outside ? *outside == *other.outside : outside == other.outside;
+  }
   /// The name in rules.
   std::string principal() const { return "User:" + (is_user() ? user : is_anonymous() ? "ANONYMOUS" : "local"); }
 };

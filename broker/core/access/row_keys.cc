@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "broker/core/access/issuer_rows.h"
 #include "broker/core/access/rows.h"
 #include "protocol/base/utf8.h"
 #include "protocol/base/words.h"
@@ -22,9 +23,8 @@ bool is_plain_name(std::string_view name) {
 
 base::Result<void> check_plain_name(std::string_view what, std::string_view name) {
   if (is_plain_name(name)) return {};
-  return fail(
-      Errc::invalid_argument,
-      fmt::format("the name of a {} has 1 to {} letters, digits or characters of . _ @ -", what, kMostUserNameBytes));
+  return fail(Errc::invalid_argument, fmt::format("the name of {} has 1 to {} letters, digits or characters of . _ @ -",
+                                                  what, kMostUserNameBytes));
 }
 
 bool take_prefix(std::string_view& text, std::string_view prefix) {
@@ -43,6 +43,22 @@ std::string role_key(std::string_view role, std::string_view user) {
   return fmt::format("{}{}/{}", auth_key::kRoles, role, user);
 }
 std::string limit_key(std::string_view user) { return fmt::format("{}{}", auth_key::kLimits, user); }
+std::string issuer_key(std::string_view issuer) { return fmt::format("{}{}", auth_key::kIssuers, issuer); }
+std::string issuer_keys_key(std::string_view issuer) { return fmt::format("{}{}", auth_key::kIssuerKeys, issuer); }
+std::string link_key(std::string_view issuer, std::string_view subject) {
+  return fmt::format("{}{}/{}", auth_key::kLinks, issuer, subject);
+}
+
+std::string subject_principal(std::string_view issuer, std::string_view subject) {
+  return fmt::format("{}{}:{}", kUserPrefix, issuer, subject);
+}
+
+std::optional<SubjectName> subject_in(std::string_view principal) {
+  const std::size_t colon = take_prefix(principal, kUserPrefix) ? principal.find(':') : std::string_view::npos;
+  if (colon == std::string_view::npos) return std::nullopt;
+  const SubjectName name{principal.substr(0, colon), principal.substr(colon + 1)};
+  return is_plain_name(name.issuer) && check_subject_name(name.subject) ? std::optional(name) : std::nullopt;
+}
 
 /// The hash is FNV-1a with 128 bits, by Fowler, Noll and Vo. Only administrators write rules, so nobody seeks collisions.
 std::string rule_key(const Rule& rule) {
@@ -78,19 +94,37 @@ base::Result<AuthKey> parse_auth_key(std::string_view key) {
     if (is_plain_name(key)) return AuthKey{Kind::signing_key, key};
   } else if (take_prefix(key, auth_key::kSealedKeys)) {
     if (is_plain_name(key)) return AuthKey{Kind::sealed_key, key};
+  } else if (take_prefix(key, auth_key::kIssuers)) {
+    if (is_plain_name(key)) return AuthKey{Kind::issuer, key};
+  } else if (take_prefix(key, auth_key::kIssuerKeys)) {
+    if (is_plain_name(key)) return AuthKey{Kind::issuer_keys, key};
+  } else if (take_prefix(key, auth_key::kLinks)) {
+    if (const std::size_t slash = key.find('/'); slash != std::string_view::npos &&
+                                                 is_plain_name(key.substr(0, slash)) &&
+                                                 check_subject_name(key.substr(slash + 1)))
+      return AuthKey{.kind = Kind::link, .name = key.substr(0, slash), .subject = key.substr(slash + 1)};
   }
   return fail(Errc::invalid_argument,
               "the table _auth has no row with such a key; docs/reference/rights.md lists its keys");
 }
 
 base::Result<void> check_user_name(std::string_view name) {
-  if (auto plain = check_plain_name("user", name); !plain) return plain;
+  if (auto plain = check_plain_name("a user", name); !plain) return plain;
   if (const std::string lower = lower_cased(name); lower == "local" || lower == "anonymous")
     return fail(Errc::invalid_argument, fmt::format("the user name '{}' belongs to the broker: choose another", name));
   return {};
 }
 
-base::Result<void> check_role_name(std::string_view name) { return check_plain_name("role", name); }
+base::Result<void> check_role_name(std::string_view name) { return check_plain_name("a role", name); }
+base::Result<void> check_issuer_name(std::string_view name) { return check_plain_name("an issuer", name); }
+
+base::Result<void> check_subject_name(std::string_view subject) {
+  if (!subject.empty() && subject.size() <= kMostSubjectBytes &&
+      std::ranges::all_of(subject, [](char c) { return c >= ' ' && c <= '~'; }))
+    return {};
+  return fail(Errc::invalid_argument,
+              fmt::format("a subject has 1 to {} printable ASCII characters", kMostSubjectBytes));
+}
 
 base::Result<void> check_rule(const Rule& rule) {
   const auto sound = [](std::string_view text) {

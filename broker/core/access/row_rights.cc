@@ -25,7 +25,7 @@ std::string_view service_in_key(std::string_view key) {
 RowRight right_to_read(std::string_view table, std::string_view key) {
   if (table == kConfigTable) return {{Resource::config, Operation::read}, key};
   if (table == kDiscoveryTable) return {{Resource::service, Operation::describe}, service_in_key(key)};
-  return {{Resource::cluster, Operation::describe}, kClusterName};
+  return {{Resource::cluster, Operation::describe}, kClusterName, false, table == kAuthTable};
 }
 
 RowRight right_to_write(std::string_view table, std::string_view key) {

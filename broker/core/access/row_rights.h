@@ -7,12 +7,17 @@
 
 namespace sluice::broker {
 
+/// The right of gateways. It lets them follow `_auth`, with the hashes of secrets.
+inline constexpr Right kToActAsGateway{Resource::cluster, Operation::cluster_action};
+
 struct RowRight {
   Right right;
   std::string_view name;
-  bool is_prefix = false;  ///< the rows may belong to any resource whose name begins with `name`
+  bool is_prefix = false;        ///< the rows may belong to any resource whose name begins with `name`
+  bool is_for_gateways = false;  ///< kToActAsGateway is enough, too
 
   bool is_held_by(const Access& access) const {
+    if (is_for_gateways && access.allows(kToActAsGateway, kClusterName)) return true;
     return is_prefix ? access.allows_below(right, name) : access.allows(right, name);
   }
 };

@@ -1,9 +1,5 @@
 // The values of `_auth`, to JSON and back. Bytes are in base64, and times in milliseconds since 1970.
-#include <fmt/core.h>
-
-#include <cmath>
-#include <nlohmann/json.hpp>
-
+#include "broker/core/access/row_fields.h"
 #include "broker/core/access/rows.h"
 #include "protocol/base/base64.h"
 #include "protocol/base/utf8.h"
@@ -11,75 +7,9 @@
 namespace sluice::broker {
 namespace {
 
-using AuthJson = nlohmann::ordered_json;
-
-constexpr std::size_t kMostAuthValueBytes = 8U << 10, kMostSaltBytes = 256, kMostUserCommentBytes = 512;
-constexpr std::int64_t kLatestAuthTime = std::int64_t{1} << 52;
+constexpr std::size_t kMostSaltBytes = 256, kMostUserCommentBytes = 512;
 constexpr std::array kScramMembers = {"scram_sha_256", "scram_sha_512"};
 constexpr std::array<std::size_t, 2> kScramKeyBytes = {32, 64};
-
-std::string dump_auth(const AuthJson& json) { return json.dump(-1, ' ', false, AuthJson::error_handler_t::replace); }
-
-/// Reads the members of a row. An absent member keeps its default. The first wrong member becomes the error.
-class AuthFields {
- public:
-  explicit AuthFields(std::string_view value)
-      : row(value.size() > kMostAuthValueBytes ? AuthJson() : AuthJson::parse(value, nullptr, false)) {}
-
-  void require(bool holds, const char* name) {
-    if (!holds && wrong_ == nullptr) wrong_ = name;
-  }
-  const AuthJson* member(const AuthJson& object, const char* name, bool (AuthJson::*has_type)() const noexcept) {
-    const auto found = object.find(name);
-    if (found == object.end()) return nullptr;
-    require(((*found).*has_type)(), name);
-    return wrong_ == nullptr ? &*found : nullptr;
-  }
-  void flag(const char* name, bool& into) {
-    if (const AuthJson* found = member(row, name, &AuthJson::is_boolean)) into = found->get<bool>();
-  }
-  std::string text(const AuthJson& object, const char* name) {
-    const AuthJson* found = member(object, name, &AuthJson::is_string);
-    return found ? found->get<std::string>() : std::string();
-  }
-  std::string bytes(const AuthJson& object, const char* name, std::size_t least, std::size_t most) {
-    std::string decoded = from_base64(text(object, name)).value_or(std::string(most + 1, 0));
-    require(decoded.size() >= least && decoded.size() <= most, name);
-    return decoded;
-  }
-  std::optional<std::int64_t> number(const AuthJson& object, const char* name) {
-    const AuthJson* found = member(object, name, &AuthJson::is_number_unsigned);
-    if (found == nullptr) return std::nullopt;
-    require(found->get<std::uint64_t>() <= kLatestAuthTime, name);
-    return found->get<std::int64_t>();
-  }
-  std::optional<double> rate(const char* name) {
-    const AuthJson* found = member(row, name, &AuthJson::is_number);
-    if (found == nullptr) return std::nullopt;
-    require(std::isfinite(found->get<double>()) && found->get<double>() >= 1, name);
-    return found->get<double>();
-  }
-  /// The member must be one of two words. Returns whether it is the second.
-  bool either(const char* name, std::string_view first, std::string_view second) {
-    const std::string word = text(row, name);
-    require(word == first || word == second, name);
-    return word == second;
-  }
-  template <class Row>
-  base::Result<Row> result(Row decoded, std::string_view what) const {
-    if (!row.is_object())
-      return fail(Errc::invalid_argument,
-                  fmt::format("the row of {} must be a JSON object of at most {} bytes", what, kMostAuthValueBytes));
-    if (wrong_ != nullptr)
-      return fail(Errc::invalid_argument, fmt::format("the row of {} has no valid member '{}'", what, wrong_));
-    return decoded;
-  }
-
-  const AuthJson row;
-
- private:
-  const char* wrong_ = nullptr;
-};
 
 }  // namespace
 
@@ -178,9 +108,7 @@ base::Result<Rule> decode_rule(std::string_view value) {
   while (nth < kResources && resource_name(static_cast<Resource>(nth)) != resource) ++nth;
   fields.require(nth < kResources, "resource");
   rule.resource = static_cast<Resource>(nth % kResources);
-  return fields.result(rule, "a rule").and_then([](Rule sound) {
-    return check_rule(sound).map([&] { return sound; });
-  });
+  return fields.result(std::move(rule), "a rule", check_rule);
 }
 
 std::string encode_row(const RateLimits& limits) {

@@ -9,6 +9,7 @@
 //   key/KID              SigningKey
 //   secret/key/KID       SealedKey
 //
+// issuer_rows.h has the rows of outside issuers.
 // Readers and the table's feed get an empty value for each row below `secret/`.
 #pragma once
 
@@ -26,7 +27,8 @@ namespace sluice::broker {
 namespace auth_key {
 inline constexpr std::string_view kPolicy = "policy", kUsers = "user/", kRoles = "role/", kRules = "rule/",
                                   kLimits = "limit/", kKeys = "key/", kSecrets = "secret/",
-                                  kUserSecrets = "secret/user/", kSealedKeys = "secret/key/";
+                                  kUserSecrets = "secret/user/", kSealedKeys = "secret/key/", kIssuers = "issuer/",
+                                  kIssuerKeys = "issuer-keys/", kLinks = "link/";
 }  // namespace auth_key
 
 inline constexpr std::string_view kUserPrefix = "User:", kRolePrefix = "Role:";
@@ -83,7 +85,7 @@ struct Secret {
 };
 
 struct Rule {
-  std::string principal;  ///< User:NAME, User:* or Role:NAME
+  std::string principal;  ///< User:NAME, User:ISSUER:SUBJECT, User:* or Role:NAME
   Resource resource{};
   std::string name;
   bool prefixed = false;
@@ -120,10 +122,23 @@ inline constexpr std::string_view kRoleValue = "{}";
 
 /// The parts of a key.
 struct AuthKey {
-  enum class Kind : std::uint8_t { policy, user, secret, role, rule, limit, signing_key, sealed_key } kind{};
-  std::string_view name = {};  ///< the user, the rule's hash or the key's id
+  enum class Kind : std::uint8_t {
+    policy,
+    user,
+    secret,
+    role,
+    rule,
+    limit,
+    signing_key,
+    sealed_key,
+    issuer,
+    issuer_keys,
+    link
+  } kind{};
+  std::string_view name = {};  ///< the user, the issuer, the rule's hash or the key's id
   std::string_view role = {};
   std::size_t slot = 0;
+  std::string_view subject = {};  ///< of a link
 };
 /// The result refers to `key`. Errors: invalid_argument.
 base::Result<AuthKey> parse_auth_key(std::string_view key);

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "broker/core/access/issuer_rows.h"
 #include "broker/core/access/rows.h"
 #include "broker/core/cluster_view.h"
 #include "broker/core/console/phrases.h"
@@ -102,6 +103,23 @@ std::string rule_text(const Rule& rule) {
                      operation_name(rule.operation), resource_name(rule.resource), rule.name, rule.prefixed ? ">" : "");
 }
 
+std::string issuer_text(const Issuer& issuer) {
+  std::vector<std::string> facts = {issuer.issues_tokens() ? issuer.url : "certificates",
+                                    issuer.logins ? "logins" : "only gateways", "name " + issuer.name_claim};
+  for (const std::string& audience : issuer.audiences) facts.push_back("audience " + audience);
+  if (issuer.has_given_keys) facts.emplace_back("given keys");
+  for (const std::string& der : issuer.authorities) facts.push_back(fmt::format("CA {:08x}", crc32c(as_bytes(der))));
+  for (const ClaimMatch& match : issuer.requirements) facts.push_back("require " + match_text(match));
+  for (const ClaimMatch& match : issuer.roles) facts.push_back("role " + match_text(match));
+  return fmt::format("{}", fmt::join(facts, kBetweenFacts));
+}
+
+/// A failed fetch leaves this text as it is, so it is no change.
+std::string keys_text(const IssuerKeys& known) {
+  return fmt::format("{}{}checksum {:08x}", phrase::count(known.keys.size(), "key"), kBetweenFacts,
+                     crc32c(as_bytes(sasl::write_key_set(known.keys))));
+}
+
 std::optional<Change> auth_change(const FeedRecord& record) {
   using Kind = AuthKey::Kind;
   const auto key = parse_auth_key(record.key);
@@ -123,6 +141,13 @@ std::optional<Change> auth_change(const FeedRecord& record) {
       return Change{
           "rule", "", {}, record.value ? std::optional(decode_rule(value).map(rule_text).value_or("?")) : std::nullopt};
     case Kind::limit: return change("limit", std::string(value));
+    case Kind::issuer: return change("issuer", decode_issuer(value).map(issuer_text).value_or("?"));
+    case Kind::issuer_keys: return change("keys", decode_issuer_keys(value).map(keys_text).value_or("?"));
+    case Kind::link: {
+      Change link = change("link", "user " + decode_link(value).value_or(SubjectLink{"?"}).user);
+      link.subject.append(":").append(key->subject);
+      return link;
+    }
     default: return std::nullopt;
   }
 }
@@ -168,7 +193,10 @@ std::string Change::text() const {
   const std::string what =
       subject.empty()
           ? std::string(kind)
-          : fmt::format("{} {}{}", kind, kind == "role" || kind == "limit" || kind == "route" ? "of " : "", subject);
+          : fmt::format(
+                "{} {}{}", kind,
+                kind == "role" || kind == "limit" || kind == "route" || kind == "keys" || kind == "link" ? "of " : "",
+                subject);
   if (!after) return fmt::format("removed {} ({})", what, before.value_or("unknown"));
   if (!before) return fmt::format("{} {} ({})", knows_before ? "created" : "set", what, *after);
   return fmt::format("{}: {} -> {}", what, facts_beyond(*before, *after), facts_beyond(*after, *before));
@@ -225,7 +253,7 @@ bool ChangeReader::compare(const FeedRecord& record, Change& change) {
            (change.before != change.after || record.value.value_or("").size() > Change::kMostValueBytes);
   // Only a part of these values is shown, but each of their records is a change.
   return change.before != change.after || change.kind == "setting" || change.kind == "secret" ||
-         change.kind == "default" || change.kind == "log_level";
+         change.kind == "default" || change.kind == "log_level" || change.kind == "issuer";
 }
 
 std::optional<Change> ChangeReader::new_version(const FeedRecord& record) {

@@ -17,6 +17,7 @@ constexpr std::uint64_t kFewFiles = 1000;
 /// The clocks are compared during the first seconds of each start.
 constexpr Nanos kClocksAreKnownAfter = std::chrono::seconds(30);
 constexpr Nanos kNewsOfTheLog = std::chrono::hours(1);
+constexpr Millis kIssuerMayFailFor = std::chrono::hours(1);
 constexpr std::chrono::days kCertificateEndsSoon{7}, kCertificateIsNoticed{14};
 
 bool is_nearly(NodeFacts::Use use) { return use.limit > 0 && use.used >= use.limit - use.limit / 10; }
@@ -248,6 +249,17 @@ struct Finder {
         "the broker's certificate expires within " + phrase::count(hours, "hour"), advice);
   }
 
+  void issuers() {
+    const auto is_failing = [](const IssuerState& issuer) { return issuer.failing_for >= kIssuerMayFailFor; };
+    const auto first = std::ranges::find_if(node.issuers, is_failing);
+    if (first == node.issuers.end()) return;
+    const auto count = static_cast<std::size_t>(std::ranges::count_if(node.issuers, is_failing));
+    add(Severity::warning, "issuer_unreachable",
+        fmt::format("the keys of the issuer {} could not be fetched for {}: {}", some_of({first->name}, count),
+                    phrase::duration(first->failing_for.count()), first->failure),
+        "repair the issuer, or correct it with `sluice auth issuer set`; tokens with a new key are refused until then");
+  }
+
   void process() {
     if (node.shards.empty()) found.insert(found.begin(), stuck_shard());
     if (node.log_dropped_ago && *node.log_dropped_ago < kNewsOfTheLog)
@@ -282,6 +294,7 @@ std::vector<Problem> find_problems(const NodeFacts& node) {
   finder.certificate_faults();
   finder.certificate_expiry();
   finder.services();
+  finder.issuers();
   return std::move(finder.found);
 }
 

@@ -8,6 +8,7 @@
 
 #include "broker/core/cluster_health.h"
 #include "broker/core/console/certificate_faults.h"
+#include "broker/core/console/issuer_state.h"
 #include "broker/core/console/problem.h"
 #include "protocol/base/clock.h"
 #include "storage/io/disk.h"
@@ -57,6 +58,7 @@ struct NodeFacts {
   std::optional<Nanos> log_dropped_ago;  ///< time since the log last lost a line
   Tls tls;
   Services services;
+  std::vector<IssuerState> issuers;
 };
 
 std::vector<Problem> find_problems(const NodeFacts& node);

@@ -34,6 +34,7 @@ constexpr std::array kKnownProblems = {
     KnownProblem{"instances_silent", "services", false, true},
     KnownProblem{"settings_refused", "services", false, true},
     KnownProblem{"partitions_nearly_used_up", "topics", false, true},
+    KnownProblem{"issuer_unreachable", "access", false, true},
     KnownProblem{"writes_slow", "nodes", true},
     KnownProblem{"disk_slow", "nodes", true},
     KnownProblem{"link_broken", "nodes", true, true},

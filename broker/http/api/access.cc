@@ -1,11 +1,12 @@
-// The caller, its login, and the rights of all users. Users and rights are only shown.
+// The caller, its login, and the rights of all users. Users, issuers and rights are only shown.
 #include "broker/http/api/api_call.h"
 
 namespace sluice::broker {
 namespace {
 
 JsonText rules_json(const AuthView& view, const std::string& user) {
-  std::vector<std::string> principals = {std::string(kUserPrefix) + user, std::string(kEveryUser)};
+  std::vector<std::string> principals = {std::string(kUserPrefix) + user};
+  if (!subject_in(principals.front())) principals.emplace_back(kEveryUser);
   for (const std::string& role : view.roles_of(user)) principals.push_back(std::string(kRolePrefix) + role);
   std::vector<Rule> rules;
   for (const std::string& principal : principals)
@@ -20,6 +21,35 @@ JsonText rules_json(const AuthView& view, const std::string& user) {
                              {"deny", rule.deny}});
   });
 }
+
+JsonText issuers_json(const AuthView& view) {
+  return JsonText::list(view.issuers(), [&](const auto& named) {
+    const auto& [name, issuer] = named;
+    const IssuerKeys& known = view.keys_of(name);
+    const auto text = [](const ClaimMatch& match) { return JsonText(match_text(match)); };
+    return JsonText::object({{"name", name},
+                             {"kind", std::string_view(issuer.issues_tokens() ? "tokens" : "certificates")},
+                             {"url", issuer.url},
+                             {"audiences", JsonText::list(issuer.audiences)},
+                             {"name_claim", issuer.name_claim},
+                             {"require", JsonText::list(issuer.requirements, text)},
+                             {"roles", JsonText::list(issuer.roles, text)},
+                             {"logins", issuer.logins},
+                             {"keys", issuer.issues_tokens() ? known.keys.size() : issuer.authorities.size()},
+                             {"failure", known.failure},
+                             {"failing_since_ms", known.failing_since_ms}});
+  });
+}
+
+/// The subjects that log in as each user.
+std::map<std::string_view, std::vector<AuthKey>> links_by_user(const AuthView& view) {
+  std::map<std::string_view, std::vector<AuthKey>> links;
+  for (const auto& [key, link] : view.links())
+    if (const auto parts = parse_auth_key(key)) links[link.user].push_back(*parts);
+  return links;
+}
+
+JsonText link_json(const AuthKey& link) { return JsonText::object({{"issuer", link.name}, {"subject", link.subject}}); }
 
 /// The entries of all nodes, the latest first. With a principal, only its own.
 template <class Entries, class Convert>
@@ -84,18 +114,22 @@ void get_access(const ApiCallPtr& call) {
     std::vector<std::string> names;
     for (const auto& [name, user] : view.users())
       if (complete && name == who.value_or(name) && page.finds(name)) names.push_back(name);
-    const JsonText users = page.of(std::move(names), std::less(), [&](const std::string& name) {
+    auto links = links_by_user(view);
+    JsonText users = page.of(std::move(names), std::less(), [&](const std::string& name) {
       const User& user = view.users().at(name);
       JsonText json = JsonText::object({{"name", name},
                                         {"enabled", user.enabled},
                                         {"comment", user.comment},
-                                        {"roles", JsonText::list(view.roles_of(name))}});
+                                        {"roles", JsonText::list(view.roles_of(name))},
+                                        {"links", JsonText::list(links[name], link_json)}});
       return who ? json.add("rules", rules_json(view, name)) : json;
     });
-    call->reply(JsonText(users).add(
+    if (complete && who && subject_in(*principal)) users.add("subject_rules", rules_json(view, *who));
+    call->reply(users.add(
         {{"requires_login", view.policy().login},
          {"requires_tls", view.policy().tls},
          {"complete", complete},
+         {"issuers", complete ? issuers_json(view) : JsonText::list()},
          {"missing", ids_json(figures->missing)},
          {"denials", latest_json(
                          *figures, principal, [](const pb::NodeFigures& node) -> const auto& { return node.denials(); },

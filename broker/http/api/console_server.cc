@@ -115,6 +115,10 @@ void ConsoleServer::call_api(const HttpRequest& request, std::string_view name, 
                           "a client on another machine may log in only over TLS: use https, on the same port"));
   auto caller =
       caller_of(access, request, {.client_id = is_of_browser(request) ? "console" : "", .renews = name == "login"});
+  if (caller && (*caller)->login.is_subject())
+    return done(api_error(403, "unauthorized",
+                          "only a local user may use the console: `sluice auth user link NAME ISSUER SUBJECT` makes a "
+                          "subject log in as one"));
   if (caller) {
     const auto call =
         std::make_shared<ApiCall>(request, std::move(*caller), broker_, console_, views_, clock_, std::move(done));

@@ -46,12 +46,25 @@ MetricFamily denials(const FamilySource& source) {
     add_sample(family, {{"operation", std::string(operation)}}, static_cast<double>(count));
   return family;
 }
+MetricFamily issuer_keys(const FamilySource& source) {
+  MetricFamily family{"sluice_auth_issuer_keys", "Known keys of an outside issuer of tokens.", kGauge, {}};
+  for (const IssuerState& issuer : source.node.access.issuers)
+    add_sample(family, {{"issuer", issuer.name}}, static_cast<double>(issuer.keys));
+  return family;
+}
+MetricFamily issuer_failures(const FamilySource& source) {
+  MetricFamily family{
+      "sluice_auth_issuer_failing_seconds", "Time for which the fetches of an issuer's keys have failed.", kGauge, {}};
+  for (const IssuerState& issuer : source.node.access.issuers)
+    add_sample(family, {{"issuer", issuer.name}}, std::chrono::duration<double>(issuer.failing_for).count());
+  return family;
+}
 
 }  // namespace
 
 void list_access_families(Families& all) {
   all.insert(all.end(), {tls_connections, tls_handshakes, tls_certificate, unauthenticated_connections,
-                         unauthenticated_closed, failed_logins, denials});
+                         unauthenticated_closed, failed_logins, denials, issuer_keys, issuer_failures});
 }
 
 }  // namespace sluice::broker::metrics

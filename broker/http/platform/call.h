@@ -57,7 +57,7 @@ struct PlatformCall {
     const Access& rights = access.of(*caller);
     return {rights, rights.administrator()
                         ? ""
-                        : "as " + caller->login.user + " " + std::to_string(access.view().changes()) + " "};
+                        : "as " + caller->login.holder() + "\t" + std::to_string(access.view().changes()) + " "};
   }
 
   /// Whether the caller may change an instance. Users on one host may choose the same ids, so each finds its own first.

@@ -10,6 +10,7 @@
 #include "broker/http/platform/browser_guard.h"
 #include "broker/http/platform/call.h"
 #include "broker/http/platform/consul_locks.h"
+#include "broker/http/platform/credentials.h"
 
 namespace sluice::broker {
 namespace {
@@ -156,7 +157,7 @@ PlatformServer::PlatformServer(BrokerApi& broker, TableViews& views, Clock& cloc
       names_(std::move(names)),
       discovery_(std::move(discovery)),
       server_(std::make_unique<HttpServer>(
-          clock, [this](const HttpRequest& request, HttpDone done) { take(request, std::move(done)); }, settings)),
+          clock, [this](const HttpRequest& request, HttpDone done) { receive(request, std::move(done)); }, settings)),
       queries_(views, clock, random, server_->memory()) {}
 
 HttpStats PlatformServer::stats() const { return {stats_->apis, server_->session_count(), server_->evictions()}; }
@@ -172,6 +173,37 @@ HttpDone PlatformServer::counted(std::string_view api, bool timed, HttpDone done
   };
 }
 
+PlatformServer::Held PlatformServer::hold(const HttpRequest& request, HttpDone done,
+                                          void (PlatformServer::*next)(const HttpRequest&, HttpDone)) {
+  constexpr std::size_t kMostHeldBytes = 32U << 20, kBytesOfHead = 2U << 10;
+  const std::size_t bytes = kBytesOfHead + request.query.size() + request.body.size();
+  if (held_bytes_ + bytes > kMostHeldBytes) {
+    counted("other", false,
+            std::move(done))(http_error(503, "too many requests wait for the other nodes or for an issuer; retry"));
+    return nullptr;
+  }
+  held_bytes_ += bytes;
+  HttpRequest held = request;
+  held.wait.reset();
+  return [this, alive = std::weak_ptr(alive_), held = std::move(held), wait = std::weak_ptr(request.wait), bytes, next,
+          done = std::move(done)](const Result<void>& outcome) mutable {
+    if (alive.expired()) return;
+    held_bytes_ -= bytes;
+    if (!outcome) return counted("other", false, std::move(done))(http_error(503, outcome.error().message));
+    held.wait = wait.lock();
+    if (held.wait) (this->*next)(held, std::move(done));
+  };
+}
+
+void PlatformServer::receive(const HttpRequest& request, HttpDone done) {
+  AccessApi& access = broker_.access();
+  auto credential =
+      request.confidential && access.view().takes_outside_tokens() ? credential_of(request) : std::nullopt;
+  if (!credential || !access.lacks_key(credential->text)) return take(request, std::move(done));
+  if (Held held = hold(request, std::move(done), &PlatformServer::take))
+    access.await_key(std::move(credential->text), [held = std::move(held)]() mutable { held({}); });
+}
+
 void PlatformServer::take(const HttpRequest& request, HttpDone done) {
   // The console has to answer at once at a node that is cut off, too. Its changes are conditional.
   if (const std::string& path = request.path;
@@ -180,7 +212,6 @@ void PlatformServer::take(const HttpRequest& request, HttpDone done) {
     return console_ ? console_(request, std::move(done))
                     : done(http_error(404, "the console is turned off on this node, by http.console = false"));
   }
-  constexpr std::size_t kMostHeldBytes = 32U << 20, kBytesOfHead = 2U << 10;
   const bool is_consuls = request.path.starts_with("/v1/");
   const bool is_local = request.path.starts_with("/v1/status/") || request.path.starts_with("/v1/operator/") ||
                         request.path == "/v1/agent/self" || request.path == "/v1/agent/members";
@@ -190,21 +221,10 @@ void PlatformServer::take(const HttpRequest& request, HttpDone done) {
   };
   if (!views_.may_lag() || is_local || (request.parameter("stale") && is_read()))
     return handle(request, std::move(done));
-  const std::size_t bytes = kBytesOfHead + request.query.size() + request.body.size();
-  if (held_bytes_ + bytes > kMostHeldBytes)
-    return counted("other", false,
-                   std::move(done))(http_error(503, "too many requests wait for the other nodes; retry"));
-  held_bytes_ += bytes;
-  HttpRequest held = request;
-  held.wait.reset();
-  views_.catch_up([this, alive = std::weak_ptr(alive_), held = std::move(held), wait = std::weak_ptr(request.wait),
-                   bytes, is_consuls, done = std::move(done)](const Result<void>& newest) mutable {
-    if (alive.expired()) return;
-    held_bytes_ -= bytes;
-    if (!newest && is_consuls) return counted("other", false, std::move(done))(http_error(503, newest.error().message));
-    held.wait = wait.lock();
-    if (held.wait) handle(held, std::move(done));
-  });
+  if (Held held = hold(request, std::move(done), &PlatformServer::handle))
+    views_.catch_up([held = std::move(held), is_consuls](const Result<void>& newest) mutable {
+      held(is_consuls ? newest : Result<void>());
+    });
 }
 
 void PlatformServer::handle(const HttpRequest& request, HttpDone done) {

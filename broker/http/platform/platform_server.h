@@ -36,6 +36,12 @@ class PlatformServer {
  private:
   using Dispatch = std::function<void(const HttpRequest&, HttpDone)>;
 
+  using Held = UniqueFunction<void(const Result<void>&)>;
+  /// Keeps a request that waits. The result passes it to `next`, or refuses it with an error. nullptr: too many
+  /// requests wait, and this one is refused.
+  Held hold(const HttpRequest& request, HttpDone done, void (PlatformServer::*next)(const HttpRequest&, HttpDone));
+  /// A request waits a moment if the issuer of its token may have a new key.
+  void receive(const HttpRequest& request, HttpDone done);
   /// In a cluster, a request waits until this node has what others have acknowledged, unless it allows stale data.
   void take(const HttpRequest& request, HttpDone done);
   void handle(const HttpRequest& request, HttpDone done);
@@ -56,7 +62,7 @@ class PlatformServer {
   std::unique_ptr<HttpServer> server_;
   Queries queries_;
   HttpHandler console_;
-  std::size_t held_bytes_ = 0;  ///< of the requests that wait in take()
+  std::size_t held_bytes_ = 0;  ///< of the requests that hold() keeps
   const std::shared_ptr<int> alive_ = std::make_shared<int>(0);
 };
 

@@ -46,7 +46,7 @@ void answer_auth_status(NativeCall& call, const CertificateInfo& certificate, co
   reply.set_principal(caller.login.principal());
   reply.set_administrator(!caller.login.is_anonymous() &&
                           call.allows({Resource::cluster, Operation::alter}, kClusterName));
-  for (const std::string& role : access.view().roles_of(caller.login.user)) reply.add_roles(role);
+  for (const std::string& role : access.view().roles_of(caller.login)) reply.add_roles(role);
   reply.set_requires_login(access.view().policy().login);
   reply.set_requires_tls(access.view().policy().tls);
   reply.set_complete(call.allows({Resource::cluster, Operation::describe}, kClusterName));

@@ -1,4 +1,4 @@
-// WRITE_ROWS. The reads of tables belong to the connection (reads.h).
+// WRITE_ROWS and CATCH_UP. The reads of tables belong to the connection (reads.h).
 #include <fmt/core.h>
 
 #include "broker/api/table_api.h"
@@ -42,6 +42,14 @@ void handle_write_rows(NativeCallPtr call) {
     native::pb::RowsWritten written;
     written.set_revision(*revision);
     call->reply(native::FrameKind::rows_written, written);
+  });
+}
+
+void handle_catch_up(NativeCallPtr call) {
+  if (!call->parse<native::pb::CatchUp>()) return;
+  TableApi& rows = call->broker().rows();
+  rows.catch_up([call = std::move(call)](const Result<void>& newest) {
+    newest ? call->reply(native::FrameKind::done, native::pb::Done()) : call->fail(newest.error());
   });
 }
 

@@ -1,7 +1,10 @@
 #include "broker/service/access/access_service.h"
 
+#include "broker/core/access/webhook_secrets.h"
 #include "broker/service/access/access_reports.h"
 #include "broker/service/cluster/question_handlers.h"
+#include "broker/service/cluster/stored_formats.h"
+#include "broker/service/tables/platform_service.h"
 #include "protocol/base/utf8.h"
 
 namespace sluice::broker {
@@ -19,6 +22,14 @@ AccessService::AccessService(ServiceContext& context)
         const pb::Answer answer = answer_access_question(context_, question.access());
         done(SharedBytes::copy_of(as_bytes(answer.SerializeAsString())));
       });
+  context.service<QuestionHandlers>().add_for_leader(
+      [](const pb::Question& question) { return controller_if(!question.fetch_keys().empty()); },
+      [this](const pb::Question& question, QuestionHandlers::Reply done) {
+        context_.post_to<AccessService>(context_.platform, [name = question.fetch_keys()](AccessService& there) {
+          there.key_fetcher_.hurry(name);
+        });
+        done({});
+      });
 }
 
 void AccessService::take(const std::vector<RowPtr>& rows) {
@@ -31,6 +42,14 @@ void AccessService::take(const std::vector<RowPtr>& rows) {
       node_->forget_user(std::string_view(row->key).substr(auth_key::kUsers.size()));
   }
   tokens_.rows_changed();
+  const auto is_of_issuer = [](const RowPtr& row) {
+    return row->key.starts_with(auth_key::kIssuers) || row->key.starts_with(auth_key::kIssuerKeys);
+  };
+  if (std::ranges::any_of(rows, is_of_issuer)) {
+    mark_member(context_, kIssuerFormats);
+    key_waits_.issuers_changed();
+    key_fetcher_.look();
+  }
   tell_again_ = told_up_to_.has_value();
   if (tell_again_) return;
   told_up_to_ = 0;
@@ -67,6 +86,48 @@ Error AccessService::deny(const Caller& caller, Right right, std::string_view na
   const Denial denial = Denial::of(caller.login, of(caller), right, name, is_prefix);
   node_->note_denial(denial, caller.address, context_.clock);
   return denial.error();
+}
+
+Result<void> AccessService::refresh_issuer(const Caller& caller, const std::string& name) {
+  if (auto allowed = require(caller, kToActAsGateway, kClusterName); !allowed) return allowed;
+  if (view().issuer(name) == nullptr)
+    return fail(Errc::not_found, "there is no such issuer; `sluice auth issuer list` shows them");
+  key_waits_.ask_for_fetch(name);
+  return {};
+}
+
+void AccessService::webhook_secrets(const CallerPtr& caller, std::string key,
+                                    UniqueFunction<void(Result<std::vector<std::string>>)> done) {
+  const bool signs =
+      allows(*caller, kToActAsGateway, kClusterName) && allows(*caller, {Resource::config, Operation::read}, key);
+  if (!signs)
+    if (auto allowed = require(*caller, {Resource::config, Operation::alter}, key); !allowed)
+      return done(fail(allowed.error()));
+  context_.post(context_.platform, [node = node_, origin = context_.id, key = std::move(key),
+                                    done = std::move(done)](ServiceContext& there) mutable {
+    there.service<PlatformService>().catch_up(
+        [&there, node, origin, key = std::move(key), done = std::move(done)](const Result<void>& newest) mutable {
+          const Row* const row = there.service<PlatformService>().table(nullptr, kConfigTable).find(key);
+          Result<std::vector<std::string>> secrets =
+              fail(newest ? Error{Errc::not_found, "there is no such webhook"} : newest.error());
+          if (newest && row != nullptr) secrets = derive_webhook_secrets(node->key(), key, row->value);
+          there.post(origin, [secrets = std::move(secrets), done = std::move(done)](ServiceContext&) mutable {
+            done(std::move(secrets));
+          });
+        });
+  });
+}
+
+AccessStats AccessService::stats() const {
+  AccessStats stats = node_->stats();
+  for (const auto& [name, issuer] : view().issuers()) {
+    if (!issuer.issues_tokens()) continue;
+    const IssuerKeys& known = view().keys_of(name);
+    const Millis failing_for =
+        known.failure.empty() ? Millis(0) : std::max(now() - WallTime(known.failing_since_ms), Millis(1));
+    stats.issuers.push_back({name, known.keys.size(), known.failure, failing_for});
+  }
+  return stats;
 }
 
 void AccessService::note_client(const Caller& caller, std::string_view protocol, std::string_view software,

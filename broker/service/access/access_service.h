@@ -10,6 +10,8 @@
 #include <vector>
 
 #include "broker/core/table_view.h"
+#include "broker/service/access/key_fetcher.h"
+#include "broker/service/access/key_waits.h"
 #include "broker/service/access/logins.h"
 
 namespace sluice::broker {
@@ -24,6 +26,8 @@ class AccessService final : public AccessApi {
   /// The message of TableHome: rows that have changed.
   void take(const std::vector<RowPtr>& rows);
   NodeAccess& node() { return *node_; }
+  KeyFetcher& key_fetcher() { return key_fetcher_; }
+  AccessStats stats() const;
 
   Watch watch(UniqueFunction<void()> changed) override;
   WallTime now() const override { return context_.cluster_time(); }
@@ -31,6 +35,16 @@ class AccessService final : public AccessApi {
   Result<Login> log_in(const Credential& credential, std::string_view address) override {
     return logins_.log_in(credential, address);
   }
+  std::optional<Login> log_in_by_certificate(std::span<const std::string> chain, std::string_view address) override {
+    return logins_.log_in_by_certificate(chain, address);
+  }
+  bool lacks_key(std::string_view token) const override { return key_waits_.lacks_key(token); }
+  void await_key(std::string token, UniqueFunction<void()> then) override {
+    key_waits_.await_key(std::move(token), std::move(then));
+  }
+  Result<void> refresh_issuer(const Caller& caller, const std::string& name) override;
+  void webhook_secrets(const CallerPtr& caller, std::string key,
+                       UniqueFunction<void(Result<std::vector<std::string>>)> done) override;
   bool is_own(const Credential& credential) const override { return logins_.is_own(credential); }
   std::unique_ptr<SaslExchange> begin_sasl(SaslMechanism mechanism, std::string address) override {
     return logins_.begin_sasl(mechanism, std::move(address));
@@ -58,6 +72,8 @@ class AccessService final : public AccessApi {
   const std::shared_ptr<NodeAccess> node_;
   Tokens tokens_;
   Logins logins_;
+  KeyWaits key_waits_{context_};
+  KeyFetcher key_fetcher_{context_};
   const std::shared_ptr<Watchers> watchers_ = std::make_shared<Watchers>();  ///< a watch may outlive this object
   std::uint64_t last_watcher_ = 0;
   std::optional<std::uint64_t> told_up_to_;  ///< while watchers are being told

@@ -116,7 +116,7 @@ void GroupGate::beat(const CallerPtr& caller, std::string group, ConsumerBeat re
   for (std::size_t nth = 0; request.topics && nth < request.topics->size() && !error; ++nth)
     error = sieve.check(kToDescribeTopic, (*request.topics)[nth]);
   if (error) return sieve.refuse(std::move(done), RefusedAs<ConsumerBeatReply>()(group, *error));
-  request.user = caller->login.user;
+  request.user = caller->login.holder();
   inner().beat(caller, std::move(group), std::move(request), std::move(done));
 }
 

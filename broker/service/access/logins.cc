@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "broker/core/access/credentials.h"
 #include "protocol/sasl/crypto.h"
 #include "protocol/sasl/oauthbearer.h"
 #include "protocol/sasl/plain.h"
@@ -20,6 +21,10 @@ constexpr std::size_t kMadeUpSaltBytes = 16;  ///< as many as `sluice auth` choo
 
 tl::unexpected<Error> login_refused(std::string reason) { return fail(Errc::unauthenticated, std::move(reason)); }
 std::string_view name_of(SaslMechanism mechanism) { return kSaslMechanisms[static_cast<std::size_t>(mechanism)]; }
+
+std::string reason_of(const CredentialRefusal& refusal) {
+  return refusal.issuer.empty() ? refusal.why : fmt::format("issuer '{}': {}", refusal.issuer, refusal.why);
+}
 
 }  // namespace
 
@@ -111,7 +116,42 @@ Result<Login> Logins::by_password(const Credential& credential, std::string_view
   return login_refused(fmt::format("user '{}': the password is wrong", name));
 }
 
+Result<Login> Logins::admit_outside(OutsideIdentity identity) {
+  const bool is_linked = !identity.user.empty();
+  if (is_linked) identity.roles.clear();
+  Login login{.kind = Login::Kind::user,
+              .user = identity.principal.substr(kUserPrefix.size()),
+              .token_expires_ms = identity.expires_ms,
+              .outside = std::make_shared<const OutsideLogin>(OutsideLogin{identity.issuer, identity.subject,
+                                                                           context_.auth.issuer(identity.issuer)->epoch,
+                                                                           is_linked, std::move(identity.roles)})};
+  if (is_linked) return admit(std::move(login));
+  login.budget = node_.budget_of_subject(login.user);
+  return login;
+}
+
+Result<Login> Logins::by_outside_token(const Credential& credential) {
+  auto identity = check_outside_token(context_.auth, credential.text, context_.cluster_time(), Entrance::broker);
+  if (!identity) return login_refused(reason_of(identity.error()));
+  if (const std::string_view named = credential.user;
+      !named.empty() && named != identity->subject && named != identity->principal.substr(kUserPrefix.size()))
+    return login_refused(fmt::format("{}: the client names another user than its token", identity->principal));
+  return admit_outside(std::move(*identity));
+}
+
+std::optional<Login> Logins::log_in_by_certificate(std::span<const std::string> chain, std::string_view address) {
+  if (chain.empty()) return std::nullopt;
+  auto identity = check_client_certificate(context_.auth, chain, context_.cluster_time(), Entrance::broker);
+  if (!identity && identity.error().kind == CredentialRefusal::Kind::no_issuer) return std::nullopt;
+  auto login = identity ? admit_outside(std::move(*identity)) : login_refused(reason_of(identity.error()));
+  if (login) return std::move(*login);
+  node_.note_failed_login("certificate", address, login.error().message, context_.clock.steady());
+  return std::nullopt;
+}
+
 Result<Login> Logins::by_token(const Credential& credential) {
+  if (!context_.auth.issuers().empty() && !is_own_token(context_.auth, credential.text))
+    return by_outside_token(credential);
   Result<Login> login = tokens_.check(credential.text, credential.renews);
   if (!login) return login;
   if (!credential.user.empty() && credential.user != login->user)
@@ -128,7 +168,7 @@ Result<Login> Logins::log_in(const Credential& credential, std::string_view addr
 bool Logins::is_own(const Credential& credential) const {
   const AuthView& view = context_.auth;
   if (!view.written()) return false;
-  if (sasl::looks_like_token(credential.text)) return !view.signing_keys().empty();
+  if (sasl::looks_like_token(credential.text)) return !view.signing_keys().empty() || view.takes_outside_tokens();
   return credential.text.starts_with(sasl::kSecretPrefix) || view.user(credential.user) != nullptr ||
          view.secret_with_hash(sasl::digest(sasl::Hash::sha256, credential.text)) != nullptr;
 }

@@ -16,12 +16,15 @@
 
 namespace sluice::broker {
 
+struct OutsideIdentity;
+
 class Logins {
  public:
   Logins(ServiceContext& context, NodeAccess& node, Tokens& tokens) : context_(context), node_(node), tokens_(tokens) {}
 
   // As in AccessApi.
   Result<Login> log_in(const Credential& credential, std::string_view address);
+  std::optional<Login> log_in_by_certificate(std::span<const std::string> chain, std::string_view address);
   bool is_own(const Credential& credential) const;
   std::unique_ptr<SaslExchange> begin_sasl(SaslMechanism mechanism, std::string address);
 
@@ -33,7 +36,9 @@ class Logins {
   Result<Login> by_secret(const Credential& credential);
   Result<Login> by_password(const Credential& credential, std::string_view host);
   Result<Login> by_token(const Credential& credential);
-  /// The last step of every login: the user must exist, and must be enabled.
+  Result<Login> by_outside_token(const Credential& credential);
+  Result<Login> admit_outside(OutsideIdentity identity);
+  /// The last step of a local user's login: the user must exist, and must be enabled.
   Result<Login> admit(Login login);
   /// Whether any user has a password in place of a generated secret.
   bool has_passwords();

@@ -24,6 +24,21 @@ std::shared_ptr<UserBudget> NodeAccess::budget_of(const std::string& user) {
   return budget;
 }
 
+std::shared_ptr<UserBudget> NodeAccess::budget_of_subject(const std::string& name) {
+  const std::lock_guard lock(subjects_->mutex);
+  std::weak_ptr<UserBudget>& known = subjects_->by_name[name];
+  if (auto shared = known.lock()) return shared;
+  std::shared_ptr<UserBudget> made(new UserBudget, [subjects = subjects_, name](const UserBudget* budget) {
+    delete budget;
+    const std::lock_guard last(subjects->mutex);
+    // The subject may have logged in again meanwhile.
+    if (const auto found = subjects->by_name.find(name); found != subjects->by_name.end() && found->second.expired())
+      subjects->by_name.erase(found);
+  });
+  known = made;
+  return made;
+}
+
 void NodeAccess::forget_user(std::string_view user) {
   const std::lock_guard lock(mutex_);
   if (const auto found = budgets_.find(user); found != budgets_.end()) budgets_.erase(found);
@@ -34,6 +49,11 @@ void NodeAccess::limit_changed(std::string_view user) {
   const auto [first, end] =
       user == kEveryName ? std::pair(budgets_.begin(), budgets_.end()) : budgets_.equal_range(user);
   for (auto at = first; at != end; ++at) at->second->forgive();
+  if (user != kEveryName) return;
+  std::vector<std::shared_ptr<UserBudget>> held;  // the last holder of a budget takes the lock, so this ends after it
+  const std::lock_guard of_subjects(subjects_->mutex);
+  for (const auto& [name, budget] : subjects_->by_name)
+    if (held.emplace_back(budget.lock())) held.back()->forgive();
 }
 
 void NodeAccess::note_failed_login(std::string_view mechanism, std::string_view address, std::string_view reason,

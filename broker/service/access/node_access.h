@@ -36,6 +36,8 @@ class NodeAccess {
 
   PasswordChecks& passwords() { return passwords_; }
   std::shared_ptr<UserBudget> budget_of(const std::string& user);
+  /// The budget of an outside issuer's subject. The node forgets it with its last holder.
+  std::shared_ptr<UserBudget> budget_of_subject(const std::string& name);
   void forget_user(std::string_view user);
   /// `user` may be kEveryName.
   void limit_changed(std::string_view user);
@@ -77,7 +79,13 @@ class NodeAccess {
     CountedDenial counted;
     std::optional<SteadyTime> logged_at;
   };
+  /// A budget may outlive the node.
+  struct SubjectBudgets {
+    std::mutex mutex;
+    std::map<std::string, std::weak_ptr<UserBudget>> by_name;
+  };
 
+  const std::shared_ptr<SubjectBudgets> subjects_ = std::make_shared<SubjectBudgets>();
   const std::string key_;
   const std::unique_ptr<Random> secure_;
   std::string token_issuer_;

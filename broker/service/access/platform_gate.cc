@@ -48,7 +48,7 @@ class PlatformGate::GuardedReader final : public RowReader {
         rights_(access_.of(*caller_)),
         watch_(access_.watch([this] { review(); })) {
     // The reader may have got the rows of its revision under other rules.
-    if (!rights_.administrator()) request_.revision = 0;
+    if (!rights_.administrator() || request_.with_hashes) request_.revision = 0;
     if (auto allowed = open(); !allowed)
       gate.context_.defer([sink = std::weak_ptr(sink_), error = allowed.error()] {
         if (const auto alive = sink.lock()) (*alive)(fail(error));
@@ -62,13 +62,42 @@ class PlatformGate::GuardedReader final : public RowReader {
  private:
   Result<void> open() {
     inner_.reset();
+    early_.reset();
     if (auto sound = check_read(request_); !sound) return sound;
+    if (request_.with_hashes) {
+      if (auto allowed = access_.require(*caller_, kToActAsGateway, kClusterName); !allowed) return allowed;
+      administrators_ = access_.view().administrators();
+    }
     if (auto allowed = access_.require_to_list(*caller_, request_.table, request_.prefixes); !allowed) return allowed;
     inner_ = tables_.read_rows(caller_, request_, [this](Result<RowPage> page) { take(std::move(page)); });
     return {};
   }
 
+  /// Returns false if the page has overtaken this thread's view. If the view is ahead, a later page has the change.
+  bool add_hashes(RowPage& page) const {
+    const AuthView& view = access_.view();
+    if (std::ranges::any_of(page.rows,
+                            [&](const RowPtr& row) { return !row->removed && row->revision > view.revision(); }))
+      return false;
+    if (!access_.allows(*caller_, kToActAsGateway, kClusterName)) return true;  // review() is about to end the read
+    for (RowPtr& row : page.rows) {
+      const auto key = parse_auth_key(row->key);
+      if (row->removed || !key || key->kind != AuthKey::Kind::secret) continue;
+      const Secret* const secret = view.secret(key->name, key->slot);
+      if (secret == nullptr || secret->sha256.empty() || view.administrators().contains(std::string(key->name)))
+        continue;
+      Row filled = *row;
+      filled.value = encode_row(Secret{.sha256 = secret->sha256, .expires_ms = secret->expires_ms});
+      row = std::make_shared<const Row>(std::move(filled));
+    }
+    return true;
+  }
+
   void take(Result<RowPage> page) {
+    if (page && request_.with_hashes && !add_hashes(*page)) {
+      early_ = std::move(*page);
+      return;
+    }
     if (const Access& rights = access_.of(*caller_); page && !rights.administrator()) {
       RowPage visible = *page;
       visible.rows.clear();
@@ -85,7 +114,12 @@ class PlatformGate::GuardedReader final : public RowReader {
   }
 
   void review() {
-    if (!inner_ || rights_.has_rules_of(access_.of(*caller_))) return;
+    if (!inner_) return;
+    if (rights_.has_rules_of(access_.of(*caller_)) &&
+        (!request_.with_hashes || administrators_ == access_.view().administrators())) {
+      if (early_) take(*std::exchange(early_, std::nullopt));
+      return;
+    }
     rights_ = access_.of(*caller_);
     request_.revision = 0;
     if (auto allowed = open(); !allowed) take(fail(allowed.error()));
@@ -96,13 +130,16 @@ class PlatformGate::GuardedReader final : public RowReader {
   const CallerPtr caller_;
   ReadRowsRequest request_;
   const std::shared_ptr<RowSink> sink_;
-  Access rights_;  ///< with which the read began
+  Access rights_;                         ///< with which the read began
+  std::set<std::string> administrators_;  ///< likewise; only with hashes
+  std::optional<RowPage> early_;          ///< it waits for the view
   std::unique_ptr<RowReader> inner_;
   const AccessApi::Watch watch_;
 };
 
 std::unique_ptr<RowReader> PlatformGate::read_rows(const CallerPtr& caller, ReadRowsRequest request, RowSink sink) {
-  if (context_.auth.is_unchecked(caller->login))
+  request.with_hashes = request.with_hashes && request.table == kAuthTable && !caller->login.is_anonymous();
+  if (context_.auth.is_unchecked(caller->login) && !request.with_hashes)
     return services_.rows().read_rows(caller, std::move(request), std::move(sink));
   return std::make_unique<GuardedReader>(*this, caller, std::move(request), std::move(sink));
 }

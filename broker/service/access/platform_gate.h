@@ -14,6 +14,7 @@ class PlatformGate final : public TableApi, public RegistryApi {
   void write_rows(const CallerPtr& caller, WriteRowsRequest request,
                   UniqueFunction<void(Result<std::uint64_t>)> done) override;
   std::unique_ptr<RowReader> read_rows(const CallerPtr& caller, ReadRowsRequest request, RowSink sink) override;
+  void catch_up(UniqueFunction<void(Result<void>)> done) override { services_.rows().catch_up(std::move(done)); }
   const std::string& environment() const override { return context_.options.environment; }
 
   void register_instance(const CallerPtr& caller, Instance instance, bool keeps_checks, InstanceDone done) override;

@@ -10,10 +10,6 @@ namespace {
 std::string public_key_row(std::string_view id) { return std::string(auth_key::kKeys).append(id); }
 std::string sealed_key_row(std::string_view id) { return std::string(auth_key::kSealedKeys).append(id); }
 
-bool is_due_for_removal(const SigningKey& key, WallTime now) {
-  return now >= WallTime(key.signs_until_ms) + kKeyMargin;
-}
-
 void add_signing_key(WallTime signs_from, std::string_view auth_key, Random& random, std::vector<TableWrite>& writes) {
   const sasl::KeyPair pair = sasl::make_key_pair(random);
   const std::string id = sasl::key_id(pair.public_key);
@@ -56,12 +52,6 @@ std::optional<Signer> current_signer(const AuthView& view, std::string_view auth
     if (auto private_key = private_key_of(view, id, auth_key)) return Signer{id, std::move(*private_key)};
   }
   return std::nullopt;
-}
-
-std::optional<sasl::PublicKey> verifying_key(const AuthView& view, std::string_view id, WallTime now) {
-  const auto found = view.signing_keys().find(id);
-  if (found == view.signing_keys().end() || is_due_for_removal(found->second, now)) return std::nullopt;
-  return sasl::PublicKey{found->second.x, found->second.y};
 }
 
 std::vector<TableWrite> signing_key_changes(const AuthView& view, std::string_view auth_key, WallTime now,

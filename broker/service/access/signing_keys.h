@@ -16,14 +16,14 @@
 #include <string_view>
 #include <vector>
 
-#include "broker/core/access/auth_view.h"
+#include "broker/core/access/credentials.h"
 #include "broker/core/commands.h"
 #include "protocol/base/clock.h"
 #include "protocol/sasl/signing_key.h"
 
 namespace sluice::broker {
 
-inline constexpr Millis kKeySigningTime = std::chrono::days(30), kKeyMargin = std::chrono::days(1);
+inline constexpr Millis kKeySigningTime = std::chrono::days(30);
 /// The controller asks for changes this often.
 inline constexpr Millis kKeyCheckInterval = std::chrono::hours(1);
 /// A clock that jumps back again and again would otherwise leave any number of keys.
@@ -35,9 +35,6 @@ struct Signer {
 };
 /// The key that signs at this time. `auth_key` is the content of the node's `auth.key`.
 std::optional<Signer> current_signer(const AuthView& view, std::string_view auth_key, WallTime now);
-
-/// The key with this id, unless it is due for removal.
-std::optional<sasl::PublicKey> verifying_key(const AuthView& view, std::string_view id, WallTime now);
 
 /// The rows to write so that a key signs now, the next one is published in time, and old ones are gone.
 std::vector<TableWrite> signing_key_changes(const AuthView& view, std::string_view auth_key, WallTime now,

@@ -17,6 +17,9 @@ constexpr std::size_t kMostAudienceBytes = 255, kTokenIdBytes = 16, kMostPassedT
 /// The time to the first look at the keys after a start, and to the next one after a failed write.
 constexpr Nanos kKeyRetryDelay = std::chrono::minutes(1);
 
+constexpr const char* kOnlyLocalUsers =
+    "only a local user gets Sluice's tokens: `sluice auth user link NAME ISSUER SUBJECT` makes a subject log in as one";
+
 }  // namespace
 
 std::string Tokens::issuer() const { return node_.token_issuer().empty() ? own_audience() : node_.token_issuer(); }
@@ -26,8 +29,9 @@ std::string Tokens::issuer() const { return node_.token_issuer().empty() ? own_a
 Result<void> Tokens::check_request(const Caller& caller, const std::string& audience) {
   if (!caller.login.is_user())
     return fail(Errc::unauthenticated, "only a user gets a token: log in with the secret of a user first");
+  if (caller.login.is_subject()) return fail(Errc::unauthorized, kOnlyLocalUsers);
   if (audience == own_audience()) {
-    if (caller.login.token_expires_ms == 0) return {};
+    if (caller.login.token_expires_ms == 0 || caller.login.outside) return {};
     return fail(Errc::unauthorized, "a token can't be renewed with a token: log in with the user's secret");
   }
   // A colon would allow the audience of another cluster.
@@ -53,6 +57,7 @@ void Tokens::issue(const CallerPtr& caller, std::string audience, UniqueFunction
 void Tokens::issue_session(Login login, UniqueFunction<void(Result<IssuedToken>)> done) {
   if (!login.is_user())
     return done(fail(Errc::unauthenticated, "send a user's secret or token as `Authorization: Bearer SECRET`"));
+  if (login.is_subject()) return done(fail(Errc::unauthorized, kOnlyLocalUsers));
   const std::int64_t now_ms = context_.cluster_time().count();
   if (login.began_ms == 0) login.began_ms = login.token_issued_ms != 0 ? login.token_issued_ms : now_ms;
   if (now_ms >= login.began_ms + kSessionLife.count())
@@ -85,20 +90,9 @@ Result<IssuedToken> Tokens::sign(const Login& login, std::string audience, std::
 }
 
 Result<sasl::Claims> Tokens::verify(std::string_view token, WallTime now, bool renews) const {
-  const AuthView& view = context_.auth;
   // Each node of a cluster may have another URL. The signature shows that one of them has issued the token.
   const std::string expected_issuer = context_.view.node_rows().size() > 1 ? "" : issuer(), audience = own_audience();
-  return sasl::verify_token(token, {.issuer = expected_issuer,
-                                    .audience = audience,
-                                    .now_ms = now.count(),
-                                    .key = [&](std::string_view id) { return verifying_key(view, id, now); },
-                                    .valid_from_ms =
-                                        [&](std::string_view name) {
-                                          const User* const user = view.user(name);
-                                          return user && user->enabled ? std::optional(user->valid_from_ms)
-                                                                       : std::nullopt;
-                                        },
-                                    .renewable_ms = renews ? kSessionLife.count() : 0});
+  return check_own_token(context_.auth, token, now, {audience, expected_issuer, renews ? kSessionLife.count() : 0});
 }
 
 Result<Login> Tokens::check(std::string_view token, bool renews) {
@@ -112,11 +106,9 @@ Result<Login> Tokens::check(std::string_view token, bool renews) {
     passed = passed_.insert_or_assign(std::move(hash), std::move(*claims)).first;
   }
   const sasl::Claims& claims = passed->second;
-  // A token that passes only by the tolerance lasts to the end of the tolerance.
-  const std::int64_t ends_ms = claims.expires_ms + (claims.expires_ms > now.count() ? 0 : sasl::kTokenToleranceMs);
   return Login{.user = claims.subject,
                .token_issued_ms = claims.issued_ms,
-               .token_expires_ms = ends_ms,
+               .token_expires_ms = token_login_end_ms(claims.expires_ms, now),
                .began_ms = claims.login_ms};
 }
 

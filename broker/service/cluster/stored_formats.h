@@ -17,6 +17,7 @@ struct StoredFormats {
 /// Compacted logs, fillers, markers and conditional appends.
 inline constexpr StoredFormats kTransactionFormats{StoredKind::transactions, kLevelOfTransactions};
 inline constexpr StoredFormats kQueueFormats{StoredKind::queues, kLevelOfQueues};
+inline constexpr StoredFormats kIssuerFormats{StoredKind::issuers, kLevelOfIssuers};
 /// The journal's entries of direct writes.
 inline constexpr StoredFormats kRunFormats{StoredKind::runs, kLevelOfRuns};
 

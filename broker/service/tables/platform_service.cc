@@ -5,10 +5,22 @@
 #include <utility>
 
 #include "broker/core/access/auth_write.h"
+#include "broker/service/cluster/stored_formats.h"
 #include "broker/service/tables/row_checks.h"
 #include "broker/service/tables/row_service.h"
 
 namespace sluice::broker {
+namespace {
+
+constexpr std::string_view kOutsideIssuers = "outside issuers";
+
+/// Keys and links need an issuer, so they never come first.
+bool stores_issuer(const WriteTableCommand& command) {
+  return std::ranges::any_of(
+      command.writes, [](const TableWrite& one) { return one.value && one.key.starts_with(auth_key::kIssuers); });
+}
+
+}  // namespace
 
 // ---- Other nodes ----
 
@@ -56,17 +68,29 @@ void PlatformService::send_auth_writes() {
     if (revision)
       if (auto sound = complete_auth_write(write.command, context_.auth, context_.cluster_time().count()); !sound)
         revision = fail(sound.error());
+    if (revision && stores_issuer(write.command))
+      if (auto allowed = check_formats(context_, kIssuerFormats, Errc::unsupported, kOutsideIssuers); !allowed)
+        revision = fail(allowed.error());
     if (!revision || write.validate_only) {
       write.done(std::move(revision));
       continue;
     }
     writes_auth_ = true;
-    submit(std::move(write.command), [this, done = std::move(write.done)](Result<std::uint64_t> written) mutable {
+    submit_auth(std::move(write.command), [this, done = std::move(write.done)](Result<std::uint64_t> written) mutable {
       writes_auth_ = false;
       done(std::move(written));
       send_auth_writes();
     });
   }
+}
+
+void PlatformService::submit_auth(WriteTableCommand command, Written done) {
+  if (!stores_issuer(command) || has_formats(context_, kIssuerFormats))
+    return submit(std::move(command), std::move(done));
+  allow_formats(context_, kIssuerFormats, Errc::unsupported, kOutsideIssuers,
+                [this, command = std::move(command), done = std::move(done)](const Result<void>& allowed) mutable {
+                  allowed ? submit(std::move(command), std::move(done)) : done(fail(allowed.error()));
+                });
 }
 
 void PlatformService::submit(WriteTableCommand command, Written done) {
@@ -153,10 +177,10 @@ void PlatformService::open(ReaderId id, ReadRowsRequest request) {
   }
   readers_.emplace(id, Reader{&table, std::move(cursor), request.page_bytes, request.follow, false});
   // Old rows are better than none: a program that starts needs its settings. But a sidelined node knows better ones.
-  catch_up([this, id](const Result<void>& newest) {
-    if (newest || !context_.view.is_sidelined(context_.options.node)) return more(id);
+  catch_up([this, id, only_current = request.only_current](const Result<void>& newest) {
+    if (newest || (!only_current && !context_.view.is_sidelined(context_.options.node))) return more(id);
     close(id);
-    send_page(id, fail(sidelined_error()));
+    send_page(id, fail(only_current ? newest.error() : sidelined_error()));
   });
 }
 

@@ -95,6 +95,7 @@ class PlatformService final : public TableViews {
   void ask_for_newest();
   void send_writes();
   void send_auth_writes();
+  void submit_auth(WriteTableCommand command, Written done);
   void serve(ReaderId id, Reader& reader, std::optional<SteadyTime> committed_at = {});
   void send_page(ReaderId id, Result<RowPage> page);
   void take_changes(Table& table, const TableChanges& changes, SteadyTime committed_at);

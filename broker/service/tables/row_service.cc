@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "broker/service/cluster/leaders.h"
 #include "broker/service/tables/platform_service.h"
 
 namespace sluice::broker {
@@ -57,6 +58,8 @@ std::unique_ptr<RowReader> RowService::read_rows(const CallerPtr&, ReadRowsReque
   reader->open(std::move(request));
   return reader;
 }
+
+void RowService::catch_up(UniqueFunction<void(Result<void>)> done) { catch_up_view(context_, std::move(done)); }
 
 void RowService::take(std::uint64_t reader, Result<RowPage> page) {
   const auto found = sinks_.find(reader);

@@ -20,6 +20,7 @@ class RowService final : public TableApi {
   void write_rows(const CallerPtr& caller, WriteRowsRequest request,
                   UniqueFunction<void(Result<std::uint64_t>)> done) override;
   std::unique_ptr<RowReader> read_rows(const CallerPtr& caller, ReadRowsRequest request, RowSink sink) override;
+  void catch_up(UniqueFunction<void(Result<void>)> done) override;
   const std::string& environment() const override { return context_.options.environment; }
 
   /// The message of PlatformService.

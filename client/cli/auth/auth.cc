@@ -33,6 +33,9 @@ std::vector<Flag> RightsFlags::flags() {
                "read and change the service's settings; 'application' means those of all services"),
           flag(Kind::read_keys, "KEY", "read this key of the configuration"),
           flag(Kind::write_keys, "KEY", "read and change this key of the configuration"),
+          flag(Kind::gateway, "NAME",
+               "run the gateways of this name: read their routes, own their topics and queues, and check their "
+               "callers' logins"),
           {"--monitor", "", "describe the broker, its topics and its groups, without reading records", &monitor_}};
 }
 
@@ -55,8 +58,8 @@ Argument user_argument(std::string help, Target into) {
 }
 
 Argument who_argument(Target into, bool required) {
-  return {"WHO", "NAME or User:NAME for a user, Role:NAME for a role, '*' for all users", into, required,
-          Completes::users};
+  return {"WHO", "NAME, User:NAME or User:ISSUER:SUBJECT for a user, Role:NAME for a role, '*' for all users", into,
+          required, Completes::users};
 }
 
 Flag auth_dry_run_flag(bool& into) {
@@ -142,8 +145,8 @@ Command auth_verbs(Session& session) {
                     {"whoami", "`sluice auth status` says who you are"}};
   family.commands = {auth_status_verb(session), auth_user_verbs(session)};
   for (Command& verb : auth_rule_verbs(session)) family.commands.push_back(std::move(verb));
-  for (const auto make :
-       {auth_role_verbs, auth_limit_verb, auth_token_verbs, auth_require_verb, auth_open_verb, auth_ca_verb})
+  for (const auto make : {auth_role_verbs, auth_issuer_verbs, auth_limit_verb, auth_token_verbs, auth_require_verb,
+                          auth_open_verb, auth_ca_verb})
     family.commands.push_back(make(session));
   return family;
 }

@@ -32,6 +32,9 @@ int complain_of_auth(const Session& session, std::string_view attempt, const Err
 /// Reads NAME or User:NAME. If that is no user's name, it reports the reason and returns nothing.
 std::optional<std::string> user_named(const Session& session, std::string_view typed);
 Error no_such_user(const std::string& name);
+/// If that is no issuer's name, it reports the reason.
+bool is_issuer_name(const Session& session, const std::string& typed);
+Error no_such_issuer(const std::string& name);
 /// Reports a change that was made, or that a dry run would have made. Returns the exit status.
 int report_change(const Session& session, bool dry_run, std::string_view change);
 /// The same for a change that is confirmed even without a terminal.
@@ -47,6 +50,9 @@ std::string rules_table(const Session& session, const Rules& rules);
 nlohmann::ordered_json rules_json(const Rules& rules);
 /// The rules that apply to a principal: its own, those of its roles, and those of all users.
 Rules rules_applying_to(const AuthRows& rows, const std::string& principal);
+/// The issuers with the failures of their fetches, as a table and as JSON.
+std::string issuers_table(const Session& session, const AuthRows& rows);
+nlohmann::ordered_json issuers_json(const AuthRows& rows);
 /// `10.0 MiB/s`, or `none`.
 std::string rate_text(std::optional<double> bytes_a_second);
 nlohmann::ordered_json limits_json(const broker::RateLimits& limits);
@@ -61,6 +67,10 @@ Command auth_user_verbs(Session& session);
 Command auth_user_add_verb(Session& session);
 Command auth_user_rotate_verb(Session& session);
 std::vector<Command> auth_rule_verbs(Session& session);
+std::vector<Command> auth_link_verbs(Session& session);
+Command auth_issuer_verbs(Session& session);
+Command auth_issuer_list_verb(Session& session);
+Command auth_issuer_test_verb(Session& session);
 Command auth_role_verbs(Session& session);
 Command auth_limit_verb(Session& session);
 Command auth_token_verbs(Session& session);

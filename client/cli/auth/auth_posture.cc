@@ -11,6 +11,7 @@
 #include "client/cli/config/config.h"
 #include "client/cli/topics/topic_facts.h"
 #include "protocol/base/words.h"
+#include "protocol/sasl/client_certificate.h"
 
 namespace sluice::cli {
 namespace {
@@ -103,6 +104,17 @@ nlohmann::ordered_json auth_status_json(const AuthStatus& status, const std::vec
           {"expiring", std::move(expiring)}};
 }
 
+void add_expiries(const AuthRows& rows, std::int64_t now_ms, std::vector<Expiry>& expiries) {
+  for (const auto& [name, secrets] : rows.secrets)
+    for (const AuthRows::Secret& secret : secrets)
+      if (secret.expires_ms > now_ms)
+        expiries.push_back({secret.expires_ms, fmt::format("the old secret of '{}'", name)});
+  for (const auto& [name, issuer] : rows.issuers)
+    for (const std::string& der : issuer.authorities)
+      if (const auto facts = sasl::inspect_authority(der))
+        expiries.push_back({facts->expires_ms, fmt::format("a CA of the issuer '{}'", name)});
+}
+
 int show_auth_status(Session& session, const PostureOptions& given) {
   const auto auth = open_auth(session);
   if (!auth) return kFailed;
@@ -115,25 +127,28 @@ int show_auth_status(Session& session, const PostureOptions& given) {
       expiries.push_back({more->certificate.expires_ms, more->certificate.ca_pin.empty()
                                                             ? "the operator's certificate"
                                                             : "the broker's certificate, which it renews by itself"});
+  using namespace broker::auth_key;
+  const auto rows = status->complete
+                        ? auth->read({std::string(kUserSecrets), std::string(kRules), std::string(kIssuers),
+                                      std::string(kIssuerKeys), std::string(kLinks)})
+                        : Result<AuthRows>(AuthRows(ConfigKeys()));
+  if (!rows) return complain_of_auth(session, "cannot get the status", rows.error());
   Rules for_nobody;
-  if (status->complete) {
-    const auto rows = auth->read({std::string(broker::auth_key::kUserSecrets), std::string(broker::auth_key::kRules)});
-    if (!rows) return complain_of_auth(session, "cannot get the status", rows.error());
-    for (const Rule& rule : rows->rules)
-      if (matches_nobody(rule.principal)) for_nobody.insert(rule);
-    for (const auto& [name, secrets] : rows->secrets)
-      for (const AuthRows::Secret& secret : secrets)
-        if (secret.expires_ms > status->broker_time_ms)
-          expiries.push_back({secret.expires_ms, fmt::format("the old secret of '{}'", name)});
-  }
+  for (const Rule& rule : rows->rules)
+    if (const auto subject = broker::subject_in(rule.principal);
+        subject ? !rows->has(broker::issuer_key(subject->issuer)) : matches_nobody(rule.principal))
+      for_nobody.insert(rule);
+  add_expiries(*rows, status->broker_time_ms, expiries);
   std::ranges::sort(expiries);
   note_silent_nodes(session, *status);
   if (given.output == "json") {
     nlohmann::ordered_json told = auth_status_json(*status, expiries);
     told["rules_for_nobody"] = rules_json(for_nobody);
+    told["issuers"] = issuers_json(*rows);
     return session.print(config_json(told));
   }
   std::string text = auth_status_text(session, *status, expiries);
+  if (!rows->issuers.empty()) text += "\n" + issuers_table(session, *rows);
   if (!for_nobody.empty())
     text += "\nRules without effect:\n" + rules_table(session, for_nobody) +
             "Give these rights to a user. `sluice auth forget` or kafka-acls.sh removes the rules.\n";

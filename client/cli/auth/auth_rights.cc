@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "broker/core/access/issuer_rows.h"
 #include "client/cli/base/errors.h"
 #include "client/cli/base/terminal.h"
 #include "client/cli/config/config_text.h"
@@ -64,6 +65,14 @@ Expansion expand(const std::string& principal, const Grant& grant, bool deny, bo
         add(made.core, resource, every, {Operation::describe, Operation::describe_configs});
       add(made.core, Resource::transactional_id, every, {Operation::describe});
       break;
+    case GrantKind::gateway:
+      add(made.core, Resource::service, name, {Operation::serve, Operation::call});
+      add(made.core, Resource::config, {grant.name + "/", true}, {Operation::read});
+      for (const Resource resource : {Resource::topic, Resource::group, Resource::transactional_id})
+        add(made.core, resource, {grant.name + ".", true}, {Operation::all});
+      add(deny ? made.core : made.implied, Resource::cluster, {std::string(broker::kClusterName)},
+          {Operation::cluster_action});
+      break;
     case GrantKind::own:
       for (const Resource resource : {Resource::topic, Resource::group, Resource::transactional_id})
         add(made.core, resource, name, {Operation::all});
@@ -99,6 +108,12 @@ Expansion expand(const std::string& principal, const Grant& grant, bool deny, bo
   return made;
 }
 
+bool is_gateway_grant(const std::string& name) {
+  constexpr std::size_t kMostLabelBytes = 63;
+  return (name + "-").starts_with("sluice-gateway-") && !name.ends_with('-') && name.size() <= kMostLabelBytes &&
+         name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-_") == std::string::npos;
+}
+
 bool names_kind(const Grants& grants, GrantKind kind) {
   return std::ranges::find(grants, kind, &Grant::kind) != grants.end();
 }
@@ -126,8 +141,8 @@ bool obstructs(const Rule& deny, const Rule& core) {
 
 std::string_view option_of(Grant::Kind kind) {
   constexpr std::array<std::string_view, kGrantKinds> kOptions = {
-      "--monitor",   "--own",        "--produce",   "--consume", "--serve",       "--call",
-      "--configure", "--write-keys", "--read-keys", "--group",   "--transactions"};
+      "--monitor", "--gateway",   "--own",        "--produce",   "--consume", "--serve",
+      "--call",    "--configure", "--write-keys", "--read-keys", "--group",   "--transactions"};
   return kOptions[static_cast<std::size_t>(kind)];
 }
 
@@ -143,6 +158,10 @@ Result<void> check_grant(const Grant& grant) {
   };
   if (grant.name.empty() || grant.name.size() > kMostGrantBytes || !is_printable(grant.name))
     return wrong(fmt::format("a name has 1 to {} bytes of UTF-8, without control characters", kMostGrantBytes));
+  if (grant.kind == GrantKind::gateway && !is_gateway_grant(grant.name))
+    return wrong(
+        "a gateway's name is sluice-gateway, or a longer one such as sluice-gateway-partners, with up to 63 small "
+        "letters, digits, '-' and '_'");
   const std::string_view stem = std::string_view(grant.name).substr(0, grant.name.size() - grant.name.ends_with('>'));
   if (stem.find_first_of("*>") != std::string_view::npos)
     return wrong(
@@ -166,7 +185,10 @@ Result<std::string> principal_of(std::string_view who) {
   const std::string_view name = colon == std::string_view::npos ? who : who.substr(colon + 1);
   const bool role = same_word(type, "Role");
   if (!role && !same_word(type, "User"))
-    return invalid_argument(fmt::format("'{}' is nobody: write NAME, User:NAME, Role:NAME or '*'", visible(who)));
+    return invalid_argument(
+        fmt::format("'{}' is nobody: write NAME, User:NAME, User:ISSUER:SUBJECT, Role:NAME or '*'", visible(who)));
+  if (std::string whole = std::string(broker::kUserPrefix).append(name); !role && broker::subject_in(whole))
+    return whole;
   const bool built_in = !role && (name == broker::kEveryName || name == "ANONYMOUS");
   if (const auto legal = role ? broker::check_role_name(name) : broker::check_user_name(name); !legal && !built_in)
     return invalid_argument(fmt::format("'{}': {}", visible(who), legal.error().message));
@@ -225,7 +247,8 @@ RightsSummary summarise(const Rules& rules) {
       Expansion one = expand(rule.principal, grant, rule.deny, false);
       const auto is_present = [&](const Rule& part) { return rules.contains(part); };
       if (!one.core.contains(rule) || !std::ranges::all_of(one.core, is_present)) continue;
-      const bool needs_implied = grant.kind == GrantKind::configure || grant.kind == GrantKind::write_keys;
+      const bool needs_implied =
+          grant.kind == GrantKind::gateway || grant.kind == GrantKind::configure || grant.kind == GrantKind::write_keys;
       if (needs_implied && !std::ranges::all_of(one.implied, is_present)) continue;
       covered.merge(one.core);
       covered.merge(one.implied);

@@ -18,6 +18,7 @@ using Rules = std::set<Rule>;
 struct Grant {
   enum class Kind : std::uint8_t {
     monitor,
+    gateway,
     own,
     produce,
     consume,
@@ -33,7 +34,7 @@ struct Grant {
   std::string name = {};
   friend auto operator<=>(const Grant&, const Grant&) = default;
 };
-inline constexpr std::size_t kGrantKinds = 11;
+inline constexpr std::size_t kGrantKinds = 12;
 using Grants = std::vector<Grant>;
 
 /// `--consume`
@@ -43,7 +44,7 @@ std::string grant_text(const Grant& grant);
 /// Errors: invalid_argument.
 Result<void> check_grant(const Grant& grant);
 
-/// Converts NAME, User:NAME, Role:NAME or * to a principal. Errors: invalid_argument.
+/// Converts NAME, User:NAME, User:ISSUER:SUBJECT, Role:NAME or * to a principal. Errors: invalid_argument.
 Result<std::string> principal_of(std::string_view who);
 
 // The grants of the next three must have passed check_grant().

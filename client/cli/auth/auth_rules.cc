@@ -37,7 +37,8 @@ std::vector<std::string> rights_in_words(const Rules& rules) {
 }
 
 std::optional<std::string> user_in(const std::string& principal) {
-  if (!principal.starts_with(broker::kUserPrefix) || principal == broker::kEveryUser || principal == broker::kAnonymous)
+  if (!principal.starts_with(broker::kUserPrefix) || principal == broker::kEveryUser ||
+      principal == broker::kAnonymous || broker::subject_in(principal))
     return std::nullopt;
   return principal.substr(broker::kUserPrefix.size());
 }
@@ -46,6 +47,12 @@ std::optional<std::string> user_in(const std::string& principal) {
 Result<std::string> stored_principal_of(const std::string& who) {
   if (matches_nobody(who) && is_printable(who)) return who;
   return principal_of(who);
+}
+
+bool has_holders(const AuthRows& rows, const std::string& role) {
+  return rows.members.contains(role) || std::ranges::any_of(rows.issuers, [&](const auto& one) {
+           return std::ranges::count(one.second.roles, role, &broker::ClaimMatch::role) > 0;
+         });
 }
 
 /// Says why the rules may not do what the administrator expects.
@@ -57,8 +64,14 @@ std::vector<std::string> doubts_about(const AuthRows& rows, const std::string& p
   if (user && !rows.users.contains(*user))
     doubts.push_back(fmt::format("there is no user '{}'; the rules apply if one is added", *user));
   if (principal.starts_with(broker::kRolePrefix))
-    if (const std::string role = principal.substr(broker::kRolePrefix.size()); !rows.members.contains(role))
+    if (const std::string role = principal.substr(broker::kRolePrefix.size()); !has_holders(rows, role))
       doubts.push_back(fmt::format("the role '{}' has no users; `sluice auth role add {} NAME` adds one", role, role));
+  if (const auto subject = broker::subject_in(principal)) {
+    if (!rows.has(broker::issuer_key(subject->issuer)))
+      doubts.push_back(fmt::format("there is no issuer '{}'; the rules apply if one is added", subject->issuer));
+    if (rows.has(broker::link_key(subject->issuer, subject->subject)))
+      doubts.emplace_back("the subject is linked to a user, so only that user's rules apply");
+  }
   const bool administrator = user ? rows.has(broker::role_key(broker::kAdminRole, *user)) : principal == "Role:admin";
   if (administrator) doubts.push_back(fmt::format("{} may do everything, whatever the rules say", principal));
   if (change == RuleChange::allow && principal == broker::kEveryUser && names(Grant::Kind::consume) &&
@@ -78,7 +91,10 @@ int change_rules(Session& session, const RuleOptions& given, RuleChange change) 
   if (grants->empty()) return session.misused("no right is named", "name one, for example --consume TOPIC");
   const auto auth = open_auth(session);
   if (!auth) return kFailed;
-  std::vector<std::string> prefixes = {std::string(broker::auth_key::kRules)}, doubts;
+  std::vector<std::string> prefixes = {std::string(broker::auth_key::kRules), std::string(broker::auth_key::kIssuers)},
+                           doubts;
+  if (const auto subject = broker::subject_in(*principal))
+    prefixes.push_back(broker::link_key(subject->issuer, subject->subject));
   if (const auto user = user_in(*principal))
     prefixes.insert(prefixes.end(), {broker::user_key(*user), broker::role_key(broker::kAdminRole, *user)});
   if (principal->starts_with(broker::kRolePrefix))
@@ -129,6 +145,8 @@ int list_rules(Session& session, const RuleOptions& given) {
   if (user && !rows->users.contains(*user)) session.note(fmt::format("warning: there is no user '{}'", *user));
   if (user && rows->has(broker::role_key(broker::kAdminRole, *user)))
     session.note(fmt::format("{} is an administrator, and may do everything", *user));
+  if (broker::subject_in(*principal))
+    session.note("a subject also has the rules of the roles that its issuer gives it");
   const Rules rules = given.who ? rules_applying_to(*rows, *principal) : rows->rules;
   if (given.output == "json") return session.print(config_json(rules_json(rules)));
   if (!rules.empty()) return session.print(rules_table(session, rules));
@@ -170,12 +188,13 @@ Command rule_list_verb(Session& session) {
 
 bool matches_nobody(const std::string& principal) {
   return principal.starts_with(broker::kUserPrefix) && principal != broker::kEveryUser &&
-         !broker::check_user_name(principal.substr(broker::kUserPrefix.size()));
+         !broker::subject_in(principal) && !broker::check_user_name(principal.substr(broker::kUserPrefix.size()));
 }
 
 Rules rules_applying_to(const AuthRows& rows, const std::string& principal) {
   std::set<std::string> principals = {principal};
-  if (principal.starts_with(broker::kUserPrefix)) principals.emplace(broker::kEveryUser);
+  if (principal.starts_with(broker::kUserPrefix) && !broker::subject_in(principal))
+    principals.emplace(broker::kEveryUser);
   if (const auto user = user_in(principal))
     for (const std::string& role : rows.roles_of(*user)) principals.insert(std::string(broker::kRolePrefix) + role);
   Rules rules = rows.rules;

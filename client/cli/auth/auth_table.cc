@@ -32,6 +32,16 @@ AuthRows::AuthRows(const ConfigKeys& keys) {
       case Kind::limit:
         if (const auto rates = broker::decode_limits(row.value)) limits[name] = *rates;
         break;
+      case Kind::issuer:
+        if (auto issuer = broker::decode_issuer(row.value)) issuers[name] = std::move(*issuer);
+        break;
+      case Kind::issuer_keys:
+        if (auto known = broker::decode_issuer_keys(row.value)) issuer_keys[name] = std::move(*known);
+        break;
+      case Kind::link:
+        if (const auto link = broker::decode_link(row.value))
+          links.push_back({name, std::string(key->subject), link->user});
+        break;
       case Kind::signing_key:
       case Kind::sealed_key: break;
     }
@@ -48,6 +58,12 @@ std::vector<std::string> AuthRows::roles_of(const std::string& user) const {
   for (const auto& [role, names] : members)
     if (names.contains(user)) roles.push_back(role);
   return roles;
+}
+
+broker::IssuerKeys AuthRows::keys_of(const std::string& issuer) const {
+  const bool counts = issuers.contains(issuer) && issuer_keys.contains(issuer) &&
+                      issuer_keys.at(issuer).source == issuers.at(issuer).key_source();
+  return counts ? issuer_keys.at(issuer) : broker::IssuerKeys();
 }
 
 Result<AuthStatus> AuthTable::status(bool with_certificate) const {

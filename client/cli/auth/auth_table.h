@@ -7,6 +7,7 @@
 #include <functional>
 #include <map>
 
+#include "broker/core/access/issuer_rows.h"
 #include "client/cli/auth/auth_rights.h"
 
 namespace sluice::cli {
@@ -19,12 +20,17 @@ struct AuthRows {
     std::int64_t expires_ms = 0;  ///< 0: never
     std::uint64_t revision = 0;
   };
+  struct Link {
+    std::string issuer, subject, user;
+  };
 
   explicit AuthRows(const ConfigKeys& keys);
   /// A write that fails if the row has changed since the read. No value removes the row.
   ConfigWrite write(std::string key, std::optional<std::string> value) const;
   bool has(const std::string& key) const { return revisions.contains(key); }
   std::vector<std::string> roles_of(const std::string& user) const;
+  /// The keys that count for an issuer.
+  broker::IssuerKeys keys_of(const std::string& issuer) const;
 
   broker::Policy policy;
   std::map<std::string, broker::User> users;
@@ -32,6 +38,9 @@ struct AuthRows {
   std::map<std::string, std::set<std::string>> members;  ///< by role
   std::map<std::string, broker::RateLimits> limits;      ///< by user, or *
   Rules rules;
+  std::map<std::string, broker::Issuer> issuers;
+  std::map<std::string, broker::IssuerKeys> issuer_keys;
+  std::vector<Link> links;
   std::map<std::string, std::uint64_t> revisions;  ///< by key
 };
 

@@ -77,7 +77,7 @@ int show_user(Session& session, const UserOptions& given) {
   if (!auth) return kFailed;
   using namespace broker::auth_key;
   const auto rows = auth->read({broker::user_key(*name), fmt::format("{}{}/", kUserSecrets, *name), std::string(kRoles),
-                                std::string(kRules), std::string(kLimits)});
+                                std::string(kRules), std::string(kLimits), std::string(kLinks)});
   if (!rows || !rows->users.contains(*name))
     return complain_of_auth(session, "cannot show the user", rows ? no_such_user(*name) : rows.error());
   const Rules rules = rules_applying_to(*rows, std::string(broker::kUserPrefix) + *name);
@@ -93,6 +93,9 @@ int show_user(Session& session, const UserOptions& given) {
     nlohmann::ordered_json told = user_json(*rows, *name);
     told["limits"] = limits_json(limits);
     told["own_limits"] = limits_json(own);
+    told["links"] = nlohmann::ordered_json::array();
+    for (const AuthRows::Link& link : rows->links)
+      if (link.user == *name) told["links"].push_back({{"issuer", link.issuer}, {"subject", link.subject}});
     told["rules"] = rules_json(rules);
     return session.print(config_json(told));
   }
@@ -103,6 +106,8 @@ int show_user(Session& session, const UserOptions& given) {
       user.enabled ? "enabled" : "disabled", moment_text(user.created_ms), roles.empty() ? "none" : roles,
       secrets_text(*rows, *name), rate_text(limits.produce) + (usual_produce ? " (default)" : ""),
       rate_text(limits.fetch) + (usual_fetch ? " (default)" : ""));
+  for (const AuthRows::Link& link : rows->links)
+    if (link.user == *name) text += fmt::format("link     {} {}\n", link.issuer, link.subject);
   if (!user.comment.empty()) text += fmt::format("comment  {}\n", visible(user.comment));
   return session.print(text + (rules.empty() ? "rules    none\n" : "\n" + rules_table(session, rules)));
 }
@@ -213,6 +218,7 @@ Command auth_user_verbs(Session& session) {
                                 .summary = "remove a user with its secrets, roles, rules and limits",
                                 .examples = {{"sluice auth user remove billing", "asks first"}},
                                 .also = {"rm", "delete"}})};
+  for (Command& verb : auth_link_verbs(session)) family.commands.push_back(std::move(verb));
   return family;
 }
 

@@ -45,7 +45,7 @@ int log_in(Session& session) {
   if (!line)
     return session.complain("cannot log in: " + line.error().message, "`sluice auth user add NAME` prints such a line");
   std::error_code ignored;
-  if (line->tls == native::ConnectionLine::Tls::file) line->ca = std::filesystem::absolute(line->ca, ignored).string();
+  for (std::string* const path : line->paths()) *path = std::filesystem::absolute(*path, ignored).string();
   const std::string text = native::line_text(*line);
   // The line is printed only once. So it is also stored if the broker can't be reached at the moment.
   const auto client = session.connect_to(broker_choice(text, ""), "sluice", {}, true);

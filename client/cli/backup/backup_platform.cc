@@ -10,6 +10,7 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 
+#include "broker/core/access/issuer_rows.h"
 #include "broker/core/access/rows.h"
 #include "client/cli/base/output.h"
 #include "protocol/base/base64.h"
@@ -24,6 +25,17 @@ constexpr std::uintmax_t kMostPlatformBytes = 512U << 20;
 
 Problem unread(std::string_view what, const Error& error) {
   return {fmt::format("cannot read {}: {}", what, error.message), std::string(error.advice())};
+}
+
+/// Leaves out what a node makes itself: an issuer's epoch, and fetched keys. nullopt: nothing is left.
+std::optional<std::string> saved_value(broker::AuthKey::Kind kind, const std::string& value) {
+  if (kind == broker::AuthKey::Kind::issuer_keys)
+    if (const auto keys = broker::decode_issuer_keys(value); keys && !keys->source.empty()) return std::nullopt;
+  if (kind != broker::AuthKey::Kind::issuer) return value;
+  json issuer = json::parse(value, nullptr, false);
+  if (!issuer.is_object()) return value;
+  issuer.erase("epoch");
+  return issuer.dump();
 }
 
 Outcome ask_auth(const Session& session, const Admin& admin, bool with_verifiers, BackupPlatform& into) {
@@ -42,7 +54,7 @@ Outcome ask_auth(const Session& session, const Admin& admin, bool with_verifiers
     if (with_verifiers && key->kind == Kind::secret && row.value.empty())
       return Problem{"the broker is of an earlier release, which can't back up its users' secrets",
                      "upgrade it, or leave --all out"};
-    into.auth.push_back({row.key, row.value});
+    if (auto value = saved_value(key->kind, row.value)) into.auth.push_back({row.key, std::move(value)});
   }
   return {};
 }

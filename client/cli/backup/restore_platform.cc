@@ -6,6 +6,7 @@
 #include <map>
 #include <set>
 
+#include "broker/core/access/issuer_rows.h"
 #include "broker/core/access/rows.h"
 #include "client/cli/backup/backup_json.h"
 #include "client/cli/backup/backup_platform.h"
@@ -18,17 +19,37 @@ using RestoredRows = std::vector<ConfigWrite>;
 constexpr const char* kRestoreComment = "restored from a backup";
 constexpr std::size_t kMostBytesARestoreWrite = 1U << 20;  ///< see Admin::write_config()
 
+bool is_issuer_or_keys(const ConfigWrite& row) {
+  return row.key.starts_with(broker::auth_key::kIssuers) || row.key.starts_with(broker::auth_key::kIssuerKeys);
+}
+
 /// The name of the user that a row of `_auth` is about. It may be empty or `*`.
 std::string user_of_row(const ConfigWrite& row) {
   const auto key = broker::parse_auth_key(row.key);
-  if (!key) return {};
+  if (!key || is_issuer_or_keys(row)) return {};
+  if (key->kind == broker::AuthKey::Kind::link)
+    return broker::decode_link(*row.value).value_or(broker::SubjectLink()).user;
   if (key->kind != broker::AuthKey::Kind::rule) return std::string(key->name);
   const auto rule = broker::decode_rule(*row.value);
   return rule && rule->principal.starts_with(broker::kUserPrefix) ? rule->principal.substr(broker::kUserPrefix.size())
                                                                   : "";
 }
 
+/// The name of the issuer that a row of `_auth` is about. It may be empty.
+std::string issuer_of_row(const ConfigWrite& row) {
+  const auto key = broker::parse_auth_key(row.key);
+  if (key && (is_issuer_or_keys(row) || key->kind == broker::AuthKey::Kind::link)) return std::string(key->name);
+  const std::string principal = std::string(broker::kUserPrefix) + user_of_row(row);
+  return std::string(broker::subject_in(principal).value_or(broker::SubjectName()).issuer);
+}
+
 // ---- What exists ----
+
+/// An issuer that differs from the backup's may have other subjects, so it gets no key, link or rule of the backup.
+void drop_rows_of_other_issuers(const std::vector<std::string>& differing, RestoredRows& rows) {
+  const std::set<std::string> keys(differing.begin(), differing.end());
+  std::erase_if(rows, [&](const ConfigWrite& row) { return keys.contains(broker::issuer_key(issuer_of_row(row))); });
+}
 
 /// A user that exists may be another person of that name, so it gets no secret, role or rule of the backup.
 std::vector<std::string> drop_existing_users(const RestoredRows& there, RestoredRows& rows) {
@@ -83,20 +104,33 @@ struct RestoreWrites {
   std::size_t last_bytes = 0;
 };
 
-/// Rules that deny come first, then the other rules and the limits. Each user comes with its secrets and roles.
-RestoreWrites auth_writes_of(const RestoredRows& rows) {
+/// Rules that deny come first, then the other rules and the limits. Each issuer comes with its keys, and then each user with
+/// its secrets, roles and links.
+RestoreWrites auth_writes_of(RestoredRows rows, bool validate_only) {
+  // A link needs its issuer, which a check does not store.
+  if (validate_only)
+    std::erase_if(rows, [](const ConfigWrite& row) { return row.key.starts_with(broker::auth_key::kLinks); });
   RestoreWrites writes;
   RestoredRows second;
-  std::map<std::string, RestoredRows> by_user;
+  std::map<std::string, RestoredRows> by_issuer, by_user;
   for (const ConfigWrite& row : rows)
-    if (!row.key.starts_with(broker::auth_key::kRules) && !row.key.starts_with(broker::auth_key::kLimits))
+    if (is_issuer_or_keys(row))
+      by_issuer[issuer_of_row(row)].push_back(row);
+    else if (!row.key.starts_with(broker::auth_key::kRules) && !row.key.starts_with(broker::auth_key::kLimits))
       by_user[user_of_row(row)].push_back(row);
     else if (const auto rule = broker::decode_rule(*row.value); rule && rule->deny)
       writes.add({row});
     else
       second.push_back(row);
   for (const ConfigWrite& row : second) writes.add({row});
-  for (const auto& [user, own] : by_user) writes.add(own);
+  for (const auto& [issuer, own] : by_issuer) writes.add(own);
+  for (auto& [user, own] : by_user) {
+    // One user may have more links than a write takes.
+    const auto links = std::ranges::partition(
+        own, [](const ConfigWrite& row) { return !row.key.starts_with(broker::auth_key::kLinks); });
+    writes.add({own.begin(), links.begin()});
+    for (const ConfigWrite& link : links) writes.add({link});
+  }
   return writes;
 }
 
@@ -106,7 +140,7 @@ Problem not_restored(std::string_view what, const Error& error) {
 
 Outcome write_tables(const Session& session, const Admin& admin, const BackupPlatform& platform, bool validate_only) {
   const ConfigWriteOptions options{kRestoreComment, validate_only};
-  RestoreWrites config, auth = auth_writes_of(platform.auth);
+  RestoreWrites config, auth = auth_writes_of(platform.auth, validate_only);
   for (const ConfigWrite& row : platform.config) config.add({row});
   for (RestoredRows& rows : config.all)
     if (const auto written = admin.write_config(std::move(rows), options, session.timeout()).get(); !written)
@@ -124,8 +158,9 @@ Outcome check_platform(const Session& session, const Admin& admin, bool skip_exi
   if (auto problem = ask_platform(session, admin, false, there)) return problem;
   const std::vector<std::string> users = drop_existing_users(there.auth, platform.auth);
   std::vector<std::string> differing;
-  drop_existing_rows(there.config, platform.config, differing);
   drop_existing_rows(there.auth, platform.auth, differing);
+  drop_rows_of_other_issuers(differing, platform.auth);
+  drop_existing_rows(there.config, platform.config, differing);
   drop_existing_routes(there, platform, differing);
   if (!differing.empty() && !skip_existing)
     return Problem{fmt::format("the broker has another value than the backup for {}", names_text(differing)),

@@ -53,7 +53,7 @@ Result<std::string> stored_form(const std::string& named) {
   if (!line)
     return invalid_argument(named.starts_with(native::kLineScheme) ? line.error().message
                                                                    : fmt::format("'{}' is no broker's address", named));
-  if (line->tls == native::ConnectionLine::Tls::file) line->ca = whole(line->ca);
+  for (std::string* const path : line->paths()) *path = whole(*path);
   return native::line_text(*line);
 }
 

@@ -3,6 +3,7 @@
 
 #include "client/core/no_handle.h"
 #include "client/core/platform/admin.h"
+#include "protocol/base/utf8.h"
 
 namespace sluice {
 namespace {
@@ -37,6 +38,44 @@ Pending<AuthStatus> Admin::auth_status(bool with_certificate, Timeout timeout) c
   question->set_with_ca(with_certificate);
   return impl_->ask<AuthStatus, native::pb::AuthStatusReply>(native::FrameKind::auth_status, question, true, timeout,
                                                              auth_status_of, native::kFeatureAuth);
+}
+
+Pending<CheckedCredential> Admin::check_credential(std::string credential, Timeout timeout) const {
+  if (!impl_) return kNoAuthAdmin;
+  auto question = std::make_shared<native::pb::CheckCredential>();
+  question->set_credential(to_utf8(credential));
+  const auto convert = [](const native::pb::CredentialChecked& told) -> Result<CheckedCredential> {
+    return CheckedCredential{told.failure(),
+                             told.issuer(),
+                             told.subject(),
+                             told.principal(),
+                             {told.roles().begin(), told.roles().end()},
+                             told.expiry_time_ms(),
+                             told.logs_in()};
+  };
+  return impl_->ask<CheckedCredential, native::pb::CredentialChecked>(native::FrameKind::check_credential, question,
+                                                                      true, timeout, convert, native::kFeatureIssuers);
+}
+
+Pending<void> Admin::refresh_issuer(std::string name, Timeout timeout) const {
+  if (!impl_) return kNoAuthAdmin;
+  auto question = std::make_shared<native::pb::RefreshIssuer>();
+  question->set_name(to_utf8(name));
+  return impl_->ask<void, native::pb::Done>(
+      native::FrameKind::refresh_issuer, question, true, timeout,
+      [](const native::pb::Done&) { return Result<void>(); }, native::kFeatureIssuers);
+}
+
+Pending<std::vector<std::string>> Admin::webhook_secrets(std::string key, Timeout timeout) const {
+  using Secrets = std::vector<std::string>;
+  if (!impl_) return kNoAuthAdmin;
+  auto question = std::make_shared<native::pb::WebhookSecrets>();
+  question->set_key(to_utf8(key));
+  const auto convert = [](const native::pb::WebhookSecretsReply& told) -> Result<Secrets> {
+    return Secrets(told.secrets().begin(), told.secrets().end());
+  };
+  return impl_->ask<Secrets, native::pb::WebhookSecretsReply>(native::FrameKind::webhook_secrets, question, true,
+                                                              timeout, convert, native::kFeatureIssuers);
 }
 
 }  // namespace sluice

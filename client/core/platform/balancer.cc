@@ -42,14 +42,20 @@ const Endpoint* Balancer::endpoint_of(const Instance& instance, const std::strin
 const Balancer::Candidates& Balancer::candidates_for(const PickOptions& options) {
   if (candidates_.size() > kMostCandidateLists) candidates_.clear();
   const auto [place, is_new] = candidates_.try_emplace({options.endpoint, options.versions});
-  Candidates& found = place->second;
-  if (!is_new) return found;
+  if (is_new) place->second = find_candidates(options);
+  return place->second;
+}
+
+Balancer::Candidates Balancer::find_candidates(const PickOptions& options) const {
+  Candidates found;
   found.by_part.resize(split_.size());
   found.empty_parts.set();
   for (const auto& [key, member] : members_) {
     const Instance& instance = member->instance;
-    if (instance.state != InstanceState::up || endpoint_of(instance, options.endpoint) == nullptr ||
-        !has_version(options.versions, instance.version))
+    const Endpoint* const endpoint = endpoint_of(instance, options.endpoint);
+    const auto is_it = [&](const Endpoint& one) { return one.port == endpoint->port && one.host == endpoint->host; };
+    if (instance.state != InstanceState::up || endpoint == nullptr ||
+        !has_version(options.versions, instance.version) || std::ranges::any_of(options.except, is_it))
       continue;
     found.all.push_back(member);
     if (const auto part = part_of(split_, instance.version)) {
@@ -72,7 +78,8 @@ std::size_t Balancer::draw(const std::vector<MemberPtr>& from, std::optional<std
 }
 
 Balancer::MemberPtr Balancer::choose(const PickOptions& options, SteadyTime now) {
-  const Candidates& candidates = candidates_for(options);
+  const Candidates of_retry = options.except.empty() ? Candidates() : find_candidates(options);
+  const Candidates& candidates = options.except.empty() ? candidates_for(options) : of_retry;
   if (candidates.all.empty()) return nullptr;
   const std::uint64_t point = options.key.empty() ? random_.next() : point_of(options.key);
   const auto is_ejected = [now](const MemberPtr& one) { return one->ejected_until > now; };

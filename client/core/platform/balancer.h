@@ -1,6 +1,7 @@
 // Chooses an instance of one service for each call. Pure: the caller passes the time.
 //
 // 1. The candidates are the instances that are up, have the endpoint, and have a version in the range.
+//    The call may exclude some.
 // 2. The service's split chooses a part of them (protocol/base/route_choice.h).
 // 3. Two candidates are drawn at random. The cost of each is `latency x (calls under way + 1) / weight`, and its chance
 //    is the other's share of both costs. So a slow instance gets few calls, and these show when it has recovered.
@@ -55,6 +56,7 @@ class Balancer {
     std::vector<std::vector<MemberPtr>> by_part;
     SplitParts empty_parts;
   };
+  Candidates find_candidates(const PickOptions& options) const;
   const Candidates& candidates_for(const PickOptions& options);
   std::size_t draw(const std::vector<MemberPtr>& from, std::optional<std::size_t> except, SteadyTime now);
   void eject(Member& member, SteadyTime now);

@@ -16,7 +16,8 @@
 namespace sluice {
 namespace {
 
-constexpr Nanos kCacheEvery = std::chrono::seconds(1);
+constexpr Nanos kCacheEvery = std::chrono::seconds(1), kNoteCurrentEvery = std::chrono::seconds(10);
+constexpr const char* kCurrentEnding = ".current";
 constexpr std::size_t kCrcBytes = 4, kMostCacheBytes = 512U << 20;
 
 /// Programs for staging and for production may share a directory. A rotated secret keeps the same files.
@@ -97,6 +98,24 @@ void RowCache::flush() {
   if (timer_ == 0) return;
   core_.runtime->clock().cancel(std::exchange(timer_, 0));
   write();
+}
+
+void RowCache::note_current(Nanos ago) {
+  const SteadyTime now = core_.runtime->clock().steady();
+  if (now < next_note_) return;
+  next_note_ = now + kNoteCurrentEvery;
+  flush();
+  // After a failure the old time stays, which errs on the safe side.
+  if (!failed_) replace_file(path_ + kCurrentEnding, fmt::format("{}\n", core_.runtime->wall_ms() - ago / Millis(1)));
+}
+
+Nanos RowCache::age() const {
+  constexpr std::int64_t kMostSetBackMs = 60'000;
+  std::int64_t current_ms = 0;
+  std::ifstream(path_ + kCurrentEnding) >> current_ms;
+  const std::int64_t now_ms = core_.runtime->wall_ms();
+  if (current_ms < 0 || current_ms > now_ms + kMostSetBackMs) current_ms = 0;
+  return Millis(std::max<std::int64_t>(now_ms - current_ms, 0));
 }
 
 void RowCache::write() {

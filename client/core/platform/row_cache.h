@@ -1,5 +1,6 @@
 // The copy of followed rows in ClientOptions::cache_dir. A file is replaced as a whole, at most once a second. It has a
 // CRC-32C in four bytes, and then the rows as a CONFIG frame has them. A damaged file counts as none.
+// NAME.current may have the time at which the rows were last known to be current, in ms since 1970.
 // Thread safety: the loop's thread. Owner: TableRead.
 #pragma once
 
@@ -34,6 +35,10 @@ class RowCache {
   void take(const ChangedRows& changed);
   /// Writes the changes that wait for their second.
   void flush();
+  /// The rows were current so long ago. The file gets that once in 10 s, and only if it has these rows.
+  void note_current(Nanos ago);
+  /// The time since the stored rows were last known to be current. If that is unknown, it counts from 1970.
+  Nanos age() const;
 
  private:
   void write();
@@ -42,7 +47,7 @@ class RowCache {
   const std::string path_;
   ChangedRows rows_;
   Clock::TimerId timer_ = 0;
-  SteadyTime next_write_{0};
+  SteadyTime next_write_{0}, next_note_{0};
   bool failed_ = false;  ///< the last write did, and that is logged
 };
 

@@ -195,7 +195,7 @@ Result<Choice> Service::pick(const PickOptions& options) const {
   if (!member)
     return make_error(
         ErrorCode::not_found,
-        fmt::format("'{}' has no instance that is up{}{}", impl_->name,
+        fmt::format("'{}' has no {}instance that is up{}{}", impl_->name, options.except.empty() ? "" : "other ",
                     options.endpoint.empty() ? " and has a port" : " and has the endpoint '" + options.endpoint + "'",
                     options.versions.empty() ? "" : ", in the versions " + options.versions),
         true);

@@ -97,8 +97,11 @@ void TableRead::ask() {
   if (ended_) return;
   const ConnectionPtr connection = core_->cluster.connection(NodeId(0));
   if (!connection) return;
-  if ((connection->welcome().features() & question_.feature) == 0) return fail(too_old_for(question_.feature));
-  if (const auto refused = connection->too_large(question_.kind, *question_.header, {})) return fail(*refused);
+  if ((connection->welcome().features() & question_.feature) == 0) return refuse(too_old_for(question_.feature));
+  if (events_.refused && (connection->welcome().features() & native::kFeatureIssuers) == 0)
+    return refuse(
+        make_error(ErrorCode::unsupported, "this broker is too old to have its keys followed; upgrade the broker"));
+  if (const auto refused = connection->too_large(question_.kind, *question_.header, {})) return refuse(*refused);
   const std::string& cluster_id = connection->welcome().cluster_id();
   if (const std::string known = std::exchange(cluster_id_, cluster_id); !known.empty() && known != cluster_id)
     core_->cluster.log(LogLevel::warn,
@@ -119,20 +122,28 @@ void TableRead::take(const native::Frame& frame) {
 /// A read that was complete once keeps trying. The node may be at a limit only because all its clients return at once.
 void TableRead::take_error(const Error& error) {
   drop_connection();
-  if ((!has_rows_ && !error.retriable) || error.code == ErrorCode::unauthorized) return fail(error);
-  core_->cluster.log(LogLevel::warn, fmt::format("the {} can't be read at the moment: {}", what(), error.message));
-  warned_ = true;
-  events_.interrupted();
+  if (!events_.refused && ((!has_rows_ && !error.retriable) || error.code == ErrorCode::unauthorized))
+    return fail(error);
+  const auto self = shared_from_this();
   again_ = core_->runtime->clock().call_after(kReadAgain, [this] {
     again_ = 0;
     ask();
   });
+  if (std::exchange(logged_error_, error.message) != error.message)
+    core_->cluster.log(LogLevel::warn, fmt::format("the {} can't be read at the moment: {}", what(), error.message));
+  warned_ = true;
+  events_.interrupted();
+  if (events_.refused) error.retriable ? void(start_from_cache()) : events_.refused(error);
 }
 
 template <class Page>
 void TableRead::take_page(const native::Frame& frame) {
   Page page;
-  if (const auto parsed = parse_header(frame, page); !parsed) return fail(to_public(parsed.error()));
+  if (const auto parsed = parse_header(frame, page); !parsed) {
+    connection_->send(native::FrameKind::unfollow, id_, native::pb::Unfollow());
+    drop_connection();
+    return refuse(to_public(parsed.error()));
+  }
   if (page.whole()) changed_ = {{}, true, 0, {}};
   add(page);
   if (!page.synced()) return;
@@ -140,6 +151,7 @@ void TableRead::take_page(const native::Frame& frame) {
   ChangedRows changed = std::exchange(changed_, {});
   changed.revision = page.revision();
   has_rows_ = true;
+  logged_error_.clear();
   if (std::exchange(warned_, false))
     core_->cluster.log(LogLevel::warn, fmt::format("the {} come from the broker again", what()));
   if (cache_) cache_->take(changed);

@@ -18,6 +18,8 @@ class TableRead final : public ClusterObserver, public std::enable_shared_from_t
     UniqueFunction<void(const ChangedRows&, bool cached)> synced;
     UniqueFunction<void()> interrupted;        ///< changes may be missed until the next `synced`
     UniqueFunction<void(const Error&)> ended;  ///< by an error, or because the client closes
+    /// If it is set, no error ends the read. It gets each one that is not retriable, and the read tries again.
+    UniqueFunction<void(const Error&)> refused = {};
   };
 
   struct Question {
@@ -37,16 +39,22 @@ class TableRead final : public ClusterObserver, public std::enable_shared_from_t
   void end();
   void fail(const Error& why);
   void cluster_changed() override;
+  /// Passes on the cached rows, unless there were rows already. Returns whether it did.
+  bool start_from_cache();
+  /// nullptr: no node has the read, or nothing is cached.
+  const ConnectionPtr& connection() const { return connection_; }
+  RowCache* cache() { return cache_ ? &*cache_ : nullptr; }
 
  private:
   std::string_view what() const {
     if (question_.feature == native::kFeatureAuth) return "users and rules";
     return question_.feature == native::kFeatureConfig ? "settings" : "instances";
   }
-  bool start_from_cache();
   void ask();
   void take(const native::Frame& frame);
   void take_error(const Error& error);
+  /// For an error that another attempt would meet again.
+  void refuse(const Error& why) { events_.refused ? take_error(why) : fail(why); }
   template <class Page>
   void take_page(const native::Frame& frame);
   void add(const native::pb::Rows& page);
@@ -59,7 +67,8 @@ class TableRead final : public ClusterObserver, public std::enable_shared_from_t
   Events events_;
   ConnectionPtr connection_;
   std::uint32_t id_ = 0;
-  std::string cluster_id_;  ///< of the last connection
+  std::string cluster_id_;    ///< of the last connection
+  std::string logged_error_;  ///< since the rows were last complete
   ChangedRows changed_;
   Clock::TimerId deadline_ = 0, again_ = 0;
   bool has_rows_ = false, ended_ = false;

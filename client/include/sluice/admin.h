@@ -324,6 +324,22 @@ class Admin {
   /// Sets and removes rows of `_auth`, as write_config() does with keys. Errors: the same, and unauthorized.
   Pending<std::uint64_t> write_auth(std::vector<sluice_config::ConfigWrite> writes,
                                     sluice_config::ConfigWriteOptions options = {}, Timeout timeout = {}) const;
+  /// Follows the keys of the configuration with these prefixes (sluice/config.h). `changed` runs on the library's thread.
+  /// Its first call has all keys, from ClientOptions::cache_dir if no broker answers.
+  sluice_config::KeyFollower follow_config(std::vector<std::string> prefixes,
+                                           Callback<void(const sluice_config::KeyChanges&)> changed) const;
+  /// The same for all rows of `_auth`. It needs ClusterAction. The row of a secret has its SHA-256 and its expiry. It
+  /// is empty for an administrator's secret, for a password, and for a client without a login.
+  sluice_config::KeyFollower follow_auth(Callback<void(const sluice_config::KeyChanges&)> changed) const;
+  /// Checks a token of an outside issuer, or a client's certificates as PEM. Errors: unauthorized, too_large.
+  Pending<sluice_auth::CheckedCredential> check_credential(std::string credential, Timeout timeout = {}) const;
+  /// Asks for a fetch of an issuer's keys, which happens once in 10 s at most. The call does not wait for the fetch:
+  /// follow_auth() brings new keys. It needs ClusterAction. Errors: unauthorized, not_found.
+  Pending<void> refresh_issuer(std::string name, Timeout timeout = {}) const;
+  /// Returns the secrets of the webhook with the key GATEWAY/webhook/NAME: 32 bytes for `salt` in its value, and then
+  /// for `previous_salt`. It needs Alter on the key, or Read with ClusterAction.
+  /// Errors: unauthorized, not_found, invalid_argument.
+  Pending<std::vector<std::string>> webhook_secrets(std::string key, Timeout timeout = {}) const;
   /// Returns the environment and the HTTP and DNS addresses of the connected node. Errors: as status().
   Pending<PlatformInfo> platform(Timeout timeout = {}) const;
   /// Returns the nodes of the cluster.

@@ -6,6 +6,6 @@
 #include <sluice/client.h>
 
 namespace sluice {
-using sluice_auth::AuthStatus, sluice_auth::BrokerCertificate, sluice_auth::DeniedOperation,
-    sluice_auth::UnguardedClient;
+using sluice_auth::AuthStatus, sluice_auth::BrokerCertificate, sluice_auth::CheckedCredential,
+    sluice_auth::DeniedOperation, sluice_auth::UnguardedClient;
 }

@@ -35,6 +35,16 @@ struct BrokerCertificate {
   std::int64_t expires_ms = 0;  ///< ms since 1970; 0 = unknown
 };
 
+/// The broker's verdict on a token or a certificate of an outside issuer.
+struct CheckedCredential {
+  std::string failure = {};  ///< the check that has failed; empty = the credential is valid
+  std::string issuer = {};   ///< empty = none fits
+  std::string subject = {}, principal = {};
+  std::vector<std::string> roles = {};
+  std::int64_t expires_ms = 0;  ///< ms since 1970
+  bool logs_in = false;         ///< false = only gateways accept it
+};
+
 /// A client's identity, and its broker's posture.
 struct AuthStatus {
   std::string principal = {};

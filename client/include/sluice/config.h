@@ -20,5 +20,5 @@
 namespace sluice {
 using sluice_config::Config, sluice_config::ConfigChange, sluice_config::ConfigEntry, sluice_config::ConfigKeys,
     sluice_config::ConfigOptions, sluice_config::ConfigWrite, sluice_config::ConfigWriteOptions,
-    sluice_config::config_layer;
+    sluice_config::KeyChanges, sluice_config::KeyFollower, sluice_config::config_layer;
 }

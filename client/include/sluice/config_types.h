@@ -5,6 +5,7 @@
 #include <sluice/pending.h>
 
 #include <charconv>
+#include <chrono>
 #include <cmath>
 #include <type_traits>
 #include <vector>
@@ -60,6 +61,35 @@ struct ConfigWrite {
 struct ConfigWriteOptions {
   std::string comment = {};    ///< the reason, for the history
   bool validate_only = false;  ///< check the keys, sizes and revisions, and write nothing
+};
+
+/// The changes of followed keys. They have all keys of a write, or none of them.
+struct KeyChanges {
+  bool whole = false;  ///< `changed` replaces all earlier keys
+  std::vector<ConfigEntry> changed = {};
+  std::vector<std::string> removed = {};
+};
+
+/// Follows keys over lost connections, and tries again each second after a refusal. Any thread may call any function,
+/// and none of them waits. Copies are handles of one object; the last one ends the following.
+class KeyFollower {
+ public:
+  /// An empty handle. Admin::follow_config() and Admin::follow_auth() make usable ones.
+  KeyFollower() = default;
+
+  /// 0 while the keys are current. Otherwise the time since they were last known to be so, also for cached keys. A node
+  /// that hangs or is cut off from its cluster is noticed within some seconds. max() = there are no keys yet.
+  std::chrono::milliseconds stale_for() const;
+  /// The present refusal, such as `unauthorized` or `unauthenticated`. A broker that is only away causes none.
+  std::optional<Error> failure() const;
+  /// Ends the following. No callback comes after the call has completed.
+  Pending<void> close() const;
+
+  struct Impl;
+  explicit KeyFollower(std::shared_ptr<Impl> impl) : impl_(std::move(impl)) {}
+
+ private:
+  std::shared_ptr<Impl> impl_;
 };
 
 /// Returns the beginning of the keys of a layer, such as `config/orders,prod/`. An empty service means all services,

@@ -135,6 +135,7 @@ struct PickOptions {
   std::string endpoint = {};  ///< empty = each instance's first one
   std::string key = {};       ///< calls with one key get the same part of the service's split; empty = a random part
   std::string versions = {};  ///< a range, as in RoutePart; empty = all
+  std::vector<Endpoint> except = {};  ///< the call must not go to these; only host and port count
 };
 
 /// The instance for one call. The call counts as under way until done(), or until the last copy is destroyed.

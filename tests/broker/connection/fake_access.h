@@ -22,6 +22,14 @@ struct FakeAccess final : FakeAuthView, AccessApi {
   Result<Login> log_in(const Credential&, std::string_view) override {
     return fail(Errc::unauthenticated, std::string(kLoginFailed));
   }
+  std::optional<Login> log_in_by_certificate(std::span<const std::string>, std::string_view) override { return {}; }
+  bool lacks_key(std::string_view) const override { return false; }
+  void await_key(std::string, UniqueFunction<void()>) override {}
+  Result<void> refresh_issuer(const Caller&, const std::string&) override { return {}; }
+  void webhook_secrets(const CallerPtr&, std::string,
+                       UniqueFunction<void(Result<std::vector<std::string>>)> done) override {
+    done(fail(Errc::not_found, "there is no such webhook"));
+  }
   bool is_own(const Credential&) const override { return false; }
   std::unique_ptr<SaslExchange> begin_sasl(SaslMechanism, std::string) override {
     struct Refusing final : SaslExchange {

@@ -34,6 +34,7 @@ struct FakeRows final : TableApi {
     return std::make_unique<Reader>(
         reads.emplace_back(std::make_shared<Read>(Read{std::move(request), std::move(sink)})));
   }
+  void catch_up(UniqueFunction<void(Result<void>)> done) override { done({}); }
   const std::string& environment() const override { return name; }
 
   std::string name = "prod";

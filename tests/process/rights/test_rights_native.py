@@ -112,6 +112,7 @@ def platform_rows(key):
     """`key` is that of the instance INSTANCE."""
     call, serve = need("call", "service"), need("serve", "service")
     listed = to_look_up(LEFT_OUT)
+    reads_users = need("describe", "cluster", unless=may_on_cluster("cluster_action"))
 
     def writing(remark, right, table, row_key, value):
         return single(f"WRITE_ROWS, {remark}", [right], more={"payload": value}, table=table, validate_only=True,
@@ -125,6 +126,10 @@ def platform_rows(key):
                more={"passed": True}),
         single("TOKEN", []),
         single("TOKEN, for a service", [call], audience=SERVICE),
+        single("CATCH_UP", []),
+        single("RENEW_LOGIN", [], more={"passed": 800}),  # unauthenticated
+        single("CHECK_CREDENTIAL", [need("describe", "cluster")]),
+        single("REFRESH_ISSUER", [need("cluster_action", "cluster")], more={"passed": 901}),  # not_found
         single("STATUS", [need("describe", "cluster")]),
         single("CLUSTER_STATUS", [need("describe", "cluster")]),
         single("CHANGE_CLUSTER", [need("alter", "cluster")], what="UNDRAIN", node=1),
@@ -146,12 +151,13 @@ def platform_rows(key):
         writing("of settings", need("alter", "config"), "_config", KEY, b"8"),
         single("LOCK", [need("alter", "config")], more={"passed": NO_SUCH_SESSION}, key=KEY, fence=1),
         single("UNLOCK", [need("alter", "config")], key=KEY),
-        single("READ_ROWS, of users", [need("describe", "cluster")], shows("user/root"), table="_auth", prefixes=["user/root"]),
+        single("READ_ROWS, of users", [reads_users], shows("user/root"), table="_auth", prefixes=["user/root"]),
         writing("of users", need("alter", "cluster"), "_auth", "user/somebody", b"{}"),
         writing("of the policy", need("alter", "cluster"), "_auth", "policy", b'{"login":false,"tls":false}'),
         writing("of roles", need("alter", "cluster"), "_auth", "role/admin/nobody", b"{}"),
-        single("READ_ROWS, with verifiers", [need("describe", "cluster"), need("alter", "cluster")], table="_auth",
+        single("READ_ROWS, with verifiers", [reads_users, need("alter", "cluster")], table="_auth",
                prefixes=["secret/user/root/"], with_verifiers=True),
+        single("READ_ROWS, with hashes", [need("cluster_action", "cluster")], table="_auth", prefixes=["secret/user/root/"], with_hashes=True),
         single("READ_ROWS, of one service", [to_look_up(UNAUTHORIZED)], shows(key), table="_discovery", prefixes=[f"instance/{SERVICE}/"]),
         single("READ_ROWS, of all services", [listed], shows(SERVICE), table="_discovery", prefixes=[""]),
         writing("of routes", serve, "_discovery", f"route/{SERVICE}", ROUTE),
@@ -205,6 +211,7 @@ OTHER_KINDS = {"HELLO", "PONG", "END_PRODUCER"}
 OTHER_KINDS |= {"ENLIST", "WORK", "TAKE", "SETTLE", "END_WORK"}  # see test_a_worker_reads_its_queue_and_its_topic
 OTHER_KINDS |= {"INIT_TRANSACTIONS", "KEEP_TRANSACTIONS", "END_TRANSACTION"}  # see test_a_writer_needs_its_transactional_id
 OTHER_KINDS |= {"LIST_SESSIONS", "END_SESSION"}  # test_rights_sessions.py has these
+OTHER_KINDS |= {"WEBHOOK_SECRETS"}  # test_rights_gateway.py has it
 
 
 class NativeRights(RightsTest):

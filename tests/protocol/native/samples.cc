@@ -748,6 +748,36 @@ void add_auth(Samples& out) {
   });
 }
 
+void add_issuers(Samples& out) {
+  out.add<pb::RenewLogin>(FrameKind::renew_login, 34, [](pb::RenewLogin& m) { m.set_token("d.e.f"); });
+  out.add<pb::LoginRenewed>(FrameKind::login_renewed, 34, [](pb::LoginRenewed& m) { m.set_lifetime_ms(300'000); });
+  out.add<pb::CheckCredential>(FrameKind::check_credential, 34,
+                               [](pb::CheckCredential& m) { m.set_credential("d.e.f"); });
+  out.add<pb::CredentialChecked>(FrameKind::credential_checked, 34, [](pb::CredentialChecked& m) {
+    m.set_failure("none");
+    m.set_issuer("corp");
+    m.set_subject("anna");
+    m.set_principal("User:corp:anna");
+    m.add_roles("ops");
+    m.set_expiry_time_ms(kNoon);
+    m.set_logs_in(true);
+  });
+  out.add<pb::RefreshIssuer>(FrameKind::refresh_issuer, 34, [](pb::RefreshIssuer& m) { m.set_name("corp"); });
+  out.add<pb::WebhookSecrets>(FrameKind::webhook_secrets, 34,
+                              [](pb::WebhookSecrets& m) { m.set_key("sluice-gateway/webhook/acme"); });
+  out.add<pb::WebhookSecretsReply>(FrameKind::webhook_secrets_reply, 34, [](pb::WebhookSecretsReply& m) {
+    m.add_secrets("new");
+    m.add_secrets("\xff");
+  });
+  out.add<pb::CatchUp>(FrameKind::catch_up, 34, [](pb::CatchUp&) {});
+  out.add<pb::ReadRows>(FrameKind::read_rows, 34, [](pb::ReadRows& m) {
+    m.set_table("_auth");
+    m.set_with_hashes(true);
+    m.set_only_current(true);
+  });
+  out.add<pb::Welcome>(FrameKind::welcome, 34, [](pb::Welcome& m) { m.set_login_lifetime_ms(300'000); });
+}
+
 void add_cluster(Samples& out) {
   out.add<pb::ClusterStatus>(FrameKind::cluster_status, 35, [](pb::ClusterStatus&) {});
   out.add<pb::ClusterStatusReply>(FrameKind::cluster_status_reply, 35, [](pb::ClusterStatusReply& m) {
@@ -1059,6 +1089,7 @@ std::vector<Sample> samples() {
   add_rows(out);
   add_instances(out);
   add_auth(out);
+  add_issuers(out);
   add_cluster(out);
   add_live_settings(out);
   add_inspection(out);

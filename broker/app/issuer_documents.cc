@@ -1,0 +1,69 @@
+#include "broker/app/issuer_documents.h"
+
+#include <fmt/core.h>
+
+#include <utility>
+
+#include "broker/net/tls.h"
+#include "broker/web/fetch.h"
+
+namespace sluice::broker {
+namespace {
+
+/// Reading the system's CAs takes tens of milliseconds, so fetches share them for this time.
+constexpr Nanos kSystemTrustLasts = std::chrono::minutes(5);
+
+Result<std::string> document_in(Result<web::Fetched> answer) {
+  if (!answer) return fail(std::move(answer.error()));
+  if (answer->status == 200) return std::move(answer->body);
+  const bool needs_login = answer->status == 401 || answer->status == 403;
+  return fail(Errc::io_error, fmt::format("the answer has the status {}{}", answer->status,
+                                          answer->status / 100 == 3 ? ", and the broker follows no redirect"
+                                          : needs_login             ? "; if it needs a login, give the keys with --keys"
+                                                                    : ""));
+}
+
+class IssuerDocuments {
+ public:
+  explicit IssuerDocuments(EventLoop& loop) : loop_(loop) {}
+
+  web::FetchHandle operator()(const std::string& url, const std::string& ca_pem,
+                              UniqueFunction<void(Result<std::string>)> done) {
+    auto request = request_for(url, ca_pem);
+    if (!request) {
+      done(fail(request.error()));
+      return nullptr;
+    }
+    if (!network_) network_ = std::make_unique<web::LoopNetwork>(loop_);
+    return web::fetch(*network_, std::move(*request), [done = std::move(done)](Result<web::Fetched> answer) mutable {
+      done(document_in(std::move(answer)));
+    });
+  }
+
+ private:
+  Result<web::FetchRequest> request_for(const std::string& text, const std::string& ca_pem) {
+    auto url = web::parse_url(text);
+    if (!url) return fail(url.error());
+    web::FetchRequest request{.url = std::move(*url), .most_body_bytes = sasl::kMostDocumentBytes};
+    if (!request.url.https) return request;
+    if (ca_pem.empty() && loop_.steady() >= system_until_) {
+      system_ = TlsClient::make({TlsTrust::Kind::system});
+      system_until_ = loop_.steady() + kSystemTrustLasts;
+    }
+    const auto tls = ca_pem.empty() ? system_ : TlsClient::make({TlsTrust::Kind::pem, ca_pem});
+    if (!tls) return fail(tls.error());
+    request.tls = *tls;
+    return request;
+  }
+
+  EventLoop& loop_;
+  std::unique_ptr<web::LoopNetwork> network_;
+  Result<std::shared_ptr<TlsClient>> system_;
+  SteadyTime system_until_{0};
+};
+
+}  // namespace
+
+FetchDocument fetch_documents_on(EventLoop& loop) { return IssuerDocuments(loop); }
+
+}  // namespace sluice::broker
