@@ -1,4 +1,4 @@
-#include "broker/app/settings/open_files.h"
+#include "broker/app/process/open_files.h"
 
 #include <fcntl.h>
 #include <sys/resource.h>
