@@ -49,7 +49,7 @@ ALONE = {"raft.h": "broker/raft", "asio.hpp": "broker/net", "asio/": "broker/net
          "openssl/ssl.h": "broker/net",
          "CLI/": ("broker/app", "client/gateway", "client/cli"), "cjose/": "protocol/sasl",
          "nlohmann/": ("protocol/sasl", "broker/core", "broker/app", "broker/http", "client/gateway", "client/cli"), "toml++/": "broker/app",
-         "prometheus/": "broker/http", "re2/": ("broker/core", "broker/service", "broker/http"),
+         "prometheus/": ("broker/http", "client/gateway"), "re2/": ("broker/core", "broker/service", "broker/http"),
          "simdjson.h": "broker/core", "llhttp.h": "broker/web", "uriparser/": "broker/web", "nghttp2/": ("broker/web", "broker/http"),
          "ldns/": "broker/dns", "yaml.h": "client/cli"}
 BEHIND_THE_API = ("broker/raft", "broker/group", "broker/shard", "broker/service")
@@ -69,8 +69,7 @@ LIBRARY = "client/core/"
 LIBRARY_SEES = (LIBRARY, "protocol/base/", "protocol/native/", "broker/net/")
 # The gateway reaches the broker only through the library's public headers.
 GATEWAY = "client/gateway"
-GATEWAY_SEES = (GATEWAY + "/", "protocol/base/", "protocol/sasl/", "broker/net/", "broker/web/", "broker/core/access/",
-                "broker/app/process/log_writer.h", "broker/app/process/service_manager.h")
+GATEWAY_SEES = (GATEWAY + "/", "protocol/base/", "protocol/sasl/", "broker/net/", "broker/web/", "broker/core/access/", "broker/app/process/")
 PUBLIC_WITH_ASIO = PUBLIC + "sluice/awaitable.h"
 
 

@@ -33,6 +33,7 @@ struct Bounds {
 
 struct Options {
   Names names = {};
+  std::string machine = "gateway";       ///< the id of the instance begins with it
   std::vector<std::string> listen = {};  ///< URLs; the gateway registers the first one
   std::vector<web::IpRange> trusted_proxies = {}, webhook_allow = {};
   std::string webhook_ca_file = {};  ///< empty: the system's CAs

@@ -9,7 +9,8 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(RouteFigures, calls, failed, ref
                                                 callers, streams)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(WebhookFigures, delivered, failed, last_error)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Figures, gateway, version, state, listen, time_ms, started_ms,
-                                                connections, dropped_log_records, routes, webhooks, problems)
+                                                connections, dropped_log_records, routes, shed_connections,
+                                                without_route, webhooks, problems)
 
 std::string encode_figures(const Figures& figures) {
   return nlohmann::json(figures).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);

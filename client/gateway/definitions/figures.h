@@ -44,8 +44,9 @@ struct Figures {
   std::string state = {};                ///< starting, up, draining or stopped
   std::vector<std::string> listen = {};  ///< URLs
   std::int64_t time_ms = 0, started_ms = 0;
-  std::uint64_t connections = 0, dropped_log_records = 0;
+  std::uint64_t connections = 0, shed_connections = 0, dropped_log_records = 0;
   std::map<std::string, RouteFigures> routes = {};  ///< a record has the 300 busiest that had calls
+  RouteFigures without_route = {};
   std::map<std::string, WebhookFigures> webhooks = {};
   std::vector<Problem> problems = {};  ///< a record has up to 100, errors first
 };

@@ -45,8 +45,8 @@ Checked complete_path(Route& route) {
   std::string spelled;
   for (std::string_view rest = std::string_view(path).substr(1); !rest.empty();) {
     const std::string segment = web::percent_decoded(web::take_item(rest, '/'));
-    if (segment.empty() || segment == "." || segment == ".." || segment.find_first_of("/\\;?#%*{}") != kNowhere ||
-        segment.starts_with(':') || !is_printable(segment))
+    if (segment.empty() || web::trimmed(segment) != segment || segment == "." || segment == ".." ||
+        segment.find_first_of("/\\;?#%*{}") != kNowhere || segment.starts_with(':') || !is_printable(segment))
       return wrong_route("the path {} is not plain. Leave out '//', '.', '..', and the signs \\ ; ? # %", quote(path));
     spelled += "/" + web::percent_encoded(segment, [](unsigned char c) {
                  return c > 0x7f || std::string_view(" \"<>`").find(static_cast<char>(c)) != kNowhere;

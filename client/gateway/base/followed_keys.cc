@@ -1,0 +1,37 @@
+#include "client/gateway/base/followed_keys.h"
+
+#include <set>
+
+namespace sluice::gateway {
+
+FollowedKeys::FollowedKeys(const Context& context, std::string what, std::vector<std::string> prefixes, Changed changed)
+    : what_(std::move(what)), changed_(std::move(changed)), problem_(context.problems) {
+  const auto tell = context.on_loop(life_, [this](sluice_config::KeyChanges told) { take(std::move(told)); });
+  const Admin admin = context.clients.control.admin();
+  follower_ = prefixes.empty() ? admin.follow_auth(tell) : admin.follow_config(std::move(prefixes), tell);
+}
+
+void FollowedKeys::look_for_refusal() {
+  const std::optional<Error> refusal = follower_.failure();
+  refusal ? problem_.raise("the gateway can't read " + what_, *refusal) : problem_.clear();
+}
+
+void FollowedKeys::take(sluice_config::KeyChanges told) {
+  if (told.whole) {
+    std::set<std::string_view> kept;
+    for (const auto& entry : told.changed) kept.insert(entry.key);
+    for (const auto& row : rows_)
+      if (!kept.contains(row.first)) told.removed.push_back(row.first);
+  }
+  Changes changes;
+  for (const std::string& key : told.removed)
+    if (rows_.erase(key) != 0) changes.emplace_back(key, std::nullopt);
+  for (const auto& entry : told.changed) {
+    const auto [row, is_new] = rows_.try_emplace(entry.key);
+    if (std::exchange(row->second, entry.value) != entry.value || is_new) changes.emplace_back(entry.key, entry.value);
+  }
+  has_rows_ = true;
+  changed_(changes);
+}
+
+}  // namespace sluice::gateway

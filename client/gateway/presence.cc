@@ -1,0 +1,92 @@
+#include "client/gateway/presence.h"
+
+#include <fmt/core.h>
+
+#include "broker/web/url.h"
+#include "protocol/base/version.h"
+
+namespace sluice::gateway {
+namespace {
+
+/// Keeps a record below a topic's limit for its size.
+void shorten(Figures& figures) {
+  constexpr std::size_t kShownRoutes = 300, kShownProblems = 100;
+  figures.problems.resize(std::min(figures.problems.size(), kShownProblems));
+  std::multimap<double, std::string> by_rate;
+  for (const auto& [name, route] : figures.routes)
+    by_rate.emplace(route.calls_per_second + static_cast<double>(route.streams), name);
+  for (auto quiet = by_rate.begin(); figures.routes.size() > kShownRoutes; ++quiet) figures.routes.erase(quiet->second);
+}
+
+}  // namespace
+
+Presence::Presence(const Context& context, UniqueFunction<Figures()> collect)
+    : context_(context),
+      collect_(std::move(collect)),
+      id_(fmt::format("{}-{:06x}", context.options.machine, context.run >> 40)),
+      started_(context.clock.wall()),
+      topic_(context, context.clients.control, context.options.names.figures_topic(),
+             {{"storage", "memory"}, {"retention.bytes", std::to_string(8 << 20)}, {"retention.ms", "60000"}},
+             {.acks = Acks::leader,
+              .idempotent = false,
+              .buffer_bytes = 4U << 20,
+              .delivery_timeout = Millis(kFiguresEveryMs)}),
+      problem_(context.problems),
+      next_try_(context.clock, [this] { register_instance(); }) {}
+
+void Presence::enter(State state) {
+  if (state <= state_) return;
+  state_ = state;
+  if (state == State::up) register_instance();
+  if (state == State::draining) registration_.drain().forget();
+  report();
+}
+
+void Presence::register_instance() {
+  if (state_ != State::up) return;
+  RegisterOptions instance{.name = context_.options.names.set, .version = kVersion, .id = id_};
+  if (const auto url = web::parse_url(context_.options.listen.empty() ? "" : context_.options.listen.front())) {
+    instance.port = url->port;
+    if (url->host != "0.0.0.0" && url->host != "::") instance.host = url->host;
+  }
+  const auto try_again = [this](const Error& why) {
+    problem_.raise("the gateway can't register as the service " + context_.options.names.set, why);
+    next_try_.set(kAskAgainAfter);
+  };
+  instance.on_end = context_.on_loop(life_, try_again);
+  context_.clients.control.register_service(std::move(instance))
+      .then(context_.on_loop(life_, [this, try_again](Result<Registration> made) {
+        if (!made) return try_again(made.error());
+        problem_.clear();
+        if (state_ == State::up) registration_ = std::move(*made);
+      }));
+}
+
+Figures Presence::figures() const {
+  constexpr const char* kStates[] = {"starting", "up", "draining", "stopped"};
+  Figures own{.gateway = id_,
+              .version = kVersion,
+              .state = kStates[static_cast<std::size_t>(state_)],
+              .listen = context_.options.listen,
+              .time_ms = context_.clock.wall().count(),
+              .started_ms = started_.count()};
+  for (const Problem& problem : context_.problems.present) own.problems.push_back(problem);
+  std::ranges::partition(own.problems, &Problem::is_error);
+  return own;
+}
+
+void Presence::report_if_due() {
+  if (state_ != State::stopped && is_settled() &&
+      (context_.clock.steady() >= next_report_ || reported_changes_ != context_.problems.changes))
+    report();
+}
+
+void Presence::report() {
+  next_report_ = context_.clock.steady() + Millis(kFiguresEveryMs);
+  reported_changes_ = context_.problems.changes;
+  Figures all = collect_();
+  shorten(all);
+  topic_.send(id_, encode_figures(all));
+}
+
+}  // namespace sluice::gateway

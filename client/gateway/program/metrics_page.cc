@@ -1,0 +1,53 @@
+#include "client/gateway/program/metrics_page.h"
+
+#include <prometheus/metric_family.h>
+#include <prometheus/text_serializer.h>
+
+#include "protocol/base/utf8.h"
+
+namespace sluice::gateway {
+
+std::string metrics_page(const Figures& figures) {
+  using Labels = std::vector<prometheus::ClientMetric::Label>;
+  std::vector<prometheus::MetricFamily> families;
+  const auto add = [&](const std::string& name, const char* help, auto value, Labels labels = {}) {
+    const std::string whole = "sluice_gateway_" + name;
+    auto family = std::ranges::find(families, whole, &prometheus::MetricFamily::name);
+    if (family == families.end())
+      family = families.insert(
+          family, {whole,
+                   help,
+                   name.ends_with("_total") ? prometheus::MetricType::Counter : prometheus::MetricType::Gauge,
+                   {}});
+    prometheus::ClientMetric& metric = family->metric.emplace_back();
+    for (auto& label : labels) label.value = to_utf8(label.value);
+    metric.label = std::move(labels);
+    metric.counter.value = metric.gauge.value = static_cast<double>(value);
+  };
+  const auto add_route = [&](const std::string& name, const RouteFigures& route) {
+    const Labels label{{"route", name}};
+    add("calls_total", "Calls, with the refused ones.", route.calls, label);
+    add("failed_calls_total", "Calls that got a 5xx.", route.failed, label);
+    add("streams", "Open streams and tunnels.", route.streams, label);
+    add("answer_p99_seconds", "The p99 of the time until the answer's head, over one to two minutes.",
+        route.p99_ms / 1'000, label);
+    for (const auto& [reason, calls] : route.refusals)
+      add("refusals_total", "The gateway's own errors.", calls, {label[0], {"reason", reason}});
+  };
+  add("ready", "1 while the gateway takes calls.", figures.state == "up");
+  add("connections", "Open connections of callers.", figures.connections);
+  add("shed_connections_total", "Connections that a limit has closed.", figures.shed_connections);
+  add("dropped_log_records_total", "Calls that are missing in the access log.", figures.dropped_log_records);
+  add_route("", figures.without_route);
+  for (const auto& [name, route] : figures.routes) add_route(name, route);
+  for (const auto& [name, webhook] : figures.webhooks) {
+    add("webhook_deliveries_total", "Posts that a receiver has taken.", webhook.delivered, {{"webhook", name}});
+    add("webhook_failures_total", "Posts that have failed.", webhook.failed, {{"webhook", name}});
+  }
+  std::map<std::string, int> problems;
+  for (const Problem& problem : figures.problems) ++problems[problem.code];
+  for (const auto& [code, count] : problems) add("problems", "Present problems.", count, {{"code", code}});
+  return prometheus::TextSerializer().Serialize(families);
+}
+
+}  // namespace sluice::gateway

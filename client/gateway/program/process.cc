@@ -1,0 +1,180 @@
+#include "client/gateway/program/process.h"
+
+#include <cstdio>
+
+#include "broker/app/process/service_manager.h"
+#include "broker/net/tcp.h"
+#include "client/gateway/program/metrics_page.h"
+
+namespace sluice::gateway {
+
+Process::Process(Flags flags, std::shared_ptr<CertificateFiles> certificates)
+    : flags_(std::move(flags)),
+      server_(loop_->events, {flags_.max_connections, flags_.max_address_connections, flags_.options.trusted_proxies},
+              front_),
+      admin_server_(loop_->events, {.most_connections = 32}, admin_pages_) {
+  if (!certificates) return;
+  const std::vector<std::string> protocols{"h2", "http/1.1"};
+  tls_.emplace(loop_->events, certificates, broker::TlsServerOptions{protocols});
+  tls_with_certificates_.emplace(loop_->events, certificates, broker::TlsServerOptions{protocols, [] { return true; }});
+}
+
+base::Result<void> Process::listen() {
+  for (const auto& address : flags_.listen)
+    if (auto done = listen_at(address, "listen", server_, tls_ ? &*tls_ : nullptr); !done) return done;
+  for (const auto& address : flags_.client_cert_listen)
+    if (auto done = listen_at(address, "client-cert-listen", server_, &*tls_with_certificates_); !done) return done;
+  for (const auto& address : flags_.admin_listen)
+    if (auto done = listen_at(address, "admin-listen", admin_server_, nullptr); !done) return done;
+  return {};
+}
+
+base::Result<void> Process::listen_at(const broker::HostPort& address, std::string_view label, web::Server& server,
+                                      broker::TlsServer* tls) {
+  const bool is_for_callers = &server == &server_;
+  auto listener = broker::listen_tcp(loop_->events, {.host = address.host,
+                                                     .port = address.port,
+                                                     .reuse_port = flags_.reuse_port && is_for_callers,
+                                                     .backlog = 4'096});
+  if (!listener) return fail(fmt::format("--{}", label), listener.error());
+  const std::string place =
+      broker::host_port_text(address.host.empty() ? "0.0.0.0" : address.host, (*listener)->port());
+  ready_line_ += fmt::format(" {}={}", label, place);
+  log_info("--{} is at {}", label, place);
+  if (is_for_callers) flags_.options.listen.push_back((tls != nullptr ? "https://" : "http://") + place);
+  web::BeginTls begin_tls;
+  if (tls != nullptr)
+    begin_tls = [tls](web::StreamPtr& stream, ByteSpan received) { return tls->upgrade(stream, received); };
+  server.listen(std::move(*listener), std::move(begin_tls));
+  return {};
+}
+
+base::Result<void> Process::run() {
+  const std::pair<Client*, const char*> jobs[] = {{&clients_.control, "control"},
+                                                  {&clients_.publishing, "publishing"},
+                                                  {&clients_.reading, "reading"},
+                                                  {&clients_.logs, "logs"}};
+  missing_clients_ = std::size(jobs);
+  for (const auto& [client, job] : jobs) connect(*client, job);
+  broker::tell_service_manager("READY=1");  // it may wait for its broker for longer than a start may take
+  loop_->events.run();
+  server_.close();
+  admin_server_.close();
+  front_.gateway.reset();
+  for (const auto& job : jobs) job.first->close(Millis(500));
+  loop_->events.close();
+  return outcome_;
+}
+
+void Process::connect(Client& into, const std::string& job) {
+  const auto on_outcome = [this, &into, job](const Result<Client>& made) {
+    if (made) {
+      into = *made;
+      return on_connected();
+    }
+    if (!is_outage(made.error())) return give_up("--broker: " + made.error().text());
+    no_broker_.raise({"broker_away", "the gateway waits for its broker: " + made.error().message,
+                      "Start the broker, or check --broker"});
+    loop_->events.call_after(Millis(500), [this, &into, job] { connect(into, job); });
+  };
+  ClientOptions options{.brokers = flags_.brokers,
+                        .name = flags_.options.names.set + "-" + job,
+                        .reconnect_most = Millis(1'000),
+                        .wait_for_broker = no_broker_.is_raised(),
+                        .cache_dir = flags_.cache_dir};
+  // The gateway reports the failures that matter as its problems, and only once.
+  options.log = [job](LogLevel, std::string_view line) { log_debug("{}: {}", job, line); };
+  Client::connect(std::move(options)).then([loop = loop_, on_outcome](Result<Client> made) {
+    loop->post([on_outcome, made = std::move(made)] { on_outcome(made); });
+  });
+}
+
+void Process::on_connected() {
+  if (--missing_clients_ > 0 || state_ != State::serving) return;
+  no_broker_.clear();
+  const auto say_ready = [this] {
+    std::puts(ready_line_.c_str());
+    std::fflush(stdout);
+  };
+  front_.gateway = Gateway::make(flags_.options, {inside_, outside_, front_.random, loop_}, clients_, problems_,
+                                 server_, {say_ready, [this](std::string why) { give_up(std::move(why)); }});
+}
+
+void Process::give_up(std::string why) {
+  outcome_ = fail(Errc::config, std::move(why));
+  loop_->events.stop();
+}
+
+void Process::report(std::vector<Problem> problems) {
+  loop_->post([this, problems = std::move(problems)] {
+    while (certificate_problems_.size() < problems.size()) certificate_problems_.emplace_back(problems_);
+    for (std::size_t nth = 0; nth < problems.size(); ++nth)
+      problems[nth].code.empty() ? certificate_problems_[nth].clear() : certificate_problems_[nth].raise(problems[nth]);
+  });
+}
+
+void Process::stop(bool now) {
+  loop_->post([this, now] {
+    if (!front_.gateway || state_ == State::finishing) return loop_->events.stop();
+    if (state_ != State::serving) return enter(State::winding_down, {});
+    broker::tell_service_manager("STOPPING=1");
+    front_.gateway->drain();
+    if (now) flags_.stop_timeout = std::min(flags_.stop_timeout, Millis(2'000));
+    enter(State::draining, now ? Millis(0) : flags_.stop_delay);
+  });
+}
+
+void Process::enter(State state, Nanos longest) {
+  state_ = state;
+  state_ends_ = loop_->events.steady() + longest;
+  next_step_.set({});
+}
+
+void Process::step_towards_end() {
+  Gateway& gateway = *front_.gateway;
+  const bool is_over = loop_->events.steady() >= state_ends_;
+  next_step_.set(Millis(20));
+  if (state_ == State::draining && is_over) {
+    server_.wind_down();
+    // A thousand clients a second are no burden for the other gateways.
+    gateway.end_streams(std::min<Nanos>(flags_.stop_timeout * 3 / 4, Millis(2'000 + server_.connections())));
+    enter(State::winding_down, flags_.stop_timeout);
+  } else if (state_ == State::winding_down && (is_over || server_.connections() == 0)) {
+    server_.close();
+    gateway.finish();
+    enter(State::finishing, std::chrono::seconds(2));
+  } else if (state_ == State::finishing && (is_over || gateway.is_settled())) {
+    if (!gateway.is_settled()) log_warn("the broker has not taken the last records of the usage or of the access log");
+    loop_->events.stop();
+  }
+}
+
+void Process::Front::serve(web::Exchange& exchange) {
+  gateway ? gateway->serve(exchange) : refuse_as_starting(exchange, random);
+}
+
+void Process::Front::refuse(web::Exchange& exchange, int status, std::string_view why) {
+  gateway ? gateway->refuse(exchange, status, why) : refuse_as_starting(exchange, random);
+}
+
+void Process::AdminPages::serve(web::Exchange& exchange) {
+  const web::Head& request = exchange.request();
+  const auto& gateway = process.front_.gateway;
+  if (request.method != "GET" && request.method != "HEAD") return exchange.reply(405, {{"Allow", "GET, HEAD"}}, {});
+  if (request.path() == "/metrics")
+    return exchange.reply(200, {{"Content-Type", "text/plain; version=0.0.4; charset=utf-8"}},
+                          metrics_page(gateway ? gateway->figures() : Figures()));
+  if (request.path() != "/livez" && request.path() != "/readyz")
+    return refuse(exchange, 404, "this port serves /metrics, /livez and /readyz");
+  if (request.path() == "/readyz" && process.state_ != State::serving)
+    return refuse(exchange, 503, "the gateway stops");
+  if (request.path() == "/readyz" && !(gateway && gateway->is_ready()))
+    return refuse(exchange, 503, "the gateway has not read its routes; its log says why");
+  exchange.reply(200, {{"Content-Type", "text/plain"}}, "ok\n");
+}
+
+void Process::AdminPages::refuse(web::Exchange& exchange, int status, std::string_view why) {
+  exchange.reply(status, {{"Content-Type", "text/plain"}}, std::string(why) + "\n");
+}
+
+}  // namespace sluice::gateway

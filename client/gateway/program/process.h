@@ -1,0 +1,80 @@
+// Gives a Gateway its real surroundings: the loop, the ports, TLS and the clients. It listens at once, and answers 503 until
+// the gateway is ready.
+//
+//   connecting -> serving -> draining: /readyz fails -> winding down: the ports are closed -> finishing -> ended
+//
+// Thread safety: stop() and report() from any thread. All else on the thread that calls run(), or before it. Owner: main.cc.
+#pragma once
+
+#include <deque>
+#include <memory>
+#include <optional>
+
+#include "client/gateway/gateway.h"
+#include "client/gateway/program/certificate_files.h"
+#include "client/gateway/program/flags.h"
+#include "protocol/sasl/crypto.h"
+
+namespace sluice::gateway {
+
+class Process {
+ public:
+  /// `certificates` is null without TLS.
+  Process(Flags flags, std::shared_ptr<CertificateFiles> certificates);
+
+  /// Errors: config, in_use, io_error.
+  base::Result<void> listen();
+  /// Serves until the end of a stop(). Errors: config (the gateway can't work with its login).
+  base::Result<void> run();
+  /// Begins an orderly end. With `now` the ports close at once. A second call ends the calls under way.
+  void stop(bool now);
+  /// Takes the result of CertificateFiles::read().
+  void report(std::vector<Problem> problems);
+
+ private:
+  enum class State : std::uint8_t { serving, draining, winding_down, finishing };
+  struct Loop final : Mailbox {
+    void post(UniqueFunction<void()> work) override { events.post(std::move(work)); }
+    broker::EventLoop events{{.spin = {}}};
+  };
+  struct Front final : web::Handler {
+    void serve(web::Exchange& exchange) override;
+    void refuse(web::Exchange& exchange, int status, std::string_view why) override;
+    sasl::SecureRandom random;
+    std::unique_ptr<Gateway> gateway;
+  };
+  struct AdminPages final : web::Handler {
+    explicit AdminPages(Process& of) : process(of) {}
+    void serve(web::Exchange& exchange) override;
+    void refuse(web::Exchange& exchange, int status, std::string_view why) override;
+    Process& process;
+  };
+
+  base::Result<void> listen_at(const broker::HostPort& address, std::string_view label, web::Server& server,
+                               broker::TlsServer* tls);
+  void connect(Client& into, const std::string& job);
+  void on_connected();
+  void enter(State state, Nanos longest);
+  void step_towards_end();
+  void give_up(std::string why);
+
+  Flags flags_;
+  const std::shared_ptr<Loop> loop_ = std::make_shared<Loop>();
+  web::LoopNetwork inside_{loop_->events}, outside_{loop_->events};
+  std::optional<broker::TlsServer> tls_, tls_with_certificates_;
+  Problems problems_;
+  std::deque<ProblemSlot> certificate_problems_;
+  ProblemSlot no_broker_{problems_};
+  Clients clients_;
+  int missing_clients_ = 0;
+  Front front_;
+  AdminPages admin_pages_{*this};
+  web::Server server_, admin_server_;
+  std::string ready_line_ = "sluice-gateway ready";
+  State state_ = State::serving;
+  SteadyTime state_ends_{0};
+  web::Deadline next_step_{loop_->events, [this] { step_towards_end(); }};
+  base::Result<void> outcome_;
+};
+
+}  // namespace sluice::gateway

@@ -1,0 +1,64 @@
+#include "client/gateway/targets/held_body.h"
+
+#include "client/gateway/visits/passed_fields.h"
+#include "protocol/base/words.h"
+
+namespace sluice::gateway {
+
+std::vector<OwnedHeader> headers_of(const Visit& visit) {
+  static constexpr std::string_view kAlways[] = {"content-type", "content-encoding", "idempotency-key", "tracestate"};
+  const auto& listed = visit.route->given.headers;
+  std::vector<OwnedHeader> headers;
+  headers.reserve(8);
+  headers.push_back({"sluice-principal", std::string(visit.principal())});
+  headers.push_back({std::string(kTraceparent), std::string(visit.trace.parent())});
+  web::Fields passed = passed_request_fields(visit);
+  passed.add_checked({"host", visit.request().fields.get("host").value_or("")});
+  passed.add_checked({"x-forwarded-for", visit.remote.address_text});
+  for (const auto [name, value] : passed)
+    if (find_word(kAlways, name) != std::end(kAlways) || find_word(listed, name) != listed.end())
+      headers.push_back({lower_cased(name), std::string(value)});
+  return headers;
+}
+
+HeldBody::HeldBody(Visit& visit, const Budget& memory)
+    : visit_(visit),
+      memory_(memory),
+      deadline_(visit.desk.context.clock, [this] { refuse(refusals::kSlowBody, {}); }) {}
+
+void HeldBody::read() {
+  visit_.exchange.pull([this](const base::Result<web::Piece>& piece) {
+    piece ? take(*piece) : refuse(refusal_of_body(piece.error()), piece.error().message);
+  });
+  if (memory_ && !deadline_.is_set()) deadline_.set(std::chrono::seconds(30));
+}
+
+void HeldBody::take(const web::Piece& piece) {
+  const std::uint64_t most = visit_.route->most_body_bytes(), size = body_.size() + piece.bytes.size();
+  if (size > most) return refuse(refusals::kLargeBody, "--max-body raises the limit");
+  if (size > room_) {
+    const std::uint64_t room = piece.last ? size : std::min(2 * size, visit_.request().length.value_or(most));
+    if (!memory_->take(room - room_))
+      return refuse(refusals::kOverloaded, "the gateway holds as many bodies as it may");
+    room_ = room;
+    std::string larger;  // a string that has bytes would double its size
+    larger.reserve(room);
+    body_.swap(larger.append(body_));
+  }
+  body_ += piece.bytes;
+  visit_.count_input(piece.bytes.size());
+  if (!piece.last) return read();
+  if (visit_.is_revoked()) return refuse(refusals::kLoginRequired, "the credential was revoked");
+  deadline_.clear();
+  visit_.has_reached_target = true;
+  on_body(std::move(body_), *std::exchange(memory_, std::nullopt));
+}
+
+void HeldBody::refuse(const Refusal& refusal, std::string detail) {
+  deadline_.clear();
+  std::string().swap(body_);
+  memory_.reset();
+  visit_.refuse(refusal, std::move(detail));
+}
+
+}  // namespace sluice::gateway

@@ -1,0 +1,92 @@
+// --publish: a body becomes one record.
+//
+// Invariants: 200 means that the record is durable, and 202 that a memory topic has it. 504 means that the outcome is
+// unknown. After any other status the record is not stored.
+#include <fmt/format.h>
+
+#include "client/gateway/targets/cloud_events.h"
+#include "client/gateway/targets/held_body.h"
+#include "client/gateway/targets/targets.h"
+
+namespace sluice::gateway {
+namespace {
+
+Refusal refusal_of_publish(ErrorCode code) {
+  switch (code) {
+    case ErrorCode::too_large: return refusals::kLargeBody;
+    case ErrorCode::invalid_record: return refusals::kBadRecord;
+    case ErrorCode::buffer_full: return refusals::kOverloaded;
+    case ErrorCode::outcome_unknown:
+    case ErrorCode::connection_lost:
+    case ErrorCode::leadership_lost:
+    case ErrorCode::duplicate_sequence:
+    case ErrorCode::closed:
+    case ErrorCode::io_error:
+    case ErrorCode::internal: return refusals::kOutcomeUnknown;
+    default: return refusals::kUnavailable;
+  }
+}
+
+struct PublishTarget final : Target {
+  PublishTarget(Targets& of, const std::string& name)
+      : targets(of), what("the route " + name + " can't publish"), problem(of.context.problems) {}
+  void serve(Visit& visit) override;
+
+  Targets& targets;
+  const std::string what;
+  std::optional<Producer> producer;  ///< it takes a place at the broker, so the first call makes it
+  ProblemSlot problem;
+};
+
+class Publishing final : public HeldBody {
+ public:
+  Publishing(Visit& visit, PublishTarget& target) : HeldBody(visit, target.targets.held_bytes), target_(target) {}
+
+ private:
+  void on_body(std::string body, Budget::Share memory) override {
+    const web::Fields& fields = visit_.request().fields;
+    std::vector<OwnedHeader> owned = headers_of(visit_);
+    add_event_headers(fields, owned);
+    std::vector<Header> headers;
+    headers.reserve(owned.size());
+    for (const OwnedHeader& header : owned) headers.push_back({header.key, header.value});
+    const std::optional<std::string> key = visit_.key ? visit_.key : partition_key_of(fields, body);
+    auto tell = visit_.desk.context.on_loop(life_, [this](const Result<Published>& stored) { on_outcome(stored); });
+    target_.producer->publish(
+        visit_.route->given.publish, {.key = key, .value = body, .headers = headers},
+        [tell = std::move(tell), memory = std::move(memory)](Result<Published> stored) { tell(std::move(stored)); });
+  }
+
+  void on_outcome(const Result<Published>& stored) {
+    if (stored) {
+      target_.problem.clear();
+      return visit_.reply({stored->memory ? 202 : 200,
+                           {{"Content-Type", "application/json"}},
+                           fmt::format("{{\"partition\":{},\"offset\":{}}}\n", stored->partition, stored->offset)});
+    }
+    const Refusal refusal = refusal_of_publish(stored.error().code);
+    if (refusal.status >= 500) target_.problem.raise(target_.what, stored.error());
+    visit_.has_reached_target = false;
+    visit_.refuse(refusal, stored.error().message);
+  }
+
+  PublishTarget& target_;
+};
+
+void PublishTarget::serve(Visit& visit) {
+  if (is_event_batch(visit.request().fields)) return visit.refuse(refusals::kEventBatch);
+  if (!producer)
+    producer = targets.context.clients.publishing.producer({.when_full = WhenFull::fail,
+                                                            .buffer_bytes = 64U << 20,
+                                                            .delivery_timeout = kBrokerPatience,
+                                                            .create_topics = false});
+  visit.begin<Publishing>(*this).read();
+}
+
+}  // namespace
+
+std::unique_ptr<Target> make_publish_target(Targets& targets, const std::string& name) {
+  return std::make_unique<PublishTarget>(targets, name);
+}
+
+}  // namespace sluice::gateway

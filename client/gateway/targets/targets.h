@@ -1,0 +1,39 @@
+// Makes the targets of routes with --service, --request, --publish and --check, and has what they share.
+// Thread safety: the loop's thread. It outlives its targets. Owner: Routes.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "broker/web/client.h"
+#include "client/gateway/base/shared_by_name.h"
+#include "client/gateway/targets/backend.h"
+#include "client/gateway/targets/budget.h"
+#include "client/gateway/visits/live_route.h"
+
+namespace sluice::gateway {
+
+/// A publish or a request waits so long for the broker, which covers a failover.
+inline constexpr Millis kBrokerPatience = std::chrono::seconds(10);
+
+struct Targets {
+  explicit Targets(const Context& of);
+  std::unique_ptr<Target> make(const std::string& name, const Route& route);
+
+  const Context& context;
+  web::Pool pool;
+  Budget held_bytes;
+  SharedByName<Backend> backends;
+  SharedByName<Budget> subjects;  ///< the calls under way
+};
+
+std::unique_ptr<Target> make_service_target(Targets& targets, const Route& route);
+std::unique_ptr<Target> make_request_target(Targets& targets, const std::string& name, const Route& route);
+std::unique_ptr<Target> make_publish_target(Targets& targets, const std::string& name);
+
+/// Any holder of `serve` chooses the addresses of instances. So none may be link-local, or a cloud's service for metadata.
+bool may_be_instance(const web::IpAddress& address);
+/// The request's path and query for the target. With --strip it lacks the route's own path.
+std::string target_of(const Visit& visit);
+
+}  // namespace sluice::gateway

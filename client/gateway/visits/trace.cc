@@ -1,0 +1,36 @@
+#include "client/gateway/visits/trace.h"
+
+#include <algorithm>
+
+namespace sluice::gateway {
+namespace {
+
+constexpr std::string_view kEmptyParent = "00-00000000000000000000000000000000-0000000000000000-01",
+                           kHexDigits = "0123456789abcdef";
+
+bool is_traceparent(std::string_view text) {
+  // A later version may append parts.
+  if (text.size() > kEmptyParent.size() && !text.starts_with("00") && text[kEmptyParent.size()] == '-')
+    text = text.substr(0, kEmptyParent.size());
+  const auto fits = [](char c, char form) {
+    return form == '-' ? c == '-' : (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f');
+  };
+  return std::ranges::equal(text, kEmptyParent, fits) && !text.starts_with("ff") &&
+         text.substr(3, 32) != kEmptyParent.substr(3, 32) && text.substr(36, 16) != kEmptyParent.substr(36, 16);
+}
+
+}  // namespace
+
+Trace::Trace(const web::Fields& request, Random& random) {
+  const std::string_view given = request.get("traceparent").value_or("");
+  is_callers_ = is_traceparent(given) && request.count("traceparent") == 1;
+  (is_callers_ ? given : kEmptyParent).copy(text_.data(), text_.size());
+  text_[0] = text_[1] = '0';
+  if (is_callers_) return;
+  for (const std::size_t start : {3U, 19U, 36U}) {
+    std::uint64_t bits = random.next() | 1;
+    for (std::size_t nth = 0; nth < 16; ++nth, bits >>= 4) text_[start + nth] = kHexDigits[bits & 15];
+  }
+}
+
+}  // namespace sluice::gateway

@@ -1,0 +1,26 @@
+// The trace context of a call (W3C Trace Context, level 1). Pure. Owner: a Visit.
+#pragma once
+
+#include <array>
+#include <string_view>
+
+#include "broker/web/fields.h"
+#include "protocol/base/random.h"
+
+namespace sluice::gateway {
+
+class Trace {
+ public:
+  /// Takes the request's `traceparent` if that is valid, and makes one otherwise.
+  Trace(const web::Fields& request, Random& random);
+
+  std::string_view parent() const { return {text_.data(), text_.size()}; }
+  std::string_view id() const { return parent().substr(3, 32); }
+  bool is_callers() const { return is_callers_; }
+
+ private:
+  std::array<char, 55> text_{};
+  bool is_callers_ = false;
+};
+
+}  // namespace sluice::gateway

@@ -1,0 +1,114 @@
+#include "client/gateway/visits/visit.h"
+
+#include "client/gateway/visits/cors.h"
+
+namespace sluice::gateway {
+
+Visit::Visit(Desk& at, web::Exchange& of)
+    : desk(at),
+      exchange(of),
+      remote(Remote::of(of.peer(), of.request().fields, at.context.options.trusted_proxies)),
+      trace(of.request().fields, at.random),
+      began_(at.context.clock.steady()) {}
+
+Visit::~Visit() {
+  work_.reset();
+  if (!is_answered()) {
+    status_ = 499;  // as nginx logs it
+    reason_ = "caller_left";
+    count(status_);
+  }
+  if (end_) --route->counts->streams;
+  if (!desk.context.options.access_log) return;
+  const std::string_view none;
+  desk.log.write({.route = route ? route->name : none,
+                  .method = request().method,
+                  .path = request().path(),
+                  .status = status_,
+                  .reason = reason_,
+                  .detail = detail_,
+                  .took = desk.context.clock.steady() - began_,
+                  .bytes_in = bytes_in_,
+                  .bytes_out = bytes_out_,
+                  .principal = principal(),
+                  .address = remote.address_text,
+                  .service = !route                         ? none
+                             : route->given.request.empty() ? route->given.service
+                                                            : route->given.request,
+                  .version = version,
+                  .instance = instance,
+                  .trace_id = trace.id()});
+}
+
+void Visit::count(int status) {
+  if (std::exchange(is_counted_, true)) return;
+  const SteadyTime now = desk.context.clock.steady();
+  (route ? *route->counts : desk.without_route).count(status, reason_, caller_name(), now - began_, now);
+  if (!tally) return;
+  if (status < 500 && !reason_.empty() && !has_reached_target)
+    return desk.meter.end(*std::exchange(tally, nullptr), Meter::Outcome::refused);
+  desk.meter.end(*tally, status < 500 ? Meter::Outcome::served : Meter::Outcome::failed);
+  tally->usage.bytes_in += bytes_in_;
+}
+
+void Visit::count_input(std::size_t bytes) {
+  bytes_in_ += bytes;
+  if (tally && is_counted_) tally->usage.bytes_in += bytes;
+}
+
+void Visit::answer(int status, web::Fields fields, web::Length length) {
+  status_ = status;
+  count(status);
+  if (route) add_cors_fields(route->given, request(), fields);
+  exchange.answer(status, fields, length);
+}
+
+void Visit::write(std::string_view piece, bool last) {
+  bytes_out_ += piece.size();
+  if (tally) tally->usage.bytes_out += piece.size();
+  exchange.write(piece, last);
+}
+
+void Visit::reply(WholeAnswer whole) {
+  answer(whole.status, std::move(whole.fields), whole.body.size());
+  write(whole.body, true);
+}
+
+void Visit::refuse(const Refusal& refusal, std::string detail, web::Fields fields) {
+  reason_ = refusal.reason;
+  detail_ = std::move(detail);
+  if (is_answered()) return exchange.abort();
+  count(refusal.status);
+  const bool is_stream = route && route->target ? !route->given.stream.empty() : asks_for_events(request());
+  reply(is_stream && is_passing(refusal) ? retry_answer_for(refusal, desk.random.next(), std::move(fields))
+                                         : answer_for(refusal, trace.id(), std::move(fields)));
+}
+
+void Visit::last_until(UniqueFunction<void(Ending)> end) {
+  ++route->counts->streams;
+  end_ = std::make_unique<web::Deadline>(desk.context.clock, [this, end = std::move(end)]() mutable {
+    end(desk.context.clock.steady() < ending_at_ ? Ending::expired : *ending_);
+  });
+  plan_end();
+}
+
+void Visit::end_lasting(Ending why, Nanos after) {
+  ending_ = std::max(why, ending_.value_or(why));
+  ending_at_ = std::min(ending_at_, desk.context.clock.steady() + after);
+  plan_end();
+}
+
+void Visit::renew(CallerPtr same) {
+  caller = std::move(same);
+  plan_end();
+}
+
+void Visit::plan_end() {
+  constexpr Millis kNever = std::chrono::days(3'650);
+  if (!end_) return;
+  const Clock& clock = desk.context.clock;
+  const Nanos login_left = caller ? std::min(WallTime(caller->expires_ms) - clock.wall(), kNever) : kNever;
+  if (ending_ || login_left < kNever) end_->set(std::min(login_left, ending_at_ - clock.steady()));
+}
+
+}  // namespace sluice::gateway
