@@ -153,6 +153,10 @@ class ByMouse(PageTest):
         self.assertEqual(self.page.clicks, 1)
         self.ok(*self.page.find("tbody code").text.split()[1:])
         wait_until(lambda: self.run_cli("consume", "payments", SLUICE_BROKER=billing).status == 0, "the command has permitted it")
+        self.ok("auth", "issuer", "add", "corp", "http://127.0.0.1:1", "--audience", "sluice", "--logins")
+        self.ok("auth", "user", "link", "billing", "corp", "pod-7")
+        for text in ("Its keys can't be fetched", "tokens of http://127.0.0.1:1 for sluice", "corp:pod-7"):
+            self.page.sees(text)
 
 
 class WithThreeNodes(WithBrowser, NodesTest):

@@ -294,7 +294,31 @@ export interface Rule {
   deny: boolean;
 }
 
-export interface Access extends List<{ name: string; enabled: boolean; comment: string; roles: string[]; rules?: Rule[] }> {
+export interface Issuer {
+  name: string;
+  kind: "tokens" | "certificates";
+  url: string;
+  audiences: string[];
+  require: string[];
+  roles: string[];
+  logins: boolean;
+  keys: number;
+  failure: string;
+  failing_since_ms: number;
+}
+
+interface User {
+  name: string;
+  enabled: boolean;
+  comment: string;
+  roles: string[];
+  links: { issuer: string; subject: string }[];
+  rules?: Rule[];
+}
+
+export interface Access extends List<User> {
+  issuers: Issuer[];
+  subject_rules?: Rule[];
   requires_login: boolean;
   requires_tls: boolean;
   complete: boolean;

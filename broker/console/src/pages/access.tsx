@@ -4,13 +4,17 @@ import { Badge, Command, Empty, Notice, Page } from "../parts/page";
 import { Filter, Pager, Table, listParameters } from "../parts/table";
 import { usePoll } from "../poll";
 import { href, parameter } from "../route";
-import type { Access, Rule } from "../types";
+import type { Access, Issuer, Rule } from "../types";
 
 const resourceOf = ({ resource, name }: { resource: string; name: string }): string => (resource === "cluster" ? "the cluster" : `${resource} ${visible(name, 300)}`);
 
+/** Commands name the subject of an issuer by its whole principal. */
+const nameInCommand = (who: string): string => word(who.includes(":") ? "User:" + who : who);
+
 function Rules({ who, rules, roles }: { who: string; rules: Rule[]; roles: string[] }) {
-  const command = `sluice auth allow ${word(who)} --consume TOPIC --group GROUP`;
+  const command = `sluice auth allow ${nameInCommand(who)} --consume TOPIC --group GROUP`;
   if (roles.includes("admin")) return <p>An administrator may do everything.</p>;
+  if (rules.length === 0 && who.includes(":")) return <Empty command={command}>No rule names this subject. Its issuer may give it roles.</Empty>;
   if (rules.length === 0) return <Empty command={command}>No rule names this user, so it may do nothing.</Empty>;
   return (
     <>
@@ -22,6 +26,30 @@ function Rules({ who, rules, roles }: { who: string; rules: Rule[]; roles: strin
       ]} />
       <p><span class="quiet">To add a right:</span> <Command text={command} /></p>
     </>
+  );
+}
+
+const linkedSubjects = {
+  name: "Linked subjects",
+  cell: ({ links }: Access["items"][number]) => visible(links.map(({ issuer, subject }) => `${issuer}:${subject}`).join(", ") || "-", 500),
+};
+
+function Issuers({ issuers }: { issuers: Issuer[] }) {
+  return (
+    <section>
+      <h2>Outside issuers</h2>
+      {issuers.filter(({ failure }) => failure).map(({ name, failure, failing_since_ms }) => (
+        <Notice key={name} kind="warning" label={name}>Its keys can't be fetched: {visible(failure, 500)}. That began {ago(failing_since_ms)}.</Notice>
+      ))}
+      <Table label="Outside issuers" rows={issuers} keyOf={({ name }) => name} columns={[
+        { name: "Issuer", cell: ({ name }) => name },
+        { name: "Issues", cell: ({ kind, url, audiences }) => (kind === "tokens" ? visible(`tokens of ${url} for ${audiences.join(", ")}`, 500) : kind) },
+        { name: "Accepted by", cell: ({ logins }) => (logins ? "the broker and gateways" : "gateways") },
+        { name: "Keys", figure: true, cell: ({ keys }) => number(keys) },
+        { name: "Requires", cell: (issuer) => visible(issuer.require.join(", ") || "-", 500) },
+        { name: "Roles", cell: ({ roles }) => visible(roles.join(", ") || "-", 500) },
+      ]} />
+    </section>
   );
 }
 
@@ -45,19 +73,22 @@ function Details({ access, who }: { access: Access; who?: string }) {
         )}
       </section>
       {who !== undefined && user?.rules && <section><h2>Rights</h2><Rules who={who} rules={user.rules} roles={user.roles} /></section>}
-      {access.complete && (
+      {who !== undefined && access.subject_rules && <section><h2>Rights</h2><Rules who={who} rules={access.subject_rules} roles={[]} /></section>}
+      {access.complete && !access.subject_rules && (
         <section>
           <h2>{who === undefined ? "Users" : "User"}</h2>
           {access.total === 0 ? <Empty command={"sluice auth user add " + word(who ?? "billing")}>There is no {(who ?? parameter("find")) && "such "}user.</Empty> : (
             <Table label="Users" rows={access.items} keyOf={({ name }) => name} columns={[
               { name: "User", cell: ({ name, enabled }) => <><a href={href("access", { who: name })}>{visible(name)}</a> {!enabled && <Badge kind="warning">disabled</Badge>}</> },
               { name: "Roles", cell: ({ roles }) => visible(roles.join(", ") || "-") },
+              ...(access.issuers.length > 0 ? [linkedSubjects] : []),
               { name: "Comment", cell: ({ comment }) => visible(comment) },
             ]} />
           )}
           <Pager total={access.total} />
         </section>
       )}
+      {who === undefined && access.issuers.length > 0 && <Issuers issuers={access.issuers} />}
       {access.clients.length > 0 && (
         <section>
           <h2>Clients without a login or TLS</h2>
@@ -78,7 +109,7 @@ export function AccessPage() {
   const who = parameter("who");
   const { data: access, error } = usePoll<Access>("access", { who, ...listParameters() });
   return (
-    <Page title={who === undefined ? "Access" : "Access of " + who} command={who === undefined ? "sluice auth status" : "sluice auth list " + word(who)} error={error}
+    <Page title={who === undefined ? "Access" : "Access of " + who} command={who === undefined ? "sluice auth status" : "sluice auth list " + nameInCommand(who)} error={error}
       actions={who === undefined && <Filter label="Filter users" />}>
       {access && <Details access={access} who={who} />}
     </Page>
