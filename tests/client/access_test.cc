@@ -7,7 +7,7 @@
 #include <fstream>
 #include <future>
 
-#include "broker/core/access/rows.h"
+#include "broker/core/access/auth_view.h"
 #include "protocol/sasl/crypto.h"
 #include "tests/client/client_fixture.h"
 
@@ -288,6 +288,37 @@ TEST_F(ClientTest, WithoutALoginTheCallerIsAnonymous) {
   const Responder service =
       need(client_.serve({.subject = "who"}, [](Invocation asked) { asked.reply(asked.caller()); }).get());
   EXPECT_EQ(need(client_.request({.subject = "who"}).get()).body, "User:ANONYMOUS");
+}
+
+TEST_F(GuardedBroker, AGatewayFollowsTheUsersOnceItHasTheRight) {
+  const Client gateway = user("edge");
+  add_user("anna");
+  const KeyFollower follower =
+      gateway.admin().follow_auth([this, view = std::make_shared<broker::AuthView>()](const KeyChanges& changes) {
+        for (const ConfigEntry& entry : changes.changed) view->apply(entry.key, entry.value);
+        const bool knows = view->secret_with_hash(sasl::digest(sasl::Hash::sha256, secret_of("anna"))) != nullptr;
+        heard_.add(knows ? "known" : "hidden");
+      });
+  for (int nth = 0; nth < 100'000 && !follower.failure(); ++nth) need(gateway.admin().ping().get());
+  EXPECT_EQ(follower.failure().value_or(Error()).code, ErrorCode::unauthorized);
+  EXPECT_EQ(failure_of(gateway.admin().refresh_issuer("corp").get()), ErrorCode::unauthorized);
+  allow(may("edge", Operation::cluster_action, Resource::cluster, std::string(broker::kClusterName)));
+  EXPECT_TRUE(heard_.await("known"));
+  EXPECT_FALSE(follower.failure());
+  EXPECT_EQ(failure_of(gateway.admin().refresh_issuer("corp").get()), ErrorCode::not_found);
+  write({{"role/admin/anna", "{}"}});
+  EXPECT_TRUE(heard_.await("known\nhidden"));
+  need(follower.close().get());
+}
+
+TEST_F(GuardedBroker, AWebhookKeepsItsPreviousSecret) {
+  const auto secrets_of = [this](const std::string& value) {
+    need(owner_.admin().write_config({{"sluice-gateway/webhook/w", value}}).get());
+    return need(owner_.admin().webhook_secrets("sluice-gateway/webhook/w").get());
+  };
+  const auto first = secrets_of(R"({"salt":"a"})"), second = secrets_of(R"({"salt":"b","previous_salt":"a"})");
+  EXPECT_EQ(first, std::vector{second.at(1)});
+  EXPECT_NE(second.at(0), second.at(1));
 }
 
 }  // namespace

@@ -75,5 +75,17 @@ TEST_F(BalancerTest, ASplitWithoutInstancesFallsBackAndIsCounted) {
   EXPECT_EQ(balancer_.fallbacks(), 1'000U);
 }
 
+TEST_F(BalancerTest, ARetryAvoidsTheEndpointsThatItNames) {
+  add("a");
+  balancer_.put({.key = "b", .id = "b", .state = InstanceState::up, .endpoints = {{"http", "host", 81}}});
+  for (int nth = 0; nth < 50; ++nth) {
+    const auto chosen = balancer_.choose({.except = {{"", "host", 80}, {"", "other", 81}}}, now_);
+    EXPECT_EQ(chosen->instance.id, "b");
+    balancer_.finish(*chosen, true, 1ms, now_);
+  }
+  EXPECT_EQ(balancer_.choose({.except = {{"", "host", 80}, {"", "host", 81}}}, now_), nullptr);
+  EXPECT_GT(share_of("a"), 100);
+}
+
 }  // namespace
 }  // namespace sluice

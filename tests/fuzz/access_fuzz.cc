@@ -5,11 +5,13 @@
 #include <string_view>
 #include <vector>
 
-#include "broker/core/access/auth_view.h"
+#include "broker/core/access/credentials.h"
 #include "protocol/base/check.h"
 #include "protocol/sasl/base64url.h"
+#include "protocol/sasl/client_certificate.h"
 #include "protocol/sasl/jwt.h"
 #include "protocol/sasl/oauthbearer.h"
+#include "protocol/sasl/outside_token.h"
 #include "protocol/sasl/plain.h"
 #include "protocol/sasl/scram.h"
 #include "protocol/sasl/secret.h"
@@ -56,18 +58,23 @@ Result<Claims> verify_with(const PublicKey& key, std::string_view token) {
                               .valid_from_ms = [](std::string_view) { return std::optional<std::int64_t>(5); }});
 }
 
-/// The parts are header, claims and signature, as they are before base64url.
-void fuzz_token(std::string_view input) {
+const KeyPair& signing_pair() {
   static const KeyPair kPair = [] {
     SeededRandom random(1);
     return make_key_pair(random);
   }();
-  CHECK(!verify_with(kPair.public_key, input), "nobody makes a token without the key");
+  return kPair;
+}
+
+/// The parts are header, claims and signature, as they are before base64url.
+void fuzz_token(std::string_view input) {
+  const KeyPair& pair = signing_pair();
+  CHECK(!verify_with(pair.public_key, input), "nobody makes a token without the key");
   const std::string_view header = take_line(input), claims = take_line(input);
   const std::string forged = to_base64url(header) + "." + to_base64url(claims) + "." + to_base64url(input);
-  CHECK(!verify_with(kPair.public_key, forged), "nobody makes a token without the key");
-  if (const auto token = sign_jws(kPair.private_key, "k", "at+jwt", claims))
-    if (const auto valid = verify_with(kPair.public_key, *token))
+  CHECK(!verify_with(pair.public_key, forged), "nobody makes a token without the key");
+  if (const auto token = sign_jws(pair.private_key, "k", "at+jwt", claims))
+    if (const auto valid = verify_with(pair.public_key, *token))
       CHECK(valid->issued_ms >= 5 && valid->expires_ms + kTokenToleranceMs > 1'000'000);
 }
 
@@ -101,16 +108,61 @@ void fuzz_rows(std::string_view input) {
     check_row_survives(decode_limits, value);
     check_row_survives(decode_signing_key, value);
     check_row_survives(decode_sealed_key, value);
+    check_row_survives(decode_issuer, value);
+    check_row_survives(decode_issuer_keys, value);
     const Access& access = view.access_of("anna");
     const Right right{Resource::topic, Operation::write};
     if (access.allows(right, "payments")) CHECK(access.allows_any(right) && !access.denying_rule(right, "payments"));
   }
 }
 
+/// The parts are as in fuzz_token().
+void fuzz_outside_token(std::string_view input) {
+  constexpr WallTime kNow(1'000'000);
+  const KeyPair& pair = signing_pair();
+  AuthView view;
+  view.apply(
+      issuer_key("corp"),
+      encode_row(Issuer{
+          .url = "https://i", .audiences = {"a"}, .has_given_keys = true, .roles = {{"realm.roles", "x", "ops"}}}));
+  view.apply(issuer_keys_key("corp"), encode_row(IssuerKeys{{{"k", "ES256", pair.public_key.x, pair.public_key.y},
+                                                             {"r", "RS256", std::string(256, '\xff'), {1, 0, 1}}}}));
+  CHECK(view.keys_of("corp").keys.size() == 2);
+  const std::string_view header = take_line(input), claims = take_line(input);
+  const std::string forged = to_base64url(header) + "." + to_base64url(claims) + "." + to_base64url(input);
+  CHECK(!check_outside_token(view, forged, kNow, Entrance::gateway), "nobody makes a token without the key");
+  const std::string token = sign_jws(pair.private_key, "k", "JWT", claims).value_or("");
+  CHECK(!check_outside_token(view, token, kNow, Entrance::broker), "the issuer has no logins");
+  if (const auto identity = check_outside_token(view, token, kNow, Entrance::gateway))
+    CHECK(subject_in(identity->principal) && identity->principal == "User:corp:" + identity->subject &&
+          identity->subject.find('\n') == std::string::npos && identity->expires_ms > kNow.count());
+}
+
+void fuzz_issuer_documents(std::string_view input) {
+  if (const auto url = key_set_url(input, "https://i")) CHECK(is_safe_to_fetch(*url));
+  const auto keys = read_key_set(input);
+  if (!keys) return;
+  CHECK(read_key_set(write_key_set(*keys)).value() == *keys);
+  for (const OutsideKey& key : *keys)
+    is_signed_by(key,
+                 to_base64url(R"({"alg":")" + key.algorithm + "\"}") + ".e30." + to_base64url(key.first + key.second));
+}
+
+/// The input is PEM, or one certificate as DER.
+void fuzz_certificates(std::string_view input) {
+  const auto certificates = certificates_of_pem(input).value_or(std::vector{std::string(input)});
+  const auto chain = ClientChain::read(certificates);
+  if (!chain) return;
+  CHECK(chain->claims().values("dn").size() <= 1);
+  CHECK(chain->verify({}, 1'000'000).length == 0, "nobody is trusted without a CA");
+  CHECK(chain->verify(certificates, 1'000'000).length <= 2 * ClientChain::kMostCertificates);
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  constexpr std::array kTargets{fuzz_scram, fuzz_single_messages, fuzz_token, fuzz_keys, fuzz_rows};
+  constexpr std::array kTargets{fuzz_scram,         fuzz_single_messages,  fuzz_token,       fuzz_keys, fuzz_rows,
+                                fuzz_outside_token, fuzz_issuer_documents, fuzz_certificates};
   if (size > 0) kTargets[data[0] % kTargets.size()]({reinterpret_cast<const char*>(data) + 1, size - 1});
   return 0;
 }

@@ -11,10 +11,15 @@ from guarded_site import Site, known_part
 from kafka_shapes import KafkaClient
 
 HERE = pathlib.Path(__file__).resolve().parent
+ADD_ISSUER = "auth issuer add corp http://127.0.0.1:1 --audience sluice"
 
 
 def needs_queues(node):
-    return "queues" in json.loads((node.data / "node.json").read_text())["needs"]
+    return "queues" in needs(node)
+
+
+def needs(node):
+    return json.loads((node.data / "node.json").read_text())["needs"]
 
 
 class ReleasedGuardedData(BrokerTest):
@@ -62,10 +67,10 @@ class ReleasedGuardedData(BrokerTest):
         self.is_as_it_was(third)
         self.takes_changes(third)
 
-    def test_a_cluster_has_queues_only_after_its_upgrade_is_finished(self):
+    def test_a_cluster_has_queues_and_issuers_only_after_its_upgrade_is_finished(self):
         nodes = self.open("cluster", 3, "b11f1df")
         for node in nodes:
-            for words in ("queue create jobs --topic orders", "work orders --queue jobs -- true", "queue describe jobs", "queue delete jobs --yes"):
+            for words in ("queue create jobs --topic orders", "work orders --queue jobs -- true", "queue describe jobs", "queue delete jobs --yes", ADD_ISSUER):
                 self.assertIn("sluice cluster upgrade --finish", self.site.attempt(node, words).stderr)
             self.site.run(node, "queue list")
             with contextlib.closing(KafkaClient(node).logged_in("anna", secret_of("anna"))) as kafka:
@@ -78,3 +83,5 @@ class ReleasedGuardedData(BrokerTest):
         self.site.run(nodes[1], "queue create jobs --topic orders")
         self.site.run(nodes[2], "queue describe jobs")
         wait_until(lambda: all(map(needs_queues, nodes)), "all directories shut the release out")
+        self.site.run(nodes[1], ADD_ISSUER)
+        wait_until(lambda: all("issuers" in needs(node) for node in nodes), "all directories need issuers")

@@ -51,6 +51,8 @@ TEST(NodeProblems, EachHasItsThreshold) {
        [](NodeFacts& node) { node.tls.certificate_left = std::chrono::days(14); }},
       {"certificate_expires?", as_it_is, [](NodeFacts& node) { node.tls.certificate_left = std::chrono::days(8); }},
       {"certificate_expires", as_it_is, [](NodeFacts& node) { node.tls.certificate_left = std::chrono::days(7); }},
+      {"issuer_unreachable", [](NodeFacts& node) { node.issuers = {{"corp", 1, "refused", std::chrono::minutes(59)}}; },
+       [](NodeFacts& node) { node.issuers = {{"corp", 1, "refused", std::chrono::hours(1)}}; }},
       {"certificate_expired!", as_it_is, [](NodeFacts& node) { node.tls.certificate_left = Millis(0); }},
       {"certificate_not_yet_valid!", as_it_is, [](NodeFacts& node) { node.tls.faults.not_yet_valid = true; }},
       {"certificate_lacks_name", as_it_is, [](NodeFacts& node) { node.tls.faults.missing_names = "a.example"; }},

@@ -122,5 +122,27 @@ TEST(UserBudgetTest, AllowsABurstAndThenTheRate) {
   EXPECT_EQ(budget.wait(Traffic::produce, now), UserBudget::kMostWait);
 }
 
+TEST_F(AuthWriteTest, IssuersAndLinksHaveLimits) {
+  const auto add_issuer = [this](const std::string& name) {
+    return write({{issuer_key(name), encode_row(Issuer{.url = "https://id.example", .audiences = {name}})}});
+  };
+  for (std::size_t nth = 0; nth < kMostIssuers; ++nth) ASSERT_EQ(add_issuer("i" + std::to_string(nth)), "ok");
+  EXPECT_EQ(add_issuer("more"), "limit_reached");
+  EXPECT_EQ(add_issuer("i0"), "ok");
+  const std::string link = encode_row(SubjectLink{"anna"});
+  for (std::size_t nth = 1; nth < kMostSubjectLinks; ++nth) view_.apply(link_key("i0", std::to_string(nth)), link);
+  EXPECT_EQ(write({{"user/anna", "{}"}, {link_key("i1", "last"), link}}), "ok");
+  EXPECT_EQ(write({{link_key("i1", "more"), link}}), "limit_reached");
+}
+
+TEST_F(AuthWriteTest, SubjectsKeepTheirOwnRightsWhenTheViewForgetsOthers) {
+  ASSERT_EQ(write({{issuer_key("corp"), encode_row(Issuer{.url = "https://id.example", .audiences = {"a"}})}}), "ok");
+  add({"Role:ops", Resource::topic, "t", false, Operation::read, false});
+  for (std::size_t nth = 0; nth < 3 * AuthView::kMostSubjectAccesses; ++nth) {
+    const std::string holder = "corp:anna\n" + std::to_string(nth) + (nth % 3 == 0 ? "\nops" : "");
+    ASSERT_EQ(view_.access_of(holder).allows({Resource::topic, Operation::read}, "t"), nth % 3 == 0);
+  }
+}
+
 }  // namespace
 }  // namespace sluice::broker

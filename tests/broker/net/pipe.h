@@ -3,6 +3,7 @@
 #pragma once
 
 #include <algorithm>
+#include <map>
 #include <memory>
 #include <string>
 #include <utility>
@@ -108,10 +109,15 @@ class FixedTlsNode final : public TlsNode {
     if (!current) return fail(Errc::not_ready, "it is being made");
     return current;
   }
+  std::shared_ptr<const TlsIdentity> identity_for(std::string_view name) override {
+    const auto found = by_name.find(name);
+    return found == by_name.end() ? nullptr : found->second;
+  }
   TlsTrust pin() const { return {TlsTrust::Kind::pin, inspect_identity(authority).value().pin}; }
 
   const TlsIdentity authority = make_authority(days_from_now(-9, 9)).value();
   std::shared_ptr<const TlsIdentity> current;
+  std::map<std::string, std::shared_ptr<const TlsIdentity>, std::less<>> by_name;
 };
 
 }  // namespace sluice::broker

@@ -6,6 +6,7 @@
 #include <fstream>
 #include <optional>
 
+#include "broker/net/openssl.h"
 #include "tests/broker/net/drive.h"
 #include "tests/broker/net/pipe.h"
 
@@ -26,7 +27,7 @@ class Tls : public ::testing::Test {
     connected_.reset();
     server_ = std::make_unique<PipeEnd>(loop_, up_, down_);
     ASSERT_TRUE(tls_.upgrade(server_, {}));
-    auto client = TlsClient::make(trust);
+    auto client = TlsClient::make(trust, {}, shown_);
     ASSERT_TRUE(client) << client.error().message;
     give_up_ = (*client)->connect(loop_, std::make_unique<PipeEnd>(loop_, down_, up_), host, [this](auto stream) {
       connected_ = stream ? Result<void>() : fail(stream.error());
@@ -82,7 +83,9 @@ class Tls : public ::testing::Test {
 
   EventLoop loop_;
   std::shared_ptr<FixedTlsNode> node_ = std::make_shared<FixedTlsNode>(2);
-  TlsServer tls_{loop_, node_};
+  bool asks_ = false;
+  const TlsIdentity* shown_ = nullptr;
+  TlsServer tls_{loop_, node_, {{"h2", "http/1.1"}, [this] { return asks_; }}};
   std::shared_ptr<Wire> up_ = std::make_shared<Wire>(), down_ = std::make_shared<Wire>();
   std::unique_ptr<Stream> server_, client_;
   UniqueFunction<void()> give_up_;
@@ -338,6 +341,65 @@ TEST(Certificates, HaveTheirNamesAndTimesAndNeedTheirKey) {
   EXPECT_EQ(certificate_name("[0:0::1]"), "::1");
   for (const char* wrong : {"", "a,DNS:b", "a..b", ".a", "a b", "*", "a.*.b", "h\xc3\xa4"})
     EXPECT_EQ(certificate_name(wrong), "") << wrong;
+}
+
+TEST_F(Tls, EachServerNameGetsItsIdentityAlsoAboveTheLimitOfContexts) {
+  for (std::size_t nth = 0; nth <= TlsServer::kMostContexts; ++nth) {
+    const std::string name = "host" + std::to_string(nth);
+    node_->by_name[name] =
+        std::make_shared<TlsIdentity>(issue_certificate(node_->authority, {name}, days_from_now(-1, 1)).value());
+    ASSERT_EQ(refusal(node_->pin(), name), "");
+  }
+  for (const char* name : {"HOST0", "localhost", "127.0.0.1"}) EXPECT_EQ(refusal(node_->pin(), name), "") << name;
+  EXPECT_SAYS(refusal(node_->pin(), "stranger"), "stranger");
+}
+
+TEST_F(Tls, TrustsTheCasInAText) {
+  EXPECT_EQ(refusal({TlsTrust::Kind::pem, node_->authority.chain_pem}), "");
+  EXPECT_SAYS(refusal({TlsTrust::Kind::pem, FixedTlsNode().authority.chain_pem}), "not from the given CA");
+  EXPECT_FALSE(TlsClient::make({TlsTrust::Kind::pem, "no PEM"}));
+}
+
+TEST_F(Tls, AServerThatAsksGetsAnyChainOrNone) {
+  const FixedTlsNode stranger;
+  node_->by_name["localhost"] = std::make_shared<TlsIdentity>(*node_->current);
+  for (const bool asks : {false, true})
+    for (const bool shows : {false, true}) {
+      asks_ = asks;
+      shown_ = shows ? stranger.current.get() : nullptr;
+      ASSERT_EQ(refusal(node_->pin()), "");
+      const std::string sent = write(*client_, {5});
+      EXPECT_EQ(read_all(*server_, 5), sent);
+      EXPECT_EQ(server_->peer_certificates().size(), asks && shows ? 2U : 0U);
+    }
+}
+
+TEST_F(Tls, TheServersOrderChoosesTheProtocol) {
+  const auto chosen_of = [this](std::string_view offered) {
+    const auto context = openssl::make_context(nullptr, TLS_client_method()).value();
+    const openssl::Owned<SSL> ssl(SSL_new(context.get()));
+    SSL_set_bio(ssl.get(), BIO_new(BIO_s_mem()), BIO_new(BIO_s_mem()));
+    SSL_set_alpn_protos(ssl.get(), reinterpret_cast<const unsigned char*>(offered.data()),
+                        static_cast<unsigned>(offered.size()));
+    SSL_connect(ssl.get());
+    std::string hello(BIO_ctrl_pending(SSL_get_wbio(ssl.get())), '\0');
+    BIO_read(SSL_get_wbio(ssl.get()), hello.data(), static_cast<int>(hello.size()));
+    new_wires();
+    server_ = std::make_unique<PipeEnd>(loop_, up_, down_);
+    client_ = std::make_unique<PipeEnd>(loop_, down_, up_);
+    EXPECT_TRUE(tls_.upgrade(server_, as_bytes(hello)));
+    settle();
+    const std::string answer = read(*client_).value();
+    BIO_write(SSL_get_rbio(ssl.get()), answer.data(), static_cast<int>(answer.size()));
+    EXPECT_EQ(SSL_connect(ssl.get()), 1);
+    const unsigned char* name = nullptr;
+    unsigned size = 0;
+    SSL_get0_alpn_selected(ssl.get(), &name, &size);
+    return std::string(name, name + size);
+  };
+  EXPECT_EQ(chosen_of("\x08http/1.1\x02h2"), "h2");
+  EXPECT_EQ(chosen_of("\x02h3\x08http/1.1"), "http/1.1");
+  EXPECT_EQ(chosen_of("\x02h3"), "");
 }
 
 }  // namespace

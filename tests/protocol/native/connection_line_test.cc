@@ -84,5 +84,14 @@ TEST(ConnectionLine, SecretsAreHiddenInAnyText) {
     EXPECT_EQ(without_secrets(text), text);
 }
 
+TEST(ConnectionLine, NamesTheFilesOfALogin) {
+  const ConnectionLine line{"", "", "h", LineTls::system, "", "/a&b", "c.pem", "k.pem"};
+  EXPECT_EQ(parse_connection_line("sluice://h?key=k.pem&token-file=/a%26b&cert=file:c.pem&tls=on"), line);
+  EXPECT_EQ(parse_connection_line(line_text(line)), line);
+  for (const char* wrong : {"sluice://h?token-file=", "sluice://h?token-file=a&token-file=b", "sluice://h?cert=c",
+                            "sluice://h?tls=on&key=k", "sluice://a:s@h?token-file=t"})
+    EXPECT_FALSE(parse_connection_line(wrong)) << wrong;
+}
+
 }  // namespace
 }  // namespace sluice::native

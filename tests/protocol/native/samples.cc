@@ -130,6 +130,7 @@ void add_session(Samples& out) {
     m.set_principal("User:billing");
     m.set_in_cluster(true);
     m.set_cut_off(true);
+    m.set_login_lifetime_ms(300'000);
   });
   out.add<pb::Error>(FrameKind::error, 2, [](pb::Error& m) {
     fill_sample_error(m);
@@ -605,6 +606,8 @@ void add_rows(Samples& out) {
     m.set_revision(90);
     m.set_follow(true);
     m.set_with_verifiers(true);
+    m.set_with_hashes(true);
+    m.set_only_current(true);
   });
   out.add<pb::Rows>(FrameKind::rows, 26, [](pb::Rows& m) {
     fill_row(*m.add_rows());
@@ -770,12 +773,6 @@ void add_issuers(Samples& out) {
     m.add_secrets("\xff");
   });
   out.add<pb::CatchUp>(FrameKind::catch_up, 34, [](pb::CatchUp&) {});
-  out.add<pb::ReadRows>(FrameKind::read_rows, 34, [](pb::ReadRows& m) {
-    m.set_table("_auth");
-    m.set_with_hashes(true);
-    m.set_only_current(true);
-  });
-  out.add<pb::Welcome>(FrameKind::welcome, 34, [](pb::Welcome& m) { m.set_login_lifetime_ms(300'000); });
 }
 
 void add_cluster(Samples& out) {

@@ -1,8 +1,10 @@
 // The time until a client is connected, and until it publishes again after a lost connection, in virtual time.
 #include <fmt/core.h>
 #include <gtest/gtest.h>
+#include <sluice/config.h>
 #include <sluice/discovery.h>
 
+#include "tests/broker/app/scratch.h"
 #include "tests/sim/client/process.h"
 #include "tests/sim/node/node_life.h"
 
@@ -318,6 +320,86 @@ TEST_F(RecoveryTest, AllAddressesOfANameAreTriedInOrder) {
   process.runtime->set_addresses("events", {"nobody", "silent", "node-1"});
   EXPECT_LT(answered(process.client), 1s);
   EXPECT_EQ(ignored_.size(), 1U);
+}
+
+class FollowedKeys : public RecoveryTest {
+ protected:
+  using Keys = std::map<std::string, std::string>;
+  ~FollowedKeys() override { stop(); }
+
+  void start(bool reaches_node) {
+    ClientOptions cached = options();
+    cached.cache_dir = cache_.path();
+    process_ = std::make_unique<Process>(scheduler_, network_, 5, std::move(cached));
+    if (!reaches_node) network_.block(process_->owner(), node_->owner());
+    follower_ = process_->client.admin().follow_config({"in/"}, [this](const KeyChanges& changes) {
+      if (changes.whole) keys_.clear();
+      for (const ConfigEntry& entry : changes.changed) keys_[entry.key] = entry.value;
+      for (const std::string& key : changes.removed) keys_.erase(key);
+    });
+    scheduler_.run_for(5s);
+  }
+  void stop() {
+    follower_ = KeyFollower();
+    process_->client = Client();
+    scheduler_.run_for(1s);
+    scheduler_.cancel_owner(process_->owner());
+    keys_.clear();
+  }
+  void reach_node() {
+    network_.unblock(process_->owner(), node_->owner());
+    scheduler_.run_for(10s);
+  }
+  void write(std::vector<ConfigWrite> writes) {
+    client_.client.admin().write_config(std::move(writes)).then([](const Result<std::uint64_t>& written) {
+      EXPECT_TRUE(written);
+    });
+    scheduler_.run_for(1s);
+  }
+  double stale_s() const { return std::chrono::duration<double>(follower_.stale_for()).count(); }
+
+  broker::Scratch cache_;
+  std::unique_ptr<Process> process_;
+  KeyFollower follower_;
+  Keys keys_;
+};
+
+TEST_F(FollowedKeys, AreStaleWhileTheNodeIsSilentAndThenCatchUp) {
+  write({{"in/a", "1"}, {"in/b", "2"}, {"out", "3"}});
+  start(true);
+  write({{"in/b"}});
+  scheduler_.run_for(1min);
+  EXPECT_EQ(keys_, (Keys{{"in/a", "1"}}));
+  EXPECT_EQ(stale_s(), 0);
+  network_.block(process_->owner(), node_->owner());
+  write({{"in/a"}, {"in/c", "4"}});
+  scheduler_.run_for(3s);
+  EXPECT_NEAR(stale_s(), 4.5, 0.6);
+  scheduler_.run_for(100s);
+  EXPECT_NEAR(stale_s(), 104.5, 0.6);
+  EXPECT_FALSE(follower_.failure());
+  reach_node();
+  EXPECT_EQ(stale_s(), 0);
+  follower_.close().then([](const Result<void>& closed) { EXPECT_TRUE(closed); });
+  write({{"in/d", "5"}});
+  EXPECT_EQ(keys_, (Keys{{"in/c", "4"}}));
+}
+
+TEST_F(FollowedKeys, ComeFromTheCacheWithTheirAge) {
+  write({{"in/a", "1"}});
+  start(false);
+  EXPECT_EQ(follower_.stale_for(), Millis::max());
+  reach_node();
+  scheduler_.run_for(1min);
+  stop();
+  write({{"in/a"}});
+  scheduler_.run_for(100s);
+  start(false);
+  EXPECT_EQ(keys_, (Keys{{"in/a", "1"}}));
+  EXPECT_NEAR(stale_s(), 113, 6) << "the cache notes the time every 10 s";
+  reach_node();
+  EXPECT_EQ(keys_, Keys());
+  EXPECT_EQ(stale_s(), 0);
 }
 
 }  // namespace

@@ -151,7 +151,7 @@ def vectors():
         (n, "WELCOME", 1, Welcome(version=1, cluster_id="c-1", node_id=1, nodes=NODES, max_frame_bytes=64 << 20,
                                   max_header_bytes=256 << 10, max_requests_in_flight=64, publish_window_bytes=16 << 20,
                                   server_software="sluiced/0.1.0", features=4, idle_timeout_ms=600000,
-                                  principal="User:billing", in_cluster=True, cut_off=True)),
+                                  principal="User:billing", in_cluster=True, cut_off=True, login_lifetime_ms=300000)),
         (n, "ERROR", 2, an_error(retriable=True, retry_after_ms=250, topic="orders.paid", partition=0)),
         (n, "NOTICE", 0, Notice(error=an_error(), count=17)),
         (n, "FLOW", 0, Flow(publish_window_bytes=1 << 20)),
@@ -270,7 +270,8 @@ def vectors():
         (p, "DELETE_GROUP", 25, DeleteGroup(name="billing")),
         (p, "CHANGE_GROUP", 25, ChangeGroup(name="billing", positions=[GroupCommit.Part(topic="orders.created", partition=7, offset=43)],
                                             remove_member="pod-1", muted=False, check_rights=True)),
-        (p, "READ_ROWS", 26, ReadRows(table="_config", prefixes=["config/", "other/"], revision=90, follow=True, with_verifiers=True, names=["db.pool"])),
+        (p, "READ_ROWS", 26, ReadRows(table="_config", prefixes=["config/", "other/"], revision=90, follow=True, with_verifiers=True, names=["db.pool"],
+                                      with_hashes=True, only_current=True)),
         (n, "ROWS", 26, Rows(rows=[a_row(), Row(key="other/gone", removed=True, revision=92)], whole=True, synced=True, revision=92)),
         (p, "WRITE_ROWS", 27, WriteRows(table="_config", comment="black friday", validate_only=True, parts=[
             WriteRows.Part(key="a", value_bytes=2, expected_revision=0, flags=7), WriteRows.Part(key="b")]), b"64"),
@@ -310,8 +311,6 @@ def vectors():
         (p, "WEBHOOK_SECRETS", 34, WebhookSecrets(key="sluice-gateway/webhook/acme")),
         (n, "WEBHOOK_SECRETS_REPLY", 34, WebhookSecretsReply(secrets=[b"new", b"\xff"])),
         (p, "CATCH_UP", 34, CatchUp()),
-        (p, "READ_ROWS", 34, ReadRows(table="_auth", with_hashes=True, only_current=True)),
-        (n, "WELCOME", 34, Welcome(login_lifetime_ms=300000)),
         (p, "CLUSTER_STATUS", 35, ClusterStatus()),
         (n, "CLUSTER_STATUS_REPLY", 35, ClusterStatusReply(
             members=[ClusterStatusReply.Member(id=2, address="m2:4151", state="up", drained=True, leads=1, votes=9, in_sync=8, level=2)],
