@@ -3,7 +3,7 @@ add_subdirectory(definitions)
 sluice_library(sluice_gateway LEVEL fast EXCLUDE program
   DEPENDS sluice_gateway_definitions sluice_client sluice_core sluice_sasl
   FAST "base logins metering" "visits routing"
-  SMALL ". streams/topic_survey.cc targets/backend.cc targets/cloud_events.cc")
+  SMALL webhooks ". streams/topic_survey.cc targets/backend.cc targets/cloud_events.cc")
 sluice_program(sluice-gateway FILES program UNITS program/flags.cc DEPENDS sluice_gateway sluice_process sluice_allocator CLI11::CLI11 PkgConfig::PROMETHEUS)
 include(GNUInstallDirs)
 set(manual ${PROJECT_BINARY_DIR}/sluice-gateway.8)

@@ -6,6 +6,7 @@
 #include "client/gateway/routing/admission.h"
 #include "client/gateway/routing/routes.h"
 #include "client/gateway/visits/cors.h"
+#include "client/gateway/webhooks/webhooks.h"
 
 namespace sluice::gateway {
 namespace {
@@ -38,11 +39,16 @@ class WiredGateway final : public Gateway {
     all.dropped_log_records = desk_.log.topic().dropped_records();
     all.shed_connections = server_.shed_connections();
     all.routes = routes_.figures();
+    all.webhooks = webhooks_.figures();
     all.without_route = desk_.without_route.figures(context_.clock.steady());
     return all;
   }
 
-  void drain() override { presence_.enter(Presence::State::draining); }
+  void drain() override {
+    webhooks_.drain();
+    presence_.enter(Presence::State::draining);
+  }
+  bool is_posting() const override { return webhooks_.is_posting(); }
   void end_streams(Nanos within) override {
     streams_end_within_ = within;
     for (Visit& visit : visits_) plan_end(visit);
@@ -52,7 +58,8 @@ class WiredGateway final : public Gateway {
     presence_.enter(Presence::State::stopped);
   }
   bool is_settled() const override {
-    return desk_.meter.is_settled() && desk_.log.topic().is_settled() && presence_.is_settled();
+    return desk_.meter.is_settled() && desk_.log.topic().is_settled() && presence_.is_settled() &&
+           webhooks_.is_settled();
   }
 
  private:
@@ -72,11 +79,14 @@ class WiredGateway final : public Gateway {
 
   void on_definitions(FollowedKeys::Changes changes) {
     if (!may_run()) return;
-    const std::string route_keys = context_.options.names.route_keys();
+    const std::string route_keys = context_.options.names.route_keys(),
+                      webhook_keys = context_.options.names.webhook_keys();
     std::ranges::partition(changes, [](const auto& change) { return !change.second; });  // removals make room
     for (const auto& [key, value] : changes)
-      if (key.starts_with(route_keys))
-        if (const RoutePtr route = routes_.set(key.substr(route_keys.size()), value)) admission_.prepare(*route);
+      if (key.starts_with(webhook_keys))
+        webhooks_.set(key.substr(webhook_keys.size()), value);
+      else if (const RoutePtr route = routes_.set(key.substr(route_keys.size()), value))
+        admission_.prepare(*route);
     routes_.end_changes();
     for (Visit& visit : visits_)
       if (visit.route && visit.route->is_retired && !visit.awaits_keys) visit.end_lasting(Ending::reconnect);
@@ -149,6 +159,7 @@ class WiredGateway final : public Gateway {
   std::optional<Nanos> streams_end_within_;
   Desk desk_{context_};
   Routes routes_{context_};
+  Webhooks webhooks_{context_};
   FollowedKeys users_{context_, "the users", {}, [this](const FollowedKeys::Changes& changes) { on_users(changes); }};
   FollowedKeys definitions_{context_,
                             "its routes",

@@ -28,13 +28,15 @@ class Gateway : public web::Handler {
   virtual Figures figures() = 0;
 
   // The steps of an orderly end.
-  /// Tells the broker that this instance drains.
+  /// Tells the broker that this instance drains, and takes no more jobs of webhooks.
   virtual void drain() = 0;
+  /// Whether a webhook waits for its receiver.
+  virtual bool is_posting() const = 0;
   /// Ends streams and tunnels at random times, so that their clients do not all connect again at once.
   virtual void end_streams(Nanos within) = 0;
   /// After the server's close: writes the last totals and figures.
   virtual void finish() = 0;
-  /// Whether the broker has answered for all records.
+  /// Whether the broker has answered for all records and jobs.
   virtual bool is_settled() const = 0;
 };
 

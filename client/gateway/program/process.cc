@@ -139,12 +139,13 @@ void Process::step_towards_end() {
     // A thousand clients a second are no burden for the other gateways.
     gateway.end_streams(std::min<Nanos>(flags_.stop_timeout * 3 / 4, Millis(2'000 + server_.connections())));
     enter(State::winding_down, flags_.stop_timeout);
-  } else if (state_ == State::winding_down && (is_over || server_.connections() == 0)) {
+  } else if (state_ == State::winding_down && (is_over || (server_.connections() == 0 && !gateway.is_posting()))) {
     server_.close();
     gateway.finish();
     enter(State::finishing, std::chrono::seconds(2));
   } else if (state_ == State::finishing && (is_over || gateway.is_settled())) {
-    if (!gateway.is_settled()) log_warn("the broker has not taken the last records of the usage or of the access log");
+    if (!gateway.is_settled())
+      log_warn("the broker has not taken the last usage, access records or outcomes of webhooks");
     loop_->events.stop();
   }
 }

@@ -1,0 +1,74 @@
+#include "client/gateway/webhooks/outlet.h"
+
+#include "broker/net/tls.h"
+#include "client/gateway/webhooks/address_guard.h"
+
+namespace sluice::gateway {
+
+Outlet::Outlet(const Context& context)
+    : context_(context),
+      memory_(context.options.bounds.held_bytes),
+      pool_(context.seams.outside, {.check = std::bind_front(&Outlet::check, this)}) {}
+
+void Outlet::prepare(const web::Url& url, std::function<void(const Result<void>&)> done) {
+  if (url.https && !tls_) {
+    using Kind = broker::TlsTrust::Kind;
+    const std::string& file = context_.options.webhook_ca_file;
+    const auto made = broker::TlsClient::make({file.empty() ? Kind::system : Kind::file, file});
+    if (!made) return done(Error{ErrorCode::invalid_argument, "--webhook-ca-file: " + made.error().message});
+    tls_ = *made;
+  }
+  if (context_.clock.steady() < brokers_fresh_until_) return done({});
+  context_.clients.reading.admin().cluster().then(
+      context_.on_loop(life_, [this, done = std::move(done)](const Result<ClusterInfo>& cluster) {
+        cluster ? look_up(*cluster, done) : done(cluster.error());
+      }));
+}
+
+void Outlet::look_up(const ClusterInfo& cluster, std::function<void(const Result<void>&)> done) {
+  std::set<std::string> names;
+  for (const NodeInfo& node : cluster.nodes)
+    if (web::IpAddress::parse(node.host))
+      brokers_[node.id] = {node.host};
+    else if (!node.host.empty())
+      names.insert(node.host);
+  context_.seams.inside.resolver().resolve(
+      names, life_.guard([this, nodes = cluster.nodes, done = std::move(done)](broker::HostResolver::Found found) {
+        for (const NodeInfo& node : nodes)
+          if (!found[node.host].empty()) brokers_[node.id] = found[node.host];
+        brokers_fresh_until_ = context_.clock.steady() + std::chrono::seconds(30);
+        done({});
+      }));
+}
+
+base::Result<void> Outlet::check(const web::Origin& origin, const web::IpAddress& address) const {
+  const auto is_ours = [this](const web::IpAddress& reached) {
+    for (const auto& [node, texts] : brokers_)
+      for (const std::string& text : texts)
+        if (web::IpAddress::parse(text) == reached) return true;
+    return context_.seams.outside.resolver().is_own(reached.text());
+  };
+  return check_receiver(address, origin.tls != nullptr, context_.options.webhook_allow, is_ours);
+}
+
+web::FetchHandle Outlet::post(const web::Url& url, web::Fields fields, std::string_view body, web::FetchDone done) {
+  return web::fetch(pool_,
+                    {.url = url,
+                     .tls = tls_,
+                     .most_body_bytes = 0,
+                     .timeout = std::chrono::seconds(15),
+                     .method = "POST",
+                     .fields = std::move(fields),
+                     .body = body},
+                    std::move(done));
+}
+
+std::optional<Budget::Share> Outlet::reserve(std::size_t bytes) const {
+  constexpr std::size_t kSmallRecordBytes = 8U << 10;
+  Budget::Share share(memory_);
+  if (bytes > kSmallRecordBytes && !share.take(std::min(bytes, context_.options.bounds.held_bytes)))
+    return std::nullopt;
+  return share;
+}
+
+}  // namespace sluice::gateway

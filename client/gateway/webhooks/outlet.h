@@ -1,0 +1,39 @@
+// The way out that all webhooks share: the connections, the CAs, the guard of addresses, and the memory for records.
+//
+// Invariants: each connection has passed check_receiver(). Thread safety: the loop's thread. Owner: Webhooks.
+#pragma once
+
+#include <map>
+
+#include "broker/web/client.h"
+#include "broker/web/fetch.h"
+#include "client/gateway/base/context.h"
+#include "client/gateway/targets/budget.h"
+
+namespace sluice::gateway {
+
+class Outlet {
+ public:
+  explicit Outlet(const Context& context);
+
+  /// Learns the brokers' addresses, and reads the CAs for https. `done` may run inside this call.
+  void prepare(const web::Url& url, std::function<void(const Result<void>&)> done);
+  /// Only after prepare(). The answer has no body. Errors: unauthorized (the address), and those of web::fetch().
+  web::FetchHandle post(const web::Url& url, web::Fields fields, std::string_view body, web::FetchDone done);
+  /// Returns the memory for a record, if there is room. A small record needs none, so large ones can't hold it up.
+  std::optional<Budget::Share> reserve(std::size_t bytes) const;
+
+ private:
+  void look_up(const ClusterInfo& cluster, std::function<void(const Result<void>&)> done);
+  base::Result<void> check(const web::Origin& origin, const web::IpAddress& address) const;
+
+  const Context& context_;
+  std::shared_ptr<const broker::TlsClient> tls_;
+  std::map<std::int32_t, std::vector<std::string>> brokers_;  ///< the last known addresses, by node
+  SteadyTime brokers_fresh_until_{0};
+  Budget memory_;
+  web::Pool pool_;
+  web::Lifetime life_;
+};
+
+}  // namespace sluice::gateway

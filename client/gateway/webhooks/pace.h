@@ -1,0 +1,32 @@
+// The waits of a webhook: that of one job, and that of the gateway while the receiver fails.
+// Pure. Owner: client/gateway/webhooks.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+#include "protocol/base/clock.h"
+
+namespace sluice::gateway {
+
+/// The wait that a field Retry-After asks for, in seconds or as a date (RFC 9110), within 10 hours. Other text gives 0.
+Millis asked_wait(std::string_view retry_after, WallTime now);
+/// The pause behind this attempt, by a queue's setting `backoff`.
+Millis backoff_behind(std::string_view setting, std::uint32_t attempt);
+
+/// After five failures in a row, one job at a time tries the receiver. The pauses double from a second to five minutes.
+class Pace {
+ public:
+  void note_failure(SteadyTime now);
+  void note_success() { *this = {}; }
+  /// The most jobs that the gateway may have.
+  std::uint32_t places(SteadyTime now) const;
+  SteadyTime pause_ends() const { return pause_ends_; }
+
+ private:
+  std::uint64_t failures_ = 0;
+  Nanos pause_{0};
+  SteadyTime pause_ends_{0};
+};
+
+}  // namespace sluice::gateway

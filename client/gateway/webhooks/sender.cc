@@ -1,0 +1,186 @@
+#include "client/gateway/webhooks/sender.h"
+
+#include <fmt/core.h>
+
+namespace sluice::gateway {
+namespace {
+
+constexpr Nanos kShortRest = std::chrono::seconds(1);
+/// A worker does not tell that its topic is gone, so an idle webhook asks too.
+constexpr Nanos kIdleClearanceEvery = std::chrono::seconds(30);
+
+}  // namespace
+
+Sender::Sender(const Context& context, Outlet& outlet, std::string name)
+    : context_(context),
+      outlet_(outlet),
+      name_(std::move(name)),
+      queue_(context.options.names.queue_of(name_)),
+      problem_(context.problems),
+      refused_address_(context.problems),
+      next_start_(context.clock, [this] { start(); }),
+      next_clearance_(context.clock, [this] { begin_clearance(); }),
+      next_places_(context.clock, [this] { set_places(); }) {}
+
+void Sender::define(std::string_view value) {
+  const auto given = check_item_name("webhook", name_).and_then([&] { return decode_webhook(value); });
+  give_back();
+  const Webhook before = std::exchange(webhook_, given.value_or(Webhook()));
+  if (given && before.url == webhook_.url && before.topic == webhook_.topic) return;
+  stop();
+  sent_.clear();
+  pace_ = {};
+  figures_.last_error.clear();
+  refused_address_.clear();
+  if (!given)
+    return problem_.raise({"bad_webhook",
+                           fmt::format("the webhook {} sends nothing: {}", quote(name_), given.error().message),
+                           "Correct the webhook, or upgrade the gateway if a newer release wrote it. This lists the "
+                           "webhooks: sluice gateway webhook list" +
+                               context_.options.names.flag()});
+  url_ = web::parse_url(webhook_.url).value();
+  start();
+}
+
+void Sender::drain() {
+  drains_ = true;
+  set_places();
+  give_back();
+}
+
+// ---- The worker ----
+
+void Sender::start() {
+  if (drains_) return;
+  context_.clients.reading.work({.topics = {webhook_.topic}, .queue = queue_, .parallel = 0, .create = false})
+      .then(context_.on_loop(worker_life_, [this](Result<sluice_work::Worker> made) {
+        if (!made) return start_later(made.error());
+        worker_ = std::move(*made);
+        ask_for_job();
+        begin_clearance();
+      }));
+}
+
+void Sender::stop() {
+  worker_life_.renew();
+  topic_id_.clear();
+  set_places();
+  give_back();
+  worker_ = {};
+  next_start_.clear();
+  next_clearance_.clear();
+}
+
+void Sender::start_later(const Error& why) {
+  stop();
+  next_start_.set(is_outage(why) || why.code == ErrorCode::conflict ? kShortRest : kAskAgainAfter);
+  const std::string what = fmt::format("the webhook {} sends nothing", quote(name_));
+  if (why.code == ErrorCode::not_found || why.code == ErrorCode::unknown_queue || why.code == ErrorCode::unknown_topic)
+    problem_.raise({"missing_queue",
+                    fmt::format("{}: there is no queue {} with the topic {}", what, queue_, webhook_.topic),
+                    fmt::format("Remove the webhook, and add it again: sluice gateway webhook remove {}{}", name_,
+                                context_.options.names.flag())});
+  else if (why.code != ErrorCode::conflict)
+    problem_.raise(what, why);
+}
+
+void Sender::rest() {
+  rest_ends_ = context_.clock.steady() + kShortRest;
+  set_places();
+}
+
+void Sender::set_places() {
+  const SteadyTime now = context_.clock.steady();
+  if (outlet_.reserve(wanted_bytes_))
+    wanted_bytes_ = 0;
+  else
+    rest_ends_ = std::max(rest_ends_, now + kShortRest / 10);
+  if (const SteadyTime until = std::max(rest_ends_, pace_.pause_ends()); now < until) next_places_.set(until - now);
+  const std::uint32_t places = drains_ || topic_id_.empty() || now < rest_ends_ ? 0 : pace_.places(now);
+  if (std::exchange(places_, places) != places) worker_.set_parallel(places);
+}
+
+// ---- The jobs ----
+
+/// The job becomes a Post at once, so that it goes back if this worker has stopped meanwhile.
+void Sender::ask_for_job() {
+  worker_.next().then([context = &context_, queue = queue_,
+                       take = context_.on_loop(worker_life_, std::bind_front(&Sender::on_job, this)),
+                       give_up = context_.on_loop(worker_life_, std::bind_front(&Sender::start_later, this))](
+                          Result<sluice_work::Job> job) {
+    job ? take(std::make_shared<Post>(*context, queue, std::move(*job))) : give_up(job.error());
+  });
+}
+
+void Sender::on_job(std::shared_ptr<Post> post) {
+  ask_for_job();
+  if (places_ == 0) return;
+  // The posts of an earlier worker may still be under way.
+  if (arrived_.size() + clearing_.size() + sent_.size() >= places_) return rest();
+  const Record& record = post->record();
+  const std::size_t bytes =
+      record.key.value_or("").size() + record.value.value_or("").size() + record.encoded_headers.size();
+  auto memory = outlet_.reserve(bytes);
+  if (!memory) {
+    wanted_bytes_ = bytes;
+    return set_places();
+  }
+  post->keep(std::move(*memory));
+  arrived_.push_back(std::move(post));
+  begin_clearance();
+}
+
+void Sender::give_back() {
+  if (clearance_) next_clearance_.set({});
+  clearance_.reset();
+  clearing_.clear();
+  arrived_.clear();
+}
+
+void Sender::begin_clearance() {
+  if (clearance_ || drains_) return;
+  clearing_.swap(arrived_);
+  clearance_.emplace(context_, outlet_, name_, webhook_, url_,
+                     [this](const Result<Cleared>& cleared) { on_cleared(cleared); });
+}
+
+void Sender::on_cleared(const Result<Cleared>& cleared) {
+  clearance_.reset();
+  if (!cleared) return start_later(cleared.error());
+  if (topic_id_.empty()) topic_id_ = cleared->topic_id;
+  if (topic_id_ != cleared->topic_id) return start_later({ErrorCode::conflict});
+  problem_.clear();
+  set_places();
+  for (auto& post : std::exchange(clearing_, {})) {
+    if (!webhook_.key.empty() && post->record().key != webhook_.key) {
+      post->skip();
+    } else if (!post->is_lost()) {
+      const auto place = sent_.insert(sent_.end(), std::move(post));
+      (*place)->send(outlet_, url_, *cleared,
+                     {[this](const Attempt& attempt) { on_tried(attempt); }, [this, place] { sent_.erase(place); }});
+    }
+  }
+  arrived_.empty() ? next_clearance_.set(kIdleClearanceEvery) : begin_clearance();
+}
+
+void Sender::on_tried(const Attempt& attempt) {
+  using Kind = Attempt::Kind;
+  figures_.last_error = attempt.error;
+  if (attempt.kind == Kind::refused_address)
+    refused_address_.raise(
+        {"refused_address", fmt::format("the webhook {} may not reach its receiver: {}", quote(name_), attempt.error),
+         "Give it a public URL with https. For a receiver of your own, start each gateway with --webhook-allow CIDR"});
+  else
+    refused_address_.clear();
+  if (attempt.kind == Kind::delivered) {
+    ++figures_.delivered;
+    pace_.note_success();
+    return set_places();
+  }
+  ++figures_.failed;
+  pace_.note_failure(context_.clock.steady());
+  attempt.kind == Kind::gone ? rest() : set_places();
+  if (places_ == 0) give_back();
+}
+
+}  // namespace sluice::gateway
