@@ -102,7 +102,7 @@ Checked check_target_flags(Route& route) {
       {route.strip && !calls, "--strip needs --service or --request"},
       {route.sticky && !calls, "--sticky needs --service or --request"},
       {route.deadline_ms != 0 && !calls, "--deadline needs --service or --request"},
-      {route.deadline_ms < 0 || route.deadline_ms > kDayMs, "--deadline takes up to 24h"},
+      {route.deadline_ms < 0 || route.deadline_ms > kDayMs / 24, "--deadline takes up to 1h"},
       {!route.key.empty() && route.publish.empty() && route.stream.empty(), "--key needs --publish or --stream"},
       {route.replay_ms != 0 && route.stream.empty(), "--replay needs --stream"},
       {route.replay_ms < 0 || route.replay_ms > 3'650 * kDayMs, "--replay takes up to 3650d"},
