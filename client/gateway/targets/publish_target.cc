@@ -32,9 +32,29 @@ struct PublishTarget final : Target {
       : targets(of), what("the route " + name + " can't publish"), problem(of.context.problems) {}
   void serve(Visit& visit) override;
 
+  /// A producer takes a place at the broker, so its first record makes it.
+  const Producer& producer_for(bool has_key) {
+    std::optional<Producer>& producer = has_key ? with_keys : without_keys;
+    if (!producer)
+      producer = targets.context.clients.publishing.producer({.when_full = WhenFull::fail,
+                                                              .buffer_bytes = 64U << 20,
+                                                              .delivery_timeout = kBrokerPatience,
+                                                              .create_topics = false});
+    return *producer;
+  }
+
+  /// The broker first denies Describe, and can't know then that the gateway wants to write.
+  void report(Error error, const std::string& topic) {
+    if (const std::size_t flag = error.message.find("--consume");
+        error.code == ErrorCode::unauthorized && flag != std::string::npos)
+      error.message = error.message.substr(0, flag) + "--produce " + topic + "`";
+    problem.raise(what, error);
+  }
+
   Targets& targets;
   const std::string what;
-  std::optional<Producer> producer;  ///< it takes a place at the broker, so the first call makes it
+  /// A record without a key fails its whole batch at a compacted topic. So it shares no batch with other callers' keys.
+  std::optional<Producer> with_keys, without_keys;
   ProblemSlot problem;
 };
 
@@ -52,9 +72,11 @@ class Publishing final : public HeldBody {
     for (const OwnedHeader& header : owned) headers.push_back({header.key, header.value});
     const std::optional<std::string> key = visit_.key ? visit_.key : partition_key_of(fields, body);
     auto tell = visit_.desk.context.on_loop(life_, [this](const Result<Published>& stored) { on_outcome(stored); });
-    target_.producer->publish(
-        visit_.route->given.publish, {.key = key, .value = body, .headers = headers},
-        [tell = std::move(tell), memory = std::move(memory)](Result<Published> stored) { tell(std::move(stored)); });
+    target_.producer_for(key.has_value())
+        .publish(visit_.route->given.publish, {.key = key, .value = body, .headers = headers},
+                 [tell = std::move(tell), memory = std::move(memory)](Result<Published> stored) {
+                   tell(std::move(stored));
+                 });
   }
 
   void on_outcome(const Result<Published>& stored) {
@@ -65,7 +87,7 @@ class Publishing final : public HeldBody {
                            fmt::format("{{\"partition\":{},\"offset\":{}}}\n", stored->partition, stored->offset)});
     }
     const Refusal refusal = refusal_of_publish(stored.error().code);
-    if (refusal.status >= 500) target_.problem.raise(target_.what, stored.error());
+    if (refusal.status >= 500) target_.report(stored.error(), visit_.route->given.publish);
     visit_.has_reached_target = false;
     visit_.refuse(refusal, stored.error().message);
   }
@@ -75,11 +97,6 @@ class Publishing final : public HeldBody {
 
 void PublishTarget::serve(Visit& visit) {
   if (is_event_batch(visit.request().fields)) return visit.refuse(refusals::kEventBatch);
-  if (!producer)
-    producer = targets.context.clients.publishing.producer({.when_full = WhenFull::fail,
-                                                            .buffer_bytes = 64U << 20,
-                                                            .delivery_timeout = kBrokerPatience,
-                                                            .create_topics = false});
   visit.begin<Publishing>(*this).read();
 }
 
