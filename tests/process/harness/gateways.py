@@ -1,4 +1,5 @@
 """Runs real gateways against a real broker, and calls them. All of them listen on loopback."""
+import contextlib
 import http.client
 import itertools
 import json
@@ -7,7 +8,9 @@ import pathlib
 import re
 import select
 import shlex
+import signal
 import socket
+import time
 import urllib.parse
 
 from broker import spawn, wait_until
@@ -18,6 +21,14 @@ from http_service import HttpService
 
 def gateway_binary():
     return str(pathlib.Path(os.environ["SLUICED"]).with_name("sluice-gateway"))
+
+
+def read_until(connection, mark=None):
+    """Reads from a socket until the mark has come, or until the end."""
+    read = bytearray()
+    while not (mark and mark in read) and (more := connection.recv(1 << 16)):
+        read += more
+    return bytes(read)
 
 
 class Answer:
@@ -39,9 +50,11 @@ class Events:
     def __init__(self, connection):
         self.connection, self.response, self.last_id = connection, connection.getresponse(), None
         self.status, self.headers = self.response.status, self.response.headers
+        self.deadline = time.monotonic() + 2 * LIMIT_S
 
     def block(self):
         """The fields up to the next empty line; None: the stream has ended."""
+        assert time.monotonic() < self.deadline, "the stream has only ids"
         fields = {}
         while (line := self.response.readline()) != b"\n":
             if not line:
@@ -93,6 +106,13 @@ class Gateway:
     def stop(self):
         self.process.terminate()
         assert self.process.wait(LIMIT_S) == 0, self.log()
+
+    @contextlib.contextmanager
+    def paused(self):
+        """The calls of the block arrive together."""
+        self.process.send_signal(signal.SIGSTOP)
+        yield
+        self.process.send_signal(signal.SIGCONT)
 
     def send(self, method, target, body=None, *, port=None, tls=None, source="127.0.0.1", headers=None, **more):
         where = {"host": "127.0.0.1", "port": port or self.port, "timeout": LIMIT_S, "source_address": (source, 0)}
@@ -195,9 +215,11 @@ class GuardedGatewayTest(GatewayTest):
 
     def setUp(self):
         super().setUp()
+        self.lines = {}
         self.admin_secret = self.user("boss --role admin")
         self.line = self.local("auth user add front --gateway sluice-gateway --call orders --produce 'shop.>' --consume 'shop.>'").lines()[0]
 
     def user(self, words):
-        """Adds a user, and returns its secret."""
-        return urllib.parse.urlsplit(self.local(f"auth user add {words}").lines()[0]).password
+        """Adds a user, and returns its secret. `lines` has its connection line."""
+        line = self.lines[words.split()[0]] = self.local(f"auth user add {words}").lines()[0]
+        return urllib.parse.urlsplit(line).password

@@ -19,6 +19,15 @@ class HttpService:
         """Answers with exactly these bytes, and closes the connection."""
         self.scripts[path] = lambda call: call.wfile.write(answer)
 
+    def hangs(self, path):
+        self.scripts[path] = lambda call: call.rfile.read()
+
+    def echoes_in_tunnel(self, path):
+        def echo(call):
+            call.wfile.write(b"HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n")
+            call.wfile.writelines(call.rfile)
+        self.scripts[path] = echo
+
     def close(self):
         self.server.shutdown()
         self.server.server_close()

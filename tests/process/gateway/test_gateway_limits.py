@@ -1,0 +1,34 @@
+"""Limits, usage and quotas over several gateways. The client's simulator measures how exact a shared limit is."""
+import json
+
+from broker import wait_until
+from gateways import GuardedGatewayTest
+
+
+class Limits(GuardedGatewayTest):
+    def test_gateways_share_a_limit(self):
+        self.route("rare", check=True, limits=["1/m"])
+        one, other = self.gateway(), self.gateway()
+        addresses = [f"127.0.1.{nth}" for nth in range(1, 255)]
+        self.assertEqual({one.get("/rare", source=address).status for address in addresses}, {204})
+        refused = one.get("/rare", source=addresses[-1], X_Forwarded_For="192.0.2.1")
+        self.assertEqual(refused.refusal, (429, "rate_limited"))
+        self.assertIn(int(refused.headers["Retry-After"]), range(1, 61))
+        wait_until(lambda: other.get("/rare", source=addresses.pop()).status == 429, "the other gateway has heard of the calls")
+
+    def test_a_quota_counts_the_served_calls_of_all_runs(self):
+        acme, gold = self.user("acme --role partner"), self.user("big --role partner --role gold")
+        service = self.service()
+        service.says("/orders", b"HTTP/1.1 404 No\r\n\r\nfour")
+        service.says("/orders/fail", b"HTTP/1.1 500 No\r\n\r\n")
+        self.route("orders", service="orders", allow=["Role:partner"], quotas=["2/month", "Role:gold=9/month"], max_body_bytes=5)
+        first = self.gateway()
+        calls = (("/orders/fail", b""), ("/orders", b"too large"), ("/orders", b"a"), ("/orders", b"bc"), ("/orders", b"def"))
+        self.assertEqual([first.post(*call, X_Api_Key=acme).status for call in calls], [500, 413, 404, 404, 429])
+        first.stop()
+        last = self.records("sluice-gateway.usage")[-1]
+        self.assertRegex(last["key"], r"^\d{4}-\d\d-\d\d/[0-9a-f]{16}/orders/User:acme$")
+        self.assertEqual(json.loads(last["value"]), {"calls": 3, "failed": 1, "bytes_in": 3, "bytes_out": 8})
+        second = self.gateway()
+        wait_until(lambda: second.get("/orders/fail", X_Api_Key=acme).refusal == (429, "quota_used"), "it has read the month")
+        self.assertEqual({second.get("/orders", X_Api_Key=gold).status for _ in range(3)}, {404})
