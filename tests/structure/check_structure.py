@@ -39,12 +39,14 @@ ORDER = [
     ["client/cli"],
 ]
 LEVEL = {folder: level for level, folders in enumerate(ORDER) for folder in folders}
-# The subfolders of broker/service have an order of their own. Its other files lie below all of them, except SERVICE_WIRING.
-SERVICE = "broker/service/"
-SERVICE_WIRING = "shard_services"
-SERVICE_ORDER = [["cluster", "requests"], ["records", "tables"], ["access", "locks", "nodes", "registry", "topics"], ["groups", "subscriptions"],
-                 ["spool", "transactions"], ["work"], ["jobs"], ["queues"], [SERVICE_WIRING], ["search"], ["console"]]
-SERVICE_LEVEL = {part: level for level, parts in enumerate(SERVICE_ORDER) for part in parts}
+# The parts of these folders have an order of their own. Files that it does not name lie below all parts.
+PARTS = {
+    "broker/service": [["cluster", "requests"], ["records", "tables"], ["access", "locks", "nodes", "registry", "topics"], ["groups", "subscriptions"],
+                       ["spool", "transactions"], ["work"], ["jobs"], ["queues"], ["shard_services"], ["search"], ["console"]],
+    "client/gateway": [["definitions"], ["base"], ["logins"], ["metering"], ["visits"], ["targets", "streams"], ["webhooks"], ["routing", "presence"],
+                       ["gateway"], ["program"]],
+}
+PART_LEVEL = {f"{folder}/{part}": level for folder, order in PARTS.items() for level, parts in enumerate(order) for part in parts}
 ALONE = {"raft.h": "broker/raft", "asio.hpp": "broker/net", "asio/": "broker/net", "liburing.h": "storage/io",
          "openssl/ssl.h": "broker/net",
          "CLI/": ("broker/app", "client/gateway", "client/cli"), "cjose/": "protocol/sasl",
@@ -77,9 +79,9 @@ def folder_of(path):
     return max((f for f in LEVEL if path.startswith(f + "/")), key=len, default=None)
 
 
-def service_of(path):
-    """Returns the subfolder or the top-level file of broker/service, or None."""
-    return re.split(r"[/.]", path.removeprefix(SERVICE))[0] if path.startswith(SERVICE) else None
+def part_of(path):
+    """Returns the path up to its subfolder, or up to the ending of a top-level file."""
+    return "/".join(re.split(r"[/.]", path)[:3])
 
 
 def sources():
@@ -100,9 +102,9 @@ def check_includes(path):
             theirs = folder_of(name)
             if theirs and theirs != mine and LEVEL[theirs] >= LEVEL[mine]:
                 problems.append(f"{path}:{number}: {mine} may not include {theirs}: it does not stand above it")
-            service, used = service_of(path), service_of(name)
-            if service and used in SERVICE_LEVEL and used != service and SERVICE_LEVEL[used] >= SERVICE_LEVEL.get(service, -1):
-                problems.append(f"{path}:{number}: {SERVICE}{service} may not include {used}: it does not stand above it")
+            part, used = part_of(path), part_of(name)
+            if theirs == mine and used in PART_LEVEL and used != part and PART_LEVEL[used] >= PART_LEVEL.get(part, -1):
+                problems.append(f"{path}:{number}: {part} may not include {used}: it does not stand above it")
             if theirs in BEHIND_THE_API and mine in LISTENERS:
                 problems.append(f"{path}:{number}: {mine} sees the broker through broker/api, not {theirs}")
             if quoted and not theirs and not os.path.exists(os.path.join(ROOT, name)):
