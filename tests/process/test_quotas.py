@@ -3,6 +3,7 @@ import struct
 import time
 
 import wire
+from issuer import Signer
 from logins import LoginTest
 from native_client import Messages
 
@@ -45,6 +46,17 @@ class Rates(LoginTest):
         self.local("auth limit noisy --produce 1GiB")
         kafka.socket.settimeout(15)  # the old debt would take 19 s
         self.assertEqual(self.produce(kafka), 0)
+
+    def test_the_default_limits_each_subject_of_an_issuer(self):
+        def subject(name):
+            return self.kafka().log_in("OAUTHBEARER", "", issuer.token(name))
+        issuer, keys = Signer("http://127.0.0.1:1"), self.scratch / "keys.json"
+        keys.write_text(issuer.key_set())
+        self.local(f"auth issuer add corp {issuer.url} --keys {keys} --audience sluice --logins --role aud:sluice=all")
+        self.local("auth allow Role:all --produce t")
+        self.local(f"auth limit * --produce {RATE}")
+        self.assertGreater(self.produce(subject("anna"), wire.record_batch([bytes(20 * RATE)])), 0)
+        self.assertEqual(self.produce(subject("ben")), 0)
 
     def test_the_default_limits_fetches_and_subscriptions(self):
         writer = self.user("noisy")

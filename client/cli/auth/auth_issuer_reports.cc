@@ -136,7 +136,9 @@ nlohmann::ordered_json issuers_json(const AuthRows& rows) {
   nlohmann::ordered_json all = nlohmann::ordered_json::array();
   for (const auto& [name, issuer] : rows.issuers) {
     const broker::IssuerKeys known = rows.keys_of(name);
-    nlohmann::ordered_json keys = nlohmann::ordered_json::array(), authorities = keys, links = keys;
+    auto keys = nlohmann::ordered_json::array();
+    auto authorities = nlohmann::ordered_json::array();
+    auto links = nlohmann::ordered_json::array();
     for (const sasl::OutsideKey& key : known.keys) keys.push_back({{"kid", key.id}, {"algorithm", key.algorithm}});
     for (const std::string& der : issuer.authorities)
       if (const auto facts = sasl::inspect_authority(der))
