@@ -128,7 +128,7 @@ TEST(MetricsText, EveryFamilyIsThereOnceWithHelpAndTypeAndUnitsLast) {
   node.http.apis["kv"].requests[200] = 1;
   node.registry.services = {{"orders"}};
   node.dns[{"A", "NOERROR"}] = 1;
-  node.access = {{{"PLAIN", 1}}, {{"read", 1}}};
+  node.access = {{{"PLAIN", 1}}, {{"read", 1}}, {{"corp"}}};
   node.queues = {{"mailer"}};
   node.problems.resize(1);
   node.groups.signs = {{"billing", 1, 1, 1}};

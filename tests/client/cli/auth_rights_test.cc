@@ -98,8 +98,9 @@ TEST(AuthRights, WrongNamesAreRefused) {
 
 TEST(AuthRights, EachOptionIsListedAsItWasTypedAndForgottenWhole) {
   for (std::size_t nth = 0; nth < kGrantKinds; ++nth) {
-    for (const char* name : {"shop", "shop>", ">"}) {
+    for (const char* name : {"shop", "shop>", ">", "sluice-gateway"}) {
       const auto kind = static_cast<Grant::Kind>(nth);
+      if (kind == Grant::Kind::gateway && !std::string_view(name).starts_with("sluice-gateway")) continue;
       const Grant grant{kind, kind == monitor ? "" : name};
       RightWords words = {grant_text(grant)};
       EXPECT_EQ(summary_of(rules_to_deny(kWeb, {grant})), words);
