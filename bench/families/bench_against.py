@@ -45,7 +45,7 @@ class Comparison(Figure):
         least, largest = self.ratios[0], self.ratios[-1]
         if least <= 1 <= largest:
             return "level"
-        more_is_better = self.unit.endswith("/s")
+        more_is_better = self.unit.endswith(("/s", "/CPU s"))
         return "better" if (least > 1) == more_is_better else "WORSE"
 
 

@@ -1,0 +1,1 @@
+"""The gateway against foreign programs: `./dev interop gateway`."""
