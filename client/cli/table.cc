@@ -56,13 +56,13 @@ Command whole_table(Session& session) {
   root.examples = {{"sluice topic create orders --partitions 3", "make a topic"},
                    {"sluice produce orders --file events.txt", "every line of a file becomes a record"},
                    {"sluice consume orders --from @-5m --format json", "the last five minutes as JSON"}};
-  root.commands = {topic_verbs(session),     produce_verb(session), consume_verb(session),  tail_verb(session),
-                   group_verbs(session),     work_verb(session),    queue_verbs(session),   transaction_verbs(session),
-                   key_value_verbs(session), config_verbs(session), service_verbs(session), lock_verb(session),
-                   session_verbs(session),   request_verb(session), reply_verb(session),    backup_verb(session),
-                   restore_verb(session),    bench_verbs(session),  status_verb(session),   changes_verb(session),
-                   console_verb(session),    client_verbs(session), cluster_verbs(session), node_verbs(session),
-                   auth_verbs(session),      login_verb(session),   context_verbs(session), completion_verb(session)};
+  // A list of the commands themselves would copy each one at every start.
+  for (const auto verb : {topic_verbs, produce_verb,      consume_verb,    tail_verb,     group_verbs,    work_verb,
+                          queue_verbs, transaction_verbs, key_value_verbs, config_verbs,  service_verbs,  gateway_verbs,
+                          lock_verb,   session_verbs,     request_verb,    reply_verb,    backup_verb,    restore_verb,
+                          bench_verbs, status_verb,       changes_verb,    console_verb,  client_verbs,   cluster_verbs,
+                          node_verbs,  auth_verbs,        login_verb,      context_verbs, completion_verb})
+    root.commands.push_back(verb(session));
   root.aliases = {{"-C", "consume"},      {"-P", "produce"},    {"-L", "topic list"},     {"--list", "topic list"},
                   {"list", "topic list"}, {"ls", "topic list"}, {"-G", "consume --group"}};
   root.foreign = {{"-X", "--broker HOST:PORT names the broker, and other settings are not needed"},
@@ -71,6 +71,7 @@ Command whole_table(Session& session) {
                   {"logout", "`sluice context remove NAME` forgets a login"},
                   {"acl", "`sluice auth` works with users and rules"},
                   {"user", "`sluice auth user` works with users"},
+                  {"webhook", "`sluice gateway webhook` works with webhooks"},
                   {"catalog", "`sluice service list` shows the services"},
                   {"services", "`sluice service` works with the instances of services"},
                   {"stream", "records are in topics: `sluice topic --help`"}};

@@ -16,6 +16,7 @@
 #include "client/cli/backup/backup_platform.h"
 #include "client/cli/base/moment.h"
 #include "client/cli/base/ranges.h"
+#include "client/cli/gateway/webhook_queue.h"
 #include "client/cli/queues/topic_queues.h"
 #include "client/cli/verbs.h"
 
@@ -258,9 +259,16 @@ void note_queues_left_out(const Session& session, const Admin& admin, const Back
   std::set<std::string_view> copied;
   for (const BackupTopic& topic : backup.topics) copied.insert(topic.name);
   std::string names;
-  for (const QueueInfo& queue : queues_of_topic(session, admin, ""))
-    if (std::ranges::any_of(queue.topics, [&](const std::string& topic) { return copied.contains(topic); }))
+  bool has_webhooks = false;
+  for (const QueueInfo& queue : queues_of_topic(session, admin, "")) {
+    if (std::ranges::none_of(queue.topics, [&](const std::string& topic) { return copied.contains(topic); })) continue;
+    if (is_webhook_queue(queue.name))
+      has_webhooks = true;
+    else
       names += fmt::format("{}'{}'", names.empty() ? "" : ", ", visible(queue.name));
+  }
+  if (has_webhooks)
+    session.note("the jobs of webhooks are not in the backup. A restored webhook posts only new records");
   if (names.empty()) return;
   session.note(
       fmt::format("queues are not in the backup: {}. Their done jobs would run again after `sluice restore`. "

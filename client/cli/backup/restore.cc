@@ -14,6 +14,7 @@
 #include "client/cli/backup/restore_platform.h"
 #include "client/cli/backup/restore_topic.h"
 #include "client/cli/base/moment.h"
+#include "client/cli/gateway/webhook_queue.h"
 #include "client/cli/verbs.h"
 #include "protocol/base/setting_units.h"
 #include "protocol/native/connection_line.h"
@@ -224,9 +225,10 @@ void restore_schemas(const Session& session, const Admin& admin, const BackupTop
                                visible(schema.name), visible(set.error().message)));
 }
 
-bool add_platform(const Session& session, const Admin& admin, const RestoreOptions& given,
+bool add_platform(const Session& session, const Client& client, const RestoreOptions& given,
                   const BackupPlatform& platform) {
-  const Outcome problem = restore_platform(session, admin, platform);
+  restore_webhook_queues(session, client, platform.config);
+  const Outcome problem = restore_platform(session, client.admin(), platform);
   if (problem)
     (void)session.complain(
         problem->what, fmt::format("`sluice restore {} --skip-existing` adds the rest", path_text(given.directory)));
@@ -294,7 +296,7 @@ int restore(Session& session, const RestoreOptions& given) {
   const bool has_groups = restore_groups(session, admin, backup, restored);
   // The users come last, because a service that logs in would write to topics that are not whole.
   const bool has_platform =
-      !backup.platform || (restored.size() == states.size() && add_platform(session, admin, given, *backup.platform));
+      !backup.platform || (restored.size() == states.size() && add_platform(session, *client, given, *backup.platform));
   if (!has_platform) backup.platform.reset();
   const int status = finish(session, given, backup, states, interrupt.raised());
   return status == kDone && !(has_groups && has_platform) ? kFailed : status;

@@ -63,6 +63,10 @@ class Offer {
       for (const std::string& user : names_.users(flags_)) add(user, "user");
     if (kind == Completes::queues && names_.queues)
       for (const std::string& queue : names_.queues(flags_)) add(queue, "queue");
+    if (kind == Completes::routes && names_.routes)
+      for (const std::string& route : names_.routes(flags_)) add(route, "route");
+    if (kind == Completes::webhooks && names_.webhooks)
+      for (const std::string& webhook : names_.webhooks(flags_)) add(webhook, "webhook");
   }
   void flags(const Command& root, const Command& command) {
     const auto add_all = [&](const std::vector<Flag>& flags) {

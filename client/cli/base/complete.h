@@ -19,11 +19,12 @@ struct Completion {
   bool files = false;  ///< the shell has to offer files
 };
 
-/// The present names of topics, consumer groups, contexts, users or queues.
+/// The present names of topics, consumer groups, contexts, users, queues, routes or webhooks.
 /// `flags` are the typed flags that have values, by name.
 struct Names {
   using Flags = std::vector<std::pair<std::string, std::string>>;
-  std::function<std::vector<std::string>(const Flags&)> topics, groups, contexts, users = {}, queues = {};
+  std::function<std::vector<std::string>(const Flags&)> topics, groups, contexts, users = {}, queues = {}, routes = {},
+                                                                                  webhooks = {};
 };
 
 /// `words` follow the program's name. The last one is being typed and may be empty.

@@ -11,6 +11,7 @@
 #include "client/cli/base/contexts.h"
 #include "client/cli/base/output.h"
 #include "client/cli/verbs.h"
+#include "client/gateway/definitions/names.h"
 #include "protocol/base/shell_word.h"
 
 namespace sluice::cli {
@@ -154,6 +155,28 @@ std::vector<std::string> users_now(const Names::Flags& flags) {
   return names;
 }
 
+std::vector<std::string> gateway_items_now(const Names::Flags& flags, std::string (gateway::Names::*keys_of)() const) {
+  const auto client = broker_now(flags);
+  if (!client) return {};
+  gateway::Names of_set;
+  for (const auto& [name, value] : flags)
+    if (name == "--name") of_set.set = value;
+  const std::string prefix = (of_set.*keys_of)();
+  const auto keys = client->admin().read_config({prefix}, kPatience).get();
+  std::vector<std::string> names;
+  if (keys)
+    for (const ConfigEntry& entry : keys->entries)
+      if (const std::string name = entry.key.substr(prefix.size()); gateway::check_item_name("", name))
+        names.push_back(name);
+  return names;
+}
+std::vector<std::string> routes_now(const Names::Flags& flags) {
+  return gateway_items_now(flags, &gateway::Names::route_keys);
+}
+std::vector<std::string> webhooks_now(const Names::Flags& flags) {
+  return gateway_items_now(flags, &gateway::Names::webhook_keys);
+}
+
 std::vector<std::string> contexts_now(const Names::Flags&) {
   std::vector<std::string> names;
   if (const auto contexts = read_contexts())
@@ -168,7 +191,8 @@ std::string_view completion_script(std::string_view shell) {
 }
 
 int print_completion(const Command& root, const std::vector<std::string>& words) {
-  const Completion found = complete(root, words, {topics_now, groups_now, contexts_now, users_now, queues_now});
+  const Completion found =
+      complete(root, words, {topics_now, groups_now, contexts_now, users_now, queues_now, routes_now, webhooks_now});
   Output output;
   if (found.files) output.write(":files\n");
   for (std::size_t at = 0; at < std::min(found.candidates.size(), kMostCandidates); ++at)
@@ -182,8 +206,8 @@ Command completion_verb(Session& session) {
   verb.name = "completion";
   verb.summary = "write the script by which a shell completes verbs, flags and topics";
   verb.details = {
-      "The names of topics, groups, queues and users are asked from the broker that the words typed so far name, "
-      "within half a second."};
+      "The names of topics, groups, queues, users, routes and webhooks are asked from the broker that the words typed "
+      "so far name, within half a second."};
   verb.arguments = {
       {.name = "SHELL", .help = "bash, zsh or fish", .into = shell.get(), .choices = {"bash", "zsh", "fish"}}};
   verb.examples = {{"source <(sluice completion bash)", "for this bash; in ~/.bashrc for all"},

@@ -5,7 +5,8 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
-#include "client/cli/base/help.h"
+#include "client/cli/base/problem_report.h"
+#include "client/cli/gateway/registered_sets.h"
 #include "client/cli/topics/topic_facts.h"
 #include "client/cli/verbs.h"
 
@@ -14,9 +15,7 @@ namespace {
 
 using nlohmann::ordered_json;
 
-// Exit statuses besides those of all verbs.
-constexpr int kWarnings = 3, kErrors = 4, kNotKnown = 5;
-constexpr std::size_t kColumns = 79;
+constexpr int kNotKnown = 5;  ///< an exit status
 
 struct StatusOptions {
   std::string output = "table";
@@ -28,6 +27,7 @@ struct ToldStatus {
   std::optional<BrokerStatus> status;  ///< none: the broker is too old for the request
   PlatformInfo platform = {};
   std::vector<BrokerProblem> notices = {};  ///< they do not change the exit status
+  std::vector<RegisteredSet> gateways = {};
 };
 
 /// `sluiced/0.2.0` is version 0.2.0.
@@ -37,12 +37,7 @@ std::string version_of(const ToldStatus& told) {
   return software.substr(software.find('/') + 1);
 }
 
-int exit_status(const ToldStatus& told) {
-  if (!told.status) return kNotKnown;
-  if (told.status->problems.empty()) return kDone;
-  const auto is_error = [](const BrokerProblem& problem) { return problem.is_error; };
-  return std::ranges::any_of(told.status->problems, is_error) ? kErrors : kWarnings;
-}
+int exit_status(const ToldStatus& told) { return told.status ? exit_status_for(told.status->problems) : kNotKnown; }
 
 /// The uptime in its two largest units: `3 days 4 hours`.
 std::string uptime_text(std::chrono::milliseconds uptime) {
@@ -81,12 +76,6 @@ std::string facts_text(const BrokerStatus& status) {
   return text;
 }
 
-/// Returns `head` and then the text. Further lines are aligned with the first.
-std::string paragraph(std::string_view head, const std::string& text) {
-  std::string lines = wrapped(visible(text), head.size(), kColumns);
-  return lines.replace(0, head.size(), head);
-}
-
 std::string as_text(const ToldStatus& told) {
   std::string text = fmt::format("broker       {}, node {}\n", told.status ? "alive" : "alive, and too old to say more",
                                  told.cluster.connected_node);
@@ -97,7 +86,7 @@ std::string as_text(const ToldStatus& told) {
            wrapped(
                "This broker is older than `sluice status`: it does not tell how it stands. Upgrade it, or read its "
                "metrics (--metrics-listen).",
-               0, kColumns);
+               0, kReportColumns);
   text += fmt::format(", up for {}\n", uptime_text(told.status->uptime)) + facts_text(*told.status);
   if (!told.platform.environment.empty())
     text += fmt::format("environment  {}\nhttp         {}\n", visible(told.platform.environment),
@@ -106,13 +95,13 @@ std::string as_text(const ToldStatus& told) {
   if (told.platform.sessions != 0)
     text += fmt::format("locks        {} held; {}\n", count_text(told.platform.locks),
                         count_of(told.platform.sessions, "session"));
+  for (const RegisteredSet& set : told.gateways)
+    text += fmt::format("gateways     {} of {} up; see {}\n", set.up, set.registered, set.command);
   text += "\n";
   if (told.status->problems.empty()) text += "All is well.\n";
-  for (const BrokerProblem& problem : told.status->problems)
-    text +=
-        paragraph(problem.is_error ? "ERROR    " : "WARNING  ", problem.text) + paragraph("  next:  ", problem.advice);
+  for (const BrokerProblem& problem : told.status->problems) text += problem_paragraphs(problem);
   for (const BrokerProblem& notice : told.notices)
-    text += paragraph("NOTICE   ", notice.text) + paragraph("  next:  ", notice.advice);
+    text += headed_paragraph("NOTICE   ", notice.text) + headed_paragraph("  next:  ", notice.advice);
   return text;
 }
 
@@ -132,8 +121,7 @@ ordered_json as_json(const ToldStatus& told) {
     return json;
   }
   const BrokerStatus& status = *told.status;
-  const int outcome = exit_status(told);
-  json["status"] = outcome == kDone ? "ok" : outcome == kWarnings ? "warning" : "error";
+  json["status"] = status_word(exit_status(told));
   json["uptime_ms"] = status.uptime.count();
   json["shards"] = status.shards;
   json["topics"] = status.topics;
@@ -156,6 +144,8 @@ ordered_json as_json(const ToldStatus& told) {
   }
   if (told.platform.sessions != 0)
     json["locks"] = {{"held", told.platform.locks}, {"sessions", told.platform.sessions}};
+  for (const RegisteredSet& set : told.gateways)
+    json["gateways"].push_back({{"name", set.name}, {"up", set.up}, {"registered", set.registered}});
   json["problems"] = ordered_json::array();
   const auto add = [&](const BrokerProblem& problem, const char* severity) {
     json["problems"].push_back(
@@ -190,6 +180,9 @@ int status(Session& session, const StatusOptions& given) {
   if (answer) {
     told.status = std::move(answer->status);
     told.notices = std::move(answer->notices);
+    told.gateways = registered_sets(session, *client);
+    for (BrokerProblem& notice : notices_of_sets(session, *client, told.gateways))
+      told.notices.push_back(std::move(notice));
   }
   if (auto offered = platform.get()) told.platform = std::move(*offered);
   const int printed = session.print(json ? dump(as_json(told)) : as_text(told));

@@ -1,0 +1,101 @@
+#include "client/cli/gateway/gateway_set.h"
+
+#include <fmt/core.h>
+
+#include "broker/core/access/rows.h"
+#include "protocol/base/shell_word.h"
+#include "protocol/base/words.h"
+
+namespace sluice::cli {
+namespace {
+
+template <class Definition>
+Result<std::map<std::string, Stored<Definition>>> read_definitions(
+    const GatewaySet& set, std::string_view what, const std::string& prefix,
+    base::Result<Definition> (*decode)(std::string_view)) {
+  const auto keys = set.admin().read_config({prefix}, set.timeout).get();
+  if (!keys) return keys.error();
+  std::map<std::string, Stored<Definition>> all;
+  for (const ConfigEntry& entry : keys->entries) {
+    const std::string name = entry.key.substr(prefix.size());
+    all[name] = {entry, gateway::check_item_name(what, name).and_then([&] { return decode(entry.value); })};
+  }
+  return all;
+}
+
+std::string host_and_path(const gateway::Place& place) { return place.host + lower_cased(place.path); }
+
+}  // namespace
+
+Result<StoredRoutes> GatewaySet::routes() const {
+  return read_definitions(*this, "route", names.route_keys(), gateway::decode_route);
+}
+
+Result<StoredWebhooks> GatewaySet::webhooks() const {
+  return read_definitions(*this, "webhook", names.webhook_keys(), gateway::decode_webhook);
+}
+
+Result<std::uint64_t> GatewaySet::write(const ConfigEntry& old, std::optional<std::string> value,
+                                        ConfigWriteOptions options) const {
+  return admin()
+      .write_config({{old.key, std::move(value), old.revision, old.flags}}, std::move(options), timeout)
+      .get();
+}
+
+Result<void> GatewaySet::read_topic(const std::string& topic, Position from,
+                                    const std::function<bool(const Record&)>& take) const {
+  const auto unless_missing = [](const Error& why) {
+    return why.code == ErrorCode::unknown_topic ? Result<void>() : Result<void>(why);
+  };
+  const auto range = admin().offsets({{{topic, 0}, from}, {{topic, 0}, Position::end()}}, timeout).get();
+  if (!range) return unless_missing(range.error());
+  for (const OffsetAnswer& answer : *range)
+    if (answer.error) return unless_missing(*answer.error);
+  const std::int64_t first = range->front().offset, end = range->back().offset;
+  if (first < 0 || first >= end) return {};
+  const auto reader =
+      client.subscribe({.partitions = {{{topic, 0}, Position::offset(first)}}, .empty_batches = true}, timeout).get();
+  if (!reader) return unless_missing(reader.error());
+  for (auto heard = std::chrono::steady_clock::now(); std::chrono::steady_clock::now() < heard + timeout;) {
+    const auto batch = reader->poll(std::chrono::milliseconds(200));
+    if (!batch) return batch.error();
+    if (const auto extent = batch->extent()) {
+      if (extent->damaged) return Error{ErrorCode::corrupt, fmt::format("the topic '{}' has damaged records", topic)};
+      if (!std::all_of(batch->begin(), batch->end(), take) || extent->caught_up) return {};
+      heard = std::chrono::steady_clock::now();
+    } else {  // retention may have deleted the rest
+      for (const PartitionPosition& at : reader->positions())
+        if (at.position >= std::max(end, at.high_watermark)) return {};
+    }
+  }
+  return Error{ErrorCode::timed_out, fmt::format("the records of '{}' have not come in time", topic)};
+}
+
+std::string GatewaySet::command(std::string_view verb, std::string_view name) const {
+  return fmt::format("`sluice gateway {}{}{}`", verb, name.empty() ? "" : " " + shell_word(visible(name)),
+                     names.flag());
+}
+
+ClaimedPlaces::ClaimedPlaces(const StoredRoutes& routes) {
+  for (const auto& [name, route] : routes)
+    if (route.value)
+      claims_.emplace(host_and_path(route.value->place), Claim{name, gateway::claimed_place(*route.value)});
+    else if (const auto place = gateway::salvaged_place(route.entry.value))
+      claims_.emplace(host_and_path(*place), Claim{name, std::nullopt});
+}
+
+std::optional<std::string> ClaimedPlaces::rival_of(const std::string& name, const gateway::Route& route) const {
+  const gateway::Place place = gateway::claimed_place(route);
+  for (auto [at, end] = claims_.equal_range(host_and_path(place)); at != end; ++at)
+    if (const Claim& other = at->second; other.route != name && (!other.place || gateway::collide(place, *other.place)))
+      return other.route;
+  return std::nullopt;
+}
+
+bool may_read_everything(const Admin& admin, std::chrono::milliseconds timeout) {
+  const auto status = admin.auth_status(false, timeout).get();
+  return status &&
+         (status->administrator || status->principal == broker::kOwner || status->principal == broker::kAnonymous);
+}
+
+}  // namespace sluice::cli

@@ -1,0 +1,154 @@
+// `sluice gateway status`.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <nlohmann/json.hpp>
+
+#include "client/cli/base/figures.h"
+#include "client/cli/base/output.h"
+#include "client/cli/base/problem_report.h"
+#include "client/cli/config/config.h"
+#include "client/cli/gateway/gateway.h"
+#include "client/cli/gateway/registered_sets.h"
+#include "client/cli/gateway/set_survey.h"
+#include "client/cli/gateway/webhook_show.h"
+#include "client/cli/topics/topic_facts.h"
+
+namespace sluice::cli {
+namespace {
+
+using nlohmann::ordered_json;
+
+std::string gateways_table(const Session& session, const SetSurvey& survey) {
+  std::vector<std::vector<std::string>> rows;
+  for (const auto& [id, one] : survey.gateways) {
+    const bool is_heard = one.started_ms != 0;
+    rows.push_back({visible(id), text_or_dash(one.state), text_or_dash(one.version),
+                    is_heard ? age_text(survey.now_ms - one.started_ms) : "-",
+                    is_heard ? count_text(one.connections) : "-",
+                    text_or_dash(fmt::format("{}", fmt::join(one.listen, " ")))});
+  }
+  return table({{"GATEWAY"}, {"STATE"}, {"VERSION"}, {"AGE", true}, {"CONNECTIONS", true}, {"LISTENS"}},
+               std::move(rows), session.terminal.colour_out);
+}
+
+std::string route_figures_table(const Session& session, const SetSurvey& survey) {
+  std::vector<std::vector<std::string>> rows;
+  for (const auto& [name, route] : survey.routes) {
+    const gateway::RouteFigures sum = survey.figures_of_route(name);
+    std::vector<std::string> refusals;
+    for (const auto& [reason, count] : sum.refusals) refusals.push_back(count_text(count) + " " + reason);
+    rows.push_back({visible(name), route_place_text(route), route_target_text(route), count_text(sum.calls),
+                    count_text(sum.failed), sum.p99_ms > 0 ? request_rate_text(sum.p99_ms) + " ms" : "-",
+                    count_text(sum.streams), text_or_dash(fmt::format("{}", fmt::join(refusals, ", ")))});
+  }
+  return table({{"ROUTE"},
+                {"PATH"},
+                {"TARGET"},
+                {"CALLS", true},
+                {"FAILED", true},
+                {"P99", true},
+                {"STREAMS", true},
+                {"REFUSED", false, Cut::end, 20}},
+               std::move(rows), session.terminal.colour_out,
+               session.terminal.out ? session.terminal.columns_out : SIZE_MAX);
+}
+
+std::string survey_text(const GatewaySet& set, const SetSurvey& survey) {
+  std::string text;
+  if (!survey.gateways.empty()) text += gateways_table(set.session, survey) + "\n";
+  if (!survey.routes.empty()) text += route_figures_table(set.session, survey) + "\n";
+  if (!survey.webhooks.empty()) text += webhooks_table(set.session, survey.webhooks, survey.queues) + "\n";
+  if (survey.problems.empty())
+    text += survey.gateways.empty() ? fmt::format("No gateway runs. `sluice-gateway{}` starts one.\n", set.names.flag())
+                                    : "All is well.\n";
+  if (survey.routes.empty() && survey.webhooks.empty())
+    text += "There is no route. `sluice gateway route add --help` has examples.\n";
+  for (const SetProblem& problem : survey.problems) {
+    text += problem_paragraphs(problem);
+    if (problem.gateways.size() < survey.gateways.size())
+      text += headed_paragraph("  at:    ", fmt::format("{}", fmt::join(problem.gateways, ", ")));
+  }
+  for (const auto& [name, queue] : survey.queues)
+    if (queue && queue->jobs.waiting != 0 && survey.webhooks.contains(name) && survey.webhooks.at(name).value)
+      text += headed_paragraph("NOTICE   ", fmt::format("the webhook '{}' has {}", name,
+                                                        count_of(queue->jobs.waiting, "waiting job"))) +
+              headed_paragraph("  why:   ", survey.figures_of_webhook(name).last_error) +
+              headed_paragraph("  next:  ",
+                               fmt::format("`sluice queue redrive {} --waiting` posts the records now", queue->name));
+  return text;
+}
+
+ordered_json survey_json(const GatewaySet& set, const SetSurvey& survey) {
+  ordered_json json = {{"name", set.names.set}, {"status", status_word(exit_status_for(survey.problems))}};
+  for (const char* const list : {"gateways", "routes", "webhooks", "problems"}) json[list] = ordered_json::array();
+  for (const auto& [id, one] : survey.gateways) {
+    json["gateways"].push_back(
+        {{"gateway", id}, {"state", one.state}, {"version", one.version}, {"listen", one.listen}});
+    if (one.started_ms == 0) continue;
+    json["gateways"].back().update({{"uptime_ms", one.time_ms - one.started_ms},
+                                    {"connections", one.connections},
+                                    {"shed_connections", one.shed_connections},
+                                    {"dropped_log_records", one.dropped_log_records},
+                                    {"calls_without_route", one.without_route.calls}});
+  }
+  for (const auto& [name, route] : survey.routes) {
+    const gateway::RouteFigures sum = survey.figures_of_route(name);
+    json["routes"]
+        .emplace_back(stored_route_json(name, route))
+        .update({{"calls", sum.calls},
+                 {"failed", sum.failed},
+                 {"refusals", sum.refusals},
+                 {"calls_per_second", sum.calls_per_second},
+                 {"p99_ms", sum.p99_ms},
+                 {"streams", sum.streams},
+                 {"callers", sum.callers}});
+  }
+  for (const auto& [name, webhook] : survey.webhooks) {
+    const gateway::WebhookFigures sum = survey.figures_of_webhook(name);
+    json["webhooks"]
+        .emplace_back(webhook_json(set, name, webhook, survey.queues))
+        .update({{"delivered", sum.delivered}, {"failed", sum.failed}, {"last_error", sum.last_error}});
+  }
+  for (const SetProblem& problem : survey.problems)
+    json["problems"].push_back({{"code", problem.code},
+                                {"severity", problem.is_error ? "error" : "warning"},
+                                {"text", problem.text},
+                                {"advice", problem.advice},
+                                {"gateways", problem.gateways}});
+  return json;
+}
+
+int show_gateway_status(const GatewaySet& set, const GatewayOptions& given) {
+  const auto survey = survey_set(set);
+  if (!survey) return set.session.complain("cannot read the state of the gateways", survey.error());
+  const int printed =
+      set.session.print(given.wants_json() ? config_json(survey_json(set, *survey)) : survey_text(set, *survey));
+  if (!given.wants_json() && set.names.set == gateway::kDefaultName)
+    for (const RegisteredSet& other : registered_sets(set.session, set.client))
+      if (other.name != set.names.set) set.session.note(other.command + " shows another set");
+  return printed == kDone ? exit_status_for(survey->problems) : printed;
+}
+
+}  // namespace
+
+Command gateway_status_verb(Session& session) {
+  auto given = std::make_shared<GatewayOptions>();
+  Command verb{
+      .name = "status",
+      .summary = "show the gateways, routes and webhooks, and what is wrong",
+      .details =
+          {"The figures are up to 5 seconds old, and count since the start of each running gateway. A failed call got "
+           "a 5xx. "
+           "P99 covers the last minute or two, at the slowest gateway. A gateway reports its 300 busiest routes.",
+           "The exit status is for scripts: 0 all is well; 1 no broker answers; 3 there are warnings; 4 there are "
+           "errors, and "
+           "something is not served."},
+      .examples = {{"sluice gateway status", "each problem comes with its remedy"},
+                   {"sluice gateway status --output json | jq -r '.problems[].code'", "what is wrong, for a program"}},
+      .also = {"health", "list", "ls"}};
+  return gateway_verb(session, *given, std::move(verb),
+                      [given](const GatewaySet& set) { return show_gateway_status(set, *given); });
+}
+
+}  // namespace sluice::cli

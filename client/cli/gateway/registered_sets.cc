@@ -1,0 +1,51 @@
+#include "client/cli/gateway/registered_sets.h"
+
+#include <fmt/core.h>
+#include <sluice/discovery.h>
+
+#include "client/cli/gateway/set_survey.h"
+
+namespace sluice::cli {
+namespace {
+
+/// A broker in trouble must still show its status soon.
+std::chrono::milliseconds patience_for_sets(const Session& session) {
+  return std::min(session.timeout(), std::chrono::milliseconds(2'000));
+}
+
+}  // namespace
+
+std::vector<RegisteredSet> registered_sets(const Session& session, const Client& client) {
+  const auto topics =
+      client.admin().list_topics({gateway::Names{"*"}.figures_topic()}, patience_for_sets(session)).get();
+  if (!topics || topics->empty()) return {};
+  const auto catalog = client.admin().catalog({}, patience_for_sets(session)).get();
+  if (!catalog) return {};
+  std::vector<RegisteredSet> sets;
+  for (const Instance& instance : catalog->instances) {
+    if (!gateway::check_set_name(instance.service)) continue;
+    if (sets.empty() || sets.back().name != instance.service)
+      sets.push_back({instance.service, GatewaySet{session, client, {instance.service}}.command("status")});
+    ++sets.back().registered;
+    if (instance.state == InstanceState::up) ++sets.back().up;
+  }
+  return sets;
+}
+
+std::vector<BrokerProblem> notices_of_sets(const Session& session, const Client& client,
+                                           const std::vector<RegisteredSet>& sets) {
+  if (sets.empty() || !may_read_everything(client.admin(), patience_for_sets(session))) return {};
+  std::vector<BrokerProblem> notices;
+  for (const RegisteredSet& set : sets) {
+    const auto survey = survey_set({session, client, {set.name}, patience_for_sets(session)});
+    if (!survey) break;
+    if (const SetProblems& all = survey->problems; !all.empty())
+      notices.push_back({"gateway_problems", false,
+                         fmt::format("{} has {}{}: {}", set.name, count_of(all.size(), "problem"),
+                                     all.size() > 1 ? ", among them" : "", all.front().text),
+                         set.command + " says what to do"});
+  }
+  return notices;
+}
+
+}  // namespace sluice::cli

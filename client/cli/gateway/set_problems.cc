@@ -1,0 +1,73 @@
+#include "client/cli/gateway/set_problems.h"
+
+#include <fmt/core.h>
+
+namespace sluice::cli {
+namespace {
+
+void add_webhook_problems(const GatewaySet& set, const std::string& name, const StoredWebhook& webhook,
+                          const WebhookQueues& queues, bool sees_all_topics, SetProblems& into) {
+  const std::string about = "webhook " + gateway::quote(name);
+  const auto add = [&](const char* code, bool is_error, std::string_view text, std::string advice) {
+    into.push_back({{code, is_error, fmt::format("the {} {}", about, text), std::move(advice)}, about});
+  };
+  if (!webhook.value)
+    return add("bad_webhook", true, "has an error: " + webhook.value.error().message,
+               fmt::format("Run {}, and add it again. Upgrade if a newer release wrote it",
+                           set.command("webhook remove", name)));
+  if (!queues.contains(name)) return;
+  const std::optional<QueueInfo>& queue = queues.at(name);
+  if (!queue || (sees_all_topics && std::ranges::count(queue->topics, webhook.value->topic) == 0))
+    return add("missing_queue", true,
+               fmt::format("posts nothing, because it has no queue for '{}'", webhook.value->topic),
+               set.command("webhook set", name) + " lets it begin at the topic's end");
+  if (queue->paused)
+    add("webhook_paused", false, "is paused, by an operator or by a 410 of its receiver",
+        fmt::format("`sluice queue resume {}` ends the pause", queue->name));
+  if (queue->jobs.dead != 0)
+    add("webhook_dead_jobs", false, "has " + count_of(queue->jobs.dead, "dead job"),
+        fmt::format(
+            "`sluice queue peek {0} --dead` shows the reasons, and `sluice queue redrive {0}` posts the records again",
+            queue->name));
+}
+
+}  // namespace
+
+SetProblems problems_of_routes(const GatewaySet& set, const StoredRoutes& routes) {
+  SetProblems all;
+  const ClaimedPlaces places(routes);
+  for (const auto& [name, route] : routes) {
+    const std::string about = "route " + gateway::quote(name);
+    const auto add = [&](std::string_view flaw, std::string advice) {
+      all.push_back(
+          {{"bad_route", true, fmt::format("the {} answers 503: {}", about, flaw), std::move(advice)}, about});
+    };
+    if (!route.value)
+      add(route.value.error().message, fmt::format("Run {}, and add it again. Upgrade if a newer release wrote it",
+                                                   set.command("route remove", name)));
+    else if (const auto rival = places.rival_of(name, *route.value))
+      add(fmt::format("the route {} claims the same requests", gateway::quote(*rival)),
+          fmt::format("Remove one of them, or give {} another --path, --host or --method",
+                      set.command("route set", name)));
+  }
+  return all;
+}
+
+SetProblems problems_of_webhooks(const GatewaySet& set, const StoredWebhooks& webhooks, const WebhookQueues& queues) {
+  SetProblems all;
+  // Rules may hide a key or a topic from other users.
+  const bool sees_all = !queues.empty() && may_read_everything(set.admin(), set.timeout);
+  for (const auto& [name, webhook] : webhooks) add_webhook_problems(set, name, webhook, queues, sees_all, all);
+  for (const auto& [name, queue] : queues)
+    if (sees_all && !webhooks.contains(name) && gateway::check_item_name("webhook", name))
+      all.push_back({{"queue_without_webhook", false, fmt::format("the queue '{}' has no webhook", queue->name),
+                      set.command("webhook remove", name) + " deletes it"}});
+  return all;
+}
+
+void note_problems(const Session& session, const SetProblems& problems) {
+  for (const SetProblem& problem : problems)
+    session.note(visible(fmt::format("warning: {}. {}", problem.text, problem.advice)));
+}
+
+}  // namespace sluice::cli

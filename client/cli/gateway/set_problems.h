@@ -1,0 +1,20 @@
+// The problems that the keys and queues of a set show, also while no gateway runs.
+// Invariant: their texts may hold any bytes, so print them through visible(). Owner: `sluice gateway`.
+#pragma once
+
+#include "client/cli/gateway/webhook_queue.h"
+
+namespace sluice::cli {
+
+struct SetProblem : BrokerProblem {
+  std::string about = {};                  ///< `route 'orders'`, as a gateway's text names it too
+  std::vector<std::string> gateways = {};  ///< those that report it
+};
+using SetProblems = std::vector<SetProblem>;
+
+SetProblems problems_of_routes(const GatewaySet& set, const StoredRoutes& routes);
+SetProblems problems_of_webhooks(const GatewaySet& set, const StoredWebhooks& webhooks, const WebhookQueues& queues);
+/// Prints them to stderr.
+void note_problems(const Session& session, const SetProblems& problems);
+
+}  // namespace sluice::cli

@@ -1,0 +1,16 @@
+// What a route or a webhook needs beside its key: a fitting topic, known callers, a gateway, and a right of the gateway's user.
+// Invariant: only the topic can refuse a change. The others may come later, so they get notes. Owner: `sluice gateway`.
+#pragma once
+
+#include "client/cli/gateway/gateway_set.h"
+
+namespace sluice::cli {
+
+// These create a missing topic. They report a topic that does not fit, and return the exit status.
+int prepare_topic(const GatewaySet& set, const gateway::Route& route);
+int prepare_topic(const GatewaySet& set, const gateway::Webhook& webhook);
+
+void note_obstacles(const GatewaySet& set, const gateway::Route& route);
+void note_obstacles(const GatewaySet& set, const gateway::Webhook& webhook);
+
+}  // namespace sluice::cli
