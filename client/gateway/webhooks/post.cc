@@ -26,7 +26,7 @@ void Post::send(Outlet& outlet, const web::Url& url, const Cleared& cleared, Eve
   events_ = std::move(events);
   const std::string_view body = record().value.value_or("");
   web::Fields fields = content_fields(record().headers(), body);
-  add_signature(fields, webhook_id(cleared.topic_id, record().partition, record().offset), context_.clock.wall(), body,
+  add_signature(fields, webhook_id(cleared.topic_id, record().partition, record().offset), context_->clock.wall(), body,
                 cleared.secrets);
   fetch_ = outlet.post(url, std::move(fields), body,
                        [this](const base::Result<web::Fetched>& answer) { on_answer(answer); });
@@ -38,18 +38,19 @@ void Post::on_answer(const base::Result<web::Fetched>& answer) {
   if (attempt.kind == Attempt::Kind::gone) return pause_queue();
   if (attempt.kind != Attempt::Kind::delivered)
     return retry(attempt.error,
-                 asked_wait(answer ? answer->fields.get("retry-after").value_or("") : "", context_.clock.wall()));
+                 asked_wait(answer ? answer->fields.get("retry-after").value_or("") : "", context_->clock.wall()));
   job_.done();
   end();
 }
 
 void Post::pause_queue() {
-  context_.clients.reading.admin().pause_queue(queue_).then(context_.on_loop(life_, [this](const Result<void>& paused) {
-    if (!paused)
-      return retry("the receiver answered 410, and the queue can't be paused: " + paused.error().message, {});
-    log_warn("a receiver answered 410, so its webhook is paused. This resumes it: sluice queue resume {}", queue_);
-    end();
-  }));
+  context_->clients.reading.admin().pause_queue(queue_).then(
+      context_->on_loop(life_, [this](const Result<void>& paused) {
+        if (!paused)
+          return retry("the receiver answered 410, and the queue can't be paused: " + paused.error().message, {});
+        log_warn("a receiver answered 410, so its webhook is paused. This resumes it: sluice queue resume {}", queue_);
+        end();
+      }));
 }
 
 /// A worker's own wait replaces the back-off, and an operator may have changed that. So only the queue knows the later one.
@@ -58,9 +59,9 @@ void Post::retry(const std::string& reason, Millis asked) {
     job_.retry(reason);
     return end();
   }
-  context_.clients.reading.admin()
+  context_->clients.reading.admin()
       .describe_queue(queue_, std::chrono::seconds(5))
-      .then(context_.on_loop(life_, [this, reason, asked](const Result<sluice_queues::QueueDescription>& queue) {
+      .then(context_->on_loop(life_, [this, reason, asked](const Result<sluice_queues::QueueDescription>& queue) {
         Millis wait = asked;
         if (queue)
           for (const SettingInfo& setting : queue->settings)

@@ -21,7 +21,8 @@ class Post {
     UniqueFunction<void()> ended;                ///< it may destroy the post
   };
 
-  Post(const Context& context, std::string queue, sluice_work::Job job)
+  /// The context may have ended, if no send() follows.
+  Post(const Context* context, std::string queue, sluice_work::Job job)
       : context_(context), queue_(std::move(queue)), job_(std::move(job)) {}
   ~Post() { job_.postpone({}); }
 
@@ -38,7 +39,7 @@ class Post {
   void retry(const std::string& reason, Millis asked);
   void end() { std::exchange(events_.ended, nullptr)(); }
 
-  const Context& context_;
+  const Context* const context_;
   const std::string queue_;
   const sluice_work::Job job_;
   std::optional<Budget::Share> memory_;

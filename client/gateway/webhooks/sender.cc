@@ -108,7 +108,7 @@ void Sender::ask_for_job() {
                        take = context_.on_loop(worker_life_, std::bind_front(&Sender::on_job, this)),
                        give_up = context_.on_loop(worker_life_, std::bind_front(&Sender::start_later, this))](
                           Result<sluice_work::Job> job) {
-    job ? take(std::make_shared<Post>(*context, queue, std::move(*job))) : give_up(job.error());
+    job ? take(std::make_shared<Post>(context, queue, std::move(*job))) : give_up(job.error());
   });
 }
 
@@ -120,7 +120,7 @@ void Sender::on_job(std::shared_ptr<Post> post) {
   const Record& record = post->record();
   const std::size_t bytes =
       record.key.value_or("").size() + record.value.value_or("").size() + record.encoded_headers.size();
-  auto memory = outlet_.reserve(bytes);
+  auto memory = outlet_.reserve(is_selected(record) ? bytes : 0);  // another record stays only for a moment
   if (!memory) {
     wanted_bytes_ = bytes;
     return set_places();
@@ -152,7 +152,7 @@ void Sender::on_cleared(const Result<Cleared>& cleared) {
   problem_.clear();
   set_places();
   for (auto& post : std::exchange(clearing_, {})) {
-    if (!webhook_.key.empty() && post->record().key != webhook_.key) {
+    if (!is_selected(post->record())) {
       post->skip();
     } else if (!post->is_lost()) {
       const auto place = sent_.insert(sent_.end(), std::move(post));
