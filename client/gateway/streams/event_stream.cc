@@ -19,8 +19,7 @@ std::string_view gap_at(const StreamPosition& position, const TopicBounds& bound
   if (position.topic_id != bounds.id) return "other_topic";
   if (position.offsets.size() > bounds.end.size() || is_anywhere_before(bounds.end, position.offsets))
     return "beyond_end";
-  if (is_anywhere_before(position.offsets, bounds.start)) return "deleted";
-  return is_anywhere_before(position.offsets, bounds.at_time) ? "too_old" : "";
+  return is_anywhere_before(position.offsets, bounds.start) ? "deleted" : "";
 }
 
 }  // namespace
@@ -100,10 +99,11 @@ void EventStream::check_position() {
   Offsets& offsets = position_.offsets;
   if (position_.topic_id != feed_.bounds().id) {
     gap_ = "other_topic";
-  } else if (is_anywhere_before(offsets, feed_.bounds().start)) {
+  } else if (is_anywhere_before(offsets, feed_.bounds().start) && !ring.is_ahead(offsets)) {
     gap_ = "deleted";
   } else if (!ring.is_behind_tail(offsets) && !ring.is_ahead(offsets)) {
     is_checked_ = true;
+    if (is_told_) return;
     Offsets probe = offsets;
     ring.next(probe, {});
     for (std::size_t nth = 0; nth < probe.size(); ++nth)
@@ -111,6 +111,16 @@ void EventStream::check_position() {
           next != nullptr && next->time_ms < oldest_time().count())
         gap_ = "too_old";
   }
+}
+
+/// An id may lie before the replay's start with only markers of transactions between. So only a record proves its age.
+bool EventStream::meets_old_record(const Ring& ring) const {
+  for (std::size_t nth = 0; nth < replay_start_.size(); ++nth) {
+    std::int64_t offset = nth < position_.offsets.size() ? position_.offsets[nth] : 0;
+    if (offset < replay_start_[nth] && ring.next_in(nth, offset, {}) != nullptr && offset < replay_start_[nth])
+      return true;
+  }
+  return false;
 }
 
 void EventStream::begin_catch_up() {
@@ -122,6 +132,7 @@ void EventStream::on_bounds(const TopicBounds& bounds) {
   if (feed_.ring() != nullptr && bounds.id != feed_.bounds().id) feed_.restart({ErrorCode::offset_out_of_range});
   if (std::exchange(since_, std::nullopt)) position_ = {bounds.id, bounds.at_time};
   gap_ = gap_at(position_, bounds);
+  if (!is_told_ && is_anywhere_before(position_.offsets, bounds.at_time)) replay_start_ = bounds.at_time;
   is_checked_ = true;
   if (gap_.empty() && feed_.ring() != nullptr && needs_catch_up())
     catch_up_->read(position_.offsets, begun_ ? std::optional(begun_->partition) : std::nullopt);
@@ -141,6 +152,10 @@ void EventStream::on_give_way() {
 }
 
 bool EventStream::send_events(const Ring& ring) {
+  if (meets_old_record(ring)) {
+    gap_ = "too_old";
+    return true;
+  }
   Offsets& offsets = position_.offsets;
   std::string text;
   const Event* event = nullptr;
@@ -195,7 +210,14 @@ void EventStream::send_gap() {
   if (begun_) return end(Ending::reconnect);  // the client drops the half event, and comes back with its id
   catch_up_.reset();
   since_.reset();
-  position_ = feed_.end();
+  replay_start_.clear();
+  const StreamPosition before = std::exchange(position_, feed_.end());
+  // A real position may be ahead of this gateway in another partition, and must not go back there.
+  if ((gap_ == "deleted" || gap_ == "too_old") && before.topic_id == position_.topic_id) {
+    Offsets& offsets = position_.offsets;
+    offsets.resize(std::max(offsets.size(), before.offsets.size()));
+    std::ranges::transform(before.offsets, offsets, offsets.begin(), std::ranges::max);
+  }
   is_checked_ = is_told_ = true;
   send_notice("gap", std::exchange(gap_, {}));
 }

@@ -6,6 +6,7 @@
 //   a CatchUp        the position is unknown, unchecked, or behind the ring
 //
 // Invariants: the client gets each record of its key once, in the order of its partition, or else the event `gap`.
+// --replay limits only the id with which it begins.
 // Thread safety: the loop's thread. Owner: the visit.
 #pragma once
 
@@ -39,6 +40,7 @@ class EventStream final : public web::Task, Follower, CatchUp::Events {
 
   /// Judges the position as far as the feed can.
   void check_position();
+  bool meets_old_record(const Ring& ring) const;
   bool needs_catch_up() const { return since_ || !is_checked_ || feed_.ring()->is_behind_tail(position_.offsets); }
   /// Sends a piece. Returns whether the ring may have more.
   bool send_events(const Ring& ring);
@@ -58,6 +60,7 @@ class EventStream final : public web::Task, Follower, CatchUp::Events {
   const std::shared_ptr<Roster<Follower>> waiting_;
   StreamPosition position_;        ///< empty: it is not known yet
   std::optional<WallTime> since_;  ///< the time whose position the broker must name
+  Offsets replay_start_;           ///< only if the client's id lies before it
   std::uint64_t epoch_ = 0;        ///< of the feed, at the last check
   bool is_checked_ = false, is_told_ = false, is_at_head_ = false, is_stopped_ = false;
   std::string_view gap_;  ///< the reason of a gap that the client has not heard of
