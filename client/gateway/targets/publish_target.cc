@@ -16,14 +16,13 @@ Refusal refusal_of_publish(ErrorCode code) {
     case ErrorCode::too_large: return refusals::kLargeBody;
     case ErrorCode::invalid_record: return refusals::kBadRecord;
     case ErrorCode::buffer_full: return refusals::kOverloaded;
-    case ErrorCode::outcome_unknown:
-    case ErrorCode::connection_lost:
-    case ErrorCode::leadership_lost:
-    case ErrorCode::duplicate_sequence:
-    case ErrorCode::closed:
-    case ErrorCode::io_error:
-    case ErrorCode::internal: return refusals::kOutcomeUnknown;
-    default: return refusals::kUnavailable;
+    // The library gives these only if no attempt is in doubt. A full disk, for example, may still store the record later.
+    case ErrorCode::timed_out:
+    case ErrorCode::not_connected:
+    case ErrorCode::unauthorized:
+    case ErrorCode::unknown_topic:
+    case ErrorCode::unknown_topic_id: return refusals::kUnavailable;
+    default: return refusals::kOutcomeUnknown;
   }
 }
 
