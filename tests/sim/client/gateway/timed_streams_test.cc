@@ -1,0 +1,100 @@
+// Streams in virtual time.
+#include "tests/sim/client/gateway/page.h"
+#include "tests/sim/client/gateway/timed_test.h"
+
+namespace sluice::gateway::sim {
+namespace {
+
+class TimedStreams : public TimedTest {
+ protected:
+  void start_with(std::size_t ring_bytes) {
+    start({.gateways = 2, .bounds = {.ring_bytes = ring_bytes}});
+    site->add_route("live", {.stream = kTopic, .key = "a", .replay_ms = 60'000});
+  }
+  std::string told_at(Page& page, std::size_t gateway) {
+    page.open(gateway);
+    site->run_for(1s);
+    return page.told();
+  }
+};
+
+TEST_F(TimedStreams, AQuietKeyGetsAYoungIdEvery15Seconds) {
+  start_with(1);
+  Page page(*site, "/live");
+  told_at(page, 0);
+  for (int nth = 1; nth <= 6; ++nth) {
+    publish({"b", "other"});
+    site->run_for(15s);
+    ASSERT_EQ(std::ssize(page.events), nth + 1);
+    EXPECT_EQ(page.events.back().offsets, Offsets{nth});
+  }
+  page.close();
+  publish({"a", "mine"});
+  EXPECT_EQ(told_at(page, 1), "mine");
+}
+
+TEST_F(TimedStreams, ReplayLimitsIdsAndSinceWithinTheRingAndBehindIt) {
+  for (const std::size_t ring_bytes : {1, 100'000}) {
+    start_with(ring_bytes);
+    Page early(*site, "/live"), late(*site, "/live"), curious(*site, "/live?since=1h");
+    for (Page* page : {&early, &late}) {
+      told_at(*page, 0);
+      page->close();
+    }
+    publish({"a", "1"});
+    site->run_for(58s);
+    publish({"a", "2"});
+    EXPECT_EQ(told_at(early, 1), "1 2");
+    site->run_for(2s);
+    told_at(late, 1);
+    publish({"a", "3"});
+    EXPECT_EQ(told_at(curious, 1), "2 3");
+    EXPECT_EQ(late.told(), "gap:too_old 3");
+  }
+}
+
+TEST_F(TimedStreams, AnOpenStreamOutlastsAnOutageBeyondItsReplay) {
+  start_with(1);
+  Page page(*site, "/live");
+  told_at(page, 0);
+  cut_off(0, 90s);
+  for (const std::string name : {"1 ", "2 "}) publish({"a", name + std::string(50'000, 'x')});
+  site->run_for(100s);
+  EXPECT_TRUE(page.is_open());
+  EXPECT_EQ(page.told(), "1 2");
+}
+
+TEST_F(TimedStreams, AGapAtALaggingGatewayRepeatsNothing) {
+  start_with(1);
+  ASSERT_TRUE(site->await([&] { return site->client.admin().grow_topic(kTopic, 2); }));
+  Page page(*site, "/live");
+  told_at(page, 0);
+  cut_off(1, 2s);
+  for (int nth = 0; nth < 30; ++nth) publish({.key = "a", .value = "1 " + std::string(50'000, 'x'), .partition = 1});
+  site->run_for(100ms);
+  page.close();
+  publish({.key = "a", .value = "2", .partition = 0});
+  ASSERT_TRUE(site->await([&] { return site->client.admin().delete_records({{{kTopic, 0}}}); }));
+  told_at(page, 1);
+  site->run_for(2s);
+  EXPECT_EQ(page.events.back().offsets, (Offsets{1, 30}));
+  EXPECT_EQ(std::ranges::count(page.told(), '1'), 30) << page.told();
+}
+
+TEST_F(TimedStreams, ATopicThatIsMadeAnewIsOneGap) {
+  start_with(100'000);
+  Page page(*site, "/live");
+  told_at(page, 0);
+  publish({"a", "1"});
+  ASSERT_TRUE(site->await([&] { return site->client.admin().delete_topic(kTopic); }));
+  site->run_for(3s);
+  site->create_topic(2);
+  site->run_for(3s);
+  publish({"a", "2"});
+  site->run_for(1s);
+  EXPECT_EQ(page.told(), "1 gap:other_topic 2");
+  EXPECT_TRUE(site->gateways[0]->problems.present.empty());
+}
+
+}  // namespace
+}  // namespace sluice::gateway::sim

@@ -1,0 +1,76 @@
+// Webhooks in virtual time.
+#include "tests/sim/client/gateway/receiver.h"
+#include "tests/sim/client/gateway/timed_test.h"
+
+namespace sluice::gateway::sim {
+namespace {
+
+using TimedWebhooks = TimedTest;
+
+TEST_F(TimedWebhooks, AnOutageOfTheReceiverUsesFewAttempts) {
+  start();
+  Receiver receiver(*site, 9'000, {}, {{"attempts", "8"}, {"backoff", "5s,5m"}});
+  receiver.status = 503;
+  for (int nth = 0; nth < 50; ++nth) publish({.value = std::to_string(nth)});
+  site->run_for(15min);
+  std::vector<std::int64_t> pauses_s;
+  for (std::size_t nth = 1; nth < receiver.posts.size(); ++nth)
+    pauses_s.push_back((receiver.posts[nth].time - receiver.posts[nth - 1].time) / 1s);
+  EXPECT_EQ(pauses_s, (std::vector<std::int64_t>{0, 0, 0, 0, 1, 2, 4, 8, 16, 32, 64, 128, 256, 300}));
+  receiver.status = 200;
+  site->run_for(5min);
+  EXPECT_EQ(site->counts["taken posts"], 50U);
+}
+
+TEST_F(TimedWebhooks, AReceiverHas15Seconds) {
+  start();
+  Receiver receiver(*site, 9'000, {}, {{"attempts", "1"}});
+  receiver.status = Receiver::kHangs;
+  publish({.value = "1"});
+  site->run_for(14'500ms);
+  EXPECT_EQ(receiver.queue().jobs.running, 1U);
+  site->run_for(1s);
+  EXPECT_EQ(receiver.queue().jobs.dead, 1U);
+}
+
+TEST_F(TimedWebhooks, LargeRecordsWaitForMemoryAndHoldUpNoOtherWebhook) {
+  start({.bounds = {.held_bytes = 50'000}});
+  Receiver slow(*site, 9'000, "large", {{"attempts", "1"}}), quick(*site, 9'001, "small", {{"attempts", "1"}});
+  slow.status = Receiver::kHangs;
+  for (int nth = 0; nth < 6; ++nth) publish({"large", std::to_string(nth) + " " + std::string(20'000, 'x')});
+  publish({"small", "6"});
+  site->run_for(10s);
+  EXPECT_EQ(slow.posts.size(), 2U);
+  EXPECT_EQ(quick.posts.size(), 1U);
+  slow.status = 200;
+  site->run_for(10s);
+  EXPECT_EQ(slow.posts.size(), 6U);
+  EXPECT_EQ(slow.queue().jobs.dead, 2U);
+}
+
+TEST_F(TimedWebhooks, AGatewayWithAnOldUrlSendsNothing) {
+  start();
+  Receiver receiver(*site, 9'000, {}, {{"attempts", "1"}});
+  site->run_for(1s);
+  site->separate({site->gateways[0]->owners().front()}, site->node_owners(), 10s);
+  ASSERT_TRUE(site->await([&] { return receiver.move(); }));
+  publish({.value = "1"});
+  site->run_for(15s);
+  ASSERT_EQ(receiver.posts.size(), 1U);
+  EXPECT_EQ(receiver.posts[0].path, "/new");
+}
+
+TEST_F(TimedWebhooks, AnIdleWebhookNoticesThatItsTopicWasMadeAnew) {
+  start();
+  Receiver receiver(*site, 9'000, {}, {});
+  site->run_for(1s);
+  ASSERT_TRUE(site->await([&] { return site->client.admin().delete_topic(kTopic); }));
+  site->create_topic(1);
+  site->run_for(35s);
+  const auto& problems = site->gateways[0]->problems.present;
+  ASSERT_EQ(problems.size(), 1U);
+  EXPECT_EQ(problems.front().code, "missing_queue");
+}
+
+}  // namespace
+}  // namespace sluice::gateway::sim
