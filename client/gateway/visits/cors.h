@@ -1,4 +1,4 @@
-// What browsers ask for, and the answers that let pages of other origins call a route (the Fetch standard's CORS).
+// The requests of browsers, and the answers that let pages of other origins call a route (the Fetch standard's CORS).
 // A route without origins leaves all that to its service. Pure. Owner: client/gateway/visits.
 #pragma once
 
