@@ -54,6 +54,7 @@ void Http2Stream::take_data(std::string_view data) {
   received_bytes_ += data.size();
   if (received_bytes_ > request_.length.value_or(UINT64_MAX)) return reset(NGHTTP2_PROTOCOL_ERROR);
   input_ += data;
+  if (is_sent_ && link_.connection.clock().steady() < linger_until_) output_stall_.set(kLastCall);
 }
 
 void Http2Stream::end_frame(bool ends_request) {
@@ -160,9 +161,15 @@ ssize_t Http2Stream::fill_frame(std::uint8_t* into, std::size_t room, std::uint3
   if (state_ != State::sending) return size == 0 ? ssize_t{NGHTTP2_ERR_DEFERRED} : static_cast<ssize_t>(size);
   flags |= NGHTTP2_DATA_FLAG_EOF;
   is_sent_ = true;
-  // Some clients lose an answer if the reset that ends their upload follows it at once.
-  if (!is_received_) output_stall_.set(kLastCall);
+  if (!is_received_) linger();
   return static_cast<ssize_t>(size);
+}
+
+/// Some clients lose an answer if a reset ends their upload, and Java 17 then waits forever. So the reset waits while
+/// bytes come, for a limited time.
+void Http2Stream::linger() {
+  linger_until_ = link_.connection.clock().steady() + kLongestHead;
+  output_stall_.set(kLastCall);
 }
 
 void Http2Stream::abort() {

@@ -60,6 +60,7 @@ class Http2Stream final : Exchange {
   std::string take_input();
   void deliver();
   ssize_t fill_frame(std::uint8_t* into, std::size_t room, std::uint32_t& flags);
+  void linger();
   void reset(std::uint32_t code);
 
   Http2Link& link_;
@@ -72,6 +73,7 @@ class Http2Stream final : Exchange {
   std::uint64_t received_bytes_ = 0;
   std::size_t sent_bytes_ = 0;  ///< of output_
   bool is_received_ = false, may_continue_ = true, is_sent_ = false;
+  SteadyTime linger_until_{0};
   Pulled pulled_;
   Deadline input_stall_, output_stall_;
 };

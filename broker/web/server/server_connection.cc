@@ -22,6 +22,13 @@ std::string_view flaw_of(const Head& request) {
   return {};
 }
 
+/// Whether the first line has neither a path nor a version. Its sender could not read an answer of HTTP/1, and HTTP/2
+/// demands that a wrong preface ends the connection.
+bool is_no_http(std::string_view first_bytes) {
+  const std::size_t found = first_bytes.find_first_of("/\n", first_bytes.find_first_not_of("\r\n"));
+  return found != std::string_view::npos && first_bytes[found] == '\n';
+}
+
 }  // namespace
 
 ServerConnection::ServerConnection(Server& server, Server::Connections::iterator place, Peer peer, StreamPtr stream,
@@ -47,6 +54,7 @@ void ServerConnection::on_input() {
     return wire_.receive();
   }
   if (kPreface.starts_with(first)) return wire_.receive_more();
+  if (is_no_http(first)) return close();
   peer_.certificates = wire_.stream()->peer_certificates();
   session_ = first.starts_with(kPreface) ? make_http2_session(*this) : make_http1_session(*this);
   if (winds_down()) session_->wind_down();

@@ -55,6 +55,7 @@ class ServerTimes : public WebWorld, Handler {
   }
   void serve(Exchange& exchange) override {
     if (exchange.request().target == "/large") return exchange.reply(200, {}, std::string(100'000, 'x'));
+    if (exchange.request().target == "/early") return exchange.reply(403, {}, "no");
     exchange.pull([this, &exchange](const Result<Piece>& piece) {
       piece && !piece->last ? serve(exchange) : exchange.reply(piece ? 200 : 408, {}, {});
     });
@@ -112,6 +113,20 @@ TEST_F(ServerTimes, AStreamWithoutAWindowIsReset) {
   EXPECT_TRUE(stingy.heard.ends_with("x"));
   pass(2s);
   EXPECT_TRUE(stingy.heard.ends_with(cancel));
+}
+
+TEST_F(ServerTimes, ARefusedUploadIsResetWhenItPausesOrAfterTenSeconds) {
+  using namespace std::string_view_literals;
+  constexpr auto kPost =
+      "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0\0\0\15\1\4\0\0\0\1\x83\x86\4\6/early\1\1h"sv;
+  constexpr auto kData = "\0\0\1\0\0\0\0\0\1a"sv, kReset = "\0\0\4\3\0\0\0\0\1\0\0\0\0"sv;
+  const RawEnd &quiet = client(kPost), &sending = client(kPost);
+  for (int nth = 0; nth < 18; ++nth, pass(500ms)) sending.say(kData);
+  EXPECT_TRUE(quiet.heard.ends_with(kReset));
+  EXPECT_TRUE(sending.heard.ends_with("no"));
+  for (int nth = 0; nth < 6; ++nth, pass(500ms)) sending.say(kData);
+  EXPECT_TRUE(sending.heard.ends_with(kReset));
+  EXPECT_FALSE(sending.is_closed);
 }
 
 TEST_F(ServerTimes, WindingDownAnswersARequestThatIsOnItsWay) {
