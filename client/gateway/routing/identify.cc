@@ -20,8 +20,8 @@ std::string_view cookie_of(const web::Head& request, std::string_view name) {
   return {};
 }
 
-/// Browsers add cookies to the requests of any page. So only a listed page may use one to change something.
-bool may_use_cookie(const Visit& visit) {
+/// Browsers add cookies and certificates to the requests of any page. So only a listed page may use one to change something.
+bool is_safe_from_pages(const Visit& visit) {
   const web::Head& request = visit.request();
   const auto only_reads = [](std::string_view method) { return method == "GET" || method == "HEAD"; };
   // A proxy that asks a route with --check names the caller's method, and passes on the key of a WebSocket.
@@ -54,9 +54,9 @@ tl::expected<CallerPtr, Unidentified> identify(const Visit& visit) {
       return tl::unexpected(Unidentified{refusals::kTlsRequired,
                                          "a credential came without TLS. A proxy in front needs --trust-proxy, and "
                                          "must send X-Forwarded-Proto: https"});
-    if (shown == &in_cookie && !may_use_cookie(visit))
-      return tl::unexpected(
-          Unidentified{refusals::kWrongOrigin, "a cookie came from a page that --origin does not list"});
+    if ((shown == &in_cookie || (shown == &by_tls && request.fields.get("origin"))) && !is_safe_from_pages(visit))
+      return tl::unexpected(Unidentified{refusals::kWrongOrigin,
+                                         "a cookie or a certificate came from a page that --origin does not list"});
     if ((shown == &in_query || shown == &in_cookie) && !sasl::looks_like_token(shown->text)) {
       failure.detail = "a URL or a cookie may have a token, but no secret";
       continue;

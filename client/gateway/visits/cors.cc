@@ -28,9 +28,11 @@ void add_cors_fields(const Route& route, const web::Head& request, web::Fields& 
   if (!has_listed_origin(route, request)) return;
   const std::string_view origin = *request.fields.get("origin");
   const bool is_named = std::ranges::count(route.origins, origin) != 0 && origin != "*";
+  std::string names;  // browsers ignore a `*` here if the page sends credentials
+  for (const web::Field field : answer) names.append(names.empty() ? "" : ", ").append(field.name);
   answer.add("Access-Control-Allow-Origin", is_named ? origin : "*");
   if (is_named) answer.add("Access-Control-Allow-Credentials", "true");
-  answer.add("Access-Control-Expose-Headers", "*, Retry-After, Location");
+  answer.add("Access-Control-Expose-Headers", names);
 }
 
 web::Fields preflight_fields(const web::Head& request) {

@@ -101,6 +101,7 @@ class Credentials(LoginsTest):
             context = ssl.create_default_context(cafile=chain)
             context.load_cert_chain(*ca.issue())
             self.assertEqual(self.who(tls=context, port=front.ports[port]), wanted)
+        self.assertEqual(self.who(method="POST", Origin="null", tls=context, port=front.ports[port]), (403, "wrong_origin"))
 
     def test_a_new_key_of_an_issuer_is_fetched(self):
         issuer = Issuer()
