@@ -131,6 +131,7 @@ class WiredGateway final : public Gateway {
     if (is_ready_ || !definitions_.has_rows() || !(users_.has_rows() || users_.is_refused())) return;
     is_ready_ = true;
     ask_for_own_roles();
+    if (context_.options.access_log) desk_.log.open();
     presence_.enter(Presence::State::up);
     events_.ready();
   }

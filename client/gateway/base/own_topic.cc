@@ -19,9 +19,13 @@ OwnTopic::OwnTopic(const Context& context, const Client& client, std::string nam
   producer_ = client.producer(std::move(producing));
 }
 
+void OwnTopic::open() {
+  if (state_ == State::unused) create();
+}
+
 void OwnTopic::send(std::string_view key, std::string_view value) {
   constexpr std::size_t kMostEarlyBytes = 4U << 20;
-  if (state_ == State::unused) create();
+  open();
   if (state_ == State::there) {
     if (producer_.send(spec_.name,
                        {.key = key.empty() ? std::nullopt : std::optional(key), .value = value, .partition = 0}))
@@ -38,7 +42,7 @@ void OwnTopic::follow(Position from, std::function<void(const Record&)> take) {
   if (take_) return;
   from_ = from;
   take_ = std::move(take);
-  if (state_ == State::unused) create();
+  open();
   if (state_ == State::there) read();
 }
 
@@ -53,11 +57,25 @@ void OwnTopic::on_created(const Result<TopicInfo>& made) {
     problem_.raise("the gateway can't create the topic " + spec_.name, made.error());
     return next_try_.set(is_outage(made.error()) ? std::chrono::seconds(1) : kAskAgainAfter);
   }
+  if (!made) complete_settings();
   state_ = State::there;
   early_bytes_ = 0;
   problem_.clear();
   for (const auto& [key, value] : std::exchange(early_, {})) send(key, value);
   if (take_ && !reader_) read();
+}
+
+/// A Kafka client that asks for a missing topic creates it without settings. The usage would then last for only a week.
+void OwnTopic::complete_settings() {
+  client_.admin()
+      .list_topics({spec_.name})
+      .then(context_.on_loop(life_, [this](const Result<std::vector<TopicInfo>>& found) {
+        if (!found || found->empty() || !found->front().settings.empty()) return;
+        std::vector<SettingChange> changes;
+        for (const Setting& setting : spec_.settings)
+          if (setting.name != "storage") changes.push_back({.name = setting.name, .value = setting.value});
+        client_.admin().alter_topic(spec_.name, std::move(changes)).forget();
+      }));
 }
 
 void OwnTopic::on_failure(const Error& why) {

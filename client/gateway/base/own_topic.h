@@ -19,6 +19,8 @@ class OwnTopic {
   OwnTopic(const Context& context, const Client& client, std::string name, std::vector<Setting> settings,
            ProducerOptions producing);
 
+  /// Creates the topic before its first record, so that its readers can start.
+  void open();
   /// An empty key means none.
   void send(std::string_view key, std::string_view value);
   /// Passes the records from this place to `take`, from now on. After a hole it begins there again.
@@ -33,6 +35,7 @@ class OwnTopic {
 
   void create();
   void on_created(const Result<TopicInfo>& made);
+  void complete_settings();
   void on_failure(const Error& why);
   void read();
 

@@ -27,6 +27,8 @@ class Meter {
 
   explicit Meter(const Context& context);
 
+  /// Some route is metered.
+  void open() { topic_.open(); }
   /// Some route has a quota, so the usage of the other runs matters from now on.
   void start_quotas();
   /// As Quotas::wait().

@@ -44,6 +44,7 @@ bool check_key_and_size(Visit& visit) {
 
 void Admission::prepare(const LiveRoute& route) {
   if (!route.limits.empty()) limits_.start();
+  if (route.given.meter) desk_.meter.open();
   if (!route.quotas.empty()) desk_.meter.start_quotas();
 }
 

@@ -23,6 +23,7 @@ struct AccessEntry {
 class AccessLog {
  public:
   explicit AccessLog(const Context& context);
+  void open() { topic_.open(); }
   void write(const AccessEntry& entry);
   const OwnTopic& topic() const { return topic_; }
 

@@ -32,3 +32,10 @@ class Limits(GuardedGatewayTest):
         second = self.gateway()
         wait_until(lambda: second.get("/orders/fail", X_Api_Key=acme).refusal == (429, "quota_used"), "it has read the month")
         self.assertEqual({second.get("/orders", X_Api_Key=gold).status for _ in range(3)}, {404})
+
+    def test_a_topic_that_a_reader_has_created_still_keeps_the_usage(self):
+        self.local("topic create sluice-gateway.usage")
+        self.route("metered", check=True, meter=True)
+        self.gateway()
+        wait_until(lambda: b"34560000000" in self.local("topic describe sluice-gateway.usage --output json").out, "it keeps 400 days")
+        self.assertIn(b"compact,delete", self.local("topic describe sluice-gateway.usage --output json").out)
