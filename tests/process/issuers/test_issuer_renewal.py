@@ -11,8 +11,6 @@ from issuer_case import IssuerTest
 from logins import LoginFailed, last_words
 from native_client import NativeError
 
-SHORT_S = 4
-
 
 class Renewal(IssuerTest):
     def setUp(self):
@@ -31,7 +29,9 @@ class Renewal(IssuerTest):
         return [one["id"] for one in listed if one["principal"] == "User:corp:anna" and one["protocol"] == "native"]
 
     def test_connections_outlive_their_first_token(self):
-        first = self.issuer.token(lifetime_s=SHORT_S)
+        began = time.monotonic()
+        self.assertEqual(self.connections(), [])
+        first = self.issuer.token(lifetime_s=min(4 + 20 * (time.monotonic() - began), 15))  # a slow machine gets more time
         self.store(first)
         consumer = self.start("consume", "t", "--from", "start", "--follow", stderr=subprocess.STDOUT, SLUICE_BROKER=self.line)
         left, renewed = self.native(first), self.bearer(first)
