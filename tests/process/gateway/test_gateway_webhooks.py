@@ -4,7 +4,9 @@ import collections
 import email.utils
 import hmac
 import json
+import pathlib
 import queue
+import re
 import ssl
 import time
 
@@ -192,7 +194,8 @@ class Problems(WithReceiver, GatewayTest):
     def test_a_deleted_queue_is_not_made_anew(self):
         self.webhook()
         gateway = self.gateway(*ALLOW)
-        self.await_queue(done=0)
+        self.produce("a")
+        self.receiver.take()
         self.local(f"queue delete {QUEUE} --yes")
         gateway.await_problem("missing_queue")
         self.produce("old")
@@ -229,6 +232,18 @@ class Problems(WithReceiver, GatewayTest):
 
 
 class Guarded(WithReceiver, GuardedGatewayTest):
+    def test_the_manuals_verifier_takes_the_printed_secrets(self):
+        page, manual = pathlib.Path(__file__).parents[3] / "docs/develop/webhooks.md", {}
+        exec(re.findall(r"```python\n(.*?)```", page.read_text(), re.DOTALL)[-1], manual)
+        self.gateway(*ALLOW)
+        self.produce("earlier")
+        secrets = {re.search(r"whsec_\S+", self.local(f"gateway webhook {words}").out.decode())[0]
+                   for words in (f"add acme --topic {TOPIC} --url {self.receiver.url}", "rotate acme")}
+        self.produce("no JSON")
+        post = self.receiver.take()
+        for body, is_genuine in ((b"no JSON", True), (b"forged", False)):
+            self.assertEqual([manual["is_genuine"](secret, body, post.headers) for secret in secrets], [is_genuine] * 2)
+
     def test_410_pauses_the_queue_and_uses_no_attempt(self):
         self.webhook("attempts=1")
         self.gateway(*ALLOW)

@@ -30,7 +30,7 @@ std::string GatewayWorld::summary() const {
 std::string GatewayWorld::run() {
   set_up();
   site_.each_step = [this] { step(); };
-  for (std::uint64_t left = 1 + site_.random.below(3); left > 0 && site_.promises.kept(); --left) {
+  for (std::uint64_t left = 1 + site_.random.below(site_.nodes.size() == 1 ? 3 : 2); left > 0 && site_.promises.kept(); --left) {
     site_.run_for(site_.millis(200, 1'200));
     strike_node(left == 1);
   }
@@ -146,7 +146,6 @@ void GatewayWorld::move_receiver() {
 
 void GatewayWorld::check() {
   site_.run_until([this] { return writers_->is_settled() ? "" : "a writer has no answer"; });
-  check_usage();
   site_.run_until([this]() -> std::string {
     for (const auto& gateway : site_.gateways) {
       if (!gateway->serves()) return "a gateway does not serve";
@@ -164,11 +163,14 @@ void GatewayWorld::check() {
     page.check(*ledger_, [this](SteadyTime time) { return writers_->deleted_at(time); });
   }
   writers_->check();
+  check_usage();
 }
 
 void GatewayWorld::check_usage() {
-  site_.run_until([this] { return site_.gateways[0]->serves() ? "" : "a gateway does not serve"; });
   site_.call(0, "/check", {}, [](const web::Fetched&) {});  // all earlier totals may have died with their gateways
+  site_.run_for(10ms);
+  if (!one_in(4))  // a stop saves the wait for the next totals
+    for (const auto& gateway : site_.gateways) gateway->stop();
   Ledger totals(site_, Names().usage_topic());
   GatewayMachine::Calls crashed;
   site_.run_until([&] {
