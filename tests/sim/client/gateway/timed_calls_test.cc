@@ -45,6 +45,16 @@ TEST_F(TimedCalls, APublishWaitsTenSecondsForItsBroker) {
   EXPECT_NEAR((now() - began) / 1.0s, 10.5, 0.6);
 }
 
+/// A node may refuse a batch that waits in its journal, and write it when there is room.
+TEST_F(TimedCalls, AFullDiskLeavesTheOutcomeUnknown) {
+  start();
+  site->add_route("in", {.publish = kTopic});
+  EXPECT_EQ(ask(0, "/in", "first").status, 200);
+  site->nodes[0]->store().set_capacity(1);
+  site->run_for(5s);
+  EXPECT_EQ(ask(0, "/in", "second").status, 504);
+}
+
 TEST_F(TimedCalls, ATricklingBodyHoldsItsMemoryFor30Seconds) {
   struct Trickle final : web::Call::Events {
     explicit Trickle(web::Pool& pool) : call(pool, *this) {}
