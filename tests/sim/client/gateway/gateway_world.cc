@@ -30,7 +30,8 @@ std::string GatewayWorld::summary() const {
 std::string GatewayWorld::run() {
   set_up();
   site_.each_step = [this] { step(); };
-  for (std::uint64_t left = 1 + site_.random.below(site_.nodes.size() == 1 ? 3 : 2); left > 0 && site_.promises.kept(); --left) {
+  for (std::uint64_t left = 1 + site_.random.below(site_.nodes.size() == 1 ? 3 : 2); left > 0 && site_.promises.kept();
+       --left) {
     site_.run_for(site_.millis(200, 1'200));
     strike_node(left == 1);
   }

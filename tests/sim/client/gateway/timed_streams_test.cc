@@ -69,16 +69,17 @@ TEST_F(TimedStreams, AGapAtALaggingGatewayRepeatsNothing) {
   ASSERT_TRUE(site->await([&] { return site->client.admin().grow_topic(kTopic, 2); }));
   Page page(*site, "/live");
   told_at(page, 0);
-  cut_off(1, 2s);
-  for (int nth = 0; nth < 30; ++nth) publish({.key = "a", .value = "1 " + std::string(50'000, 'x'), .partition = 1});
-  site->run_for(100ms);
   page.close();
-  publish({.key = "a", .value = "2", .partition = 0});
+  publish({.key = "a", .value = "deleted", .partition = 0});
   ASSERT_TRUE(site->await([&] { return site->client.admin().delete_records({{{kTopic, 0}}}); }));
-  told_at(page, 1);
-  site->run_for(2s);
-  EXPECT_EQ(page.events.back().offsets, (Offsets{1, 30}));
-  EXPECT_EQ(std::ranges::count(page.told(), '1'), 30) << page.told();
+  cut_off(1, 8s);
+  for (int nth = 0; nth < 200; ++nth)
+    publish({.key = "a", .value = "seen " + std::string(50'000, 'x'), .partition = 1});
+  ASSERT_LT(now() + 1s, site->separated_until);
+  page.events.back().id.replace(32, std::string::npos, "-0.200");
+  page.open(1);
+  site->run_for(10s);
+  EXPECT_EQ(page.told(), "gap:deleted");
 }
 
 TEST_F(TimedStreams, ATopicThatIsMadeAnewIsOneGap) {
