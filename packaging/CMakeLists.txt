@@ -3,13 +3,20 @@
 include(GNUInstallDirs)
 include(CMakePackageConfigHelpers)
 
-# ---- The broker: with prefix /usr its settings are in /etc ----
-install(TARGETS sluiced RUNTIME COMPONENT broker)
-install(CODE "
-  set(from \"${CMAKE_CURRENT_SOURCE_DIR}\")
-  set(made \"${CMAKE_CURRENT_BINARY_DIR}\")
-  set(bindir \"${CMAKE_INSTALL_BINDIR}\")
-  include(\"${CMAKE_CURRENT_SOURCE_DIR}/install_service.cmake\")" COMPONENT broker)
+# ---- The broker and the gateway: with prefix /usr their settings are in /etc ----
+function(sluice_install_service component program folder user settings)
+  install(TARGETS ${program} RUNTIME COMPONENT ${component})
+  install(CODE "
+    set(from \"${CMAKE_CURRENT_SOURCE_DIR}/${folder}\")
+    set(made \"${CMAKE_CURRENT_BINARY_DIR}\")
+    set(bindir \"${CMAKE_INSTALL_BINDIR}\")
+    set(program ${program})
+    set(user ${user})
+    set(settings ${settings})
+    include(\"${CMAKE_CURRENT_SOURCE_DIR}/install_service.cmake\")" COMPONENT ${component})
+endfunction()
+sluice_install_service(broker sluiced . sluice sluiced.toml)
+sluice_install_service(gateway sluice-gateway gateway sluice-gateway gateway.env)
 
 # ---- The command line, where it is built ----
 if(TARGET sluice)

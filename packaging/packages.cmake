@@ -8,7 +8,7 @@ set(CPACK_SET_DESTDIR ON)  # so that the settings go to /etc
 set(CPACK_INSTALL_PREFIX /usr)
 set(CPACK_STRIP_FILES ON)
 set(CPACK_PROJECT_CONFIG_FILE ${CMAKE_CURRENT_SOURCE_DIR}/package_time.cmake)
-set(CPACK_COMPONENTS_ALL broker library dev)
+set(CPACK_COMPONENTS_ALL broker gateway library dev)
 if(TARGET sluice)
   list(APPEND CPACK_COMPONENTS_ALL cli)
 endif()
@@ -42,6 +42,16 @@ set(CPACK_DEBIAN_BROKER_PACKAGE_CONTROL_EXTRA ${CMAKE_CURRENT_SOURCE_DIR}/debian
   ${CMAKE_CURRENT_SOURCE_DIR}/debian/prerm ${CMAKE_CURRENT_SOURCE_DIR}/debian/conffiles)
 set(CPACK_DEBIAN_BROKER_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 
+set(CPACK_DEBIAN_GATEWAY_PACKAGE_NAME sluice-gateway)
+set(CPACK_DEBIAN_GATEWAY_PACKAGE_SECTION net)
+set(CPACK_DEBIAN_GATEWAY_PACKAGE_DEPENDS "systemd | systemd-standalone-sysusers")
+# Webhooks trust the system's CAs.
+set(CPACK_DEBIAN_GATEWAY_PACKAGE_RECOMMENDS "sluice-cli, ca-certificates")
+set(CPACK_COMPONENT_GATEWAY_DESCRIPTION
+  "HTTP gateway of the Sluice message broker\n Routes callers to services and topics, streams events, and posts webhooks.")
+file(GLOB CPACK_DEBIAN_GATEWAY_PACKAGE_CONTROL_EXTRA ${CMAKE_CURRENT_SOURCE_DIR}/gateway/debian/*)
+set(CPACK_DEBIAN_GATEWAY_PACKAGE_CONTROL_STRICT_PERMISSION ON)
+
 set(CPACK_DEBIAN_CLI_PACKAGE_NAME sluice-cli)
 set(CPACK_DEBIAN_CLI_PACKAGE_SECTION net)
 set(CPACK_COMPONENT_CLI_DESCRIPTION
@@ -63,12 +73,17 @@ set(CPACK_COMPONENT_DEV_DESCRIPTION
 
 set(copyright ${CMAKE_CURRENT_BINARY_DIR}/copyright)
 configure_file(${PROJECT_SOURCE_DIR}/LICENSE ${copyright} COPYONLY)
-foreach(pair broker:sluice-broker cli:sluice-cli library:${library_package} dev:libsluice-dev)
+foreach(pair broker:sluice-broker gateway:sluice-gateway cli:sluice-cli library:${library_package} dev:libsluice-dev)
   string(REPLACE ":" ";" pair ${pair})
   list(GET pair 0 component)
   list(GET pair 1 package)
   if(component IN_LIST CPACK_COMPONENTS_ALL)
     install(FILES ${copyright} DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/${package} COMPONENT ${component})
+  endif()
+  # Their programs contain llhttp where Debian has only its sources. So does the broker for unit tests.
+  if(NOT LLHTTP_LIBRARY AND component MATCHES "^(broker|gateway|dev)$")
+    file(REAL_PATH ${LLHTTP_SOURCES}/../doc/node-llhttp/copyright notice)
+    install(FILES ${notice} RENAME copyright.llhttp DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/${package} COMPONENT ${component})
   endif()
 endforeach()
 include(CPack)

@@ -1,4 +1,4 @@
+# The command line checks URLs and fields, and links no more of HTTP.
+sluice_library(sluice_web_text LEVEL fast FILES fields.cc url.cc DEPENDS sluice_base PRIVATE PkgConfig::URIPARSER)
 # The broker only reads requests and fetches keys. So the server is a unit of its own, which the broker does not link.
-# The command line links only the unit with URLs.
-sluice_library(sluice_web LEVEL fast DEPENDS sluice_net PRIVATE sluice_llhttp PkgConfig::NGHTTP2 PkgConfig::URIPARSER
-  FAST "fields.cc url.cc")
+sluice_library(sluice_web LEVEL fast EXCLUDE fields.cc url.cc DEPENDS sluice_web_text sluice_net PRIVATE sluice_llhttp PkgConfig::NGHTTP2)

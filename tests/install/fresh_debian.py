@@ -40,9 +40,9 @@ def check(holds, what):
 
 
 def packages(into):
-    """The packages of the broker and of the command line, as `./dev package` makes them."""
+    """The packages of the broker, of the gateway and of the command line, as `./dev package` makes them."""
     config = into / "config.cmake"
-    config.write_text(f'include("{BUILD}/CPackConfig.cmake")\nset(CPACK_COMPONENTS_ALL broker cli)\n')
+    config.write_text(f'include("{BUILD}/CPackConfig.cmake")\nset(CPACK_COMPONENTS_ALL broker gateway cli)\n')
     run("cpack", "--config", config, "-B", into)
 
 

@@ -11,6 +11,7 @@ import unittest
 DEV = pathlib.Path(__file__).resolve().parents[2] / "dev"
 CMAKE = """#!/bin/sh
 echo "$1" >>calls
+echo "$@" >last-call
 [ "$1" != "$BREAK" ] || { echo "a message of the tool"; exit 1; }
 [ "$1" = --preset ] || { echo "$NINJA_STATUS"; seq -f "[%g/100] Building" 100; exit 0; }
 mkdir -p "build/$2"
@@ -28,6 +29,7 @@ class DevTest(unittest.TestCase):
         (self.checkout / "scripts").mkdir(parents=True)
         shutil.copy(DEV, self.checkout)
         for path, text in ((self.scratch / "cmake", CMAKE), (self.checkout / "scripts" / "setup", "#!/bin/sh\n"),
+                           (self.checkout / "scripts" / "run-gateway", '#!/bin/sh\necho both "$@"\n'),
                            (self.checkout / "scripts" / "run-broker", '#!/bin/sh\necho "$@"\n')):
             path.write_text(text)
             path.chmod(0o755)
@@ -39,8 +41,8 @@ class DevTest(unittest.TestCase):
                        env={**os.environ, "PATH": f"{self.scratch}:{os.environ['PATH']}"})
         return (checkout / "calls").read_text().split()
 
-    def run_broker(self, broken="", errors=subprocess.PIPE):
-        return subprocess.run([self.checkout / "dev", "run", "--shards", "1"], stdout=subprocess.PIPE, stderr=errors, text=True,
+    def run_broker(self, *flags, broken="", errors=subprocess.PIPE):
+        return subprocess.run([self.checkout / "dev", "run", "--shards", "1", *flags], stdout=subprocess.PIPE, stderr=errors, text=True,
                               env={**os.environ, "PATH": f"{self.scratch}:{os.environ['PATH']}", "BREAK": broken})
 
     def test_run_shows_its_progress_on_a_terminal_and_says_what_it_built(self):
@@ -62,6 +64,12 @@ class DevTest(unittest.TestCase):
                 done = self.run_broker(broken=step)
                 self.assertEqual((done.returncode, done.stdout), (1, ""))
                 self.assertRegex(done.stderr, r"(?s)a message of the tool.*./dev run: FAILED after \d+ s: the build\n$")
+
+    def test_run_builds_and_starts_the_gateway_only_with_its_flag(self):
+        self.run_broker()
+        self.assertNotIn("sluice-gateway", (self.checkout / "last-call").read_text())
+        self.assertEqual(self.run_broker("--gateway", "--", "--reuse-port").stdout, "both build/release/sluiced --shards 1 -- --reuse-port\n")
+        self.assertIn("sluice-gateway", (self.checkout / "last-call").read_text())
 
     def test_configures_once(self):
         self.assertEqual(self.build(self.checkout), ["--preset", "--build"])
