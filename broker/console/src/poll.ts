@@ -34,7 +34,12 @@ export interface PollOptions {
 }
 
 /** Keeps the last answer while the broker is silent, and while the answer to new parameters is on its way. */
-export function usePoll<T>(name: string, parameters?: Parameters, { everyMs = POLL_EVERY_MS, again, when = true }: PollOptions = {}): Polled<T> {
+export function usePoll<T>(name: string, parameters?: Parameters, options?: PollOptions): Polled<T> {
+  return useAsking(withQuery(name, parameters), () => get<T>(name, parameters), options);
+}
+
+/** The same for an answer that takes several calls. `question` changes whenever `ask` does. */
+export function useAsking<T>(question: string, ask: () => Promise<T>, { everyMs = POLL_EVERY_MS, again, when = true }: PollOptions = {}): Polled<T> {
   const [polled, setPolled] = useState<Polled<T>>({});
   useEffect(() => {
     let isOver = !when;
@@ -43,7 +48,7 @@ export function usePoll<T>(name: string, parameters?: Parameters, { everyMs = PO
         const began = Date.now();
         let waitMs = everyMs;
         try {
-          const data = await get<T>(name, parameters);
+          const data = await ask();
           if (!isOver) setPolled({ data });
         } catch (thrown) {
           const error = thrown as ApiError;
@@ -55,6 +60,6 @@ export function usePoll<T>(name: string, parameters?: Parameters, { everyMs = PO
     };
     void poll();
     return () => (isOver = true);
-  }, [withQuery(name, parameters), again, when, ownChanges.value]);
+  }, [question, again, when, ownChanges.value]);
   return polled;
 }

@@ -3,6 +3,8 @@ import type { FunctionComponent } from "preact";
 import { AccessPage } from "./pages/access";
 import { ChangesPage } from "./pages/changes";
 import { ClientsPage } from "./pages/clients";
+import { GatewayRoutePage } from "./pages/gateway_route";
+import { GatewaysPage } from "./pages/gateways";
 import { GroupPage } from "./pages/group";
 import { GroupsPage } from "./pages/groups";
 import { LocksPage } from "./pages/locks";
@@ -33,6 +35,7 @@ export const SECTIONS: Section[] = [
   { area: "Platform", name: "Services", icon: "services", key: "4", pages: { services: [ServicesPage], service: [ServicePage, "name"] } },
   { area: "Platform", name: "Configuration", icon: "configuration", key: "5", pages: { config: [SettingsPage], settings: [SettingsPage] } },
   { area: "Platform", name: "Locks", icon: "locks", pages: { locks: [LocksPage] } },
+  { area: "Platform", name: "Gateways", icon: "gateways", pages: { gateways: [GatewaysPage, "set"], route: [GatewayRoutePage, "set"] } },
 
   { area: "Cluster", name: "Changes", icon: "changes", key: "6", pages: { changes: [ChangesPage] } },
   { area: "Cluster", name: "Access", icon: "access", key: "7", pages: { access: [AccessPage, "who"] } },

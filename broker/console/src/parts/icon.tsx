@@ -7,6 +7,7 @@ const PATHS = {
   configuration: "M2 4h12M2 8h12M2 12h12M5 2.5v3M11 6.5v3M7 10.5v3",
   down: "M4.5 6.5 8 10l3.5-3.5",
   find: "M7 2.5a4.5 4.5 0 1 0 0 9 4.5 4.5 0 0 0 0-9M10.5 10.5 14 14",
+  gateways: "M7 4.5V2h7v12H7v-2.5M1.5 8h9M8.5 6l2 2-2 2",
   groups: "M1.5 8H11M11 3H6v10h5M11 1.75h3v2.5h-3zM11 6.75h3v2.5h-3zM11 11.75h3v2.5h-3z",
   locks: "M3 7h10v7H3zM5 7V5a3 3 0 0 1 6 0v2M8 10v1",
   menu: "M2 4h12M2 8h12M2 12h12",
