@@ -1,5 +1,6 @@
 """The pages of gateways and of their routes."""
 import json
+import re
 import shlex
 import urllib.parse
 
@@ -26,7 +27,7 @@ class GatewayPages(GatewayVerbs, test_looks.LooksTest, GatewayTest):
             self.assertEqual([gateway.get("/orders").status, gateway.get("/price").status, gateway.stream("/live").status], [200, 401, 200])
         self.route("newer", check=True, colour="red")  # a new problem makes both report at once
         self.page.sees("service orders everybody 2 0 0", "Role:partner 2 0 2", "'newer' answers 503", "'acme' is paused", without=["hidden"])
-        self.assertRegex(self.page.text(), r"stream shop.clicks everybody .* 2 ?\n")
+        wait_until(lambda: re.search(r"stream shop.clicks everybody .* 2 ?\n", self.page.text()), "two streams are open")
         self.assertEqual(self.page.text().count("answers 503"), 1)
         self.check("full-gateways")
         reason = self.logged(route="price")["reason"]

@@ -13,7 +13,7 @@ namespace sluice::cli {
 
 class RouteFlags {
  public:
-  /// What was typed for one flag.
+  /// The values of one flag.
   struct Typed {
     bool on = false;
     std::optional<std::string> word;

@@ -1,4 +1,4 @@
-// What a route or a webhook needs beside its key: a fitting topic, known callers, a gateway, and a right of the gateway's user.
+// A route or a webhook also needs a fitting topic, known callers, a gateway, and a right of the gateway's user.
 // Invariant: only the topic can refuse a change. The others may come later, so they get notes. Owner: `sluice gateway`.
 #pragma once
 

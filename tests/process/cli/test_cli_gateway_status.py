@@ -53,13 +53,19 @@ class RealGateways(GatewayVerbs, GuardedGatewayTest):
         second.kill()
         wait_until(lambda: self.problems() == ["no_gateway", "gateway_silent"], "a death is one")
 
-    def test_the_usage_of_two_runs(self):
+    def test_the_usage_of_two_runs_outlasts_a_restart_and_a_restore(self):
         secret = self.user("acme")
         self.verb("route add in /in --publish shop.in --allow acme --meter")
         for _ in range(2):
             gateway = self.gateway()
             self.assertEqual([gateway.post("/in", b"12345", X_Api_Key=key).status for key in (secret, "wrong")], [200, 401])
             gateway.stop()
+        self.node.kill()
+        self.node.start()
+        self.assertEqual(self.problems(), ["no_gateway"])
+        self.local(f"backup {self.scratch}/copy --all")
+        self.node = self.broker(**self.BROKER)
+        self.local(f"restore {self.scratch}/copy")
         self.assertRegex(self.verb("usage").out, rb"CALLER +ROUTE +CALLS +FAILED +IN +OUT\nUser:acme +in +2 +0 +10 B +\d+ B\n$")
 
 
