@@ -78,7 +78,7 @@ void Sender::start_later(const Error& why) {
   if (why.code == ErrorCode::not_found || why.code == ErrorCode::unknown_queue || why.code == ErrorCode::unknown_topic)
     problem_.raise({"missing_queue",
                     fmt::format("{}: there is no queue {} with the topic {}", what, queue_, webhook_.topic),
-                    fmt::format("Remove the webhook, and add it again: sluice gateway webhook remove {}{}", name_,
+                    fmt::format("This lets it begin at the topic's end: sluice gateway webhook set {}{}", name_,
                                 context_.options.names.flag())});
   else if (why.code != ErrorCode::conflict)
     problem_.raise(what, why);

@@ -200,7 +200,7 @@ class Problems(WithReceiver, GatewayTest):
         gateway.await_problem("missing_queue")
         self.produce("old")
         self.gateway(*ALLOW).await_problem("missing_queue")
-        self.webhook("from=end")
+        self.local(gateway.log().partition("topic's end: sluice ")[2].splitlines()[0])
         self.produce("new")
         self.assertEqual(self.receiver.take().body, b"new")
         wait_until(lambda: not gateway.metric('problems{code="missing_queue"}'), "the problem ends")
