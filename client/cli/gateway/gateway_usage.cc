@@ -53,7 +53,7 @@ struct UsageOptions : GatewayOptions {
 using UsageSums = std::map<std::array<std::string, 3>, gateway::Usage>;
 
 Result<UsageSums> sum_usage(const GatewaySet& set, const UsageOptions& given) {
-  constexpr std::size_t kMostKeys = 10'000'000;
+  constexpr std::size_t kMostUsageKeys = 10'000'000;
   // No record is written before its day. The second day allows for wrong clocks.
   constexpr std::int64_t kEarlierMs = 2 * 86'400'000LL;
   std::map<std::string, gateway::Usage> last;
@@ -67,13 +67,13 @@ Result<UsageSums> sum_usage(const GatewaySet& set, const UsageOptions& given) {
       last[std::string(*record.key)] = *usage;
     else
       ++malformed;
-    return last.size() <= kMostKeys;
+    return last.size() <= kMostUsageKeys;
   };
   const Position from = Position::time(std::max<std::int64_t>(0, given.since_ms - kEarlierMs));
   if (const auto read = set.read_topic(set.names.usage_topic(), from, keep_last); !read) return read.error();
-  if (last.size() > kMostKeys)
+  if (last.size() > kMostUsageKeys)
     return invalid_argument(
-        fmt::format("it has more than {}; choose fewer days, or one --route", count_of(kMostKeys, "key")));
+        fmt::format("it has more than {}; choose fewer days, or one --route", count_of(kMostUsageKeys, "key")));
   if (malformed != 0)
     set.session.note(fmt::format("warning: the sums lack {} of '{}'", count_of(malformed, "malformed record"),
                                  set.names.usage_topic()));
