@@ -22,12 +22,16 @@ void TopicSurvey::on_topic(const Result<std::vector<TopicInfo>>& listed) {
 }
 
 /// The end comes before the time. Otherwise a record that arrives between the two questions would be skipped.
+/// The start comes last. Otherwise records that are deleted meanwhile would look old.
 void TopicSurvey::ask_on() {
-  if (bounds_.start.empty()) return ask(Position::start(), bounds_.start);
   if (bounds_.end.empty()) return ask(Position::end(), bounds_.end);
   if (bounds_.at_time.empty()) return ask(Position::time(time_.count()), bounds_.at_time);
-  for (std::size_t nth = 0; nth < partitions_; ++nth)
-    if (std::int64_t& found = bounds_.at_time[nth]; found < 0 || found > bounds_.end[nth]) found = bounds_.end[nth];
+  if (bounds_.start.empty()) return ask(Position::start(), bounds_.start);
+  for (std::size_t nth = 0; nth < partitions_; ++nth) {
+    std::int64_t &end = bounds_.end[nth], &found = bounds_.at_time[nth];
+    end = std::max(end, bounds_.start[nth]);
+    found = found < 0 ? end : std::clamp(found, bounds_.start[nth], end);
+  }
   finish(std::move(bounds_));
 }
 
