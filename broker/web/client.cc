@@ -2,8 +2,20 @@
 
 #include "broker/web/message_reader.h"
 #include "broker/web/wire.h"
+#include "protocol/base/words.h"
 
 namespace sluice::web {
+namespace {
+
+/// With these schemes, a server takes all further requests of the connection for those of the same user.
+bool logs_connection_in(const Fields& request) {
+  for (const auto [name, value] : request)
+    for (const std::string_view scheme : {"ntlm", "nego", "kerberos"})
+      if (same_word(name, "authorization") && same_word(value.substr(0, scheme.size()), scheme)) return true;
+  return false;
+}
+
+}  // namespace
 
 /// The pool owns it. It keeps itself during an event, because the event may end it.
 class ClientConnection final : Wire::Events, public std::enable_shared_from_this<ClientConnection> {
@@ -33,7 +45,10 @@ class ClientConnection final : Wire::Events, public std::enable_shared_from_this
   }
 
   void send(std::string_view method, std::string_view target, const Fields& fields, Length length, Nanos patience) {
-    now_ = {.patience = patience, .bodiless = method == "HEAD", .chunked = !length};
+    now_ = {.patience = patience,
+            .bodiless = method == "HEAD",
+            .chunked = !length,
+            .is_personal = logs_connection_in(fields)};
     reader_.restart(now_.bodiless);
     wire_.output().append(method).append(" ").append(target).append(" HTTP/1.1\r\n").append(fields.lines());
     if (length != 0U || method == "POST" || method == "PUT" || method == "PATCH") wire_.frame_body(length);
@@ -81,7 +96,7 @@ class ClientConnection final : Wire::Events, public std::enable_shared_from_this
   /// The state of one call.
   struct Progress {
     Nanos patience{0};
-    bool bodiless = false, chunked = false;
+    bool bodiless = false, chunked = false, is_personal = false;
     bool is_written = false, is_answering = false, is_paused = false, is_tunnel = false;
     int interim_answers = 0;
   };
@@ -104,14 +119,13 @@ class ClientConnection final : Wire::Events, public std::enable_shared_from_this
     if (call_ == nullptr) return close();
     const auto self = shared_from_this();
     now_.is_answering = true;
-    if (!reader_.has_head()) {
-      if (const auto read = read_final_head(); !read) return end(read.error());
-      if (!reader_.has_head()) return wire_.receive();
-      call_->events_.on_head(reader_.head());
-      if (call_ == nullptr) return;
-    }
+    const bool had_head = reader_.has_head();
+    if (const auto read = read_final_head(); !read) return end(read.error());
+    if (!reader_.has_head()) return wire_.receive();
     const auto piece = now_.is_tunnel ? std::exchange(wire_.input(), {}) : reader_.read_body(wire_.input());
     if (!piece) return end(piece.error());
+    if (!had_head) call_->events_.on_head(reader_.head());
+    if (call_ == nullptr) return;
     if (!now_.is_tunnel && reader_.is_complete()) return complete(*piece);
     call_->events_.on_body(*piece, false);
     if (call_ != nullptr && !now_.is_paused) resume();
@@ -124,7 +138,8 @@ class ClientConnection final : Wire::Events, public std::enable_shared_from_this
     auto& [busy, idle] = server_->second;
     idle.splice(idle.begin(), busy, place_);
     const bool is_sent = now_.is_written && wire_.output().empty() && wire_.stream()->unsent_bytes() == 0;
-    if (now_.is_tunnel || !is_sent || !reader_.head().keep_alive || !wire_.input().empty()) return close();
+    if (now_.is_tunnel || now_.is_personal || !is_sent || !reader_.head().keep_alive || !wire_.input().empty())
+      return close();
     deadline_.set(Pool::kLongestIdle);
     wire_.receive();
   }

@@ -3,7 +3,8 @@
 //   connect() -> on_connected() -> send(), write() ... -> on_head() -> on_body() ...      on_failure() ends any step
 //
 // Both bodies pass in pieces, and may overlap. After the status 101, write() and on_body() carry the bytes of the tunnel.
-// Invariants: a connection is used again only after a whole request and a whole answer. No redirect is followed.
+// Invariants: a connection is used again only after a whole request and a whole answer, and never after a login by NTLM or
+// Negotiate. No redirect is followed.
 // Thread safety: the loop's thread. A Pool outlives its calls. Owner: broker/web.
 #pragma once
 

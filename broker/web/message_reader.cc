@@ -48,7 +48,7 @@ struct MessageReader::Parser {
   /// The progress within one message.
   struct Progress {
     bool bodiless = false;
-    bool has_begun = false, has_first_line = false, has_head = false, is_complete = false;
+    bool has_begun = false, has_method = false, has_first_line = false, has_head = false, is_complete = false;
     char last = '\n';               ///< of the bytes outside the body's data
     std::size_t framing_bytes = 0;  ///< of the head, or since the last data
   };
@@ -73,24 +73,51 @@ struct MessageReader::Parser {
     return bytes.begin();
   }
 
-  /// `line` is a line of the head, or a part of one.
-  void take_line(std::string_view line) {
-    const bool ends = line.ends_with('\n'),
-               is_bare = ends && (line.size() > 1 ? line[line.size() - 2] : now.last) != '\r';
-    if (now.last == '\n' && (line[0] == ' ' || line[0] == '\t'))
-      refuse(Errc::malformed, "a line of the head begins with a space");
-    if (is_bare && !options.bare_line_feeds) refuse(Errc::malformed, "a line does not end with CRLF");
-    now.last = line.back();
-    if (is_bare) line.remove_suffix(1);
-    // llhttp refuses UTF-8 in a target, which curl sends as people type it.
-    if (!now.has_first_line && std::ranges::any_of(line, is_beyond_ascii))
-      execute(percent_encoded(line, is_beyond_ascii));
-    else
-      execute(line);
-    if (is_bare) execute("\r\n");
+  /// `part` is a line of the head, or a part of one. The first line does not wait for its end, so junk is refused at once.
+  void take_part(std::string_view part) {
+    const bool ends = part.ends_with('\n'),
+               is_bare = ends && (part.size() > 1 ? part[part.size() - 2] : now.last) != '\r';
+    if (now.last == '\n' && (part[0] == ' ' || part[0] == '\t' || part[0] == ':'))
+      refuse(Errc::malformed, "a line of the head begins with a space or a colon");
+    const std::size_t behind_return = now.last == '\r' ? 0 : std::min(part.find('\r'), part.size()) + 1;
+    if ((is_bare && !options.bare_line_feeds) || (behind_return < part.size() && part[behind_return] != '\n'))
+      refuse(Errc::malformed, "a line does not end with CRLF");
+    now.last = part.back();
+    if (is_bare || !line.empty() || (!ends && now.has_first_line))
+      part = line.append(part.substr(0, part.size() - (is_bare ? 1 : 0))).append(is_bare ? "\r\n" : "");
+    if (!now.has_first_line)
+      take_first_line(part);
+    else if (ends && !repeats_framing(part))
+      execute(part);
     if (!ends || error) return;
     now.has_first_line = now.has_begun;
-    if (name_bytes != 0) end_field();
+    if (!name.empty()) end_field();
+    line.clear();
+  }
+
+  void take_first_line(std::string_view part) {
+    if (options.any_method && !now.has_method) take_method(part);
+    // llhttp refuses UTF-8 in a target, which curl sends as people type it.
+    std::ranges::any_of(part, is_beyond_ascii) ? execute(percent_encoded(part, is_beyond_ascii)) : execute(part);
+  }
+
+  /// llhttp has a fixed list of methods. So it gets a stand-in, and a service can have methods such as QUERY.
+  void take_method(std::string_view& part) {
+    const std::string_view letters(part.begin(), std::ranges::find_if_not(part, [](char c) {
+                                     return (c >= 'A' && c <= 'Z') || c == '-' || c == '_';
+                                   }));
+    head.method += letters;
+    if (!now.has_begun && !letters.empty()) execute("GET");
+    part.remove_prefix(letters.size());
+    now.has_method = !head.method.empty() && !part.empty();
+  }
+
+  /// Both a server and its framework may write such a field. Equal values have one meaning.
+  bool repeats_framing(std::string_view text) const {
+    if (!options.answers) return false;
+    const std::string_view given = take_item(text, ':');
+    return (same_word(given, "content-length") || same_word(given, "transfer-encoding")) &&
+           head.fields.get(given) == take_item(text, '\r');
   }
 
   int begin_message() {
@@ -101,21 +128,20 @@ struct MessageReader::Parser {
     head.target += part;
     return 0;
   }
-  int take_name(std::string_view part) {
-    if (!now.has_head) name_bytes = field.append(part).size();
+  int take_name(std::string_view whole) {
+    name = whole;
     return 0;
   }
-  int take_value(std::string_view part) {
-    if (!now.has_head) field += part;
+  int take_value(std::string_view whole) {
+    value = whole;
     return 0;
   }
   void end_field() {
-    const std::string_view text = field, name = text.substr(0, std::exchange(name_bytes, 0));
     if (is_token(name))
-      head.fields.add_checked({name, trimmed(text.substr(name.size()))});
+      head.fields.add_checked({name, trimmed(value)});
     else
       refuse(Errc::malformed, "the name of a header field has a space");
-    field.clear();
+    name = value = {};
   }
 
   int end_head() {
@@ -128,7 +154,7 @@ struct MessageReader::Parser {
       if (head.status < 100) return refuse(Errc::malformed, "the status must have three digits");
       if (now.bodiless || !allows_body(head.status)) state.flags |= F_SKIPBODY;
     } else {
-      head.method = llhttp_method_name(static_cast<llhttp_method>(state.method));
+      if (head.method.empty()) head.method = llhttp_method_name(static_cast<llhttp_method>(state.method));
       if (!head.target.starts_with('/')) take_absolute_url(head);
       if (!head.target.starts_with('/')) return refuse(Errc::malformed, "the target is not the path of a resource");
     }
@@ -188,8 +214,8 @@ struct MessageReader::Parser {
   Progress now;
   Head head;
   std::optional<Error> error;
-  std::string field;  ///< the name and the value of the present line
-  std::size_t name_bytes = 0;
+  std::string line;              ///< the present line of the head, if it comes in parts
+  std::string_view name, value;  ///< within that line
   // These belong to one read_body().
   const char* unchecked = nullptr;
   std::string_view data;
@@ -207,7 +233,7 @@ Result<void> MessageReader::read_head(std::string_view& bytes) {
                            line = room.substr(0, std::min(room.find('\n'), room.size()) + 1);
     bytes.remove_prefix(line.size());
     parser.now.framing_bytes += line.size();
-    parser.take_line(line);
+    parser.take_part(line);
     if (parser.now.framing_bytes == most)
       parser.refuse(Errc::too_large, fmt::format("{} head is at most {} KiB here",
                                                  parser.options.answers ? "an answer's" : "a request's", most >> 10));
@@ -239,13 +265,13 @@ void MessageReader::restart(bool bodiless) {
   constexpr std::size_t kMostKeptBytes = 4U << 10;
   Parser& parser = *parser_;
   if (parser.head.fields.lines().size() + parser.head.target.size() + parser.joined.capacity() > kMostKeptBytes) {
-    const auto freed = std::tuple(std::move(parser.head), std::move(parser.field), std::move(parser.joined));
+    const auto freed = std::tuple(std::move(parser.head), std::move(parser.line), std::move(parser.joined));
   }
   parser.head.method.clear();
   parser.head.target.clear();
   parser.head.fields.clear();
-  parser.field.clear();
-  parser.name_bytes = 0;
+  parser.line.clear();
+  parser.name = parser.value = {};
   parser.now = {.bodiless = bodiless};
   llhttp_init(&parser.state, parser.options.answers ? HTTP_RESPONSE : HTTP_REQUEST, &kCallbacks);
   parser.state.data = &parser;

@@ -19,6 +19,7 @@ class MessageReader {
     std::size_t most_head_bytes = 32U << 10;
     /// The lines of a head may end with a bare LF. A proxy must refuse that in requests, because another one may not see a line there.
     bool bare_line_feeds = false;
+    bool any_method = false;  ///< false: only those that llhttp knows
   };
 
   explicit MessageReader(Options options);

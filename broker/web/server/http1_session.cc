@@ -29,6 +29,15 @@ class Http1Session final : public Session, Exchange {
     wire_.receive();  // it also shows a client that has gone
   }
 
+  /// Some clients close their side behind the request. That looks like a client that has gone, so the answer must begin soon.
+  void on_half_close() override {
+    now_.closes = true;
+    if (!reader_.is_complete() || request().fields.lists("upgrade", "websocket") ||
+        (state_ != State::sending && (state_ != State::serving || now_.is_answered)))
+      return connection_.close();
+    if (!now_.is_answered) connection_.deadline().set(kLastCall);
+  }
+
   void on_drained() override {
     if (state_ == State::sending) return finish();
     if (drained_) std::exchange(drained_, nullptr)();
@@ -36,7 +45,7 @@ class Http1Session final : public Session, Exchange {
 
   void on_deadline() override {
     if (state_ == State::sending) return finish();
-    if (state_ == State::serving) return fail_pull({Errc::timed_out, "the body did not come in time"});
+    if (state_ == State::serving && pulled_) return fail_pull({Errc::timed_out, "the body did not come in time"});
     if (state_ == State::head && reader_.has_begun()) return refuse(408, "the head did not come in time");
     connection_.close();
   }
@@ -129,6 +138,7 @@ class Http1Session final : public Session, Exchange {
     const bool is_old = request().version == Version::http10;
     const bool may_skip =
         reader_.is_complete() || (!now_.owes_continue && request().length.value_or(UINT64_MAX) <= kMostSkippedBytes);
+    if (!pulled_) connection_.deadline().clear();
     now_.is_answered = true;
     now_.is_tunnel = status == 101;
     now_.is_bodiless = !now_.is_tunnel && (!allows_body(status) || request().method == "HEAD");
@@ -191,7 +201,7 @@ class Http1Session final : public Session, Exchange {
 
   ServerConnection& connection_;
   Wire& wire_;
-  MessageReader reader_{{.most_head_bytes = kMostHeadBytes}};
+  MessageReader reader_{{.most_head_bytes = kMostHeadBytes, .any_method = true}};
   State state_ = State::head;
   Progress now_;
   Pulled pulled_;

@@ -38,6 +38,7 @@ class Http2Session final : public Session {
       return link_.connection.close();
     turn();
   }
+  void on_half_close() override { link_.connection.close(); }
   void on_drained() override { turn(); }
   void on_deadline() override {
     if (is_over_) return link_.connection.close();

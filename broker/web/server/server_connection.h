@@ -23,6 +23,7 @@ class Session {
  public:
   virtual ~Session() = default;
   virtual void on_input() = 0;
+  virtual void on_half_close() = 0;
   virtual void on_drained() = 0;
   virtual void on_deadline() = 0;
   /// It must not close the connection inside this call.
@@ -60,7 +61,7 @@ class ServerConnection final : Wire::Events {
 
  private:
   void on_input() override;
-  void on_input_end(const Result<void>&) override { close(); }
+  void on_input_end(const Result<void>& outcome) override { outcome&& session_ ? session_->on_half_close() : close(); }
   void on_drained() override { session_->on_drained(); }
   void on_output_end(const Error&) override { close(); }
 

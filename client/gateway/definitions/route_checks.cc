@@ -67,9 +67,10 @@ Checked complete_host_and_methods(Route& route) {
   }
   return spell_each(route.place.methods, [](std::string_view text) -> Spelled {
     std::string method = lower_cased(text);
-    if (method.empty() || method.find_first_not_of("abcdefghijklmnopqrstuvwxyz") != kNowhere)
+    if (method.empty() || method.find_first_not_of("abcdefghijklmnopqrstuvwxyz-_") != kNowhere)
       return wrong_route("--method takes one method, such as GET, and not {}", quote(text));
-    for (char& letter : method) letter = static_cast<char>(letter - 'a' + 'A');
+    for (char& letter : method)
+      if (letter >= 'a') letter = static_cast<char>(letter - 'a' + 'A');
     return method;
   });
 }

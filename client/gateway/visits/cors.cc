@@ -32,7 +32,7 @@ void add_cors_fields(const Route& route, const web::Head& request, web::Fields& 
   for (const web::Field field : answer) names.append(names.empty() ? "" : ", ").append(field.name);
   answer.add("Access-Control-Allow-Origin", is_named ? origin : "*");
   if (is_named) answer.add("Access-Control-Allow-Credentials", "true");
-  answer.add("Access-Control-Expose-Headers", names);
+  if (!answer.get("access-control-expose-headers")) answer.add("Access-Control-Expose-Headers", names);
 }
 
 web::Fields preflight_fields(const web::Head& request) {

@@ -12,8 +12,7 @@ void RouteCounts::forget_old_minutes(SteadyTime now) {
 void RouteCounts::count(int status, std::string_view reason, std::string_view caller, Nanos took, SteadyTime now) {
   constexpr std::size_t kMostCallers = 32;
   ++totals_.calls;
-  if (status >= 500) ++totals_.failed;
-  if (!reason.empty()) ++totals_.refusals[std::string(reason)];
+  count_error(status >= 500, reason);
   forget_old_minutes(now);
   if (!present_) present_ = std::make_unique<Minute>(Minute{now});
   present_->took_ns.record(static_cast<std::uint64_t>(took.count()));
@@ -27,6 +26,11 @@ void RouteCounts::count(int status, std::string_view reason, std::string_view ca
     for (auto other = callers.begin(); other != callers.end();)
       other = --other->second == 0 ? callers.erase(other) : std::next(other);
   }
+}
+
+void RouteCounts::count_error(bool is_failure, std::string_view reason) {
+  if (is_failure) ++totals_.failed;
+  if (!reason.empty()) ++totals_.refusals[std::string(reason)];
 }
 
 RouteFigures RouteCounts::figures(SteadyTime now) {

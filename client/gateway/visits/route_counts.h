@@ -15,6 +15,8 @@ class RouteCounts {
  public:
   /// `reason` is empty unless the gateway has refused the call.
   void count(int status, std::string_view reason, std::string_view caller, Nanos took, SteadyTime now);
+  /// For an answer that is cut off after its count().
+  void count_error(bool is_failure, std::string_view reason);
   RouteFigures figures(SteadyTime now);
 
   std::uint64_t streams = 0;

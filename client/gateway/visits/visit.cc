@@ -77,7 +77,10 @@ void Visit::reply(WholeAnswer whole) {
 void Visit::refuse(const Refusal& refusal, std::string detail, web::Fields fields) {
   reason_ = refusal.reason;
   detail_ = std::move(detail);
-  if (is_answered()) return exchange.abort();
+  if (is_answered()) {
+    route->counts->count_error(status_ < 500 && refusal.status >= 500, reason_);
+    return exchange.abort();
+  }
   count(refusal.status);
   const bool is_stream = route && route->target ? !route->given.stream.empty() : asks_for_events(request());
   reply(is_stream && is_passing(refusal) ? retry_answer_for(refusal, desk.random.next(), std::move(fields))

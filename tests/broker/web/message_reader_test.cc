@@ -42,7 +42,7 @@ TEST(MessageReader, RefusesWhatAnotherServerCouldFrameDifferently) {
        {"A: b\r\n c\r\n", "A:\r\n\tc\r\n", " A: b\r\n", "A: b\nC: d\r\n", "A: b\rC: d\r\n", "Content-Length : 0\r\n",
         "Content-Length: +0\r\n", "Content-Length: 0, 0\r\n", "Transfer-Encoding: chunked\r\nContent-Length: 0\r\n",
         "Transfer-Encoding: xchunked\r\n", "Transfer-Encoding:\r\n", "Transfer-Encoding: chunked, chunked\r\n",
-        "Transfer-Encoding : chunked\r\n", "A:\rb\r\n", "\rA: b\r\n"})
+        "Transfer-Encoding : chunked\r\n", "A:\rb\r\n", ": A\r\nB: c\r\n", "\rA: b\r\n"})
     EXPECT_EQ(messages_in(std::string("PUT / HTTP/1.1\r\n") + fields + "\r\n"), "refused") << fields;
   const std::string chunked = "PUT / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n";
   for (const char* body : {"1\r\naXX0\r\n\r\n", "1;a\nb\r\na\r\n0\r\n\r\n", "1\na\r\n0\r\n\r\n", "0\r\n\n",
@@ -50,6 +50,23 @@ TEST(MessageReader, RefusesWhatAnotherServerCouldFrameDifferently) {
     EXPECT_EQ(messages_in(chunked + body), "refused") << body;
   EXPECT_EQ(messages_in(chunked + "1;a=b\r\n\n\r\n2\r\nbc\r\n0\r\nA: b\r\n\r\n\r\nGET /\xc3\xbc HTTP/1.1\r\n\r\n"),
             "/=\nbc;/%C3%BC=;");
+}
+
+TEST(MessageReader, TakesAnyMethodInCapitals) {
+  EXPECT_EQ(messages_in("\r\nVERSION-CONTROL /A HTTP/1.1\r\nContent-Length: 1\r\n\r\nBQUERY / HTTP/1.1\r\n\r\n",
+                        {.any_method = true}),
+            "/A=B;/=;");
+  for (const char* method : {"get", "GET\t", "A\r\nB", "A:", "", "\rPUT"})
+    EXPECT_EQ(messages_in(method + std::string(" / HTTP/1.1\r\n\r\n"), {.any_method = true}), "refused") << method;
+}
+
+TEST(MessageReader, AnAnswerMayRepeatItsFraming) {
+  const auto answer = [](const std::string& one, const std::string& other) {
+    return messages_in("HTTP/1.1 200 OK\r\n" + one + "\r\n" + other + "\r\n\r\n0\r\n\r\n", {.answers = true});
+  };
+  EXPECT_EQ(answer("Content-Length: 1", "content-length:1"), "200=0;");
+  EXPECT_EQ(answer("Transfer-Encoding: chunked", "Transfer-Encoding: chunked"), "200=;");
+  EXPECT_EQ(answer("Content-Length: 1", "Content-Length: 5"), "refused");
 }
 
 TEST(MessageReader, BoundsTrailersAndExtensions) {

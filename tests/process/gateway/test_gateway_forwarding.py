@@ -43,6 +43,21 @@ class Requests(ForwardingTest):
         self.assertEqual((seen["headers"]["sluice-principal"], seen["headers"]["x-forwarded-for"]), ("User:ANONYMOUS", "127.0.0.1"))
         self.assertRegex(seen["headers"]["traceparent"], "^00-[0-9a-f]{32}-[0-9a-f]{16}-01$")
 
+    def test_any_method_passes(self):
+        self.assertEqual(self.front.ask("QUERY", "/orders", b"a").json()["method"], "QUERY")
+
+    def test_nobody_inherits_the_login_of_a_connection(self):
+        for scheme in ("NTLM", "Negotiate"):
+            self.assertNotEqual(self.front.get("/orders", Authorization=f"{scheme} x").json()["peer"], self.front.get("/orders").json()["peer"])
+
+    def test_a_caller_may_close_its_side(self):
+        def answer():
+            with self.front.paused():
+                caller = self.front.connect(b"POST /orders HTTP/1.1\r\nHost: h\r\nContent-Length: 4\r\n\r\nhalf")
+                caller.shutdown(socket.SHUT_WR)
+            return read_until(caller)
+        self.assertIn(b'"body": "half"', wait_until(answer, "the service answers within its second"))
+
     def test_a_wish_for_h2c_is_ignored(self):
         wish = b"POST /orders HTTP/1.1\r\nHost: h\r\nConnection: Upgrade, HTTP2-Settings\r\nUpgrade: h2c\r\nHTTP2-Settings: AA\r\nContent-Length: 3\r\n\r\n"
         answers = read_until(self.front.connect(wish + b"one" + wish + b"two" + b"GET /orders HTTP/1.0\r\n\r\n"))
@@ -99,7 +114,9 @@ class Answers(ForwardingTest):
     def test_a_broken_answer_never_looks_whole(self):
         self.orders.says("/orders", b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n1\r\na\r\n")
         self.assertRaises(http.client.IncompleteRead, self.front.get, "/orders")
-        for answer in (b"SSH-2.0\r\n", b"HTTP/1.1 200 OK\r\nA: b\rC: d\r\n\r\n", b"HTTP/1.1 101 X\r\nConnection: upgrade\r\nUpgrade: websocket\r\n\r\n"):
+        self.assertEqual(self.front.metric('failed_calls_total{route="orders"}'), 1)
+        for answer in (b"SSH-2.0\r\n", b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\nx\r\n",
+                       b"HTTP/1.1 200 OK\r\nA: b\rC: d\r\n\r\n", b"HTTP/1.1 101 X\r\nConnection: upgrade\r\nUpgrade: websocket\r\n\r\n"):
             self.orders.says("/orders", answer)
             self.assertEqual(self.front.get("/orders").refusal, (502, "bad_answer"))
 

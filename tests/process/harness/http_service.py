@@ -75,7 +75,7 @@ class Call(http.server.BaseHTTPRequestHandler):
         self.close_connection = self.path in service.scripts
         service.scripts.get(self.path, Call.describe)(self)
 
-    do_HEAD = do_POST = do_PUT = do_DELETE = do_OPTIONS = do_GET
+    do_HEAD = do_POST = do_PUT = do_DELETE = do_OPTIONS = do_QUERY = do_GET
 
     def log_message(self, *_):
         pass
