@@ -119,7 +119,9 @@ void warn_if_without_rules(const Session& session, const std::string& role, cons
   const std::string principal = std::string(broker::kRolePrefix) + role;
   if (role != broker::kAdminRole && std::ranges::find(rules, principal, &Rule::principal) == rules.end())
     session.note(
-        fmt::format("warning: the role '{}' has no rules; `sluice auth allow {} RIGHTS` adds some", role, principal));
+        fmt::format("warning: the role '{}' has no rules; `sluice auth allow {} RIGHTS` adds some. The callers of a "
+                    "gateway need none",
+                    role, principal));
 }
 
 std::string listed(const std::vector<std::string>& words) {

@@ -5,6 +5,7 @@
 #include "client/cli/base/errors.h"
 #include "client/cli/config/config.h"
 #include "client/cli/gateway/gateway.h"
+#include "client/cli/gateway/route_doubts.h"
 #include "client/cli/gateway/route_flags.h"
 #include "client/cli/gateway/target_checks.h"
 
@@ -42,6 +43,8 @@ int store_route(const GatewaySet& set, const GatewayRouteOptions& given, const S
   }
   const auto revision = set.write(old.entry, value, {given.comment});
   if (!revision) return complain_of_config(set.session, attempt, revision.error());
+  for (const std::string& doubt : doubts_about(given.name, *route, routes))
+    set.session.note("warning: " + visible(doubt));
   note_obstacles(set, *route);
   return report_gateway_change(set, given, "route", old.entry.revision == 0 ? "added" : "changed", *revision);
 }

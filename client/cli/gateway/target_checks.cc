@@ -122,11 +122,16 @@ void note_unknown_caller(const Session& session, const AuthRows& rows, const std
 }
 
 void note_all_obstacles(const GatewaySet& set, const std::optional<TargetRight>& right,
-                        const std::vector<std::string>& callers) {
+                        const std::set<std::string>& callers) {
   if (!may_read_everything(set.admin(), set.timeout)) return;
   const auto catalog = set.admin().catalog(set.names.set, set.timeout).get();
   if (catalog && std::ranges::count(catalog->instances, InstanceState::up, &Instance::state) == 0)
     set.session.note(fmt::format("no gateway runs now; `sluice-gateway{}` starts one", set.names.flag()));
+  if (right && right->grant.kind == Grant::Kind::call && !right->is_subject)
+    if (const auto target = set.admin().catalog(right->grant.name, set.timeout).get();
+        target && target->instances.empty())
+      set.session.note(fmt::format("the service '{}' has no instance now; `sluice service list` shows those that have",
+                                   right->grant.name));
   using namespace broker::auth_key;
   const auto rows = AuthTable(set.client, set.timeout)
                         .read({std::string(kUsers), std::string(kRoles), std::string(kRules), std::string(kIssuers)});
@@ -170,7 +175,11 @@ int prepare_topic(const GatewaySet& set, const gateway::Webhook& webhook) {
 }
 
 void note_obstacles(const GatewaySet& set, const gateway::Route& route) {
-  note_all_obstacles(set, right_for(route), route.allow);
+  std::set<std::string> callers(route.allow.begin(), route.allow.end());
+  for (const auto* const allowances : {&route.limits, &route.quotas})
+    for (const std::string& text : *allowances)
+      if (text.find(':') != std::string::npos) callers.insert(text.substr(0, text.rfind('=')));
+  note_all_obstacles(set, right_for(route), callers);
 }
 
 void note_obstacles(const GatewaySet& set, const gateway::Webhook& webhook) {

@@ -149,3 +149,13 @@ class Rights(GatewayVerbs, GuardedGatewayTest):
         self.local("auth allow team --consume shop.a --own 'sluice-gateway.webhook.>'")
         for words in ("add a --topic shop.a --url https://127.0.0.1/", "set a --key k", "rotate a", "remove a --yes"):
             self.verb(f"webhook {words}", line=line)
+
+
+class Doubts(GatewayVerbs, GatewayTest):
+    def test_a_likely_mistake_gets_a_warning(self):
+        self.assertNotIn("--key", self.verb("route add mine /mine --stream t --allow Issuer:a --key {sub}").err)
+        for nth, (flags, words) in enumerate((("--publish t --allow Issuer:a --key sub", "--key '{sub}'"), ("--stream t --allow Issuer:a", "the same records"),
+                                              ("--stream t --allow Issuer:b --key {sub}", "'mine' has the same keys"), ("--check --public --method gte", "GTE"),
+                                              ("--check --public --quota Role:partnr=1/day", "role 'partnr'"), ("--check --public --limit acmee=1/s", "user 'acmee'"),
+                                              ("--service catalog --public", "'catalog' has no instance"))):
+            self.assertIn(words, self.verb(f"route add r{nth} /{nth} {flags}").err)

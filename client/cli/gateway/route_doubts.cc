@@ -1,0 +1,51 @@
+#include "client/cli/gateway/route_doubts.h"
+
+#include <fmt/core.h>
+
+#include "client/gateway/definitions/key_template.h"
+
+namespace sluice::cli {
+namespace {
+
+/// The name of a route that gives the same keys of the same topic to other people; empty: there is none.
+std::string route_with_same_keys(const std::string& name, const gateway::Route& route, const StoredRoutes& all) {
+  const auto key = gateway::KeyTemplate::parse(route.key).value();
+  for (const auto& [other_name, stored] : all) {
+    if (!stored.value || other_name == name) continue;
+    const gateway::Route& other = *stored.value;
+    const auto other_key = gateway::KeyTemplate::parse(other.key).value();
+    if (key.names_caller() && other_key.names_caller() &&
+        other.publish + other.stream == route.publish + route.stream &&
+        (key.before.starts_with(other_key.before) || other_key.before.starts_with(key.before)) &&
+        gateway::sole_issuer(other) != gateway::sole_issuer(route))
+      return other_name;
+  }
+  return {};
+}
+
+}  // namespace
+
+std::vector<std::string> doubts_about(const std::string& name, const gateway::Route& route, const StoredRoutes& all) {
+  static constexpr std::string_view kUsualMethods[] = {"GET",   "HEAD",   "POST",    "PUT",
+                                                       "PATCH", "DELETE", "OPTIONS", "QUERY"};
+  const auto is_issuer = [](const std::string& caller) { return caller.starts_with("Issuer:"); };
+  std::vector<std::string> doubts;
+  if (gateway::KeyTemplate::parse("{" + route.key + "}"))
+    doubts.push_back(
+        fmt::format("the key is the fixed text '{0}' for all callers; --key '{{{0}}}' gives each its own", route.key));
+  else if (!route.stream.empty() && std::ranges::any_of(route.allow, is_issuer) &&
+           !gateway::KeyTemplate::parse(route.key)->names_caller())
+    doubts.emplace_back(
+        "everybody with an account at the issuer can read the same records; --key '{sub}' shows each caller only its "
+        "own");
+  if (const std::string other = route_with_same_keys(name, route, all); !other.empty())
+    doubts.push_back(
+        fmt::format("the route '{}' has the same keys for other people, who may have equal names; give both keys a "
+                    "prefix, as in 'shop:{{sub}}'",
+                    other));
+  for (const std::string& method : route.place.methods)
+    if (std::ranges::count(kUsualMethods, method) == 0) doubts.push_back(method + " is no usual method");
+  return doubts;
+}
+
+}  // namespace sluice::cli
