@@ -61,6 +61,7 @@ class WiredGateway final : public Gateway {
     return desk_.meter.is_settled() && desk_.log.topic().is_settled() && presence_.is_settled() &&
            webhooks_.is_settled();
   }
+  UsageRecords unstored_usage() const override { return desk_.meter.unstored(); }
 
  private:
   static constexpr Nanos kLookEvery = std::chrono::milliseconds(500);
@@ -141,10 +142,10 @@ class WiredGateway final : public Gateway {
     definitions_.look_for_refusal();
     users_.look_for_refusal();
     if (may_run()) check_readiness();
-    if (is_ready_ && definitions_.stale_for() > kAskAgainAfter && !definitions_.is_refused())
-      cut_off_.raise({"broker_away",
-                      "the gateway does not reach its broker, and works with the last routes, users and instances",
-                      "Check the broker: sluice status"});
+    if (is_ready_ && definitions_.stale_for() > kAskAgainAfter)
+      cut_off_.raise(
+          {"broker_away", "the gateway does not reach its broker, and works with the last routes, users and instances",
+           "Check the broker: sluice status. Restart the gateway if a new installation has replaced its cluster"});
     else
       cut_off_.clear();
     if (std::exchange(trusted_logins_, admission_.trusts_logins()) && !trusted_logins_)

@@ -9,6 +9,7 @@
 
 #include "broker/web/server/server.h"
 #include "client/gateway/base/context.h"
+#include "client/gateway/definitions/usage.h"
 
 namespace sluice::gateway {
 
@@ -38,6 +39,7 @@ class Gateway : public web::Handler {
   virtual void finish() = 0;
   /// Whether the broker has answered for all records and jobs.
   virtual bool is_settled() const = 0;
+  virtual UsageRecords unstored_usage() const = 0;
 };
 
 /// Answers for a gateway that is not ready, or does not exist yet.

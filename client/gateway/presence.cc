@@ -50,7 +50,8 @@ void Presence::register_instance() {
     if (url->host != "0.0.0.0" && url->host != "::") instance.host = url->host;
   }
   const auto try_again = [this](const Error& why) {
-    problem_.raise("the gateway can't register as the service " + context_.options.names.set, why);
+    problem_.raise("the gateway can't register as the service " + context_.options.names.set,
+                   asking_for(context_.options.names.right(), why));
     next_try_.set(kAskAgainAfter);
   };
   instance.on_end = context_.on_loop(life_, try_again);
@@ -59,7 +60,27 @@ void Presence::register_instance() {
         if (!made) return try_again(made.error());
         problem_.clear();
         if (state_ == State::up) registration_ = std::move(*made);
+        context_.clients.control.admin()
+            .catalog(context_.options.names.set)
+            .then(context_.on_loop(life_, [this](const Result<Catalog>& set) {
+              if (set) remove_predecessors(*set);
+            }));
       }));
+}
+
+/// A gateway that has died at this address is no problem any more.
+void Presence::remove_predecessors(const Catalog& set) {
+  const auto own = std::ranges::find(set.instances, id_, &Instance::id);
+  const auto is_same = [](const Endpoint& a, const Endpoint& b) { return a.host == b.host && a.port == b.port; };
+  if (own == set.instances.end()) return;
+  for (const Instance& other : set.instances) {
+    if (other.state != InstanceState::down || other.id == id_ || other.node != own->node ||
+        !std::ranges::equal(other.endpoints, own->endpoints, is_same))
+      continue;
+    context_.clients.control.admin().remove_instance(other.key).forget();
+    topic_.send(other.id,
+                encode_figures({.gateway = other.id, .state = "stopped", .time_ms = context_.clock.wall().count()}));
+  }
 }
 
 Figures Presence::figures() const {

@@ -27,6 +27,7 @@ class Presence {
 
  private:
   void register_instance();
+  void remove_predecessors(const Catalog& set);
   void report();
 
   const Context& context_;

@@ -5,7 +5,10 @@
 namespace sluice::gateway {
 
 FollowedKeys::FollowedKeys(const Context& context, std::string what, std::vector<std::string> prefixes, Changed changed)
-    : what_(std::move(what)), changed_(std::move(changed)), problem_(context.problems) {
+    : what_(std::move(what)),
+      right_(context.options.names.right()),
+      changed_(std::move(changed)),
+      problem_(context.problems) {
   const auto tell = context.on_loop(life_, [this](sluice_config::KeyChanges told) { take(std::move(told)); });
   const Admin admin = context.clients.control.admin();
   follower_ = prefixes.empty() ? admin.follow_auth(tell) : admin.follow_config(std::move(prefixes), tell);
@@ -13,7 +16,7 @@ FollowedKeys::FollowedKeys(const Context& context, std::string what, std::vector
 
 void FollowedKeys::look_for_refusal() {
   const std::optional<Error> refusal = follower_.failure();
-  refusal ? problem_.raise("the gateway can't read " + what_, *refusal) : problem_.clear();
+  refusal ? problem_.raise("the gateway can't read " + what_, asking_for(right_, *refusal)) : problem_.clear();
 }
 
 void FollowedKeys::take(sluice_config::KeyChanges told) {

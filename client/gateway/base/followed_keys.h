@@ -31,7 +31,7 @@ class FollowedKeys {
  private:
   void take(sluice_config::KeyChanges told);
 
-  const std::string what_;
+  const std::string what_, right_;
   Changed changed_;
   std::map<std::string, std::string> rows_;
   bool has_rows_ = false;

@@ -20,9 +20,22 @@ void ProblemSlot::raise(std::string_view what, const Error& error) {
 }
 
 void ProblemSlot::clear() {
+  if (place_)
+    log_info("this problem has ended: {}", std::string_view((*place_)->text).substr(0, (*place_)->text.find(": ")));
+  remove();
+}
+
+void ProblemSlot::remove() {
   if (!place_) return;
   problems_.present.erase(*std::exchange(place_, std::nullopt));
   ++problems_.changes;
+}
+
+Error asking_for(std::string_view flags, Error error) {
+  if (const std::size_t end = error.message.find(" --", error.message.find("`sluice auth allow "));
+      end != std::string::npos)
+    error.message = fmt::format("{} {}`", error.message.substr(0, end), flags);
+  return error;
 }
 
 bool is_outage(const Error& error) {

@@ -1,5 +1,5 @@
 // The present problems of a gateway. Each one lives in a slot of the part that has found it, and ends with that part.
-// A new problem also goes to the log. Thread safety: the loop's thread. Owner: the program.
+// The log tells when a problem begins and ends. Thread safety: the loop's thread. Owner: the program.
 #pragma once
 
 #include <sluice/error.h>
@@ -23,7 +23,7 @@ class ProblemSlot {
   explicit ProblemSlot(Problems& problems) : problems_(problems) {}
   ProblemSlot(const ProblemSlot&) = delete;
   ProblemSlot& operator=(const ProblemSlot&) = delete;
-  ~ProblemSlot() { clear(); }
+  ~ProblemSlot() { remove(); }
 
   void raise(Problem problem);
   /// For an error of the library. `what` is a sentence such as "route clicks can't publish". An outage raises nothing,
@@ -33,10 +33,14 @@ class ProblemSlot {
   bool is_raised() const { return place_.has_value(); }
 
  private:
+  void remove();
+
   Problems& problems_;
   std::optional<std::list<Problem>::iterator> place_;
 };
 
+/// The broker's command grants only the operation that it has denied. This puts the flags there that the gateway needs.
+Error asking_for(std::string_view flags, Error error);
 /// Whether the error only says that the broker is away or busy.
 bool is_outage(const Error& error);
 

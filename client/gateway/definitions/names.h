@@ -22,6 +22,8 @@ struct Names {
   std::string counts_topic() const { return set + ".counts"; }
   std::string figures_topic() const { return set + ".figures"; }
   std::string usage_topic() const { return set + ".usage"; }
+  /// The flags of `sluice auth allow` for all of these.
+  std::string right() const { return "--gateway " + set; }
   /// The end of a command of `sluice gateway` that concerns this set.
   std::string flag() const { return set == kDefaultName ? "" : " --name " + set; }
 };

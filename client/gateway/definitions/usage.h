@@ -11,6 +11,8 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "protocol/base/clock.h"
 
@@ -33,6 +35,9 @@ struct Usage {
   std::string text() const;
   friend bool operator==(const Usage&, const Usage&) = default;
 };
+
+/// Keys with their values.
+using UsageRecords = std::vector<std::pair<std::string, Usage>>;
 
 /// `2026-12-29`
 std::string day_text(WallTime time);

@@ -74,13 +74,21 @@ void Meter::end(Tally& tally, Outcome outcome) {
 }
 
 void Meter::write() {
-  const bool is_stored = topic_.is_settled() && topic_.dropped_records() == dropped_before_;
+  const bool is_stored = is_all_sent_stored();
   dropped_before_ = topic_.dropped_records();
   for (const auto& [id, tally] : tallies_) {
     if (is_stored) tally->stored = tally->sent;
     tally->sent = tally->usage;
     if (tally->sent != tally->stored) topic_.send(tally->key, tally->sent.text());
   }
+}
+
+UsageRecords Meter::unstored() const {
+  const bool is_stored = is_all_sent_stored();
+  UsageRecords records;
+  for (const auto& [id, tally] : tallies_)
+    if (tally->usage != (is_stored ? tally->sent : tally->stored)) records.emplace_back(tally->key, tally->usage);
+  return records;
 }
 
 void Meter::on_time() {

@@ -40,8 +40,11 @@ class Meter {
   /// Writes the totals that have changed.
   void write();
   bool is_settled() const { return topic_.is_settled(); }
+  /// The totals that the broker may lack.
+  UsageRecords unstored() const;
 
  private:
+  bool is_all_sent_stored() const { return topic_.is_settled() && topic_.dropped_records() == dropped_before_; }
   void on_time();
   void hear(const Record& record);
 

@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include <CLI/CLI.hpp>
+#include <filesystem>
 #include <fstream>
 
 #include "broker/net/tls.h"
@@ -149,6 +150,9 @@ std::string usual_cache_dir() {
 }
 
 base::Result<std::optional<Flags>> completed(Flags flags, std::string_view broker) {
+  if (std::error_code error;
+      broker.find_first_of("./") != std::string_view::npos && std::filesystem::is_regular_file(broker, error))
+    return fail(Errc::config, fmt::format("--broker: {0} is a file. Write file:{0}", broker));
   if (broker.starts_with("file:") || broker.find('/') != std::string_view::npos)
     flags.brokers.emplace_back(std::exchange(broker, {}));
   while (!broker.empty()) flags.brokers.emplace_back(web::take_item(broker));

@@ -4,6 +4,7 @@
 
 #include "broker/app/process/service_manager.h"
 #include "broker/net/tcp.h"
+#include "client/gateway/program/kept_usage.h"
 #include "client/gateway/program/metrics_page.h"
 
 namespace sluice::gateway {
@@ -45,11 +46,20 @@ base::Result<void> Process::listen_at(const broker::HostPort& address, std::stri
   web::BeginTls begin_tls;
   if (tls != nullptr)
     begin_tls = [tls](web::StreamPtr& stream, ByteSpan received) { return tls->upgrade(stream, received); };
-  server.listen(std::move(*listener), std::move(begin_tls));
+  if (is_for_callers)
+    unopened_.emplace_back(std::move(*listener), std::move(begin_tls));
+  else
+    server.listen(std::move(*listener));
   return {};
 }
 
+void Process::open_ports() {
+  for (auto& [listener, begin_tls] : std::exchange(unopened_, {}))
+    server_.listen(std::move(listener), std::move(begin_tls));
+}
+
 base::Result<void> Process::run() {
+  loop_->events.call_after(std::chrono::seconds(5), [this] { open_ports(); });
   const std::pair<Client*, const char*> jobs[] = {{&clients_.control, "control"},
                                                   {&clients_.publishing, "publishing"},
                                                   {&clients_.reading, "reading"},
@@ -60,6 +70,7 @@ base::Result<void> Process::run() {
   loop_->events.run();
   server_.close();
   admin_server_.close();
+  if (front_.gateway) keep_usage(flags_.cache_dir, front_.gateway->unstored_usage());
   front_.gateway.reset();
   for (const auto& job : jobs) job.first->close(Millis(500));
   loop_->events.close();
@@ -73,6 +84,7 @@ void Process::connect(Client& into, const std::string& job) {
       return on_connected();
     }
     if (!is_outage(made.error())) return give_up("--broker: " + made.error().text());
+    open_ports();
     no_broker_.raise({"broker_away", "the gateway waits for its broker: " + made.error().message,
                       "Start the broker, or check --broker"});
     loop_->events.call_after(Millis(500), [this, &into, job] { connect(into, job); });
@@ -82,8 +94,12 @@ void Process::connect(Client& into, const std::string& job) {
                         .reconnect_most = Millis(1'000),
                         .wait_for_broker = no_broker_.is_raised(),
                         .cache_dir = flags_.cache_dir};
-  // The gateway reports the failures that matter as its problems, and only once.
-  options.log = [job](LogLevel, std::string_view line) { log_debug("{}: {}", job, line); };
+  // The gateway reports most failures as its problems. But only the library knows why it turns a broker down.
+  options.log = [job](LogLevel level, std::string_view line) {
+    log(level == LogLevel::error && line.find("cluster id") != std::string_view::npos ? base::LogLevel::error
+                                                                                      : base::LogLevel::debug,
+        "{}: {}", job, line);
+  };
   Client::connect(std::move(options)).then([loop = loop_, on_outcome](Result<Client> made) {
     loop->post([on_outcome, made = std::move(made)] { on_outcome(made); });
   });
@@ -92,7 +108,9 @@ void Process::connect(Client& into, const std::string& job) {
 void Process::on_connected() {
   if (--missing_clients_ > 0 || state_ != State::serving) return;
   no_broker_.clear();
+  publish_kept_usage(flags_.cache_dir, clients_.logs, flags_.options.names.usage_topic());
   const auto say_ready = [this] {
+    open_ports();
     std::puts(ready_line_.c_str());
     std::fflush(stdout);
   };
@@ -135,6 +153,7 @@ void Process::step_towards_end() {
   const bool is_over = loop_->events.steady() >= state_ends_;
   next_step_.set(Millis(20));
   if (state_ == State::draining && is_over) {
+    unopened_.clear();
     server_.wind_down();
     // A thousand clients a second are no burden for the other gateways.
     gateway.end_streams(std::min<Nanos>(flags_.stop_timeout * 3 / 4, Millis(2'000 + server_.connections())));
@@ -144,8 +163,7 @@ void Process::step_towards_end() {
     gateway.finish();
     enter(State::finishing, std::chrono::seconds(2));
   } else if (state_ == State::finishing && (is_over || gateway.is_settled())) {
-    if (!gateway.is_settled())
-      log_warn("the broker has not taken the last usage, access records or outcomes of webhooks");
+    if (!gateway.is_settled()) log_warn("the broker has not taken the last access records or outcomes of webhooks");
     loop_->events.stop();
   }
 }

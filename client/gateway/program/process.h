@@ -1,5 +1,5 @@
-// Gives a Gateway its real surroundings: the loop, the ports, TLS and the clients. It listens at once, and answers 503 until
-// the gateway is ready.
+// Gives a Gateway its real surroundings: the loop, the ports, TLS and the clients. The first callers wait in the
+// system's queue until the gateway is ready. If that takes long, they get 503.
 //
 //   connecting -> serving -> draining: /readyz fails -> winding down: the ports are closed -> finishing -> ended
 //
@@ -52,6 +52,7 @@ class Process {
 
   base::Result<void> listen_at(const broker::HostPort& address, std::string_view label, web::Server& server,
                                broker::TlsServer* tls);
+  void open_ports();
   void connect(Client& into, const std::string& job);
   void on_connected();
   void enter(State state, Nanos longest);
@@ -70,6 +71,7 @@ class Process {
   Front front_;
   AdminPages admin_pages_{*this};
   web::Server server_, admin_server_;
+  std::vector<std::pair<std::unique_ptr<broker::Listener>, web::BeginTls>> unopened_;
   std::string ready_line_ = "sluice-gateway ready";
   State state_ = State::serving;
   SteadyTime state_ends_{0};

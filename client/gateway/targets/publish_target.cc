@@ -42,14 +42,6 @@ struct PublishTarget final : Target {
     return *producer;
   }
 
-  /// The broker first denies Describe, and can't know then that the gateway wants to write.
-  void report(Error error, const std::string& topic) {
-    if (const std::size_t flag = error.message.find("--consume");
-        error.code == ErrorCode::unauthorized && flag != std::string::npos)
-      error.message = error.message.substr(0, flag) + "--produce " + topic + "`";
-    problem.raise(what, error);
-  }
-
   Targets& targets;
   const std::string what;
   /// A record without a key fails its whole batch at a compacted topic. So it shares no batch with other callers' keys.
@@ -86,7 +78,8 @@ class Publishing final : public HeldBody {
                            fmt::format("{{\"partition\":{},\"offset\":{}}}\n", stored->partition, stored->offset)});
     }
     const Refusal refusal = refusal_of_publish(stored.error().code);
-    if (refusal.status >= 500) target_.report(stored.error(), visit_.route->given.publish);
+    if (refusal.status >= 500)
+      target_.problem.raise(target_.what, asking_for("--produce " + visit_.route->given.publish, stored.error()));
     visit_.has_reached_target = false;
     visit_.refuse(refusal, stored.error().message);
   }

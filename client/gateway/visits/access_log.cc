@@ -52,7 +52,7 @@ void AccessLog::write(const AccessEntry& entry) {
   text(R"(,"version":)", entry.version);
   text(R"(,"instance":)", entry.instance);
   text(R"(,"trace_id":)", entry.trace_id);
-  if (!entry.detail.empty()) text(R"(,"detail":)", entry.detail);
+  text(R"(,"detail":)", entry.detail);
   record_ += '}';
   topic_.send({}, record_);
 }

@@ -52,6 +52,18 @@ class RealGateways(GatewayVerbs, GuardedGatewayTest):
         wait_until(lambda: self.problems() == [], "a stop is no problem")
         second.kill()
         wait_until(lambda: self.problems() == ["no_gateway", "gateway_silent"], "a death is one")
+        self.gateway(port=second.port)
+        wait_until(lambda: self.problems() == [], "a successor ends it")
+
+    def test_a_receiver_that_keeps_failing_is_a_problem(self):
+        receiver = self.service()
+        receiver.says("/", b"HTTP/1.1 500 No\r\n\r\n")
+        self.verb(f"webhook add acme --topic shop.out --url http://127.0.0.1:{receiver.port}")
+        self.local("produce shop.out", given=b"x\n" * 20)
+        self.gateway("--webhook-allow", "127.0.0.1")
+        wait_until(lambda: self.problems() == ["webhook_failing"], "five posts have failed")
+        receiver.scripts.clear()
+        wait_until(lambda: self.problems() == [], "one has arrived")
 
     def test_the_usage_of_two_runs_outlasts_a_restart_and_a_restore(self):
         secret = self.user("acme")

@@ -39,3 +39,15 @@ class Limits(GuardedGatewayTest):
         self.gateway()
         wait_until(lambda: b"34560000000" in self.local("topic describe sluice-gateway.usage --output json").out, "it keeps 400 days")
         self.assertIn(b"compact,delete", self.local("topic describe sluice-gateway.usage --output json").out)
+
+    def test_a_stop_during_an_outage_leaves_the_usage_to_the_next_gateway(self):
+        self.route("metered", check=True, meter=True)
+        first = self.gateway()
+        wait_until(lambda: b"sluice-gateway.usage" in self.local("topic list").out, "the topic exists")
+        self.node.kill()
+        self.assertEqual([first.get("/metered").status for _ in range(3)], [204] * 3)
+        first.stop()
+        self.gateway()
+        self.node.start()
+        wait_until(lambda: not list(self.scratch.glob("cache/*/usage-*")), "the file is published")
+        self.assertEqual([json.loads(one["value"])["calls"] for one in self.records("sluice-gateway.usage")], [3])

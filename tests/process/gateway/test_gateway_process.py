@@ -21,6 +21,7 @@ class Process(GatewayTest):
         for flags, status, words in ((["--listen", "8000"], 2, "--listen"), (["--name", "front"], 2, "sluice-gateway-partners"), (["--trust-stale", "5"], 2, "5m"),
                                      (["--trust-proxy", "10.0.0.0/33"], 2, "10.0.0.0/8"), (["--tls-cert", one[0]], 2, "--tls-key"), (["--port", "1"], 2, "--help"),
                                      (["--tls-cert", one[0], "--tls-key", other[1]], 2, "other.key"), (["--tls-cert", "none", "--tls-key", "none"], 2, "No such file"),
+                                     (["--broker", one[0]], 2, "Write file:"),
                                      (["--listen", self.node.address], 3, self.node.address), (["--listen", "127.0.0.1:0", "--broker", "file:none"], 2, "none")):
             done = subprocess.run([gateway_binary(), *flags], capture_output=True, text=True, timeout=LIMIT_S, env=self.environment())
             self.assertEqual((done.returncode, words in done.stderr), (status, True), done.stderr)
@@ -67,6 +68,15 @@ class Process(GatewayTest):
         front.stop()
         self.assertEqual(front.get("/").status, 404)
 
+    def test_the_first_callers_wait_for_the_routes(self):
+        self.route("ping", check=True)
+        self.node.process.send_signal(signal.SIGSTOP)
+        front = self.gateway(ready=False)
+        early = front.send("GET", "/ping")
+        self.assertEqual(front.admin("/readyz").status, 503)
+        self.node.process.send_signal(signal.SIGCONT)
+        self.assertEqual(early.getresponse().status, 204)
+
     def test_the_reference_has_all_reasons_and_metrics(self):
         page, sources = (ROOT / "docs/reference/gateway.md").read_text(), ROOT / "client/gateway"
         names = re.findall(r'\{\d{3},\s+"(\w+)"', (sources / "visits/refusal.h").read_text())
@@ -97,6 +107,13 @@ class ItsUser(GuardedGatewayTest):
         wait_until(lambda: front.get("/stock").status == 200 and "id" in front.stream("/out").block(), "the rights work")
         self.assertEqual(front.post("/in").status, 200)
         wait_until(lambda: not front.metric('problems{code="missing_right"}'), "the problems end")
+
+    def test_another_set_names_its_own_right(self):
+        front = self.gateway("--name", "sluice-gateway-two", ready=False)
+        wait_until(lambda: "can't read its routes" in front.log(), "it says why it waits")
+        (command,) = set(re.findall(r"`sluice (auth allow .*?)`", front.log()))
+        self.local(command)
+        self.assertEqual(front.await_ready().get("/").status, 404)
 
     def test_it_starts_from_its_cache_while_the_broker_is_away(self):
         acme = self.user("acme")
