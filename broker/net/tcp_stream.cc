@@ -169,7 +169,10 @@ TcpStream::Sent TcpStream::send_now(State& state, int& error) {
     msghdr message{};
     message.msg_iov = gather.data();
     message.msg_iovlen = count;
-    const ssize_t sent = ::sendmsg(state.socket.native_handle(), &message, MSG_NOSIGNAL | MSG_DONTWAIT);
+    const int fd = state.socket.native_handle(), flags = MSG_NOSIGNAL | MSG_DONTWAIT;
+    // With send(), the kernel copies no list of pieces.
+    const ssize_t sent =
+        count == 1 ? ::send(fd, gather[0].iov_base, gather[0].iov_len, flags) : ::sendmsg(fd, &message, flags);
     if (sent < 0) {
       if (errno == EINTR) continue;
       if (errno == EAGAIN || errno == EWOULDBLOCK) return Sent::some;

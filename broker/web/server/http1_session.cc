@@ -26,7 +26,11 @@ class Http1Session final : public Session, Exchange {
     } else if (state_ == State::lingering) {
       linger();
     }
-    wire_.receive();  // it also shows a client that has gone
+    // A read at once would mostly find nothing, and cost a system call. During an exchange it shows only a client that has gone.
+    if (state_ == State::head || (reader_.is_complete() && !pulled_))
+      next_read_.set(state_ == State::serving ? kWatchAfter : Nanos(0));
+    else
+      wire_.receive();
   }
 
   /// Some clients close their side behind the request. That looks like a client that has gone, so the answer must begin soon.
@@ -63,6 +67,7 @@ class Http1Session final : public Session, Exchange {
     bool is_answered = false, is_bodiless = false, is_chunked = false, is_tunnel = false;
   };
   static constexpr std::uint64_t kMostSkippedBytes = 64U << 10;
+  static constexpr Nanos kWatchAfter = std::chrono::milliseconds(20);
   static constexpr Nanos kQuiet = std::chrono::milliseconds(500), kLongestLinger = std::chrono::seconds(10);
 
   const Head& request() const override { return reader_.head(); }
@@ -206,6 +211,7 @@ class Http1Session final : public Session, Exchange {
   Progress now_;
   Pulled pulled_;
   SteadyTime linger_until_{0};
+  Deadline next_read_{connection_.clock(), [this] { wire_.receive(); }};
 };
 
 }  // namespace
