@@ -16,6 +16,8 @@ using base::Error, base::Result;
 
 enum class Version : std::uint8_t { http10, http11, http2 };
 
+inline constexpr std::size_t kMostFields = 1'000;
+
 /// The size of a body; nullopt: only its end tells.
 using Length = std::optional<std::uint64_t>;
 

@@ -49,7 +49,8 @@ struct MessageReader::Parser {
   struct Progress {
     bool bodiless = false;
     bool has_begun = false, has_method = false, has_first_line = false, has_head = false, is_complete = false;
-    char last = '\n';               ///< of the bytes outside the body's data
+    char last = '\n';  ///< of the bytes outside the body's data
+    std::size_t lines = 0;
     std::size_t framing_bytes = 0;  ///< of the head, or since the last data
   };
 
@@ -90,6 +91,7 @@ struct MessageReader::Parser {
     else if (ends && !repeats_framing(part))
       execute(part);
     if (!ends || error) return;
+    if (options.answers && ++now.lines > kMostFields) refuse(Errc::too_large, "an answer's head has too many lines");
     now.has_first_line = now.has_begun;
     if (!name.empty()) end_field();
     line.clear();

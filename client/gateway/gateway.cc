@@ -90,13 +90,15 @@ class WiredGateway final : public Gateway {
         admission_.prepare(*route);
     routes_.end_changes();
     for (Visit& visit : visits_)
-      if (visit.route && visit.route->is_retired && !visit.awaits_keys) visit.end_lasting(Ending::reconnect);
+      if (visit.route && visit.route->is_retired && !visit.awaits_keys) admission_.retire(visit);
     check_readiness();
   }
 
   void on_users(const FollowedKeys::Changes& changes) {
     for (const auto& [key, value] : changes) desk_.logins.apply(key, value);
     if (!may_run()) return;
+    knows_own_roles_ = false;
+    ask_for_own_roles();
     for (Visit& visit : visits_) admission_.review(visit);
     check_readiness();
   }
@@ -119,19 +121,19 @@ class WiredGateway final : public Gateway {
         self, context_.options.names.set));
   }
 
-  /// An issuer can give the role admin, which no row shows.
+  /// An issuer can give the role admin, which no row shows. Other roles need a new connection, and that brings all rows again.
   void ask_for_own_roles() {
+    if (std::exchange(knows_own_roles_, true) || !broker::subject_in(context_.clients.control.principal())) return;
     context_.clients.control.admin().auth_status().then(
         context_.on_loop(life_, [this](const Result<sluice_auth::AuthStatus>& status) {
-          if (status && status->administrator && status->principal != broker::kAnonymous)
-            refuse_to_run(status->principal);
+          if (!status) knows_own_roles_ = false;
+          if (status && status->administrator) refuse_to_run(status->principal);
         }));
   }
 
   void check_readiness() {
     if (is_ready_ || !definitions_.has_rows() || !(users_.has_rows() || users_.is_refused())) return;
     is_ready_ = true;
-    ask_for_own_roles();
     if (context_.options.access_log) desk_.log.open();
     presence_.enter(Presence::State::up);
     events_.ready();
@@ -141,6 +143,7 @@ class WiredGateway final : public Gateway {
     next_look_.set(kLookEvery);
     definitions_.look_for_refusal();
     users_.look_for_refusal();
+    ask_for_own_roles();
     if (may_run()) check_readiness();
     if (is_ready_ && definitions_.stale_for() > kAskAgainAfter)
       cut_off_.raise(
@@ -157,7 +160,7 @@ class WiredGateway final : public Gateway {
   const Context context_;
   const web::Server& server_;
   Events events_;
-  bool is_ready_ = false, is_administrator_ = false, trusted_logins_ = false;
+  bool is_ready_ = false, is_administrator_ = false, knows_own_roles_ = false, trusted_logins_ = false;
   std::optional<Nanos> streams_end_within_;
   Desk desk_{context_};
   Routes routes_{context_};

@@ -137,10 +137,17 @@ class Http2Session final : public Session {
     turn();
   }
 
+  /// A few bytes can expand to many large heads, so other connections get their turn in between.
   void advance_streams() {
+    std::size_t head_bytes = 0;
     for (const std::int32_t id : std::exchange(link_.due, {})) {
       Http2Stream* const stream = find(id);
       if (stream == nullptr) continue;
+      if (stream->new_head_bytes() > 0 && head_bytes >= kFullBytes) {
+        link_.due.push_back(id);
+        continue;
+      }
+      head_bytes += stream->new_head_bytes();
       stream->advance();
       if (!stream->is_closed()) continue;
       nghttp2_session_set_stream_user_data(link_.session, id, nullptr);
@@ -168,7 +175,7 @@ class Http2Session final : public Session {
   void turn() {
     if (is_over_ || link_.connection.is_closed()) return wire_.receive();
     advance_streams();
-    if (has_room()) wire_.receive();
+    if (has_room() && link_.due.empty()) wire_.receive();
     send_frames();
     link_.due.empty() ? link_.next_turn.clear() : link_.wake();
     is_over_ = !wire_.is_sending() && nghttp2_session_want_read(link_.session) == 0 &&

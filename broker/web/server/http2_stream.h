@@ -43,6 +43,8 @@ class Http2Stream final : Exchange {
 
   bool has_head() const { return state_ != State::head; }
   bool is_closed() const { return state_ == State::closed; }
+  /// The size of a head that the handler has not seen yet; otherwise 0.
+  std::size_t new_head_bytes() const { return state_ == State::arrived ? head_bytes_ : 0; }
   void advance();
 
  private:

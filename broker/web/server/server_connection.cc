@@ -29,6 +29,14 @@ bool is_no_http(std::string_view first_bytes) {
   return found != std::string_view::npos && first_bytes[found] == '\n';
 }
 
+/// A handler may check each field and each cookie, and HTTP/2 can repeat thousands of them with a few bytes.
+bool has_too_many_parts(const Fields& request) {
+  std::size_t parts = request.size();
+  for (const auto [name, value] : request)
+    if (same_word(name, "cookie")) parts += static_cast<std::size_t>(std::ranges::count(value, ';'));
+  return parts > kMostFields;
+}
+
 }  // namespace
 
 ServerConnection::ServerConnection(Server& server, Server::Connections::iterator place, Peer peer, StreamPtr stream,
@@ -64,6 +72,8 @@ void ServerConnection::on_input() {
 void ServerConnection::serve(Exchange& exchange) {
   if (const std::string_view flaw = flaw_of(exchange.request()); !flaw.empty())
     return handler().refuse(exchange, 400, flaw);
+  if (has_too_many_parts(exchange.request().fields))
+    return handler().refuse(exchange, 431, "a request has at most 1,000 headers and cookies here");
   handler().serve(exchange);
 }
 

@@ -158,12 +158,14 @@ bool Logins::is_private(Credential credential) const {
     return !view_.users().empty() && view_.secret_with_hash(sasl::digest(sasl::Hash::sha256, text)) != nullptr;
   const auto token = sasl::read_outside_token(text);
   if (!token) return false;
-  return std::ranges::any_of(token->claims.values("aud"), [&](std::string_view audience) {
-    return audience.starts_with("sluice:") || (audience == audience_ && view_.signing_keys().contains(token->key_id)) ||
-           std::ranges::any_of(view_.issuers(), [&](const auto& named) {
-             return named.second.logins && token->claims.has("iss", named.second.url) &&
-                    named.second.audiences.contains(std::string(audience));
-           });
+  const std::vector<std::string_view> audiences = token->claims.values("aud");
+  const auto url = token->claims.text("iss");
+  for (const auto& [name, issuer] : view_.issuers())
+    if (issuer.logins && issuer.url == url &&
+        std::ranges::find_first_of(audiences, issuer.audiences) != audiences.end())
+      return true;
+  return std::ranges::any_of(audiences, [&](std::string_view audience) {
+    return audience.starts_with("sluice:") || (audience == audience_ && view_.signing_keys().contains(token->key_id));
   });
 }
 

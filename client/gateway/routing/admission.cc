@@ -62,6 +62,14 @@ void Admission::review(Visit& visit) {
   same&& objection_to(*same, *visit.route).empty() ? visit.renew(std::move(same)) : visit.end_lasting(Ending::revoked);
 }
 
+void Admission::retire(Visit& visit) const {
+  const web::Head& request = visit.request();
+  const Match now = table_.match(request.fields.get("host").value_or(""), request.path(), request.method);
+  const bool is_shut_out = now.kind == Match::Kind::found && !now.route->given.is_public &&
+                           (!visit.caller || !objection_to(*visit.caller, *now.route).empty());
+  visit.end_lasting(is_shut_out ? Ending::revoked : Ending::reconnect);
+}
+
 bool Admission::find_route(Visit& visit) const {
   const web::Head& request = visit.request();
   const auto match_for = [&](std::string_view method) {
@@ -91,6 +99,8 @@ bool Admission::find_route(Visit& visit) const {
 
 bool Admission::check_caller(Visit& visit, bool has_waited) {
   auto caller = identify(visit);
+  const bool lacks_key = !caller && caller.error().check.kind == broker::CredentialRefusal::Kind::unknown_key;
+  if (lacks_key) ask_for_keys(caller.error().check.issuer);
   if (visit.route->given.is_public) {
     if (caller && trusts_logins()) visit.caller = std::move(*caller);
     return true;
@@ -103,11 +113,9 @@ bool Admission::check_caller(Visit& visit, bool has_waited) {
     return objection.empty() || turn_away(visit, refusals::kForbidden, std::move(objection));
   }
   const auto& [refusal, detail, check] = caller.error();
-  if (check.kind != broker::CredentialRefusal::Kind::unknown_key)
-    return turn_away(visit, refusal, check.why.empty() ? std::string(detail) : check.why);
+  if (!lacks_key) return turn_away(visit, refusal, check.why.empty() ? std::string(detail) : check.why);
   visit.awaits_keys = true;
   if (!has_waited) visit.begin<KeyWait>(check.why);
-  ask_for_keys(check.issuer);
   return false;
 }
 

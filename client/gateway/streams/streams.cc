@@ -7,6 +7,14 @@
 namespace sluice::gateway {
 namespace {
 
+/// A body that nobody pulls would stay in memory for as long as the stream.
+void drop_body(web::Exchange& exchange) {
+  exchange.pull([&exchange](const base::Result<web::Piece>& piece) {
+    if (!piece) return exchange.abort();
+    if (!piece->last) drop_body(exchange);
+  });
+}
+
 class StreamTarget final : public Target {
  public:
   StreamTarget(std::shared_ptr<Feed> feed, CatchUpQueue& queue) : feed_(std::move(feed)), queue_(queue) {}
@@ -19,6 +27,7 @@ class StreamTarget final : public Target {
     if (id.empty() && !after.empty()) id = after.back();
     const std::optional<Millis> back = since.empty() ? Millis(0) : parse_duration(since.back());
     if (!back) return visit.refuse(refusals::kBadParameter);
+    if (request.length != 0U) drop_body(visit.exchange);
     visit.begin<EventStream>(*feed_, queue_).start(id, *back);
   }
 

@@ -48,7 +48,7 @@ void HeldBody::take(const web::Piece& piece) {
   body_ += piece.bytes;
   visit_.count_input(piece.bytes.size());
   if (!piece.last) return read();
-  if (visit_.is_revoked()) return refuse(refusals::kLoginRequired, "the credential was revoked");
+  if (visit_.is_revoked()) return refuse(refusals::kLoginRequired, Visit::kRevoked);
   deadline_.clear();
   visit_.has_reached_target = true;
   on_body(std::move(body_), *std::exchange(memory_, std::nullopt));

@@ -89,6 +89,7 @@ class Requesting final : public HeldBody {
   }
 
   void on_reply(Result<Reply> reply) {
+    if (visit_.is_revoked()) return visit_.refuse(refusals::kLoginRequired, Visit::kRevoked);
     const bool is_operators =
         !reply && (reply.error().code == ErrorCode::unauthorized || reply.error().code == ErrorCode::no_responders);
     is_operators ? target_.problem.raise(target_.what, reply.error()) : target_.problem.clear();

@@ -98,7 +98,7 @@ class Forwarding final : public web::Task, web::Call::Events {
       if (!piece) return give_up(refusal_of_body(piece.error()), piece.error().message);
       body_bytes_ += piece->bytes.size();
       if (!is_tunnel_ && body_bytes_ > visit_.route->most_body_bytes()) return give_up(refusals::kLargeBody, {});
-      if (visit_.is_revoked()) return give_up(refusals::kLoginRequired, "the credential was revoked");
+      if (ends_by_revocation()) return;
       visit_.count_input(piece->bytes.size());
       call_.write(piece->bytes, piece->last);
       awaits_room_ = !piece->last;
@@ -112,6 +112,7 @@ class Forwarding final : public web::Task, web::Call::Events {
 
   void on_head(const web::Head& answer) override {
     choice_.done(answer.status < 502 || answer.status > 504);  // any caller can provoke a 500
+    if (ends_by_revocation()) return;
     is_tunnel_ = answer.status == 101;
     if (is_tunnel_ &&
         !(asks_for_websocket(visit_.request()) && same_word(answer.fields.get("upgrade").value_or(""), "websocket")))
@@ -134,6 +135,7 @@ class Forwarding final : public web::Task, web::Call::Events {
   }
 
   void on_body(std::string_view piece, bool is_last) override {
+    if (ends_by_revocation()) return;
     visit_.write(piece, is_last);
     if (is_last) return leave_count();
     if (!visit_.exchange.is_full()) return;
@@ -171,6 +173,10 @@ class Forwarding final : public web::Task, web::Call::Events {
     return true;
   }
 
+  bool ends_by_revocation() {
+    if (visit_.is_revoked()) give_up(refusals::kLoginRequired, Visit::kRevoked);
+    return visit_.is_revoked();
+  }
   void give_up(const Refusal& refusal, std::string detail) {
     call_.cancel();
     leave_count();

@@ -39,6 +39,8 @@ enum class Ending : std::uint8_t {
 
 class Visit final : public web::Task, public RosterEntry {
  public:
+  static constexpr const char* kRevoked = "the caller lost its login or the route during the call";
+
   Visit(Desk& at, web::Exchange& of);
   ~Visit() override;
 

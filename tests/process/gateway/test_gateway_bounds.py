@@ -75,6 +75,9 @@ class Bounds(GatewayTest):
     def test_heads_and_held_bodies(self):
         with self.capped(240) as front:
             self.assertEqual([front.get("/ping", A="x" * size).refusal for size in (32_000, 33_000)], [(204, None), (431, "large_head")])
+            self.assertEqual([front.get("/ping", Cookie="a=b;" * count).status for count in (900, 1000)], [204, 431])
+            self.orders.says("/orders", b"HTTP/1.1 200 OK\r\n" + b"Content-Length: 0\r\n" * 1000 + b"\r\n")
+            self.assertEqual(front.get("/orders").refusal, (502, "bad_answer"))
             head = b"POST /in HTTP/1.1\r\nHost: h\r\nContent-Length: %d\r\n\r\n" % MIB
             promises = [front.connect(head) for _ in range(300)]
             self.assertEqual(front.post("/in", b"a").status, 200)
@@ -110,6 +113,13 @@ class Bounds(GatewayTest):
                 self.assertIn(refused := frame(3, 0, 201, b"\0\0\0\7"), read_until(front.connect(opening), refused))
             self.assertIn(refused := frame(3, 0, 1, b"\0\0\0\7"), read_until(front.connect(opening), refused))
             wait_until(lambda: front.metric('streams{route="live"}') == 2000, "the others are open")
+
+    def test_a_stream_keeps_no_body(self):
+        bodies = b"".join(frame(1, 4, stream, GET_LIVE) + frame(0, 0, stream, bytes(16_000)) * 8 for stream in range(1, 200, 2))
+        with self.capped(60) as front:
+            for _ in range(5):
+                self.assertIn(b"all sent", read_until(front.connect(PREFACE + frame(4, 1, 0) + bodies + frame(6, 0, 0, b"all sent")), b"all sent"))
+            wait_until(lambda: front.metric('streams{route="live"}') == 500, "all are open")
 
     def test_floods_of_http2(self):
         resets = b"".join(frame(1, 5, stream, GET_LIVE) + frame(3, 0, stream, b"\0\0\0\x08") for stream in range(1, 40_000, 2))

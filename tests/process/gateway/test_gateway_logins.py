@@ -2,9 +2,11 @@
 import base64
 import json
 import ssl
+import threading
 
 from broker import wait_until
 from certificates import make_pair
+from cli import LIMIT_S
 from gateways import GatewayTest, GuardedGatewayTest, read_until
 from issuer import Authority, Issuer, Signer
 
@@ -107,12 +109,21 @@ class Credentials(LoginsTest):
         issuer = Issuer()
         self.addCleanup(issuer.close)
         self.local(f"auth issuer add pki {issuer.url} --audience sluice")
+        self.route("open", check=True)
         self.gateway()
-        for _ in range(2):
-            wait_until(lambda: self.who(**bearer(issuer.token())) == "User:pki:anna", "the token passes")
-            old = issuer.token()
+        for target in ("/who", "/open"):
+            wait_until(lambda: self.who(target, **bearer(issuer.token())) == "User:pki:anna", "the token passes")
             issuer.rotate()
-        self.assertEqual(self.who(**bearer(old)), "User:pki:anna")
+        self.assertEqual(self.who(**bearer(Signer(issuer.url).token())), LOGIN)
+
+    def test_the_gateway_ends_when_an_issuer_makes_it_an_administrator(self):
+        staff, path = self.signer("staff", "--logins --role groups:root=admin"), self.scratch / "token"
+        self.local("auth allow User:staff:anna --gateway sluice-gateway")
+        path.write_text(staff.token())
+        front = self.gateway("--broker", f"sluice://{self.broker_text()}?token-file={path}")
+        path.write_text(staff.token(groups=["root"]))
+        self.node.restart()
+        self.assertEqual(front.process.wait(LIMIT_S), 2)
 
     def test_a_cut_off_gateway_stops_trusting(self):
         self.route("open", check=True)
@@ -164,6 +175,17 @@ class OwnRecords(LoginsTest):
         self.assertEqual(read_until(tunnel), b"")
         self.local("produce shop.status --key acme", given=b"still")
         self.assertEqual(stays.take(1), ["still"])
+
+    def test_calls_under_way_end_only_for_callers_that_are_shut_out(self):
+        secrets, service, go_on = [self.user(name) for name in "abc"], self.service(), threading.Event()
+        service.scripts["/orders"] = lambda call: call.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\n") and go_on.wait(LIMIT_S) and call.wfile.write(b"late")
+        self.route("orders", service="orders", allow=["a", "b", "c"])
+        front = self.gateway()
+        downloads = [front.send("GET", "/orders", X_Api_Key=secret).getresponse() for secret in secrets]
+        self.local("auth user disable a")
+        self.route("orders", service="orders", allow=["a", "c"])
+        go_on.set()
+        self.assertEqual([one.read(4) for one in downloads], [b"", b"", b"late"])
 
     def test_a_stream_ends_with_its_token(self):
         front = self.gateway()
