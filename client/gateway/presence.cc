@@ -32,7 +32,8 @@ Presence::Presence(const Context& context, UniqueFunction<Figures()> collect)
               .buffer_bytes = 4U << 20,
               .delivery_timeout = Millis(kFiguresEveryMs)}),
       problem_(context.problems),
-      next_try_(context.clock, [this] { register_instance(); }) {}
+      next_try_(context.clock, [this] { register_instance(); }),
+      next_look_(context.clock, [this] { look_for_predecessors(); }) {}
 
 void Presence::enter(State state) {
   if (state <= state_) return;
@@ -60,11 +61,18 @@ void Presence::register_instance() {
         if (!made) return try_again(made.error());
         problem_.clear();
         if (state_ == State::up) registration_ = std::move(*made);
-        context_.clients.control.admin()
-            .catalog(context_.options.names.set)
-            .then(context_.on_loop(life_, [this](const Result<Catalog>& set) {
-              if (set) remove_predecessors(*set);
-            }));
+        look_for_predecessors();
+      }));
+}
+
+/// The broker needs a while to notice a death, above all after its own restart.
+void Presence::look_for_predecessors() {
+  context_.clients.control.admin()
+      .catalog(context_.options.names.set)
+      .then(context_.on_loop(life_, [this](const Result<Catalog>& set) {
+        if (set) remove_predecessors(*set);
+        if (look_pause_ < std::chrono::minutes(1))
+          next_look_.set(set ? std::exchange(look_pause_, 2 * look_pause_) : look_pause_);
       }));
 }
 
@@ -74,8 +82,8 @@ void Presence::remove_predecessors(const Catalog& set) {
   const auto is_same = [](const Endpoint& a, const Endpoint& b) { return a.host == b.host && a.port == b.port; };
   if (own == set.instances.end()) return;
   for (const Instance& other : set.instances) {
-    if (other.state != InstanceState::down || other.id == id_ || other.node != own->node ||
-        !std::ranges::equal(other.endpoints, own->endpoints, is_same))
+    if ((other.state != InstanceState::down && other.state != InstanceState::suspect) || other.id == id_ ||
+        other.node != own->node || !std::ranges::equal(other.endpoints, own->endpoints, is_same))
       continue;
     context_.clients.control.admin().remove_instance(other.key).forget();
     topic_.send(other.id,

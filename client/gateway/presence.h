@@ -27,6 +27,7 @@ class Presence {
 
  private:
   void register_instance();
+  void look_for_predecessors();
   void remove_predecessors(const Catalog& set);
   void report();
 
@@ -40,7 +41,8 @@ class Presence {
   SteadyTime next_report_{0};
   std::uint64_t reported_changes_ = 0;
   ProblemSlot problem_;
-  web::Deadline next_try_;
+  Nanos look_pause_ = std::chrono::seconds(1);
+  web::Deadline next_try_, next_look_;
   web::Lifetime life_;
 };
 

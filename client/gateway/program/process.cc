@@ -96,9 +96,9 @@ void Process::connect(Client& into, const std::string& job) {
                         .cache_dir = flags_.cache_dir};
   // The gateway reports most failures as its problems. But only the library knows why it turns a broker down.
   options.log = [job](LogLevel level, std::string_view line) {
-    log(level == LogLevel::error && line.find("cluster id") != std::string_view::npos ? base::LogLevel::error
-                                                                                      : base::LogLevel::debug,
-        "{}: {}", job, line);
+    if (level == LogLevel::error && line.find("cluster id") != std::string_view::npos)
+      return log_error("{}: {}. If it is a new installation, restart the gateway", job, line);
+    log_debug("{}: {}", job, line);
   };
   Client::connect(std::move(options)).then([loop = loop_, on_outcome](Result<Client> made) {
     loop->post([on_outcome, made = std::move(made)] { on_outcome(made); });

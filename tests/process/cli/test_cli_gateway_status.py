@@ -52,8 +52,13 @@ class RealGateways(GatewayVerbs, GuardedGatewayTest):
         wait_until(lambda: self.problems() == [], "a stop is no problem")
         second.kill()
         wait_until(lambda: self.problems() == ["no_gateway", "gateway_silent"], "a death is one")
-        self.gateway(port=second.port)
+        third = self.gateway(port=second.port)
         wait_until(lambda: self.problems() == [], "a successor ends it")
+        self.node.kill()
+        third.kill()
+        self.node.start()
+        self.gateway(port=second.port)
+        wait_until(lambda: self.told("status")["gateways"][1:] == [] and self.problems() == [], "also if the broker has missed the death", 90)
 
     def test_a_receiver_that_keeps_failing_is_a_problem(self):
         receiver = self.service()
