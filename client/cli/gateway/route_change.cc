@@ -19,7 +19,7 @@ struct GatewayRouteOptions : GatewayOptions {
 /// A route that keeps its topic can always get tighter limits, whatever has happened to the topic.
 bool uses_topic_anew(const gateway::Route& old, const gateway::Route& route) {
   return old.publish != route.publish || old.stream != route.stream || (route.is_public && !old.is_public) ||
-         (route.key.empty() && !old.key.empty());
+         (route.key.empty() && !old.key.empty()) || route.most_body_bytes() > old.most_body_bytes();
 }
 
 int store_route(const GatewaySet& set, const GatewayRouteOptions& given, const StoredRoutes& routes,

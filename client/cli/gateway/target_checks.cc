@@ -11,11 +11,25 @@
 namespace sluice::cli {
 namespace {
 
-Result<TopicDescription> found_or_created(const GatewaySet& set, const std::string& topic, bool needs_bound) {
+/// A record also has a key and headers, which come from the request's head.
+std::uint64_t record_bytes_of(const gateway::Route& route) { return route.most_body_bytes() + (128U << 10); }
+
+void note_small_records(const Session& session, const gateway::Route& route, const TopicDescription& told) {
+  for (const SettingInfo& setting : told.settings)
+    if (setting.name == "max.message.bytes" && std::strtoll(setting.value.c_str(), nullptr, 10) < route.max_body_bytes)
+      session.note(
+          fmt::format("warning: the topic takes no body as large as --max-body; `sluice topic alter {} --set "
+                      "max.message.bytes={}` lets it",
+                      route.publish, record_bytes_of(route)));
+}
+
+Result<TopicDescription> found_or_created(const GatewaySet& set, const std::string& topic, bool needs_bound,
+                                          std::uint64_t record_bytes = 0) {
   auto told = set.admin().describe_topic(topic, set.timeout).get();
   if (told || told.error().code != ErrorCode::unknown_topic) return told;
   TopicSpec spec{.name = topic};
   if (needs_bound) spec.settings = {{"retention.bytes", std::to_string(1 << 30)}};
+  if (record_bytes != 0) spec.settings.push_back({"max.message.bytes", std::to_string(record_bytes)});
   const auto made = set.admin().create_topic(spec, set.timeout).get();
   if (!made && made.error().code != ErrorCode::topic_exists) return made.error();
   if (made)
@@ -36,6 +50,7 @@ int check_published_topic(const Session& session, const gateway::Route& route, c
         fmt::format("use --allow, or let the topic delete its oldest records: `sluice topic alter {} --set "
                     "retention.bytes=1GiB{}`",
                     route.publish, retention.compacts ? " --set cleanup.policy=compact,delete" : ""));
+  note_small_records(session, route, told);
   if (retention.compacts && route.key.empty())
     session.note(
         fmt::format("warning: '{}' is compacted, and refuses records without a key. Give the route a --key, unless "
@@ -146,7 +161,7 @@ int prepare_topic(const GatewaySet& set, const gateway::Route& route) {
   const std::string topic = route.publish + route.stream;
   if (topic.empty()) return kDone;
   const bool needs_bound = route.is_public && !route.publish.empty();
-  const auto told = found_or_created(set, topic, needs_bound);
+  const auto told = found_or_created(set, topic, needs_bound, route.publish.empty() ? 0 : record_bytes_of(route));
   if (!told) {
     if (needs_bound || told.error().code != ErrorCode::unauthorized)
       return set.session.complain(fmt::format("cannot check or create the topic '{}'", topic), told.error());

@@ -39,6 +39,10 @@ struct Route {
   std::vector<std::string> limits = {}, quotas = {};
   bool meter = false;
 
+  std::uint64_t most_body_bytes() const {
+    if (max_body_bytes != 0) return static_cast<std::uint64_t>(max_body_bytes);
+    return publish.empty() && request.empty() ? UINT64_MAX : 1U << 20;
+  }
   friend bool operator==(const Route&, const Route&) = default;
 };
 

@@ -36,7 +36,7 @@ bool check_key_and_size(Visit& visit) {
     visit.key = key_of(visit);
     if (!visit.key) return turn_away(visit, refusals::kMissingKey, "the key " + route.key + " needs exactly one value");
   }
-  return visit.request().length.value_or(0) <= visit.route->most_body_bytes() ||
+  return visit.request().length.value_or(0) <= visit.route->given.most_body_bytes() ||
          turn_away(visit, refusals::kLargeBody, "--max-body raises the limit");
 }
 

@@ -34,7 +34,7 @@ void HeldBody::read() {
 }
 
 void HeldBody::take(const web::Piece& piece) {
-  const std::uint64_t most = visit_.route->most_body_bytes(), size = body_.size() + piece.bytes.size();
+  const std::uint64_t most = visit_.route->given.most_body_bytes(), size = body_.size() + piece.bytes.size();
   if (size > most) return refuse(refusals::kLargeBody, "--max-body raises the limit");
   if (size > room_) {
     const std::uint64_t room = piece.last ? size : std::min(2 * size, visit_.request().length.value_or(most));

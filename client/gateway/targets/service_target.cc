@@ -97,7 +97,7 @@ class Forwarding final : public web::Task, web::Call::Events {
       is_pulling_ = false;
       if (!piece) return give_up(refusal_of_body(piece.error()), piece.error().message);
       body_bytes_ += piece->bytes.size();
-      if (!is_tunnel_ && body_bytes_ > visit_.route->most_body_bytes()) return give_up(refusals::kLargeBody, {});
+      if (!is_tunnel_ && body_bytes_ > visit_.route->given.most_body_bytes()) return give_up(refusals::kLargeBody, {});
       if (ends_by_revocation()) return;
       visit_.count_input(piece->bytes.size());
       call_.write(piece->bytes, piece->last);

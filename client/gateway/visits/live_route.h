@@ -35,10 +35,6 @@ struct LiveRoute {
   const std::string issuer = sole_issuer(given).value_or("");
   const Allowances limits{Allowance::Kind::limit, given.limits}, quotas{Allowance::Kind::quota, given.quotas};
 
-  std::uint64_t most_body_bytes() const {
-    if (given.max_body_bytes != 0) return static_cast<std::uint64_t>(given.max_body_bytes);
-    return given.publish.empty() && given.request.empty() ? UINT64_MAX : 1U << 20;
-  }
   /// The part of a matching path or target that follows the route's own path. It may lack a first slash.
   std::string_view rest_of(std::string_view path) const {
     return place.path == "/" ? path : path.substr(place.path.size());

@@ -159,3 +159,10 @@ class Doubts(GatewayVerbs, GatewayTest):
                                               ("--check --public --quota Role:partnr=1/day", "role 'partnr'"), ("--check --public --limit acmee=1/s", "user 'acmee'"),
                                               ("--service catalog --public", "'catalog' has no instance"))):
             self.assertIn(words, self.verb(f"route add r{nth} /{nth} {flags}").err)
+
+    def test_a_topic_must_hold_the_largest_body(self):
+        self.verb("route add usual /usual --publish usual --public")
+        self.verb("route add large /large --publish large --public --max-body 8MiB")
+        front = self.gateway()
+        self.assertEqual([front.post(path, bytes(size), ce_id="x" * 30_000).status for path, size in (("/usual", 1 << 20), ("/large", 8 << 20))], [200, 200])
+        self.assertIn("--set max.message.bytes=", self.verb("route set usual --max-body 2MiB").err)
