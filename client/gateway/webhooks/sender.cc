@@ -17,7 +17,8 @@ Sender::Sender(const Context& context, Outlet& outlet, std::string name)
       name_(std::move(name)),
       queue_(context.options.names.queue_of(name_)),
       problem_(context.problems),
-      receiver_problem_(context.problems),
+      refused_address_(context.problems),
+      failing_(context.problems),
       next_start_(context.clock, [this] { start(); }),
       next_clearance_(context.clock, [this] { begin_clearance(); }),
       next_places_(context.clock, [this] { set_places(); }) {}
@@ -31,7 +32,8 @@ void Sender::define(std::string_view value) {
   sent_.clear();
   pace_ = {};
   figures_.last_error.clear();
-  receiver_problem_.clear();
+  refused_address_.clear();
+  failing_.clear();
   if (!given)
     return problem_.raise({"bad_webhook",
                            fmt::format("the webhook {} sends nothing: {}", quote(name_), given.error().message),
@@ -150,6 +152,8 @@ void Sender::on_cleared(const Result<Cleared>& cleared) {
   if (topic_id_.empty()) topic_id_ = cleared->topic_id;
   if (topic_id_ != cleared->topic_id) return start_later({ErrorCode::conflict});
   problem_.clear();
+  // No job has failed here for a while. Other gateways may have delivered the rest.
+  if (context_.clock.steady() > pace_.pause_ends() + kIdleClearanceEvery) failing_.clear();
   set_places();
   for (auto& post : std::exchange(clearing_, {})) {
     if (!is_selected(post->record())) {
@@ -167,11 +171,13 @@ void Sender::on_tried(const Attempt& attempt) {
   using Kind = Attempt::Kind;
   figures_.last_error = attempt.error;
   if (attempt.kind == Kind::refused_address)
-    receiver_problem_.raise(
+    refused_address_.raise(
         {"refused_address", fmt::format("the webhook {} may not reach its receiver: {}", quote(name_), attempt.error),
          "Give it a public URL with https. For a receiver of your own, start each gateway with --webhook-allow CIDR"});
+  else
+    refused_address_.clear();
+  if (attempt.kind != Kind::failed) failing_.clear();
   if (attempt.kind == Kind::delivered) {
-    receiver_problem_.clear();
     ++figures_.delivered;
     pace_.note_success();
     return set_places();
@@ -179,11 +185,9 @@ void Sender::on_tried(const Attempt& attempt) {
   ++figures_.failed;
   pace_.note_failure(context_.clock.steady());
   if (attempt.kind == Kind::failed && pace_.places(context_.clock.steady()) <= 1)
-    receiver_problem_.raise({"webhook_failing",
-                             fmt::format("the webhook {} fails again and again: {}", quote(name_), attempt.error),
-                             "Check its receiver. The jobs wait, and the gateway tries one at a time", false});
-  else if (attempt.kind != Kind::refused_address)
-    receiver_problem_.clear();
+    failing_.raise({"webhook_failing",
+                    fmt::format("the webhook {} fails again and again: {}", quote(name_), attempt.error),
+                    "Check its receiver. The jobs wait, and the gateway tries one at a time", false});
   attempt.kind == Kind::gone ? rest() : set_places();
   if (places_ == 0) give_back();
 }

@@ -59,7 +59,7 @@ class Sender {
   SteadyTime rest_ends_{0};
   bool drains_ = false;
   WebhookFigures figures_;
-  ProblemSlot problem_, receiver_problem_;
+  ProblemSlot problem_, refused_address_, failing_;
   web::Deadline next_start_, next_clearance_, next_places_;
   web::Lifetime worker_life_;
 };
