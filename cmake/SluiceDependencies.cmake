@@ -48,7 +48,9 @@ if(SLUICE_BROKER)
     # Debian 12 has only llhttp's sources, in the package node-llhttp. They fit any architecture.
     find_path(LLHTTP_SOURCES llhttp.c PATHS /usr/share/llhttp REQUIRED NO_CMAKE_FIND_ROOT_PATH)
     add_library(sluice_llhttp STATIC ${LLHTTP_SOURCES}/api.c ${LLHTTP_SOURCES}/http.c ${LLHTTP_SOURCES}/llhttp.c)
-    target_include_directories(sluice_llhttp SYSTEM PUBLIC ${LLHTTP_SOURCES}/../include/llhttp)
+    # The checks of single files find the header in the build directory, too.
+    configure_file(${LLHTTP_SOURCES}/../include/llhttp/llhttp.h ${PROJECT_BINARY_DIR}/llhttp.h COPYONLY)
+    target_include_directories(sluice_llhttp PUBLIC ${PROJECT_BINARY_DIR})
     target_compile_definitions(sluice_llhttp PRIVATE LLHTTP_STRICT_MODE=1)
     # Its generated code calls its own functions through pointers of another type.
     target_compile_options(sluice_llhttp PRIVATE -fvisibility=hidden -fno-sanitize=function)
