@@ -2,6 +2,8 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
+
 #include "client/gateway/definitions/key_template.h"
 
 namespace sluice::cli {

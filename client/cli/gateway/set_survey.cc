@@ -3,6 +3,8 @@
 #include <fmt/core.h>
 #include <sluice/discovery.h>
 
+#include <algorithm>
+
 namespace sluice::cli {
 namespace {
 
