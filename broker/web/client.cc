@@ -80,7 +80,7 @@ class ClientConnection final : Wire::Events, public std::enable_shared_from_this
   }
 
   void close() {
-    const auto self = shared_from_this();
+    const auto self = std::move(*place_);
     auto& [busy, idle] = server_->second;
     (call_ != nullptr ? busy : idle).erase(place_);
     if (busy.empty() && idle.empty()) pool_.servers_.erase(server_);
