@@ -35,6 +35,7 @@ ORDER = [
     ["broker/http"],
     ["broker/app"],
     ["client"],
+    ["client/telemetry"],
     ["client/gateway"],
     ["client/cli"],
 ]
@@ -53,12 +54,12 @@ ALONE = {"raft.h": "broker/raft", "asio.hpp": "broker/net", "asio/": "broker/net
          "nlohmann/": ("protocol/sasl", "broker/core", "broker/app", "broker/http", "client/gateway", "client/cli"), "toml++/": "broker/app",
          "prometheus/": ("broker/http", "client/gateway"), "re2/": ("broker/core", "broker/service", "broker/http"),
          "simdjson.h": "broker/core", "llhttp.h": "broker/web", "uriparser/": "broker/web", "nghttp2/": ("broker/web", "broker/http"),
-         "ldns/": "broker/dns", "yaml.h": "client/cli"}
+         "ldns/": "broker/dns", "yaml.h": "client/cli", "protozero/": "client/cli"}
 BEHIND_THE_API = ("broker/raft", "broker/group", "broker/shard", "broker/service")
 LISTENERS = ("broker/connection", "broker/dns", "broker/kafka", "broker/native")
 PUBLIC = "client/include/"
 CLI = "client/cli"
-CLI_SEES = (CLI + "/", "client/gateway/definitions/", "protocol/sasl/", "protocol/native/connection_line.h", "broker/core/access/rows.h",
+CLI_SEES = (CLI + "/", "client/gateway/definitions/", "client/telemetry/", "protocol/sasl/", "protocol/native/connection_line.h", "broker/core/access/rows.h",
             "broker/core/console/changes.h", "broker/core/topic_defaults.h", "broker/core/console/record_filter.h", "broker/core/console/phrases.h",
             "broker/core/access/issuer_rows.h", "broker/core/request_figures.h", "broker/core/schema_rows.h",
             "protocol/base/base64.h", "protocol/base/crc32c.h", "protocol/base/histogram.h", "protocol/base/record_batch.h",
@@ -71,7 +72,8 @@ LIBRARY = "client/core/"
 LIBRARY_SEES = (LIBRARY, "protocol/base/", "protocol/native/", "broker/net/")
 # The gateway reaches the broker only through the library's public headers.
 GATEWAY = "client/gateway"
-GATEWAY_SEES = (GATEWAY + "/", "protocol/base/", "protocol/sasl/", "broker/net/", "broker/web/", "broker/core/access/", "broker/app/process/")
+GATEWAY_SEES = (GATEWAY + "/", "client/telemetry/", "protocol/base/", "protocol/sasl/", "broker/net/", "broker/web/",
+                "broker/core/access/", "broker/app/process/")
 PUBLIC_WITH_ASIO = PUBLIC + "sluice/awaitable.h"
 
 
