@@ -8,7 +8,7 @@ SETUP = pathlib.Path(__file__).resolve().parents[2] / "scripts" / "setup"
 CODENAME = subprocess.run(["sh", "-c", ". /etc/os-release; echo $VERSION_CODENAME"], capture_output=True, text=True).stdout.strip()
 FAKES = {
     "id": "echo 0",
-    "dpkg-query": "echo installed",
+    "dpkg-query": '[ "$3" = "$MISSING" ] || echo installed',
     "pkg-config": "echo $RAFT",
     "apt-config": 'echo "sources=\'$SOURCES/\'"',
     "apt-get": """
@@ -19,7 +19,7 @@ case "$*" in
 esac""",
     # Only the backports have the version that Sluice needs.
     "apt-cache": """
-echo "libraft-dev | 0.15.0-1 | main"
+[ "$2" = opentelemetry-proto ] || echo "libraft-dev | 0.15.0-1 | main"
 [ ! -e "$SOURCES/sluice-backports.sources" ] || echo "libraft-dev | 0.22.1-1~bpo | backports" """}
 
 
@@ -37,11 +37,11 @@ class SetupTest(unittest.TestCase):
             program.write_text(f"#!/bin/sh\n{script}\n")
             program.chmod(0o755)
 
-    def setup_script(self, raft="", origin="Debian", bad_key=""):
+    def setup_script(self, raft="", origin="Debian", bad_key="", missing=""):
         targets = f"{CODENAME}-security|{origin}|http://security.example\n{CODENAME}|{origin}|http://mirror.example/debian"
         return subprocess.run([SETUP, "build"], capture_output=True, text=True, timeout=60, stdin=subprocess.DEVNULL,
                               env={"PATH": f"{self.scratch}/bin:/usr/bin:/bin", "SOURCES": str(self.sources), "RAFT": raft,
-                                   "TARGETS": targets, "BAD_KEY": bad_key})
+                                   "TARGETS": targets, "BAD_KEY": bad_key, "MISSING": missing})
 
     def calls(self):
         file = self.scratch / "calls"
@@ -56,6 +56,16 @@ class SetupTest(unittest.TestCase):
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertIn(f"URIs: http://mirror.example/debian\nSuites: {CODENAME}-backports\n", self.backports.read_text())
         self.assertEqual(self.calls(), ["update", "update", "install -y --no-install-recommends libraft-dev=0.22.1-1~bpo"])
+
+    def test_takes_opentelemetry_from_the_backports_where_libraft_is_installed(self):
+        done = self.setup_script(raft="0.22.1", missing="opentelemetry-proto")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertTrue(self.backports.exists())
+        self.assertEqual(self.calls(), ["update", "update", "install -y --no-install-recommends opentelemetry-proto"])
+
+    def test_adds_no_source_for_a_package_that_apt_knows(self):
+        done = self.setup_script(raft="0.22.1", missing="mold")
+        self.assertEqual((done.returncode, self.calls()), (0, ["update", "install -y --no-install-recommends mold"]))
 
     def test_adds_no_source_to_another_system(self):
         done = self.setup_script(origin="Ubuntu")
