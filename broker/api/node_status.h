@@ -40,7 +40,8 @@ struct NodeStatus {
   std::string dns_address = {};
   bool console_is_off = false;
   std::uint64_t sessions = 0, locks = 0;
-  std::vector<Problem> problems;  ///< errors first
+  std::uint64_t telemetry_bytes = 0, telemetry_budget_bytes = 0;  ///< both 0: no topic has a share
+  std::vector<Problem> problems;                                  ///< errors first
   // The console shows the rest.
   std::uint64_t fetched_bytes = 0;
   Histogram write_ns = {};  ///< of the journals

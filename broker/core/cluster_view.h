@@ -87,10 +87,11 @@ struct NodeInfo {
   std::string instance = {};          ///< identifies its data directory
   std::uint64_t max_batch_bytes = 0;  ///< that its journal takes; 0 = unknown
   NodeState state = NodeState::member;
-  bool drained = false;           ///< it is to lead nothing
-  std::uint32_t level = 0;        ///< of its program; 0 = it is a single node
-  std::int64_t level_due_ms = 0;  ///< from this wall time on, the cluster may take that level
-  std::string name = {};          ///< of its host in Consul's API and in DNS; empty = `kafka_host`
+  bool drained = false;               ///< it is to lead nothing
+  std::uint32_t level = 0;            ///< of its program; 0 = it is a single node
+  std::int64_t level_due_ms = 0;      ///< from this wall time on, the cluster may take that level
+  std::string name = {};              ///< of its host in Consul's API and in DNS; empty = `kafka_host`
+  std::uint64_t telemetry_bytes = 0;  ///< of its disk that telemetry may take; 0 = unknown
 
   /// Whether the node has got its id, but has not told its addresses for clients yet.
   bool joining() const { return kafka_port == 0 && peer_port != 0; }

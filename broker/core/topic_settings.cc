@@ -327,7 +327,7 @@ void restore_default(const Setting& setting, TopicSettings& settings) {
   settings.given &= ~setting.bit;
 }
 
-constexpr std::uint32_t kRetentionBytesBit = 1U << 5, kStorageBit = 1U << 11;
+constexpr std::uint32_t kStorageBit = 1U << 11;
 
 Result<void> set_storage(TopicSettings& settings, std::string_view name, std::string_view value) {
   const bool memory = same_word(value, "memory");

@@ -44,6 +44,10 @@ struct CompactionSettings {
 /// Values that replace the built-in defaults, by the names of their settings (topic_defaults.h).
 using TopicDefaults = std::map<std::string, std::string, std::less<>>;
 
+/// Two bits of TopicSettings::given. The second marks a topic that may have a share of the budget for telemetry
+/// (telemetry_share.h). Older releases never set it, and keep it.
+inline constexpr std::uint32_t kRetentionBytesBit = 1U << 5, kTelemetryBit = 1U << 31;
+
 struct TopicSettings {
   std::int64_t retention_ms = 7LL * 24 * 3600 * 1000;  ///< retention.ms; -1 = no limit
   std::int64_t retention_bytes = -1;                   ///< retention.bytes, of one partition; -1 = no limit
@@ -66,6 +70,8 @@ struct TopicSettings {
   bool compacts() const { return cleanup != CleanupPolicy::deletes; }
   /// Whether retention and requests may delete the oldest records.
   bool deletes() const { return cleanup != CleanupPolicy::compacts; }
+  /// Whether the controller chooses `retention_bytes`, as a share of the budget for telemetry.
+  bool has_share() const { return (given & (kTelemetryBit | kRetentionBytesBit)) == kTelemetryBit && !compacts(); }
   friend bool operator==(const TopicSettings&, const TopicSettings&) = default;
 };
 
@@ -80,6 +86,9 @@ Result<void> set_topic_setting(TopicSettings& settings, std::string_view name, s
 /// Returns the settings with other defaults. Settings that were set by name keep their values. A memory topic keeps its
 /// own default of retention.bytes, because a size for disks is none for memory.
 TopicSettings with_defaults(TopicSettings settings, const TopicDefaults& defaults);
+
+/// Sets the sizes of a topic that has a share. A segment.bytes that was set by name stays.
+void set_share(TopicSettings& settings, std::uint64_t retention_bytes);
 
 /// Checks that every value is in its range. Decoded settings must pass this check.
 /// Segments may go down to kMinRawSegmentBytes and to a millisecond. Errors: config.

@@ -6,6 +6,7 @@
 
 #include "broker/core/table_feed.h"
 #include "broker/group/queue_machine.h"
+#include "broker/group/share_keeper.h"
 #include "protocol/base/log.h"
 
 namespace sluice::broker {

@@ -259,6 +259,7 @@ class Replica final : private GroupLog::Events {
   PartitionMachine partitions_{group_, appends_, spill_, direct_, memory_, deleted_logs_};
   TableMachine tables_{group_, spill_};
   const std::unique_ptr<QueueMachine> queues_;
+  const std::unique_ptr<ShareKeeper> shares_;
   GroupState state_;
 
   LogIndex checkpoint_index_;

@@ -33,6 +33,7 @@ struct EntryWitness {
   std::function<void(const SharedBytes& entry)> written = {};
 };
 class QueueMachine;
+class ShareKeeper;
 
 /// When appends go to their segments directly, and not through the journal (direct_writes.h).
 struct DirectWriteOptions {
@@ -107,6 +108,7 @@ struct GroupShared {
   std::size_t queued_bytes = 0;          ///< of appends that have no place in the log yet
   Capture* capture = nullptr;            ///< while a checkpoint is taken
   const QueueMachine* queues = nullptr;
+  ShareKeeper* shares = nullptr;
   bool stopped = false;
   bool held = false;  ///< see Replica::hold()
   std::size_t damaged_partitions = 0;

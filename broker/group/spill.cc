@@ -30,7 +30,8 @@ void Spill::forget(const Partition& partition) {
   add_garbage(partition.log->size_bytes());
 }
 
-void Spill::add_garbage(std::uint64_t bytes) {
+void Spill::add_garbage(std::uint64_t bytes, bool urgent) {
+  garbage_.urgent |= urgent;
   garbage_.bytes += bytes;
   if (!garbage_.since) garbage_.since = group_.context.clock.steady();
 }

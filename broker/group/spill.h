@@ -17,6 +17,7 @@ namespace sluice::broker {
 struct Garbage {
   std::uint64_t bytes = 0;
   std::optional<SteadyTime> since;  ///< none: there is nothing
+  bool urgent = false;              ///< it takes room from the budget for telemetry
 };
 
 class Spill {
@@ -45,11 +46,13 @@ class Spill {
   void drop_tails();
 
   const Garbage& garbage() const { return garbage_; }
-  void add_garbage(std::uint64_t bytes);
+  void add_garbage(std::uint64_t bytes, bool urgent = false);
   /// A checkpoint that covers the garbage begins; it ended, and is durable or not.
   void checkpoint_begins() { captured_garbage_ = std::exchange(garbage_, {}); }
   void checkpoint_failed() {
-    if (captured_garbage_.since) garbage_ = {garbage_.bytes + captured_garbage_.bytes, captured_garbage_.since};
+    if (captured_garbage_.since)
+      garbage_ = {garbage_.bytes + captured_garbage_.bytes, captured_garbage_.since,
+                  garbage_.urgent || captured_garbage_.urgent};
   }
 
  private:

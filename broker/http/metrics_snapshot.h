@@ -72,6 +72,7 @@ struct NodeSnapshot {
   UnauthenticatedStats unauthenticated = {};
   std::optional<storage::DiskSpace> disk;          ///< of the data directory; nullopt: the system does not tell
   std::optional<storage::DiskSpace> journal_disk;  ///< of the journals; the same disk, unless they have their own
+  std::uint64_t telemetry_budget_bytes = 0;        ///< 0: no topic has a share
 };
 
 /// The figures of a partition. They are read only when a client asks for them.

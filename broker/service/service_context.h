@@ -59,6 +59,7 @@ enum class ServiceName : std::uint8_t {
   subscriptions,
   table_home,
   tables,
+  telemetry_shares,
   tokens,
   topic_changes,
   topics,
@@ -118,6 +119,7 @@ struct ServiceOptions {
   Millis downgrade_within{0};  ///< the cluster keeps its level for so long after this program's first start
   TransactionOptions transactions = {};
   QueueOptions queues = {};
+  std::uint64_t telemetry_percent = 20;  ///< of the disk
 };
 
 /// The place of a partition.

@@ -9,6 +9,7 @@
 #include "broker/service/cluster/stored_formats.h"
 #include "broker/service/jobs/job_operations.h"
 #include "broker/service/queues/queue_service.h"
+#include "broker/service/topics/telemetry_shares.h"
 #include "broker/shard/shard.h"
 #include "protocol/base/log.h"
 

@@ -48,6 +48,7 @@
 namespace sluice::broker {
 
 class QueueService;
+class TelemetryShares;
 
 class ShardServices final : public BrokerApi, public ApplyObserver {
  public:
@@ -193,6 +194,7 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
   TransactionService transactions_{context_};
   WorkService work_{context_};
   const std::unique_ptr<QueueService> queues_;
+  const std::unique_ptr<TelemetryShares> telemetry_;
   Gate gate_{context_, *this};
   AccessApi::Watch rules_watch_;
   std::uint64_t layout_revision_ = 1;

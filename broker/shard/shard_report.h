@@ -26,6 +26,7 @@ struct ShardReport {
   bool clock_trusted = false;           ///< records may expire by their age
   std::size_t failing_compactions = 0;  ///< partitions whose last pass has failed
   std::string compaction_failure = {};  ///< the error of one of them
+  std::uint64_t telemetry_bytes = 0;    ///< on the disk, of the partitions that have a share
 };
 
 }  // namespace sluice::broker

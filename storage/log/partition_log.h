@@ -259,6 +259,12 @@ class PartitionLog {
   bool has_garbage() const;
   /// The size of the segments that remove_garbage() will unlink sooner or later.
   std::uint64_t garbage_bytes() const;
+  /// The segments that have files. The dead ones are garbage, or are being unlinked.
+  struct Files {
+    std::uint64_t bytes = 0;
+    std::size_t segments = 0, dead_segments = 0;
+  };
+  Files files() const;
   /// Unlinks the segments that were garbage at the last mark().
   void remove_garbage(UniqueFunction<void(Result<void>)> done);
   /// Says that the partition was deleted. Its memory is freed, at the latest when the

@@ -67,6 +67,7 @@ struct Settings {
   bool topics_auto_create = true;
   std::int64_t topics_default_partitions = 1;
   std::int64_t topics_max_partitions = 20'000;
+  std::int64_t telemetry_disk_percent = 20;
 
   std::int64_t groups_initial_delay_ms = 200;
   std::int64_t groups_stuck_ms = 60'000;

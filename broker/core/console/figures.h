@@ -51,6 +51,7 @@ struct TopicFigures {
   double records_a_second = 0, bytes_a_second = 0;
   double growth_a_second = 0;  ///< of `bytes`: the mean over `watched`
   Millis watched{0};
+  bool lacks_size = false;  ///< it is a topic of telemetry, and may fill the disk
 };
 
 struct MemberFigures {

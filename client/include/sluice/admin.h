@@ -203,6 +203,8 @@ struct BrokerReport {
   BrokerStatus status = {};
   std::vector<BrokerProblem> notices =
       {};  ///< forecasts and hints, such as `open_on_network`; the broker is still well
+  /// The disk space of logs, spans and metrics on this node, and its bound. Both are 0 without such topics.
+  std::uint64_t telemetry_bytes = 0, telemetry_budget_bytes = 0;
 };
 
 /// The facts of a node that services need for their configuration.
