@@ -42,6 +42,8 @@ struct NodeStatus {
   std::uint64_t sessions = 0, locks = 0;
   std::uint64_t telemetry_bytes = 0, telemetry_budget_bytes = 0;  ///< both 0: no topic has a share
   std::vector<Problem> problems;                                  ///< errors first
+  ProblemGaps gaps = {};
+  NodeId node = {};
   // The console shows the rest.
   std::uint64_t fetched_bytes = 0;
   Histogram write_ns = {};  ///< of the journals
@@ -65,6 +67,6 @@ using ChangeCluster = UniqueFunction<void(ClusterChange, UniqueFunction<void(Res
 /// Calls `done` once, on the same thread.
 using AskNodeStatus = UniqueFunction<void(UniqueFunction<void(NodeStatus)> done)>;
 /// The same with all problems of the cluster that a caller with these rights may see.
-using AskStatus = UniqueFunction<void(const Access& rights, UniqueFunction<void(NodeStatus)> done)>;
+using AskStatus = UniqueFunction<void(const Access& rights, ProblemScope scope, UniqueFunction<void(NodeStatus)> done)>;
 
 }  // namespace sluice::broker

@@ -11,7 +11,7 @@
 namespace sluice::broker {
 
 struct RegistryStats {
-  static constexpr std::size_t kMostServices = 1'000, kMostNamed = 5;
+  static constexpr std::size_t kMostServices = 1'000;
   struct Service {
     std::string name;
     std::array<std::uint32_t, kStateNames.size()> by_state = {};

@@ -172,8 +172,9 @@ ShardUnit::ShardUnit(const Settings& settings, const NodeIdentity& identity, Sha
               seams.connections) {
   native_.set_certificates(certificates_);
   native_.set_inspection(inspection_);
-  native_.set_node_status(
-      [this](const Access& rights, UniqueFunction<void(NodeStatus)> done) { status(rights, std::move(done)); });
+  native_.set_node_status([this](const Access& rights, ProblemScope scope, UniqueFunction<void(NodeStatus)> done) {
+    status(rights, scope, std::move(done));
+  });
   native_.set_change_cluster([this](ClusterChange change, UniqueFunction<void(Result<ClusterChanged>)> done) {
     change_cluster(std::move(change), std::move(done));
   });

@@ -101,7 +101,7 @@ class ShardUnit final : public MetricsSource {
 
   /// Reports how the node is, and the problems of the cluster that `rights` allow. It asks all shards and all nodes.
   /// If a shard does not answer in kStatusLimit, the report says so.
-  void status(const Access& rights, UniqueFunction<void(NodeStatus)> done);
+  void status(const Access& rights, ProblemScope scope, UniqueFunction<void(NodeStatus)> done);
   // MetricsSource
   void collect(UniqueFunction<void(NodeSnapshot)> done) override;
   void partition_values(const PartitionCursor& from, std::size_t most, PartitionFigure figure,
@@ -131,7 +131,8 @@ class ShardUnit final : public MetricsSource {
   /// Asks the threads of this node.
   void ask_threads(bool with_lags, UniqueFunction<void(NodeSnapshot)> done);
   /// Asks the survey, too. `done` gets the snapshot and the status, which has the problems of the whole cluster.
-  void ask_cluster(Asker asker, const Access& rights, UniqueFunction<void(NodeSnapshot, NodeStatus)> done);
+  void ask_cluster(Asker asker, const Access& rights, ProblemScope scope,
+                   UniqueFunction<void(NodeSnapshot, NodeStatus)> done);
   /// Only for the first shard of a node without the platform's thread.
   Survey& own_survey();
   /// The status with only the problems that this node finds by itself.

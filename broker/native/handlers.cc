@@ -97,6 +97,8 @@ constexpr auto kRules = std::to_array<NativeRule>({
      .may_be_long = true},
     {.kind = FrameKind::topic_usage, .right = on_topic(Operation::describe), .handler = handle_topic_usage},
     {.kind = FrameKind::status, .right = on_cluster(Operation::describe), .handler = handle_status},
+    {.kind = FrameKind::list_problems, .right = on_cluster(Operation::describe), .handler = handle_list_problems,
+     .large_answer = true},
 
     {.kind = FrameKind::group_beat, .right = on_group(Operation::read), .handler = handle_group_beat},
     {.kind = FrameKind::group_commit, .right = on_group(Operation::read), .handler = handle_group_commit,

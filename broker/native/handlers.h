@@ -61,6 +61,7 @@ void handle_describe_topic(NativeCallPtr call);
 void handle_delete_records(NativeCallPtr call);
 void handle_topic_usage(NativeCallPtr call);
 void handle_status(NativeCallPtr call);
+void handle_list_problems(NativeCallPtr call);
 void handle_group_beat(NativeCallPtr call);
 void handle_group_commit(NativeCallPtr call);
 void handle_list_groups(NativeCallPtr call);

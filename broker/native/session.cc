@@ -150,7 +150,7 @@ void NativeSession::greet(const native::Frame& frame) {
                        native::kFeatureLiveSettings | native::kFeatureLocks | native::kFeatureGroupChanges |
                        native::kFeatureInspection | native::kFeatureStandings | native::kFeatureFillers |
                        native::kFeatureConditions | native::kFeatureTransactions | native::kFeatureTransactionTools |
-                       native::kFeatureQueues | native::kFeatureIssuers);
+                       native::kFeatureQueues | native::kFeatureIssuers | native::kFeatureProblems);
   welcome.set_login_lifetime_ms(login_lifetime_ms());
   if (!caller_->login.is_anonymous()) welcome.set_principal(caller_->login.principal());
   welcome.set_idle_timeout_ms(

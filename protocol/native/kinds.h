@@ -31,6 +31,7 @@ inline constexpr std::uint64_t kFeatureTransactions = 8192;       ///< the node 
 inline constexpr std::uint64_t kFeatureTransactionTools = 16384;  ///< the node lists and aborts transactions
 inline constexpr std::uint64_t kFeatureQueues = 32768;            ///< the node has work queues
 inline constexpr std::uint64_t kFeatureIssuers = 65536;           ///< the node has outside issuers, and serves gateways
+inline constexpr std::uint64_t kFeatureProblems = 131072;         ///< the node serves LIST_PROBLEMS
 
 enum class FrameKind : std::uint16_t {
   hello = 1,
@@ -158,6 +159,8 @@ enum class FrameKind : std::uint16_t {
   read_schemas = 173,
   schemas = 174,
   set_schema = 175,
+  list_problems = 176,
+  problem_list = 177,
 
   standing = 184,
   init_transactions = 185,
@@ -348,6 +351,8 @@ inline constexpr std::array kKinds = {
     KindInfo{FrameKind::read_schemas, "READ_SCHEMAS", Sender::client, IdOf::request},
     KindInfo{FrameKind::schemas, "SCHEMAS", Sender::node, IdOf::request},
     KindInfo{FrameKind::set_schema, "SET_SCHEMA", Sender::client, IdOf::request},
+    KindInfo{FrameKind::list_problems, "LIST_PROBLEMS", Sender::client, IdOf::request},
+    KindInfo{FrameKind::problem_list, "PROBLEM_LIST", Sender::node, IdOf::request},
 
     KindInfo{FrameKind::standing, "STANDING", Sender::client, IdOf::request},
     KindInfo{FrameKind::init_transactions, "INIT_TRANSACTIONS", Sender::client, IdOf::request},

@@ -59,7 +59,7 @@ NodeSnapshot ShardUnit::node_snapshot() {
 }
 
 void ShardUnit::collect(UniqueFunction<void(NodeSnapshot)> done) {
-  ask_cluster(Asker::metrics, Access::of_administrator(),
+  ask_cluster(Asker::metrics, Access::of_administrator(), ProblemScope::whole,
               [done = std::move(done)](NodeSnapshot node, NodeStatus status) mutable {
                 node.problems = std::move(status.problems);
                 done(std::move(node));

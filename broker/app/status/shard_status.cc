@@ -80,6 +80,7 @@ NodeFacts ShardUnit::facts_behind(const NodeSnapshot& node, const NodeStatus& st
 NodeStatus ShardUnit::status_of(const NodeSnapshot& node) {
   NodeStatus status;
   status.uptime = std::chrono::duration_cast<Millis>(clock_.steady() - started_at_);
+  status.node = identity_.node;
   status.shards = identity_.shards;
   status.topics = node.topics;
   status.partitions = node.partitions;
@@ -119,8 +120,8 @@ void ShardUnit::own_status(UniqueFunction<void(NodeStatus)> done) {
   ask_threads(false, [this, done = std::move(done)](const NodeSnapshot& node) mutable { done(status_of(node)); });
 }
 
-void ShardUnit::status(const Access& rights, UniqueFunction<void(NodeStatus)> done) {
-  ask_cluster(Asker::status, rights,
+void ShardUnit::status(const Access& rights, ProblemScope scope, UniqueFunction<void(NodeStatus)> done) {
+  ask_cluster(Asker::status, rights, scope,
               [done = std::move(done)](const NodeSnapshot&, NodeStatus whole) mutable { done(std::move(whole)); });
 }
 
@@ -130,7 +131,8 @@ Survey& ShardUnit::own_survey() {
 }
 
 /// The threads and the survey are asked side by side, and each has its own limit. So one that hangs does not hide the other.
-void ShardUnit::ask_cluster(Asker asker, const Access& rights, UniqueFunction<void(NodeSnapshot, NodeStatus)> done) {
+void ShardUnit::ask_cluster(Asker asker, const Access& rights, ProblemScope scope,
+                            UniqueFunction<void(NodeSnapshot, NodeStatus)> done) {
   struct Surveyed {
     std::optional<Error> error;
     FiguresPtr figures;
@@ -142,11 +144,13 @@ void ShardUnit::ask_cluster(Asker asker, const Access& rights, UniqueFunction<vo
     FiguresPtr figures = {};
   };
   const auto call = std::make_shared<Call>(rights, std::move(done));
-  const auto answer_if_whole = [this, call, asker] {
+  const auto answer_if_whole = [this, call, asker, scope] {
     if (!call->node || !call->figures) return;
     if (asker == Asker::metrics) call->node->queues = reported_queues(call->figures->queues);
     NodeStatus whole = status_of(*call->node);
-    whole.problems = problems_of(*std::exchange(call->figures, nullptr), call->rights, &whole.problems);
+    const FiguresPtr figures = std::exchange(call->figures, nullptr);
+    whole.problems = problems_of(*figures, call->rights, &whole.problems, scope);
+    whole.gaps = gaps_of(*figures, whole.problems);
     std::exchange(call->done, nullptr)(std::move(*call->node), std::move(whole));
   };
   ask_threads(asker == Asker::metrics, [call, answer_if_whole](NodeSnapshot node) {
@@ -159,6 +163,7 @@ void ShardUnit::ask_cluster(Asker asker, const Access& rights, UniqueFunction<vo
         if (alive.expired()) return;
         Figures none;
         none.self = self;
+        none.has_all_causes = false;
         call->figures = one.front().error ? std::make_shared<const Figures>(std::move(none)) : one.front().figures;
         answer_if_whole();
       });

@@ -111,6 +111,7 @@ struct Figures {
   std::vector<PartitionFigures> partitions;
   std::vector<GroupFigures> groups;  ///< by id
   bool has_all_groups = true;
+  bool has_all_causes = true;        ///< false: transactions are missing, or it is unknown whether a position is stuck
   std::vector<QueueFigures> queues;  ///< by name
   std::map<ProducerId, std::shared_ptr<TransactionFigures>> transactions;
   NodeId self = {};                    ///< the node that has collected them

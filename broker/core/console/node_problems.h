@@ -1,5 +1,6 @@
 // The rules for the problems that a node finds without asking other nodes. They have the thresholds, and the advice for
-// operators. problems.h joins the lists of all nodes. Invariants: each code occurs at most once; errors come first. Pure.
+// operators. problems.h joins the lists of all nodes. Invariants: no two have the same code and subject;
+// errors come first. Pure.
 #pragma once
 
 #include <optional>

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "protocol/base/ids.h"
 
@@ -22,19 +23,31 @@ struct Problem {
   std::string text;    ///< what is wrong
   std::string advice;  ///< what to do about it
 
-  // problems_of() sets the rest.
+  // problems_of() sets the rest. A node sets only `subject`.
   bool is_urgent = false;           ///< it comes first among those of its severity
   std::string_view page = {};       ///< of the console, with the details
-  std::string subject = {};         ///< on that page: a consumer group, a queue or a user
+  std::string subject = {};         ///< on that page: a consumer group, a queue, a service, a node or a user
   std::optional<NodeId> node = {};  ///< nullopt: it is not the problem of one node
+  bool is_error_there = false;      ///< it is an error of another node, and so a warning here
 
   std::string_view severity_name() const {
     return severity == Severity::error ? "error" : severity == Severity::warning ? "warning" : "notice";
   }
-  /// The consumer group, the queue or the node, but never a user. It tells the problems of one code apart.
+  /// The subject or else the node, but never a user. It tells the problems of one code apart.
   std::string public_subject() const {
-    return page == "group" || page == "queue" ? subject : node ? std::to_string(node->value) : "";
+    return page == "access" ? "" : subject.empty() && node ? std::to_string(node->value) : subject;
   }
+};
+
+enum class ProblemScope : std::uint8_t {
+  brief,  ///< for people: 20 problems each of consumer groups, queues and services
+  whole,  ///< for alerts: 1,000 problems
+};
+
+/// What a list of problems lacks.
+struct ProblemGaps {
+  bool is_partial = false;         ///< it is cut, or figures of the cluster are missing
+  std::vector<NodeId> nodes = {};  ///< their own problems are unknown
 };
 
 }  // namespace sluice::broker

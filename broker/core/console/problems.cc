@@ -18,7 +18,7 @@ namespace sluice::broker {
 namespace {
 
 constexpr std::int64_t kMinuteMs = 60'000, kHourMs = 60 * kMinuteMs, kDayMs = 24 * kHourMs;
-constexpr std::size_t kMostGroupProblems = 20, kMostTextBytes = 1'000;
+constexpr std::size_t kBriefProblems = 20, kMostProblems = 1'000, kMostTextBytes = 1'000;
 constexpr std::uint64_t kSlowWriteUs = 1'000'000;
 
 struct KnownProblem {
@@ -64,6 +64,7 @@ struct ProblemList {
 
   const Figures& figures;
   const Access& rights;
+  std::size_t most_of_a_kind = kBriefProblems;
   std::vector<Problem> found = {};
 
   bool has(std::string_view code) const { return std::ranges::find(found, code, &Problem::code) != found.end(); }
@@ -75,6 +76,7 @@ struct ProblemList {
       if (known.of_cluster && has(problem.code)) continue;
       problem.page = known.page;
       problem.is_urgent = problem.severity == Severity::error || known.is_urgent;
+      problem.is_error_there = id != figures.self && !known.of_cluster && problem.severity == Severity::error;
       if (id != figures.self) problem.severity = std::min(problem.severity, Severity::warning);
       if (!known.of_cluster) problem.node = id;
       if (!known.of_cluster && figures.nodes.size() + figures.missing.size() > 1)
@@ -164,7 +166,7 @@ struct ProblemList {
     for (Problem& problem : found)
       if (problem.code == "disk_full" || problem.code == "disk_nearly_full")
         name_queue_on_disk(figures, rights, problem);
-    for (Problem& problem : problems_of_queues(figures, rights)) found.push_back(std::move(problem));
+    for (Problem& problem : problems_of_queues(figures, rights, most_of_a_kind)) found.push_back(std::move(problem));
   }
 
   void group(const GroupFigures& group) {
@@ -180,7 +182,7 @@ struct ProblemList {
     ProblemList all{figures, rights};
     for (const auto& [has_members, lag, one] : behind)
       rights.administrator() ? all.group(*one) : all.group(one->seen_by(rights));
-    const std::size_t most = found.size() + kMostGroupProblems;
+    const std::size_t most = found.size() + most_of_a_kind;
     for (const Severity severity : {Severity::warning, Severity::notice})
       for (const Problem& problem : all.found)
         if (problem.severity == severity && found.size() <= most) found.push_back(problem);
@@ -188,7 +190,7 @@ struct ProblemList {
       found.back() = {
           "more_groups",
           Severity::notice,
-          fmt::format("more than {} consumer groups have a problem, and the others are left out", kMostGroupProblems),
+          fmt::format("more than {} consumer groups have a problem, and the others are left out", most_of_a_kind),
           "`sluice group list` shows the members and the lag of all groups",
           false,
           "groups"};
@@ -197,8 +199,9 @@ struct ProblemList {
 
 }  // namespace
 
-std::vector<Problem> problems_of(const Figures& figures, const Access& rights, const std::vector<Problem>* own) {
-  ProblemList list{figures, rights};
+std::vector<Problem> problems_of(const Figures& figures, const Access& rights, const std::vector<Problem>* own,
+                                 ProblemScope scope) {
+  ProblemList list{figures, rights, scope == ProblemScope::brief ? kBriefProblems : kMostProblems};
   if (may_see_cluster(rights)) {
     list.nodes(own);
     list.disk();
@@ -211,14 +214,38 @@ std::vector<Problem> problems_of(const Figures& figures, const Access& rights, c
   if (auto problem = problem_of_transactions(figures, rights)) list.found.push_back(std::move(*problem));
   list.groups();
   list.queues();
-  const auto gravity = [](const Problem& one) { return std::pair(one.severity, one.is_urgent); };
+  const auto gravity = [](const Problem& one) { return std::tuple(one.severity, one.is_error_there, one.is_urgent); };
   std::vector<Problem> sorted;
   for (Problem& problem : list.found) {
     problem.text = phrase::shortened(problem.text, kMostTextBytes);
     const auto milder = std::ranges::upper_bound(sorted, gravity(problem), std::greater(), gravity);
     sorted.insert(milder, std::move(problem));
   }
+  if (sorted.size() > kMostProblems) {
+    sorted.resize(kMostProblems);
+    sorted.back() = {
+        "more_problems",
+        Problem::Severity::notice,
+        fmt::format("there are more than {} problems, and the mildest are left out", phrase::number(kMostProblems)),
+        "solve the others first; `sluice group mute` hides the problems of a consumer group",
+        false,
+        "groups"};
+  }
   return sorted;
+}
+
+ProblemGaps gaps_of(const Figures& figures, const std::vector<Problem>& problems) {
+  ProblemGaps gaps{!figures.has_all_groups || !figures.has_all_causes, figures.missing};
+  for (const QueueFigures& queue : figures.queues)
+    for (const auto& [topic, jobs] : queue.topics) gaps.is_partial |= !jobs.is_whole();
+  for (const Problem& problem : problems) {
+    gaps.is_partial |= problem.code.starts_with("more_") || problem.code == "groups_without_leader";
+    // A node with a stuck shard knows neither its disk nor the services.
+    if (problem.code != "shard_stuck" || !problem.node) continue;
+    gaps.is_partial |= problem.node == figures.self;
+    if (std::ranges::count(gaps.nodes, *problem.node) == 0) gaps.nodes.push_back(*problem.node);
+  }
+  return gaps;
 }
 
 StopVerdict may_stop(const ClusterView& view, NodeId self, NodeId node) {

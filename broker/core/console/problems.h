@@ -8,11 +8,13 @@
 
 namespace sluice::broker {
 
-/// Returns the problems that the reader may see, the gravest first. At most 20 are about consumer groups. No two have the
+/// Returns the problems that the reader may see, the gravest first. A notice tells if some are left out. No two have the
 /// same code and public_subject(). An error of another node is only a warning here, because this node still serves.
 /// `own` replaces the problems of this node in `figures`, which lack a node that is slow to answer.
 std::vector<Problem> problems_of(const Figures& figures, const Access& rights,
-                                 const std::vector<Problem>* own = nullptr);
+                                 const std::vector<Problem>* own = nullptr, ProblemScope scope = ProblemScope::brief);
+/// Returns what `problems` lack, which problems_of() has made of `figures`.
+ProblemGaps gaps_of(const Figures& figures, const std::vector<Problem>& problems);
 
 struct StopVerdict {
   bool may_stop = false;

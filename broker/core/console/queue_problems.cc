@@ -11,9 +11,8 @@
 
 namespace sluice::broker {
 
-std::vector<Problem> problems_of_queues(const Figures& figures, const Access& rights) {
+std::vector<Problem> problems_of_queues(const Figures& figures, const Access& rights, std::size_t most) {
   using enum Problem::Severity;
-  constexpr std::size_t kMostQueueProblems = 20;
   std::multimap<std::pair<bool, std::uint64_t>, Problem, std::greater<>> gravest;
   for (const QueueFigures& queue : figures.queues) {
     if (!may_see_group(rights, queue.name)) continue;
@@ -25,19 +24,18 @@ std::vector<Problem> problems_of_queues(const Figures& figures, const Access& ri
                       Problem{"queue_" + cause.code, is_fault ? warning : notice,
                               fmt::format("queue '{}': {}", phrase::shortened(queue.name), phrase::clause(cause.text)),
                               phrase::clause(cause.advice), is_fault, "queue", queue.name});
-      if (gravest.size() > kMostQueueProblems + 1) gravest.erase(std::prev(gravest.end()));
+      if (gravest.size() > most + 1) gravest.erase(std::prev(gravest.end()));
     }
   }
   std::vector<Problem> problems;
   for (auto& [rank, problem] : gravest) problems.push_back(std::move(problem));
-  if (problems.size() > kMostQueueProblems)
-    problems.back() = {
-        "more_queues",
-        notice,
-        fmt::format("queues have more than {} problems, and the others are left out", kMostQueueProblems),
-        "`sluice queue list` shows the jobs and the workers of all queues",
-        false,
-        "queues"};
+  if (problems.size() > most)
+    problems.back() = {"more_queues",
+                       notice,
+                       fmt::format("queues have more than {} problems, and the others are left out", most),
+                       "`sluice queue list` shows the jobs and the workers of all queues",
+                       false,
+                       "queues"};
   return problems;
 }
 

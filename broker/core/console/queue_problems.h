@@ -8,8 +8,8 @@
 
 namespace sluice::broker {
 
-/// At most 20 are about single queues. Warnings come first, and then the queues with most jobs.
-std::vector<Problem> problems_of_queues(const Figures& figures, const Access& rights);
+/// At most `most` are about single queues. Warnings come first, and then the queues with most jobs.
+std::vector<Problem> problems_of_queues(const Figures& figures, const Access& rights, std::size_t most);
 /// Adds the queue that keeps most bytes to a problem of the disk.
 void name_queue_on_disk(const Figures& figures, const Access& rights, Problem& problem);
 

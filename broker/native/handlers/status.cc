@@ -1,4 +1,5 @@
-// STATUS: the state of the node, and its problems.
+// STATUS and LIST_PROBLEMS: the state of the node, and the problems of its cluster.
+#include "broker/core/access/row_rights.h"
 #include "broker/native/handlers.h"
 #include "protocol/base/version.h"
 #include "protocol/native/status.pb.h"
@@ -50,6 +51,23 @@ native::pb::StatusReply reply_of(const NodeStatus& status) {
   return reply;
 }
 
+native::pb::ProblemList problem_list_of(const NodeStatus& status) {
+  native::pb::ProblemList list;
+  list.set_node(status.node.value);
+  list.set_complete(!status.gaps.is_partial);
+  for (const NodeId node : status.gaps.nodes) list.add_missing_nodes(node.value);
+  for (const Problem& problem : status.problems) {
+    native::pb::ProblemList::Problem& told = *list.add_problems();
+    told.set_code(problem.code);
+    told.set_subject(problem.public_subject());
+    told.set_severity(std::string(problem.is_error_there ? "error" : problem.severity_name()));
+    told.set_text(problem.text);
+    told.set_advice(problem.advice);
+    if (problem.node) told.set_node(problem.node->value);
+  }
+  return list;
+}
+
 }  // namespace
 
 void handle_status(NativeCallPtr call) {
@@ -59,9 +77,25 @@ void handle_status(NativeCallPtr call) {
   AskStatus& ask = call->context().ask_node_status;
   if (!ask) return call->fail(Errc::unsupported, "this node does not tell its status");
   const Access& rights = call->broker().access().of(*call->caller());
-  ask(rights, [call = std::move(call)](const NodeStatus& status) {
+  ask(rights, ProblemScope::brief, [call = std::move(call)](const NodeStatus& status) {
     call->reply(native::FrameKind::status_reply, reply_of(status));
   });
+}
+
+/// A gateway sends the alerts of the whole cluster, so it sees all problems.
+void handle_list_problems(NativeCallPtr call) {
+  if (!call->parse<native::pb::ListProblems>()) return;
+  const Access& rights = call->broker().access().of(*call->caller());
+  const bool is_gateway = rights.allows(kToActAsGateway, kClusterName);
+  if (!is_gateway)
+    if (auto allowed = call->require({Resource::cluster, Operation::describe}, kClusterName); !allowed)
+      return call->fail(allowed.error());
+  AskStatus& ask = call->context().ask_node_status;
+  if (!ask) return call->fail(Errc::unsupported, "this node does not tell its problems");
+  ask(is_gateway ? Access::of_administrator() : rights, ProblemScope::whole,
+      [call = std::move(call)](const NodeStatus& status) {
+        call->reply(native::FrameKind::problem_list, problem_list_of(status));
+      });
 }
 
 }  // namespace sluice::broker

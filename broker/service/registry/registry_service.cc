@@ -461,10 +461,10 @@ RegistryStats RegistryService::stats() const {
   for (const auto& [lower, service] : view_.services()) {
     if (stats.services.size() < RegistryStats::kMostServices)
       stats.services.push_back({service.name, service.by_state});
-    if (service.refusing != 0 && ++stats.refusing_count <= RegistryStats::kMostNamed)
+    if (service.refusing != 0 && ++stats.refusing_count <= RegistryStats::kMostServices)
       stats.refusing.push_back(service.name);
     if (service.by_state[static_cast<std::size_t>(InstanceState::up)] != 0) continue;
-    if (++stats.unavailable_count <= RegistryStats::kMostNamed) stats.unavailable.push_back(service.name);
+    if (++stats.unavailable_count <= RegistryStats::kMostServices) stats.unavailable.push_back(service.name);
   }
   for (std::size_t kind = 0; kind < stats.leases.size(); ++kind)
     stats.leases[kind] = view_.check_count(static_cast<CheckKind>(kind));

@@ -321,6 +321,20 @@ Pending<BrokerStatus> Admin::status(Timeout timeout) const {
       [](const pb::StatusReply& reply) { return Result<BrokerStatus>(to_status(reply)); });
 }
 
+Pending<sluice_inspection::ProblemReport> Admin::problems(Timeout timeout) const {
+  using sluice_inspection::ProblemReport;
+  if (!impl_) return kNoAdmin;
+  const auto convert = [](const pb::ProblemList& list) {
+    ProblemReport report{.complete = list.complete(), .node = list.node()};
+    for (const std::int32_t node : list.missing_nodes()) report.missing_nodes.push_back(node);
+    for (const pb::ProblemList::Problem& one : list.problems())
+      report.problems.push_back({one.code(), one.subject(), one.severity(), one.text(), one.advice(), one.node()});
+    return Result<ProblemReport>(std::move(report));
+  };
+  return impl_->ask<ProblemReport, pb::ProblemList>(FrameKind::list_problems, std::make_shared<pb::ListProblems>(),
+                                                    true, timeout, convert, native::kFeatureProblems);
+}
+
 Pending<BrokerReport> Admin::report(Timeout timeout) const {
   if (!impl_) return kNoAdmin;
   return impl_->ask<BrokerReport, pb::StatusReply>(FrameKind::status, std::make_shared<pb::Status>(), true, timeout,

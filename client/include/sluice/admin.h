@@ -434,6 +434,9 @@ class Admin {
   Pending<BrokerStatus> status(Timeout timeout = {}) const;
   /// The same as status(), with the notices.
   Pending<BrokerReport> report(Timeout timeout = {}) const;
+  /// Returns the problems of the whole cluster (sluice/inspection.h). A node answers also without a majority, and with a
+  /// full disk. It needs Describe or ClusterAction on the cluster. Errors: unauthorized, unsupported (an earlier release).
+  Pending<sluice_inspection::ProblemReport> problems(Timeout timeout = {}) const;
   /// Measures the time that a node takes to answer.
   Pending<std::chrono::nanoseconds> ping(Timeout timeout = {}) const;
 

@@ -1,4 +1,5 @@
-// The answers of Admin::subjects(), connections(), schemas() and list_transactions(). Only tools for operators need them.
+// The answers of Admin::subjects(), connections(), schemas(), list_transactions() and problems().
+// Only tools for operators need them.
 #pragma once
 
 #include <sluice/client.h>
@@ -6,6 +7,7 @@
 
 namespace sluice {
 using sluice_inspection::ClientConnection, sluice_inspection::ConnectionPage;
+using sluice_inspection::ClusterProblem, sluice_inspection::ProblemReport;
 using sluice_inspection::SubjectFigures, sluice_inspection::SubjectReport;
 using sluice_inspection::TopicSchema;
 using sluice_inspection::TransactionInfo, sluice_inspection::TransactionReport;

@@ -82,4 +82,21 @@ struct TransactionReport {
   bool complete = true;                            ///< false = a coordinator has not answered
 };
 
+/// A problem of the cluster or of a node. Its code and its subject identify it, while its text may change.
+struct ClusterProblem {
+  std::string code = {};      ///< `disk_full` and others (docs/internals/protocol.md)
+  std::string subject = {};   ///< a consumer group, a queue, a service, the id of a node, or empty
+  std::string severity = {};  ///< `error`, `warning` or `notice`
+  std::string text = {}, advice = {};
+  std::int32_t node = 0;  ///< the node that has found it in itself; 0 = it is a problem of the cluster
+};
+/// The answer of Admin::problems().
+struct ProblemReport {
+  std::vector<ClusterProblem> problems = {};  ///< the gravest first; up to 1,000
+  /// false = the list is cut, or figures are missing. A problem that is absent may then still exist.
+  bool complete = true;
+  std::vector<std::int32_t> missing_nodes = {};  ///< their own problems are unknown, even in a complete list
+  std::int32_t node = 0;                         ///< the node that has answered
+};
+
 }  // namespace sluice_inspection
