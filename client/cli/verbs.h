@@ -29,6 +29,8 @@ Command queue_verbs(Session& session);
 Command config_verbs(Session& session);
 Command key_value_verbs(Session& session);
 Command service_verbs(Session& session);
+Command logs_verb(Session& session);
+Command trace_verb(Session& session);
 Command gateway_verbs(Session& session);
 Command lock_verb(Session& session);
 Command session_verbs(Session& session);

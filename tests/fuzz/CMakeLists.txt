@@ -39,6 +39,12 @@ sluice_fuzz(dns_fuzz sluice_dns)
 sluice_fuzz(access_fuzz sluice_core sluice_sasl)
 sluice_fuzz(tls_stream_fuzz sluice_net)
 sluice_fuzz(peer_fuzz sluice_peer sluice_sim_net)
+# The whole command line would take minutes to build with the sanitizers.
+set(readers base/moment.cc base/output.cc base/terminal.cc capture/entry_*.cc capture/text_marks.cc logs/line_picker.cc
+  telemetry/otlp_reader.cc telemetry/trace_context.cc traces/span.cc traces/trace_json.cc traces/trace_text.cc traces/trace_tree.cc)
+list(TRANSFORM readers PREPEND ${PROJECT_SOURCE_DIR}/client/cli/)
+sluice_library(sluice_cli_readers FILES ${readers} DEPENDS sluice_telemetry sluice_figures sluice_native simdjson::simdjson)
+sluice_fuzz(cli_telemetry_fuzz sluice_cli_readers)
 sluice_fuzz(search_fuzz sluice_search)
 sluice_fuzz(web_server_fuzz sluice_web sluice_sim_net)
 sluice_fuzz(gateway_route_fuzz sluice_gateway)

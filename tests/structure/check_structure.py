@@ -53,7 +53,7 @@ ALONE = {"raft.h": "broker/raft", "asio.hpp": "broker/net", "asio/": "broker/net
          "CLI/": ("broker/app", "client/gateway", "client/cli"), "cjose/": "protocol/sasl",
          "nlohmann/": ("protocol/sasl", "broker/core", "broker/app", "broker/http", "client/gateway", "client/cli"), "toml++/": "broker/app",
          "prometheus/": ("broker/http", "client/gateway"), "re2/": ("broker/core", "broker/service", "broker/http"),
-         "simdjson.h": "broker/core", "llhttp.h": "broker/web", "uriparser/": "broker/web", "nghttp2/": ("broker/web", "broker/http"),
+         "simdjson.h": ("broker/core", "client/cli"), "llhttp.h": "broker/web", "uriparser/": "broker/web", "nghttp2/": ("broker/web", "broker/http"),
          "ldns/": "broker/dns", "yaml.h": "client/cli", "protozero/": "client/cli"}
 BEHIND_THE_API = ("broker/raft", "broker/group", "broker/shard", "broker/service")
 LISTENERS = ("broker/connection", "broker/dns", "broker/kafka", "broker/native")
@@ -63,7 +63,7 @@ CLI_SEES = (CLI + "/", "client/gateway/definitions/", "client/telemetry/", "prot
             "broker/core/console/changes.h", "broker/core/topic_defaults.h", "broker/core/console/record_filter.h", "broker/core/console/phrases.h",
             "broker/core/access/issuer_rows.h", "broker/core/request_figures.h", "broker/core/schema_rows.h",
             "protocol/base/base64.h", "protocol/base/crc32c.h", "protocol/base/histogram.h", "protocol/base/record_batch.h",
-            "protocol/base/route_choice.h", "protocol/base/shell_word.h", "protocol/base/size_text.h",
+            "protocol/base/partitioner.h", "protocol/base/route_choice.h", "protocol/base/shell_word.h", "protocol/base/size_text.h",
             "protocol/base/setting_lists.h", "protocol/base/job_id.h", "protocol/base/reserved_topics.h", "protocol/base/rounded_wait.h",
             "protocol/base/saved_text.h", "protocol/base/setting_name.h", "protocol/base/topic_pattern.h",
             "protocol/base/refusal_mark.h", "protocol/base/setting_units.h", "protocol/base/utf8.h", "protocol/base/words.h")

@@ -17,7 +17,7 @@
 namespace sluice::cli {
 
 /// The possible completions of a word.
-enum class Completes : std::uint8_t { nothing, topics, groups, files, contexts, users, queues, routes, webhooks };
+enum class Completes : std::uint8_t { nothing, topics, groups, files, contexts, users, queues, routes, webhooks, logs };
 
 /// The variable that gets the value of a flag or argument. A vector
 /// gets one word each time its flag is given, or all remaining words.

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "client/telemetry/topics.h"
+
 namespace sluice::cli {
 namespace {
 
@@ -55,6 +57,9 @@ class Offer {
     if (kind == Completes::files) made_.files = true;
     if (kind == Completes::topics && names_.topics)
       for (const std::string& topic : names_.topics(flags_)) add(topic, "topic");
+    if (kind == Completes::logs && names_.topics)
+      for (const std::string& topic : names_.topics(flags_))
+        if (topic.starts_with(telemetry::kLogTopics)) add(topic.substr(telemetry::kLogTopics.size()), "service");
     if (kind == Completes::groups && names_.groups)
       for (const std::string& group : names_.groups(flags_)) add(group, "consumer group");
     if (kind == Completes::contexts && names_.contexts)

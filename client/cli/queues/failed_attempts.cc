@@ -2,8 +2,8 @@
 
 #include <fmt/core.h>
 
+#include "client/cli/base/error_stream.h"
 #include "client/cli/base/terminal.h"
-#include "client/cli/queues/error_stream.h"
 
 namespace sluice::cli {
 namespace {

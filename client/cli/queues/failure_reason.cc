@@ -1,11 +1,10 @@
 #include "client/cli/queues/failure_reason.h"
 
-#include <fmt/core.h>
 #include <sys/wait.h>
 
 #include <algorithm>
-#include <cstring>
 
+#include "client/cli/services/kept_program.h"
 #include "protocol/base/utf8.h"
 
 namespace sluice::cli {
@@ -15,12 +14,6 @@ constexpr std::size_t kKeptErrorBytes = 4096, kJobReasonBytes = 256;
 constexpr std::string_view kReasonBlanks = " \t\r\n";
 
 }  // namespace
-
-std::string ending_text(int status) {
-  if (!WIFSIGNALED(status)) return fmt::format("exit status {}", WEXITSTATUS(status));
-  const char* const name = sigabbrev_np(WTERMSIG(status));
-  return name != nullptr ? fmt::format("killed by SIG{}", name) : fmt::format("killed by signal {}", WTERMSIG(status));
-}
 
 void FailureReason::add(std::string_view bytes) {
   tail_ += bytes;

@@ -6,9 +6,6 @@
 
 namespace sluice::cli {
 
-/// `exit status 3` or `killed by SIGSEGV`, for a status of waitpid().
-std::string ending_text(int status);
-
 class FailureReason {
  public:
   /// Takes the next piece of standard error. It keeps a few kilobytes.

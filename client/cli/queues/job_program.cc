@@ -10,11 +10,12 @@
 #include <csignal>
 
 #include "client/cli/base/descriptor.h"
+#include "client/cli/base/error_stream.h"
 #include "client/cli/base/output.h"
-#include "client/cli/queues/error_stream.h"
 #include "client/cli/queues/failure_reason.h"
 #include "client/cli/records/record_json.h"
 #include "client/cli/services/kept_program.h"
+#include "client/cli/telemetry/trace_context.h"
 
 namespace sluice::cli {
 namespace {
@@ -90,6 +91,7 @@ Result<JobProgram::Ending> JobProgram::run(const Job& job, ProgramLease& lease) 
   std::vector<std::string> environment = environment_;
   environment.push_back(kJobVariable + job.id());
   environment.push_back(kAttemptVariable + std::to_string(job.attempt()));
+  hand_on({job.record().traceparent().value_or(""), job.record().header(kTracestate).value_or("")}, environment);
   const auto kept = start_kept_program(command_, std::move(environment), kLeftoverPatience, &lease,
                                        [&] { prepare_process(input.fd(), errors.write_end.fd()); });
   if (!kept) return kept.error();

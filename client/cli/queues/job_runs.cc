@@ -8,9 +8,8 @@
 #include <cerrno>
 #include <csignal>
 
+#include "client/cli/base/error_stream.h"
 #include "client/cli/base/output.h"
-#include "client/cli/queues/error_stream.h"
-#include "client/cli/queues/failure_reason.h"
 #include "client/cli/services/kept_program.h"
 
 namespace sluice::cli {
@@ -71,7 +70,7 @@ bool JobRuns::settle(const Job& job, const Result<JobProgram::Ending>& ending) {
   }
   if (!ending->status) {
     job.retry("the lease was not renewed, so `sluice work` killed the program");
-    note_of_work(fmt::format("job {} has lost its lease, so its program was killed", job.id()));
+    note_briefly(fmt::format("job {} has lost its lease, so its program was killed", job.id()));
     return true;
   }
   const int status = *ending->status;
@@ -89,7 +88,7 @@ bool JobRuns::settle(const Job& job, const Result<JobProgram::Ending>& ending) {
               [failures = failures_, id = job.id(), attempt = job.attempt()](const Result<void>& outcome) {
                 failures->add(id, attempt, outcome);
               });
-  note_of_work(fmt::format("job {} {} attempt {}: {}", job.id(), is_dead ? "is dead after" : "has failed in",
+  note_briefly(fmt::format("job {} {} attempt {}: {}", job.id(), is_dead ? "is dead after" : "has failed in",
                            job.attempt(), ending_text(status)));
   return true;
 }

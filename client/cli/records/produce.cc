@@ -20,6 +20,7 @@
 #include "client/cli/records/produce_transaction.h"
 #include "client/cli/records/record_format.h"
 #include "client/cli/records/record_json.h"
+#include "client/cli/telemetry/trace_context.h"
 #include "client/cli/topics/topic_facts.h"
 #include "protocol/base/saved_text.h"
 
@@ -81,7 +82,7 @@ class Producing {
   const ProduceOptions& given_;
   std::string delimiter_;
   std::optional<std::string> single_;  ///< the only record, from VALUE or --whole
-  std::vector<Header> headers_;        ///< views into given_
+  std::vector<Header> headers_;        ///< views into given_, and then the inherited trace context
   std::size_t batch_bytes_ = kBatchBytes;
   std::size_t most_message_ = kMostValue;  ///< the topic's limit, uncompressed
   Retention retention_;
@@ -129,6 +130,8 @@ int Producing::check_flags() {
     if (!header) return wants_header(session_, text);
     headers_.push_back(*header);
   }
+  if (std::ranges::count(headers_, kTraceparent, &Header::key) == 0)
+    for (const Header& header : inherited_trace_headers()) headers_.push_back(header);
   if (given_.partition && (*given_.partition < 0 || *given_.partition > INT32_MAX))
     return session_.misused("--partition is a number from 0 on", "`sluice topic describe TOPIC` shows the partitions");
   return given_.delay || given_.at ? check_due_time() : kDone;
@@ -260,6 +263,8 @@ Producing::Step Producing::take_json(std::string_view line, std::uint64_t number
   if (read) look_at_time(read->timestamp_ms, number);
   if (!read) return broken(number, read.error().message, "`sluice consume TOPIC --format json` writes such lines");
   std::vector<Header> headers = headers_;
+  if (std::ranges::count(read->headers, kTraceparent, &RecordToPublish::Field::name) != 0)
+    headers.resize(given_.headers.size());  // the record stays in its own trace
   for (const RecordToPublish::Field& field : read->headers)
     if (field.name != kDueTimeHeader || due_ms() < 0)
       headers.push_back({field.name, field.value ? std::optional<std::string_view>(*field.value) : std::nullopt});

@@ -91,7 +91,7 @@ class Desk {
     }
     const auto waited =
         std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::steady_clock::now() - next.since);
-    auto output = run_command(*given_.command, given_.subject, next.invocation.caller(), next.invocation.body(),
+    auto output = run_command(*given_.command, given_.subject, next.invocation,
                               next.invocation.time_left() - waited + kGrace, kMostReply);
     if (output) {
       next.invocation.reply(*output, headers_);

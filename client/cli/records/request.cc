@@ -11,6 +11,7 @@
 
 #include "client/cli/base/headers.h"
 #include "client/cli/records/record_json.h"
+#include "client/cli/telemetry/trace_context.h"
 #include "client/cli/verbs.h"
 
 namespace sluice::cli {
@@ -82,6 +83,9 @@ int request(Session& session, const RequestOptions& given) {
     if (!header) return wants_header(session, text);
     asked.headers.push_back({std::string(header->key), std::string(*header->value)});
   }
+  if (std::ranges::count(asked.headers, kTraceparent, &OwnedHeader::key) == 0)
+    for (const Header& header : inherited_trace_headers())
+      asked.headers.push_back({std::string(header.key), std::string(header.value.value_or(""))});
   if (given.body && *given.body != "-") {
     asked.body = *given.body;
   } else if (given.body || !session.terminal.in) {

@@ -16,6 +16,7 @@
 
 #include "client/cli/base/broker_choice.h"
 #include "client/cli/base/descriptor.h"
+#include "client/cli/telemetry/trace_context.h"
 
 namespace sluice::cli {
 namespace {
@@ -26,9 +27,9 @@ Error failed(std::string_view what, int reason) {
   return {ErrorCode::io_error, fmt::format("{}: {}", what, std::strerror(reason)), false, 0};
 }
 
-std::vector<std::string> command_variables(const std::string& subject, std::string_view caller) {
+std::vector<std::string> command_variables(const std::string& subject, const Invocation& request) {
   constexpr std::string_view kBroker = "SLUICE_BROKER=";
-  std::vector<std::string> variables = {"SLUICE_SUBJECT=" + subject, "SLUICE_CALLER=" + std::string(caller)};
+  std::vector<std::string> variables = {"SLUICE_SUBJECT=" + subject, "SLUICE_CALLER=" + std::string(request.caller())};
   for (char** one = environ; *one; ++one) {
     const std::string_view variable = *one;
     if (variable.starts_with(kBroker))
@@ -36,6 +37,12 @@ std::vector<std::string> command_variables(const std::string& subject, std::stri
     else if (!variable.starts_with("SLUICE_SUBJECT=") && !variable.starts_with("SLUICE_CALLER="))
       variables.emplace_back(variable);
   }
+  const auto header = [&](std::string_view name) -> std::string_view {
+    for (const OwnedHeader& one : request.headers())
+      if (one.key == name) return one.value;
+    return {};
+  };
+  hand_on({header(kTraceparent), header(kTracestate)}, variables);
   return variables;
 }
 
@@ -112,18 +119,18 @@ std::optional<int> await_end(pid_t child, Clock::time_point deadline) {
 
 }  // namespace
 
-Result<std::string> run_command(const std::string& command, const std::string& subject, std::string_view caller,
-                                std::string_view input, std::chrono::milliseconds limit, std::size_t most_output) {
+Result<std::string> run_command(const std::string& command, const std::string& subject, const Invocation& request,
+                                std::chrono::milliseconds limit, std::size_t most_output) {
   const auto deadline = Clock::now() + limit;
   Pipe in, out;
   if (!in.open() || !out.open()) return failed("making a pipe", errno);
   pid_t child = -1;
-  if (const int failure = spawn(command, command_variables(subject, caller), in, out, child); failure != 0)
+  if (const int failure = spawn(command, command_variables(subject, request), in, out, child); failure != 0)
     return failed("starting /bin/sh", failure);
   in.read_end.reset();
   out.write_end.reset();
   std::string output;
-  std::optional<Error> problem = talk(in, out, input, deadline, most_output, output);
+  std::optional<Error> problem = talk(in, out, request.body(), deadline, most_output, output);
   std::optional<int> status;
   if (!problem) {
     status = await_end(child, deadline);

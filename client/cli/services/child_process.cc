@@ -40,19 +40,27 @@ bool is_from_terminal(const siginfo_t& info) {
 }  // namespace
 
 Result<void> ChildProcess::start(std::vector<std::string> command, const std::map<std::string, std::string>& variables,
-                                 std::chrono::milliseconds kill_after, ProgramLease* lease) {
+                                 std::chrono::milliseconds kill_after, ProgramLease* lease,
+                                 const Additions& additions) {
   std::vector<std::string> environment;
   for (char** one = environ; *one != nullptr; ++one) environment.emplace_back(*one);
   for (const auto& [name, value] : variables)
     if (std::getenv(name.c_str()) == nullptr) environment.emplace_back(name).append("=").append(value);
+  for (const auto& [name, value] : additions.variables) {
+    const std::string prefix = name + "=";
+    std::erase_if(environment, [&](const std::string& variable) { return variable.starts_with(prefix); });
+    environment.push_back(prefix + value);
+  }
   sigfillset(&awaited_);
   sigdelset(&awaited_, SIGPIPE);
   sigset_t before;
   pthread_sigmask(SIG_BLOCK, &awaited_, &before);
   if (!first_mask_) first_mask_ = before;
   status_.reset();
-  const auto kept = start_kept_program(std::move(command), std::move(environment), kill_after, lease,
-                                       [this] { sigprocmask(SIG_SETMASK, &*first_mask_, nullptr); });
+  const auto kept = start_kept_program(std::move(command), std::move(environment), kill_after, lease, [&] {
+    if (additions.prepare) additions.prepare();
+    sigprocmask(SIG_SETMASK, &*first_mask_, nullptr);
+  });
   if (!kept) return kept.error();
   keeper_ = kept->keeper;
   status_pipe_ = kept->status_pipe;
@@ -74,10 +82,14 @@ std::optional<ChildProcess::Signal> ChildProcess::next_signal(std::chrono::milli
   for (pid_t ended = 0; (ended = waitpid(-1, &status, WNOHANG)) > 0;) {
     if (ended != keeper_) continue;
     keeper_ = 0;
-    if (!status_) status_ = shell_status(status);  // the program is killed with its keeper
+    if (!status_) status_ = status;  // the program is killed with its keeper
   }
-  if (read(status_pipe_, &status, sizeof status) > 0) status_ = shell_status(status);
+  if (read(status_pipe_, &status, sizeof status) > 0) status_ = status;
   return std::nullopt;
+}
+
+std::optional<int> ChildProcess::exit_status() const {
+  return status_ ? std::optional(shell_status(*status_)) : std::nullopt;
 }
 
 void ChildProcess::send(int signal) const {

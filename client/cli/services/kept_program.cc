@@ -1,5 +1,6 @@
 #include "client/cli/services/kept_program.h"
 
+#include <fmt/core.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -28,6 +29,12 @@ std::vector<char*> pointers_to(std::vector<std::string>& words) {
 
 Error cannot_run(int reason) {
   return {ErrorCode::io_error, std::strerror(reason), false, reason == ENOENT ? kNoSuchProgram : kCannotRun};
+}
+
+std::string ending_text(int status) {
+  if (!WIFSIGNALED(status)) return fmt::format("exit status {}", WEXITSTATUS(status));
+  const char* const name = sigabbrev_np(WTERMSIG(status));
+  return name != nullptr ? fmt::format("killed by SIG{}", name) : fmt::format("killed by signal {}", WTERMSIG(status));
 }
 
 Result<KeptProgram> start_kept_program(std::vector<std::string> command, std::vector<std::string> environment,

@@ -21,6 +21,8 @@ struct KeptProgram {
 
 /// The error for an errno. Its `service_code` is a shell's exit status: 127 if there is no such program, else 126.
 Error cannot_run(int reason);
+/// `exit status 3` or `killed by SIGSEGV`, for a status of waitpid().
+std::string ending_text(int status);
 
 /// `prepare` runs in the program's process, before the program. All signals are blocked until it changes that.
 /// keep_program() explains `kill_after` and `lease`. Errors: those of cannot_run().

@@ -7,6 +7,7 @@
 #include "client/cli/config/config.h"
 #include "client/cli/config/config_text.h"
 #include "client/cli/services/child_process.h"
+#include "client/cli/services/program_telemetry.h"
 #include "client/cli/services/service.h"
 #include "client/cli/services/settings_watch.h"
 #include "protocol/base/words.h"
@@ -23,6 +24,7 @@ struct ServiceRunOptions {
   std::string name, host, check, profile, on_change = "nothing";
   std::optional<std::string> port, cache_dir;
   double check_every_s = 5, drain_s = 1, kill_after_s = 10, splay_s = 0;
+  bool logs = false, traces = false;
   InstanceFlags instance;
   std::vector<std::string> command;
 
@@ -202,19 +204,24 @@ class Supervision {
 
 /// Runs the program, and again after each restart. Returns its last exit status.
 int run_program(const Session& session, const ServiceRunOptions& given, const Config& config, ChildProcess& child,
-                KeptRegistration& registration) {
+                KeptRegistration& registration, ProgramTelemetry& telemetry) {
   SettingsWatch settings(config, in_ms(given.splay_s));
   while (true) {
+    const auto variables = environment_for(session, settings.take());
     const auto started =
-        child.start(given.command, environment_for(session, settings.take()), in_ms(given.kill_after_s));
+        child.start(given.command, variables, in_ms(given.kill_after_s), nullptr, telemetry.additions(variables));
     if (!started) {
-      session.complain(fmt::format("cannot start '{}': {}", visible(given.command.front()), started.error().message),
+      const std::string problem =
+          fmt::format("cannot start '{}': {}", visible(given.command.front()), started.error().message);
+      telemetry.program_failed(problem);
+      session.complain(problem,
                        "name the program behind --, with its path; a very large setting can be the cause, too");
       return started.error().service_code;
     }
     registration->up().forget();
-    if (!Supervision(session, given, child, registration).run(settings) || child.finish())
-      return child.exit_status().value_or(kFailed);
+    const bool restarts = Supervision(session, given, child, registration).run(settings);
+    telemetry.program_ended(child.wait_status().value_or(0));
+    if (!restarts || child.finish()) return child.exit_status().value_or(kFailed);
     registration.begin_again();
   }
 }
@@ -232,8 +239,16 @@ int run_service(Session& session, const ServiceRunOptions& given) {
   if (const auto made = registration.make(session.timeout()); !made)
     return complain_of_service(session, "cannot register the program", made.error());
   ChildProcess child;
-  const int status = run_program(session, given, *config, child, registration);
-  client->close(kLastWords);
+  ProgramTelemetry telemetry(*client,
+                             {given.logs, given.traces, given.name, given.instance.version, registration->id()});
+  const auto captures = telemetry.start();
+  const int status = captures ? run_program(session, given, *config, child, registration, telemetry)
+                              : session.complain("cannot make the pipes for --logs", captures.error());
+  // Callers must turn away at once, so the instance leaves while its last lines are under way.
+  const auto end = std::chrono::steady_clock::now() + kLastWords;
+  if (given.logs) registration->close().forget();
+  telemetry.flush(kLastWords);
+  client->close(std::max(milliseconds(100), std::chrono::ceil<milliseconds>(end - std::chrono::steady_clock::now())));
   child.finish();
   return status;
 }
@@ -252,6 +267,9 @@ Command service_run_verb(Session& session) {
       "exit status is the program's. The processes that it leaves behind get SIGTERM, and later SIGKILL.",
       "With --on-change restart, a change of the settings ends the program in the same way, and starts it with the new "
       "variables. A signal such as HUP changes no variable, so the program has to read its settings itself.",
+      "With --logs, the program writes into pipes, and `sluice logs` shows its lines. It never waits for the broker. "
+      "Many "
+      "programs buffer their output in a pipe; `stdbuf -oL` before the program helps.",
       "The last settings are kept in the cache. So the program starts while the broker is down, and is registered when "
       "the broker is back."};
   verb.arguments = {service_argument(&given->name),
@@ -268,6 +286,8 @@ Command service_run_verb(Session& session) {
        &given->on_change},
       {"--splay", "SECONDS", "that action waits for a random time of up to this, so that instances take turns [0]",
        &given->splay_s},
+      {"--logs", "", "also keep its output in the topic otlp_logs.SERVICE", &given->logs},
+      {"--traces", "", "give OpenTelemetry's SDKs its name, version and id", &given->traces},
       {"--profile", "NAME", "the profile of the configuration [the broker's environment]", &given->profile},
       {"--cache-dir",
        "DIRECTORY",

@@ -1,4 +1,4 @@
-// The standard error of `sluice work`. Programs can fill it, and its reader can hang. These calls then give up, so that the
+// The standard error of verbs that run programs. These can fill it, and its reader can hang. These calls then give up, so that the
 // verb can still end in order. Any thread may call them.
 #pragma once
 
@@ -10,6 +10,6 @@ namespace sluice::cli {
 /// Waits for the reader until `gives_up` returns true. It then drops the rest.
 void write_errors(std::string_view bytes, const std::function<bool()>& gives_up);
 /// Like Session::note(), but it waits at most a second.
-void note_of_work(std::string_view text);
+void note_briefly(std::string_view text);
 
 }  // namespace sluice::cli

@@ -1,4 +1,4 @@
-#include "client/cli/queues/error_stream.h"
+#include "client/cli/base/error_stream.h"
 
 #include <fmt/core.h>
 #include <poll.h>
@@ -39,7 +39,7 @@ void write_errors(std::string_view bytes, const std::function<bool()>& gives_up)
   }
 }
 
-void note_of_work(std::string_view text) {
+void note_briefly(std::string_view text) {
   const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(1);
   write_errors(fmt::format("sluice: {}\n", text), [end] { return std::chrono::steady_clock::now() >= end; });
 }

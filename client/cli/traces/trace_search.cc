@@ -1,0 +1,112 @@
+#include "client/cli/traces/trace_search.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <map>
+#include <tuple>
+
+#include "client/telemetry/topics.h"
+#include "protocol/base/partitioner.h"
+
+namespace sluice::cli {
+namespace {
+
+constexpr std::size_t kMostShownSpans = 10'000, kMostShownSpanBytes = 256U << 20, kMostLinkedTraces = 20;
+
+class SpanCollector {
+ public:
+  explicit SpanCollector(const std::string& trace) : trace_(trace) {}
+
+  void take(const Record& record) {
+    if (const auto from = record.header(telemetry::kLinkedFromHeader)) {
+      if (const auto id = whole_id(*from, kTraceIdDigits); id && *id != trace_ && record.key == trace_) add_link(*id);
+      return;
+    }
+    const auto add_own = [&](Span span, std::size_t size_bytes) {
+      if (span.trace == record.key) add(std::move(span), size_bytes, record.timestamp_ms);
+    };
+    if (!read_spans(record.value.value_or(""), add_own)) ++unreadable_;
+  }
+
+  const TraceIds& linked() const { return linked_; }
+
+  FoundTrace result(const std::vector<Stretch>& read) && {
+    found_.reach = reach_text(read, {});
+    found_.gaps = gaps_in(read, unreadable_);
+    std::uint64_t links_left_out = 0;
+    for (auto& [rank, kept] : spans_) {
+      links_left_out += kept.span.links_left_out;
+      found_.spans.push_back(std::move(kept.span));
+    }
+    const auto tell = [&](std::uint64_t left_out, std::string_view thing, std::string_view limit) {
+      if (left_out != 0)
+        found_.gaps.push_back(fmt::format("left out {}, beyond the limit of {}", count_of(left_out, thing), limit));
+    };
+    tell(spans_left_out_, "span", "10,000 spans or 256 MiB");
+    tell(traces_left_out_, "linked trace", "20");
+    tell(links_left_out, "link", "128 for a span");
+    return std::move(found_);
+  }
+
+ private:
+  struct Kept {
+    Span span;
+    std::size_t size_bytes = 0;
+  };
+
+  void add_link(const std::string& from) {
+    if (linked_.size() < kMostLinkedTraces) linked_.insert(from);
+    if (!linked_.contains(from)) ++traces_left_out_;
+  }
+
+  void add(Span span, std::size_t size_bytes, std::int64_t arrival_ms) {
+    if (found_.services.size() < kMostShownSpans) found_.services.insert(span.service);
+    found_.first_ms =
+        std::min({found_.first_ms, span.start_ns / kNanosAMilli, arrival_ms - (span.duration_ns() / kNanosAMilli)});
+    found_.last_ms = std::max(found_.last_ms, arrival_ms);
+    const std::tuple rank(span.trace != trace_, span.start_ns, span.trace + span.id);
+    if (spans_.emplace(rank, Kept{std::move(span), size_bytes}).second) size_bytes_ += size_bytes;
+    for (; spans_.size() > kMostShownSpans || size_bytes_ > kMostShownSpanBytes; ++spans_left_out_)
+      size_bytes_ -= spans_.extract(std::prev(spans_.end())).mapped().size_bytes;
+  }
+
+  const std::string& trace_;
+  FoundTrace found_;
+  std::map<std::tuple<bool, std::int64_t, std::string>, Kept> spans_;  ///< the trace's own first, by their start
+  TraceIds linked_;
+  std::size_t size_bytes_ = 0;
+  std::uint64_t unreadable_ = 0, spans_left_out_ = 0, traces_left_out_ = 0;
+};
+
+}  // namespace
+
+Result<std::vector<Stretch>> read_traces(const Lookup& lookup, const TraceIds& traces, Period period,
+                                         const TakeRecord& take) {
+  auto partitions = partitions_of_topic(lookup, std::string(telemetry::kSpanTopic));
+  if (!partitions) return partitions.error();
+  std::set<std::int32_t> wanted;
+  for (const std::string& trace : traces)
+    wanted.insert(partition_of_key(trace, static_cast<std::int32_t>(partitions->size())));
+  std::erase_if(*partitions, [&](const TopicPartition& one) { return !wanted.contains(one.partition); });
+  auto stretches = stretches_in(lookup, *partitions, period);
+  if (!stretches) return stretches;
+  const auto take_wanted = [&](const Record& record) {
+    if (record.key && traces.contains(*record.key)) take(record);
+  };
+  for (Stretch& stretch : *stretches)
+    if (const auto read = read_range(lookup, stretch, stretch.range, take_wanted); !read) return read.error();
+  return stretches;
+}
+
+Result<FoundTrace> find_trace(const Lookup& lookup, const std::string& trace, bool with_linked) {
+  SpanCollector collector(trace);
+  const auto take = [&](const Record& record) { collector.take(record); };
+  const auto read = read_traces(lookup, {trace}, {}, take);
+  if (!read) return read.error();
+  if (with_linked && !collector.linked().empty())
+    if (const auto more = read_traces(lookup, collector.linked(), {}, take); !more) return more.error();
+  return std::move(collector).result(*read);
+}
+
+}  // namespace sluice::cli
