@@ -1,4 +1,5 @@
 """What /api/v1/ shows and changes on one open node."""
+import base64
 import gzip
 import json
 import re
@@ -205,6 +206,34 @@ class Records(ApiTest):
         self.assertEqual((file.body == value.encode(), file.headers["Content-Type"], file.headers["X-Content-Type-Options"]),
                          (True, "application/octet-stream", "nosniff"))
         self.assertIn("attachment", file.headers["Content-Disposition"])
+
+    def test_whole_records_come_in_bounded_steps_and_the_newest_first(self):
+        value = "x" * 400_000
+        for partition, times in enumerate(([5000 + nth for nth in range(12)], [9 ** nth for nth in range(1, 13)])):
+            clients.produce(self.node, "t", [value] * 12, partition, times, compression_codec="zstd")
+            steps = list(self.api.steps(topic="t", partition=partition, text="xx", whole="true"))
+            self.assertEqual([(one["offset"], one["value"] == value) for step in steps for one in step["items"]], [(11 - nth, True) for nth in range(12)])
+            self.assertLessEqual(max(len(step["items"]) for step in steps), 3)
+            self.assertEqual(sum(step["searched_records"] for step in steps), 12)
+
+    def test_whole_records_of_one_moment_and_of_the_future_are_all_found(self):
+        clients.produce(self.node, "t", ["x" * 400_000] * 15, 0, [5000] * 5 + [2 ** 50] * 5 + [7000] * 5, compression_codec="zstd")
+        self.assertEqual(sorted(one["offset"] for one in self.api.search(topic="t", whole="true")), list(range(15)))
+
+    def test_the_live_view_of_whole_records_is_bounded(self):
+        cursor = self.api.read("records", topic="t", live="")["cursor"]
+        clients.produce(self.node, "t", ["x" * 400_000] * 20, compression_codec="zstd")
+        step = self.api.read("records", topic="t", live=cursor, whole="true")
+        self.assertEqual(({len(one["value"]) for one in step["items"]}, len(step["items"]) + step["skipped"]), ({400_000}, 20))
+        self.assertLessEqual(len(step["items"]), 3)
+
+    def test_a_search_reaches_numbers_in_headers_and_text_in_binary_values(self):
+        self.send_records("t", *({"key": level, "headers": [{"name": "level", "value": level}],
+                                  "value_base64": base64.b64encode(b"\xff\0\n" * 400 + b"\xe2" + f"Müller {level}".encode() + b"\x80").decode()}
+                                 for level in ("9", "13", "100")))
+        for asked, keys in (({"where": "header.level >= 13"}, {"13", "100"}), ({"text": "Müller 9"}, {"9"}),
+                            ({"text": "MÜLLER 1", "ignore_case": "true"}, {"13", "100"}), ({"where": 'value ~ "M.ller (9|13)"'}, {"9", "13"})):
+            self.assertEqual({one["key"] for one in self.api.search(topic="t", **asked)}, keys, asked)
 
     def test_an_unreadable_batch_is_a_row_and_the_search_goes_on(self):
         with NativeClient(self.node.native_port) as client:

@@ -29,6 +29,7 @@ ROWS = [
     row("topic", [Need("describe", "topic", FORBIDDEN), "describe_configs topic"], "retention.ms", name=TOPIC),
     row("topic", [Need("describe", "topic", FORBIDDEN), "describe group"], GROUP, name=TOPIC),
     row("records", ["read topic"], topic=TOPIC), row("records", ["read topic"], topic=TOPIC, live=""),
+    row("records", ["read topic"], topic=TOPIC, whole="true"),
     row("record", ["read topic"], topic=TOPIC, offset=0), row("groups", ["describe group"], GROUP),
     row("groups", ["describe group", "describe topic"], TOPIC), row("group", [Need("describe", "group", FORBIDDEN), "describe topic"], TOPIC, id=GROUP),
     row("services", [to_look_up(LEFT_OUT)], SERVICE), row("service", [to_look_up(FORBIDDEN)], name=SERVICE),

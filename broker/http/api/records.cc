@@ -79,6 +79,7 @@ void get_records(const ApiCallPtr& call) {
                         .from_ms = given.time("from"),
                         .to_ms = given.time("to"),
                         .limit = static_cast<std::size_t>(given.optional_number("limit", 1, 500).value_or(50))};
+  if (given.flag("whole")) request.shown_bytes = kShownOfOneBytes;
   if (live && (cursor || request.from_ms || request.to_ms))
     given.refuse("`live` has its own cursor, and does not go with `cursor`, `from` or `to`");
   if (request.to_ms && request.from_ms > request.to_ms) given.refuse("`from` is later than `to`");

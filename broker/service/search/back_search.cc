@@ -6,6 +6,7 @@
 //
 // The first window covers 100 ms. After less than 8 MiB the next one is four times as long, and after more than 64 MiB
 // half as long. A window with too many records is halved before it is read, because it is read from its oldest record on.
+// A window whose whole records overflow a step is halved afterwards. So a reader of the newest ones gets no old ones first.
 #include <algorithm>
 
 #include "broker/service/search/cursors.h"
@@ -78,17 +79,39 @@ class BackSearch : public std::enable_shared_from_this<BackSearch> {
       was_halved_ = true;
       return is_late() ? finish(false) : find_borders();
     }
+    before_window_ = {unsearched_, job_->step.records.size()};
     for (std::size_t nth = 0; nth < window.size(); ++nth) {
       unsearched_[nth].to = window[nth].from;
       if (window[nth].partition < at_.partition) window[nth].from = window[nth].to;
       if (window[nth].partition == at_.partition) window[nth].from = std::max(window[nth].from, at_.offset);
     }
     scan_for(
-        job_, std::move(window), until_, [job = job_] { return job->found_bytes < SearchJob::kMostFoundBytes; },
+        job_, std::move(window), until_, [job = job_] { return !job->is_full(); },
         [self = shared_from_this()](const ScanEnd& end) { self->take_window(end); });
   }
 
+  bool has_overflowed(const ScanEnd& end) const {
+    if (!job_->shows_whole_records() || !job_->is_full() || end.rest.empty() || at_.offset >= 0) return false;
+    // Halving can't separate records of one millisecond, or records whose times lie outside the window.
+    const std::int64_t last_ms = job_->step.records.back().timestamp_ms;
+    return length_ms() > 1 && last_ms >= at_.from_ms && last_ms - at_.from_ms < length_ms();
+  }
+
+  void retry_newer_half(const ScanEnd& end) {
+    SearchStep& step = job_->step;
+    step.records.resize(before_window_.records);
+    step.searched_records -= end.records;
+    step.searched_bytes -= end.bytes;
+    at_.from_ms += length_ms() / 2;
+    if (is_late() || !step.records.empty()) return finish(false);
+    unsearched_ = before_window_.unsearched;
+    job_->found_bytes = 0;
+    was_halved_ = true;
+    find_borders();
+  }
+
   void take_window(const ScanEnd& end) {
+    if (has_overflowed(end)) return retry_newer_half(end);
     at_.kib = static_cast<std::uint32_t>(std::min<std::uint64_t>(at_.kib + (end.bytes >> 10), UINT32_MAX));
     if (!end.rest.empty()) {
       at_.partition = end.rest.front().partition;
@@ -104,7 +127,8 @@ class BackSearch : public std::enable_shared_from_this<BackSearch> {
     else if (at_.kib < kLittleKib && !std::exchange(was_halved_, false))
       length = std::min(length, at_.from_ms / 4 + 1) * 4;
     at_ = {at_.topic, std::clamp(at_.from_ms - length, std::min(oldest_ms(), at_.from_ms), at_.from_ms), at_.from_ms};
-    if (is_over || is_late() || job_->step.records.size() >= job_->request.limit) return finish(is_over);
+    if (is_over || is_late() || job_->is_full() || job_->step.records.size() >= job_->request.limit)
+      return finish(is_over);
     find_borders();
   }
 
@@ -119,6 +143,10 @@ class BackSearch : public std::enable_shared_from_this<BackSearch> {
   const std::shared_ptr<const void> turn_;
   const SteadyTime until_;
   std::vector<ScanRange> unsearched_;  ///< from the start of each partition to the upper border of the window
+  struct {
+    std::vector<ScanRange> unsearched;
+    std::size_t records = 0;
+  } before_window_;
   bool was_halved_ = false;
 };
 

@@ -17,9 +17,12 @@ constexpr std::int64_t kReadWithoutFilter = 2'000, kReadWithFilter = 20'000;
 
 void keep_newest(SearchJob& job) {
   job.sort();
-  const auto surplus = std::max<std::int64_t>(std::ssize(job.step.records) - kMostLiveRecords, 0);
-  job.step.skipped += static_cast<std::uint64_t>(surplus);
-  job.step.records.erase(job.step.records.end() - surplus, job.step.records.end());
+  std::vector<FoundRecord>& records = job.step.records;
+  auto end = records.begin();
+  for (job.found_bytes = 0; end != records.end() && end - records.begin() < kMostLiveRecords && !job.is_full(); ++end)
+    job.found_bytes += end->shown_bytes();
+  job.step.skipped += static_cast<std::uint64_t>(records.end() - end);
+  records.erase(end, records.end());
 }
 
 void read_newest(const SearchJobPtr& job, std::vector<ScanRange> ranges) {
@@ -32,7 +35,8 @@ void read_newest(const SearchJobPtr& job, std::vector<ScanRange> ranges) {
   }
   job->await_turn([job, ranges = std::move(ranges)](std::shared_ptr<const void> turn) mutable {
     const auto wants_more = [job] {
-      if (std::ssize(job->step.records) >= 10 * kMostLiveRecords) keep_newest(*job);
+      if (std::ssize(job->step.records) >= 10 * kMostLiveRecords || job->found_bytes >= 4 * SearchJob::kMostFoundBytes)
+        keep_newest(*job);
       return true;
     };
     scan_for(job, std::move(ranges), job->clock().steady() + SearchJob::kStepTime, wants_more,

@@ -19,7 +19,7 @@ void SearchJob::keep_unreadable(const ScanRange& offsets, std::int64_t time_ms, 
                           .timestamp_ms = time_ms,
                           .unreadable = why.message,
                           .last_offset = offsets.to - 1});
-  found_bytes += request.shown_bytes;
+  found_bytes += step.records.back().shown_bytes() + why.message.size();
 }
 
 void SearchJob::sort() {

@@ -28,6 +28,9 @@ struct SearchJob {
   std::size_t found_bytes = 0;
 
   Clock& clock() const { return thread.context.clock; }
+  bool is_full() const { return found_bytes >= kMostFoundBytes; }
+  /// One such record can fill a step.
+  bool shows_whole_records() const { return request.shown_bytes >= kMostFoundBytes; }
   /// Adds a record to the step.
   void keep(std::int32_t partition, const RecordView& record, Visibility visibility);
   void keep_unreadable(const ScanRange& offsets, std::int64_t time_ms, const Error& why);
