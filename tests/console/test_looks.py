@@ -1,6 +1,6 @@
 """Every page when it is empty, full and faulty; wide and narrow; dark and light. The pictures go to build/console.
 
-Look at them after each change of a page. full-overview can renew the picture in the README.
+Look at them after each change of a page. full-overview can renew the picture in the README, and full-trace docs/trace.png.
 """
 import base64
 
@@ -9,6 +9,7 @@ import shop
 from broker import wait_until
 from browser import NARROW, WIDE, PageTest, pictures
 from native_client import ROOT
+from telemetry_shop import TRACE, TelemetryTest
 
 LISTS = {"": "Over time", "topics": "The disk has", "groups": "", "services": "", "config": "all keys", "changes": "", "access": "Denials", "nodes": "May stop",
          "clients": "connect", "transactions": "no open transaction"}
@@ -32,7 +33,7 @@ class LooksTest(PageTest):
             used_width, height = self.page.driver.execute_async_script(SETTLED)
             found = [] if rules == [] else self.page.driver.execute_async_script(AXE, rules)
             self.assertEqual((found, used_width <= width), ([], True), f"{name}, {width} px, {scheme}")
-            self.page.look(width, scheme, min(max(height, 500), 2000))
+            self.page.look(width, scheme, min(max(height, 720), 2000))
             picture = self.page.devtools("Page.captureScreenshot", optimizeForSpeed=True)["data"]
             (pictures() / f"{name}-{width}-{scheme}.png").write_bytes(base64.b64decode(picture))
         self.page.look(WIDE, "light")
@@ -86,6 +87,21 @@ class Full(LooksTest):
     def test_full_queues(self):
         shop.stock_queues(self)
         self.check_all("full", {"queues": "no workers", "queue?name=mailer": "550 no such user", "queue?name=mailer&job=mail/0/4&tab=dead": "(guessed)"})
+
+
+class Telemetry(LooksTest, TelemetryTest):
+    def test_logs_and_traces(self):
+        self.check_all("empty", {"logs": "--logs", "traces": "--otlp"})
+        self.stuck_order()
+        self.page.sees("POST /orders")
+        self.long_import(0x5000)
+        self.page.click("Search")
+        self.check_all("full", {"traces": "import catalog", f"trace?id={TRACE}": "mailbox is full"})
+        self.check_all("chosen", {f"trace?id={TRACE}&span={4:016x}": "Its record"})
+        self.check_all("long", {f"trace?id=5000&span={3602:016x}": "5,000 spans"})
+        self.open("logs", "4 lines")
+        self.page.click("", ".line button")
+        self.check("full-logs")
 
 
 class Faulty(LooksTest):

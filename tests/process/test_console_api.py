@@ -217,7 +217,8 @@ class Records(ApiTest):
             self.assertEqual(sum(step["searched_records"] for step in steps), 12)
 
     def test_whole_records_of_one_moment_and_of_the_future_are_all_found(self):
-        clients.produce(self.node, "t", ["x" * 400_000] * 15, 0, [5000] * 5 + [2 ** 50] * 5 + [7000] * 5, compression_codec="zstd")
+        future_ms = self.api.read("status")["time_ms"] + 1_800_000
+        clients.produce(self.node, "t", ["x" * 400_000] * 15, 0, [5000] * 5 + [future_ms] * 5 + [7000] * 5, compression_codec="zstd")
         self.assertEqual(sorted(one["offset"] for one in self.api.search(topic="t", whole="true")), list(range(15)))
 
     def test_the_live_view_of_whole_records_is_bounded(self):

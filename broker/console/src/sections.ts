@@ -8,6 +8,7 @@ import { GatewaysPage } from "./pages/gateways";
 import { GroupPage } from "./pages/group";
 import { GroupsPage } from "./pages/groups";
 import { LocksPage } from "./pages/locks";
+import { LogsPage } from "./pages/logs";
 import { NodesPage } from "./pages/nodes";
 import { OverviewPage } from "./pages/overview";
 import { QueuePage } from "./pages/queue";
@@ -16,6 +17,8 @@ import { ServicePage, ServicesPage } from "./pages/services";
 import { SettingsPage } from "./pages/settings";
 import { TopicPage } from "./pages/topic";
 import { TopicsPage } from "./pages/topics";
+import { TracePage } from "./pages/trace";
+import { TracesPage } from "./pages/traces";
 import { TransactionPage, TransactionsPage } from "./pages/transactions";
 import type { Entry } from "./parts/navigation";
 
@@ -33,6 +36,8 @@ export const SECTIONS: Section[] = [
   { area: "Messaging", name: "Transactions", icon: "transactions", pages: { transactions: [TransactionsPage], transaction: [TransactionPage, "id"] } },
 
   { area: "Platform", name: "Services", icon: "services", key: "4", pages: { services: [ServicesPage], service: [ServicePage, "name"] } },
+  { area: "Platform", name: "Logs", icon: "logs", pages: { logs: [LogsPage] } },
+  { area: "Platform", name: "Traces", icon: "traces", pages: { traces: [TracesPage], trace: [TracePage, "id"] } },
   { area: "Platform", name: "Configuration", icon: "configuration", key: "5", pages: { config: [SettingsPage], settings: [SettingsPage] } },
   { area: "Platform", name: "Locks", icon: "locks", pages: { locks: [LocksPage] } },
   { area: "Platform", name: "Gateways", icon: "gateways", pages: { gateways: [GatewaysPage, "set"], route: [GatewayRoutePage, "set"] } },

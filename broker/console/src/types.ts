@@ -67,6 +67,7 @@ export interface Change {
 }
 
 export interface TopicSums {
+  id: string;
   name: string;
   storage: string;
   compacted: boolean;
@@ -155,6 +156,7 @@ export interface Position {
   end: number | null;
   lag: number | null;
   behind_ms: number | null;
+  unmoved_since_ms: number | null;
   member: string | null;
   stuck: boolean;
   beyond_end: boolean;
@@ -169,6 +171,7 @@ export interface Group {
   missing_topics: string[];
   joins: number;
   leaves: number;
+  restarts: number;
   history: MemberEvent[];
   hidden_partitions: number;
   time_ms: number;

@@ -10,6 +10,7 @@ import { type Column, Table } from "../parts/table";
 import { Preview } from "../parts/value";
 import { usePoll } from "../poll";
 import { hrefWith, parameter } from "../route";
+import { TraceOfRecord } from "../telemetry/parts";
 import type { Job, Queue } from "../types";
 import { bytesOf } from "../values/bytes";
 import { RecordFacts } from "./record";
@@ -69,6 +70,7 @@ export function JobDetails({ queue, id }: { queue: Queue; id: string }) {
       <div class="heading">
         <h2 ref={heading} tabIndex={-1}>Job {visible(id, 300)} {job?.shortened && <Badge kind="note">only the beginning of its record</Badge>}</h2>
         <div class="actions">
+          <TraceOfRecord record={job?.record} id={job?.id} />
           {job && actionsOf(job).map(({ label, onChoose }) => <button onClick={onChoose}>{label}</button>)}
           <a class="button" href={hrefWith({ job: null })} aria-label="Close the job">Close</a>
         </div>

@@ -8,6 +8,7 @@ import { Badge, Failure } from "../parts/page";
 import { Preview, Value } from "../parts/value";
 import { usePoll } from "../poll";
 import { hrefWith } from "../route";
+import { TraceOfRecord } from "../telemetry/parts";
 import type { Group, StoredRecord } from "../types";
 import { Reader, bytesOf, textOf } from "../values/bytes";
 
@@ -94,6 +95,7 @@ export function RecordDetails({ topic, place, group }: { topic: string; place: s
           Partition {visible(partition)}, offset {number(Number(offset))} <Uncommitted record={record} />{isHere && <Badge kind="warning">{visible(group!, 100)} is here</Badge>}
         </h2>
         <div class="actions">
+          <TraceOfRecord record={record} />
           {record && <Opens label="Send again">{(close) => <SendAgain record={record} onClose={close} />}</Opens>}
           {Number(offset) > 0 && <a class="button" href={hrefWith({ record: `${partition}:${Number(offset) - 1}:previous`, group: null })}>Previous</a>}
           <a class="button" href={hrefWith({ record: `${partition}:${Number(offset) + 1}`, group: null })}>Next</a>

@@ -63,7 +63,8 @@ export function ServicePage() {
   const [drained, setDrained] = useState<Instance>();
   const verbOf = (instance: Instance) => (instance.drain_reason === null ? "Drain" : "End the drain");
   const drain = (instance: Instance) => <button class="link" aria-label={`${verbOf(instance)} ${visible(instance.id)}`} onClick={() => setDrained(instance)}>{verbOf(instance)}…</button>;
-  const actions = <><Filter label="Filter by id or host" /><a class="button" href={href("config", { service: name })}>Its configuration</a></>;
+  const links = [["logs", "Its logs"], ["traces", "Its traces"], ["config", "Its configuration"]];
+  const actions = <><Filter label="Filter by id or host" />{links.map(([page, label]) => <a class="button" href={href(page, { service: name })}>{label}</a>)}</>;
   return (
     <Page title={"Service " + name} command={"sluice service show " + word(name)} error={error} actions={actions}>
       {service && (

@@ -1,8 +1,9 @@
-// Finds a topic, group, queue, service or key of the configuration by a part of its name.
+// Finds a topic, group, queue, service or key of the configuration by a part of its name, and a trace by its id.
 import { useEffect, useRef, useState } from "preact/hooks";
 import { get } from "../api";
 import { visible } from "../format";
 import { href } from "../route";
+import { TRACE_DIGITS, typedTraceId } from "../telemetry/names";
 import type { List } from "../types";
 import { Dialog, Field } from "./dialog";
 
@@ -16,12 +17,14 @@ async function findAll(find: string): Promise<Found[]> {
   const names = async (call: string, field: string): Promise<string[]> =>
     get<List<Record<string, string>>>(call, { find, limit: 6 }).then((list) => list.items.map((item) => item[field]), () => []);
   const [topics, groups, queues, services, settings] = await Promise.all([names("topics", "name"), names("groups", "group"), names("queues", "name"), names("services", "name"), names("settings", "key")]);
+  const trace = find.length >= TRACE_DIGITS / 2 && typedTraceId(find);
   const all = [
     ...topics.map((name) => ({ kind: "topic", name, link: href("topic", { name }) })),
     ...groups.map((name) => ({ kind: "group", name, link: href("group", { id: name }) })),
     ...queues.map((name) => ({ kind: "queue", name, link: href("queue", { name }) })),
     ...services.map((name) => ({ kind: "service", name, link: href("service", { name }) })),
     ...settings.map((name) => ({ kind: "configuration", name, link: href("config", { find: name }) })),
+    ...(trace ? [{ kind: "trace", name: trace, link: href("trace", { id: trace }) }] : []),
   ];
   return all.sort((one, other) => Number(other.name === find) - Number(one.name === find));
 }

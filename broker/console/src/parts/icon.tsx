@@ -10,6 +10,7 @@ const PATHS = {
   gateways: "M7 4.5V2h7v12H7v-2.5M1.5 8h9M8.5 6l2 2-2 2",
   groups: "M1.5 8H11M11 3H6v10h5M11 1.75h3v2.5h-3zM11 6.75h3v2.5h-3zM11 11.75h3v2.5h-3z",
   locks: "M3 7h10v7H3zM5 7V5a3 3 0 0 1 6 0v2M8 10v1",
+  logs: "M3 1.5h10v13H3zM5.5 5h5M5.5 8h5M5.5 11h3",
   menu: "M2 4h12M2 8h12M2 12h12",
   more: "M2.75 7.75h.5v.5h-.5zM7.75 7.75h.5v.5h-.5zM12.75 7.75h.5v.5h-.5z",
   nodes: "M2 2.5h12v4H2zM2 9.5h12v4H2zM4.5 4.5H5M4.5 11.5H5",
@@ -18,6 +19,7 @@ const PATHS = {
   services: "M8 1.5 14 5v6l-6 3.5L2 11V5zM2 5l6 3 6-3M8 8v6.5",
   sluice: "M3 4.5h10M3 8h7M3 11.5h10",
   topics: "M1.5 4h13v8h-13zM5 4v8M8.5 4v8",
+  traces: "M1.5 2h9v2.5h-9zM4 6.75h5v2.5H4zM7.5 11.5h7V14h-7z",
   transactions: "M4.5 2.5H2v11h2.5M11.5 2.5H14v11h-2.5M5.5 8.25 7.25 10l3.25-4",
 };
 

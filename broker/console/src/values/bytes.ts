@@ -1,11 +1,19 @@
 // The bytes of keys and values, and a reader for binary formats.
 import type { Bytes } from "../types";
 
+/** A loop is many times as fast as `Uint8Array.from`. */
+function fromBase64(packed: string): Uint8Array {
+  const text = atob(packed);
+  const bytes = new Uint8Array(text.length);
+  for (let at = 0; at < text.length; at++) bytes[at] = text.charCodeAt(at);
+  return bytes;
+}
+
 /** Null is a missing value, which is not an empty one. */
 export function bytesOf<Name extends string>(object: Bytes<Name>, name: Name): Uint8Array | null {
   const fields = object as Record<string, string | null | undefined>;
   const packed = fields[name + "_base64"];
-  if (packed != null) return Uint8Array.from(atob(packed), (character) => character.charCodeAt(0));
+  if (packed != null) return fromBase64(packed);
   const text = fields[name];
   return text == null ? null : new TextEncoder().encode(text);
 }
