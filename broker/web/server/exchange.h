@@ -53,6 +53,8 @@ class Exchange {
   virtual void answer(int status, const Fields& fields, Length length) = 0;
   /// Copies a piece of the answer's body. The answer to a HEAD ends with its head.
   virtual void write(std::string_view piece, bool last) = 0;
+  /// As the last write(), with fields behind the body. HTTP/1 leaves them out, and so does an answer without a body.
+  virtual void write_last(std::string_view piece, const Fields& /*trailers*/) { write(piece, true); }
   /// Whether the writer should wait for when_drained().
   virtual bool is_full() const = 0;
   /// Only while is_full(): calls `drained` once, when the writer may go on.

@@ -147,6 +147,11 @@ void Http2Stream::write(std::string_view piece, bool last) {
   link_.wake();
 }
 
+void Http2Stream::write_last(std::string_view piece, const Fields& trailers) {
+  if (state_ == State::serving) trailers_ = trailers;
+  write(piece, true);
+}
+
 ssize_t Http2Stream::fill_frame(std::uint8_t* into, std::size_t room, std::uint32_t& flags) {
   const std::size_t size = output_.copy(reinterpret_cast<char*>(into), room, sent_bytes_);
   sent_bytes_ += size;
@@ -160,6 +165,13 @@ ssize_t Http2Stream::fill_frame(std::uint8_t* into, std::size_t room, std::uint3
   if (drained_ || !input_.empty()) link_.due.push_back(id_);
   if (state_ != State::sending) return size == 0 ? ssize_t{NGHTTP2_ERR_DEFERRED} : static_cast<ssize_t>(size);
   flags |= NGHTTP2_DATA_FLAG_EOF;
+  if (trailers_.size() != 0) {
+    std::vector<nghttp2_nv> pairs;
+    for (const Field field : trailers_) pairs.push_back(pair_of(field));
+    if (nghttp2_submit_trailer(link_.session, id_, pairs.data(), pairs.size()) != 0)
+      return NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE;
+    flags |= NGHTTP2_DATA_FLAG_NO_END_STREAM;
+  }
   is_sent_ = true;
   if (!is_received_) linger();
   return static_cast<ssize_t>(size);

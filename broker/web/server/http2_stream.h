@@ -55,6 +55,7 @@ class Http2Stream final : Exchange {
   void pull(Pulled pulled) override;
   void answer(int status, const Fields& fields, Length length) override;
   void write(std::string_view piece, bool last) override;
+  void write_last(std::string_view piece, const Fields& trailers) override;
   bool is_full() const override { return state_ != State::serving || output_.size() >= kFullBytes; }
   void abort() override;
 
@@ -72,6 +73,7 @@ class Http2Stream final : Exchange {
   std::string cookies_;
   std::size_t head_bytes_ = 0;
   std::string input_, output_;
+  Fields trailers_;
   std::uint64_t received_bytes_ = 0;
   std::size_t sent_bytes_ = 0;  ///< of output_
   bool is_received_ = false, may_continue_ = true, is_sent_ = false;

@@ -14,8 +14,9 @@ Server::Server(Clock& clock, ServerOptions options, Handler& handler)
 
 Server::~Server() { close(); }
 
-void Server::listen(std::unique_ptr<broker::Listener> listener, BeginTls begin_tls) {
-  Port& port = ports_.emplace_back(Port{std::move(listener), std::move(begin_tls)});
+void Server::listen(std::unique_ptr<broker::Listener> listener, BeginTls begin_tls, Handler* handler) {
+  Port& port =
+      ports_.emplace_back(Port{std::move(listener), std::move(begin_tls), handler != nullptr ? *handler : handler_});
   port.listener->start([this, &port](StreamPtr stream) { accept(std::move(stream), port); });
 }
 
@@ -24,7 +25,7 @@ void Server::accept(StreamPtr stream, Port& port) {
   Peer peer{address, address.text(), is_within(address, options_.trusted_proxies)};
   if (!make_room(peer)) return;
   const auto place = idle_.emplace(idle_.end());
-  *place = std::make_unique<ServerConnection>(*this, place, std::move(peer), std::move(stream), port.begin_tls);
+  *place = std::make_unique<ServerConnection>(*this, place, std::move(peer), std::move(stream), port);
 }
 
 bool Server::make_room(const Peer& peer) {

@@ -31,8 +31,8 @@ class Server {
   Server(Clock& clock, ServerOptions options, Handler& handler);
   ~Server();
 
-  /// With `begin_tls`, the port takes both TLS and plaintext.
-  void listen(std::unique_ptr<broker::Listener> listener, BeginTls begin_tls = {});
+  /// With `begin_tls`, the port takes both TLS and plaintext. A `handler` takes the place of the server's own.
+  void listen(std::unique_ptr<broker::Listener> listener, BeginTls begin_tls = {}, Handler* handler = nullptr);
   /// Accepts no more connections. The others end behind their requests.
   void wind_down();
   /// Ends all connections and their exchanges now.
@@ -48,6 +48,7 @@ class Server {
   struct Port {
     std::unique_ptr<broker::Listener> listener;
     BeginTls begin_tls;
+    Handler& handler;
   };
   struct Site {
     std::list<ServerConnection*> idle, busy;

@@ -40,13 +40,13 @@ bool has_too_many_parts(const Fields& request) {
 }  // namespace
 
 ServerConnection::ServerConnection(Server& server, Server::Connections::iterator place, Peer peer, StreamPtr stream,
-                                   BeginTls& begin_tls)
+                                   Server::Port& port)
     : server_(server),
       place_(place),
       peer_(std::move(peer)),
       site_(server.sites_[peer_.address.site()]),
       place_in_site_(site_.idle.insert(site_.idle.end(), this)),
-      begin_tls_(begin_tls),
+      port_(port),
       wire_(server.clock_, std::move(stream), *this, kFullBytes),
       deadline_(server.clock_, [this] { session_ && !is_closed_ ? session_->on_deadline() : close(); }) {
   deadline_.set(kLongestHead);
@@ -57,8 +57,8 @@ void ServerConnection::on_input() {
   if (session_) return session_->on_input();
   constexpr std::string_view kHandshake = "\x16", kPreface = "PRI ";
   const std::string_view first = wire_.input();
-  if (first.starts_with(kHandshake) && begin_tls_ && !std::exchange(peer_.encrypted, true)) {
-    if (!begin_tls_(wire_.stream(), as_bytes(std::exchange(wire_.input(), {})))) return close();
+  if (first.starts_with(kHandshake) && port_.begin_tls && !std::exchange(peer_.encrypted, true)) {
+    if (!port_.begin_tls(wire_.stream(), as_bytes(std::exchange(wire_.input(), {})))) return close();
     return wire_.receive();
   }
   if (kPreface.starts_with(first)) return wire_.receive_more();

@@ -37,13 +37,13 @@ class ServerConnection final : Wire::Events {
  public:
   /// `place` is among the server's idle connections.
   ServerConnection(Server& server, Server::Connections::iterator place, Peer peer, StreamPtr stream,
-                   BeginTls& begin_tls);
+                   Server::Port& port);
 
   Wire& wire() { return wire_; }
   /// It calls the session's on_deadline().
   Deadline& deadline() { return deadline_; }
   Clock& clock() { return server_.clock_; }
-  Handler& handler() { return server_.handler_; }
+  Handler& handler() { return port_.handler; }
   const Peer& peer() const { return peer_; }
   std::string_view date() { return server_.date(); }
   bool winds_down() const { return server_.winds_down_; }
@@ -70,7 +70,7 @@ class ServerConnection final : Wire::Events {
   Peer peer_;
   Server::Site& site_;  ///< valid until close()
   const std::list<ServerConnection*>::iterator place_in_site_;
-  BeginTls& begin_tls_;
+  Server::Port& port_;
   bool is_busy_ = false, is_closed_ = false;
   std::size_t streams_ = 0;
   Wire wire_;
