@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 
+#include "client/gateway/otlp/receiver.h"
 #include "client/gateway/presence.h"
 #include "client/gateway/routing/admission.h"
 #include "client/gateway/routing/routes.h"
@@ -16,6 +17,7 @@ class WiredGateway final : public Gateway {
   WiredGateway(Context context, const web::Server& server, Events events)
       : context_(std::move(context)), server_(server), events_(std::move(events)) {
     next_look_.set(kLookEvery);
+    if (!context_.options.otlp_listen.empty()) otlp_.emplace(desk_, admission_, users_, cut_off_);
   }
 
   void serve(web::Exchange& exchange) override {
@@ -30,6 +32,7 @@ class WiredGateway final : public Gateway {
                                   why},
                                  std::string(why));
   }
+  void serve_otlp(web::Exchange& exchange) override { otlp_->serve(exchange); }
 
   bool is_ready() const override { return is_ready_ && !is_administrator_; }
 
@@ -41,6 +44,8 @@ class WiredGateway final : public Gateway {
     all.routes = routes_.figures();
     all.webhooks = webhooks_.figures();
     all.without_route = desk_.without_route.figures(context_.clock.steady());
+    all.otlp_listen = context_.options.otlp_listen;
+    if (otlp_) all.otlp = otlp_->figures();
     return all;
   }
 
@@ -174,6 +179,7 @@ class WiredGateway final : public Gateway {
   Presence presence_{context_, [this] { return figures(); }};
   Roster<Visit> visits_;
   ProblemSlot cut_off_{context_.problems};
+  std::optional<otlp::Receiver> otlp_;
   web::Deadline next_look_{context_.clock, [this] { look(); }};
   web::Lifetime life_;
 };

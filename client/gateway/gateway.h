@@ -25,6 +25,9 @@ class Gateway : public web::Handler {
                                        const web::Server& server, Events events);
   virtual ~Gateway() = default;
 
+  /// Only while it is ready, and only with Options::otlp_listen.
+  virtual void serve_otlp(web::Exchange& exchange) = 0;
+
   virtual bool is_ready() const = 0;
   virtual Figures figures() = 0;
 

@@ -44,8 +44,8 @@ LEVEL = {folder: level for level, folders in enumerate(ORDER) for folder in fold
 PARTS = {
     "broker/service": [["cluster", "requests"], ["records", "tables"], ["access", "locks", "nodes", "registry", "topics"], ["groups", "subscriptions"],
                        ["spool", "transactions"], ["work"], ["jobs"], ["queues"], ["shard_services"], ["search"], ["console"]],
-    "client/gateway": [["definitions"], ["base"], ["logins"], ["metering"], ["visits"], ["targets", "streams"], ["webhooks"], ["routing", "presence"],
-                       ["gateway"], ["program"]],
+    "client/gateway": [["definitions", "exports"], ["base"], ["logins"], ["metering"], ["visits"], ["targets", "streams"], ["webhooks"], ["routing", "presence"],
+                       ["otlp"], ["gateway"], ["program"]],
 }
 PART_LEVEL = {f"{folder}/{part}": level for folder, order in PARTS.items() for level, parts in enumerate(order) for part in parts}
 ALONE = {"raft.h": "broker/raft", "asio.hpp": "broker/net", "asio/": "broker/net", "liburing.h": "storage/io",
@@ -54,7 +54,7 @@ ALONE = {"raft.h": "broker/raft", "asio.hpp": "broker/net", "asio/": "broker/net
          "nlohmann/": ("protocol/sasl", "broker/core", "broker/app", "broker/http", "client/gateway", "client/cli"), "toml++/": "broker/app",
          "prometheus/": ("broker/http", "client/gateway"), "re2/": ("broker/core", "broker/service", "broker/http"),
          "simdjson.h": ("broker/core", "client/cli"), "llhttp.h": "broker/web", "uriparser/": "broker/web", "nghttp2/": ("broker/web", "broker/http"),
-         "ldns/": "broker/dns", "yaml.h": "client/cli", "protozero/": "client/cli"}
+         "ldns/": "broker/dns", "yaml.h": "client/cli", "protozero/": ("client/gateway", "client/cli"), "google/protobuf/": "client/gateway"}
 BEHIND_THE_API = ("broker/raft", "broker/group", "broker/shard", "broker/service")
 LISTENERS = ("broker/connection", "broker/dns", "broker/kafka", "broker/native")
 PUBLIC = "client/include/"

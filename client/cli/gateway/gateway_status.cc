@@ -2,7 +2,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
+#include <set>
 
 #include "client/cli/base/figures.h"
 #include "client/cli/base/output.h"
@@ -32,15 +34,19 @@ std::string gateways_table(const Session& session, const SetSurvey& survey) {
                std::move(rows), session.terminal.colour_out);
 }
 
+std::string refusals_text(const std::map<std::string, std::uint64_t>& by_reason) {
+  std::vector<std::string> refusals;
+  for (const auto& [reason, count] : by_reason) refusals.push_back(count_text(count) + " " + reason);
+  return text_or_dash(fmt::format("{}", fmt::join(refusals, ", ")));
+}
+
 std::string route_figures_table(const Session& session, const SetSurvey& survey) {
   std::vector<std::vector<std::string>> rows;
   for (const auto& [name, route] : survey.routes) {
     const gateway::RouteFigures sum = survey.figures_of_route(name);
-    std::vector<std::string> refusals;
-    for (const auto& [reason, count] : sum.refusals) refusals.push_back(count_text(count) + " " + reason);
     rows.push_back({visible(name), route_place_text(route), route_target_text(route), count_text(sum.calls),
                     count_text(sum.failed), sum.p99_ms > 0 ? request_rate_text(sum.p99_ms) + " ms" : "-",
-                    count_text(sum.streams), text_or_dash(fmt::format("{}", fmt::join(refusals, ", ")))});
+                    count_text(sum.streams), refusals_text(sum.refusals)});
   }
   return table({{"ROUTE"},
                 {"PATH"},
@@ -54,11 +60,54 @@ std::string route_figures_table(const Session& session, const SetSurvey& survey)
                session.terminal.out ? session.terminal.columns_out : SIZE_MAX);
 }
 
+/// Empty: no gateway takes OTLP.
+std::string otlp_text(const Session& session, const SetSurvey& survey) {
+  constexpr std::int64_t kRecentMs = 15 * 60'000;
+  std::map<std::string, gateway::OtlpFigures> sums;
+  std::set<std::string> urls;
+  for (const auto& [id, one] : survey.gateways) {
+    urls.insert(one.otlp_listen.begin(), one.otlp_listen.end());
+    for (const auto& [signal, counts] : one.otlp) {
+      gateway::OtlpFigures& sum = sums[signal];
+      sum.requests += counts.requests;
+      sum.stored += counts.stored;
+      sum.rejected += counts.rejected;
+      for (const auto& [reason, count] : counts.refusals) sum.refusals[reason] += count;
+      if (counts.last_error_ms <= std::max(sum.last_error_ms, survey.now_ms - kRecentMs)) continue;
+      sum.last_error = counts.last_error;
+      sum.last_error_ms = counts.last_error_ms;
+    }
+  }
+  if (sums.empty()) return {};
+  std::vector<std::vector<std::string>> rows;
+  std::string notes = visible(fmt::format("Exporters send to {}", fmt::join(urls, " "))) + "\n";
+  for (const auto& [signal, sum] : sums) {
+    rows.push_back({visible(signal), count_text(sum.requests), count_text(sum.stored), count_text(sum.rejected),
+                    refusals_text(sum.refusals)});
+    if (!sum.last_error.empty())
+      notes += headed_paragraph("NOTICE   ",
+                                visible(fmt::format("{}: the last error was {} ago, {}", signal,
+                                                    age_text(survey.now_ms - sum.last_error_ms), sum.last_error)));
+  }
+  return table({{"OTLP"}, {"REQUESTS", true}, {"STORED", true}, {"REJECTED", true}, {"REFUSED"}}, std::move(rows),
+               session.terminal.colour_out) +
+         notes + "\n";
+}
+
+ordered_json otlp_json(const gateway::Figures& figures) {
+  ordered_json json = {{"listen", figures.otlp_listen}};
+  for (const auto& [signal, counts] : figures.otlp)
+    json[signal] = {{"requests", counts.requests}, {"bytes", counts.bytes},       {"stored", counts.stored},
+                    {"rejected", counts.rejected}, {"refusals", counts.refusals}, {"last_error", counts.last_error}};
+  return json;
+}
+
 std::string survey_text(const GatewaySet& set, const SetSurvey& survey) {
   std::string text;
   if (!survey.gateways.empty()) text += gateways_table(set.session, survey) + "\n";
   if (!survey.routes.empty()) text += route_figures_table(set.session, survey) + "\n";
   if (!survey.webhooks.empty()) text += webhooks_table(set.session, survey.webhooks, survey.queues) + "\n";
+  text += otlp_text(set.session, survey);
   if (survey.problems.empty())
     text += survey.gateways.empty() ? fmt::format("No gateway runs. `sluice-gateway{}` starts one.\n", set.names.flag())
                                     : "All is well.\n";
@@ -91,6 +140,7 @@ ordered_json survey_json(const GatewaySet& set, const SetSurvey& survey) {
                                     {"shed_connections", one.shed_connections},
                                     {"dropped_log_records", one.dropped_log_records},
                                     {"calls_without_route", one.without_route.calls}});
+    if (!one.otlp.empty()) json["gateways"].back()["otlp"] = otlp_json(one);
   }
   for (const auto& [name, route] : survey.routes) {
     const gateway::RouteFigures sum = survey.figures_of_route(name);

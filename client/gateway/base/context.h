@@ -25,7 +25,7 @@ inline constexpr Nanos kAskAgainAfter = std::chrono::seconds(5);
 
 /// docs/reference/gateway.md lists these. Tests make them small.
 struct Bounds {
-  std::size_t held_bytes = 128U << 20;
+  std::size_t held_bytes = 128U << 20, otlp_bytes = 128U << 20;
   std::size_t calls_of_a_service = 1'024;
   std::size_t ring_bytes = 16U << 20, all_rings_bytes = 256U << 20, catching_up = 64;
   std::size_t buckets = 1'000'000, tokens = 100'000, metered_callers = 100'000;
@@ -33,8 +33,9 @@ struct Bounds {
 
 struct Options {
   Names names = {};
-  std::string machine = "gateway";       ///< the id of the instance begins with it
-  std::vector<std::string> listen = {};  ///< URLs; the gateway registers the first one
+  std::string machine = "gateway";            ///< the id of the instance begins with it
+  std::vector<std::string> listen = {};       ///< URLs; the gateway registers the first one
+  std::vector<std::string> otlp_listen = {};  ///< URLs
   std::vector<web::IpRange> trusted_proxies = {}, webhook_allow = {};
   std::string webhook_ca_file = {};  ///< empty: the system's CAs
   Millis trust_stale = std::chrono::hours(1);

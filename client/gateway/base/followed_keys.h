@@ -22,6 +22,7 @@ class FollowedKeys {
   FollowedKeys(const Context& context, std::string what, std::vector<std::string> prefixes, Changed changed);
 
   bool has_rows() const { return has_rows_; }
+  bool has_row(const std::string& key) const { return rows_.contains(key); }
   bool is_refused() const { return problem_.is_raised(); }
   /// The time since the rows were last known to be current.
   Millis stale_for() const { return has_rows_ ? follower_.stale_for() : Millis::max(); }

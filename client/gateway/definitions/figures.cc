@@ -8,9 +8,11 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Problem, code, text, advice, is_
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(RouteFigures, calls, failed, refusals, calls_per_second, p99_ms,
                                                 callers, streams)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(WebhookFigures, delivered, failed, last_error)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(OtlpFigures, requests, bytes, stored, rejected, refusals, last_error,
+                                                last_error_ms)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Figures, gateway, version, state, listen, time_ms, started_ms,
                                                 connections, dropped_log_records, routes, shed_connections,
-                                                without_route, webhooks, problems)
+                                                without_route, webhooks, otlp_listen, otlp, problems)
 
 std::string encode_figures(const Figures& figures) {
   return nlohmann::json(figures).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);

@@ -39,6 +39,15 @@ struct WebhookFigures {
   std::string last_error = {};              ///< empty after a success
 };
 
+/// Of one signal of OTLP, since the gateway's start.
+struct OtlpFigures {
+  std::uint64_t requests = 0, bytes = 0;               ///< with the refused ones
+  std::uint64_t stored = 0, rejected = 0;              ///< spans, lines or metrics
+  std::map<std::string, std::uint64_t> refusals = {};  ///< whole requests, by their reason
+  std::string last_error = {};
+  std::int64_t last_error_ms = 0;
+};
+
 struct Figures {
   std::string gateway = {}, version = {};
   std::string state = {};                ///< starting, up, draining or stopped
@@ -48,7 +57,9 @@ struct Figures {
   std::map<std::string, RouteFigures> routes = {};  ///< a record has the 300 busiest that had calls
   RouteFigures without_route = {};
   std::map<std::string, WebhookFigures> webhooks = {};
-  std::vector<Problem> problems = {};  ///< a record has up to 100, errors first
+  std::vector<std::string> otlp_listen = {};     ///< URLs
+  std::map<std::string, OtlpFigures> otlp = {};  ///< by signal; `unknown` has the requests with another path
+  std::vector<Problem> problems = {};            ///< a record has up to 100, errors first
 };
 
 std::string encode_figures(const Figures& figures);

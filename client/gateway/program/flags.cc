@@ -37,6 +37,16 @@ Take into_addresses(std::vector<broker::HostPort>& list) {
     return broker::parse_host_port(value).map([&](const broker::HostPort& one) { list.push_back(one); });
   };
 }
+/// A host without a port gets the usual ports of OTLP, for HTTP and for gRPC.
+Take into_otlp_addresses(std::vector<broker::HostPort>& list) {
+  return [add = into_addresses(list)](const std::string& value) -> base::Result<void> {
+    if (value.find_first_not_of("0123456789") == std::string::npos || value.find('/') != std::string::npos)
+      return fail(Errc::config,
+                  quote(value) + " is no host. Write one such as 127.0.0.1, or 127.0.0.1:4318 for one port");
+    if (value.find(':') != std::string::npos && !value.ends_with(']')) return add(value);
+    return add(value + ":4318").and_then([&] { return add(value + ":4317"); });
+  };
+}
 Take into_ranges(std::vector<web::IpRange>& list) {
   return [&list](std::string_view value) -> base::Result<void> {
     do {
@@ -89,6 +99,9 @@ std::vector<FlagRow> rows_of(Flags& flags, std::string& broker) {
        into_addresses(flags.client_cert_listen)},
       {"--admin-listen", "HOST:PORT", "an address that serves /metrics, /livez and /readyz [none]",
        into_addresses(flags.admin_listen)},
+      {"--otlp", "HOST[:PORT]",
+       "takes OpenTelemetry's logs, spans and metrics at the ports 4318 and 4317, or at PORT; may be repeated [none]",
+       into_otlp_addresses(flags.otlp)},
       {"--reuse-port", nullptr, "share the callers' ports with other gateways on this machine, to use more cores",
        into_switch(flags.reuse_port, true)},
       {"--tls-cert", "FILE",

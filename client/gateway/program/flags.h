@@ -15,7 +15,7 @@ struct Flags {
   Options options;
   std::vector<std::string> brokers;
   std::string cache_dir;
-  std::vector<broker::HostPort> listen, client_cert_listen, admin_listen;
+  std::vector<broker::HostPort> listen, client_cert_listen, admin_listen, otlp;
   std::vector<std::string> tls_certs, tls_keys;  ///< in pairs
   bool reuse_port = false;
   std::size_t max_connections = 50'000, max_address_connections = 1'000;

@@ -46,6 +46,15 @@ std::string metrics_page(const Figures& figures) {
     add("webhook_deliveries_total", "Posts that a receiver has taken.", webhook.delivered, {{"webhook", name}});
     add("webhook_failures_total", "Posts that have failed.", webhook.failed, {{"webhook", name}});
   }
+  for (const auto& [signal, counts] : figures.otlp) {
+    const Labels label{{"signal", signal}};
+    add("otlp_requests_total", "Export requests, with the refused ones.", counts.requests, label);
+    add("otlp_bytes_total", "The bodies of export requests, as they came.", counts.bytes, label);
+    add("otlp_stored_total", "Spans, lines or metrics that are durable.", counts.stored, label);
+    add("otlp_rejected_total", "Spans, lines or metrics that a partial success has left out.", counts.rejected, label);
+    for (const auto& [reason, requests] : counts.refusals)
+      add("otlp_refusals_total", "Export requests that got an error.", requests, {label[0], {"reason", reason}});
+  }
   std::map<std::string, int> problems;
   for (const Problem& problem : figures.problems) ++problems[problem.code];
   for (const auto& [code, count] : problems) add("problems", "Present problems.", count, {{"code", code}});

@@ -4,6 +4,7 @@
 
 #include "broker/app/process/service_manager.h"
 #include "broker/net/tcp.h"
+#include "client/gateway/otlp/protocol.h"
 #include "client/gateway/program/kept_usage.h"
 #include "client/gateway/program/metrics_page.h"
 
@@ -22,17 +23,19 @@ Process::Process(Flags flags, std::shared_ptr<CertificateFiles> certificates)
 
 base::Result<void> Process::listen() {
   for (const auto& address : flags_.listen)
-    if (auto done = listen_at(address, "listen", server_, tls_ ? &*tls_ : nullptr); !done) return done;
+    if (auto done = listen_at(address, "listen", front_, tls_ ? &*tls_ : nullptr); !done) return done;
   for (const auto& address : flags_.client_cert_listen)
-    if (auto done = listen_at(address, "client-cert-listen", server_, &*tls_with_certificates_); !done) return done;
+    if (auto done = listen_at(address, "client-cert-listen", front_, &*tls_with_certificates_); !done) return done;
+  for (const auto& address : flags_.otlp)
+    if (auto done = listen_at(address, "otlp", otlp_front_, tls_ ? &*tls_ : nullptr); !done) return done;
   for (const auto& address : flags_.admin_listen)
-    if (auto done = listen_at(address, "admin-listen", admin_server_, nullptr); !done) return done;
+    if (auto done = listen_at(address, "admin-listen", admin_pages_, nullptr); !done) return done;
   return {};
 }
 
-base::Result<void> Process::listen_at(const broker::HostPort& address, std::string_view label, web::Server& server,
+base::Result<void> Process::listen_at(const broker::HostPort& address, std::string_view label, web::Handler& handler,
                                       broker::TlsServer* tls) {
-  const bool is_for_callers = &server == &server_;
+  const bool is_for_callers = &handler != &admin_pages_;
   auto listener = broker::listen_tcp(loop_->events, {.host = address.host,
                                                      .port = address.port,
                                                      .reuse_port = flags_.reuse_port && is_for_callers,
@@ -42,20 +45,21 @@ base::Result<void> Process::listen_at(const broker::HostPort& address, std::stri
       broker::host_port_text(address.host.empty() ? "0.0.0.0" : address.host, (*listener)->port());
   ready_line_ += fmt::format(" {}={}", label, place);
   log_info("--{} is at {}", label, place);
-  if (is_for_callers) flags_.options.listen.push_back((tls != nullptr ? "https://" : "http://") + place);
+  auto& urls = &handler == &otlp_front_ ? flags_.options.otlp_listen : flags_.options.listen;
+  if (is_for_callers) urls.push_back((tls != nullptr ? "https://" : "http://") + place);
   web::BeginTls begin_tls;
   if (tls != nullptr)
     begin_tls = [tls](web::StreamPtr& stream, ByteSpan received) { return tls->upgrade(stream, received); };
   if (is_for_callers)
-    unopened_.emplace_back(std::move(*listener), std::move(begin_tls));
+    unopened_.push_back({std::move(*listener), std::move(begin_tls), &handler});
   else
-    server.listen(std::move(*listener));
+    admin_server_.listen(std::move(*listener));
   return {};
 }
 
 void Process::open_ports() {
-  for (auto& [listener, begin_tls] : std::exchange(unopened_, {}))
-    server_.listen(std::move(listener), std::move(begin_tls));
+  for (auto& [listener, begin_tls, handler] : std::exchange(unopened_, {}))
+    server_.listen(std::move(listener), std::move(begin_tls), handler);
 }
 
 base::Result<void> Process::run() {
@@ -174,6 +178,15 @@ void Process::Front::serve(web::Exchange& exchange) {
 
 void Process::Front::refuse(web::Exchange& exchange, int status, std::string_view why) {
   gateway ? gateway->refuse(exchange, status, why) : refuse_as_starting(exchange, random);
+}
+
+void Process::OtlpFront::serve(web::Exchange& exchange) {
+  if (front.gateway && front.gateway->is_ready()) return front.gateway->serve_otlp(exchange);
+  refuse(exchange, 503, "The gateway waits for its broker. Try again.");
+}
+
+void Process::OtlpFront::refuse(web::Exchange& exchange, int status, std::string_view why) {
+  otlp::answer_refusal(exchange, {status, {}, why});
 }
 
 void Process::AdminPages::serve(web::Exchange& exchange) {

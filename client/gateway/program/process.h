@@ -43,6 +43,17 @@ class Process {
     sasl::SecureRandom random;
     std::unique_ptr<Gateway> gateway;
   };
+  struct OtlpFront final : web::Handler {
+    explicit OtlpFront(const Front& of) : front(of) {}
+    void serve(web::Exchange& exchange) override;
+    void refuse(web::Exchange& exchange, int status, std::string_view why) override;
+    const Front& front;
+  };
+  struct Port {
+    std::unique_ptr<broker::Listener> listener;
+    web::BeginTls begin_tls;
+    web::Handler* handler;
+  };
   struct AdminPages final : web::Handler {
     explicit AdminPages(Process& of) : process(of) {}
     void serve(web::Exchange& exchange) override;
@@ -50,7 +61,7 @@ class Process {
     Process& process;
   };
 
-  base::Result<void> listen_at(const broker::HostPort& address, std::string_view label, web::Server& server,
+  base::Result<void> listen_at(const broker::HostPort& address, std::string_view label, web::Handler& handler,
                                broker::TlsServer* tls);
   void open_ports();
   void connect(Client& into, const std::string& job);
@@ -69,9 +80,10 @@ class Process {
   Clients clients_;
   int missing_clients_ = 0;
   Front front_;
+  OtlpFront otlp_front_{front_};
   AdminPages admin_pages_{*this};
   web::Server server_, admin_server_;
-  std::vector<std::pair<std::unique_ptr<broker::Listener>, web::BeginTls>> unopened_;
+  std::vector<Port> unopened_;
   std::string ready_line_ = "sluice-gateway ready";
   State state_ = State::serving;
   SteadyTime state_ends_{0};

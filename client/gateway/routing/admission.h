@@ -29,13 +29,14 @@ class Admission {
   void retire(Visit& visit) const;
   /// Whether the copy of `_auth` is recent enough.
   bool trusts_logins() const { return auth_.stale_for() <= desk_.context.options.trust_stale; }
+  /// Has the broker fetch an issuer's keys, at most once a second.
+  void ask_for_keys(const std::string& issuer);
 
  private:
   // Each of these returns false if it has dealt with the visit.
   bool find_route(Visit& visit) const;
   bool check_caller(Visit& visit, bool has_waited);
   bool count_call(Visit& visit);
-  void ask_for_keys(const std::string& issuer);
 
   Desk& desk_;
   const RouteTable& table_;

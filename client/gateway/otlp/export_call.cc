@@ -1,0 +1,233 @@
+#include "client/gateway/otlp/export_call.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <mutex>
+
+#include "client/gateway/targets/held_body.h"
+
+namespace sluice::gateway::otlp {
+namespace {
+
+constexpr Refusal kLargeRequest{413, refusals::kLargeBody.reason, kTooLarge},
+    kNotStored{503, refusals::kUnavailable.reason,
+               "The broker has not confirmed the records. Try again. `sluice gateway status` has the cause."},
+    kNoRoom{503, "disk_nearly_full", "A disk of the broker is nearly full, so it takes no telemetry. Try again later."},
+    kBusy{503, refusals::kOverloaded.reason, "The gateway holds as many export requests as it may. Try again."};
+
+}  // namespace
+
+/// The side thread has it alone during the call's turn.
+struct ExportCall::Cargo {
+  Budget::Share memory;
+  std::string request = {};  ///< the body, and later the result of decode()
+  Split split = {};
+};
+
+/// Gathers the outcomes of the records on the library's thread, so that the loop hears of them only once.
+struct ExportCall::Delivery {
+  struct Failure {
+    Error example;
+    std::vector<const RecordPlan*> records = {};
+  };
+
+  /// Returns true for the last outcome.
+  bool note(const RecordPlan& plan, const Result<Published>& outcome) {
+    const std::lock_guard lock(mutex);
+    if (outcome)
+      stored_items += plan.items;
+    else
+      failures.try_emplace(outcome.error().code, Failure{outcome.error()}).first->second.records.push_back(&plan);
+    return --missing == 0;
+  }
+
+  std::shared_ptr<const Cargo> cargo;
+  UniqueFunction<void(std::shared_ptr<Delivery>)> tell;
+  std::mutex mutex;
+  std::size_t missing = 0, stored_items = 0;
+  std::map<ErrorCode, Failure> failures;
+};
+
+ExportCall::ExportCall(Receiver& receiver, web::Exchange& exchange, OtlpFigures& figures)
+    : receiver_(receiver),
+      exchange_(exchange),
+      figures_(figures),
+      cargo_(std::make_shared<Cargo>(Cargo{Budget::Share(receiver.memory_)})),
+      deadline_(receiver.context_.clock, [this] { refuse(when_late_, "the request was not stored in time"); }) {}
+
+void ExportCall::begin() {
+  ++figures_.requests;
+  const auto form = form_of(exchange_.request());
+  if (!form) return refuse(form.error());
+  form_ = *form;
+  const auto sender = receiver_.senders_.identify(exchange_);
+  if (!sender) return refuse(sender.error().refusal, sender.error().cause);
+  if (exchange_.request().length.value_or(0) > most_body_bytes()) return refuse(kLargeRequest);
+  deadline_.set(std::chrono::seconds(30));
+  read();
+}
+
+std::size_t ExportCall::most_body_bytes() const {
+  return kMostRequestBytes + (form_.encoding == Encoding::grpc ? kGrpcPrefixBytes : 0);
+}
+
+void ExportCall::read() {
+  exchange_.pull([this](const base::Result<web::Piece>& piece) {
+    if (cargo_) piece ? take(*piece) : refuse(refusal_of_body(piece.error()), piece.error().message);
+  });
+}
+
+/// A body takes its memory as its bytes arrive, so a mere Content-Length takes none.
+void ExportCall::take(const web::Piece& piece) {
+  std::string& body = cargo_->request;
+  const std::size_t size = body.size() + piece.bytes.size();
+  if (size > most_body_bytes()) return refuse(kLargeRequest);
+  if (size > room_) {
+    const std::size_t room =
+        piece.last ? size : std::min(4 * size, exchange_.request().length.value_or(most_body_bytes()));
+    if (!cargo_->memory.take(room - room_)) return refuse(kBusy);
+    room_ = room;
+    std::string larger;  // a string that has bytes would double its size
+    larger.reserve(room);
+    body.swap(larger.append(body));
+  }
+  body += piece.bytes;
+  figures_.bytes += piece.bytes.size();
+  if (!piece.last) return read();
+  // These come behind the body, because some exporters take an earlier answer for a broken connection.
+  if (receiver_.broker_away_.is_raised()) return refuse(kNotStored, "the gateway does not reach its broker");
+  if (receiver_.disks_.is_nearly_full()) return refuse(kNoRoom);
+  when_late_ = kBusy;
+  deadline_.set(kPatience);
+  receiver_.awaiting_thread_.push_back(*this);
+  receiver_.decode_next();
+}
+
+UniqueFunction<void()> ExportCall::take_turn() {
+  unlink();
+  deadline_.clear();
+  const auto tell =
+      receiver_.context_.on_loop(life_, [this](const base::Result<void>& decoded) { on_decoded(decoded); });
+  return [cargo = cargo_, form = form_, tell] {
+    const auto split_request = [&](std::string request) {
+      cargo->request = std::move(request);
+      return split(form.signal, cargo->request).map([&](Split made) { cargo->split = std::move(made); });
+    };
+    tell(decode(form, std::move(cargo->request)).and_then(split_request));
+  };
+}
+
+void ExportCall::on_decoded(const base::Result<void>& decoded) {
+  if (!decoded) {
+    const Refusal& kind = decoded.error().code == Errc::too_large ? kLargeRequest : refusals::kBadRequest;
+    return refuse({kind.status, kind.reason, decoded.error().message});
+  }
+  const Split& made = cargo_->split;
+  if (!cargo_->memory.take(std::max(cargo_->request.capacity(), room_) - room_ + made.bytes)) return refuse(kBusy);
+  // The login may have ended while the body came.
+  const auto sender = receiver_.senders_.identify(exchange_);
+  if (!sender) return refuse(sender.error().refusal, sender.error().cause);
+  rejections_ = made.rejections;
+  for (const RecordPlan& plan : made.records) unstored_.push_back(&plan);
+  std::map<std::string_view, std::string> denied;
+  if (form_.signal != Signal::metrics || !sender->may_write_any())
+    for (const std::string& service : made.services)
+      if (!sender->may_write(service)) denied.emplace(service, sender->lacks_right_for(service));
+  reject_services(denied);
+  when_late_ = kNotStored;
+  deadline_.set(kPatience + Millis(500));  // the producer's own error comes first, and says more
+  store();
+}
+
+void ExportCall::reject_services(const std::map<std::string_view, std::string>& reasons) {
+  std::erase_if(unstored_, [&](const RecordPlan* plan) {
+    const auto found = reasons.find(plan->service);
+    if (found != reasons.end()) rejections_.add(plan->items, found->second);
+    return found != reasons.end();
+  });
+}
+
+void ExportCall::store() {
+  unlink();
+  std::set<std::string_view> services;
+  for (const RecordPlan* plan : unstored_) services.insert(plan->service);
+  std::map<std::string_view, std::string> refused;
+  bool must_wait = false;
+  for (const std::string_view service : services) {
+    const std::string topic = topic_of(form_.signal, service);
+    const TopicKeeper::State state = receiver_.topics_.want(topic);
+    if (state == TopicKeeper::State::unavailable)
+      return refuse(kNotStored, "the gateway can't create the topic " + topic);
+    if (state == TopicKeeper::State::refused)
+      refused[service] = fmt::format(
+          "A limit keeps the gateway from creating the topic {}. `sluice gateway status` has the remedy.", topic);
+    must_wait |= state == TopicKeeper::State::wanted;
+  }
+  reject_services(refused);
+  if (must_wait) return receiver_.awaiting_topics_.push_back(*this);
+  unstored_.empty() ? succeed() : publish();
+}
+
+void ExportCall::publish() {
+  const auto delivery = std::make_shared<Delivery>();
+  delivery->cargo = cargo_;
+  delivery->missing = unstored_.size();
+  delivery->tell =
+      receiver_.context_.on_loop(life_, [this](const std::shared_ptr<Delivery>& done) { on_delivery(*done); });
+  for (const RecordPlan* plan : std::exchange(unstored_, {}))
+    receiver_.producer().publish(topic_of(form_.signal, plan->service), receiver_.writer_.write(form_.signal, *plan),
+                                 [delivery, plan](const Result<Published>& outcome) {
+                                   if (delivery->note(*plan, outcome)) delivery->tell(delivery);
+                                 });
+}
+
+void ExportCall::on_delivery(const Delivery& delivery) {
+  figures_.stored += delivery.stored_items;
+  if (delivery.failures.empty()) receiver_.cannot_publish_.clear();
+  for (const auto& [code, failure] : delivery.failures) {
+    if (code == ErrorCode::unknown_topic || code == ErrorCode::unknown_topic_id) {
+      for (const RecordPlan* plan : failure.records) receiver_.topics_.forget(topic_of(form_.signal, plan->service));
+      unstored_.insert(unstored_.end(), failure.records.begin(), failure.records.end());
+    } else if (code == ErrorCode::too_large || code == ErrorCode::invalid_record) {
+      const std::string why = fmt::format("The topic's settings refuse a record: {}.", failure.example.message);
+      for (const RecordPlan* plan : failure.records) rejections_.add(plan->items, why);
+    } else {
+      receiver_.cannot_publish_.raise("the gateway can't store telemetry", asking_for(kGatewaysRight, failure.example));
+      return refuse(kNotStored, failure.example.message);
+    }
+  }
+  if (!unstored_.empty() && std::exchange(has_retried_, true)) return refuse(kNotStored, "a topic was deleted");
+  store();
+}
+
+void ExportCall::succeed() {
+  figures_.rejected += rejections_.items;
+  if (!rejections_.reasons.empty()) note_error(rejections_.reasons);
+  answer_success(exchange_, form_, rejections_);
+  end();
+}
+
+void ExportCall::refuse(const Refusal& refusal, std::string_view cause) {
+  ++figures_.refusals[std::string(refusal.reason)];
+  note_error(cause.empty() ? refusal.detail : cause);
+  answer_refusal(exchange_, refusal);
+  end();
+}
+
+void ExportCall::note_error(std::string_view text) {
+  constexpr std::size_t kMostBytes = 1'000;
+  figures_.last_error = fmt::format("from {}: {}", exchange_.peer().address_text, text.substr(0, kMostBytes));
+  figures_.last_error_ms = receiver_.context_.clock.wall().count();
+}
+
+/// The exchange lasts until the exporter has read the answer.
+void ExportCall::end() {
+  unlink();
+  deadline_.clear();
+  life_.renew();
+  unstored_ = std::vector<const RecordPlan*>();
+  cargo_.reset();
+}
+
+}  // namespace sluice::gateway::otlp

@@ -1,0 +1,54 @@
+// Serves the ports of --otlp. It holds the parts that all export calls share.
+//
+// Invariants: one request at a time is decoded, and the next one begins only when the last one's memory is counted.
+// Thread safety: the loop's thread. All calls end before it. Owner: Gateway.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+
+#include "client/gateway/exports/split.h"
+#include "client/gateway/otlp/disk_watch.h"
+#include "client/gateway/otlp/senders.h"
+#include "client/gateway/otlp/side_thread.h"
+#include "client/gateway/otlp/topic_keeper.h"
+#include "client/gateway/targets/budget.h"
+
+namespace sluice::gateway::otlp {
+
+class ExportCall;
+
+class Receiver {
+ public:
+  /// `broker_away` is raised while the gateway does not reach its broker.
+  Receiver(Desk& desk, Admission& admission, const FollowedKeys& auth, const ProblemSlot& broker_away);
+
+  void serve(web::Exchange& exchange);
+  const std::map<std::string, OtlpFigures>& figures() const { return figures_; }
+
+ private:
+  friend class ExportCall;
+
+  void decode_next();
+  void resume_calls();
+  /// A producer takes a place at the broker, so the first record makes it.
+  const Producer& producer();
+
+  const Context& context_;
+  Senders senders_;
+  const ProblemSlot& broker_away_;
+  const Budget memory_{context_.options.bounds.otlp_bytes};
+  Roster<RosterEntry> awaiting_thread_, awaiting_topics_;  ///< of ExportCall
+  bool is_decoding_ = false;
+  TopicKeeper topics_{context_, [this] { resume_calls(); }};
+  DiskWatch disks_{context_};
+  RecordWriter writer_;
+  std::optional<Producer> producer_;
+  ProblemSlot cannot_publish_{context_.problems};
+  std::map<std::string, OtlpFigures> figures_;
+  web::Lifetime life_;
+  SideThread thread_;
+};
+
+}  // namespace sluice::gateway::otlp

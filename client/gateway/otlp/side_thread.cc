@@ -1,0 +1,38 @@
+#include "client/gateway/otlp/side_thread.h"
+
+#include "protocol/base/start_thread.h"
+
+namespace sluice::gateway::otlp {
+
+SideThread::~SideThread() {
+  {
+    const std::lock_guard lock(mutex_);
+    ends_ = true;
+  }
+  changed_.notify_one();
+  if (thread_.joinable()) thread_.join();
+}
+
+base::Result<void> SideThread::run(UniqueFunction<void()> job) {
+  if (!thread_.joinable()) {
+    auto started = start_thread([this] {
+      while (auto next = await_job()) next();
+    });
+    if (!started) return fail(started.error());
+    thread_ = std::move(*started);
+  }
+  {
+    const std::lock_guard lock(mutex_);
+    job_ = std::move(job);
+  }
+  changed_.notify_one();
+  return {};
+}
+
+UniqueFunction<void()> SideThread::await_job() {
+  std::unique_lock lock(mutex_);
+  changed_.wait(lock, [this] { return ends_ || job_; });
+  return std::exchange(job_, nullptr);
+}
+
+}  // namespace sluice::gateway::otlp
