@@ -4,6 +4,7 @@ import re
 import shlex
 import urllib.parse
 
+import otlp
 import test_looks
 from broker import wait_until
 from browser import NARROW, WIDE
@@ -23,12 +24,14 @@ class GatewayPages(GatewayVerbs, test_looks.LooksTest, GatewayTest):
         self.verb(f"webhook add acme --topic shop.clicks --url http://127.0.0.1:{service.port}/in?token=hidden")
         self.local("queue pause sluice-gateway.webhook.acme")
         self.page.sees("service orders", "No gateway has reported")
-        for gateway in (self.gateway(), self.gateway()):
+        for gateway in (otlp.start(self).gateway, otlp.start(self).gateway):
+            otlp.Receiver(gateway).export(otlp.traces("shop", [otlp.span(1, 1), otlp.span(0, 1), otlp.span(0, 2)]))
             self.assertEqual([gateway.get("/orders").status, gateway.get("/price").status, gateway.stream("/live").status], [200, 401, 200])
         self.route("newer", check=True, colour="red")  # a new problem makes both report at once
         self.page.sees("service orders everybody 2 0 0", "Role:partner 2 0 2", "'newer' answers 503", "'acme' is paused", without=["hidden"])
         wait_until(lambda: re.search(r"stream shop.clicks everybody .* 2 ?\n", self.page.text()), "two streams are open")
         self.assertEqual(self.page.text().count("answers 503"), 1)
+        self.page.sees("traces 2 0 2 4", "A span has a bad id")
         self.check("full-gateways")
         reason = self.logged(route="price")["reason"]
         self.logged(route="orders")

@@ -16,8 +16,8 @@ class DevRun(CliTest):
         return OnTerminal(self, *self.node.command(), *words, program=str(ROOT / "scripts/run-gateway"))
 
     def test_its_commands_work_and_ctrl_c_keeps_the_usage(self):
-        terminal = self.run_both("--", "--listen", "127.0.0.1:0")
-        terminal.expect(r"curl .*/clicks")
+        terminal = self.run_both("--", "--listen", "127.0.0.1:0", "--otlp", "127.0.0.1:0")
+        terminal.expect(r"OTLP_ENDPOINT=http://127.0.0.1:\d+")
         self.node.native_port = re.search(r"native=\S+:(\d+)", terminal.screen)[1]
         add, post = re.findall(r"  ((?:sluice gateway|curl) .*)\r?", terminal.screen.replace("\r", ""))
         shell = {"shell": True, "capture_output": True, "env": self.environment(PATH=f"{pathlib.Path(binary()).parent}:{os.environ['PATH']}")}

@@ -37,6 +37,7 @@ export interface Gateway {
   withoutRoute: number;
   routes: Fields;
   webhooks: Fields;
+  otlp: Fields;
   problems: GatewayProblem[];
 }
 
@@ -51,6 +52,7 @@ export const gatewayOf = (id: string, told: Fields): Gateway => ({
   withoutRoute: amountOf(fieldsOf(told.without_route).calls),
   routes: fieldsOf(told.routes),
   webhooks: fieldsOf(told.webhooks),
+  otlp: fieldsOf(told.otlp),
   problems: listOf(told.problems).map(fieldsOf).map((one) => ({ text: textOf(one.text), advice: textOf(one.advice), isError: one.is_error !== false })),
 });
 
@@ -95,3 +97,23 @@ export function webhookFigures(gateways: Gateway[], name: string): { delivered: 
   const parts = gateways.map(({ webhooks }) => fieldsOf(webhooks[name]));
   return { delivered: total(parts, "delivered"), lastError: parts.map((part) => textOf(part.last_error)).find(Boolean) ?? "" };
 }
+
+export interface SignalFigures {
+  signal: string;
+  requests: number;
+  refused: number;
+  stored: number;
+  rejected: number;
+  lastError: string;
+  lastErrorMs: number;
+}
+
+/** It is empty if no gateway takes OTLP. */
+export const otlpFigures = (gateways: Gateway[]): SignalFigures[] =>
+  ["logs", "traces", "metrics", "unknown"].filter((signal) => gateways.some(({ otlp }) => signal in otlp)).map((signal) => {
+    const parts = gateways.map(({ otlp }) => fieldsOf(otlp[signal]));
+    const total = (name: string): number => sum(parts.map((one) => amountOf(one[name])));
+    const latest = parts.reduce((one, other) => (amountOf(other.last_error_ms) > amountOf(one.last_error_ms) ? other : one));
+    const refused = sum(parts.flatMap((one) => Object.values(fieldsOf(one.refusals)).map(amountOf)));
+    return { signal, requests: total("requests"), refused, stored: total("stored"), rejected: total("rejected"), lastError: textOf(latest.last_error), lastErrorMs: amountOf(latest.last_error_ms) };
+  });

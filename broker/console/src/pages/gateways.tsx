@@ -1,7 +1,7 @@
 // One set of gateways, with its routes and webhooks.
 import type { VNode } from "preact";
 import { ago, count, number, visible } from "../format";
-import { type Fields, type RouteFigures, routeFigures, sum, textOf, textsOf, webhookFigures } from "../gateways/figures";
+import { type Fields, type RouteFigures, otlpFigures, routeFigures, sum, textOf, textsOf, webhookFigures } from "../gateways/figures";
 import { CallTiles, SetProblems, p99Of, placeOf } from "../gateways/parts";
 import { type Definition, type GatewaySet, chosenSet, hrefInSet, nameFlag, useGatewaySet } from "../gateways/set";
 import { Tabs } from "../parts/navigation";
@@ -66,6 +66,23 @@ function Webhooks({ set }: { set: GatewaySet }): VNode {
   );
 }
 
+function Otlp({ set }: { set: GatewaySet }): VNode | null {
+  const rows = otlpFigures(set.gateways);
+  return rows.length === 0 ? null : (
+    <section>
+      <h2>OpenTelemetry</h2>
+      <Table label="OpenTelemetry" rows={rows} keyOf={({ signal }) => signal} columns={[
+        { name: "Signal", cell: ({ signal }) => signal },
+        { name: "Requests", figure: true, cell: ({ requests }) => number(requests) },
+        { name: "Refused", figure: true, cell: ({ refused }) => number(refused) },
+        { name: "Stored items", figure: true, cell: ({ stored }) => number(stored) },
+        { name: "Rejected items", figure: true, cell: ({ rejected }) => number(rejected) },
+        { name: "Last error", cell: ({ lastError, lastErrorMs }) => (lastError ? <>{ago(lastErrorMs, set.nowMs)}<div class="quiet">{visible(lastError, 300)}</div></> : "-") },
+      ]} />
+    </section>
+  );
+}
+
 function Instances({ set }: { set: GatewaySet }): VNode {
   return (
     <Table label="Instances" rows={set.gateways} keyOf={({ id }) => id} columns={[
@@ -102,6 +119,7 @@ function WholeSet({ set }: { set: GatewaySet }): VNode {
       <SetProblems set={set} />
       <section><h2>Routes</h2><Routes set={set} /></section>
       <section><h2>Webhooks</h2><Webhooks set={set} /></section>
+      <Otlp set={set} />
       {gateways.length > 0 && <section><h2>Instances</h2><Instances set={set} /><p class="quiet">Each gateway counts from its start.</p></section>}
     </>
   );

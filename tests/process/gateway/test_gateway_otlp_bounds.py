@@ -1,0 +1,124 @@
+"""Huge and malformed export requests cost the gateway little, and a broker in trouble makes exporters try again."""
+import gzip
+import pathlib
+import re
+import shutil
+import signal
+import zlib
+from concurrent.futures import ThreadPoolExecutor
+
+import grpc
+import zstandard
+
+import otlp
+from broker import wait_until
+from gateways import GatewayTest
+
+MIB = 1 << 20
+LINES = otlp.logs("shop", [otlp.line("paid")])
+
+
+def field(number, content):
+    size, head = len(content), [number << 3 | 2]
+    while size > 127:
+        head.append(size & 127 | 128)
+        size >>= 7
+    return bytes([*head, size]) + content
+
+
+def request(items, resource_bytes=0):
+    return field(1, field(1, field(1, field(1, b"k" * resource_bytes))) + field(2, items))
+
+
+def many_traces(count):
+    return b"".join(field(2, field(1, b"%016d" % nth) + field(2, b"12345678")) for nth in range(count))
+
+
+class OtlpBounds(GatewayTest):
+    def peak_mib(self):
+        return int(re.search(r"VmHWM:\s*(\d+)", pathlib.Path(f"/proc/{self.gateways[-1].process.pid}/status").read_text())[1]) >> 10
+
+    def grpc_code(self, receiver, body, **more):
+        with self.assertRaises(grpc.RpcError) as raised:
+            receiver.call("logs", body, **more)
+        return raised.exception.code()
+
+    def assert_retry(self, answer):
+        self.assertEqual((answer.status, answer.headers["Retry-After"]), (503, "1"), answer.body)
+
+    def test_four_mib_pass_and_no_byte_more(self):
+        receiver = otlp.start(self)
+        largest, larger = (field(15, bytes(4 * MIB - 5 + more)) for more in (0, 1))
+        for name, pack in {"identity": lambda body: iter([body]), "gzip": gzip.compress, "deflate": zlib.compress, "zstd": zstandard.compress}.items():
+            self.assertEqual([receiver.post("logs", pack(one), Content_Encoding=name).status for one in (largest, larger)], [200, 413], name)
+        self.assertEqual(receiver.post("logs", None, Content_Length=str(len(larger))).status, 413)
+        for packing in (grpc.Compression.NoCompression, grpc.Compression.Gzip):
+            self.assertEqual(receiver.call("logs", largest, compression=packing), b"")
+            self.assertEqual(self.grpc_code(receiver, larger * 2, compression=packing), grpc.StatusCode.RESOURCE_EXHAUSTED)
+
+    def test_a_request_that_would_expand_takes_little_memory(self):
+        receiver = otlp.start(self)
+        before = self.peak_mib()
+        empty_spans = receiver.post("traces", request(field(2, b"") * 2_000_000))
+        self.assertEqual(otlp.from_protobuf("traces", empty_spans.body, "Response")["partialSuccess"]["rejectedSpans"], "2000000")
+        deep = b""
+        for _ in range(5_000):
+            deep = field(5, field(1, deep))
+        for status, words, answer in ((413, b"4 MiB", receiver.post("logs", gzip.compress(bytes(MIB)) * 2_000, Content_Encoding="gzip")),
+                                      (413, b"64 MiB", receiver.post("traces", request(many_traces(20_000), 400_000))),
+                                      (413, b"64 MiB", receiver.post("logs", field(1, field(2, field(2, b""))) * 600_000)),
+                                      (400, b"96 levels", receiver.post("logs", request(field(2, field(5, deep))))),
+                                      (400, b"96 levels", receiver.post("logs", b'{"resourceLogs":' + b"[" * 4_000_000, "json"))):
+            self.assertEqual((answer.status, words in answer.body), (status, True), answer.body)
+        self.assertLess(self.peak_mib() - before, 100)
+        self.assertEqual(receiver.export(LINES), {})
+
+    def test_bodies_under_way_have_a_limit_and_a_sender_that_leaves_makes_room(self):
+        receiver = otlp.start(self)
+        front = receiver.gateway
+        held = []
+        for _ in range(32):
+            held.append(front.send("POST", "/v1/logs", bytes(4 * MIB - 1), port=receiver.port, Content_Type="application/json", Content_Length=str(4 * MIB)))
+        wait_until(lambda: front.metric('otlp_bytes_total{signal="logs"}') == 32 * (4 * MIB - 1), "the gateway holds the bodies")
+        self.assert_retry(receiver.post("logs", b"{}", "json"))
+        held[0].close()
+        self.assertEqual(receiver.export(LINES), {})
+
+    def test_a_stalled_broker_gives_503_and_its_records_count_as_memory(self):
+        receiver = otlp.start(self)
+        for one in (LINES, otlp.traces("shop", [otlp.span(1, 1)])):
+            receiver.export(one)
+        before, large = self.peak_mib(), request(many_traces(100), 400_000)
+        self.node.process.send_signal(signal.SIGSTOP)
+        try:
+            with ThreadPoolExecutor(21) as pool:
+                code = pool.submit(self.grpc_code, receiver, otlp.to_protobuf(LINES))
+                for answer in pool.map(lambda _: receiver.post("traces", large), range(20)):
+                    self.assert_retry(answer)
+        finally:
+            self.node.process.send_signal(signal.SIGCONT)
+        self.assertEqual(code.result(), grpc.StatusCode.UNAVAILABLE)
+        self.assertGreater(receiver.gateway.metric('otlp_refusals_total{signal="traces",reason="overloaded"}'), 0)
+        self.assertLess(self.peak_mib() - before, 256)
+        self.assertEqual(receiver.post_patiently("traces", large).status, 200)
+        receiver.gateway.stop()
+
+    def test_a_broker_that_is_away_gives_503(self):
+        receiver = otlp.start(self)
+        self.node.kill()
+        late = otlp.start(self, "--cache-dir", "", ready=False)
+        for one in (late, receiver):
+            self.assert_retry(one.post("logs", otlp.to_protobuf(LINES)))
+        self.node.start()
+        self.assertEqual([late.export(LINES), receiver.export(LINES)], [{}, {}])
+
+    def test_a_nearly_full_disk_is_left_to_other_producers(self):
+        self.node.settings["disk.min_free_bytes"] = str(shutil.disk_usage(self.node.data).free * 2 // 3)
+        self.node.restart()
+        receiver = otlp.start(self)
+        receiver.gateway.await_problem("otlp_paused")
+        self.assert_retry(receiver.post("logs", otlp.to_protobuf(LINES)))
+        self.local("produce orders paid --create")
+        del self.node.settings["disk.min_free_bytes"]
+        self.node.restart()
+        self.assertEqual(receiver.export(LINES), {})
