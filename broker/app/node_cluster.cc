@@ -1,5 +1,6 @@
 // Node, as a member of a cluster: its peer port, its start, and the blocking work of `invite` and `join`.
 #include <fmt/core.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -12,6 +13,7 @@
 #include "broker/app/node_thread.h"
 #include "broker/app/process/log_writer.h"
 #include "broker/core/node_changes.h"
+#include "broker/core/telemetry_share.h"
 #include "broker/net/resolve.h"
 #include "broker/net/tcp.h"
 #include "broker/peer/newcomer.h"
@@ -81,6 +83,9 @@ Result<void> Node::describe_peer(NodeInfo& self) const {
   self.instance = key_.instance;
   self.level = settings_.level;
   self.max_batch_bytes = settings_.kafka_max_request_bytes;
+  if (struct statvfs disk{}; ::statvfs(settings_.data_dir.c_str(), &disk) == 0)
+    self.telemetry_bytes = percent_of(std::uint64_t{disk.f_frsize} * disk.f_blocks,
+                                      static_cast<std::uint64_t>(settings_.telemetry_disk_percent));
   return {};
 }
 

@@ -160,6 +160,7 @@ std::string encode_node_row(const NodeInfo& node) {
   row.set_level(node.level);
   row.set_level_due_ms(node.level_due_ms);
   row.set_name(node.name);
+  row.set_telemetry_bytes(node.telemetry_bytes);
   return serialized(row);
 }
 
@@ -194,7 +195,8 @@ Result<NodeInfo> decode_node_row(std::string_view value) {
                   row->drained(),
                   row->level(),
                   row->level_due_ms(),
-                  row->name().substr(0, kMaxHostSize)};
+                  row->name().substr(0, kMaxHostSize),
+                  row->telemetry_bytes()};
 }
 
 std::string encode_number_row(std::int64_t value) {

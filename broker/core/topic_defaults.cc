@@ -43,6 +43,9 @@ Result<TopicDefaults> change_topic_defaults(const TopicDefaults& from, std::span
   }
   const auto settings = change_topic_settings({}, all, false);
   if (!settings) return fail(settings.error());
+  if ((settings->given & kTelemetryBit) != 0)
+    return fail(Errc::config,
+                "the default of retention.bytes can't be 'share': new topics of telemetry get a share anyway");
   TopicDefaults defaults;
   for (TopicSettingText& setting : describe_topic_settings(*settings))
     if (!setting.is_default) defaults.emplace(std::move(setting.name), std::move(setting.value));

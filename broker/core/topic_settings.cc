@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "broker/core/comma_list.h"
+#include "broker/core/telemetry_share.h"
 #include "protocol/base/words.h"
 
 namespace sluice::broker {
@@ -327,7 +328,7 @@ void restore_default(const Setting& setting, TopicSettings& settings) {
   settings.given &= ~setting.bit;
 }
 
-constexpr std::uint32_t kStorageBit = 1U << 11;
+constexpr std::uint32_t kSegmentBytesBit = 1U << 7, kStorageBit = 1U << 11;
 
 Result<void> set_storage(TopicSettings& settings, std::string_view name, std::string_view value) {
   const bool memory = same_word(value, "memory");
@@ -396,6 +397,9 @@ Result<void> set_topic_setting(TopicSettings& settings, std::string_view name, s
   const Setting& found = **setting;
   if (!value) {
     restore_default(found, settings);
+  } else if (found.bit == kRetentionBytesBit && same_word(plain_value(found.type, *value), kShareValue)) {
+    restore_default(found, settings);
+    settings.given |= kTelemetryBit;
   } else {
     if (auto set = found.set(settings, name, plain_value(found.type, *value)); !set) return set;
     settings.given |= found.bit;
@@ -410,6 +414,10 @@ TopicSettings with_defaults(TopicSettings settings, const TopicDefaults& default
     settings.inherited.erase("retention.bytes");
     settings.inherited.erase("cleanup.policy");
   }
+  if ((settings.given & kTelemetryBit) != 0) {
+    settings.inherited.erase("retention.bytes");
+    settings.inherited.erase("segment.bytes");
+  }
   if (settings.inherited == before) return settings;
   for (const Setting& setting : kSettings)
     if ((before.contains(setting.name) || settings.inherited.contains(setting.name)) && !is_given(setting, settings))
@@ -418,12 +426,22 @@ TopicSettings with_defaults(TopicSettings settings, const TopicDefaults& default
   return settings;
 }
 
+void set_share(TopicSettings& settings, std::uint64_t retention_bytes) {
+  if ((settings.given & kRetentionBytesBit) == 0)
+    settings.retention_bytes = settings.has_share() ? static_cast<std::int64_t>(retention_bytes) : -1;
+  // The segments follow an own size, too. Those of a small share would be too many for it.
+  if ((settings.given & kSegmentBytesBit) == 0)
+    settings.segment_bytes =
+        std::clamp(static_cast<std::uint64_t>(settings.retention_bytes) / 8,
+                   settings.has_share() ? kMinRawSegmentBytes : kMinSegmentBytes, TopicSettings().segment_bytes);
+}
+
 Result<TopicSettings> change_topic_settings(const TopicSettings& from, std::span<const TopicSettingChange> changes,
                                             bool replace) {
   TopicSettings settings = from;
   if (replace) {
     settings = with_defaults(defaults_of(from.storage), from.inherited);
-    settings.given = from.given & kStorageBit;
+    settings.given = from.given & (kStorageBit | kTelemetryBit);
   }
   for (const TopicSettingChange& change : changes)
     if (auto made = make_change(settings, change); !made) return fail(made.error());
@@ -480,6 +498,8 @@ std::vector<TopicSettingText> describe_topic_settings(const TopicSettings& setti
     text.default_value = value_of(setting, setting.set == set_storage ? of_no_topic : defaults);
     if (const std::string* const inherited = inherited_value(setting, settings))
       text.built_in = std::exchange(text.default_value, *inherited);
+    if (settings.has_share() && (setting.bit & (kRetentionBytesBit | kSegmentBytesBit) & ~settings.given) != 0)
+      text.default_value = text.value;
     text.is_default = !is_given(setting, settings) && text.value == text.default_value;
     text.type = setting.type;
     text.help = setting.help;

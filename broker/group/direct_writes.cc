@@ -54,10 +54,10 @@ bool DirectWrites::suits(const Stretch& stretch) const {
     const auto writer = writers_.find(stretch.partition);
     if (writer == writers_.end() || !writer->second.busy) return false;
   }
-  // Coordinators and spools need the content of their batches in a replay.
+  // Coordinators and spools need the content of their batches in a replay. A share has no room for space ahead of runs.
   const Partition* const partition = group_.find(stretch.partition);
   return partition != nullptr && partition->log && !partition->latest && !is_spool(stretch.partition) &&
-         !partition->failed && group_.context.observer.allows_runs();
+         !partition->failed && !partition->state.settings().has_share() && group_.context.observer.allows_runs();
 }
 
 /// A device serves its writes in turn, so records that go through the journal wait for these bytes.

@@ -6,6 +6,7 @@
 
 #include "broker/core/coordinator_topics.h"
 #include "broker/group/group_log.h"
+#include "broker/group/share_keeper.h"
 
 namespace sluice::broker {
 
@@ -81,6 +82,7 @@ std::optional<Result<std::uint64_t>> PartitionMachine::apply(const Command& comm
       partition->set_memory_bound();
     else
       partition->log->set_segment_limits(alter->settings.segment_bytes, alter->settings.segment_ms);
+    group_.shares->changed(alter->partition);
     return Result<std::uint64_t>(0);
   }
   if (const auto* reserve = std::get_if<ReserveOffsetsCommand>(&command)) {
@@ -126,6 +128,7 @@ Result<std::uint64_t> PartitionMachine::create_partition(const CreatePartitionCo
   if (keeps_latest_records(create.partition.topic)) partition->latest = std::make_shared<LatestRecords>();
   if (group_.capture) partition->captured = group_.capture->number();
   group_.partitions[create.partition] = std::move(partition);
+  group_.shares->changed(create.partition);
   return 0;
 }
 
@@ -148,6 +151,7 @@ void PartitionMachine::delete_partition(const PartitionId& id) {
   }
   group_.compacted.erase(id);
   group_.partitions.erase(it);
+  group_.shares->changed(id);
   group_.context.observer.partition_changed(id, true);
 }
 
@@ -185,6 +189,7 @@ Result<void> PartitionMachine::restore(const Checkpoint& checkpoint) {
     if (const Partition* made = group_.find(from.id)) partition->table_feed = made->table_feed;
     if (keeps_latest_records(from.id.topic)) partition->latest = std::make_shared<LatestRecords>();
     group_.partitions[from.id] = std::move(partition);
+    group_.shares->changed(from.id);
   }
   for (const CheckpointedRecords& from : checkpoint.latest) {
     const Partition* const partition = group_.find(from.id);

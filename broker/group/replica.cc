@@ -17,7 +17,9 @@ Replica::Replica(RaftGroupId group, std::string directory, ReplicaContext& conte
       group_{.id = group, .directory = std::move(directory), .context = context, .log = log_},
       deleted_logs_(context.disk, group_.directory),
       queues_(std::make_unique<QueueMachine>(group_, appends_, partitions_)),
+      shares_(std::make_unique<ShareKeeper>(group_, appends_, spill_)),
       state_(group_, {queues_.get(), &partitions_, &tables_}) {
+  group_.shares = shares_.get();
   group_.stop = [this](const Error& why, bool fatal) { stop(why, fatal); };
   if (group_.id == kControllerGroup) tables_.add(kClusterTable);
 }
@@ -124,7 +126,10 @@ void Replica::read_applied(const PartitionId& id, Offset offset, std::size_t max
 void Replica::announce() {
   const GroupLeadership is = leadership();
   if (is.leader == announced_.leader && is.term == announced_.term && is.ready == announced_.ready) return;
-  if (is.ready && (!announced_.ready || is.term != announced_.term)) state_.lead();
+  if (is.ready && (!announced_.ready || is.term != announced_.term)) {
+    state_.lead();
+    shares_->lead();
+  }
   const bool lost = std::exchange(announced_, is).ready && !is.ready;
   context_.observer.leadership_changed(group_.id, is);
   if (!lost) return;
@@ -140,6 +145,7 @@ void Replica::leadership_lost(const Error& why) {
   const Error elsewhere{why.code == Errc::leadership_lost ? Errc::not_leader : why.code, why.message};
   state_.follow(elsewhere);
   appends_.lose(why, elsewhere);
+  shares_->follow(elsewhere);
 }
 
 void Replica::stop_requests(const Error& why) {

@@ -5,6 +5,7 @@
 
 #include "broker/core/table_feed.h"
 #include "broker/group/replica.h"
+#include "broker/group/share_keeper.h"
 #include "protocol/base/log.h"
 
 namespace sluice::broker {
@@ -24,6 +25,7 @@ bool Replica::apply_committed() {
     const SharedBytes* const next = log_.next();
     if (next == nullptr) break;
     if (recovering() && log_.next_type() == EntryType::command && spill_.comes_first(*next)) break;
+    if (log_.next_type() == EntryType::command && shares_->delays(*next)) break;
     const GroupLog::Committed entry = log_.take();
     if (entry.type != EntryType::command) continue;
     // All replicas fail at the same entry. If that ended their processes, one entry would end the whole cluster.
@@ -32,6 +34,7 @@ bool Replica::apply_committed() {
            !log_.replicated());
   }
   if (applied_index() == before) return false;
+  if (!log_.has_committed()) shares_->caught_up();
   if (recovering()) log_.read_ahead();
   if (!group_.stopped) log_.applied();
   announce();

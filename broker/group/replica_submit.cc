@@ -5,6 +5,7 @@
 
 #include "broker/group/queue_machine.h"
 #include "broker/group/replica.h"
+#include "broker/group/share_keeper.h"
 #include "protocol/base/log.h"
 
 namespace sluice::broker {
@@ -25,6 +26,7 @@ void Replica::append(AppendRequest request) {
   if (partition != nullptr && partition->table_feed)
     return request.done(
         fail(Errc::invalid_topic, "a table's topic takes what is written to the table, and nothing else"));
+  if (partition != nullptr && shares_->keeps(request.partition)) return shares_->add(*partition, std::move(request));
   group_.queued_bytes += request.batch.size();
   direct_.count_arrival(request.batch.size());
   appends_.push(std::move(request));

@@ -5,7 +5,7 @@
 //
 // A follower applies such a batch when it has removed its own old files.
 //
-// Invariants: the batches of a partition keep their order. No batch of another partition waits here. The timer runs only
+// Invariants: the batches of a partition keep their order. The leader holds back no batch of another partition. The timer runs only
 // while a partition lacks room. Owner: Replica. Thread safety: the shard's thread.
 #pragma once
 
@@ -25,7 +25,7 @@ class ShareKeeper {
 
   /// Whether the leader has to pass the partition's batches to add().
   bool keeps(const PartitionId& id) const { return !kept_.empty() && kept_.contains(id); }
-  void add(Partition& partition, AppendRequest request);
+  void add(const Partition& partition, AppendRequest request);
   /// Whether this committed entry has to wait. A later turn asks again.
   bool delays(const SharedBytes& entry) { return !kept_.empty() && must_wait(entry); }
   /// The replica has applied all committed entries.
@@ -45,14 +45,16 @@ class ShareKeeper {
   struct Kept {
     std::deque<Waiting> waiting;                       ///< limited by the memory of requests, and in time
     std::size_t passed_bytes = 0, passed_batches = 0;  ///< not applied yet
-    bool cutting = false;
+    bool cutting = false, swept = false;
   };
   using KeptPtr = std::shared_ptr<Kept>;
 
   void pass_fitting(const Partition& partition, const KeptPtr& kept);
-  void refuse_first(Kept& kept, const Error& why);
+  void pass(AppendRequest request);
+  void refuse_waiting(Kept& kept, const Error& why);
   void look_soon();
   bool make_room(Partition& partition, const KeptPtr& kept);
+  bool removes_files(const Partition& partition);
   bool must_wait(const SharedBytes& entry);
   bool spills_before(const SharedBytes& entry);
 

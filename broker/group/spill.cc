@@ -16,7 +16,8 @@ void Spill::count(Partition& partition) {
   group_.context.unspilled_batches += batches - partition.unspilled_batches_seen;
   partition.unspilled_batches_seen = batches;
   const std::uint64_t garbage = partition.log->garbage_bytes();
-  if (garbage > partition.garbage_seen) add_garbage(garbage - partition.garbage_seen);
+  if (garbage > partition.garbage_seen)
+    add_garbage(garbage - partition.garbage_seen, partition.state.settings().has_share());
   partition.garbage_seen = garbage;
   if (unspilled > 0 && !partition.dirty) {
     partition.dirty = true;
@@ -27,7 +28,7 @@ void Spill::count(Partition& partition) {
 void Spill::forget(const Partition& partition) {
   unspilled_bytes_ -= partition.unspilled_seen;
   group_.context.unspilled_batches -= partition.unspilled_batches_seen;
-  add_garbage(partition.log->size_bytes());
+  add_garbage(partition.log->size_bytes(), partition.state.settings().has_share());
 }
 
 void Spill::add_garbage(std::uint64_t bytes, bool urgent) {

@@ -47,7 +47,8 @@ ShardServices::ShardServices(ServiceOptions options, ShardId id, unsigned shard_
       topic_changes_(context_, topic_jobs_),
       producer_ids_(context_, tables_),
       groups_(context_, context_.options.consumer_groups),
-      queues_(std::make_unique<QueueService>(context_, topic_jobs_)) {
+      queues_(std::make_unique<QueueService>(context_, topic_jobs_)),
+      telemetry_(std::make_unique<TelemetryShares>(context_, tables_, topic_jobs_)) {
   context_.offer(*this);
   add_jobs_handler(context_);
   // The topics that a client sees depend on its rights.
@@ -73,6 +74,7 @@ void ShardServices::connect(Shard* shard, const std::vector<ShardServices*>& pee
 void ShardServices::start() {
   tables_.start();
   table_home_.start();
+  telemetry_->start();
   look_for_stored_groups();
   arm_sweep();
 }
@@ -83,6 +85,7 @@ void ShardServices::arm_sweep() {
     produce_.sweep();
     transactions_.sweep();
     defaults_.spread();
+    telemetry_->divide();
     node_admin_.apply_log_level();
     if (context_.view.find(kGroupsTopic) != nullptr) look_for_stored_groups();  // a copy of a group may bring them
     arm_sweep();
@@ -225,6 +228,7 @@ void ShardServices::take_row(const std::string& key, const std::optional<std::st
   if (!taken) log_error("row '{}' of {} can't be read and is ignored: {}", key, kClusterTable, taken.error().message);
   layout_moved();
   defaults_.row_changed(key);
+  telemetry_->row_changed(key);
   queues_->row_changed(key, queue);
   const auto name = topic_of_row(key);
   if (!name) return;

@@ -30,6 +30,15 @@ bool has_parted(const PartitionState& earlier, const PartitionState& later) {
   return was && is && *was != *is;
 }
 
+/// A partition with a share gets the segments of its source. Otherwise a leader's cut could fall within a large segment
+/// of a follower, and free nothing there (share_keeper.h).
+constexpr std::uint64_t kSegmentsOfSource = UINT64_MAX;
+
+storage::PartitionLog* with_segment_limits(storage::PartitionLog& log, const TopicSettings& settings) {
+  log.set_segment_limits(settings.has_share() ? kSegmentsOfSource : settings.segment_bytes, settings.segment_ms);
+  return &log;
+}
+
 }  // namespace
 
 Copier::Copier(Replica& replica, ReplicaContext& context, AskForCopy& ask, GroupLog::Offer offer)
@@ -251,7 +260,7 @@ Result<storage::PartitionLog*> Copier::open_log(const CheckpointedPartition& wan
   if (own == nullptr) {
     made_.push_back(replica_.make_log(wanted.id, state->settings()));
     made_.back()->create(Offset(0));
-    return made_.back().get();
+    return with_segment_limits(*made_.back(), state->settings());
   }
   if (has_parted(own->state, *state)) {
     context_.failed(group(), parted_from(source_), true);
@@ -260,8 +269,7 @@ Result<storage::PartitionLog*> Copier::open_log(const CheckpointedPartition& wan
   if (!own->log || own->log->end_offset() > wanted.log.end_offset)
     return bad_answer(fmt::format("its checkpoint contradicts the own partition {}", wanted.id.text()));
   own->log->leave_runs();
-  own->log->set_segment_limits(state->settings().segment_bytes, state->settings().segment_ms);
-  return own->log.get();
+  return with_segment_limits(*own->log, state->settings());
 }
 
 void Copier::take_batches(const Result<CopyAnswer>& answer) {
@@ -304,6 +312,11 @@ Result<void> Copier::append(const CopyAnswer& answer) {
       return bad_answer(fmt::format("its batch at offset {} of partition {} is damaged or out of order",
                                     log_->end_offset().value, wanted.id.text()));
     if (skips) log_->skip_to(header->base_offset);
+    if (log_->options().segment_bytes == kSegmentsOfSource &&
+        std::ranges::binary_search(wanted.log.segments, header->base_offset, {}, &storage::SegmentState::base)) {
+      if (log_->unspilled_bytes() > 0) break;  // the next question begins here
+      log_->roll();
+    }
     log_->append(batch, checkpoint_.group_time_ms);
     context_.counters.copied_bytes += batch.size();
   }

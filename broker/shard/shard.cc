@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "broker/core/queues/spool_id.h"
+#include "broker/core/telemetry_share.h"
 #include "broker/shard/compactor.h"
 #include "broker/shard/journal_size.h"
 #include "protocol/base/log.h"
@@ -37,6 +38,16 @@ ShardOptions fit_to_disk(ShardOptions options, storage::Disk& disk) {
              options.journal.capacity_bytes * options.shards >> 20, asked * options.shards >> 20,
              space->total_bytes >> 20);
   return options;
+}
+
+/// The replica whose urgent garbage has waited longest for a checkpoint.
+const Replica* most_urgent(const std::vector<std::unique_ptr<Replica>>& replicas) {
+  const Replica* first = nullptr;
+  for (const auto& one : replicas)
+    if (one->garbage().urgent && !one->stopped() && !one->held() && !one->recovering() &&
+        (first == nullptr || one->garbage().since < first->garbage().since))
+      first = one.get();
+  return first;
 }
 
 }  // namespace
@@ -125,7 +136,12 @@ ShardReport Shard::report() const {
   report.groups = replicas_.size();
   for (const auto& replica : replicas_) {
     report.groups_led += replica->ready() ? 1 : 0;
-    for (const auto& [id, partition] : replica->partitions()) report.partitions += is_spool(id) ? 0 : 1;
+    for (const auto& [id, partition] : replica->partitions()) {
+      report.partitions += is_spool(id) ? 0 : 1;
+      if (!partition->log || !partition->state.settings().has_share()) continue;
+      const storage::PartitionLog::Files files = partition->log->files();
+      report.telemetry_bytes += disk_bytes_of(files.bytes, files.segments) + partition->log->unspilled_bytes();
+    }
     report.queued_bytes += replica->queued_bytes();
     report.unspilled_bytes += replica->unspilled_bytes();
   }
@@ -170,6 +186,7 @@ bool Shard::turn() {
   if (!dead_ && context_.send) worked |= catch_up();
   if (!dead_ && !leaving_.empty()) worked |= remove_closed();
   if (!dead_) relieve_pressure();
+  if (const Replica* const urgent = most_urgent(replicas_)) checkpoint(urgent->group());
   if (!dead_ && checkpointer_) worked |= checkpointer_->step();
   if (!dead_ && !checkpointer_ && quiet_due_) worked |= quiet_due_ = checkpoint_quiet();
   if (!dead_ && !draining_ && compactor_->has_work()) worked |= compactor_->step();

@@ -102,6 +102,7 @@ class PartitionLog::Impl final : public TailHolder, public std::enable_shared_fr
   bool spilling() const { return spilling_; }
   bool has_garbage() const { return !garbage_.empty(); }
   std::uint64_t garbage_bytes() const;
+  Files files() const;
 
  private:
   struct Prepare;
@@ -273,6 +274,7 @@ class PartitionLog::Impl final : public TailHolder, public std::enable_shared_fr
   Offset spill_until_;             ///< the spill ends at or behind it
   std::vector<Segment> segments_;  ///< oldest first; the last one is the active segment
   std::vector<Segment> garbage_;
+  Files unlinking_;  ///< by remove_garbage()
   TailCache tail_;
   AbortList unspilled_aborts_;
   Offset aborts_end_{0};  ///< no abort marker lies at or behind it

@@ -210,15 +210,29 @@ std::uint64_t PartitionLog::Impl::garbage_bytes() const {
   return bytes;
 }
 
+PartitionLog::Files PartitionLog::Impl::files() const {
+  const std::size_t dead = garbage_.size() + unlinking_.segments;
+  return {size_bytes() - tail_.unspilled_bytes() + garbage_bytes() + unlinking_.bytes, segments_.size() + dead, dead};
+}
+
 void PartitionLog::Impl::remove_garbage(Done done) {
+  Files going;
   std::vector<std::string> paths;
   const auto end = garbage_.begin() + static_cast<std::ptrdiff_t>(std::exchange(removable_garbage_, 0));
   for (auto segment = garbage_.begin(); segment != end; ++segment) {
+    going.bytes += segment->size_bytes;
+    ++going.segments;
     paths.push_back(path_of(*segment));
     paths.push_back(index_path(directory_, segment->base, segment->generation));
   }
   garbage_.erase(garbage_.begin(), end);
-  remove_files(paths, std::move(done));
+  unlinking_.bytes += going.bytes;
+  unlinking_.segments += going.segments;
+  remove_files(paths, [this, going, done = std::move(done)](Result<void> removed) mutable {
+    unlinking_.bytes -= going.bytes;
+    unlinking_.segments -= going.segments;
+    done(std::move(removed));
+  });
 }
 
 void PartitionLog::Impl::let_tail_go() {
@@ -306,6 +320,7 @@ void PartitionLog::skip_to(Offset offset) { impl_->skip_to(offset); }
 bool PartitionLog::busy() const { return impl_->busy(); }
 bool PartitionLog::has_garbage() const { return impl_->has_garbage(); }
 std::uint64_t PartitionLog::garbage_bytes() const { return impl_->garbage_bytes(); }
+PartitionLog::Files PartitionLog::files() const { return impl_->files(); }
 void PartitionLog::remove_garbage(UniqueFunction<void(Result<void>)> done) { impl_->remove_garbage(std::move(done)); }
 void PartitionLog::abandon() { impl_->abandon(); }
 void PartitionLog::remove_all(UniqueFunction<void(Result<void>)> done) { impl_->remove_all(std::move(done)); }

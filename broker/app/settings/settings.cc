@@ -347,6 +347,8 @@ const std::vector<Setting>& all_settings() {
        "info",
        "trace, debug, info, warn, error or off",
        {set_log_level, [](const Settings& s) { return std::string(log_level_name(s.log_level)); }}},
+      {"telemetry.disk_percent", "20", "percent of the disk for all topics of logs, spans and metrics",
+       number(&Settings::telemetry_disk_percent, 1, 90)},
       {"topics.auto_create", "true", "topics are made when a client names them first",
        flag(&Settings::topics_auto_create)},
       {"topics.default_partitions", "1", "partitions of a topic that asks for no number",

@@ -6,6 +6,7 @@
 #include "broker/app/node_certificates.h"
 #include "broker/app/process/log_writer.h"
 #include "broker/app/shard_unit.h"
+#include "broker/core/telemetry_share.h"
 #include "broker/service/gather.h"
 
 namespace sluice::broker {
@@ -55,6 +56,10 @@ NodeSnapshot ShardUnit::node_snapshot() {
   }
   if (auto space = shard_.disk_space()) node.disk = *space;
   if (auto space = shard_.journal_disk_space()) node.journal_disk = *space;
+  if (TelemetryPartitions::of(view).all() > 0)
+    node.telemetry_budget_bytes = telemetry_budget(
+        view, identity_.node,
+        percent_of(node.disk ? node.disk->total_bytes : 0, services_.context().options.telemetry_percent));
   return node;
 }
 

@@ -12,6 +12,7 @@
 #include "broker/app/shard_unit.h"
 #include "broker/core/console/node_problems.h"
 #include "broker/core/console/problems.h"
+#include "broker/core/telemetry_share.h"
 #include "broker/http/metrics_text.h"
 #include "broker/net/address.h"
 #include "broker/service/gather.h"
@@ -62,6 +63,7 @@ NodeFacts ShardUnit::facts_behind(const NodeSnapshot& node, const NodeStatus& st
   facts.min_free_bytes = settings_.disk_min_free_bytes;
   facts.memory_bytes = {status.memory_bytes, usable_memory()};
   facts.partitions = {node.partitions, status.max_partitions};
+  facts.telemetry_is_used_up = TelemetryPartitions::of(services_.cluster()).use_up(node.telemetry_budget_bytes);
   facts.producers = {node.producers, node.max_producers};
   facts.log_dropped_ago = log_dropped_ago();
   facts.tls = {.cert_file = settings_.tls_cert,
@@ -95,6 +97,7 @@ NodeStatus ShardUnit::status_of(const NodeSnapshot& node) {
     status.journal->capacity_bytes += shard.shard.journal_capacity_bytes;
     status.connections->kafka += shard.connections;
     status.connections->native += shard.native_connections;
+    status.telemetry_bytes += shard.shard.telemetry_bytes;
     status.fetched_bytes += shard.services.fetched_bytes;
     status.write_ns.add(shard.shard.journal.write_ns);
   }
@@ -110,6 +113,7 @@ NodeStatus ShardUnit::status_of(const NodeSnapshot& node) {
   status.console_is_off = !settings_.http_console;
   status.http_address = http_address_;
   status.dns_address = dns_address_;
+  status.telemetry_budget_bytes = node.telemetry_budget_bytes;
   status.sessions = node.locks.sessions;
   status.locks = node.locks.locks;
   status.problems = find_problems(facts_behind(node, status));

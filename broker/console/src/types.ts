@@ -344,6 +344,7 @@ export interface ClusterNode {
   problems?: string[];
   uptime_ms?: number;
   disk?: Disk | null;
+  telemetry?: { used_bytes: number; budget_bytes: number };
   memory?: { used_bytes: number };
   connections?: { kafka: number; native: number };
 }

@@ -92,6 +92,10 @@ struct Finder {
       add(Severity::warning, "partitions_nearly_used_up",
           fmt::format("there are {} partitions, and {} are allowed", node.partitions.used, node.partitions.limit),
           "raise topics.max_partitions, or delete topics");
+    if (node.telemetry_is_used_up)
+      add(Severity::warning, "telemetry_budget_used_up",
+          "telemetry's part of the disk has no share left for the logs of a new service",
+          "delete the topics otlp_logs.SERVICE of old services, or raise telemetry.disk_percent on all nodes");
   }
 
   void compaction() {

@@ -56,6 +56,7 @@ struct NodeFacts {
   std::uint64_t min_free_bytes = 0;
   Use memory_bytes;  ///< the limit is that of the machine, or less if a control group says so
   Use partitions, connections, producers;
+  bool telemetry_is_used_up = false;
   std::optional<Nanos> log_dropped_ago;  ///< time since the log last lost a line
   Tls tls;
   Services services;

@@ -34,6 +34,7 @@ constexpr std::array kKnownProblems = {
     KnownProblem{"instances_silent", "services", false, true},
     KnownProblem{"settings_refused", "services", false, true},
     KnownProblem{"partitions_nearly_used_up", "topics", false, true},
+    KnownProblem{"telemetry_budget_used_up", "topics", false, true},
     KnownProblem{"issuer_unreachable", "access", false, true},
     KnownProblem{"writes_slow", "nodes", true},
     KnownProblem{"disk_slow", "nodes", true},
@@ -139,6 +140,22 @@ struct ProblemList {
                      "lower the retention of large topics, or make the disk larger", false, "topics"});
   }
 
+  void telemetry() {
+    const auto lacks_size = [this](const TopicFigures& one) {
+      return one.lacks_size && may_see_topic(rights, one.name);
+    };
+    const auto first = std::ranges::find_if(figures.topics, lacks_size);
+    if (first == figures.topics.end()) return;
+    const auto more = std::count_if(first + 1, figures.topics.end(), lacks_size);
+    found.push_back({"telemetry_without_size", Severity::notice,
+                     fmt::format("topic {} {} no size, so telemetry can fill the disk", first->name,
+                                 more == 0 ? "has" : fmt::format("and {} more have", more)),
+                     fmt::format("`sluice topic alter {} --set retention.bytes=share --set cleanup.policy=delete` "
+                                 "bounds it, and deletes the records beyond its share",
+                                 first->name),
+                     false, "topics"});
+  }
+
   void access() {
     if (!figures.requires_login && std::ranges::any_of(figures.nodes, &pb::NodeFigures::on_network))
       found.push_back({"open_on_network", Severity::notice, "other machines can connect, and need no login",
@@ -205,6 +222,7 @@ std::vector<Problem> problems_of(const Figures& figures, const Access& rights, c
   if (may_see_cluster(rights)) {
     list.nodes(own);
     list.disk();
+    list.telemetry();
     list.access();
   } else if (!figures.has_all_groups || std::ranges::any_of(figures.nodes, lacks_leaders)) {
     list.found.push_back({"not_served", Problem::Severity::error,

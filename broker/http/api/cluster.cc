@@ -66,6 +66,9 @@ JsonText node_json(const ApiCall& call, const ClusterHealth::Member& member, con
                                     {"reason", verdict.reason},
                                     {"answers", told != nullptr}});
   if (told == nullptr) return json;
+  if (told->telemetry_budget_bytes() != 0)
+    json.add({{"telemetry", JsonText::object({{"used_bytes", told->telemetry_bytes()},
+                                              {"budget_bytes", told->telemetry_budget_bytes()}})}});
   const auto text_of = [](const pb::NodeFigures::Problem& problem) { return problem.text(); };
   return json.add({{"version", told->version()},
                    {"problems", JsonText::list(told->problems(), text_of)},

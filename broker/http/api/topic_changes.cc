@@ -3,6 +3,7 @@
 
 #include "broker/api/topic_api.h"
 #include "broker/core/console/phrases.h"
+#include "broker/core/telemetry_share.h"
 #include "broker/http/api/plan.h"
 #include "protocol/base/shell_word.h"
 #include "protocol/base/size_text.h"
@@ -141,7 +142,11 @@ void post_topic_settings(const ApiCallPtr& call) {
   if (call->refuses(changed)) return;
   plan->depends_on(plan->command + topic->id.hex());
   const std::vector<TopicSettingText> before = describe_topic_settings(topic->settings);
-  for (const TopicSettingText& after : describe_topic_settings(*changed))
+  std::vector<TopicSettingText> afterwards = describe_topic_settings(*changed);
+  const bool gets_share = changed->has_share() && !topic->settings.has_share();
+  if (gets_share || (changed->has_share() && changed->retention_bytes < 0))
+    std::ranges::find(afterwards, "retention.bytes", &TopicSettingText::name)->value = kShareValue;
+  for (const TopicSettingText& after : afterwards)
     if (const auto old = std::ranges::find(before, after.name, &TopicSettingText::name);
         old == before.end() || old->value != after.value) {
       plan->effects.push_back(
@@ -150,7 +155,7 @@ void post_topic_settings(const ApiCallPtr& call) {
     }
   const auto shrinks = [](std::int64_t old, std::int64_t limit) { return limit >= 0 && (old < 0 || limit < old); };
   if (changed->deletes() &&
-      (!topic->settings.deletes() || shrinks(topic->settings.retention_ms, changed->retention_ms) ||
+      (!topic->settings.deletes() || gets_share || shrinks(topic->settings.retention_ms, changed->retention_ms) ||
        shrinks(topic->settings.retention_bytes, changed->retention_bytes)))
     plan->effects.emplace_back("Records beyond the new retention are deleted for good.");
   if (changed->compacts() && !topic->settings.compacts())

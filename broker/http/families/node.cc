@@ -30,6 +30,16 @@ MetricFamily journal_disk_space(const FamilySource& source) {
                   "The journals' disk: the same one, unless journal_dir names another.");
 }
 
+MetricFamily telemetry_space(const FamilySource& source) {
+  MetricFamily family{
+      "sluice_telemetry_bytes", "The disk space of logs, spans and metrics: used, and the budget.", kGauge, {}};
+  std::uint64_t used = 0;
+  for (const ShardSnapshot& one : source.node.shards) used += one.shard.telemetry_bytes;
+  add_sample(family, {{"kind", "used"}}, static_cast<double>(used));
+  add_sample(family, {{"kind", "budget"}}, static_cast<double>(source.node.telemetry_budget_bytes));
+  return family;
+}
+
 MetricFamily cluster_nodes(const FamilySource& source) {
   MetricFamily family{
       "sluice_cluster_node_up", "1 if this node has a connection to that member of the cluster.", kGauge, {}};
@@ -101,7 +111,8 @@ constexpr std::array kNodeMetrics{
 }  // namespace
 
 void list_node_families(Families& all) {
-  all.insert(all.end(), {build_info, disk_space, journal_disk_space, cluster_nodes, cluster_groups, problems});
+  all.insert(all.end(),
+             {build_info, disk_space, journal_disk_space, telemetry_space, cluster_nodes, cluster_groups, problems});
   for (const NodeMetric& metric : kNodeMetrics)
     all.emplace_back([&metric](const FamilySource& source) {
       MetricFamily family{metric.name, metric.help, metric.type, {}};

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "broker/api/topic_api.h"
+#include "broker/core/telemetry_share.h"
 #include "broker/native/handlers.h"
 #include "broker/native/session.h"
 #include "protocol/base/topic_pattern.h"
@@ -127,10 +128,12 @@ void fill_topic(const NativeCall& call, const TopicInfo& topic, bool with_settin
     fill_partition(call, topic, index, *into.add_partitions());
   if (!with_settings) return;
   for (const TopicSettingText& setting : describe_topic_settings(topic.settings)) {
-    if (setting.is_default) continue;
+    // A copy of the topic gets a share, too.
+    const bool is_share = topic.settings.has_share() && setting.name == "retention.bytes";
+    if (setting.is_default && !is_share) continue;
     native::pb::Setting& to = *into.add_settings();
     to.set_name(setting.name);
-    to.set_value(setting.value);
+    to.set_value(is_share ? std::string(kShareValue) : setting.value);
   }
 }
 

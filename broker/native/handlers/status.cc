@@ -33,6 +33,8 @@ native::pb::StatusReply reply_of(const NodeStatus& status) {
   reply.set_console_is_off(status.console_is_off);
   reply.set_http_address(status.http_address);
   reply.set_dns_address(status.dns_address);
+  reply.set_telemetry_bytes(status.telemetry_bytes);
+  reply.set_telemetry_budget_bytes(status.telemetry_budget_bytes);
   reply.set_sessions(status.sessions);
   reply.set_locks(status.locks);
   reply.set_max_partitions(status.max_partitions);

@@ -234,6 +234,8 @@ void ConsoleAnswers::describe_node(const NodeStatus& status, pb::NodeFigures& in
   into.set_version(std::string(kVersion));
   into.set_uptime_ms(static_cast<std::uint64_t>(status.uptime.count()));
   into.set_shards(status.shards);
+  into.set_telemetry_bytes(status.telemetry_bytes);
+  into.set_telemetry_budget_bytes(status.telemetry_budget_bytes);
   into.set_disk_total_bytes(status.disk ? status.disk->total_bytes : 0);
   into.set_disk_free_bytes(status.disk ? status.disk->free_bytes : 0);
   into.set_memory_bytes(status.memory_bytes);

@@ -7,6 +7,7 @@
 #include "broker/core/console/lag_cause.h"
 #include "broker/core/coordinator_topics.h"
 #include "broker/core/stored_values.h"
+#include "broker/core/telemetry_share.h"
 #include "broker/service/ask_leaders.h"
 #include "broker/service/console/queue_survey.h"
 #include "broker/service/records/batch_reads.h"
@@ -140,6 +141,7 @@ void Survey::ask_shards(const RoundPtr& round) {
     const bool memory = topic.settings.storage == TopicStorage::memory;
     figures.topics.push_back(
         {name, topic.id, topic.internal, memory, place, static_cast<std::uint32_t>(topic.partitions.size())});
+    figures.topics.back().lacks_size = lacks_telemetry_size(topic);
     PartitionIndex index(0);
     for (const PartitionPlacement& partition : topic.partitions) {
       if (memory && context_.view.leadership(partition.group).leader != context_.options.node)

@@ -2,8 +2,11 @@
 
 #include <fmt/core.h>
 
+#include <utility>
+
 #include "broker/service/topics/ask_controller.h"
 #include "broker/service/topics/compaction_level.h"
+#include "broker/service/topics/telemetry_shares.h"
 #include "broker/service/topics/topic_service.h"
 
 namespace sluice::broker {
@@ -96,13 +99,16 @@ Result<TopicInfo> TopicChangeService::plan_growth(const GrowTopicRequest& reques
     if (auto room = check_queue_partitions(count, static_cast<std::size_t>(context_.options.max_partitions)); !room)
       return fail(room.error());
   }
-  if (request.validate_only) {
-    if (auto room = jobs_.has_room_for(static_cast<std::size_t>(more)); !room) return fail(room.error());
-    return topic;
-  }
+  if (auto room = jobs_.has_room_for(static_cast<std::size_t>(more)); !room) return fail(room.error());
+  if (auto share = context_.service<TelemetryShares>().fit(*topic, static_cast<std::uint64_t>(request.count),
+                                                           request.validate_only);
+      !share)
+    return fail(share.error());
+  if (request.validate_only) return topic;
   auto placed = jobs_.place(static_cast<std::size_t>(more));
   if (!placed) return fail(placed.error());
   topic->growing = std::move(*placed);
+  topic->altering = topic->settings != context_.view.find(request.name)->settings;
   return topic;
 }
 
@@ -115,8 +121,11 @@ Result<TopicInfo> TopicChangeService::plan_settings(const AlterTopicRequest& req
   if (!topic->settings.needs_two_replicas)
     if (auto enough = check_replicas_for(context_, *settings); !enough) return fail(enough.error());
   if (auto known = check_level_for(context_, *settings); !known) return fail(known.error());
-  topic->altering = *settings != topic->settings;
-  topic->settings = *settings;
+  const TopicSettings before = std::exchange(topic->settings, *settings);
+  if (auto share = context_.service<TelemetryShares>().fit(*topic, topic->partitions.size(), request.validate_only);
+      !share)
+    return fail(share.error());
+  topic->altering = topic->settings != before;
   return topic;
 }
 

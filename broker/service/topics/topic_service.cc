@@ -9,6 +9,7 @@
 #include "broker/core/coordinator_topics.h"
 #include "broker/service/topics/ask_controller.h"
 #include "broker/service/topics/compaction_level.h"
+#include "broker/service/topics/telemetry_shares.h"
 #include "broker/shard/shard.h"
 
 namespace sluice::broker {
@@ -111,6 +112,7 @@ Result<std::int32_t> TopicService::count_partitions(const CreateTopicRequest& re
     return fail(Errc::invalid_replication, fmt::format("replication factor {} can't be had: the cluster has {} node{}",
                                                        request.replication_factor, nodes, nodes == 1 ? "" : "s"));
   }
+  if (partitions == -1 && is_telemetry_topic(request.name)) partitions = usual_telemetry_partitions(request.name);
   if (partitions == -1) partitions = context_.options.default_partitions;
   if (partitions < 1 || partitions > static_cast<std::int64_t>(kMaxPartitionsOfTopic))
     return fail(Errc::invalid_partitions,
@@ -153,7 +155,7 @@ Result<CreateTopicResult> TopicService::plan(const CreateTopicRequest& request) 
   const auto count = count_partitions(request);
   if (!count) return fail(count.error());
   planned.partitions = *count;
-  for (const auto& [name, value] : request.settings) {
+  for (const auto& [name, value] : with_telemetry_settings(request.name, request.settings)) {
     if (!value) return fail(Errc::config, fmt::format("{} has no value", name.substr(0, 100)));
     if (auto set = set_topic_setting(topic.settings, name, *value); !set) return fail(set.error());
   }
@@ -166,10 +168,10 @@ Result<CreateTopicResult> TopicService::plan(const CreateTopicRequest& request) 
   topic.first_offsets = std::move(*first_offsets);
   topic.id = context_.random.topic_id();
   const auto partitions = static_cast<std::size_t>(*count);
-  if (request.validate_only) {
-    if (auto room = jobs_.has_room_for(partitions); !room) return fail(room.error());
-    return planned;
-  }
+  if (auto room = jobs_.has_room_for(partitions); !room) return fail(room.error());
+  if (auto share = context_.service<TelemetryShares>().fit(topic, partitions, request.validate_only); !share)
+    return fail(share.error());
+  if (request.validate_only) return planned;
   auto placed = jobs_.place(partitions);
   if (!placed) return fail(placed.error());
   topic.partitions = std::move(*placed);

@@ -34,6 +34,11 @@ const Setting* find(const std::vector<Setting>& settings, std::string_view name)
   return found == settings.end() ? nullptr : &*found;
 }
 
+/// A topic of telemetry keeps its share while it is filled, because this disk may be smaller.
+bool is_share(const Setting* setting) {
+  return setting != nullptr && setting->name == "retention.bytes" && setting->value == "share";
+}
+
 Problem failed(std::string_view topic, const Error& error) {
   return {fmt::format("'{}': {}", topic, error.message), std::string(error.advice())};
 }
@@ -144,6 +149,7 @@ TopicSpec spec_of(const BackupTopic& topic, bool filling) {
   for (const BackupPartition& partition : topic.partitions) spec.first_offsets.push_back(partition.start);
   if (!filling) return spec;
   for (const auto& [name, value] : kHeld) {
+    if (is_share(find(topic.settings, name))) continue;
     std::erase_if(spec.settings, [&](const Setting& setting) { return setting.name == name; });
     spec.settings.push_back({std::string(name), std::string(value)});
   }
@@ -153,7 +159,7 @@ TopicSpec spec_of(const BackupTopic& topic, bool filling) {
 bool is_unfinished(const TopicInfo& topic) {
   return std::ranges::all_of(kMarksUnfinished, [&](const auto& held) {
     const Setting* const setting = find(topic.settings, held.first);
-    return setting != nullptr && setting->value == held.second;
+    return is_share(setting) || (setting != nullptr && setting->value == held.second);
   });
 }
 

@@ -28,6 +28,7 @@ struct ToldStatus {
   PlatformInfo platform = {};
   std::vector<BrokerProblem> notices = {};  ///< they do not change the exit status
   std::vector<RegisteredSet> gateways = {};
+  std::uint64_t telemetry_bytes = 0, telemetry_budget_bytes = 0;
 };
 
 /// `sluiced/0.2.0` is version 0.2.0.
@@ -88,6 +89,9 @@ std::string as_text(const ToldStatus& told) {
                "metrics (--metrics-listen).",
                0, kReportColumns);
   text += fmt::format(", up for {}\n", uptime_text(told.status->uptime)) + facts_text(*told.status);
+  if (told.telemetry_budget_bytes != 0)
+    text += fmt::format("telemetry    {} of {} used\n", size_text(told.telemetry_bytes),
+                        size_text(told.telemetry_budget_bytes));
   if (!told.platform.environment.empty())
     text += fmt::format("environment  {}\nhttp         {}\n", visible(told.platform.environment),
                         told.platform.http_address.empty() ? "not served" : visible(told.platform.http_address));
@@ -132,6 +136,8 @@ ordered_json as_json(const ToldStatus& told) {
   if (status.journal)
     json["journal"] = {{"used_bytes", status.journal->used_bytes}, {"capacity_bytes", status.journal->capacity_bytes}};
   json["memory"] = {{"used_bytes", status.memory_bytes}, {"budget_bytes", status.memory_budget_bytes}};
+  if (told.telemetry_budget_bytes != 0)
+    json["telemetry"] = {{"used_bytes", told.telemetry_bytes}, {"budget_bytes", told.telemetry_budget_bytes}};
   json["connections"] = nullptr;
   if (status.connections)
     json["connections"] = {{"kafka", status.connections->kafka},
@@ -180,6 +186,8 @@ int status(Session& session, const StatusOptions& given) {
   if (answer) {
     told.status = std::move(answer->status);
     told.notices = std::move(answer->notices);
+    told.telemetry_bytes = answer->telemetry_bytes;
+    told.telemetry_budget_bytes = answer->telemetry_budget_bytes;
     told.gateways = registered_sets(session, *client);
     for (BrokerProblem& notice : notices_of_sets(session, *client, told.gateways))
       told.notices.push_back(std::move(notice));

@@ -340,6 +340,8 @@ Pending<BrokerReport> Admin::report(Timeout timeout) const {
   return impl_->ask<BrokerReport, pb::StatusReply>(FrameKind::status, std::make_shared<pb::Status>(), true, timeout,
                                                    [](const pb::StatusReply& reply) {
                                                      BrokerReport report{to_status(reply)};
+                                                     report.telemetry_bytes = reply.telemetry_bytes();
+                                                     report.telemetry_budget_bytes = reply.telemetry_budget_bytes();
                                                      for (const auto& notice : reply.notices())
                                                        report.notices.push_back(to_problem(notice));
                                                      return Result<BrokerReport>(std::move(report));

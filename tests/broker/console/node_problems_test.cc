@@ -71,6 +71,7 @@ TEST(NodeProblems, EachHasItsThreshold) {
       {"groups_without_leader!", as_it_is, [](NodeFacts& node) { node.shards[1].raft_groups_led = 3; }},
       {"nodes_down", [](NodeFacts& node) { node.cluster.members.resize(2); },
        [](NodeFacts& node) { node.cluster.members.emplace_back().down = true; }},
+      {"telemetry_budget_used_up", as_it_is, [](NodeFacts& node) { node.telemetry_is_used_up = true; }},
       {"partitions_nearly_used_up", [](NodeFacts& node) { node.partitions.used = 17'999; },
        [](NodeFacts& node) { node.partitions.used = 18'000; }},
       {"journal_nearly_full", [](NodeFacts& node) { node.shards[1].journal_bytes.used = 90 * kMiB - 1; },

@@ -25,6 +25,7 @@ function NodeCard({ node, groups, mayDrain }: { node: ClusterNode; groups: numbe
         <dt>Address</dt><dd>{visible(node.address)}</dd>
         {node.answers && <><dt>Version</dt><dd>{visible(node.version ?? "?")}, up for {duration(node.uptime_ms ?? 0)}</dd></>}
         {disk && <><dt>Disk</dt><dd>{size(disk.free_bytes)} of {size(disk.total_bytes)} free</dd></>}
+        {node.telemetry && <><dt>Telemetry</dt><dd>{size(node.telemetry.used_bytes)} of {size(node.telemetry.budget_bytes)} used</dd></>}
         {memory && <><dt>Memory</dt><dd>{size(memory.used_bytes)}</dd></>}
         {connections && <><dt>Connections</dt><dd>{number(connections.kafka)} Kafka, {number(connections.native)} native</dd></>}
       </dl>
