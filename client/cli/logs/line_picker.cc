@@ -22,18 +22,19 @@ bool consists_of(std::string_view text, std::string_view characters) {
   return text.find_first_not_of(characters) == std::string_view::npos;
 }
 
-/// Returns the longest part of a wanted text that can only come from a string. Numbers are encoded in another way.
-std::string_view literal_part_of(std::string_view text) {
-  std::string_view longest;
-  if (text.find('\\') != std::string_view::npos) return longest;
-  while (!text.empty()) {
-    const std::string_view part = text.substr(0, text.find_first_of(" =\"{}[],:"));
-    text.remove_prefix(std::min(text.size(), part.size() + 1));
-    const bool may_be_written = consists_of(part, "0123456789.e+-") ||
-                                std::string_view("true false null -inf -nan").find(part) != std::string_view::npos;
-    if (!may_be_written && part.size() > longest.size()) longest = part;
+/// Returns the parts of a wanted text that can only come from strings. Numbers are encoded in another way, but no blank
+/// stands before them.
+std::vector<std::string> literal_parts_of(std::string_view text) {
+  std::vector<std::string> parts;
+  if (text.find('\\') != std::string_view::npos) return parts;
+  for (std::size_t at = 0; at < text.size();) {
+    const std::string_view part = text.substr(at, text.find_first_of(" =\"{}[],:", at) - at);
+    const bool looks_written = consists_of(part, "0123456789.e+-") ||
+                               std::string_view("true false null -inf -nan").find(part) != std::string_view::npos;
+    if (!looks_written || (at > 0 && text[at - 1] == ' ')) parts.emplace_back(part);
+    at += part.size() + 1;
   }
-  return longest;
+  return parts;
 }
 
 /// 0: the line has none.
@@ -52,8 +53,8 @@ std::string instance_label(std::string_view service, const otlp::Origin& origin)
   constexpr std::size_t kUuidBytes = 36, kMostBytes = 64;
   const std::string_view id = origin.instance.substr(0, kMostBytes), host = origin.host.substr(0, kMostBytes);
   const std::size_t dash = id.rfind('-');
-  if (!host.empty() && dash == service.size() && same_word(id.substr(0, dash), service) &&
-      consists_of(id.substr(dash + 1), "0123456789"))
+  if (!host.empty() && dash == service.size() && id.size() - dash <= sizeof "65535" &&
+      same_word(id.substr(0, dash), service) && consists_of(id.substr(dash + 1), "0123456789"))
     return fmt::format("{}:{}", host, id.substr(dash + 1));
   if (id.size() == kUuidBytes && consists_of(id, "0123456789abcdef-")) return std::string(id.substr(0, 8));
   return std::string(id.empty() ? host : id);
@@ -136,7 +137,7 @@ LinePicker::LinePicker(LogFilter filter, LogForm form)
   if (!filter_.text) return;
   if (filter_.ignore_case) filter_.text = lower_cased(*filter_.text);
   // People also search for the id of a trace in this way.
-  if (whole_id(*filter_.text, kTraceIdDigits) != filter_.text) literal_ = literal_part_of(*filter_.text);
+  if (whole_id(*filter_.text, kTraceIdDigits) != filter_.text) literals_ = literal_parts_of(*filter_.text);
 }
 
 bool LinePicker::has(std::string_view bytes, std::string_view part) {
@@ -150,7 +151,8 @@ bool LinePicker::has(std::string_view bytes, std::string_view part) {
 }
 
 bool LinePicker::may_pass(std::string_view encoded) {
-  return encoded.find(trace_bytes_) != std::string_view::npos && has(encoded, literal_);
+  return encoded.find(trace_bytes_) != std::string_view::npos &&
+         std::ranges::all_of(literals_, [&](const std::string& part) { return has(encoded, part); });
 }
 
 bool LinePicker::passes(std::string_view service, const otlp::Origin& origin, std::string_view line) {

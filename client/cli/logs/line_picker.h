@@ -10,6 +10,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "client/cli/telemetry/otlp_reader.h"
 
@@ -48,7 +49,8 @@ class LinePicker {
   LogFilter filter_;
   LogForm form_;
   /// Each match has these in its encoded form, so most records are never decoded.
-  std::string trace_bytes_, literal_;
+  std::string trace_bytes_;
+  std::vector<std::string> literals_;
   std::string lowered_;
   std::uint64_t unreadable_ = 0;
 };
