@@ -6,7 +6,9 @@ set(here ${CMAKE_CURRENT_BINARY_DIR})
 if(SLUICE_CONSOLE AND SLUICE_NPM AND NOT SLUICE_SANITIZE)
   set(maker ${PROJECT_SOURCE_DIR}/scripts/pages)
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/src/*)
-  set(pages ${here}/pages/index.html ${here}/pages/app.js ${here}/pages/app.css ${here}/pages/icon.svg ${here}/pages/licenses.txt)
+  # chunk.js has what app.js and deferred.js share.
+  set(pages index.html app.js chunk.js deferred.js app.css icon.svg licenses.txt)
+  list(TRANSFORM pages PREPEND ${here}/pages/)
   add_custom_command(OUTPUT ${here}/node_modules/.package-lock.json COMMAND ${maker} install ${here}
     DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/package-lock.json COMMENT "Installing the npm packages of the console" VERBATIM)
   add_custom_command(OUTPUT ${pages} COMMAND ${maker} bundle ${here}

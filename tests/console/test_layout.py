@@ -110,3 +110,15 @@ class Layout(PageTest):
         self.in_sight("header nav a")
         self.page.click("Nodes")
         self.page.sees("May stop", without=["Configuration"])
+
+    def test_the_first_load_is_small_and_larger_pages_come_later(self):
+        self.open("", "All is well")
+        sizes = self.page.run("return performance.getEntries().filter((one) => one.name.includes('/ui/')).map((one) => one.transferSize)")
+        self.assertLessEqual(sum(sizes), 90_000)
+        self.node.keep_ports()
+        self.node.kill()
+        self.page.click("Logs")
+        self.page.sees("The broker has not sent this page")
+        self.node.start()
+        self.page.click("Reload")
+        self.page.sees("There are no logs yet")

@@ -3,12 +3,9 @@ import type { FunctionComponent } from "preact";
 import { AccessPage } from "./pages/access";
 import { ChangesPage } from "./pages/changes";
 import { ClientsPage } from "./pages/clients";
-import { GatewayRoutePage } from "./pages/gateway_route";
-import { GatewaysPage } from "./pages/gateways";
 import { GroupPage } from "./pages/group";
 import { GroupsPage } from "./pages/groups";
 import { LocksPage } from "./pages/locks";
-import { LogsPage } from "./pages/logs";
 import { NodesPage } from "./pages/nodes";
 import { OverviewPage } from "./pages/overview";
 import { QueuePage } from "./pages/queue";
@@ -17,9 +14,8 @@ import { ServicePage, ServicesPage } from "./pages/services";
 import { SettingsPage } from "./pages/settings";
 import { TopicPage } from "./pages/topic";
 import { TopicsPage } from "./pages/topics";
-import { TracePage } from "./pages/trace";
-import { TracesPage } from "./pages/traces";
 import { TransactionPage, TransactionsPage } from "./pages/transactions";
+import { deferred } from "./parts/deferred";
 import type { Entry } from "./parts/navigation";
 
 export interface Section extends Entry {
@@ -36,11 +32,11 @@ export const SECTIONS: Section[] = [
   { area: "Messaging", name: "Transactions", icon: "transactions", pages: { transactions: [TransactionsPage], transaction: [TransactionPage, "id"] } },
 
   { area: "Platform", name: "Services", icon: "services", key: "4", pages: { services: [ServicesPage], service: [ServicePage, "name"] } },
-  { area: "Platform", name: "Logs", icon: "logs", pages: { logs: [LogsPage] } },
-  { area: "Platform", name: "Traces", icon: "traces", pages: { traces: [TracesPage], trace: [TracePage, "id"] } },
+  { area: "Platform", name: "Logs", icon: "logs", pages: { logs: [deferred("LogsPage")] } },
+  { area: "Platform", name: "Traces", icon: "traces", pages: { traces: [deferred("TracesPage")], trace: [deferred("TracePage"), "id"] } },
   { area: "Platform", name: "Configuration", icon: "configuration", key: "5", pages: { config: [SettingsPage], settings: [SettingsPage] } },
   { area: "Platform", name: "Locks", icon: "locks", pages: { locks: [LocksPage] } },
-  { area: "Platform", name: "Gateways", icon: "gateways", pages: { gateways: [GatewaysPage, "set"], route: [GatewayRoutePage, "set"] } },
+  { area: "Platform", name: "Gateways", icon: "gateways", pages: { gateways: [deferred("GatewaysPage"), "set"], route: [deferred("GatewayRoutePage"), "set"] } },
 
   { area: "Cluster", name: "Changes", icon: "changes", key: "6", pages: { changes: [ChangesPage] } },
   { area: "Cluster", name: "Access", icon: "access", key: "7", pages: { access: [AccessPage, "who"] } },

@@ -10,10 +10,9 @@ import { type Column, Table } from "../parts/table";
 import { Preview } from "../parts/value";
 import { usePoll } from "../poll";
 import { hrefWith, parameter } from "../route";
-import { TraceOfRecord } from "../telemetry/parts";
 import type { Job, Queue } from "../types";
 import { bytesOf } from "../values/bytes";
-import { RecordFacts } from "./record";
+import { RecordFacts, TraceOfRecord } from "./record";
 
 /** Each answer may read records from the disk. */
 const JOBS_EVERY_MS = 5_000;

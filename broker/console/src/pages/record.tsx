@@ -7,8 +7,8 @@ import { Choice, Field } from "../parts/dialog";
 import { Badge, Failure } from "../parts/page";
 import { Preview, Value } from "../parts/value";
 import { usePoll } from "../poll";
-import { hrefWith } from "../route";
-import { TraceOfRecord } from "../telemetry/parts";
+import { href, hrefWith } from "../route";
+import { contextOf, recordId } from "../telemetry/names";
 import type { Group, StoredRecord } from "../types";
 import { Reader, bytesOf, textOf } from "../values/bytes";
 
@@ -61,6 +61,12 @@ function SendAgain({ record, onClose }: Closes & { record: StoredRecord }) {
 
 export const Uncommitted = ({ record }: { record?: StoredRecord }) =>
   record?.transaction ? <><Badge kind="warning">{record.transaction === "open" ? "open transaction" : "aborted"}</Badge>{" "}</> : null;
+
+/** A button for a record or a job with a valid `traceparent`. */
+export function TraceOfRecord({ record, id }: { record?: StoredRecord; id?: string }) {
+  const context = contextOf(record);
+  return record && context ? <a class="button" href={href("trace", { id: context.trace, record: id ?? recordId(record) })}>Show its trace</a> : null;
+}
 
 /** The rows of a `<dl class="facts">`. */
 export function RecordFacts({ record, onDownload }: { record: StoredRecord; onDownload: (part: "key" | "value") => Promise<void> }) {

@@ -3,8 +3,7 @@ import { useEffect, useState } from "preact/hooks";
 import { count, number, sentence, visible, visibleLines, word } from "../format";
 import { Notice } from "../parts/page";
 import { type Parameters, href, hrefWith, parameter } from "../route";
-import type { StoredRecord } from "../types";
-import { contextOf, recordId, splitRecordId } from "./names";
+import { splitRecordId } from "./names";
 import type { Attribute } from "./otlp";
 import { timeInLink } from "./period";
 
@@ -104,10 +103,4 @@ export function Attributes({ all }: { all: Attribute[] }) {
 export function recordHref(id: string): string {
   const { topic, partition, offset } = splitRecordId(id)!;
   return href("records", { topic, record: `${partition}:${offset}:none`, view: "back" });
-}
-
-/** A button for a record or a job with a valid `traceparent`. */
-export function TraceOfRecord({ record, id }: { record?: StoredRecord; id?: string }) {
-  const context = contextOf(record);
-  return record && context ? <a class="button" href={href("trace", { id: context.trace, record: id ?? recordId(record) })}>Show its trace</a> : null;
 }

@@ -60,7 +60,7 @@ export function fateInGroup(record: TracedRecord, group: Group): Fate | undefine
   const hasPassed = (at?.position ?? -1) > record.offset;
   if (positions.length === 0 || own.some((span) => hasPassed || !span.failed)) return undefined;
   const fate = (state: string, text: string): Fate => ({ kind: "group", name, state, text, next: hasPassed ? undefined : commandFor("group describe", name) });
-  if (hasPassed) return fate("passed", " has passed this record without a span" + (record.consumers.some((span) => !span.group) ? " that names the group" : ""));
+  if (hasPassed) return fate("passed", " has passed this record without a span");
   if (record.isDeleted) return fate("deleted", " has missed this record: it was deleted before it was read");
   const why = delayText(record, group, at);
   return own.length > 0 ? fate("failing", " has failed at this record: " + why) : fate("not_reached", " has not reached this record: " + why);

@@ -1,0 +1,6 @@
+// These pages form a file of their own, which parts/deferred.tsx loads with the first of them. That keeps the first load small.
+export { GatewayRoutePage } from "./pages/gateway_route";
+export { GatewaysPage } from "./pages/gateways";
+export { LogsPage } from "./pages/logs";
+export { TracePage } from "./pages/trace";
+export { TracesPage } from "./pages/traces";
