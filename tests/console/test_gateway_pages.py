@@ -90,3 +90,13 @@ class GatewayPages(GatewayVerbs, test_looks.LooksTest, GatewayTest):
         self.ok(*shlex.split(command.replace("USER", "intern"))[1:])
         self.page.sees("service orders everybody 0", f"up http://127.0.0.1:{gateway.port}", without=["You lack"])
         self.assertNotIn(b"intern", self.local("auth status").out)
+
+    def test_the_pages_read_what_a_gateway_and_a_service_write(self):
+        receiver = otlp.start(self)
+        receiver.export(otlp.traces("Shop", [otlp.span(7, 1, "POST /orders", ms=900, error="sold out")]))
+        receiver.export(otlp.traces("billing", [otlp.span(8, 1, "poll", links=[(7, 1)])]))
+        self.ok("service", "run", "shop", "--logs", "--port", "1", "--cache-dir", "", "--", "echo", f'{{"level": "warn", "msg": "no stock", "trace_id": "{7:032x}"}}')
+        self.open("traces?service=shop&errors=true&slower=500ms", "1 trace.", "POST /orders")
+        self.open("logs?level=warn&trace=7", "1 line.", "no stock")
+        self.page.click("trace 000007")
+        self.page.sees("with 1 linked trace", "sold out")
