@@ -81,11 +81,15 @@ std::string Span::topic() const {
 }
 
 std::string Span::record() const {
-  const auto parts = split_job_id(
-      fmt::format("{}/{}/{}", topic(),
-                  first_of(*this, {"messaging.destination.partition.id", "messaging.kafka.destination.partition",
-                                   "messaging.kafka.source.partition", "messaging.kafka.partition"}),
-                  first_of(*this, {"messaging.kafka.message.offset", "messaging.kafka.offset"})));
+  const std::string partition =
+      first_of(*this, {"messaging.destination.partition.id", "messaging.kafka.destination.partition",
+                       "messaging.kafka.source.partition", "messaging.kafka.partition"});
+  std::string offset = first_of(*this, {"messaging.kafka.message.offset", "messaging.kafka.offset"});
+  // Python's consumers have the offset only in the message's id, which is TOPIC.PARTITION.OFFSET.
+  const std::string message = first_of(*this, {"messaging.message.id", "messaging.message_id"});
+  if (const std::string start = fmt::format("{}.{}.", topic(), partition); offset.empty() && message.starts_with(start))
+    offset = message.substr(start.size());
+  const auto parts = split_job_id(fmt::format("{}/{}/{}", topic(), partition, offset));
   return parts ? fmt::format("{}/{}/{}", parts->topic, parts->partition, parts->offset) : "";
 }
 

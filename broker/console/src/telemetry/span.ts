@@ -41,7 +41,10 @@ function messagingOf(item: Message): Pick<Span, "topic" | "record" | "group"> {
   if (known.size === 0) return { topic: "", record: "", group: "" };
   const topic = ["", "kafka", "sluice"].includes(first("system")) ? first("destination.name", "destination", "source.name") : "";
   const partition = first("destination.partition.id", "kafka.destination.partition", "kafka.source.partition", "kafka.partition");
-  const place = splitRecordId(`${topic}/${partition}/${first("kafka.message.offset", "kafka.offset")}`);
+  // Python's consumers have the offset only in the message's id, which is TOPIC.PARTITION.OFFSET.
+  const [message, start] = [first("message.id", "message_id"), `${topic}.${partition}.`];
+  const offset = first("kafka.message.offset", "kafka.offset") || (message.startsWith(start) ? message.slice(start.length) : "");
+  const place = splitRecordId(`${topic}/${partition}/${offset}`);
   return { topic, record: place ? recordId(place) : "", group: first("consumer.group.name", "kafka.consumer.group", "kafka.consumer_group") };
 }
 
