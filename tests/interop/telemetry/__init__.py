@@ -1,0 +1,1 @@
+"""OpenTelemetry's SDKs and its collector against the gateway: `./dev interop telemetry`."""
