@@ -128,7 +128,7 @@ int EntryEncoder::encode(const LogEntry& entry, std::string& items) {
   if (simdjson::dom::object members;
       text.starts_with('{') && parser_->parse(text.data(), text.size()).get(members) == simdjson::SUCCESS)
     severity = add_json_members(line, members);
-  if (line_.empty() || line_.size() > telemetry::kMostItemBytes) {
+  if ((line_.empty() && severity == 0) || line_.size() > telemetry::kMostItemBytes) {
     line_.clear();
     add_text_value(line, otlp::line::kBody, text);
     add_id(line, otlp::line::kTrace, trace_in_text(text), kTraceIdDigits);

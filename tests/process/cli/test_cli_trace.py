@@ -57,7 +57,7 @@ class TheBrokersPart(TraceTest):
                                  "           next: sluice group describe stock",
                                  r"         queue mailer: dead after 1 attempt: 'mailbox is \x1bfull'",
                                  "           next: sluice queue redrive mailer --job paid/0/17"])
-        self.local(lines[-1].partition("sluice ")[2])
+        self.local(lines[-1].partition("sluice ")[2] + " --yes")
         self.assertEqual(states(self.trace("--record", "paid/0/17")), {"audit": "passed", "stock": "not_reached", "mailer": "ready"})
         self.local("topic trim paid --before end --yes")
         self.assertEqual(states(self.trace(TRACE))["stock"], "deleted")
