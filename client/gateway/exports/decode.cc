@@ -78,16 +78,21 @@ std::size_t mend_string(std::string& json, std::size_t at) {
 }
 
 /// libprotobuf limits the depth of objects, but not that of lists. It also takes strings in single quotes.
+/// It goes on after a wrong value, and spells out the whole path of each one. So the sum of their depths needs a limit.
 base::Result<std::string> mended_json(std::string json) {
+  constexpr int kMostSumOfDepths = 5'000'000;  // 4 MiB of usual spans have half of that
   if (!is_utf8(json)) json = to_utf8(json);
-  int depth = 0;
+  int depth = 0, sum_of_depths = 0;
   for (std::size_t at = 0; at < json.size(); ++at) {
     const char c = json[at];
     if (c == '"' || c == '\'') at = mend_string(json, at);
-    if (c == '}' || c == ']') --depth;
+    if ((c == '}' || c == ']') && depth > 0) --depth;
+    if (c == ',') sum_of_depths += depth;
     if (c == '{' || c == '[') ++depth;
     if (depth > 2 * kMostDepth) return fail(Errc::malformed, kTooDeep);
   }
+  if (sum_of_depths > kMostSumOfDepths)
+    return fail(Errc::too_large, "the request has too many values for JSON. Send smaller batches, or Protobuf");
   return json;
 }
 

@@ -105,7 +105,7 @@ SpanFacts read_span(std::string_view span) {
   return facts;
 }
 
-int read_severity(std::string_view line) {
+[[gnu::flatten]] int read_severity(std::string_view line) {
   constexpr std::uint32_t kSeverityNumber = 2, kSeverityText = 3;
   int number = 0;
   std::string_view text;

@@ -24,7 +24,7 @@ bool is_ascii(std::string_view text) {
 class Inspection {
  public:
   /// Returns false if the message can't be mended.
-  bool passes(const Shape& shape, std::string_view message, int depth) try {
+  [[gnu::flatten]] bool passes(const Shape& shape, std::string_view message, int depth) try {
     // protozero cuts longer tags and sizes to 32 bits, and other readers refuse them.
     constexpr std::size_t kMostNumberBytes = 4;
     if (depth > kMostDepth) return error = kTooDeep, false;

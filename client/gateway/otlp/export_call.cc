@@ -160,8 +160,8 @@ void ExportCall::store() {
     if (state == TopicKeeper::State::unavailable)
       return refuse(kNotStored, "the gateway can't create the topic " + topic);
     if (state == TopicKeeper::State::refused)
-      refused[service] = fmt::format(
-          "A limit keeps the gateway from creating the topic {}. `sluice gateway status` has the remedy.", topic);
+      refused[service] =
+          fmt::format("The gateway may not create the topic {}. `sluice gateway status` has the remedy.", topic);
     must_wait |= state == TopicKeeper::State::wanted;
   }
   reject_services(refused);

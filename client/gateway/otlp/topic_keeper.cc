@@ -69,19 +69,22 @@ void TopicKeeper::create_wanted(const Result<std::vector<TopicInfo>>& log_topics
 }
 
 void TopicKeeper::note_failure(const std::string& topic, const Error& why) {
-  const bool is_at_limit = why.code == ErrorCode::limit_reached;
-  topics_[topic] = {is_at_limit ? State::refused : State::unavailable,
+  const bool is_at_limit = why.code == ErrorCode::limit_reached, collides = why.code == ErrorCode::invalid_topic;
+  topics_[topic] = {is_at_limit || collides ? State::refused : State::unavailable,
                     context_.clock.steady() + std::chrono::seconds(1)};
   if (is_outage(why)) return;
   troubled_ = topic;
   problem_ends_.set(kProblemLasts);
+  const std::string text = fmt::format("the gateway rejects telemetry for {}: {}", topic, why.message);
+  if (collides)
+    return problem_.raise({"otlp_topic_name", text, "Give the service another name, or delete the other topic", false});
   if (!is_at_limit)
     return problem_.raise("the gateway can't create the topic " + topic, asking_for(kGatewaysRight, why));
   const TopicSpec spec = telemetry::topic_spec(topic);
   std::string command = fmt::format("sluice topic create {} --partitions {}", topic, spec.partitions);
   for (const Setting& setting : spec.settings) command += fmt::format(" --set {}={}", setting.name, setting.value);
-  problem_.raise({"otlp_topic_limit", fmt::format("the gateway rejects telemetry for {}: {}", topic, why.message),
-                  fmt::format("Delete the topics of former services, or run `{}`", command), false});
+  problem_.raise(
+      {"otlp_topic_limit", text, fmt::format("Delete the topics of former services, or run `{}`", command), false});
 }
 
 void TopicKeeper::end_step() {

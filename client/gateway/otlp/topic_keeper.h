@@ -22,7 +22,7 @@ class TopicKeeper {
   enum class State : std::uint8_t {
     wanted,  ///< ask again after the next round
     there,
-    refused,  ///< a limit is reached, so a retry would not help
+    refused,  ///< a limit is reached or the name collides, so a retry would not help
     unavailable,
   };
 

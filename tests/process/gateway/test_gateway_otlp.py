@@ -110,6 +110,14 @@ class Topics(GatewayTest):
         said = receiver.export(otlp.logs("own", [otlp.line(hex(7**9000))]))
         self.assertEqual((said["rejectedLogRecords"], len(self.records("otlp_logs.own")), list(self.settings()["otlp_logs.own"])), ("1", 2, ["max.message.bytes"]))
 
+    def test_any_name_of_a_service_makes_a_topic_unless_it_collides(self):
+        receiver = otlp.start(self)
+        names = {"a.b": "a.b", "A C": "a_c", "..": "__", "*.>": "_._", "é" * 99: "_" * 63, None: "unknown_service"}
+        self.assertEqual(receiver.export(otlp.joined(*(otlp.logs(name, [otlp.line("a")]) for name in names))), {})
+        self.assertCountEqual(self.settings(), [f"otlp_logs.{label}" for label in names.values()])
+        self.assertEqual(receiver.export(otlp.joined(LINES, otlp.logs("a_b", [otlp.line("a")])))["rejectedLogRecords"], "1")
+        receiver.gateway.await_problem("otlp_topic_name")
+
     def test_the_cluster_gets_a_hundred_topics_of_logs(self):
         first, second = otlp.start(self), otlp.start(self)
         self.assertEqual(first.export(otlp.joined(*(otlp.logs(f"s{nth}", [otlp.line("a")]) for nth in range(99)))), {})

@@ -1,5 +1,6 @@
 """Huge and malformed export requests cost the gateway little, and a broker in trouble makes exporters try again."""
 import gzip
+import json
 import pathlib
 import re
 import shutil
@@ -52,6 +53,8 @@ class OtlpBounds(GatewayTest):
         for name, pack in {"identity": lambda body: iter([body]), "gzip": gzip.compress, "deflate": zlib.compress, "zstd": zstandard.compress}.items():
             self.assertEqual([receiver.post("logs", pack(one), Content_Encoding=name).status for one in (largest, larger)], [200, 413], name)
         self.assertEqual(receiver.post("logs", None, Content_Length=str(len(larger))).status, 413)
+        dense = json.dumps(otlp.traces("shop", [otlp.span(1, 1, attributes=dict.fromkeys("abcdefghij", 1))] * 7_200), separators=",:")
+        self.assertEqual((len(dense) > 4_000_000, receiver.post_patiently("traces", dense, "json").json()), (True, {}))
         for packing in (grpc.Compression.NoCompression, grpc.Compression.Gzip):
             self.assertEqual(receiver.call("logs", largest, compression=packing), b"")
             self.assertEqual(self.grpc_code(receiver, larger * 2, compression=packing), grpc.StatusCode.RESOURCE_EXHAUSTED)
@@ -67,6 +70,7 @@ class OtlpBounds(GatewayTest):
         for status, words, answer in ((413, b"4 MiB", receiver.post("logs", gzip.compress(bytes(MIB)) * 2_000, Content_Encoding="gzip")),
                                       (413, b"64 MiB", receiver.post("traces", request(many_traces(20_000), 400_000))),
                                       (413, b"64 MiB", receiver.post("logs", field(1, field(2, field(2, b""))) * 600_000)),
+                                      (413, b"for JSON", receiver.post("logs", json.dumps(LINES).replace('"logRecords": [', '"logRecords": [' + "1," * MIB), "json")),
                                       (400, b"96 levels", receiver.post("logs", request(field(2, field(5, deep))))),
                                       (400, b"96 levels", receiver.post("logs", b'{"resourceLogs":' + b"[" * 4_000_000, "json"))):
             self.assertEqual((answer.status, words in answer.body), (status, True), answer.body)
