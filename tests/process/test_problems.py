@@ -84,7 +84,7 @@ class OneNode(Outputs, CliTest):
     def test_an_instance_refuses_a_setting(self):
         client, instance = self.enterContext(NativeClient(self.node.native_port)), {"service": "billing", "state": "UP"}
         client.ask("REGISTER", instance=instance | {"meta": [{"key": "sluice-refused", "value": "2-1"}]}, token=1)
-        texts = self.await_everywhere(self.node, [("settings_refused", "warning", "")], self.api_of(self.node))
+        texts = self.await_everywhere(self.node, [("settings_refused", "warning", "billing")], self.api_of(self.node))
         self.assertIn("'billing'", texts["settings_refused"])
         client.ask("REGISTER", instance=instance, token=1, resumes=True)
         wait_until(lambda: not self.told(self.node) and not self.series(self.node), "the warning ends")
@@ -130,6 +130,6 @@ class Cluster(Outputs, NodesTest):
         self.ok("group", "delete", "billing", "--yes")
         nodes[2].process.send_signal(signal.SIGSTOP)
         self.addCleanup(nodes[2].process.send_signal, signal.SIGCONT)
-        texts = self.await_everywhere(nodes[0], [("nodes_down", "warning", "")], self.api_of(nodes[0]))
-        self.assertTrue(texts["nodes_down"].endswith(": 3"), texts)
+        texts = self.await_everywhere(nodes[0], [("nodes_down", "warning", "3")], self.api_of(nodes[0]))
+        self.assertTrue(texts["nodes_down"].startswith("node 3 is down"), texts)
         self.assertEqual(self.report(nodes[0]).status, WARNINGS)

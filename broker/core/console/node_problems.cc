@@ -8,6 +8,7 @@
 #include "broker/core/console/phrases.h"
 #include "protocol/base/byte_sizes.h"
 #include "protocol/base/size_text.h"
+#include "protocol/base/words.h"
 
 namespace sluice::broker {
 namespace {
@@ -28,9 +29,10 @@ struct Finder {
   const NodeFacts& node;
   std::vector<Problem> found = {};
 
-  void add(Severity severity, std::string_view code, std::string text, std::string advice) {
+  void add(Severity severity, std::string_view code, std::string text, std::string advice, std::string subject = {}) {
     const auto milder = std::ranges::upper_bound(found, severity, std::greater(), &Problem::severity);
-    found.insert(milder, Problem{std::string(code), severity, std::move(text), std::move(advice)});
+    found.insert(milder, Problem{std::string(code), severity, std::move(text), std::move(advice)})->subject =
+        std::move(subject);
   }
 
   std::uint64_t sum(std::uint64_t NodeFacts::Shard::* figure) const {
@@ -120,13 +122,12 @@ struct Finder {
     if (std::ranges::count(health.faults, "node_cloned", &ClusterHealth::Fault::code) > 0)
       add(Severity::warning, "node_cloned", "two processes have run as the same node, and the second one was ended",
           "`sluice cluster status` shows the address of the one that stays; empty the other's data directory");
-    std::string down;
     for (const ClusterHealth::Member& member : health.members)
-      if (member.down) down += (down.empty() ? "" : ", ") + std::to_string(member.row.id.value);
-    if (!down.empty())
-      add(Severity::warning, "nodes_down", fmt::format("these nodes are down, or can't be reached: {}", down),
-          "start them, or replace them; stop no other node meanwhile");
-    else if (std::ranges::count(health.faults, "link_broken", &ClusterHealth::Fault::code) > 0)
+      if (member.down)
+        add(Severity::warning, "nodes_down", fmt::format("node {} is down, or can't be reached", member.row.id.value),
+            "start it, or replace it; stop no other node meanwhile", std::to_string(member.row.id.value));
+    if (std::ranges::any_of(health.members, &ClusterHealth::Member::down)) return;
+    if (std::ranges::count(health.faults, "link_broken", &ClusterHealth::Fault::code) > 0)
       add(Severity::warning, "link_broken", "two nodes are up, and have no direct link",
           "`sluice cluster status` names them; look at the network between them, and stop no other node meanwhile");
     else if (health.lacking_replicas > 0 && health.without_leader == 0)
@@ -173,17 +174,18 @@ struct Finder {
 
   void services() {
     const NodeFacts::Services& registry = node.services;
-    if (registry.unavailable_count != 0)
-      add(Severity::warning, "service_without_instances",
-          "no instance is up of " + some_of(registry.unavailable, registry.unavailable_count),
+    for (const std::string& name : registry.unavailable)
+      add(Severity::warning, "service_without_instances", fmt::format("no instance is up of '{}'", name),
           "`sluice service show NAME` has their checks; `sluice service remove` removes instances that are gone for "
-          "good");
-    if (!registry.refusing.empty())
+          "good",
+          lower_cased(name));
+    for (const std::string& name : registry.refusing)
       add(Severity::warning, "settings_refused",
-          fmt::format("instances of {} refuse a value of their configuration",
-                      some_of(registry.refusing, registry.refusing_count)),
-          fmt::format("`sluice config explain --service {}` shows the value; correct it, or roll it back",
-                      registry.refusing.front()));
+          fmt::format("instances of '{}' refuse a value of their configuration", name),
+          fmt::format("`sluice config explain --service {}` shows the value; correct it, or roll it back", name),
+          lower_cased(name));
+    if (registry.unavailable_count > registry.unavailable.size() || registry.refusing_count > registry.refusing.size())
+      found.push_back(more_services());
     if (registry.are_silent)
       add(Severity::warning, "instances_silent",
           "most instances have fallen silent at once, so all keep their states for up to 10 minutes",
@@ -278,6 +280,15 @@ struct Finder {
 };
 
 }  // namespace
+
+Problem more_services() {
+  return {"more_services",
+          Problem::Severity::notice,
+          "more services have a problem, and are left out",
+          "`sluice service list` shows the instances of all services",
+          false,
+          "services"};
+}
 
 Problem stuck_shard() {
   return {"shard_stuck", Problem::Severity::error,

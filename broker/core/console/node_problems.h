@@ -66,5 +66,7 @@ struct NodeFacts {
 std::vector<Problem> find_problems(const NodeFacts& node);
 /// The problem of a node with a shard that does not answer.
 Problem stuck_shard();
+/// The notice that a list lacks the problems of some services.
+Problem more_services();
 
 }  // namespace sluice::broker

@@ -31,6 +31,7 @@ constexpr std::array kKnownProblems = {
     KnownProblem{"groups_without_leader", "nodes", true, true},
     KnownProblem{"replicas_behind", "nodes", false, true},
     KnownProblem{"service_without_instances", "services", true, true},
+    KnownProblem{"more_services", "services", false, true},
     KnownProblem{"instances_silent", "services", false, true},
     KnownProblem{"settings_refused", "services", false, true},
     KnownProblem{"partitions_nearly_used_up", "topics", false, true},
@@ -52,7 +53,11 @@ std::vector<Problem> told_by(const pb::NodeFigures& node) {
                         told.is_error()    ? error
                         : told.is_notice() ? notice
                                            : warning,
-                        told.text(), told.advice()});
+                        told.text(),
+                        told.advice(),
+                        false,
+                        {},
+                        told.subject()});
   return problems;
 }
 
@@ -71,10 +76,12 @@ struct ProblemList {
   bool has(std::string_view code) const { return std::ranges::find(found, code, &Problem::code) != found.end(); }
 
   void of_node(NodeId id, std::vector<Problem> problems) {
+    std::set<std::string> codes_of_others;
+    for (const Problem& problem : found) codes_of_others.insert(problem.code);
     for (Problem& problem : problems) {
       const auto* const found_code = std::ranges::find(kKnownProblems, problem.code, &KnownProblem::code);
       const KnownProblem known = found_code == kKnownProblems.end() ? KnownProblem{{}, "nodes"} : *found_code;
-      if (known.of_cluster && has(problem.code)) continue;
+      if (known.of_cluster && codes_of_others.contains(problem.code)) continue;
       problem.page = known.page;
       problem.is_urgent = problem.severity == Severity::error || known.is_urgent;
       problem.is_error_there = id != figures.self && !known.of_cluster && problem.severity == Severity::error;
@@ -105,6 +112,14 @@ struct ProblemList {
                     [](const Problem& one) { return one.code == "replicas_behind" || one.code == "link_broken"; });
     // A node that hangs can't tell whether the others answer.
     if (!is_silent) silent_nodes();
+  }
+
+  void limit_services() {
+    std::size_t count = 0;
+    const auto is_surplus = [&](const Problem& one) {
+      return one.page == "services" && !one.subject.empty() && ++count > most_of_a_kind;
+    };
+    if (std::erase_if(found, is_surplus) > 0 && !has("more_services")) found.push_back(more_services());
   }
 
   void writes(const pb::NodeFigures& node) {
@@ -221,6 +236,7 @@ std::vector<Problem> problems_of(const Figures& figures, const Access& rights, c
   ProblemList list{figures, rights, scope == ProblemScope::brief ? kBriefProblems : kMostProblems};
   if (may_see_cluster(rights)) {
     list.nodes(own);
+    list.limit_services();
     list.disk();
     list.telemetry();
     list.access();

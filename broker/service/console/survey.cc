@@ -218,6 +218,7 @@ void Survey::ask_transactions(const RoundPtr& round) {
   TransactionFilter filter = unfinished_transactions();
   filter.longer_than = std::min(kYoung, stuck_after);
   const auto take = [stuck_after](Figures& into, const TransactionList& list) {
+    into.has_all_causes &= !list.error;
     for (const TransactionDescription& one : list.transactions) {
       const std::int64_t age_ms = age_ms_of(one, WallTime(into.time_ms));
       into.transactions[one.producer.id] =
@@ -265,7 +266,13 @@ void Survey::add_up(const RoundPtr& round) {
           position.lag().value_or(0) > 0)
         unmoved.emplace_back(&group, &position);
   }
-  time_positions(std::move(unmoved), [this, round] { end_round(std::move(round->figures)); });
+  time_positions(unmoved, [this, round, unmoved, known_before = record_times_.size()] {
+    // A round reads only some times, and the next one goes on. A time that nobody can read is no gap, or it would last.
+    const auto lacks_time = [](const auto& one) { return one.second->next_ms < 0; };
+    if (record_times_.size() != known_before && std::ranges::any_of(unmoved, lacks_time))
+      round->figures.has_all_causes = false;
+    end_round(std::move(round->figures));
+  });
 }
 
 void Survey::time_positions(std::vector<std::pair<const GroupFigures*, PositionFigures*>> positions,

@@ -1,7 +1,9 @@
 // `sluice status`: reports the state of the broker, and advice for its problems.
 #include <fmt/core.h>
+#include <sluice/inspection.h>
 
 #include <algorithm>
+#include <map>
 #include <memory>
 #include <nlohmann/json.hpp>
 
@@ -26,7 +28,7 @@ struct ToldStatus {
   ClusterInfo cluster;
   std::optional<BrokerStatus> status;  ///< none: the broker is too old for the request
   PlatformInfo platform = {};
-  std::vector<BrokerProblem> notices = {};  ///< they do not change the exit status
+  ProblemReport report = {};
   std::vector<RegisteredSet> gateways = {};
   std::uint64_t telemetry_bytes = 0, telemetry_budget_bytes = 0;
 };
@@ -38,7 +40,50 @@ std::string version_of(const ToldStatus& told) {
   return software.substr(software.find('/') + 1);
 }
 
-int exit_status(const ToldStatus& told) { return told.status ? exit_status_for(told.status->problems) : kNotKnown; }
+/// Notices do not change it.
+int exit_status(const ToldStatus& told) {
+  const auto has = [&](std::string_view severity) {
+    return std::ranges::count(told.report.problems, severity, &ClusterProblem::severity) > 0;
+  };
+  return !told.status ? kNotKnown : has("error") ? kHasErrors : has("warning") ? kHasWarnings : kDone;
+}
+
+void add_notices(const std::vector<BrokerProblem>& notices, ProblemReport& into) {
+  for (const BrokerProblem& one : notices) into.problems.push_back({one.code, {}, "notice", one.text, one.advice});
+}
+
+/// An older broker has only the short list of its status, without subjects.
+ProblemReport problems_for_status(Result<ProblemReport> listed, const BrokerReport& brief) {
+  if (listed) {
+    // The exit status is about the node that answers, and that node still serves.
+    for (ClusterProblem& one : listed->problems)
+      if (one.severity == "error" && one.node != 0 && one.node != listed->node) one.severity = "warning";
+    return std::move(*listed);
+  }
+  ProblemReport report;
+  for (const BrokerProblem& one : brief.status.problems)
+    report.problems.push_back({one.code, {}, one.is_error ? "error" : "warning", one.text, one.advice});
+  add_notices(brief.notices, report);
+  return report;
+}
+
+std::string status_problems_text(const ProblemReport& report) {
+  constexpr std::size_t kMostOfACode = 20;
+  std::string text;
+  std::map<std::string, std::size_t> counts;
+  std::size_t left_out = 0;
+  for (const ClusterProblem& one : report.problems)
+    if (++counts[one.code] > kMostOfACode)
+      ++left_out;
+    else if (one.severity == "notice")
+      text += headed_paragraph("NOTICE   ", one.text) + headed_paragraph("  next:  ", one.advice);
+    else
+      text += problem_paragraphs({one.code, one.severity == "error", one.text, one.advice});
+  if (left_out > 0)
+    text += fmt::format("`--output json` shows {} of these kinds.\n", count_of(left_out, "more problem"));
+  if (!report.complete) text += "The broker lacks some figures or has cut the list, so problems may be missing.\n";
+  return text;
+}
 
 /// The uptime in its two largest units: `3 days 4 hours`.
 std::string uptime_text(std::chrono::milliseconds uptime) {
@@ -100,13 +145,11 @@ std::string as_text(const ToldStatus& told) {
     text += fmt::format("locks        {} held; {}\n", count_text(told.platform.locks),
                         count_of(told.platform.sessions, "session"));
   for (const RegisteredSet& set : told.gateways)
-    text += fmt::format("gateways     {} of {} up; see {}\n", set.up, set.registered, set.command);
+    text += fmt::format("gateways     {} of {} up{}; see {}\n", set.up, set.registered,
+                        set.alerting == 0 ? "" : fmt::format(", {} with alerts", set.alerting), set.command);
   text += "\n";
-  if (told.status->problems.empty()) text += "All is well.\n";
-  for (const BrokerProblem& problem : told.status->problems) text += problem_paragraphs(problem);
-  for (const BrokerProblem& notice : told.notices)
-    text += headed_paragraph("NOTICE   ", notice.text) + headed_paragraph("  next:  ", notice.advice);
-  return text;
+  if (exit_status(told) == kDone) text += "All is well.\n";
+  return text + status_problems_text(told.report);
 }
 
 ordered_json disk_json(const std::optional<DiskRoom>& disk) {
@@ -150,15 +193,18 @@ ordered_json as_json(const ToldStatus& told) {
   }
   if (told.platform.sessions != 0)
     json["locks"] = {{"held", told.platform.locks}, {"sessions", told.platform.sessions}};
-  for (const RegisteredSet& set : told.gateways)
+  for (const RegisteredSet& set : told.gateways) {
     json["gateways"].push_back({{"name", set.name}, {"up", set.up}, {"registered", set.registered}});
+    if (set.alerting != 0) json["gateways"].back()["with_alerts"] = set.alerting;
+  }
   json["problems"] = ordered_json::array();
-  const auto add = [&](const BrokerProblem& problem, const char* severity) {
-    json["problems"].push_back(
-        {{"code", problem.code}, {"severity", severity}, {"text", problem.text}, {"advice", problem.advice}});
-  };
-  for (const BrokerProblem& problem : status.problems) add(problem, problem.is_error ? "error" : "warning");
-  for (const BrokerProblem& notice : told.notices) add(notice, "notice");
+  for (const ClusterProblem& one : told.report.problems)
+    json["problems"].push_back({{"code", one.code},
+                                {"subject", one.subject},
+                                {"severity", one.severity},
+                                {"text", one.text},
+                                {"advice", one.advice}});
+  if (told.report.node != 0) json["problems_complete"] = told.report.complete && told.report.missing_nodes.empty();
   return json;
 }
 
@@ -177,6 +223,7 @@ int status(Session& session, const StatusOptions& given) {
   if (!client) return fails();
   auto cluster = client->admin().cluster(session.timeout()).get();
   const auto platform = client->admin().platform(session.timeout());
+  const auto listed = client->admin().problems(session.timeout());
   auto answer = client->admin().report(session.timeout()).get();
   if (!cluster || (!answer && answer.error().code != ErrorCode::unsupported)) {
     session.complain("the broker does not say how it stands", cluster ? answer.error() : cluster.error());
@@ -184,13 +231,12 @@ int status(Session& session, const StatusOptions& given) {
   }
   ToldStatus told{std::move(*cluster), {}};
   if (answer) {
+    told.report = problems_for_status(listed.get(), *answer);
     told.status = std::move(answer->status);
-    told.notices = std::move(answer->notices);
     told.telemetry_bytes = answer->telemetry_bytes;
     told.telemetry_budget_bytes = answer->telemetry_budget_bytes;
     told.gateways = registered_sets(session, *client);
-    for (BrokerProblem& notice : notices_of_sets(session, *client, told.gateways))
-      told.notices.push_back(std::move(notice));
+    add_notices(notices_of_sets(session, *client, told.gateways), told.report);
   }
   if (auto offered = platform.get()) told.platform = std::move(*offered);
   const int printed = session.print(json ? dump(as_json(told)) : as_text(told));

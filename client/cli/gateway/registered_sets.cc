@@ -27,7 +27,9 @@ std::vector<RegisteredSet> registered_sets(const Session& session, const Client&
     if (sets.empty() || sets.back().name != instance.service)
       sets.push_back({instance.service, GatewaySet{session, client, {instance.service}}.command("status")});
     ++sets.back().registered;
-    if (instance.state == InstanceState::up) ++sets.back().up;
+    if (instance.state != InstanceState::up) continue;
+    ++sets.back().up;
+    sets.back().alerting += instance.meta.count(gateway::kAlertsMeta);
   }
   return sets;
 }

@@ -10,6 +10,7 @@ struct RegisteredSet {
   std::string name;
   std::string command;  ///< shows its status
   std::size_t registered = 0, up = 0;
+  std::size_t alerting = 0;  ///< they are up, and post alerts
 };
 
 std::vector<RegisteredSet> registered_sets(const Session& session, const Client& client);

@@ -16,8 +16,8 @@ inline constexpr std::int64_t kFiguresEveryMs = 5'000;
 
 struct Problem {
   std::string code = {};
-  std::string text = {}, advice = {};
-  bool is_error = true;  ///< false: a warning
+  std::string text = {}, advice = {};  ///< alerts tell problems apart by the text before its first ": "
+  bool is_error = true;                ///< false: a warning
   friend bool operator==(const Problem&, const Problem&) = default;
 };
 

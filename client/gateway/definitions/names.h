@@ -11,6 +11,8 @@ namespace sluice::gateway {
 
 inline constexpr std::string_view kDefaultName = "sluice-gateway";
 inline constexpr std::size_t kMostRoutes = 5'000, kMostWebhooks = 1'000, kMostStreamedPartitions = 64;
+/// The instance of a gateway that posts alerts has this key in its `meta`.
+inline constexpr const char* kAlertsMeta = "alerts";
 
 struct Names {
   std::string set{kDefaultName};  ///< also the service as which its gateways register

@@ -130,6 +130,7 @@ def platform_rows(key):
         single("RENEW_LOGIN", [], more={"passed": 800}),  # unauthenticated
         single("CHECK_CREDENTIAL", [need("describe", "cluster")]),
         single("REFRESH_ISSUER", [need("cluster_action", "cluster")], more={"passed": 901}),  # not_found
+        single("LIST_PROBLEMS", [need("describe", "cluster", unless=may_on_cluster("cluster_action"))]),
         single("STATUS", [need("describe", "cluster")]),
         single("CLUSTER_STATUS", [need("describe", "cluster")]),
         single("CHANGE_CLUSTER", [need("alter", "cluster")], what="UNDRAIN", node=1),

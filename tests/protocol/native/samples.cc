@@ -896,6 +896,19 @@ void add_inspection(Samples& out) {
     one.add_texts("message Id {}");
   });
   out.add<pb::SetSchema>(FrameKind::set_schema, 64, [](pb::SetSchema& m) { m.mutable_schema()->set_topic("orders"); });
+  out.add<pb::ListProblems>(FrameKind::list_problems, 66, [](pb::ListProblems&) {});
+  out.add<pb::ProblemList>(FrameKind::problem_list, 66, [](pb::ProblemList& m) {
+    m.set_complete(true);
+    m.add_missing_nodes(3);
+    m.set_node(1);
+    pb::ProblemList::Problem& problem = *m.add_problems();
+    problem.set_code("disk_full");
+    problem.set_subject("2");
+    problem.set_severity("error");
+    problem.set_text("it is full");
+    problem.set_advice("make room");
+    problem.set_node(2);
+  });
   out.add<pb::Standing>(FrameKind::standing, 65, [](pb::Standing& m) {
     m.set_service("orders");
     m.set_available(true);

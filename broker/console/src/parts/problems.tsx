@@ -16,12 +16,15 @@ const TITLES: Record<string, string> = {
   group_stuck: "groups are stuck",
   group_without_members: "groups have lag and no members",
   lag_grows: "groups fall further behind",
+  nodes_down: "nodes are down",
   queue_dead: "queues have new dead jobs",
   queue_limit: "queues have stopped reading",
   queue_long_running: "queues have a job that runs for over an hour",
   queue_lost: "queues have lost jobs",
   queue_no_workers: "queues have jobs and no workers",
   queue_retention: "queues delay retention",
+  service_without_instances: "services have no instance that is up",
+  settings_refused: "services refuse a setting",
 };
 
 const kindOf = ({ severity }: Problem) => (severity === "error" ? "problem" : severity === "warning" ? "warning" : "note");
@@ -30,7 +33,7 @@ function linkOf({ page, subject }: Problem): [address: string, label: string] {
   if (page === "group") return [href(page, { id: subject }), "Why?"];
   if (page === "queue") return [href(page, { name: subject }), "Show the queue"];
   if (page === "topics") return [href(page, { sort: "size" }), "Topics by size"];
-  return [href(page, { who: subject || null }), "Show " + page];
+  return [href(page, { who: (page === "access" && subject) || null }), "Show " + page];
 }
 
 /** The texts of problems begin in lower case, and have no full stop. */
