@@ -50,6 +50,7 @@ void Presence::register_instance() {
     instance.port = url->port;
     if (url->host != "0.0.0.0" && url->host != "::") instance.host = url->host;
   }
+  if (!context_.options.alerts_id.empty()) instance.meta[kAlertsMeta] = context_.options.alerts_id;
   const auto try_again = [this](const Error& why) {
     problem_.raise("the gateway can't register as the service " + context_.options.names.set,
                    asking_for(context_.options.names.right(), why));

@@ -44,8 +44,8 @@ LEVEL = {folder: level for level, folders in enumerate(ORDER) for folder in fold
 PARTS = {
     "broker/service": [["cluster", "requests"], ["records", "tables"], ["access", "locks", "nodes", "registry", "topics"], ["groups", "subscriptions"],
                        ["spool", "transactions"], ["work"], ["jobs"], ["queues"], ["shard_services"], ["search"], ["console"]],
-    "client/gateway": [["definitions", "exports"], ["base"], ["logins"], ["metering"], ["visits"], ["targets", "streams"], ["webhooks"], ["routing", "presence"],
-                       ["otlp"], ["gateway"], ["program"]],
+    "client/gateway": [["definitions", "exports"], ["base"], ["alerts", "logins"], ["metering"], ["visits"], ["targets", "streams"], ["webhooks"],
+                       ["routing", "presence"], ["otlp"], ["gateway"], ["program"]],
 }
 PART_LEVEL = {f"{folder}/{part}": level for folder, order in PARTS.items() for level, parts in enumerate(order) for part in parts}
 ALONE = {"raft.h": "broker/raft", "asio.hpp": "broker/net", "asio/": "broker/net", "liburing.h": "storage/io",

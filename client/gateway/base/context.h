@@ -41,6 +41,7 @@ struct Options {
   Millis trust_stale = std::chrono::hours(1);
   bool access_log = true;
   Bounds bounds = {};
+  std::string alerts_id = {};  ///< the other gateways ask for its alerts by this word; empty: it posts none
 };
 
 /// The way from any thread to the loop. It drops work that comes after the loop's end.

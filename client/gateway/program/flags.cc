@@ -117,6 +117,14 @@ std::vector<FlagRow> rows_of(Flags& flags, std::string& broker) {
       {"--webhook-ca-file", "FILE",
        "the CAs (PEM) that sign the certificates of webhooks' receivers [those of the system]",
        into_text(options.webhook_ca_file)},
+      {"--alert", "FORMAT=URL",
+       "posts problems as slack, alertmanager or json; FORMAT=file:PATH hides the URL; may be repeated [none]",
+       [&flags](const std::string& value) { return flags.alerts.add_receiver(value); }},
+      {"--alert-except", "CODE", "a kind of problem that makes no alert; may be repeated",
+       [&flags](const std::string& value) { return flags.alerts.mute(value); }},
+      {"--alert-every", "DURATION", "how often it looks for problems, from 100ms to 30s [15s]",
+       into_duration(flags.alerts.round)},
+      {"--alert-test", nullptr, "post one alert to each --alert, and end", into_switch(flags.alerts.only_tests, true)},
       {"--cache-dir", "DIR",
        "keeps routes, users and instances for a start without the broker; '' for none [~/.cache/sluice/gateway]",
        into_text(flags.cache_dir)},
@@ -174,6 +182,7 @@ base::Result<std::optional<Flags>> completed(Flags flags, std::string_view broke
   if (const auto named = check_set_name(flags.options.names.set); !named)
     return fail(Errc::config, "--name: " + named.error().message);
   if (!flags.cache_dir.empty()) flags.cache_dir += "/" + flags.options.names.set;
+  if (const auto checked = flags.alerts.check(); !checked) return fail(checked.error());
   if (flags.tls_certs.size() != flags.tls_keys.size())
     return fail(Errc::config, "each --tls-cert needs one --tls-key, in the same order");
   if (flags.tls_certs.empty() && !flags.client_cert_listen.empty())

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "broker/net/address.h"
+#include "client/gateway/alerts/settings.h"
 #include "client/gateway/base/context.h"
 #include "protocol/base/log.h"
 
@@ -13,6 +14,7 @@ namespace sluice::gateway {
 
 struct Flags {
   Options options;
+  alerts::Settings alerts;
   std::vector<std::string> brokers;
   std::string cache_dir;
   std::vector<broker::HostPort> listen, client_cert_listen, admin_listen, otlp;

@@ -8,6 +8,7 @@
 
 #include "broker/app/process/log_writer.h"
 #include "broker/app/process/open_files.h"
+#include "client/gateway/program/alert_trial.h"
 #include "client/gateway/program/process.h"
 #include "protocol/base/last_words.h"
 #include "protocol/base/start_thread.h"
@@ -78,6 +79,7 @@ int main(int argc, char** argv) {
   using namespace sluice;
   broker::open_standard_streams();
   const auto outcome = gateway::parse_flags(argc, argv).and_then([](const auto& flags) {
+    if (flags && flags->alerts.only_tests) return gateway::try_alerts(*flags);
     return flags ? gateway::serve(*flags) : base::Result<void>();
   });
   broker::finish_log();

@@ -9,7 +9,7 @@
 
 namespace sluice::gateway {
 
-std::string metrics_page(const Figures& figures) {
+std::string metrics_page(const Figures& figures, const alerts::Counts& alerts) {
   using Labels = std::vector<prometheus::ClientMetric::Label>;
   std::vector<prometheus::MetricFamily> families;
   const auto add = [&](const std::string& name, const char* help, auto value, Labels labels = {}) {
@@ -40,6 +40,14 @@ std::string metrics_page(const Figures& figures) {
   add("connections", "Open connections of callers.", figures.connections);
   add("shed_connections_total", "Connections that a limit has closed.", figures.shed_connections);
   add("dropped_log_records_total", "Calls that are missing in the access log.", figures.dropped_log_records);
+  if (!alerts.receivers.empty()) {
+    add("alerts", "Open alerts, whichever gateway has posted them.", alerts.open);
+    add("alert_rounds_total", "How often the gateway has looked for problems.", alerts.rounds);
+  }
+  for (const auto& [name, posts] : alerts.receivers) {
+    add("alert_deliveries_total", "Posts of alerts that a receiver has taken.", posts.delivered, {{"receiver", name}});
+    add("alert_failures_total", "Posts of alerts that have failed.", posts.failed, {{"receiver", name}});
+  }
   add_route("", figures.without_route);
   for (const auto& [name, route] : figures.routes) add_route(name, route);
   for (const auto& [name, webhook] : figures.webhooks) {

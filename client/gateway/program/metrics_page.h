@@ -3,10 +3,11 @@
 
 #include <string>
 
+#include "client/gateway/alerts/alerter.h"
 #include "client/gateway/definitions/figures.h"
 
 namespace sluice::gateway {
 
-std::string metrics_page(const Figures& figures);
+std::string metrics_page(const Figures& figures, const alerts::Counts& alerts);
 
 }  // namespace sluice::gateway

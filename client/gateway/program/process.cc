@@ -68,6 +68,7 @@ base::Result<void> Process::run() {
                                                   {&clients_.publishing, "publishing"},
                                                   {&clients_.reading, "reading"},
                                                   {&clients_.logs, "logs"}};
+  begin_alerts();
   missing_clients_ = std::size(jobs);
   for (const auto& [client, job] : jobs) connect(*client, job);
   broker::tell_service_manager("READY=1");  // it may wait for its broker for longer than a start may take
@@ -76,22 +77,32 @@ base::Result<void> Process::run() {
   admin_server_.close();
   if (front_.gateway) keep_usage(flags_.cache_dir, front_.gateway->unstored_usage());
   front_.gateway.reset();
+  alerter_.reset();
   for (const auto& job : jobs) job.first->close(Millis(500));
   loop_->events.close();
   return outcome_;
 }
 
+void Process::begin_alerts() {
+  if (flags_.alerts.receivers.empty()) return;
+  flags_.options.alerts_id = fmt::format("{:016x}", front_.random.next());
+  alerter_ = alerts::Alerter::make(flags_.alerts, flags_.options, {inside_, outside_, front_.random, loop_}, problems_);
+}
+
 void Process::connect(Client& into, const std::string& job) {
   const auto on_outcome = [this, &into, job](const Result<Client>& made) {
+    if (alerter_ && &into == &clients_.control) alerter_->connect(made);
     if (made) {
       into = *made;
       return on_connected();
     }
-    if (!is_outage(made.error())) return give_up("--broker: " + made.error().text());
+    // A gateway that ended here could tell nobody of its refused login.
+    const bool reports_login = alerter_ && made.error().code == ErrorCode::unauthenticated;
+    if (!is_outage(made.error()) && !reports_login) return give_up("--broker: " + made.error().text());
     open_ports();
     no_broker_.raise({"broker_away", "the gateway waits for its broker: " + made.error().message,
                       "Start the broker, or check --broker"});
-    loop_->events.call_after(Millis(500), [this, &into, job] { connect(into, job); });
+    loop_->events.call_after(reports_login ? kAskAgainAfter : Millis(500), [this, &into, job] { connect(into, job); });
   };
   ClientOptions options{.brokers = flags_.brokers,
                         .name = flags_.options.names.set + "-" + job,
@@ -195,7 +206,8 @@ void Process::AdminPages::serve(web::Exchange& exchange) {
   if (request.method != "GET" && request.method != "HEAD") return exchange.reply(405, {{"Allow", "GET, HEAD"}}, {});
   if (request.path() == "/metrics")
     return exchange.reply(200, {{"Content-Type", "text/plain; version=0.0.4; charset=utf-8"}},
-                          metrics_page(gateway ? gateway->figures() : Figures()));
+                          metrics_page(gateway ? gateway->figures() : Figures(),
+                                       process.alerter_ ? process.alerter_->counts() : alerts::Counts()));
   if (request.path() != "/livez" && request.path() != "/readyz")
     return refuse(exchange, 404, "this port serves /metrics, /livez and /readyz");
   if (request.path() == "/readyz" && process.state_ != State::serving)

@@ -10,6 +10,7 @@
 #include <memory>
 #include <optional>
 
+#include "client/gateway/alerts/alerter.h"
 #include "client/gateway/gateway.h"
 #include "client/gateway/program/certificate_files.h"
 #include "client/gateway/program/flags.h"
@@ -65,6 +66,7 @@ class Process {
                                broker::TlsServer* tls);
   void open_ports();
   void connect(Client& into, const std::string& job);
+  void begin_alerts();
   void on_connected();
   void enter(State state, Nanos longest);
   void step_towards_end();
@@ -81,6 +83,7 @@ class Process {
   int missing_clients_ = 0;
   Front front_;
   OtlpFront otlp_front_{front_};
+  std::unique_ptr<alerts::Alerter> alerter_;
   AdminPages admin_pages_{*this};
   web::Server server_, admin_server_;
   std::vector<Port> unopened_;

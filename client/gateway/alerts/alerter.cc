@@ -1,0 +1,135 @@
+#include "client/gateway/alerts/alerter.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include "client/gateway/alerts/courier.h"
+#include "client/gateway/alerts/ledger.h"
+#include "client/gateway/alerts/peers.h"
+#include "client/gateway/alerts/tracker.h"
+#include "protocol/base/log.h"
+
+namespace sluice::gateway::alerts {
+namespace {
+
+/// A node with a stuck shard answers after 5 seconds.
+constexpr Millis kAnswerLimit{8'000};
+
+/// Rounds come a little early or late, so the time ends between two of them.
+std::optional<Millis> renewal_for(const Receiver& receiver, Millis round) {
+  if (receiver.format != Format::alertmanager) return std::nullopt;
+  return kRoundsToEnd * std::min(round, kUsualRound) - round / 2;
+}
+
+struct Channel {
+  Channel(const Context& context, const Receiver& receiver, const Rank& rank, Millis round)
+      : courier(context.seams.outside, receiver, context.options.machine),
+        ledger(receiver.mark(), rank, renewal_for(receiver, round)),
+        failing(context.problems) {}
+
+  Courier courier;
+  Ledger ledger;
+  ProblemSlot failing;
+  Counts::Posts posts;
+};
+
+class WiredAlerter final : public Alerter {
+ public:
+  WiredAlerter(const Settings& settings, Context context)
+      : context_(std::move(context)),
+        round_(settings.round),
+        tracker_(round_, settings.muted_codes, context_.clock.steady()) {
+    for (const Receiver& receiver : settings.receivers) channels_.emplace_back(context_, receiver, rank_, round_);
+    next_round_.set(round_);
+  }
+
+  void connect(const Result<Client>& client) override {
+    client_ = client;
+    if (!client) return;
+    peers_.emplace(Context{context_.options, context_.seams, {*client, {}, {}, {}}, context_.problems},
+                   [this] { return note(); });
+    next_round_.set({});
+  }
+
+  Counts counts() const override {
+    Counts all{open_.size(), rounds_};
+    for (const Channel& channel : channels_) all.receivers[channel.courier.receiver().name] = channel.posts;
+    return all;
+  }
+
+ private:
+  void begin_round() {
+    began_ = context_.clock.steady();
+    if (!client_) return take(client_.error());
+    if (!tracker_.has_cluster_id())
+      client_->admin().cluster(kAnswerLimit).then(context_.on_loop(life_, [this](const Result<ClusterInfo>& cluster) {
+        if (cluster) tracker_.set_cluster_id(cluster->cluster_id);
+      }));
+    client_->admin().problems(kAnswerLimit).then(context_.on_loop(life_, [this](const BrokerAnswer& answer) {
+      answer ? take(answer) : take(asking_for(context_.options.names.right(), answer.error()));
+    }));
+  }
+
+  void take(const BrokerAnswer& answer) {
+    tracker_.take(answer, context_.problems.present, context_.clock.steady(), context_.clock.wall());
+    open_ = tracker_.open();
+    if (answer) return peers_->ask([this] { end_round(); });
+    if (peers_) peers_->miss();
+    end_round();
+  }
+
+  void end_round() {
+    ++rounds_;
+    next_round_.set(std::max<Nanos>(began_ + round_ - context_.clock.steady(), {}));
+    const std::vector<Note> notes = peers_ ? peers_->notes() : std::vector<Note>();
+    for (Channel& channel : channels_) {
+      if (channel.courier.is_busy()) continue;
+      const std::vector<Alert> planned = channel.ledger.plan(open_, notes, began_, context_.clock.wall());
+      if (planned.empty()) continue;
+      channel.courier.post(
+          planned, [this, &channel, planned](const base::Result<void>& outcome) { settle(channel, planned, outcome); });
+    }
+  }
+
+  /// A failure becomes an alert itself. Its posts go on, and so the gateway learns when the receiver is back.
+  void settle(Channel& channel, const std::vector<Alert>& planned, const base::Result<void>& outcome) const {
+    const std::string& name = channel.courier.receiver().name;
+    channel.ledger.settle(planned, outcome.has_value());
+    ++(outcome ? channel.posts.delivered : channel.posts.failed);
+    log_debug("a post to {} has {}; alerts in it: {}", name, outcome ? "arrived" : "failed", planned.size());
+    if (outcome) return channel.failing.clear();
+    channel.failing.raise({"alerts_failing",
+                           fmt::format("the gateway on {} can't post alerts to {}: {}", context_.options.machine, name,
+                                       outcome.error().message),
+                           "Check the receiver, and try its URL with --alert-test", false});
+  }
+
+  Note note() const {
+    Note own{rank_};
+    for (const auto& [mark, alert] : open_) own.open.insert(mark);
+    for (const Channel& channel : channels_) own.receivers[channel.courier.receiver().mark()] = channel.ledger.posts();
+    return own;
+  }
+
+  const Context context_;  ///< without clients
+  const Millis round_;
+  const Rank rank_{context_.clock.wall().count(), context_.run};
+  Result<Client> client_ = Error{ErrorCode::not_connected, "no node has accepted a connection"};
+  Tracker tracker_;
+  OpenAlerts open_;
+  std::list<Channel> channels_;
+  std::optional<Peers> peers_;
+  SteadyTime began_{0};
+  std::uint64_t rounds_ = 0;
+  web::Deadline next_round_{context_.clock, [this] { begin_round(); }};
+  web::Lifetime life_;
+};
+
+}  // namespace
+
+std::unique_ptr<Alerter> Alerter::make(const Settings& settings, Options options, Seams seams, Problems& problems) {
+  return std::make_unique<WiredAlerter>(settings, Context{std::move(options), std::move(seams), {}, problems});
+}
+
+}  // namespace sluice::gateway::alerts
