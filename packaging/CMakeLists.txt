@@ -17,6 +17,7 @@ function(sluice_install_service component program folder user settings)
 endfunction()
 sluice_install_service(broker sluiced . sluice sluiced.toml)
 sluice_install_service(gateway sluice-gateway gateway sluice-gateway gateway.env)
+install(DIRECTORY prometheus DESTINATION ${CMAKE_INSTALL_DATADIR}/sluice COMPONENT broker)
 
 # ---- The command line, where it is built ----
 if(TARGET sluice)

@@ -1,4 +1,4 @@
-// What a gateway tells the others about its alerts. It is a text of numbers, and a reader skips unknown lines:
+// A note tells the other gateways about the alerts of this one. It is a text of numbers, and a reader skips unknown lines:
 //
 //   rank STARTED_MS RUN
 //   open MARK...
