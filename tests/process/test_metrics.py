@@ -9,7 +9,7 @@ from confluent_kafka import KafkaException
 import clients
 from broker import BrokerTest, run_to_end, wait_until
 
-SAMPLE = re.compile(r'([a-z_]+)(?:\{(.*)\})? (\S+)')
+SAMPLE = re.compile(r'([a-z0-9_]+)(?:\{(.*)\})? (\S+)')
 LABEL = re.compile(r'([a-z]+)="((?:[^"\\]|\\.)*)"')
 
 

@@ -41,15 +41,15 @@ class WiredAlerter final : public Alerter {
         round_(settings.round),
         tracker_(round_, settings.muted_codes, context_.clock.steady()) {
     for (const Receiver& receiver : settings.receivers) channels_.emplace_back(context_, receiver, rank_, round_);
-    next_round_.set(round_);
+    next_round_.set(kAnswerLimit);  // the first attempt to connect gets as much time as a question
   }
 
   void connect(const Result<Client>& client) override {
     client_ = client;
+    if (client || rounds_ == 0) next_round_.set({});
     if (!client) return;
     peers_.emplace(Context{context_.options, context_.seams, {*client, {}, {}, {}}, context_.problems},
                    [this] { return note(); });
-    next_round_.set({});
   }
 
   Counts counts() const override {

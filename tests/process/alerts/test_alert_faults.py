@@ -31,7 +31,7 @@ class ClusterAlerts(AlertSetUp, NodesTest):
 
     def lose(self, nodes):
         for node in nodes:
-            node.process.kill()
+            self.freeze(node)  # all fall silent at once
         for node in nodes:
             node.kill()
 
@@ -82,7 +82,7 @@ class DeadJobs(AlertSetUp, QueueTest):
         self.drain("exit 1")
 
     def redrive(self):
-        self.ok("queue", "redrive", "mailer")
+        self.ok("queue", "redrive", "mailer", "--yes")
 
 
 class DeadJobAlert(DeadJobs):
