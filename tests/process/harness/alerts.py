@@ -1,4 +1,4 @@
-"""Gateways with `--alert`, and their receiver. A round takes 200 ms, or its real 15 s with SLUICE_ALERT_TIMES=real."""
+"""Gateways with `--alert`, and their receiver. A round takes 200 ms, or its real 15 s with SLUICE_TEST_TIMES=real."""
 import collections
 import json
 import os
@@ -8,7 +8,7 @@ from cli import LIMIT_S
 from gateways import Gateway
 from http_service import HttpService
 
-REAL_TIMES = os.environ.get("SLUICE_ALERT_TIMES") == "real"
+REAL_TIMES = os.environ.get("SLUICE_TEST_TIMES") == "real"
 ALERT_LIMIT_S = 200 if REAL_TIMES else LIMIT_S
 OF_THE_MACHINE = ("disk_nearly_full", "data_not_on_disk", "writes_slow", "disk_slow")
 

@@ -23,7 +23,7 @@ from typing import Any, NoReturn, TextIO
 import surroundings
 from broker import PR_SET_PDEATHSIG
 
-TEST_LIMIT_S = 1800 if os.environ.get("SLUICE_BOUNDS") == "full" else 300
+TEST_LIMIT_S = 1800 if os.environ.get("SLUICE_BOUNDS") == "full" or os.environ.get("SLUICE_TEST_TIMES") == "real" else 300
 CLEANUP_LIMIT_S = 10
 POLL_S = 0.05
 OK, FAILED, SKIPPED = "ok", "FAILED", "skipped"
