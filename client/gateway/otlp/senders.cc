@@ -39,7 +39,7 @@ std::string Sender::lacks_right_for(std::string_view service) const {
                      telemetry::kLogTopics);
 }
 
-/// A broker that was guarded from its first start has no row for that. So a missing row does not mean that it is open.
+/// A guarded cluster lacks the row until its first node has written it. So a missing row does not mean that it is open.
 std::optional<bool> Senders::needs_login() {
   if (auth_.has_row(std::string(broker::auth_key::kPolicy))) {
     needs_login_without_row_.reset();
