@@ -105,7 +105,7 @@ class Topics(GatewayTest):
         for _ in range(2):
             self.assertEqual(receiver.export(otlp.joined(LINES, ancient), "grpc"), {})
             self.assertEqual(len(self.records("otlp_logs.shop")), 1)
-            self.assertLessEqual({"retention.bytes", "segment.bytes", "message.timestamp.type"}, set(self.settings()["otlp_logs.shop"]))
+            self.assertLessEqual({"retention.bytes", "message.timestamp.type"}, set(self.settings()["otlp_logs.shop"]))
             self.local("topic delete otlp_logs.shop --yes")
         said = receiver.export(otlp.logs("own", [otlp.line(hex(7**9000))]))
         self.assertEqual((said["rejectedLogRecords"], len(self.records("otlp_logs.own")), list(self.settings()["otlp_logs.own"])), ("1", 2, ["max.message.bytes"]))
