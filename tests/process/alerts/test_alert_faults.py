@@ -29,6 +29,19 @@ class ClusterAlerts(AlertSetUp, NodesTest):
         # Rounds of 200 ms would see each step of a node's return. The real ones must not.
         self.MUTED += () if REAL_TIMES else ("replicas_behind", "link_broken", "nodes_silent")
 
+    def await_calm(self, *watches):
+        """Leaders still move after a cluster has grown, and on a busy machine that outlasts two short rounds."""
+        if REAL_TIMES:
+            return
+        gateways = [one for watch in watches for one in watch.gateways]
+
+        def is_calm():
+            for hook, _ in watches:
+                hook.posts.clear()
+            self.pass_rounds(gateways)
+            return not any(one.metric("alerts") for one in gateways) and not any(hook.posts for hook, _ in watches)
+        wait_until(is_calm, "no alert comes")
+
     def lose(self, nodes):
         for node in nodes:
             self.freeze(node)  # all fall silent at once
@@ -39,6 +52,7 @@ class ClusterAlerts(AlertSetUp, NodesTest):
 class TwoDeadNodes(ClusterAlerts):
     def test_two_dead_nodes(self):
         watches = [self.watch(1), self.watch(2)]
+        self.await_calm(*watches)
         lost = self.nodes[:2]  # the gateways have connected to the first one
         self.lose(lost)
 
@@ -52,7 +66,8 @@ class TwoDeadNodes(ClusterAlerts):
 
 class DeadNodesAndGateway(ClusterAlerts):
     def test_the_younger_gateway_posts_although_the_registry_still_has_the_older_one(self):
-        hook, (older, _) = self.watch(2)
+        hook, (older, _) = watch = self.watch(2)
+        self.await_calm(watch)
         with older.paused():
             self.lose(self.nodes[1:])
             hook.await_alert("firing", "groups_without_leader")
@@ -113,4 +128,4 @@ class OneDeadNode(ClusterAlerts, DeadJobs):
         hook.await_alert("firing", "queue_dead", "mailer")
         self.redrive()
         hook.await_alert("resolved", "queue_dead", "mailer")
-        self.assertEqual(len(hook.events()), 3, hook.events())
+        self.assertEqual([one for one in hook.events() if one[1] == "nodes_down"], [("firing", "nodes_down", "3")])

@@ -73,7 +73,7 @@ class AlertSetUp:
         gateways = [one for watch in watches for one in watch.gateways]
         alerts = [hook.await_alert("firing", code, subject) for hook, _ in watches]
         self.pass_rounds(gateways)
-        self.assertEqual([hook.events() for hook, _ in watches], [[("firing", code, subject)]] * len(watches))
+        self.assertEqual([hook.events() for hook, _ in watches], [[("firing", code, subject)]] * len(watches), watches[0].hook.posts)
         repair()
         for hook, _ in watches:
             hook.await_alert("resolved", code, subject)
