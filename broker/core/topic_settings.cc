@@ -429,6 +429,9 @@ TopicSettings with_defaults(TopicSettings settings, const TopicDefaults& default
 void set_share(TopicSettings& settings, std::uint64_t retention_bytes) {
   if ((settings.given & kRetentionBytesBit) == 0)
     settings.retention_bytes = settings.has_share() ? static_cast<std::int64_t>(retention_bytes) : -1;
+  // Retention deletes whole segments, so one that fills the share would take all records with it.
+  if (settings.has_share() && retention_bytes != 0 && settings.segment_bytes > retention_bytes / 4)
+    settings.given &= ~kSegmentBytesBit;
   // The segments follow an own size, too. Those of a small share would be too many for it.
   if ((settings.given & kSegmentBytesBit) == 0)
     settings.segment_bytes =

@@ -159,6 +159,12 @@ class OneNode(SpaceTest):
         wait_until(lambda: self.used(self.node) <= 256 * MIB // 100, "the old files go")
         self.refused("topic", "create", "orders", "--set", "retention.bytes=share", says=["only for otlp_logs"])
 
+    def test_a_topic_takes_neither_many_shares_nor_a_segment_that_fills_its_share(self):
+        self.on_disk_of(256)
+        self.refused("topic", "create", SHOP, "--partitions", "20", says=["at most 4 partitions"])
+        self.topic(SHOP, "--set", "segment.bytes=1GiB")
+        self.assertEqual(int(self.setting(SHOP, "segment.bytes")), int(self.setting(SHOP)) // 8)
+
     def test_a_restore_keeps_the_bound_and_the_records_of_an_older_topic(self):
         self.on_disk_of(1024)
         self.topic(SPANS, "--partitions", "1", "--set", "retention.bytes=-1")

@@ -14,6 +14,8 @@ namespace {
 
 constexpr Nanos kDivideAfter = std::chrono::milliseconds(50), kFilesGoWithin = std::chrono::milliseconds(250);
 constexpr std::size_t kMostDividingJobs = 64;
+/// A service may create its own topic of logs. With many partitions it would take the shares of all others.
+constexpr std::uint64_t kMostLogPartitions = 4;
 
 /// An older controller may have taken the size away. The next job brings it back.
 std::uint64_t retention_in(const TopicInfo& topic) {
@@ -41,7 +43,13 @@ Result<void> TelemetryShares::fit(TopicInfo& topic, std::uint64_t partitions, bo
     if (name != topic.name) all.add(name, held.partitions);
     free -= std::min(free, held.bytes);
   }
+  const std::uint64_t other_logs = all.logs;
   all.add(topic.name, partitions);
+  if (all.logs - other_logs > kMostLogPartitions)
+    return fail(Errc::config,
+                fmt::format("topic '{}' can have at most {} partitions, because it shares telemetry's budget: "
+                            "ask for fewer, or give the topic its own retention.bytes",
+                            topic.name, kMostLogPartitions));
   if (!all.fit(budget, topic.name))
     return fail(
         Errc::limit_reached,
