@@ -33,7 +33,6 @@ inline constexpr std::array kCauses = {
     Cause{"certificate_expired", "certificate_expires", true},
     Cause{"gateway_certificate_expired", "gateway_certificate_expires"},
     Cause{"gateway_missing_right", "clients_denied"},
-    Cause{"gateway_refused_address", "gateway_webhook_failing"},
     Cause{"telemetry_budget_used_up", "gateway_otlp_topic_limit"},
 };
 

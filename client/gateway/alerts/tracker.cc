@@ -9,6 +9,9 @@ namespace sluice::gateway::alerts {
 namespace {
 
 constexpr const char* kUnreachable = "broker_unreachable";
+constexpr std::string_view kLeaderless = "groups_without_leader";
+/// Damage can stop one Raft group for days while the others serve. It explains no other problem beyond this time.
+constexpr Nanos kLongestElection = std::chrono::minutes(2);
 
 Severity severity_named(std::string_view name) {
   return name == "error" ? Severity::error : name == "notice" ? Severity::notice : Severity::warning;
@@ -41,6 +44,10 @@ bool lists_code(std::string_view codes, std::string_view code) {
 void Tracker::take(const BrokerAnswer& answer, const std::list<Problem>& own, SteadyTime now, WallTime wall) {
   for (auto& [key, entry] : entries_) entry.is_seen = false;
   if (answer) {
+    const auto has = [&](std::string_view code) {
+      return std::ranges::count(answer->problems, code, &sluice_inspection::ClusterProblem::code) != 0;
+    };
+    if (!has(kLeaderless) || has("nodes_down") || now - answered_ > kLongestElection) led_or_down_ = now;
     answered_ = now;
     for (const auto& one : answer->problems)
       see({one.code, one.subject, severity_named(one.severity), one.text, one.advice}, true, one.node);
@@ -96,6 +103,7 @@ void Tracker::age(const BrokerAnswer& answer) {
 
 bool Tracker::has_cause(const Alert& effect, bool counts_fading) const {
   for (const Cause& cause : kCauses) {
+    if (cause.code == kLeaderless && answered_ - led_or_down_ > kLongestElection) continue;
     auto at = entries_.lower_bound({std::string(cause.code), cause.needs_same_subject ? effect.subject : ""});
     for (; at != entries_.end() && at->first.first == cause.code && lists_code(cause.effects, effect.code); ++at) {
       if (cause.needs_same_subject && at->first.second != effect.subject) break;

@@ -51,6 +51,7 @@ class Tracker {
   const std::set<std::string> muted_codes_;
   std::string cluster_id_;
   SteadyTime answered_;
+  SteadyTime led_or_down_{answered_};  ///< the last answer in which all groups had leaders, or a node was down
   std::map<std::pair<std::string, std::string>, Entry> entries_;  ///< by code and subject
 };
 

@@ -194,6 +194,7 @@ void ExportCall::on_delivery(const Delivery& delivery) {
       for (const RecordPlan* plan : failure.records) rejections_.add(plan->items, why);
     } else {
       receiver_.cannot_publish_.raise("the gateway can't store telemetry", asking_for(kGatewaysRight, failure.example));
+      receiver_.cannot_publish_ends_.set(kProblemLasts);
       return refuse(kNotStored, failure.example.message);
     }
   }

@@ -10,8 +10,7 @@ namespace sluice::gateway::otlp {
 namespace {
 
 constexpr std::size_t kMostLogTopics = 100, kMostKnownTopics = 20'000;
-/// An exporter sends again within this time, and that renews the problem.
-constexpr Nanos kProblemLasts = std::chrono::minutes(2);
+constexpr char kOwnTopicLimit[] = "gateways create at most 100 topics of logs";
 
 }  // namespace
 
@@ -55,7 +54,7 @@ void TopicKeeper::create_wanted(const Result<std::vector<TopicInfo>>& log_topics
     } else if (std::ranges::binary_search(*log_topics, topic, {}, &TopicInfo::name)) {
       note_success();
     } else if (topic.starts_with(telemetry::kLogTopics) && ++count > kMostLogTopics) {
-      note_failure(topic, {ErrorCode::limit_reached, "gateways create at most 100 topics of logs"});
+      note_failure(topic, {ErrorCode::limit_reached, kOwnTopicLimit});
     } else {
       ++open_steps_;
       context_.clients.logs.admin()
@@ -80,6 +79,9 @@ void TopicKeeper::note_failure(const std::string& topic, const Error& why) {
     return problem_.raise({"otlp_topic_name", text, "Give the service another name, or delete the other topic", false});
   if (!is_at_limit)
     return problem_.raise("the gateway can't create the topic " + topic, asking_for(kGatewaysRight, why));
+  if (why.message != kOwnTopicLimit)
+    return problem_.raise(
+        {"otlp_topic_limit", text, "Delete the topics of former services, or raise the broker's limit", false});
   const TopicSpec spec = telemetry::topic_spec(topic);
   std::string command = fmt::format("sluice topic create {} --partitions {}", topic, spec.partitions);
   for (const Setting& setting : spec.settings) command += fmt::format(" --set {}={}", setting.name, setting.value);

@@ -17,6 +17,9 @@ namespace sluice::gateway::otlp {
 inline constexpr Millis kPatience = std::chrono::seconds(5);
 inline constexpr std::string_view kGatewaysRight = "--produce 'otlp_>'";
 
+/// An exporter sends again within this time, and that renews its problem.
+inline constexpr Nanos kProblemLasts = std::chrono::minutes(2);
+
 class TopicKeeper {
  public:
   enum class State : std::uint8_t {

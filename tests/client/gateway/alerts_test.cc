@@ -106,6 +106,13 @@ TEST_F(Alerts, MissingFiguresEndNone) {
   EXPECT_EQ(rounds(20), "5a -disk_full/2;");
 }
 
+TEST_F(Alerts, AStoppedRaftGroupHidesOtherProblemsOnlyWhileNodesAreDown) {
+  start();
+  const ClusterProblem leaderless{"groups_without_leader", "", "error"};
+  EXPECT_EQ(rounds(100, {leaderless, {"nodes_down", "2", "warning"}, stuck_group()}), "2a +groups_without_leader/;");
+  EXPECT_EQ(rounds(100, {leaderless, stuck_group()}), "9a +group_stuck/billing;");
+}
+
 TEST_F(Alerts, AFailedPostIsTriedAgainWithThePresentState) {
   Watcher& one = start();
   rounds(2, {stuck_group("old")});
