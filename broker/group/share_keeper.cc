@@ -104,7 +104,8 @@ void ShareKeeper::look_soon() {
   group_.context.clock.call_after(kLookAtSharesEvery, [this, alive = std::weak_ptr(alive_)] {
     if (alive.expired()) return;
     looks_soon_ = false;
-    if (group_.stopped || group_.held) return;
+    if (group_.stopped) return;
+    if (group_.held) return look_soon();
     for (const auto& [id, kept] : kept_) {
       Partition& partition = *group_.find(id);
       // This first use of the files removes those that a crash or a copy has left. A later use reports its error.

@@ -41,6 +41,7 @@ void ClusterClients::come_and_go_later() {
     if (winding_down_) return;
     come_and_go(kGroups[world_.random().below(std::size(kGroups))]);
     for (const RaftGroupId group : kGroups) coordinate(group);
+    if (world_.deletes_records() && !world_.quiet()) flood_share(kGroups[0]);
     if (world_.deletes_records()) delete_records(kGroups[world_.random().below(std::size(kGroups))]);
     come_and_go_later();
   });
@@ -56,6 +57,26 @@ void ClusterClients::delete_records(RaftGroupId group) {
   const Offset before(std::max<std::int64_t>(partition->state.end_offset().value - kept, 0));
   deleted_before_[id] = std::max(deleted_before_[id], before);
   node.replica(group).delete_records(id, before, [](const Result<Offset>&) {});
+}
+
+/// Overfills a partition with a share of telemetry's budget, whose size changes now and then.
+void ClusterClients::flood_share(RaftGroupId group) {
+  ClusterNode& node = world_.any_node();
+  if (!node.leads(group)) return;
+  Replica& replica = node.replica(group);
+  const PartitionId id = partition_of(group, kPartitionsAGroup);
+  const auto ignore = [](const auto&) {};
+  TopicSettings settings;
+  settings.given = kTelemetryBit;
+  set_share(settings, 16'000U << world_.random().below(6));
+  if (replica.find(id) == nullptr) replica.submit(CreatePartitionCommand{id, LeaderEpoch(0), settings}, ignore);
+  if (world_.random().one_in(3)) replica.submit(AlterPartitionCommand{id, settings}, ignore);
+  for (int nth = 0; nth < 12; ++nth) {
+    BatchBuilder builder({});
+    builder.add(0, std::nullopt, as_bytes(std::string(world_.random().below(4000), 'x')), {});
+    const SharedBytes batch = SharedBytes::take(builder.build());
+    replica.append({id, *parse_batch_header(batch), batch, false, ignore});
+  }
 }
 
 /// Writes or deletes a keyed record, as the coordinator of consumer groups does.

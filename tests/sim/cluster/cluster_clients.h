@@ -64,6 +64,7 @@ class ClusterClients {
   void make_partitions_later();
   void come_and_go_later();
   void delete_records(RaftGroupId group);
+  void flood_share(RaftGroupId group);
   void coordinate(RaftGroupId group);
   void come_and_go(RaftGroupId group);
 

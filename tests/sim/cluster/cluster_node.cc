@@ -283,6 +283,16 @@ std::string ClusterNode::describe() {
                     replica(group).checkpoint_index().value, replica(group).log().last_index().value,
                     replica(group).log().members().size(), replica(group).held() ? ", held" : "");
   }
+  const PartitionId id = partition_of(kGroups[0], kPartitionsAGroup);
+  if (const Partition* const shared = has(kGroups[0]) ? replica(kGroups[0]).find(id) : nullptr) {
+    text += fmt::format("\n    the share keeps {} bytes from offset {}:", shared->state.settings().retention_bytes,
+                        shared->state.start_offset().value);
+    for (const auto& segment : shared->log->segments())
+      text += fmt::format(" [{}, {}) {}", segment.base.value, segment.next.value, segment.size_bytes);
+    for (const std::string& path : store_.files())
+      if (path.find(shared->log->directory() + "/") != std::string::npos)
+        text += fmt::format("; {} {}", path.substr(path.rfind('/') + 1), store_.read_view(path)->size());
+  }
   return text;
 }
 

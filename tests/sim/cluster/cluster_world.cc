@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "broker/core/telemetry_share.h"
 #include "tests/sim/node/replica_state.h"
 
 namespace sluice::broker::sim {
@@ -21,6 +22,22 @@ sluice::sim::SimNetOptions network_options(Random& random) {
   if (random.one_in(3)) options.window_bytes = options.receive_bytes = 4U << 10;
   options.connect_timeout = std::chrono::milliseconds(500);
   return options;
+}
+
+bool keeps_its_share(ClusterNode& node) {
+  const PartitionId id = partition_of(kGroups[0], kPartitionsAGroup);
+  const Partition* const partition = node.replica(kGroups[0]).find(id);
+  if (partition == nullptr) return true;
+  std::uint64_t bytes = 0;
+  for (const std::string& path : node.store().files())
+    if (path.find(partition->log->directory() + "/") != std::string::npos)
+      bytes += node.store().read_view(path)->size();
+  // A copy whose source has deleted all of the checkpoint's records does not learn where the next segment ends.
+  const auto segments = partition->log->segments();
+  if (!segments.empty() && segments.front().base < partition->state.start_offset() &&
+      segments.front().next > partition->state.start_offset())
+    bytes -= std::min(bytes, segments.front().size_bytes);
+  return bytes <= share_for(static_cast<std::uint64_t>(partition->state.settings().retention_bytes));
 }
 
 }  // namespace
@@ -120,7 +137,7 @@ bool ClusterWorld::come_right() {
     check_equal(group);
   }
   for (auto& node : nodes_) node->read_on();
-  return std::ranges::all_of(nodes_, [](auto& node) { return node->has_read_all(); });
+  return std::ranges::all_of(nodes_, [](auto& node) { return node->has_read_all() && keeps_its_share(*node); });
 }
 
 /// All nodes have applied the same entries of the group, so they have the same state. The records are checked as they
