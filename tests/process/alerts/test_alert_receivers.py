@@ -6,7 +6,7 @@ import socket
 import ssl
 import subprocess
 
-from alerts import ALERT_LIMIT_S, AlertSetUp, Hook
+from alerts import ALERT_LIMIT_S, AlertSetUp, Hook, unpacked
 from broker import BrokerTest, spawn, wait_until
 from certificates import make_pair
 from cli import LIMIT_S
@@ -14,6 +14,7 @@ from gateways import GatewayTest, GuardedGatewayTest, gateway_binary
 from native_client import NativeClient
 from nodes import probe
 from old_broker import old_broker
+from surroundings import has_own_network
 
 
 def trial(*flags, **environment):
@@ -145,7 +146,10 @@ class Alertmanager(AlertSetUp, GatewayTest):
         settings, log = self.scratch / "alertmanager.yml", self.scratch / "alertmanager.log"
         settings.write_text(json.dumps({"route": {"receiver": "hook", "group_by": ["code"], "group_wait": "0s", "group_interval": "200ms"},
                                         "receivers": [{"name": "hook", "webhook_configs": [{"url": hook.url}]}]}))
-        server = self.enterContext(spawn(["prometheus-alertmanager", f"--config.file={settings}", f"--storage.path={self.scratch}/alertmanager",
+        if not has_own_network():
+            self.skipTest("Alertmanager gets its templates through a namespace, and this user can't make one")
+        with_templates = ["unshare", "--map-root-user", "--mount", "sh", "-c", 'mount --bind "${0%/bin/*}/share" /usr/share && exec "$0" "$@"']
+        server = self.enterContext(spawn([*with_templates, unpacked("prometheus-alertmanager"), f"--config.file={settings}", f"--storage.path={self.scratch}/alertmanager",
                                           "--web.listen-address=127.0.0.1:0", "--cluster.listen-address="], self.enterContext(log.open("wb"))))
         self.addCleanup(server.kill)
         return wait_until(lambda: re.search(r'Listening on" address=(\S+)\n', log.read_text()), "Alertmanager listens")[1]

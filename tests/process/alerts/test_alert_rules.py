@@ -7,7 +7,7 @@ import subprocess
 import unittest
 
 import test_metrics  # imported as a module, because the tests of an imported class would run here too
-from alerts import AlertSetUp
+from alerts import AlertSetUp, unpacked
 from broker import wait_until
 from cli import LIMIT_S
 from consul import Consul
@@ -21,7 +21,7 @@ OF_PROMETHEUS = {"job", "instance"}
 
 
 def promtool(*words):
-    done = subprocess.run(["promtool", *words], capture_output=True, text=True, timeout=LIMIT_S)
+    done = subprocess.run([unpacked("promtool"), *words], capture_output=True, text=True, timeout=LIMIT_S)
     assert done.returncode == 0, done.stdout + done.stderr
 
 

@@ -2,6 +2,8 @@
 import collections
 import json
 import os
+import pathlib
+import unittest
 
 from broker import wait_until
 from cli import LIMIT_S
@@ -11,6 +13,13 @@ from http_service import HttpService
 REAL_TIMES = os.environ.get("SLUICE_TEST_TIMES") == "real"
 ALERT_LIMIT_S = 200 if REAL_TIMES else LIMIT_S
 OF_THE_MACHINE = ("disk_nearly_full", "data_not_on_disk", "writes_slow", "disk_slow")
+
+
+def unpacked(program):
+    path = pathlib.Path(__file__).resolve().parents[3] / "build/debian/usr/bin" / program
+    if not path.exists():
+        raise unittest.SkipTest(f"{program} is missing: scripts/unpack fetches it")
+    return str(path)
 
 
 class Hook:
