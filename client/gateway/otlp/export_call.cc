@@ -114,7 +114,13 @@ UniqueFunction<void()> ExportCall::take_turn() {
       cargo->request = std::move(request);
       return split(form.signal, cargo->request).map([&](Split made) { cargo->split = std::move(made); });
     };
-    tell(decode(form, std::move(cargo->request)).and_then(split_request));
+    // OTLP ignores unknown fields. So any object of JSON is a valid request, and its sender may only get a warning.
+    const bool seems_filled = form.encoding == Encoding::json && std::ranges::count(cargo->request, '"') > 2;
+    const auto decoded = decode(form, std::move(cargo->request)).and_then(split_request);
+    if (decoded && seems_filled && cargo->split.records.empty() && cargo->split.rejections.items == 0)
+      cargo->split.rejections.add(
+          0, "The request has no items of this path's signal. Compare its fields with OTLP 1.0 or later.");
+    tell(decoded);
   };
 }
 

@@ -43,6 +43,7 @@ class Encodings(GatewayTest):
         self.assertEqual([receiver.export(request, encoding) for request in (LINES, SPANS) for encoding in ENCODINGS], [{}] * 6)
         self.assertEqual([receiver.export(METRICS, encoding) for encoding in ("protobuf", "grpc")], [{}] * 2)
         self.assertEqual((receiver.post("logs", b"").status, receiver.post("logs", b"{}", "json").json(), receiver.call("logs", b"")), (200, {}, b""))
+        self.assertIn(b"no items of this path's signal", receiver.post("logs", json.dumps(SPANS).encode(), "json").body)
         self.node.kill()
         self.node.start()
         self.assertEqual(stored(self, "logs", "otlp_logs.shop"), [("a-1", {"level": "13"}, LINES)] * 3)
