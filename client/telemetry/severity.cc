@@ -12,7 +12,8 @@ std::optional<int> severity_named(std::string_view word) {
       {"info", kInfo},       {"warn", kWarn},        {"error", kError}, {"debug", kDebug},    {"warning", kWarn},
       {"trace", kTrace},     {"fatal", kFatal},      {"panic", kFatal}, {"critical", kFatal}, {"crit", kFatal},
       {"severe", kError},    {"err", kError},        {"wrn", kWarn},    {"inf", kInfo},       {"dbg", kDebug},
-      {"notice", kInfo + 1}, {"information", kInfo}, {"emerg", kFatal}};
+      {"notice", kInfo + 1}, {"information", kInfo}, {"emerg", kFatal}, {"erro", kError},     {"debu", kDebug},
+      {"dbug", kDebug},      {"fata", kFatal},       {"ftl", kFatal},   {"dpanic", kFatal}};
   for (const auto& [name, severity] : kWords)
     if (name.size() == word.size() && same_word(name, word)) return severity;
   return std::nullopt;

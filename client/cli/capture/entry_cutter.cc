@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "client/cli/capture/text_marks.h"
+
 namespace sluice::cli {
 namespace {
 
@@ -19,6 +21,16 @@ void EntryCutter::add(std::string_view bytes, Time now, std::int64_t wall_ns) {
     const std::size_t size = std::min(bytes.find('\n'), bytes.size());
     const std::size_t kept = std::min(size, kMostBytes + 1 - line_.size());  // one more, for a CR
     line_ += bytes.substr(0, kept);
+    // A progress bar overwrites one line for ever. Its older states become an entry, so that its end is not cut.
+    if (const std::size_t last = cut_bytes_ == 0 && kept < size ? line_.rfind('\r') : std::string::npos;
+        last != std::string::npos) {
+      std::string newest = line_.substr(last + 1);
+      line_.resize(last);
+      end_line();
+      line_ = std::move(newest);
+      bytes.remove_prefix(kept);
+      continue;
+    }
     cut_bytes_ += size - kept;
     if (size == bytes.size()) return;
     bytes.remove_prefix(size + 1);
@@ -35,7 +47,7 @@ void EntryCutter::end_line() {
                   fmt::format(" [cut: {} more bytes]", std::exchange(cut_bytes_, 0) + line_.size() - size));
   }
   const bool joins = continues_entry();
-  in_traceback_ = line_ == "Traceback (most recent call last):" || (joins && in_traceback_ && is_indented(line_));
+  in_traceback_ = line_ == kTraceback || (joins && in_traceback_ && is_indented(line_));
   if (joins) {
     held_.text.append("\n").append(line_);
   } else {
@@ -51,7 +63,7 @@ void EntryCutter::end_line() {
 bool EntryCutter::continues_entry() const {
   if (!due_ || held_.text.size() + line_.size() >= kMostBytes) return false;
   if (held_.text.starts_with('{') && held_.text.ends_with('}')) return false;  // it would be JSON no longer
-  return is_indented(line_) || in_traceback_ || line_.starts_with("Caused by: ");
+  return (is_indented(line_) && !has_padded_level(line_)) || in_traceback_ || line_.starts_with("Caused by: ");
 }
 
 void EntryCutter::release() {

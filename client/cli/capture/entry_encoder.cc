@@ -94,10 +94,11 @@ int add_json_members(pbf_writer& line, simdjson::dom::object members) {
   for (const auto [key, json] : members) {
     const std::string_view text = json.is_string() ? json.get_string().value_unsafe() : "";
     bool is_taken = false;
-    if (severity == 0 && is_one_of(key, {"level", "severity", "levelname", "log.level", "loglevel", "lvl"})) {
+    if (severity == 0 &&
+        is_one_of(key, {"level", "severity", "levelname", "level_name", "@l", "log.level", "loglevel", "lvl"})) {
       severity = severity_in_json(json);
       is_taken = severity != 0;
-    } else if (!has_body && is_one_of(key, {"msg", "message"})) {
+    } else if (!has_body && is_one_of(key, {"msg", "message", "@m"})) {
       add_json_value(line, otlp::line::kBody, json, 0);
       is_taken = has_body = true;
     } else if (!has_trace && is_one_of(key, {"trace_id", "traceid", "trace.id", "oteltraceid"})) {
@@ -107,6 +108,9 @@ int add_json_members(pbf_writer& line, simdjson::dom::object members) {
     }
     if (!is_taken) add_json_attribute(line, otlp::line::kAttributes, key, json, 0);
   }
+  // Elastic's loggers may nest the level.
+  if (JsonElement nested; severity == 0 && members["log"]["level"].get(nested) == simdjson::SUCCESS)
+    return severity_in_json(nested);
   return severity;
 }
 

@@ -4,13 +4,16 @@
 
 #include <algorithm>
 #include <charconv>
+#include <clocale>
 #include <cstring>
+#include <cwctype>
 
 #include "client/cli/base/moment.h"
 #include "client/cli/base/terminal.h"
 #include "client/cli/telemetry/trace_context.h"
 #include "client/telemetry/severity.h"
 #include "client/telemetry/topics.h"
+#include "protocol/base/utf8.h"
 #include "protocol/base/words.h"
 
 namespace sluice::cli {
@@ -37,6 +40,19 @@ std::vector<std::string> literal_parts_of(std::string_view text) {
   return parts;
 }
 
+/// The characters of UTF-8 text as capitals, in any script.
+std::wstring folded_letters(std::string_view text) {
+  static auto* const unicode = newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
+  std::wstring folded;
+  for (std::size_t size = 0; !text.empty(); text.remove_prefix(size)) {
+    size = std::max<std::size_t>(1, utf8_sequence(text));
+    wint_t code = static_cast<unsigned char>(text.front()) & (0xffU >> size);
+    for (const char more : text.substr(1, size - 1)) code = code << 6U | (static_cast<unsigned char>(more) & 0x3fU);
+    folded += static_cast<wchar_t>(unicode != nullptr ? towupper_l(code, unicode) : std::towupper(code));
+  }
+  return folded;
+}
+
 /// 0: the line has none.
 int own_severity(std::string_view line) {
   const std::uint64_t number = otlp::number_in(line, otlp::line::kSeverity);
@@ -60,10 +76,16 @@ std::string instance_label(std::string_view service, const otlp::Origin& origin)
   return std::string(id.empty() ? host : id);
 }
 
-/// The message, and KEY=VALUE for each attribute.
-std::string content_of(std::string_view line) {
+std::string message_of(std::string_view line) {
   std::string text;
   otlp::write_value_text(otlp::bytes_in(line, otlp::line::kBody), text);
+  if (text.empty()) text = otlp::bytes_in(line, otlp::line::kEvent);
+  return text;
+}
+
+/// The message, and KEY=VALUE for each attribute.
+std::string content_of(std::string_view line) {
+  std::string text = message_of(line);
   for (const std::string_view attribute : otlp::all_in(line, otlp::line::kAttributes)) {
     const std::string_view key = otlp::bytes_in(attribute, otlp::kKey);
     if (key == otlp::kStreamAttribute) continue;
@@ -121,12 +143,12 @@ std::string line_as_json(std::string_view service, const otlp::Origin& origin, s
   add("host", origin.host);
   add("version", origin.version);
   add("level", severity == 0 ? "" : telemetry::level_name(severity));
-  std::string message;
-  otlp::write_value_text(otlp::bytes_in(line, otlp::line::kBody), message);
-  otlp::write_text_json(message, json += R"(,"message":)");
+  add("event", otlp::bytes_in(line, otlp::line::kEvent));
+  otlp::write_text_json(message_of(line), json += R"(,"message":)");
   add("trace_id", id_of_line(line, otlp::line::kTrace, kTraceIdDigits));
   add("span_id", id_of_line(line, otlp::line::kSpan, kSpanIdDigits));
   otlp::write_attributes_json(line, otlp::line::kAttributes, json += R"(,"attributes":)");
+  otlp::write_origin_json(origin, json += ',');
   return json += "}\n";
 }
 
@@ -136,6 +158,11 @@ LinePicker::LinePicker(LogFilter filter, LogForm form)
     : filter_(std::move(filter)), form_(form), trace_bytes_(bytes_of_id(filter_.trace)) {
   if (!filter_.text) return;
   if (filter_.ignore_case) filter_.text = lower_cased(*filter_.text);
+  if (filter_.ignore_case &&
+      std::ranges::any_of(*filter_.text, [](char c) { return static_cast<unsigned char>(c) > 0x7f; })) {
+    folded_ = folded_letters(*filter_.text);
+    return;
+  }
   // People also search for the id of a trace in this way.
   if (whole_id(*filter_.text, kTraceIdDigits) != filter_.text) literals_ = literal_parts_of(*filter_.text);
 }
@@ -164,6 +191,7 @@ bool LinePicker::passes(std::string_view service, const otlp::Origin& origin, st
       wanted && origin.instance != wanted && origin.host != wanted && instance_label(service, origin) != wanted)
     return false;
   if (!filter_.text) return true;
+  if (!folded_.empty()) return folded_letters(content_of(line)).find(folded_) != std::wstring::npos;
   const std::string_view text = *filter_.text;
   return has(content_of(line), text) ||
          (text.size() == kTraceIdDigits && hex_of_id(otlp::bytes_in(line, otlp::line::kTrace)) == text);

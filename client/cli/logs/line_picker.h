@@ -52,6 +52,7 @@ class LinePicker {
   std::string trace_bytes_;
   std::vector<std::string> literals_;
   std::string lowered_;
+  std::wstring folded_;  ///< the wanted text, if letters beyond ASCII may have either case
   std::uint64_t unreadable_ = 0;
 };
 

@@ -186,7 +186,7 @@ Command logs_verb(Session& session) {
       "--follow "
       "that is 1 second. Standard error says how far back the search has looked, and what is left out.",
       R"(json is one object a line: {"time_ms", "arrival_ms", "service", "instance", "host", "version", "level", )"
-      R"("message", "trace_id", "span_id", "attributes"}.)"};
+      R"("event", "message", "trace_id", "span_id", "attributes", "scope", "resource"}.)"};
   verb.arguments = {{"SERVICE", "names of services [all that you may read]", &given->services, false, Completes::logs}};
   verb.flags = {
       {"--follow,-f", "", "go on with the lines that come, also those of new services", &given->follow},
@@ -194,7 +194,7 @@ Command logs_verb(Session& session) {
       {"--until", "TIME", "only lines that have arrived until then", &given->times.until},
       {"--level", "LEVEL", "only this level and higher ones: trace, debug, info, warn, error or fatal", &given->level},
       {"--grep", "TEXT", "only lines with this text in their message or attributes; it is no pattern", &filter.text},
-      {"--ignore-case,-i", "", "--grep takes the letters A to Z in either case", &filter.ignore_case},
+      {"--ignore-case,-i", "", "--grep takes letters in either case", &filter.ignore_case},
       {"--version", "VERSION", "only lines of this version", &filter.version},
       {"--instance", "ID", "only lines of this instance, or of this host", &filter.instance},
       {"--trace", "ID", "only lines of this trace", &given->trace},

@@ -9,7 +9,8 @@ namespace sluice::cli::otlp {
 using Field = std::uint32_t;
 
 /// Logs and spans have the same frame: a request has resources, a resource has scopes, and a scope has items.
-inline constexpr Field kResources = 1, kResource = 1, kResourceAttributes = 1, kScopes = 2, kItems = 2;
+inline constexpr Field kResources = 1, kResource = 1, kResourceAttributes = 1, kScopes = 2, kScope = 1, kScopeName = 1,
+                       kItems = 2;
 /// An attribute, and the two kinds of lists.
 inline constexpr Field kKey = 1, kValue = 2, kElements = 1;
 
@@ -21,7 +22,7 @@ inline constexpr Field kString = 1, kBool = 2, kInt = 3, kDouble = 4, kArray = 5
 }
 namespace line {
 inline constexpr Field kTime = 1, kSeverity = 2, kSeverityText = 3, kBody = 5, kAttributes = 6, kTrace = 9, kSpan = 10,
-                       kObservedTime = 11;
+                       kObservedTime = 11, kEvent = 12;
 }
 namespace span {
 inline constexpr Field kTrace = 1, kId = 2, kParent = 4, kName = 5, kKind = 6, kStart = 7, kEnd = 8, kAttributes = 9,

@@ -31,6 +31,7 @@ void for_each_in(std::string_view message, Field field, const Take& take) {
 
 Origin origin_of(std::string_view resource) {
   Origin origin;
+  origin.resource = resource;
   for_each_in(resource, kResourceAttributes, [&](std::string_view attribute) {
     const std::string_view key = bytes_in(attribute, kKey),
                            text = bytes_in(bytes_in(attribute, kValue), value::kString);
@@ -86,8 +87,9 @@ void write_nested(std::string_view encoded, int depth, std::string& into) {
 bool read_items(std::string_view request, const std::function<void(const Origin&, std::string_view)>& take) {
   try {
     for_each_in(request, kResources, [&](std::string_view of_resource) {
-      const Origin origin = origin_of(bytes_in(of_resource, kResource));
+      Origin origin = origin_of(bytes_in(of_resource, kResource));
       for_each_in(of_resource, kScopes, [&](std::string_view of_scope) {
+        origin.scope = bytes_in(bytes_in(of_scope, kScope), kScopeName);
         for_each_in(of_scope, kItems, [&](std::string_view item) { take(origin, item); });
       });
     });
@@ -130,6 +132,20 @@ void write_value_json(std::string_view value, std::string& into) { write_nested(
 
 void write_attributes_json(std::string_view message, Field field, std::string& into) {
   write_members(message, field, true, 0, into);
+}
+
+void write_origin_json(const Origin& origin, std::string& into) {
+  constexpr std::size_t kMostScopeBytes = 256, kMostResourceBytes = 16U << 10;
+  into += R"("scope":)";
+  if (origin.scope.empty())
+    into += "null";
+  else
+    write_text_json(origin.scope.substr(0, kMostScopeBytes), into);
+  into += R"(,"resource":)";
+  if (origin.resource.size() > kMostResourceBytes)
+    into += "null";
+  else
+    write_attributes_json(origin.resource, kResourceAttributes, into);
 }
 
 void write_text_json(std::string_view bytes, std::string& into) {

@@ -15,6 +15,8 @@ namespace sluice::cli::otlp {
 /// The program that has sent an item.
 struct Origin {
   std::string_view service, version, instance, host;
+  std::string_view scope = {};     ///< the name of a logger or of an instrumentation
+  std::string_view resource = {};  ///< encoded
 };
 
 /// Calls `take` with each encoded line or span. Returns false if the request is malformed. The functions below throw on
@@ -33,6 +35,8 @@ void write_value_text(std::string_view value, std::string& into);
 void write_value_json(std::string_view value, std::string& into);
 /// Appends the attributes in a field as an object of JSON.
 void write_attributes_json(std::string_view message, Field field, std::string& into);
+/// Appends the members `scope` and `resource`. Each item repeats them, so a resource above 16 KiB is `null`.
+void write_origin_json(const Origin& origin, std::string& into);
 /// Appends any bytes as a string of JSON, with all control characters escaped.
 void write_text_json(std::string_view bytes, std::string& into);
 

@@ -68,6 +68,7 @@ Span span_of(const otlp::Origin& origin, std::string_view item) {
     if (const std::string_view key = bytes_in(attribute, kKey); key.starts_with("messaging."))
       write_value_text(bytes_in(attribute, kValue), span.messaging[std::string(key)] = "");
   write_attributes_json(item, span::kAttributes, span.attributes_json);
+  write_origin_json(origin, span.origin_json);
   read_events(item, span);
   return span;
 }
@@ -101,7 +102,8 @@ std::string Span::consumer_group() const {
 bool read_spans(std::string_view request, const std::function<void(Span, std::size_t)>& take) {
   return otlp::read_items(request, [&](const otlp::Origin& origin, std::string_view item) {
     Span span = span_of(origin, item);
-    const std::size_t size_bytes = item.size() + span.attributes_json.size() + span.events_json.size();
+    const std::size_t size_bytes =
+        item.size() + span.attributes_json.size() + span.events_json.size() + span.origin_json.size();
     if (!span.trace.empty() && !span.id.empty()) take(std::move(span), size_bytes);
   });
 }

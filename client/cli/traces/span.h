@@ -26,7 +26,7 @@ struct Span {
   std::vector<TraceParent> links;
   std::size_t links_left_out = 0;
   std::map<std::string, std::string, std::less<>> messaging;  ///< the attributes `messaging.*`, as text
-  std::string attributes_json, events_json;
+  std::string attributes_json, events_json, origin_json;
 
   std::int64_t duration_ns() const { return end_ns > start_ns ? end_ns - start_ns : 0; }
   /// These are empty if the span does not tell, or if it is about another kind of broker.

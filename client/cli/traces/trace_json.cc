@@ -35,12 +35,13 @@ std::string span_json(const TraceRow& row) {
   return fmt::format(
       R"({{"trace_id":"{}","span_id":"{}","parent_id":{},"depth":{},"service":"{}","version":{},"instance":{},)"
       R"("name":{},"kind":"{}","start_ms":{},"duration_ms":{},"error":{},"message":{},"record":{},)"
-      R"("waited_ms":{},"attempt":{},"marks":{},"links":{},"attributes":{},"events":{}}})",
+      R"("waited_ms":{},"attempt":{},"marks":{},"links":{},"attributes":{},"events":{},{}}})",
       span.trace, span.id, known_json(span.parent), row.depth, span.service, known_json(span.version),
       known_json(span.instance), text_json(span.name), span.kind, millis_json(span.start_ns),
       millis_json(span.duration_ns()), span.failed, known_json(span.failure), known_json(row.record),
       row.waited_ns ? millis_json(*row.waited_ns) : "null", row.attempt != 0 ? std::to_string(row.attempt) : "null",
-      array_json(row.marks, text_json), array_json(span.links, link_json), span.attributes_json, span.events_json);
+      array_json(row.marks, text_json), array_json(span.links, link_json), span.attributes_json, span.events_json,
+      span.origin_json);
 }
 
 std::string fate_json(const Fate& fate) {

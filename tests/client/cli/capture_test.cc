@@ -50,6 +50,7 @@ TEST(EntryCutter, AStackTraceIsOneEntry) {
             (Entries{"Boom\n\tat A\nCaused by: B\n\tat C", "next"}));
   EXPECT_EQ(entries_of("Traceback (most recent call last):\n  File\nKeyError\nnext\n"),
             (Entries{"Traceback (most recent call last):\n  File\nKeyError", "next"}));
+  EXPECT_EQ(entries_of("DEBUG a\n WARN b\n"), (Entries{"DEBUG a", " WARN b"}));
   EXPECT_EQ(entries_of("{}\n  other\n"), (Entries{"{}", "  other"}));
 }
 
@@ -66,14 +67,18 @@ TEST(EntryCutter, AnEntryIsDueSoonAfterItsLastLineAndNeverGrowsForLong) {
 TEST(EntryCutter, ALongLineIsCutBetweenCharactersAndMarked) {
   const std::string most(EntryCutter::kMostBytes, 'x');
   EXPECT_EQ(entries_of(most + "\r\n y\n"), (Entries{most, " y"}));
+  EXPECT_EQ(entries_of(most.substr(3) + "\rfailed\n"), (Entries{most.substr(3), "failed"}));
   EXPECT_EQ(entries_of(most.substr(1) + "€abc\nnext\n"), (Entries{most.substr(1) + " [cut: 6 more bytes]", "next"}));
 }
 
 TEST(EntryEncoder, TheFirstFiveWordsGiveTheLevel) {
-  for (const char* text : {"ERROR x", "ERROR:root:x", "1 2 3 4 [error] warn", "time=1 level=error",
-                           "\x1b[1;31mERROR\x1b[0m x", "2026-11-24 12:00:00,1 - shop - ERROR - x"})
+  for (const char* text :
+       {"ERROR x", "ERROR:root:x", "1 2 3 4 [error] warn", "time=1 level=error", R"(msg="debug a b c d" level=error)",
+        "E0102 10:00:00.1 x", "fail: Cart[0]", "[1] shop.ERROR: x", R"({"v":NaN,"level": "error"})",
+        "x.IOException: y\n\tat A", "\x1b[1;31mERROR\x1b[0m x", "2026-11-24 12:00:00,1 - shop - ERROR - x"})
     EXPECT_EQ(severity_in_text(text), telemetry::kError) << text;
-  for (const char* text : {"", "GET /error 200", "0 errors", "1 2 3 4 5 ERROR", "ok error=nil", "x\n ERROR", "\x1b["})
+  for (const char* text : {"", "GET /error 200", "0 errors", "set log_level=error", "cat app.error", "E1234 is free",
+                           "1 2 3 4 5 ERROR", "ok error=nil", "x\n ERROR", "\x1b["})
     EXPECT_EQ(severity_in_text(text), 0) << text;
 }
 
@@ -87,6 +92,9 @@ TEST(EntryEncoder, JsonGivesItsFields) {
   EXPECT_EQ(line["message"], "paid");
   EXPECT_EQ(line["trace_id"], std::string(30, '0') + "ab");
   EXPECT_EQ(line["attributes"], others);
+  EXPECT_EQ(line["resource"]["host.name"], "web");
+  EXPECT_EQ(read_back(R"({"v":NaN,"trace_id":)" + line["trace_id"].dump() + "}")["trace_id"], line["trace_id"]);
+  EXPECT_EQ(read_back(R"({"log":{"level":"warn"}})")["level"], "warn");
   EXPECT_EQ(read_back(R"({"level":50})")["level"], "error");
   EXPECT_EQ(read_back(R"({"level":"odd","trace_id":"no"})")["attributes"].size(), 2U);
   EXPECT_EQ(read_back(R"({"msg":"half)")["message"], R"({"msg":"half)");
@@ -99,6 +107,7 @@ TEST(LinePicker, FindsEachPartOfWhatItShows) {
     for (std::size_t size = 1; from + size <= shown.size(); ++size)
       ASSERT_EQ(lines_in(items, {.text = shown.substr(from, size)}).size(), 1U) << shown.substr(from, size);
   EXPECT_EQ(lines_in(items, {.text = "pAID", .ignore_case = true}).size(), 1U);
+  EXPECT_EQ(lines_in(items_of("Ошибка MÜLLER"), {.text = "ошибка mül", .ignore_case = true}).size(), 1U);
   EXPECT_EQ(lines_in(items, {.instance = "web:80"}).size(), 1U);
   for (const char* text : {"paid", "orders-80", "18"}) EXPECT_TRUE(lines_in(items, {.text = text}).empty()) << text;
 }

@@ -3,7 +3,7 @@ import type { StoredRecord } from "../types";
 import { LOG_TOPICS, SPAN_DIGITS, TRACE_DIGITS, compare } from "./names";
 import { type Attribute, Message, type Origin, readItems, unlessMalformed } from "./otlp";
 
-const LINE = { time: 1, severity: 2, severityText: 3, body: 5, attributes: 6, trace: 9, span: 10, observedTime: 11 };
+const LINE = { time: 1, severity: 2, severityText: 3, body: 5, attributes: 6, trace: 9, span: 10, observedTime: 11, event: 12 };
 const SORTED_WITHIN_MS = 10_000;
 
 export const LEVELS = ["trace", "debug", "info", "warn", "error", "fatal"];
@@ -11,6 +11,7 @@ export const LEVELS = ["trace", "debug", "info", "warn", "error", "fatal"];
 export const SEVERITIES = new Map(Object.entries({
   trace: 1, debug: 5, dbg: 5, info: 9, inf: 9, information: 9, notice: 10, warn: 13, warning: 13, wrn: 13,
   error: 17, err: 17, severe: 17, fatal: 21, panic: 21, critical: 21, crit: 21, emerg: 21,
+  erro: 17, debu: 5, dbug: 5, fata: 21, ftl: 21, dpanic: 21,
 }));
 
 /** Thousands of lines can arrive in one millisecond, so a page ends at a place and not at a time. */
@@ -60,12 +61,16 @@ function severityOf(item: Message): number {
   return given >= 1 && given <= 24 ? given : SEVERITIES.get(item.text(LINE.severityText, 16).toLowerCase()) ?? 9;
 }
 
+function messageOf(item: Message): string {
+  return item.part(LINE.body).valueText() || item.text(LINE.event);
+}
+
 function passes(item: Message, origin: Origin, { severity, grep, ignoreCase, version, instance, trace, span }: LineFilter): boolean {
   if ((version && origin.version !== version) || (instance && origin.instance !== instance && origin.host !== instance) || (severity && severityOf(item) < severity)) return false;
   if ((trace && item.id(LINE.trace, TRACE_DIGITS) !== trace) || (span && item.id(LINE.span, SPAN_DIGITS) !== span)) return false;
   if (!grep || (grep.length === TRACE_DIGITS && item.id(LINE.trace, TRACE_DIGITS) === grep)) return true;
   const has = (text: string): boolean => (ignoreCase ? text.toLowerCase().includes(grep.toLowerCase()) : text.includes(grep));
-  return has(item.part(LINE.body).valueText()) || item.attributes(LINE.attributes).some(([key, text]) => has(`${key}=${text}`));
+  return has(messageOf(item)) || item.attributes(LINE.attributes).some(([key, text]) => has(`${key}=${text}`));
 }
 
 /** Returns the last matches of a record, or undefined if it is malformed. The topic names the service, because rights guard it. */
@@ -83,7 +88,7 @@ export function linesOf(record: StoredRecord, filter: LineFilter, most: number):
     key: `${placeText(place)} ${record.partition}`,
     timeNs: item.time(LINE.time) || item.time(LINE.observedTime) || BigInt(record.timestamp_ms) * 1_000_000n,
     level: LEVELS[(severityOf(item) - 1) >> 2],
-    text: item.part(LINE.body).valueText(),
+    text: messageOf(item),
     trace: item.id(LINE.trace, TRACE_DIGITS),
     span: item.id(LINE.span, SPAN_DIGITS),
     // A copy lets the rest of the record go.
