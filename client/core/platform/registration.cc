@@ -150,6 +150,8 @@ void Registration::Impl::attach_later(const Error& why) {
     self->again_timer_ = 0;
     self->attach();
   });
+  // A program that may start without a broker may also start without a majority.
+  if (!started_ && why.code == ErrorCode::not_leader && !core->options.cache_dir.empty()) stored(wishes_);
 }
 
 void Registration::Impl::ping_later() {
