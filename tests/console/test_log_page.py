@@ -37,6 +37,13 @@ class LogPage(TelemetryTest):
         self.page.driver.back()
         self.has(LINES, ["e", "d"])
 
+    def test_a_trace_has_the_lines_of_the_traces_that_link_to_it(self):
+        self.spans("shop", otlp.span(TRACE, 1))
+        self.spans("billing", otlp.span(9, 1, links=[(TRACE, 1)]))
+        self.log("billing", self.line(1, "own", trace=TRACE), self.line(2, "linked", trace=9), self.line(3, "other", trace=8))
+        self.visit(f"logs?trace={TRACE}", "2 lines")
+        self.has(LINES, ["linked", "own"])
+
     def test_wrong_filters_say_what_to_write(self):
         for asked, text in (("since=yesterday", "such as 5m"), ("since=1h&until=2h", "Until lies before Since"), ("level=loud", "The levels are"),
                             ("trace=xyz", "hexadecimal"), ("count=1e9", "1 to 2000"), ("service=shpo", "shpo has no logs")):

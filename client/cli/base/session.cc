@@ -66,6 +66,8 @@ std::string advice_for(const Error& error) {
       return "check that the broker runs there, and that this is its native address (port 4150, unless --native-listen "
              "says otherwise; Kafka's is another one)";
     case ErrorCode::timed_out: return "try again, with a longer --timeout if the broker is busy";
+    case ErrorCode::not_leader:
+      return "try again a little later; if it lasts, `sluice status` shows whether nodes are down";
     case ErrorCode::too_large:
       return "send less at once, or raise the limit: `sluice topic alter NAME --set max.message.bytes=BYTES` for one "
              "message, the broker's kafka.max_request_bytes for a request";

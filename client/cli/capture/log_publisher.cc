@@ -111,7 +111,12 @@ void LogPublisher::report(const Error& why) {
   if (why.code == ErrorCode::closed || why.code == ErrorCode::outcome_unknown ||
       std::exchange(reported_, why.code) == why.code)
     return;
-  note_briefly(fmt::format("the program's lines do not reach {}: {}", topic_, visible(why.message)));
+  // The broker's own message names only the first operation that it has denied.
+  const std::string reason =
+      why.code == ErrorCode::unauthorized
+          ? "its user lacks a right; an administrator grants it with `sluice auth allow USER --produce " + topic_ + "`"
+          : visible(why.message);
+  note_briefly(fmt::format("the program's lines do not reach {}: {}", topic_, reason));
 }
 
 }  // namespace sluice::cli

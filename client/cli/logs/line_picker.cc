@@ -154,8 +154,8 @@ std::string line_as_json(std::string_view service, const otlp::Origin& origin, s
 
 }  // namespace
 
-LinePicker::LinePicker(LogFilter filter, LogForm form)
-    : filter_(std::move(filter)), form_(form), trace_bytes_(bytes_of_id(filter_.trace)) {
+LinePicker::LinePicker(LogFilter filter, LogForm form) : filter_(std::move(filter)), form_(form) {
+  for (const std::string& trace : filter_.traces) trace_bytes_.push_back(bytes_of_id(trace));
   if (!filter_.text) return;
   if (filter_.ignore_case) filter_.text = lower_cased(*filter_.text);
   if (filter_.ignore_case &&
@@ -178,13 +178,15 @@ bool LinePicker::has(std::string_view bytes, std::string_view part) {
 }
 
 bool LinePicker::may_pass(std::string_view encoded) {
-  return encoded.find(trace_bytes_) != std::string_view::npos &&
+  const auto is_there = [&](const std::string& id) { return encoded.find(id) != std::string_view::npos; };
+  return (trace_bytes_.empty() || std::ranges::any_of(trace_bytes_, is_there)) &&
          std::ranges::all_of(literals_, [&](const std::string& part) { return has(encoded, part); });
 }
 
 bool LinePicker::passes(std::string_view service, const otlp::Origin& origin, std::string_view line) {
   if (!may_pass(line) || (filter_.version && origin.version != filter_.version)) return false;
-  if (!trace_bytes_.empty() && otlp::bytes_in(line, otlp::line::kTrace) != trace_bytes_) return false;
+  if (!trace_bytes_.empty() && std::ranges::count(trace_bytes_, otlp::bytes_in(line, otlp::line::kTrace)) == 0)
+    return false;
   if (filter_.least_severity != 0 && telemetry::severity_of(own_severity(line), "") < filter_.least_severity)
     return false;
   if (const auto& wanted = filter_.instance;

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -21,7 +22,7 @@ struct LogFilter {
   std::optional<std::string> text = {};  ///< in the message and the attributes, as they are shown
   bool ignore_case = false;
   std::optional<std::string> version = {}, instance = {};
-  std::string trace = {};  ///< in hex; empty: any
+  std::set<std::string> traces = {};  ///< in hex; empty: any
 };
 
 enum class LogForm : std::uint8_t { plain, coloured, json };
@@ -48,9 +49,8 @@ class LinePicker {
 
   LogFilter filter_;
   LogForm form_;
-  /// Each match has these in its encoded form, so most records are never decoded.
-  std::string trace_bytes_;
-  std::vector<std::string> literals_;
+  /// Each match has one of the traces and all literals in its encoded form, so most records are never decoded.
+  std::vector<std::string> trace_bytes_, literals_;
   std::string lowered_;
   std::wstring folded_;  ///< the wanted text, if letters beyond ASCII may have either case
   std::uint64_t unreadable_ = 0;

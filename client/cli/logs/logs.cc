@@ -34,11 +34,11 @@ std::optional<LogFilter> log_filter_of(const Session& session, const LogsOptions
   };
   LogFilter filter = given.filter;
   filter.least_severity = telemetry::severity_named(given.level.value_or("")).value_or(0);
-  filter.trace = typed_trace_id(given.trace.value_or("")).value_or("");
+  if (const auto trace = typed_trace_id(given.trace.value_or(""))) filter.traces = {*trace};
   if (given.level && filter.least_severity == 0)
     return misused(fmt::format("--level is trace, debug, info, warn, error or fatal, not '{}'", *given.level),
                    "for example --level warn");
-  if (given.trace && filter.trace.empty())
+  if (given.trace && filter.traces.empty())
     return misused(fmt::format("--trace takes up to 32 hexadecimal digits, not '{}'", *given.trace),
                    "`sluice trace` lists traces");
   if (given.count && given.all) return misused("--count and --all exclude each other", "choose one");
@@ -59,10 +59,10 @@ class LogSearch {
     for (const std::string& service : given.services) topics_.insert(telemetry::log_topic(service));
   }
 
-  int run(const LogFilter& filter) {
+  int run(LogFilter filter) {
     const int status = topics_.empty() ? find_readable_topics() : find_named_topics();
     if (status != kDone && partitions_.empty()) return status;
-    if (!filter.trace.empty()) narrow_to_trace(filter.trace);
+    if (!filter.traces.empty()) narrow_to_trace(filter.traces);
     auto stretches = stretches_in(lookup_, partitions_, period_);
     if (!stretches) return session_.complain("cannot read the logs", stretches.error());
     const LogForm for_people = session_.terminal.colour_out ? LogForm::coloured : LogForm::plain;
@@ -104,9 +104,12 @@ class LogSearch {
   }
 
   /// Names, times and --follow go before what the spans say, because a service may write lines and no spans.
-  void narrow_to_trace(const std::string& trace) {
+  /// `traces` has the one trace, and gets those that link to it.
+  void narrow_to_trace(std::set<std::string>& traces) {
+    const auto found = find_trace(lookup_, *traces.begin());
+    if (found)
+      for (const Span& span : found->spans) traces.insert(span.trace);
     if (period_.since_ms) return;
-    const auto found = find_trace(lookup_, trace, false);
     if (!found || found->spans.empty()) {
       const bool has_none = found || found.error().code == ErrorCode::unknown_topic;
       session_.note(

@@ -11,6 +11,7 @@
 #include "client/cli/base/error_stream.h"
 #include "client/cli/base/output.h"
 #include "client/cli/services/kept_program.h"
+#include "client/cli/telemetry/trace_context.h"
 
 namespace sluice::cli {
 namespace {
@@ -88,8 +89,11 @@ bool JobRuns::settle(const Job& job, const Result<JobProgram::Ending>& ending) {
               [failures = failures_, id = job.id(), attempt = job.attempt()](const Result<void>& outcome) {
                 failures->add(id, attempt, outcome);
               });
-  note_briefly(fmt::format("job {} {} attempt {}: {}", job.id(), is_dead ? "is dead after" : "has failed in",
-                           job.attempt(), ending_text(status)));
+  // Under `service run --logs`, these fields put the line into the job's trace.
+  const auto context = parse_traceparent(job.record().traceparent().value_or(""));
+  note_briefly(fmt::format("job {} {} attempt {}: {}{}", job.id(), is_dead ? "is dead after" : "has failed in",
+                           job.attempt(), ending_text(status),
+                           context ? " level=error trace_id=" + context->trace : ""));
   return true;
 }
 

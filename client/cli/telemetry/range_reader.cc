@@ -12,6 +12,7 @@ Result<const Record*> RangeReader::next() {
   record = unread_.data();
   unread_ = unread_.subspan(1);
   if (stretch_.oldest_ms < 0 || record->timestamp_ms < stretch_.oldest_ms) stretch_.oldest_ms = record->timestamp_ms;
+  stretch_.newest_ms = std::max(stretch_.newest_ms, record->timestamp_ms);
   return record;
 }
 

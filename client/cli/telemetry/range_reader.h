@@ -22,9 +22,9 @@ struct Stretch {
   TopicPartition partition;
   Range range;
   bool uncommitted = false;
-  bool is_cut = false;          ///< retention has deleted records that the search wanted
-  bool is_damaged = false;      ///< some records could not be read
-  std::int64_t oldest_ms = -1;  ///< of the records that were read; -1: none was
+  bool is_cut = false;                          ///< retention has deleted records that the search wanted
+  bool is_damaged = false;                      ///< some records could not be read
+  std::int64_t oldest_ms = -1, newest_ms = -1;  ///< of the records that were read; -1: none was
 };
 
 class RangeReader {

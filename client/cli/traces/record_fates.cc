@@ -36,7 +36,7 @@ std::string cause_of_delay(const GroupDescription& group, const GroupPartition& 
 std::string distance_text(const GroupPartition& at, std::int64_t offset) {
   if (at.position < 0) return "it has committed nothing in this partition";
   const std::int64_t ahead = offset - std::max(at.position, at.start_offset);
-  if (ahead <= 0) return "none is ahead";
+  if (ahead <= 0) return "it is the next one to be finished";
   return fmt::format("{} {} ahead", broker::phrase::number(ahead), ahead == 1 ? "is" : "are");
 }
 

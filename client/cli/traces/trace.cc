@@ -38,7 +38,7 @@ int print_story(const Session& session, const TraceOptions& given, const TraceSt
 /// `record` may be empty. Otherwise its readers are worth showing even without a span.
 int show_trace(const Session& session, const Lookup& lookup, const TraceOptions& given, const std::string& trace,
                const std::string& record) {
-  auto found = find_trace(lookup, trace, true);
+  auto found = find_trace(lookup, trace);
   TraceStory story{trace};
   if (found) story = {trace, trace_rows(trace, std::move(found->spans)), {}, found->gaps};
   const bool has_failed = !found && found.error().code != ErrorCode::unknown_topic;

@@ -99,12 +99,12 @@ Result<std::vector<Stretch>> read_traces(const Lookup& lookup, const TraceIds& t
   return stretches;
 }
 
-Result<FoundTrace> find_trace(const Lookup& lookup, const std::string& trace, bool with_linked) {
+Result<FoundTrace> find_trace(const Lookup& lookup, const std::string& trace) {
   SpanCollector collector(trace);
   const auto take = [&](const Record& record) { collector.take(record); };
   const auto read = read_traces(lookup, {trace}, {}, take);
   if (!read) return read.error();
-  if (with_linked && !collector.linked().empty())
+  if (!collector.linked().empty())
     if (const auto more = read_traces(lookup, collector.linked(), {}, take); !more) return more.error();
   return std::move(collector).result(*read);
 }

@@ -24,7 +24,7 @@ struct FoundTrace {
   std::string reach;              ///< as reach_text() has it
   std::vector<std::string> gaps;  ///< sentences about what is left out
 };
-/// `with_linked` adds the spans of up to 20 traces that link to this one. Errors: those of read_traces().
-Result<FoundTrace> find_trace(const Lookup& lookup, const std::string& trace, bool with_linked);
+/// The result also has the spans of up to 20 traces that link to this one. Errors: those of read_traces().
+Result<FoundTrace> find_trace(const Lookup& lookup, const std::string& trace);
 
 }  // namespace sluice::cli

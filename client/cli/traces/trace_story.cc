@@ -20,7 +20,7 @@ Fate fate_in_topic(const std::string& topic, const char* state, std::string_view
 
 Fate failure_in_topic(const std::string& topic, const Error& why) {
   if (why.code == ErrorCode::unauthorized)
-    return fate_in_topic(topic, "hidden", "it is left out, because you may not see it");
+    return fate_in_topic(topic, "hidden", "it is left out, because you may not see it; that needs --consume");
   const bool is_absent = why.code == ErrorCode::not_found || why.code == ErrorCode::unknown_topic;
   return fate_in_topic(topic, is_absent ? "not_found" : "unknown", why.message);
 }

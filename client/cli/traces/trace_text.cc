@@ -112,6 +112,9 @@ class Waterfall {
       lines = fmt::format("{}record {}\n", indent, visible(record.record));
       indent += "  ";
     }
+    if (record.fates.empty() && !record.row && std::ranges::count(story_.rows, record.record, &TraceRow::record) == 0)
+      return fmt::format("{}record {} is stored, and no visible group or queue waits for it\n", indent,
+                         visible(record.record));
     for (const Fate& fate : record.fates) {
       if (fate.next.empty())
         lines += fmt::format("{}{}\n", indent, visible(fate.text));

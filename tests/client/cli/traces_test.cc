@@ -82,7 +82,8 @@ TEST_F(GroupFates, NameTheCause) {
 
 TEST_F(GroupFates, AGroupThatWasIdleIsNotCalledStuck) {
   record = {{"paid", 0, 96}, false, 539'000};
-  EXPECT_EQ(told(), "group stock has not reached this record: none is ahead, and a member is reading");
+  EXPECT_EQ(told(),
+            "group stock has not reached this record: it is the next one to be finished, and a member is reading");
 }
 
 TEST_F(GroupFates, OnlyASpanThatSucceedsReplacesTheLine) {

@@ -11,6 +11,7 @@ import otlp
 from broker import wait_until
 from cli import LIMIT_S
 from gateways import GatewayTest, GuardedGatewayTest
+from nodes import NodesTest
 
 ENDED = "sluice: the program has ended: exit status 0"
 
@@ -153,9 +154,42 @@ class Rights(GuardedGatewayTest, LogsTest):
         service, reader = ({"SLUICE_BROKER": self.lines[name]} for name in ("orders", "reader"))
         self.ok(*logged("orders", "echo mine"), **service)
         program = self.start(*logged("billing", "echo secret; read x"), stdin=subprocess.PIPE, **service)
-        self.assertTrue(any(b"do not reach otlp_logs.billing" in line for line in program.stderr))
+        self.assertTrue(any(b"--produce otlp_logs.billing" in line for line in program.stderr))
         self.local("auth allow orders --produce otlp_logs.billing")
         self.await_message("secret")
         self.assertEqual([line["message"] for line in self.ok("logs", "--output", "json", **reader).json_lines()], ["mine", ENDED])
         self.refused("logs", "billing", status=78, says=["otlp_logs.billing"], **reader)
         self.assertIn("the spans can't be read", self.ok("logs", "--trace", "7", **service).err)
+
+    def test_a_right_that_comes_back_repeats_no_line(self):
+        self.user("reader --consume otlp_logs.orders")
+        boss = {"SLUICE_BROKER": self.lines["boss"]}
+        self.ok(*logged("orders", "exit 0"), **boss)
+        follower = self.start("logs", "orders", "-f", SLUICE_BROKER=self.lines["reader"])
+        shown = [follower.stdout.readline()]
+        self.run_cli(*logged("orders", "exit 1"), **boss)
+        shown.append(follower.stdout.readline())
+        self.local("auth forget reader --consume otlp_logs.orders")
+        self.assertTrue(any(b"is not read any more" in line for line in follower.stderr))
+        self.local("auth allow reader --consume otlp_logs.orders")
+        self.run_cli(*logged("orders", "exit 2"), **boss)
+        self.assertEqual([line.split()[-1] for line in (*shown, follower.stdout.readline())], [b"0", b"1", b"2"])
+
+
+class WithoutAMajority(NodesTest):
+    def test_a_program_starts_and_a_follower_says_why_it_is_quiet(self):
+        self.node = self.machine()
+        _, *others = self.grow()
+        self.ok(*logged("orders", "true"))
+        follower = self.start("logs", "-f", "--output", "json")
+        follower.stdout.readline()
+        self.ok(*logged("orders", "true"))
+        follower.stdout.readline()
+        for node in others:
+            self.freeze(node)
+        self.assertTrue(any(b"does not serve all logs" in line for line in follower.stderr))
+        program = self.start(*logged("orders", "echo started; read x"), stdin=subprocess.PIPE)
+        self.assertEqual(program.stdout.readline(), b"started\n")
+        for node in others:
+            self.thaw(node)
+        self.assertEqual(json.loads(follower.stdout.readline())["message"], "started")

@@ -47,7 +47,8 @@ class TheBrokersPart(TraceTest):
             self.send("shop", otlp.span(TRACE, 1, "POST /orders", start_ns=start, ms=41), publishing(17, parent=1, start_ns=start + 12 * 10**6, ms=3))
         self.send("billing", otlp.span(TRACE, 3, "paid process", parent=2, kind=otlp.CONSUMER, start_ns=start + 4215 * 10**6, ms=180))
         self.assertIn("queue mailer: ready; the queue has no workers", self.ok("trace", TRACE).out.decode())
-        self.run_cli("work", "paid", "--queue", "mailer", "--until-empty", "--", "sh", "-c", r"printf 'mailbox is \033full' >&2; exit 1")
+        worked = self.run_cli("work", "paid", "--queue", "mailer", "--until-empty", "--", "sh", "-c", r"printf 'mailbox is \033full' >&2; exit 1")
+        self.assertIn(f"exit status 1 level=error trace_id={TRACE}", worked.err)
         lines = self.ok("trace", TRACE.lstrip("0")).lines()
         self.assertRegex(lines.pop(4), "group stock has not reached this record: 12 are ahead, and .*the group has no members")
         self.assertEqual(lines, ["shop     POST /orders          0 ms     41 ms  █",
@@ -124,6 +125,9 @@ class Searching(TraceTest):
         self.assertEqual(messages(), ["shop", "mailer"])
         self.send("shop", otlp.span(TRACE, 1))
         self.assertEqual((messages(), messages("mailer"), messages("--since", "1h")), (["shop"], ["mailer"], ["shop", "mailer"]))
+        self.send("billing", otlp.span(9, 1, links=[(TRACE, 1)]))
+        self.receiver.export(otlp.logs("billing", [otlp.line("linked", trace=9)]))
+        self.assertEqual(messages(), ["shop", "linked"])
 
 
 class Context(GatewayTest):

@@ -36,7 +36,7 @@ function NoLines({ asked, found }: { asked: LogFilter; found: FoundLines }) {
   if (found.services.length === 0)
     return (
       <div class="empty">
-        <p>There are no logs yet. This command keeps the output of any program:</p>
+        <p>There are no logs yet that you may read. This command keeps the output of any program:</p>
         <Command text="sluice service run orders --logs -- ./orders" />
         <p>A gateway takes the logs of OpenTelemetry's SDKs:</p>
         <Command text="sluice-gateway --otlp 127.0.0.1" />

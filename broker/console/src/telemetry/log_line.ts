@@ -50,6 +50,8 @@ export interface LineFilter {
   version?: string;
   instance?: string;
   trace?: string;
+  /** The lines of these traces count as those of `trace`. */
+  linked?: string[];
   span?: string;
   before?: LinePlace;
 }
@@ -65,9 +67,9 @@ function messageOf(item: Message): string {
   return item.part(LINE.body).valueText() || item.text(LINE.event);
 }
 
-function passes(item: Message, origin: Origin, { severity, grep, ignoreCase, version, instance, trace, span }: LineFilter): boolean {
+function passes(item: Message, origin: Origin, { severity, grep, ignoreCase, version, instance, trace, linked = [], span }: LineFilter): boolean {
   if ((version && origin.version !== version) || (instance && origin.instance !== instance && origin.host !== instance) || (severity && severityOf(item) < severity)) return false;
-  if ((trace && item.id(LINE.trace, TRACE_DIGITS) !== trace) || (span && item.id(LINE.span, SPAN_DIGITS) !== span)) return false;
+  if ((trace && ![trace, ...linked].includes(item.id(LINE.trace, TRACE_DIGITS))) || (span && item.id(LINE.span, SPAN_DIGITS) !== span)) return false;
   if (!grep || (grep.length === TRACE_DIGITS && item.id(LINE.trace, TRACE_DIGITS) === grep)) return true;
   const has = (text: string): boolean => (ignoreCase ? text.toLowerCase().includes(grep.toLowerCase()) : text.includes(grep));
   return has(messageOf(item)) || item.attributes(LINE.attributes).some(([key, text]) => has(`${key}=${text}`));

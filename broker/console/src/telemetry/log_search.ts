@@ -91,7 +91,7 @@ export class LogSearch {
   }
 
   async run(follows: () => boolean): Promise<void> {
-    if (this.filter.trace && !this.given.since) await this.narrowToTrace(this.filter.trace, follows());
+    if (this.filter.trace) await this.narrowToTrace(this.filter.trace, follows());
     if (!this.given.service && !(await this.inquiry.get<Me>("me")).sees_cluster) this.gaps.add("services whose logs you may not see are left out");
     const topics: Topic[] = [];
     await this.read(await this.news(topics), true);
@@ -123,7 +123,9 @@ export class LogSearch {
 
   /** Names, times and following go before what the spans say, because a service may write lines and no spans. */
   private async narrowToTrace(trace: string, follows: boolean): Promise<void> {
-    const { services, firstMs, lastMs } = await findTraceIfAllowed(this.inquiry, trace, false);
+    const { spans, services, firstMs, lastMs } = await findTraceIfAllowed(this.inquiry, trace, !this.filter.span);
+    this.filter.linked = [...new Set(spans.map((span) => span.trace))].filter((other) => other !== trace);
+    if (this.given.since) return;
     if (services.size === 0) {
       this.gaps.add("the trace has no spans that you can read, so one hour is searched; Since changes that");
       this.period = orLastHour(this.period);
@@ -166,13 +168,13 @@ export class LogSearch {
 
   /** The broker chooses the records that may have a match, and the browser the lines in them. */
   private readersOf(topic: string, sinceMs: number): BackReader[] {
-    const { severity, grep, ignoreCase, version, instance, trace } = this.filter;
+    const { severity, grep, ignoreCase, version, instance, trace, linked = [] } = this.filter;
     const where = allOf(severity !== undefined && `header.level >= ${severity}`, version && valueHas(version), instance && valueHas(instance));
     const [asked, period] = [{ topic, where, whole: true }, { ...this.period, sinceMs }];
     // A text may be the id of a trace, which a record has as bytes.
     const id = trace || (wholeId(grep ?? "", TRACE_DIGITS) === grep && grep);
     return [
-      ...(id ? [new BackReader(this.inquiry, asked, period, id)] : []),
+      ...(id ? [id, ...linked] : []).map((one) => new BackReader(this.inquiry, asked, period, one)),
       ...(trace ? [] : [new BackReader(this.inquiry, { ...asked, text: storedPartOf(grep), ignore_case: ignoreCase }, period)]),
     ];
   }

@@ -44,7 +44,7 @@ function obstacleOf(group: Group, at?: Position): string {
 function delayText(record: TracedRecord, group: Group, at?: Position): string {
   const position = at?.position ?? -1;
   const ahead = record.offset - Math.max(position, at?.start ?? 0);
-  const distance = position < 0 ? "it has committed nothing in this partition" : ahead <= 0 ? "none is ahead" : `${number(ahead)} ${ahead === 1 ? "is" : "are"} ahead`;
+  const distance = position < 0 ? "it has committed nothing in this partition" : ahead <= 0 ? "it is the next one to be finished" : `${number(ahead)} ${ahead === 1 ? "is" : "are"} ahead`;
   // A group that had nothing to read has not moved either.
   const sinceMs = Math.max(at?.unmoved_since_ms ?? -1, position === record.offset || position < 0 ? record.timeMs : -1);
   const rest = sinceMs >= 0 && group.time_ms - sinceMs >= NOTABLE_REST_MS && "its position has not moved for " + duration(group.time_ms - sinceMs);

@@ -27,7 +27,7 @@ export interface Stories {
 }
 
 function failureIn(kind: Fate["kind"], name: string, { status, message }: ApiError): Fate {
-  if (status === 403) return { kind, name, state: "hidden", text: ": it is left out, because you may not see it" };
+  if (status === 403) return { kind, name, state: "hidden", text: `: it is left out, because you may not see it${kind === "topic" ? "; that needs --consume" : ""}` };
   return { kind, name, state: status === 404 ? "not_found" : "unknown", text: ": " + message };
 }
 
