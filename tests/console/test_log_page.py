@@ -64,7 +64,7 @@ class LogPage(TelemetryTest):
         self.has(LINES, [str(nth) for nth in range(299, 99, -1)])
 
     def test_a_wrong_clock_sorts_only_among_lines_of_the_same_ten_seconds(self):
-        self.topic("otlp_logs.shop", "--partitions", "1")
+        self.topic("otlp_logs.shop", "--set", "message.timestamp.type=CreateTime", "--set", "retention.ms=-1")
         values = [otlp.to_protobuf(otlp.logs("shop", [self.line(at_ms, text)])) for at_ms, text in ((9, "second"), (5, "first"), (-10 ** 9, "late"))]
         clients.produce(self.node, "otlp_logs.shop", values, timestamps=[1_000, 2_000, 60_000])
         self.open("logs")

@@ -101,7 +101,8 @@ class Topics(GatewayTest):
         return {one["name"]: one["settings"] for one in self.local("topic list --output json").json() if one["name"].startswith("otlp")}
 
     def test_a_topic_is_created_again_and_never_changed(self):
-        self.local("topic create otlp_logs.own --set max.message.bytes=2000")
+        self.local("topic create otlp_logs.own --set max.message.bytes=2000 --set retention.bytes=-1")
+        own = self.settings()["otlp_logs.own"]
         receiver, ancient = otlp.start(self), otlp.logs("own", [otlp.line("from 1970", time_ns=1)])
         for _ in range(2):
             self.assertEqual(receiver.export(otlp.joined(LINES, ancient), "grpc"), {})
@@ -109,7 +110,7 @@ class Topics(GatewayTest):
             self.assertLessEqual({"retention.bytes", "message.timestamp.type"}, set(self.settings()["otlp_logs.shop"]))
             self.local("topic delete otlp_logs.shop --yes")
         said = receiver.export(otlp.logs("own", [otlp.line(hex(7**9000))]))
-        self.assertEqual((said["rejectedLogRecords"], len(self.records("otlp_logs.own")), list(self.settings()["otlp_logs.own"])), ("1", 2, ["max.message.bytes"]))
+        self.assertEqual((said["rejectedLogRecords"], len(self.records("otlp_logs.own")), self.settings()["otlp_logs.own"]), ("1", 2, own))
 
     def test_any_name_of_a_service_makes_a_topic_unless_it_collides(self):
         receiver = otlp.start(self)
