@@ -27,22 +27,33 @@ bool is_in_capitals(std::string_view word) {
   return std::ranges::all_of(word, [](char c) { return c >= 'A' && c <= 'Z'; });
 }
 
-/// Returns the letters and digits of the value in `NAME=VALUE` or `"NAME": "VALUE"`.
+/// Returns the letters and digits of the value in `NAME=VALUE` or `"NAME": "VALUE"`. Quoted and nested fields don't count.
 std::string_view field_in(std::string_view text, std::string_view name) {
-  for (std::size_t at = 0; (at = text.find(name, at)) != std::string_view::npos; at += name.size()) {
-    std::string_view rest = text.substr(at + name.size());
-    if (at > 0 && !is_log_blank(text[at - 1]) && !frames_level(text[at - 1])) continue;
-    if (!rest.starts_with('=') && !rest.starts_with("\":")) continue;
-    rest.remove_prefix(std::min(rest.size(), rest.find_first_not_of("=\": ")));
-    return up_to(rest, [](char c) { return !is_log_letter(c) && !is_log_digit(c); });
+  if (text.find(name) == std::string_view::npos) return "";
+  bool is_quoted = false;
+  int depth = 0;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    const char c = text[at];
+    const bool begins_word = at == 0 || text[at - 1] == '{' || is_log_blank(text[at - 1]) || frames_level(text[at - 1]);
+    if (std::string_view rest = text.substr(c == '"' ? at + 1 : at);
+        !is_quoted && depth <= 1 && begins_word && rest.starts_with(name) &&
+        rest.substr(name.size()).starts_with(c == '"' ? "\":" : "=")) {
+      rest.remove_prefix(std::min(rest.size(), rest.find_first_not_of("=\": ", name.size())));
+      return up_to(rest, [](char next) { return !is_log_letter(next) && !is_log_digit(next); });
+    }
+    if (c == '\\' && is_quoted) ++at;
+    if (c == '"') is_quoted = !is_quoted;
+    if (c == '{' && !is_quoted) ++depth;
+    if (c == '}' && !is_quoted) --depth;
   }
   return "";
 }
 
-/// glog begins with a letter and the day, as in `E0102 10:00:00`. .NET calls its errors `fail`.
+/// glog begins with a letter and the day, as in `E0102 10:00:00`. .NET calls its errors `fail`. An exception begins with its class.
 int severity_of_prefix(std::string_view line) {
   if (line.starts_with("fail: ")) return telemetry::kError;
   const std::string_view word = up_to(line, is_log_blank);
+  if (word.ends_with("Exception:") || word.ends_with("Error:")) return telemetry::kError;
   if ((word.size() != 5 && word.size() != 9) || line.find(':') != word.size() + 3) return 0;
   const std::size_t nth = std::string_view("IWEF").find(word.front());
   if (nth == std::string_view::npos || !std::ranges::all_of(word.substr(1), is_log_digit)) return 0;
@@ -75,6 +86,7 @@ int severity_in_word(std::string_view word) {
 
 int severity_in_text(std::string_view text) {
   std::string_view line = text.substr(0, text.find('\n'));
+  line.remove_prefix(line.rfind('\r', line.find_last_not_of('\r')) + 1);  // a terminal shows only the last part
   // In a sentence, such a field is rather a setting that the program reports.
   const bool has_only_fields = line.starts_with('{') || line.find('=') < line.find(' ');
   const int of_field = telemetry::severity_named(field_in(line, "level"))

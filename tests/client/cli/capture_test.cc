@@ -74,8 +74,10 @@ TEST(EntryCutter, ALongLineIsCutBetweenCharactersAndMarked) {
 TEST(EntryEncoder, TheFirstFiveWordsGiveTheLevel) {
   for (const char* text :
        {"ERROR x", "ERROR:root:x", "1 2 3 4 [error] warn", "time=1 level=error", R"(msg="debug a b c d" level=error)",
-        "E0102 10:00:00.1 x", "fail: Cart[0]", "[1] shop.ERROR: x", R"({"v":NaN,"level": "error"})",
-        "x.IOException: y\n\tat A", "\x1b[1;31mERROR\x1b[0m x", "2026-11-24 12:00:00,1 - shop - ERROR - x"})
+        "E0102 10:00:00.1 x", "fail: Cart[0]", R"(msg="set \" level=debug" level=error)",
+        R"({"a":{"level":"debug"},"level":"error")", "x.IOException: info missing", "step 1\rERROR oom",
+        "[1] shop.ERROR: x", R"({"v":NaN,"level": "error"})", "x.IOException: y\n\tat A", "\x1b[1;31mERROR\x1b[0m x",
+        "2026-11-24 12:00:00,1 - shop - ERROR - x"})
     EXPECT_EQ(severity_in_text(text), telemetry::kError) << text;
   for (const char* text : {"", "GET /error 200", "0 errors", "set log_level=error", "cat app.error", "E1234 is free",
                            "1 2 3 4 5 ERROR", "ok error=nil", "x\n ERROR", "\x1b["})
