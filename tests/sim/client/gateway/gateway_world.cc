@@ -91,6 +91,11 @@ void GatewayWorld::strike_node(bool is_last) {
   if (is_alone || one_in(2))  // otherwise a deposed leader keeps its clients
     for (const auto& gateway : site_.gateways)
       others.insert(others.end(), gateway->owners().begin(), gateway->owners().end());
+  // Only a publish that is under way at the start of a long outage gets an unknown outcome.
+  for (int nth = 0; is_long && nth < 4; ++nth) {
+    writers_->publish();
+    site_.scheduler.run_for(site_.millis(1, 3));
+  }
   if (one_in(2)) {
     site_.count("killed nodes");
     node.die(one_in(2));

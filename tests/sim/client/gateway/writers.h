@@ -15,6 +15,7 @@ class Writers {
 
   /// Unless the world is `busy`, no new work begins.
   void step(bool busy);
+  void publish();
   bool is_settled() const { return !is_asking_ && !transaction_ && site_.open_calls() == 0; }
   /// The name of a record is its number. This is that of the next one.
   std::uint64_t next_number() const { return next_number_; }
@@ -24,7 +25,6 @@ class Writers {
  private:
   std::string any_key() { return {static_cast<char>('a' + site_.random.below(5))}; }
   std::string next_value();
-  void publish();
   void begin_transaction();
   void end_transaction();
   void delete_records();
