@@ -125,6 +125,11 @@ class LogSearch {
     const auto has_no_span = [&](const TopicPartition& one) {
       return !found->services.contains(one.topic.substr(telemetry::kLogTopics.size()));
     };
+    std::set<std::string> unread = found->services;
+    for (const TopicPartition& one : partitions_) unread.erase(one.topic.substr(telemetry::kLogTopics.size()));
+    if (!unread.empty())
+      session_.note(
+          fmt::format("these services have spans, but no logs that you may read: {}", fmt::join(unread, ", ")));
     if (std::erase_if(partitions_, has_no_span) != 0)
       session_.note(fmt::format("only the services with spans are searched: {}; with --since all are",
                                 fmt::join(found->services, ", ")));

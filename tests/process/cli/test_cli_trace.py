@@ -126,6 +126,7 @@ class Searching(TraceTest):
         self.send("shop", otlp.span(TRACE, 1))
         self.assertEqual((messages(), messages("mailer"), messages("--since", "1h")), (["shop"], ["mailer"], ["shop", "mailer"]))
         self.send("billing", otlp.span(9, 1, links=[(TRACE, 1)]))
+        self.assertIn("no logs that you may read: billing", self.ok("logs", "--trace", TRACE).err)
         self.receiver.export(otlp.logs("billing", [otlp.line("linked", trace=9)]))
         self.assertEqual(messages(), ["shop", "linked"])
 
