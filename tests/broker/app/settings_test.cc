@@ -94,6 +94,7 @@ std::map<std::string, std::string> fields(const Settings& s) {
           {"log.producer_expiry_ms", text(s.producer_expiry_ms)},
           {"disk.min_free_bytes", text(s.disk_min_free_bytes)},
           {"disk.reserve_bytes", text(s.disk_reserve_bytes)},
+          {"telemetry.disk_percent", text(s.telemetry_disk_percent)},
           {"loop.spin_us", text(s.loop_spin_us)}};
 }
 
@@ -167,6 +168,7 @@ const std::map<std::string, std::string>& other_values() {
                                                          {"log.producer_expiry_ms", "1000"},
                                                          {"disk.min_free_bytes", "0"},
                                                          {"disk.reserve_bytes", "1"},
+                                                         {"telemetry.disk_percent", "7"},
                                                          {"loop.spin_us", "0"}};
   return kOther;
 }
@@ -369,6 +371,7 @@ constexpr Bounds kNumbers[] = {{"kafka.max_request_bytes", 64 * kKiB, kGiB},
                                {"log.producer_expiry_ms", 1000, 365 * kDayMs},
                                {"disk.min_free_bytes", 0, kTiB},
                                {"disk.reserve_bytes", 0, kGiB},
+                               {"telemetry.disk_percent", 1, 90},
                                {"loop.spin_us", 0, 10'000}};
 
 TEST(SettingsSet, NumbersHaveBounds) {
