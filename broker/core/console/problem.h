@@ -44,7 +44,7 @@ enum class ProblemScope : std::uint8_t {
   whole,  ///< for alerts: 1,000 problems
 };
 
-/// What a list of problems lacks.
+/// The gaps in a list of problems.
 struct ProblemGaps {
   bool is_partial = false;         ///< it is cut, or figures of the cluster are missing
   std::vector<NodeId> nodes = {};  ///< their own problems are unknown

@@ -1,4 +1,5 @@
 // `sluice service run` takes all signals on its main thread, so its other threads must block them.
+// Owner: the caller, which joins the thread.
 #pragma once
 
 #include <csignal>

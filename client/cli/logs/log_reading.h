@@ -1,4 +1,5 @@
 // The three ways in which `sluice logs` reads: the newest lines, all lines, and the lines that come.
+// Owner: the verb.
 #pragma once
 
 #include <optional>

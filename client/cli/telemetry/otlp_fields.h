@@ -1,4 +1,5 @@
 // The numbers of the fields of OTLP's messages that the command line reads or writes (OpenTelemetry Protocol 1.5).
+// Pure.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,5 @@
 // The time that a search of logs or spans covers: its flags, its offsets, and the notes about what it could not see.
+// Owner: the verb that searches.
 #pragma once
 
 #include <optional>

@@ -1,4 +1,5 @@
 // The ids of traces and spans as text, and the header `traceparent` (W3C Trace Context, level 1).
+// Pure, except for inherited_trace_headers().
 #pragma once
 
 #include <sluice/record.h>

@@ -1,4 +1,5 @@
 // Finds the records of a trace in their topics.
+// Each call waits for the broker. Owner: the verb.
 #pragma once
 
 #include <optional>

@@ -1,4 +1,5 @@
 // Lists the newest traces that pass a filter. The headers of most records decide that, so their values stay unread.
+// Owner: the verb.
 #pragma once
 
 #include <optional>

@@ -1,4 +1,5 @@
 // Finds the spans of traces. The key of a record is its trace's id, so a trace lies in one partition of `otlp_spans`.
+// Owner: the verb that searches.
 #pragma once
 
 #include <set>

@@ -1,5 +1,6 @@
 // A trace together with the broker's part: what groups and queues have done with its records. The broker is asked only when
 // somebody looks, so this costs producers nothing. A question that fails becomes a line of the story.
+// Owner: the verb.
 #pragma once
 
 #include <optional>
