@@ -81,6 +81,7 @@ Result<void> Node::describe_peer(NodeInfo& self) const {
   std::tie(self.peer_host, self.peer_port) = *peer;
   self.shards = identity_.shards;
   self.instance = key_.instance;
+  self.zone = settings_.cluster_zone;
   self.level = settings_.level;
   self.max_batch_bytes = settings_.kafka_max_request_bytes;
   if (struct statvfs disk{}; ::statvfs(settings_.data_dir.c_str(), &disk) == 0)

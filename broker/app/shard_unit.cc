@@ -90,6 +90,8 @@ ServiceOptions service_options(const Settings& settings, const NodeIdentity& ide
   options.max_partitions = static_cast<std::int32_t>(settings.topics_max_partitions);
   options.groups = all_groups(identity);
   options.hand_back_after = Millis(settings.cluster_hand_back_ms);
+  options.balance.replace_after = Millis(settings.cluster_replace_after_ms);
+  options.balance.calm = Millis(settings.cluster_calm_ms);
   options.level = settings.level;
   options.downgrade_within = Millis(settings.cluster_downgrade_ms);
   options.data_directory = settings.data_dir;

@@ -161,6 +161,7 @@ std::string encode_node_row(const NodeInfo& node) {
   row.set_level_due_ms(node.level_due_ms);
   row.set_name(node.name);
   row.set_telemetry_bytes(node.telemetry_bytes);
+  row.set_zone(node.zone);
   return serialized(row);
 }
 
@@ -196,7 +197,45 @@ Result<NodeInfo> decode_node_row(std::string_view value) {
                   row->level(),
                   row->level_due_ms(),
                   row->name().substr(0, kMaxHostSize),
-                  row->telemetry_bytes()};
+                  row->telemetry_bytes(),
+                  row->zone().substr(0, kMaxHostSize)};
+}
+
+std::string group_row_key(RaftGroupId group) { return fmt::format("{}{}", kGroupRowKeys, group.value); }
+
+std::string encode_group_row(const GroupRow& row) {
+  pb::GroupRow stored;
+  for (const NodeId node : row.members) stored.add_members(node.value);
+  stored.set_preferred(row.preferred.value);
+  stored.set_first(row.first);
+  stored.set_reason(static_cast<std::uint32_t>(row.reason));
+  stored.set_from(row.from.value);
+  stored.set_to(row.to.value);
+  stored.set_moved_ms(row.moved_ms);
+  stored.set_preferred_ms(row.preferred_ms);
+  return serialized(stored);
+}
+
+Result<GroupRow> decode_group_row(std::string_view value) {
+  const Result<pb::GroupRow> stored = parse<pb::GroupRow>("a group's row", value);
+  if (!stored) return fail(stored.error());
+  const bool knows_reason = stored->reason() <= static_cast<std::uint32_t>(MoveReason::bytes);
+  GroupRow row{{},
+               NodeId(stored->preferred()),
+               stored->first(),
+               knows_reason ? static_cast<MoveReason>(stored->reason()) : MoveReason::none,
+               NodeId(stored->from()),
+               NodeId(stored->to()),
+               stored->moved_ms(),
+               stored->preferred_ms()};
+  for (const std::int32_t node : stored->members()) {
+    if (node <= (row.members.empty() ? 0 : row.members.back().value) || row.members.size() == kMostControllerVoters)
+      return fail(Errc::malformed, "a group's row has too many members, or they do not ascend");
+    row.members.emplace_back(node);
+  }
+  if (!row.names(row.preferred) || (row.first && row.members.size() != kMostVoters))
+    return fail(Errc::malformed, "a group's row lacks its preferred leader or a founder");
+  return row;
 }
 
 std::string encode_number_row(std::int64_t value) {

@@ -32,6 +32,8 @@ Result<void> ClusterView::apply_row(std::string_view key, std::optional<std::str
                                     std::uint64_t revision) {
   if (const auto topic = topic_of_row(key)) return apply_topic(*topic, value, revision);
   if (key.starts_with(kNodePrefix)) return apply_node(key, value);
+  if (key.starts_with(kGroupRowKeys)) return apply_group(key, value, revision);
+  if (key == kBalancePausedKey) balance_paused_ = value.has_value();
   if (key.starts_with(kDefaultKeys)) return apply_default(key.substr(kDefaultKeys.size()), value);
   if (key == kLevelKey && value) return decode_level_row(*value).map([this](std::uint32_t level) { level_ = level; });
   if (key == kEpochFloorKey) {
@@ -106,6 +108,30 @@ Result<void> ClusterView::apply_node(std::string_view key, std::optional<std::st
   node_rows_.insert_or_assign(*id, *std::move(node));
   list_nodes();
   return {};
+}
+
+Result<void> ClusterView::apply_group(std::string_view key, std::optional<std::string_view> value,
+                                      std::uint64_t revision) {
+  RaftGroupId group;
+  std::from_chars(key.data() + kGroupRowKeys.size(), key.data() + key.size(), group.value);
+  if (group.value >= kMostGroups || group_row_key(group) != key)
+    return fail(Errc::malformed, fmt::format("row {} names no group", key.substr(0, 100)));
+  if (!value) {
+    group_rows_.erase(group);
+    return {};
+  }
+  Result<GroupRow> row = decode_group_row(*value);
+  if (!row) return fail(fmt::format("row {}", key), std::move(row.error()));
+  row->revision = revision;
+  group_rows_.insert_or_assign(group, *std::move(row));
+  // A start brings the rows in the order of their keys.
+  while (groups_.try_emplace(group).second && group != kControllerGroup) --group.value;
+  return {};
+}
+
+const GroupRow* ClusterView::group_row(RaftGroupId group) const {
+  const auto at = group_rows_.find(group);
+  return at == group_rows_.end() ? nullptr : &at->second;
 }
 
 Result<void> ClusterView::apply_default(std::string_view name, std::optional<std::string_view> value) {
@@ -184,17 +210,23 @@ std::vector<RaftGroupId> ClusterView::led_by(NodeId node) const {
 
 GroupReplicas ClusterView::replicas(RaftGroupId group, NodeId self) const {
   const auto at = replicas_.find(group);
-  return at == replicas_.end() ? GroupReplicas{{self}, {self}, {self}} : at->second;
+  if (at != replicas_.end()) return at->second;
+  const GroupRow* const row = group_row(group);
+  return row != nullptr ? GroupReplicas{row->members, {}, row->members} : GroupReplicas{{self}, {self}, {self}};
 }
 
 GroupReplicas ClusterView::listed_replicas(RaftGroupId group, NodeId self) const {
   GroupReplicas listed = replicas(group, self);
+  const GroupRow* const row = group_row(group);
+  const auto is_spare = [&](NodeId node) { return !std::ranges::binary_search(listed.voters, node); };
   if (listed.all.size() > kMostVoters && listed.voters.size() >= kMostVoters) {
-    listed.all = listed.voters;
-    std::erase_if(listed.in_sync, [&](NodeId node) { return !std::ranges::binary_search(listed.voters, node); });
+    std::erase_if(listed.all, [&](NodeId node) { return is_spare(node) && (row == nullptr || !row->names(node)); });
+    std::erase_if(listed.in_sync, is_spare);
   }
-  if (!listed.voters.empty())
-    std::ranges::rotate(listed.all, std::ranges::find(listed.all, preferred_leader(group, listed.voters)));
+  if (listed.voters.empty()) return listed;
+  const NodeId first =
+      row != nullptr && !is_spare(row->preferred) ? row->preferred : preferred_leader(group, listed.voters);
+  std::ranges::rotate(listed.all, std::ranges::find(listed.all, first));
   return listed;
 }
 

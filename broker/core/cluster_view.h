@@ -7,6 +7,8 @@
 //   producer_ids     NumberRow       the next producer id that was not given to any node
 //   node/ID          NodeRow         its addresses and its state. The row of a removed node stays
 //   node_changes     NumberRow       the revision on which the last change of members was decided
+//   group/G          GroupRow        see group_row.h; from level 2 on
+//   balance_paused   NumberRow       the wall time since which balancing is paused; absent: it is not
 //   level            NumberRow       see levels.h; a single node has none
 //   log_level/ID     LogLevelRow     see log_level_row.h
 //   default/NAME     text            see topic_defaults.h
@@ -21,6 +23,7 @@
 #include <string_view>
 #include <vector>
 
+#include "broker/core/group_row.h"
 #include "broker/core/node_faults.h"
 #include "broker/core/queues/queue_view.h"
 #include "broker/core/topic_settings.h"
@@ -35,6 +38,7 @@ inline constexpr std::string_view kEpochFloorKey = "epoch_floor";
 inline constexpr std::string_view kProducerIdsKey = "producer_ids";
 inline constexpr std::string_view kNodeChangesKey = "node_changes";
 inline constexpr std::string_view kLevelKey = "level";
+inline constexpr std::string_view kBalancePausedKey = "balance_paused";
 inline constexpr RaftGroupId kControllerGroup{0};
 inline constexpr std::size_t kMaxTopicNameSize = 249;
 inline constexpr std::size_t kMaxPartitionsOfTopic = 40'000;  ///< its row must fit into a table's largest row
@@ -68,9 +72,11 @@ std::optional<std::string_view> topic_of_row(std::string_view key);
 std::string encode_topic_row(const TopicInfo& topic);
 Result<TopicInfo> decode_topic_row(std::string_view name, std::string_view value);
 
-/// A cluster has at most so many members, and a group has at most so many voters.
-inline constexpr std::size_t kMostNodes = 7, kMostVoters = 3;
-inline constexpr std::uint32_t kMostShards = 256;
+/// A cluster has at most so many members. Below level 2 each of them has every group.
+inline constexpr std::size_t kMostNodes = 64, kMostFullCopies = 7;
+/// The voters of a group while no replica moves. The controller's group has five from five nodes on.
+inline constexpr std::size_t kMostVoters = 3, kMostControllerVoters = 5;
+inline constexpr std::uint32_t kMostShards = 256, kGroupsAShard = 4, kMostGroups = kGroupsAShard * kMostShards + 1;
 
 /// A state only moves forward. A node that is `leaving` still has replicas.
 enum class NodeState : std::uint8_t { member, leaving, removed };
@@ -92,6 +98,7 @@ struct NodeInfo {
   std::int64_t level_due_ms = 0;      ///< from this wall time on, the cluster may take that level
   std::string name = {};              ///< of its host in Consul's API and in DNS; empty = `kafka_host`
   std::uint64_t telemetry_bytes = 0;  ///< of its disk that telemetry may take; 0 = unknown
+  std::string zone = {};              ///< empty = the node is a zone of its own
 
   /// Whether the node has got its id, but has not told its addresses for clients yet.
   bool joining() const { return kafka_port == 0 && peer_port != 0; }
@@ -117,7 +124,7 @@ struct GroupReplicas {
   friend bool operator==(const GroupReplicas&, const GroupReplicas&) = default;
 };
 
-/// The voter that leads a group while all are well. `voters` ascend, and are not empty.
+/// The voter that leads a group without a row while all are well. `voters` ascend, and are not empty.
 inline NodeId preferred_leader(RaftGroupId group, const std::vector<NodeId>& voters) {
   return voters[group.value % voters.size()];
 }
@@ -167,10 +174,15 @@ class ClusterView {
   GroupLeadership leadership(RaftGroupId group) const;
   /// The groups that are led by this node and serve. They ascend.
   std::vector<RaftGroupId> led_by(NodeId node) const;
-  /// If no leader has told them, the only replica is that of `self`.
+  /// The rows of the groups. A single node has none, and neither has a cluster below level 2.
+  const std::map<RaftGroupId, GroupRow>& group_rows() const { return group_rows_; }
+  const GroupRow* group_row(RaftGroupId group) const;
+  bool is_balance_paused() const { return balance_paused_; }
+  /// If no leader has told them, they are the members of the row. Without a row, the only replica is that of `self`.
   GroupReplicas replicas(RaftGroupId group, NodeId self) const;
-  /// The same for clients: the preferred leader comes first, and the spare replicas of a fourth node are left out.
+  /// The same for clients: the preferred leader comes first. Spare replicas are left out, unless they are about to vote.
   GroupReplicas listed_replicas(RaftGroupId group, NodeId self) const;
+  /// All groups of the cluster, also those of which this node has no replica. Their ids have no gaps.
   const std::map<RaftGroupId, GroupLeadership>& groups() const { return groups_; }
   std::size_t partition_count() const { return partition_count_; }  ///< of all topics but internal ones
   std::size_t partitions_in(RaftGroupId group) const;
@@ -183,6 +195,7 @@ class ClusterView {
   Result<void> apply_topic(std::string_view name, std::optional<std::string_view> value, std::uint64_t revision);
   Result<void> apply_node(std::string_view key, std::optional<std::string_view> value);
   Result<void> apply_default(std::string_view name, std::optional<std::string_view> value);
+  Result<void> apply_group(std::string_view key, std::optional<std::string_view> value, std::uint64_t revision);
   void list_nodes();
   void forget_topic(std::string_view name);
   void count_partitions(const TopicInfo& topic, bool more);
@@ -198,6 +211,8 @@ class ClusterView {
   std::uint64_t max_batch_bytes_ = UINT64_MAX;
   std::map<RaftGroupId, GroupLeadership> groups_;
   std::map<RaftGroupId, GroupReplicas> replicas_;
+  std::map<RaftGroupId, GroupRow> group_rows_;
+  bool balance_paused_ = false;
   std::map<RaftGroupId, std::size_t> partitions_by_group_;  ///< groups without partitions are absent
   std::size_t partition_count_ = 0;
   std::uint64_t topics_revision_ = 1;

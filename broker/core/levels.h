@@ -33,6 +33,10 @@ inline constexpr std::uint32_t kLevelOfQueues = 2;
 inline constexpr std::uint32_t kLevelOfRuns = 2;
 /// From this level on, `_auth` may have outside issuers, their keys and links.
 inline constexpr std::uint32_t kLevelOfIssuers = 2;
+/// From this level on, groups have rows, a node may lack replicas, and the cluster may get new groups.
+inline constexpr std::uint32_t kLevelOfGroupRows = 2;
+/// From this level on, replicas repair their damaged segments.
+inline constexpr std::uint32_t kLevelOfRepairs = 2;
 
 /// Whether a program of level `own` can be a member. A cluster's level of 0 is not known yet. Errors: unsupported.
 Result<void> check_level(std::uint32_t cluster, std::uint32_t own);

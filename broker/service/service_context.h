@@ -17,6 +17,7 @@
 #include "broker/api/broker_api.h"
 #include "broker/api/certificate_source.h"
 #include "broker/core/access/auth_view.h"
+#include "broker/core/balance/balance_options.h"
 #include "broker/core/cluster_view.h"
 #include "broker/core/queues/queue_options.h"
 #include "broker/core/transactions/transaction_options.h"
@@ -32,6 +33,7 @@ namespace sluice::broker {
 /// The services that messages can be addressed to. Each service has its name as `kName`.
 enum class ServiceName : std::uint8_t {
   access,
+  balancer,
   cluster,
   console_answers,
   defaults,
@@ -95,7 +97,7 @@ struct ServiceOptions {
   bool auto_create_topics = true;
   std::int32_t default_partitions = 1;
   std::int32_t max_partitions = 20'000;             ///< of all topics of the node
-  std::vector<RaftGroupId> groups;                  ///< of the whole node, for their leaderships at the start
+  std::vector<RaftGroupId> groups;                  ///< of the cluster when the node joined; the view has all
   std::size_t max_subscribed_partitions = 200'000;  ///< of all subscriptions of a shard; names and patterns count, too
   std::size_t max_subscription_reads = 8U << 20;    ///< bytes that a shard's subscriptions may read at a time
   std::size_t max_servings = 10'000;                ///< subjects of a shard's connections; each connection counts
@@ -120,6 +122,7 @@ struct ServiceOptions {
   TransactionOptions transactions = {};
   QueueOptions queues = {};
   std::uint64_t telemetry_percent = 20;  ///< of the disk
+  BalanceOptions balance = {};
 };
 
 /// The place of a partition.

@@ -44,8 +44,6 @@ inline constexpr std::array kNeeds = {kNeedsGroups,  kNeedsPlatform, kNeedsDisco
                                       kNeedsCatalog, kNeedsLocks,    kNeedsTransactions, kNeedsQueues,   kNeedsIssuers,
                                       kNeedsRuns,    kNeedsCluster,  kNeedsRecovering,   kNeedsRecovered};
 
-inline constexpr std::uint32_t kGroupsAShard = 4, kMostGroups = kGroupsAShard * kMostShards + 1;
-
 /// node.json: {"format": 1, "cluster_id": "...", "node_id": 1, "shards": 2}
 /// Format 2 also has "needs": ["groups"]. Programs that don't know one of these refuse the directory. It keeps
 /// format 1, which every release reads, until something is stored that not all of them can read. With the need "auth" it has

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cctype>
 #include <charconv>
 #include <filesystem>
 #include <functional>
@@ -163,6 +164,15 @@ Result<void> set_cluster_join(Settings& s, std::string_view name, std::string_vi
   s.cluster_join = std::string(value);
   return {};
 }
+Result<void> set_zone(Settings& s, std::string_view name, std::string_view value) {
+  const auto is_legal = [](unsigned char c) {
+    return std::isalnum(c) != 0 || c == '.' || c == '_' || c == '-' || c == '/';
+  };
+  if (value.size() > 63 || !std::ranges::all_of(value, is_legal))
+    return fail(wrong(name, value, "a name such as eu-west-1a, of up to 63 letters, digits, '.', '_', '-' and '/'"));
+  s.cluster_zone = std::string(value);
+  return {};
+}
 Result<void> set_key_file(Settings& s, std::string_view, std::string_view value) {
   s.cluster_key_file = std::string(value);
   return {};
@@ -277,6 +287,15 @@ const std::vector<Setting>& all_settings() {
        {set_key_file, text_of(&Settings::cluster_key_file)}},
       {"cluster.copy_bytes_per_s", "64MiB", "rate of a copy from a shard while producers write to it; 0: no limit",
        number(&Settings::cluster_copy_bytes_per_s, 0, kTiB)},
+      {"cluster.zone",
+       "",
+       "this node's rack or zone; empty: it is a zone of its own",
+       {set_zone, text_of(&Settings::cluster_zone)}},
+      {"cluster.replace_after_ms", "900000",
+       "other nodes take the replicas of a node that is down for so long; 0: never",
+       number(&Settings::cluster_replace_after_ms, 0, 31'536'000'000)},
+      {"cluster.calm_ms", "600000", "balancing waits for so long after a restart, and averages loads over this time",
+       number(&Settings::cluster_calm_ms, 100, 86'400'000)},
       {"cluster.hand_back_ms", "30000", "a node leads its share again when it has been in sync for so long",
        number(&Settings::cluster_hand_back_ms, 0, 86'400'000)},
       {"cluster.downgrade_ms", "86400000",

@@ -44,6 +44,9 @@ struct Settings {
   std::string cluster_join;          ///< HOST[:PORT], by commas
   std::string cluster_key_file;
   std::uint64_t cluster_copy_bytes_per_s = 64U << 20;
+  std::string cluster_zone;
+  std::int64_t cluster_replace_after_ms = 900'000;
+  std::int64_t cluster_calm_ms = 600'000;
   std::int64_t cluster_hand_back_ms = 30'000;
   std::int64_t cluster_downgrade_ms = 86'400'000;
   std::uint32_t level = kLevel;  ///< no setting: tests raise it to get a newer release
