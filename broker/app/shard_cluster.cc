@@ -1,8 +1,10 @@
 // The part of ShardUnit that belongs to a cluster: its links, and the changes that operators ask for.
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 #include "broker/app/shard_unit.h"
+#include "broker/service/cluster/on_shard.h"
 #include "protocol/base/log.h"
 
 namespace sluice::broker {
@@ -48,7 +50,16 @@ void ShardUnit::connect_peers(ClusterSeams seams) {
   services_.members().connect(
       *links_,
       {identity_.peers, identity_.level, std::move(seams.auth_key), std::move(seams.authority), remember,
-       std::move(seams.dismissed), [this] { return kafka_.tell_growth(); }, [this] { native_.send_clients_away(); }});
+       std::move(seams.dismissed), [this] { return kafka_.tell_growth(); }, [this] { native_.send_clients_away(); },
+       replicas_of(shard_.id(), identity_), std::bind_front(&ShardUnit::store_replica, this)});
+}
+
+void ShardUnit::store_replica(RaftGroupId group, bool listed, UniqueFunction<void(Result<void>)> done) {
+  on_shard_of(services_.context(), kControllerGroup, std::chrono::seconds(30), std::move(done),
+              [first = units_.front(), group, listed](ServiceContext&, auto written) {
+                first->identity_file_->change([&](NodeIdentity& stored) { list_replica(stored, group, listed); },
+                                              std::move(written));
+              });
 }
 
 /// The answer stays on this shard, because it holds a connection's memory. Only its number travels.

@@ -32,7 +32,8 @@ ShardOptions shard_options(const Settings& settings, const NodeIdentity& identit
   options.node = identity.node;
   options.cluster_id = identity.cluster_id;
   options.data_directory = settings.data_dir;
-  options.groups = groups_of(id, identity);
+  options.groups = replicas_of(id, identity);
+  options.finds_groups = identity.in_cluster();
   options.invited = identity.node != NodeId(1) && identity.in_cluster();
   options.journal.directory = journal_directory(settings, id);
   options.journal.file_bytes = settings.journal_file_bytes;

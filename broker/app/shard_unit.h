@@ -127,6 +127,8 @@ class ShardUnit final : public MetricsSource {
 
   ShardSeams shard_seams(UnitSeams& seams);
   void tell_starved();
+  /// As in MemberSeams.
+  void store_replica(RaftGroupId group, bool listed, UniqueFunction<void(Result<void>)> done);
   void change_cluster(ClusterChange change, UniqueFunction<void(Result<ClusterChanged>)> done);
   /// Asks the threads of this node.
   void ask_threads(bool with_lags, UniqueFunction<void(NodeSnapshot)> done);

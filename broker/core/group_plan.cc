@@ -11,31 +11,35 @@ class GroupPlan {
   using enum RaftGroupChange::What;
 
   GroupPlan(const std::map<NodeId, NodeInfo>& rows, const RaftGroupFacts& facts) : rows_(rows), facts_(facts) {
+    std::size_t members = 0;
     for (const auto& [id, row] : rows) {
-      members_ += row.state == NodeState::member ? 1 : 0;
+      members += row.state == NodeState::member ? 1 : 0;
       somebody_leaves_ |= row.state == NodeState::leaving;
     }
+    members = facts.row != nullptr ? facts.row->members.size() : std::min(members, kMostVoters);
+    wanted_voters_ = members >= kMostVoters ? members : 1;
     for (const PlannedServer& server : facts.servers) {
       if (server.voter) voters_.push_back(server.id);
-      if (leaves(server.id)) continue;
+      if (!may_vote(server.id)) continue;
       staying_voters_ += server.voter ? 1 : 0;
-      if (!server.voter && server.in_sync && server.can_write && !server.stopping && has_joined(server.id))
+      if (!server.voter && server.in_sync && server.can_write && !server.stopping && !server.lost &&
+          has_joined(server.id))
         candidates_.push_back(server.id);
     }
   }
 
   std::optional<RaftGroupChange> next() const {
-    if (!may_lead(*find(facts_.leader)))
-      if (const auto successor = choose_successor()) return RaftGroupChange{hand_over, *successor};
-    if (find(facts_.leader)->stopping) return std::nullopt;
-    if (const auto change = next_removal()) return change;
-    if (const auto change = next_voter()) return change;
-    for (const NodeId node : facts_.reachable)
-      if (rows_.contains(node) && !leaves(node) && find(node) == nullptr) return RaftGroupChange{add, node};
-    const PlannedServer& preferred = *find(preferred_leader(facts_.group, voters_));
-    if (preferred.id != facts_.leader && preferred.in_sync && preferred.settled && may_lead(preferred) &&
-        voters_.size() == kMostVoters && !facts_.keeps_leader)
-      return RaftGroupChange{hand_over, preferred.id};
+    const PlannedServer& leader = *find(facts_.leader);
+    if (const auto successor = choose_successor(handicap_of(leader))) return RaftGroupChange{hand_over, *successor};
+    if (leader.stopping) return std::nullopt;
+    if (!facts_.keeps_members)
+      for (const auto choose :
+           {&GroupPlan::next_loss_of_vote, &GroupPlan::next_voter, &GroupPlan::next_standby, &GroupPlan::next_term})
+        if (const auto change = (this->*choose)()) return change;
+    const PlannedServer* const wanted = find(preferred());
+    if (wanted != nullptr && wanted != &leader && wanted->voter && wanted->in_sync && wanted->settled &&
+        handicap_of(*wanted) == Handicap::none && voters_.size() >= kMostVoters && !facts_.keeps_leader)
+      return RaftGroupChange{hand_over, wanted->id};
     return std::nullopt;
   }
 
@@ -44,44 +48,58 @@ class GroupPlan {
     const auto found = std::ranges::find(facts_.servers, node, &PlannedServer::id);
     return found == facts_.servers.end() ? nullptr : &*found;
   }
-  bool leaves(NodeId node) const { return rows_.contains(node) && rows_.at(node).state != NodeState::member; }
+  bool leaves_cluster(NodeId node) const { return rows_.contains(node) && rows_.at(node).state != NodeState::member; }
   bool has_joined(NodeId node) const { return rows_.contains(node) && !rows_.at(node).joining(); }
   bool is_drained(NodeId node) const { return rows_.contains(node) && rows_.at(node).drained; }
+  bool may_vote(NodeId node) const { return facts_.row != nullptr ? facts_.row->names(node) : !leaves_cluster(node); }
+  bool may_stay(NodeId node) const {
+    return may_vote(node) || (facts_.group == kControllerGroup && !leaves_cluster(node));
+  }
+  NodeId preferred() const {
+    return facts_.row != nullptr ? facts_.row->preferred : preferred_leader(facts_.group, voters_);
+  }
+
   /// Why a server should not lead. A later reason is graver.
-  enum class Handicap : std::uint8_t { none, unwanted, wrong_clock, damaged, cannot_write, stopping };
+  enum class Handicap : std::uint8_t { none, unwanted, leaving, wrong_clock, damaged, cannot_write, stopping };
   Handicap handicap_of(const PlannedServer& server) const {
     if (server.stopping) return Handicap::stopping;
     if (!server.can_write) return Handicap::cannot_write;
     if (server.damaged) return Handicap::damaged;
     if (server.wrong_clock) return Handicap::wrong_clock;
-    return leaves(server.id) || is_drained(server.id) ? Handicap::unwanted : Handicap::none;
+    if (!may_vote(server.id)) return Handicap::leaving;
+    return leaves_cluster(server.id) || is_drained(server.id) ? Handicap::unwanted : Handicap::none;
   }
-  bool may_lead(const PlannedServer& server) const { return handicap_of(server) == Handicap::none; }
-  std::size_t wanted_voters() const { return members_ >= kMostVoters ? kMostVoters : 1; }
 
-  /// The groups of a node go to all the others that have the least handicap, if that is less than its own.
-  std::optional<NodeId> choose_successor() const {
+  /// The groups of a node go to all the others that have the least handicap, if that is less than `below`.
+  std::optional<NodeId> choose_successor(Handicap below) const {
+    if (below == Handicap::none) return std::nullopt;
     std::map<Handicap, std::vector<NodeId>> better;
     for (const PlannedServer& server : facts_.servers)
-      if (server.voter && server.in_sync && handicap_of(server) < handicap_of(*find(facts_.leader)))
+      if (server.id != facts_.leader && server.voter && server.in_sync && handicap_of(server) < below)
         better[handicap_of(server)].push_back(server.id);
     if (better.empty()) return std::nullopt;
     const std::vector<NodeId>& good = better.begin()->second;
-    const NodeId preferred = preferred_leader(facts_.group, voters_);
-    return std::ranges::binary_search(good, preferred) ? preferred : preferred_leader(facts_.group, good);
+    return std::ranges::binary_search(good, preferred()) ? preferred() : preferred_leader(facts_.group, good);
   }
 
-  /// A live voter leaves after its successor was promoted, because four voters tolerate a loss. A dead one leaves first.
-  /// Otherwise the group would need three live servers.
+  /// A change counts from the moment in which it is logged. Without this majority, nothing could take it back.
+  bool has_majority_without(NodeId voter) const {
+    const auto sound = std::ranges::count_if(facts_.servers, [voter](const PlannedServer& server) {
+      return server.id != voter && server.voter && server.in_sync;
+    });
+    return 2 * sound >= std::ssize(voters_);
+  }
+
+  /// A voter keeps its vote until its successor is in sync. A live one leaves after the promotion, because four voters
+  /// tolerate a loss. A dead one leaves just before it. Otherwise the group would need three live servers.
   ///
-  /// A node stays a standby while it votes in another group. Without the controller's entries it may never learn that it
-  /// leaves, and would go on leading. And the last entries of a group that it has left would keep its journal full.
-  std::optional<RaftGroupChange> next_removal() const {
+  /// A lost replica is removed at once. As a standby it would still count with the entries that it has acknowledged.
+  std::optional<RaftGroupChange> next_loss_of_vote() const {
     for (const PlannedServer& server : facts_.servers) {
-      if (!leaves(server.id) || server.id == facts_.leader) continue;
-      if (server.voter && (!server.in_sync || staying_voters_ >= wanted_voters()))
-        return RaftGroupChange{demote, server.id};
-      if (!server.voter && std::ranges::count(facts_.voting, server.id) == 0) return RaftGroupChange{remove, server.id};
+      if (!server.voter || server.id == facts_.leader) continue;
+      const bool is_replaced = staying_voters_ >= wanted_voters_ || (!server.in_sync && !candidates_.empty());
+      if ((server.lost || (!may_vote(server.id) && is_replaced)) && has_majority_without(server.id))
+        return RaftGroupChange{server.lost ? remove : demote, server.id};
     }
     return std::nullopt;
   }
@@ -89,18 +107,34 @@ class GroupPlan {
   /// Two voters need both. So a single voter waits until two standbys are in sync, unless it leaves.
   std::optional<RaftGroupChange> next_voter() const {
     const std::size_t needed = voters_.size() == 1 && staying_voters_ == 1 ? 2 : 1;
-    if (staying_voters_ < wanted_voters() && candidates_.size() >= needed)
+    if (staying_voters_ < wanted_voters_ && candidates_.size() >= needed)
       return RaftGroupChange{promote, candidates_.front()};
-    if (voters_.size() == 2 && staying_voters_ == 2 && wanted_voters() == 1 && !somebody_leaves_ &&
+    if (voters_.size() == 2 && staying_voters_ == 2 && wanted_voters_ == 1 && !somebody_leaves_ &&
         std::ranges::all_of(facts_.servers, [this](const auto& server) { return rows_.contains(server.id); }))
       return RaftGroupChange{demote, voters_[voters_[0] == facts_.leader ? 1 : 0]};
     return std::nullopt;
   }
 
+  std::optional<RaftGroupChange> next_standby() const {
+    for (const PlannedServer& server : facts_.servers)
+      if (!server.voter && (server.lost || (!may_stay(server.id) && std::ranges::count(facts_.needed, server.id) == 0)))
+        return RaftGroupChange{remove, server.id};
+    for (const NodeId node : facts_.available)
+      if (rows_.contains(node) && may_stay(node) && find(node) == nullptr) return RaftGroupChange{add, node};
+    return std::nullopt;
+  }
+
+  std::optional<RaftGroupChange> next_term() const {
+    if (facts_.needs_later_term == NodeId()) return std::nullopt;
+    if (voters_.size() == 1) return RaftGroupChange{end_term, facts_.needs_later_term};
+    const auto successor = choose_successor(Handicap::cannot_write);
+    return successor ? std::optional(RaftGroupChange{hand_over, *successor}) : std::nullopt;
+  }
+
   const std::map<NodeId, NodeInfo>& rows_;
   const RaftGroupFacts& facts_;
   std::vector<NodeId> voters_, candidates_;
-  std::size_t members_ = 0, staying_voters_ = 0;
+  std::size_t wanted_voters_ = 1, staying_voters_ = 0;
   bool somebody_leaves_ = false;
 };
 

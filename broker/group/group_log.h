@@ -91,6 +91,8 @@ class GroupLog final : private RaftOutput {
   // ---- Members ----
   /// The configuration at the applied index.
   const RaftConfiguration& members() const { return raft_.configuration(); }
+  LogIndex configuration_index() const { return raft_.configuration_index(); }
+  LogIndex newest_configuration_index() const { return raft_.newest_configuration_index(); }
   /// Whether other nodes have replicas, as voters or as standbys.
   bool replicated() const { return members().size() != 1; }
   /// Leader only. A replica is in sync if it knows the members, lacks few entries and bytes, and was heard within this time.
@@ -155,6 +157,7 @@ class GroupLog final : private RaftOutput {
   bool failed() const { return raft_.failed(); }
 
   // ---- Catching up ----
+  bool has_offer() const { return offer_.has_value(); }
   /// The last offer since the previous call.
   std::optional<Offer> take_offer() { return std::exchange(offer_, std::nullopt); }
   LogIndex last_index() const { return raft_.last_index(); }

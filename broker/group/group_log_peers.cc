@@ -27,6 +27,9 @@ void GroupLog::receive(RaftMessage message) {
   if (stopped_ || shows_old_copy(message) || contradicts_applied(message)) return;
   // An empty replica begins with a checkpoint. It has no mark that would tell its entries from those of an earlier one.
   if (!raft_.checkpoint() && message.prev_index == LogIndex() && !message.entries.empty()) return;
+  // The candidate may have an old configuration, which names an earlier replica of this node (rule 12).
+  if (!raft_.checkpoint() && message.kind == RaftMessage::Kind::vote && !context_.raft_options.empty_replica_votes)
+    return;
   if (!passes_despite_loss(message)) return;
   if (message.kind == RaftMessage::Kind::append_result) answered_[message.from] = now();
   if (message.kind == RaftMessage::Kind::append) take_progress(message.leader_commit);

@@ -68,6 +68,9 @@ class RaftGroup::Core {
   const std::optional<SnapshotMeta>& checkpoint() const { return snapshot_; }
   const RaftConfiguration& configuration() const;
   LogIndex configuration_index() const;
+  LogIndex newest_configuration_index() const {
+    return configurations_.latest() == nullptr ? LogIndex() : configurations_.latest()->index;
+  }
   std::optional<LogIndex> only_voter_since() const {
     return sole_voter() ? std::optional(configurations_.latest()->index) : std::nullopt;
   }

@@ -148,6 +148,7 @@ struct RaftOptions {
   std::uint32_t max_uncommitted_entries = 256;
   std::uint64_t max_uncommitted_bytes = 16U << 20;
   std::uint32_t install_snapshot_timeout_ms = 500;  ///< after this the leader repeats its offer of a checkpoint
+  bool empty_replica_votes = false;                 ///< unsafe (12); a test sets it to show that its checks can fail
 };
 
 class RaftGroup {
@@ -222,6 +223,8 @@ class RaftGroup {
   const std::optional<SnapshotMeta>& checkpoint() const;
   const RaftConfiguration& configuration() const;  ///< the latest committed one, as of applied(); checkpoints hold it
   LogIndex configuration_index() const;
+  /// The index of the last configuration in the log, which may not be committed; 0: there is none.
+  LogIndex newest_configuration_index() const;
   /// The index of the newest configuration, if this replica is its only voter.
   std::optional<LogIndex> only_voter_since() const;
   RaftGroupId group() const;

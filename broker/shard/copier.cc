@@ -41,13 +41,14 @@ storage::PartitionLog* with_segment_limits(storage::PartitionLog& log, const Top
 
 }  // namespace
 
-Copier::Copier(Replica& replica, ReplicaContext& context, AskForCopy& ask, GroupLog::Offer offer)
+Copier::Copier(Replica& replica, ReplicaContext& context, AskForCopy& ask, GroupLog::Offer offer, LogIndex least)
     : replica_(replica),
       context_(context),
       ask_(ask),
       source_(offer.leader),
       leader_(offer.leader),
-      last_index_(replica.log().last_index()) {
+      last_index_(replica.log().last_index()),
+      least_(least) {
   checkpoint_.snapshot = std::move(offer.checkpoint);
   log_info("group {} copies a checkpoint of node {}: its log ends at {}, and that node's begins behind {}",
            group().value, source_.value, last_index_.value, checkpoint_.snapshot.last_index.value);
@@ -171,6 +172,11 @@ void Copier::disk_failed(const Error& why) {
 void Copier::take_piece(Result<CopyAnswer> answer) {
   if (answer && (answer->pieces.size() != 1 || answer->pieces[0].empty() || answer->bound > kLargestCheckpoint))
     answer = bad_answer("a piece of its checkpoint has an impossible size");
+  if (answer && answer->checkpoint < least_) {
+    if (!fails_since_) fails_since_ = context_.clock.steady();
+    follows_leader_ = true;  // it is taking a new one
+    return try_later({Errc::not_ready, "its checkpoint is older than this replica"});
+  }
   if (answer) {
     fetched_index_ = answer->checkpoint;
     const ByteSpan piece = answer->pieces[0];
@@ -319,6 +325,8 @@ Result<void> Copier::append(const CopyAnswer& answer) {
     }
     log_->append(batch, checkpoint_.group_time_ms);
     context_.counters.copied_bytes += batch.size();
+    progress_.bytes += batch.size();
+    ++progress_.steps;
   }
   return {};
 }
@@ -329,6 +337,7 @@ void Copier::next_partition(bool exists) {
   purged_at_start_.reset();
   fails_since_.reset();
   ++next_;
+  ++progress_.steps;
 }
 
 // ---- The own checkpoint ----

@@ -29,6 +29,11 @@
 
 namespace sluice::broker {
 
+struct CopyProgress {
+  std::uint64_t bytes = 0;
+  std::uint64_t steps = 0;  ///< grows with any progress
+};
+
 class Copier {
  public:
   enum class Outcome : std::uint8_t {
@@ -37,7 +42,8 @@ class Copier {
     needless,   ///< no file was changed, and the replica goes on
   };
 
-  Copier(Replica& replica, ReplicaContext& context, AskForCopy& ask, GroupLog::Offer offer);
+  /// It waits for a checkpoint at or beyond `least`.
+  Copier(Replica& replica, ReplicaContext& context, AskForCopy& ask, GroupLog::Offer offer, LogIndex least);
   ~Copier();
   Copier(const Copier&) = delete;
   Copier& operator=(const Copier&) = delete;
@@ -49,6 +55,7 @@ class Copier {
   bool waits_for_checkpoint() const { return stage_ == Stage::holding; }
   /// Whether no node has given a usable answer for some seconds.
   bool is_stuck() const;
+  CopyProgress progress() const { return progress_; }
   void abandon() { abandoned_ = true; }
   /// Set at the end.
   std::optional<Outcome> outcome() const { return outcome_; }
@@ -97,6 +104,8 @@ class Copier {
   std::optional<Result<CopyAnswer>> answer_;  ///< it waits here until the batches before it are written
   Clock::TimerId timer_ = 0;
   const LogIndex last_index_;  ///< of the Raft log when the copy began
+  const LogIndex least_;
+  CopyProgress progress_;
 
   LogIndex fetched_index_;
   std::vector<std::byte> file_;  ///< the leader's checkpoint while it arrives, and the own one while it is written

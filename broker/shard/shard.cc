@@ -7,6 +7,7 @@
 #include "broker/core/queues/spool_id.h"
 #include "broker/core/telemetry_share.h"
 #include "broker/shard/compactor.h"
+#include "broker/shard/group_directories.h"
 #include "broker/shard/journal_size.h"
 #include "protocol/base/log.h"
 
@@ -55,6 +56,8 @@ const Replica* most_urgent(const std::vector<std::unique_ptr<Replica>>& replicas
 Shard::Shard(ShardOptions options, ShardSeams seams)
     : options_(fit_to_disk(std::move(options), seams.disk)),
       seams_(std::move(seams)),
+      directories_(
+          std::make_unique<GroupDirectories>(seams_.disk, options_.data_directory, options_.id, options_.shards)),
       journal_(std::make_unique<storage::Journal>(seams_.disk, seams_.random, options_.journal, *this, &seams_.clock)),
       context_{.self = options_.node,
                .cluster_id = options_.cluster_id,
@@ -103,9 +106,7 @@ Shard::~Shard() {
   if (pace_timer_ != 0) seams_.clock.cancel(pace_timer_);
 }
 
-std::string Shard::group_directory(RaftGroupId group) const {
-  return fmt::format("{}/group-{}", options_.data_directory, group.value);
-}
+std::string Shard::group_directory(RaftGroupId group) const { return directories_->path_of(group); }
 
 Replica* Shard::replica(RaftGroupId group) {
   for (auto& replica : replicas_)

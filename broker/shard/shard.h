@@ -8,6 +8,7 @@
 // recover() on.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -37,6 +38,7 @@
 namespace sluice::broker {
 
 class Compactor;
+class GroupDirectories;
 
 struct ShardOptions {
   ShardId id;
@@ -47,6 +49,9 @@ struct ShardOptions {
   std::vector<RaftGroupId> groups;  ///< pinned to this shard, and on its disk at the start
   RaftConfiguration members;        ///< of groups that format() makes; empty: this node alone
   bool invited = false;             ///< format() makes empty replicas, which copy their groups from other nodes
+  bool finds_groups = false;        ///< a start also opens the replicas that `groups` lacks
+  bool copies_older_checkpoints =
+      false;  ///< than invite() allows. Unsafe; a test sets it to show that its checks can fail
   storage::JournalOptions journal;
   storage::LogOptions log;
   storage::CompactionOptions compaction = {};
@@ -86,7 +91,7 @@ struct ShardSeams {
   AskForCopy ask = {};                                       ///< may be empty if `send` is
 };
 
-/// The only file in the directory of a replica that has no checkpoint yet.
+/// The only file in the directory of a replica that has no checkpoint yet. It is empty, or has an index in decimal digits.
 inline constexpr std::string_view kInvitedFile = "invited";
 
 class Shard final : public storage::JournalObserver, public PeerHost {
@@ -121,11 +126,19 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   void answer(const CopyQuestion& question, CopyAnswered done) override;
 
   // ---- Groups that come and go. Call these between turns ----
-  /// Makes an empty replica, which waits for its leader's offer of a checkpoint. It is durable when this returns.
-  /// Blocking. Errors: conflict (the group is here), those of the disk.
-  Result<void> invite(RaftGroupId group);
-  /// Closes a replica that the configuration at `left_at` has left out, and renames its directory to
-  /// `group-G.removed-INDEX`. Its term and vote stay. A turn calls `done`. Errors: not_found, busy (it is leaving).
+  /// Makes an empty replica, which waits for its leader's offer of a checkpoint. The configuration at `absent_at` lacks
+  /// this node. An older checkpoint may name an earlier replica as a voter, so the new one copies none of those.
+  /// It is durable when this returns. Blocking. Errors: conflict (the group is here), those of the disk.
+  Result<void> invite(RaftGroupId group, LogIndex absent_at);
+  /// The same for a replica of a new group, which all its voters begin with the same checkpoint. Errors: also conflict if
+  /// the group has a stored term, because this node may have voted then.
+  Result<void> found(RaftGroupId group, const std::vector<NodeId>& voters);
+  /// The term outlasts the replica. 0: there has never been one.
+  Term stored_term(RaftGroupId group) const { return journal_->vote_of(group).term; }
+  /// nullopt: the replica is not being copied.
+  std::optional<CopyProgress> copy_progress(RaftGroupId group) const;
+  /// Closes a replica that the configuration at `left_at` has left out, and deletes its directory in the background.
+  /// Its term and vote stay. A turn calls `done`. Errors: not_found, busy (it is leaving).
   Result<void> remove(RaftGroupId group, LogIndex left_at, UniqueFunction<void()> done);
 
   /// One turn; returns whether it did something, so that another may be due at once.
@@ -182,7 +195,12 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   Result<void> start_journal();
   Result<void> start_groups();
   Result<void> open(RaftGroupId group, const Replica::Legacy* legacy);
+  Result<void> make_replica(RaftGroupId group, std::string_view file, ByteSpan content);
+  std::vector<std::byte> first_checkpoint(RaftGroupId group, RaftConfiguration members) const;
+  Result<void> add_found_groups();
   bool catch_up();
+  void begin_copy(Replica& replica);
+  bool continue_copy(std::unique_ptr<Copier>& copier);
   bool remove_closed();
   std::string journal_id_path() const;
   Result<void> check_journal_is_there() const;
@@ -217,6 +235,7 @@ class Shard final : public storage::JournalObserver, public PeerHost {
 
   ShardOptions options_;
   ShardSeams seams_;
+  std::unique_ptr<GroupDirectories> directories_;
   std::unique_ptr<storage::Journal> journal_;
   ReplicaContext context_;
   std::vector<std::unique_ptr<Replica>> replicas_;
@@ -229,7 +248,8 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   std::unique_ptr<Checkpointer> checkpointer_;
   std::unique_ptr<Checkpointer> finished_checkpointer_;  ///< destroyed in the next turn, not inside its own callback
   CopyPace copy_pace_{options_.copy_bytes_per_s};        ///< of the copies that other nodes take
-  std::unique_ptr<Copier> copier_;                       ///< one copy at a time
+  std::array<std::unique_ptr<Copier>, 2> copiers_;       ///< for a voter that catches up, and for a move
+  std::map<RaftGroupId, LogIndex> invited_at_;           ///< of empty replicas
   std::map<RaftGroupId, SteadyTime> copies_again_at_;    ///< of groups whose stuck copy has given way
   std::unique_ptr<Compactor> compactor_;
   struct Leaving {

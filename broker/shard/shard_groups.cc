@@ -1,9 +1,10 @@
-// Shard, groups that open and close while it serves: new replicas, removed ones, and those that have to be copied.
+// Shard, groups that open and close while it serves: new replicas and removed ones.
 #include <fmt/core.h>
 
 #include <algorithm>
 
 #include "broker/shard/compactor.h"
+#include "broker/shard/group_directories.h"
 #include "broker/shard/shard.h"
 #include "protocol/base/log.h"
 
@@ -34,16 +35,29 @@ Result<void> Shard::open(RaftGroupId group, const Replica::Legacy* legacy) {
   return {};
 }
 
-Result<void> Shard::invite(RaftGroupId group) {
-  const std::string directory = group_directory(group), unfinished = directory + ".new";
-  const auto there = seams_.disk.exists(directory);
-  if (!there) return fail(there.error());
-  if (*there) return fail(Errc::conflict, fmt::format("{} exists: this node has a replica of the group", directory));
-  // A directory without this file or a checkpoint would keep the node from starting. So it gets its name last.
-  auto made = seams_.disk.make_dirs(unfinished);
-  if (made) made = storage::replace_file(seams_.disk, fmt::format("{}/{}", unfinished, kInvitedFile), {});
-  if (made) made = seams_.disk.rename(unfinished, directory);
-  if (!made) return made;
+Result<void> Shard::invite(RaftGroupId group, LogIndex absent_at) {
+  return make_replica(group, kInvitedFile, as_bytes(fmt::format("{}\n", absent_at.value)));
+}
+
+Result<void> Shard::found(RaftGroupId group, const std::vector<NodeId>& voters) {
+  if (stored_term(group) != Term())
+    return fail(Errc::conflict, fmt::format("this node has had a replica of group {}", group.value));
+  RaftConfiguration members;
+  for (const NodeId node : voters) members.push_back({node, fmt::format("node-{}", node.value), ServerRole::voter});
+  return make_replica(group, checkpoint_file_name(LogIndex(1)), first_checkpoint(group, std::move(members)));
+}
+
+std::vector<std::byte> Shard::first_checkpoint(RaftGroupId group, RaftConfiguration members) const {
+  Checkpoint first;
+  first.group = group;
+  first.cluster_id = options_.cluster_id;
+  first.snapshot = {LogIndex(1), Term(1), std::move(members), LogIndex(1)};
+  return encode_checkpoint(first);
+}
+
+Result<void> Shard::make_replica(RaftGroupId group, std::string_view file, ByteSpan content) {
+  if (dead_ || draining_) return fail(Errc::shutting_down, "the node stops");
+  if (auto made = directories_->make(group, file, content); !made) return made;
   auto opened = storage::sync_dir_blocking(seams_.disk, options_.data_directory);
   if (opened) opened = open(group, nullptr);
   if (!opened) fatal(opened.error());
@@ -64,7 +78,7 @@ Result<void> Shard::remove(RaftGroupId group, LogIndex left_at, UniqueFunction<v
 bool Shard::remove_closed() {
   const auto closed = std::ranges::find_if(replicas_, [this](const auto& replica) {
     const RaftGroupId group = replica->group();
-    return leaving_.contains(group) && replica->at_rest() && !(copier_ && copier_->group() == group) &&
+    return leaving_.contains(group) && replica->at_rest() && !copy_progress(group) &&
            !(checkpointer_ && checkpointer_->group() == group);
   });
   if (closed == replicas_.end()) return false;
@@ -74,46 +88,15 @@ bool Shard::remove_closed() {
   quiet_.erase(quiet_.begin() + (closed - replicas_.begin()));
   compactor_->forget(group);
   replicas_.erase(closed);
-  const std::string directory = group_directory(group);
-  auto removed = seams_.disk.rename(directory, fmt::format("{}.removed-{}", directory, leaving.left_at.value));
-  if (removed) removed = storage::sync_dir_blocking(seams_.disk, options_.data_directory);
-  if (!removed) {
+  damage_.erase(group);
+  copies_again_at_.erase(group);
+  if (const auto removed = directories_->discard(group, leaving.left_at); !removed) {
     fatal(removed.error());
     return true;
   }
   journal_->restart(group, LogIndex());
   log_info("group {} has left this node", group.value);
   leaving.done();
-  return true;
-}
-
-bool Shard::catch_up() {
-  constexpr Nanos kStuckCopyRests = std::chrono::seconds(15);
-  for (auto& replica : replicas_) {
-    auto offer = replica->take_offer();  // a leader repeats an offer that has to wait
-    if (!offer || draining_ || replica->stopped() || seams_.clock.steady() < copies_again_at_[replica->group()])
-      continue;
-    if (!copier_) {
-      copier_ = std::make_unique<Copier>(*replica, context_, seams_.ask, std::move(*offer));
-    } else if (copier_->group() != replica->group() && copier_->is_stuck()) {
-      log_warn("no node can send a copy of group {}, so other groups go first", copier_->group().value);
-      copies_again_at_[copier_->group()] = seams_.clock.steady() + kStuckCopyRests;
-      copier_->abandon();
-    }
-  }
-  if (!copier_) return false;
-  const RaftGroupId group = copier_->group();
-  const bool worked = copier_->step() || (copier_->waits_for_checkpoint() && checkpoint(group));
-  const auto outcome = copier_->outcome();
-  if (!outcome || dead_) return worked;
-  copier_.reset();
-  if (outcome == Copier::Outcome::needless || leaving_.contains(group)) return true;
-  const bool copied = outcome == Copier::Outcome::copied;
-  ++(copied ? context_.counters.copies : context_.counters.abandoned_copies);
-  const Replica::Legacy legacy = replica(group)->legacy();
-  finished_checkpointer_.reset();
-  if (auto opened = open(group, copied ? nullptr : &legacy); !opened)
-    fatal({opened.error().code, fmt::format("opening group {} again: {}", group.value, opened.error().message)});
   return true;
 }
 

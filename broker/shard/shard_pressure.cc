@@ -1,4 +1,5 @@
 // Shard, behind the path of a record: spills and checkpoints begin when memory or the journal fills.
+#include <algorithm>
 #include <utility>
 
 #include "broker/shard/compactor.h"
@@ -10,6 +11,18 @@ namespace {
 
 constexpr Nanos kPressureEvery = std::chrono::milliseconds(20);
 constexpr Nanos kStartsWithin = std::chrono::seconds(2);
+
+/// An empty replica copies no checkpoint from before its invitation.
+bool owes_checkpoint_to_standby(const Replica& replica) {
+  const GroupLog& log = replica.log();
+  return log.leads() && replica.checkpoint_index() < log.configuration_index() &&
+         std::ranges::any_of(
+             log.members(),
+             [&](const RaftServer& server) {
+               return server.role != ServerRole::voter &&
+                      log.acknowledged_by(server.id).value_or(LogIndex()) == LogIndex();
+             });
+}
 
 }  // namespace
 
@@ -113,7 +126,9 @@ void Shard::begin_due_checkpoint(bool paced) {
     for (const RaftGroupId group : usage.oldest_pinned_by)
       if (begins_or_waits(replica(group))) return;
   for (auto& replica : replicas_)
-    if (replica->entries_since_checkpoint() >= options_.checkpoint_entries && begins_or_waits(replica.get())) return;
+    if ((replica->entries_since_checkpoint() >= options_.checkpoint_entries || owes_checkpoint_to_standby(*replica)) &&
+        begins_or_waits(replica.get()))
+      return;
   for (auto& replica : replicas_)
     if ((wants_room_back(replica->garbage()) || compactor_->wants_checkpoint(*replica)) &&
         begins_or_waits(replica.get()))

@@ -2,9 +2,11 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <charconv>
 #include <map>
 #include <set>
 
+#include "broker/shard/group_directories.h"
 #include "broker/shard/shard.h"
 #include "protocol/base/log.h"
 #include "storage/journal/journal_format.h"
@@ -74,6 +76,18 @@ bool names_replaced_segments(storage::Disk& disk, const std::string& directory, 
   });
 }
 
+Result<LogIndex> read_invited_file(storage::Disk& disk, const std::string& directory) {
+  constexpr std::size_t kMostBytes = 32;
+  const std::string path = fmt::format("{}/{}", directory, kInvitedFile);
+  const auto file = storage::read_file(disk, path, kMostBytes);
+  if (!file) return fail(file.error());
+  const std::string_view text = as_text(*file);
+  LogIndex index;
+  std::from_chars(text.data(), text.data() + text.size(), index.value);
+  if (!text.empty() && text != fmt::format("{}\n", index.value)) return fail(Errc::corrupt, path + " holds no index");
+  return index;
+}
+
 std::string journal_id_text(std::uint64_t id) { return fmt::format("{:016x}\n", id); }
 
 }  // namespace
@@ -98,17 +112,10 @@ Result<void> Shard::format() {
       if (auto written = storage::replace_file(seams_.disk, path, {}); !written) return written;
       continue;
     }
-    Checkpoint first;
-    first.group = replica->group();
-    first.cluster_id = options_.cluster_id;
-    first.snapshot.last_index = LogIndex(1);
-    first.snapshot.last_term = Term(1);
-    first.snapshot.configuration = options_.members;
-    if (first.snapshot.configuration.empty())
-      first.snapshot.configuration = {{options_.node, fmt::format("node-{}", options_.node.value), ServerRole::voter}};
-    first.snapshot.configuration_index = LogIndex(1);
-    const std::string path = replica->directory() + "/" + checkpoint_file_name(first.snapshot.last_index);
-    if (auto written = storage::replace_file(seams_.disk, path, encode_checkpoint(first)); !written) return written;
+    const RaftConfiguration alone{{options_.node, fmt::format("node-{}", options_.node.value), ServerRole::voter}};
+    const auto first = first_checkpoint(replica->group(), options_.members.empty() ? alone : options_.members);
+    const std::string path = replica->directory() + "/" + checkpoint_file_name(LogIndex(1));
+    if (auto written = storage::replace_file(seams_.disk, path, first); !written) return written;
   }
   return storage::sync_dir_blocking(seams_.disk, options_.data_directory);
 }
@@ -218,6 +225,8 @@ Result<void> Shard::keep_journal_id() {
 /// Gives a new replica the content of its directory. Blocking.
 Result<Shard::Opened> Shard::load(Replica& replica, bool of_any_cluster) {
   auto entries = seams_.disk.list(replica.directory());
+  if (!entries && entries.error().code == Errc::not_found && options_.finds_groups)
+    return fail(Errc::corrupt, fmt::format("{} is missing: the group's data is gone", replica.directory()));
   if (!entries) return fail(entries.error());
   auto from = load_checkpoint(replica.group());
   if (!from) return fail(fmt::format("group {}", replica.group().value), from.error());
@@ -233,6 +242,10 @@ Result<Shard::Opened> Shard::load(Replica& replica, bool of_any_cluster) {
               (*from)->newest};
   } else if (std::ranges::find(*entries, kInvitedFile, &storage::DirEntry::name) == entries->end()) {
     return fail(Errc::corrupt, fmt::format("{} holds no checkpoint: the group's data is gone", replica.directory()));
+  } else {
+    const auto index = read_invited_file(seams_.disk, replica.directory());
+    if (!index) return fail(index.error());
+    invited_at_[replica.group()] = *index;
   }
   // The last process may have been killed before the checkpoint's name was durable. The name must be durable before the
   // journal releases entries, and before the older checkpoint is removed.
@@ -246,7 +259,19 @@ Result<void> Shard::recover() {
   return start_journal().and_then([this] { return start_groups(); });
 }
 
+/// A process may have ended before it listed a new replica, or before it renamed one that had left the list.
+Result<void> Shard::add_found_groups() {
+  if (!options_.finds_groups) return {};
+  return directories_->find().map([this](const std::vector<RaftGroupId>& groups) {
+    for (const RaftGroupId group : groups)
+      if (replica(group) == nullptr)
+        replicas_.push_back(std::make_unique<Replica>(group, group_directory(group), context_));
+    quiet_.resize(replicas_.size());
+  });
+}
+
 Result<WallTime> Shard::replay(bool of_any_cluster) {
+  if (auto added = add_found_groups(); !added) return fail(added.error());
   if (auto started = space_.start(); !started) return fail(started.error());
   if (auto there = check_journal_is_there(); !there) return fail(there.error());
   std::vector<storage::JournalProof> proofs;
@@ -317,6 +342,9 @@ Result<void> Shard::start_journal() {
 }
 
 Result<void> Shard::start_groups() {
+  if (options_.finds_groups)
+    if (const auto begun = directories_->discard_leftovers(); !begun)
+      log_warn("the files of removed replicas stay: {}", begun.error().message);
   started_at_ = seams_.clock.steady();
   for (auto& replica : replicas_)
     if (auto started = replica->start(); !started) return started;

@@ -51,7 +51,8 @@ Result<void> remove_single_node(const Settings& settings, const NodeIdentity& si
   const std::filesystem::path data(settings.data_dir);
   std::vector<std::filesystem::path> paths{data / "tls/ca.key", data / "tls/ca.pem", data / "tls/node.pem",
                                            data / "node.json"};
-  for (const RaftGroupId group : all_groups(single)) paths.push_back(data / fmt::format("group-{}", group.value));
+  // A recovered node has more groups than its shards say, and a member opens all that it finds.
+  for (std::uint32_t group = 0; group < kMostGroups; ++group) paths.push_back(data / fmt::format("group-{}", group));
   for (std::uint32_t shard = 0; shard < single.shards; ++shard) {
     paths.emplace_back(journal_directory(settings, ShardId(shard)));
     paths.push_back(data / fmt::format("shard-{}", shard));
@@ -133,6 +134,10 @@ Result<NodeIdentity> identity_of(const pb::Joined& joined, std::uint32_t shards)
   identity.add_need(kNeedsCluster);
   if (joined.guarded()) guard(identity);
   identity.groups = joined.groups();
+  if (joined.only_controller()) {
+    identity.replicas = std::vector{kControllerGroup};
+    identity.level = kLevelOfGroupRows;
+  }
   for (const auto& peer : joined.peers())
     identity.peers.push_back({NodeId(peer.node()), peer.shards(), peer.host(), static_cast<int>(peer.port()),
                               peer.removed(), peer.revision()});

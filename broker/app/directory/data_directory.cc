@@ -12,6 +12,7 @@
 #include <nlohmann/json.hpp>
 
 #include "broker/app/directory/journal_directory.h"
+#include "broker/core/levels.h"
 
 namespace sluice::broker {
 namespace {
@@ -33,6 +34,50 @@ std::optional<std::vector<PeerAddress>> read_peers(const nlohmann::json& json) {
     return std::nullopt;
   }
   return std::ranges::all_of(peers, &PeerAddress::is_sound) ? std::optional(std::move(peers)) : std::nullopt;
+}
+
+/// Reads "replicas" and "removed". Returns whether they are sound.
+bool read_lists(const nlohmann::json& json, NodeIdentity& into) {
+  constexpr std::int64_t kMostNodeIds = 1'000'000;
+  try {
+    std::int64_t next = 1;
+    for (const auto& range : json.value("removed", nlohmann::json::array())) {
+      const auto first = range.at(0).get<std::int64_t>(), last = range.at(1).get<std::int64_t>();
+      if (first < next || last < first || last > kMostNodeIds) return false;
+      for (next = first; next <= last; ++next)
+        into.peers.push_back({.id = NodeId(static_cast<std::int32_t>(next)), .removed = true, .revision = UINT64_MAX});
+    }
+    std::ranges::sort(into.peers, {}, &PeerAddress::id);
+    if (!json.contains("replicas")) return true;
+    std::vector<RaftGroupId>& replicas = into.replicas.emplace();
+    for (const auto& one : json.at("replicas")) {
+      const auto group = one.get<std::uint64_t>();
+      if (group >= kMostGroups || (replicas.empty() ? group != 0 : group <= replicas.back().value)) return false;
+      replicas.emplace_back(static_cast<std::uint32_t>(group));
+    }
+    return !replicas.empty();
+  } catch (const nlohmann::json::exception&) {
+    return false;
+  }
+}
+
+void write_peers(const NodeIdentity& identity, nlohmann::ordered_json& json) {
+  json["peers"] = nlohmann::ordered_json::array();
+  std::vector<std::array<std::int32_t, 2>> removed;
+  for (const PeerAddress& peer : identity.peers) {
+    if (!peer.removed || peer.id == identity.node || identity.level < kLevelOfGroupRows)
+      json["peers"].push_back({{"node_id", peer.id.value},
+                               {"shards", peer.shards},
+                               {"host", peer.host},
+                               {"port", peer.port},
+                               {"removed", peer.removed},
+                               {"revision", peer.revision}});
+    else if (!removed.empty() && removed.back()[1] + 1 == peer.id.value)
+      ++removed.back()[1];
+    else
+      removed.push_back({peer.id.value, peer.id.value});
+  }
+  if (!removed.empty()) json["removed"] = removed;
 }
 
 /// Reads one of the two files; nullopt: it does not exist.
@@ -75,6 +120,7 @@ Result<std::optional<NodeIdentity>> read_file_of(storage::Disk& disk, const std:
     return bad("its groups or peers are missing or out of range");
   identity.groups = static_cast<std::uint32_t>(number("groups"));
   identity.peers = std::move(*peers);
+  if (!read_lists(json, identity)) return bad("its replicas or removed nodes are out of order or out of range");
   identity.level = static_cast<std::uint32_t>(std::clamp<std::int64_t>(number("level"), 0, INT32_MAX));
   return std::optional(std::move(identity));
 }
@@ -90,15 +136,10 @@ std::string text_of(const NodeIdentity& identity) {
   if (identity.in_cluster() || identity.has_need(kNeedsRecovered)) json["groups"] = all_groups(identity).size();
   if (identity.in_cluster()) {
     json["level"] = identity.level;
-    json["peers"] = nlohmann::ordered_json::array();
-    for (const PeerAddress& peer : identity.peers)
-      json["peers"].push_back({{"node_id", peer.id.value},
-                               {"shards", peer.shards},
-                               {"host", peer.host},
-                               {"port", peer.port},
-                               {"removed", peer.removed},
-                               {"revision", peer.revision}});
+    write_peers(identity, json);
   }
+  if (identity.replicas)
+    for (const RaftGroupId group : *identity.replicas) json["replicas"].push_back(group.value);
   return json.dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace) + "\n";
 }
 
@@ -255,6 +296,19 @@ std::vector<RaftGroupId> groups_of(ShardId shard, const NodeIdentity& identity) 
   std::vector<RaftGroupId> groups = all_groups(identity);
   std::erase_if(groups, [&](RaftGroupId group) { return group.value % identity.shards != shard.value; });
   return groups;
+}
+
+std::vector<RaftGroupId> replicas_of(ShardId shard, const NodeIdentity& identity) {
+  std::vector<RaftGroupId> groups = identity.replicas.value_or(all_groups(identity));
+  std::erase_if(groups, [&](RaftGroupId group) { return group.value % identity.shards != shard.value; });
+  return groups;
+}
+
+void list_replica(NodeIdentity& identity, RaftGroupId group, bool listed) {
+  std::vector<RaftGroupId> groups = identity.replicas.value_or(all_groups(identity));
+  std::erase(groups, group);
+  if (listed) groups.insert(std::ranges::lower_bound(groups, group), group);
+  identity.replicas = std::move(groups);
 }
 
 }  // namespace sluice::broker

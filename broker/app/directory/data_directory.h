@@ -49,15 +49,18 @@ inline constexpr std::array kNeeds = {kNeedsGroups,  kNeedsPlatform, kNeedsDisco
 /// format 1, which every release reads, until something is stored that not all of them can read. With the need "auth" it has
 /// "posture": "open" or "guarded", which applies while `_auth` has no policy.
 /// With the need "cluster" it has "groups", "level", and "peers": the addresses of all nodes. With "recovered" it has "groups".
+/// From level 2 on it may have "replicas": [0, 3], and "removed": [[2, 2], [5, 9]] with the first and last ids of removed nodes.
 struct NodeIdentity {
   std::string cluster_id;
   NodeId node{1};
   std::uint32_t shards = 1;
   std::vector<std::string> needs = {};
   bool guarded = false;
-  std::uint32_t groups = 0;  ///< of the cluster; 0: they follow from `shards`
+  std::uint32_t groups = 0;  ///< of the cluster when this node joined; 0: they follow from `shards`
   std::vector<PeerAddress> peers = {};
   std::uint32_t level = 0;  ///< of the cluster; 0: not known yet
+  /// The groups whose directories must exist. They ascend. nullopt: all_groups().
+  std::optional<std::vector<RaftGroupId>> replicas = {};
 
   bool has_need(std::string_view need) const { return std::ranges::find(needs, need) != needs.end(); }
   void add_need(std::string_view need) {
@@ -132,5 +135,9 @@ NodeIdentity new_identity(Random& random, std::uint32_t shards);
 /// The controller, and four groups for each shard of the first node. Group g is pinned to shard g mod shards.
 std::vector<RaftGroupId> all_groups(const NodeIdentity& identity);
 std::vector<RaftGroupId> groups_of(ShardId shard, const NodeIdentity& identity);
+/// The part of NodeIdentity::replicas that belongs to a shard.
+std::vector<RaftGroupId> replicas_of(ShardId shard, const NodeIdentity& identity);
+/// Adds a group to NodeIdentity::replicas, or takes it out.
+void list_replica(NodeIdentity& identity, RaftGroupId group, bool listed);
 
 }  // namespace sluice::broker

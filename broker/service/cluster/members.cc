@@ -7,6 +7,8 @@
 
 #include "broker/core/levels.h"
 #include "broker/core/table_feed.h"
+#include "broker/service/cluster/own_replicas.h"
+#include "broker/service/cluster/steering.h"
 #include "broker/shard/shard.h"
 #include "protocol/base/log.h"
 
@@ -45,7 +47,11 @@ SharedBytes bytes_of(const pb::Joined& joined) { return SharedBytes::copy_of(as_
 
 Members::Members(ServiceContext& context, Leaders& leaders, TableClient& tables,
                  UniqueFunction<void(NodeId, bool)> tell)
-    : context_(context), leaders_(leaders), tables_(tables), tell_(std::move(tell)) {
+    : context_(context),
+      leaders_(leaders),
+      tables_(tables),
+      tell_(std::move(tell)),
+      steering_(std::make_unique<Steering>(context, leaders)) {
   context.offer(*this);
   tables.follow(kClusterTable, [this](const std::string& key, const auto& value, std::uint64_t revision) {
     if (key.starts_with("node/")) take_row(value, revision);
@@ -74,6 +80,7 @@ Members::~Members() {
 void Members::connect(Peers& nodes, MemberSeams seams) {
   context_.nodes = &nodes;
   seams_ = std::move(seams);
+  replicas_ = std::make_unique<OwnReplicas>(context_, seams_);
   connected_at_ = context_.clock.steady();
   const auto from_rows = std::exchange(peers_, {});
   for (const PeerAddress& peer : seams_.peers)
@@ -82,6 +89,8 @@ void Members::connect(Peers& nodes, MemberSeams seams) {
   take_level(std::nullopt);
   tick();
 }
+
+void Members::hand_over(UniqueFunction<void()> done) { steering_->stop(std::move(done)); }
 
 // ---- Addresses ----
 
@@ -152,7 +161,8 @@ void Members::tick() {
   look_at_growth();
   sidelined_ticks_ = context_.view.is_sidelined(context_.options.node) ? sidelined_ticks_ + 1 : 0;
   if (sidelined_ticks_ == kClientsLeaveAfter / kMembersTick) seams_.send_clients_away();
-  steering_.step();
+  steering_->step();
+  replicas_->look();
   if (!on_controller_shard() || context_.draining) return;
   look_at_nodes();
   end_removals();
@@ -165,7 +175,7 @@ void Members::look_at_growth() {
   const bool was_alone = is_alone_;
   is_alone_ = context_.view.member_count() < 2 || (was_alone && context_.view.nodes().size() < 2);
   if (was_alone && !is_alone_ && seams_.tell_growth())
-    steering_.promote_from(context_.clock.steady() + kClientsLearnWithin);
+    steering_->promote_from(context_.clock.steady() + kClientsLearnWithin);
 }
 
 void Members::look_at_nodes() {
@@ -181,10 +191,19 @@ void Members::look_at_nodes() {
     if (!down) log_info("node {} at {} is up", id.value, peer.host);
     tell_(id, down);
   }
-  was_in_sync_ = was_in_sync_ || std::ranges::all_of(context_.view.groups(), [&](const auto& group) {
-                   return group.second.ready &&
-                          std::ranges::binary_search(context_.view.replicas(group.first, self).in_sync, self);
-                 });
+  was_in_sync_ = was_in_sync_ || is_in_sync();
+}
+
+/// A large cluster needs a node only where it votes. A replica that moves there may take hours.
+bool Members::is_in_sync() const {
+  const NodeId self = context_.options.node;
+  const bool has_all = context_.view.group_rows().empty() || context_.view.member_count() <= kMostVoters;
+  return std::ranges::all_of(context_.view.groups(), [&](const auto& group) {
+    const GroupReplicas replicas = context_.view.replicas(group.first, self);
+    const bool is_needed =
+        has_all || group.first == kControllerGroup || std::ranges::binary_search(replicas.voters, self);
+    return !is_needed || (group.second.ready && std::ranges::binary_search(replicas.in_sync, self));
+  });
 }
 
 bool Members::may_serve() const {
@@ -201,12 +220,14 @@ bool Members::may_serve() const {
   return waited >= kServesWithoutLeaderAfter && context_.view.nodes().contains(context_.options.node);
 }
 
-/// A node is removed when no leader counts it as a server any more.
+/// A node is removed when no row of a group names it, and no leader counts it as a server.
 void Members::end_removals() {
   if (ends_removal_ || !context_.shard->replica(kControllerGroup)->ready()) return;
   for (const auto& [id, row] : context_.view.node_rows()) {
     const auto has_left = [&, node = id](const auto& group) {
-      return group.second.ready && !std::ranges::binary_search(context_.view.replicas(group.first, node).all, node);
+      const GroupRow* const wanted = context_.view.group_row(group.first);
+      return group.second.ready && (wanted == nullptr || !wanted->names(node)) &&
+             !std::ranges::binary_search(context_.view.replicas(group.first, node).all, node);
     };
     if (row.state != NodeState::leaving || !std::ranges::all_of(context_.view.groups(), has_left)) continue;
     ends_removal_ = true;
@@ -221,7 +242,7 @@ void Members::end_removals() {
 }
 
 void Members::hand_back(RaftGroupId group, Done done) {
-  if (!is_led_elsewhere(context_, group)) return done(steering_.hand_back(group));
+  if (!is_led_elsewhere(context_, group)) return done(steering_->hand_back(group));
   pb::Question question;
   question.mutable_hand_back()->set_group(group.value);
   leaders_.ask(group, question, [done = std::move(done)](const pb::Answer& answer) mutable {
@@ -374,8 +395,10 @@ pb::Joined Members::welcome(const pb::Answer& admitted) const {
   joined.set_cluster_id(context_.options.cluster_id);
   if (admitted.number() == 0) return joined;
   joined.set_node(static_cast<std::int32_t>(admitted.number()));
-  joined.set_groups(static_cast<std::uint32_t>(context_.options.groups.size()));
+  joined.set_groups(static_cast<std::uint32_t>(context_.view.groups().size()));
+  joined.set_only_controller(level_ >= kLevelOfGroupRows);
   for (const auto& [id, peer] : peers_) {
+    if (peer.removed && joined.only_controller()) continue;  // their number has no limit, and the rows bring them
     pb::Joined::Peer& to = *joined.add_peers();
     to.set_node(id.value);
     to.set_shards(peer.shards);

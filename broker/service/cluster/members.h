@@ -5,6 +5,7 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -12,10 +13,12 @@
 #include "broker/core/node_changes.h"
 #include "broker/service/cluster/fault_reports.h"
 #include "broker/service/cluster/leaders.h"
-#include "broker/service/cluster/steering.h"
 #include "broker/service/cluster/table_client.h"
 
 namespace sluice::broker {
+
+class OwnReplicas;
+class Steering;
 
 /// The process gives these to the services of a member.
 struct MemberSeams {
@@ -28,6 +31,9 @@ struct MemberSeams {
   /// Makes this shard's clients learn that the node is no single one any more. Returns whether they need time for that.
   UniqueFunction<bool()> tell_growth;
   UniqueFunction<void()> send_clients_away;  ///< the node has been sidelined for some seconds
+  std::vector<RaftGroupId> replicas = {};    ///< of this shard, as `node.json` has them
+  /// Adds a replica to `node.json`, or takes it out. It calls back on this shard, and never inside the call.
+  UniqueFunction<void(RaftGroupId, bool, UniqueFunction<void(Result<void>)>)> store_replica = {};
 };
 
 class Members final : public PeerService {
@@ -44,7 +50,7 @@ class Members final : public PeerService {
   /// Makes this shard part of a cluster. Call it after the recovery.
   void connect(Peers& nodes, MemberSeams seams);
   /// Gives the groups that this shard leads to other nodes. `done` is called when they lead, or after some seconds.
-  void hand_over(UniqueFunction<void()> done) { steering_.stop(std::move(done)); }
+  void hand_over(UniqueFunction<void()> done);
 
   /// Gives one of this shard's groups to its preferred leader at once. Errors: not_ready, leadership_lost.
   void hand_back(RaftGroupId group, Done done);
@@ -56,7 +62,7 @@ class Members final : public PeerService {
   void announce(const NodeInfo& self, Done done);
   /// Whether a member's views are new enough for clients. It waits for the controller, and some seconds for other leaders.
   bool may_serve() const;
-  /// Whether the leaders have counted all replicas of this node as in sync, at some time since its start.
+  /// Whether the leaders have counted this node as in sync wherever it is needed, at some time since its start.
   bool was_in_sync() const { return was_in_sync_; }
   /// Errors: those of node_changes.h and of a table's write.
   void drain(NodeId node, bool drained, Done done);
@@ -89,6 +95,7 @@ class Members final : public PeerService {
   void remember();
   void tick();
   void look_at_nodes();
+  bool is_in_sync() const;
   void look_at_growth();
   void end_removals();
   void raise_level_if_due();
@@ -102,11 +109,12 @@ class Members final : public PeerService {
   TableClient& tables_;
   UniqueFunction<void(NodeId, bool)> tell_;
   FaultReports faults_{context_};
-  Steering steering_{context_, leaders_};
+  const std::unique_ptr<Steering> steering_;
   MemberSeams seams_;
-  std::map<NodeId, PeerAddress> peers_;   ///< this node is one of them
-  std::map<NodeId, SteadyTime> reached_;  ///< when there last was a link to each node
-  std::uint32_t level_ = 0;               ///< of the cluster
+  std::unique_ptr<OwnReplicas> replicas_;  ///< from connect() on
+  std::map<NodeId, PeerAddress> peers_;    ///< this node is one of them
+  std::map<NodeId, SteadyTime> reached_;   ///< when there last was a link to each node
+  std::uint32_t level_ = 0;                ///< of the cluster
   SteadyTime connected_at_{0};
   Clock::TimerId timer_ = 0;
   UniqueFunction<void()> announce_again_;

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/core/levels.h"
+#include "broker/service/cluster/membership.pb.h"
 #include "broker/shard/shard.h"
 #include "protocol/base/log.h"
 
@@ -16,8 +18,32 @@ constexpr Millis kInSyncFor{100}, kSettledDespite{1'000};
 constexpr Nanos kHandBackEvery = std::chrono::seconds(1), kLongestHandOver = std::chrono::seconds(3);
 /// The records of memory topics end with their leader.
 constexpr Nanos kMemoryKeepsLeaderFor = std::chrono::minutes(1);
+/// A node repeats its question each second.
+constexpr Nanos kClaimLasts = std::chrono::seconds(2);
+
+std::optional<RaftGroupId> group_of_membership(const pb::Question& question) {
+  pb::MembershipQuestion asked;
+  const bool is_own = !question.membership().empty() && asked.ParseFromString(question.membership());
+  return group_if(is_own, asked.group());
+}
+
+/// The core has no other way to end a term than a message from a later one.
+void end_own_term(Replica& replica, NodeId self, NodeId other) {
+  RaftMessage later;
+  later.kind = RaftMessage::Kind::append_result;
+  later.from = other;
+  later.to = self;
+  later.term = replica.log().term().next();
+  replica.receive(std::move(later));
+}
 
 }  // namespace
+
+Steering::Steering(ServiceContext& context, Leaders& leaders) : context_(context), leaders_(leaders) {
+  context.service<QuestionHandlers>().add_for_leader(
+      group_of_membership,
+      [this](const pb::Question& question, QuestionHandlers::Reply reply) { reply(answer(question.membership())); });
+}
 
 Steering::~Steering() {
   if (stop_timer_ != 0) context_.clock.cancel(stop_timer_);
@@ -30,42 +56,115 @@ void Steering::step() {
                           !context_.view.faults(context_.options.node).can_write() &&
                           std::ranges::count(replica->log().members(), ServerRole::voter, &RaftServer::role) > 1 &&
                           std::ranges::count(replica->log().members(), context_.options.node, &RaftServer::id) > 0;
-    if (!replica->ready() && !is_stuck) continue;
-    if (const auto change = plan_group(context_.view.node_rows(), facts_of(*replica))) make(*replica, *change);
+    if (replica->ready() || is_stuck) steer(*replica);
   }
+}
+
+void Steering::steer(Replica& replica) {
+  RaftGroupFacts facts = facts_of(replica);
+  auto change = plan_group(context_.view.node_rows(), facts);
+  if (change && change->what != RaftGroupChange::What::hand_over && !has_newest_rows(replica)) {
+    facts.keeps_members = true;
+    change = plan_group(context_.view.node_rows(), facts);
+  }
+  if (change) make(replica, *change);
+}
+
+Steering::Tenure& Steering::tenure_of(const Replica& replica) {
+  Tenure& tenure = groups_[replica.group()].tenure;
+  if (tenure.term != replica.log().term()) tenure = {replica.log().term()};
+  return tenure;
+}
+
+/// With older rows than its predecessor, a leader would undo a move.
+bool Steering::has_newest_rows(const Replica& replica) {
+  Tenure& tenure = tenure_of(replica);
+  if (tenure.has_rows || std::exchange(tenure.awaits_rows, true)) return tenure.has_rows;
+  catch_up_view(context_, [alive = std::weak_ptr(alive_), &tenure, term = tenure.term](const Result<void>& caught) {
+    if (alive.expired() || tenure.term != term) return;
+    tenure.awaits_rows = false;
+    tenure.has_rows = caught.has_value();
+  });
+  return false;
+}
+
+pb::Answer Steering::answer(const std::string& membership) {
+  pb::MembershipQuestion asked;
+  const NodeId node(asked.ParseFromString(membership) ? asked.node() : 0);
+  const Replica& replica = *context_.shard->replica(RaftGroupId(asked.group()));
+  const GroupLog& log = replica.log();
+  if (!replica.ready() || !context_.view.node_rows().contains(node))
+    return refusing_answer({Errc::not_ready, "the leader is starting, or does not know the node yet"});
+  tenure_of(replica).claims[node] = {asked.has_replica(), Term(asked.term()), context_.clock.steady() + kClaimLasts};
+  // The node may have acknowledged a configuration that this leader has not committed.
+  if (Term(asked.term()) > log.term() || log.newest_configuration_index() != log.configuration_index())
+    return refusing_answer({Errc::not_ready, "the group's leader or members are changing"});
+
+  pb::MembershipAnswer told;
+  told.set_listed(std::ranges::count(log.members(), node, &RaftServer::id) > 0);
+  told.set_configuration(log.configuration_index().value);
+  if (const GroupRow* const row = context_.view.group_row(replica.group())) {
+    told.set_named(row->names(node));
+    told.set_row_revision(row->revision);
+  }
+  pb::Answer answer;
+  answer.set_body(told.SerializeAsString());
+  return answer;
 }
 
 RaftGroupFacts Steering::facts_of(const Replica& replica) {
   const SteadyTime now = context_.clock.steady();
   Steered& steered = groups_[replica.group()];
-  if (std::exchange(steered.term, replica.log().term()) != replica.log().term()) steered.in_sync_since.clear();
+  Tenure& tenure = tenure_of(replica);
   if (std::exchange(steered.memory_appends, replica.memory_appends()) != replica.memory_appends())
     steered.keeps_leader_until = now + kMemoryKeepsLeaderFor;
 
-  RaftGroupFacts facts{replica.group(), context_.options.node, {}};
+  RaftGroupFacts facts{replica.group(), context_.options.node, {}, context_.view.group_row(replica.group())};
+  facts.keeps_members = facts.row == nullptr && context_.view.level() >= kLevelOfGroupRows;
   facts.keeps_leader = now < std::max(steered.keeps_leader_until, next_hand_back_);
   const GroupReplicas replicas = replica.log().replicas(kInSyncFor);
   const std::vector<NodeId> lately = replica.log().replicas(kSettledDespite).in_sync;
-  std::erase_if(steered.in_sync_since, [&](const auto& since) {
+  std::erase_if(tenure.in_sync_since, [&](const auto& since) {
     return !std::ranges::binary_search(lately, since.first) || !context_.view.faults(since.first).can_write();
   });
   for (const NodeId node : replicas.all) {
-    const SteadyTime since = steered.in_sync_since.try_emplace(node, now).first->second;
+    const SteadyTime since = tenure.in_sync_since.try_emplace(node, now).first->second;
     const NodeFaults& faults = context_.view.faults(node);
     facts.servers.push_back(
         {node, std::ranges::binary_search(replicas.voters, node), std::ranges::binary_search(replicas.in_sync, node),
          now - since >= context_.options.hand_back_after, leaders_.is_stopping(node), faults.can_write(),
          faults.damaged.contains(replica.group()), faults.clock_ahead.count() != 0});
   }
-  for (const auto& [node, row] : context_.view.node_rows()) {
-    const auto votes_in = [&](const auto& group) {
-      return std::ranges::binary_search(context_.view.replicas(group.first, context_.options.node).voters, node);
-    };
-    if (context_.nodes->reachable(node, replica.group())) facts.reachable.push_back(node);
-    if (row.state == NodeState::leaving && std::ranges::any_of(context_.view.groups(), votes_in))
-      facts.voting.push_back(node);
-  }
+  facts.row != nullptr&& facts.group != kControllerGroup ? add_claims(tenure, facts) : add_all_nodes(facts);
   return facts;
+}
+
+void Steering::add_claims(Tenure& tenure, RaftGroupFacts& facts) const {
+  std::erase_if(tenure.claims, [this](const auto& claim) { return claim.second.until < context_.clock.steady(); });
+  for (const auto& [node, claim] : tenure.claims) {
+    const auto server = std::ranges::find(facts.servers, node, &PlannedServer::id);
+    const bool asks_to_join = server == facts.servers.end() && claim.has_replica && facts.row->names(node);
+    if (claim.term > tenure.term || (asks_to_join && tenure.removed.contains(node)))
+      facts.needs_later_term = node;
+    else if (asks_to_join)
+      facts.available.push_back(node);
+    else if (server != facts.servers.end())
+      server->lost = !claim.has_replica;
+  }
+}
+
+/// For a group of which every member has had a replica since it joined.
+void Steering::add_all_nodes(RaftGroupFacts& facts) const {
+  for (const auto& [node, row] : context_.view.node_rows()) {
+    const auto counts_on_it = [&](const auto& group) {
+      const GroupRow* const wanted = context_.view.group_row(group.first);
+      return (wanted != nullptr && wanted->names(node)) ||
+             std::ranges::binary_search(context_.view.replicas(group.first, context_.options.node).voters, node);
+    };
+    if (context_.nodes->reachable(node, facts.group)) facts.available.push_back(node);
+    if (row.state == NodeState::leaving && std::ranges::any_of(context_.view.groups(), counts_on_it))
+      facts.needed.push_back(node);
+  }
 }
 
 void Steering::make(Replica& replica, RaftGroupChange change) {
@@ -76,6 +175,7 @@ void Steering::make(Replica& replica, RaftGroupChange change) {
     if (replica.hand_over(change.node)) log_info("group {} is handed over to node {}", group, change.node.value);
     return;
   }
+  if (change.what == end_term) return end_own_term(replica, context_.options.node, change.node);
   if (change.what == promote && context_.clock.steady() < promotes_from_) return;
   RaftConfiguration servers = replica.log().members();
   const auto server = std::ranges::find(servers, change.node, &RaftServer::id);
@@ -85,21 +185,23 @@ void Steering::make(Replica& replica, RaftGroupChange change) {
     servers.erase(server);
   else
     server->role = change.what == promote ? ServerRole::voter : ServerRole::standby;
-  if (replica.change_members(servers))
-    log_info("group {}: node {} {}", group, change.node.value,
-             change.what == remove    ? "leaves"
-             : change.what == promote ? "becomes a voter"
-                                      : "becomes a standby");
+  if (!replica.change_members(servers)) return;
+  if (change.what == remove) tenure_of(replica).removed.insert(change.node);
+  log_info("group {}: node {} {}", group, change.node.value,
+           change.what == remove    ? "leaves"
+           : change.what == promote ? "becomes a voter"
+                                    : "becomes a standby");
 }
 
 Result<void> Steering::hand_back(RaftGroupId group) {
   Replica* const replica = context_.nodes == nullptr ? nullptr : context_.shard->replica(group);
   if (replica == nullptr || !replica->ready()) return fail(Errc::not_ready, "its replicas are electing a leader");
   const GroupReplicas replicas = replica->log().replicas(kSettledDespite);
-  const NodeId preferred = preferred_leader(group, replicas.voters);
+  const NodeId preferred = context_.view.listed_replicas(group, context_.options.node).all.front();
   if (preferred == context_.options.node) return {};
   RaftGroupFacts facts = facts_of(*replica);
   facts.keeps_leader = false;
+  facts.keeps_members = true;
   for (PlannedServer& server : facts.servers)
     server.settled = server.in_sync = std::ranges::binary_search(replicas.in_sync, server.id);
   const RaftGroupChange wanted{RaftGroupChange::What::hand_over, preferred};

@@ -34,7 +34,8 @@ bool Replacement::step() {
       if (leader->leadership().term <= left_in_) {
         (void)leader->hand_over(NodeId());
       } else if (node_.up()) {
-        if (auto invited = node_.shard().invite(group_); !invited) world_.history().violate(invited.error().message);
+        if (auto invited = node_.shard().invite(group_, left_at_); !invited)
+          world_.history().violate(invited.error().message);
         stage_ = Stage::joining;
       }
       break;
@@ -62,6 +63,8 @@ bool Replacement::join(Replica& leader) {
     members.push_back({node_.id(), fmt::format("node-{}", node_.id().value), ServerRole::standby});
   } else if (own->role == ServerRole::voter) {
     return true;
+  } else if (leader.log().acknowledged_by(node_.id()) < leader.log().configuration_index()) {
+    return false;  // an empty replica does not vote
   } else {
     own->role = ServerRole::voter;
   }
