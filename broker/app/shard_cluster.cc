@@ -25,8 +25,7 @@ void ShardUnit::connect_peers(ClusterSeams seams) {
                       .self = identity_.node,
                       .shard = shard_.id(),
                       .shards = identity_.shards,
-                      .life = seams.life,
-                      .groups = groups_of(shard_.id(), identity_)};
+                      .life = seams.life};
   options.window_bytes = std::clamp<std::uint64_t>(kafka_settings(settings_, identity_).max_requests_memory / 4,
                                                    kLeastWindow, options.window_bytes);
   options.listed = parse_peer_list("cluster.join", settings_.cluster_join).value_or(std::vector<HostPort>());

@@ -26,7 +26,9 @@ void Channel::greeted() {
   most_long_bytes_ = peer::kMostLongBytes;
 }
 
-Nanos Channel::silent_for() const { return !closed_ && stream_->has_unread() ? Nanos(0) : clock_.steady() - heard_; }
+bool Channel::is_silent_for(Nanos time) const {
+  return clock_.steady() - heard_ > time && (closed_ || !stream_->has_unread());
+}
 
 void Channel::close() {
   if (std::exchange(closed_, true)) return;

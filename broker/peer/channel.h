@@ -42,8 +42,8 @@ class Channel {
   /// Whether less than a piece of long frames waits.
   bool wants_long() const { return long_bytes_ < peer::kPieceBytes; }
   void send_long(std::vector<SharedBytes> frame);
-  /// The time since the last bytes came. It is 0 if some wait to be read, as after a pause of this process.
-  Nanos silent_for() const;
+  /// Whether no bytes have come for longer than this. Some may wait to be read, as after a pause of this process.
+  bool is_silent_for(Nanos time) const;
   const std::string& peer() const { return stream_->peer(); }
   /// No event is called after this.
   void close();

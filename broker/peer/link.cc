@@ -14,6 +14,10 @@ namespace {
 /// Further messages are lost, as they would be with the connection.
 constexpr std::size_t kMostUrgentMessages = 4096;
 constexpr std::size_t kMostAttachedBytes = 1U << 20;
+/// A link without heartbeats sends one BEAT in so many beats.
+constexpr int kSlowBeat = 5;
+/// ClusterTime counts a clock for two seconds.
+constexpr Millis kShareTimeEvery{900};
 constexpr std::int64_t kLatestTimeMs = std::int64_t{1} << 46;  ///< sums of earlier times can't overflow
 
 }  // namespace
@@ -49,14 +53,24 @@ void Link::close(const Error& why) {
 
 void Link::beat() {
   const SteadyTime now = clock_.steady();
-  if ((greeted_ ? channel_.silent_for() : now - made_) > (has_newcomer_ ? options_.answer_within : options_.silence))
+  const Millis patience = has_newcomer_ ? options_.answer_within : options_.silence;
+  if (greeted_ ? channel_.is_silent_for(patience) : now - made_ > patience)
     return close({Errc::timed_out, fmt::format("it was silent for {} ms", options_.silence.count())});
-  questions_.fail_until(now, {Errc::timed_out, "the node has not answered"});
-  lacks_memory_ = false;
-  send_beat();
+  if (!open()) return;
+  if (questions_.waits()) questions_.fail_until(now, {Errc::timed_out, "the node has not answered"});
+  const bool retries = std::exchange(lacks_memory_, false);
+  if (retries || beat_due_ || sends_heartbeats_ || ++quiet_beats_ >= kSlowBeat || !heartbeats().empty()) send_beat();
 }
 
-bool Link::reaches(NodeId node) const { return open() && std::ranges::count(reach_, node) > 0; }
+void Link::set_own_window(std::uint64_t bytes) { beat_due_ |= std::exchange(own_window_bytes_, bytes) != bytes; }
+
+void Link::set_own_reach(const Reach& nodes) {
+  if (own_reach_ == nodes) return;
+  own_reach_ = nodes;
+  reach_due_ = beat_due_ = true;
+}
+
+bool Link::reaches(NodeId node) const { return open() && std::ranges::binary_search(reach_, node); }
 
 void Link::send_beat() {
   beat_due_ = true;
@@ -64,8 +78,8 @@ void Link::send_beat() {
 }
 
 void Link::announce() {
-  node_due_ = true;
-  if (open()) channel_.want_to_write();
+  node_due_ = carries_reports();
+  if (node_due_ && open()) channel_.want_to_write();
 }
 
 // ---- Sending ----
@@ -84,17 +98,7 @@ void Link::writable(native::FrameWriter& urgent) {
   if (const auto answer = std::exchange(for_newcomer_, std::nullopt))
     urgent.add(peer::kJoin, 0, peer::pb::Join(), std::span(&*answer, 1));
   if (!greeted_) return;
-  if (std::exchange(beat_due_, false)) {
-    peer::pb::Beat beat;
-    for (const GroupMessage& each : host_.beats_for(to_.node))
-      if (each.group.value % shards_ == to_.shard.value) encode_beat(each, beat);
-    beat.set_released_bytes(received_->told = received_->released);
-    const ToldTime time = service_ != nullptr ? service_->time() : ToldTime();
-    beat.set_wall_ms(time.own.count());
-    beat.set_agreed_ms(time.agreed.count());
-    for (const NodeId node : own_reach_) beat.add_reaches(node.value);
-    urgent.add(peer::kBeat, 0, beat);
-  }
+  if (std::exchange(beat_due_, false)) write_beat(urgent);
   attach_next();
   if (!urgent_.empty() || release_is_due()) {
     peer::pb::Raft messages;
@@ -106,6 +110,28 @@ void Link::writable(native::FrameWriter& urgent) {
   if (std::exchange(node_due_, false) && service_ != nullptr)
     urgent.add(peer::kNode, 0, encode_report(service_->report()));
   questions_.write_urgent(urgent);
+}
+
+std::vector<GroupMessage> Link::heartbeats() {
+  std::vector<GroupMessage> beats = host_.beats_for(to_.node);
+  std::erase_if(beats, [this](const GroupMessage& each) { return each.group.value % shards_ != to_.shard.value; });
+  return beats;
+}
+
+void Link::write_beat(native::FrameWriter& urgent) {
+  peer::pb::Beat beat;
+  for (const GroupMessage& each : heartbeats()) encode_beat(each, beat);
+  sends_heartbeats_ = !beat.groups().empty();
+  quiet_beats_ = 0;
+  beat.set_released_bytes(received_->told = received_->released);
+  beat.set_window_bytes(own_window_bytes_);
+  const ToldTime time = service_ != nullptr ? service_->time() : ToldTime();
+  beat.set_wall_ms(time.own.count());
+  beat.set_agreed_ms(time.agreed.count());
+  beat.set_same_reach(!std::exchange(reach_due_, false) && whole_node_);
+  if (!beat.same_reach() && own_reach_)
+    for (const NodeId node : *own_reach_) beat.add_reaches(node.value);
+  urgent.add(peer::kBeat, 0, beat);
 }
 
 void Link::write_hello(native::FrameWriter& urgent) {
@@ -124,6 +150,7 @@ void Link::write_hello(native::FrameWriter& urgent) {
   hello.set_cloned(refuses_clone_);
   hello.set_guesses(guessed_);
   hello.set_through(through_.value);
+  hello.set_whole_node(true);
   urgent.add(peer::kHello, 0, hello);
 }
 
@@ -204,6 +231,7 @@ Result<void> Link::take_hello(const native::Frame& frame) {
   to_ = there;
   shards_ = hello.shards();
   life_ = hello.life();
+  whole_node_ = hello.whole_node();
   window_bytes_ = hello.window_bytes();
   if (auto admitted = admit_(*this); !admitted) {
     dismisses_ = hello_due_ && admitted.error().code == Errc::not_found;
@@ -211,7 +239,8 @@ Result<void> Link::take_hello(const native::Frame& frame) {
     channel_.want_to_write();
     return dismisses_ || refuses_clone_ ? Result<void>() : admitted;
   }
-  greeted_ = beat_due_ = node_due_ = true;
+  greeted_ = beat_due_ = true;
+  node_due_ = carries_reports();
   channel_.greeted();
   channel_.want_to_write();
   return {};
@@ -232,10 +261,22 @@ Result<void> Link::take_beat(const native::Frame& frame) {
   peer::pb::Beat beat;
   if (auto parsed = native::parse_header(frame, beat); !parsed) return parsed;
   take_release(beat.released_bytes());
-  reach_.clear();
-  for (const std::int32_t node : beat.reaches()) reach_.emplace_back(node);
-  if (service_ != nullptr && std::max(beat.wall_ms(), beat.agreed_ms()) < kLatestTimeMs)
-    service_->take_time(to_.node, {WallTime(beat.wall_ms()), WallTime(beat.agreed_ms())});
+  if (beat.window_bytes() > window_bytes_) channel_.want_to_write();
+  if (beat.window_bytes() != 0) window_bytes_ = beat.window_bytes();
+  if (!beat.same_reach()) {
+    reach_.clear();
+    for (const std::int32_t node : beat.reaches()) reach_.emplace_back(node);
+    std::ranges::sort(reach_);
+  }
+  if (service_ != nullptr && std::max(beat.wall_ms(), beat.agreed_ms()) < kLatestTimeMs) {
+    const ToldTime told{WallTime(beat.wall_ms()), WallTime(beat.agreed_ms())};
+    service_->take_time(to_.node, told);
+    if (is_first() && clock_.steady() >= shares_time_at_) {
+      shares_time_at_ = clock_.steady() + kShareTimeEvery;
+      service_->share_time(to_.node, told);
+    }
+  }
+  gets_heartbeats_ = !beat.groups().empty();
   for (const auto& group : beat.groups()) deliver(decode_beat(group));
   return {};
 }
@@ -278,14 +319,15 @@ SharedBytes Link::held(const SharedBytes& payload) {
 }
 
 /// Smaller amounts are told with the next frame that is sent anyway.
-bool Link::release_is_due() const { return received_->released - received_->told > options_.window_bytes / 4; }
+bool Link::release_is_due() const { return received_->released - received_->told > own_window_bytes_ / 4; }
 
 Result<void> Link::take_node(const native::Frame& frame) {
   peer::pb::Node header;
   if (auto parsed = native::parse_header(frame, header); !parsed) return parsed;
   NodeReport report = decode_report(header);
   report.shard = to_.shard;
-  if (service_ != nullptr) service_->take_report(to_.node, std::move(report));
+  report.shards = whole_node_ ? 0 : shards_;
+  if (service_ != nullptr && carries_reports()) service_->take_report(to_.node, std::move(report));
   return {};
 }
 

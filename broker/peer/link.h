@@ -37,13 +37,14 @@ struct LinkOptions {
   std::string cluster_id;
   NodeId self;
   ShardId shard{0};
-  std::uint32_t shards = 1;                ///< of this node
-  std::uint64_t life = 0;                  ///< a random number that identifies this process
-  std::uint64_t window_bytes = 16U << 20;  ///< of entries that a link holds before they are in the journal
-  std::vector<RaftGroupId> groups = {};    ///< of this shard
+  std::uint32_t shards = 1;  ///< of this node
+  std::uint64_t life = 0;    ///< a random number that identifies this process
+  /// A link holds at most so many bytes of entries before they are in the journal. All links share four times as much.
+  std::uint64_t window_bytes = 16U << 20;
   Millis beat{50};
   Millis silence{1'000};              ///< a connection is closed after so long without bytes, or without a HELLO
   Millis answer_within{30'000};       ///< for a question
+  Millis idle{60'000};                ///< a link is closed when it was not needed for so long
   std::vector<HostPort> listed = {};  ///< further addresses at which members may be
 };
 
@@ -63,6 +64,12 @@ class Link final : private Channel::Events {
   std::uint64_t life() const { return life_; }
   bool open() const { return greeted_ && !closed_; }
   bool closed() const { return closed_; }
+  /// Whether the other side passes questions on to its other shards, and reports for all of them.
+  bool is_to_whole_node() const { return whole_node_; }
+  /// Whether the other side leads a group of this shard, and so may send entries.
+  bool feeds() const { return open() && gets_heartbeats_; }
+  /// Sets this link's share of the shard's memory for entries. The next beat tells it.
+  void set_own_window(std::uint64_t bytes);
 
   /// Says that another node may have the dialled address. Call it at once.
   void set_guessed() { guessed_ = true; }
@@ -74,8 +81,9 @@ class Link final : private Channel::Events {
   /// Takes over a connection whose HELLO is for another node. It must not destroy the stream inside the call.
   using PassOn = UniqueFunction<void(const peer::pb::Hello&, std::unique_ptr<Stream>)>;
   void set_pass_on(PassOn pass_on) { pass_on_ = std::move(pass_on); }
-  /// Sets the nodes to which this shard has direct links. The beats name them.
-  void set_own_reach(const std::vector<NodeId>& nodes) { own_reach_ = nodes; }
+  /// Sets the nodes to which this shard has direct links. The next beat names them, if the pointer is a new one.
+  using Reach = std::shared_ptr<const std::vector<NodeId>>;
+  void set_own_reach(const Reach& nodes);
   /// Whether the other side has a direct link to this node.
   bool reaches(NodeId node) const;
 
@@ -83,10 +91,10 @@ class Link final : private Channel::Events {
   void send(RaftGroupId group, RaftMessage message);
   /// Only for an open link.
   Questions& questions() { return questions_; }
-  /// Sends a NODE soon.
+  /// Sends a NODE soon, if this link carries reports.
   void announce();
   void send_beat();
-  /// Call this once a beat. It sends a BEAT, and ends questions and the link if their time is over.
+  /// Call this once a beat. It sends a BEAT if one is due, and ends questions and the link if their time is over.
   void beat();
   void close(const Error& why);
 
@@ -102,6 +110,10 @@ class Link final : private Channel::Events {
   Result<void> received(const native::Frame& frame) override;
   void failed(const Error& why) override { close(why); }
 
+  bool is_first() const { return options_.shard == kFirstShard && to_.shard == kFirstShard; }
+  bool carries_reports() const { return is_first() || !whole_node_; }
+  std::vector<GroupMessage> heartbeats();
+  void write_beat(native::FrameWriter& urgent);
   void write_hello(native::FrameWriter& urgent);
   Result<void> take_hello(const native::Frame& frame);
   Result<void> take_join(const native::Frame& frame);
@@ -124,11 +136,15 @@ class Link final : private Channel::Events {
   PeerShard to_;
   NodeId through_;
   PassOn pass_on_;
-  std::vector<NodeId> own_reach_, reach_;
+  Reach own_reach_;
+  std::vector<NodeId> reach_;  ///< they ascend
   std::uint32_t shards_ = 1;
   std::uint64_t life_ = 0;
   const SteadyTime made_;
   bool hello_due_ = false, greeted_ = false, beat_due_ = false, node_due_ = false, closed_ = false;
+  bool whole_node_ = false, reach_due_ = false, sends_heartbeats_ = false, gets_heartbeats_ = false;
+  int quiet_beats_ = 0;  ///< since the last BEAT
+  SteadyTime shares_time_at_{0};
 
   bool guessed_ = false;
   bool dismisses_ = false, refuses_clone_ = false,
@@ -139,6 +155,7 @@ class Link final : private Channel::Events {
   bool attaching_ = false;
   bool lacks_memory_ = false;  ///< to read entries back; the next beat tries again
   std::uint64_t window_bytes_ = 0, sent_bytes_ = 0, released_bytes_ = 0;  ///< of entries, for the other side
+  std::uint64_t own_window_bytes_ = options_.window_bytes;
   const std::shared_ptr<Received> received_ = std::make_shared<Received>();
 
   Channel channel_;

@@ -12,9 +12,8 @@ namespace {
 
 /// Connections that have not sent their HELLO. Further ones are closed at once.
 constexpr long kMostStrangers = 64;
-constexpr int kMostBeatsBetweenDials = 10;
-/// A node that has just started makes its direct links within this time.
-constexpr int kBeatsBeforeDetour = 6;
+/// The links of a shard share so many whole windows. With three equal nodes, a shard has two links.
+constexpr std::uint64_t kWindowsOfShard = 4;
 constexpr std::size_t kMostRelays = 256;
 constexpr Nanos kCloneIsReportedFor = std::chrono::minutes(1);
 
@@ -27,9 +26,7 @@ Links::Links(LinkOptions options, LinkSeams seams, DialPeer dial)
 
 Links::~Links() {
   clock_.cancel(timer_);
-  for (auto& [to, member] : members_)
-    for (Way* const way : {&member.direct, &member.detour, &member.guess})
-      if (way->dialling && way->give_up) way->give_up();
+  for (auto& [to, member] : members_) give_up(member);
 }
 
 void Links::close() {
@@ -40,17 +37,26 @@ void Links::close() {
 
 void Links::set_peer(const PeerAddress& peer) {
   CHECK(peer.id != options_.self && peer.shards > 0);
-  peers_[peer.id] = peer;
-  for (const RaftGroupId group : options_.groups) {
-    const PeerShard to{peer.id, ShardId(group.value % peer.shards)};
-    const auto [member, added] = members_.try_emplace(to);
-    if (added) member->second.linked = clock_.steady();
-    for (Way* const way : {&member->second.direct, &member->second.detour}) {
-      way->pause = Nanos(0);
-      if (peer.removed && way->link != nullptr) way->link->close({Errc::io_error, "it was removed"});
-    }
-    dial(to, member->second);
+  if (peer.removed) removed_.insert(peer.id);
+  const bool is_removed = removed_.contains(peer.id);
+  is_removed ? void(peers_.erase(peer.id)) : void(peers_[peer.id] = peer);
+  if (!is_removed && options_.shard == kFirstShard) keep({peer.id, kFirstShard});
+  for (auto at = members_.lower_bound({peer.id, kFirstShard}); at != members_.end() && at->first.node == peer.id;) {
+    auto& [to, member] = *at;
+    member.direct.pause = member.detour.pause = Nanos(0);
+    if (is_removed)
+      hang_up(member, "it was removed");
+    else if (is_needed(to, member))
+      dial(to, member);
+    at = is_removed ? members_.erase(at) : std::next(at);
   }
+}
+
+Links::Member& Links::keep(PeerShard to) {
+  const auto [at, added] = members_.try_emplace(to);
+  if (added) at->second.linked = clock_.steady();
+  at->second.kept_until = beats_ + idle_beats_;
+  return at->second;
 }
 
 void Links::accept(std::unique_ptr<Stream> stream) {
@@ -80,6 +86,7 @@ Link& Links::add(std::unique_ptr<Stream> stream, PeerShard to) {
 }
 
 Result<void> Links::admit(Link& link) {
+  if (removed_.contains(link.to().node)) return fail(Errc::not_found, "the node was removed from the cluster");
   // A node that has just joined may be faster than its row. It has proved that it has the cluster's key.
   if (const NodeId node = link.to().node;
       !peers_.contains(node) && node != options_.self && std::ranges::count_if(peers_, [](const auto& peer) {
@@ -87,18 +94,20 @@ Result<void> Links::admit(Link& link) {
                                                          }) < std::ptrdiff_t{kMostNodes}) {
     set_peer({node, link.shards()});
   }
-  const auto found = members_.find(link.to());
-  if (found == members_.end() || peers_.at(link.to().node).shards != link.shards())
+  if (const auto peer = peers_.find(link.to().node); peer == peers_.end() || peer->second.shards != link.shards())
     return fail(Errc::config,
                 fmt::format("this cluster has no member {} with {} shards", link.to().node.value, link.shards()));
-  if (peers_.at(link.to().node).removed) return fail(Errc::not_found, "the node was removed from the cluster");
-  Member& member = found->second;
+  Member& member = keep(link.to());
   for (Link* const older : {member.direct.link, member.detour.link}) {
     if (older == nullptr || older == &link) continue;
     if (older->open() && older->life() != link.life()) return fail(refuse_rival(*older, link));
     older->close({Errc::io_error, "a newer connection replaces it"});
   }
   Way& way = link.through() == NodeId() ? member.direct : member.detour;
+  member.is_new = false;
+  // Two nodes that dial at the same moment may close each other's links. Then only the higher one dials again.
+  if (&way == &member.direct) member.linked = clock_.steady();
+  link.set_own_window(window_bytes_);
   way.link = &link;
   way.pause = Nanos(0);
   if (link.through() != NodeId() && seams_.lines->take(clock_.steady()))
@@ -128,32 +137,62 @@ std::set<NodeId> Links::cloned() const {
   return nodes;
 }
 
-Link* Links::link_to(NodeId node, RaftGroupId group) const {
+Link* Links::needed_link(NodeId node, RaftGroupId group) {
   const auto peer = peers_.find(node);
   if (peer == peers_.end()) return nullptr;
-  const auto member = members_.find({node, ShardId(group.value % peer->second.shards)});
-  if (member == members_.end()) return nullptr;
-  for (const Way* const way : {&member->second.direct, &member->second.detour})
-    if (way->open()) return way->link;
-  return nullptr;
+  const PeerShard to{node, ShardId(group.value % peer->second.shards)};
+  Member& member = keep(to);
+  const bool was_needed = is_needed(to, member);
+  member.needed_until = beats_ + need_beats_;
+  if (!was_needed) dial(to, member);
+  return member.open_link();
+}
+
+/// A link that is not needed takes no questions, because the other side may be about to close it.
+Link* Links::link_for_question(NodeId node, RaftGroupId group) const {
+  Link* any = nullptr;
+  for (auto at = members_.lower_bound({node, kFirstShard}); at != members_.end() && at->first.node == node; ++at) {
+    Link* const link = at->second.open_link();
+    if (link == nullptr || (link->is_to_whole_node() && !is_needed(at->first, at->second))) continue;
+    if (group.value % link->shards() == at->first.shard.value) return link;
+    // The first link decides whether a node is down.
+    if (link->is_to_whole_node() && group != kControllerGroup) any = link;
+  }
+  return any;
+}
+
+bool Links::borrows_first_link(NodeId node) const {
+  return options_.shard != kFirstShard && !closed_ && seams_.service != nullptr && peers_.contains(node) &&
+         seams_.service->has_first_link(node);
+}
+
+bool Links::reachable(NodeId node, RaftGroupId group) const {
+  return link_for_question(node, group) != nullptr || borrows_first_link(node);
+}
+
+std::vector<PeerShard> Links::linked() const {
+  std::vector<PeerShard> shards;
+  for (const auto& [to, member] : members_)
+    if (member.open_link() != nullptr) shards.push_back(to);
+  return shards;
 }
 
 std::set<NodeId> Links::unlinked() const {
   std::set<NodeId> nodes;
-  for (const auto& [to, member] : members_)
-    if (!member.direct.open() && !peers_.at(to.node).removed) nodes.insert(to.node);
+  for (const auto& [to, member] : members_) {
+    if (member.direct.open() || !is_needed(to, member)) continue;
+    const bool is_being_made = member.is_new && !is_first(to) && clock_.steady() - member.linked <= options_.silence;
+    if (!is_being_made) nodes.insert(to.node);
+  }
   return nodes;
 }
 
 void Links::send(RaftGroupId group, RaftMessage message) {
-  if (Link* const link = link_to(message.to, group)) link->send(group, std::move(message));
+  if (Link* const link = needed_link(message.to, group)) link->send(group, std::move(message));
 }
 
-template <class Question, class Done>
-void Links::ask_or_fail(NodeId node, RaftGroupId group, const Question& question, Done done) {
-  Link* const link = link_to(node, group);
-  if (link != nullptr && !link->questions().full())
-    return link->questions().ask(question, clock_.steady() + options_.answer_within, std::move(done));
+template <class Done>
+void Links::refuse_question(NodeId node, const Link* link, Done done) {
   Error why = link == nullptr ? Error{Errc::io_error, fmt::format("there is no connection to node {}", node.value)}
                               : Error{Errc::busy, fmt::format("many questions wait for node {}; retry", node.value)};
   clock_.call_after(Nanos(0), [alive = std::weak_ptr(alive_), why = std::move(why), done = std::move(done)]() mutable {
@@ -162,11 +201,19 @@ void Links::ask_or_fail(NodeId node, RaftGroupId group, const Question& question
 }
 
 void Links::ask(NodeId node, const CopyQuestion& question, CopyAnswered done) {
-  ask_or_fail(node, question.group, question, std::move(done));
+  Link* const link = needed_link(node, question.group);
+  if (link == nullptr || link->questions().full()) return refuse_question(node, link, std::move(done));
+  link->questions().ask(question, clock_.steady() + options_.answer_within, std::move(done));
 }
 
 void Links::ask(NodeId node, RaftGroupId group, SharedBytes question, UniqueFunction<void(Result<SharedBytes>)> done) {
-  ask_or_fail(node, group, question, std::move(done));
+  Link* const link = link_for_question(node, group);
+  if (link == nullptr && borrows_first_link(node))
+    return seams_.service->ask_over_first_link(node, group, question, std::move(done));
+  if (link == nullptr || link->questions().full()) return refuse_question(node, link, std::move(done));
+  const bool is_for_other_shard = group.value % link->shards() != link->to().shard.value;
+  link->questions().ask(question, is_for_other_shard ? std::optional(group) : std::nullopt,
+                        clock_.steady() + options_.answer_within, std::move(done));
 }
 
 void Links::announce() {
@@ -174,55 +221,24 @@ void Links::announce() {
 }
 
 void Links::tell_commits() {
-  for (Link& link : links_) link.send_beat();
+  for (Link& link : links_)
+    if (is_first(link.to())) link.send_beat();
 }
 
-void Links::dial(PeerShard to, Member& member) {
-  if (to.node < options_.self || clock_.steady() - member.linked >= options_.silence) connect(to, to, member.direct);
-}
-
-/// Returns a shard that has direct links to this one and to `node`, or nullptr.
-const PeerShard* Links::third_to(NodeId node) const {
-  for (const auto& [shard, other] : members_)
-    if (other.direct.open() && other.direct.link->reaches(node)) return &shard;
-  return nullptr;
-}
-
-void Links::dial_detour(PeerShard to, Member& member) {
-  const bool needs_one = !member.direct.open() && to.node < options_.self && !peers_.at(to.node).removed;
-  const PeerShard* const third = needs_one ? third_to(to.node) : nullptr;
-  member.beats_apart = third == nullptr ? 0 : std::min(member.beats_apart + 1, kBeatsBeforeDetour);
-  if (member.beats_apart == 1) member.direct.pause = Nanos(0);
-  if (member.beats_apart == kBeatsBeforeDetour && third != nullptr) connect(to, *third, member.detour);
-}
-
-void Links::dial_listed(PeerShard to, Member& member) {
-  if (options_.listed.empty() || clock_.steady() - member.linked < options_.silence) return;
-  if (connect(to, to, member.guess, &options_.listed[member.guesses % options_.listed.size()])) ++member.guesses;
-}
-
-/// An attempt that takes as long as a silent connection is given up. TCP would wait ever longer between its packets.
-bool Links::connect(PeerShard to, PeerShard first_hop, Way& way, const HostPort* guess) {
-  const SteadyTime now = clock_.steady();
-  const PeerAddress& peer = peers_.at(first_hop.node);
-  if (closed_ || peer.port == 0 || peer.removed || way.link != nullptr) return false;
-  if (now - way.dialled < (way.dialling ? Nanos(options_.silence) : way.pause)) return false;
-  const HostPort address = guess != nullptr ? *guess : HostPort{peer.host, peer.port};
-  if (way.dialling && way.give_up) way.give_up();
-  way.dialling = true;
-  way.dialled = now;
-  way.pause = std::clamp<Nanos>(2 * way.pause, options_.beat, kMostBeatsBetweenDials * options_.beat);
-  way.give_up =
-      dial_(address.host, address.port, first_hop.shard,
-            [this, alive = std::weak_ptr(alive_), to, first_hop, &way, now](Result<std::unique_ptr<Stream>> stream) {
-              if (alive.expired() || way.dialled != now) return;
-              way.dialling = false;
-              if (!stream || way.link != nullptr || closed_ || members_.at(to).direct.open()) return;
-              way.link = &add(std::move(*stream), to);
-              if (first_hop != to) way.link->set_through(first_hop.node);
-              if (&way == &members_.at(to).guess) way.link->set_guessed();
-            });
-  return true;
+bool Links::count_links() {
+  std::vector<NodeId> reach;
+  reach.reserve(reach_->size());
+  std::size_t needed = 0;
+  std::uint64_t feeding = 0;
+  NodeId last;
+  for (const auto& [to, member] : members_) {
+    if (member.direct.open() && (reach.empty() || reach.back() != to.node)) reach.push_back(to.node);
+    if (is_needed(to, member) && std::exchange(last, to.node) != to.node) ++needed;
+    if (const Link* const link = member.open_link(); link != nullptr && link->feeds()) ++feeding;
+  }
+  if (reach != *reach_) reach_ = std::make_shared<std::vector<NodeId>>(std::move(reach));
+  window_bytes_ = kWindowsOfShard * options_.window_bytes / std::max(feeding, kWindowsOfShard);
+  return 2 * reach_->size() < needed;
 }
 
 /// Beats fall on multiples of their interval, as the ticks of leaders do.
@@ -233,21 +249,31 @@ void Links::beat() {
     beat();
   });
   ++beats_;
-  std::vector<NodeId> reach;
-  for (const auto& [to, member] : members_)
-    if (member.direct.open() && (reach.empty() || reach.back() != to.node)) reach.push_back(to.node);
+  const bool misses_majority = count_links();
   for (Link& link : links_) {
-    link.set_own_reach(reach);
+    link.set_own_reach(reach_);
+    link.set_own_window(window_bytes_);
     link.beat();
   }
-  const auto others = std::ranges::count_if(peers_, [](const auto& peer) { return !peer.second.removed; });
-  for (auto& [to, member] : members_) {
-    if (member.direct.open()) member.linked = clock_.steady();
+  const SteadyTime now = clock_.steady();
+  for (auto at = members_.begin(); at != members_.end();) {
+    auto& [to, member] = *at;
+    if (!is_needed(to, member) && (member.open_link() == nullptr || beats_ >= member.kept_until)) {
+      hang_up(member, "no group needs it");
+      at = members_.erase(at);
+      continue;
+    }
     for (Way* const way : {&member.direct, &member.detour, &member.guess})
       if (way->link != nullptr && way->link->closed()) way->link = nullptr;
-    dial_detour(to, member);
-    dial(to, member);
-    if (2 * std::ssize(reach) < others || third_to(to.node) != nullptr) dial_listed(to, member);
+    if (member.direct.open()) {
+      member.linked = now;
+      member.beats_apart = 0;
+    } else if (is_needed(to, member)) {
+      dial_detour(to, member);
+      dial(to, member);
+      if (!options_.listed.empty() && (misses_majority || third_to(to.node))) dial_listed(to, member);
+    }
+    ++at;
   }
   std::erase_if(relays_, [this](const auto& relay) { return relay->is_over(2 * options_.silence); });
   std::erase_if(links_, [](const Link& link) { return link.closed(); });

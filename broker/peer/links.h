@@ -1,5 +1,8 @@
-// The links of one shard to the shards of other nodes with which it shares a group. The node with the higher id dials,
-// and dials again when a link ends. The other node dials only after a while, in case that its own address has changed.
+// The links of one shard to the shards of other nodes. The first shards of all nodes are linked. Any other link is made when
+// need(), a message or a copy asks for it, and is closed when it has been idle.
+//
+// The node with the higher id dials, and dials again when a link ends. The other node dials only after a while, because its
+// own address may have changed, or its rows may be newer.
 // If that fails while a third node reaches both, the higher one dials a detour through it. A direct link replaces that.
 // All addresses may have changed. So a node also tries the listed ones, if it misses a majority or a node that is up.
 //
@@ -10,6 +13,8 @@
 
 #include <list>
 #include <map>
+#include <optional>
+#include <set>
 #include <string>
 
 #include "broker/peer/link.h"
@@ -40,13 +45,17 @@ class Links final : public Peers {
 
   // Peers
   void set_peer(const PeerAddress& peer) override;
-  bool reachable(NodeId node, RaftGroupId group) const override { return link_to(node, group) != nullptr; }
+  void need(NodeId node, RaftGroupId group) override { needed_link(node, group); }
+  bool reachable(NodeId node, RaftGroupId group) const override;
   void ask(NodeId node, RaftGroupId group, SharedBytes question,
            UniqueFunction<void(Result<SharedBytes>)> done) override;
   std::set<NodeId> unlinked() const override;
   std::set<NodeId> cloned() const override;
   void announce() override;
   void tell_commits() override;
+
+  /// The shards to which a link is open.
+  std::vector<PeerShard> linked() const;
 
  private:
   struct Way {
@@ -62,8 +71,12 @@ class Links final : public Peers {
     Way direct, detour;
     Way guess;  ///< to a listed address; an admitted link also becomes the direct one
     std::size_t guesses = 0;
-    SteadyTime linked{0};  ///< the last beat with a direct link
-    int beats_apart = 0;   ///< without a direct link, while another node has one
+    SteadyTime linked{0};                           ///< the last beat with a direct link
+    int beats_apart = 0;                            ///< without a direct link, while another node has one
+    bool is_new = true;                             ///< it has had no link yet
+    std::int64_t needed_until = 0, kept_until = 0;  ///< in beats
+
+    Link* open_link() const { return direct.open() ? direct.link : detour.open() ? detour.link : nullptr; }
   };
 
   /// A second process that has called as a connected node.
@@ -73,26 +86,40 @@ class Links final : public Peers {
     SteadyTime reported_until{0};
   };
   Error refuse_rival(const Link& connected, const Link& rival);
-  Link* link_to(NodeId node, RaftGroupId group) const;
-  template <class Question, class Done>
-  void ask_or_fail(NodeId node, RaftGroupId group, const Question& question, Done done);
+  bool is_first(PeerShard to) const { return options_.shard == kFirstShard && to.shard == kFirstShard; }
+  bool is_needed(PeerShard to, const Member& member) const { return is_first(to) || beats_ < member.needed_until; }
+  Member& keep(PeerShard to);
+  static void give_up(Member& member);
+  static void hang_up(Member& member, const char* why);
+  /// Notes the need, and returns the link if it is open.
+  Link* needed_link(NodeId node, RaftGroupId group);
+  Link* link_for_question(NodeId node, RaftGroupId group) const;
+  bool borrows_first_link(NodeId node) const;
+  template <class Done>
+  void refuse_question(NodeId node, const Link* link, Done done);
   Link& add(std::unique_ptr<Stream> stream, PeerShard to);
   Result<void> admit(Link& link);
   void dial(PeerShard to, Member& member);
-  const PeerShard* third_to(NodeId node) const;
+  std::optional<PeerShard> third_to(NodeId node) const;
   void dial_detour(PeerShard to, Member& member);
   void dial_listed(PeerShard to, Member& member);
   /// Returns whether an attempt has begun.
-  bool connect(PeerShard to, PeerShard first_hop, Way& way, const HostPort* guess = nullptr);
+  bool connect(PeerShard to, PeerShard first_hop, Way Member::* which, const HostPort* guess = nullptr);
   void pass_on(const peer::pb::Hello& hello, std::unique_ptr<Stream> stream);
   void beat();
+  /// Finds `reach_` and `window_bytes_`. Returns whether this shard misses a majority of the nodes that it needs.
+  bool count_links();
 
   const LinkOptions options_;
   const LinkSeams seams_;
   Clock& clock_ = seams_.clock;
   DialPeer dial_;
   std::map<NodeId, PeerAddress> peers_;
-  std::map<PeerShard, Member> members_;
+  std::set<NodeId> removed_;             ///< they are not in `peers_`
+  std::map<PeerShard, Member> members_;  ///< the shards that are needed or linked
+  Link::Reach reach_ = std::make_shared<std::vector<NodeId>>();
+  std::uint64_t window_bytes_ = options_.window_bytes;  ///< of each link
+  const std::int64_t need_beats_ = options_.silence / options_.beat, idle_beats_ = options_.idle / options_.beat;
   std::map<NodeId, Rival> rivals_;
   std::int64_t beats_ = 0;                      ///< they count only the time in which this process runs
   std::list<Link> links_;                       ///< closed ones stay until the next beat

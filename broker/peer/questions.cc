@@ -7,8 +7,8 @@
 namespace sluice::broker {
 namespace {
 
-/// A shard has one copy at a time. It asks again before the answer only if it has given up the earlier question.
-constexpr long kMostCopyAnswers = 4;
+/// A shard has a copy, a move and a repair at a time. Each asks again before the answer only if it has given up.
+constexpr long kMostCopyAnswers = 12;
 
 }  // namespace
 
@@ -19,14 +19,17 @@ void Questions::ask(const CopyQuestion& question, SteadyTime deadline, CopyAnswe
   channel_.want_to_write();
 }
 
-void Questions::ask(const SharedBytes& question, SteadyTime deadline, UniqueFunction<void(Result<SharedBytes>)> done) {
+void Questions::ask(const SharedBytes& question, std::optional<RaftGroupId> pass_to, SteadyTime deadline,
+                    UniqueFunction<void(Result<SharedBytes>)> done) {
   asked_.emplace(++last_id_, Asked{deadline, [done = std::move(done)](Result<CopyAnswer> answer) mutable {
                                      if (answer && answer->pieces.size() != 1)
                                        answer = fail(Errc::io_error, "the answer is damaged");
                                      answer ? done(std::move(answer->pieces.front()))
                                             : done(fail(std::move(answer.error())));
                                    }});
-  channel_.send_long(native::encode_frame(peer::kAsk, last_id_, peer::pb::Ask(), std::span(&question, 1)));
+  peer::pb::Ask header;
+  if (pass_to) header.set_group(pass_to->value);
+  channel_.send_long(native::encode_frame(peer::kAsk, last_id_, header, std::span(&question, 1)));
 }
 
 void Questions::write_urgent(native::FrameWriter& urgent) {
@@ -58,11 +61,15 @@ Result<void> Questions::take_question(const native::Frame& frame) {
   } else if (service_ == nullptr) {
     answerer(frame.id, services_)(fail(Errc::not_ready, "this shard has no services"));
   } else {
-    service_->answer(frame.share(frame.payload), [this, alive = std::weak_ptr(alive_),
-                                                  send = answerer(frame.id, services_)](SharedBytes answer) mutable {
+    auto done = [this, alive = std::weak_ptr(alive_),
+                 send = answerer(frame.id, services_)](SharedBytes answer) mutable {
       send(CopyAnswer{.checkpoint = {}, .pieces = {std::move(answer)}});
       if (!alive.expired()) answered_();
-    });
+    };
+    if (header.has_group())
+      service_->answer_on_shard_of(RaftGroupId(header.group()), frame.share(frame.payload), std::move(done));
+    else
+      service_->answer(frame.share(frame.payload), std::move(done));
   }
   return {};
 }

@@ -6,6 +6,7 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "broker/peer/channel.h"
@@ -27,8 +28,11 @@ class Questions {
 
   /// Whether no further question may be asked.
   bool full() const { return asked_.size() >= kMostAsked; }
+  bool waits() const { return !asked_.empty(); }
   void ask(const CopyQuestion& question, SteadyTime deadline, CopyAnswered done);
-  void ask(const SharedBytes& question, SteadyTime deadline, UniqueFunction<void(Result<SharedBytes>)> done);
+  /// With `pass_to`, the other side passes the question to that group's shard.
+  void ask(const SharedBytes& question, std::optional<RaftGroupId> pass_to, SteadyTime deadline,
+           UniqueFunction<void(Result<SharedBytes>)> done);
   void write_urgent(native::FrameWriter& urgent);
   /// Fails the questions whose deadline is not after `time`.
   void fail_until(SteadyTime time, const Error& why);

@@ -153,6 +153,7 @@ peer::pb::Node encode_report(const NodeReport& report) {
     to.set_group(from.group.value);
     to.set_term(from.term.value);
     to.set_applied(from.applied.value);
+    to.set_configuration(from.configuration.value);
     for (const NodeId node : from.replicas.all) to.add_replicas(node.value);
     for (const NodeId node : from.replicas.in_sync) to.add_in_sync(node.value);
     for (const NodeId node : from.replicas.voters) to.add_voters(node.value);
@@ -176,7 +177,8 @@ NodeReport decode_report(const peer::pb::Node& header) {
     report.groups.push_back({RaftGroupId(from.group()),
                              Term(from.term()),
                              {nodes_of(from.replicas()), nodes_of(from.in_sync()), nodes_of(from.voters())},
-                             LogIndex(from.applied())});
+                             LogIndex(from.applied()),
+                             LogIndex(from.configuration())});
   return report;
 }
 

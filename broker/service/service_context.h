@@ -55,6 +55,7 @@ enum class ServiceName : std::uint8_t {
   queues,
   registrars,
   registry,
+  reports,
   requests,
   rows,
   search,

@@ -247,6 +247,10 @@ void ShardServices::tell_all(const Take& take) {
 void ShardServices::tell_leadership(RaftGroupId group, const GroupLeadership& leadership,
                                     const std::optional<GroupReplicas>& replicas) {
   tell_all([group, leadership, replicas](ShardServices& thread) {
+    // The rows of new groups come from another thread, and may be a moment later.
+    for (auto earlier = static_cast<std::uint32_t>(thread.context_.view.groups().size()); earlier < group.value;
+         ++earlier)
+      thread.context_.view.set_leadership(RaftGroupId(earlier), thread.context_.view.leadership(RaftGroupId(earlier)));
     if (replicas) thread.context_.view.set_replicas(group, *replicas);
     const GroupLeadership before = thread.context_.view.leadership(group);
     if (before == leadership) return;
@@ -274,6 +278,7 @@ void ShardServices::tell_down(NodeId node, bool down) {
     thread.context_.view.set_down(node, down, thread.context_.clock.steady());
     thread.layout_moved();
     thread.registry_.nodes_changed(down);
+    thread.leaders_.nodes_changed();
   });
 }
 

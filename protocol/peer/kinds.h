@@ -13,7 +13,7 @@
 namespace sluice::peer {
 
 inline constexpr native::FrameKind kHello{256};  ///< the first frame of each side
-inline constexpr native::FrameKind kBeat{257};   ///< every beat, even if it is empty
+inline constexpr native::FrameKind kBeat{257};   ///< every beat; without heartbeats, every fifth
 inline constexpr native::FrameKind kRaft{258};   ///< inside pieces if it has entries, or has to stay behind entries
 inline constexpr native::FrameKind kAsk{259};    ///< its id is the question's number; inside pieces if it has a payload
 inline constexpr native::FrameKind kAnswer{260};  ///< inside pieces, with the id of its question

@@ -17,8 +17,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   sim::SimClock clock(scheduler, scheduler.new_owner());
   RecordingHost host;
   host.copy = CopyAnswer{};
-  Links links({.cluster_id = "fuzz", .self = NodeId(1), .window_bytes = 100, .groups = {RaftGroupId(1)}}, {clock, host},
-              {});
+  Links links({.cluster_id = "fuzz", .self = NodeId(1), .window_bytes = 100}, {clock, host}, {});
   links.set_peer({NodeId(2)});
   const auto listener = network.listen(clock.owner(), "first", 1);
   listener->start([&](std::unique_ptr<Stream> stream) { links.accept(std::move(stream)); });

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "broker/service/cluster/on_shard.h"
+#include "broker/service/cluster/shard_links.h"
 #include "broker/shard/shard.h"
 
 namespace sluice::broker {
@@ -18,9 +19,19 @@ constexpr Millis kListedInSyncFor{600};
 
 }  // namespace
 
-bool is_led_elsewhere(const ServiceContext& context, RaftGroupId group) {
+NodeId leader_of(const ServiceContext& context, RaftGroupId group) {
+  const GroupLeadership known = context.view.leadership(group);
   const Replica* const replica = context.nodes == nullptr ? nullptr : context.shard->replica(group);
-  const NodeId leader = replica == nullptr ? NodeId() : replica->leadership().leader;
+  if (replica == nullptr) return known.leader;
+  // The own replica is a turn ahead of the view, and hears a leader that is back before it counts as up.
+  const GroupLeadership own = replica->leadership();
+  if (own.leader == NodeId() || own.term < known.term) return known.leader;
+  const bool is_back = context.view.is_down(own.leader) && context.nodes->reachable(own.leader, group);
+  return own.term > known.term || is_back ? own.leader : known.leader;
+}
+
+bool is_led_elsewhere(const ServiceContext& context, RaftGroupId group) {
+  const NodeId leader = context.nodes == nullptr ? NodeId() : leader_of(context, group);
   return leader != NodeId() && leader != context.options.node;
 }
 
@@ -29,7 +40,7 @@ void when_controller_is_led(ServiceContext& context, UniqueFunction<void()> then
 }
 
 void submit_to_leader(ServiceContext& context, RaftGroupId group, Command command, Submitted done) {
-  if (!is_led_elsewhere(context, group)) {
+  if (context.shard_of(group) == context.id && !is_led_elsewhere(context, group)) {
     Replica* const replica = context.shard->replica(group);
     return replica == nullptr ? done(fail(not_served(group))) : replica->submit(std::move(command), std::move(done));
   }
@@ -70,7 +81,8 @@ void tell_all_nodes(ServiceContext& context, const pb::Question& question) {
   });
 }
 
-Leaders::Leaders(ServiceContext& context, Tell tell) : context_(context), tell_(std::move(tell)) {
+Leaders::Leaders(ServiceContext& context, Tell tell)
+    : context_(context), tell_(std::move(tell)), reports_(context, [this](auto... claim) { take_claim(claim...); }) {
   context.offer(*this);
   auto& questions = context.service<QuestionHandlers>();
   questions.add_for_leader(
@@ -97,34 +109,37 @@ Leaders::~Leaders() {
 void Leaders::changed(RaftGroupId group, const GroupLeadership& own) {
   Known& known = groups_[group];
   known.own = own;
-  if (context_.nodes == nullptr) return tell_(group, own, std::nullopt);
-  if (own.ready) {
-    known.replicas = listed_replicas(*context_.shard->replica(group));
-    context_.nodes->announce();
-  }
+  if (context_.nodes != nullptr) report_own(group, known);
   tell_views(group, known);
 }
 
 void Leaders::look_at_replicas() {
   for (const auto& replica : context_.shard->replicas()) {
-    const RaftGroupId group = replica->group();
-    Known& known = groups_[group];
-    if (!known.own.ready) {
-      if (known.reported.leader == NodeId()) known.replicas = listed_replicas(*replica);
-      tell_views(group, known);
-      continue;
-    }
-    GroupReplicas replicas = listed_replicas(*replica);
-    if (replicas == known.replicas) continue;
-    known.replicas = std::move(replicas);
-    tell_views(group, known);
-    context_.nodes->announce();
+    Known& known = groups_[replica->group()];
+    report_own(replica->group(), known);
+    tell_views(replica->group(), known);
   }
+  for (const RaftGroupId group : std::exchange(without_row_, {})) tell_views(group, groups_[group]);
+  name_needed_links(context_);
 }
 
-void Leaders::begin_stop() {
-  stopping_.insert(context_.options.node);
-  context_.nodes->announce();
+void Leaders::nodes_changed() {
+  for (auto& [group, known] : groups_) tell_views(group, known);
+}
+
+void Leaders::report_own(RaftGroupId group, Known& known) {
+  const LedGroup* const before = reports_.led(group);
+  const Replica* const replica = known.own.ready ? context_.shard->replica(group) : nullptr;
+  if (replica == nullptr) {
+    if (before != nullptr) reports_.lead(group, nullptr);
+    return known.leader.withdraw(context_.options.node);
+  }
+  LedGroup led{group, known.own.term, listed_replicas(*replica), {}, replica->log().configuration_index()};
+  if (before != nullptr && before->term == led.term && before->configuration == led.configuration &&
+      before->replicas == led.replicas)
+    return;
+  reports_.lead(group, &led);
+  known.leader.claim(context_.options.node, std::move(led));
 }
 
 /// Kafka's clients expect the leader among the replicas in sync, whatever its faults are.
@@ -137,22 +152,16 @@ GroupReplicas Leaders::listed_replicas(const Replica& replica) const {
 }
 
 NodeReport Leaders::report() const {
-  NodeReport report{{}, is_stopping(context_.options.node), context_.view.faults(context_.options.node)};
-  for (const auto& [group, known] : groups_)
-    if (known.own.ready)
-      report.groups.push_back({group, known.own.term, known.replicas, context_.shard->replica(group)->applied_index()});
+  NodeReport report = reports_.report();
+  if (!report.groups.empty() && report.groups.front().group == kControllerGroup)
+    report.groups.front().applied = context_.shard->replica(kControllerGroup)->applied_index();
   return report;
 }
 
-void Leaders::take_report(NodeId node, NodeReport report) {
-  report.stopping ? void(stopping_.insert(node)) : void(stopping_.erase(node));
-  for (LedGroup& led : report.groups) {
-    if (context_.shard->replica(led.group) == nullptr) continue;
-    Known& known = groups_[led.group];
-    if (led.term >= std::max(known.reported.term, known.own.term) && !known.own.ready) known.believe(node, led);
-    known.reports[node] = led;
-    tell_views(led.group, known);
-  }
+void Leaders::take_claim(NodeId node, RaftGroupId group, const LedGroup* led) {
+  Known& known = groups_[group];
+  led != nullptr ? known.leader.claim(node, *led) : known.leader.withdraw(node);
+  tell_views(group, known);
 }
 
 bool Leaders::controller_is_led() const {
@@ -163,8 +172,8 @@ bool Leaders::controller_is_led() const {
 }
 
 bool Leaders::has_caught_up() const {
-  return controller_is_led() &&
-         context_.shard->replica(kControllerGroup)->applied_index() >= groups_.at(kControllerGroup).applied;
+  return controller_is_led() && context_.shard->replica(kControllerGroup)->applied_index() >=
+                                    groups_.at(kControllerGroup).leader.believed().applied;
 }
 
 /// The callers limit their requests under way, and so this list.
@@ -183,22 +192,36 @@ void Leaders::look_for_leader(SteadyTime until) {
 }
 
 void Leaders::tell_views(RaftGroupId group, Known& known) {
-  if (const auto report = known.reports.find(known.own.leader);
-      report != known.reports.end() && report->second.term == known.own.term)
-    known.believe(report->first, report->second);
-  const bool confirmed = known.reported.leader == known.own.leader && known.reported.term == known.own.term;
-  auto present = std::pair(confirmed ? known.reported : known.own, known.replicas);
-  // A standby has no election timeout.
-  if (context_.view.is_down(present.first.leader)) present.first = {NodeId(), present.first.term, false};
-  if (present == known.told) return;
-  known.told = std::move(present);
-  tell_(group, known.told.first, known.replicas.all.empty() ? std::nullopt : std::optional(known.replicas));
+  const NodeId self = context_.options.node;
+  const bool has_peers = context_.nodes != nullptr;
+  if ((has_peers || known.own.leader != self) && !context_.view.groups().contains(group)) {
+    without_row_.insert(group);
+    return;
+  }
+  const Replica* const replica = has_peers ? context_.shard->replica(group) : nullptr;
+  const bool is_open = replica != nullptr && !replica->stopped();
+  const GroupLeadership leadership = known.leader.decide(
+      self, {known.own, is_open ? replica->log().configuration_index() : LogIndex()}, context_.view.down());
+  // Until a leader has told the replicas, the own configuration is the best guess, unless this node has to leave it.
+  const GroupReplicas& reported = known.leader.believed().replicas;
+  GroupReplicas guessed;
+  if (reported.all.empty() && is_open) {
+    const GroupRow* const row = context_.view.group_row(group);
+    if (row == nullptr || row->names(self) || group == kControllerGroup) guessed = listed_replicas(*replica);
+  }
+  const GroupReplicas& replicas = reported.all.empty() ? guessed : reported;
+  if (leadership == known.told.first && replicas == known.told.second) return;
+  known.told = {leadership, replicas};
+  tell_(group, leadership, replicas.all.empty() ? std::nullopt : std::optional(replicas));
 }
 
 // ---- Asking ----
 
 void Leaders::ask(RaftGroupId group, const pb::Question& question, Answered done) {
-  const NodeId leader = context_.shard->replica(group)->leadership().leader;
+  if (context_.shard_of(group) != context_.id)
+    return ask_any_leader(context_, group, question,
+                          [done = std::move(done)](const pb::Answer& answer) mutable { done(answer); });
+  const NodeId leader = leader_of(context_, group);
   context_.nodes->ask(
       leader, group, SharedBytes::copy_of(as_bytes(question.SerializeAsString())),
       [this, group, leader, done = std::move(done)](const Result<SharedBytes>& bytes) mutable {

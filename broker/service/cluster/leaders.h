@@ -1,8 +1,7 @@
 // Knows who leads this shard's groups, tells that to the views of all threads, and takes commands to the leaders.
 //
-// A follower knows its leader, but not whether that one has passed its barrier. The leader reports that (LedGroup). A
-// report counts as long as the own replica follows that node in that term. So a silent leader drops out of the views
-// when the election timeout is over. A node without peers only passes its own leaderships on.
+// A shard does that for all groups that are pinned to it, with or without a replica. NodeReports brings the claims of other
+// nodes, and KnownLeader weighs them. A node without peers only passes its own leaderships on.
 // Owner: ShardServices. Thread safety: the shard's thread.
 #pragma once
 
@@ -11,6 +10,8 @@
 #include <set>
 
 #include "broker/core/commands.h"
+#include "broker/service/cluster/known_leader.h"
+#include "broker/service/cluster/node_reports.h"
 #include "broker/service/cluster/peers.h"
 #include "broker/service/cluster/question_handlers.h"
 #include "broker/service/questions.pb.h"
@@ -20,12 +21,14 @@ namespace sluice::broker {
 
 using Submitted = UniqueFunction<void(Result<std::uint64_t>)>;
 
-/// Whether the group, which must be one of this shard's, has a known leader on another node.
+/// Returns the leader of any group, on any thread; 0: none is known. It may not have passed its barrier yet.
+NodeId leader_of(const ServiceContext& context, RaftGroupId group);
+/// Whether the group has a known leader on another node. Only for the threads of shards.
 bool is_led_elsewhere(const ServiceContext& context, RaftGroupId group);
 /// Calls `then` when the controller has a leader, or after some seconds. A single node calls it at once.
 void when_controller_is_led(ServiceContext& context, UniqueFunction<void()> then);
 
-/// Submits a command to the leader of one of this shard's groups, as Replica::submit() does on this node. The outcome
+/// Submits a command to the leader of any group, as Replica::submit() does on this node. The outcome
 /// of a command to the controller comes when this node has applied it, too.
 void submit_to_leader(ServiceContext& context, RaftGroupId group, Command command, Submitted done);
 
@@ -53,11 +56,13 @@ class Leaders {
   /// The own replica has another role, term or leader.
   void changed(RaftGroupId group, const GroupLeadership& own);
   void applied_more(RaftGroupId group);
-  /// Looks which replicas are in sync, and tells the changes.
+  /// Looks which replicas are in sync and which links are needed, and tells the changes. Call it several times a second.
   void look_at_replicas();
+  /// The view says that a node is down, or up again.
+  void nodes_changed();
   /// This node is about to end, so the others must not hand groups over to it.
-  void begin_stop();
-  bool is_stopping(NodeId node) const { return stopping_.contains(node); }
+  void begin_stop() { reports_.begin_stop(); }
+  bool is_stopping(NodeId node) const { return reports_.is_stopping(node); }
   /// Whether the controller's replica has applied what its leader had at the time of a report.
   bool has_caught_up() const;
   void when_led(UniqueFunction<void()> then);
@@ -68,24 +73,15 @@ class Leaders {
   using Answered = UniqueFunction<void(const pb::Answer&)>;
   void ask(RaftGroupId group, const pb::Question& question, Answered done);
 
-  // As in PeerService.
+  /// As in PeerService.
   NodeReport report() const;
-  void take_report(NodeId node, NodeReport report);
+  NodeReports& reports() { return reports_; }
 
  private:
   struct Known {
-    GroupLeadership own;       ///< as the own replica sees it
-    GroupLeadership reported;  ///< by the own replica's leader, or else by that with the highest term
-    GroupReplicas replicas;
-    LogIndex applied;  ///< by that leader
+    GroupLeadership own;  ///< as the own replica sees it
+    KnownLeader leader;
     std::pair<GroupLeadership, GroupReplicas> told;
-    std::map<NodeId, LedGroup> reports;  ///< the last of each node, because an old copy may claim any term
-
-    void believe(NodeId leader, const LedGroup& led) {
-      reported = {leader, led.term, true};
-      replicas = led.replicas;
-      applied = led.applied;
-    }
   };
   /// An answer of the controller that waits until this node has applied as much.
   struct Early {
@@ -94,6 +90,8 @@ class Leaders {
     Clock::TimerId timer = 0;
   };
   GroupReplicas listed_replicas(const Replica& replica) const;
+  void take_claim(NodeId node, RaftGroupId group, const LedGroup* led);
+  void report_own(RaftGroupId group, Known& known);
   void tell_views(RaftGroupId group, Known& known);
   bool controller_is_led() const;
   void look_for_leader(SteadyTime until);
@@ -102,9 +100,10 @@ class Leaders {
 
   ServiceContext& context_;
   Tell tell_;
+  NodeReports reports_;
   std::map<RaftGroupId, Known> groups_;
+  std::set<RaftGroupId> without_row_;  ///< new groups, of which the views are told when their rows have come
   std::multimap<LogIndex, Early> early_;
-  std::set<NodeId> stopping_;
   std::vector<UniqueFunction<void()>> waiting_for_leader_;
   Clock::TimerId waiting_timer_ = 0;
 };

@@ -144,6 +144,11 @@ void Members::refused_as_clone(NodeId by) {
 
 ToldTime Members::time() { return context_.shard->cluster_time().tell(context_.clock); }
 
+void Members::share_time(NodeId node, ToldTime told) {
+  for (std::uint32_t shard = 1; shard < context_.shard_count; ++shard)
+    context_.post_to<Members>(ShardId(shard), [node, told](Members& there) { there.take_time(node, told); });
+}
+
 void Members::take_time(NodeId node, ToldTime told) {
   std::int64_t newest_ms = 0;
   for (const auto& replica : context_.shard->replicas()) newest_ms = std::max(newest_ms, replica->group_time_ms());

@@ -13,6 +13,7 @@
 #include "broker/core/node_changes.h"
 #include "broker/service/cluster/fault_reports.h"
 #include "broker/service/cluster/leaders.h"
+#include "broker/service/cluster/shard_links.h"
 #include "broker/service/cluster/table_client.h"
 
 namespace sluice::broker {
@@ -76,11 +77,22 @@ class Members final : public PeerService {
   NodeReport report() override { return leaders_.report(); }
   void take_report(NodeId node, NodeReport report) override {
     faults_.take_report(node, report);
-    leaders_.take_report(node, std::move(report));
+    leaders_.reports().take_report(node, std::move(report));
   }
   void answer(const SharedBytes& question, UniqueFunction<void(SharedBytes)> done) override {
     context_.service<QuestionHandlers>().answer(question, std::move(done));
   }
+  bool has_first_link(NodeId node) const override { return leaders_.reports().has_first_link(node); }
+  NodeId third_to(NodeId node) const override { return leaders_.reports().third_to(node); }
+  void ask_over_first_link(NodeId node, RaftGroupId group, const SharedBytes& question,
+                           UniqueFunction<void(Result<SharedBytes>)> done) override {
+    broker::ask_over_first_link(context_, node, group, question, std::move(done));
+  }
+  void answer_on_shard_of(RaftGroupId group, const SharedBytes& question,
+                          UniqueFunction<void(SharedBytes)> done) override {
+    broker::answer_on_shard_of(context_, group, question, std::move(done));
+  }
+  void share_time(NodeId node, ToldTime told) override;
   ToldTime time() override;
   void take_time(NodeId node, ToldTime told) override;
   void answer_newcomer(const SharedBytes& question, UniqueFunction<void(SharedBytes)> done) override;

@@ -11,6 +11,9 @@
 
 namespace sluice::broker {
 
+/// The first shards of all nodes are linked.
+inline constexpr ShardId kFirstShard{0};
+
 /// The part of a node's row that links need. `node.json` has it, too: a start needs links before it can read rows.
 struct PeerAddress {
   NodeId id;
@@ -28,34 +31,42 @@ struct LedGroup {
   RaftGroupId group;
   Term term;
   GroupReplicas replicas;
-  LogIndex applied = {};
+  LogIndex applied = {};        ///< only of the controller's group
+  LogIndex configuration = {};  ///< the index of the applied one; a node of level 1 tells 0
 };
 
-/// A shard tells this to the other nodes.
+/// A node tells this to the other nodes.
 struct NodeReport {
   std::vector<LedGroup> groups;
   bool stopping = false;
   NodeFaults faults = {};
-  ShardId shard{0};  ///< of the sender; the receiving link sets it
+  /// A node of level 1 reports each of its shards by itself. The receiving link then sets these two.
+  ShardId shard{0};
+  std::uint32_t shards = 0;
+
+  bool is_whole() const { return shards == 0; }
+  bool covers(RaftGroupId group) const { return is_whole() || group.value % shards == shard.value; }
 };
 
 class Peers {
  public:
-  /// Adds a node, or changes its address.
+  /// Adds a node, or changes its address. A removal is final, and needs only the id.
   virtual void set_peer(const PeerAddress& peer) = 0;
-  /// Whether there is a link to the shard of `group` on `node`.
+  /// Asks for a link to the shard of `group` on `node`. The wish holds for a second. A node that is no peer is ignored.
+  virtual void need(NodeId node, RaftGroupId group) = 0;
+  /// Whether ask() has a way to the shard of `group` on `node`.
   virtual bool reachable(NodeId node, RaftGroupId group) const = 0;
-  /// The nodes to which this shard lacks a direct link. They may be reachable through a third node.
+  /// The nodes to which this shard lacks a direct link that it needs. They may be reachable through a third node.
   virtual std::set<NodeId> unlinked() const = 0;
   /// The nodes of which this shard has lately refused a second process.
   virtual std::set<NodeId> cloned() const = 0;
-  /// Takes a question (questions.proto) to the shard of `group` on `node`. The group must be one of this shard's. `done`
-  /// is called once, and never inside this call. Errors: io_error and timed_out (the outcome is unknown), busy.
+  /// Takes a question (questions.proto) to the shard of `group` on `node`. Below level 2 the group must be one of this
+  /// shard's. `done` is called once, and never inside this call. Errors: io_error and timed_out (the outcome is unknown), busy.
   virtual void ask(NodeId node, RaftGroupId group, SharedBytes question,
                    UniqueFunction<void(Result<SharedBytes>)> done) = 0;
   /// The result of PeerService::report() has changed, so the other nodes are told.
   virtual void announce() = 0;
-  /// Sends the heartbeats at once, so that followers apply what is committed.
+  /// Sends the controller's heartbeats at once, so that followers apply what is committed.
   virtual void tell_commits() = 0;
 
  protected:
@@ -77,6 +88,20 @@ class PeerService {
   virtual void dismissed(NodeId by) = 0;
   /// Another node has said that a different process is connected as this node.
   virtual void refused_as_clone(NodeId by) = 0;
+
+  // ---- For shards that have no link to a node ----
+  /// Whether the first shard has a link to the node, and that link takes questions for any shard.
+  virtual bool has_first_link(NodeId node) const = 0;
+  /// Peers::ask() on the first shard, for a node that has_first_link().
+  virtual void ask_over_first_link(NodeId node, RaftGroupId group, const SharedBytes& question,
+                                   UniqueFunction<void(Result<SharedBytes>)> done) = 0;
+  /// answer() on another shard. `done` is called on this one.
+  virtual void answer_on_shard_of(RaftGroupId group, const SharedBytes& question,
+                                  UniqueFunction<void(SharedBytes)> done) = 0;
+  /// Returns a node that has direct links to this one and to `node`; 0: none is known.
+  virtual NodeId third_to(NodeId node) const = 0;
+  /// Calls take_time() on all shards but the first.
+  virtual void share_time(NodeId node, ToldTime told) = 0;
 
  protected:
   ~PeerService() = default;

@@ -36,7 +36,7 @@ class TwoNodes : public ::testing::Test {
     run();
   }
   static LinkOptions options(int self, std::uint64_t life = 1) {
-    return {.cluster_id = "test", .self = NodeId(self), .life = life, .window_bytes = 1U << 20, .groups = {kShared}};
+    return {.cluster_id = "test", .self = NodeId(self), .life = life, .window_bytes = 1U << 20};
   }
   void run(Nanos time = 200ms) { scheduler_.run_for(time); }
   static RaftMessage message(Kind kind, int to) {

@@ -131,7 +131,6 @@ void ClusterNode::connect() {
                             .self = id_,
                             .life = world_.random().next(),
                             .window_bytes = world_.random().one_in(2) ? 1'000U : 1U << 20,
-                            .groups = {kGroups[0]},
                             .beat = Millis(10),
                             .silence = Millis(200),
                             .answer_within = Millis(300)};
