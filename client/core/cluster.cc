@@ -268,10 +268,9 @@ void Cluster::ask(Addressee to, Question question, Answer done) {
             if (question.sends) ++*question.sends;
             (*connection)
                 ->ask(question.kind, *question.header, {}, deadline,
-                      [again, has_time, kind = question.kind, in_cluster = waits_for_leaders && nodes_.size() > 1,
-                       repeatable = question.repeatable, asked = (*connection)->node(),
-                       done = std::move(done)](Result<Frame> answer) mutable {
-                        if (answer && in_cluster && lacks_a_leader(kind, *answer) && has_time())
+                      [again, has_time, kind = question.kind, waits_for_leaders, repeatable = question.repeatable,
+                       asked = (*connection)->node(), done = std::move(done)](Result<Frame> answer) mutable {
+                        if (answer && waits_for_leaders && lacks_a_leader(kind, *answer) && has_time())
                           return again(NodeId(), std::move(done));
                         if (answer) return done(std::move(answer));
                         const ErrorCode code = answer.error().code;

@@ -28,8 +28,10 @@ bool lacks_a_leader(native::FrameKind question, const native::Frame& frame) {
   const auto parts = [](const auto& told) -> const auto& { return told.parts(); };
   const auto partitions = [](const auto& told) -> const auto& { return told.partitions(); };
   const auto topics = [](const auto& told) -> const auto& { return told.topics(); };
+  const auto is_being_created = [](const pb::Error& error) { return to_public(error).code == ErrorCode::not_ready; };
   if (pb::LayoutReply told; question == layout)
-    return parse_header(frame, told) && std::ranges::count(told.group_leaders(), 0) > 0;
+    return parse_header(frame, told) &&
+           (std::ranges::count(told.group_leaders(), 0) > 0 || std::ranges::any_of(told.errors(), is_being_created));
   return (question == offsets && has_part_without_leader<pb::OffsetsReply>(frame, parts)) ||
          (question == delete_records && has_part_without_leader<pb::RecordsDeleted>(frame, parts)) ||
          (question == describe_topic && has_part_without_leader<pb::TopicDescription>(frame, partitions)) ||

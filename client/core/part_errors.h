@@ -5,7 +5,8 @@
 
 namespace sluice {
 
-/// Whether the reply to a question of this kind lacks a partition only because its leader changes.
+/// Whether the reply to a question of this kind lacks a partition only because its leader changes, or because its
+/// topic is being created.
 bool lacks_a_leader(native::FrameKind question, const native::Frame& frame);
 
 }  // namespace sluice

@@ -1,5 +1,6 @@
 """`sluice gateway status` and `usage`, and the gateways' line in `sluice status`."""
 import datetime
+from concurrent.futures import ThreadPoolExecutor
 
 from broker import wait_until
 from gateway_verbs import GatewayVerbs
@@ -17,6 +18,13 @@ class Status(GatewayVerbs, GatewayTest):
         self.verb("status", status=4)
         self.node.kill()
         self.fails("status", line=self.broker_text())
+
+    def test_it_waits_for_a_topic_that_is_being_created(self):
+        with ThreadPoolExecutor() as pool:
+            for nth in range(20):
+                created = pool.submit(self.local, f"topic create sluice-gateway-{nth}.figures")
+                self.assertIn(b"No gateway runs", self.verb(f"status --name sluice-gateway-{nth}").out)
+                created.result()
 
     def test_it_sums_the_last_figures_of_gateways_that_are_heard(self):
         self.route("a", check=True)
