@@ -53,6 +53,24 @@ TEST_F(NodeFile, GoldenText) {
   EXPECT_EQ(read(read_text(path_)), "abcDEF-_0123456789xyzQ/7/3");
 }
 
+TEST_F(NodeFile, ItListsReplicasAndKeepsRemovedNodesAsRanges) {
+  NodeIdentity identity{.cluster_id = "c", .shards = 2, .needs = {"cluster"}, .level = 2};
+  for (int id = 1; id <= 5'000; ++id) identity.peers.push_back({NodeId(id), 2, "host", 4152, id % 1'000 != 1});
+  list_replica(identity, RaftGroupId(11), true);
+  for (const unsigned group : {1U, 5U, 7U}) list_replica(identity, RaftGroupId(group), false);
+  make(identity);
+  const NodeIdentity found = read_identity(*disk_, scratch_.path()).value().value_or(FoundIdentity()).identity;
+  EXPECT_EQ(replicas_of(ShardId(1), found), (std::vector{RaftGroupId(3), RaftGroupId(11)}));
+  EXPECT_TRUE(std::ranges::equal(found.peers, identity.peers, {}, &PeerAddress::removed, &PeerAddress::removed));
+
+  const std::string head =
+      R"({"format": 2, "cluster_id": "c", "node_id": 1, "shards": 1, "needs": ["cluster"], "groups": 5, "peers": [], )";
+  EXPECT_EQ(read(head + R"("replicas": [0, 2]})"), "c/1/1");
+  for (const char* wrong : {R"("replicas": []})", R"("replicas": [2]})", R"("replicas": [0, 2, 2]})",
+                            R"("replicas": [0, "2"]})", R"("removed": [[3]]})", R"("removed": [[2, 2000000000]]})"})
+    EXPECT_EQ(read(head + wrong), "corrupt") << wrong;
+}
+
 TEST_F(NodeFile, UnfinishedDirectoryKeepsItsIdentity) {
   ASSERT_TRUE(write_unfinished_identity(*disk_, scratch_.path(), {"first", NodeId(1), 5}));
   EXPECT_FALSE(std::filesystem::exists(path_));

@@ -17,7 +17,7 @@ class GroupPlanning : public ::testing::Test {
   }
   void join(int node) {
     rows_[NodeId(node)] = {NodeId(node), "host", 9092};
-    if (node != 1) facts_.reachable.emplace_back(node);
+    if (node != 1) facts_.available.emplace_back(node);
   }
   void grow() {
     join(2);
@@ -31,12 +31,14 @@ class GroupPlanning : public ::testing::Test {
     std::string made;
     for (auto change = plan_group(rows_, facts_); change && made.size() < 100; change = plan_group(rows_, facts_)) {
       const NodeId node = change->node;
-      made += std::array{"add", "promote", "demote", "remove", "lead"}.at(static_cast<std::size_t>(change->what));
+      made +=
+          std::array{"add", "promote", "demote", "remove", "lead", "term"}.at(static_cast<std::size_t>(change->what));
       made += std::to_string(node.value) + " ";
       if (change->what == add) facts_.servers.push_back({.id = node, .in_sync = true});
       if (change->what == promote || change->what == demote) server(node.value).voter = change->what == promote;
       if (change->what == remove) std::erase_if(facts_.servers, [&](const auto& each) { return each.id == node; });
       if (change->what == hand_over) facts_.leader = node;
+      if (change->what == hand_over || change->what == end_term) facts_.needs_later_term = {};
     }
     return made;
   }
@@ -59,18 +61,18 @@ TEST_F(GroupPlanning, ALiveVoterLeavesAfterItsSuccessorVotes) {
   join(4);
   steps();
   rows_[NodeId(2)].state = NodeState::leaving;
-  facts_.voting = {NodeId(2)};
+  facts_.needed = {NodeId(2)};
   EXPECT_EQ(steps(), "promote4 demote2 ");
-  facts_.voting = {};
+  facts_.needed = {};
   EXPECT_EQ(steps(), "remove2 ") << "it gets entries until it votes in no group";
 }
 
-TEST_F(GroupPlanning, ADeadVoterLeavesFirst) {
+TEST_F(GroupPlanning, ADeadVoterLeavesJustBeforeItsSuccessorVotes) {
   grow();
   join(4);
   server(2).in_sync = false;
   rows_[NodeId(2)].state = NodeState::leaving;
-  EXPECT_EQ(steps(), "demote2 remove2 add4 promote4 ");
+  EXPECT_EQ(steps(), "add4 demote2 promote4 remove2 ");
 }
 
 TEST_F(GroupPlanning, OldRowsRemoveNobody) {
@@ -113,6 +115,75 @@ TEST_F(GroupPlanning, ADamagedLeaderStaysUntilAnotherNodeIsBetter) {
   EXPECT_EQ(steps(), "");
   server(3).can_write = true;
   EXPECT_EQ(steps(), "lead3 ");
+}
+
+/// Nodes 1 to 3 vote, and the cluster has six.
+class GroupMoves : public GroupPlanning {
+ protected:
+  GroupMoves() {
+    grow();
+    for (const int node : {4, 5, 6}) join(node);
+    facts_.row = &row_;
+    want({1, 2, 3});
+  }
+  void want(std::initializer_list<int> members) {
+    row_.members.clear();
+    for (const int node : members) row_.members.emplace_back(node);
+    row_.preferred = row_.members.front();
+  }
+
+  GroupRow row_;
+};
+
+TEST_F(GroupMoves, OnlyTheMembersOfTheRowAreServers) {
+  EXPECT_EQ(steps(), "");
+  want({1, 2, 5});
+  EXPECT_EQ(steps(), "add5 promote5 demote3 remove3 ");
+  want({2, 5, 6});
+  EXPECT_EQ(steps(), "lead2 add6 promote6 demote1 remove1 ");
+}
+
+TEST_F(GroupMoves, AVoterThatLagsKeepsItsVoteDuringTheCopy) {
+  want({1, 2, 4});
+  facts_.servers.push_back({.id = NodeId(4)});
+  server(3).in_sync = false;
+  EXPECT_EQ(steps(), "");
+  server(4).in_sync = true;
+  EXPECT_EQ(steps(), "demote3 promote4 remove3 ");
+}
+
+TEST_F(GroupMoves, NoVoteGoesThatTheMajorityMayNeed) {
+  want({1, 2, 4});
+  facts_.servers.push_back({.id = NodeId(4), .voter = true});
+  server(2).in_sync = false;
+  EXPECT_EQ(steps(), "");
+}
+
+TEST_F(GroupMoves, ALostReplicaIsRemovedAndNotDemoted) {
+  facts_.available = {};
+  server(3) = {.id = NodeId(3), .voter = true, .lost = true};
+  EXPECT_EQ(steps(), "remove3 ");
+  facts_.needs_later_term = NodeId(3);
+  EXPECT_EQ(steps(), "lead2 ");
+}
+
+TEST_F(GroupMoves, ALeavingLeaderPrefersADrainedSuccessorToItself) {
+  want({2, 3, 4});
+  for (const int node : {2, 3, 4}) rows_[NodeId(node)].drained = true;
+  EXPECT_EQ(steps(), "lead2 add4 promote4 demote1 remove1 ");
+}
+
+TEST_F(GroupMoves, TheControllersGroupKeepsAllOtherMembersAsStandbys) {
+  facts_.group = kControllerGroup;
+  want({1, 2, 4, 5, 6});
+  EXPECT_EQ(steps(), "add4 promote4 add5 promote5 add6 promote6 demote3 ");
+  rows_[NodeId(3)].state = NodeState::leaving;
+  EXPECT_EQ(steps(), "remove3 ");
+}
+
+TEST_F(GroupPlanning, AnOnlyVoterEndsItsOwnTerm) {
+  facts_.needs_later_term = NodeId(2);
+  EXPECT_EQ(steps(), "term2 ");
 }
 
 }  // namespace

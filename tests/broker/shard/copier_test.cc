@@ -99,6 +99,33 @@ TEST_F(CopierSources, AnotherReplicaTakesThePlaceOfADamagedOne) {
   EXPECT_TRUE(has_copied());
 }
 
+struct EmptyReplica : CopierSources {
+  void invite(LogIndex absent_at) {
+    bool removed = false;
+    ASSERT_TRUE(follower.shard().remove(ShardMachine::kGroup, absent_at, [&] { removed = true; }));
+    follower.run_until([&] { return removed; });
+    ASSERT_TRUE(follower.shard().invite(ShardMachine::kGroup, absent_at));
+  }
+};
+
+TEST_F(EmptyReplica, ItWaitsForACheckpointThatIsAsNewAsItsInvitation) {
+  invite(source.replica().checkpoint_index().next());
+  offer(ShardMachine::kGroup);
+  EXPECT_EQ(follower.replica().checkpoint_index(), LogIndex());
+  ASSERT_TRUE(source.produce("b"));
+  source.checkpoint();
+  follower.run(Millis(500));
+  EXPECT_TRUE(has_copied());
+}
+
+TEST_F(EmptyReplica, ItsCopyRunsBesideThatOfAVoter) {
+  invite(LogIndex(1));
+  offer(kControllerGroup);
+  offer(ShardMachine::kGroup);
+  EXPECT_TRUE(has_copied());
+  EXPECT_TRUE(follower.shard().copy_progress(kControllerGroup));
+}
+
 TEST_F(CopierSources, AStuckCopyGivesWayToOtherGroups) {
   for (int round = 0; round < 6 && !has_copied(); ++round) {
     offer(kControllerGroup);

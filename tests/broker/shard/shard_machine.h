@@ -46,6 +46,7 @@ class ShardMachine : public ApplyObserver {
     options.cluster_id = "test";
     options.data_directory = "data";
     options.groups = groups;
+    options.finds_groups = finds_groups;
     options.members = members;
     options.journal.directory = journal_directory;
     options.journal.file_bytes = 256U << 10;
@@ -211,6 +212,7 @@ class ShardMachine : public ApplyObserver {
   std::vector<RaftGroupId> groups{RaftGroupId(0), kGroup};  ///< of the next life
   // Of the next life.
   RaftConfiguration members;  ///< of new groups; empty: this node alone
+  bool finds_groups = false;
   bool waits_until_ready = true;
   std::string journal_directory = "data/shard-0/journal";
   std::uint64_t journal_bytes = 2U << 20;

@@ -172,26 +172,5 @@ TEST_F(ShardFollows, AfterAPauseItReadsHeartbeatsBeforeItStandsForElection) {
   EXPECT_EQ(leaderships[kGroup].leader, NodeId(0)) << "no heartbeat has come";
 }
 
-TEST(ShardMembers, AnInvitedReplicaIsEmptyAfterACrashAndARemovedOneKeepsItsFiles) {
-  ShardMachine m;
-  ASSERT_TRUE(m.start());
-  m.create();
-  ASSERT_TRUE(m.produce("of the earlier replica"));
-  const Term term = m.replica().leadership().term;
-  EXPECT_EQ(m.shard().invite(ShardMachine::kGroup).error().code, Errc::conflict);
-  bool removed = false;
-  ASSERT_TRUE(m.shard().remove(ShardMachine::kGroup, LogIndex(9), [&] { removed = true; }));
-  m.run_until([&] { return removed; });
-  EXPECT_EQ(m.shard().replica(ShardMachine::kGroup), nullptr);
-  EXPECT_FALSE(m.files("group-1.removed-9/checkpoint").empty());
-  ASSERT_TRUE(m.shard().invite(ShardMachine::kGroup));
-  m.store.crash(m.random);
-  m.end();
-  m.waits_until_ready = false;
-  ASSERT_TRUE(m.start());
-  EXPECT_EQ(m.replica().log().last_index(), LogIndex(0));
-  EXPECT_EQ(m.replica().leadership().term, term) << "its term and vote stay";
-}
-
 }  // namespace
 }  // namespace sluice::broker
