@@ -261,7 +261,7 @@ class BrokerApi {
   /// and those of a partition that is not led here.
   virtual void epoch_ends(const CallerPtr& caller, std::vector<EpochEndPart> parts,
                           UniqueFunction<void(std::vector<EpochEndResult>)> done) = 0;
-  /// Describes partitions. Errors: those of a partition that is not led here.
+  /// Describes any partitions. Only the leader's node lists producers. Errors: those of a partition without a leader.
   virtual void describe_partitions(const CallerPtr& caller, std::vector<DescribePartitionPart> parts, Millis timeout,
                                    UniqueFunction<void(std::vector<PartitionDescription>)> done) = 0;
   /// Returns the sizes of all partitions of live topics on this node.

@@ -30,7 +30,7 @@ struct GroupSigns {
   std::string group;
   std::size_t muted = 0;         ///< 0 or 1
   std::size_t restarts = 0;      ///< as in Turnover
-  std::size_t unknown_lags = 0;  ///< partitions with records and a member, but without a position
+  std::size_t unknown_lags = 0;  ///< partitions with an unknown end, or with records and a member but no position
 };
 
 struct GroupLags {

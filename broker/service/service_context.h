@@ -202,7 +202,7 @@ struct LocalPartition {
   Partition* partition = nullptr;
   LeaderEpoch epoch;
 };
-/// The partition of any replica, for figures that may be a moment old. Errors: as local_partition().
+/// The partition of a leader or follower, for records/own_figures.h. Errors: as local_partition().
 Result<const Partition*> replicated_partition(Shard& shard, RaftGroupId group, const PartitionId& id);
 /// Finds the replica and the partition on their own shard. Errors: not_leader, not_ready, unknown_topic, io_error.
 Result<LocalPartition> local_partition(Shard& shard, RaftGroupId group, const PartitionId& id);

@@ -73,6 +73,8 @@ int main(int argc, char** argv) {
   std::int64_t left = 0;
   for (std::size_t i = 0; i < std::min(input->partitions.size(), output->partitions.size()); ++i) {
     const auto partition = static_cast<std::int32_t>(i);
+    for (const auto& unknown : {input->partitions[i].error, output->partitions[i].error})
+      if (unknown) return complain(*unknown);
     auto next = where_to_go_on(*client, to, partition, output->partitions[i]);
     if (!next) return complain(next.error());
     const std::int64_t at = std::max(*next, input->partitions[i].start_offset);

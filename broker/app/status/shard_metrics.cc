@@ -8,6 +8,7 @@
 #include "broker/app/shard_unit.h"
 #include "broker/core/telemetry_share.h"
 #include "broker/service/gather.h"
+#include "broker/service/records/own_figures.h"
 
 namespace sluice::broker {
 
@@ -122,7 +123,7 @@ void ShardUnit::ask_threads(bool with_lags, UniqueFunction<void(NodeSnapshot)> d
 std::optional<double> ShardUnit::partition_value(RaftGroupId group, const PartitionId& id, PartitionFigure figure) {
   Replica* const replica = shard_.replica(group);
   const Partition* const partition = replica == nullptr ? nullptr : replica->find(id);
-  if (partition == nullptr) return std::nullopt;
+  if (partition == nullptr || !has_own_figures(services_.context(), *replica)) return std::nullopt;
   switch (figure) {
     case PartitionFigure::log_end_offset: return static_cast<double>(partition->state.end_offset().value);
     case PartitionFigure::log_start_offset: return static_cast<double>(partition->state.start_offset().value);

@@ -20,7 +20,7 @@ export const visibleLines = (text: string): string =>
 const WHOLE = new Intl.NumberFormat("en", { maximumFractionDigits: 0 });
 
 export const number = (value: number | null | undefined): string => (value == null ? "?" : WHOLE.format(value));
-export const decimal = (value: number): string => (Math.abs(value) < 10 ? String(Math.round(value * 10) / 10) : number(value));
+export const decimal = (value: number | null): string => (value !== null && Math.abs(value) < 10 ? String(Math.round(value * 10) / 10) : number(value));
 export const count = (value: number, thing: string): string => `${number(value)} ${thing}${value === 1 ? "" : "s"}`;
 
 export function size(bytes: number | null | undefined): string {

@@ -37,6 +37,7 @@ export interface Totals {
   groups: number;
   lag: number | null;
   groups_with_unknown_lag: number;
+  topics_with_unknown_rate: number;
   records_in_per_second: number;
   bytes_in_per_second: number;
   bytes_out_per_second: number;
@@ -75,8 +76,8 @@ export interface TopicSums {
   records: number | null;
   bytes: number | null;
   newest_ms: number | null;
-  records_per_second: number;
-  bytes_per_second: number;
+  records_per_second: number | null;
+  bytes_per_second: number | null;
   growth_bytes_per_day: number;
 }
 
@@ -103,10 +104,10 @@ export interface TopicSetting {
 
 export interface Topic extends TopicSums {
   time_ms: number;
-  partitions: { partition: number; leader: number | null; start: number | null; end: number | null; bytes: number; newest_ms: number | null }[];
+  partitions: { partition: number; leader: number | null; start: number | null; end: number | null; bytes: number | null; newest_ms: number | null }[];
   may_read: boolean;
   groups: GroupSums[];
-  queues: { name: string; worker_count: number; ready: number; dead: number }[];
+  queues: { name: string; worker_count: number; ready: number | null; dead: number | null }[];
   settings: Record<string, TopicSetting> | null;
 }
 

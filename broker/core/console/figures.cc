@@ -22,6 +22,20 @@ double increase(std::uint64_t earlier, std::uint64_t later) {
   return later > earlier ? static_cast<double>(later - earlier) : 0;
 }
 
+/// The records and bytes that a topic has got between two times.
+std::pair<double, double> added_between(const TopicFigures& then, const TopicFigures& now, double seconds) {
+  const double offsets = increase(then.ends, now.ends);
+  if (then.counters == now.counters || then.partitions == 0) {
+    // Offsets also move without records: a restored topic may begin anywhere, and a memory topic skips some at a start.
+    const double bytes = increase(then.appended_bytes, now.appended_bytes);
+    return {std::min(offsets, bytes), bytes};
+  }
+  // The counters of two replicas can't be compared, so the records count with their mean size.
+  const double records = now.memory ? std::min(offsets, then.records_a_second * seconds) : offsets;
+  if (then.records_a_second > 0) return {records, records * then.bytes_a_second / then.records_a_second};
+  return {records, records * static_cast<double>(now.bytes) / std::max(static_cast<double>(now.records), 1.0)};
+}
+
 }  // namespace
 
 std::optional<std::uint64_t> PositionFigures::lag() const {
@@ -57,6 +71,10 @@ bool GroupFigures::has_known_lag() const {
   return !positions.empty() && std::ranges::all_of(positions, &PositionFigures::has_known_lag);
 }
 
+bool GroupFigures::has_all_ends() const {
+  return std::ranges::all_of(positions, [](const PositionFigures& one) { return one.end >= 0; });
+}
+
 const TopicFigures* Figures::topic(std::string_view name) const {
   return find_sorted(topics, &TopicFigures::name, name);
 }
@@ -73,7 +91,9 @@ void Figures::add_up() {
   for (TopicFigures& sum : topics)
     for (const PartitionFigures& one : partitions_of(sum)) {
       sum.known &= one.end >= 0;
+      sum.has_rates = sum.known;
       if (one.end < 0) continue;
+      sum.counters = sum.counters * 1'000'003 + one.counter;
       sum.records += static_cast<std::uint64_t>(one.end - one.start);
       sum.ends += static_cast<std::uint64_t>(one.end);
       sum.bytes += one.bytes;
@@ -94,6 +114,7 @@ void Figures::add_up() {
       const PartitionFigures& range = partitions_of(*read)[static_cast<std::size_t>(one.partition)];
       one.start = range.start;
       one.end = range.end;
+      has_all_causes &= range.end >= 0;
       one.uncommitted_tail = range.uncommitted_tail;
       one.stable = range.stable;
       if (const auto open = transactions.find(range.open_producer); open != transactions.end())
@@ -118,10 +139,10 @@ void Figures::compare_with(const Figures& earlier) {
     const TopicFigures& then = old != earlier.topics.end() && old->id == one.id ? *old : empty;
     one.growth_a_second = then.growth_a_second;
     one.watched = then.watched;
-    if (!one.known || !then.known) continue;
-    // Offsets also move without records: a restored topic may begin anywhere, and a memory topic skips some at a start.
-    const double bytes = increase(then.appended_bytes, one.appended_bytes);
-    one.records_a_second = smoothed(std::min(increase(then.ends, one.ends), bytes), then.records_a_second);
+    one.has_rates = one.known && then.known;
+    if (!one.has_rates) continue;
+    const auto [records, bytes] = added_between(then, one, seconds);
+    one.records_a_second = smoothed(records, then.records_a_second);
     one.bytes_a_second = smoothed(bytes, then.bytes_a_second);
     one.watched = std::min(then.watched + passed, std::max(kLongestMean, passed));
     const double growth = (static_cast<double>(one.bytes) - static_cast<double>(then.bytes)) / seconds;
@@ -156,11 +177,12 @@ Totals totals_of(const Figures& figures) {
   for (const TopicFigures& topic : figures.topics) {
     if (topic.internal) continue;
     ++totals.topics;
+    totals.without_rates += topic.has_rates ? 0 : 1;
     totals.partitions += topic.partitions;
     totals.records_a_second += topic.records_a_second;
     totals.bytes_a_second += topic.bytes_a_second;
     if (topic.memory) continue;
-    totals.growth_a_second += topic.growth_a_second;
+    totals.growth_a_second += topic.growth_a_second * topic.share_of_fullest;
     if (topic.growth_a_second > (totals.fastest ? totals.fastest->growth_a_second : 0)) totals.fastest = &topic;
   }
   for (const pb::NodeFigures& node : figures.nodes) {

@@ -26,6 +26,7 @@ struct PartitionFigures {
   std::int64_t stable = -1;           ///< the first offset of the oldest open transaction
   ProducerId open_producer{-1};       ///< of that transaction; -1: there is none
   bool outdated = false;              ///< this node's replica is not in sync, so the true end may be later
+  std::uint32_t counter = 0;          ///< tells apart the replicas that count `appended_bytes`; 0: the own one
 };
 
 /// A transaction that has been open for some seconds.
@@ -51,7 +52,10 @@ struct TopicFigures {
   double records_a_second = 0, bytes_a_second = 0;
   double growth_a_second = 0;  ///< of `bytes`: the mean over `watched`
   Millis watched{0};
-  bool lacks_size = false;  ///< it is a topic of telemetry, and may fill the disk
+  bool lacks_size = false;      ///< it is a topic of telemetry, and may fill the disk
+  bool has_rates = true;        ///< false: a partition is unknown, or was so at the earlier time
+  std::uint64_t counters = 0;   ///< it changes when another replica counts the bytes of a partition
+  double share_of_fullest = 1;  ///< the part of its partitions that Totals::fullest holds
 };
 
 struct MemberFigures {
@@ -102,6 +106,7 @@ struct GroupFigures {
   std::uint64_t lag() const;
   /// Whether that is the whole lag. It is not for a group that has committed nothing.
   bool has_known_lag() const;
+  bool has_all_ends() const;
 };
 
 struct Figures {
@@ -140,12 +145,14 @@ using FiguresPtr = std::shared_ptr<const Figures>;
 /// The sums over all topics of clients, and over all nodes.
 struct Totals {
   std::size_t topics = 0, partitions = 0;
-  double records_a_second = 0, bytes_a_second = 0, growth_a_second = 0;
+  std::size_t without_rates = 0;  ///< topics
+  double records_a_second = 0, bytes_a_second = 0;
+  double growth_a_second = 0;                ///< on the fullest node
   const TopicFigures* fastest = nullptr;     ///< the topic that grows fastest on the disk
   const pb::NodeFigures* fullest = nullptr;  ///< the node with the least free space
   std::uint64_t write_p99_us = 0;
 
-  /// Every node has every topic, so the fullest one decides. nullopt: the topics don't grow.
+  /// The fullest node decides. nullopt: the topics don't grow.
   std::optional<Millis> until_full() const;
 };
 Totals totals_of(const Figures& figures);

@@ -8,16 +8,24 @@ namespace {
 constexpr std::int64_t kMinutesAQuarter = 15;
 constexpr std::size_t kBytesOfNode = 96;
 
-template <std::size_t kSize>
-void add_to_ring(std::array<float, kSize>& ring, std::int64_t last, std::int64_t at, float value) {
+template <class Value, std::size_t kSize>
+void add_to_ring(std::array<Value, kSize>& ring, std::int64_t last, std::int64_t at, Value value) {
   for (std::int64_t stale = std::max(last, at - std::ssize(ring)) + 1; stale <= at; ++stale)
     ring[static_cast<std::size_t>(stale) % kSize] = 0;
   ring[static_cast<std::size_t>(at) % kSize] += value;
 }
 
-template <std::size_t kSize>
-float value_in_ring(const std::array<float, kSize>& ring, std::int64_t last, std::int64_t at) {
+template <class Value, std::size_t kSize>
+Value value_in_ring(const std::array<Value, kSize>& ring, std::int64_t last, std::int64_t at) {
   return at < 0 || at > last || at <= last - std::ssize(ring) ? 0 : ring[static_cast<std::size_t>(at) % kSize];
+}
+
+bool lacks_an_answer(const Figures& figures) {
+  for (const QueueFigures& queue : figures.queues)
+    for (const auto& [topic, jobs] : queue.topics)
+      if (!jobs.is_whole()) return true;
+  return !figures.has_all_groups || !std::ranges::all_of(figures.topics, &TopicFigures::has_rates) ||
+         !std::ranges::all_of(figures.groups, &GroupFigures::has_all_ends);
 }
 
 }  // namespace
@@ -32,16 +40,24 @@ std::string History::of_queue(std::string_view queue, std::string_view topic, st
   return of_topic(topic, figure).append(" ").append(queue);
 }
 
-void History::Series::add(std::int64_t at, float value) {
+void History::Series::add(std::int64_t at, float value, bool in_incomplete_sample) {
   if (value != value_in_ring(minutes, minute, at - 1)) changed = at;
   add_to_ring(minutes, minute, at, value);
   add_to_ring(quarters, minute / kMinutesAQuarter, at / kMinutesAQuarter, value);
+  const std::uint8_t more = in_incomplete_sample && incomplete_samples(Span::hour, at) == 0 ? 1 : 0;
+  add_to_ring(incomplete_minutes, minute, at, more);
+  add_to_ring(incomplete_quarters, minute / kMinutesAQuarter, at / kMinutesAQuarter, more);
   minute = at;
 }
 
 float History::Series::sum(Span span, std::int64_t step) const {
   return span == Span::hour ? value_in_ring(minutes, minute, step)
                             : value_in_ring(quarters, minute / kMinutesAQuarter, step);
+}
+
+int History::Series::incomplete_samples(Span span, std::int64_t step) const {
+  return span == Span::hour ? value_in_ring(incomplete_minutes, minute, step)
+                            : value_in_ring(incomplete_quarters, minute / kMinutesAQuarter, step);
 }
 
 void History::record(const Figures& figures) {
@@ -52,28 +68,27 @@ void History::record(const Figures& figures) {
     series_.clear();
     bytes_ = 0;
   }
-  samples_.add(minute, 1);
+  is_incomplete_ = lacks_an_answer(figures);
+  samples_.add(minute, 1, is_incomplete_);
   for (const TopicFigures& topic : figures.topics) {
-    if (topic.bytes_a_second == 0) continue;
-    add(of_topic(topic.name, "records_in"), topic.records_a_second);
-    add(of_topic(topic.name, "bytes_in"), topic.bytes_a_second);
+    if (!topic.has_rates || (topic.bytes_a_second == 0 && !is_incomplete_)) continue;
+    add_sparse(of_topic(topic.name, "records_in"), topic.records_a_second);
+    add_sparse(of_topic(topic.name, "bytes_in"), topic.bytes_a_second);
   }
-  for (const GroupFigures& group : figures.groups)
-    for (const PositionFigures& position : group.positions)
-      if (const auto lag = static_cast<double>(position.lag().value_or(0)); lag > 0) {
-        add(of_lag(group.id, position.topic), lag);
-        add("lag", lag);
-      }
+  record_lags(figures);
   for (const QueueFigures& queue : figures.queues)
     for (const auto& [topic, jobs] : queue.topics) {
+      if (!jobs.is_whole()) continue;
       const std::array<double, kOfQueue.size()> values = {static_cast<double>(jobs.ready), jobs.done_a_second,
                                                           jobs.failed_a_second};
       for (std::size_t nth = 0; nth < values.size(); ++nth)
-        if (values[nth] > 0) add(of_queue(queue.name, topic, kOfQueue[nth]), values[nth]);
+        if (values[nth] > 0 || is_incomplete_) add_sparse(of_queue(queue.name, topic, kOfQueue[nth]), values[nth]);
     }
   const Totals totals = totals_of(figures);
-  add("records_in", totals.records_a_second);
-  add("bytes_in", totals.bytes_a_second);
+  if (totals.without_rates == 0) {
+    add("records_in", totals.records_a_second);
+    add("bytes_in", totals.bytes_a_second);
+  }
   add("bytes_out", figures.fetched_a_second);
   add("write_p99_ms", static_cast<double>(totals.write_p99_us) / 1000);
   if (totals.fullest != nullptr)
@@ -84,6 +99,28 @@ void History::record(const Figures& figures) {
   }
 }
 
+void History::record_lags(const Figures& figures) {
+  std::uint64_t of_all = 0;
+  for (const GroupFigures& group : figures.groups)
+    for (auto next = group.positions.begin(); next != group.positions.end();) {
+      const std::string& topic = next->topic;
+      std::uint64_t lag = 0;
+      bool is_known = true;
+      for (; next != group.positions.end() && next->topic == topic; ++next) {
+        lag += next->lag().value_or(0);
+        is_known &= next->end >= 0;
+      }
+      if (is_known && (lag > 0 || is_incomplete_)) add_sparse(of_lag(group.id, topic), static_cast<double>(lag));
+      of_all += lag;
+    }
+  if (figures.has_all_groups && std::ranges::all_of(figures.groups, &GroupFigures::has_all_ends))
+    add("lag", static_cast<double>(of_all));
+}
+
+void History::add_sparse(std::string_view name, double value) {
+  if (value > 0 || series_.contains(name)) add(name, value);
+}
+
 void History::add(std::string_view name, double value) {
   auto found = series_.find(name);
   if (found == series_.end()) {
@@ -92,7 +129,7 @@ void History::add(std::string_view name, double value) {
     bytes_ += bytes;
     found = series_.emplace(name, Series{.changed = samples_.minute}).first;
   }
-  found->second.add(samples_.minute, static_cast<float>(value));
+  found->second.add(samples_.minute, static_cast<float>(value), is_incomplete_);
 }
 
 /// It drops a sixteenth at once, so that a new series costs little on average. Those of the cluster go last.
@@ -122,9 +159,15 @@ History::Points History::points(std::span<const std::string> names, Span span, s
   if (chosen.empty() && has_dropped_) return points;
   for (std::size_t nth = 0; nth < count; ++nth) {
     const std::int64_t step = first + static_cast<std::int64_t>(nth);
+    const double complete = double{samples_.sum(span, step)} - samples_.incomplete_samples(span, step);
+    bool is_known = complete > 0 || (!chosen.empty() && chosen.size() == names.size());
     double sum = 0;
-    for (const Series* const series : chosen) sum += series->sum(span, step);
-    if (const double samples = samples_.sum(span, step); samples > 0) points.values[nth] = sum / samples;
+    for (const Series* const series : chosen) {
+      const double samples = complete + series->incomplete_samples(span, step);
+      is_known &= samples > 0;
+      if (is_known) sum += series->sum(span, step) / samples;
+    }
+    if (is_known) points.values[nth] = sum;
   }
   return points;
 }

@@ -1,6 +1,7 @@
 // Series of figures over time: one value a minute for an hour, and one every 15 minutes for a day. Pure.
 //
-// A series that gets no value in a sample has 0 there, so quiet topics take no memory. Invariant: all series together take
+// A series that gets no value in a sample has 0 there, so quiet topics take no memory. If the sample lacks the answer
+// of a leader, such a series has a gap instead. A partial sum is never stored. Invariant: all series together take
 // at most `most_bytes`. Beyond that, those that changed least recently are dropped. Owner: Survey.
 #pragma once
 
@@ -22,7 +23,7 @@ class History {
   enum class Span : std::uint8_t { hour, day };
   struct Points {
     std::int64_t from_ms = 0, step_ms = 0;
-    std::vector<std::optional<double>> values;  ///< nullopt: no sample was taken
+    std::vector<std::optional<double>> values;  ///< nullopt: no sample was taken, or it lacks the figure
   };
 
   /// The length of a sample in the history of the last five minutes.
@@ -54,11 +55,18 @@ class History {
     std::array<float, kMinutes> minutes = {};
     std::array<float, kQuarters> quarters = {};
     std::int64_t minute = 0, changed = 0;  ///< of the last value, and of the last one that differed
+    /// These count the incomplete samples in which the series has got a value.
+    std::array<std::uint8_t, kMinutes> incomplete_minutes = {};
+    std::array<std::uint8_t, kQuarters> incomplete_quarters = {};
 
-    void add(std::int64_t at, float value);
+    void add(std::int64_t at, float value, bool in_incomplete_sample);
     float sum(Span span, std::int64_t step) const;
+    int incomplete_samples(Span span, std::int64_t step) const;
   };
+  void record_lags(const Figures& figures);
   void add(std::string_view name, double value);
+  /// The same, but a 0 makes no new series.
+  void add_sparse(std::string_view name, double value);
   void drop_oldest();
 
   const std::size_t most_bytes_;
@@ -67,6 +75,7 @@ class History {
   std::map<std::string, Series, std::less<>> series_;
   std::size_t bytes_ = 0;
   bool has_dropped_ = false;
+  bool is_incomplete_ = false;  ///< the last sample
 };
 
 }  // namespace sluice::broker

@@ -41,6 +41,9 @@ void add_readers(const ApiCall& call, const Figures& figures, const std::string&
       plan.effects.push_back(
           fmt::format("Group {} has not read {} of them.", group.id, phrase::count(records, "record")));
   }
+  if (const TopicFigures* const sums = figures.topic(topic);
+      !figures.has_all_groups || (sums != nullptr && !sums->known))
+    plan.effects.emplace_back("Some leaders do not answer, so more records, groups or jobs may be affected.");
 }
 
 void add_queues(const ApiCall& call, const Figures& figures, const std::string& topic, Plan& plan,
@@ -209,9 +212,9 @@ void post_topic_delete(const ApiCallPtr& call) {
     const TopicFigures sums = found ? *found : TopicFigures();
     plan->command = "sluice topic delete " + shell_word(name);
     plan->depends_on(topic->id.hex());
+    const char* const bound = !sums.known ? "at least " : topic->settings.compacts() ? "at most " : "";
     plan->effects = {fmt::format("Topic {} is deleted for good, with {} ({}).", name,
-                                 (topic->settings.compacts() ? "at most " : "") + phrase::count(sums.records, "record"),
-                                 size_text(sums.bytes))};
+                                 bound + phrase::count(sums.records, "record"), size_text(sums.bytes))};
     add_readers(*call, *figures, name, *plan, [](const PositionFigures& one) { return one.lag().value_or(0); });
     add_queues(*call, *figures, name, *plan, "It loses them.");
     if (sums.newest_ms >= 0)

@@ -16,6 +16,7 @@ struct ListedTopic {
 
 JsonText topic_json(const TopicFigures& topic) {
   const auto sum = [&](std::uint64_t value) { return topic.known ? JsonText(value) : JsonText(); };
+  const auto rate = [&](double value) { return topic.has_rates ? JsonText(value) : JsonText(); };
   return JsonText::object({{"name", topic.name},
                            {"id", topic.id.hex()},
                            {"storage", topic.memory ? "memory" : "log"},
@@ -23,8 +24,8 @@ JsonText topic_json(const TopicFigures& topic) {
                            {"records", sum(topic.records)},
                            {"bytes", sum(topic.bytes)},
                            {"newest_ms", JsonText::known(topic.newest_ms)},
-                           {"records_per_second", topic.records_a_second},
-                           {"bytes_per_second", topic.bytes_a_second},
+                           {"records_per_second", rate(topic.records_a_second)},
+                           {"bytes_per_second", rate(topic.bytes_a_second)},
                            {"growth_bytes_per_day", std::round(topic.growth_a_second * 86'400)}});
 }
 
@@ -45,8 +46,8 @@ JsonText partitions_json(const ApiCall& call, const TopicInfo& topic, std::span<
                               {"leader", JsonText::known(leadership.ready ? leadership.leader.value : -1)},
                               {"start", JsonText::known(one.start)},
                               {"end", JsonText::known(one.end)},
-                              {"records", one.end - one.start},
-                              {"bytes", one.bytes},
+                              {"records", one.end < 0 ? JsonText() : JsonText(one.end - one.start)},
+                              {"bytes", one.end < 0 ? JsonText() : JsonText(one.bytes)},
                               {"newest_ms", JsonText::known(one.newest_ms)}}));
   }
   return all;
@@ -75,8 +76,10 @@ JsonText topic_queues_json(const ApiCall& call, const Figures& figures, const st
   for (const QueueFigures& queue : figures.queues) {
     const JobSums* const jobs = queue.in_topic(topic);
     if (jobs == nullptr || !may_see_group(call.rights(), queue.name) || ++count > kMostReaders) continue;
-    all.add(JsonText::object(
-        {{"name", queue.name}, {"worker_count", queue.workers}, {"ready", jobs->ready}, {"dead", jobs->dead}}));
+    all.add(JsonText::object({{"name", queue.name},
+                              {"worker_count", queue.workers},
+                              {"ready", jobs->is_whole() ? JsonText(jobs->ready) : JsonText()},
+                              {"dead", jobs->is_whole() ? JsonText(jobs->dead) : JsonText()}}));
   }
   return all;
 }

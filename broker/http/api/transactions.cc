@@ -21,14 +21,14 @@ JsonText transaction_json(const ToldTransaction& one) {
                            {"age_ms", JsonText::known(one.age_ms())},
                            {"timeout_ms", one.timeout_ms()},
                            {"partition_count", one.partition_count()},
-                           {"held_back", one.held_back()}});
+                           {"held_back", one.incomplete() ? JsonText() : JsonText(one.held_back())}});
 }
 
 JsonText held_partition_json(const ToldTransaction::Partition& one) {
   return JsonText::object({{"topic", one.topic()},
                            {"partition", one.partition()},
                            {"first_offset", JsonText::known(one.first_offset())},
-                           {"held_back", one.held_back()}});
+                           {"held_back", one.unknown() ? JsonText() : JsonText(one.held_back())}});
 }
 
 void abort_as_planned(const ApiCallPtr& call, const PlanPtr& plan, const std::string& id) {

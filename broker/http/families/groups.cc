@@ -33,7 +33,7 @@ MetricFamily group_restarts(const FamilySource& source) {
 
 MetricFamily group_unknown_lags(const FamilySource& source) {
   return with_group_signs({"sluice_group_unknown_lag_partitions",
-                           "Partitions with records in which a member has committed nothing.",
+                           "Partitions whose end is unknown, or with records of which a member has committed none.",
                            kGauge,
                            {}},
                           source, &GroupSigns::unknown_lags);

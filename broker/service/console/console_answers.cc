@@ -147,29 +147,6 @@ Result<void> outcome_of(const pb::ConsoleAnswer& answer) {
   return fail(error_of(general).value_or(Error()));
 }
 
-static bool is_in_sync(const ServiceContext& context, const Replica& replica) {
-  if (replica.ready()) return true;
-  const GroupReplicas told = context.view.replicas(replica.group(), context.options.node);
-  return !replica.recovering() && told.all.size() > 1 && std::ranges::binary_search(told.in_sync, context.options.node);
-}
-
-PartitionFigures figures_of_partition(ServiceContext& context, RaftGroupId group, const PartitionId& id) {
-  Replica* const replica = context.shard->replica(group);
-  const Partition* const partition = replica == nullptr ? nullptr : replica->find(id);
-  if (partition == nullptr || (partition->memory && !replica->ready())) return {};
-  const PartitionState& state = partition->state;
-  const auto open = state.oldest_transaction();
-  return {.start = state.start_offset().value,
-          .end = state.end_offset().value,
-          .bytes = replica->size_bytes(*partition),
-          .appended_bytes = partition->appended_bytes,
-          .newest_ms = partition->newest_ms(),
-          .uncommitted_tail = state.end_offset().value - state.committed_end().value,
-          .stable = state.last_stable_offset().value,
-          .open_producer = open ? open->producer.id : ProducerId(-1),
-          .outdated = !is_in_sync(context, *replica)};
-}
-
 ConsoleAnswers::ConsoleAnswers(ServiceContext& context, AskNodeStatus status, AskListeners listeners)
     : context_(context), status_(std::move(status)), listeners_(std::move(listeners)) {
   context.offer(*this);
@@ -187,8 +164,7 @@ ConsoleAnswers::ConsoleAnswers(ServiceContext& context, AskNodeStatus status, As
 void ConsoleAnswers::ask(RaftGroupId group, std::optional<NodeId> node, const pb::ConsoleQuestion& question,
                          ConsoleAnswered done) {
   const NodeId self = context_.options.node;
-  const NodeId asked =
-      node.value_or(is_led_elsewhere(context_, group) ? context_.shard->replica(group)->leadership().leader : self);
+  const NodeId asked = node.value_or(is_led_elsewhere(context_, group) ? leader_of(context_, group) : self);
   if (asked == self) return answer(question, std::move(done));
   const Error silent{Errc::not_ready,
                      fmt::format("node {} has not answered. A change may have been made; retry", asked.value)};
@@ -308,15 +284,14 @@ pb::ConsoleAnswer ConsoleAnswers::memory_figures(RaftGroupId group) {
   if (replica == nullptr || !replica->ready()) return answer;
   for (const auto& [id, partition] : replica->partitions()) {
     if (!partition->memory) continue;
-    const PartitionFigures figures = figures_of_partition(context_, group, id);
     pb::MemoryFigures& told = *answer.add_memory();
     told.set_topic_id(store_topic_id(id.topic));
     told.set_partition(id.index.value);
-    told.set_start(figures.start);
-    told.set_end(figures.end);
-    told.set_bytes(figures.bytes);
-    told.set_appended_bytes(figures.appended_bytes);
-    told.set_newest_ms(figures.newest_ms);
+    told.set_start(partition->state.start_offset().value);
+    told.set_end(partition->state.end_offset().value);
+    told.set_bytes(replica->size_bytes(*partition));
+    told.set_appended_bytes(partition->appended_bytes);
+    told.set_newest_ms(partition->newest_ms());
   }
   return answer;
 }

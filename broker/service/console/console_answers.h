@@ -18,9 +18,6 @@ void ask_leader_of(ServiceContext& context, RaftGroupId group, pb::ConsoleQuesti
 void ask_node(ServiceContext& context, NodeId node, pb::ConsoleQuestion question, Millis limit, ConsoleAnswered done);
 Result<void> outcome_of(const pb::ConsoleAnswer& answer);
 
-/// On the partition's shard. Its end is unknown if this node has no replica of its records.
-PartitionFigures figures_of_partition(ServiceContext& context, RaftGroupId group, const PartitionId& id);
-
 class ConsoleAnswers {
  public:
   static constexpr ServiceName kName = ServiceName::console_answers;

@@ -1,5 +1,5 @@
 // The part of Inspection for transactions. The gate gives what the coordinators know, as far as the caller may see it.
-// This node's replicas add the records that each transaction holds back.
+// The partitions add the records that each transaction holds back.
 #include <algorithm>
 #include <array>
 #include <functional>
@@ -8,9 +8,8 @@
 
 #include "broker/api/open_transactions.h"
 #include "broker/core/coordinator_topics.h"
-#include "broker/group/replica.h"
-#include "broker/service/ask_leaders.h"
 #include "broker/service/console/inspection.h"
+#include "broker/service/records/log_figures.h"
 #include "broker/service/shard_services.h"
 #include "protocol/base/words.h"
 
@@ -23,39 +22,43 @@ constexpr Millis kHoldsLimit{2'000};
 /// In the order of TransactionState.
 constexpr std::array kTransactionStateWords = {"empty", "open", "committing", "aborting", "committed", "aborted"};
 
-struct HoldQuestion {
-  TopicRef topic;
-  PartitionIndex partition;
-  ProducerId producer;
-};
 /// The open records of a transaction in one partition.
 struct Hold {
-  std::optional<Error> error;
+  bool is_known = true;
   Offset first_offset{-1};
   std::uint64_t records = 0;
 };
+using HoldQuestions = std::vector<Result<WantedLog>>;
 
-void look_up_hold(ServiceContext& owner, const PartitionRoute& to, const HoldQuestion& asked,
-                  UniqueFunction<void(Hold)> done) {
-  const auto partition = replicated_partition(*owner.shard, to.group, to.id);
-  if (!partition) return done({partition.error()});
-  const PartitionState& state = (*partition)->state;
-  std::vector<PartitionProducer> next;
-  ProducerId from = asked.producer;
-  state.describe_producers(from, 1, next);
-  if (next.empty() || next.front().id != asked.producer || next.front().transaction_start.value < 0) return done({});
-  const Offset first = std::max(next.front().transaction_start, state.start_offset());
+Hold hold_in(const Result<WantedLog>& asked, const LogFigures& log) {
+  if (log.error) return {log.error->code == Errc::unknown_topic};  // a deleted topic holds nothing back
+  if (log.transaction_start.value < 0) return {};
+  const Offset first = std::clamp(log.transaction_start, log.start, log.end);
   // Pending positions don't hide those of other groups.
-  const std::int64_t records = asked.topic.name == kGroupsTopic ? 0 : state.end_offset().value - first.value;
-  done({std::nullopt, first, static_cast<std::uint64_t>(records)});
+  const std::int64_t records = is_groups_topic(asked->id.topic) ? 0 : log.end.value - first.value;
+  return {true, first, static_cast<std::uint64_t>(records)};
 }
 
-std::vector<HoldQuestion> hold_questions(const std::vector<TransactionDescription>& transactions) {
-  std::vector<HoldQuestion> questions;
+HoldQuestions hold_questions(const ServiceContext& context, const std::vector<TransactionDescription>& transactions) {
+  HoldQuestions questions;
   for (const TransactionDescription& one : transactions)
     for (const TransactionPart& part : one.partitions)
-      questions.push_back({{part.topic, {}}, part.partition, one.producer.id});
+      questions.push_back(context.route({part.topic, {}}, part.partition).map([&](const PartitionRoute& to) {
+        return WantedLog{to.group, to.id, one.producer.id};
+      }));
   return questions;
+}
+
+void look_up_holds(ServiceContext& context, const HoldQuestions& questions,
+                   UniqueFunction<void(const std::vector<Hold>&)> done) {
+  ask_routed_figures(context, questions, {.limit = kHoldsLimit},
+                     [questions, done = std::move(done)](const std::vector<LogFigures>& logs) mutable {
+                       std::vector<Hold> holds;
+                       holds.reserve(logs.size());
+                       for (std::size_t nth = 0; nth < logs.size(); ++nth)
+                         holds.push_back(hold_in(questions[nth], logs[nth]));
+                       done(holds);
+                     });
 }
 
 native::pb::TransactionDescription summary_of_transaction(const TransactionDescription& transaction,
@@ -72,6 +75,7 @@ native::pb::TransactionDescription summary_of_transaction(const TransactionDescr
   told.set_timeout_ms(static_cast<std::uint64_t>(transaction.timeout.count()));
   told.set_partition_count(static_cast<std::uint32_t>(holds.size()));
   for (const Hold& hold : holds) told.set_held_back(told.held_back() + hold.records);
+  told.set_incomplete(!std::ranges::all_of(holds, &Hold::is_known));
   return told;
 }
 
@@ -88,6 +92,7 @@ void add_largest_holds(const std::vector<TransactionPart>& parts, std::span<cons
     told.set_partition(partition);
     told.set_first_offset(holds[nth].first_offset.value);
     told.set_held_back(holds[nth].records);
+    told.set_unknown(!holds[nth].is_known);
   }
 }
 
@@ -116,7 +121,7 @@ void Inspection::transactions(const CallerPtr& caller, std::string_view find,
     });
     const std::size_t total = list.transactions.size();
     keep_oldest(list.transactions);
-    std::vector<HoldQuestion> questions = hold_questions(list.transactions);
+    const HoldQuestions questions = hold_questions(context_, list.transactions);
     auto answer = [alive, total, now = access_.now(), list = std::move(list),
                    done = std::move(done)](const std::vector<Hold>& holds) mutable {
       native::pb::TransactionList told;
@@ -128,7 +133,7 @@ void Inspection::transactions(const CallerPtr& caller, std::string_view find,
       }
       if (!alive.expired()) done(std::move(told));
     };
-    ask_leaders<HoldQuestion, Hold>(context_, std::move(questions), kHoldsLimit, look_up_hold, std::move(answer));
+    look_up_holds(context_, questions, std::move(answer));
   };
   checked_transactions(context_).list(caller, unfinished_transactions(), std::move(measure));
 }
@@ -145,7 +150,7 @@ void Inspection::transaction(const CallerPtr& caller, const std::string& id,
       add_largest_holds(one.partitions, holds, told);
       if (!alive.expired()) done(std::move(told));
     };
-    ask_leaders<HoldQuestion, Hold>(context_, hold_questions(found), kHoldsLimit, look_up_hold, std::move(answer));
+    look_up_holds(context_, hold_questions(context_, found), std::move(answer));
   };
   checked_transactions(context_).describe(caller, {id}, std::move(measure));
 }

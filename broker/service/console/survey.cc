@@ -6,11 +6,12 @@
 #include "broker/api/open_transactions.h"
 #include "broker/core/console/lag_cause.h"
 #include "broker/core/coordinator_topics.h"
+#include "broker/core/spread.h"
 #include "broker/core/stored_values.h"
 #include "broker/core/telemetry_share.h"
-#include "broker/service/ask_leaders.h"
 #include "broker/service/console/queue_survey.h"
 #include "broker/service/records/batch_reads.h"
+#include "broker/service/records/log_figures.h"
 #include "broker/service/shard_services.h"
 
 namespace sluice::broker {
@@ -20,28 +21,33 @@ constexpr Millis kGoodFor{1'800}, kGoodDespiteNewTopics{250}, kRoundLimit{1'000}
 constexpr Millis kWatchedFor = std::chrono::minutes(15);
 constexpr std::size_t kMostTimesARound = 32, kMostRecordTimes = 20'000;
 
-/// The partitions of one shard. It goes there and back, so one thread uses it at a time.
-struct ShardPart {
-  struct Item {
-    std::size_t place;
-    RaftGroupId group;
-    PartitionId id;
-    PartitionFigures figures = {};
-  };
-  std::vector<Item> items;
-  ShardId origin;
-  UniqueFunction<void(std::vector<Item>)> done;
+PartitionFigures surveyed_partition(const LogFigures& log) {
+  // A leader that has started again has another term.
+  const auto node = static_cast<std::uint32_t>(log.told_by.value);
+  return {.start = log.start.value,
+          .end = log.end.value,
+          .bytes = log.bytes,
+          .appended_bytes = log.appended_bytes,
+          .newest_ms = log.newest_ms,
+          .uncommitted_tail = log.end.value - log.committed_end.value,
+          .stable = log.stable.value,
+          .open_producer = log.oldest ? log.oldest->producer.id : ProducerId(-1),
+          .outdated = log.outdated,
+          .counter = node == 0 ? 0 : (node << 20) + static_cast<std::uint32_t>(log.term.value)};
+}
 
-  static void look_from(std::size_t first, ServiceContext& shard, std::unique_ptr<ShardPart> part) {
-    const std::size_t end = std::min(first + kAskedAtOnce, part->items.size());
-    for (Item& item : std::span(part->items).subspan(first, end - first))
-      item.figures = figures_of_partition(shard, item.group, item.id);
-    const ShardId next = end < part->items.size() ? shard.id : part->origin;
-    shard.post(next, [end, part = std::move(part)](ServiceContext& there) mutable {
-      end < part->items.size() ? look_from(end, there, std::move(part)) : part->done(std::move(part->items));
-    });
-  }
-};
+void set_shares_of_fullest(const ClusterView& view, Figures& figures) {
+  const pb::NodeFigures* const fullest = has_spread_groups(view) ? totals_of(figures).fullest : nullptr;
+  if (fullest == nullptr) return;
+  const auto is_there = [&](const PartitionPlacement& placed) {
+    const GroupRow* const row = view.group_row(placed.group);
+    return row == nullptr || row->names(NodeId(fullest->id()));
+  };
+  for (TopicFigures& sums : figures.topics)
+    if (const TopicInfo* const topic = view.find(sums.id); topic != nullptr && !topic->partitions.empty())
+      sums.share_of_fullest = static_cast<double>(std::ranges::count_if(topic->partitions, is_there)) /
+                              static_cast<double>(topic->partitions.size());
+}
 
 GroupFigures group_of(const pb::CoordinatedGroup& told) {
   GroupFigures group{told.id(), told.state()};
@@ -69,7 +75,7 @@ GroupFigures group_of(const pb::CoordinatedGroup& told) {
 
 struct Survey::Round {
   Figures figures;
-  std::set<RaftGroupId> with_memory;  ///< groups that other nodes lead
+  std::set<RaftGroupId> with_memory;  ///< below level 2: groups that other nodes lead
   CountedWorkers workers;
   std::size_t missing = 0;
   Clock::TimerId timer = 0;
@@ -124,46 +130,39 @@ void Survey::begin_round() {
   round->timer = context_.clock.call_after(kRoundLimit + Millis(100), [this, alive = std::weak_ptr(alive_), round] {
     if (!alive.expired()) add_up(round);
   });
-  ask_shards(round);
+  ask_logs(round);
   ask_leaders(round);
   ask_nodes(round);
   ask_transactions(round);
   ask_queues(round);
 }
 
-void Survey::ask_shards(const RoundPtr& round) {
+void Survey::ask_logs(const RoundPtr& round) {
   Figures& figures = round->figures;
-  std::vector<std::vector<ShardPart::Item>> by_shard(context_.shard_count);
+  std::vector<WantedLog> logs;
   figures.topics.reserve(context_.view.topics().size());
-  std::uint32_t place = 0;
   for (const auto& [name, topic] : context_.view.topics()) {
     if (topic.phase != TopicPhase::live) continue;
     const bool memory = topic.settings.storage == TopicStorage::memory;
+    const auto place = static_cast<std::uint32_t>(logs.size());
     figures.topics.push_back(
         {name, topic.id, topic.internal, memory, place, static_cast<std::uint32_t>(topic.partitions.size())});
     figures.topics.back().lacks_size = lacks_telemetry_size(topic);
     PartitionIndex index(0);
     for (const PartitionPlacement& partition : topic.partitions) {
-      if (memory && context_.view.leadership(partition.group).leader != context_.options.node)
+      if (memory && context_.view.level() < kLevelOfGroupRows &&
+          context_.view.leadership(partition.group).leader != context_.options.node)
         round->with_memory.insert(partition.group);
-      else
-        by_shard[context_.shard_of(partition.group).value].push_back({place, partition.group, {topic.id, index}});
-      ++place;
+      logs.push_back({partition.group, {topic.id, index}});
       index = index.next();
     }
   }
-  figures.partitions.resize(place);
-  for (std::uint32_t shard = 0; shard < context_.shard_count; ++shard) {
-    auto part =
-        std::make_unique<ShardPart>(std::move(by_shard[shard]), context_.id,
-                                    part_of(round, [](Figures& into, const std::vector<ShardPart::Item>& items) {
-                                      for (const ShardPart::Item& item : items)
-                                        into.partitions[item.place] = item.figures;
-                                    }));
-    context_.post(ShardId(shard), [part = std::move(part)](ServiceContext& there) mutable {
-      ShardPart::look_from(0, there, std::move(part));
-    });
-  }
+  figures.partitions.resize(logs.size());
+  ask_log_figures(context_, std::move(logs), {.limit = kRoundLimit, .with_newest = true, .also_unserved = true},
+                  part_of(round, [](Figures& into, const std::vector<LogFigures>& told) {
+                    for (std::size_t nth = 0; nth < told.size(); ++nth)
+                      if (!told[nth].error) into.partitions[nth] = surveyed_partition(told[nth]);
+                  }));
 }
 
 void Survey::ask_leaders(const RoundPtr& round) {
@@ -247,6 +246,7 @@ void Survey::add_up(const RoundPtr& round) {
   std::ranges::sort(figures.nodes, {}, &pb::NodeFigures::id);
   std::ranges::sort(figures.groups, {}, &GroupFigures::id);
   figures.add_up();
+  set_shares_of_fullest(context_.view, figures);
   if (latest_) figures.compare_with(*latest_);
   figures.requires_login = context_.auth.policy().login;
   for (const auto& [name, user] : context_.auth.users())
@@ -378,8 +378,10 @@ void Survey::sample(const Figures& figures) {
   decltype(trends_) trends;
   for (const GroupFigures& group : figures.groups) {
     const std::uint64_t lag = group.lag();
-    if (lag == 0) continue;
     const auto before = trends_.find(group.id);
+    // A part of the lag says nothing about the trend.
+    if (!group.has_all_ends() && before != trends_.end()) trends.insert(*before);
+    if (lag == 0 || !group.has_all_ends()) continue;
     trends.emplace(
         group.id,
         Trend{lag, before != trends_.end() && lag > before->second.lag ? before->second.growing_minutes + 1 : 0});

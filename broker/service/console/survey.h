@@ -1,9 +1,9 @@
 // Collects the figures of the cluster: when somebody asks and the last ones are old, and once a minute for the history.
 // While records flow in a cluster of moderate size, it also does so every five seconds for the recent history.
 //
-// Every node has every partition, so topics are looked at here, 256 partitions a turn. Leaders tell their consumer groups,
-// queues and memory topics, and each node tells its own state. Invariants: one round runs at a time, and all viewers share it.
-// A part that is missing after a second is left out. Owner: PlatformUnit, or the first shard of a node without one.
+// The figures of partitions come from records/log_figures.h. Leaders tell their consumer groups and
+// queues, and each node tells its own state. Invariants: one round runs at a time, and all viewers share it.
+// A part that is missing after a second is unknown. Owner: PlatformUnit, or the first shard of a node without one.
 // Thread safety: its owner's thread.
 #pragma once
 
@@ -44,7 +44,7 @@ class Survey {
   using Place = std::tuple<TopicId, std::int32_t, std::int64_t>;
 
   void begin_round();
-  void ask_shards(const RoundPtr& round);
+  void ask_logs(const RoundPtr& round);
   void ask_leaders(const RoundPtr& round);
   void ask_nodes(const RoundPtr& round);
   void ask_transactions(const RoundPtr& round);

@@ -55,7 +55,7 @@ bool GroupCoordinator::Group::lets_expire() const {
 
 GroupCoordinator::GroupCoordinator(GroupsOfShard& shard, Replica& replica, const Partition& partition)
     : shard_(shard),
-      replica_(replica),
+      raft_group_(replica.group()),
       records_(partition.latest),
       writer_(shard.context, replica, partition.state.id()),
       deadlines_(

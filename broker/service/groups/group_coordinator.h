@@ -55,7 +55,7 @@ class GroupCoordinator final : private GroupHost {
   void load();
   /// Answers everybody who waits. This node does not coordinate these groups any more.
   void stop(const Error& why);
-  RaftGroupId raft_group() const { return replica_.group(); }
+  RaftGroupId raft_group() const { return raft_group_; }
 
   // As in GroupApi.
   void join(const std::string& group, JoinRequest request, UniqueFunction<void(JoinReply)> done);
@@ -69,6 +69,8 @@ class GroupCoordinator final : private GroupHost {
                              UniqueFunction<void(CommitReply)> done);
   OffsetsReply offsets(const OffsetsRequest& request);
   std::vector<ListedGroup> list() const;
+  /// The topics for which lags() needs the ranges.
+  TopicsRead topics_read() const;
   GroupLags lags(const LogRanges& ranges);
   std::vector<GroupStanding> standings();
   GroupDescription describe(const std::string& group);
@@ -185,7 +187,7 @@ class GroupCoordinator final : private GroupHost {
                     std::vector<CoordinatorRow>& rows);
 
   GroupsOfShard& shard_;
-  Replica& replica_;
+  const RaftGroupId raft_group_;  ///< its replica may be destroyed a step before this object
   const std::shared_ptr<const LatestRecords> records_;
   RowWriter writer_;
   Groups groups_;

@@ -6,6 +6,7 @@
 
 #include "broker/service/groups/group_coordinator.h"
 #include "broker/service/groups/share_groups.h"
+#include "broker/shard/shard.h"
 #include "protocol/base/log.h"
 
 namespace sluice::broker {
@@ -222,8 +223,9 @@ void GroupCoordinator::expire_group(const std::string& group, std::string_view k
 }
 
 bool GroupCoordinator::expire_some() {
-  if (stopped_) return false;
-  const std::int64_t now = std::min(wall_ms(), replica_.group_time_ms());
+  const Replica* const replica = shard_.context.shard->replica(raft_group_);
+  if (stopped_ || replica == nullptr) return false;
+  const std::int64_t now = std::min(wall_ms(), replica->group_time_ms());
   std::vector<CoordinatorRow> rows;
   std::size_t looked = 0;
   const auto pending = writer_.pending_keys();

@@ -70,8 +70,9 @@ GroupSigns GroupCoordinator::signs(const std::string& group, const LogRanges& ra
   if (at == groups_.end()) return told;
   const auto is_unknown = [&](const std::string& topic, PartitionIndex index) {
     const auto id = topic_with(topic, index);
-    const auto range = id ? ranges.find({*id, index}) : ranges.end();
-    if (range == ranges.end() || range->second.start == range->second.end) return false;
+    if (!id) return false;
+    if (const auto range = ranges.find({*id, index}); range != ranges.end() && range->second.start == range->second.end)
+      return false;
     const auto position = committed(group, topic, index);
     return !position || !is_current(topic, *position);
   };
@@ -108,7 +109,21 @@ std::vector<ListedGroup> GroupCoordinator::list() const {
   return groups;
 }
 
+TopicsRead GroupCoordinator::topics_read() const {
+  TopicsRead read;
+  records_->for_each(all_offsets_prefix(), "", [&](std::string_view key, const LatestRecord&) {
+    if (const auto of = parse_offset_key(key)) read.names.insert(std::string(of->topic));
+    return true;
+  });
+  for (const auto& [id, group] : groups_)
+    for (const GroupDescription::Member& member : group.describe().members)
+      for (const TopicPartitions& topic : parse_assignment(member.assignment).value_or(std::vector<TopicPartitions>()))
+        read.names.insert(topic.topic);
+  return read;
+}
+
 GroupLags GroupCoordinator::lags(const LogRanges& ranges) {
+  std::map<std::string, std::size_t> unknown_ends;  // by group
   LagSum sum(wall_ms());
   std::string group, topic;
   bool is_read = false;
@@ -116,8 +131,6 @@ GroupLags GroupCoordinator::lags(const LogRanges& ranges) {
     const auto of = parse_offset_key(key);
     const auto offset = decode_offset(record.value, record.headers);
     if (!of || !offset || !is_current(of->topic, *offset)) return true;
-    const auto range = ranges.find({shard_.context.view.find(of->topic)->id, of->partition});
-    if (range == ranges.end()) return true;
     if (of->group != group || of->topic != topic) {
       group = of->group;
       topic = of->topic;
@@ -125,13 +138,21 @@ GroupLags GroupCoordinator::lags(const LogRanges& ranges) {
       is_read = there == groups_.end() || there->second.member_count() == 0 || there->second.reads(topic);
     }
     // A group that has left a topic is not behind in it.
-    if (is_read) sum.add(*of, *offset, range->second);
+    if (!is_read) return true;
+    const auto range = ranges.find({shard_.context.view.find(of->topic)->id, of->partition});
+    if (range == ranges.end())
+      ++unknown_ends[group];
+    else
+      sum.add(*of, *offset, range->second);
     return true;
   });
   GroupLags all = sum.take();
-  for (const ListedGroup& listed : list())
-    if (GroupSigns one = signs(listed.id, ranges); one.muted + one.restarts + one.unknown_lags > 0)
-      all.signs.push_back(std::move(one));
+  for (const ListedGroup& listed : list()) {
+    GroupSigns one = signs(listed.id, ranges);
+    if (const auto unknown = unknown_ends.find(listed.id); unknown != unknown_ends.end())
+      one.unknown_lags += unknown->second;
+    if (one.muted + one.restarts + one.unknown_lags > 0) all.signs.push_back(std::move(one));
+  }
   return all;
 }
 

@@ -4,8 +4,7 @@
 #include <tuple>
 #include <utility>
 
-#include "broker/group/replica.h"
-#include "broker/shard/shard.h"
+#include "broker/service/records/log_figures.h"
 
 namespace sluice::broker {
 
@@ -22,26 +21,25 @@ void GroupLags::add(GroupLags more) {
   for (; topics.size() > kMostTopics; topics.pop_back()) other_records += topics.back().records;
 }
 
-void collect_log_ranges(ServiceContext& context, UniqueFunction<void(std::shared_ptr<const LogRanges>)> done) {
-  struct Call {
-    std::shared_ptr<LogRanges> all = std::make_shared<LogRanges>();
-    unsigned waiting = 0;
-    UniqueFunction<void(std::shared_ptr<const LogRanges>)> done;
-  };
-  auto call = std::make_shared<Call>();
-  call->waiting = context.shard_count;
-  call->done = std::move(done);
-  for (std::uint32_t shard = 0; shard < context.shard_count; ++shard)
-    context.post(ShardId(shard), [call, asker = context.id](ServiceContext& there) {
-      std::vector<std::pair<PartitionId, LogRange>> own;
-      for (const auto& replica : there.shard->replicas())
-        for (const auto& [id, partition] : replica->partitions())
-          own.emplace_back(id, LogRange{partition->state.start_offset(), partition->state.committed_end(), id.topic});
-      there.post(asker, [call, own = std::move(own)](ServiceContext&) {
-        call->all->insert(own.begin(), own.end());
-        if (--call->waiting == 0) call->done(std::move(call->all));
-      });
-    });
+void collect_log_ranges(ServiceContext& context, const std::optional<std::set<std::string>>& topics,
+                        UniqueFunction<void(std::shared_ptr<const LogRanges>)> done) {
+  // A silent leader must not use up the time of the whole page of metrics.
+  constexpr LogFigureOptions kOptions{.limit = Millis(2'000), .leaders_limit = Millis(1'000), .also_unserved = true};
+  std::vector<WantedLog> logs;
+  for (const auto& [name, topic] : context.view.topics()) {
+    if (topics && !topics->contains(name)) continue;
+    for (PartitionIndex index(0); const PartitionPlacement& placed : topic.partitions) {
+      logs.push_back({placed.group, {topic.id, index}});
+      index = index.next();
+    }
+  }
+  ask_log_figures(context, logs, kOptions, [logs, done = std::move(done)](const std::vector<LogFigures>& told) mutable {
+    auto ranges = std::make_shared<LogRanges>();
+    for (std::size_t nth = 0; nth < logs.size(); ++nth)
+      if (!told[nth].error)
+        ranges->emplace(logs[nth].id, LogRange{told[nth].start, told[nth].committed_end, logs[nth].id.topic});
+    done(std::move(ranges));
+  });
 }
 
 void LagSum::add(const OffsetKey& key, const CommittedOffset& offset, const LogRange& range) {

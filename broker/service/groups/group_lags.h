@@ -4,6 +4,7 @@
 
 #include <map>
 #include <memory>
+#include <set>
 
 #include "broker/api/group_api.h"
 #include "broker/api/group_lags.h"
@@ -31,8 +32,15 @@ struct LogRange {
 };
 using LogRanges = std::map<PartitionId, LogRange>;
 
-/// Collects the range of every partition on this node. `done` is called on this shard, never inside this call.
-void collect_log_ranges(ServiceContext& context, UniqueFunction<void(std::shared_ptr<const LogRanges>)> done);
+struct TopicsRead {
+  std::optional<Error> error;
+  std::set<std::string> names = {};
+};
+
+/// Collects the ranges of these topics' partitions; nullopt: of all topics. An unknown range is left out. `done` is called
+/// on this shard, never inside this call.
+void collect_log_ranges(ServiceContext& context, const std::optional<std::set<std::string>>& topics,
+                        UniqueFunction<void(std::shared_ptr<const LogRanges>)> done);
 
 /// Adds up the positions of one coordinator. They come by group, and in a group by topic.
 class LagSum {

@@ -6,6 +6,7 @@
 #include <functional>
 
 #include "broker/core/coordinator_topics.h"
+#include "broker/core/spread.h"
 #include "broker/service/gather.h"
 #include "broker/service/groups/share_groups.h"
 #include "broker/service/records/verification.h"
@@ -329,15 +330,28 @@ void GroupService::lags(UniqueFunction<void(GroupLags)> done) {
         for (GroupLags& part : parts) all.add(std::move(part));
         waiting_times_.correct(std::move(all), std::move(done));
       });
-  collect_log_ranges(context_, [this, alive = std::weak_ptr(alive_),
-                                gather](const std::shared_ptr<const LogRanges>& ranges) {
+  auto compare = [this, alive = std::weak_ptr(alive_), gather](const std::shared_ptr<const LogRanges>& ranges) {
     if (alive.expired()) return;
     for (std::int32_t index = 0; index < kCoordinatorPartitions; ++index)
       ask_partition<GroupLags>(
           PartitionIndex(index),
           [ranges](GroupCoordinator& there, UniqueFunction<void(GroupLags)> answer) { answer(there.lags(*ranges)); },
           [gather, index](GroupLags part) { gather->take(static_cast<std::size_t>(index), std::move(part)); });
-  });
+  };
+  if (!has_spread_groups(context_.view)) return collect_log_ranges(context_, std::nullopt, std::move(compare));
+  // Other nodes have to tell the ranges, so this one asks only for the topics of its own groups.
+  const auto topics =
+      Gather<TopicsRead>::begin(context_.clock, kCoordinatorPartitions, kMostWaitForLags,
+                                [this, alive = std::weak_ptr(alive_), compare](std::vector<TopicsRead> parts) {
+                                  std::set<std::string> names;
+                                  for (TopicsRead& part : parts) names.merge(part.names);
+                                  if (!alive.expired()) collect_log_ranges(context_, std::move(names), compare);
+                                });
+  for (std::int32_t index = 0; index < kCoordinatorPartitions; ++index)
+    ask_partition<TopicsRead>(
+        PartitionIndex(index),
+        [](GroupCoordinator& there, UniqueFunction<void(TopicsRead)> answer) { answer(there.topics_read()); },
+        [topics, index](TopicsRead part) { topics->take(static_cast<std::size_t>(index), std::move(part)); });
 }
 
 void GroupService::standings(PartitionIndex partition, UniqueFunction<void(GroupStandings)> done) {

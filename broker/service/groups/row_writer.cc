@@ -4,7 +4,8 @@
 #include <unordered_map>
 #include <utility>
 
-#include "broker/group/replica.h"
+#include "broker/service/cluster/question_handlers.h"
+#include "broker/shard/shard.h"
 #include "protocol/base/check.h"
 
 namespace sluice::broker {
@@ -16,6 +17,9 @@ constexpr Nanos kMostBatchTime = std::chrono::seconds(5);
 std::size_t bytes_of(const CoordinatorRow& row) { return row.key.size() + (row.value ? row.value->size() : 0); }
 
 }  // namespace
+
+RowWriter::RowWriter(ServiceContext& context, const Replica& replica, const PartitionId& partition)
+    : context_(context), group_(replica.group()), partition_(partition) {}
 
 void RowWriter::write(Kind kind, std::vector<CoordinatorRow> rows, Done done, std::optional<Within> transaction) {
   CHECK(!rows.empty());
@@ -97,7 +101,9 @@ void RowWriter::send_batch(std::size_t first, const std::vector<const Coordinato
   AppendRequest request{partition_, *header, batch, false, std::move(appended)};
   if (transaction) request.verified = transaction->verified;
   ++batches_under_way_;
-  replica_.append(std::move(request));
+  Replica* const replica = context_.shard->replica(group_);
+  if (replica == nullptr) return request.done(fail(not_served(group_)));
+  replica->append(std::move(request));
 }
 
 void RowWriter::sent(std::size_t first, Result<void> outcome) {

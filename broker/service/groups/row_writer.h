@@ -38,8 +38,8 @@ class RowWriter {
     Verification verified;
   };
 
-  RowWriter(ServiceContext& context, Replica& replica, const PartitionId& partition)
-      : context_(context), replica_(replica), partition_(partition) {}
+  /// The writer may outlive the replica, so it keeps only the group's id.
+  RowWriter(ServiceContext& context, const Replica& replica, const PartitionId& partition);
 
   /// Writes the rows in their order. `done` is called when all of them are applied, or with the first error; never
   /// inside this call. `rows` must have some.
@@ -71,7 +71,7 @@ class RowWriter {
   void give_up(Kind kind, const Error& why);
 
   ServiceContext& context_;
-  Replica& replica_;
+  const RaftGroupId group_;
   const PartitionId partition_;
   std::deque<Write> writes_;  ///< a batch is under way unless this is empty; its writes come first
   std::size_t batches_under_way_ = 0;

@@ -2,6 +2,7 @@
 
 #include "broker/group/replica.h"
 #include "broker/service/ask_leaders.h"
+#include "broker/service/records/log_figures.h"
 #include "broker/service/records/part_questions.h"
 #include "broker/service/records/time_lookup.h"
 
@@ -13,6 +14,7 @@ constexpr Millis kEpochEndLimit{10'000};  // the request has no time-out
 OffsetService::OffsetService(ServiceContext& context) : context_(context) {
   context.offer(*this);
   add_part_handler(context);
+  add_figures_handler(context);
 }
 
 void OffsetService::list(std::vector<ListOffsetsPart> parts, Millis limit,

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "broker/service/ask_leaders.h"
+#include "broker/service/records/own_figures.h"
 #include "broker/shard/shard.h"
 #include "protocol/base/record_batch.h"
 
@@ -26,30 +27,42 @@ void describe_producers(ServiceContext& owner, const PartitionRoute& to, Produce
   });
 }
 
+PartitionDescription description_of_log(LogFigures log) {
+  return {std::move(log.error), log.start,         log.end,   log.bytes, log.newest_ms, {},
+          log.stable,           log.committed_end, log.oldest};
+}
+
 void describe_local(ServiceContext& owner, const PartitionRoute& to, const DescribePartitionPart& part,
                     UniqueFunction<void(PartitionDescription)> done) {
-  PartitionDescription result;
-  if (const auto local = replicated_partition(*owner.shard, to.group, to.id)) {
-    result.log_start_offset = (*local)->state.start_offset();
-    result.high_watermark = (*local)->state.end_offset();
-    result.last_stable_offset = (*local)->state.last_stable_offset();
-    result.committed_end = (*local)->state.committed_end();
-    result.oldest_transaction = (*local)->state.oldest_transaction();
-    result.size_bytes = owner.shard->replica(to.group)->size_bytes(**local);
-    if (part.with_newest) result.newest_ms = (*local)->newest_ms();
-    if (part.with_producers) return describe_producers(owner, to, ProducerId(0), std::move(result), std::move(done));
-  } else {
-    result.error = local.error();
-  }
-  done(std::move(result));
+  const WantedLog log{to.group, to.id};
+  PartitionDescription result =
+      description_of_log(read_own_figures(owner, std::span(&log, 1), {.with_newest = part.with_newest}, false).front());
+  if (result.error || !part.with_producers) return done(std::move(result));
+  describe_producers(owner, to, ProducerId(0), std::move(result), std::move(done));
 }
 
 }  // namespace
 
 void PartitionInfoService::describe(std::vector<DescribePartitionPart> parts, Millis limit,
                                     UniqueFunction<void(std::vector<PartitionDescription>)> done) {
-  ask_leaders<DescribePartitionPart, PartitionDescription>(context_, std::move(parts), limit, describe_local,
-                                                           std::move(done));
+  // Kafka's clients take a question about producers to the leader themselves.
+  if (std::ranges::any_of(parts, &DescribePartitionPart::with_producers))
+    return ask_leaders<DescribePartitionPart, PartitionDescription>(context_, std::move(parts), limit, describe_local,
+                                                                    std::move(done));
+  std::vector<Result<WantedLog>> routed;
+  routed.reserve(parts.size());
+  for (const DescribePartitionPart& part : parts)
+    routed.push_back(context_.route(part.topic, part.partition).map([](const PartitionRoute& to) {
+      return WantedLog{to.group, to.id};
+    }));
+  const bool with_newest = std::ranges::any_of(parts, &DescribePartitionPart::with_newest);
+  ask_routed_figures(context_, routed, {.limit = limit, .with_newest = with_newest},
+                     [done = std::move(done)](std::vector<LogFigures> logs) mutable {
+                       std::vector<PartitionDescription> results;
+                       results.reserve(logs.size());
+                       for (LogFigures& log : logs) results.push_back(description_of_log(std::move(log)));
+                       done(std::move(results));
+                     });
 }
 
 }  // namespace sluice::broker

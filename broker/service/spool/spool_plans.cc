@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <map>
 
+#include "broker/core/spread.h"
 #include "broker/group/queue_machine.h"
 #include "broker/service/spool/spool_mover.h"
 #include "broker/shard/shard.h"
@@ -62,8 +63,8 @@ std::size_t SpoolMover::most_jobs() const {
 }
 
 std::size_t SpoolMover::spare_runs() const {
-  // The controller's group has no queues, unless it is the only one.
-  const std::size_t groups = std::max<std::size_t>(site_.context.options.groups.size(), 2) - 1;
+  const std::size_t groups =
+      groups_sharing_budget(site_.context.view, site_.context.options.node, site_.context.options.groups.size());
   const std::size_t share = std::max<std::size_t>(site_.options().most_runs / groups, 1);
   std::size_t runs = site_.state().runs.size();
   for (const auto& [attached, queue] : site_.replica().queues().all())

@@ -5,6 +5,7 @@
 
 #include "broker/core/queues/board_figures.h"
 #include "broker/core/queues/job_intake.h"
+#include "broker/core/spread.h"
 #include "broker/group/queue_machine.h"
 #include "broker/group/replica.h"
 #include "broker/service/spool/spool.h"
@@ -19,8 +20,13 @@ constexpr Nanos kLeaderLooksEvery = LeaseClock::kLongestStep / 2;
 
 JobMemory& job_memory_of(QueuesOfShard& shard, RaftGroupId group) {
   const ServiceOptions& options = shard.context.options;
-  const std::size_t groups = std::max<std::size_t>(options.groups.size(), 2) - 1;  // without the controller
-  return shard.memory.try_emplace(group, JobMemory{options.queues.memory_bytes / groups}).first->second;
+  const std::size_t share =
+      options.queues.memory_bytes / groups_sharing_budget(shard.context.view, options.node, options.groups.size());
+  JobMemory& own = shard.memory[group];
+  // The node may have gained or lost groups since the others got their shares.
+  if (own.share_bytes != share)
+    for (auto& [other, memory] : shard.memory) memory.share_bytes = share;
+  return own;
 }
 
 }  // namespace

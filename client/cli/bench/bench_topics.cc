@@ -106,6 +106,10 @@ std::optional<std::map<std::int32_t, std::int64_t>> ends_of(const Session& sessi
   std::map<std::int32_t, std::int64_t> ends;
   for (std::size_t at = 0; at < told->partitions.size(); ++at) {
     const PartitionDescription& partition = told->partitions[at];
+    if (partition.error) {
+      session.complain(fmt::format("cannot read '{}'", topic), *partition.error);
+      return std::nullopt;
+    }
     if (partition.end_offset <= partition.start_offset) continue;
     ends[static_cast<std::int32_t>(at)] = partition.end_offset;
     records += static_cast<std::uint64_t>(partition.end_offset - partition.start_offset);

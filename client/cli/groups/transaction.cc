@@ -33,7 +33,7 @@ ordered_json transaction_json(const TransactionInfo& one) {
           {"age_ms", null_if_negative(one.age_ms)},
           {"timeout_ms", one.timeout_ms},
           {"partition_count", one.partition_count},
-          {"held_back", one.held_back}};
+          {"held_back", one.complete ? ordered_json(one.held_back) : ordered_json()}};
 }
 
 std::string transactions_json_text(const ordered_json& json) {
@@ -71,7 +71,8 @@ int list_transactions(Session& session, const TransactionVerbOptions& given) {
   std::vector<std::vector<std::string>> rows;
   for (const TransactionInfo& one : report->transactions)
     rows.push_back({visible(one.id), text_or_dash(one.owner), visible(one.state), age_text(one.age_ms),
-                    timeout_text(one), count_text(one.partition_count), count_text(one.held_back)});
+                    timeout_text(one), count_text(one.partition_count),
+                    (one.complete ? "" : "at least ") + count_text(one.held_back)});
   return session.print(
       table({{"ID"}, {"OWNER"}, {"STATE"}, {"AGE", true}, {"TIMEOUT", true}, {"PARTITIONS", true}, {"HELD BACK", true}},
             std::move(rows), session.terminal.colour_out));
@@ -82,12 +83,14 @@ std::string transaction_table(const TransactionInfo& one, bool colour) {
       "id         {}\nstate      {}\nowner      {}\nproducer   {}, epoch {}\ntimeout    {}\n", visible(one.id),
       visible(one.state), text_or_dash(one.owner), one.producer_id, one.producer_epoch, timeout_text(one));
   if (one.age_ms < 0) return text;
-  text += fmt::format("age        {}\nheld back  {} in {}\n", age_text(one.age_ms), count_of(one.held_back, "record"),
+  text += fmt::format("age        {}\nheld back  {} in {}\n", age_text(one.age_ms),
+                      (one.complete ? "" : "at least ") + count_of(one.held_back, "record"),
                       count_of(one.partition_count, "partition"));
   std::vector<std::vector<std::string>> rows;
   for (const TransactionInfo::Partition& part : one.partitions)
     rows.push_back({visible(part.topic), std::to_string(part.partition),
-                    part.first_offset < 0 ? "-" : std::to_string(part.first_offset), count_text(part.held_back)});
+                    part.first_offset < 0 ? "-" : std::to_string(part.first_offset),
+                    part.known ? count_text(part.held_back) : "?"});
   if (rows.empty()) return text;
   return text + "\n" +
          table({{"TOPIC"}, {"PARTITION", true}, {"FIRST OFFSET", true}, {"HELD BACK", true}}, std::move(rows), colour);
@@ -106,7 +109,7 @@ int describe_transaction(Session& session, const TransactionVerbOptions& given) 
     json["partitions"].push_back({{"topic", part.topic},
                                   {"partition", part.partition},
                                   {"first_offset", null_if_negative(part.first_offset)},
-                                  {"held_back", part.held_back}});
+                                  {"held_back", part.known ? ordered_json(part.held_back) : ordered_json()}});
   return session.print(transactions_json_text(json));
 }
 

@@ -42,12 +42,26 @@ bool opens_json(std::string_view line) {
          (line.find_first_not_of("{[ ") == std::string_view::npos || line[line.find_first_not_of("{[ ")] == '"');
 }
 
-/// The sum of the end offsets of all partitions.
-std::uint64_t ends_of(const TopicDescription& told) {
-  std::uint64_t ends = 0;
-  for (const PartitionDescription& partition : told.partitions)
-    ends += static_cast<std::uint64_t>(partition.end_offset);
-  return ends;
+struct Arrivals {
+  std::uint64_t records = 0;
+  std::optional<Error> gap;  ///< why a partition is left out
+};
+
+/// Adds up how far the ends of the partitions have moved.
+Arrivals arrivals_between(std::vector<PartitionDescription> before, const std::vector<PartitionDescription>& now) {
+  Arrivals came;
+  before.resize(now.size());
+  for (std::size_t nth = 0; nth < now.size(); ++nth) {
+    const PartitionDescription& then = before[nth];
+    // A follower may not have had a new partition yet, which was empty.
+    if (then.error && then.error->code != ErrorCode::unknown_topic)
+      came.gap = then.error;
+    else if (now[nth].error)
+      came.gap = now[nth].error;
+    else
+      came.records += static_cast<std::uint64_t>(now[nth].end_offset - then.end_offset);
+  }
+  return came;
 }
 
 /// One run of the verb.
@@ -100,7 +114,7 @@ class Producing {
   std::uint64_t last_line_ = 0;  ///< number of the last line that was sent
   std::uint64_t too_old_ = 0;    ///< records that retention will delete soon
   bool told_unknown_ = false, told_returns_ = false, told_due_time_ = false;
-  std::uint64_t end_before_ = 0;
+  std::vector<PartitionDescription> partitions_before_;
 };
 
 int Producing::check_flags() {
@@ -183,7 +197,7 @@ int Producing::look_at_topic(Client& client) {
   if (given_.partition && *given_.partition >= static_cast<std::int64_t>(told->partitions.size()))
     return session_.complain(fmt::format("'{}' has no partition {}", given_.topic, *given_.partition),
                              fmt::format("its partitions are 0 to {}", told->partitions.size() - 1));
-  end_before_ = ends_of(*told);
+  partitions_before_ = told->partitions;
   retention_ = retention_of(*told);
   for (const SettingInfo& setting : told->settings)
     if (setting.name == "max.message.bytes") {
@@ -399,13 +413,13 @@ std::optional<std::uint64_t> Producing::missing(Client& client) {
   while (true) {
     const std::uint64_t notices = client.statistics().notices;
     auto told = client.admin().describe_topic(given_.topic, session_.timeout()).get();
-    if (!told) {
-      session_.complain(fmt::format("it is not known whether all {} came in", count_of(sent, "record")), told.error());
+    const Arrivals came = told ? arrivals_between(partitions_before_, told->partitions) : Arrivals{0, told.error()};
+    if (told && came.records + notices >= sent) return notices;
+    if (!told || std::chrono::steady_clock::now() >= deadline) {
+      if (!came.gap) return sent - came.records;
+      session_.complain(fmt::format("it is not known whether all {} came in", count_of(sent, "record")), *came.gap);
       return std::nullopt;
     }
-    const std::uint64_t came = ends_of(*told) - end_before_;
-    if (came + notices >= sent) return notices;
-    if (std::chrono::steady_clock::now() >= deadline) return sent - came;
     std::this_thread::sleep_for(kLookAgain);
   }
 }

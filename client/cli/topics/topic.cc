@@ -110,7 +110,7 @@ void note_of_old(const Session& session, const Admin& admin, const TopicOptions&
       change == changes.end() || !change->value ? -1 : std::strtoll(change->value->c_str(), nullptr, 10);
   if (ms < 0) return;
   const auto told = admin.describe_topic(given.name, session.timeout()).get();
-  if (!told || told->topic.memory || retention_of(*told).compacts) return;
+  if (!told || first_unknown(*told) != nullptr || told->topic.memory || retention_of(*told).compacts) return;
   Ranges ranges;
   for (std::size_t at = 0; at < told->partitions.size(); ++at)
     ranges[static_cast<std::int32_t>(at)] = {told->partitions[at].start_offset, told->partitions[at].end_offset};
@@ -215,7 +215,7 @@ int remove(Session& session, const TopicOptions& given) {
     if (!told) return session.complain(fmt::format("cannot delete the topic '{}'", name), told.error());
     warn_of_unfinished_jobs(session, admin, name, "they are deleted with the topic");
     question += fmt::format("{}'{}' with {}", question.empty() ? "Delete " : ", ", name,
-                            at_most_if(retention_of(*told).compacts) + count_of(records_of(*told), "record"));
+                            bound_of_records(*told) + count_of(records_of(*told), "record"));
   }
   if (!session.may_destroy(given.yes, question + "?")) return kFailed;
   for (const std::string& name : given.names) {

@@ -100,4 +100,14 @@ std::uint64_t records_of(const TopicDescription& told) {
   return records;
 }
 
+const Error* first_unknown(const TopicDescription& told) {
+  for (const PartitionDescription& partition : told.partitions)
+    if (partition.error) return &*partition.error;
+  return nullptr;
+}
+
+std::string bound_of_records(const TopicDescription& told) {
+  return first_unknown(told) != nullptr ? "at least " : at_most_if(retention_of(told).compacts);
+}
+
 }  // namespace sluice::cli

@@ -38,6 +38,10 @@ std::string age_text(std::int64_t ms);
 /// `log` or `memory`
 const char* storage_of(const TopicInfo& topic);
 std::uint64_t records_of(const TopicDescription& told);
+/// The error of the first partition whose figures are unknown; nullptr: there is none.
+const Error* first_unknown(const TopicDescription& told);
+/// The words before records_of(): "at least ", "at most " or none.
+std::string bound_of_records(const TopicDescription& told);
 /// The words before a count of records. It counts offsets, and compaction leaves some of them without a record.
 inline std::string at_most_if(bool compacts) { return compacts ? "at most " : ""; }
 

@@ -16,7 +16,8 @@ namespace {
 
 constexpr NoHandle kNoGroupAdmin{"Admin", "Client::admin()"};
 
-/// One list_groups() call. Each node lists the groups that it coordinates. The loop's thread.
+/// One list_groups() call. Each node lists the groups that it coordinates. A coordinator that moves meanwhile may be
+/// in no list, so the call ends only when the leaders have stayed the same. The loop's thread.
 struct AskingGroups : std::enable_shared_from_this<AskingGroups> {
   void ask() {
     core->cluster.ask(
@@ -25,6 +26,9 @@ struct AskingGroups : std::enable_shared_from_this<AskingGroups> {
           if (!answer) return self->done(answer.error());
           pb::LayoutReply reply;
           if (auto parsed = parse_header(*answer, reply); !parsed) return self->done(to_public(parsed.error()));
+          if (!self->leaders.empty() && self->leaders == reply.group_leaders()) return self->finish();
+          self->leaders = reply.group_leaders();
+          self->is_of_cluster = reply.nodes_size() > 1;
           for (const std::int32_t leader : reply.group_leaders()) self->nodes.emplace(leader);
           if (self->nodes.contains(NodeId()))
             return self->done(make_error(ErrorCode::not_ready, "some groups have no coordinator at the moment", true));
@@ -32,12 +36,14 @@ struct AskingGroups : std::enable_shared_from_this<AskingGroups> {
           self->ask_next();
         });
   }
+  void finish() {
+    std::vector<GroupInfo> all;
+    all.reserve(groups.size());
+    for (auto& [name, group] : groups) all.push_back(std::move(group));
+    done(std::move(all));
+  }
   void ask_next() {
-    if (nodes.empty()) {
-      std::vector<GroupInfo> all;
-      for (auto& [name, group] : groups) all.push_back(std::move(group));
-      return done(std::move(all));
-    }
+    if (nodes.empty()) return is_of_cluster && !leaders.empty() ? ask() : finish();
     // The node may have died a moment ago. Then the list begins again, with the new coordinators.
     const NodeId node = nodes.extract(nodes.begin()).value();
     const SteadyTime until =
@@ -48,6 +54,7 @@ struct AskingGroups : std::enable_shared_from_this<AskingGroups> {
                         if (!answer && answer.error().retriable && until < self->deadline) {
                           self->patience *= 2;
                           self->nodes.clear();
+                          self->leaders.clear();
                           return self->ask();
                         }
                         if (!answer) return self->done(answer.error());
@@ -64,6 +71,8 @@ struct AskingGroups : std::enable_shared_from_this<AskingGroups> {
   SteadyTime deadline;
   UniqueFunction<void(Result<std::vector<GroupInfo>>)> done;
   Nanos patience = std::chrono::seconds(1);
+  std::vector<std::int32_t> leaders = {};  ///< of the Raft groups, when the nodes were chosen
+  bool is_of_cluster = false;
   std::set<NodeId> nodes = {};  ///< that are still to be asked
   std::map<std::string, GroupInfo> groups = {};
 };

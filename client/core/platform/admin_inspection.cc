@@ -56,8 +56,9 @@ Result<std::vector<TopicSchema>> topic_schemas_of(const native::pb::Schemas& tol
 TransactionInfo transaction_info_of(const native::pb::TransactionDescription& told) {
   TransactionInfo info{told.id(),       told.state(),  told.owner(),      told.producer_id(),     told.producer_epoch(),
                        told.start_ms(), told.age_ms(), told.timeout_ms(), told.partition_count(), told.held_back()};
+  info.complete = !told.incomplete();
   for (const auto& one : told.partitions())
-    info.partitions.push_back({one.topic(), one.partition(), one.first_offset(), one.held_back()});
+    info.partitions.push_back({one.topic(), one.partition(), one.first_offset(), one.held_back(), !one.unknown()});
   return info;
 }
 

@@ -62,6 +62,7 @@ struct TransactionInfo {
     std::int32_t partition = 0;
     std::int64_t first_offset = -1;  ///< -1 = the transaction has no open record here
     std::uint64_t held_back = 0;     ///< the offsets from there to the end
+    bool known = true;               ///< false = its leader has not answered
   };
   std::string id = {};
   std::string state = {};  ///< `empty`, `open`, `committing`, `aborting`, `committed` or `aborted`
@@ -74,6 +75,7 @@ struct TransactionInfo {
   std::uint32_t partition_count = 0;
   std::uint64_t held_back = 0;             ///< in all partitions
   std::vector<Partition> partitions = {};  ///< the 2,000 that hold back most; lists have none
+  bool complete = true;                    ///< false = `held_back` lacks a partition
 };
 /// The answer of Admin::list_transactions().
 struct TransactionReport {

@@ -15,14 +15,14 @@ interface Transaction {
   age_ms: number | null;
   timeout_ms: number;
   partition_count: number;
-  held_back: number;
+  held_back: number | null;
 }
 
 interface HeldPartition {
   topic: string;
   partition: number;
   first_offset: number | null;
-  held_back: number;
+  held_back: number | null;
 }
 
 const ageOf = ({ age_ms }: Transaction): string => (age_ms === null ? "-" : duration(age_ms));
