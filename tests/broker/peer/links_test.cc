@@ -17,15 +17,17 @@ struct LinkedNode {
   LinkedNode(sim::SimNetwork& network, LinkOptions options)
       : owner(network.scheduler().new_owner()),
         clock(network.scheduler(), owner),
-        links(options, {clock, host}, [&network, this](const std::string& address, int port, ShardId, auto done) {
-          network.connect(owner, address, port, std::move(done));
-          return UniqueFunction<void()>();
-        }) {
+        links(options, {clock, host, &service},
+              [&network, this](const std::string& address, int port, ShardId, auto done) {
+                network.connect(owner, address, port, std::move(done));
+                return UniqueFunction<void()>();
+              }) {
     links.set_peer(options.self == NodeId(1) ? PeerAddress{NodeId(2)} : PeerAddress{NodeId(1), 1, "first", 1});
   }
   const sim::OwnerId owner;
   sim::SimClock clock;
   RecordingHost host;
+  CountingService service;
   Links links;
 };
 
@@ -75,6 +77,15 @@ TEST_F(TwoNodes, OneBeatCarriesAllGroups) {
   ASSERT_EQ(one_.host.received.size(), 4U);
   EXPECT_EQ(one_.host.received[1].message.prev_index, LogIndex(40));
   EXPECT_EQ(one_.host.received[1].message.from, NodeId(2));
+}
+
+TEST_F(TwoNodes, ALinkWithoutHeartbeatsBeatsSlowly) {
+  two_.host.beats.push_back({kShared, message(Kind::append, 1)});
+  run(25ms);
+  one_.service.beats = two_.service.beats = 0;
+  run(10s);
+  EXPECT_EQ(one_.service.beats, 200);
+  EXPECT_EQ(two_.service.beats, 40);
 }
 
 TEST_F(TwoNodes, AVoteOvertakesALargeEntry) {
@@ -184,6 +195,19 @@ TEST_F(TwoNodes, OtherClustersAndRemovedNodesAreRefused) {
   for (int look = 0; look < 100; ++look, run(10ms))
     ASSERT_FALSE(stranger.links.reachable(NodeId(1), kShared) || one_.links.reachable(NodeId(3), kShared));
   EXPECT_TRUE(two_.links.reachable(NodeId(1), kShared));
+}
+
+TEST_F(TwoNodes, ARemovedNodeIsToldSoWhateverItsShards) {
+  LinkOptions large = options(3);
+  large.shards = 8;
+  LinkedNode removed(network_, large);
+  run();
+  one_.links.set_peer({.id = NodeId(3), .removed = true});
+  one_.links.set_peer({NodeId(3), 8});  // an old row is replayed
+  run();
+  EXPECT_GT(removed.service.dismissals, 0);
+  EXPECT_EQ(one_.links.linked().size(), 1U);
+  EXPECT_TRUE(one_.links.unlinked().empty());
 }
 
 TEST_F(TwoNodes, ANewNodeMayBeFasterThanItsRow) {

@@ -36,4 +36,24 @@ struct RecordingHost final : PeerHost {
   std::optional<Result<CopyAnswer>> copy;  ///< none: questions get no answer
 };
 
+/// The services of a node with one shard. They count what the links tell them.
+struct CountingService final : PeerService {
+  NodeReport report() override { return {}; }
+  void take_report(NodeId, NodeReport) override {}
+  ToldTime time() override { return {}; }
+  void take_time(NodeId, ToldTime) override { ++beats; }
+  void answer(const SharedBytes& question, UniqueFunction<void(SharedBytes)> done) override { done(question); }
+  void answer_newcomer(const SharedBytes& question, UniqueFunction<void(SharedBytes)> done) override { done(question); }
+  void dismissed(NodeId) override { ++dismissals; }
+  void refused_as_clone(NodeId) override {}
+  bool has_first_link(NodeId) const override { return false; }
+  void ask_over_first_link(NodeId, RaftGroupId, const SharedBytes&,
+                           UniqueFunction<void(Result<SharedBytes>)>) override {}
+  void answer_on_shard_of(RaftGroupId, const SharedBytes&, UniqueFunction<void(SharedBytes)>) override {}
+  NodeId third_to(NodeId) const override { return {}; }
+  void share_time(NodeId, ToldTime) override {}
+
+  int beats = 0, dismissals = 0;
+};
+
 }  // namespace sluice::broker
