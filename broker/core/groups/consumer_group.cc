@@ -425,7 +425,7 @@ void ConsumerGroup::on_time() {
 // ---- Records ----
 
 void ConsumerGroup::after_write(UniqueFunction<void(Result<void>)> then) {
-  std::vector<CoordinatorRow> rows = with_next_;
+  std::vector<MembersRow> rows = with_next_;
   for (const std::string& id : changed_) {
     const auto member = members_.find(id);
     rows.push_back({consumer_key(id_, id),
@@ -455,15 +455,15 @@ void ConsumerGroup::after_write(UniqueFunction<void(Result<void>)> then) {
   waiting_.push_back(std::move(then));
 }
 
-void ConsumerGroup::write_all(std::vector<CoordinatorRow> with) {
+void ConsumerGroup::write_all(std::vector<MembersRow> with) {
   for (const auto& [id, member] : members_) changed(member);
   group_changed_ = true;
   with_next_ = std::move(with);
   after_write([](const Result<void>&) {});
 }
 
-std::vector<CoordinatorRow> ConsumerGroup::tombstones() const {
-  std::vector<CoordinatorRow> rows{{consumer_group_key(id_), std::nullopt}};
+std::vector<MembersRow> ConsumerGroup::tombstones() const {
+  std::vector<MembersRow> rows{{consumer_group_key(id_), std::nullopt}};
   for (const auto& [id, member] : members_) rows.push_back({consumer_key(id_, id), std::nullopt});
   return rows;
 }

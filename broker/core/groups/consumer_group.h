@@ -98,9 +98,9 @@ class ConsumerGroup {
   /// The group as one of the classic protocol, for its last members.
   StoredGroup as_classic() const;
   /// Deletes all records of the group.
-  std::vector<CoordinatorRow> tombstones() const;
+  std::vector<MembersRow> tombstones() const;
   /// Writes all records of a group that was just converted, and these rows with them.
-  void write_all(std::vector<CoordinatorRow> with);
+  void write_all(std::vector<MembersRow> with);
   /// Whether a member reads this topic.
   bool reads(std::string_view topic) const;
 
@@ -147,7 +147,7 @@ class ConsumerGroup {
   SyncReply assignment_of(const Member& member) const;
   NamedPartitions named(const Partitions& partitions) const;
 
-  std::vector<CoordinatorRow> with_next_;  ///< go into every write of the group until one succeeds
+  std::vector<MembersRow> with_next_;  ///< go into every write of the group until one succeeds
   void changed(const Member& member) { changed_.insert(member.id); }
   /// Writes what has changed, and then calls `then`. Without changes it is called at once, unless earlier ones are not
   /// durable.

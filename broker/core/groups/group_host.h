@@ -29,7 +29,7 @@ struct GroupLimits {
 };
 
 /// A change of a group's records; nullopt deletes one.
-struct CoordinatorRow {
+struct MembersRow {
   std::string key;
   std::optional<std::string> value;
 };
@@ -48,8 +48,7 @@ class GroupHost {
   /// What users may do.
   virtual const AuthView& auth() const = 0;
   /// Makes rows durable: all or none. `done` is called when they are applied, never inside this call.
-  virtual void write(std::string_view group, std::vector<CoordinatorRow> rows,
-                     UniqueFunction<void(Result<void>)> done) = 0;
+  virtual void write(std::string_view group, std::vector<MembersRow> rows, UniqueFunction<void(Result<void>)> done) = 0;
   /// Adds to the group's history.
   virtual void note(std::string_view group, MemberEvent event) = 0;
 

@@ -25,7 +25,7 @@ Result<void> check_share_beat(const ConsumerBeat& request);
 
 class ShareGroup {
  public:
-  using Rows = std::vector<CoordinatorRow>;
+  using Rows = std::vector<MembersRow>;
 
   ShareGroup(std::string name, const GroupHost& host, const GroupLimits& limits)
       : name_(std::move(name)), host_(host), limits_(limits) {}

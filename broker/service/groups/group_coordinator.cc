@@ -187,7 +187,7 @@ void GroupCoordinator::to_classic(const std::string& id, Group& group) {
   const StoredGroup row = consumer->as_classic();
   group.classic = std::make_unique<ClassicGroup>(id, row, host(), shard_.options.limits);
   shard_.consumers -= std::exchange(group.consumers, 0);
-  std::vector<CoordinatorRow> rows = consumer->tombstones();
+  std::vector<MembersRow> rows = consumer->tombstones();
   rows.push_back({group_key(id), encode_group(row)});
   write(id, std::move(rows), [](const Result<void>&) {});
 }
@@ -220,14 +220,14 @@ Millis GroupCoordinator::beat_interval() const {
                     shard_.options.most_beat_interval);
 }
 
-void GroupCoordinator::write(std::string_view group, std::vector<CoordinatorRow> rows,
+void GroupCoordinator::write(std::string_view group, std::vector<MembersRow> rows,
                              UniqueFunction<void(Result<void>)> done) {
   if (stopped_)
     return shard_.context.defer(
         [done = std::move(done)]() mutable { done(fail(Errc::not_leader, "the group has another coordinator")); });
   if (const auto at = groups_.find(group); at != groups_.end()) ++at->second.writes;
   std::vector<CoordinatorRow> records;
-  for (CoordinatorRow& row : rows) records.push_back({std::move(row.key), std::move(row.value)});
+  for (MembersRow& row : rows) records.push_back({std::move(row.key), std::move(row.value)});
   writer_.write(RowWriter::Kind::group, std::move(records),
                 [this, id = std::string(group), done = std::move(done)](Result<void> written) mutable {
                   done(std::move(written));

@@ -133,8 +133,7 @@ class GroupCoordinator final : private GroupHost {
   Millis beat_interval() const override;
   const ClusterView& topics() const override { return shard_.context.view; }
   const AuthView& auth() const override { return shard_.context.auth; }
-  void write(std::string_view group, std::vector<CoordinatorRow> rows,
-             UniqueFunction<void(Result<void>)> done) override;
+  void write(std::string_view group, std::vector<MembersRow> rows, UniqueFunction<void(Result<void>)> done) override;
   void note(std::string_view group, MemberEvent event) override;
   GroupHost& host() { return *this; }
 

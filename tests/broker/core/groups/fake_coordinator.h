@@ -24,7 +24,7 @@ class FakeCoordinator final : public GroupHost {
   const ClusterView& topics() const override { return view; }
   const AuthView& auth() const override { return rules; }
   AuthView rules;
-  void write(std::string_view, std::vector<CoordinatorRow> rows, UniqueFunction<void(Result<void>)> done) override {
+  void write(std::string_view, std::vector<MembersRow> rows, UniqueFunction<void(Result<void>)> done) override {
     writes.emplace_back(std::move(rows), std::move(done));
     if (disk_works) flush();
   }
@@ -33,7 +33,7 @@ class FakeCoordinator final : public GroupHost {
     while (!writes.empty()) {
       auto [rows, done] = std::move(writes.front());
       writes.pop_front();
-      for (const CoordinatorRow& row : rows) {
+      for (const MembersRow& row : rows) {
         if (!result) break;
         if (row.value)
           records[row.key] = *row.value;
@@ -58,7 +58,7 @@ class FakeCoordinator final : public GroupHost {
   ClusterView view;
   SteadyTime now_{0};
   bool disk_works = true;
-  std::deque<std::pair<std::vector<CoordinatorRow>, UniqueFunction<void(Result<void>)>>> writes;
+  std::deque<std::pair<std::vector<MembersRow>, UniqueFunction<void(Result<void>)>>> writes;
   std::map<std::string, std::string> records;
   int ids_ = 0;
 
