@@ -18,7 +18,17 @@ GroupReplicas known_replicas(const KafkaCall& call, const TopicInfo& topic, Part
   const RaftGroupId group = topic.partitions[static_cast<std::size_t>(partition.value)].group;
   GroupReplicas replicas = call.cluster().listed_replicas(group, call.broker().self());
   if (!is_led) replicas.in_sync.clear();
+  // The second of two nodes never votes, and counts all the same.
+  if (replicas.voters.size() > 1)
+    std::erase_if(replicas.in_sync, [&](NodeId node) { return !std::ranges::binary_search(replicas.voters, node); });
   return replicas;
+}
+
+std::vector<NodeId> offline_among(const KafkaCall& call, const std::vector<NodeId>& replicas) {
+  std::vector<NodeId> offline;
+  for (const NodeId node : replicas)
+    if (call.cluster().is_down(node)) offline.push_back(node);
+  return offline;
 }
 
 bool sends_elsewhere(kafka::ErrorCode code) {
@@ -36,7 +46,7 @@ kafka::LeaderIdAndEpoch LeaderHints::hint(const TopicRef& ref, PartitionIndex pa
                                   [&](const auto& endpoint) { return endpoint.node_id == leader.leader_id; });
   if (!listed) {
     const NodeInfo& node = cluster.nodes().at(leader.leader_id);
-    endpoints_.push_back({leader.leader_id, node.kafka_host, node.kafka_port, std::nullopt});
+    endpoints_.push_back({leader.leader_id, node.kafka_host, node.kafka_port, rack_of(node)});
   }
   return leader;
 }

@@ -15,6 +15,13 @@ kafka::LeaderIdAndEpoch known_leader(const KafkaCall& call, const TopicInfo& top
 /// The nodes with replicas of the partition. Without a known leader none counts as in sync.
 GroupReplicas known_replicas(const KafkaCall& call, const TopicInfo& topic, PartitionIndex partition, bool is_led);
 
+/// Those of the replicas whose nodes are down.
+std::vector<NodeId> offline_among(const KafkaCall& call, const std::vector<NodeId>& replicas);
+
+inline std::optional<std::string> rack_of(const NodeInfo& node) {
+  return node.zone.empty() ? std::nullopt : std::optional(node.zone);
+}
+
 /// Whether an error tells the client to look for another leader.
 bool sends_elsewhere(kafka::ErrorCode code);
 

@@ -14,6 +14,7 @@ struct Alias {
 /// Kafka's name for one of Sluice's settings.
 constexpr std::array kAliases{
     Alias{"auto.create.topics.enable", "topics.auto_create", SettingType::boolean},
+    Alias{"broker.rack", "cluster.zone", SettingType::text},
     Alias{"connections.max.idle.ms", "kafka.idle_timeout_ms", SettingType::int64},
     Alias{"group.consumer.session.timeout.ms", "groups.session_timeout_ms", SettingType::int32},
     Alias{"group.initial.rebalance.delay.ms", "groups.initial_delay_ms", SettingType::int32},
@@ -48,7 +49,6 @@ constexpr std::string_view kTransactionsTopicHelp =
 constexpr std::array kFixed{
     Fixed{"authorizer.class.name", "", SettingType::text, kNoSecurity},
     Fixed{"auto.leader.rebalance.enable", "false", SettingType::boolean, kOneNode},
-    Fixed{"broker.rack", "", SettingType::text, kOneNode},
     Fixed{"default.replication.factor", "1", SettingType::int32, "Replicas of a topic that asks for no number."},
     Fixed{"delete.topic.enable", "true", SettingType::boolean, "Whether topics can be deleted."},
     Fixed{"inter.broker.listener.name", "PLAINTEXT", SettingType::text, kOneNode},

@@ -42,6 +42,7 @@ kafka::MetadataResponsePartition describe_partition(const KafkaCall& call, const
   entry.leader_id = leader.leader_id;
   entry.leader_epoch = leader.leader_epoch;
   GroupReplicas replicas = known_replicas(call, topic, index, is_led);
+  entry.offline_replicas = offline_among(call, replicas.all);
   entry.replica_nodes = std::move(replicas.all);
   entry.isr_nodes = std::move(replicas.in_sync);
   return entry;
@@ -128,7 +129,7 @@ kafka::MetadataResponse make_reply(const kafka::MetadataRequest& request, const 
   const ClusterView& cluster = call.cluster();
   for (const auto& [id, node] : cluster.node_rows()) {
     if (cluster.nodes().contains(id) || stays_listed(node, request, call))
-      response.brokers.push_back({id, node.kafka_host, node.kafka_port, std::nullopt});
+      response.brokers.push_back({id, node.kafka_host, node.kafka_port, rack_of(node)});
   }
   response.cluster_id = call.broker().cluster_id();
   response.controller_id = call.broker().self();  // any node passes on requests for the controller

@@ -6,6 +6,7 @@
 
 #include "broker/kafka/authorized_operations.h"
 #include "broker/kafka/handlers.h"
+#include "broker/kafka/leader_hints.h"
 #include "broker/kafka/listed_topics.h"
 #include "protocol/kafka/describe_cluster.h"
 #include "protocol/kafka/describe_log_dirs.h"
@@ -79,7 +80,7 @@ void handle_describe_cluster(CallPtr call) {
   response.cluster_id = broker.cluster_id();
   response.controller_id = broker.self();  // any node passes on requests for the controller
   for (const auto& [id, node] : call->cluster().nodes())
-    response.brokers.push_back({id, node.kafka_host, node.kafka_port, std::nullopt, false});
+    response.brokers.push_back({id, node.kafka_host, node.kafka_port, rack_of(node), false});
   if (request->include_cluster_authorized_operations)
     response.cluster_authorized_operations = authorized_operations(*call, Resource::cluster, kClusterName);
   call->reply(response);

@@ -2,6 +2,7 @@
 // replicas between nodes. Partitions move only with their Raft groups.
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "broker/kafka/handlers.h"
 #include "broker/kafka/listed_topics.h"
@@ -78,16 +79,61 @@ void hold_elections(Elections elections) {
   });
 }
 
+/// The move of a group, for each of its partitions. A replica is being added until it votes.
+std::optional<kafka::OngoingPartition> move_of(const KafkaCall& call, RaftGroupId group) {
+  const GroupRow* const row = call.cluster().group_row(group);
+  if (row == nullptr || row->first) return std::nullopt;
+  const GroupReplicas now = call.cluster().listed_replicas(group, call.broker().self());
+  const std::vector<NodeId>& settled = row->members.size() < kMostVoters ? now.all : now.voters;
+  kafka::OngoingPartition move{{}, row->members, {}, {}};
+  std::ranges::rotate(move.replicas, std::ranges::find(move.replicas, row->preferred));
+  for (const NodeId node : now.all)
+    if (!row->names(node)) move.removing_replicas.push_back(node);
+  for (const NodeId node : row->members)
+    if (std::ranges::count(settled, node) == 0 || (node == row->to && !move.removing_replicas.empty()))
+      move.adding_replicas.push_back(node);
+  if (move.adding_replicas.empty() && move.removing_replicas.empty()) return std::nullopt;
+  move.replicas.insert(move.replicas.end(), move.removing_replicas.begin(), move.removing_replicas.end());
+  return move;
+}
+
+using GroupMoves = std::map<RaftGroupId, kafka::OngoingPartition>;
+
+std::vector<kafka::OngoingTopic> moving_topics(const KafkaCall& call,
+                                               const kafka::ListPartitionReassignmentsRequest& request,
+                                               const GroupMoves& moves) {
+  std::set<std::pair<std::string_view, PartitionIndex>> asked;
+  if (request.topics)
+    for (const kafka::ListReassignmentsTopic& topic : *request.topics)
+      for (const PartitionIndex index : topic.partition_indexes) asked.emplace(topic.name, index);
+  std::vector<kafka::OngoingTopic> topics;
+  for (const auto& [name, topic] : call.cluster().topics()) {
+    if (!is_listed_for_kafka(call, topic)) continue;
+    kafka::OngoingTopic moving{name, {}};
+    for (PartitionIndex index(0); const PartitionPlacement& placed : topic.partitions) {
+      if (const auto move = moves.find(placed.group);
+          move != moves.end() && (!request.topics || asked.contains({name, index})))
+        moving.partitions.emplace_back(move->second).partition_index = index;
+      index = index.next();
+    }
+    if (!moving.partitions.empty()) topics.push_back(std::move(moving));
+  }
+  return topics;
+}
+
 Refusal reassign(const KafkaCall& call, std::string_view topic, const kafka::ReassignablePartition& partition) {
   if (!is_there(call, topic, partition.partition_index)) return unknown_partition();
-  if (!partition.replicas) return {ErrorCode::no_reassignment_in_progress, "its replicas are not being moved"};
-  const std::vector<NodeId> replicas =
-      call.cluster().listed_replicas(raft_group_of(call, topic, partition.partition_index), call.broker().self()).all;
-  if (*partition.replicas == replicas) return {};  // another order would name another preferred leader
-  if (replicas.size() > 1)
-    return {ErrorCode::invalid_replica_assignment,
-            "a partition moves only with its Raft group: `sluice node drain` moves leaders, and `sluice node remove` "
-            "moves replicas"};
+  const RaftGroupId group = raft_group_of(call, topic, partition.partition_index);
+  const bool moves = move_of(call, group).has_value();
+  if (!partition.replicas && !moves)
+    return {ErrorCode::no_reassignment_in_progress, "its replicas are not being moved"};
+  const std::vector<NodeId> replicas = call.cluster().listed_replicas(group, call.broker().self()).all;
+  if (partition.replicas == replicas && !moves) return {};  // another order would name another preferred leader
+  if (replicas.size() > 1 || moves)
+    return {
+        ErrorCode::invalid_replica_assignment,
+        "a partition moves only with its Raft group, and the cluster's balancer places these: `sluice cluster moves` "
+        "shows its work, `sluice node drain` moves leaders, and `sluice node remove` moves replicas"};
   return {ErrorCode::invalid_replica_assignment,
           fmt::format("a partition has one replica here, on node {}", call.broker().self().value)};
 }
@@ -151,11 +197,18 @@ void handle_alter_partition_reassignments(CallPtr call) {
   call->reply(response);
 }
 
-/// No reassignment is ever under way.
 void handle_list_partition_reassignments(CallPtr call) {
-  if (!call->decode<kafka::ListPartitionReassignmentsRequest>()) return;
+  const auto request = call->decode<kafka::ListPartitionReassignmentsRequest>();
+  if (!request) return;
   kafka::ListPartitionReassignmentsResponse response;
-  if (!refuses_all(*call, Operation::describe, response)) call->reply(response);
+  if (refuses_all(*call, Operation::describe, response)) return;
+  GroupMoves moves;
+  for (const auto& [group, row] : call->cluster().group_rows())
+    if (auto move = move_of(*call, group)) moves.emplace(group, *std::move(move));
+  if (moves.empty()) return call->reply(response);
+  if (call->offloaded(call->cluster().partition_count())) return;
+  response.topics = moving_topics(*call, *request, moves);
+  call->reply(response);
 }
 
 }  // namespace sluice::broker

@@ -38,6 +38,7 @@ kafka::TopicPartitionDescription describe(const KafkaCall& call, const TopicInfo
   entry.leader_id = leader.leader_id;
   entry.leader_epoch = leader.leader_epoch;
   GroupReplicas replicas = known_replicas(call, topic, partition, is_led);
+  entry.offline_replicas = offline_among(call, replicas.all);
   entry.replica_nodes = std::move(replicas.all);
   entry.isr_nodes = std::move(replicas.in_sync);
   return entry;
