@@ -372,7 +372,7 @@ const std::vector<Setting>& all_settings() {
        flag(&Settings::topics_auto_create)},
       {"topics.default_partitions", "1", "partitions of a topic that asks for no number",
        number(&Settings::topics_default_partitions, 1, 10'000)},
-      {"topics.max_partitions", "20000", "partitions of all topics",
+      {"topics.max_partitions", "20000", "partitions of all topics; a cluster may have so many for every three nodes",
        number(&Settings::topics_max_partitions, 1, 1'000'000)},
       {"groups.stuck_ms", "60000",
        "a partition counts as stuck if its group has not moved past a record for so long, and a transaction if it is "

@@ -12,6 +12,7 @@
 #include "broker/app/shard_unit.h"
 #include "broker/core/console/node_problems.h"
 #include "broker/core/console/problems.h"
+#include "broker/core/partition_limit.h"
 #include "broker/core/telemetry_share.h"
 #include "broker/http/metrics_text.h"
 #include "broker/net/address.h"
@@ -102,7 +103,7 @@ NodeStatus ShardUnit::status_of(const NodeSnapshot& node) {
     status.write_ns.add(shard.shard.journal.write_ns);
   }
   status.max_connections = settings_.kafka_max_connections;
-  status.max_partitions = settings_.topics_max_partitions;
+  status.max_partitions = partition_limit(services_.cluster(), settings_.topics_max_partitions);
   status.memory_bytes = process_stats(0).resident_bytes;
   status.memory_budget_bytes =
       settings_.memory_budget_bytes != 0 ? settings_.memory_budget_bytes : default_memory_budget();

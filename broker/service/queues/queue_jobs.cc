@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "broker/core/coordinator_topics.h"
+#include "broker/core/partition_limit.h"
 #include "broker/core/queues/queue_rows.h"
 #include "broker/service/cluster/stored_formats.h"
 #include "broker/service/queues/queue_questions.h"
@@ -79,6 +80,7 @@ void QueueJobs::finish(Job& job, const Result<void>& outcome) {
 void QueueJobs::plan(Job& job) {
   const std::string& name = job.order.queue();
   auto plan = check_formats(context_, kQueueFormats, Errc::unsupported, "queues").and_then([&] {
+    room_.most = partition_limit(context_.view, context_.options.max_partitions);
     return plan_queue(context_.view, job.order, room_);
   });
   if (!plan && job.claimed && job.outcome.id() == 0)

@@ -67,7 +67,7 @@ class QueueJobs {
   TopicJobs& topics_;
   std::map<std::string, std::deque<Job>> lines_;  ///< by queue. The first job runs, and stays until finish()
   std::size_t jobs_ = 0;
-  QueueRoom room_{static_cast<std::size_t>(context_.options.max_partitions)};
+  QueueRoom room_;
 };
 
 }  // namespace sluice::broker

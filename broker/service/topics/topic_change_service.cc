@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "broker/core/partition_limit.h"
 #include "broker/service/topics/ask_controller.h"
 #include "broker/service/topics/compaction_level.h"
 #include "broker/service/topics/telemetry_shares.h"
@@ -96,7 +97,8 @@ Result<TopicInfo> TopicChangeService::plan_growth(const GrowTopicRequest& reques
   }
   if (const std::size_t queues = context_.view.queues().queues_of(request.name).size(); queues > 0) {
     const std::size_t count = queue_partition_count(context_.view) + queues * static_cast<std::size_t>(more);
-    if (auto room = check_queue_partitions(count, static_cast<std::size_t>(context_.options.max_partitions)); !room)
+    if (auto room = check_queue_partitions(count, partition_limit(context_.view, context_.options.max_partitions));
+        !room)
       return fail(room.error());
   }
   if (auto room = jobs_.has_room_for(static_cast<std::size_t>(more)); !room) return fail(room.error());

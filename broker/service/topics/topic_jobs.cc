@@ -3,7 +3,9 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <utility>
 
+#include "broker/core/partition_limit.h"
 #include "broker/core/schema_rows.h"
 #include "broker/core/topic_author.h"
 #include "broker/service/cluster/leaders.h"
@@ -78,10 +80,14 @@ void TopicJobs::wake_waiting(const std::string& topic) {
 
 Result<void> TopicJobs::has_room_for(std::size_t count) const {
   const std::size_t have = context_.view.partition_count() + planned_partitions_;
-  if (have + count > static_cast<std::size_t>(context_.options.max_partitions))
-    return fail(Errc::limit_reached, fmt::format("the node has {} partitions and may have {} (topics.max_partitions)",
-                                                 have, context_.options.max_partitions));
-  return {};
+  const std::size_t most = partition_limit(context_.view, context_.options.max_partitions);
+  if (have + count <= most) return {};
+  if (std::cmp_equal(most, context_.options.max_partitions))
+    return fail(Errc::limit_reached,
+                fmt::format("the node has {} partitions and may have {} (topics.max_partitions)", have, most));
+  return fail(Errc::limit_reached,
+              fmt::format("the cluster has {} partitions and may have {} (topics.max_partitions for every three nodes)",
+                          have, most));
 }
 
 Result<std::vector<PartitionPlacement>> TopicJobs::place(std::size_t count, bool internal) const {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "broker/core/commands.h"
@@ -21,9 +22,19 @@ std::string metric_name(std::string topic) {
   return topic;
 }
 
-/// All groups have their replicas on the same nodes.
-std::vector<NodeId> replica_nodes(const ServiceContext& context) {
-  return context.view.listed_replicas(kControllerGroup, context.options.node).all;
+/// The nodes of each group that takes partitions. They ascend. Without rows, all groups are on the same nodes.
+std::set<std::vector<std::int32_t>> replica_sets(const ServiceContext& context) {
+  std::set<std::vector<std::int32_t>> sets;
+  const auto add = [&](const std::vector<NodeId>& members) {
+    std::vector<std::int32_t> nodes(members.size());
+    std::ranges::transform(members, nodes.begin(), [](NodeId node) { return node.value; });
+    std::ranges::sort(nodes);
+    sets.insert(std::move(nodes));
+  };
+  for (const auto& [group, row] : context.view.group_rows())
+    if (group != kControllerGroup) add(row.members);
+  if (sets.empty()) add(context.view.listed_replicas(kControllerGroup, context.options.node).all);
+  return sets;
 }
 /// A node that has joined a moment ago counts, because its replicas follow by themselves.
 std::size_t replica_count(const ServiceContext& context) {
@@ -38,16 +49,19 @@ Result<void> check_replicas_for(const ServiceContext& context, const TopicSettin
     return fail(Errc::config,
                 "min.insync.replicas: '2' needs a cluster of three nodes, since one replica acknowledges a write here: "
                 "leave this setting out");
-  for (const auto& [group, leadership] : context.view.groups())
+  for (const auto& [group, leadership] : context.view.groups()) {
+    // A new group begins with three voters, although it may have no leader yet that says so.
+    if (const GroupRow* const row = context.view.group_row(group); row != nullptr && row->first) continue;
     if (context.view.replicas(group, context.options.node).voters.size() < 2)
       return fail(Errc::not_ready, "min.insync.replicas=2 has to wait until the new nodes have their copies; retry");
+  }
   return {};
 }
 
 Result<void> check_assignments(const ServiceContext& context, std::int64_t first,
                                const std::vector<std::pair<std::int32_t, std::vector<std::int32_t>>>& assignments) {
-  std::vector<std::int32_t> members;
-  for (const NodeId node : replica_nodes(context)) members.push_back(node.value);
+  const auto sets = replica_sets(context);
+  const std::vector<std::int32_t>& members = *sets.begin();
   std::vector<bool> named(assignments.size());
   for (const auto& [index, nodes] : assignments) {
     const std::int64_t nth = index - first;
@@ -55,7 +69,14 @@ Result<void> check_assignments(const ServiceContext& context, std::int64_t first
       return fail(Errc::invalid_argument, fmt::format("assignments must name partitions {} to {} once each", first,
                                                       first + static_cast<std::int64_t>(named.size()) - 1));
     named[static_cast<std::size_t>(nth)] = true;
-    if (std::ranges::is_permutation(nodes, members)) continue;
+    std::vector<std::int32_t> ascending = nodes;
+    std::ranges::sort(ascending);
+    if (sets.contains(ascending)) continue;
+    if (sets.size() > 1)
+      return fail(Errc::invalid_argument,
+                  fmt::format("partition {} must be assigned to the members of a Raft group, such as {}. The cluster "
+                              "places partitions by itself, so leave the assignment out",
+                              index, fmt::join(members, ", ")));
     if (members.size() > 1)
       return fail(Errc::invalid_argument,
                   fmt::format("partition {} must be assigned to the nodes {}: every partition has "

@@ -18,7 +18,7 @@ namespace sluice::broker {
 Result<void> check_replicas_for(const ServiceContext& context, const TopicSettings& settings);
 
 /// Checks replicas that a client has assigned. They must name partitions `first` to
-/// `first` + size - 1 once each, and the nodes that have replicas. Errors: invalid_argument.
+/// `first` + size - 1 once each, and the members of some Raft group. Errors: invalid_argument.
 Result<void> check_assignments(const ServiceContext& context, std::int64_t first,
                                const std::vector<std::pair<std::int32_t, std::vector<std::int32_t>>>& assignments);
 
