@@ -78,7 +78,9 @@ struct SubscribeRequest {
   std::size_t most_batch_bytes = std::numeric_limits<std::size_t>::max();
   /// The broker sets it. The subscription has only the topics that the caller may read at the moment.
   CallerPtr caller = {};
-  bool uncommitted = false;  ///< it also reads the records of open and aborted transactions
+  bool uncommitted = false;     ///< it also reads the records of open and aborted transactions
+  bool watches_groups = false;  ///< it reads nothing, and only tells the Raft groups of its partitions
+  std::string lineage = {};     ///< the broker sets it: the name of the queue group at all nodes
 };
 
 /// A partition of a subscription. The subscription never uses its handle again.
@@ -132,6 +134,8 @@ class SubscriptionSink {
   /// The position has moved from `from` to `to`. If it was unknown, `from` is -1 and `why` is missing.
   virtual void reset(std::uint32_t handle, Offset from, Offset to, const std::optional<Error>& why) = 0;
   virtual void sought(std::vector<SeekResult> results) = 0;
+  /// With `watches_groups`: all groups so far. It is called at the start, and whenever there are more.
+  virtual void found_groups(std::span<const RaftGroupId>) {}
 
  protected:
   ~SubscriptionSink() = default;

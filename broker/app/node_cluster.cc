@@ -297,10 +297,11 @@ Result<ClusterChanged> Node::invite() {
     if (auto opened = marked.and_then([this] { return open_peers(); }).and_then([this] { return announce(); }); !opened)
       return fail(opened.error());
   }
+  constexpr std::size_t kMostInviters = 12;  // a terminal takes lines of 4 KiB
   Invitation invitation{identity_.cluster_id, key_.key, {}};
   on_thread(*threads_.front(), [&](Thread& thread) {
     for (const auto& [id, row] : thread.unit->services().cluster().nodes())
-      if (row.state == NodeState::member && row.peer_port != 0)
+      if (row.state == NodeState::member && row.peer_port != 0 && invitation.nodes.size() < kMostInviters)
         invitation.nodes.push_back({row.peer_host, row.peer_port});
   });
   return ClusterChanged{invitation_text(invitation)};

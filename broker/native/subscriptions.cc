@@ -92,6 +92,7 @@ Result<SubscribeRequest> read_request(const native::pb::Subscribe& asked, std::s
   if (asked.queue_group().size() > kMostGroupBytes)
     return fail(Errc::invalid_argument, fmt::format("SUBSCRIBE: queue_group has at most {} bytes", kMostGroupBytes));
   request.queue_group = asked.queue_group();
+  request.watches_groups = asked.watches_groups();
   request.uncommitted = asked.uncommitted();
   for (const std::uint32_t group : asked.raft_groups()) request.raft_groups.emplace_back(group);
   if (static_cast<std::size_t>(asked.patterns_size()) > most_patterns) {
@@ -224,6 +225,11 @@ class NativeSubscriptions::Entry final : public SubscriptionSink {
     auto& gone = *event.add_gone();
     gone.set_handle(handle);
     native::fill_error(*gone.mutable_why(), why);
+    tell(event);
+  }
+  void found_groups(std::span<const RaftGroupId> groups) override {
+    native::pb::SubscriptionEvent event;
+    for (const RaftGroupId group : groups) event.add_raft_groups(group.value);
     tell(event);
   }
   void reset(std::uint32_t handle, Offset from, Offset to, const std::optional<Error>& why) override {

@@ -258,9 +258,9 @@ void ShardServices::tell_leadership(RaftGroupId group, const GroupLeadership& le
     thread.layout_moved();
     const auto is_own = [&](const GroupLeadership& one) { return one.ready && one.leader == thread.self(); };
     if (thread.context_.view.node_rows().size() > 1 && is_own(before) != is_own(leadership))
-      thread.context_.defer([&thread] {
+      thread.context_.defer([&thread, group] {
         thread.queue_groups_.forget_waiting();
-        thread.subscriptions_.leaders_moved();
+        thread.subscriptions_.leader_moved(group);
       });
     if (group != kControllerGroup) return;
     thread.registry_.nodes_changed(false);

@@ -20,6 +20,15 @@ bool has_part_without_leader(const native::Frame& frame, Parts parts_of) {
          });
 }
 
+/// A question without topics may be one for the coordinators.
+bool lacks_a_needed_leader(const native::pb::LayoutReply& told) {
+  if (std::ranges::count(told.group_leaders(), 0) == 0) return false;
+  if (told.group_leaders(0) == 0 || (told.topics_size() == 0 && !told.coordinators_ready())) return true;
+  return std::ranges::any_of(told.topics(), [](const auto& topic) {
+    return std::ranges::any_of(topic.partitions(), [](const auto& partition) { return partition.leader_node() == 0; });
+  });
+}
+
 }  // namespace
 
 bool lacks_a_leader(native::FrameKind question, const native::Frame& frame) {
@@ -31,7 +40,7 @@ bool lacks_a_leader(native::FrameKind question, const native::Frame& frame) {
   const auto is_being_created = [](const pb::Error& error) { return to_public(error).code == ErrorCode::not_ready; };
   if (pb::LayoutReply told; question == layout)
     return parse_header(frame, told) &&
-           (std::ranges::count(told.group_leaders(), 0) > 0 || std::ranges::any_of(told.errors(), is_being_created));
+           (lacks_a_needed_leader(told) || std::ranges::any_of(told.errors(), is_being_created));
   return (question == offsets && has_part_without_leader<pb::OffsetsReply>(frame, parts)) ||
          (question == delete_records && has_part_without_leader<pb::RecordsDeleted>(frame, parts)) ||
          (question == describe_topic && has_part_without_leader<pb::TopicDescription>(frame, partitions)) ||

@@ -84,8 +84,7 @@ bool is_line_address(std::string_view text) {
 }
 
 bool are_line_addresses(std::string_view text) {
-  constexpr int kMostAddresses = 16;
-  for (int count = 0; count < kMostAddresses; ++count) {
+  for (std::size_t count = 0; count < kMostLineAddresses; ++count) {
     const std::size_t comma = text.find(',');
     if (!is_line_address(text.substr(0, comma))) return false;
     if (comma == std::string_view::npos) return true;

@@ -16,6 +16,9 @@
 
 namespace sluice::native {
 
+/// A line of a larger cluster names only some nodes. Any of them tells the others.
+inline constexpr std::size_t kMostLineAddresses = 16;
+
 inline constexpr std::string_view kLineScheme = "sluice://", kLineFile = "file:";
 /// A token has at most 16 KiB.
 inline constexpr std::size_t kMostLineBytes = 20U << 10;

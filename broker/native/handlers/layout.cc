@@ -5,6 +5,7 @@
 #include <set>
 
 #include "broker/api/topic_api.h"
+#include "broker/core/coordinator_topics.h"
 #include "broker/core/telemetry_share.h"
 #include "broker/native/handlers.h"
 #include "broker/native/session.h"
@@ -50,6 +51,13 @@ std::size_t partitions_told(const ClusterView& cluster, const native::pb::Layout
   return told;
 }
 
+bool are_coordinators_ready(const ClusterView& cluster) {
+  const TopicInfo* const topic = cluster.find(kGroupsTopic);
+  return topic == nullptr || std::ranges::all_of(topic->partitions, [&](const PartitionPlacement& placed) {
+           return cluster.leadership(placed.group).ready;
+         });
+}
+
 /// The outcomes of creating topics, by name.
 using Created = std::map<std::string, std::optional<Error>, std::less<>>;
 
@@ -67,6 +75,8 @@ void answer_layout(NativeCall& call, const native::pb::Layout& asked, const Crea
   if (call.cluster().node_rows().size() > 1)
     for (const auto& [group, leadership] : call.cluster().groups())
       reply.add_group_leaders(leadership.ready ? leadership.leader.value : 0);
+  reply.set_coordinators_ready(reply.group_leaders_size() > 0 && reply.group_leaders(0) != 0 &&
+                               are_coordinators_ready(call.cluster()));
   std::set<std::string_view> told;  // a small question could otherwise name a large topic a hundred thousand times
   for (const std::string& name : asked.names()) {
     if (!told.insert(name).second) continue;

@@ -3,8 +3,10 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
+#include "broker/core/stored_values.h"
 #include "broker/service/subscriptions/queue_group.h"
 #include "protocol/sasl/crypto.h"
 
@@ -32,6 +34,23 @@ std::string identity_of(const SubscribeRequest& request) {
   return identity;
 }
 
+/// Takes out the notes of partitions that nobody has read. The request reads these from their start.
+void begin_unread(const ServiceContext& context, std::vector<QueueNote>& notes, SubscribeRequest& request) {
+  const auto is_unread = [](const QueueNote& note) { return note.leader_epoch() == QueueNotes::kUnreadEpoch; };
+  const Access& rights = context.auth.access_of(request.caller->login);
+  std::set<PartitionId> named;
+  for (const SubscribeRequest::Single& single : request.partitions)
+    if (const auto route = context.route(single.topic, single.partition)) named.insert(route->id);
+  for (const QueueNote& note : notes) {
+    if (!is_unread(note)) continue;
+    const TopicRef topic{{}, load_topic_id(note.topic_id()).value_or(TopicId())};
+    const auto route = context.route(topic, PartitionIndex(note.partition()));
+    if (route && !named.contains(route->id) && rights.allows({Resource::topic, Operation::read}, route->topic->name))
+      request.partitions.push_back({topic, route->id.index, {StartAt::start, 0}});
+  }
+  std::erase_if(notes, is_unread);
+}
+
 }  // namespace
 
 // ---- On the home shard ----
@@ -43,7 +62,7 @@ void QueueGroups::join(const MemberKey& member, const std::string& group, Subscr
     return found->second->add(member, request.member, std::move(request.known));
   }
   if (subscriptions_.crowded()) forget_waiting();
-  const std::string lineage = sasl::digest(sasl::Hash::sha256, identity_of(request));
+  const std::string lineage = request.lineage;
   auto made = std::make_shared<Group>(*this, group, lineage);
   groups_[group] = group_of_[member] = made;
   const bool comes_back = !request.known.empty();
@@ -85,6 +104,7 @@ void QueueGroups::with_notes(const std::shared_ptr<Group>& group, const std::str
 
 void QueueGroups::subscribe_group(const std::shared_ptr<Group>& group, SubscribeRequest request,
                                   std::vector<QueueNote> notes) {
+  begin_unread(context_, notes, request);
   subscriptions_.subscribe(std::move(request), [this, weak = std::weak_ptr(group),
                                                 notes = std::move(notes)](Result<SubscribeResult> result) {
     const auto begun = weak.lock();
@@ -230,19 +250,16 @@ QueueGroups::~QueueGroups() {
 }
 
 void QueueGroups::subscribe(SubscribeRequest request, UniqueFunction<void(Result<SubscribeResult>)> done) {
+  const std::string group = identity_of(request);
+  request.lineage = sasl::digest(sasl::Hash::sha256, group);
+  if (request.watches_groups) return subscriptions_.subscribe(std::move(request), std::move(done));
   if (auto room = subscriptions_.check_groups(request).and_then(
           [this] { return subscriptions_.may_hold(memberships_.size() + 1); });
       !room || context_.draining) {
     const Error error = room ? Error{Errc::shutting_down, "the node shuts down"} : room.error();
     return context_.defer([done = std::move(done), error]() mutable { done(fail(error)); });
   }
-  // In a cluster, each leader has a group of its own for each of its terms. The group of a single node continues until
-  // the first leader moves.
-  std::string group = identity_of(request);
-  const std::vector<RaftGroupId> all_led = context_.view.led_by(context_.options.node);
-  if (context_.view.node_rows().size() > 1 && all_led.size() < context_.view.groups().size())
-    for (const RaftGroupId led : all_led)
-      group += fmt::format("\nr {} {}", led.value, context_.view.leadership(led).term.value);
+  // In a cluster, each leader has a group of its own. It continues until the node gains or loses one of its partitions.
   const ShardId home(static_cast<std::uint32_t>(std::hash<std::string>{}(group) % context_.shard_count));
   const MemberKey key{context_.id, next_number_++};
   auto membership = std::make_unique<Membership>(*this, home, key, Gift{request.credit_records, request.credit_bytes});

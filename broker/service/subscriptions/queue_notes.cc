@@ -61,6 +61,18 @@ void QueueNotes::take(const pb::Question::QueueNotes& notes) {
   }
 }
 
+void QueueNotes::take_unread(const std::string& group, const std::vector<PartitionId>& partitions) {
+  pb::Question::QueueNotes notes;
+  notes.set_group(group);
+  for (const PartitionId& partition : partitions) {
+    QueueNote& note = *notes.add_notes();
+    note.set_topic_id(store_topic_id(partition.topic));
+    note.set_partition(partition.index.value);
+    note.set_leader_epoch(kUnreadEpoch);
+  }
+  take(notes);
+}
+
 pb::Answer QueueNotes::kept_of(const std::string& group) const {
   pb::Answer answer;
   for (auto at = kept_.lower_bound({group, PartitionId()}); at != kept_.end() && at->first.first == group; ++at) {

@@ -32,6 +32,10 @@ class QueueNotes {
 
   /// Keeps the notes, unless a later leader or a younger group has sent others.
   void take(const pb::Question::QueueNotes& notes);
+  /// Notes that these partitions are new to a running group. So their leaders begin at their start, also for a new member.
+  void take_unread(const std::string& group, const std::vector<PartitionId>& partitions);
+  /// The epoch of those notes. Any leader's note replaces them.
+  static constexpr std::int32_t kUnreadEpoch = -2;
   /// `done` gets the newest notes of a group that any node tells in time. It may be called inside this call.
   void collect(const std::string& group, UniqueFunction<void(std::vector<QueueNote>)> done);
 

@@ -8,6 +8,7 @@
 
 #include "broker/service/access/access_service.h"
 #include "broker/service/subscriptions/partition_feeds.h"
+#include "broker/service/subscriptions/queue_notes.h"
 #include "broker/service/subscriptions/subscription_service.h"
 
 namespace sluice::broker {
@@ -62,14 +63,19 @@ ActiveSubscription::Cursor& ActiveSubscription::add_cursor(const TopicInfo& topi
   return cursor;
 }
 
-Result<void> ActiveSubscription::join_whole(const TopicInfo& topic, const StartPosition& from) {
+std::size_t ActiveSubscription::joined_of(const TopicInfo& topic) const {
   const auto known = topics_.find(topic.id);
-  const std::size_t joined = known == topics_.end() ? 0 : known->second.joined;
+  return known == topics_.end() ? 0 : known->second.joined;
+}
+
+Result<void> ActiveSubscription::join_whole(const TopicInfo& topic, const StartPosition& from) {
+  const std::size_t joined = joined_of(topic);
   if (joined >= topic.partitions.size()) return {};
   const std::size_t sharers = request_.sharers ? *request_.sharers : 1;
   if (auto room = service_.may_hold(sharers * (topic.partitions.size() - joined)); !room) return room;
   for (std::size_t index = joined; index < topic.partitions.size(); ++index) {
     const PartitionIndex partition(static_cast<std::int32_t>(index));
+    groups_.insert(topic.partitions[index].group);
     if (reads(topic.partitions[index].group) && !handles_.contains({topic.id, partition}))
       add_cursor(topic, partition, from);
   }
@@ -99,6 +105,7 @@ Result<void> ActiveSubscription::resolve() {
       return fail(Errc::invalid_argument,
                   fmt::format("partition {} of '{}' is named twice", route->id.index.value, route->topic->name));
     if (auto room = service_.may_hold(1); !room) return room;
+    groups_.insert(route->group);
     if (reads(route->group)) add_cursor(*route->topic, route->id.index, single.from);
   }
   for (const std::string& name : request_.names) {
@@ -132,6 +139,7 @@ void ActiveSubscription::topic_changed(const TopicInfo* topic, const std::string
   }
   if (ended_ || !live || topic->internal || !wants(name)) return;
   const std::uint32_t first = next_handle_;
+  const std::size_t had = joined_of(*topic);
   if (auto joined = join_whole(*topic, {StartAt::start, 0}); !joined) {
     if (sink_) sink_->gone(0, joined.error());
     return;
@@ -139,12 +147,47 @@ void ActiveSubscription::topic_changed(const TopicInfo* topic, const std::string
   std::vector<std::uint32_t> fresh;
   for (std::uint32_t handle = first; handle < next_handle_; ++handle) fresh.push_back(handle);
   place(std::move(fresh));
+  if (context_.view.node_rows().size() > 1) review_groups(*topic, had);
 }
 
-void ActiveSubscription::leaders_moved() {
+// ---- Raft groups ----
+
+void ActiveSubscription::review_groups(const TopicInfo& topic, std::size_t first) {
+  std::vector<PartitionId> unread;
+  bool disputed = false;
+  for (std::size_t index = first; index < topic.partitions.size(); ++index) {
+    const RaftGroupId group = topic.partitions[index].group;
+    const GroupLeadership leadership = context_.view.leadership(group);
+    if (!request_.watches_groups && reads(group) == (leadership.ready && leadership.leader == context_.options.node))
+      continue;
+    disputed = !request_.watches_groups;
+    unread.push_back({topic.id, PartitionIndex(static_cast<std::int32_t>(index))});
+  }
+  if (!request_.lineage.empty() && !unread.empty())
+    context_.post_to<QueueNotes>(context_.shard_of(kControllerGroup),
+                                 [lineage = request_.lineage, unread = std::move(unread)](QueueNotes& notes) {
+                                   notes.take_unread(lineage, unread);
+                                 });
+  if (disputed) return send_elsewhere();
+  if (groups_.size() > told_groups_) tell_groups();
+}
+
+void ActiveSubscription::tell_groups() {
+  if (!sink_ || !request_.watches_groups) return;
+  told_groups_ = groups_.size();
+  sink_->found_groups(std::vector(groups_.begin(), groups_.end()));
+}
+
+void ActiveSubscription::leader_moved(RaftGroupId group) {
+  if (!request_.watches_groups && (request_.raft_groups.empty() || groups_.contains(group))) send_elsewhere();
+}
+
+void ActiveSubscription::send_elsewhere() {
   leaders_moved_ = true;
   if (sink_) sink_->gone(0, {Errc::not_leader, "the node leads other partitions from now on; subscribe again"});
 }
+
+// ---- Rights, and the end ----
 
 Error ActiveSubscription::unreadable(const std::string& topic) const {
   return context_.service<AccessService>().deny(*request_.caller, {Resource::topic, Operation::read}, topic);

@@ -8,6 +8,7 @@
 #include <deque>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <unordered_map>
 #include <vector>
@@ -56,8 +57,8 @@ class ActiveSubscription final : public std::enable_shared_from_this<ActiveSubsc
   void topic_changed(const TopicInfo* topic, const std::string& name);
   /// Returns whether the caller's rules have changed. Topics have then joined or left, as if they were created or deleted.
   bool review_rights();
-  /// This node leads other groups than before. The subscriber has to subscribe again, at the new leaders.
-  void leaders_moved();
+  /// This node has gained or lost the lead of a group. If it has subscribed partitions, the subscriber has to subscribe again.
+  void leader_moved(RaftGroupId group);
   void take_answer(std::uint32_t handle, std::uint32_t round, FeedAnswer answer);
   void retry();
 
@@ -104,8 +105,14 @@ class ActiveSubscription final : public std::enable_shared_from_this<ActiveSubsc
 
   bool wants(const std::string& topic) const;
   bool reads(RaftGroupId group) const {
+    if (request_.watches_groups) return false;
     return request_.raft_groups.empty() || std::ranges::binary_search(request_.raft_groups, group);
   }
+  void send_elsewhere();
+  void tell_groups();
+  /// Acts on the groups of the topic's partitions from `first` on, which are new to the subscription.
+  void review_groups(const TopicInfo& topic, std::size_t first);
+  std::size_t joined_of(const TopicInfo& topic) const;
   bool may_read(const std::string& topic) const { return rights_.allows({Resource::topic, Operation::read}, topic); }
   Error unreadable(const std::string& topic) const;
   Result<void> join_whole(const TopicInfo& topic, const StartPosition& from);
@@ -143,6 +150,8 @@ class ActiveSubscription final : public std::enable_shared_from_this<ActiveSubsc
   Access rights_;  ///< of the caller, when they were last reviewed
   SubscriptionSink* sink_ = nullptr;
   bool ended_ = false, leaders_moved_ = false;
+  std::set<RaftGroupId> groups_;  ///< of all subscribed partitions, also those at other nodes; it only grows
+  std::size_t told_groups_ = 0;
   std::int64_t credit_records_, credit_bytes_;
   std::int64_t reserved_ = 0;
   std::size_t held_ = 0;           ///< its share of the service's held_

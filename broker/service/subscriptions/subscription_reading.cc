@@ -42,7 +42,7 @@ void ActiveSubscription::start(SubscriptionSink& sink) {
   std::ranges::sort(joined);
   place(std::move(joined));
   if (!to_retry_.empty()) service_.retry_soon();
-  if (leaders_moved_) leaders_moved();
+  leaders_moved_ ? send_elsewhere() : tell_groups();
 }
 
 void ActiveSubscription::ask(Cursor& cursor, std::size_t max_bytes) {

@@ -2,6 +2,9 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
+#include <iterator>
+#include <set>
 #include <utility>
 
 #include "broker/service/subscriptions/subscription.h"
@@ -26,6 +29,25 @@ class SubscriptionHold final : public Subscription {
  private:
   const std::shared_ptr<ActiveSubscription> active_;
 };
+
+bool has_partition_in(const ServiceContext& context, const SubscribeRequest& request,
+                      const std::set<RaftGroupId>& groups) {
+  const Access& rights = context.auth.access_of(request.caller->login);
+  const auto lies_there = [&](const TopicInfo* topic) {
+    return topic != nullptr && topic->phase == TopicPhase::live &&
+           std::ranges::any_of(topic->partitions, [&](const auto& placed) { return groups.contains(placed.group); }) &&
+           rights.allows({Resource::topic, Operation::read}, topic->name);
+  };
+  for (const SubscribeRequest::Single& single : request.partitions)
+    if (const auto route = context.route(single.topic, single.partition); route && groups.contains(route->group))
+      return true;
+  for (const std::string& name : request.names)
+    if (lies_there(context.view.find(name))) return true;
+  for (const TopicPattern& pattern : request.patterns)
+    for (const auto& [name, topic] : context.view.topics())
+      if (!topic.internal && pattern.matches(name) && lies_there(&topic)) return true;
+  return false;
+}
 
 }  // namespace
 
@@ -64,18 +86,24 @@ void SubscriptionService::topic_changed(const std::string& name) {
 }
 
 Result<void> SubscriptionService::check_groups(const SubscribeRequest& request) const {
-  if (request.raft_groups.empty() && context_.view.node_rows().size() < 2) return {};
+  if (request.watches_groups || (request.raft_groups.empty() && context_.view.node_rows().size() < 2)) return {};
   const std::vector<RaftGroupId> led = context_.view.led_by(context_.options.node);
-  if (request.raft_groups.empty() ? led.size() == context_.view.groups().size() : led == request.raft_groups) return {};
+  if (request.raft_groups.empty()) {
+    if (led.size() == context_.view.groups().size()) return {};
+  } else if (request.raft_groups.size() <= kMostGroups && std::ranges::is_sorted(request.raft_groups)) {
+    std::set<RaftGroupId> disputed;
+    std::ranges::set_symmetric_difference(led, request.raft_groups, std::inserter(disputed, disputed.end()));
+    if (disputed.empty() || !has_partition_in(context_, request, disputed)) return {};
+  }
   return fail(Errc::not_leader,
               "other nodes lead some of the partitions: subscribe at each leader, with its Raft groups. "
               "A C++ library that is older than clusters has to be upgraded");
 }
 
-void SubscriptionService::leaders_moved() {
+void SubscriptionService::leader_moved(RaftGroupId group) {
   std::vector<std::shared_ptr<ActiveSubscription>> all;
   for (const auto& [id, active] : subscriptions_) all.push_back(active);
-  for (const auto& active : all) active->leaders_moved();
+  for (const auto& active : all) active->leader_moved(group);
 }
 
 void SubscriptionService::rules_changed() {

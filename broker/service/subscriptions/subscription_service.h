@@ -40,10 +40,11 @@ class SubscriptionService {
 
   /// A topic's row has changed: topics and partitions join, or are gone.
   void topic_changed(const std::string& name);
-  /// Checks that a request names the groups that this node leads. Errors: not_leader.
+  /// Checks that a request names the groups that this node leads. Only groups with partitions of the request count.
+  /// Errors: not_leader.
   Result<void> check_groups(const SubscribeRequest& request) const;
-  /// This node of a cluster leads other groups than before.
-  void leaders_moved();
+  /// This node of a cluster has gained or lost the lead of a group.
+  void leader_moved(RaftGroupId group);
   /// Reviews the rights of all subscriptions, some in each turn.
   void rules_changed();
   /// Takes an answer from the owner of a partition.

@@ -20,6 +20,7 @@
 #include "client/cli/config/config.h"
 #include "client/cli/services/service.h"
 #include "protocol/base/utf8.h"
+#include "protocol/native/connection_line.h"
 #include "protocol/sasl/scram.h"
 #include "protocol/sasl/secret.h"
 
@@ -164,8 +165,8 @@ Result<Handout> handout_for(const Session& session, const AuthTable& auth, const
   const auto node = std::ranges::find(cluster->nodes, cluster->connected_node, &NodeInfo::id);
   Handout handout{.kafka_address = status->kafka_address, .certificate = status->certificate};
   if (node != cluster->nodes.end()) handout.native_address = address_text(node->host, static_cast<int>(node->port));
-  for (const NodeInfo& other : cluster->nodes)
-    if (other.id != cluster->connected_node && !handout.native_address.empty())
+  for (std::size_t named = 1; const NodeInfo& other : cluster->nodes)
+    if (other.id != cluster->connected_node && !handout.native_address.empty() && named++ < native::kMostLineAddresses)
       handout.native_address += "," + address_text(other.host, static_cast<int>(other.port));
   const bool for_kafka = given.format == "java" || given.format == "librdkafka";
   if ((for_kafka ? handout.kafka_address : handout.native_address).empty())

@@ -2,6 +2,9 @@
 
 #include <sluice/admin.h>
 
+#include <algorithm>
+#include <span>
+
 #include "client/cli/base/contexts.h"
 #include "client/cli/services/service.h"
 #include "protocol/native/connection_line.h"
@@ -15,7 +18,8 @@ void remember_members(const BrokerChoice& chosen, const Client& client) {
   ClusterMembers members;
   if (cluster->nodes.size() > 1) {
     members.cluster_id = cluster->cluster_id;
-    for (const NodeInfo& node : cluster->nodes)
+    for (const NodeInfo& node :
+         std::span(cluster->nodes).first(std::min(cluster->nodes.size(), native::kMostLineAddresses)))
       members.addresses +=
           (members.addresses.empty() ? "" : ",") + address_text(node.host, static_cast<int>(node.port));
   } else if (cluster->cluster_id == chosen.members.cluster_id) {

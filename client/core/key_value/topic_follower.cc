@@ -48,7 +48,7 @@ std::int64_t TopicFollower::position(std::int32_t partition) const {
 
 void TopicFollower::cluster_changed() {
   const auto self = shared_from_this();
-  if (sessions_.connected() && (!sessions_.ready() || sessions_.is_outdated(core_.cluster))) drop_sessions();
+  if (sessions_.connected() && (!sessions_.ready() || sessions_.is_outdated())) drop_sessions();
   const bool trusts_layout = !id_ || missing_;
   if (const auto refusal = core_.cluster.refusal(topic_, false); refusal && trusts_layout) {
     if (refusal->error.code != ErrorCode::unknown_topic) return owner_.end(refusal->error);
@@ -58,7 +58,7 @@ void TopicFollower::cluster_changed() {
   if (const TopicLayout* const layout = core_.cluster.known_topic(topic_);
       layout && (trusts_layout || layout->id == id_))
     adopt(layout->id, layout->partitions.size());
-  open();
+  sessions_.connected() ? sessions_.open_readers() : open();
 }
 
 void TopicFollower::adopt(const TopicId& id, std::size_t partitions) {
@@ -81,7 +81,8 @@ void TopicFollower::open() {
   if (!running_ || sessions_.connected() || reopen_timer_ != 0) return;
   core_.cluster.topic(topic_, false);  // cluster_changed() hears of its layout from now on
   if (!id_) return;
-  const Result<bool> connected = sessions_.connect(core_.cluster);
+  const Result<bool> connected =
+      sessions_.connect(core_.cluster, core_.runtime->clock(), SubscriberSessions::Leaderless::await);
   if (!connected) return owner_.end(connected.error());
   if (!core_.cluster.group_leaders().empty()) core_.cluster.follow_nodes();
   if (!*connected) return;

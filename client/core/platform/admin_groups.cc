@@ -30,7 +30,7 @@ struct AskingGroups : std::enable_shared_from_this<AskingGroups> {
           self->leaders = reply.group_leaders();
           self->is_of_cluster = reply.nodes_size() > 1;
           for (const std::int32_t leader : reply.group_leaders()) self->nodes.emplace(leader);
-          if (self->nodes.contains(NodeId()))
+          if (self->nodes.erase(NodeId()) > 0 && !reply.coordinators_ready())
             return self->done(make_error(ErrorCode::not_ready, "some groups have no coordinator at the moment", true));
           if (self->nodes.empty()) self->nodes.emplace();
           self->ask_next();

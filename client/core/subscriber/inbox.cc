@@ -138,7 +138,10 @@ void Inbox::owe(std::uint64_t records, std::uint64_t bytes) {
   out_bytes -= bytes;
   owed_records += records;
   owed_bytes += bytes;
-  if (credit_posted_ || ended || (owed_records < options_.credit_records / 8 && owed_bytes < options_.credit_bytes / 8))
+  // One node may send everything. Its credit must go back before its share is used up.
+  const std::uint64_t steps = std::max<std::uint64_t>(8, 2 * sessions_.sharers());
+  if (credit_posted_ || ended ||
+      (owed_records < options_.credit_records / steps && owed_bytes < options_.credit_bytes / steps))
     return;
   credit_posted_ = true;
   core_.runtime->post([self = share(this)] { self->send_credit(); });

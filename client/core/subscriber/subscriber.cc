@@ -52,16 +52,16 @@ void Subscriber::Impl::started(Result<void> outcome) {
 
 void Subscriber::Impl::cluster_changed() {
   if (!closing_.empty()) {
-    if (sessions_.ready()) return;
+    if (sessions_.ready()) return sessions_.open_readers();
     if (!claims_.owes_claimed()) return closed();
   }
-  if (sessions_.connected() && (!sessions_.ready() || sessions_.is_outdated(core->cluster))) {
+  if (sessions_.connected() && (!sessions_.ready() || sessions_.is_outdated())) {
     const bool lost = !sessions_.ready();
     drop_sessions();
     if (lost && ever_open_ && !std::exchange(suspended_, true))
       notice({.kind = SubscriptionNotice::Kind::suspended, .partition = {}, .why = {}});
   }
-  if (!sessions_.connected()) open();
+  sessions_.connected() ? sessions_.open_readers() : open();
 }
 
 /// A session has ended by itself. In a cluster the other nodes have to be told.
@@ -88,7 +88,10 @@ void Subscriber::Impl::open() {
   if (opening_ || reopen_timer_ != 0) return;
   const auto is_read = [](const auto& entry) { return !entry.second->is_leaving(); };
   if (group_ && std::ranges::none_of(inbox_.parts(), is_read)) return;
-  const Result<bool> connected = sessions_.connect(core->cluster);
+  // The first SUBSCRIBED fixes where each partition begins. A consumer group knows that already.
+  using enum SubscriberSessions::Leaderless;
+  const Result<bool> connected =
+      sessions_.connect(core->cluster, core->runtime->clock(), ever_open_ || group_ ? leave_out : await);
   if (!connected) return end(connected.error());
   if (!core->cluster.group_leaders().empty()) core->cluster.follow_nodes();
   if (!*connected) return;
@@ -105,8 +108,9 @@ void Subscriber::Impl::open() {
   subscribe.set_member(in_group() ? claims_.member() : 0);
   subscribe.set_uncommitted(options.uncommitted);
   subscribe.set_max_deliver_bytes(options.max_deliver_bytes);
-  fill_position(*subscribe.mutable_from(),
-                ever_open_ && options.queue_group.empty() ? Position::start() : options.from);
+  // A queue group without partitions exists at no node of a cluster. So only its members know that all are new.
+  const bool others_are_new = ever_open_ && (!in_group() || (sessions_.is_spread() && inbox_.parts().empty()));
+  fill_position(*subscribe.mutable_from(), others_are_new ? Position::start() : options.from);
   const auto add = [&](const TopicPartition& name, Position from, LeaderEpoch read_in = LeaderEpoch(-1)) {
     auto* into = subscribe.add_partitions();
     into->set_topic(name.topic);

@@ -10,25 +10,6 @@ namespace sluice {
 using native::FrameKind;
 namespace pb = native::pb;
 
-Result<bool> SubscriberSessions::connect(Cluster& cluster) {
-  const std::vector<NodeId>& leaders = cluster.group_leaders();
-  std::map<NodeId, std::vector<std::uint32_t>> groups;
-  for (std::uint32_t group = 0; group < leaders.size(); ++group) groups[leaders[group]].push_back(group);
-  if (groups.contains(NodeId())) return false;
-  if (groups.empty()) groups[NodeId()] = {};
-  std::vector<Session> sessions;
-  for (auto& [node, led] : groups) {
-    ConnectionPtr connection = cluster.connection(node);
-    if (!connection) continue;
-    if (auto apart = elsewhere(*connection, node)) return *apart;
-    sessions.push_back({std::move(connection), std::move(led)});
-  }
-  if (sessions.size() < groups.size()) return false;
-  sessions_ = std::move(sessions);
-  leaders_ = leaders;
-  return true;
-}
-
 bool SubscriberSessions::ready() const {
   return connected() && std::ranges::all_of(sessions_, [](const Session& one) { return one.connection->ready(); });
 }
@@ -45,6 +26,9 @@ void SubscriberSessions::drop() {
   subscribed_.Clear();
   early_.clear();
   leaders_.clear();
+  unsent_.reset();
+  needed_.reset();
+  watches_ = false;
   for (const Session& one : std::exchange(sessions_, {})) one.connection->unlisten(one.id);
 }
 
@@ -64,10 +48,12 @@ void SubscriberSessions::Session::grant(const pb::Credit& credit) {
   connection->send(FrameKind::credit, id, credit);
 }
 
-bool SubscriberSessions::lacks_credit() const { return std::ranges::any_of(sessions_, &Session::lacks_credit); }
+bool SubscriberSessions::lacks_credit() const {
+  return !unsent_ && std::ranges::any_of(std::span(sessions_).subspan(watches_ ? 1 : 0), &Session::lacks_credit);
+}
 
 void SubscriberSessions::lend(std::uint64_t records, std::uint64_t bytes) {
-  for (Session& one : sessions_) {
+  for (Session& one : readers()) {
     pb::Credit loan;
     if (one.left_records <= 0) loan.set_records(records + static_cast<std::uint64_t>(-one.left_records));
     if (one.left_bytes <= 0) loan.set_bytes(bytes + static_cast<std::uint64_t>(-one.left_bytes));
@@ -79,27 +65,40 @@ void SubscriberSessions::lend(std::uint64_t records, std::uint64_t bytes) {
   }
 }
 
-std::optional<Error> SubscriberSessions::subscribe(pb::Subscribe subscribe, const std::shared_ptr<Events>& events) {
+std::optional<Error> SubscriberSessions::begin(std::size_t nth, const pb::Subscribe& subscribe) {
+  Session& one = sessions_[nth];
+  if (auto refused = one.connection->too_large(FrameKind::subscribe, subscribe, {})) return refused;
+  one.id = one.connection->new_id();
+  one.connection->listen(one.id, [this, events = events_.lock(), nth, round = round_](const native::Frame& frame) {
+    if (round == round_) take(nth, frame, *std::shared_ptr(events));
+  });
+  one.connection->send(FrameKind::subscribe, one.id, subscribe);
+  return std::nullopt;
+}
+
+std::optional<Error> SubscriberSessions::begin_readers(pb::Subscribe subscribe) {
+  sharers_.store(std::max<std::size_t>(readers().size(), 1), std::memory_order_relaxed);
   lent_records_ = lent_bytes_ = 0;
-  subscribe.set_credit_records(std::max<std::uint64_t>(subscribe.credit_records() / sessions_.size(), 1));
-  subscribe.set_credit_bytes(std::max<std::uint64_t>(subscribe.credit_bytes() / sessions_.size(), 1));
-  for (std::size_t nth = 0; nth < sessions_.size(); ++nth) {
+  subscribe.set_credit_records(std::max<std::uint64_t>(subscribe.credit_records() / sharers(), 1));
+  subscribe.set_credit_bytes(std::max<std::uint64_t>(subscribe.credit_bytes() / sharers(), 1));
+  for (std::size_t nth = watches_ ? 1 : 0; nth < sessions_.size(); ++nth) {
     Session& one = sessions_[nth];
     one.left_records = signed_credit(subscribe.credit_records());
     one.left_bytes = signed_credit(subscribe.credit_bytes());
     *subscribe.mutable_raft_groups() = one.groups;
-    if (auto refused = one.connection->too_large(FrameKind::subscribe, subscribe, {})) return refused;
-    one.id = one.connection->new_id();
-    one.connection->listen(one.id, [this, events, nth, round = round_](const native::Frame& frame) {
-      if (round == round_) take(nth, frame, *std::shared_ptr(events));
-    });
-    one.connection->send(FrameKind::subscribe, one.id, subscribe);
+    if (auto refused = begin(nth, subscribe)) return refused;
   }
   return std::nullopt;
 }
 
 /// Credit goes back to the nodes that have used it. The rest is of earlier sessions, and is shared out.
 void SubscriberSessions::send(const pb::Credit& credit) {
+  if (unsent_) {
+    unsent_->set_credit_records(std::max(unsent_->credit_records(), unsent_->credit_records() + credit.records()));
+    unsent_->set_credit_bytes(std::max(unsent_->credit_bytes(), unsent_->credit_bytes() + credit.bytes()));
+    return;
+  }
+  const std::span<Session> nodes = readers();
   std::uint64_t records = credit.records(), bytes = credit.bytes();
   const auto take_from = [](std::uint64_t& left, std::uint64_t& used) {
     const std::uint64_t taken = std::min(left, used);
@@ -109,17 +108,17 @@ void SubscriberSessions::send(const pb::Credit& credit) {
   };
   take_from(records, lent_records_);
   take_from(bytes, lent_bytes_);
-  std::vector<pb::Credit> shares(sessions_.size());
-  for (std::size_t step = 0; step < sessions_.size(); ++step) {
-    const std::size_t nth = (repayments_ + step) % sessions_.size();
-    shares[nth].set_records(take_from(records, sessions_[nth].used_records));
-    shares[nth].set_bytes(take_from(bytes, sessions_[nth].used_bytes));
+  std::vector<pb::Credit> shares(nodes.size());
+  for (std::size_t step = 0; step < nodes.size(); ++step) {
+    const std::size_t nth = (repayments_ + step) % nodes.size();
+    shares[nth].set_records(take_from(records, nodes[nth].used_records));
+    shares[nth].set_bytes(take_from(bytes, nodes[nth].used_bytes));
   }
   ++repayments_;
-  for (std::size_t nth = 0; nth < sessions_.size(); ++nth) {
-    shares[nth].set_records(shares[nth].records() + records / sessions_.size());
-    shares[nth].set_bytes(shares[nth].bytes() + bytes / sessions_.size());
-    sessions_[nth].grant(shares[nth]);
+  for (std::size_t nth = 0; nth < nodes.size(); ++nth) {
+    shares[nth].set_records(shares[nth].records() + records / nodes.size());
+    shares[nth].set_bytes(shares[nth].bytes() + bytes / nodes.size());
+    nodes[nth].grant(shares[nth]);
   }
 }
 
@@ -154,6 +153,7 @@ void SubscriberSessions::send(const pb::Claim& claim) {
 }
 
 void SubscriberSessions::send(const pb::Unsubscribe& unsubscribe) {
+  if (unsent_) events_.reset();  // no reader begins after this
   for (const Session& one : sessions_) {
     pb::Unsubscribe own;
     own.set_comes_back(unsubscribe.comes_back());
@@ -177,7 +177,8 @@ void SubscriberSessions::take(std::size_t nth, const native::Frame& frame, Event
     sessions_[nth].unsubscribed = true;
     return std::ranges::all_of(sessions_, &Session::unsubscribed) ? events.unsubscribed() : void();
   }
-  if (!std::ranges::all_of(sessions_, &Session::subscribed)) return early_.push_back({nth, frame});
+  if (watches_ && nth == 0) return take_groups(frame);
+  if (!are_all_subscribed()) return early_.push_back({nth, frame});
   if (frame.kind == FrameKind::deliver) return take_delivery(nth, frame, events);
   if (frame.kind == FrameKind::subscription_event) return take_event(nth, frame, events);
   if (frame.kind == FrameKind::claimed) return events.claimed();
@@ -194,7 +195,15 @@ void SubscriberSessions::take_subscribed(std::size_t nth, const native::Frame& f
     (*subscribed_.add_partitions() = partition).set_handle(outer(nth, partition.handle()));
   subscribed_.set_claims(told.claims());
   sessions_[nth].subscribed = true;
-  if (!std::ranges::all_of(sessions_, &Session::subscribed)) return;
+  tell_subscribed(events);
+}
+
+bool SubscriberSessions::are_all_subscribed() const {
+  return !unsent_ && std::ranges::all_of(sessions_, &Session::subscribed);
+}
+
+void SubscriberSessions::tell_subscribed(Events& events) {
+  if (!are_all_subscribed()) return;
   const std::uint64_t round = round_;
   const auto early = std::exchange(early_, {});
   events.subscribed(std::exchange(subscribed_, {}));
