@@ -59,9 +59,9 @@ int write_manual(const CLI::App& app, const char* path) {
   return file.flush() ? 0 : complain({Errc::io_error, fmt::format("cannot write {}", path)});
 }
 
-int run_recover(const Settings& settings, bool confirmed) {
+int run_recover(const Settings& settings, const sluice::broker::RecoverFlags& flags) {
   const auto recovered = sluice::broker::start_log(sluice::base::LogLevel::warn).and_then([&] {
-    return sluice::broker::recover_directory(settings, confirmed);
+    return sluice::broker::recover_directory(settings, flags);
   });
   sluice::broker::finish_log();
   return recovered ? 0 : complain(recovered.error());
@@ -94,7 +94,7 @@ int sluice::broker::run_program(int argc, char** argv, std::uint32_t level) {
   std::string config;
   std::vector<std::pair<std::string, std::string>> given;
   std::vector<std::string> sets;
-  bool only_check = false, confirmed = false;
+  bool only_check = false;
   app.add_option("--config", config, "settings file (TOML)");
   const auto shorthand = [&](const char* flag, const char* name, const char* help) {
     app.add_option_function<std::string>(
@@ -124,7 +124,17 @@ int sluice::broker::run_program(int argc, char** argv, std::uint32_t level) {
   app.add_flag("--check-config", only_check,
                "say what is wrong with the settings, without a start: the status is 0 if nothing is, else 2");
   CLI::App& recover = *app.add_subcommand("recover", sluice::broker::kRecoverHelp)->fallthrough();
-  recover.add_flag("--yes", confirmed, "do not ask");
+  sluice::broker::RecoverFlags recovery;
+  recover.add_flag("--yes", recovery.confirmed, "do not ask");
+  recover
+      .add_option("--from", recovery.from,
+                  "the data of another stopped member, for the Raft groups that this one lacks; repeat it")
+      ->type_name("DIR[,JOURNAL_DIR]")
+      ->take_all();
+  recover.add_option("--accept-lost", recovery.lost, "these Raft groups begin empty if no directory has them")
+      ->type_name("GROUP,...")
+      ->delimiter(',')
+      ->take_all();
   recover.footer("Give it the --config or the flags of the broker, and run it as the broker's user.");
   app.set_version_flag("--version", fmt::format("sluiced {}", sluice::kVersion));
   app.footer(settings_help());
@@ -156,7 +166,7 @@ int sluice::broker::run_program(int argc, char** argv, std::uint32_t level) {
   }
   if (only_check) return report_check(settings, places, std::move(problems));
   if (!problems.empty()) return complain({Errc::config, problems.front().message});
-  if (recover.parsed()) return run_recover(settings, confirmed);
+  if (recover.parsed()) return run_recover(settings, recovery);
   sluice::broker::ProcessSignals signals;
   if (auto started = sluice::broker::start_log(settings.log_level); !started) return complain(started.error());
 

@@ -106,8 +106,8 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   /// file and the data at stake, and the node must not serve then.
   Result<void> recover();
   /// The first half of recover(). Returns the time of the newest entry; 0: there is none. With `of_any_cluster`, the
-  /// checkpoints may name another cluster.
-  Result<WallTime> replay(bool of_any_cluster = false);
+  /// checkpoints may name another cluster. `reader` gets the journal's entries, too.
+  Result<WallTime> replay(bool of_any_cluster = false, storage::JournalVisitor* reader = nullptr);
   /// In place of the second half: makes this node the only server of each group, so many terms later. The groups then
   /// commit their whole logs. Blocking.
   Result<void> start_alone(std::uint64_t more_terms);

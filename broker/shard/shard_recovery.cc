@@ -19,10 +19,11 @@ constexpr std::size_t kMaxJournalIdBytes = 64;
 
 class ReplayInto final : public storage::JournalVisitor {
  public:
-  explicit ReplayInto(Shard& shard) : shard_(shard) {}
+  ReplayInto(Shard& shard, storage::JournalVisitor* reader) : shard_(shard), reader_(reader) {}
 
   void on_entry(const storage::JournalEntry& entry, const SharedBytes& payload,
-                const storage::JournalPosition&) override {
+                const storage::JournalPosition& position) override {
+    if (reader_ != nullptr) reader_->on_entry(entry, payload, position);
     last_index[entry.group] = entry.index;
     if (static_cast<EntryType>(entry.type) == EntryType::command)
       if (const auto reader = EntryReader::open(payload)) newest_ms = std::max(newest_ms, reader->time_ms());
@@ -37,6 +38,7 @@ class ReplayInto final : public storage::JournalVisitor {
 
  private:
   Shard& shard_;
+  storage::JournalVisitor* const reader_;
 };
 
 /// Makes a directory with its parents, durably: a name lives in its parent, so every parent of one that was missing is
@@ -270,7 +272,7 @@ Result<void> Shard::add_found_groups() {
   });
 }
 
-Result<WallTime> Shard::replay(bool of_any_cluster) {
+Result<WallTime> Shard::replay(bool of_any_cluster, storage::JournalVisitor* reader) {
   if (auto added = add_found_groups(); !added) return fail(added.error());
   if (auto started = space_.start(); !started) return fail(started.error());
   if (auto there = check_journal_is_there(); !there) return fail(there.error());
@@ -283,7 +285,7 @@ Result<WallTime> Shard::replay(bool of_any_cluster) {
     proofs.push_back(opened->proof);
   }
   while (seams_.disk.in_flight() > 0) seams_.disk.wait();
-  ReplayInto visitor(*this);
+  ReplayInto visitor(*this, reader);
   if (auto replayed = journal_->recover(visitor, proofs); !replayed) return fail(replayed.error());
   if (auto same = check_journal_id(); !same) return fail(same.error());
   for (auto& replica : replicas_)

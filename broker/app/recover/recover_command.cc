@@ -42,7 +42,6 @@ void print_recovery_plan(const Settings& settings, const NodeIdentity& found, Wa
     fmt::print(
         "If this node was not in sync, earlier writes may be lost, too.\n"
         "It becomes a single node with a new cluster id, and can't return to the old cluster.\n");
-  std::fflush(stdout);
 }
 
 Result<void> ask_to_recover() {
@@ -60,13 +59,50 @@ void print_next_steps(const Settings& settings, const NodeIdentity& found) {
       "Consumers that know no leader epochs would skip new records, as librdkafka before 2.1 does.\n"
       "Restart those, and then start the broker.\n");
   if (!found.in_cluster()) return;
-  fmt::print(
-      "Keep the other nodes off until their data directories are empty. Two of them would serve as the old cluster.\n");
+  fmt::print("Keep the other nodes off until their data directories are empty. They could serve as the old cluster.\n");
   if (!settings.cluster_join.empty())
     fmt::print("With cluster.join, this node waits until all listed nodes run. Remove that setting to serve alone.\n");
 }
 
-Result<void> recover_locked(const Settings& settings, storage::Disk& disk, const NodeIdentity& found, bool confirmed) {
+/// Adds the locks of a directory and its journals to `locks`.
+Result<NodeIdentity> lock_and_identify(const Settings& settings, storage::Disk& disk,
+                                       std::vector<DirectoryLock>& locks) {
+  const auto keep = [&](DirectoryLock lock) { locks.push_back(std::move(lock)); };
+  Result<void> locked = DirectoryLock::take(settings.data_dir).map(keep);
+  if (locked && !settings.journal_dir.empty())
+    locked = DirectoryLock::take_journals(settings.journal_dir, false).map(keep);
+  const auto read = locked.and_then([&] { return read_identity(disk, settings.data_dir); });
+  if (!read) return fail(read.error());
+  NodeIdentity found = read->value_or(FoundIdentity()).identity;
+  return check_level(found.level, settings.level).map([&] { return found; });
+}
+
+Result<StoppedNode> other_member(const std::string& flag, const StoppedNode& own, storage::Disk& disk,
+                                 std::vector<DirectoryLock>& locks) {
+  Settings settings = own.settings;
+  const std::size_t comma = flag.find(',');
+  settings.data_dir = flag.substr(0, comma);
+  settings.journal_dir = comma == std::string::npos ? "" : flag.substr(comma + 1);
+  if (!check_directory_owner(settings.data_dir))
+    return fail(Errc::config,
+                "it is no data directory of this user; name the directory with the node.json, and give it to the "
+                "broker's user");
+  auto identity = lock_and_identify(settings, disk, locks);
+  if (!identity && identity.error().code == Errc::in_use)
+    return fail(Errc::in_use, "the directory is in use; stop its node, and name each other member once");
+  if (!identity) return fail(identity.error());
+  if (!identity->in_cluster() || identity->cluster_id != own.identity.cluster_id)
+    return fail(Errc::config, fmt::format("it is no member of cluster {}; leave it out", own.identity.cluster_id));
+  if (identity->has_need(kNeedsRecovering))
+    return fail(Errc::config,
+                "a recovery has begun in it; finish that one, and name this node's directory with --from");
+  if (!disk.exists(journal_directory(settings, ShardId(0))).value_or(false))
+    return fail(Errc::config, "its journals are elsewhere; name both as --from DIR,JOURNAL_DIR");
+  return StoppedNode{std::move(settings), *std::move(identity)};
+}
+
+Result<void> recover_locked(const Settings& settings, storage::Disk& disk, const NodeIdentity& found,
+                            RecoverySources sources, bool confirmed) {
   EventLoop loop({.spin = Nanos(0)});
   SeededRandom random(os_seed());
   const auto wait = [&] {
@@ -76,10 +112,12 @@ Result<void> recover_locked(const Settings& settings, storage::Disk& disk, const
     loop.run_while([&] { return !due; });
     return Result<void>();
   };
-  Recovery recovery(settings, found, {disk, loop, random, wait});
+  Recovery recovery(settings, found, {disk, loop, random, wait}, std::move(sources));
   const auto newest = recovery.read();
   if (!newest) return fail(newest.error());
   print_recovery_plan(settings, found, *newest);
+  for (const std::string& sentence : recovery.notes()) fmt::print("{}\n", sentence);
+  std::fflush(stdout);
   if (auto agreed = confirmed ? Result<void>() : ask_to_recover(); !agreed) return agreed;
   const auto mended = recovery.run();
   if (!mended) return fail("the recovery has not finished, and has to run again", mended.error());
@@ -92,21 +130,24 @@ Result<void> recover_locked(const Settings& settings, storage::Disk& disk, const
 
 }  // namespace
 
-Result<void> recover_directory(const Settings& settings, bool confirmed) {
+Result<void> recover_directory(const Settings& settings, const RecoverFlags& flags) {
   if (auto own = check_directory_owner(settings.data_dir); !own) return own;
-  const auto lock = DirectoryLock::take(settings.data_dir);
-  if (!lock) return fail(lock.error());
-  const auto journal_lock = settings.journal_dir.empty()
-                                ? std::nullopt
-                                : std::optional(DirectoryLock::take_journals(settings.journal_dir, false));
-  if (journal_lock && !*journal_lock) return fail(journal_lock->error());
+  std::vector<DirectoryLock> locks;
   const auto disk = storage::make_thread_disk({});
-  const auto read = read_identity(*disk, settings.data_dir);
-  if (!read) return fail(read.error());
-  const NodeIdentity found = read->value_or(FoundIdentity()).identity;
-  return check_level(found.level, settings.level).and_then([&] {
-    return recover_locked(settings, *disk, found, confirmed);
-  });
+  const auto found = lock_and_identify(settings, *disk, locks);
+  if (!found) return fail(found.error());
+  if (!found->in_cluster() && (!flags.from.empty() || !flags.lost.empty()))
+    return fail(Errc::config,
+                fmt::format("{} is of a single node, which has all its groups; leave out --from and --accept-lost",
+                            settings.data_dir));
+  RecoverySources sources;
+  for (const std::uint32_t group : flags.lost) sources.lost.emplace(group);
+  for (const std::string& flag : flags.from) {
+    auto other = other_member(flag, {settings, *found}, *disk, locks);
+    if (!other) return fail("--from " + flag, other.error());
+    sources.others.push_back(*std::move(other));
+  }
+  return recover_locked(settings, *disk, *found, std::move(sources), flags.confirmed);
 }
 
 }  // namespace sluice::broker

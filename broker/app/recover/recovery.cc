@@ -31,38 +31,48 @@ NodeIdentity single_node_of(NodeIdentity identity, Random& random) {
           identity.groups};
 }
 
+/// The groups of other members bring their kinds of data.
+NodeIdentity with_needs_of(NodeIdentity identity, const RecoverySources& sources) {
+  for (const StoppedNode& other : sources.others)
+    for (const std::string& need : other.identity.needs) identity.add_need(need);
+  return identity;
+}
+
 }  // namespace
 
-Recovery::Recovery(Settings settings, NodeIdentity found, RecoverySeams seams)
+Recovery::Recovery(Settings settings, NodeIdentity found, RecoverySeams seams, RecoverySources sources)
     : settings_(std::move(settings)),
-      found_(std::move(found)),
+      found_(with_needs_of(std::move(found), sources)),
       seams_(std::move(seams)),
-      single_(single_node_of(found_, seams_.random)) {
-  const auto producers = make_producer_budget(settings_.max_producers);
-  for (ShardId id(0); id.value < single_.shards; id = id.next())
-    shards_.push_back(
-        std::make_unique<Shard>(shard_options(settings_, single_, id),
-                                ShardSeams{seams_.disk, seams_.clock, seams_.random, *this, producers, [] {},
-                                           [this](const Error& error) { outcome_ = fail(error); }}));
-}
+      sources_(std::move(sources)),
+      single_(single_node_of(found_, seams_.random)) {}
 
-Recovery::~Recovery() {
-  while (seams_.disk.in_flight() > 0) seams_.disk.wait();
-}
+Recovery::~Recovery() { close_shards(); }
 
+/// This node's directory comes last, so that its shards stay open.
 Result<WallTime> Recovery::read() {
-  WallTime newest{0};
-  for (const auto& shard : shards_) {
-    const auto replayed = shard->replay(found_.in_cluster());
-    if (!replayed) return fail(replayed.error());
-    newest = std::max(newest, *replayed);
+  std::vector<Holdings> all(1 + sources_.others.size());
+  for (std::size_t nth = all.size(); nth-- > 0;) {
+    const StoppedNode node = nth == 0 ? StoppedNode{settings_, found_} : sources_.others[nth - 1];
+    open_shards(node);
+    auto holdings = read_holdings(node.identity, shards_);
+    if (!holdings)
+      return nth == 0 ? fail(holdings.error()) : fail("--from " + node.settings.data_dir, holdings.error());
+    all[nth] = *std::move(holdings);
   }
-  for (const RaftGroupId group : all_groups(found_))
-    if (replica(group).checkpoint_index() == LogIndex())
-      return fail(Errc::invalid_argument,
-                  fmt::format("this node has not copied group {} since it joined; recover another node, or a backup",
-                              group.value));
-  const Millis age = newest == WallTime(0) ? Millis(0) : std::max(seams_.clock.wall() - newest, Millis(0));
+  auto known = static_cast<std::uint32_t>(all_groups(found_).size());
+  for (const auto& shard : shards_)
+    for (const auto& held : shard->replicas()) known = std::max(known, held->group().value + 1);
+  auto choice = choose_replicas(all, known, sources_.lost);
+  if (!choice) return fail(choice.error());
+  choice_ = *std::move(choice);
+  if (found_.in_cluster()) single_.groups = choice_.groups;
+  WallTime newest{0};
+  Millis age(0);
+  for (const Holdings& one : all) {
+    newest = std::max(newest, one.newest);
+    if (one.newest != WallTime(0)) age = std::max(age, seams_.clock.wall() - one.newest);
+  }
   if (age > kOldestRecoverable)
     return fail(Errc::invalid_argument, "the data seems to be more than ten years old; set this machine's clock");
   more_terms_ = static_cast<std::uint64_t>(age / std::chrono::seconds(1) + kLeastEpochLeap);
@@ -70,10 +80,12 @@ Result<WallTime> Recovery::read() {
 }
 
 Result<std::vector<std::string>> Recovery::run() {
-  auto done =
-      begin().and_then([this] { return mend_rows(); }).and_then([this] { return end_transactions(); }).and_then([this] {
-        return forget_producers();
-      });
+  auto done = gather()
+                  .and_then([this] { return remove_leftovers(); })
+                  .and_then([this] { return lead_alone(more_terms_); })
+                  .and_then([this] { return mend_rows(); })
+                  .and_then([this] { return end_transactions(); })
+                  .and_then([this] { return forget_producers(); });
   for (const auto& [name, topic] : view_.topics())
     if (done) done = mend_topic(topic);
   if (const TopicInfo* const positions = view_.find(kGroupsTopic))
@@ -84,6 +96,29 @@ Result<std::vector<std::string>> Recovery::run() {
 }
 
 // ---- The shards ----
+
+void Recovery::add_shard(ShardOptions options, std::shared_ptr<ProducerBudget> producers) {
+  options.node = single_.node;
+  options.cluster_id = single_.cluster_id;
+  shards_.push_back(std::make_unique<Shard>(
+      std::move(options), ShardSeams{seams_.disk, seams_.clock, seams_.random, *this, std::move(producers), [] {},
+                                     [this](const Error& error) { outcome_ = fail(error); }}));
+}
+
+void Recovery::open_shards(const StoppedNode& node) {
+  close_shards();
+  const auto producers = make_producer_budget(settings_.max_producers);
+  for (ShardId id(0); id.value < node.identity.shards; id = id.next()) {
+    ShardOptions options = shard_options(node.settings, node.identity, id);
+    if (options.finds_groups) options.groups.clear();  // a missing directory counts as a group that the member lacks
+    add_shard(std::move(options), producers);
+  }
+}
+
+void Recovery::close_shards() {
+  while (seams_.disk.in_flight() > 0) seams_.disk.wait();
+  shards_.clear();
+}
 
 Result<void> Recovery::turn_until(const std::function<bool()>& reached) {
   while (outcome_ && !reached()) {
@@ -106,15 +141,20 @@ void Recovery::take_answer(const Result<void>& outcome) {
   if (outcome_) outcome_ = outcome;
 }
 
-Result<void> Recovery::begin() {
-  if (found_.in_cluster()) {
-    NodeIdentity marked = found_;
-    marked.add_need(kNeedsRecovering);
-    if (auto written = write_identity(seams_.disk, settings_.data_dir, marked); !written) return written;
+Result<void> Recovery::mark() {
+  if (!found_.in_cluster()) return {};
+  NodeIdentity marked = found_;
+  marked.add_need(kNeedsRecovering);
+  return write_identity(seams_.disk, settings_.data_dir, marked);
+}
+
+Result<void> Recovery::lead_alone(std::uint64_t more_terms) {
+  std::vector<RaftGroupId> groups;
+  for (const auto& shard : shards_) {
+    if (auto started = shard->start_alone(more_terms); !started) return started;
+    for (const auto& held : shard->replicas()) groups.push_back(held->group());
   }
-  for (const auto& shard : shards_)
-    if (auto started = shard->start_alone(more_terms_); !started) return started;
-  for (const RaftGroupId group : all_groups(single_)) {
+  for (const RaftGroupId group : groups) {
     const Replica& forced = replica(group);
     if (auto led = turn_until([&] { return forced.ready() || forced.stopped(); }); !led) return led;
     if (forced.stopped()) return fail(Errc::corrupt, fmt::format("group {} can't apply its log", group.value));
@@ -122,13 +162,17 @@ Result<void> Recovery::begin() {
   return {};
 }
 
-/// The checkpoints of the drain have the new cluster id.
-Result<void> Recovery::finish() {
+Result<void> Recovery::drain() {
   unanswered_ = shards_.size();
   for (const auto& shard : shards_) shard->drain([this] { take_answer({}); });
-  return await_answers()
-      .and_then([this] { return write_journal_owner(seams_.disk, settings_, single_); })
-      .and_then([this] { return write_identity(seams_.disk, settings_.data_dir, single_); });
+  return await_answers();
+}
+
+/// The checkpoints of the drain have the new cluster id.
+Result<void> Recovery::finish() {
+  return drain().and_then([this] { return write_journal_owner(seams_.disk, settings_, single_); }).and_then([this] {
+    return write_identity(seams_.disk, settings_.data_dir, single_);
+  });
 }
 
 // ---- Mending. The groups of a survivor have lost different tails ----
@@ -175,6 +219,8 @@ Result<void> Recovery::mend_rows() {
   if (view_.level() != 0) writes.push_back({std::string(kLevelKey), std::nullopt, {}});
   if (found_.in_cluster())
     for (const auto& [id, row] : view_.node_rows()) writes.push_back({node_row_key(id), std::nullopt, {}});
+  for (const auto& [group, row] : view_.group_rows()) writes.push_back({group_row_key(group), std::nullopt, {}});
+  if (view_.is_balance_paused()) writes.push_back({std::string(kBalancePausedKey), std::nullopt, {}});
   return write_rows(std::move(writes));
 }
 

@@ -2,7 +2,8 @@
 //
 // It runs the shards without services or listeners. Each group gets this node as its only server, and commits its whole
 // log. Clients outlive a disaster, so terms, epochs and revisions rise above all that the lost history may have used. A member
-// becomes node 1 of a new cluster, so it can't disturb nodes that still live.
+// becomes node 1 of a new cluster, so it can't disturb nodes that still live. It may take groups from the directories
+// of other members (holdings.h), whose data stays as it is.
 //
 // Invariants: read() changes no data. A recovery can be repeated after a crash at any step. Until one has finished, a
 // member's directory has the need "recovering", which every start refuses. Thread safety: one thread.
@@ -15,6 +16,7 @@
 #include <vector>
 
 #include "broker/app/directory/data_directory.h"
+#include "broker/app/recover/holdings.h"
 #include "broker/app/settings/settings.h"
 #include "broker/shard/shard.h"
 
@@ -27,9 +29,15 @@ struct RecoverySeams {
   std::function<Result<void>()> wait;  ///< lets the disk and the clock's timers go on; an error ends the recovery
 };
 
+/// Where the groups come from that a survivor lacks.
+struct RecoverySources {
+  std::vector<StoppedNode> others;  ///< members of the same cluster
+  std::set<RaftGroupId> lost;       ///< these begin empty if no directory has them
+};
+
 class Recovery final : private ApplyObserver {
  public:
-  Recovery(Settings settings, NodeIdentity found, RecoverySeams seams);
+  Recovery(Settings settings, NodeIdentity found, RecoverySeams seams, RecoverySources sources = {});
   ~Recovery() override;
   Recovery(const Recovery&) = delete;
   Recovery& operator=(const Recovery&) = delete;
@@ -37,6 +45,8 @@ class Recovery final : private ApplyObserver {
   /// Returns the time of the newest entry. Errors: those of a start; invalid_argument (a group is missing, or the clock is
   /// wrong).
   Result<WallTime> read();
+  /// After read(): sentences about the groups that run() takes from others, or gives up.
+  const std::vector<std::string>& notes() const { return choice_.notes; }
   /// Call it after read(). Returns a sentence for each thing that it has mended.
   Result<std::vector<std::string>> run();
 
@@ -47,6 +57,9 @@ class Recovery final : private ApplyObserver {
                          std::uint64_t) override {}
   void leadership_changed(RaftGroupId, const GroupLeadership&) override {}
 
+  void add_shard(ShardOptions options, std::shared_ptr<ProducerBudget> producers);
+  void open_shards(const StoppedNode& node);
+  void close_shards();
   Result<void> turn_until(const std::function<bool()>& reached);
   Result<void> await_answers();
   void take_answer(const Result<void>& outcome);
@@ -54,7 +67,9 @@ class Recovery final : private ApplyObserver {
   const Partition* find(const TopicInfo& topic, PartitionIndex index) const;
   Result<void> submit(RaftGroupId group, Command command);
   Result<void> write_rows(std::vector<TableWrite> writes);
-  Result<void> begin();
+  Result<void> mark();
+  Result<void> lead_alone(std::uint64_t more_terms);
+  Result<void> drain();
   Result<void> mend_rows();
   Result<void> append(RaftGroupId group, const PartitionId& partition, const SharedBytes& batch);
   Result<void> append_marker(const PartitionId& partition, const Marker& marker);
@@ -69,10 +84,19 @@ class Recovery final : private ApplyObserver {
   Result<void> mend_claim(const std::string& queue);
   Result<void> mend_positions(const TopicInfo& positions, PartitionIndex index);
   Result<void> finish();
+  // recovery_gathering.cc
+  Result<void> gather();
+  Result<void> prepare_copies(const StoppedNode& from, ShardId shard, std::vector<RaftGroupId> groups);
+  Result<void> prepare_empty(RaftGroupId group);
+  Result<void> write_gathered(Checkpoint checkpoint);
+  Result<void> move_in(RaftGroupId group);
+  Result<void> remove_leftovers();
 
   const Settings settings_;
   const NodeIdentity found_;
   const RecoverySeams seams_;
+  const RecoverySources sources_;
+  ReplicaChoice choice_;
   NodeIdentity single_;
   std::uint64_t more_terms_ = 0;
   ClusterView view_;

@@ -34,6 +34,7 @@ std::string manual_page(const std::vector<FlagHelp>& flags) {
       ".TH SLUICED 8 \"\" \"sluice {}\" \"Sluice\"\n.SH NAME\nsluiced \\- message broker for Kafka's clients and its "
       "own\n"
       ".SH SYNOPSIS\n\\fBsluiced\\fR [\\fIFLAGS\\fR]\n.br\n\\fBsluiced recover\\fR [\\fB\\-\\-yes\\fR] "
+      "[\\fB\\-\\-from\\fR \\fIDIR\\fR]... [\\fB\\-\\-accept\\-lost\\fR \\fIGROUPS\\fR] "
       "[\\fIFLAGS\\fR]\n.SH DESCRIPTION\n",
       kVersion);
   page += plain(

@@ -1,0 +1,53 @@
+// The replicas that a stopped data directory holds, and the choice among those of several members.
+//
+// A recovery needs one replica of each group. It takes the one with the newest log, as an election would. The rows of the
+// chosen controller say which groups exist. Plain values; read_holdings() blocks, and changes no data.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <set>
+#include <span>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "broker/app/directory/data_directory.h"
+#include "broker/app/settings/settings.h"
+#include "broker/shard/shard.h"
+
+namespace sluice::broker {
+
+/// The data directory of a stopped node. `settings` name it and its journals.
+struct StoppedNode {
+  Settings settings;
+  NodeIdentity identity;
+};
+
+struct Holdings {
+  NodeId node;
+  WallTime newest{0};
+  std::map<RaftGroupId, std::pair<Term, LogIndex>> log_ends = {};  ///< empty replicas are left out
+  // These two also count the writes of `_cluster` that are not applied yet, and may fail.
+  std::map<RaftGroupId, GroupRow> rows = {};
+  std::map<RaftGroupId, std::set<std::string>> topics = {};  ///< that have partitions in a group
+};
+
+/// Replays the journals of a directory's shards. Errors: those of a start.
+Result<Holdings> read_holdings(const NodeIdentity& identity, std::span<const std::unique_ptr<Shard>> shards);
+
+struct ReplicaChoice {
+  std::uint32_t groups = 0;  ///< of the cluster
+  /// The groups to take from other directories, by the place of these among all.
+  std::map<std::size_t, std::vector<RaftGroupId>> taken;
+  std::vector<RaftGroupId> empty;  ///< they are lost, or had no partition
+  Term highest_term;
+  std::vector<std::string> notes;  ///< whole sentences for the operator
+};
+
+/// The first of `all` is the survivor's, which knows of `least_groups`. The operator has given up the groups in `lost`.
+/// Errors: invalid_argument, which says what to do.
+Result<ReplicaChoice> choose_replicas(std::span<const Holdings> all, std::uint32_t least_groups,
+                                      const std::set<RaftGroupId>& lost);
+
+}  // namespace sluice::broker
