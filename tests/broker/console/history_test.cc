@@ -48,6 +48,38 @@ TEST(Rates, DoNotDropToZeroBetweenTwoCloseRounds) {
   EXPECT_EQ(second.topics[0].records_a_second, 0);
 }
 
+TEST(Rates, DoNotCompareTheCountersOfTwoLeaders) {
+  const auto surveyed = [](int second, const PartitionFigures& partition) {
+    Figures figures;
+    figures.taken += std::chrono::seconds(second);
+    figures.topics.emplace_back().partitions = 1;
+    figures.partitions = {partition};
+    figures.add_up();
+    return figures;
+  };
+  const Figures first = surveyed(0, {.start = 0, .end = 100, .bytes = 1'000, .appended_bytes = 10, .counter = 1});
+  Figures next = surveyed(1, {.start = 0, .end = 105, .bytes = 1'050, .appended_bytes = 9'999, .counter = 2});
+  next.compare_with(first);
+  EXPECT_EQ(next.topics[0].records_a_second, 5);
+  EXPECT_EQ(next.topics[0].bytes_a_second, 50);
+  next.compare_with(surveyed(0, {}));
+  EXPECT_EQ(totals_of(next).without_rates, 1U) << "the earlier end is unknown";
+}
+
+TEST(History, APartOfALagIsAGapAndOtherGroupsGoOn) {
+  History history;
+  record_lag(history, 0, 7);
+  Figures figures = figures_with(billing());
+  figures.time_ms += kOneMinuteMs;
+  figures.groups[0].positions.push_back({"payments", 4, 10});
+  figures.groups.emplace_back(billing()).id = "sound";
+  history.record(figures);
+  record_lag(history, 2, 9);
+  EXPECT_EQ(last_three(history, 2), (Values{7, std::nullopt, 9}));
+  EXPECT_EQ(last_three(history, 2, History::Span::day).back(), 8);
+  EXPECT_EQ(last_three(history, 2, History::Span::hour, "sound"), (Values{0, 4'120, 0}));
+}
+
 TEST(History, ADayHasTheMeansOfItsQuarters) {
   History history;
   for (std::int64_t minute = 0; minute < 17; ++minute) record_lag(history, minute, minute);

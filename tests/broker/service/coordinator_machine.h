@@ -32,6 +32,8 @@ class CoordinatorMachine {
     begin();
   }
   GroupCoordinator& groups() { return *coordinator_; }
+  ServiceContext& context() { return *context_; }
+  static PartitionId partition() { return {*coordinator_topic_id(kGroupsTopic), PartitionIndex(0)}; }
   sim::SimScheduler& scheduler() { return machine_.scheduler; }
   SteadyTime now() const { return machine_.scheduler.now(); }
   void run(Millis time) { machine_.run(time); }
@@ -67,13 +69,13 @@ class CoordinatorMachine {
     sim::OwnerId owner;
   };
 
-  static PartitionId partition() { return {*coordinator_topic_id(kGroupsTopic), PartitionIndex(0)}; }
   void begin() {
     owner_ = machine_.scheduler.new_owner();
     mailbox_ = std::make_unique<Soon>(machine_.scheduler, owner_);
     machine_.clock().set_wall_skew(skew_);
     context_.reset(new ServiceContext{
         .options = {}, .id = ShardId(0), .shard_count = 1, .clock = machine_.clock(), .random = machine_.random});
+    context_->shard = &machine_.shard();
     context_->peers = {context_.get()};
     context_->mailboxes = {mailbox_.get()};
     for (const auto& [name, partitions] : topics_) add_topic(name, partitions);

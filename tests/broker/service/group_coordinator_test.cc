@@ -326,5 +326,16 @@ TEST_F(GroupCoordinatorTest, APositionInAnUnknownTopicCannotBeDeleted) {
   EXPECT_EQ(text(reply.errors.at(0)), "unknown_topic");
 }
 
+TEST_F(GroupCoordinatorTest, OutlivesItsReplica) {
+  make();
+  Shard& shard = *machine->context().shard;
+  ASSERT_TRUE(shard.remove(ShardMachine::kGroup, LogIndex(9), [] {}));
+  machine->run(Millis(1'000));
+  ASSERT_EQ(shard.replica(ShardMachine::kGroup), nullptr);
+  EXPECT_EQ(machine->groups().raft_group(), ShardMachine::kGroup);
+  EXPECT_EQ(commits({}, -1), "not_leader");
+  EXPECT_FALSE(machine->groups().expire_some());
+}
+
 }  // namespace
 }  // namespace sluice::broker

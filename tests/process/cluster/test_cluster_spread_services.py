@@ -1,0 +1,226 @@
+"""Each of five nodes lacks some replicas. All of them serve every feature, and tell the same figures or call them unknown."""
+import contextlib
+import itertools
+import json
+import re
+
+import transactions as tx
+from broker import wait_until
+from confluent_kafka import Producer
+from console_api import ConsoleSetUp
+from gateways import Gateway
+from kafka_shapes import KafkaClient
+from nodes import probe
+from spread import SpreadTest, places
+
+PARTITIONS = range(8)
+ENDS = [partition + 2 for partition in PARTITIONS]
+LAGS = [end - 1 for end in ENDS]
+NOT_LEADER = 6
+
+
+def kafka(node, *request):
+    with contextlib.closing(KafkaClient(node)) as client:
+        return client.ask(*request)
+
+
+def samples(node, pattern):
+    return [int(found) for found in re.findall(f"^sluice_{pattern}", probe(node.metrics, "/metrics?partitions=1")[1], re.MULTILINE)]
+
+
+def column(told, name):
+    return [partition.get(name) for partition in told["partitions"]]
+
+
+class Services(SpreadTest, ConsoleSetUp):
+    """The steps share one cluster, because it takes seconds to grow."""
+
+    def test_every_node_serves_all_features_and_no_figure_is_silently_partial(self):
+        self.add()
+        self.add(shards=2)
+        self.spread(3)
+        self.fill()
+        self.check_topics()
+        self.check_own_replicas()
+        self.check_group()
+        self.check_transaction()
+        self.check_queue()
+        self.check_views_locks_requests_and_gateways()
+        self.check_changes()
+        self.check_without_a_leader()
+
+    def eventually(self, look, wanted):
+        """Figures may be two seconds old, and a call may meet an election."""
+        last = None
+
+        def agrees():
+            nonlocal last
+            try:
+                last = look()
+            except (AssertionError, ConnectionError) as error:
+                last = error
+            return last == wanted
+        with contextlib.suppress(AssertionError):
+            wait_until(agrees, "the wanted answer")
+        self.assertEqual(last, wanted)
+
+    def everywhere(self, look, wanted):
+        for self.node in self.living():
+            self.eventually(look, wanted)
+
+    def told(self, *words):
+        return self.ok(*words, "--output", "json").json()
+
+    def api(self, call, **arguments):
+        with contextlib.closing(self.api_of(self.node)) as api:
+            return api.read(call, **arguments)
+
+    def producer(self, **settings):
+        return Producer({"bootstrap.servers": self.node.address, "enable.idempotence": True, "log_level": 0} | settings)
+
+    def is_doomed(self, topic, partition):
+        return all(victim in self.holders(topic, partition) for victim in self.victims)
+
+    def surviving_name(self, topic, kind):
+        """A name whose coordinator outlives the victims. The hash of a letter is its code."""
+        self.eventually(lambda: kafka(self.node, "FindCoordinator", kind, ["x"]) and len(places(self.node, topic)), 50)
+        return next(name for name in "abcdefghijklmnopqrstuvwxyz" if not self.is_doomed(topic, ord(name) % 50))
+
+    def fill(self):
+        for topic, flags in (("t", ()), ("held", ()), ("quick", ("--set", "storage=memory")), ("prices", ("--set", "cleanup.policy=compact")), ("clicks", ())):
+            self.topic(topic, "--partitions", str(len(PARTITIONS)), *flags)
+        self.assertTrue(all(self.lacked_by(node, "t") for node in self.nodes if node is not self.nodes[1]))
+        self.send("t")
+
+        def loss(pair):
+            self.victims = pair
+            return [sum(self.is_doomed(topic, partition) for partition in PARTITIONS) for topic in ("t", "held")]
+        self.victims = min((pair for pair in itertools.combinations(self.nodes, 2) if all(loss(pair))), key=loss)
+        self.group, self.writer_id = self.surviving_name("__consumer_offsets", 0), self.surviving_name("__transaction_state", 1)
+
+    def send(self, topic, writer=None):
+        writer = self.producer() if writer is None else writer
+        writer.list_topics(topic, 20)
+        for partition, end in enumerate(ENDS):
+            for nth in range(end):
+                writer.produce(topic, f"record {partition}.{nth}", partition=partition)
+        self.assertEqual(writer.flush(30), 0)
+
+    def check_topics(self):
+        self.everywhere(lambda: column(self.told("topic", "describe", "t"), "end"), ENDS)
+
+        def sizes():
+            seen = set()
+            for self.node in self.nodes:
+                for told in self.told("topic", "list", "t")[0], self.api("topic", name="t"):
+                    seen.add((told["records"], told["bytes"]))
+            return [(records, bool(size)) for records, size in seen]
+        self.eventually(sizes, [(sum(ENDS), True)])
+        self.everywhere(lambda: len(self.api_of(self.node).search(topic="t", text=".1")), len(PARTITIONS))
+        self.everywhere(lambda: len(self.ok("consume", "t").lines()), sum(ENDS))
+        self.everywhere(lambda: (column(self.told("topic", "describe", "quick"), "records"), self.api("topic", name="quick")["records"]), ([0] * 8, 0))
+
+    def check_own_replicas(self):
+        def described():
+            topics = kafka(self.node, "DescribeLogDirs", [("t", list(PARTITIONS))])["directories"][0]["topics"]
+            return sorted(part[0] for topic in topics for part in topic[1])
+
+        def lists_producers_of_led_ones():
+            parts = tx.parts(kafka(self.node, "DescribeProducers", [("t", list(PARTITIONS))]))
+            return [(part["error"], len(part[3])) for part in parts] == [(0, 1) if self.leader("t", nth) is self.node else (NOT_LEADER, 0) for nth in PARTITIONS]
+        for self.node in self.nodes:
+            own = [partition for partition in PARTITIONS if self.node in self.holders("t", partition)]
+            self.eventually(described, own)
+            self.eventually(lambda: samples(self.node, r'partition_size_bytes{topic="t",partition="(\d+)"'), own)
+            self.eventually(lists_producers_of_led_ones, True)
+
+    def group_metrics(self):
+        return [[value for node in self.living() for value in samples(node, rf'{name}{{group="{self.group}".*}} (\d+)')]
+                for name in ("group_lag_records", "group_unknown_lag_partitions")]
+
+    def group_lags(self):
+        return [(told["lag"], column(told, "lag")) for told in (self.told("group", "describe", self.group), self.api("group", id=self.group))]
+
+    def check_group(self):
+        positions = [("t", [(partition, 1, "") for partition in PARTITIONS])]
+        self.eventually(lambda: any(not any(part["error"] for part in tx.parts(kafka(node, "OffsetCommit", self.group, -1, "", positions))) for node in self.nodes), True)
+        self.everywhere(self.group_lags, [(sum(LAGS), LAGS)] * 2)
+        self.everywhere(lambda: ([one["lag"] for one in self.told("group", "list")], self.api("status")["lag"]), ([sum(LAGS)], sum(LAGS)))
+        self.eventually(self.group_metrics, [[sum(LAGS)], []])
+        self.everywhere(lambda: "__consumer_offsets" in self.producer().list_topics(timeout=20).topics, True)
+
+    def held_back(self):
+        return [(told["held_back"], {one["partition"]: one["held_back"] for one in told["partitions"]})
+                for told in (self.told("transaction", "describe", self.writer_id), self.api("transaction", id=self.writer_id))]
+
+    def check_transaction(self):
+        self.writer = self.producer(**{"transactional.id": self.writer_id, "transaction.timeout.ms": 900_000})
+        self.addCleanup(delattr, self, "writer")
+        self.writer.list_topics("held", 20)
+        tx.patiently(self.writer.init_transactions)
+        self.writer.begin_transaction()
+        self.send("held", self.writer)
+        tx.patiently(self.writer.commit_transaction)
+        self.writer.begin_transaction()
+        self.send("held", self.writer)
+        self.everywhere(lambda: len(self.ok("consume", "held").lines()), sum(ENDS))
+        self.everywhere(self.held_back, [(sum(ENDS), dict(enumerate(ENDS)))] * 2)
+        self.everywhere(lambda: [one["held_back"] for one in self.told("transaction", "list")], [sum(ENDS)])
+
+    def check_queue(self):
+        self.ok("queue", "create", "mailer", "--topic", "t")
+        self.everywhere(lambda: (self.told("queue", "describe", "mailer")["ready"], [one["ready"] for one in self.api("topic", name="t")["queues"]]),
+                        (sum(ENDS), [sum(ENDS)]))
+        self.node = self.lacking("t", 0)
+        self.eventually(lambda: self.work_off("t", "mailer", status=65) or self.told("queue", "describe", "mailer")["dead"], sum(ENDS))
+        self.everywhere(lambda: len(self.told("queue", "peek", "mailer", "--dead", "--count", "100")), sum(ENDS))
+
+    def check_views_locks_requests_and_gateways(self):
+        self.start("reply", "orders.price", "--command", "printf 7")
+        for name, target in (("clicks", {"publish": "clicks"}), ("price", {"request": "orders.price"})):
+            route = json.dumps({"path": f"/{name}", "public": True} | target)
+            self.eventually(lambda name=name, route=route: self.api_of(self.node).ask("PUT", f"/v1/kv/sluice-gateway/route/{name}", route).status, 200)
+        self.everywhere(lambda: self.ok("request", "orders.price", "x").lines(), ["7"])
+        self.everywhere(lambda: self.ok("lock", "nightly", "--", "echo", "held").lines(), ["held"])
+        for nth, self.node in enumerate(self.nodes):
+            self.ok("kv", "put", "prices", "apple", str(nth))
+            self.assertEqual(self.through(self.nodes[nth - 1], "kv", "get", "prices", "apple").lines(), [str(nth)])
+            flags = ["--broker", self.broker_text(), "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--cache-dir", str(self.scratch / f"cache-{nth}")]
+            gateway = Gateway(self, flags, self.scratch / f"gateway-{nth}.log").await_ready()
+            self.eventually(lambda one=gateway, body=str(nth).encode(): (one.post("/clicks", body).status < 300, one.post("/price").status), (True, 200))
+            gateway.kill()
+        self.eventually(lambda: set(self.ok("consume", "clicks").lines()), set("01234"))
+
+    def check_changes(self):
+        def read_again():
+            self.ok("group", "reset", "again", "--topic", "t", "--to", "start", "--yes")
+            return len(set(self.ok("consume", "t", "--group", "again").lines()))
+        self.everywhere(read_again, sum(ENDS))
+        self.node = self.lacking("t", 0)
+        attempts = itertools.count()
+        self.eventually(lambda: self.told("backup", str(self.scratch / f"backup-{next(attempts)}"), "t")["records"], sum(ENDS))
+        self.everywhere(lambda: self.api_of(self.node).call("POST", "records/send", topic="clicks", partition=0, value="x")[0], 200)
+
+    def check_without_a_leader(self):
+        def known(topic, figures):
+            return [None if self.is_doomed(topic, partition) else figure for partition, figure in enumerate(figures)]
+        ends, lags, holds = known("t", ENDS), known("t", LAGS), known("held", ENDS)
+        for victim in self.victims:
+            victim.kill()
+
+        def console():
+            topic = self.api("topic", name="t")
+            return column(topic, "records"), {topic["records"], topic["bytes"], topic["records_per_second"], topic["queues"][0]["dead"]}
+        self.everywhere(lambda: column(self.told("topic", "describe", "t"), "end"), ends)
+        self.everywhere(console, (ends, {None}))
+        self.everywhere(self.group_lags, [(None, lags)] * 2)
+        self.everywhere(self.held_back, [(None, dict(enumerate(holds)))] * 2)
+        self.eventually(self.group_metrics, [[sum(filter(None, lags))], [lags.count(None)]])
+        self.eventually(lambda: f"records      at least {sum(filter(None, ends))}" in self.ok("topic", "describe", "t").lines(), True)
+        self.eventually(lambda: "error" in self.told("topic", "list", "t")[0], True)
+        self.eventually(lambda: self.api("status")["topics_with_unknown_rate"] > 0, True)
+        self.assertNotEqual(self.run_cli("group", "list").status, 0)
+        self.assertNotEqual(self.run_cli("backup", str(self.scratch / "partial"), "t", "--timeout", "1").status, 0)
+
+        self.victims[0].start()
+        self.everywhere(self.group_lags, [(sum(LAGS), LAGS)] * 2)
