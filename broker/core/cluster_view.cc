@@ -1,4 +1,4 @@
-// Keeps the view of the cluster, and chooses groups for new partitions. cluster_rows.cc has the values of the rows.
+// Keeps the view of the cluster. cluster_rows.cc has the values of the rows.
 #include "broker/core/cluster_view.h"
 
 #include <fmt/core.h>
@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <charconv>
 #include <limits>
-#include <queue>
 #include <utility>
 
 #include "broker/core/topic_defaults.h"
@@ -233,26 +232,6 @@ GroupReplicas ClusterView::listed_replicas(RaftGroupId group, NodeId self) const
 std::size_t ClusterView::partitions_in(RaftGroupId group) const {
   const auto at = partitions_by_group_.find(group);
   return at == partitions_by_group_.end() ? 0 : at->second;
-}
-
-std::vector<RaftGroupId> place_partitions(const ClusterView& view, std::size_t count) {
-  using Load = std::pair<std::size_t, RaftGroupId>;  // partitions, group
-  std::vector<Load> loads;
-  loads.reserve(view.groups().size());
-  for (const auto& [group, leadership] : view.groups()) {
-    if (group != kControllerGroup) loads.emplace_back(view.partitions_in(group), group);
-  }
-  std::vector<RaftGroupId> chosen;
-  if (loads.empty()) return chosen;
-  std::priority_queue<Load, std::vector<Load>, std::greater<>> lightest(std::greater<>{}, std::move(loads));
-  chosen.reserve(count);
-  while (chosen.size() < count) {
-    const auto [partitions, group] = lightest.top();
-    lightest.pop();
-    chosen.push_back(group);
-    lightest.emplace(partitions + 1, group);
-  }
-  return chosen;
 }
 
 }  // namespace sluice::broker

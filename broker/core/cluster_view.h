@@ -8,6 +8,7 @@
 //   node/ID          NodeRow         its addresses and its state. The row of a removed node stays
 //   node_changes     NumberRow       the revision on which the last change of members was decided
 //   group/G          GroupRow        see group_row.h; from level 2 on
+//   balance          BalanceRow      see balance/cluster_facts.h; only the controller reads it
 //   balance_paused   NumberRow       the wall time since which balancing is paused; absent: it is not
 //   level            NumberRow       see levels.h; a single node has none
 //   log_level/ID     LogLevelRow     see log_level_row.h
@@ -224,9 +225,11 @@ class ClusterView {
 /// The refusal of a node that is sidelined.
 Error sidelined_error();
 
-/// Chooses groups for `count` new partitions. It knows the groups whose leadership it was ever told,
-/// and never chooses the controller. Each partition goes to the group that has the fewest partitions
-/// at that point; the lowest id wins a tie. Empty if there is no group. O(groups + count log groups).
-std::vector<RaftGroupId> place_partitions(const ClusterView& view, std::size_t count);
+/// Chooses groups for `count` more partitions of a topic that has `present`. Each goes to a group that has a leader, and the
+/// fewest partitions of the topic. Ties go to the preferred leader with the fewest of them, then to the emptiest group, and
+/// then to the lowest id. `planned` partitions of other topics are not in the view yet, and count for the emptiest groups.
+/// It never chooses the controller. Empty if there is no group.
+std::vector<RaftGroupId> place_partitions(const ClusterView& view, std::size_t count,
+                                          const std::vector<PartitionPlacement>& present = {}, std::size_t planned = 0);
 
 }  // namespace sluice::broker

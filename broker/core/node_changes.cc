@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/core/levels.h"
 #include "protocol/base/words.h"
 
 namespace sluice::broker {
@@ -26,7 +27,8 @@ tl::unexpected<Error> no_member(NodeId node) {
 
 }  // namespace
 
-Result<std::vector<NodeInfo>> admit_node(const NodeRows& rows, NodeInfo node, const std::set<NodeId>& silent) {
+Result<std::vector<NodeInfo>> admit_node(const NodeRows& rows, NodeInfo node, const std::set<NodeId>& silent,
+                                         std::uint32_t level) {
   node.id = rows.empty() ? NodeId(1) : rows.rbegin()->first.next();
   std::vector<NodeInfo> changed;
   std::size_t others = 0;
@@ -46,6 +48,10 @@ Result<std::vector<NodeInfo>> admit_node(const NodeRows& rows, NodeInfo node, co
       replaced.peer_port = 0;
     }
   }
+  if (level < kLevelOfGroupRows && others >= kMostFullCopies)
+    return fail(Errc::limit_reached, fmt::format("a cluster below level {} has at most {} nodes; upgrade all of them, "
+                                                 "and run `sluice cluster upgrade --finish`",
+                                                 kLevelOfGroupRows, kMostFullCopies));
   if (others >= kMostNodes)
     return fail(Errc::limit_reached,
                 fmt::format("a cluster has at most {} nodes; `sluice node remove` makes room", kMostNodes));

@@ -112,6 +112,7 @@ void Replica::read_applied(const PartitionId& id, Offset offset, std::size_t max
                done = std::move(done)](Result<storage::LogRead> read) mutable {
     if (alive.expired()) return;
     --reads_;
+    if (read) load_bytes_ += read->bytes + kLoadOfBatch * read->batches.size();
     if (read)
       return done(ReadResult{end, start, std::move(read->batches), read->bytes, stable, std::move(read->aborted)});
     done(fail(read_failed(id, std::move(read.error()))));

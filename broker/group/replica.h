@@ -135,6 +135,9 @@ class Replica final : private GroupLog::Events {
   bool wants_to_append() const;
   std::size_t unspilled_bytes() const { return spill_.unspilled_bytes(); }
   std::uint64_t memory_appends() const { return memory_.count(); }
+  /// The bytes of the batches that were appended and read through this object, plus kLoadOfBatch for each.
+  std::uint64_t load_bytes() const { return load_bytes_; }
+  static constexpr std::uint64_t kLoadOfBatch = 1024;
   bool stopped() const { return group_.stopped; }
 
   // ---- Damage; see GroupShared ----
@@ -266,6 +269,7 @@ class Replica final : private GroupLog::Events {
   std::uint64_t checkpoint_bytes_ = 0;
   std::unique_ptr<Capture> capture_;  ///< while a checkpoint is taken
   std::uint64_t captures_ = 0;
+  std::uint64_t load_bytes_ = 0;
   storage::JournalMark entries_from_;
   GroupLeadership announced_;
   bool role_changed_ = false;  ///< the core's step has reported it, and the observer has not heard of it yet

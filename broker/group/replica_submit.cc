@@ -21,6 +21,7 @@ void Replica::produce(AppendRequest request) {
 void Replica::append(AppendRequest request) {
   if (group_.stopped || log_.leader() != context_.self || !log_.leads())
     return request.done(fail(Errc::not_leader, fmt::format("group {} is not led here", group_.id.value)));
+  load_bytes_ += request.batch.size() + kLoadOfBatch;
   Partition* const partition = find(request.partition);
   if (partition != nullptr && partition->memory) return memory_.add(*partition, std::move(request));
   if (partition != nullptr && partition->table_feed)

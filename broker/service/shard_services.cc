@@ -5,6 +5,7 @@
 #include "broker/core/coordinator_topics.h"
 #include "broker/core/queues/spool_id.h"
 #include "broker/group/queue_machine.h"
+#include "broker/service/balance/balance_service.h"
 #include "broker/service/cluster/on_shard.h"
 #include "broker/service/cluster/stored_formats.h"
 #include "broker/service/jobs/job_operations.h"
@@ -48,7 +49,8 @@ ShardServices::ShardServices(ServiceOptions options, ShardId id, unsigned shard_
       producer_ids_(context_, tables_),
       groups_(context_, context_.options.consumer_groups),
       queues_(std::make_unique<QueueService>(context_, topic_jobs_)),
-      telemetry_(std::make_unique<TelemetryShares>(context_, tables_, topic_jobs_)) {
+      telemetry_(std::make_unique<TelemetryShares>(context_, tables_, topic_jobs_)),
+      balance_(std::make_unique<BalanceService>(context_, tables_)) {
   context_.offer(*this);
   add_jobs_handler(context_);
   // The topics that a client sees depend on its rights.
@@ -86,6 +88,7 @@ void ShardServices::arm_sweep() {
     transactions_.sweep();
     defaults_.spread();
     telemetry_->divide();
+    balance_->wake();
     node_admin_.apply_log_level();
     if (context_.view.find(kGroupsTopic) != nullptr) look_for_stored_groups();  // a copy of a group may bring them
     arm_sweep();
@@ -192,6 +195,7 @@ void ShardServices::leadership_changed(RaftGroupId group, const GroupLeadership&
     context_.defer([this] {
       topic_jobs_.resume();
       queues_->resume();
+      balance_->wake();
     });
 }
 

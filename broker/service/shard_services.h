@@ -47,6 +47,7 @@
 
 namespace sluice::broker {
 
+class BalanceService;
 class QueueService;
 class TelemetryShares;
 
@@ -195,6 +196,7 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
   WorkService work_{context_};
   const std::unique_ptr<QueueService> queues_;
   const std::unique_ptr<TelemetryShares> telemetry_;
+  const std::unique_ptr<BalanceService> balance_;
   Gate gate_{context_, *this};
   AccessApi::Watch rules_watch_;
   std::uint64_t layout_revision_ = 1;

@@ -106,6 +106,7 @@ struct DiskSpace {
   /// Inodes: the number of files and directories that can still be
   /// made. It is the largest number if the file system has no limit.
   std::uint64_t free_files = std::numeric_limits<std::uint64_t>::max();
+  std::uint64_t reserved_bytes = 0;  ///< unused, but not free for an ordinary user
 };
 
 class Disk {

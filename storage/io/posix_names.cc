@@ -200,6 +200,7 @@ Result<DiskSpace> PosixNames::space(const std::string& path) {
   if (::statvfs(path.c_str(), &status) != 0) return fail(posix_error("space of " + path, errno));
   const auto unit = static_cast<std::uint64_t>(status.f_frsize);
   DiskSpace space{.free_bytes = unit * status.f_bavail, .total_bytes = unit * status.f_blocks};
+  if (status.f_bfree > status.f_bavail) space.reserved_bytes = unit * (status.f_bfree - status.f_bavail);
   if (status.f_files > 0) space.free_files = status.f_favail;
   return space;
 }

@@ -363,7 +363,7 @@ void Members::admit(const std::string& row, UniqueFunction<void(pb::Answer)> don
         std::set<NodeId> silent;
         for (const auto& [other, reached] : reached_)
           if (context_.clock.steady() - reached >= kReplaceableAfter) silent.insert(other);
-        auto changed = admit_node(rows, *node, silent);
+        auto changed = admit_node(rows, *node, silent, level_);
         if (changed) *id = changed->front().id;
         return changed;
       },

@@ -27,6 +27,14 @@ std::optional<RaftGroupId> group_of_membership(const pb::Question& question) {
   return group_if(is_own, asked.group());
 }
 
+/// The long wait protects a group from a node that keeps failing. A leader that the balancer has just chosen needs less.
+Millis settles_within(const ServiceContext& context, const GroupRow* row) {
+  const Millis wait = context.options.hand_back_after;
+  const bool is_new =
+      row != nullptr && context.cluster_time() - wait < WallTime(std::max(row->preferred_ms, row->moved_ms));
+  return is_new ? wait / 30 : wait;
+}
+
 /// The core has no other way to end a term than a message from a later one.
 void end_own_term(Replica& replica, NodeId self, NodeId other) {
   RaftMessage later;
@@ -132,7 +140,7 @@ RaftGroupFacts Steering::facts_of(const Replica& replica) {
     const NodeFaults& faults = context_.view.faults(node);
     facts.servers.push_back(
         {node, std::ranges::binary_search(replicas.voters, node), std::ranges::binary_search(replicas.in_sync, node),
-         now - since >= context_.options.hand_back_after, leaders_.is_stopping(node), faults.can_write(),
+         now - since >= settles_within(context_, facts.row), leaders_.is_stopping(node), faults.can_write(),
          faults.damaged.contains(replica.group()), faults.clock_ahead.count() != 0});
   }
   facts.row != nullptr&& facts.group != kControllerGroup ? add_claims(tenure, facts) : add_all_nodes(facts);

@@ -107,7 +107,7 @@ Result<TopicInfo> TopicChangeService::plan_growth(const GrowTopicRequest& reques
       !share)
     return fail(share.error());
   if (request.validate_only) return topic;
-  auto placed = jobs_.place(static_cast<std::size_t>(more));
+  auto placed = jobs_.place(static_cast<std::size_t>(more), false, topic->partitions);
   if (!placed) return fail(placed.error());
   topic->growing = std::move(*placed);
   topic->altering = topic->settings != context_.view.find(request.name)->settings;

@@ -90,16 +90,14 @@ Result<void> TopicJobs::has_room_for(std::size_t count) const {
                           have, most));
 }
 
-Result<std::vector<PartitionPlacement>> TopicJobs::place(std::size_t count, bool internal) const {
+Result<std::vector<PartitionPlacement>> TopicJobs::place(std::size_t count, bool internal,
+                                                         const std::vector<PartitionPlacement>& present) const {
   if (auto room = has_room_for(count); !room && !internal) return fail(room.error());
-  // These are the groups that the view would choose next. The first ones
-  // belong to partitions that are planned, but not in the view yet.
-  const std::vector<RaftGroupId> groups = place_partitions(context_.view, planned_partitions_ + count);
   std::vector<PartitionPlacement> placed;
-  for (std::size_t nth = planned_partitions_; nth < groups.size(); ++nth) {
-    const auto term = static_cast<std::int64_t>(context_.view.leadership(groups[nth]).term.value);
+  for (const RaftGroupId group : place_partitions(context_.view, count, present, planned_partitions_)) {
+    const auto term = static_cast<std::int64_t>(context_.view.leadership(group).term.value);
     const std::int64_t base = std::max<std::int64_t>(0, context_.view.epoch_floor() + 1 - term);
-    placed.push_back({groups[nth], LeaderEpoch(static_cast<std::int32_t>(base))});
+    placed.push_back({group, LeaderEpoch(static_cast<std::int32_t>(base))});
   }
   if (placed.size() < count) return fail(Errc::not_ready, "no group takes partitions yet; retry");
   return placed;

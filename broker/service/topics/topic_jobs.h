@@ -42,9 +42,10 @@ class TopicJobs {
 
   /// Checks that the node may have `count` more partitions. Errors: limit_reached.
   Result<void> has_room_for(std::size_t count) const;
-  /// Chooses groups and epoch bases for `count` more partitions.
+  /// Chooses groups and epoch bases for `count` more partitions of a topic that has `present`.
   /// Errors: limit_reached (not for the broker's own topics), not_ready (there is no group yet).
-  Result<std::vector<PartitionPlacement>> place(std::size_t count, bool internal = false) const;
+  Result<std::vector<PartitionPlacement>> place(std::size_t count, bool internal = false,
+                                                const std::vector<PartitionPlacement>& present = {}) const;
 
   // These functions begin a job. The topic must have none. create() takes a new topic, the others one from the view.
   // `attributes` say who asks, and why.

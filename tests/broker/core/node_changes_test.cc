@@ -19,10 +19,11 @@ class NodeChanges : public ::testing::Test {
   }
   int admit(const std::string& host, const std::string& instance, const std::set<NodeId>& silent = {}) {
     return write(admit_node(
-        rows_, {.id = {}, .kafka_host = {}, .peer_host = host, .peer_port = 1, .instance = instance}, silent));
+        rows_, {.id = {}, .kafka_host = {}, .peer_host = host, .peer_port = 1, .instance = instance}, silent, level_));
   }
 
   NodeRows rows_;
+  std::uint32_t level_ = 2;
   std::optional<Errc> error_;
 };
 
@@ -45,6 +46,15 @@ TEST_F(NodeChanges, AClusterHasALimit) {
     EXPECT_NE(admit(std::to_string(nth), std::to_string(nth)), 0);
   EXPECT_EQ(admit("z", "z"), 0);
   EXPECT_EQ(error_, Errc::limit_reached);
+}
+
+TEST_F(NodeChanges, AnEighthNodeNeedsLevelTwo) {
+  level_ = 1;
+  for (const char* host : {"d", "e", "f", "g"}) EXPECT_NE(admit(host, host), 0);
+  EXPECT_EQ(admit("h", "h"), 0);
+  EXPECT_EQ(error_, Errc::limit_reached);
+  level_ = 2;
+  EXPECT_EQ(admit("h", "h"), 8);
 }
 
 TEST_F(NodeChanges, OneOfThreeLeavesOnlyWhenAFourthHasJoined) {

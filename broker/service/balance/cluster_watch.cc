@@ -1,0 +1,166 @@
+#include "broker/service/balance/cluster_watch.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace sluice::broker {
+namespace {
+/// Repairs go ahead without the sizes after this time.
+constexpr Nanos kFirstReportsWithin = std::chrono::seconds(2);
+/// A longer time without moves ends a series.
+constexpr Nanos kGapBetweenMoves = std::chrono::seconds(5);
+
+bool has_no_handicap(const NodeFaults& faults) { return faults.damaged.empty() && faults.clock_ahead.count() == 0; }
+}  // namespace
+
+bool ClusterWatch::look(SteadyTime now) {
+  std::vector<std::int32_t> seen;
+  seen.reserve(seen_.size());
+  for (const auto& [id, row] : view_.node_rows()) {
+    if (row.state == NodeState::removed) {
+      nodes_.erase(id);
+      continue;
+    }
+    const auto [watched, is_new] = nodes_.try_emplace(id);
+    if (is_new || !view_.is_down(id)) watched->second.heard_at = now;
+    // It may come back from a restart, which only a new report tells.
+    if (view_.is_down(id)) watched->second.usage.reset();
+    seen.insert(seen.end(), {view_.is_down(id), view_.faults(id).can_write(), has_no_handicap(view_.faults(id))});
+  }
+  for (const auto& [group, leadership] : view_.groups()) {
+    const GroupReplicas replicas = view_.replicas(group, self_);
+    seen.push_back(leadership.ready ? leadership.leader.value : 0);
+    for (const NodeId node : replicas.all) seen.push_back(-node.value);
+    for (const NodeId node : replicas.voters) seen.push_back(node.value);
+  }
+  seen_.swap(seen);
+  return seen != seen_;
+}
+
+void ClusterWatch::take_report(NodeId node, pb::NodeUsage usage, SteadyTime now) {
+  const auto watched = nodes_.find(node);
+  if (watched == nodes_.end()) return;
+  for (const std::int32_t id : usage.hears())
+    if (const auto heard = nodes_.find(NodeId(id)); heard != nodes_.end()) heard->second.heard_at = now;
+  if (!watched->second.usage) watched->second.shunned_until = {};  // it is back
+  watched->second.usage = std::move(usage);
+  watched->second.reported_at = now;
+}
+
+void ClusterWatch::shun(NodeId node, SteadyTime now) {
+  if (nodes_.contains(node)) nodes_.at(node).shunned_until = now + 2 * options_.stuck_after;
+}
+
+bool ClusterWatch::sees_silence(SteadyTime now) const {
+  return std::ranges::any_of(nodes_, [&](const auto& node) {
+    return view_.is_down(node.first) && now - node.second.heard_at < 2 * options_.replace_after;
+  });
+}
+
+ClusterFacts ClusterWatch::facts(SteadyTime now) {
+  ClusterFacts facts;
+  facts.options = options_;
+  facts.paused = view_.is_balance_paused();
+  for (const auto& [id, row] : view_.node_rows()) {
+    const auto names = [node = id](const auto& group) { return group.second.names(node); };
+    if (row.state == NodeState::removed && std::ranges::none_of(view_.group_rows(), names)) continue;
+    const ClusterFacts::Node& node = facts.nodes.emplace_back(node_facts(row, now));
+    facts.awaits_reports |= node.stays() && !node.down && !node.uptime && now - began_at_ < kFirstReportsWithin;
+  }
+  facts.groups.resize(view_.groups().empty() ? 1 : view_.groups().rbegin()->first.value + 1);
+  for (const auto& [id, leadership] : view_.groups()) {
+    ClusterFacts::Group& group = facts.groups[id.value];
+    if (const GroupRow* const row = view_.group_row(id)) group.row = *row;
+    group.replicas = view_.replicas(id, self_);
+    if (leadership.ready) group.leader = leadership.leader;
+  }
+  add_usage(facts);
+  if (moves_.empty() && now - copied_at_ > kGapBetweenMoves)
+    std::tie(copies_since_, copied_bytes_) = std::pair(now, 0U);
+  for (std::uint32_t id = 0; id < facts.groups.size(); ++id) time_move(RaftGroupId(id), facts.groups[id], now);
+  return facts;
+}
+
+ClusterFacts::Node ClusterWatch::node_facts(const NodeInfo& row, SteadyTime now) {
+  ClusterFacts::Node node{row.id, row.shards, row.zone, row.joining(), row.state != NodeState::member, row.drained};
+  node.down = view_.is_down(row.id);
+  node.can_write = view_.faults(row.id).can_write();
+  node.may_lead = has_no_handicap(view_.faults(row.id));
+  if (!nodes_.contains(row.id)) return node;
+  const Watched& watched = nodes_.at(row.id);
+  node.dead = node.down && options_.replace_after > Millis(0) && now - watched.heard_at >= options_.replace_after;
+  node.shunned = now < watched.shunned_until;
+  if (!watched.usage) return node;
+  node.disk_bytes = watched.usage->disk_bytes();
+  node.used_bytes = watched.usage->used_bytes();
+  node.free_bytes = watched.usage->free_bytes();
+  node.uptime = Millis(watched.usage->uptime_ms()) + std::chrono::duration_cast<Millis>(now - watched.reported_at);
+  return node;
+}
+
+void ClusterWatch::add_usage(ClusterFacts& facts) {
+  if (std::exchange(topics_revision_, view_.topics_revision()) != view_.topics_revision()) {
+    has_topics_.assign(kMostGroups, false);
+    for (const auto& [name, topic] : view_.topics())
+      for (const PartitionPlacement& partition : topic.partitions)
+        if (!topic.internal && partition.group.value < kMostGroups) has_topics_[partition.group.value] = true;
+  }
+  for (std::size_t id = 0; id < std::min(facts.groups.size(), has_topics_.size()); ++id)
+    facts.groups[id].has_topics = has_topics_[id];
+  for (const auto& [node, watched] : nodes_) {
+    if (!watched.usage) continue;
+    for (const pb::NodeUsage::Group& told : watched.usage->groups()) {
+      if (told.id() >= facts.groups.size()) continue;
+      ClusterFacts::Group& group = facts.groups[told.id()];
+      group.load += told.load();
+      if (std::ranges::binary_search(group.replicas.voters, node)) group.bytes = std::max(group.bytes, told.bytes());
+      if (node != group.leader) continue;
+      group.keeps_leader = told.keeps_leader();
+      group.largest = told.largest();
+      group.busiest = told.busiest();
+    }
+  }
+}
+
+void ClusterWatch::time_move(RaftGroupId id, ClusterFacts::Group& group, SteadyTime now) {
+  if (!group.is_moving()) return void(moves_.erase(id));
+  Progress present{group.incoming(), 0, 0, now};
+  for (const NodeId node : present.incoming) {
+    if (!nodes_.contains(node) || !nodes_.at(node).usage) continue;
+    const std::uint32_t shards = std::max(1U, view_.node_rows().at(node).shards);
+    for (const pb::NodeUsage::Group& told : nodes_.at(node).usage->groups()) {
+      // A shard makes one copy at a time, so a move also advances while it waits behind another one.
+      if (told.id() % shards == id.value % shards) present.mark += told.copy_steps();
+      if (told.id() != id.value) continue;
+      if (!std::ranges::binary_search(group.replicas.in_sync, node)) present.mark += told.applied();
+      present.copied_bytes += std::max(told.copied_bytes(), told.bytes()) / present.incoming.size();
+    }
+  }
+  Progress& known = moves_.try_emplace(id, present).first->second;
+  if (present.copied_bytes > known.copied_bytes)
+    copied_bytes_ += (present.copied_bytes - known.copied_bytes) * present.incoming.size();
+  if (present.incoming == known.incoming && present.mark == known.mark) present.at = known.at;
+  known = std::move(present);
+  copied_at_ = now;
+  group.copied_bytes = known.copied_bytes;
+  group.stalled_for = std::chrono::duration_cast<Millis>(now - known.at);
+}
+
+void ClusterWatch::complete(BalanceReport& report, SteadyTime now) const {
+  for (const auto& [id, watched] : nodes_) {
+    if (!watched.usage) continue;
+    const pb::NodeUsage& usage = *watched.usage;
+    // Without the reserved blocks, the two figures give the percentage of `df`.
+    BalanceReport::Node node{0, usage.used_bytes() + usage.free_bytes(), usage.free_bytes(), usage.load()};
+    for (const pb::NodeUsage::Group& group : usage.groups())
+      node.replica_bytes += std::max(group.bytes(), group.copied_bytes());
+    report.nodes.emplace(id, node);
+  }
+  if (moves_.empty() || copied_bytes_ == 0 || report.bytes_to_go == 0) return;
+  constexpr double kLongestMs = 1e12;
+  const double passed_ms = std::chrono::duration<double, std::milli>(now - copies_since_).count();
+  const double ms = passed_ms * static_cast<double>(report.bytes_to_go) / static_cast<double>(copied_bytes_);
+  report.time_to_go = Millis(static_cast<std::int64_t>(std::clamp(ms, 1.0, kLongestMs)));
+}
+
+}  // namespace sluice::broker

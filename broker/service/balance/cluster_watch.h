@@ -1,0 +1,64 @@
+// Turns the view and the nodes' reports into the planner's facts. It times silent nodes and moves without progress.
+//
+// Invariant: it lives for one term of the controller, so a new controller counts all times anew.
+// Owner: BalanceLoop. Thread safety: the shard's thread.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "broker/core/balance/balance_report.h"
+#include "broker/core/balance/cluster_facts.h"
+#include "broker/service/balance/balance.pb.h"
+
+namespace sluice::broker {
+
+class ClusterWatch {
+ public:
+  ClusterWatch(const ClusterView& view, NodeId self, const BalanceOptions& options, SteadyTime now)
+      : view_(view), self_(self), options_(options), began_at_(now) {}
+
+  /// Returns whether a node's health, a leader or the replicas of a group have changed since the last call.
+  bool look(SteadyTime now);
+  void take_report(NodeId node, pb::NodeUsage usage, SteadyTime now);
+  /// Keeps balancing away from the target of a stuck move for a while.
+  void shun(NodeId node, SteadyTime now);
+
+  /// The caller adds the state and the wall time.
+  ClusterFacts facts(SteadyTime now);
+  /// Adds the figures of the nodes and the time to go.
+  void complete(BalanceReport& report, SteadyTime now) const;
+  bool sees_moves() const { return !moves_.empty(); }
+  /// Whether a member is down, and may come to count as dead.
+  bool sees_silence(SteadyTime now) const;
+
+ private:
+  struct Watched {
+    std::optional<pb::NodeUsage> usage;
+    SteadyTime reported_at{0}, heard_at{0}, shunned_until{0};
+  };
+  struct Progress {
+    std::vector<NodeId> incoming;
+    std::uint64_t mark = 0;  ///< changes with any progress
+    std::uint64_t copied_bytes = 0;
+    SteadyTime at{0};
+  };
+  ClusterFacts::Node node_facts(const NodeInfo& row, SteadyTime now);
+  void add_usage(ClusterFacts& facts);
+  void time_move(RaftGroupId id, ClusterFacts::Group& group, SteadyTime now);
+
+  const ClusterView& view_;
+  const NodeId self_;
+  const BalanceOptions options_;
+  const SteadyTime began_at_;
+  std::map<NodeId, Watched> nodes_;  ///< without the removed ones
+  std::map<RaftGroupId, Progress> moves_;
+  std::vector<std::int32_t> seen_;  ///< what look() compares
+  std::vector<bool> has_topics_;    ///< by group
+  std::uint64_t topics_revision_ = 0;
+  SteadyTime copies_since_{0}, copied_at_{0};  ///< the present series of moves
+  std::uint64_t copied_bytes_ = 0;             ///< in it
+};
+
+}  // namespace sluice::broker
