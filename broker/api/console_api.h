@@ -92,6 +92,7 @@ class ConsoleApi {
   virtual void remove_group(const CallerPtr& caller, std::string group, UniqueFunction<void(Result<void>)> done) = 0;
   virtual void drain_node(const CallerPtr& caller, NodeId node, bool drained,
                           UniqueFunction<void(Result<void>)> done) = 0;
+  virtual void pause_balance(const CallerPtr& caller, bool paused, UniqueFunction<void(Result<void>)> done) = 0;
 
  protected:
   ~ConsoleApi() = default;

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "broker/api/caller.h"
+#include "broker/core/balance/balance_report.h"
 #include "broker/core/log_level_row.h"
 #include "protocol/base/clock.h"
 #include "protocol/base/unique_function.h"
@@ -36,6 +37,11 @@ struct Quorum {
   std::vector<Server> servers = {};
 };
 
+struct ToldBalance {
+  std::optional<Error> error;
+  BalanceReport report = {};
+};
+
 class NodeApi {
  public:
   virtual ~NodeApi() = default;
@@ -49,6 +55,8 @@ class NodeApi {
   virtual bool has_stored_groups() const = 0;
   /// Errors: not_ready, timed_out, unsupported (the leader runs an older release).
   virtual void describe_quorum(const CallerPtr& caller, UniqueFunction<void(Quorum)> done) = 0;
+  /// Asks the controller for disks, loads and moves. It answers within a second. Errors: not_ready, timed_out.
+  virtual void describe_balance(const CallerPtr& caller, UniqueFunction<void(ToldBalance)> done) = 0;
 };
 
 }  // namespace sluice::broker

@@ -52,7 +52,7 @@ struct NodeStatus {
 };
 
 struct ClusterChange {
-  enum class What : std::uint8_t { invite, join, drain, undrain, remove, finish_upgrade };
+  enum class What : std::uint8_t { invite, join, drain, undrain, remove, finish_upgrade, pause, resume };
   What what = What::invite;
   NodeId node = {};             ///< of `drain`, `undrain` and `remove`
   std::string invitation = {};  ///< of `join`

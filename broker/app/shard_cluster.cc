@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "broker/app/shard_unit.h"
+#include "broker/service/balance/balancer.h"
 #include "broker/service/cluster/on_shard.h"
 #include "protocol/base/log.h"
 
@@ -80,8 +81,9 @@ void ShardUnit::change_cluster(ClusterChange change, UniqueFunction<void(Result<
     };
     Members& members = there.service<Members>();
     if (change.what == finish_upgrade) return members.finish_upgrade(changed);
-    change.what == remove ? members.remove(change.node, changed)
-                          : members.drain(change.node, change.what == drain, changed);
+    if (change.what == remove) return remove_member(there, change.node, changed);
+    if (change.what == pause || change.what == resume) return pause_balance(there, change.what == pause, changed);
+    members.drain(change.node, change.what == drain, changed);
   });
 }
 

@@ -2,6 +2,9 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <map>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -14,6 +17,9 @@ struct ClusterHealth {
     NodeInfo row;
     bool down = false;
     std::uint32_t leads = 0, votes = 0, in_sync = 0;  ///< numbers of groups
+    /// The groups that it should have, and those in which it still votes. `in_sync` counts among these.
+    std::uint32_t replicas = 0;
+    bool replaced = false;  ///< it is down, and no group with partitions counts on it
     /// joining, up, down or leaving
     std::string_view state() const;
   };
@@ -27,16 +33,25 @@ struct ClusterHealth {
   std::vector<Member> members;  ///< by id, without those that were removed
   std::uint32_t groups = 0, without_leader = 0;
   std::uint32_t without_failover = 0;  ///< groups that would stop if one more node died
-  std::uint32_t lacking_replicas = 0;  ///< groups of which a member has no replica in sync
-  bool whole = false;                  ///< all members are up and in sync, and no change is under way
+  std::uint32_t lacking_replicas = 0;  ///< groups with a replica that is not in sync; the target of a move is none
+  bool whole = false;  ///< all members are up, and each group has its voters in sync. Replicas may move meanwhile
+  /// The number of members in each zone. Empty: no member names a zone, or there are fewer than three members.
+  std::map<std::string, std::size_t> zones = {};
+  std::uint32_t without_zone_failover = 0;  ///< groups that would stop if some zone died; 0 without zones
+  std::uint32_t breaking_zones = 0;         ///< groups with more voters in one zone than the zones require
 };
 
 /// The advice for a member with damaged files. A backup would make it an old copy.
 inline constexpr std::string_view kRejoinAdvice =
     "while two other nodes are in sync, stop the damaged node, empty its data directory, and let it join again";
 
-/// Whether these nodes have direct links to each other.
-bool are_linked(const ClusterView& view, const std::vector<NodeId>& nodes);
+/// Whether the group is new and empty, and all its founders are up. Nothing is at risk while they elect a leader.
+bool is_newly_founded(const ClusterView& view, RaftGroupId group);
+/// The voters that could take over: they are up, in sync and without a fault.
+std::vector<NodeId> sound_voters(const ClusterView& view, RaftGroupId group, const GroupReplicas& replicas);
+/// Whether one of the `sound` voters still has direct links to a majority of all `voters`, when some nodes are lost.
+bool outlives(const ClusterView& view, const std::vector<NodeId>& sound, std::size_t voters,
+              const std::function<bool(NodeId)>& is_lost);
 ClusterHealth health_of(const ClusterView& view, NodeId self);
 
 }  // namespace sluice::broker

@@ -170,8 +170,11 @@ std::size_t ClusterView::member_count() const {
 }
 
 bool ClusterView::is_cut_off() const {
+  if (leadership(kControllerGroup).ready) return false;
   const std::size_t members = member_count();
-  return members >= 2 && 2 * nodes_.size() <= members && !leadership(kControllerGroup).ready;
+  const std::vector<NodeId> voters = replicas(kControllerGroup, NodeId()).voters;
+  if (voters.size() < kMostVoters) return members >= 2 && 2 * nodes_.size() <= members;
+  return 2 * std::ranges::count_if(voters, [this](NodeId node) { return nodes_.contains(node); }) <= std::ssize(voters);
 }
 
 bool ClusterView::is_sidelined(NodeId node) const {

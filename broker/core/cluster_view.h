@@ -166,7 +166,7 @@ class ClusterView {
   const NodeFaults& faults(NodeId node) const;
   /// The number of nodes in the state `member`.
   std::size_t member_count() const;
-  /// Whether this node reaches no majority of its cluster.
+  /// Whether this node reaches no majority of the controller's voters.
   bool is_cut_off() const;
   /// Whether the node's disk takes no writes, and other nodes have taken over. Its tables may be outdated.
   bool is_sidelined(NodeId node) const;

@@ -10,6 +10,7 @@
 #include "broker/api/access_api.h"
 #include "broker/api/group_lags.h"
 #include "broker/api/registry_stats.h"
+#include "broker/core/balance/balance_report.h"
 #include "broker/core/cluster_health.h"
 #include "broker/core/console/problem.h"
 #include "broker/core/console/queue_figures.h"
@@ -67,7 +68,8 @@ struct NodeSnapshot {
   std::vector<Problem> problems = {};
   DnsStats dns = {};
   AccessStats access = {};
-  ClusterHealth cluster = {};  ///< without members on a single node
+  ClusterHealth cluster = {};                 ///< without members on a single node
+  std::optional<BalanceReport> balance = {};  ///< as in Figures
   TlsStats tls = {};
   UnauthenticatedStats unauthenticated = {};
   std::optional<storage::DiskSpace> disk;          ///< of the data directory; nullopt: the system does not tell

@@ -43,6 +43,8 @@ Command console_verb(Session& session);
 Command client_verbs(Session& session);
 Command cluster_verbs(Session& session);
 Command cluster_defaults_verb(Session& session);
+Command cluster_moves_verb(Session& session);
+Command cluster_balance_verb(Session& session);
 Command node_verbs(Session& session);
 Command node_log_level_verb(Session& session);
 Command backup_verb(Session& session);

@@ -27,7 +27,9 @@ groups:
         annotations:
           summary: "some partitions have no leader. `sluice cluster status` shows which nodes are down"
       - alert: SluiceNodeIsDown
-        expr: min by (job, node) (sluice_cluster_node_up) == 0 unless on (job) sluice_problem{code="groups_without_leader"}
+        expr: |
+          min by (job, node) (sluice_cluster_node_up) == 0 unless on (job) sluice_problem{code="groups_without_leader"}
+          unless on (job, node) label_replace(sluice_problem{code="node_replaced"}, "node", "$1", "subject", "(.*)")
         for: 2m
         labels: {severity: warning}
         annotations:
@@ -38,6 +40,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} Raft groups have a replica that is not in sync"
+      - alert: SluiceBalancingIsStillPaused
+        expr: max by (job) (sluice_cluster_balance_paused) > max by (job) (sluice_cluster_balanced)
+        for: 1d
+        labels: {severity: notice}
+        annotations:
+          summary: "the cluster has not been balanced for a day. `sluice cluster balance --resume` ends the pause"
       - alert: SluiceGatewayProblem
         expr: max by (job, code) (sluice_gateway_problems) > 0
         for: 1m

@@ -32,6 +32,7 @@ inline constexpr std::uint64_t kFeatureTransactionTools = 16384;  ///< the node 
 inline constexpr std::uint64_t kFeatureQueues = 32768;            ///< the node has work queues
 inline constexpr std::uint64_t kFeatureIssuers = 65536;           ///< the node has outside issuers, and serves gateways
 inline constexpr std::uint64_t kFeatureProblems = 131072;         ///< the node serves LIST_PROBLEMS
+inline constexpr std::uint64_t kFeatureBalance = 262144;          ///< the node tells and pauses the moves of replicas
 inline constexpr std::uint64_t kFeatureGroupWatch = 524288;       ///< SUBSCRIBE takes `watches_groups`
 
 enum class FrameKind : std::uint16_t {

@@ -46,6 +46,7 @@ ROWS = [
     row("transaction/abort", [Need("write", "transactional_id", FORBIDDEN, may_on_cluster("alter"))], id=TRANSACTION)._replace(also=("cluster",)),
     row("group/mute", ["read group", "describe group"], id=GROUP),
     row("group/delete", ["delete group", "describe group"], id=GROUP), row("service/drain", ["serve service"], name=SERVICE, id="first"),
+    row("balance/pause", ["alter cluster"], end=True),
     row("node/drain", ["alter cluster"], node=1, end=True), row("settings/write", ["alter config"], key=KEY, value="small"),
     row("settings/write", [Need("alter", "config", FORBIDDEN), "read config"], "large", key=KEY, value="small"),
 ]

@@ -152,6 +152,7 @@ void ShardUnit::ask_cluster(Asker asker, const Access& rights, ProblemScope scop
   const auto answer_if_whole = [this, call, asker, scope] {
     if (!call->node || !call->figures) return;
     if (asker == Asker::metrics) call->node->queues = reported_queues(call->figures->queues);
+    if (asker == Asker::metrics) call->node->balance = call->figures->balance;
     NodeStatus whole = status_of(*call->node);
     const FiguresPtr figures = std::exchange(call->figures, nullptr);
     whole.problems = problems_of(*figures, call->rights, &whole.problems, scope);

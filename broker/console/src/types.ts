@@ -338,6 +338,11 @@ export interface ClusterNode {
   drained: boolean;
   leads: number;
   in_sync: number;
+  replicas: number;
+  replaced: boolean;
+  zone: string;
+  replica_bytes?: number;
+  load_bytes_per_second?: number;
   may_stop: boolean;
   reason: string;
   answers: boolean;
@@ -348,6 +353,27 @@ export interface ClusterNode {
   telemetry?: { used_bytes: number; budget_bytes: number };
   memory?: { used_bytes: number };
   connections?: { kafka: number; native: number };
+}
+
+export interface Move {
+  group: number;
+  from: number | null;
+  to: number | null;
+  reason: string;
+  state: string;
+  bytes: number;
+  copied_bytes: number;
+  blocked_by: string;
+}
+
+export interface ClusterNodes extends List<ClusterNode> {
+  groups: number;
+  groups_without_leader: number;
+  groups_without_failover: number;
+  zones_text: string;
+  balances: boolean;
+  paused: boolean;
+  balance: { text: string; moves: Move[]; notes: string[] } | null;
 }
 
 type JobCounts = Record<"ready" | "running" | "waiting" | "blocked" | "dead", number>;

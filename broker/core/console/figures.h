@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "broker/core/access/access.h"
+#include "broker/core/balance/balance_report.h"
 #include "broker/core/console/figures.pb.h"
 #include "broker/core/console/queue_figures.h"
 #include "broker/core/groups/group_facts.h"
@@ -126,6 +127,7 @@ struct Figures {
   /// The users with a secret that expires, and the time of that.
   std::vector<std::pair<std::string, std::int64_t>> ending_secrets;
   bool requires_login = false;
+  std::optional<BalanceReport> balance;  ///< nullopt: the groups have no rows, or the controller has not answered
 
   const TopicFigures* topic(std::string_view name) const;
   const GroupFigures* group(std::string_view id) const;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <functional>
 
+#include "broker/core/cluster_words.h"
 #include "broker/core/console/phrases.h"
 #include "protocol/base/byte_sizes.h"
 #include "protocol/base/size_text.h"
@@ -114,19 +115,27 @@ struct Finder {
       add(Severity::error, "groups_without_leader",
           fmt::format("{} of {} Raft groups have no leader: their partitions are not served", health.without_leader,
                       health.groups),
-          "a group needs two of its three nodes; `sluice cluster status` shows which nodes are down. If two are lost "
-          "for good, `sluiced recover` makes a single node of the third");
+          fmt::format("a group needs two of its three nodes; `sluice cluster status` shows which nodes are down. {}",
+                      health.members.size() > kMostVoters
+                          ? "Start them; other nodes can't take over a group without its majority"
+                          : "If two are lost for good, `sluiced recover` makes a single node of the third"));
     if (node.faults.clock_ahead.count() != 0)
       add(Severity::warning, "clock_wrong", "the clock is a minute or more from those of the other nodes",
           "look at the time service (`timedatectl`); `sluice cluster status` shows the difference");
     if (std::ranges::count(health.faults, "node_cloned", &ClusterHealth::Fault::code) > 0)
       add(Severity::warning, "node_cloned", "two processes have run as the same node, and the second one was ended",
           "`sluice cluster status` shows the address of the one that stays; empty the other's data directory");
+    zones();
     for (const ClusterHealth::Member& member : health.members)
-      if (member.down)
+      if (member.replaced)
+        add(Severity::warning, "node_replaced",
+            fmt::format("node {} is down, and the other nodes have all replicas", member.row.id.value),
+            fmt::format("start it, or run `sluice node remove {}`", member.row.id.value),
+            std::to_string(member.row.id.value));
+      else if (member.down)
         add(Severity::warning, "nodes_down", fmt::format("node {} is down, or can't be reached", member.row.id.value),
             "start it, or replace it; stop no other node meanwhile", std::to_string(member.row.id.value));
-    if (std::ranges::any_of(health.members, &ClusterHealth::Member::down)) return;
+    if (std::ranges::any_of(health.members, [](const auto& one) { return one.down && !one.replaced; })) return;
     if (std::ranges::count(health.faults, "link_broken", &ClusterHealth::Fault::code) > 0)
       add(Severity::warning, "link_broken", "two nodes are up, and have no direct link",
           "`sluice cluster status` names them; look at the network between them, and stop no other node meanwhile");
@@ -135,6 +144,18 @@ struct Finder {
           fmt::format("{} of {} Raft groups have a replica that is not in sync", health.lacking_replicas,
                       health.groups),
           "`sluice cluster status --wait` waits for them; if it lasts, that node's log says why");
+  }
+
+  void zones() {
+    const ClusterHealth& health = node.cluster;
+    if (health.breaking_zones > 0)
+      add(Severity::warning, "zones_broken",
+          fmt::format("{} of {} Raft groups have too many of their voters in one zone", health.breaking_zones,
+                      health.groups),
+          "`sluice cluster moves` shows whether they move; if not, add nodes or disk space to the other zones");
+    if (std::string unequal = unequal_zones_text(health); !unequal.empty())
+      add(Severity::notice, "zones_unequal", std::move(unequal),
+          "the nodes of smaller zones carry more; give all zones the same number of nodes (cluster.zone)");
   }
 
   void journal() {

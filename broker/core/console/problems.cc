@@ -6,6 +6,7 @@
 #include <array>
 #include <set>
 
+#include "broker/core/cluster_words.h"
 #include "broker/core/console/group_problem.h"
 #include "broker/core/console/node_problems.h"
 #include "broker/core/console/phrases.h"
@@ -30,6 +31,9 @@ constexpr std::array kKnownProblems = {
     KnownProblem{"nodes_down", "nodes", true, true},
     KnownProblem{"groups_without_leader", "nodes", true, true},
     KnownProblem{"replicas_behind", "nodes", false, true},
+    KnownProblem{"node_replaced", "nodes", false, true},
+    KnownProblem{"zones_broken", "nodes", false, true},
+    KnownProblem{"zones_unequal", "nodes", false, true},
     KnownProblem{"service_without_instances", "services", true, true},
     KnownProblem{"more_services", "services", false, true},
     KnownProblem{"instances_silent", "services", false, true},
@@ -134,10 +138,33 @@ struct ProblemList {
     if (figures.missing.empty() || has("nodes_down")) return;
     std::vector<std::int32_t> ids;
     ids.reserve(figures.missing.size());
-    for (const NodeId id : figures.missing) ids.push_back(id.value);
+    for (const NodeId id : figures.missing) {
+      const auto explains = [&](const Problem& one) {
+        return one.code == "node_replaced" && one.subject == std::to_string(id.value);
+      };
+      if (std::ranges::none_of(found, explains)) ids.push_back(id.value);
+    }
+    if (ids.empty()) return;
     found.push_back({"nodes_silent", Severity::warning,
                      fmt::format("these nodes don't answer: {}", fmt::join(ids, ", ")),
                      "look at their logs; stop no other node meanwhile", true, "nodes"});
+  }
+
+  /// A move that makes progress is no problem.
+  void moves(const BalanceReport& balance) {
+    const auto add = [&](std::string_view state, const char* code, std::string_view what, const char* advice) {
+      const auto first = std::ranges::find(balance.moves, state, move_state_name);
+      if (first == balance.moves.end()) return;
+      const auto count = static_cast<std::uint64_t>(std::ranges::count(balance.moves, state, move_state_name));
+      std::string text = fmt::format("{} {} {}", phrase::count(count, "move"), count == 1 ? "has" : "have", what);
+      if (!first->blocked_by.empty())
+        text += fmt::format(". Raft group {}: {}", first->group.value, phrase::clause(first->blocked_by));
+      found.push_back({code, Severity::warning, std::move(text), advice, false, "nodes"});
+    };
+    add("blocked", "moves_blocked", "no place",
+        "add a node, or make room on the disks; `sluice cluster moves` says what is missing");
+    add("stuck", "moves_stuck", "stopped making progress",
+        "`sluice cluster moves` names the nodes; look at their logs and disks, and at the network between them");
   }
 
   void disk() {
@@ -237,6 +264,7 @@ std::vector<Problem> problems_of(const Figures& figures, const Access& rights, c
   if (may_see_cluster(rights)) {
     list.nodes(own);
     list.limit_services();
+    if (figures.balance) list.moves(*figures.balance);
     list.disk();
     list.telemetry();
     list.access();
@@ -289,27 +317,26 @@ StopVerdict may_stop(const ClusterView& view, NodeId self, NodeId node) {
   std::set<std::int32_t> lacking;
   bool is_only_voter = false;
   for (const auto& [group, leadership] : view.groups()) {
+    if (is_newly_founded(view, group)) continue;
     if (!leadership.ready || view.is_down(leadership.leader))
       return {false, "Some partitions have no leader. Start the nodes that are down first."};
     const GroupReplicas replicas = view.replicas(group, self);
     if (!std::ranges::binary_search(replicas.voters, node)) continue;
-    const auto is_sound = [&](NodeId other) {
-      return other != node && !view.is_down(other) && view.faults(other).can_serve(group) &&
-             std::ranges::binary_search(replicas.in_sync, other);
-    };
-    std::vector<NodeId> sound = replicas.voters;
-    std::erase_if(sound, std::not_fn(is_sound));
-    if (!are_linked(view, sound)) return {false, "The link between the other nodes is broken. Repair it first."};
-    if (2 * std::ssize(sound) > std::ssize(replicas.voters)) continue;
+    std::vector<NodeId> sound = sound_voters(view, group, replicas);
+    if (outlives(view, sound, replicas.voters.size(), [node](NodeId other) { return other == node; })) continue;
+    std::erase(sound, node);
+    if (2 * sound.size() > replicas.voters.size())
+      return {false, "The link between the other nodes is broken. Repair it first."};
     is_only_voter |= replicas.voters.size() < kMostVoters;
     for (const NodeId other : replicas.voters)
-      if (other != node && !is_sound(other)) lacking.insert(other.value);
+      if (other != node && !std::ranges::binary_search(sound, other)) lacking.insert(other.value);
   }
   if (!lacking.empty())
     return {false, fmt::format("Node {} is down or not in sync, so partitions would lose their majority. `sluice "
                                "cluster status --wait` waits for it.",
                                fmt::join(lacking, " and "))};
   if (is_only_voter) return {false, "No other node can take over yet. A failover needs three nodes with their copies."};
+  if (view.member_count() > kMostVoters) return {true, "Each of its groups keeps a majority that is in sync."};
   return {true, "The other nodes are in sync, and keep a majority. A stop hands the leaders over."};
 }
 

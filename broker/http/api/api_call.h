@@ -87,6 +87,7 @@ void get_status(const ApiCallPtr& call);
 void get_nodes_of_cluster(const ApiCallPtr& call);
 void get_history(const ApiCallPtr& call);
 void post_node_drain(const ApiCallPtr& call);
+void post_cluster_balance(const ApiCallPtr& call);
 // topics.cc
 void get_topics(const ApiCallPtr& call);
 void get_topic(const ApiCallPtr& call);

@@ -1,7 +1,7 @@
 // The cluster as a whole: its problems, its nodes, and its history.
 #include <fmt/core.h>
 
-#include "broker/core/cluster_health.h"
+#include "broker/core/cluster_words.h"
 #include "broker/core/console/phrases.h"
 #include "broker/core/console/problems.h"
 #include "broker/core/node_changes.h"
@@ -50,8 +50,29 @@ void add_totals(const Figures& figures, JsonText& into) {
             {"missing", ids_json(figures.missing)}});
 }
 
-JsonText node_json(const ApiCall& call, const ClusterHealth::Member& member, const pb::NodeFigures* told) {
+JsonText replica_move_json(const BalanceReport::Move& move) {
+  const auto node = [](NodeId id) { return id == NodeId() ? JsonText() : JsonText(id.value); };
+  return JsonText::object({{"group", move.group.value},
+                           {"from", node(move.from)},
+                           {"to", node(move.to)},
+                           {"reason", move_reason_name(move.reason)},
+                           {"state", move_state_name(move)},
+                           {"bytes", move.bytes},
+                           {"copied_bytes", move.copied_bytes},
+                           {"blocked_by", move.blocked_by}});
+}
+
+JsonText balance_json(const BalanceReport& report) {
+  return JsonText::object({{"balanced", report.balanced},
+                           {"bytes_to_go", report.bytes_to_go},
+                           {"text", balance_text(report)},
+                           {"moves", JsonText::list(report.moves, replica_move_json)},
+                           {"notes", JsonText::list(report.notes)}});
+}
+
+JsonText node_json(const ApiCall& call, const ClusterHealth::Member& member, const Figures& figures) {
   const NodeInfo& row = member.row;
+  const pb::NodeFigures* const told = figures.node(row.id);
   const StopVerdict verdict = may_stop(call.broker.cluster(call.caller), call.broker.self(), row.id);
   JsonText json = JsonText::object({{"id", row.id.value},
                                     {"address", row.peer_port != 0 ? host_port_text(row.peer_host, row.peer_port)
@@ -62,11 +83,17 @@ JsonText node_json(const ApiCall& call, const ClusterHealth::Member& member, con
                                     {"leads", member.leads},
                                     {"votes", member.votes},
                                     {"in_sync", member.in_sync},
+                                    {"replicas", member.replicas},
+                                    {"replaced", member.replaced},
+                                    {"zone", row.zone},
                                     {"level", row.level},
                                     {"may_stop", verdict.may_stop},
                                     {"reason", verdict.reason},
                                     {"answers", told != nullptr}});
   if (told == nullptr) return json;
+  if (figures.balance)
+    if (const auto used = figures.balance->nodes.find(row.id); used != figures.balance->nodes.end())
+      json.add({{"replica_bytes", used->second.replica_bytes}, {"load_bytes_per_second", used->second.load}});
   if (told->telemetry_budget_bytes() != 0)
     json.add({{"telemetry", JsonText::object({{"used_bytes", told->telemetry_bytes()},
                                               {"budget_bytes", told->telemetry_budget_bytes()}})}});
@@ -134,17 +161,25 @@ void get_nodes_of_cluster(const ApiCallPtr& call) {
   const ListPage page(call->given);
   if (call->refuses_arguments() || call->lacks(Resource::cluster, Operation::describe, kClusterName)) return;
   call->console.figures(false, [call, page](const FiguresPtr& figures) {
-    const ClusterHealth health = health_of(call->broker.cluster(call->caller), call->broker.self());
+    const ClusterView& view = call->broker.cluster(call->caller);
+    const std::optional<BalanceReport>& balance = figures->balance;
+    const ClusterHealth health = health_of(view, call->broker.self());
     std::vector<ClusterHealth::Member> members = health.members;
     std::erase_if(members, [&](const auto& one) { return !page.finds(one.row.kafka_host); });
     call->reply(page.of(
                         std::move(members),
                         [](const auto& one, const auto& other) { return one.row.id < other.row.id; },
-                        [&](const auto& one) { return node_json(*call, one, figures->node(one.row.id)); })
+                        [&](const auto& one) { return node_json(*call, one, *figures); })
                     .add({{"whole", health.whole},
                           {"groups", health.groups},
                           {"groups_without_leader", health.without_leader},
                           {"groups_without_failover", health.without_failover},
+                          {"groups_without_zone_failover",
+                           health.zones.empty() ? JsonText() : JsonText(health.without_zone_failover)},
+                          {"zones_text", zones_text(health)},
+                          {"balances", !view.group_rows().empty()},
+                          {"paused", view.is_balance_paused()},
+                          {"balance", balance ? balance_json(*balance) : JsonText()},
                           {"missing", ids_json(figures->missing)}}));
   });
 }
@@ -200,6 +235,23 @@ void post_node_drain(const ApiCallPtr& call) {
   if (plan->goes_ahead(*call))
     call->console.drain_node(call->caller, node, !ends,
                              [call, plan](const Result<void>& outcome) { plan->report(*call, outcome); });
+}
+
+void post_cluster_balance(const ApiCallPtr& call) {
+  const auto plan = std::make_shared<Plan>(call->given);
+  const bool ends = call->given.flag("end");
+  if (call->refuses_arguments() || call->lacks(Resource::cluster, Operation::alter, kClusterName)) return;
+  plan->is_logged = true;
+  plan->command = ends ? "sluice cluster balance --resume" : "sluice cluster balance --pause";
+  plan->depends_on(plan->command);
+  if (ends)
+    plan->effects = {"The cluster evens out its disks and leaders again."};
+  else
+    plan->effects = {"The cluster stops evening out its disks and leaders.",
+                     "Moves that have begun, repairs and removals go on."};
+  if (plan->goes_ahead(*call))
+    call->console.pause_balance(call->caller, !ends,
+                                [call, plan](const Result<void>& outcome) { plan->report(*call, outcome); });
 }
 
 }  // namespace sluice::broker

@@ -63,6 +63,7 @@ constexpr std::array kApiRoutes = {
     ApiRoute{"POST", "service/drain", post_service_drain},
     ApiRoute{"POST", "session/end", post_session_end},
     ApiRoute{"POST", "node/drain", post_node_drain},
+    ApiRoute{"POST", "balance/pause", post_cluster_balance},
     ApiRoute{"POST", "connection/close", post_connection_close},
     ApiRoute{"POST", "settings/write", post_settings_write},
     ApiRoute{"POST", "settings/rollback", post_settings_rollback},

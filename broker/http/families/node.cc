@@ -1,6 +1,8 @@
 // The metrics of the process, the node and its cluster.
+#include <algorithm>
 #include <array>
 
+#include "broker/core/cluster_words.h"
 #include "broker/http/families/family.h"
 #include "protocol/base/version.h"
 
@@ -56,8 +58,56 @@ MetricFamily cluster_groups(const FamilySource& source) {
   add_sample(family, {{"what", "leader"}}, cluster.without_leader);
   add_sample(family, {{"what", "replica"}}, cluster.lacking_replicas);
   add_sample(family, {{"what", "failover"}}, cluster.without_failover);
+  if (!cluster.zones.empty()) add_sample(family, {{"what", "zone_failover"}}, cluster.without_zone_failover);
   return family;
 }
+
+MetricFamily cluster_replicas(const FamilySource& source) {
+  MetricFamily family{"sluice_cluster_node_replicas", "Raft groups that this member should have.", kGauge, {}};
+  for (const ClusterHealth::Member& member : source.node.cluster.members)
+    add_sample(family, {{"node", std::to_string(member.row.id.value)}, {"zone", member.row.zone}}, member.replicas);
+  return family;
+}
+
+/// A gauge of the controller's report. It has no samples while that is unknown.
+struct BalanceMetric {
+  const char* name;
+  const char* help;
+  void (*add)(MetricFamily&, const BalanceReport&);
+};
+
+template <std::uint64_t BalanceReport::Node::* Figure>
+void add_figure_of_members(MetricFamily& family, const BalanceReport& report) {
+  for (const auto& [id, node] : report.nodes)
+    add_sample(family, {{"node", std::to_string(id.value)}}, static_cast<double>(node.*Figure));
+}
+
+template <auto Figure>
+void add_figure_of_balance(MetricFamily& family, const BalanceReport& report) {
+  add_sample(family, {}, static_cast<double>(report.*Figure));
+}
+
+void add_moves_by_state(MetricFamily& family, const BalanceReport& report) {
+  for (const std::string_view state : {"waiting", "moving", "stuck", "blocked"})
+    add_sample(family, {{"state", std::string(state)}},
+               static_cast<double>(std::ranges::count(report.moves, state, move_state_name)));
+}
+
+constexpr std::array kBalanceMetrics{
+    BalanceMetric{"sluice_cluster_node_replica_bytes", "The size of this member's replicas.",
+                  add_figure_of_members<&BalanceReport::Node::replica_bytes>},
+    BalanceMetric{"sluice_cluster_node_load_bytes_per_second",
+                  "The average load of the Raft groups that this member leads.",
+                  add_figure_of_members<&BalanceReport::Node::load>},
+    BalanceMetric{"sluice_cluster_moves", "Moves of replicas that are waiting, moving, stuck or blocked.",
+                  add_moves_by_state},
+    BalanceMetric{"sluice_cluster_moves_remaining_bytes", "Bytes that the moves still have to copy.",
+                  add_figure_of_balance<&BalanceReport::bytes_to_go>},
+    BalanceMetric{"sluice_cluster_balanced", "1 if no replica or leader has to move.",
+                  add_figure_of_balance<&BalanceReport::balanced>},
+    BalanceMetric{"sluice_cluster_balance_paused", "1 if an operator has paused balancing.",
+                  add_figure_of_balance<&BalanceReport::paused>},
+};
 
 MetricFamily problems(const FamilySource& source) {
   MetricFamily family{"sluice_problem", "1 for each problem that `sluice status` shows.", kGauge, {}};
@@ -111,8 +161,14 @@ constexpr std::array kNodeMetrics{
 }  // namespace
 
 void list_node_families(Families& all) {
-  all.insert(all.end(),
-             {build_info, disk_space, journal_disk_space, telemetry_space, cluster_nodes, cluster_groups, problems});
+  all.insert(all.end(), {build_info, disk_space, journal_disk_space, telemetry_space, cluster_nodes, cluster_groups,
+                         cluster_replicas, problems});
+  for (const BalanceMetric& metric : kBalanceMetrics)
+    all.emplace_back([&metric](const FamilySource& source) {
+      MetricFamily family{metric.name, metric.help, kGauge, {}};
+      if (const std::optional<BalanceReport>& report = source.node.balance) metric.add(family, *report);
+      return family;
+    });
   for (const NodeMetric& metric : kNodeMetrics)
     all.emplace_back([&metric](const FamilySource& source) {
       MetricFamily family{metric.name, metric.help, metric.type, {}};

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "broker/core/cluster_health.h"
 #include "broker/core/registry/catalog_nodes.h"
 #include "broker/http/platform/call.h"
 #include "broker/http/platform/consul_shapes.h"
@@ -127,9 +128,14 @@ void get_autopilot_health(PlatformCall& call) {
                        one.id, json_string(one.name), address_json(one.node), one.alive ? "alive" : "failed", one.leads,
                        one.votes, one.healthy);
   });
+  // Tools stop so many servers. The controller's five voters outlive two, but the groups of topics have only three.
+  const int most_lost = call.cluster().member_count() <= kMostVoters ||
+                                health_of(call.cluster(), call.broker.self()).without_failover == 0
+                            ? 1
+                            : 0;
   answer_read(call,
               fmt::format(R"({{"Healthy":{},"FailureTolerance":{},"Servers":{}}})", healthy,
-                          std::max(healthy_voters - voters / 2 - 1, 0), servers),
+                          std::clamp(healthy_voters - voters / 2 - 1, 0, most_lost), servers),
               healthy ? 200 : 429);
 }
 
@@ -144,9 +150,13 @@ void get_leader(PlatformCall& call) {
   answer_read(call, address_json(node_info(call, call.cluster().leadership(kControllerGroup).leader)));
 }
 
+/// Consul's peers are its voters. The nodes of a cluster that is too small to vote are all listed.
 void get_peers(PlatformCall& call) {
+  const std::vector<NodeId> voters = call.cluster().replicas(kControllerGroup, call.broker.self()).voters;
   std::string peers;
-  for (const auto& [id, node] : call.cluster().nodes()) peers += (peers.empty() ? "" : ",") + address_json(node);
+  for (const auto& [id, node] : call.cluster().nodes())
+    if (voters.size() < kMostVoters || std::ranges::binary_search(voters, id))
+      peers += (peers.empty() ? "" : ",") + address_json(node);
   answer_read(call, "[" + peers + "]");
 }
 

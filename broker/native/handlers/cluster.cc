@@ -1,5 +1,6 @@
 // CLUSTER_STATUS and CHANGE_CLUSTER: the nodes of the cluster.
-#include "broker/core/cluster_health.h"
+#include "broker/api/node_api.h"
+#include "broker/core/cluster_words.h"
 #include "broker/core/levels.h"
 #include "broker/native/handlers.h"
 #include "broker/net/address.h"
@@ -7,12 +8,36 @@
 #include "protocol/native/cluster.pb.h"
 
 namespace sluice::broker {
+namespace {
 
-void handle_cluster_status(NativeCallPtr call) {
-  if (!call->parse<native::pb::ClusterStatus>()) return;
-  if (auto allowed = call->require({Resource::cluster, Operation::describe}, kClusterName); !allowed)
-    return call->fail(allowed.error());
-  const ClusterHealth health = health_of(call->cluster(), call->broker().self());
+void fill_balance(const BalanceReport& report, native::pb::ClusterBalance& into) {
+  for (const auto& [id, node] : report.nodes) {
+    auto& told = *into.add_nodes();
+    told.set_node(id.value);
+    told.set_disk_bytes(node.disk_bytes);
+    told.set_free_bytes(node.free_bytes);
+    told.set_replica_bytes(node.replica_bytes);
+    told.set_load_bytes_per_s(node.load);
+  }
+  for (const BalanceReport::Move& move : report.moves) {
+    auto& told = *into.add_moves();
+    told.set_group(move.group.value);
+    told.set_from_node(move.from.value);
+    told.set_to_node(move.to.value);
+    told.set_reason(std::string(move_reason_name(move.reason)));
+    told.set_state(std::string(move_state_name(move)));
+    told.set_size_bytes(move.bytes);
+    told.set_copied_bytes(move.copied_bytes);
+    told.set_blocked_by(to_utf8(move.blocked_by));
+  }
+  for (const std::string& note : report.notes) into.add_notes(to_utf8(note));
+  into.set_bytes_to_go(report.bytes_to_go);
+  into.set_balanced(report.balanced);
+  into.set_text(balance_text(report));
+}
+
+native::pb::ClusterStatusReply cluster_status_at(const ClusterView& view, NodeId self) {
+  const ClusterHealth health = health_of(view, self);
   native::pb::ClusterStatusReply reply;
   for (const ClusterHealth::Member& member : health.members) {
     auto& told = *reply.add_members();
@@ -23,7 +48,12 @@ void handle_cluster_status(NativeCallPtr call) {
     told.set_drained(member.row.drained);
     told.set_leads(member.leads);
     told.set_votes(member.votes);
-    told.set_in_sync(member.in_sync);
+    // Released clients take a node for behind while this is less than the number of all groups.
+    told.set_in_sync(member.in_sync == 0 ? 0 : health.groups - member.replicas + member.in_sync);
+    told.set_replicas(member.replicas);
+    told.set_replicas_in_sync(member.in_sync);
+    told.set_replaced(member.replaced);
+    told.set_zone(to_utf8(member.row.zone));
     told.set_level(member.row.level);
   }
   for (const ClusterHealth::Fault& fault : health.faults) {
@@ -36,10 +66,35 @@ void handle_cluster_status(NativeCallPtr call) {
   reply.set_groups_without_leader(health.without_leader);
   reply.set_groups_without_failover(health.without_failover);
   reply.set_whole(health.whole);
-  reply.set_level(call->cluster().level());
-  if (const CommonLevel common = common_level(call->cluster().node_rows()); common.level > reply.level())
+  reply.set_level(view.level());
+  if (const CommonLevel common = common_level(view.node_rows()); common.level > reply.level())
     reply.set_downgrade_until_ms(common.due_ms);
-  call->reply(native::FrameKind::cluster_status_reply, reply);
+  reply.set_groups_without_zone_failover(health.without_zone_failover);
+  reply.set_zones_text(to_utf8(zones_text(health)));
+  reply.set_paused(view.is_balance_paused());
+  return reply;
+}
+
+}  // namespace
+
+void handle_cluster_status(NativeCallPtr call) {
+  const auto asked = call->parse<native::pb::ClusterStatus>();
+  if (!asked) return;
+  if (auto allowed = call->require({Resource::cluster, Operation::describe}, kClusterName); !allowed)
+    return call->fail(allowed.error());
+  if (!asked->with_balance())
+    return call->reply(native::FrameKind::cluster_status_reply,
+                       cluster_status_at(call->cluster(), call->broker().self()));
+  NodeApi& nodes = call->broker().nodes();
+  const CallerPtr caller = call->caller();
+  nodes.describe_balance(caller, [call = std::move(call)](const ToldBalance& told) {
+    native::pb::ClusterStatusReply reply = cluster_status_at(call->cluster(), call->broker().self());
+    if (told.error)
+      reply.set_balance_error(to_utf8(told.error->message));
+    else
+      fill_balance(told.report, *reply.mutable_balance());
+    call->reply(native::FrameKind::cluster_status_reply, reply);
+  });
 }
 
 void handle_change_cluster(NativeCallPtr call) {
@@ -48,7 +103,7 @@ void handle_change_cluster(NativeCallPtr call) {
   if (!asked) return;
   if (auto allowed = call->require({Resource::cluster, Operation::alter}, kClusterName); !allowed)
     return call->fail(allowed.error());
-  if (asked->what() < Asked::INVITE || asked->what() > Asked::FINISH_UPGRADE)
+  if (asked->what() < Asked::INVITE || asked->what() > Asked::RESUME_BALANCE)
     return call->fail(Errc::invalid_argument, "CHANGE_CLUSTER: it names no change that this node knows");
   // The cluster's key opens all data, and a node that joins loses its own.
   if (asked->what() <= Asked::JOIN && call->caller()->login.kind != Login::Kind::owner)

@@ -19,4 +19,11 @@ void NodeGate::describe_quorum(const CallerPtr& caller, UniqueFunction<void(Quor
   services_.nodes().describe_quorum(caller, std::move(done));
 }
 
+void NodeGate::describe_balance(const CallerPtr& caller, UniqueFunction<void(ToldBalance)> done) {
+  Sieve sieve(context_, *caller);
+  if (auto error = sieve.check({Resource::cluster, Operation::describe}, kClusterName))
+    return sieve.refuse(std::move(done), ToldBalance{std::move(error)});
+  services_.nodes().describe_balance(caller, std::move(done));
+}
+
 }  // namespace sluice::broker

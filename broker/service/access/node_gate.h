@@ -15,6 +15,7 @@ class NodeGate final : public NodeApi {
   std::optional<LogLevelRow> log_level(NodeId node) const override { return services_.nodes().log_level(node); }
   bool has_stored_groups() const override { return services_.nodes().has_stored_groups(); }
   void describe_quorum(const CallerPtr& caller, UniqueFunction<void(Quorum)> done) override;
+  void describe_balance(const CallerPtr& caller, UniqueFunction<void(ToldBalance)> done) override;
 
  private:
   ServiceContext& context_;

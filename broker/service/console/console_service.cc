@@ -7,6 +7,7 @@
 #include "broker/api/access_api.h"
 #include "broker/core/coordinator_topics.h"
 #include "broker/core/stored_values.h"
+#include "broker/service/balance/balancer.h"
 #include "broker/service/cluster/members.h"
 #include "broker/service/search/search_service.h"
 
@@ -217,6 +218,16 @@ void ConsoleService::drain_node(const CallerPtr& caller, NodeId node, bool drain
         there.service<Members>().drain(node, drained, std::move(answer));
       },
       std::move(done));
+}
+
+void ConsoleService::pause_balance(const CallerPtr& caller, bool paused, UniqueFunction<void(Result<void>)> done) {
+  if (auto allowed = access_.require_on_cluster(*caller, Operation::alter); !allowed) return done(std::move(allowed));
+  broker::pause_balance(context_, paused,
+                        [this, alive = std::weak_ptr(alive_), done = std::move(done)](Result<void> outcome) mutable {
+                          if (alive.expired()) return;
+                          has_changed_ = true;
+                          done(std::move(outcome));
+                        });
 }
 
 }  // namespace sluice::broker

@@ -29,6 +29,7 @@ class ConsoleService final : public ConsoleApi {
   void change_group(const CallerPtr& caller, GroupChange request, UniqueFunction<void(Result<void>)> done) override;
   void remove_group(const CallerPtr& caller, std::string group, UniqueFunction<void(Result<void>)> done) override;
   void drain_node(const CallerPtr& caller, NodeId node, bool drained, UniqueFunction<void(Result<void>)> done) override;
+  void pause_balance(const CallerPtr& caller, bool paused, UniqueFunction<void(Result<void>)> done) override;
 
  private:
   /// Calls `work(context, answer)` on another thread, and `done` with the answer here.

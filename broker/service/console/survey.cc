@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "broker/api/node_api.h"
 #include "broker/api/open_transactions.h"
 #include "broker/core/console/lag_cause.h"
 #include "broker/core/coordinator_topics.h"
@@ -207,6 +208,12 @@ void Survey::ask_nodes(const RoundPtr& round) {
                std::erase(into.missing, id);
              }));
   }
+  if (context_.view.group_rows().empty()) return;
+  const auto take = [](Figures& into, const ToldBalance& told) {
+    into.has_all_causes &= !told.error;
+    if (!told.error) into.balance = told.report;
+  };
+  context_.service<ShardServices>().nodes().describe_balance(nullptr, part_of(round, take));
 }
 
 /// Readers always wait for some young transaction, so these explain nothing.

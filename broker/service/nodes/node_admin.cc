@@ -8,6 +8,7 @@
 
 #include "broker/core/coordinator_topics.h"
 #include "broker/core/levels.h"
+#include "broker/service/balance/balancer.h"
 #include "broker/service/cluster/on_shard.h"
 #include "broker/service/nodes/quorum.h"
 #include "broker/service/tables/row_checks.h"
@@ -122,6 +123,23 @@ bool NodeAdmin::finds_stored_groups() const {
 
 void NodeAdmin::describe_quorum(const CallerPtr&, UniqueFunction<void(Quorum)> done) {
   on_shard_of(context_, kControllerGroup, kNodeCallLimit, std::move(done), &ask_for_quorum);
+}
+
+/// The limit ends before that of a survey's round.
+void NodeAdmin::describe_balance(const CallerPtr&, UniqueFunction<void(ToldBalance)> done) {
+  constexpr Millis kLimit{900};
+  auto explained = [done = std::move(done)](ToldBalance told) mutable {
+    if (told.error && told.error->code != Errc::not_ready) told.error->message = "the controller has not answered";
+    done(std::move(told));
+  };
+  on_shard_of<ToldBalance>(
+      context_, kControllerGroup, kLimit, std::move(explained), [](ServiceContext& there, auto answer) {
+        if (!there.view.leadership(kControllerGroup).ready)
+          return answer({Error{Errc::not_ready, "this node reaches no controller"}});
+        ask_balance(there, [answer = std::move(answer)](Result<BalanceReport> report) mutable {
+          answer(report ? ToldBalance{std::nullopt, *std::move(report)} : ToldBalance{report.error()});
+        });
+      });
 }
 
 }  // namespace sluice::broker

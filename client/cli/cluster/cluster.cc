@@ -1,14 +1,11 @@
-// `sluice cluster` and `sluice node`: one node becomes three, and machines are drained and removed.
+// `sluice cluster` and `sluice node`: machines join, and are drained and removed.
 #include <fmt/core.h>
 #include <sluice/cluster.h>
 
-#include <algorithm>
-#include <functional>
 #include <memory>
-#include <nlohmann/json.hpp>
 
-#include "client/cli/base/moment.h"
-#include "client/cli/base/output.h"
+#include "client/cli/cluster/cluster_text.h"
+#include "client/cli/cluster/cluster_wait.h"
 #include "client/cli/verbs.h"
 
 namespace sluice::cli {
@@ -16,120 +13,36 @@ namespace sluice::cli {
 namespace {
 
 constexpr int kNotWhole = 3, kNotServed = 4;
-constexpr std::chrono::milliseconds kClusterLookEvery{200};
 
 struct ClusterOptions {
   std::string output = "table";
-  bool wait = false, end = false, yes = false, finish = false;
+  bool wait = false, balanced = false, end = false, yes = false, finish = false;
   std::int64_t node = 0;
 };
 
-std::optional<Client> connect_as_operator(Session& session) {
-  session.administers = true;
-  return session.connect();
-}
-
-const ClusterMember* member_of(const ClusterReport& status, std::int64_t node) {
-  const auto found = std::ranges::find(status.members, node, &ClusterMember::id);
-  return found == status.members.end() ? nullptr : &*found;
-}
-
-/// Says what the loss of a node would cost, or what the cluster waits for.
-std::string verdict_of(const ClusterReport& status) {
-  std::string text;
-  for (const ClusterFault& fault : status.faults) text += visible(fault.text) + " ";
-  if (status.groups_without_leader > 0)
-    return text + fmt::format(
-                      "This node knows no leader for {} of {} groups. Their partitions are not served, unless other "
-                      "nodes know one.",
-                      status.groups_without_leader, status.groups);
-  for (const ClusterMember& member : status.members) {
-    if (member.state != "up")
-      text += fmt::format("Node {} is {}. ", member.id, visible(member.state));
-    else if (member.in_sync < status.groups)
-      text += fmt::format("Node {} is in sync in {} of {} groups. ", member.id, member.in_sync, status.groups);
-  }
-  if (!status.faults.empty()) return text + "Stop no other node until that is over.";
-  if (status.groups_without_failover == 0) return text + "Any one node may die.";
-  if (!status.whole) return text + "Stop no node until that is over.";
-  if (status.members.size() == 1) return "This is a single node. `sluice cluster invite` lets others join.";
-  return "There is a copy, but no failover. That needs a third node.";
-}
-
-/// Says how far an upgrade is. Empty: none is under way.
-std::string upgrade_of(const ClusterReport& status) {
-  if (status.downgrade_until_ms != 0)
-    return fmt::format(
-        "All nodes are upgraded. A downgrade is possible until {}; `sluice cluster upgrade --finish` ends that.\n",
-        moment_text(status.downgrade_until_ms));
-  std::string text;
-  if (std::ranges::any_of(status.members, [&](const ClusterMember& member) { return member.level > status.level; }))
-    for (const ClusterMember& member : status.members)
-      if (member.level <= status.level) text += fmt::format("Node {} runs the older release.\n", member.id);
-  return text;
-}
-
-std::string cluster_table(const ClusterReport& status, const Terminal& terminal) {
-  std::vector<std::vector<std::string>> rows;
-  for (const ClusterMember& member : status.members)
-    rows.push_back({std::to_string(member.id), member.address.empty() ? "-" : visible(member.address),
-                    visible(member.state) + (member.drained ? ", drained" : ""),
-                    member.votes == 0 ? "standby" : "voter", fmt::format("{}/{}", member.in_sync, status.groups),
-                    std::to_string(member.leads)});
-  return table({{"NODE", true}, {"ADDRESS"}, {"STATE"}, {"ROLE"}, {"IN SYNC", true}, {"LEADS", true}}, std::move(rows),
-               terminal.colour_out) +
-         "\n" + verdict_of(status) + "\n" + upgrade_of(status);
-}
-
-std::string cluster_json(const ClusterReport& status) {
-  nlohmann::ordered_json json{{"whole", status.whole},
-                              {"groups", status.groups},
-                              {"groups_without_leader", status.groups_without_leader},
-                              {"groups_without_failover", status.groups_without_failover},
-                              {"level", status.level},
-                              {"downgrade_until_ms", status.downgrade_until_ms},
-                              {"nodes", nlohmann::ordered_json::array()},
-                              {"faults", nlohmann::ordered_json::array()}};
-  for (const ClusterFault& fault : status.faults)
-    json["faults"].push_back({{"node", fault.node}, {"code", fault.code}, {"text", fault.text}});
-  for (const ClusterMember& member : status.members)
-    json["nodes"].push_back({{"id", member.id},
-                             {"address", member.address},
-                             {"state", member.state},
-                             {"drained", member.drained},
-                             {"leads", member.leads},
-                             {"votes", member.votes},
-                             {"in_sync", member.in_sync},
-                             {"level", member.level}});
-  return json.dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace) + "\n";
-}
-
-/// Asks until `reached` is true, however long that takes, and tells people what it waits for. Returns the exit status.
-int await_status(const Session& session, const Client& client,
-                 const std::function<bool(const ClusterReport&)>& reached) {
-  const Interrupt interrupt;
-  std::string said;
-  for (int looks = 0;; ++looks) {
-    const auto status = client.admin().cluster_report(session.timeout()).get();
-    if (!status) return session.complain("the node does not say how the cluster stands", status.error());
-    if (reached(*status)) return kDone;
-    if (looks % 10 == 5 && std::exchange(said, verdict_of(*status)) != verdict_of(*status)) session.note(said);
-    if (!interrupt.sleep(kClusterLookEvery)) return kInterrupted;
-  }
+std::string verdict_of_cluster(const ClusterReport& status) {
+  const bool has_news = is_spread(status) || (status.whole && status.balance);
+  return safety_of(status) + (has_news ? " " + progress_of(status) + obstacles_of(status) : "");
 }
 
 int show_cluster(Session& session, const ClusterOptions& given) {
+  if (given.balanced && !given.wait)
+    return session.misused("--balanced needs --wait", "run `sluice cluster status --wait --balanced`");
   const auto client = connect_as_operator(session);
   if (!client) return kFailed;
-  std::optional<ClusterReport> last;
-  const int outcome = await_status(session, *client, [&](const ClusterReport& status) {
+  ClusterReport last;
+  const auto is_too_old = [&] { return given.balanced && !last.balance && last.balance_error.empty(); };
+  const auto reached = [&](const ClusterReport& status) {
     last = status;
-    return status.whole || !given.wait;
-  });
-  if (outcome != kDone) return outcome;
+    const bool is_balanced = status.balance && status.balance->balanced;
+    return !given.wait || is_too_old() || (status.whole && (is_balanced || !given.balanced));
+  };
+  if (const int outcome = await_status(session, *client, reached, verdict_of_cluster); outcome != kDone) return outcome;
+  if (is_too_old())
+    return session.complain("this broker is too old to move replicas", "upgrade it, or leave out --balanced");
   const int printed =
-      session.print(given.output == "json" ? cluster_json(*last) : cluster_table(*last, session.terminal));
-  return printed != kDone || last->whole ? printed : last->groups_without_leader > 0 ? kNotServed : kNotWhole;
+      session.print(given.output == "json" ? cluster_json(last) : cluster_table(last, session.terminal.colour_out));
+  return printed != kDone || last.whole ? printed : last.groups_without_leader > 0 ? kNotServed : kNotWhole;
 }
 
 int upgrade_cluster(Session& session, const ClusterOptions& given) {
@@ -162,15 +75,32 @@ int join_cluster(Session& session) {
   if (!line) return kInterrupted;
   const auto id = client->admin().join(*line, session.timeout()).get();
   if (!id) return session.complain("cannot join", id.error());
-  const int outcome = await_status(session, *client, [&](const ClusterReport& status) {
+  bool takes_share = false;
+  const auto is_up = [&](const ClusterReport& status) {
     const ClusterMember* const self = member_of(status, *id);
+    takes_share = is_spread(status) && status.members.size() > 3;
     return self != nullptr && self->state == "up";
-  });
+  };
+  const int outcome = await_status(session, *client, is_up, safety_of);
   if (outcome == kDone)
-    session.note(
-        fmt::format("this is node {}; `sluice cluster status --wait` returns when it has its copies. Set cluster.join "
-                    "on all nodes, so that one with an empty disk waits instead of serving",
-                    *id));
+    session.note(fmt::format(
+        "this is node {}; `sluice cluster status --wait{}` returns when it has its copies. Set cluster.join "
+        "on all nodes, so that one with an empty disk waits instead of serving",
+        *id, takes_share ? " --balanced" : ""));
+  return outcome;
+}
+
+/// The cluster moves the replicas by itself, so the removal does not depend on this command.
+int await_removal(const Session& session, const Client& client, std::int32_t node) {
+  const auto is_gone = [node](const ClusterReport& status) { return member_of(status, node) == nullptr; };
+  const int outcome = await_status(session, client, is_gone, [node](const ClusterReport& status) {
+    const ClusterMember* const member = member_of(status, node);
+    if (member == nullptr || !is_spread(status) || status.groups_without_leader > 0) return verdict_of_cluster(status);
+    return fmt::format("Node {} is leaving, and still has {}. {}{}", node, count_of(member->replicas, "replica"),
+                       progress_of(status), obstacles_of(status));
+  });
+  session.note(outcome == kDone ? fmt::format("node {} is removed", node)
+                                : fmt::format("the removal of node {} goes on; `sluice cluster moves` shows it", node));
   return outcome;
 }
 
@@ -192,15 +122,14 @@ int change_node(Session& session, const ClusterOptions& given, bool removes) {
         "node {} is leaving, and then ends; `sluice cluster status --wait` at another node waits for that", node));
     return kDone;
   }
-  const int outcome = await_status(session, *client, [&](const ClusterReport& status) {
+  if (removes) return await_removal(session, *client, node);
+  const auto is_drained = [&](const ClusterReport& status) {
     const ClusterMember* const member = member_of(status, node);
-    return member == nullptr || given.end || (!removes && member->leads == 0 && status.groups_without_leader == 0);
-  });
+    return member == nullptr || given.end || (member->leads == 0 && status.groups_without_leader == 0);
+  };
+  const int outcome = await_status(session, *client, is_drained, safety_of);
   if (outcome == kDone)
-    session.note(fmt::format("node {} {}", node,
-                             removes     ? "is removed"
-                             : given.end ? "gets its groups back soon"
-                                         : "leads nothing"));
+    session.note(fmt::format("node {} {}", node, given.end ? "gets its groups back soon" : "leads nothing"));
   return outcome;
 }
 
@@ -213,9 +142,14 @@ Command cluster_verbs(Session& session) {
   status.summary = "show the nodes, their copies, and whether one of them may die";
   status.details = {
       "The exit status is for scripts: 0 all nodes are up and in sync; 1 no broker answers; 3 a node is down or "
-      "behind; 4 some partitions are not served."};
-  status.flags = {{"--wait", "", "return when all nodes are up and in sync", &given->wait}, output_flag(given->output)};
-  status.examples = {{"sluice cluster status --wait", "between the upgrades of two machines"}};
+      "behind; 4 some partitions are not served. A replica that moves does not change it.",
+      "With zones or more than three nodes, DISK shows the size of a node's replicas, and how full its disk is. LOAD "
+      "is the average traffic of the groups that it leads."};
+  status.flags = {{"--wait", "", "return when all nodes are up and in sync", &given->wait},
+                  {"--balanced", "", "with --wait: also wait until no replica or leader has to move", &given->balanced},
+                  output_flag(given->output)};
+  status.examples = {{"sluice cluster status --wait", "between the upgrades of two machines"},
+                     {"sluice cluster status --wait --balanced", "until a new machine has its share"}};
   status.run = [given, &session] { return show_cluster(session, *given); };
 
   Command invite;
@@ -250,8 +184,13 @@ Command cluster_verbs(Session& session) {
 
   Command family;
   family.name = "cluster";
-  family.summary = "grow to three nodes, see how they are, and set defaults for topics";
-  family.commands = {std::move(status), std::move(invite), std::move(join), std::move(upgrade),
+  family.summary = "add nodes, see how they are, and set defaults for topics";
+  family.commands = {std::move(status),
+                     std::move(invite),
+                     std::move(join),
+                     cluster_moves_verb(session),
+                     cluster_balance_verb(session),
+                     std::move(upgrade),
                      cluster_defaults_verb(session)};
   family.foreign = {{"info", "`sluice cluster status` shows the nodes, and `sluice status` tells how one of them is"}};
   family.examples = {{"sluice cluster status", "the nodes and their copies"}};
@@ -274,7 +213,9 @@ Command node_verbs(Session& session) {
   remove.name = "remove";
   remove.summary = "remove a node for good";
   remove.details = {
-      "A cluster of three needs a fourth node first, which takes its place. The removed node ends with status 3."};
+      "Its replicas move to other nodes first, which may take hours. The removal goes on if you interrupt the command. "
+      "The removed node ends with status 3.",
+      "It is refused if the replicas have no place. So a cluster of three needs a fourth node first."};
   remove.arguments = {node};
   remove.flags = {{"--yes,-y", "", "do not ask", &given->yes}};
   remove.examples = {{"sluice node remove 2", "after its successor has joined"}};

@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "client/cli/base/problem_report.h"
+#include "client/cli/cluster/cluster_text.h"
 #include "client/cli/gateway/registered_sets.h"
 #include "client/cli/topics/topic_facts.h"
 #include "client/cli/verbs.h"
@@ -31,6 +32,7 @@ struct ToldStatus {
   ProblemReport report = {};
   std::vector<RegisteredSet> gateways = {};
   std::uint64_t telemetry_bytes = 0, telemetry_budget_bytes = 0;
+  ClusterReport nodes = {};
 };
 
 /// `sluiced/0.2.0` is version 0.2.0.
@@ -134,6 +136,7 @@ std::string as_text(const ToldStatus& told) {
                "metrics (--metrics-listen).",
                0, kReportColumns);
   text += fmt::format(", up for {}\n", uptime_text(told.status->uptime)) + facts_text(*told.status);
+  if (is_spread(told.nodes)) text += fmt::format("balance      {}\n", progress_of(told.nodes));
   if (told.telemetry_budget_bytes != 0)
     text += fmt::format("telemetry    {} of {} used\n", size_text(told.telemetry_bytes),
                         size_text(told.telemetry_budget_bytes));
@@ -181,6 +184,12 @@ ordered_json as_json(const ToldStatus& told) {
   json["memory"] = {{"used_bytes", status.memory_bytes}, {"budget_bytes", status.memory_budget_bytes}};
   if (told.telemetry_budget_bytes != 0)
     json["telemetry"] = {{"used_bytes", told.telemetry_bytes}, {"budget_bytes", told.telemetry_budget_bytes}};
+  if (is_spread(told.nodes)) {
+    json["balance"] = nullptr;
+    if (const std::optional<ClusterBalance>& balance = told.nodes.balance)
+      json["balance"] = {
+          {"balanced", balance->balanced}, {"paused", told.nodes.paused}, {"bytes_to_go", balance->bytes_to_go}};
+  }
   json["connections"] = nullptr;
   if (status.connections)
     json["connections"] = {{"kafka", status.connections->kafka},
@@ -235,6 +244,8 @@ int status(Session& session, const StatusOptions& given) {
     told.status = std::move(answer->status);
     told.telemetry_bytes = answer->telemetry_bytes;
     told.telemetry_budget_bytes = answer->telemetry_budget_bytes;
+    if (told.cluster.nodes.size() > 1)
+      if (auto nodes = client->admin().cluster_report(session.timeout()).get()) told.nodes = std::move(*nodes);
     told.gateways = registered_sets(session, *client);
     add_notices(notices_of_sets(session, *client, told.gateways), told.report);
   }

@@ -16,15 +16,35 @@ constexpr NoHandle kNoClusterAdmin{"Admin", "Client::admin()"};
 Result<ClusterStatus> cluster_status_of(const native::pb::ClusterStatusReply& told) {
   ClusterStatus status{{},           told.groups(), told.groups_without_leader(), told.groups_without_failover(),
                        told.whole(), told.level(),  told.downgrade_until_ms()};
-  for (const auto& one : told.members())
-    status.members.push_back(
-        {one.id(), one.address(), one.state(), one.drained(), one.leads(), one.votes(), one.in_sync(), one.level()});
+  for (const auto& one : told.members()) {
+    const bool is_older = one.replicas() == 0;
+    status.members.push_back({one.id(), one.address(), one.state(), one.drained(), one.leads(), one.votes(),
+                              one.in_sync(), one.level(), one.zone(), is_older ? told.groups() : one.replicas(),
+                              is_older ? one.in_sync() : one.replicas_in_sync(), one.replaced()});
+  }
   return status;
+}
+
+ClusterBalance cluster_balance_of(const native::pb::ClusterBalance& told) {
+  ClusterBalance balance{.bytes_to_go = told.bytes_to_go(), .balanced = told.balanced(), .text = told.text()};
+  for (const auto& one : told.nodes())
+    balance.nodes.push_back(
+        {one.node(), one.disk_bytes(), one.free_bytes(), one.replica_bytes(), one.load_bytes_per_s()});
+  for (const auto& one : told.moves())
+    balance.moves.push_back({one.group(), one.from_node(), one.to_node(), one.reason(), one.state(), one.size_bytes(),
+                             one.copied_bytes(), one.blocked_by()});
+  for (const std::string& note : told.notes()) balance.notes.push_back(note);
+  return balance;
 }
 
 Result<ClusterReport> cluster_report_of(const native::pb::ClusterStatusReply& told) {
   ClusterReport report{*cluster_status_of(told)};
   for (const auto& one : told.faults()) report.faults.push_back({one.node(), one.code(), one.text()});
+  report.groups_without_zone_failover = told.groups_without_zone_failover();
+  report.zones_text = told.zones_text();
+  report.paused = told.paused();
+  if (told.has_balance()) report.balance = cluster_balance_of(told.balance());
+  report.balance_error = told.balance_error();
   return report;
 }
 
@@ -37,8 +57,9 @@ Pending<T> change_cluster(Admin::Impl* admin, ChangeCluster::What what, std::int
   question->set_what(what);
   question->set_node(node);
   question->set_invitation(std::move(invitation));
-  return admin->ask<T, ClusterChanged>(native::FrameKind::change_cluster, question, true, timeout, convert,
-                                       native::kFeatureCluster);
+  return admin->ask<T, ClusterChanged>(
+      native::FrameKind::change_cluster, question, true, timeout, convert,
+      what >= ChangeCluster::PAUSE_BALANCE ? native::kFeatureBalance : native::kFeatureCluster);
 }
 
 Result<void> without_result(const ClusterChanged&) { return {}; }
@@ -54,8 +75,9 @@ Pending<ClusterStatus> Admin::cluster_status(Timeout timeout) const {
 
 Pending<ClusterReport> Admin::cluster_report(Timeout timeout) const {
   if (!impl_) return kNoClusterAdmin;
-  return impl_->ask<ClusterReport, native::pb::ClusterStatusReply>(native::FrameKind::cluster_status,
-                                                                   std::make_shared<native::pb::ClusterStatus>(), true,
+  auto question = std::make_shared<native::pb::ClusterStatus>();
+  question->set_with_balance(true);
+  return impl_->ask<ClusterReport, native::pb::ClusterStatusReply>(native::FrameKind::cluster_status, question, true,
                                                                    timeout, cluster_report_of, native::kFeatureCluster);
 }
 
@@ -80,6 +102,11 @@ Pending<void> Admin::remove_node(std::int32_t node, Timeout timeout) const {
 
 Pending<void> Admin::finish_upgrade(Timeout timeout) const {
   return change_cluster<void>(impl_.get(), ChangeCluster::FINISH_UPGRADE, 0, {}, timeout, without_result);
+}
+
+Pending<void> Admin::pause_balance(bool pause, Timeout timeout) const {
+  return change_cluster<void>(impl_.get(), pause ? ChangeCluster::PAUSE_BALANCE : ChangeCluster::RESUME_BALANCE, 0, {},
+                              timeout, without_result);
 }
 
 }  // namespace sluice

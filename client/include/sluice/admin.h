@@ -349,7 +349,7 @@ class Admin {
   /// Returns all members and the state of their replicas (sluice/cluster.h). This call and the next five fail with
   /// `unsupported` if the node is of an earlier release.
   Pending<sluice_cluster::ClusterStatus> cluster_status(Timeout timeout = {}) const;
-  /// Returns the same, with the faults of the members. A node of release 0.2.0 names none.
+  /// Returns the same, with faults, disks, loads and moves. A node of release 0.2.0 names none.
   Pending<sluice_cluster::ClusterReport> cluster_report(Timeout timeout = {}) const;
   /// Returns the line with which another node joins this one. It is a secret. Only an admin socket takes this call.
   Pending<std::string> invite(Timeout timeout = {}) const;
@@ -363,6 +363,9 @@ class Admin {
   /// Lets the cluster use the formats of its nodes' release at once, so that older releases can't come back.
   /// Errors: invalid_argument (some node runs an older release).
   Pending<void> finish_upgrade(Timeout timeout = {}) const;
+  /// Stops the cluster from evening out its disks and leaders. `pause` false ends that. Moves that have begun, repairs
+  /// and removals go on. Errors: unsupported, invalid_argument (a single node, or an unfinished upgrade).
+  Pending<void> pause_balance(bool pause = true, Timeout timeout = {}) const;
   /// Returns the cluster's defaults for the settings of topics. `default_value` is the built-in one. This call and the
   /// next three fail with `unsupported` if the node is of an earlier release.
   Pending<std::vector<SettingInfo>> topic_defaults(Timeout timeout = {}) const;

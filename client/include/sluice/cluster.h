@@ -5,7 +5,7 @@
 #include <sluice/cluster_types.h>
 
 namespace sluice {
-using sluice_cluster::ClusterFault, sluice_cluster::ClusterReport;
+using sluice_cluster::ClusterBalance, sluice_cluster::ClusterFault, sluice_cluster::ClusterReport;
 using sluice_cluster::ClusterMember, sluice_cluster::ClusterStatus;
 using sluice_cluster::NodeLogLevel;
 }  // namespace sluice

@@ -13,6 +13,7 @@ class FakeNodes final : public NodeApi {
  public:
   std::deque<AskedCall<LogLevelRequest, Result<void>>> level_changes;
   std::deque<UniqueFunction<void(Quorum)>> quorums;
+  std::deque<UniqueFunction<void(ToldBalance)>> balances;
 
   void set_log_level(const CallerPtr&, LogLevelRequest request, UniqueFunction<void(Result<void>)> done) override {
     level_changes.push_back({std::move(request), std::move(done)});
@@ -21,6 +22,9 @@ class FakeNodes final : public NodeApi {
   bool has_stored_groups() const override { return true; }
   void describe_quorum(const CallerPtr&, UniqueFunction<void(Quorum)> done) override {
     quorums.push_back(std::move(done));
+  }
+  void describe_balance(const CallerPtr&, UniqueFunction<void(ToldBalance)> done) override {
+    balances.push_back(std::move(done));
   }
 };
 

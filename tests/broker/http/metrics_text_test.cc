@@ -93,6 +93,13 @@ NodeSnapshot sample_node(std::uint32_t shards) {
   for (std::uint32_t id = 0; id < shards; ++id) node.shards.push_back(sample_shard(id));
   node.cluster.members = {{{NodeId(1), "one"}}, {{NodeId(2), "two"}, true}};
   node.cluster.groups = node.cluster.lacking_replicas = node.cluster.without_failover = 5;
+  node.cluster.members[0].row.zone = "a";
+  node.cluster.members[0].replicas = 5;
+  BalanceReport& balance = node.balance.emplace();
+  balance.nodes[NodeId(1)] = {.replica_bytes = 700, .load = 60};
+  balance.moves.emplace_back().begun = true;
+  balance.bytes_to_go = 300;
+  balance.paused = true;
   node.topics = 3;
   node.partitions = 12;
   node.producers = 7;

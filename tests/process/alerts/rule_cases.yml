@@ -54,6 +54,24 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 35m
         exp_samples: [{labels: '{alertname="SluiceNodeIsDown"}', value: 1}]
+  - name: a dead node was replaced
+    interval: 1m
+    input_series:
+      - {series: 'sluice_problem{job="sluice",instance="a",code="node_replaced",subject="3",severity="warning"}', values: 1+0x40}
+      - {series: 'sluice_cluster_node_up{job="sluice",instance="a",node="3"}', values: 0+0x40}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 35m
+        exp_samples: [{labels: '{alertname="SluiceProblem"}', value: 1}]
+  - name: a forgotten pause
+    interval: 1m
+    input_series:
+      - {series: 'sluice_cluster_balance_paused{job="sluice"}', values: 1+0x1450}
+      - {series: 'sluice_cluster_balanced{job="sluice"}', values: 0+0x1450}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 1445m
+        exp_samples: [{labels: '{alertname="SluiceBalancingIsStillPaused"}', value: 1}]
   - name: a replica stays behind
     interval: 1m
     input_series:

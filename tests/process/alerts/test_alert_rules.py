@@ -71,6 +71,7 @@ class RealMetrics(AlertSetUp, NodesTest, QueueTest):
                 used = re.findall(r"\b(?:by|on) \((.*?)\)|\{\{(\w+)\}\}|\$labels\.(\w+)|(\w+)[=!]~?\"", text)
                 yield from (f"{label} in {text}" for label in set(re.findall(r"\w+", str(used))) - found)
         wait_until(lambda: "sluice_queue_jobs" in "".join(probe(node.metrics_address, "/metrics")[1] for node in self.brokers), "the queue's figures")
+        wait_until(lambda: "sluice_cluster_node_replica_bytes{" in probe(self.node.metrics_address, "/metrics")[1], "the controller's figures")
         self.assertEqual(list(missing()), [])
 
         rules = [{"record": f"query{nth}", "expr": one["expr"].replace("$__rate_interval", "1m")} for nth, one in enumerate(queries())]

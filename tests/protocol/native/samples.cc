@@ -776,7 +776,7 @@ void add_issuers(Samples& out) {
 }
 
 void add_cluster(Samples& out) {
-  out.add<pb::ClusterStatus>(FrameKind::cluster_status, 35, [](pb::ClusterStatus&) {});
+  out.add<pb::ClusterStatus>(FrameKind::cluster_status, 35, [](pb::ClusterStatus& m) { m.set_with_balance(true); });
   out.add<pb::ClusterStatusReply>(FrameKind::cluster_status_reply, 35, [](pb::ClusterStatusReply& m) {
     auto& member = *m.add_members();
     member.set_id(2);
@@ -787,6 +787,10 @@ void add_cluster(Samples& out) {
     member.set_votes(9);
     member.set_in_sync(8);
     member.set_level(2);
+    member.set_zone("a");
+    member.set_replicas(5);
+    member.set_replicas_in_sync(4);
+    member.set_replaced(true);
     auto& fault = *m.add_faults();
     fault.set_node(2);
     fault.set_code("disk_full");
@@ -797,6 +801,30 @@ void add_cluster(Samples& out) {
     m.set_whole(true);
     m.set_level(1);
     m.set_downgrade_until_ms(1700000000000);
+    m.set_groups_without_zone_failover(3);
+    m.set_zones_text("One zone.");
+    m.set_paused(true);
+    m.set_balance_error("late");
+    auto& balance = *m.mutable_balance();
+    balance.add_notes("It waits.");
+    balance.set_bytes_to_go(30);
+    balance.set_balanced(true);
+    balance.set_text("Soon.");
+    auto& usage = *balance.add_nodes();
+    usage.set_node(2);
+    usage.set_disk_bytes(900);
+    usage.set_free_bytes(500);
+    usage.set_replica_bytes(300);
+    usage.set_load_bytes_per_s(60);
+    auto& move = *balance.add_moves();
+    move.set_group(7);
+    move.set_from_node(2);
+    move.set_to_node(4);
+    move.set_reason("zone");
+    move.set_state("stuck");
+    move.set_size_bytes(50);
+    move.set_copied_bytes(20);
+    move.set_blocked_by("A disk.");
   });
   out.add<pb::ChangeCluster>(FrameKind::change_cluster, 36, [](pb::ChangeCluster& m) {
     m.set_what(pb::ChangeCluster::JOIN);

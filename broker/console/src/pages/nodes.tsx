@@ -1,19 +1,20 @@
 // The nodes, and whether each of them may stop.
 import { useState } from "preact/hooks";
 import { duration, number, sentence, size, visible } from "../format";
+import { Balance, Failover } from "../parts/balance";
 import { ChangeDialog, Opens } from "../parts/change";
 import { Badge, Empty, Healthy, Notice, Page } from "../parts/page";
 import { usePoll } from "../poll";
-import type { ClusterNode, List } from "../types";
+import type { ClusterNode, ClusterNodes } from "../types";
 
-function NodeCard({ node, groups, mayDrain }: { node: ClusterNode; groups: number; mayDrain: boolean }) {
+function NodeCard({ node, mayDrain }: { node: ClusterNode; mayDrain: boolean }) {
   const { id, disk, memory, connections } = node;
   const verb = node.drained ? "End the drain" : "Drain";
   const state = node.state === "up" && !node.answers ? "silent" : node.state;
   return (
     <section class="record" aria-label={"Node " + id}>
       <div class="heading">
-        <h2>Node {id} <span class="quiet">{visible(node.host)}</span> {state === "up" ? <Healthy>up</Healthy> : <Badge kind="problem">{state}</Badge>} {node.drained && <Badge kind="warning">drained</Badge>}</h2>
+        <h2>Node {id} <span class="quiet">{visible(node.host)}</span> {state === "up" ? <Healthy>up</Healthy> : <Badge kind="problem">{state}</Badge>} {node.drained && <Badge kind="warning">drained</Badge>}{node.replaced && <Badge kind="note">replaced</Badge>}</h2>
         {mayDrain && (
           <Opens label={verb} about={"node " + id}>
             {(close) => <Drain id={id} ends={node.drained} onClose={close} />}
@@ -21,7 +22,9 @@ function NodeCard({ node, groups, mayDrain }: { node: ClusterNode; groups: numbe
         )}
       </div>
       <dl class="facts">
-        <dt>Raft groups</dt><dd>leads {node.leads}, in sync in {node.in_sync} of {groups}</dd>
+        <dt>Raft groups</dt><dd>leads {node.leads}, in sync in {node.in_sync} of {node.replicas}</dd>
+        {node.zone && <><dt>Zone</dt><dd>{visible(node.zone)}</dd></>}
+        {node.replica_bytes !== undefined && <><dt>Replicas</dt><dd>{size(node.replica_bytes)}</dd><dt>Load</dt><dd>{size(node.load_bytes_per_second)}/s</dd></>}
         <dt>Address</dt><dd>{visible(node.address)}</dd>
         {node.answers && <><dt>Version</dt><dd>{visible(node.version ?? "?")}, up for {duration(node.uptime_ms ?? 0)}</dd></>}
         {disk && <><dt>Disk</dt><dd>{size(disk.free_bytes)} of {size(disk.total_bytes)} free</dd></>}
@@ -42,12 +45,15 @@ function Drain({ id, ends, onClose }: { id: number; ends: boolean; onClose: () =
 }
 
 export function NodesPage() {
-  const { data: nodes, error } = usePoll<List<ClusterNode> & { groups: number }>("nodes");
+  const { data: nodes, error } = usePoll<ClusterNodes>("nodes", { limit: 500 });
+  const isSpread = nodes && (nodes.total > 3 || nodes.zones_text !== "");
   return (
     <Page title="Nodes" command="sluice cluster status" error={error}>
       {nodes && (
         <>
-          <div class="cards">{nodes.items.map((node) => <NodeCard key={node.id} node={node} groups={nodes.groups} mayDrain={nodes.total >= 3} />)}</div>
+          {isSpread && <Failover nodes={nodes} />}
+          {nodes.balances && (isSpread || nodes.paused) && <Balance nodes={nodes} />}
+          <div class="cards">{nodes.items.map((node) => <NodeCard key={node.id} node={node} mayDrain={nodes.total >= 3} />)}</div>
           {nodes.total < 3 && <Empty command="sudo sluice cluster invite | ssh m2 sudo sluice cluster join">With three nodes, any one of them may stop. This adds a machine:</Empty>}
         </>
       )}

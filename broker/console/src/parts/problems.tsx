@@ -16,6 +16,7 @@ const TITLES: Record<string, string> = {
   group_stuck: "groups are stuck",
   group_without_members: "groups have lag and no members",
   lag_grows: "groups fall further behind",
+  node_replaced: "nodes are down, and were replaced",
   nodes_down: "nodes are down",
   queue_dead: "queues have new dead jobs",
   queue_limit: "queues have stopped reading",

@@ -1,0 +1,57 @@
+"""What operators see of zones and moves: in the command line, the console's API, the metrics and Consul's API."""
+import contextlib
+
+from broker import wait_until
+from console_api import ConsoleSetUp
+from consul import Consul
+from native_client import NativeClient
+from nodes import NOT_SERVED, probe
+from spread import SpreadTest
+
+
+class ClusterStatus(ConsoleSetUp, SpreadTest):
+    def await_text(self, words, *texts, status=0):
+        def shown():
+            done = self.run_cli(*words.split(), "--broker", str(self.node.data))
+            text = " ".join((done.out.decode() + done.err).split())
+            return done.status == status and all(one in text for one in texts)
+        wait_until(shown, f"`sluice {words}` ends with {status}, and says {texts}")
+
+    def test_a_single_node_is_balanced_and_flags_are_checked(self):
+        self.add()
+        self.assertIs(self.status(self.node, "--wait", "--balanced")["balanced"], True)
+        self.assertEqual(self.moves(self.node), {"moves": [], "notes": [], "paused": False, "balanced": True})
+        self.refused("cluster", "status", "--balanced", status=2, says=["--wait"])
+        self.refused("cluster", "balance", "--pause", "--resume", status=2, says=["contradict"])
+
+    def test_all_views_agree_while_a_fourth_node_comes_and_the_majority_goes(self):
+        self.spread("abc")
+        api = self.api_of(self.add("a"))
+        self.await_text("cluster status", "NODE ADDRESS ZONE STATE IN SYNC LEADS DISK LOAD",
+                        "Any one node may die. Any one zone may die.", "zone a has 2 of the 4 nodes", "Balancing is paused")
+        self.await_text("cluster moves --output json", '"paused": true', '"balanced": false')
+        wait_until(lambda: api.call("POST", "balance/pause", end=True)[0] == 200, "the console resumes")
+        self.await_balanced()
+        self.await_text("cluster moves", "No replica moves. The cluster is balanced.")
+        wait_until(lambda: b"balance      The cluster is balanced." in self.run_cli("status").out, "`sluice status` has the balance")
+
+        def agree():
+            status, page, metrics = self.status(self.node), api.read("nodes"), probe(self.node.metrics_address, "/metrics")[1]
+            told, shown = ([(one["zone"], one["replicas"], one["in_sync"]) for one in nodes] for nodes in (status["nodes"], page["items"]))
+            return (told == shown and 1 < told[3][1] < status["groups"] and all(one["disk_bytes"] for one in status["nodes"])
+                    and page["balance"] and page["balance"]["balanced"] and "sluice_cluster_balanced 1\n" in metrics
+                    and f'sluice_cluster_node_replicas{{node="4",zone="a"}} {told[3][1]}\n' in metrics
+                    and 'code="zones_unequal",subject="",severity="notice"' in metrics)
+        wait_until(agree, "the command line, the console and the metrics agree")
+        with NativeClient(self.node.native_port) as released, contextlib.closing(Consul(self.node)) as consul:
+            def none_is_behind():
+                reply = released.ask("CLUSTER_STATUS")[0]
+                return {one.in_sync for one in reply.members} == {reply.groups}
+            wait_until(none_is_behind, "a released client takes no node for behind")
+            wait_until(lambda: len(consul.get("/v1/status/peers").json()) == 3, "Consul's peers are the voters")
+
+        for node in self.nodes[1:]:
+            node.kill()
+        self.await_text("cluster status", "Disks, loads and moves are unknown", status=NOT_SERVED)
+        self.await_text("cluster status --output json", '"balanced": null', status=NOT_SERVED)
+        self.await_text("cluster moves", "the moves are unknown", status=1)
