@@ -136,6 +136,12 @@ void NodeAdmin::describe_balance(const CallerPtr&, UniqueFunction<void(ToldBalan
       context_, kControllerGroup, kLimit, std::move(explained), [](ServiceContext& there, auto answer) {
         if (!there.view.leadership(kControllerGroup).ready)
           return answer({Error{Errc::not_ready, "this node reaches no controller"}});
+        if (there.view.level() < kLevelOfGroupRows && there.view.member_count() > kMostVoters) {
+          ToldBalance told;
+          told.report.notes.emplace_back(
+              "Each node has every group until the upgrade is finished. `sluice cluster upgrade` shows how far it is.");
+          return answer(std::move(told));
+        }
         ask_balance(there, [answer = std::move(answer)](Result<BalanceReport> report) mutable {
           answer(report ? ToldBalance{std::nullopt, *std::move(report)} : ToldBalance{report.error()});
         });

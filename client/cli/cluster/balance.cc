@@ -65,7 +65,7 @@ Command cluster_balance_verb(Session& session) {
   verb.details = {
       "The cluster evens out its disks and leaders by itself. A pause lasts across restarts. Moves that have begun, "
       "repairs and removals go on."};
-  verb.flags = {{"--pause", "", "begin no further move that only evens out", &given->pause},
+  verb.flags = {{"--pause", "", "begin no further move, except for repairs and removals", &given->pause},
                 {"--resume", "", "end the pause", &given->resume}};
   verb.examples = {{"sluice cluster balance --pause", "before the busy hours"},
                    {"sluice cluster balance --resume", "afterwards"}};
