@@ -38,7 +38,7 @@ class SubscriberSessions {
     ~Events() = default;
   };
 
-  /// What to do about partitions whose leader is missing.
+  /// The ways to treat partitions whose leader is missing.
   enum class Leaderless : std::uint8_t {
     await,
     leave_out,  ///< after the time of an election; the sessions are outdated when the leader comes
