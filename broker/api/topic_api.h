@@ -10,6 +10,7 @@
 
 #include "broker/api/caller.h"
 #include "broker/core/cluster_view.h"
+#include "broker/core/damage_report.h"
 #include "broker/core/row_attributes.h"
 #include "broker/core/topic_ref.h"
 #include "protocol/base/clock.h"
@@ -65,11 +66,13 @@ struct AlterDefaultsRequest {
 struct DeleteRecordsPart {
   TopicRef topic;
   PartitionIndex partition;
-  std::optional<Offset> before;  ///< the new start; nullopt: the high watermark
+  std::optional<Offset> before;                 ///< the new start; nullopt: the high watermark
+  DamageRequest damaged = DamageRequest::none;  ///< with another value, the start stays; see Shard::damage_of()
 };
 struct DeleteRecordsResult {
   std::optional<Error> error;
   Offset log_start_offset{-1};
+  DamageReport damage = {};
 };
 
 class TopicApi {

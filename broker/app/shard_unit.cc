@@ -70,6 +70,7 @@ ShardOptions shard_options(const Settings& settings, const NodeIdentity& identit
   options.producer_expiry_ms = settings.producer_expiry_ms;
   options.min_free_bytes = settings.disk_min_free_bytes;
   options.reserve_bytes = settings.disk_reserve_bytes;
+  options.scrub_period = std::chrono::ceil<Millis>(std::chrono::days(1) * settings.disk_scrub_days);
   if (settings.tune_shard) settings.tune_shard(options);
   return options;
 }

@@ -19,7 +19,7 @@ void describe_faults(NodeId node, const NodeFaults& faults, std::vector<ClusterH
                    fmt::format("The disk of node {} hangs, or takes more than a second for a sync.", node.value)});
   if (!faults.damaged.empty())
     all.push_back({node, "partitions_stopped",
-                   fmt::format("Node {} has damaged files, which its log names: {}.", node.value, kRejoinAdvice)});
+                   fmt::format("Node {} has damaged files, which its log names: {}.", node.value, kRepairAdvice)});
   if (const auto ahead = faults.clock_ahead.count(); ahead != 0)
     all.push_back({node, "clock_wrong",
                    fmt::format("The clock of node {} is {} min {} the cluster's.", node.value, std::abs(ahead),

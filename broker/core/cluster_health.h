@@ -41,9 +41,9 @@ struct ClusterHealth {
   std::uint32_t breaking_zones = 0;         ///< groups with more voters in one zone than the zones require
 };
 
-/// The advice for a member with damaged files. A backup would make it an old copy.
-inline constexpr std::string_view kRejoinAdvice =
-    "while two other nodes are in sync, stop the damaged node, empty its data directory, and let it join again";
+/// The advice for a member with damaged files.
+inline constexpr std::string_view kRepairAdvice =
+    "the node repairs them from other replicas; if this lasts, `sluice topic trim TOPIC --damaged --dry-run` says why";
 
 /// Whether the group is new and empty, and all its founders are up. Nothing is at risk while they elect a leader.
 bool is_newly_founded(const ClusterView& view, RaftGroupId group);

@@ -33,6 +33,8 @@ class ApplyObserver {
   virtual bool is_listed(const PartitionId&) const { return false; }
   /// Whether the journal may get the entries of direct writes, which older releases can't read. If not, ask again later.
   virtual bool allows_runs() { return true; }
+  /// Whether repairs may write new generations of segments, which older releases can't read.
+  virtual bool allows_repairs() const { return true; }
   /// The partition's name in the log.
   virtual std::string text_of(const PartitionId& partition) const { return "partition " + partition.text(); }
 };

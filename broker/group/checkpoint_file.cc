@@ -359,6 +359,16 @@ void CheckpointWriter::end() {
   add_section(Section::end, end);
 }
 
+std::optional<CheckpointFrame> check_checkpoint_frame(ByteSpan bytes, bool is_first) {
+  const std::string_view magic(kMagic.data(), is_first ? kMagic.size() : 0);
+  if (bytes.size() < magic.size() + kFrameHeaderSize || !as_text(bytes).starts_with(magic)) return std::nullopt;
+  bytes = bytes.subspan(magic.size());
+  const std::size_t size = kFrameHeaderSize + load_le<std::uint32_t>(bytes.data());
+  if (size > bytes.size() || crc32c(bytes.subspan(8, size - 8)) != load_le<std::uint32_t>(bytes.data() + 4))
+    return std::nullopt;
+  return CheckpointFrame{static_cast<Section>(bytes[8]), magic.size() + size};
+}
+
 std::vector<std::byte> encode_checkpoint(const Checkpoint& checkpoint) {
   CheckpointWriter out(checkpoint);
   for (const CheckpointedRecords& records : checkpoint.latest) out.add_latest_records(records.id, records.chunk);

@@ -119,6 +119,13 @@ class CheckpointWriter {
   std::uint64_t partitions_ = 0, table_chunks_ = 0, deleting_ = 0, latest_chunks_ = 0, queue_chunks_ = 0;
 };
 
+struct CheckpointFrame {
+  CheckpointSection kind = CheckpointSection::header;
+  std::size_t size_bytes = 0;
+};
+/// Checks the frame at the front of `bytes`. The first one includes the magic. nullopt: it is damaged or cut short.
+std::optional<CheckpointFrame> check_checkpoint_frame(ByteSpan bytes, bool is_first);
+
 /// The file's bytes, all at once.
 std::vector<std::byte> encode_checkpoint(const Checkpoint& checkpoint);
 /// Errors: corrupt or malformed, saying where.

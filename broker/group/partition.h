@@ -70,6 +70,7 @@ struct Partition {
   std::unique_ptr<MemoryPartition> memory;     ///< nullptr: on disk
   std::shared_ptr<LatestRecords> latest;       ///< of a coordinators' topic; else nullptr
   bool failed = false;                         ///< a read error: this replica of it stopped serving
+  bool repairing = false;                      ///< a repair replaces its segments
   bool table_feed = false;                     ///< its batches are those of a table's writes
   bool settling = false;                       ///< Spill::settle() is under way
   std::uint64_t appended_bytes = 0;            ///< since this object was made

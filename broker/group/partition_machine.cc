@@ -137,10 +137,8 @@ void PartitionMachine::delete_partition(const PartitionId& id) {
   if (it == group_.partitions.end()) return;
   Partition& partition = *it.value();
   if (group_.capture) group_.capture->before_delete(partition);
-  if (partition.failed) {
-    --group_.context.counters.stopped_partitions;
-    --group_.damaged_partitions;
-  }
+  if (partition.failed) --group_.context.counters.stopped_partitions;
+  group_.damaged_partitions.erase(id);
   if (auto producers = partition.state.take_producers()) to_let_go_.push_back(std::move(producers));
   if (partition.memory) {
     memory_.end_life(partition, {Errc::unknown_topic, "partition " + id.text() + " was deleted"});

@@ -122,6 +122,25 @@ void Replica::read_applied(const PartitionId& id, Offset offset, std::size_t max
   partition->read(offset, max_bytes, limit, std::move(took));
 }
 
+// ---- Damage ----
+
+void Replica::suspect(const PartitionId& id) {
+  if (const Partition* const partition = find(id); partition != nullptr && partition->log)
+    group_.damaged_partitions.insert(id);
+}
+
+void Replica::healed(const PartitionId& id) {
+  if (group_.damaged_partitions.erase(id) == 0 || !std::exchange(find(id)->failed, false)) return;
+  --context_.counters.stopped_partitions;
+  context_.observer.partition_changed(id, false);
+}
+
+std::uint64_t Replica::renew_checkpoint() {
+  spill_.add_garbage(0, true);
+  context_.wake();
+  return captures_ + 1;
+}
+
 // ---- Roles ----
 
 void Replica::announce() {

@@ -141,7 +141,14 @@ class Replica final : private GroupLog::Events {
   bool stopped() const { return group_.stopped; }
 
   // ---- Damage; see GroupShared ----
-  bool damaged() const { return group_.damaged_partitions > 0; }
+  bool damaged() const { return !group_.damaged_partitions.empty(); }
+  const std::set<PartitionId>& damaged_partitions() const { return group_.damaged_partitions; }
+  /// The partition counts as damaged until healed(), but is still served.
+  void suspect(const PartitionId& partition);
+  void healed(const PartitionId& partition);
+  /// Asks for a checkpoint at once, also without new entries. Returns its number for has_checkpointed().
+  std::uint64_t renew_checkpoint();
+  bool has_checkpointed(std::uint64_t number) const { return durable_capture_ >= number; }
   Error damage_error(const PartitionId& partition) const { return group_.damage_error(partition); }
   Error read_failed(const PartitionId& partition, Error why) { return group_.read_failed(partition, std::move(why)); }
 
@@ -268,7 +275,7 @@ class Replica final : private GroupLog::Events {
   LogIndex checkpoint_index_;
   std::uint64_t checkpoint_bytes_ = 0;
   std::unique_ptr<Capture> capture_;  ///< while a checkpoint is taken
-  std::uint64_t captures_ = 0;
+  std::uint64_t captures_ = 0, durable_capture_ = 0;
   std::uint64_t load_bytes_ = 0;
   storage::JournalMark entries_from_;
   GroupLeadership announced_;

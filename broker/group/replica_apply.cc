@@ -93,6 +93,7 @@ void Replica::end_capture(std::optional<std::uint64_t> file_bytes) {
     spill_.checkpoint_failed();
     return;
   }
+  durable_capture_ = capture->number();
   checkpoint_bytes_ = *file_bytes;
   checkpoint_index_ = capture->header().snapshot.last_index;
   log_.trim(checkpoint_index_);

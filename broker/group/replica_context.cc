@@ -40,18 +40,19 @@ std::unique_ptr<storage::PartitionLog> GroupShared::make_log(const PartitionId& 
   // A replica that has lost old records still counts towards the majority for new ones.
   options.outlives_loss = [this, partition](const Error& loss) {
     if (log.replicated()) read_failed(partition, loss);
-    return log.replicated();
+    const Partition* const own = find(partition);
+    return log.replicated() || (own != nullptr && own->repairing);
   };
   return std::make_unique<storage::PartitionLog>(context.files, directory + "/" + partition.text(), options);
 }
 
 Error GroupShared::read_failed(const PartitionId& partition, Error why) {
   Partition* const damaged = find(partition);
-  if (damaged == nullptr || (why.code != Errc::corrupt && why.code != Errc::io_error)) return why;
+  if (damaged == nullptr || !damaged->log || (why.code != Errc::corrupt && why.code != Errc::io_error)) return why;
   if (!std::exchange(damaged->failed, true)) {
     log_error("{} stops serving: {}", context.observer.text_of(partition), why.message);
     ++context.counters.stopped_partitions;
-    ++damaged_partitions;
+    damaged_partitions.insert(partition);
     damaged_at = context.clock.steady();
   }
   return log.replicated() ? damage_error(partition) : std::move(why);

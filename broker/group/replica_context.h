@@ -110,9 +110,9 @@ struct GroupShared {
   const QueueMachine* queues = nullptr;
   ShareKeeper* shares = nullptr;
   bool stopped = false;
-  bool held = false;  ///< see Replica::hold()
-  std::size_t damaged_partitions = 0;
-  SteadyTime damaged_at{0};  ///< when the last of them was found
+  bool held = false;                              ///< see Replica::hold()
+  std::set<PartitionId> damaged_partitions = {};  ///< with the suspected ones. Only a failed read stops one
+  SteadyTime damaged_at{0};                       ///< when the last of them has stopped
   /// Stops the group; with `fatal` the process ends, too.
   UniqueFunction<void(const Error& why, bool fatal)> stop = {};
 

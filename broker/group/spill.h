@@ -17,7 +17,7 @@ namespace sluice::broker {
 struct Garbage {
   std::uint64_t bytes = 0;
   std::optional<SteadyTime> since;  ///< none: there is nothing
-  bool urgent = false;              ///< it takes room from the budget for telemetry
+  bool urgent = false;              ///< it takes room from the budget for telemetry, or is damaged
 };
 
 class Spill {

@@ -193,14 +193,20 @@ peer::pb::Ask encode_question(const CopyQuestion& question) {
   }
   to.set_from(question.from);
   to.set_end(question.end);
+  to.set_repairs(question.repairs);
   to.set_max_bytes(static_cast<std::uint32_t>(question.max_bytes));
   return header;
 }
 
 Result<CopyQuestion> decode_question(const peer::pb::Ask& header) {
   const auto& from = header.copy();
-  CopyQuestion question{RaftGroupId(from.group()), LogIndex(from.checkpoint()), {}, from.from(), from.end(),
-                        from.max_bytes()};
+  CopyQuestion question{RaftGroupId(from.group()),
+                        LogIndex(from.checkpoint()),
+                        {},
+                        from.from(),
+                        from.end(),
+                        from.max_bytes(),
+                        from.repairs()};
   if (from.topic_id().empty()) return question;
   PartitionId& id = question.partition.emplace();
   if (from.topic_id().size() != id.topic.bytes.size()) return fail(Errc::malformed, "a topic's id has a wrong size");
@@ -220,6 +226,7 @@ peer::pb::Answer encode_answer(const Result<CopyAnswer>& answer) {
   header.set_checkpoint(answer->checkpoint.value);
   header.set_bound(answer->bound);
   header.set_purged_below(answer->purged_below.value);
+  header.set_lacks_below(answer->lacks_below.value);
   header.set_pause_us(static_cast<std::uint32_t>(answer->pause / std::chrono::microseconds(1)));
   for (const SharedBytes& piece : answer->pieces) header.add_sizes(static_cast<std::uint32_t>(piece.size()));
   return header;
@@ -232,7 +239,8 @@ Result<CopyAnswer> decode_answer(const peer::pb::Answer& header, const SharedByt
                     header.bound(),
                     {},
                     std::chrono::microseconds(header.pause_us()),
-                    Offset(header.purged_below())};
+                    Offset(header.purged_below()),
+                    Offset(header.lacks_below())};
   Slices pieces(payload);
   for (const std::uint32_t size : header.sizes()) answer.pieces.push_back(pieces.next(size));
   if (!pieces.fit()) return fail(Errc::malformed, "the sizes of an answer's pieces do not add up to its frame");

@@ -214,6 +214,8 @@ bool ShardServices::allows_runs() {
   return false;
 }
 
+bool ShardServices::allows_repairs() const { return has_formats(context_, kRepairFormats); }
+
 std::string ShardServices::text_of(const PartitionId& partition) const {
   if (is_spool(partition))
     for (const auto& replica : context_.shard->replicas())

@@ -133,6 +133,7 @@ class ShardServices final : public BrokerApi, public ApplyObserver {
   void applied_more(RaftGroupId group) override { leaders_.applied_more(group); }
   bool is_listed(const PartitionId& partition) const override;
   bool allows_runs() override;
+  bool allows_repairs() const override;
   std::string text_of(const PartitionId& partition) const override;
 
   /// For the node itself, which is no caller.

@@ -22,8 +22,8 @@ constexpr Nanos kRestBesideWrites = std::chrono::milliseconds(1), kRestBesideBac
 }  // namespace
 
 bool Compactor::Target::may_be_compacted() const {
-  return partition != nullptr && partition->state.settings().compacts() && !partition->failed && !replica->stopped() &&
-         !replica->held();
+  return partition != nullptr && partition->state.settings().compacts() && !partition->failed &&
+         !partition->repairing && !replica->stopped() && !replica->held();
 }
 
 Compactor::Target Compactor::find(const Key& key) const {
@@ -158,6 +158,7 @@ void Compactor::pass_failed(const Target& target, const Error& why) {
   // In a cluster a sound replica takes over. A single node goes on serving the records that are sound.
   if (why.code == Errc::corrupt && target.replica->log().replicated())
     target.replica->read_failed(passing_.second, why);
+  if (target.partition->log->has_suspects()) target.replica->suspect(passing_.second);
 }
 
 void Compactor::end_pass(const Target& target) {

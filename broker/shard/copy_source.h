@@ -18,6 +18,7 @@ struct CopyQuestion {
   std::optional<PartitionId> partition = {};
   std::int64_t from = 0, end = 0;
   std::size_t max_bytes = 0;  ///< a first batch may be larger
+  bool repairs = false;       ///< RepairSource answers, and `checkpoint` is the applied index of the replica that asks
 };
 
 struct CopyAnswer {
@@ -27,6 +28,7 @@ struct CopyAnswer {
   std::vector<SharedBytes> pieces;  ///< of the file, or whole batches
   Nanos pause{0};                   ///< the least time from this question to the next one (copy_pace.h)
   Offset purged_below{0};           ///< of the partition on the node that answers
+  Offset lacks_below{0};  ///< for a repair, in place of pieces: the node lacks the offsets from `from` to here
 };
 
 inline constexpr std::size_t kMostCopiedAtOnce = 8U << 20;

@@ -7,6 +7,7 @@
 #include "broker/core/queues/spool_id.h"
 #include "broker/core/telemetry_share.h"
 #include "broker/shard/compactor.h"
+#include "broker/shard/damage/healer.h"
 #include "broker/shard/group_directories.h"
 #include "broker/shard/journal_size.h"
 #include "protocol/base/log.h"
@@ -86,7 +87,10 @@ Shard::Shard(ShardOptions options, ShardSeams seams)
               .reserve_bytes = options_.reserve_bytes,
               .journal_bytes = options_.journal.capacity_bytes * options_.shards},
              std::move(seams_.unspilled)),
-      compactor_(std::make_unique<Compactor>(replicas_, context_, space_, options_.compaction)) {
+      compactor_(std::make_unique<Compactor>(replicas_, context_, space_, options_.compaction)),
+      healer_(std::make_unique<Healer>(DamageSite{replicas_, context_, space_, seams_.ask},
+                                       fmt::format("{}/shard-{}/scrub", options_.data_directory, options_.id.value),
+                                       options_.scrub_period)) {
   if (!journal_is_beside_data(options_))
     journal_disk_.emplace(seams_.disk, seams_.clock, options_.journal.directory,
                           SpaceLimits{.journal_bytes = options_.journal.capacity_bytes * options_.shards}, nullptr);
@@ -149,7 +153,14 @@ ShardReport Shard::report() const {
   report.disk_full = disk_full();
   report.clock_trusted = clocks_.trusted();
   compactor_->report(report);
+  report.damage = damage_stats();
   return report;
+}
+
+DamageStats Shard::damage_stats() const { return healer_->stats(); }
+
+Result<DamageReport> Shard::damage_of(RaftGroupId group, const PartitionId& partition, DamageRequest request) {
+  return healer_->damage_of(group, partition, request);
 }
 
 void Shard::fatal(const Error& error) {
@@ -191,6 +202,7 @@ bool Shard::turn() {
   if (!dead_ && checkpointer_) worked |= checkpointer_->step();
   if (!dead_ && !checkpointer_ && quiet_due_) worked |= quiet_due_ = checkpoint_quiet();
   if (!dead_ && !draining_ && compactor_->has_work()) worked |= compactor_->step();
+  if (!dead_ && !draining_ && healer_->has_work()) worked |= healer_->step();
   if (!dead_) arm_tick_timer();
   if (draining_ && !dead_) continue_drain();
   // The disk gets this turn's writes now. Otherwise it would be idle while the loop sends the answers.
@@ -341,6 +353,7 @@ void Shard::housekeep() {
   check_journal_write(now);
   const bool clock_trusted = trusts_clock();
   if (!draining_) compactor_->look(clock_trusted);
+  if (!draining_) healer_->look();
   for (auto& replica : replicas_) {
     replica->expire_memory();
     replica->end_quiet_direct_writes();

@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "broker/core/clock_watch.h"
+#include "broker/core/damage_report.h"
 #include "broker/core/node_faults.h"
 #include "broker/group/apply_observer.h"
 #include "broker/group/checkpointer.h"
@@ -25,7 +26,6 @@
 #include "broker/shard/append_pace.h"
 #include "broker/shard/copier.h"
 #include "broker/shard/copy_pace.h"
-#include "broker/shard/damage_mark.h"
 #include "broker/shard/disk_probe.h"
 #include "broker/shard/peer_host.h"
 #include "broker/shard/shard_report.h"
@@ -38,6 +38,7 @@
 namespace sluice::broker {
 
 class Compactor;
+class Healer;
 class GroupDirectories;
 
 struct ShardOptions {
@@ -67,6 +68,7 @@ struct ShardOptions {
   std::size_t checkpoint_logs_at_once = 64;        ///< that a checkpoint syncs
   Millis idle_checkpoint{10'000};  ///< quiet time after which a group is checkpointed and frees its tails
   Millis retention_check{60'000};
+  Millis scrub_period{0};  ///< 0: the scrubber is off
   Millis housekeeping{1'000};
   Nanos clocks_agree_for = kClocksAgreeFor;
   std::int64_t producer_expiry_ms = 24LL * 3600 * 1000;
@@ -165,6 +167,10 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   std::size_t memory_bytes() const;
   /// How it stands, for metrics; cheap.
   ShardReport report() const;
+  DamageStats damage_stats() const;
+  /// The damage that the group's leader knows of. A trim gives up the lost offsets of the result, and ends later.
+  /// Errors: not_leader; against_policy, with the reason why neither a repair nor a trim can go on.
+  Result<DamageReport> damage_of(RaftGroupId group, const PartitionId& partition, DamageRequest request);
 
   /// Answers what waits with shutting_down, checkpoints every group that has something new, then calls `done`.
   void drain(UniqueFunction<void()> done);
@@ -252,6 +258,7 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   std::map<RaftGroupId, LogIndex> invited_at_;           ///< of empty replicas
   std::map<RaftGroupId, SteadyTime> copies_again_at_;    ///< of groups whose stuck copy has given way
   std::unique_ptr<Compactor> compactor_;
+  std::unique_ptr<Healer> healer_;
   struct Leaving {
     LogIndex left_at;
     UniqueFunction<void()> done;
@@ -280,8 +287,7 @@ class Shard final : public storage::JournalObserver, public PeerHost {
   SteadyTime retention_due_{0};
   ClockWatch clocks_{options_.clocks_agree_for};
   SyncWatch syncs_;
-  std::vector<DiskProbe> probes_;             ///< of a member; one for each disk
-  std::map<RaftGroupId, DamageMark> damage_;  ///< of a member
+  std::vector<DiskProbe> probes_;  ///< of a member; one for each disk
   struct Quiet {
     LogIndex applied;
     SteadyTime since{0};

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "broker/shard/compactor.h"
+#include "broker/shard/damage/healer.h"
 #include "broker/shard/group_directories.h"
 #include "broker/shard/shard.h"
 #include "protocol/base/log.h"
@@ -17,6 +18,7 @@ Result<void> Shard::open(RaftGroupId group, const Replica::Legacy* legacy) {
   if (place == replicas_.end()) place = replicas_.emplace(place);
   TableMachine::Revisions told = *place ? (*place)->tables().revisions() : TableMachine::Revisions();
   compactor_->forget(group);
+  healer_->forget(group);
   place->reset();  // the closed replica returns its memory and its files first
   *place = std::make_unique<Replica>(group, group_directory(group), context_);
   quiet_.resize(replicas_.size());
@@ -87,8 +89,8 @@ bool Shard::remove_closed() {
   finished_checkpointer_.reset();
   quiet_.erase(quiet_.begin() + (closed - replicas_.begin()));
   compactor_->forget(group);
+  healer_->forget(group);
   replicas_.erase(closed);
-  damage_.erase(group);
   copies_again_at_.erase(group);
   if (const auto removed = directories_->discard(group, leaving.left_at); !removed) {
     fatal(removed.error());

@@ -2,6 +2,7 @@
 #include <fmt/core.h>
 
 #include "broker/shard/compactor.h"
+#include "broker/shard/damage/healer.h"
 #include "broker/shard/shard.h"
 
 namespace sluice::broker {
@@ -26,9 +27,9 @@ NodeFaults Shard::look_for_faults() {
   }
   if (!draining_ && !dead_)
     for (DiskProbe& probe : probes_) faults.disk_slow |= probe.is_slow(seams_.disk, seams_.clock.steady());
+  healer_->keep_marks();
   for (const auto& replica : replicas_)
-    if (damage_.try_emplace(replica->group(), *replica, seams_.disk).first->second.is_damaged(*replica))
-      faults.damaged.insert(replica->group());
+    if (replica->damaged()) faults.damaged.insert(replica->group());
   if (seams_.disk.in_flight() > 0) seams_.wake();
   faults.clock_ahead = std::chrono::round<std::chrono::minutes>(context_.time.ahead(seams_.clock));
   return faults;
@@ -50,21 +51,28 @@ void Shard::attach(RaftGroupId group, RaftMessage append, std::size_t max_bytes,
 void Shard::answer(const CopyQuestion& question, CopyAnswered done) {
   Replica* const replica = dead_ ? nullptr : this->replica(question.group);
   if (replica == nullptr) return done(fail(Errc::not_ready, fmt::format("group {} is not here", question.group.value)));
-  compactor_->serves_copy(question.group);
   const CopyStep step = copy_pace_.next(question.max_bytes, context_.journal_is_shared(), journal_->stats().bytes);
   CopyQuestion bounded = question;
   if (question.partition) bounded.max_bytes = step.most_bytes;
-  answer_copy_question(
-      *replica, seams_.disk, bounded,
-      [replica, id = question.partition, step, done = std::move(done)](Result<CopyAnswer> answer) mutable {
-        if (!answer && id) replica->read_failed(*id, answer.error());
-        if (answer) {
-          std::size_t bytes = 0;
-          for (const SharedBytes& piece : answer->pieces) bytes += piece.size();
-          answer->pause = step.pause_after(bytes);
-        }
-        done(std::move(answer));
-      });
+  CopyAnswered paced = [step, done = std::move(done)](Result<CopyAnswer> answer) mutable {
+    if (answer) {
+      std::size_t bytes = 0;
+      for (const SharedBytes& piece : answer->pieces) bytes += piece.size();
+      answer->pause = step.pause_after(bytes);
+    }
+    done(std::move(answer));
+  };
+  // A repair may ask for days. So it delays purges only while it fetches purged offsets, where one would make it begin again.
+  const Partition* const partition = question.partition ? replica->find(*question.partition) : nullptr;
+  if (!question.repairs ||
+      (partition != nullptr && partition->log && question.from < partition->log->purged_below().value))
+    compactor_->serves_copy(question.group);
+  if (question.repairs) return healer_->answer(bounded, std::move(paced));
+  answer_copy_question(*replica, seams_.disk, bounded,
+                       [replica, id = question.partition, paced = std::move(paced)](Result<CopyAnswer> answer) mutable {
+                         if (!answer && id) replica->read_failed(*id, answer.error());
+                         paced(std::move(answer));
+                       });
 }
 
 }  // namespace sluice::broker

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "broker/group/group_counters.h"
+#include "broker/shard/damage_stats.h"
 #include "storage/journal/journal.h"
 #include "storage/log/partition_log.h"
 
@@ -18,6 +19,7 @@ struct ShardReport {
   std::uint64_t journal_used_bytes = 0, journal_capacity_bytes = 0;
   std::uint64_t journal_memory_bytes = 0;
   storage::LogStats logs;
+  DamageStats damage = {};
   std::size_t memory_topic_bytes = 0;
   std::size_t groups = 0, groups_led = 0;
   std::size_t partitions = 0;  ///< the broker's own included

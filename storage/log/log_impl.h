@@ -5,7 +5,7 @@
 //   log_spill.cc       memory -> segments          log_time.cc    finding times
 //   log_sync.cc        marks, sync                 log_run.cc     runs: to segments before the log
 //   log_aborts.cc      aborts of committed reads   log_replace.cc rolls and generations
-//   log_run_write.cc   the write of a run
+//   log_run_write.cc   the write of a run          log_damage.cc  suspect segments
 //
 // Operations in flight share the Impl, so that they end safely after the PartitionLog is gone. `alive_` is false
 // then, and no callback is called any more. Each operation belongs to its own callbacks, and the Impl has only weak
@@ -90,6 +90,13 @@ class PartitionLog::Impl final : public TailHolder, public std::enable_shared_fr
   void replace(const SegmentState& state, Offset next);
   void discard(Offset base, std::uint32_t generation);
   void begin_anew();
+  std::optional<StoredSegment> segment_at(Offset offset) const;
+  void suspect(Offset offset);
+  bool has_suspects() const;
+  std::vector<Offset> take_suspects();
+  void renew_index(Offset offset);
+  void flush_index();
+  Result<void> restore_directory();
 
   CompactionState& compaction() { return compaction_; }
   const std::string& directory() const { return directory_; }

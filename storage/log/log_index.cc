@@ -99,6 +99,7 @@ void PartitionLog::Impl::index_loaded(const std::shared_ptr<IndexLoad>& op, Resu
     segment->index_distrusted = true;
     return load_index(op);
   }
+  if (!result && segment != nullptr) segment->suspect = true;
   SegmentIndex& index = *op->index;
   const bool writers = has_writer(op->segment);
   if (result && writers) catch_up_with_writer(index);
@@ -135,7 +136,11 @@ void PartitionLog::Impl::persist_index(const Segment& segment, SegmentIndex& ind
 }
 
 void PartitionLog::Impl::write_pending_index() {
-  if (!writer_ || !writer_->has_pending()) return;
+  if (writer_ && writer_->has_pending()) flush_index();
+}
+
+void PartitionLog::Impl::flush_index() {
+  if (!writer_ || writer_->written_to() == writer_->cursor().covered_to) return;
   // After a start, the writer's first write cuts the invalid rest that a crash left behind the valid blocks.
   const bool cut = writer_->continues_file();
   IndexWriter::Write write = writer_->take();

@@ -56,6 +56,7 @@ Result<std::vector<std::string>> PartitionLog::Impl::check_files() {
   if (!entries) {
     if (entries.error().code != Errc::not_found) return fail(std::move(entries.error()));
     if (segments_.empty()) return std::vector<std::string>{};
+    for (Segment& segment : segments_) segment.suspect = true;
     return lose_segment(fmt::format("log directory {} is missing; its checkpoint names {} segments", directory_,
                                     segments_.size()))
         .map([] { return std::vector<std::string>{}; });
@@ -66,9 +67,10 @@ Result<std::vector<std::string>> PartitionLog::Impl::check_files() {
     const LogFileName name = parse_log_file_name(entry.name);
     if (name.kind == LogFileKind::segment) sizes[{name.base, name.generation}] = entry.size_bytes;
   }
-  for (const Segment& segment : segments_) {
+  for (Segment& segment : segments_) {
     const auto found = sizes.find({segment.base, segment.generation});
     if (found != sizes.end() && found->second >= segment.size_bytes) continue;
+    segment.suspect = true;
     const std::string path = path_of(segment);
     const auto goes_on = lose_segment(
         found == sizes.end()

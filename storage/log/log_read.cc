@@ -225,7 +225,7 @@ void PartitionLog::Impl::read_large(const std::shared_ptr<Read>& op, const Batch
 void PartitionLog::Impl::read_failed(const std::shared_ptr<Read>& op, Error error) {
   op->file.release();
   op->buffer = nullptr;
-  const Segment* segment = find_segment(op->segment.id);
+  Segment* const segment = find_segment(op->segment.id);
   if (error.code == Errc::not_found) {
     if (removing_) return read_end(op, fail(gone()));
     if (segment != nullptr)
@@ -239,6 +239,7 @@ void PartitionLog::Impl::read_failed(const std::shared_ptr<Read>& op, Error erro
     distrust_index(op->segment.id);
     return read_locate(op);
   }
+  if (segment != nullptr) segment->suspect = true;
   read_end(op, fail(std::move(error)));
 }
 

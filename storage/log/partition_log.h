@@ -92,6 +92,11 @@ struct SegmentState {
   friend bool operator==(const SegmentState&, const SegmentState&) = default;
 };
 
+struct StoredSegment {
+  SegmentState state;
+  Offset next;  ///< the offset behind its spilled batches
+};
+
 /// At `time_ms`, a pass had removed all records that the tombstones and abort markers below `end` stand for.
 struct PassNote {
   Offset end;
@@ -309,6 +314,24 @@ class PartitionLog {
   /// Empties the log for a copy, whose segments get a new generation. The old ones become garbage. Reads fail with
   /// not_ready from now on. Call it only when skip_to() is allowed.
   void begin_anew();
+
+  // ---- Damage ----
+
+  /// The segment whose file has this offset.
+  std::optional<StoredSegment> segment_at(Offset offset) const;
+  /// Whether the log still uses the file of this base and generation.
+  bool has_segment(const SegmentState& segment) const;
+  /// Notes that the segment with this offset may be damaged. The log does so itself when it can't read one.
+  void suspect(Offset offset);
+  bool has_suspects() const;
+  /// Returns their bases, and forgets the notes.
+  std::vector<Offset> take_suspects();
+  /// Loads the index of the segment with this offset again, and completes its file.
+  void renew_index(Offset offset);
+  /// Writes the active segment's index up to its last spilled batch.
+  void flush_index();
+  /// Makes the log's directory if it is missing. The next sync of a new file makes it durable.
+  Result<void> restore_directory();
 
   /// Sets the size and age at which new segments begin.
   void set_segment_limits(std::uint64_t segment_bytes, std::int64_t segment_ms);

@@ -173,6 +173,15 @@ Result<void> set_zone(Settings& s, std::string_view name, std::string_view value
   s.cluster_zone = std::string(value);
   return {};
 }
+Result<void> set_scrub_days(Settings& s, std::string_view name, std::string_view value) {
+  double days = 0;
+  const auto [end, error] = std::from_chars(value.data(), value.data() + value.size(), days);
+  const bool is_in_range = days >= 0 && days <= 3650;
+  if (error != std::errc{} || end != value.data() + value.size() || !is_in_range)
+    return fail(wrong(name, value, "it is a number of days up to 3650, such as 14 or 0.5, or 0 for never"));
+  s.disk_scrub_days = days;
+  return {};
+}
 Result<void> set_key_file(Settings& s, std::string_view, std::string_view value) {
   s.cluster_key_file = std::string(value);
   return {};
@@ -439,6 +448,10 @@ const std::vector<Setting>& all_settings() {
        number(&Settings::disk_min_free_bytes, 0, kTiB)},
       {"disk.reserve_bytes", "16MiB", "reserve file of a shard that keeps deletes possible on a full disk",
        number(&Settings::disk_reserve_bytes, 0, 1ULL << 30)},
+      {"disk.scrub_days",
+       "14",
+       "the node checks all its segments and checkpoints once in this time; 0: never",
+       {set_scrub_days, [](const Settings& s) { return fmt::format("{}", s.disk_scrub_days); }}},
       {"loop.spin_us", "50", "how long a loop looks for work before it sleeps",
        number(&Settings::loop_spin_us, 0, 10'000)},
   };
@@ -473,6 +486,8 @@ void read_table(Settings& settings, const toml::table& table, const std::string&
       set = set_setting(settings, name, s->get());
     else if (const auto* i = node.as_integer())
       set = set_setting(settings, name, std::to_string(i->get()));
+    else if (const auto* f = node.as_floating_point(); f != nullptr && name == "disk.scrub_days")
+      set = set_setting(settings, name, fmt::format("{}", f->get()));
     else if (const auto* b = node.as_boolean())
       set = set_setting(settings, name, b->get() ? "true" : "false");
     else

@@ -109,6 +109,7 @@ struct Settings {
   std::size_t log_run_stretch_bytes = 32U << 10;
   std::uint64_t disk_min_free_bytes = 64ULL << 20;
   std::uint64_t disk_reserve_bytes = 16ULL << 20;  ///< per shard
+  double disk_scrub_days = 14;
   std::int64_t retention_check_ms = 60'000;
   std::int64_t checkpoint_idle_ms = 10'000;
   std::size_t checkpoint_logs_at_once = 64;  ///< operators can't set it; simulators lower it

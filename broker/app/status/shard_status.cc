@@ -49,7 +49,9 @@ NodeFacts ShardUnit::facts_behind(const NodeSnapshot& node, const NodeStatus& st
                             .disk_full = one.shard.disk_full,
                             .clock_trusted = one.shard.clock_trusted,
                             .failing_compactions = one.shard.failing_compactions,
-                            .compaction_failure = one.shard.compaction_failure});
+                            .compaction_failure = one.shard.compaction_failure,
+                            .damaged_segments = one.shard.damage.damaged_segments,
+                            .lost_segments = one.shard.damage.lost_segments});
     facts.connections.used += one.connections + one.native_connections;
   }
   facts.connections.limit = status.max_connections;

@@ -75,14 +75,26 @@ struct Finder {
       add(Severity::warning, "disk_nearly_full", fmt::format("the disk of {} is nearly full{}", name, room), remedy);
   }
 
+  void damage() {
+    const auto stopped = sum(&NodeFacts::Shard::stopped_partitions),
+               segments = sum(&NodeFacts::Shard::damaged_segments);
+    if (stopped == 0 && segments == 0) return;
+    const bool is_alone = node.cluster.members.size() <= 1;
+    add(Severity::error, "partitions_stopped",
+        stopped > 0 ? fmt::format("{} not served{}, since the disk failed or a file is damaged",
+                                  stopped == 1 ? "1 partition is" : phrase::count(stopped, "partition") + " are",
+                                  is_alone ? "" : " by this node")
+                    : fmt::format("the disk has {}, and a read of the damage stops its partition",
+                                  phrase::count(segments, "damaged segment")),
+        fmt::format("the broker's log names them; {}",
+                    is_alone || sum(&NodeFacts::Shard::lost_segments) > 0
+                        ? "no other copy exists, so restore a backup, or give up the lost records with `sluice topic "
+                          "trim TOPIC --damaged`"
+                        : kRepairAdvice));
+  }
+
   void partitions() {
-    if (const auto stopped = sum(&NodeFacts::Shard::stopped_partitions))
-      add(Severity::error, "partitions_stopped",
-          fmt::format("{} not served{}, since the disk failed or a file is damaged",
-                      stopped == 1 ? "1 partition is" : phrase::count(stopped, "partition") + " are",
-                      node.cluster.members.size() > 1 ? " by this node" : ""),
-          fmt::format("the broker's log names them; {}",
-                      node.cluster.members.size() > 1 ? kRejoinAdvice : "restart the broker after the repair"));
+    damage();
     const auto groups = sum(&NodeFacts::Shard::raft_groups);
     const auto led = sum(&NodeFacts::Shard::raft_groups_led);
     if (!node.cluster.members.empty())

@@ -28,6 +28,7 @@ struct NodeFacts {
     bool disk_full = false, clock_trusted = true;
     std::uint64_t failing_compactions = 0;
     std::string compaction_failure = {};
+    std::uint64_t damaged_segments = 0, lost_segments = 0;
   };
   struct Tls {
     std::string cert_file, key_file;  ///< empty: the node makes its own certificate

@@ -57,11 +57,25 @@ Result<DeleteRecordsPart> read_part(const native::pb::DeleteRecords::Part& part)
   const auto partition = partition_of(part.topic(), part.topic_id(), part.partition(), out.topic);
   if (!partition) return fail(partition.error());
   out.partition = *partition;
+  if (part.damaged() > static_cast<std::uint32_t>(DamageRequest::trim) ||
+      (part.damaged() != 0 && (!part.has_before() || part.before() != 0)))
+    return fail(Errc::invalid_argument, "`damaged` is 1 or 2, and needs `before` = 0");
+  out.damaged = static_cast<DamageRequest>(part.damaged());
   if (!part.has_before()) return out;
   const Result<Offset> before = native::to_offset(part.before());
   if (!before) return fail(before.error());
   out.before = *before;
   return out;
+}
+
+void write_part(const DeleteRecordsResult& result, native::pb::RecordsDeleted::Part& into) {
+  into.set_start_offset(result.log_start_offset.value);
+  into.set_damage(static_cast<std::uint32_t>(result.damage.state));
+  for (const LostOffsets lost : result.damage.lost) {
+    auto& range = *into.add_lost();
+    range.set_first(lost.from.value);
+    range.set_last(lost.to.value - 1);
+  }
 }
 
 /// Adds a part to the answer for each part of the question. Malformed parts get their errors at once.
@@ -128,7 +142,7 @@ void handle_delete_records(NativeCallPtr call) {
                                      if (results[i].error) {
                                        call->fill(*entry.mutable_error(), *results[i].error);
                                      } else {
-                                       entry.set_start_offset(results[i].log_start_offset.value);
+                                       write_part(results[i], entry);
                                      }
                                    }
                                    call->reply(FrameKind::records_deleted, reply);

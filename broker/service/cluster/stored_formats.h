@@ -16,6 +16,8 @@ struct StoredFormats {
 };
 /// Compacted logs, fillers, markers and conditional appends.
 inline constexpr StoredFormats kTransactionFormats{StoredKind::transactions, kLevelOfTransactions};
+/// Repaired segments have generations, fillers and markers, too.
+inline constexpr StoredFormats kRepairFormats{StoredKind::transactions, kLevelOfRepairs};
 inline constexpr StoredFormats kQueueFormats{StoredKind::queues, kLevelOfQueues};
 inline constexpr StoredFormats kIssuerFormats{StoredKind::issuers, kLevelOfIssuers};
 /// The journal's entries of direct writes.

@@ -4,13 +4,47 @@
 
 #include "broker/group/replica.h"
 #include "broker/service/ask_leaders.h"
+#include "broker/service/cluster/stored_formats.h"
 #include "broker/service/records/part_questions.h"
+#include "broker/shard/shard.h"
 
 namespace sluice::broker {
 namespace {
 
+DeleteRecordsResult damage_at_leader(ServiceContext& owner, const PartitionRoute& to, DamageRequest request) {
+  auto report = owner.shard->damage_of(to.group, to.id, request);
+  if (!report) return {std::move(report.error())};
+  return {std::nullopt, Offset(-1), std::move(*report)};
+}
+
+/// It also serves compacted topics and the broker's own, because it drops only records that nobody can read.
+void remove_damaged(ServiceContext& owner, const PartitionRoute& to, const DeleteRecordsPart& part,
+                    UniqueFunction<void(DeleteRecordsResult)> done) {
+  constexpr std::string_view kFeature = "repairs of damaged segments";
+  if (auto allowed = check_formats(owner, kRepairFormats, Errc::unsupported, kFeature); !allowed)
+    return done({std::move(allowed.error())});
+  if (is_led_elsewhere(owner, to.group)) return forward_part(owner, to, part, std::move(done));
+  DeleteRecordsResult listed = damage_at_leader(owner, to, DamageRequest::list);
+  if (part.damaged == DamageRequest::list || listed.damage.state != DamageState::needs_trim)
+    return done(std::move(listed));
+  allow_formats(
+      owner, kRepairFormats, Errc::unsupported, kFeature,
+      [&owner, to, done = std::move(done)](const Result<void>& allowed) mutable {
+        done(allowed ? damage_at_leader(owner, to, DamageRequest::trim) : DeleteRecordsResult{allowed.error()});
+      });
+}
+
+/// A partition that damage has stopped may lose its oldest records, too. That can remove the damage.
+Result<LocalPartition> partition_to_trim(Shard& shard, const PartitionRoute& to) {
+  Replica* const replica = shard.replica(to.group);
+  Partition* const partition = replica != nullptr && replica->ready() ? replica->find(to.id) : nullptr;
+  if (partition != nullptr && partition->failed) return LocalPartition{replica, partition, LeaderEpoch(-1)};
+  return local_partition(shard, to.group, to.id);
+}
+
 void remove_local(ServiceContext& owner, const PartitionRoute& to, const DeleteRecordsPart& part,
                   UniqueFunction<void(DeleteRecordsResult)> done) {
+  if (part.damaged != DamageRequest::none) return remove_damaged(owner, to, part, std::move(done));
   DeleteRecordsResult result;
   const auto refuse = [&](Error error) {
     result.error = std::move(error);
@@ -18,7 +52,7 @@ void remove_local(ServiceContext& owner, const PartitionRoute& to, const DeleteR
   };
   if (to.internal) return refuse({Errc::invalid_topic, "records of the broker's own topics can't be deleted"});
   if (is_led_elsewhere(owner, to.group)) return forward_part(owner, to, part, std::move(done));
-  const auto local = local_partition(*owner.shard, to.group, to.id);
+  const auto local = partition_to_trim(*owner.shard, to);
   if (!local) return refuse(local.error());
   const PartitionState& state = local->partition->state;
   if (!state.settings().deletes())

@@ -51,7 +51,8 @@ void answer_part_question(ServiceContext& context, const pb::Question& question,
   const PartitionIndex index(part.partition());
   pb::Answer answer;
   // This node may not have the topic's row yet.
-  if (!context.route(topic, index) || part.query() >= kQueries.size()) {
+  if (!context.route(topic, index) || part.query() >= kQueries.size() ||
+      part.damaged() > static_cast<std::uint32_t>(DamageRequest::trim)) {
     set_error(answer, {Errc::not_ready, "the leader does not know the partition yet; retry"});
     return done(std::move(answer));
   }
@@ -68,10 +69,16 @@ void answer_part_question(ServiceContext& context, const pb::Question& question,
           done(std::move(answer));
         });
   DeleteRecordsService(context).remove(
-      {{topic, index, part.has_value() ? std::optional(Offset(part.value())) : std::nullopt}}, kPartLimit,
-      [answer, done = std::move(done)](const std::vector<DeleteRecordsResult>& results) mutable {
+      {{topic, index, part.has_value() ? std::optional(Offset(part.value())) : std::nullopt,
+        static_cast<DamageRequest>(part.damaged())}},
+      kPartLimit, [answer, done = std::move(done)](const std::vector<DeleteRecordsResult>& results) mutable {
         if (results.front().error) set_error(answer, *results.front().error);
         answer.set_offset(results.front().log_start_offset.value);
+        answer.set_damage_state(static_cast<std::uint32_t>(results.front().damage.state));
+        for (const LostOffsets lost : results.front().damage.lost) {
+          answer.add_lost_offsets(lost.from.value);
+          answer.add_lost_offsets(lost.to.value);
+        }
         done(std::move(answer));
       });
 }
@@ -102,8 +109,12 @@ void forward_part(ServiceContext& context, const PartitionRoute& to, const Delet
   pb::Question question;
   name_partition(*question.mutable_delete_records(), to);
   if (part.before) question.mutable_delete_records()->set_value(part.before->value);
+  question.mutable_delete_records()->set_damaged(static_cast<std::uint32_t>(part.damaged));
   context.service<Leaders>().ask(to.group, question, [done = std::move(done)](const pb::Answer& answer) mutable {
-    done({error_of(answer), Offset(answer.offset())});
+    DamageReport damage{static_cast<DamageState>(answer.damage_state())};
+    for (int i = 0; i + 1 < answer.lost_offsets_size(); i += 2)
+      damage.lost.push_back({Offset(answer.lost_offsets(i)), Offset(answer.lost_offsets(i + 1))});
+    done({error_of(answer), Offset(answer.offset()), std::move(damage)});
   });
 }
 

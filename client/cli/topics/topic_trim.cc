@@ -1,4 +1,6 @@
 // `sluice topic trim`: deletes the oldest records of a topic, up to an offset or a time.
+#include "client/cli/topics/topic_trim.h"
+
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -16,12 +18,6 @@ namespace {
 using nlohmann::ordered_json;
 
 constexpr std::size_t kPartitionsAtOnce = 500;  ///< this many partitions with the longest names fit into one request
-
-struct TrimOptions {
-  std::string name, before, output = "table";
-  std::optional<std::int64_t> partition;
-  bool yes = false, dry_run = false;
-};
 
 /// The records to delete of a partition: from `start` to just before `new_start`.
 struct Piece {
@@ -161,7 +157,10 @@ Command topic_trim_verb(Session& session) {
       "The broker frees disk space by whole segments. The last segment of a partition, of up to 1 GiB by default, is "
       "freed once all of its records are deleted, as with --before end.",
       "json is {\"topic\", \"deleted\", \"records\", \"partitions\": [{\"partition\", \"start\", \"new_start\", "
-      "\"records\"}]}. \"deleted\" is false with --dry-run."};
+      "\"records\"}]}. \"deleted\" is false with --dry-run.",
+      "--damaged gives up the records that damage has taken from all replicas, so that their partition is served "
+      "again. "
+      "Its json is {\"topic\", \"deleted\", \"offsets\", \"lost\": [{\"partition\", \"first\", \"last\"}]}."};
   verb.arguments = {topic_argument("its name", &given->name)};
   Flag output = output_flag(given->output);
   output.also = "--format";  // -o is rpk's --offset here
@@ -172,13 +171,16 @@ Command topic_trim_verb(Session& session) {
                 "each partition, or end to delete all",
                 &given->before}),
       known_as("-p,--partitions", {"--partition", "N", "this one alone [all]", &given->partition}),
+      {"--damaged", "", "give up the records that no replica can read", &given->damaged},
       {"--dry-run", "", "only show what would be deleted", &given->dry_run},
       known_as("-y,--no-confirm", {"--yes", "", "do not ask", &given->yes}),
       std::move(output)};
   verb.examples = {{"sluice topic trim orders --before @-7d", "delete what is older than a week; asks first"},
                    {"sluice topic trim orders --before 5000 --partition 0 --yes", "keep offset 5000 and what follows"},
                    {"sluice topic trim orders --before end --dry-run", "how many records there are to delete"}};
-  verb.run = [given, &session] { return Trimming(session, *given).run(); };
+  verb.run = [given, &session] {
+    return given->damaged ? trim_damaged(session, *given) : Trimming(session, *given).run();
+  };
   return verb;
 }
 

@@ -285,6 +285,29 @@ Pending<std::vector<RecordsDeleted>> Admin::delete_records(std::vector<DeleteBef
       });
 }
 
+Pending<PartitionDamage> Admin::trim_damaged(TopicPartition partition, bool validate_only, Timeout timeout) const {
+  if (!impl_) return kNoAdmin;
+  auto question = std::make_shared<pb::DeleteRecords>();
+  question->set_timeout_ms(timeout_field(*impl_->core, timeout));
+  auto* part = question->add_parts();
+  part->set_topic(std::move(partition.topic));
+  part->set_partition(partition.partition);
+  part->set_before(0);
+  part->set_damaged(validate_only ? 1 : 2);
+  return impl_->ask<PartitionDamage, pb::RecordsDeleted>(
+      FrameKind::delete_records, question, true, timeout,
+      [](const pb::RecordsDeleted& reply) -> Result<PartitionDamage> {
+        if (reply.parts_size() != 1) return make_error(ErrorCode::internal, "the broker's answer lacks the partition");
+        const auto& told = reply.parts(0);
+        if (auto error = error_of(told)) return std::move(*error);
+        if (told.damage() < 1 || told.damage() > 3)
+          return make_error(ErrorCode::unsupported, "the broker is too old to trim damaged records; upgrade it");
+        PartitionDamage damage{static_cast<PartitionDamage::State>(told.damage() - 1)};
+        for (const auto& lost : told.lost()) damage.lost.push_back({lost.first(), lost.last()});
+        return damage;
+      });
+}
+
 Pending<std::vector<OffsetAnswer>> Admin::offsets(std::vector<OffsetQuery> queries, Timeout timeout) const {
   if (!impl_) return kNoAdmin;
   auto pending = impl_->core->pending<std::vector<OffsetAnswer>>();

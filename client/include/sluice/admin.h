@@ -87,6 +87,17 @@ struct RecordsDeleted {
   std::int64_t start_offset = -1;
   std::optional<Error> error = {};
 };
+/// The damage that a partition's leader knows of.
+struct PartitionDamage {
+  /// `healing`: a check, a repair or a trim is under way, so ask again.
+  enum class State : std::uint8_t { sound, healing, needs_trim };
+  /// No replica has the offsets from `first` to `last`.
+  struct Lost {
+    std::int64_t first = 0, last = 0;
+  };
+  State state = State::sound;
+  std::vector<Lost> lost = {};  ///< with `needs_trim`; the first 256 at most
+};
 /// A node, and its address for native clients.
 struct NodeInfo {
   std::int32_t id = 0;
@@ -247,6 +258,11 @@ class Admin {
   Pending<void> delete_topic(std::string name, Timeout timeout = {}) const;
   /// Moves the start of partitions forward. If one fails, its result has the error.
   Pending<std::vector<RecordsDeleted>> delete_records(std::vector<DeleteBefore> parts, Timeout timeout = {}) const;
+  /// Gives up the records that damage has taken from all replicas, and returns the state before that. Repeat it with
+  /// `validate_only` until the partition is sound. It needs Delete on the topic. It fails if a replica does not answer, or
+  /// if aborted records could become visible. Errors: also unknown_topic, unsupported.
+  Pending<PartitionDamage> trim_damaged(TopicPartition partition, bool validate_only = false,
+                                        Timeout timeout = {}) const;
   /// Appends one of Kafka's record batches, which may have gaps, at exactly its base offset. `sluice restore` uses this.
   /// It needs Write and Alter on the topic, and tries once. Errors: conflict (the partition ends elsewhere), unsupported.
   Pending<void> restore_batch(TopicPartition partition, std::string_view batch, Timeout timeout = {}) const;

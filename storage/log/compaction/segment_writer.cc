@@ -94,7 +94,7 @@ Result<void> SegmentWriter::open() {
 Result<Progress> SegmentWriter::write_blocks() {
   const MutableByteSpan blocks = output_->blocks.span().first((buffered_ + kDiskBlock - 1) / kDiskBlock * kDiskBlock);
   if (!context_.has_room(written_ + blocks.size()))
-    return fail(Errc::no_space, "the disk has no room for the compacted segment");
+    return fail(Errc::no_space, "the disk has no room for the new segment");
   if (auto opened = open(); !opened) return fail(std::move(opened.error()));
   std::ranges::fill(blocks.subspan(buffered_), std::byte{0});
   output_->segment->write(written_, blocks, WriteSync::none, awaited_.begin(context_, output_));

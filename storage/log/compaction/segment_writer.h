@@ -2,7 +2,7 @@
 //
 // The segment is written past the page cache. So its sync has little left to do, and does not delay the journal.
 // Invariants: batches and fillers are added without a gap. One operation of the disk is under way at most.
-// Owner: Rewrite, which also removes the files of an unfinished segment.
+// Owner: Rewrite or Repair, which also remove the files of an unfinished segment.
 #pragma once
 
 #include <cstdint>

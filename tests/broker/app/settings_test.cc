@@ -97,6 +97,7 @@ std::map<std::string, std::string> fields(const Settings& s) {
           {"log.producer_expiry_ms", text(s.producer_expiry_ms)},
           {"disk.min_free_bytes", text(s.disk_min_free_bytes)},
           {"disk.reserve_bytes", text(s.disk_reserve_bytes)},
+          {"disk.scrub_days", fmt::format("{}", s.disk_scrub_days)},
           {"telemetry.disk_percent", text(s.telemetry_disk_percent)},
           {"loop.spin_us", text(s.loop_spin_us)}};
 }
@@ -174,6 +175,7 @@ const std::map<std::string, std::string>& other_values() {
                                                          {"log.producer_expiry_ms", "1000"},
                                                          {"disk.min_free_bytes", "0"},
                                                          {"disk.reserve_bytes", "1"},
+                                                         {"disk.scrub_days", "0.5"},
                                                          {"telemetry.disk_percent", "7"},
                                                          {"loop.spin_us", "0"}};
   return kOther;

@@ -82,6 +82,7 @@ ShardSnapshot sample_shard(std::uint32_t id) {
   s.native_connections = ++next;
   s.subscriptions = ++next;
   s.subscribed_partitions = ++next;
+  s.shard.damage = {901, 902, 903, 904, 905, 906, 907};
   s.shard.counters.stopped_partitions = static_cast<std::size_t>(++next);
   s.shard.counters.conditional_batches = 31;
   s.shard.counters.conflicts = 32;
