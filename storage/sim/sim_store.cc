@@ -202,6 +202,7 @@ Nanos SimStore::stall_of(const std::string& path) const {
 }
 
 SimStore::Outcome SimStore::outcome_of(SimOp op, const std::string& path) {
+  if (watch_) watch_(op, path);
   Outcome outcome;
   for (PlannedFault& planned : faults_) {
     const SimFault& fault = planned.fault;

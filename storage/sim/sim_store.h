@@ -10,6 +10,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <limits>
 #include <map>
 #include <memory>
@@ -91,6 +92,9 @@ class SimStore {
   }
   void clear_fault(FaultId id);
   void clear_faults();
+  /// `watch` is called before each operation. With clone(), a test can so keep a state from within a blocking call.
+  using Watch = std::function<void(SimOp, const std::string& path)>;
+  void set_watch(Watch watch) { watch_ = std::move(watch); }
   /// Operations on matching paths that start later take `extra` longer. 0 ends the stall.
   void stall(std::string path_contains, Nanos extra);
   /// Sets the number of bytes that files may use, counted in blocks
@@ -180,6 +184,7 @@ class SimStore {
   std::uint64_t capacity_bytes_ = 0;
   std::uint64_t free_files_ = std::numeric_limits<std::uint64_t>::max();
   std::vector<PlannedFault> faults_;
+  Watch watch_;
   FaultId last_fault_ = 0;
   std::map<std::string, Nanos> stalls_;
   SimDiskCounters counters_;

@@ -81,6 +81,18 @@ bool NodeLife::ready() const {
   return !fatal_ && std::ranges::all_of(shards_, [](const auto& shard) { return shard->unit->ready(); });
 }
 
+std::vector<Replica*> NodeLife::replicas() {
+  std::vector<Replica*> all;
+  for (const auto& shard : shards_)
+    for (const auto& replica : shard->unit->shard().replicas()) all.push_back(replica.get());
+  return all;
+}
+
+bool NodeLife::should_have(RaftGroupId group) {
+  const GroupRow* const row = api(0).cluster().group_row(group);
+  return group == kControllerGroup || row == nullptr || row->names(api(0).self());
+}
+
 std::int64_t NodeLife::start_now(const PartitionId& id) {
   const TopicInfo* const topic = api(0).cluster().find(id.topic);
   const Partition* const partition =

@@ -75,7 +75,12 @@ class NodeLife {
   ShardServices& api(std::uint32_t shard) { return shards_[shard]->unit->services(); }
   Shard& shard(std::uint32_t nth) { return shards_[nth]->unit->shard(); }
   /// The replica of a group, on its own shard.
-  Replica& replica(RaftGroupId group) { return *shard(group.value % shard_count()).replica(group); }
+  Replica& replica(RaftGroupId group) { return *find_replica(group); }
+  /// nullptr: the node has none.
+  Replica* find_replica(RaftGroupId group) { return shard(group.value % shard_count()).replica(group); }
+  std::vector<Replica*> replicas();
+  /// Whether the node's own rows give it a replica of the group.
+  bool should_have(RaftGroupId group);
   /// Sets the wall clocks of all shards.
   void set_wall_skew(Millis skew) {
     for (auto& shard : shards_) shard->clock.set_wall_skew(skew);

@@ -1,4 +1,4 @@
-// Programs that contend for one lock in NodesWorld, through any node. Most hold it as the library does, and the others
+// Programs that contend for one lock in a Fleet, through any node. Most hold it as the library does, and the others
 // as clients of Consul. They release it or vanish, and an operator deletes the key and ends sessions.
 //
 // These must hold: a fencing number has one holder. The numbers grow. Nobody gets the lock while a program of the
@@ -11,13 +11,13 @@
 #include <string>
 
 #include "broker/api/lock_api.h"
-#include "tests/sim/nodes/nodes_world.h"
+#include "tests/sim/nodes/fleet.h"
 
 namespace sluice::broker::sim {
 
 class LockUsers {
  public:
-  explicit LockUsers(NodesWorld& world) : world_(world) {}
+  explicit LockUsers(Fleet& world) : world_(world) {}
   void begin();
   void wind_down() { winding_down_ = true; }
   /// Takes the lock once more, so no vanished holder may keep it.
@@ -39,7 +39,7 @@ class LockUsers {
   void disturb();
   std::uint64_t highest() const { return holders_.empty() ? 0 : holders_.rbegin()->first; }
 
-  NodesWorld& world_;
+  Fleet& world_;
   std::map<std::uint64_t, Holder> holders_;  ///< by fencing number
   std::set<std::string> released_;
   std::uint64_t sessions_ = 0;

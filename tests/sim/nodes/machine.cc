@@ -27,6 +27,11 @@ void Machine::rebuild(std::vector<HostPort> invitation) {
   formatted_ = dismissed_ = false;
 }
 
+void Machine::set_shards(std::uint32_t shards) {
+  shards_ = shards;
+  if (invitation_.empty()) store_identity({"simulated", NodeId(1), shards_});
+}
+
 NodeInfo Machine::row() const {
   NodeInfo self{id_, host_, 9092, host_, kSimNativePort};
   if (!connected_ && !joining_) return self;
@@ -35,6 +40,7 @@ NodeInfo Machine::row() const {
   self.peer_port = kSimPeerPort;
   self.shards = shards_;
   self.instance = instance_;
+  self.zone = zone();
   self.level = settings_.level;
   return self;
 }
@@ -65,6 +71,16 @@ void Machine::remove_file(const std::string& path) {
   with_disk([&](storage::Disk& disk) {
     disk.remove(path, [](const Result<void>& removed) { CHECK(removed.has_value()); });
     disk.wait();
+  });
+}
+
+void Machine::lose_replica(RaftGroupId group) {
+  with_disk([&](storage::Disk& disk) {
+    NodeIdentity identity = read_identity(disk, settings_.data_dir).value().value_or(StoredIdentity()).identity;
+    list_replica(identity, group, false);
+    CHECK(disk.rename(fmt::format("{}/group-{}", settings_.data_dir, group.value), settings_.data_dir + "/lost")
+              .has_value());
+    CHECK(write_identity(disk, settings_.data_dir, identity).has_value());
   });
 }
 

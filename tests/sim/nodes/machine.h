@@ -1,6 +1,6 @@
 // A simulated machine of a cluster, over all its lives. It takes the steps that the process takes on its main thread:
 // it asks to join, starts, announces itself, invites, and hands over before it stops.
-// Owner: NodesWorld, which calls look() often. Thread safety: one thread.
+// Owner: Fleet, which calls look() often. Thread safety: one thread.
 #pragma once
 
 #include <memory>
@@ -58,7 +58,13 @@ class Machine {
   void recover();
   /// The next start runs a program of this level.
   void install(std::uint32_t level) { settings_.level = level; }
+  /// Call these two before the first start.
+  void set_shards(std::uint32_t shards);
+  void set_zone(std::string zone) { settings_.cluster_zone = std::move(zone); }
+  /// Removes a replica from a machine that is off, and from the list in its `node.json`.
+  void lose_replica(RaftGroupId group);
 
+  const std::string& zone() const { return settings_.cluster_zone; }
   NodeId id() const { return id_; }
   const std::string& host() const { return host_; }
   bool is_on() const { return life_ || joining_; }

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "broker/core/cluster_health.h"
+#include "broker/shard/damage_stats.h"
 #include "protocol/base/log.h"
 #include "tests/sim/nodes/nodes_world.h"
 #include "tests/sim/nodes/users.h"
@@ -55,8 +56,8 @@ void NodesWorld::set_wrong_clock(Machine& victim) {
   if (!ok()) return;
   const ClusterView& view = victim.life()->api(0).cluster();
   run_until(kServesWithin, [&] { return view.led_by(victim.id()).empty() ? "" : "a wrong clock leads"; });
-  for (const auto& [group, leadership] : view.groups())
-    if (WallTime(victim.life()->replica(group).group_time_ms()) > true_time() + std::chrono::seconds(1))
+  for (const Replica* const replica : victim.life()->replicas())
+    if (WallTime(replica->group_time_ms()) > true_time() + std::chrono::seconds(1))
       violate("an entry has the time of the wrong clock");
   victim.set_wall_skew(Millis(0));
 }
@@ -73,11 +74,14 @@ void NodesWorld::fill_disk(Machine& victim) {
   victim.store().set_capacity(0);
 }
 
-/// The damage shows when the node leads again, and somebody reads.
+/// The damage shows when the node leads again, and somebody reads. The node then repairs it.
 void NodesWorld::damage_segment(const PartitionId& partition, RaftGroupId group) {
-  std::vector<Machine*> nodes = running();
-  std::ranges::sort(nodes, {}, &Machine::id);
-  Machine& victim = *nodes[group.value % nodes.size()];
+  const std::vector<Machine*> nodes = running();
+  const NodeId preferred =
+      nodes.front()->life()->api(0).cluster().listed_replicas(group, nodes.front()->id()).all.front();
+  const auto found = std::ranges::find(nodes, preferred, &Machine::id);
+  if (found == nodes.end()) return violate("a group prefers a node that is no member");
+  Machine& victim = **found;
   if (victim.id() == to_drain_) return fill_disk(victim);
   victim.stop();
   run_until(kSettlesWithin, [&] { return victim.is_on() ? "the node still runs" : ""; });
@@ -91,14 +95,15 @@ void NodesWorld::damage_segment(const PartitionId& partition, RaftGroupId group)
   if (kind == 1) victim.store().put_file(path, ByteSpan(*sound).first(kBatchHeaderSize));
   if (kind == 2) victim.remove_file(path);
   victim.boot();
+  if (!ok()) return;
+  const Shard& shard = victim.life()->shard(group.value % victim.life()->shard_count());
   run_until(kSettlesWithin, [&] {
-    const Replica& replica = victim.life()->replica(group);
-    return replica.damaged() || (replica.ready() && victim.serves()) ? "" : "the node does not get its group back";
+    const bool leads = victim.life()->replica(group).ready() && victim.serves();
+    return leads || shard.damage_stats().found > 0 ? "" : "the node does not get its group back";
   });
-  expect_fault(victim, "partitions_stopped");
-  victim.die(false);
-  kind == 0 ? victim.store().flip_bit(path, kBatchHeaderSize + 2, 0) : victim.store().put_file(path, *sound);
-  victim.boot();
+  expect_service();
+  run_until(kSettlesWithin,
+            [&] { return shard.damage_stats().repaired > 0 ? health_of_all() : "the segment is not repaired"; });
 }
 
 void NodesWorld::break_link(Machine& one, Machine& other) {
@@ -176,7 +181,8 @@ void NodesWorld::recover_survivor() {
   const ClusterView& view = survivor.life()->api(0).cluster();
   if (view.node_rows().size() != 1) violate("the survivor knows other nodes");
   for (const auto& [group, was] : before)
-    if (survivor.life()->replica(group).log().term() < was.term.plus(86'400))
+    if (const Replica* const replica = survivor.life()->find_replica(group);
+        replica == nullptr || replica->log().term() < was.term.plus(86'400))
       violate("a term of the lost nodes may come again");
   users_->expect_mended_position();
   users_->check_everything();

@@ -13,8 +13,6 @@
 namespace sluice::broker::sim {
 namespace {
 
-constexpr Nanos kEndsWithin = std::chrono::seconds(15);
-
 constexpr Address kTableAddress = txn::kAddresses[txn::kTable];
 
 LocalPartition replica_at(const Machine& machine, const Address& address) {
@@ -27,21 +25,11 @@ const Shard& shard_of(const Machine& machine, const Replica& replica) {
 
 }  // namespace
 
-void NodesWorld::add_shared_workload() {
-  const ServingNodes nodes = [this] { return serving(); };
-  const Millis pace(plot_ == Plot::general ? 800 : 250);
-  if (has_queues())
-    shared_ = queues::make_workload(scheduler_, nodes, seed_ + 101, pace);
-  else
-    shared_ = std::make_unique<txn::Workload>(scheduler_, nodes, seed_ + 101, pace);
-  shared_->tune(settings_, std::chrono::seconds(1));
-}
-
 void NodesWorld::play_short_plot() {
   settings_.journal_file_bytes = 64U << 10;
   settings_.journal_capacity_bytes = 256U << 10;
   for (int nodes = 0; nodes < 3; ++nodes) {
-    add_machine();
+    add_machine().boot();
     machines_.front()->invite();
     run_until(kEndsWithin,
               [this] { return machines_.front()->accepts_nodes() ? "" : "the first node does not invite"; });
@@ -70,17 +58,6 @@ void NodesWorld::make_whole() {
     for (const auto& machine : machines_) machine->boot();
     return health_of_all();
   });
-}
-
-void NodesWorld::end_shared_workload() {
-  if (!shared_) return;
-  shared_->wind_down();
-  run_until(kEndsWithin, [this] { return shared_->waits_for(); });
-}
-
-void NodesWorld::check_shared_workload() {
-  if (shared_ && ok()) shared_->check_everything();
-  end_shared_workload();
 }
 
 // ---- Acts ----
@@ -165,11 +142,6 @@ void NodesWorld::miss_moves() {
   if (shard_of(absent, replica).report().counters.copies > 0 &&
       std::ranges::any_of(replica.partitions(), [](const auto& partition) { return is_spool(partition.first); }))
     ++shared_->stage().counts["leaders with a copied spool"];
-}
-
-void NodesWorld::switch_off(Machine& machine) {
-  random_.one_in(2) ? machine.stop() : die(machine);
-  run_until(kEndsWithin, [&] { return machine.is_on() ? "the node still runs" : ""; });
 }
 
 /// A node that is away now needs a copy of the partition's group.

@@ -53,7 +53,8 @@ void Users::retry(const std::string& what, const std::function<void(Outcome)>& a
     if (error && !may_be_retried(error->code))
       world_.violate(fmt::format("{} is answered {}: {}", what, errc_name(error->code), error->message));
     world_.counts().answers += error ? 0 : 1;
-    world_.scheduler().schedule_after(std::chrono::microseconds(1 + world_.random().below(100'000)), 0, [=, this] {
+    const auto longest_us = static_cast<std::uint64_t>(error || winding_down_ ? 100'000 : pace_.count());
+    world_.scheduler().schedule_after(std::chrono::microseconds(1 + world_.random().below(longest_us)), 0, [=, this] {
       under_way_.erase(place);
       error ? retry(what, attempt, next) : next();
     });

@@ -1,4 +1,4 @@
-// The clients of NodesWorld. Each has one request under way, at any node, and repeats it until it succeeds.
+// The clients of a Fleet. Each has one request under way, at any node, and repeats it until it succeeds.
 //
 // - Producers get an id, and write numbered records to one partition at its leader.
 // - An operator creates, grows, alters and deletes a topic, again and again. The node that has answered shows the change.
@@ -13,8 +13,8 @@
 #include <set>
 #include <vector>
 
+#include "tests/sim/nodes/fleet.h"
 #include "tests/sim/nodes/lock_users.h"
-#include "tests/sim/nodes/nodes_world.h"
 
 namespace sluice::broker::sim {
 
@@ -22,7 +22,7 @@ class Users {
  public:
   static const CallerPtr& caller();
 
-  explicit Users(NodesWorld& world) : world_(world) {}
+  Users(Fleet& world, Millis pace) : world_(world), pace_(pace) {}
   /// Other clients may create their topics when `others` is called.
   void begin(const std::function<void()>& others);
   /// No client begins another request.
@@ -69,7 +69,8 @@ class Users {
   void write_searched();
   void search(const std::string& cursor);
 
-  NodesWorld& world_;
+  Fleet& world_;
+  const std::chrono::microseconds pace_;
   LockUsers locks_{world_};
   std::vector<Producer> producers_;
   std::set<ProducerId> ids_;

@@ -65,7 +65,7 @@ Result<void> compare_figures(const Queue& queue, const QueueSummary& summary) {
 
 Replica* replica_of(Scene& scene, NodeId node, RaftGroupId group) {
   for (NodeLife* const life : scene.wire.nodes())
-    if (life->api(0).self() == node) return &life->replica(group);
+    if (life->api(0).self() == node) return life->find_replica(group);
   return nullptr;
 }
 
@@ -124,10 +124,10 @@ void audit_queue(Scene& scene, const Queue& queue) {
       scene.expect<void>([] {}));
 }
 
-void audit_spools(Scene& scene, const Witness& witness, NodeId node) {
-  for (std::uint32_t group = 1; group <= scene.raft_groups; ++group)
-    for (const auto& [id, partition] : replica_of(scene, node, RaftGroupId(group))->partitions())
-      if (is_spool(id)) read_spool(scene, witness, node, RaftGroupId(group), id, Offset(0));
+void audit_spools(Scene& scene, const Witness& witness, NodeLife& node) {
+  for (const Replica* const replica : node.replicas())
+    for (const auto& [id, partition] : replica->partitions())
+      if (is_spool(id)) read_spool(scene, witness, node.api(0).self(), replica->group(), id, Offset(0));
 }
 
 }  // namespace sluice::broker::sim::queues

@@ -11,6 +11,6 @@ void audit_job(Scene& scene, const Queue& queue, PartitionNumber partition, Offs
 /// The pages of a peek, and the figures of a description, must have exactly the jobs of the histories.
 void audit_queue(Scene& scene, const Queue& queue);
 /// Reads all spools of a node.
-void audit_spools(Scene& scene, const Witness& witness, NodeId node);
+void audit_spools(Scene& scene, const Witness& witness, NodeLife& node);
 
 }  // namespace sluice::broker::sim::queues

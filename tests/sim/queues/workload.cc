@@ -144,7 +144,7 @@ void QueueWorkload::check_everything() {
   phase_ = Phase::auditing;
   for (const Queue& queue : scene_.queues)
     if (!queue.deleted) audit_queue(scene_, queue);
-  for (NodeLife* const node : scene_.wire.nodes()) audit_spools(scene_, witness_, node->api(0).self());
+  for (NodeLife* const node : scene_.wire.nodes()) audit_spools(scene_, witness_, *node);
 }
 
 void QueueWorkload::lead_to_end() {
@@ -171,12 +171,13 @@ std::string QueueWorkload::unfinished() const {
   for (NodeLife* const node : scene_.wire.nodes()) {
     for (const Queue& queue : scene_.queues)
       for (const PartitionNumber partition : scene_.partitions_of(queue)) {
+        if (!belongs_on(*node, kAddresses[partition])) continue;
         const Replica* const replica = replica_on(*node, kAddresses[partition]).replica;
         if (replica == nullptr || replica->queues().find(scene_.ids[partition], queue.id) == nullptr)
           return fmt::format("partition {} lacks {}", partition, queue.name);
       }
-    for (std::uint32_t group = 1; group <= scene_.raft_groups; ++group)
-      if (std::string what = unfinished_in(node->replica(RaftGroupId(group))); !what.empty()) return what;
+    for (const Replica* const replica : node->replicas())
+      if (std::string what = unfinished_in(*replica); !what.empty()) return what;
   }
   return {};
 }

@@ -20,9 +20,14 @@ std::optional<RaftGroupId> group_of(const ClusterView& view, const Address& addr
 LocalPartition replica_on(NodeLife& node, const Address& address) {
   const ClusterView& view = node.api(0).cluster();
   const auto group = group_of(view, address);
-  Replica* const replica = group ? node.shard(group->value % node.shard_count()).replica(*group) : nullptr;
+  Replica* const replica = group ? node.find_replica(*group) : nullptr;
   Partition* const partition = replica ? replica->find({view.find(address.topic)->id, address.partition}) : nullptr;
   return {partition ? replica : nullptr, partition, {}};
+}
+
+bool belongs_on(NodeLife& node, const Address& address) {
+  const auto group = group_of(node.api(0).cluster(), address);
+  return !group || node.should_have(*group);
 }
 
 void Wire::within(Nanos most, std::function<void()> step) {

@@ -27,6 +27,8 @@ struct Address {
 };
 /// The replica of a partition on one node. Both pointers are null if the node lacks it.
 LocalPartition replica_on(NodeLife& node, const Address& address);
+/// False if the node knows that only other nodes should have the partition.
+bool belongs_on(NodeLife& node, const Address& address);
 
 enum class Manner : std::uint8_t {
   rough,    ///< a request may arrive late, and twice

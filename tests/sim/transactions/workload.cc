@@ -110,6 +110,7 @@ void Workload::check_everything() {
   unchecked_ids_ = kIds.size();
   for (NodeLife* const node : scene_.wire.nodes())
     for (PartitionNumber partition = 0; partition < kAddresses.size(); ++partition) {
+      if (!belongs_on(*node, kAddresses[partition])) continue;
       ++audits_;
       audit(scene_, node->api(0).self(), partition, [this] {
         if (--audits_ > 0) return;
