@@ -74,14 +74,31 @@ void Machine::remove_file(const std::string& path) {
   });
 }
 
+NodeIdentity Machine::identity() {
+  NodeIdentity stored;
+  with_disk([&](storage::Disk& disk) {
+    if (const auto found = read_identity(disk, settings_.data_dir).value()) stored = found->identity;
+  });
+  return stored;
+}
+
+std::vector<std::string> Machine::data_entries() {
+  std::vector<std::string> names;
+  with_disk([&](storage::Disk& disk) {
+    const auto entries = disk.list(settings_.data_dir);
+    for (const storage::DirEntry& entry : entries.value()) names.push_back(entry.name);
+  });
+  return names;
+}
+
 void Machine::lose_replica(RaftGroupId group) {
   with_disk([&](storage::Disk& disk) {
-    NodeIdentity identity = read_identity(disk, settings_.data_dir).value().value_or(StoredIdentity()).identity;
-    list_replica(identity, group, false);
     CHECK(disk.rename(fmt::format("{}/group-{}", settings_.data_dir, group.value), settings_.data_dir + "/lost")
               .has_value());
-    CHECK(write_identity(disk, settings_.data_dir, identity).has_value());
   });
+  NodeIdentity stored = identity();
+  list_replica(stored, group, false);
+  store_identity(stored);
 }
 
 void Machine::recover() {
@@ -113,8 +130,7 @@ void Machine::boot() {
   paused_until_ = {};
   if (id_ == NodeId()) return ask_to_join();
   log_info("---- node {} starts", id_.value);
-  NodeIdentity identity;
-  with_disk([&](storage::Disk& disk) { identity = read_identity(disk, seams_.settings.data_dir).value()->identity; });
+  const NodeIdentity identity = this->identity();
   life_ = std::make_unique<NodeLife>(seams_.scheduler, *store_, settings_, identity, seams_.random.next());
   life_->set_wall_skew(wall_skew_);
   phase_ = Phase::starting;

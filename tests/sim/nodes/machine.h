@@ -52,6 +52,9 @@ class Machine {
   /// Sets the error of the wall clock, also for later lives.
   void set_wall_skew(Millis skew);
   SimStore& store() { return *store_; }
+  /// These two read the data directory.
+  NodeIdentity identity();
+  std::vector<std::string> data_entries();
   /// Removes a file of a machine that is off.
   void remove_file(const std::string& path);
   /// Makes a single node of a machine that is off. The power fails during some attempts.

@@ -13,7 +13,6 @@ namespace {
 constexpr Millis kRequestLimit{1'000};
 constexpr std::int32_t kPartitions = 4, kMostGroups = 8;
 constexpr const char* kProbed = "probed";
-constexpr const char* kOrders = "orders";
 constexpr const char* kPassing = "passing";
 constexpr const char* kReaders = "readers";
 constexpr const char* kSetting = "config/application/level";
@@ -53,7 +52,7 @@ void Users::retry(const std::string& what, const std::function<void(Outcome)>& a
     if (error && !may_be_retried(error->code))
       world_.violate(fmt::format("{} is answered {}: {}", what, errc_name(error->code), error->message));
     world_.counts().answers += error ? 0 : 1;
-    const auto longest_us = static_cast<std::uint64_t>(error || winding_down_ ? 100'000 : pace_.count());
+    const auto longest_us = static_cast<std::uint64_t>(error || winding_down_ || probes() ? 100'000 : pace_.count());
     world_.scheduler().schedule_after(std::chrono::microseconds(1 + world_.random().below(longest_us)), 0, [=, this] {
       under_way_.erase(place);
       error ? retry(what, attempt, next) : next();
@@ -219,6 +218,12 @@ void Users::check_records(const Producer& producer, Offset from) {
         });
       },
       [=, this, &producer] { check_records(producer, *reached); });
+}
+
+std::uint64_t Users::orders() const {
+  std::uint64_t sum = 0;
+  for (const Producer& producer : producers_) sum += static_cast<std::uint64_t>(producer.acknowledged);
+  return sum;
 }
 
 // ---- Probes ----

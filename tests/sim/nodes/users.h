@@ -20,6 +20,7 @@ namespace sluice::broker::sim {
 
 class Users {
  public:
+  static constexpr const char* kOrders = "orders";  ///< the producers' topic
   static const CallerPtr& caller();
 
   Users(Fleet& world, Millis pace) : world_(world), pace_(pace) {}
@@ -37,6 +38,8 @@ class Users {
   /// Writes a record of the true time to each Raft group, and reads the first record of first_partition().
   void probe();
   bool probes() const { return probes_ > 0; }
+  /// The number of acknowledged records in kOrders.
+  std::uint64_t orders() const;
   /// A partition that has records, with its group; nothing: there is none yet.
   std::optional<std::pair<PartitionId, RaftGroupId>> first_partition();
   /// A request that has not succeeded yet; empty: there is none.

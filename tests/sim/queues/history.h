@@ -39,6 +39,7 @@ class History {
   };
   /// The queue was attached at the start of the log.
   History(Surroundings around, JobLimits limits, AppliedQueue attached);
+  void set_limits(const JobLimits& limits) { limits_ = limits; }
 
   void applied(AppliedQueue state, WallTime now);
 
@@ -102,7 +103,7 @@ class History {
   void check_line(const Job& job) const;
 
   const Surroundings around_;
-  const JobLimits limits_;
+  JobLimits limits_;
   AppliedQueue state_;
   WallTime now_{0};  ///< of `state_`
   std::uint64_t steps_ = 0, last_unpaused_step_ = 0;

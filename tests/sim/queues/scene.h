@@ -42,7 +42,6 @@ class Scene final : public Stage {
   Millis up_to(Nanos most) { return Millis(random.below(1 + static_cast<std::uint64_t>(most / Millis(1)))); }
 
   QueueOptions options;
-  std::size_t raft_groups = 0;      ///< that share the limits
   std::size_t partitions = kAdded;  ///< that clients know
   std::array<PartitionId, kAddresses.size()> ids;
   std::array<TrueLog, kAddresses.size()> logs;

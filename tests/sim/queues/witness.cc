@@ -6,6 +6,7 @@
 
 #include "broker/core/queues/spool_batch.h"
 #include "broker/core/queues/spool_id.h"
+#include "broker/core/spread.h"
 #include "broker/group/queue_machine.h"
 #include "broker/group/run_entries.h"
 #include "protocol/base/log.h"
@@ -29,11 +30,18 @@ std::string jobs_text(const AppliedQueue& state) {
 
 }  // namespace
 
+std::size_t groups_sharing_limits(NodeLife& node) {
+  return groups_sharing_budget(node.api(0).cluster(), node.api(0).self(), 0);
+}
+
 void Witness::applied(const Replica& replica, const SharedBytes& entry) {
   if (replica.group() == kControllerGroup || scene_.over || !scene_.violation().empty()) return;
   LogIndex& newest = newest_[replica.group()];
   const bool is_first = replica.applied_index() > newest;
   newest = std::max(newest, replica.applied_index());
+  if (is_first)
+    for (NodeLife* const node : scene_.wire.nodes())
+      fewest_groups_ = std::min(fewest_groups_, groups_sharing_limits(*node));
   bool only_appends = true;
   for (EntryReader reader = EntryReader::open(entry).value(); !reader.done();) {
     const auto command = reader.next().value();
@@ -136,6 +144,7 @@ void Witness::judge(const Replica& replica, const QueueState& state, std::size_t
         limits(), facts_of(replica, state));
   }
   History& history = queue.histories.at(partition);
+  history.set_limits(limits());
   const bool changed = std::exchange(judged_.try_emplace(&history, hash).first->second, hash) != hash;
   AppliedQueue facts = facts_of(replica, state);
   if (!changed && facts.start == history.state().start) return;
@@ -190,8 +199,8 @@ Witness::Copy Witness::copy_at(const Replica& replica, const QueueState& state, 
 JobLimits Witness::limits() const {
   const QueueOptions& options = scene_.options;
   return {.open_jobs = options.most_open_jobs + options.least_open_jobs,
-          .runs = options.spool.most_runs / scene_.raft_groups + 1,
-          .memory_bytes = options.memory_bytes / scene_.raft_groups + 2 * options.least_open_jobs * kJobRangeBytes,
+          .runs = options.spool.most_runs / fewest_groups_ + 1,
+          .memory_bytes = options.memory_bytes / fewest_groups_ + 2 * options.least_open_jobs * kJobRangeBytes,
           .bytes_of_split = 3 * kJobRangeBytes};
 }
 

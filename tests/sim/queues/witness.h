@@ -14,6 +14,9 @@
 
 namespace sluice::broker::sim::queues {
 
+/// The number of Raft groups among which a node divides its limits.
+std::size_t groups_sharing_limits(NodeLife& node);
+
 class Witness {
  public:
   explicit Witness(Scene& scene) : scene_(scene) {}
@@ -45,6 +48,7 @@ class Witness {
   JobLimits limits() const;
 
   Scene& scene_;
+  std::size_t fewest_groups_ = kMostGroups;  ///< that have ever shared the limits of a node
   std::map<RaftGroupId, LogIndex> newest_;
   std::map<std::pair<RaftGroupId, LogIndex>, std::size_t> hashes_;  ///< of all queues after an entry
   std::map<const History*, std::size_t> judged_;                    ///< the hash of the last state

@@ -109,7 +109,6 @@ void QueueWorkload::create_topic(PartitionNumber partition, const Step& then) {
           const TopicInfo* const topic = api.cluster().find(address.topic);
           if (topic == nullptr) return reply(fail(Errc::unknown_topic, "the view is behind"));
           scene_.ids[partition] = {topic->id, address.partition};
-          scene_.raft_groups = api.cluster().groups().size() - 1;
           reply({});
         },
         scene_.expect<void>(then));
@@ -211,9 +210,12 @@ std::string QueueWorkload::unfinished_in(const Replica& replica) const {
 bool QueueWorkload::is_spool_full(const Replica& replica, const QueueState& state) const {
   std::size_t runs = 0;
   for (const auto& [attached, each] : replica.queues().all()) runs += each->runs.size();
+  std::size_t groups = 1;
+  for (NodeLife* const node : scene_.wire.nodes())
+    if (node->api(0).self() == replica.log().leader()) groups = groups_sharing_limits(*node);
   const std::int64_t most_bytes = replica.partitions().at(state.partition)->state.settings().retention_bytes;
   return state.jobs.size() >= scene_.options.least_open_jobs &&
-         (runs >= scene_.options.spool.most_runs / scene_.raft_groups ||
+         (runs >= scene_.options.spool.most_runs / groups ||
           (most_bytes >= 0 && std::cmp_greater_equal(state.runs.bytes(), most_bytes)));
 }
 

@@ -50,7 +50,10 @@ void SeededSimulation::expect_name_for_long_runs() {
 }
 
 std::uint64_t SeededSimulation::first_seed() { return number_from("SLUICE_SIM_FIRST_SEED", 1); }
-std::uint64_t SeededSimulation::seeds() { return number_from("SLUICE_SIM_SEEDS", 200); }
+std::uint64_t SeededSimulation::seeds() const {
+  const std::uint64_t asked = number_from("SLUICE_SIM_SEEDS", 200);
+  return std::getenv("SLUICE_SIM_FIRST_SEED") != nullptr ? asked : (asked + fewer_ - 1) / fewer_;
+}
 void SeededSimulation::print(const std::string& summary) { fmt::print("{}\n", summary); }
 const char* SeededSimulation::again() { return replay_line; }
 

@@ -21,10 +21,12 @@ class SeededSimulation : public ::testing::Test {
  protected:
   static constexpr int kMostFailures = 5;
 
-  /// `program` is the name of the test program, for the printed command.
-  explicit SeededSimulation(const char* program) : program_(program) {}
+  /// `program` is the name of the test program, for the printed command. A costly simulation runs only one in
+  /// `fewer` of the seeds, unless SLUICE_SIM_FIRST_SEED names a range.
+  explicit SeededSimulation(const char* program, std::uint64_t fewer = 1) : program_(program), fewer_(fewer) {}
   void SetUp() override;
   void TearDown() override;
+  static std::uint64_t first_seed();
 
   /// Runs `make(seed)` for every seed. `seen(world)` counts the events in each world. Returns the number of seeds that
   /// ran, or 0 if one failed or the time ran out. The counts mean nothing then.
@@ -61,8 +63,7 @@ class SeededSimulation : public ::testing::Test {
 
  private:
   static void expect_name_for_long_runs();
-  static std::uint64_t first_seed();
-  static std::uint64_t seeds();
+  std::uint64_t seeds() const;
   static void print(const std::string& summary);
   static const char* again();
   /// `done` is the number of finished seeds. The first seed always runs.
@@ -70,6 +71,7 @@ class SeededSimulation : public ::testing::Test {
   void begin(std::uint64_t seed);
 
   const char* program_;
+  const std::uint64_t fewer_;
   const std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
 };
 
