@@ -1,0 +1,70 @@
+// When the controller calls a node dead, and a move stalled.
+#include "broker/service/balance/cluster_watch.h"
+
+#include <gtest/gtest.h>
+
+namespace sluice::broker {
+namespace {
+
+using namespace std::chrono_literals;
+
+/// Group 1 moves from node 3 to node 4.
+class WatchedCluster : public ::testing::Test {
+ protected:
+  WatchedCluster() {
+    for (NodeId id(1); id <= NodeId(4); id = id.next())
+      EXPECT_TRUE(view_.apply_row(node_row_key(id), encode_node_row({id, "host", 9092}), 1));
+    const std::vector voters{NodeId(1), NodeId(2), NodeId(3)};
+    EXPECT_TRUE(view_.apply_row("group/1", encode_group_row({{NodeId(1), NodeId(2), NodeId(4)}, NodeId(1)}), 1));
+    view_.set_replicas(RaftGroupId(1), {voters, voters, voters});
+    watch_.look(0s);
+  }
+  void report(int node, SteadyTime now, std::uint64_t copied_bytes = 0) {
+    pb::NodeUsage usage;
+    usage.add_hears(3);
+    pb::NodeUsage::Group& group = *usage.add_groups();
+    group.set_id(1);
+    group.set_load(10);
+    group.set_copy_steps(copied_bytes);
+    group.set_copied_bytes(copied_bytes);
+    watch_.take_report(NodeId(node), usage, now);
+  }
+  ClusterView view_;
+  ClusterWatch watch_{view_, NodeId(1), {}, 0s};
+};
+
+TEST_F(WatchedCluster, ANodeIsDeadWhenNobodyHasHeardIt) {
+  EXPECT_FALSE(watch_.look(1s));
+  view_.set_down(NodeId(3), true, 1s);
+  EXPECT_TRUE(watch_.look(1s));
+  report(2, 10min);
+  EXPECT_FALSE(watch_.facts(24min).nodes[2].dead);
+  EXPECT_TRUE(watch_.facts(25min).nodes[2].dead);
+
+  ClusterWatch successor(view_, NodeId(1), {}, 25min), patient(view_, NodeId(1), {.replace_after = 0s}, 0s);
+  successor.look(25min);
+  patient.look(0s);
+  EXPECT_FALSE(successor.facts(39min).nodes[2].dead);
+  EXPECT_FALSE(patient.facts(39min).nodes[2].dead);
+}
+
+TEST_F(WatchedCluster, AMoveStallsFromItsLastProgressOn) {
+  watch_.facts(0s);
+  report(4, 1min, 100);
+  EXPECT_EQ(watch_.facts(1min).groups[1].stalled_for, 0s);
+  BalanceReport told;
+  told.bytes_to_go = 300;
+  watch_.complete(told, 1min);
+  EXPECT_EQ(told.time_to_go, 3min);
+  report(4, 4min, 100);
+  EXPECT_EQ(watch_.facts(4min).groups[1].stalled_for, 3min);
+}
+
+TEST_F(WatchedCluster, TheLoadOfAGroupIsThatOfAllItsLeaders) {
+  report(1, 1s);
+  report(2, 1s);
+  EXPECT_EQ(watch_.facts(1s).groups[1].load, 20U);
+}
+
+}  // namespace
+}  // namespace sluice::broker
