@@ -18,21 +18,25 @@ WARM_MIB, BULK_MIB = 1536, 1536
 
 
 class Member(bench_kafka.Kafka):
+    """The first three members are also the controllers, which have the last three `ports`."""
+
     def __init__(self, directory: pathlib.Path, nth: int, ports: list[int], cluster: str) -> None:
         directory.mkdir()
         self.port = ports[nth]
-        voters = ",".join(f"{other + 1}@127.0.0.1:{port}" for other, port in enumerate(ports[3:]))
-        single = bench_kafka.SETTINGS.format(directory=directory, port=self.port, controller=ports[3 + nth]).splitlines()
+        voters = ",".join(f"{other + 1}@127.0.0.1:{port}" for other, port in enumerate(ports[-3:]))
+        single = bench_kafka.SETTINGS.format(directory=directory, port=self.port, controller=ports[nth % 3 - 3]).splitlines()
         lines = [line for line in single if not line.startswith(("node.id", "controller.quorum"))]
+        if nth >= 3:  # a later line overrides an earlier one
+            lines += ["process.roles=broker", f"listeners=PLAINTEXT://127.0.0.1:{self.port}"]
         self.launch(directory, "\n".join([*lines, f"node.id={nth + 1}", f"controller.quorum.voters={voters}", "min.insync.replicas=2"]), cluster)
 
 
 @contextlib.contextmanager
-def kafka(directory: pathlib.Path) -> Iterator[list]:
-    ports, cluster = bench_kafka.free_ports(6), bench_kafka.new_cluster_id()
+def kafka(directory: pathlib.Path, count: int = 3) -> Iterator[list]:
+    ports, cluster = bench_kafka.free_ports(count + 3), bench_kafka.new_cluster_id()
     with contextlib.ExitStack() as stack:
         members = []
-        for nth in range(3):
+        for nth in range(count):
             members.append(Member(directory / str(nth), nth, ports, cluster))
             stack.callback(members[-1].stop)
         servers.process.wait_until(lambda: all(member.answers() for member in members), "Kafka serves", 120)
