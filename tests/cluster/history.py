@@ -26,7 +26,7 @@ class History:
         self.leaders, self.ends, self.setting, self.writes = {}, [0] * PARTITIONS, 0, True
         site.sluice("topic", "create", TOPIC, "--partitions", str(PARTITIONS))
         self.settings = PATIENCE | {"bootstrap.servers": ",".join(node.address for node in site.nodes)}
-        jobs = [self.produce, self.consume, self.configure, *(lambda node=node: self.observe(node) for node in site.nodes)]
+        jobs = [self.produce, self.consume, self.configure, *(lambda node=node: self.observe(node) for node in site.hosts)]
         self.threads = [threading.Thread(target=self.guarded, args=(job,), daemon=True) for job in jobs]
         for thread in self.threads:
             thread.start()
@@ -67,7 +67,8 @@ class History:
         nth = 0
         while self.writes and not self.over.wait(0.2):
             nth += 1
-            node = self.site.nodes[nth % len(self.site.nodes)]
+            nodes = self.site.nodes
+            node = nodes[nth % len(nodes)]
             with contextlib.suppress(subprocess.TimeoutExpired):
                 command = [self.site.program, "--broker", node.ip, "--timeout", "1", "config", "set", f"number-{nth % 2000}={nth}"]
                 if subprocess.run(command, capture_output=True, timeout=5).returncode == 0:
@@ -75,6 +76,8 @@ class History:
 
     def observe(self, node):
         while not self.over.wait(0.05):
+            if node not in self.site.nodes:
+                continue
             with contextlib.suppress(OSError), contextlib.closing(KafkaClient(node, 1)) as client:
                 epochs = {}
                 while not self.over.wait(0.05):

@@ -7,7 +7,7 @@ import broker
 from access_clients import Login, java_settings, properties
 from access_tools import ACLS, CONFIGS, PACKAGE, same, says
 from builds import LIGHT_JVM
-from cluster_site import LIMIT_S, NAMES, Site, as_router, output
+from cluster_site import LIMIT_S, Site, as_router, output
 
 TOPICS, GROUPS, ELECTION = PACKAGE + "TopicCommand", PACKAGE + "consumer.group.ConsumerGroupCommand", PACKAGE + "LeaderElectionCommand"
 PRODUCER, CONSUMER = PACKAGE + "VerifiableProducer", PACKAGE + "VerifiableConsumer"
@@ -19,10 +19,10 @@ class Tools:
         self.site, self.class_path, self.settings = site, class_path, site.directory / "anna.properties"
         self.secret = site.secret("anna", "--admin")
         self.settings.write_text(properties(java_settings(Login("", "SCRAM-SHA-512", "anna", self.secret, str(site.ca)))))
-        self.nodes = itertools.cycle(zip(site.nodes, NAMES))
+        self.nodes = itertools.cycle(site.hosts)
 
     def command(self, tool, words):
-        name = next(name for node, name in self.nodes if node.running)
+        name = next(node.name for node in self.nodes if node.running)
         return ["java", *LIGHT_JVM, "-Dorg.slf4j.simpleLogger.defaultLogLevel=error", "-cp", self.class_path, tool,
                 "--bootstrap-server", f"{name}:9092", "--command-config", self.settings, *words.split()]
 

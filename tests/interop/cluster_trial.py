@@ -27,11 +27,11 @@ def number_of(value):
 
 
 class Service:
-    def __init__(self, site, client, command):
+    def __init__(self, site, client, command, partitions=2):
         self.site, self.title, self.name, self.problem = site, client.title, user_name(client.title), None
-        site.sluice("topic", "create", self.name, "--partitions", "2")
+        site.sluice("topic", "create", self.name, "--partitions", str(partitions))
         secret = site.secret(self.name, "--produce", self.name, "--consume", self.name)
-        self.line = f"sluice://{self.name}:{secret}@{','.join(NAMES)}?ca=file:{site.ca}"
+        self.line = f"sluice://{self.name}:{secret}@{','.join(site.names)}?ca=file:{site.ca}"
         login = Login(f"{NAMES[0]}:9092", "SCRAM-SHA-512", self.name, secret, str(site.ca))
         if client.title.startswith(("KafkaJS", "kafka-go")):  # they depend on their first addresses (see the manual)
             login = login._replace(address=",".join(f"{name}:9092" for name in NAMES))

@@ -15,6 +15,7 @@ from typing import Any
 import clients
 from access_data import secret_of
 from broker import Broker, wait_until
+from spread import has_three_replicas
 
 NETWORK = "127.0.83"
 KAFKA_PORT, NATIVE_PORT, PEER_PORT = 29092, 24150, 24152  # no default ports, and below those that the kernel picks
@@ -73,6 +74,15 @@ class Site(contextlib.AbstractContextManager):
     def await_whole(self) -> None:
         for node in self.nodes:
             self.run(node, "cluster status --wait", user=None)
+
+    def status(self, node: Node) -> Any:
+        return json.loads(self.attempt(node, "cluster status --output json", user=None).stdout)
+
+    def finish_upgrade(self) -> None:
+        """Returns when the nodes have deleted their spare replicas."""
+        wait_until(lambda: self.attempt(self.nodes[0], "cluster upgrade --finish").returncode == 0, "all nodes have told their levels")
+        wait_until(lambda: has_three_replicas(self.nodes), "each group has three replicas", TURN_LIMIT_S)
+        self.await_whole()
 
     def environment(self, node: Node, user: str | None = "anna") -> dict[str, str]:
         """The user None takes the admin socket, and the user "" has no login."""
@@ -135,8 +145,7 @@ class Site(contextlib.AbstractContextManager):
         def shown(words: str) -> Any:
             return json.loads(self.run(node, f"{words} --output json"))
 
-        wait_until(lambda: json.loads(self.attempt(node, "cluster status --output json", user=None).stdout)["groups_without_leader"] == 0,
-                   "all groups have leaders")
+        wait_until(lambda: self.status(node)["groups_without_leader"] == 0, "all groups have leaders")
         records = sorted(self.run(node, r"consume orders --format %p,%o,%T,%k,%v,%h\n").splitlines())
         by_kafka = clients.kcat(node, *(f"-X{name}={value}" for name, value in self.kafka_login("billing").items()), "-C", "-e", "-t", "orders")
         groups = sorted(group["group"] for group in shown("group list"))

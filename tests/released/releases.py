@@ -11,25 +11,26 @@ import subprocess
 import sys
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
+BUILD = ROOT / "build" / "released"
 VERSIONS = {"7c7fb16": "0.1.0", "b11f1df": "0.2.0"}  # by commit, the oldest first
 PROGRAMS = ("sluiced", "sluice")
 
 
-def packages_of(release: str) -> list[pathlib.Path]:
-    """The packages of the broker and of the command line. The list is empty if the directories have neither."""
+def packages_of(release: str, names: tuple[str, str] = ("sluice-broker", "sluice-cli")) -> list[pathlib.Path]:
+    """Two packages of a release. The list is empty if the directories have neither."""
     directories = [pathlib.Path(name) for name in os.environ.get("SLUICE_RELEASED_PACKAGES", "").split(":") if name]
     for directory in directories:
         if not directory.is_dir():
             sys.exit(f"SLUICE_RELEASED_PACKAGES names {directory}, which is not a directory")
     found = [[file for directory in directories for file in directory.glob(f"{package}_{VERSIONS[release]}-*.deb")]
-             for package in ("sluice-broker", "sluice-cli")]
+             for package in names]
     if [len(files) for files in found] not in ([0, 0], [1, 1]):
-        sys.exit(f"SLUICE_RELEASED_PACKAGES must have one sluice-broker and one sluice-cli of {VERSIONS[release]}, but it has {found}")
+        sys.exit(f"SLUICE_RELEASED_PACKAGES must have one {names[0]} and one {names[1]} of {VERSIONS[release]}, but it has {found}")
     return [file for files in found for file in files]
 
 
-def build(release: str, into: pathlib.Path) -> None:
-    """`into` appears only when both programs are complete. An interrupted build continues where it was."""
+def build(release: str, into: pathlib.Path, targets: tuple[str, ...], kept: list[str]) -> None:
+    """`into` gets the files and folders `kept`, and appears only when it is complete. An interrupted build continues where it was."""
     source = into.with_name("source")
     source.mkdir(parents=True, exist_ok=True)
     print(f"SLUICE_RELEASED_PACKAGES has no packages of {VERSIONS[release]}, so {release} is built once in {source}", flush=True)
@@ -37,25 +38,38 @@ def build(release: str, into: pathlib.Path) -> None:
     subprocess.run(["tar", "-x", "-C", source], input=tree, check=True)
     unneeded = [f"-DSLUICE_{part}=OFF" for part in ("TESTS", "BENCH", "CONSOLE", "INSTALL", "WERROR")]
     subprocess.run(["cmake", "--preset", "release", "--no-warn-unused-cli", *unneeded], cwd=source, check=True)
-    subprocess.run(["cmake", "--build", "build/release", "--parallel", str(len(os.sched_getaffinity(0))), "--target", *PROGRAMS],
+    subprocess.run(["cmake", "--build", "build/release", "--parallel", str(len(os.sched_getaffinity(0))), "--target", *targets],
                    cwd=source, check=True)
-    (source / "programs").mkdir(exist_ok=True)
-    for name in PROGRAMS:
-        shutil.copy(source / "build" / "release" / name, source / "programs")
-    (source / "programs").rename(into)
+    (source / "kept").mkdir(exist_ok=True)
+    subprocess.run(["cp", "--archive", *kept, "kept"], cwd=source, check=True)
+    (source / "kept").rename(into)
     shutil.rmtree(source)
+
+
+def unpacked(release: str, packages: list[pathlib.Path]) -> pathlib.Path:
+    """Returns the packages' /usr."""
+    into = BUILD / release / "packages"
+    into.mkdir(parents=True, exist_ok=True)
+    for package in packages:
+        subprocess.run(["dpkg-deb", "--extract", package, into], check=True)
+    return into / "usr"
+
+
+def library_of(release: str) -> pathlib.Path:
+    """Returns a directory with the folders `include` and `lib` of the release's libsluice."""
+    packages = packages_of(release, ("libsluice[0-9]*", "libsluice-dev"))
+    directory = unpacked(release, packages) if packages else BUILD / release / "library"
+    if not directory.exists():
+        build(release, directory, ("sluice_shared",), ["client/include", "build/release/lib"])
+    return directory
 
 
 def programs_of(release: str) -> pathlib.Path:
     """Returns a directory with the release's sluiced and sluice."""
-    home = ROOT / "build" / "released" / release
-    home.mkdir(parents=True, exist_ok=True)
     packages = packages_of(release)
-    for package in packages:
-        subprocess.run(["dpkg-deb", "--extract", package, home / "packages"], check=True)
-    directory = home / "packages" / "usr" / "bin" if packages else home / "built"
+    directory = unpacked(release, packages) / "bin" if packages else BUILD / release / "built"
     if not directory.exists():
-        build(release, directory)
+        build(release, directory, PROGRAMS, [f"build/release/{name}" for name in PROGRAMS])
     for name in PROGRAMS:
         done = subprocess.run([directory / name, "--version"], capture_output=True, text=True)
         if VERSIONS[release] not in done.stdout:

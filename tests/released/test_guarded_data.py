@@ -6,9 +6,10 @@ import pathlib
 
 from access_data import secret_of
 from archives import unpack
-from broker import BrokerTest, wait_until
-from guarded_site import Site, known_part
+from broker import BrokerTest, next_release, wait_until
+from guarded_site import Node, Site, known_part
 from kafka_shapes import KafkaClient
+from spread import groups_on_disk, no_new_replicas
 
 HERE = pathlib.Path(__file__).resolve().parent
 ADD_ISSUER = "auth issuer add corp http://127.0.0.1:1 --audience sluice"
@@ -25,11 +26,12 @@ def needs(node):
 class ReleasedGuardedData(BrokerTest):
     maxDiff = None
 
-    def open(self, kind, count, release):
+    def open(self, kind, count, release, program=None):
         self.expected = json.loads((HERE / f"guarded-{release}.json").read_text())[kind]
         unpack(HERE / f"{kind}-{release}.tar.zst", self.scratch)
         self.site = self.enterContext(Site(self.scratch, count, pathlib.Path(os.environ["SLUICED"]).parent))
         for node in self.site.nodes:
+            node.program = program or node.program
             self.brokers.append(node)
             self.addCleanup(self._end, node)
         self.site.start()
@@ -66,6 +68,36 @@ class ReleasedGuardedData(BrokerTest):
         self.assertEqual(first.terminate()[0], 0)
         self.is_as_it_was(third)
         self.takes_changes(third)
+
+    def rises_from_level_1_to_3(self):
+        first, _, third = self.site.nodes[:3]
+        self.assertEqual(self.site.status(first)["level"], 1)
+        self.site.finish_upgrade()
+        self.assertEqual(self.site.status(first)["level"], 3)
+        self.is_as_it_was(third)
+        self.takes_changes(third)
+
+    def test_a_stopped_cluster_skips_a_release(self):
+        self.open("cluster", 3, "b11f1df", next_release())
+        self.rises_from_level_1_to_3()
+
+    def test_five_nodes_skip_a_level_one_by_one_and_copy_nothing(self):
+        nodes = self.open("cluster", 3, "b11f1df")
+        for number in (4, 5):
+            nodes.append(node := Node(self.scratch, number, nodes[0].program))
+            self.brokers.append(node)
+            self.addCleanup(self._end, node)
+            self.site.run(node.start(), "cluster join", user=None, given=self.site.run(nodes[0], "cluster invite", user=None))
+        self.site.await_whole()
+        self.assertEqual([groups_on_disk(node) for node in nodes], [set(range(9))] * 5)
+        with no_new_replicas(nodes):
+            for node in nodes:
+                node.program = next_release()
+                node.restart()
+                self.site.await_whole()
+            self.rises_from_level_1_to_3()
+        for node in nodes:
+            self.assertIn(len(groups_on_disk(node) & set(range(1, 9))), (4, 5, 6))
 
     def test_a_cluster_has_queues_and_issuers_only_after_its_upgrade_is_finished(self):
         nodes = self.open("cluster", 3, "b11f1df")

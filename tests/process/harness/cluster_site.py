@@ -26,6 +26,7 @@ NODES_NETWORK, CLIENTS_IP, NOBODY = "192.0.2.0/25", "192.0.2.129", "02:00:00:00:
 NEW_MOUNTS = 0x20000
 LIMIT_S = 120
 IN_FIRST_RECORD = 70
+SCRUB_DAYS = "0.0001"  # nine seconds
 
 
 class NoNamespaces(Exception):
@@ -93,7 +94,8 @@ class Node(broker.Broker):
 
     def __init__(self, directory, nth, settings):
         directory.mkdir()
-        super().__init__(directory, settings={"kafka.advertise": NAMES[nth], "http.listen": "0.0.0.0:8500", "dns.listen": "0.0.0.0:8600",
+        self.id, self.name = nth + 1, directory.name
+        super().__init__(directory, settings={"kafka.advertise": self.name, "http.listen": "0.0.0.0:8500", "dns.listen": "0.0.0.0:8600",
                                               "cluster.hand_back_ms": "500"} | settings)
         self.port, self.native_port = 9092, 4150
         self.preload = []
@@ -131,6 +133,7 @@ class Site:
     """All nodes run, and are single ones until join(). Each fault is a context manager that takes a node."""
 
     remote = ()  # clients run where the caller does
+    names = NAMES  # of all hosts. The first three run from the start
 
     def __init__(self, **settings):
         self.settings = settings
@@ -142,14 +145,15 @@ class Site:
                 stack.callback(shutil.rmtree, self.directory, ignore_errors=True)
             self.ca, self.program = self.directory / "ca.pem", pathlib.Path(os.environ["SLUICED"]).with_name("sluice")
             shell(f"ip link set lo up; ip address add {CLIENTS_IP}/32 dev lo; echo 1 >/proc/sys/net/ipv4/ip_forward")
-            self.nodes = [Node(self.directory / name, nth, self.settings) for nth, name in enumerate(NAMES)]
+            self.hosts = [Node(self.directory / name, nth, self.settings) for nth, name in enumerate(self.names)]
+            self.nodes = self.hosts[:len(NAMES)]
             self.name_members(self.nodes[:1])
             output(["mount", "--bind", self.directory / "hosts", "/etc/hosts"])
-            for node in self.nodes:
+            for node in self.hosts:
                 stack.callback(node.holder.communicate)
                 stack.callback(node.holder.kill)
                 stack.callback(node.kill)
-                node.start()
+            self.start()
             if self.settings.get("auth.new_directory") == "guarded":
                 self.ca.write_text(self.sluice("auth", "ca"))
             self.end = stack.pop_all().close
@@ -158,8 +162,12 @@ class Site:
     def __exit__(self, *_):
         self.end()
 
+    def start(self):
+        for node in self.nodes:
+            node.start()
+
     def name_members(self, members):
-        lines = [f"127.0.0.1 localhost {os.uname().nodename}", *(f"{node.ip} {name}" for node, name in zip(self.nodes, NAMES)),
+        lines = [f"127.0.0.1 localhost {os.uname().nodename}", *(f"{node.ip} {node.name}" for node in self.hosts),
                  *(f"{node.ip} {ALL_NODES}" for node in members)]
         (self.directory / "hosts").write_text("\n".join(lines) + "\n")
 
@@ -177,14 +185,14 @@ class Site:
 
     def await_whole(self):
         """Waits until all nodes see each other in sync. Returns the number of groups that each leads."""
-        status = [json.loads(self.sluice("cluster", "status", "--wait", "-o", "json", at=nth)) for nth in range(len(NAMES))][-1]
+        status = [json.loads(self.sluice("cluster", "status", "--wait", "-o", "json", at=nth)) for nth in range(len(self.nodes))][-1]
         return [node["leads"] for node in status["nodes"]]
 
     def await_balance(self):
         broker.wait_until(lambda: len(set(self.await_whole())) == 1, "each node leads its share", LIMIT_S)
 
     def said(self):
-        return "\n".join(f"--- {name} said:\n{node.log()[-1500:]}" for name, node in zip(NAMES, self.nodes))
+        return "\n".join(f"--- {node.name} said:\n{node.log()[-1500:]}" for node in self.nodes)
 
     # ---- Faults ----
 
@@ -199,7 +207,7 @@ class Site:
         """Waits until the status of each node names the fault."""
         def is_named(asked):
             shown = subprocess.run([self.program, "--broker", asked.data, "cluster", "status", "-o", "json"], capture_output=True, timeout=LIMIT_S)
-            return (self.nodes.index(node) + 1, code) in [(fault["node"], fault["code"]) for fault in json.loads(shown.stdout)["faults"]]
+            return (node.id, code) in [(fault["node"], fault["code"]) for fault in json.loads(shown.stdout)["faults"]]
         broker.wait_until(lambda: all(map(is_named, self.nodes)), f"each status names {code}")
 
     @contextlib.contextmanager
@@ -211,20 +219,19 @@ class Site:
 
     @contextlib.contextmanager
     def damaged(self, node, read_all):
-        """Flips a bit in the first batch of each partition. `read_all()` makes the node meet the damage."""
-        def flip():
+        """Flips a bit in the first batch of each partition. `read_all()` or the scrubber meets the damage, and the node repairs it."""
+        with self.stopped(node):
+            segments = [path for folder in node.partition_directories() for path in folder.glob(f"{0:020}*.log") if path.stat().st_size]
             for path in segments:
                 with open(path, "r+b") as file:
                     os.pwrite(file.fileno(), bytes([os.pread(file.fileno(), 1, IN_FIRST_RECORD)[0] ^ 1]), IN_FIRST_RECORD)
-        with self.stopped(node):
-            segments = [path for folder in node.partition_directories() for path in folder.glob(f"{0:020}.log")]
-            flip()
+            node.settings["disk.scrub_days"] = SCRUB_DAYS
+        del node.settings["disk.scrub_days"]
         self.await_balance()
         read_all()
         yield
-        self.await_fault(node, "partitions_stopped")
-        with self.stopped(node):
-            flip()
+        assert segments, "the node had no segment"
+        broker.wait_until(lambda: not any(path.exists() for path in segments), "new files have replaced the damaged segments", LIMIT_S)
 
     @contextlib.contextmanager
     def outdated(self, node, write_more):
@@ -266,9 +273,9 @@ class Site:
 
     @contextlib.contextmanager
     def drained(self, node):
-        self.sluice("node", "drain", str(self.nodes.index(node) + 1))
+        self.sluice("node", "drain", str(node.id))
         yield
-        self.sluice("node", "drain", str(self.nodes.index(node) + 1), "--end")
+        self.sluice("node", "drain", str(node.id), "--end")
 
     @contextlib.contextmanager
     def cut_off(self, node):

@@ -4,7 +4,9 @@
     self.topic("t", "--partitions", "8")
     self.through(self.lacking("t", 0), "topic", "describe", "t")
 """
+import collections
 import contextlib
+import os
 from typing import NamedTuple
 
 from broker import wait_until
@@ -33,6 +35,27 @@ def groups_on_disk(node):
     """The Raft groups of which a node has a replica."""
     names = (path.name.removeprefix("group-") for path in node.data.glob("group-*"))
     return {int(name) for name in names if name.isdecimal()}
+
+
+@contextlib.contextmanager
+def no_new_replicas(nodes):
+    """Fails if a node gets a replica of a group that exists already, or makes one anew. Nodes may lose replicas."""
+    def replicas():
+        return {node.data / f"group-{group}" for node in nodes for group in groups_on_disk(node)}
+    with contextlib.ExitStack() as stack:
+        held = {path: os.open(path, os.O_PATH) for path in replicas()}  # so that no new directory gets the same inode
+        for descriptor in held.values():
+            stack.callback(os.close, descriptor)
+        yield
+        groups = {path.name for path in held}
+        made = [path for path in replicas() if path.name in groups and not (path in held and os.path.samestat(os.fstat(held[path]), path.stat()))]
+        assert not made, f"these replicas are new: {made}"
+
+
+def has_three_replicas(nodes):
+    """Whether the nodes have three directories of each group but the controller's, or all of them if they are fewer."""
+    counts = collections.Counter(group for node in nodes for group in groups_on_disk(node) - {0})
+    return set(counts.values()) == {min(3, len(nodes))}
 
 
 class SpreadTest(NodesTest):
@@ -87,8 +110,8 @@ class SpreadTest(NodesTest):
         living = self.living()
 
         def settled():
-            status = self.at(living[0], "cluster", "status", "--wait", "--balanced", "--output", "json", limit_s=BALANCE_LIMIT_S).json()
-            return sum(len(groups_on_disk(node) - {0}) for node in living) == min(3, len(living)) * (status["groups"] - 1)
+            self.at(living[0], "cluster", "status", "--wait", "--balanced", limit_s=BALANCE_LIMIT_S)
+            return has_three_replicas(living)
         wait_until(settled, "each group has three directories", BALANCE_LIMIT_S)
         return self.await_whole(*living)
 
