@@ -63,7 +63,8 @@ Result<Progress> Repair::take_generation() {
 
 Result<Progress> Repair::begin_segment() {
   const auto segment = log_.segment_at(at_);
-  if (!segment) return fail(Errc::offset_out_of_range, "the records were deleted meanwhile");
+  if (!segment || segment->next > log_.sealed_end())
+    return fail(Errc::offset_out_of_range, "the records were deleted meanwhile");
   old_ = *segment;
   return Progress::worked;
 }

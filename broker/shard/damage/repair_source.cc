@@ -11,7 +11,7 @@ namespace {
 using storage::Progress;
 
 constexpr std::size_t kMostRepairQuestions = 64;
-/// A follower learns of a commit a little later than its leader, who may be the one that asks.
+/// A follower learns of a commit a little later than its leader.
 constexpr Nanos kSourceCatchesUpWithin = std::chrono::milliseconds(500);
 
 }  // namespace

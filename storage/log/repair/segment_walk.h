@@ -1,7 +1,7 @@
 // Goes through a segment's file, and divides its offsets into sound batches and holes. It goes on behind damage.
 //
-// A record's value may look like a batch. So a header behind a hole counts only if the damaged batch's own header leads
-// to it, or if the headers behind it lead to an entry of the index or to the segment's end.
+// A record's value may look like a batch, so a header behind a hole needs proof. Either the damaged batch's own header
+// leads to it, or the following headers lead to an index entry or to the segment's end.
 // Invariants: batches and holes follow each other without a gap. It does not use the log after open(), and does not
 // check leader epochs. Owner: its user, on one shard's thread.
 #pragma once

@@ -67,6 +67,7 @@ TEST(NodeProblems, EachHasItsThreshold) {
       {"disk_nearly_full", [](NodeFacts& node) { node.disk->free_files = 1000; },
        [](NodeFacts& node) { node.disk->free_files = 999; }},
       {"compaction_fails", as_it_is, [](NodeFacts& node) { node.shards[0].failing_compactions = 1; }},
+      {"partitions_stopped!", as_it_is, [](NodeFacts& node) { node.shards[0].damaged_segments = 1; }},
       {"partitions_stopped!", as_it_is, [](NodeFacts& node) { node.shards[0].stopped_partitions = 1; }},
       {"groups_without_leader!", as_it_is, [](NodeFacts& node) { node.shards[1].raft_groups_led = 3; }},
       {"nodes_down", [](NodeFacts& node) { node.cluster.members.resize(2); },

@@ -42,7 +42,8 @@ class ShardMachine : public ApplyObserver {
     disk_ = std::make_unique<sim::SimDisk>(store, *clock_, random);
     ShardOptions options;
     options.id = ShardId(0);
-    options.node = NodeId(1);
+    options.node = node;
+    options.scrub_period = scrub_period;
     options.cluster_id = "test";
     options.data_directory = "data";
     options.groups = groups;
@@ -97,6 +98,7 @@ class ShardMachine : public ApplyObserver {
 
   Shard& shard() { return *shard_; }
   sim::SimClock& clock() { return *clock_; }
+  storage::Disk& disk() { return *disk_; }
   Replica& replica() { return *shard_->replica(kGroup); }
   static PartitionId partition(int nth = 0) {
     PartitionId id;
@@ -195,6 +197,7 @@ class ShardMachine : public ApplyObserver {
   }
 
   // ApplyObserver
+  bool allows_repairs() const override { return repairs; }
   void partition_changed(const PartitionId&, bool gone) override { gone_seen |= gone; }
   void table_row_changed(const std::string&, const std::string& key, const std::optional<std::string>& value,
                          std::uint64_t) override {
@@ -209,8 +212,11 @@ class ShardMachine : public ApplyObserver {
   sim::SimStore store;
   std::optional<Error> fatal_error;
   bool gone_seen = false;
+  bool repairs = true;
   std::vector<RaftGroupId> groups{RaftGroupId(0), kGroup};  ///< of the next life
   // Of the next life.
+  NodeId node{1};
+  Millis scrub_period{0};
   RaftConfiguration members;  ///< of new groups; empty: this node alone
   bool finds_groups = false;
   bool waits_until_ready = true;

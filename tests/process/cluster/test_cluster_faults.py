@@ -13,7 +13,18 @@ from nodes import NOT_WHOLE, Load, NodesTest, copy_data, probe, return_to
 
 
 class Damage(NodesTest):
-    def test_another_node_serves_the_record_and_every_status_names_the_damage(self):
+    def flip(self, node, text):
+        """Changes a letter of the record with this text in a stopped node. Returns the segment."""
+        [segment] = [path for path in node.data.glob("group-*/*/*.log") if text in path.read_bytes()]
+        segment.write_bytes(segment.read_bytes().replace(text, b"X" + text[1:]))
+        return segment
+
+    def await_repair(self, node, segment, text):
+        wait_until(lambda: not segment.exists() and node.log_lines(segment.name, "is damaged") and node.log_lines("is sound")
+                   and not (segment.parent.parent / "damaged").exists(), "the node repairs the segment")
+        self.assertIn(text, b"".join(path.read_bytes() for path in segment.parent.glob("*.log")))
+
+    def test_another_node_serves_the_record_and_the_damaged_one_heals(self):
         self.machine()
         nodes = self.grow()
         self.topic("t", "--partitions", "1")
@@ -23,21 +34,49 @@ class Damage(NodesTest):
         self.assertEqual(self.ok("consume", "t").lines(), ["a sound record"])
         victim = nodes[leader - 1]
         victim.terminate()
-        [segment] = [path for path in victim.data.glob("group-*/*/*.log") if b"a sound" in path.read_bytes()]
-        segment.write_bytes(segment.read_bytes().replace(b"a sound", b"a round"))
+        segment = self.flip(victim, b"a sound")
         victim.start()
         wait_until(lambda: clients.describe(self.node)["t"][0] == leader, "the node leads again")
 
         self.assertEqual(self.ok("consume", "t").lines(), ["a sound record"])
-        for node in nodes:
-            wait_until(lambda node=node: [(one["node"], one["code"]) for one in self.status(node)["faults"]] == [(leader, "partitions_stopped")],
-                       "the status names the damage")
-        [shown] = wait_until(lambda: [ran for ran in [self.run_cli("cluster", "status")] if ran.status == NOT_WHOLE], "other nodes lead")
-        self.assertIn(f"Node {leader} has damaged files", shown.lines()[-1])
+        self.await_repair(victim, segment, b"a sound")
+        self.await_whole(*nodes)
 
-        self.assertEqual([one["code"] for one in self.status(victim.restart())["faults"] if one["code"] != "link_broken"], ["partitions_stopped"])
-        segment.write_bytes(segment.read_bytes().replace(b"a round", b"a sound"))
-        self.assertEqual(self.await_whole(victim.restart())["faults"], [])
+    def test_scrubbers_heal_a_table_and_a_trim_gives_up_the_record_that_all_have_lost(self):
+        self.SETTINGS = {"log.checkpoint_idle_ms": "100"}
+        self.machine()
+        nodes = self.grow()
+        self.topic("t", "--partitions", "1")
+        self.ok("config", "set", "shop/greeting", "a sound setting")
+        for value in b"first\n", b"a lost record\n", b"last\n":
+            self.ok("produce", "t", given=value)
+        for node in nodes:
+            wait_until(lambda node=node: all(any(text in path.read_bytes() for path in node.data.glob("group-*/*/*.log"))
+                                             for text in (b"a sound setting", b"a lost record")), "segments have the records")
+        for node in nodes:
+            node.terminate()
+            node.settings["disk.scrub_days"] = "0.00001"
+        segments = [self.flip(node, b"a lost record") for node in nodes]
+        feed = self.flip(nodes[1], b"a sound setting")
+        for node in nodes:
+            node.launch()
+        for node in nodes:
+            node.await_ready()
+        self.await_repair(nodes[1], feed, b"a sound setting")
+        for node in nodes:
+            wait_until(lambda node=node: node.log_lines("no replica has some offsets"), "the node has asked the others")
+        wait_until(lambda: [one["code"] for one in self.status(self.node)["faults"]] == ["partitions_stopped"] * 3, "the status names the damage")
+        [shown] = wait_until(lambda: [ran for ran in [self.run_cli("cluster", "status")] if ran.status == NOT_WHOLE], "all groups are led")
+        self.assertIn(b"Node 2 has damaged files", shown.out)
+
+        trim = ("topic", "trim", "t", "--damaged")
+        for node in nodes:
+            self.assertEqual(self.at(node, *trim, "--dry-run", "--output", "json").json()["lost"], [{"partition": 0, "first": 1, "last": 1}])
+        self.ok(*trim, "--yes")
+        for node, segment in zip(nodes, segments):
+            self.await_repair(node, segment, b"first")
+        self.await_whole(*nodes)
+        self.assertEqual(self.ok("consume", "t").lines(), ["first", "last"])
 
     def test_a_node_outlives_the_deletion_of_the_segment_that_it_writes(self):
         self.SETTINGS = {"log.checkpoint_idle_ms": "100"}
@@ -49,7 +88,8 @@ class Damage(NodesTest):
         wait_until(lambda: list(folder.glob("*.log")) and not victim.has_open(folder), "the idle node closes its files")
         shutil.rmtree(folder)
         self.ok("produce", "t", given=b"after\n")
-        wait_until(lambda: [one["code"] for one in self.status(victim)["faults"]] == ["partitions_stopped"], "the status names the damage")
+        self.await_repair(victim, folder / f"{0:020}.log", b"before")
+        self.await_whole(victim)
         self.assertEqual(self.ok("consume", "t").lines(), ["before", "after"])
 
     def test_a_member_is_not_told_to_restore_a_backup(self):

@@ -1,0 +1,42 @@
+"""`sluice topic trim --damaged` on a single node. test_cluster_faults.py has the repairs of a cluster."""
+import json
+
+import clients
+from broker import wait_until
+from cli import CliTest
+
+
+class Damage(CliTest):
+    def problems(self):
+        return {one["code"]: one for one in self.run_cli("status", "--output", "json").json()["problems"]}
+
+    def needs(self):
+        return json.loads((self.node.data / "node.json").read_text()).get("needs", [])
+
+    def test_the_scrubber_reports_a_flipped_bit_and_a_trim_gives_up_its_batch(self):
+        self.topic("t", "--partitions", "1")
+        for value in b"first\n", b"a sound record\n", b"last\n":
+            self.ok("produce", "t", given=value)
+        trim = ("topic", "trim", "t", "--damaged")
+        self.assertEqual(self.ok(*trim, "--output", "json").json()["lost"], [])
+        self.refused(*trim, "--partition", "1", says=["no partition 1"])
+        self.refused(*trim, "--before", "1", status=2, says=["--partition"])
+        self.node.terminate()
+        [segment] = [path for path in self.node.data.glob("group-*/*/*.log") if b"a sound" in path.read_bytes()]
+        segment.write_bytes(segment.read_bytes().replace(b"a sound", b"a round"))
+        self.node.settings["disk.scrub_days"] = "0.00001"
+        self.node.start()
+
+        problem = wait_until(lambda: self.problems().get("partitions_stopped"), "the scrubber finds the damage")
+        self.assertIn("--damaged", problem["advice"])
+        self.assertEqual(self.ok(*trim, "--dry-run").lines()[1].split(), ["0", "1", "1", "1"])
+        self.refused(*trim, says=["--yes"])
+        self.assertNotIn("transactions", self.needs())
+        self.assertEqual(self.ok(*trim, "--yes", "--output", "json").json(),
+                         {"topic": "t", "deleted": True, "offsets": 1, "lost": [{"partition": 0, "first": 1, "last": 1}]})
+        self.assertIn("transactions", self.needs())
+        wait_until(lambda: "partitions_stopped" not in self.problems(), "the problem ends")
+        self.assertEqual(self.ok("consume", "t").lines(), ["first", "last"])
+        self.assertEqual(clients.values(self.node, "t"), [b"first", b"last"])
+        self.ok(*trim, "--partition", "0", "--before", "1", "--yes")
+        self.assertEqual(self.ok("consume", "t").lines(), ["last"])
