@@ -260,7 +260,7 @@ void Cluster::ask(Addressee to, Question question, Answer done) {
   };
   const auto has_time = [this, deadline] { return !closed_ && runtime_.clock().steady() + kAskAgain < deadline; };
   connect(node, guesses ? std::min(deadline, now + kCoordinatorPatience) : deadline,
-          [=, this, done = std::move(done)](Result<ConnectionPtr> connection) mutable {
+          [=, done = std::move(done)](Result<ConnectionPtr> connection) mutable {
             if (!connection) return guesses && has_time() ? again(node, std::move(done)) : done(connection.error());
             if (const auto apart = elsewhere(**connection, node)) return done(*apart);
             if ((question.features & ~(*connection)->welcome().features()) != 0)

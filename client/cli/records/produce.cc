@@ -42,14 +42,14 @@ bool opens_json(std::string_view line) {
          (line.find_first_not_of("{[ ") == std::string_view::npos || line[line.find_first_not_of("{[ ")] == '"');
 }
 
-struct Arrivals {
+struct StoredRecords {
   std::uint64_t records = 0;
   std::optional<Error> gap;  ///< why a partition is left out
 };
 
 /// Adds up how far the ends of the partitions have moved.
-Arrivals arrivals_between(std::vector<PartitionDescription> before, const std::vector<PartitionDescription>& now) {
-  Arrivals came;
+StoredRecords stored_between(std::vector<PartitionDescription> before, const std::vector<PartitionDescription>& now) {
+  StoredRecords came;
   before.resize(now.size());
   for (std::size_t nth = 0; nth < now.size(); ++nth) {
     const PartitionDescription& then = before[nth];
@@ -413,7 +413,8 @@ std::optional<std::uint64_t> Producing::missing(Client& client) {
   while (true) {
     const std::uint64_t notices = client.statistics().notices;
     auto told = client.admin().describe_topic(given_.topic, session_.timeout()).get();
-    const Arrivals came = told ? arrivals_between(partitions_before_, told->partitions) : Arrivals{0, told.error()};
+    const StoredRecords came =
+        told ? stored_between(partitions_before_, told->partitions) : StoredRecords{0, told.error()};
     if (told && came.records + notices >= sent) return notices;
     if (!told || std::chrono::steady_clock::now() >= deadline) {
       if (!came.gap) return sent - came.records;
