@@ -25,7 +25,7 @@ def kafka(node, *request):
 
 
 def samples(node, pattern):
-    return [int(found) for found in re.findall(f"^sluice_{pattern}", probe(node.metrics, "/metrics?partitions=1")[1], re.MULTILINE)]
+    return [int(found) for found in re.findall(f"^sluice_{pattern}", probe(node.metrics_address, "/metrics?partitions=1")[1], re.MULTILINE)]
 
 
 def column(told, name):
