@@ -161,7 +161,7 @@ class Deaths(SixNodes):
         self.shows("cluster status", f"{PARTITIONS - len(served)} of {GROUPS} groups", status=NOT_SERVED)
         survivor = self.living()[0]
         self.insist(survivor, "config", "set", "controller=alive")  # its group has five voters
-        self.insist(survivor, "topic", "create", "new", "--partitions", "1", "--if-not-exists")
+        self.insist(survivor, "topic", "create", "new", "--partitions", "1", "--if-missing")
         clients.produce(survivor, "new", ["one"], enable_idempotence=True)
         self.assertEqual(self.through(survivor, "consume", "new").lines(), ["one"])
         self.bring_back(*pair)
