@@ -31,7 +31,9 @@ void handle_describe_producers(CallPtr call) {
             CHECK(next < results.size(), "one result a part");
             const PartitionDescription& result = results[next++];
             if (result.error) {
-              entry.error_code = call->code(*result.error);
+              // Only this code makes an admin client look for the leader again.
+              entry.error_code = result.error->code == Errc::not_leader ? kafka::ErrorCode::not_leader_or_follower
+                                                                        : call->code(*result.error);
               entry.error_message = result.error->message;
               continue;
             }

@@ -125,14 +125,15 @@ class Services(SpreadTest, ConsoleSetUp):
             topics = kafka(self.node, "DescribeLogDirs", [("t", list(PARTITIONS))])["directories"][0]["topics"]
             return sorted(part[0] for topic in topics for part in topic[1])
 
-        def lists_producers_of_led_ones():
+        def wrong_producers():
             parts = tx.parts(kafka(self.node, "DescribeProducers", [("t", list(PARTITIONS))]))
-            return [(part["error"], len(part[3])) for part in parts] == [(0, 1) if self.leader("t", nth) is self.node else (NOT_LEADER, 0) for nth in PARTITIONS]
+            return [part for nth, part in enumerate(parts)
+                    if (part["error"], len(part[3])) != ((0, 1) if self.leader("t", nth) is self.node else (NOT_LEADER, 0))]
         for self.node in self.nodes:
             own = [partition for partition in PARTITIONS if self.node in self.holders("t", partition)]
             self.eventually(described, own)
             self.eventually(lambda: samples(self.node, r'partition_size_bytes{topic="t",partition="(\d+)"'), own)
-            self.eventually(lists_producers_of_led_ones, True)
+            self.eventually(wrong_producers, [])
 
     def group_metrics(self):
         return [[value for node in self.living() for value in samples(node, rf'{name}{{group="{self.group}".*}} (\d+)')]
@@ -193,7 +194,7 @@ class Services(SpreadTest, ConsoleSetUp):
 
     def check_changes(self):
         def read_again():
-            self.ok("group", "reset", "again", "--topic", "t", "--to", "start", "--yes")
+            self.ok("group", "reset", "again", "--topic", "t", "--to", "start")
             return len(set(self.ok("consume", "t", "--group", "again").lines()))
         self.everywhere(read_again, sum(ENDS))
         self.node = self.lacking("t", 0)
