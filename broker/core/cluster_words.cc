@@ -47,13 +47,16 @@ std::string zones_text(const ClusterHealth& health) {
 
 std::string balance_text(const BalanceReport& report) {
   if (report.balanced) return report.paused ? "Balancing is paused." : "The cluster is balanced.";
-  if (report.moves.empty()) return report.paused ? "Balancing is paused." : "The cluster is not balanced yet.";
+  if (report.moves.empty())
+    return report.paused ? "Balancing is paused, and the cluster is not balanced." : "The cluster is not balanced yet.";
+  const auto moves = [](std::ptrdiff_t count) { return fmt::format("{} move{}", count, count == 1 ? "" : "s"); };
   const auto stuck = std::ranges::count(report.moves, true, &BalanceReport::Move::stuck);
   std::string text =
-      fmt::format("Balancing{}: {} to go", report.paused ? " is paused" : "", size_text(report.bytes_to_go));
+      fmt::format("Balancing{}: {} to go", report.paused ? " is paused" : "",
+                  report.bytes_to_go == 0 ? moves(std::ssize(report.moves)) : size_text(report.bytes_to_go));
   if (report.time_to_go && stuck == 0 && !report.paused) text += ", " + time_to_go_text(*report.time_to_go);
   if (stuck == 0) return text + ".";
-  return text + fmt::format(". {} {} can't go on.", stuck, stuck == 1 ? "move" : "moves");
+  return text + fmt::format(". {} can't go on.", moves(stuck));
 }
 
 std::string_view move_reason_name(MoveReason reason) {

@@ -2,6 +2,8 @@
 #include <fmt/core.h>
 #include <sluice/cluster.h>
 
+#include <algorithm>
+#include <chrono>
 #include <memory>
 
 #include "client/cli/cluster/cluster_text.h"
@@ -25,17 +27,25 @@ std::string verdict_of_cluster(const ClusterReport& status) {
   return safety_of(status) + (has_news ? " " + progress_of(status) + obstacles_of(status) : "");
 }
 
+/// A move hands leaders over, and a new leader needs a moment to hear all its voters.
+bool may_be_handing_over(const ClusterReport& status) {
+  return !status.whole && is_spread(status) && status.faults.empty() &&
+         std::ranges::all_of(status.members, [](const ClusterMember& member) { return member.state == "up"; });
+}
+
 int show_cluster(Session& session, const ClusterOptions& given) {
   if (given.balanced && !given.wait)
     return session.misused("--balanced needs --wait", "run `sluice cluster status --wait --balanced`");
   const auto client = connect_as_operator(session);
   if (!client) return kFailed;
   ClusterReport last;
+  const auto patient_until = std::chrono::steady_clock::now() + std::chrono::milliseconds(800);
   const auto is_too_old = [&] { return given.balanced && !last.balance && last.balance_error.empty(); };
   const auto reached = [&](const ClusterReport& status) {
     last = status;
+    if (!given.wait) return !may_be_handing_over(status) || std::chrono::steady_clock::now() >= patient_until;
     const bool is_balanced = status.balance && status.balance->balanced;
-    return !given.wait || is_too_old() || (status.whole && (is_balanced || !given.balanced));
+    return is_too_old() || (status.whole && (is_balanced || !given.balanced));
   };
   if (const int outcome = await_status(session, *client, reached, verdict_of_cluster); outcome != kDone) return outcome;
   if (is_too_old())

@@ -25,11 +25,14 @@ class ClusterStatus(ConsoleSetUp, SpreadTest):
         self.refused("cluster", "balance", "--pause", "--resume", status=2, says=["contradict"])
 
     def test_all_views_agree_while_a_fourth_node_comes_and_the_majority_goes(self):
-        self.spread("abc")
+        self.add("a", shards=2)  # it has enough groups for four nodes, so replicas have to move
+        self.spread("bc")
         api = self.api_of(self.add("a"))
         self.await_text("cluster status", "NODE ADDRESS ZONE STATE IN SYNC LEADS DISK LOAD",
                         "Any one node may die. Any one zone may die.", "zone a has 2 of the 4 nodes", "Balancing is paused")
-        self.await_text("cluster moves --output json", '"paused": true', '"balanced": false')
+        self.await_text("cluster moves --output json", '"paused": true', '"balanced": false', '"from": 1, "to": 4')
+        self.await_text("cluster moves", "GROUP FROM TO REASON STATE COPIED SIZE BLOCKED BY", "1 4 bytes waiting", "--resume")
+        wait_until(lambda: (api.read("nodes")["balance"] or {}).get("moves"), "the console has the moves")
         wait_until(lambda: api.call("POST", "balance/pause", end=True)[0] == 200, "the console resumes")
         self.await_balanced()
         self.await_text("cluster moves", "No replica moves. The cluster is balanced.")

@@ -31,7 +31,7 @@ export function Balance({ nodes: { balance, paused } }: { nodes: ClusterNodes })
       </div>
       {balance?.notes.map((note) => <Advice text={visible(note)} />)}
       {balance && balance.moves.length > 0 && (
-        <Table label="Moves" rows={balance.moves} most={10} columns={[
+        <Table label="Moves" rows={balance.moves} most={5} columns={[
           { name: "Raft group", cell: (move) => move.group },
           { name: "From", cell: (move) => nodeName(move.from) },
           { name: "To", cell: (move) => nodeName(move.to) },
