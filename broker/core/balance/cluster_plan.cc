@@ -154,7 +154,7 @@ class ClusterPlanner {
           facts_.is_recent(state.changed_ms, facts_.options.calm))
         holds_.bytes = fmt::format("Balancing waits, because node {} has a fault.", node->id.value);
     is_due_ |= state.reshaping ? reshape_leaders() : even_leaders(draft_, Measure::weight, kUnevenFrom);
-    if (!holds_.bytes.empty()) return;
+    if (!holds_.bytes.empty() && (is_due_ || !std::ranges::all_of(draft_.sharing(), &Node::can_lead))) return;
     for (Group& group : draft_.groups) write(group);
     state.reshaping = false;
   }

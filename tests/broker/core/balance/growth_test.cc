@@ -151,6 +151,13 @@ TEST_F(CalmCluster, APauseAndADrainHoldBalancing) {
   EXPECT_EQ(changes, 0U);
 }
 
+TEST_F(CalmCluster, AReshapingWithNothingToDoEndsDespiteAPause) {
+  facts.state.reshaping = true;
+  EXPECT_TRUE(settles());
+  facts.state.reshaping = facts.paused = true;
+  EXPECT_TRUE(settles(1));
+}
+
 TEST_F(CalmCluster, GroupsRest) {
   for (Group& group : facts.groups) group.row->moved_ms = group.row->preferred_ms = facts.now.count();
   swell(2, 5 * kGB);

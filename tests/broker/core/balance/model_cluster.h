@@ -53,7 +53,7 @@ class ModelCluster {
   Node& node(int id) { return facts.nodes.at(static_cast<std::size_t>(id) - 1); }
   void kill(int id) { node(id).down = node(id).dead = true; }
   void restart(int id) {
-    node(id).down = node(id).dead = false;
+    node(id).down = node(id).dead = node(id).shunned = false;
     node(id).uptime = Millis(0);
   }
 
