@@ -108,9 +108,11 @@ void redirect_stuck_moves(Draft& draft) {
     if (group.facts->stalled_for < patience || group.moves != 1) continue;
     const MoveReason reason = group.facts->row->reason;
     const double limit = reason == MoveReason::bytes || reason == MoveReason::zone ? kFullForBalance : kFullForRepair;
+    const bool has_faulty_target = std::ranges::any_of(
+        group.members, [&](const Draft::Node* node) { return !group.has_voter(*node) && !node->is_well(); });
     for (const NodeId id : group.facts->incoming()) {
       Draft::Node* const stuck = draft.find(id);
-      if (stuck == nullptr || !group.has(*stuck)) continue;
+      if (stuck == nullptr || !group.has(*stuck) || (has_faulty_target && stuck->is_well())) continue;
       const auto fits = [&](const Draft::Node& node) {
         return node.is_well() && !node.shunned && group.zones(stuck, &node) >= group.zones() &&
                draft.has_room(node, group, limit);

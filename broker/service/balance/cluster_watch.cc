@@ -123,7 +123,10 @@ void ClusterWatch::add_usage(ClusterFacts& facts) {
 }
 
 void ClusterWatch::time_move(RaftGroupId id, ClusterFacts::Group& group, SteadyTime now) {
-  if (!group.is_moving()) return void(moves_.erase(id));
+  if (!group.is_moving()) {
+    if (const auto ended = moves_.extract(id)) count_rest(ended.mapped(), group);
+    return;
+  }
   Progress present{group.incoming(), 0, 0, now};
   for (const NodeId node : present.incoming) {
     if (!nodes_.contains(node) || !nodes_.at(node).usage) continue;
@@ -140,10 +143,21 @@ void ClusterWatch::time_move(RaftGroupId id, ClusterFacts::Group& group, SteadyT
   if (present.copied_bytes > known.copied_bytes)
     copied_bytes_ += (present.copied_bytes - known.copied_bytes) * present.incoming.size();
   if (present.incoming == known.incoming && present.mark == known.mark) present.at = known.at;
+  if (present.incoming.empty()) count_rest(known, group);
+  // The target is not to blame for a long time without a leader.
+  if (group.leader == NodeId())
+    present.leaderless_since = known.leaderless_since.value_or(now);
+  else if (now - known.leaderless_since.value_or(now) > options_.stuck_after / 10)
+    present.at = now;
   known = std::move(present);
   copied_at_ = now;
   group.copied_bytes = known.copied_bytes;
   group.stalled_for = std::chrono::duration_cast<Millis>(now - known.at);
+}
+
+/// No report has the end of a copy.
+void ClusterWatch::count_rest(const Progress& last, const ClusterFacts::Group& group) {
+  copied_bytes_ += (group.bytes - std::min(group.bytes, last.copied_bytes)) * last.incoming.size();
 }
 
 void ClusterWatch::complete(BalanceReport& report, SteadyTime now) const {
@@ -156,7 +170,10 @@ void ClusterWatch::complete(BalanceReport& report, SteadyTime now) const {
       node.replica_bytes += std::max(group.bytes(), group.copied_bytes());
     report.nodes.emplace(id, node);
   }
-  if (moves_.empty() || copied_bytes_ == 0 || report.bytes_to_go == 0) return;
+  // The first bytes say little about the rate.
+  if (moves_.empty() || report.bytes_to_go == 0 ||
+      copied_bytes_ <= std::min(report.bytes_to_go / 10, options_.least_bytes))
+    return;
   constexpr double kLongestMs = 1e12;
   const double passed_ms = std::chrono::duration<double, std::milli>(now - copies_since_).count();
   const double ms = passed_ms * static_cast<double>(report.bytes_to_go) / static_cast<double>(copied_bytes_);

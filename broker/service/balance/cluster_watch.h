@@ -43,10 +43,12 @@ class ClusterWatch {
     std::uint64_t mark = 0;  ///< changes with any progress
     std::uint64_t copied_bytes = 0;
     SteadyTime at{0};
+    std::optional<SteadyTime> leaderless_since = {};
   };
   ClusterFacts::Node node_facts(const NodeInfo& row, SteadyTime now);
   void add_usage(ClusterFacts& facts);
   void time_move(RaftGroupId id, ClusterFacts::Group& group, SteadyTime now);
+  void count_rest(const Progress& last, const ClusterFacts::Group& group);
 
   const ClusterView& view_;
   const NodeId self_;

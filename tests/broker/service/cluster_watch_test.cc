@@ -60,6 +60,18 @@ TEST_F(WatchedCluster, AMoveStallsFromItsLastProgressOn) {
   EXPECT_EQ(watch_.facts(4min).groups[1].stalled_for, 3min);
 }
 
+TEST_F(WatchedCluster, AMoveGetsItsTimeAgainAfterAnOutageButNotAfterAnElection) {
+  const auto stalled_for = [this](bool is_led, SteadyTime now) {
+    view_.set_leadership(RaftGroupId(1), {NodeId(1), Term(2), is_led});
+    return watch_.facts(now).groups[1].stalled_for;
+  };
+  stalled_for(false, 0s);
+  EXPECT_EQ(stalled_for(false, 9min), 9min);
+  EXPECT_EQ(stalled_for(true, 10min), 0s);
+  stalled_for(false, 12min - 1s);
+  EXPECT_EQ(stalled_for(true, 12min), 2min);
+}
+
 TEST_F(WatchedCluster, TheLoadOfAGroupIsThatOfAllItsLeaders) {
   report(1, 1s);
   report(2, 1s);

@@ -20,6 +20,7 @@ class Invitations(NodesTest):
         self.assertIn("Any one node may die", self.ok("cluster", "status", "--wait").out.decode())
         self.assertEqual(stat.S_IMODE((third.data / "cluster.key").stat().st_mode), 0o600)
         wait_until(lambda: len(load.producer.list_topics(timeout=10).brokers) == 3, "the producer knows all nodes")
+        wait_until(lambda: any(node["load_bytes_per_s"] for node in self.status(third)["nodes"]), "the status shows the load")
         first.kill()
         load.continues()
         load.check(third)

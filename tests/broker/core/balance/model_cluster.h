@@ -136,7 +136,7 @@ class ModelCluster {
       const bool hangs = group.leader == NodeId() || std::ranges::any_of(group.incoming(), [&](NodeId one) {
                            return hanging.contains(one) || !is_up(one);
                          });
-      group.stalled_for = hangs ? group.stalled_for + time : Millis(0);
+      group.stalled_for = hangs && group.leader != NodeId() ? group.stalled_for + time : Millis(0);
       if (!hangs && ++steps_of_move_[id] > id % 3)
         group.replicas = {members, members, members.size() < kMostVoters ? std::vector{group.row->preferred} : members};
     }
