@@ -49,7 +49,9 @@ void RaftWatch::look_at(NodeLife& node) {
   };
   for (const Replica* const replica : node.replicas()) {
     look_at(self, *replica);
-    expect_rise("term", replica->group(), groups_[replica->group()].lives[node.owner()].term, replica->log().term());
+    // A founder has term 1 from its checkpoint, and stores none before its first vote.
+    expect_rise("term", replica->group(), groups_[replica->group()].lives[node.owner()].term,
+                std::max(replica->log().term(), Term(1)));
   }
   for (const auto& [group, leadership] : node.api(0).cluster().groups())
     if (leadership.ready) expect_rise("epoch", group, groups_[group].lives[node.owner()].epoch, leadership.term);

@@ -204,13 +204,17 @@ void ScaleWorld::damage_segments() {
   if (kind == 1) victim.store().put_file(*segment, ByteSpan(sound).first(place));
   if (kind > 1) victim.store().flip_bit(*segment, place, static_cast<unsigned>(random_.below(8)));
   victim.boot();
+  if (!ok()) return;
+  const Shard& shard = victim.life()->shard(group.value % victim.life()->shard_count());
+  // A replica that moves away needs no repair. This file goes with it.
+  const std::string witness = directory + "witness";
+  victim.store().put_file(witness, {});
   if (random_.one_in(2)) begin_move();
   expect_service();
   await([&] {
-    return victim.store().read_view(*segment) || (kind == 0 && !unsafety().empty()) ? "the damaged segment stays" : "";
+    return shard.damage_stats().repaired > 0 || !victim.store().read_view(witness) ? "" : "the damage stays";
   });
-  if (ok())
-    events_["repairs"] += victim.life()->shard(group.value % victim.life()->shard_count()).damage_stats().repaired;
+  events_["repairs"] += shard.damage_stats().repaired;
   traps_left_ = traps;
 }
 

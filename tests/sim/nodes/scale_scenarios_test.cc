@@ -1,4 +1,4 @@
-// Fixed scenarios in clusters of more than three simulated nodes. Clients work throughout.
+// Fixed scenarios in clusters of more than three simulated nodes. SLUICE_SIM_FIRST_SEED varies their timing.
 #include <fmt/core.h>
 #include <gtest/gtest.h>
 
@@ -107,7 +107,10 @@ TEST_F(ScaleScenario, TheGroupSplitsIfAnEmptyReplicaCopiesAnOlderCheckpoint) {
 }
 
 TEST_F(ScaleScenario, EachOfTwelveNodesLeadsAPartOfANewTopic) {
-  form(12);
+  found(1);
+  users_->wind_down();  // topics that come and go would keep the balancer busy
+  while (machines_.size() < 12) join(1);
+  settle();
   insist("creating a topic", [](ShardServices& api, const Done& done) {
     api.topics().create_topics(
         Users::caller(), {{"wide", 12, -1, {}, {}}}, 1s, [done](const std::vector<CreateTopicResult>& all) {

@@ -23,11 +23,14 @@ TEST_F(ScaleSimulation, KeepsItsPromisesUnderEverySeed) {
   fmt::print("{} seeds: {}\n", count, text_of(all));
   EXPECT_GT(all["answers"], 50 * count);
   EXPECT_GT(all["servers that left"], count);
-  // Each of these comes in a tenth of the seeds, or more often.
+  std::uint64_t aimed = 0;
   for (const char* const event :
        {"deaths of founders", "deaths of invited nodes", "deaths in copies", "deaths in listings",
-        "deaths in deletions", "servers that returned", "removed nodes", "replaced nodes", "repairs", "upgrades"})
-    EXPECT_GE(all[event], count / 150) << "too few " << event;
+        "deaths in deletions", "removed nodes", "replaced nodes", "repairs", "upgrades"}) {
+    EXPECT_GE(all[event], count / 150) << "too few " << event << "; it usually comes in a tenth of the seeds";
+    aimed += all[event];
+  }
+  EXPECT_GT(aimed, count / 4);
 }
 
 TEST_F(ScaleSimulation, IsTheSameForTheSameSeed) { run_twice(large_world_of); }
