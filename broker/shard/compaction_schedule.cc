@@ -22,7 +22,9 @@ bool CompactionSchedule::take_roll(const CompactionFacts& facts) {
 /// A part of a segment counts by its share of the offsets. Segments with young records do not count.
 CompactionSchedule::Dirt CompactionSchedule::dirt_of(const CompactionFacts& facts, std::int64_t young_after_ms) const {
   const storage::LogState& log = facts.log;
-  const Offset from = std::max({log.start_offset, log.compaction.clean_end, last_.scanned_to});
+  const bool was_repaired = log.compaction.clean_end == Offset(0) && last_.end > Offset(0);
+  const Offset from =
+      std::max({log.start_offset, log.compaction.clean_end, was_repaired ? Offset(0) : last_.scanned_to});
   const Offset to = std::min(facts.sealed_end, facts.stable_end);
   const std::int64_t first_ms = from == last_.scanned_to ? last_.young_ms.value_or(-1) : -1;
   Dirt dirt;

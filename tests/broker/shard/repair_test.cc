@@ -203,6 +203,42 @@ TEST_F(Repairs, NoDeletedKeyComesBackWhoeverHasPurged) {
   }
 }
 
+TEST_F(Repairs, RandomDamageOfTwoCompactingReplicasKeepsEachKey) {
+  for (std::uint64_t seed = 1; seed <= 4; ++seed) {
+    SCOPED_TRACE(seed);
+    SeededRandom random(seed);
+    TopicSettings settings;
+    settings.cleanup = CleanupPolicy::compacts;
+    settings.compaction = {.delete_retention_ms = 1'000, .max_lag_ms = 1'000};
+    begin(3, settings, seed);
+    settle();
+    std::map<char, std::string> model;
+    for (int nth = 0; nth < 80; ++nth) {
+      const std::string key(1, static_cast<char>('a' + random.below(12))), value = std::to_string(nth);
+      const bool deletes = random.one_in(3);
+      ASSERT_TRUE(reaches([&] { return !leader().replica().find(kId)->failed; }));
+      put(key, deletes ? std::nullopt : std::optional<std::string_view>(value));
+      model[key[0]] = value;
+      if (deletes) model.erase(key[0]);
+      ShardMachine& victim = nodes[random.below(2)];
+      log_of(victim).set_segment_limits(100 + random.below(500), INT64_MAX);
+      const std::string path = file_of(victim, static_cast<std::int64_t>(random.below(80)));
+      if (const auto file = victim.store.read_view(path); file && !file->empty() && random.one_in(4))
+        victim.store.flip_bit(path, random.below(file->size()), 1);
+      if (random.one_in(20)) crash(victim);
+      if (random.one_in(2)) run(Seconds(1));
+    }
+    run(Seconds(10));
+    for (ShardMachine& m : nodes) {
+      ASSERT_TRUE(reaches([&] { return !m.replica().damaged(); }));
+      std::map<char, std::string> seen;
+      for (const std::string& record : records(m)) seen[record[0]] = record.substr(2);
+      std::erase_if(seen, [](const auto& item) { return item.second.empty(); });
+      ASSERT_EQ(seen, model);
+    }
+  }
+}
+
 // ---- Trims ----
 
 TEST_F(Repairs, ATrimDropsOnlyWhatNoReplicaHas) {

@@ -47,7 +47,7 @@ class Damage(NodesTest):
         self.machine()
         nodes = self.grow()
         self.topic("t", "--partitions", "1")
-        self.ok("config", "set", "shop/greeting", "a sound setting")
+        self.ok("config", "set", "greeting=a sound setting")
         for value in b"first\n", b"a lost record\n", b"last\n":
             self.ok("produce", "t", given=value)
         for node in nodes:
