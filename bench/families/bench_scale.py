@@ -47,21 +47,23 @@ def cluster(options: argparse.Namespace, members: int, spare: int = 0) -> Iterat
         yield nodes
 
 
-def fullest_mb(nodes: list[Node]) -> float:
-    """Stops the nodes, so that all records are in segments."""
-    for node in nodes:
-        node.terminate(LIMIT_S)
-    return max(sum(path.stat().st_size for path in node.data.glob("group-*/*/*.log")) for node in nodes) / 1e6
+def fullest_mb(nodes: list[Node], produced_bytes: int) -> float:
+    """Waits until the status counts each record three times. The sizes of files would include space that is only reserved."""
+    def reported() -> int:
+        time.sleep(LOOK_EVERY_S)
+        sizes = [node["replica_bytes"] or 0 for node in json.loads(command(nodes[0], "cluster", "status", "--wait", "-o", "json"))["nodes"]]
+        return max(sizes) if math.isclose(sum(sizes), 3 * produced_bytes, rel_tol=0.01) else 0
+    return servers.process.wait_until(reported, "the nodes report their bytes", load.LIMIT_S) / 1e6
 
 
 def share(options: argparse.Namespace) -> Pairs:
     def measure(count: int) -> tuple[float, float, float]:
         with cluster(options, count) as nodes:
-            fill(nodes, options.mib // 6)
+            warm = fill(nodes, options.mib // 6)
             before = [node.cpu_seconds() for node in nodes]
-            gb = fill(nodes, options.mib // 3, STEADY_MB_PER_S) / 1e9
-            cpu = [(node.cpu_seconds() - used) / gb for node, used in zip(nodes, before)]
-            return fullest_mb(nodes), max(cpu), sum(cpu)
+            size = fill(nodes, options.mib // 3, STEADY_MB_PER_S)
+            cpu = [(node.cpu_seconds() - used) / (size / 1e9) for node, used in zip(nodes, before)]
+            return fullest_mb(nodes, warm + size), max(cpu), sum(cpu)
     return list(zip(measure(3), measure(6)))
 
 
@@ -69,11 +71,7 @@ def prepare_growth(nodes: list[Node], mib: int) -> int:
     """Returns the bytes of the records, when the balancer knows of them."""
     size = fill(nodes, mib)
     os.sync()
-
-    def is_reported() -> bool:
-        time.sleep(LOOK_EVERY_S)
-        return all(node["replica_bytes"] >= size for node in json.loads(command(nodes[0], "cluster", "status", "--wait", "-o", "json"))["nodes"])
-    servers.process.wait_until(is_reported, "the nodes report their bytes", LIMIT_S)
+    fullest_mb(nodes, size)
     command(nodes[0], "cluster", "balance", "--resume")
     return size
 
@@ -115,11 +113,11 @@ def reassignment_seconds(mib: int) -> float:
 def growth(options: argparse.Namespace) -> Pairs:
     theirs = math.nan if options.against else reassignment_seconds(options.mib)
     with cluster(options, 3, spare=3) as nodes:
-        mb = prepare_growth(nodes, options.mib) / 1e6
+        size = prepare_growth(nodes, options.mib)
         begun, before = time.monotonic(), loopback_bytes()
         grow(nodes)
         seconds, copied = time.monotonic() - begun, loopback_bytes() - before
-        return [(3 * mb / 2, copied / 1e6), (mb, fullest_mb(nodes)), (theirs, seconds)]
+        return [(3 * size / 2 / 1e6, copied / 1e6), (size / 1e6, fullest_mb(nodes, size)), (theirs, seconds)]
 
 
 def steady_p99_us(probe: Probe, seconds: float) -> float:

@@ -16,6 +16,7 @@ from consul import Consul
 from kafka_shapes import KafkaClient
 
 TOPIC, PARTITIONS, LATEST, OUT_OF_RANGE = "numbers", 8, -1, 1
+LOOKS_A_SECOND = 60  # of all observers together
 PATIENCE = {"socket.timeout.ms": 1000, "topic.metadata.refresh.interval.ms": 250, "reconnect.backoff.max.ms": 200, "log_level": 0}
 
 
@@ -80,7 +81,7 @@ class History:
                 continue
             with contextlib.suppress(OSError), contextlib.closing(KafkaClient(node, 1)) as client:
                 epochs = {}
-                while not self.over.wait(0.05):
+                while not self.over.wait(len(self.site.hosts) / LOOKS_A_SECOND):
                     self.look(client, epochs)
 
     def look(self, client, epochs):

@@ -6,7 +6,7 @@ export SLUICE_BROKER="sluice://$NAME:$SECRET@$HOSTS?ca=file:$CA"
 
 produce() {
   local nth=0
-  while "$1" produce "$TOPIC" --key-delimiter : <<<"$nth:$GROUP-$nth"; do
+  while "$1" produce "$TOPIC" --timeout "$((PATIENCE_MS / 1000))" --key-delimiter : <<<"$nth:$GROUP-$nth"; do
     echo "acknowledged $GROUP-$((nth++))"
     sleep 0.5
   done
@@ -14,4 +14,4 @@ produce() {
 }
 
 if [[ $ROLES = produce* ]]; then produce "$1" & fi
-exec "$1" consume "$TOPIC" --follow --group "$GROUP" --from start --format 'consumed %v\n'
+exec "$1" consume "$TOPIC" --timeout "$((PATIENCE_MS / 1000))" --follow --group "$GROUP" --from start --format 'consumed %v\n'

@@ -30,7 +30,7 @@ class GrowingSite(Site):
     names = tuple(f"m{nth + 1}.example" for nth in range(len(ZONES)))
 
     def __init__(self, released, **settings):
-        super().__init__(**settings)
+        super().__init__(**{"loop.spin_us": "0"} | settings)  # twelve shards share the cores
         self.released = released
 
     def start(self):
