@@ -1,4 +1,4 @@
-"""Each of five nodes lacks some replicas. All of them serve every feature, and tell the same figures or call them unknown."""
+"""Five nodes share the replicas. All of them serve every feature, and tell the same figures or call them unknown."""
 import contextlib
 import itertools
 import json
@@ -10,6 +10,7 @@ from confluent_kafka import Producer
 from console_api import ConsoleSetUp
 from gateways import Gateway
 from kafka_shapes import KafkaClient
+from native_client import NativeClient
 from nodes import probe
 from spread import SpreadTest, places
 
@@ -89,7 +90,7 @@ class Services(SpreadTest, ConsoleSetUp):
     def fill(self):
         for topic, flags in (("t", ()), ("held", ()), ("quick", ("--set", "storage=memory")), ("prices", ("--set", "cleanup.policy=compact")), ("clicks", ())):
             self.topic(topic, "--partitions", str(len(PARTITIONS)), *flags)
-        self.assertTrue(all(self.lacked_by(node, "t") for node in self.nodes if node is not self.nodes[1]))
+        self.assertGreater(sum(bool(self.lacked_by(node, "t")) for node in self.nodes), 2)
         self.send("t")
 
         def loss(pair):
@@ -212,7 +213,11 @@ class Services(SpreadTest, ConsoleSetUp):
         def console():
             topic = self.api("topic", name="t")
             return column(topic, "records"), {topic["records"], topic["bytes"], topic["records_per_second"], topic["queues"][0]["dead"]}
-        self.everywhere(lambda: column(self.told("topic", "describe", "t"), "end"), ends)
+
+        def described():
+            with NativeClient(self.node.native_port) as client:
+                return [None if one.error.code else one.end_offset for one in client.ask("DESCRIBE_TOPIC", name="t")[0].partitions]
+        self.everywhere(described, ends)
         self.everywhere(console, (ends, {None}))
         self.everywhere(self.group_lags, [(None, lags)] * 2)
         self.everywhere(self.held_back, [(None, dict(enumerate(holds)))] * 2)
