@@ -7,6 +7,7 @@
 
 #include "broker/app/directory/journal_directory.h"
 #include "broker/app/shard_unit.h"
+#include "broker/core/balance/balance_state_key.h"
 #include "broker/core/coordinator_topics.h"
 #include "broker/core/epoch_history.h"
 #include "broker/core/groups/group_rows.h"
@@ -220,7 +221,9 @@ Result<void> Recovery::mend_rows() {
   if (found_.in_cluster())
     for (const auto& [id, row] : view_.node_rows()) writes.push_back({node_row_key(id), std::nullopt, {}});
   for (const auto& [group, row] : view_.group_rows()) writes.push_back({group_row_key(group), std::nullopt, {}});
-  if (view_.is_balance_paused()) writes.push_back({std::string(kBalancePausedKey), std::nullopt, {}});
+  for (const std::string_view key : {kBalancePausedKey, kBalanceStateKey})
+    if (replica(kControllerGroup).table(kClusterTable)->find(key) != nullptr)
+      writes.push_back({std::string(key), std::nullopt, {}});
   return write_rows(std::move(writes));
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/core/balance/balance_state_key.h"
 #include "broker/service/balance/balance_codec.h"
 #include "broker/service/balance/balance_service.h"
 #include "broker/service/cluster/peers.h"
@@ -12,7 +13,6 @@
 namespace sluice::broker {
 namespace {
 
-constexpr std::string_view kBalanceStateKey = "balance";
 /// The greatest age of reports during a move, after a change, and for an operator.
 constexpr Millis kFreshReports{500};
 /// An operator waits for so long for a node that hangs.
