@@ -101,7 +101,11 @@ Result<void> Links::admit(Link& link) {
   for (Link* const older : {member.direct.link, member.detour.link}) {
     if (older == nullptr || older == &link) continue;
     if (older->open() && older->life() != link.life()) return fail(refuse_rival(*older, link));
-    older->close({Errc::io_error, "a newer connection replaces it"});
+    // The two sides may see a detour and a direct link in different orders. Both must keep the same one.
+    if (older->through() != NodeId() || link.through() == NodeId())
+      older->close({Errc::io_error, "a newer connection replaces it"});
+    else if (older->open())
+      return fail(Errc::io_error, "there is a direct link");
   }
   Way& way = link.through() == NodeId() ? member.direct : member.detour;
   member.is_new = false;

@@ -210,6 +210,20 @@ TEST_F(TwoNodes, ARemovedNodeIsToldSoWhateverItsShards) {
   EXPECT_TRUE(one_.links.unlinked().empty());
 }
 
+TEST_F(TwoNodes, ALateDetourDoesNotReplaceTheDirectLink) {
+  const LinkOptions same_process = options(2);
+  const auto waiting = ask();
+  std::unique_ptr<Link> detour;
+  network_.connect(two_.owner, "first", 1, [&](Result<std::unique_ptr<Stream>> stream) {
+    detour = std::make_unique<Link>(std::move(stream.value()), PeerShard{NodeId(1), kFirstShard}, same_process,
+                                    LinkSeams{two_.clock, two_.host}, [](Link&) { return Result<void>(); });
+    detour->set_through(NodeId(3));
+  });
+  run();
+  EXPECT_TRUE(detour && detour->closed());
+  EXPECT_FALSE(waiting->has_value()) << "the question has failed with its link";
+}
+
 TEST_F(TwoNodes, ANewNodeMayBeFasterThanItsRow) {
   LinkedNode joined(network_, options(3));
   run();
