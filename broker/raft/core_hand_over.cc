@@ -26,7 +26,20 @@ Result<void> RaftGroup::Core::transfer_leadership(NodeId to, Millis now) {
 void RaftGroup::Core::continue_hand_over(Millis now) {
   if (hand_over_.term != term() || role() != RaftRole::leader) return;
   const Millis waited = now - hand_over_.began;
-  if (acknowledged_by(hand_over_.to) != last_index()) {
+  const LogIndex acknowledged = acknowledged_by(hand_over_.to).value_or(LogIndex());
+  // A change of members is sent only when it is durable here. If the disk hangs, the successor takes over without it.
+  if (acknowledged.next() == unwritten_change() && waited >= Millis(options_.election_timeout_ms)) {
+    RaftMessage order;
+    order.kind = RaftMessage::Kind::timeout_now;
+    order.from = self_;
+    order.to = hand_over_.to;
+    order.term = term();
+    order.last_log_index = acknowledged;
+    order.last_log_term = term_at(acknowledged);
+    hand_over_ = {};
+    return send(std::move(order));
+  }
+  if (acknowledged != last_index()) {
     if (waited >= 2 * Millis(options_.election_timeout_ms)) hand_over_ = {};
     return;
   }

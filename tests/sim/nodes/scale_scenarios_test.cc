@@ -143,6 +143,24 @@ TEST_F(ScaleScenario, ARollingRestartMovesNoData) {
   for (const auto& [group, row] : rows()) EXPECT_EQ(row.moved_ms, before[group].moved_ms) << group.value;
 }
 
+TEST_F(ScaleScenario, ALeaderHandsOverIfItsDiskHangsUnderAChangeOfMembers) {
+  form(4);
+  pause_balancer(true);
+  move_to({NodeId(2), NodeId(1), NodeId(3)});
+  ASSERT_EQ(violation_, "");
+  Machine& slow = *machine_of(NodeId(2));
+  const GroupLog& log = slow.life()->replica(kGroup).log();
+  write_row(kGroup, {NodeId(2), NodeId(1), NodeId(4)}, slow.id());
+  ASSERT_TRUE(run_to_event(3s, [&] { return log.newest_configuration_index() > log.configuration_index(); }));
+  slow.store().stall("", 1h);
+  run_until(3s,
+            [&] { return leader_of(kGroup) == &slow || leader_of(kGroup) == nullptr ? "no other node leads" : ""; });
+  slow.store().stall("", 0ms);
+  die(slow);
+  slow.boot();
+  EXPECT_EQ(outcome(), "");
+}
+
 TEST_F(ScaleScenario, ALostReplicaIsRemovedAndReturnsInALaterTerm) {
   form(4);
   pause_balancer(true);
