@@ -49,9 +49,10 @@ void RaftWatch::look_at(NodeLife& node) {
   };
   for (const Replica* const replica : node.replicas()) {
     look_at(self, *replica);
-    // A founder has term 1 from its checkpoint, and stores none before its first vote.
-    expect_rise("term", replica->group(), groups_[replica->group()].lives[node.owner()].term,
-                std::max(replica->log().term(), Term(1)));
+    // A closed replica may drop a term that the journal has not taken, because it has sent nothing in that term.
+    const RaftGroupId group = replica->group();
+    const Term stored = node.shard(group.value % node.shard_count()).stored_term(group);
+    expect_rise("term", group, groups_[group].lives[node.owner()].term, std::min(stored, replica->log().term()));
   }
   for (const auto& [group, leadership] : node.api(0).cluster().groups())
     if (leadership.ready) expect_rise("epoch", group, groups_[group].lives[node.owner()].epoch, leadership.term);

@@ -3,7 +3,7 @@
 // - A term has one leader. That leader has all entries that were applied in earlier terms.
 // - All replicas apply the same entry at an index.
 // - A server that has left a group returns only in a later term.
-// - Within a node's life, the term of a group never goes back, and neither does the leader epoch that clients get.
+// - Within a node's life, the stored term of a group never goes back, and neither does the leader epoch that clients get.
 //
 // Owner: ScaleCluster. Thread safety: one thread.
 #pragma once

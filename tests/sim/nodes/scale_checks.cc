@@ -5,6 +5,7 @@
 #include <set>
 
 #include "broker/core/cluster_health.h"
+#include "broker/core/spread.h"
 #include "broker/service/balance/balancer.h"
 #include "broker/service/console/survey.h"
 #include "protocol/base/log.h"
@@ -15,14 +16,24 @@
 namespace sluice::broker::sim {
 namespace {
 
+/// With three nodes, each tells the size of its own replica. Replicas free deleted and compacted records at different times.
+std::string size_in(NodeLife& node, const Address& address, const PartitionFigures& figures) {
+  if (has_spread_groups(node.api(0).cluster())) return fmt::format("{} bytes", figures.bytes);
+  const LocalPartition own = replica_on(node, address);
+  if (own.partition != nullptr && own.replica->size_bytes(*own.partition) == figures.bytes) return "its own bytes";
+  return fmt::format("other bytes than node {} has", node.api(0).self().value);
+}
+
 /// One line for each partition of the clients, and for each position.
-std::set<std::string> lines_of(const Figures& figures) {
+std::set<std::string> lines_of(NodeLife& node, const Figures& figures) {
   std::set<std::string> lines;
   for (const TopicFigures& topic : figures.topics) {
     if (topic.internal) continue;
-    for (int index = 0; const PartitionFigures& partition : figures.partitions_of(topic))
-      lines.insert(fmt::format("{}/{} has offsets {} to {} in {} bytes", topic.name, index++, partition.start,
-                               partition.end, partition.bytes));
+    for (PartitionIndex index(0); const PartitionFigures& partition : figures.partitions_of(topic)) {
+      lines.insert(fmt::format("{}/{} has offsets {} to {} in {}", topic.name, index.value, partition.start,
+                               partition.end, size_in(node, {topic.name, index}, partition)));
+      index = index.next();
+    }
   }
   for (const GroupFigures& group : figures.groups)
     for (const PositionFigures& at : group.positions)
@@ -191,9 +202,9 @@ void ScaleCluster::check_figures() {
       surveys.emplace_back(std::make_unique<Survey>(node->life()->api(0).context()))
           ->figures(true, [&all](FiguresPtr figures) { all.push_back(std::move(figures)); });
     if (!run_to_event(kEndsWithin, [&] { return all.size() == surveys.size(); })) return "a survey does not end";
-    const std::set<std::string> first = lines_of(*all.front());
+    const std::set<std::string> first = lines_of(*machine_of(all.front()->self)->life(), *all.front());
     for (const FiguresPtr& figures : all) {
-      const std::set<std::string> lines = lines_of(*figures);
+      const std::set<std::string> lines = lines_of(*machine_of(figures->self)->life(), *figures);
       if (!figures->has_all_groups || !std::ranges::all_of(figures->topics, &TopicFigures::known) ||
           lines.size() != first.size())
         return fmt::format("node {} lacks figures", figures->self.value);
