@@ -16,6 +16,8 @@ constexpr std::size_t kMostUrgentMessages = 4096;
 constexpr std::size_t kMostAttachedBytes = 1U << 20;
 /// A link without heartbeats sends one BEAT in so many beats.
 constexpr int kSlowBeat = 5;
+/// A node that returns shakes hands with all others at once. If they gave up early, it would get the same work for ever.
+constexpr int kSilencesUntilHello = 5;
 /// ClusterTime counts a clock for two seconds.
 constexpr Millis kShareTimeEvery{900};
 constexpr std::int64_t kLatestTimeMs = std::int64_t{1} << 46;  ///< sums of earlier times can't overflow
@@ -53,7 +55,8 @@ void Link::close(const Error& why) {
 
 void Link::beat() {
   const SteadyTime now = clock_.steady();
-  const Millis patience = has_newcomer_ ? options_.answer_within : options_.silence;
+  const int silences = greeted_ || through_ != NodeId() ? 1 : kSilencesUntilHello;
+  const Millis patience = has_newcomer_ ? options_.answer_within : silences * options_.silence;
   if (greeted_ ? channel_.is_silent_for(patience) : now - made_ > patience)
     return close({Errc::timed_out, fmt::format("it was silent for {} ms", options_.silence.count())});
   if (!open()) return;

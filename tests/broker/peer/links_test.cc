@@ -167,6 +167,20 @@ TEST_F(TwoNodes, ASilentConnectionEndsItsQuestionsAndIsDialledAgain) {
   EXPECT_TRUE(one_.links.reachable(NodeId(2), kShared) && two_.links.reachable(NodeId(1), kShared));
 }
 
+TEST_F(TwoNodes, ABusyNodeHasTimeForItsHandshakes) {
+  LinkedNode third(network_, options(3));
+  const auto slow = network_.listen(two_.owner, "second", 1);
+  std::vector<std::unique_ptr<Stream>> waiting;
+  slow->start([&](std::unique_ptr<Stream> stream) { waiting.push_back(std::move(stream)); });
+  third.links.set_peer({NodeId(1), 1, "nowhere", 1, true});
+  third.links.set_peer({NodeId(2), 1, "second", 1});
+  run(3s);
+  ASSERT_EQ(waiting.size(), 1U);
+  two_.links.accept(std::move(waiting[0]));
+  run();
+  EXPECT_TRUE(third.links.reachable(NodeId(2), kControllerGroup));
+}
+
 TEST_F(TwoNodes, AProcessThatStoodStillTellsItsShard) {
   scheduler_.pause(one_.owner, scheduler_.now() + 900ms);
   run(2s);
