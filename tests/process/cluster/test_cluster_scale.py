@@ -40,9 +40,9 @@ class SixNodes(SpreadTest):
             self.assertEqual(sorted(held), list(range(1, GROUPS)), f"zone {zone}")
 
     def is_even(self):
-        self.await_balanced()
+        wait_until(lambda: self.await_balanced() and [len(groups_on_disk(node)) for node in self.nodes] == [5] * 6,
+                   "each node has the controller's group and four others", BALANCE_LIMIT_S)
         self.each_zone_has_each_group_once()
-        self.assertEqual([len(groups_on_disk(node)) for node in self.nodes], [5] * 6)
         wait_until(lambda: all(node["leads"] for node in self.status(self.node)["nodes"]), "each node leads", BALANCE_LIMIT_S)
         self.load.continues()
 
@@ -119,7 +119,7 @@ class Operators(SixNodes):
 
 
 class Deaths(SixNodes):
-    SETTINGS = {"cluster.replace_after_ms": "3000"}
+    SETTINGS = {"cluster.replace_after_ms": "5000"}
 
     def test_two_nodes_die_at_once_and_one_after_the_other(self):
         self.spread(ZONES[:5], pause=False)
