@@ -6,6 +6,7 @@
 #include <cstdlib>
 #include <utility>
 
+#include "broker/core/balance/controller_voters.h"
 #include "broker/core/levels.h"
 
 namespace sluice::broker {
@@ -96,9 +97,12 @@ class HealthOfGroups {
 
  private:
   std::size_t wanted_voters(RaftGroupId group) const {
-    if (group == kControllerGroup && view_.level() >= kLevelOfGroupRows && members_ >= kMostControllerVoters)
-      return kMostControllerVoters;
-    return members_ >= kMostVoters ? kMostVoters : 1;
+    if (members_ < kMostVoters) return 1;
+    if (group != kControllerGroup || view_.level() < kLevelOfGroupRows) return kMostVoters;
+    std::vector<std::string_view> zones;
+    for (const ClusterHealth::Member& member : health_.members)
+      if (member.row.state == NodeState::member) zones.emplace_back(member.row.zone);
+    return controller_voters(zones);
   }
 
   /// Returns whether the group lacks a replica. Each of up to three members should have it, even before a row says so.

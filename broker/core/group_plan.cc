@@ -1,6 +1,7 @@
 #include "broker/core/group_plan.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace sluice::broker {
 
@@ -97,7 +98,10 @@ class GroupPlan {
   std::optional<RaftGroupChange> next_loss_of_vote() const {
     for (const PlannedServer& server : facts_.servers) {
       if (!server.voter || server.id == facts_.leader) continue;
-      const bool is_replaced = staying_voters_ >= wanted_voters_ || (!server.in_sync && !candidates_.empty());
+      // A copy may wait for the trim of damaged records, and that waits for the answers of all servers.
+      const bool blocks_repair = server.down && leaves_cluster(server.id) && find(facts_.leader)->damaged;
+      const bool is_replaced =
+          staying_voters_ >= wanted_voters_ || blocks_repair || (!server.in_sync && !candidates_.empty());
       if ((server.lost || (!may_vote(server.id) && is_replaced)) && has_majority_without(server.id))
         return RaftGroupChange{server.lost ? remove : demote, server.id};
     }
@@ -115,9 +119,19 @@ class GroupPlan {
     return std::nullopt;
   }
 
+  /// A group keeps a spare copy while it lacks sound voters.
+  bool is_needed(const PlannedServer& standby) const {
+    if (std::ranges::count(facts_.needed, standby.id) > 0) return true;
+    if (facts_.row == nullptr || facts_.group == kControllerGroup || standby.down || standby.empty ||
+        !standby.can_write)
+      return false;
+    const auto is_sound = [](const PlannedServer& one) { return one.voter && !one.down && !one.damaged; };
+    return std::cmp_less(std::ranges::count_if(facts_.servers, is_sound), wanted_voters_);
+  }
+
   std::optional<RaftGroupChange> next_standby() const {
     for (const PlannedServer& server : facts_.servers)
-      if (!server.voter && (server.lost || (!may_stay(server.id) && std::ranges::count(facts_.needed, server.id) == 0)))
+      if (!server.voter && (server.lost || (!may_stay(server.id) && !is_needed(server))))
         return RaftGroupChange{remove, server.id};
     for (const NodeId node : facts_.available)
       if (rows_.contains(node) && may_stay(node) && find(node) == nullptr) return RaftGroupChange{add, node};

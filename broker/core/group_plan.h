@@ -23,7 +23,9 @@ struct PlannedServer {
   bool can_write = true;  ///< its disk is neither full nor slow
   bool damaged = false;   ///< it can't read all records of the group
   bool wrong_clock = false;
-  bool lost = false;  ///< it says that it has no replica
+  bool down = false;
+  bool empty = false;  ///< it answers, and has acknowledged nothing
+  bool lost = false;   ///< it says that it has no replica
 };
 
 struct RaftGroupFacts {

@@ -42,8 +42,8 @@ ORDER = [
 LEVEL = {folder: level for level, folders in enumerate(ORDER) for folder in folders}
 # The parts of these folders have an order of their own. Files that it does not name lie below all parts.
 PARTS = {
-    "broker/service": [["cluster", "requests"], ["records", "tables"], ["access", "locks", "nodes", "registry", "topics"], ["groups", "subscriptions"],
-                       ["spool", "transactions"], ["work"], ["jobs"], ["queues"], ["shard_services"], ["search"], ["console"]],
+    "broker/service": [["cluster", "requests"], ["balance", "records", "tables"], ["access", "locks", "nodes", "registry", "topics"],
+                       ["groups", "subscriptions"], ["spool", "transactions"], ["work"], ["jobs"], ["queues"], ["shard_services"], ["search"], ["console"]],
     "client/gateway": [["definitions", "exports"], ["base"], ["alerts", "logins"], ["metering"], ["visits"], ["targets", "streams"], ["webhooks"],
                        ["routing", "presence"], ["otlp"], ["gateway"], ["program"]],
 }

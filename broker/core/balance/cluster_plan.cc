@@ -86,9 +86,13 @@ class ClusterPlanner {
   void write_first_rows() {
     constexpr int kMostPasses = 8;
     if (draft_.member_count() == 0 || (!is_small() && facts_.awaits_reports)) return;
+    // The spare copies would go now, and that node's share would have to be copied later.
+    for (const Node* const node : draft_.sharing())
+      if (node->down && !is_small())
+        return draft_.note(fmt::format("The groups spread when node {} is back or removed.", node->id.value));
     choose_members(draft_.controller);
     for (Group& group : draft_.groups) choose_members(group);
-    if (!is_small() && std::ranges::none_of(draft_.sharing(), &Node::down)) {
+    if (!is_small()) {
       replace_replicas(draft_);
       spread_over_zones(draft_);
       for (const Measure measure : {Measure::data, Measure::count})

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "broker/core/balance/goals.h"
+#include "broker/core/balance/visible_notes.h"
 #include "protocol/base/size_text.h"
 
 namespace sluice::broker {
@@ -38,7 +39,7 @@ void name_heavy_groups(Draft& draft) {
   }
   for (const Draft::Node* const node : draft.sharing()) shards += node->shards;
   const auto cause = [](const std::string& partition) {
-    return partition.empty() ? "" : fmt::format(" Most of that belongs to {}.", partition);
+    return partition.empty() ? "" : fmt::format("{}{}.", kCauseOfImbalance, partition);
   };
   const auto& largest = *std::ranges::max_element(draft.groups, {}, [](const auto& one) { return one.bytes.amount; });
   if (largest.facts->bytes > draft.facts.options.least_bytes &&

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "broker/core/balance/controller_voters.h"
 #include "broker/core/balance/goals.h"
 
 namespace sluice::broker {
@@ -58,7 +59,10 @@ void choose_controller_voters(Draft& draft) {
   };
 
   const auto staying = static_cast<std::size_t>(std::ranges::count_if(group.members, &Node::stays));
-  const std::size_t wanted = staying + spare.size() >= kMostControllerVoters ? kMostControllerVoters : kMostVoters;
+  std::vector<std::string_view> zones;
+  for (const Node& node : draft.nodes)
+    if (node.stays()) zones.emplace_back(node.zone);
+  const std::size_t wanted = staying + spare.size() >= kMostControllerVoters ? controller_voters(zones) : kMostVoters;
   while (group.members.size() > wanted) draft.drop(group, *worst_voter());
   while (group.members.size() < wanted && !spare.empty()) add_best();
   while (!spare.empty()) {

@@ -1,6 +1,7 @@
 // The cluster as a whole: its problems, its nodes, and its history.
 #include <fmt/core.h>
 
+#include "broker/core/balance/visible_notes.h"
 #include "broker/core/cluster_words.h"
 #include "broker/core/console/phrases.h"
 #include "broker/core/console/problems.h"
@@ -62,12 +63,13 @@ JsonText replica_move_json(const BalanceReport::Move& move) {
                            {"blocked_by", move.blocked_by}});
 }
 
-JsonText balance_json(const BalanceReport& report) {
-  return JsonText::object({{"balanced", report.balanced},
-                           {"bytes_to_go", report.bytes_to_go},
-                           {"text", balance_text(report)},
-                           {"moves", JsonText::list(report.moves, replica_move_json)},
-                           {"notes", JsonText::list(report.notes)}});
+JsonText balance_json(const BalanceReport& report, const Access& rights) {
+  return JsonText::object(
+      {{"balanced", report.balanced},
+       {"bytes_to_go", report.bytes_to_go},
+       {"text", balance_text(report)},
+       {"moves", JsonText::list(report.moves, replica_move_json)},
+       {"notes", JsonText::list(sees_all_topics(rights) ? report.notes : without_topics(report.notes))}});
 }
 
 JsonText node_json(const ApiCall& call, const ClusterHealth::Member& member, const Figures& figures) {
@@ -179,7 +181,7 @@ void get_nodes_of_cluster(const ApiCallPtr& call) {
                           {"zones_text", zones_text(health)},
                           {"balances", !view.group_rows().empty()},
                           {"paused", view.is_balance_paused()},
-                          {"balance", balance ? balance_json(*balance) : JsonText()},
+                          {"balance", balance ? balance_json(*balance, call->rights()) : JsonText()},
                           {"missing", ids_json(figures->missing)}}));
   });
 }

@@ -1,5 +1,6 @@
 #include "broker/service/access/node_gate.h"
 
+#include "broker/core/balance/visible_notes.h"
 #include "broker/service/access/sieve.h"
 
 namespace sluice::broker {
@@ -23,7 +24,11 @@ void NodeGate::describe_balance(const CallerPtr& caller, UniqueFunction<void(Tol
   Sieve sieve(context_, *caller);
   if (auto error = sieve.check({Resource::cluster, Operation::describe}, kClusterName))
     return sieve.refuse(std::move(done), ToldBalance{std::move(error)});
-  services_.nodes().describe_balance(caller, std::move(done));
+  const bool sees_topics = sees_all_topics(context_.auth.access_of(caller->login));
+  services_.nodes().describe_balance(caller, [sees_topics, done = std::move(done)](ToldBalance told) mutable {
+    if (!sees_topics) told.report.notes = without_topics(std::move(told.report.notes));
+    done(std::move(told));
+  });
 }
 
 }  // namespace sluice::broker

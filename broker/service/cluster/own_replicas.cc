@@ -10,7 +10,7 @@
 
 namespace sluice::broker {
 namespace {
-constexpr Millis kAskLeaderEvery{1'000}, kAskAfterRefusal{50};
+constexpr Millis kAskLeaderEvery{1'000}, kAskAfterRefusal{50}, kRestAfterMaking{20};
 }
 
 OwnReplicas::OwnReplicas(ServiceContext& context, MemberSeams& seams) : context_(context), seams_(seams) {
@@ -34,8 +34,20 @@ OwnReplicas::ReplicaMark OwnReplicas::mark_of(RaftGroupId group) const {
   return {true, log.term(), log.last_index(), log.newest_configuration_index()};
 }
 
-/// Making a replica blocks the shard until the disk has answered.
-bool OwnReplicas::may_make() const { return context_.view.faults(context_.options.node).can_write(); }
+/// Making a replica blocks the shard until the disk has answered. Many in a row would cause elections.
+template <class Make>
+void OwnReplicas::make(RaftGroupId group, const Make& on_disk) {
+  if (!context_.view.faults(context_.options.node).can_write()) return;
+  if (context_.clock.steady() < makes_from_) {
+    groups_[group].again_at = makes_from_;
+    return;
+  }
+  const Result<void> made = on_disk();
+  makes_from_ = context_.clock.steady() + kRestAfterMaking;
+  if (!made) return log_warn("this node can't make its replica of group {}: {}", group.value, made.error().message);
+  log_info("group {} gets a replica on this node", group.value);
+  store(group);
+}
 
 void OwnReplicas::look() {
   if (context_.draining || context_.view.group_rows().empty()) return;
@@ -63,7 +75,7 @@ void OwnReplicas::look_at(RaftGroupId group) {
     store(group);
   } else if (!exists && named && row->first && context_.shard->stored_term(group) == Term()) {
     // Without a term the node has never voted or acknowledged. So it is only a slow follower, however old its row is.
-    if (may_make()) made(group, context_.shard->found(group, row->members));
+    make(group, [&] { return context_.shard->found(group, row->members); });
   } else if (leadership.ready && leadership.leader != self) {
     ask(group);
   }
@@ -93,15 +105,8 @@ void OwnReplicas::take_answer(RaftGroupId group, const ReplicaMark& asked, const
   // The last entries of a replica that has left can fill the journal, and so keep newer rows from this node.
   const bool named = told.row_revision() > row->revision ? told.named() : row->names(context_.options.node);
   const LogIndex configuration(told.configuration());
-  if (named && !asked.exists && may_make()) made(group, context_.shard->invite(group, configuration));
+  if (named && !asked.exists) make(group, [&] { return context_.shard->invite(group, configuration); });
   if (!named && asked.exists) remove(group, asked, configuration);
-}
-
-void OwnReplicas::made(RaftGroupId group, const Result<void>& outcome) {
-  if (!outcome)
-    return log_warn("this node can't make its replica of group {}: {}", group.value, outcome.error().message);
-  log_info("group {} gets a replica on this node", group.value);
-  store(group);
 }
 
 void OwnReplicas::store(RaftGroupId group) {

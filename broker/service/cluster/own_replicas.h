@@ -47,11 +47,11 @@ class OwnReplicas {
     bool listed = false;
   };
   ReplicaMark mark_of(RaftGroupId group) const;
-  bool may_make() const;
   void look_at(RaftGroupId group);
   void ask(RaftGroupId group);
   void take_answer(RaftGroupId group, const ReplicaMark& asked, const pb::Answer& answer);
-  void made(RaftGroupId group, const Result<void>& outcome);
+  template <class Make>
+  void make(RaftGroupId group, const Make& on_disk);
   void store(RaftGroupId group);
   void remove(RaftGroupId group, const ReplicaMark& asked, LogIndex left_at);
   /// Marks the group as busy until the returned callback runs.
@@ -61,6 +61,7 @@ class OwnReplicas {
   ServiceContext& context_;
   MemberSeams& seams_;
   std::map<RaftGroupId, Watched> groups_;
+  SteadyTime makes_from_{0};
   std::shared_ptr<int> alive_ = std::make_shared<int>(0);  ///< callbacks hold it weakly
 };
 

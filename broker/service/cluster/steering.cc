@@ -128,7 +128,8 @@ RaftGroupFacts Steering::facts_of(const Replica& replica) {
     steered.keeps_leader_until = now + kMemoryKeepsLeaderFor;
 
   RaftGroupFacts facts{replica.group(), context_.options.node, {}, context_.view.group_row(replica.group())};
-  facts.keeps_members = facts.row == nullptr && context_.view.level() >= kLevelOfGroupRows;
+  facts.keeps_members =
+      facts.row == nullptr && facts.group != kControllerGroup && context_.view.level() >= kLevelOfGroupRows;
   facts.keeps_leader = now < std::max(steered.keeps_leader_until, next_hand_back_);
   const GroupReplicas replicas = replica.log().replicas(kInSyncFor);
   const std::vector<NodeId> lately = replica.log().replicas(kSettledDespite).in_sync;
@@ -141,7 +142,8 @@ RaftGroupFacts Steering::facts_of(const Replica& replica) {
     facts.servers.push_back(
         {node, std::ranges::binary_search(replicas.voters, node), std::ranges::binary_search(replicas.in_sync, node),
          now - since >= settles_within(context_, facts.row), leaders_.is_stopping(node), faults.can_write(),
-         faults.damaged.contains(replica.group()), faults.clock_ahead.count() != 0});
+         faults.damaged.contains(replica.group()), faults.clock_ahead.count() != 0, context_.view.is_down(node),
+         replica.log().silence_of(node) && replica.log().acknowledged_by(node) == LogIndex()});
   }
   facts.row != nullptr&& facts.group != kControllerGroup ? add_claims(tenure, facts) : add_all_nodes(facts);
   return facts;

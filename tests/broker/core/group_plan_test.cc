@@ -159,6 +159,24 @@ TEST_F(GroupMoves, NoVoteGoesThatTheMajorityMayNeed) {
   EXPECT_EQ(steps(), "");
 }
 
+TEST_F(GroupMoves, ASpareCopyStaysWhileAVoterIsDown) {
+  want({1, 2, 4});
+  server(2) = {.id = NodeId(2), .voter = true, .down = true};
+  EXPECT_EQ(steps(), "add4 promote4 demote3 ");
+  server(2).down = false;
+  EXPECT_EQ(steps(), "remove3 ");
+}
+
+TEST_F(GroupMoves, ARemovedDeadVoterDoesNotBlockATrim) {
+  want({1, 2, 4});
+  facts_.servers.push_back({.id = NodeId(4), .empty = true});
+  server(3) = {.id = NodeId(3), .voter = true, .down = true};
+  server(1).damaged = server(2).damaged = true;
+  EXPECT_EQ(steps(), "") << "it may come back with the records";
+  rows_[NodeId(3)].state = NodeState::leaving;
+  EXPECT_EQ(steps(), "demote3 remove3 ");
+}
+
 TEST_F(GroupMoves, ALostReplicaIsRemovedAndNotDemoted) {
   facts_.available = {};
   server(3) = {.id = NodeId(3), .voter = true, .lost = true};

@@ -147,8 +147,12 @@ void ScaleCluster::check_spread() {
     zones.insert(zone_of(node));
     if (node->life()->replicas().size() < 2) violate(fmt::format("node {} has no share", node->id().value));
   }
+  const bool one_zone_would_rule =
+      zones.size() == kMostVoters && std::ranges::any_of(zones, [&](const std::string& zone) {
+        return std::ranges::count(nodes, zone, zone_of) == std::ssize(nodes) - 2;
+      });
   for (const auto& [group, row] : rows()) {
-    const bool has_five = group == kControllerGroup && nodes.size() >= kMostControllerVoters;
+    const bool has_five = group == kControllerGroup && !one_zone_would_rule && nodes.size() >= kMostControllerVoters;
     std::set<std::string> used;
     for (const Machine* const node : nodes)
       if (row.names(node->id())) used.insert(zone_of(node));

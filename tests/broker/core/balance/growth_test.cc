@@ -77,6 +77,28 @@ TEST(ClusterGrowth, TheFirstRowsOfAnUpgradedClusterCopyNothing) {
   }
 }
 
+TEST(ClusterGrowth, TheFirstRowsWaitForANodeThatIsDown) {
+  ModelCluster cluster;
+  std::vector<NodeId> all;
+  for (int nth = 0; nth < 5; ++nth) all.push_back(cluster.add('-').id);
+  for (auto& group : cluster.facts.groups) group.replicas = {all, all, {all.begin(), all.begin() + 3}};
+  cluster.facts.nodes.back().down = true;
+  EXPECT_TRUE(plan_cluster(cluster.facts).rows.empty());
+  cluster.facts.nodes.back().dead = true;
+  EXPECT_FALSE(plan_cluster(cluster.facts).rows.empty());
+}
+
+TEST(ClusterGrowth, NoneOfThreeZonesGetsTheMajorityOfTheController) {
+  ModelCluster cluster;
+  for (const char zone : std::string_view("aaabc")) {
+    cluster.add(zone);
+    ASSERT_TRUE(cluster.settles());
+  }
+  const std::vector<NodeId>& voters = cluster.facts.groups[0].row->members;
+  EXPECT_EQ(voters.size(), 3U);
+  EXPECT_EQ(cluster.zones(voters), 3U);
+}
+
 TEST(ClusterGrowth, NoShardFoundsMoreThanSixteenGroups) {
   ModelCluster cluster(1);
   cluster.add('-');
