@@ -49,11 +49,12 @@ PastChange past_change(const Record& record) {
 /// Calls `take(change, complete)` for each change, the oldest first, as long as it returns true. `complete` is false
 /// if older changes have been deleted.
 Result<void> read_history(const Session& session, const Client& client,
-                          const std::function<bool(PastChange, bool)>& take) {
+                          const std::function<bool(PastChange, bool)>& take, const std::function<void()>& at_gap) {
   // An older broker has no such topic either, and must not seem to have an empty history.
   if (auto keys = client.admin().read_config({".sluice/"}, session.timeout()).get(); !keys) return keys.error();
-  return read_feed(session, client, kHistoryTopic,
-                   [&](const Record& record, bool complete) { return take(past_change(record), complete); });
+  return read_feed(
+      session, client, kHistoryTopic,
+      [&](const Record& record, bool complete) { return take(past_change(record), complete); }, at_gap);
 }
 
 struct HistoryOptions {
@@ -103,6 +104,7 @@ class HistoryWriter {
     ++count_;
     return output.usable();
   }
+  void forget_values() { values_.clear(); }
   std::uint64_t finish() {
     if (json_) output.write(count_ == 0 ? "[]\n" : "\n]\n");
     output.flush();
@@ -147,9 +149,12 @@ int show_history(Session& session, const HistoryOptions& given) {
         if (auto layer = config_layer(service, profile)) choice.layers.push_back(std::move(*layer));
   }
   HistoryWriter writer(given.output == "json");
-  const auto read = read_history(session, *client, [&](PastChange change, bool complete) {
-    return !choice.has(change.key) || writer.take(std::move(change), complete);
-  });
+  const auto read = read_history(
+      session, *client,
+      [&](PastChange change, bool complete) {
+        return !choice.has(change.key) || writer.take(std::move(change), complete);
+      },
+      [&] { writer.forget_values(); });
   if (!read) return complain_of_config(session, "cannot read the history", read.error());
   if (writer.finish() == 0 && given.output != "json") session.note("the history has no such change");
   return writer.output.failure() == 0 ? kDone
@@ -168,8 +173,8 @@ Result<EarlierValues> values_at(const Session& session, const Client& client, co
                                 std::uint64_t revision) {
   EarlierValues found;
   std::map<std::string, ConfigWrite> then;
-  bool first = true;
-  const auto read = read_history(session, client, [&](PastChange change, bool complete) {
+  bool first = true, has_gap = false;
+  const auto take = [&](PastChange change, bool complete) {
     // Changes between the revision and the start of the history could have touched any key.
     if (std::exchange(first, false) && !complete && change.revision > revision + 1) found.unknown = "some keys";
     const bool later = change.revision > revision;
@@ -184,8 +189,13 @@ Result<EarlierValues> values_at(const Session& session, const Client& client, co
       found.changed.try_emplace(change.key, then.try_emplace(change.key, ConfigWrite{change.key}).first->second);
     }
     return true;
+  };
+  const auto read = read_history(session, client, take, [&] {
+    first = has_gap = true;
+    then.clear();
   });
   if (!read) return read.error();
+  if (first && has_gap) found.unknown = "some keys";
   return found;
 }
 

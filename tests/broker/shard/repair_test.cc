@@ -243,7 +243,7 @@ TEST_F(Repairs, RandomDamageOfTwoCompactingReplicasKeepsEachKey) {
 
 TEST_F(Repairs, ATrimDropsOnlyWhatNoReplicaHas) {
   fill();
-  for (const std::int64_t offset : {12, 13, 14}) flip(leader(), offset);
+  leader().store.overwrite(file_of(leader(), 13), 0, std::vector<std::byte>(500));
   for (const std::int64_t offset : {12, 13}) flip(follower(), offset);
   for (const std::int64_t offset : {13, 14}) flip(follower(1), offset);
   EXPECT_EQ(lost(), (std::vector<LostOffsets>{{Offset(13), Offset(14)}}));

@@ -13,6 +13,27 @@ class Damage(CliTest):
     def needs(self):
         return json.loads((self.node.data / "node.json").read_text()).get("needs", [])
 
+    def damage(self):
+        """Changes a letter of the sound record. Returns the problem."""
+        self.node.terminate()
+        [segment] = [path for path in self.node.data.glob("group-*/*/*.log") if b"a sound" in path.read_bytes()]
+        segment.write_bytes(segment.read_bytes().replace(b"a sound", b"a round"))
+        self.node.settings["disk.scrub_days"] = "0.00001"
+        self.node.start()
+        return wait_until(lambda: self.problems().get("partitions_stopped"), "the scrubber finds the damage")
+
+    def test_a_trimmed_history_is_shown_but_no_rollback_crosses_its_gap(self):
+        for value in "red", "a sound colour", "green", "blue":
+            self.ok("config", "set", f"colour={value}")
+        self.damage()
+        self.ok("topic", "trim", "_config", "--damaged", "--yes")
+        red, green, _ = self.ok("config", "history", "--output", "json").json()
+        self.assertNotIn("before", green)
+        for revision in red["revision"], red["revision"] + 1:
+            self.assertEqual(self.run_cli("config", "rollback", "--to", str(revision)).status, 1)
+        self.ok("config", "rollback", "--to", str(green["revision"]))
+        self.assertEqual(self.ok("config", "get", "colour").lines(), ["green"])
+
     def test_the_scrubber_reports_a_flipped_bit_and_a_trim_gives_up_its_batch(self):
         self.topic("t", "--partitions", "1")
         for value in b"first\n", b"a sound record\n", b"last\n":
@@ -21,13 +42,7 @@ class Damage(CliTest):
         self.assertEqual(self.ok(*trim, "--output", "json").json()["lost"], [])
         self.refused(*trim, "--partition", "1", says=["no partition 1"])
         self.refused(*trim, "--before", "1", status=2, says=["--partition"])
-        self.node.terminate()
-        [segment] = [path for path in self.node.data.glob("group-*/*/*.log") if b"a sound" in path.read_bytes()]
-        segment.write_bytes(segment.read_bytes().replace(b"a sound", b"a round"))
-        self.node.settings["disk.scrub_days"] = "0.00001"
-        self.node.start()
-
-        problem = wait_until(lambda: self.problems().get("partitions_stopped"), "the scrubber finds the damage")
+        problem = self.damage()
         self.assertIn("--damaged", problem["advice"])
         self.assertEqual(self.ok(*trim, "--dry-run").lines()[1].split(), ["0", "1", "1", "1"])
         self.refused(*trim, says=["--yes"])
