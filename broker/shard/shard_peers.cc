@@ -6,6 +6,19 @@
 #include "broker/shard/shard.h"
 
 namespace sluice::broker {
+namespace {
+
+/// A repair that has failed asks again within this time.
+constexpr Nanos kCopyRestsForRepair = std::chrono::seconds(20);
+
+/// Whether a copy has put the log's segments aside. An empty read ends at once.
+bool is_copied_anew(storage::PartitionLog& log) {
+  bool is_refused = false;
+  log.read(log.end_offset(), 0, log.end_offset(), [&](const Result<storage::LogRead>& read) { is_refused = !read; });
+  return is_refused;
+}
+
+}  // namespace
 
 void Shard::receive(RaftGroupId group, RaftMessage message) {
   Replica* const replica = dead_ ? nullptr : this->replica(group);
@@ -67,7 +80,21 @@ void Shard::answer(const CopyQuestion& question, CopyAnswered done) {
   if (!question.repairs ||
       (partition != nullptr && partition->log && question.from < partition->log->purged_below().value))
     compactor_->serves_copy(question.group);
-  if (question.repairs) return healer_->answer(bounded, std::move(paced));
+  if (question.repairs) {
+    // The damage may be the reason why the own copy is stuck. That copy must not block the repair in turn.
+    const bool has_offset =
+        partition != nullptr && partition->log && question.from < partition->state.end_offset().value;
+    for (const auto& copier : copiers_)
+      if (has_offset && copier && copier->group() == question.group && copier->is_stuck() &&
+          is_copied_anew(*partition->log)) {
+        copies_again_at_[question.group] = seams_.clock.steady() + kCopyRestsForRepair;
+        copier->abandon();
+      }
+    if (!has_offset && replica->applied_index() < question.checkpoint &&
+        seams_.clock.steady() < copies_again_at_[question.group])
+      return paced(CopyAnswer{.checkpoint = {}, .pieces = {}, .lacks_below = Offset(question.end)});
+    return healer_->answer(bounded, std::move(paced));
+  }
   answer_copy_question(*replica, seams_.disk, bounded,
                        [replica, id = question.partition, paced = std::move(paced)](Result<CopyAnswer> answer) mutable {
                          if (!answer && id) replica->read_failed(*id, answer.error());

@@ -267,6 +267,36 @@ TEST_F(Repairs, ATrimIsRefusedWhileAReplicaIsSilent) {
   expect_healed(leader());
 }
 
+TEST_F(Repairs, ACopyThatIsStuckAtTheDamageDoesNotBlockTheTrim) {
+  scrub_period = Millis(0);
+  TopicSettings settings;
+  settings.cleanup = CleanupPolicy::compacts;
+  settings.compaction = {.delete_retention_ms = 1'000, .max_lag_ms = 1'000};
+  begin(3, settings);
+  put("lost", "1");
+  settle();
+  ShardMachine& away = follower(1);
+  cut_off = {away.node};
+  cuts_questions = false;
+  put("deleted", {});
+  put("last", "2");
+  run(Seconds(40));
+  settle();
+  for (ShardMachine& m : nodes) flip(m, 0);
+  RaftMessage offer;
+  offer.kind = RaftMessage::Kind::install_snapshot;
+  offer.from = leader().node;
+  offer.to = away.node;
+  offer.term = leader().replica().log().term();
+  offer.snapshot = leader().checkpointed().value().snapshot;
+  away.shard().receive(ShardMachine::kGroup, offer);
+  EXPECT_EQ(lost(), (std::vector<LostOffsets>{{Offset(0), Offset(1)}}));
+  EXPECT_EQ(away.shard().report().counters.whole_copies, 1U);
+  ASSERT_TRUE(damage(DamageRequest::trim));
+  written = {"last=2"};
+  expect_healed(leader());
+}
+
 TEST_F(Repairs, ASingleNodeTrimsAMissingSegmentAndGoesOn) {
   fill(1);
   crash(leader());

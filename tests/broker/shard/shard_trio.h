@@ -133,6 +133,7 @@ class ShardTrio {
   static inline const PartitionId kId = ShardMachine::partition();
   std::deque<ShardMachine> nodes;
   std::set<NodeId> cut_off;
+  bool cuts_questions = true;
   std::size_t questions = 0;
   Millis scrub_period{2'000};
   DirectWriteOptions direct_writes{.least_bytes = 0};
@@ -159,7 +160,7 @@ class ShardTrio {
       if (*slot) std::exchange(*slot, nullptr)(std::move(answer));
     };
     from.clock().call_after(Seconds(1), [once] { once(fail(Errc::timed_out, "no answer")); });
-    if (cut_off.contains(to) || cut_off.contains(from.node)) return;
+    if (cuts_questions && (cut_off.contains(to) || cut_off.contains(from.node))) return;
     mail_.emplace_back([this, to, question, once] { shard_of(to).answer(question, once); });
   }
   void connect(ShardMachine& m) {
