@@ -71,7 +71,8 @@ std::size_t ActiveSubscription::joined_of(const TopicInfo& topic) const {
 Result<void> ActiveSubscription::join_whole(const TopicInfo& topic, const StartPosition& from) {
   const std::size_t joined = joined_of(topic);
   if (joined >= topic.partitions.size()) return {};
-  const std::size_t sharers = request_.sharers ? *request_.sharers : 1;
+  // A watch holds no partition. Its client would not notice a refusal, and would miss the topic.
+  const std::size_t sharers = request_.watches_groups ? 0 : request_.sharers ? *request_.sharers : 1;
   if (auto room = service_.may_hold(sharers * (topic.partitions.size() - joined)); !room) return room;
   for (std::size_t index = joined; index < topic.partitions.size(); ++index) {
     const PartitionIndex partition(static_cast<std::int32_t>(index));
