@@ -151,6 +151,9 @@ Result<ReplicaChoice> choose_replicas(std::span<const Holdings> all, std::uint32
   for (const auto& [nth, groups] : choice.taken)
     choice.notes.push_back(
         fmt::format("The directory of node {} gives these groups: {}.", all[nth].node.value, ids_text(groups, ", ")));
+  if (!choice.taken.empty())
+    choice.notes.emplace_back(
+        "This node's older replicas stay as group-G.replaced. Delete them when all topics can be read.");
   return choice;
 }
 

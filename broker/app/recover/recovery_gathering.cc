@@ -112,8 +112,11 @@ Result<void> Recovery::write_gathered(Checkpoint checkpoint) {
 Result<void> Recovery::move_in(RaftGroupId group) {
   storage::Disk& disk = seams_.disk;
   const std::string ready = group_in(gathering_in(settings_), group), place = group_in(settings_.data_dir, group);
+  // The own replica is older, but may have records that are damaged in the new one.
+  std::string aside = place + ".replaced";
+  while (disk.exists(aside).value_or(false)) aside += '+';
   return disk.exists(place)
-      .and_then([&](bool taken) { return taken ? disk.rename(place, ready + ".replaced") : Result<void>(); })
+      .and_then([&](bool taken) { return taken ? disk.rename(place, aside) : Result<void>(); })
       .and_then([&] { return disk.rename(ready, place); })
       .and_then([&] { return storage::sync_dir_blocking(disk, settings_.data_dir); });
 }
