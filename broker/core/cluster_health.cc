@@ -12,7 +12,29 @@
 namespace sluice::broker {
 namespace {
 
-void describe_faults(NodeId node, const NodeFaults& faults, std::vector<ClusterHealth::Fault>& all) {
+/// Then no node can take the group over, and serve the records that its leader can't read.
+bool is_damaged_everywhere(const ClusterView& view, RaftGroupId group, NodeId self) {
+  const std::vector<NodeId> voters = view.replicas(group, self).voters;
+  return voters.size() > 1 &&
+         std::ranges::all_of(voters, [&](NodeId node) { return view.faults(node).damaged.contains(group); });
+}
+
+void describe_damaged_groups(const ClusterView& view, NodeId self, ClusterHealth& health) {
+  for (const auto& [group, leadership] : view.groups()) {
+    if (!view.faults(leadership.leader).damaged.contains(group) || !is_damaged_everywhere(view, group, self)) continue;
+    health.faults.push_back(
+        {leadership.leader, "all_replicas_damaged",
+         fmt::format("All replicas of group {} are damaged, so some records are not served. If this lasts, restore a "
+                     "backup, or give them up with `sluice topic trim TOPIC --damaged`.",
+                     group.value)});
+    return;
+  }
+}
+
+void describe_faults(const ClusterView& view, NodeId node, std::vector<ClusterHealth::Fault>& all) {
+  const NodeFaults& faults = view.faults(node);
+  const bool has_sound_copies =
+      std::ranges::none_of(faults.damaged, [&](RaftGroupId group) { return is_damaged_everywhere(view, group, node); });
   if (faults.disk_full)
     all.push_back({node, "disk_full", fmt::format("The disk of node {} is full. Make room on it.", node.value)});
   if (faults.disk_slow)
@@ -20,7 +42,8 @@ void describe_faults(NodeId node, const NodeFaults& faults, std::vector<ClusterH
                    fmt::format("The disk of node {} hangs, or takes more than a second for a sync.", node.value)});
   if (!faults.damaged.empty())
     all.push_back({node, "partitions_stopped",
-                   fmt::format("Node {} has damaged files, which its log names: {}.", node.value, kRepairAdvice)});
+                   fmt::format("Node {} has damaged files, which its log names{}.", node.value,
+                               has_sound_copies ? fmt::format(": {}", kRepairAdvice) : "")});
   if (const auto ahead = faults.clock_ahead.count(); ahead != 0)
     all.push_back({node, "clock_wrong",
                    fmt::format("The clock of node {} is {} min {} the cluster's.", node.value, std::abs(ahead),
@@ -180,7 +203,8 @@ ClusterHealth health_of(const ClusterView& view, NodeId self) {
       health.members.push_back(
           {.row = row, .down = view.is_down(id), .replaced = view.is_down(id) && view.group_rows().size() > 1});
   for (const ClusterHealth::Member& member : health.members)
-    if (!member.down) describe_faults(member.row.id, view.faults(member.row.id), health.faults);
+    if (!member.down) describe_faults(view, member.row.id, health.faults);
+  describe_damaged_groups(view, self, health);
   describe_links(view, health);
   describe_clones(view, health);
   health.whole = !health.members.empty() && health.faults.empty() &&

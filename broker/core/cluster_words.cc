@@ -6,6 +6,7 @@
 #include <chrono>
 
 #include "protocol/base/size_text.h"
+#include "protocol/base/words.h"
 
 namespace sluice::broker {
 namespace {
@@ -39,8 +40,18 @@ std::string unequal_zones_text(const ClusterHealth& health) {
                      largest->second, nodes, thirds == 2 ? "two thirds" : "a third");
 }
 
+std::string alike_zones_text(const ClusterHealth& health) {
+  std::map<std::string, std::string_view> spellings;
+  for (const auto& [zone, size] : health.zones)
+    if (const auto [first, is_new] = spellings.emplace(lower_cased(zone), zone); !is_new)
+      return fmt::format("the names {} and {} differ only in case, but count as two zones", first->second, zone);
+  return {};
+}
+
 std::string zones_text(const ClusterHealth& health) {
   if (health.zones.empty()) return {};
+  if (const std::string alike = alike_zones_text(health); !alike.empty())
+    return fmt::format("Check cluster.zone: {}.", alike);
   const std::string unequal = unequal_zones_text(health);
   return zone_failover_text(health) + (unequal.empty() ? "" : fmt::format(" The zones differ in size: {}.", unequal));
 }
@@ -51,8 +62,12 @@ std::string balance_text(const BalanceReport& report) {
     return report.paused ? "Balancing is paused, and the cluster is not balanced." : "The cluster is not balanced yet.";
   const auto moves = [](std::ptrdiff_t count) { return fmt::format("{} move{}", count, count == 1 ? "" : "s"); };
   const auto stuck = std::ranges::count(report.moves, true, &BalanceReport::Move::stuck);
+  const bool repairs = std::ranges::any_of(report.moves, [](const BalanceReport::Move& move) {
+    return move.reason == MoveReason::removal || move.reason == MoveReason::dead_node;
+  });
+  const std::string_view pause = repairs ? " is paused, but repairs and removals go on" : " is paused";
   std::string text =
-      fmt::format("Balancing{}: {} to go", report.paused ? " is paused" : "",
+      fmt::format("Balancing{}: {} to go", report.paused ? pause : "",
                   report.bytes_to_go == 0 ? moves(std::ssize(report.moves)) : size_text(report.bytes_to_go));
   if (report.time_to_go && stuck == 0 && !report.paused) text += ", " + time_to_go_text(*report.time_to_go);
   if (stuck == 0) return text + ".";

@@ -13,6 +13,8 @@ namespace sluice::broker {
 std::string zones_text(const ClusterHealth& health);
 /// Names a zone that has more nodes than its share of the replicas needs, as a clause. Empty: there is none.
 std::string unequal_zones_text(const ClusterHealth& health);
+/// A clause about two zones whose names differ only in case. Empty: there are none.
+std::string alike_zones_text(const ClusterHealth& health);
 /// Says in whole sentences how far the moves are.
 std::string balance_text(const BalanceReport& report);
 

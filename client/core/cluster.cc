@@ -148,7 +148,9 @@ void Cluster::admit(Connection& connection) {
       fmt::format("connected to node {} at {}{}", connection.node().value, connection.peer(), again ? " again" : ""));
   take_nodes(connection.welcome().nodes());
   // Others wait about as long as this client would before they try to connect again.
-  if (std::exchange(lost_one_, false)) back_until_ = runtime_.clock().steady() + Nanos(options_.reconnect_most);
+  // A node that returns has no services yet, even if this client has used other nodes meanwhile.
+  lost_one_ = false;
+  if (again) back_until_ = runtime_.clock().steady() + Nanos(options_.reconnect_most);
   if (connection.welcome().cut_off()) shun(connection.node());
   // An admin socket reaches no other node.
   follows_nodes_ |= connection.welcome().in_cluster() && last_entry_->form() != native::BrokerForm::socket;

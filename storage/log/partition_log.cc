@@ -80,7 +80,8 @@ void PartitionLog::Impl::append(SharedBytes batch, std::int64_t group_time_ms) {
               .base = header->base_offset,
               .next = end_,
               .max_ms = header->max_timestamp_ms,
-              .counted_ms = counted_time(header->max_timestamp_ms, group_time_ms),
+              // A copied filler must not make its segment young. With -1, a segment of fillers would never expire.
+              .counted_ms = header->filler() ? 0 : counted_time(header->max_timestamp_ms, group_time_ms),
               .group_ms = group_time_ms});
 }
 

@@ -70,6 +70,7 @@ Change queue_change(std::string_view name, const FeedRecord& record) {
 
 std::optional<Change> cluster_change(const FeedRecord& record) {
   if (record.key.starts_with(kLogLevelKeys)) return log_level_change(record);
+  if (record.key == kBalancePausedKey) return Change{"balance", "", {}, record.value ? "paused" : "resumed"};
   if (record.key.starts_with(kSchemaKeys)) return schema_change(record);
   if (const auto name = queue_of_row(record.key)) return queue_change(*name, record);
   if (record.key.starts_with(kDefaultKeys))
@@ -188,6 +189,7 @@ std::string Change::text() const {
     return fmt::format("default {}: {} -> {}", subject, before.value_or(knows_before ? "(unset)" : "(unknown)"),
                        after.value_or("(unset)"));
   if (kind == "log_level") return fmt::format("log level of node {}: {}", subject, after.value_or("(unset)"));
+  if (kind == "balance") return fmt::format("{} balancing", after.value_or(""));
   if (kind == "version") return fmt::format("service {} has the new version {}", subject, after.value_or(""));
   if (kind == "secret") return fmt::format("{} a secret of {}", after ? "set" : "removed", subject);
   const std::string what =

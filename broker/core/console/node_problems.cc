@@ -131,6 +131,11 @@ struct Finder {
                       health.members.size() > kMostVoters
                           ? "Start them; other nodes can't take over a group without its majority"
                           : "If two are lost for good, `sluiced recover` makes a single node of the third"));
+    if (std::ranges::count(health.faults, "all_replicas_damaged", &ClusterHealth::Fault::code) > 0)
+      add(Severity::error, "all_replicas_damaged",
+          "all replicas of a Raft group are damaged: some records are not served",
+          "the logs of the damaged nodes name the topic; `sluice topic trim TOPIC --damaged --dry-run` lists the lost "
+          "records");
     if (node.faults.clock_ahead.count() != 0)
       add(Severity::warning, "clock_wrong", "the clock is a minute or more from those of the other nodes",
           "look at the time service (`timedatectl`); `sluice cluster status` shows the difference");
@@ -165,6 +170,8 @@ struct Finder {
           fmt::format("{} of {} Raft groups have too many of their voters in one zone", health.breaking_zones,
                       health.groups),
           "`sluice cluster moves` shows whether they move; if not, add nodes or disk space to the other zones");
+    if (std::string alike = alike_zones_text(health); !alike.empty())
+      add(Severity::warning, "zones_alike", std::move(alike), "correct cluster.zone, and restart that node");
     if (std::string unequal = unequal_zones_text(health); !unequal.empty())
       add(Severity::notice, "zones_unequal", std::move(unequal),
           "the nodes of smaller zones carry more; give all zones the same number of nodes (cluster.zone)");

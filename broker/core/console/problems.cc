@@ -30,9 +30,11 @@ struct KnownProblem {
 constexpr std::array kKnownProblems = {
     KnownProblem{"nodes_down", "nodes", true, true},
     KnownProblem{"groups_without_leader", "nodes", true, true},
+    KnownProblem{"all_replicas_damaged", "nodes", true, true},
     KnownProblem{"replicas_behind", "nodes", false, true},
     KnownProblem{"node_replaced", "nodes", false, true},
     KnownProblem{"zones_broken", "nodes", false, true},
+    KnownProblem{"zones_alike", "nodes", false, true},
     KnownProblem{"zones_unequal", "nodes", false, true},
     KnownProblem{"service_without_instances", "services", true, true},
     KnownProblem{"more_services", "services", false, true},

@@ -1,6 +1,7 @@
 // Creates, deletes, changes, grows and describes topics.
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <limits>
 #include <utility>
 
@@ -28,7 +29,9 @@ void reply_done(NativeCall& call, const Result<void>& outcome, std::string_view 
 void describe(NativeCall& call, const TopicInfo& topic, const std::vector<PartitionDescription>& partitions) {
   native::pb::TopicDescription reply;
   fill_topic(call, topic, true, *reply.mutable_topic());
-  reply.set_replication_factor(static_cast<std::uint32_t>(topic.replication_factor));
+  // The topic's row has the number from the time of its creation.
+  const auto replicas = std::clamp<std::size_t>(call.cluster().member_count(), 1, kMostVoters);
+  reply.set_replication_factor(static_cast<std::uint32_t>(replicas));
   for (const TopicSettingText& setting : describe_topic_settings(topic.settings)) {
     auto& to = *reply.add_settings();
     to.set_name(setting.name);

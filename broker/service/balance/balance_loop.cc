@@ -24,7 +24,9 @@ constexpr std::size_t kMostBalanceAskers = 1'024;
 BalanceLoop::BalanceLoop(ServiceContext& context, Term term)
     : context_(context),
       term_(term),
-      watch_(context.view, context.options.node, context.options.balance, context.clock.steady()) {}
+      watch_(context.view, context.options.node, context.options.balance, context.clock.steady()) {
+  if (const TableRow* const row = state_row()) watch_.inherit(decode_balance_state(row->value));
+}
 
 void BalanceLoop::step() {
   const SteadyTime now = context_.clock.steady();

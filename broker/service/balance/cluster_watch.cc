@@ -1,5 +1,7 @@
 #include "broker/service/balance/cluster_watch.h"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -12,6 +14,14 @@ constexpr Nanos kGapBetweenMoves = std::chrono::seconds(5);
 
 bool has_no_handicap(const NodeFaults& faults) { return faults.damaged.empty() && faults.clock_ahead.count() == 0; }
 }  // namespace
+
+void ClusterWatch::inherit(const BalanceState& state) {
+  // A node that has returned since its replacement is among the members again.
+  for (const auto& [group, row] : view_.group_rows())
+    if (row.reason == MoveReason::dead_node && view_.is_down(row.from) &&
+        !std::ranges::binary_search(state.members, row.from))
+      nodes_[row.from].heard_at = began_at_ - options_.replace_after;
+}
 
 bool ClusterWatch::look(SteadyTime now) {
   std::vector<std::int32_t> seen;
@@ -160,7 +170,33 @@ void ClusterWatch::count_rest(const Progress& last, const ClusterFacts::Group& g
   copied_bytes_ += (group.bytes - std::min(group.bytes, last.copied_bytes)) * last.incoming.size();
 }
 
+/// The planner explains the nodes that are dead already.
+void ClusterWatch::explain_silence(BalanceReport& report, SteadyTime now) const {
+  std::vector<std::string> notes;
+  for (const auto& [id, watched] : nodes_) {
+    const auto needs_it = [node = id](const auto& one) {
+      return one.first != kControllerGroup && one.second.names(node);
+    };
+    if (!view_.is_down(id) || std::ranges::none_of(view_.group_rows(), needs_it)) continue;
+    const auto row = view_.node_rows().find(id);
+    if (row == view_.node_rows().end() || row->second.state != NodeState::member) continue;
+    if (view_.member_count() <= kMostVoters) {
+      notes.push_back(fmt::format("Node {} is not replaced, because that needs a further node.", id.value));
+      continue;
+    }
+    report.balanced = false;
+    const auto left = std::chrono::ceil<std::chrono::seconds>(watched.heard_at + options_.replace_after - now);
+    if (options_.replace_after == Millis(0))
+      notes.push_back(fmt::format("Node {} is not replaced, because cluster.replace_after_ms is 0.", id.value));
+    else if (left > Millis(0))
+      notes.push_back(fmt::format("Node {} is replaced in {} s, unless it is drained or a third of the nodes are down.",
+                                  id.value, left.count()));
+  }
+  report.notes.insert(report.notes.begin(), notes.begin(), notes.end());
+}
+
 void ClusterWatch::complete(BalanceReport& report, SteadyTime now) const {
+  explain_silence(report, now);
   for (const auto& [id, watched] : nodes_) {
     if (!watched.usage) continue;
     const pb::NodeUsage& usage = *watched.usage;

@@ -1,6 +1,7 @@
 // Turns the view and the nodes' reports into the planner's facts. It times silent nodes and moves without progress.
 //
-// Invariant: it lives for one term of the controller, so a new controller counts all times anew.
+// Invariant: it lives for one term of the controller, so a new controller counts all times anew. Only a
+// replacement that has begun goes on.
 // Owner: BalanceLoop. Thread safety: the shard's thread.
 #pragma once
 
@@ -19,6 +20,8 @@ class ClusterWatch {
   ClusterWatch(const ClusterView& view, NodeId self, const BalanceOptions& options, SteadyTime now)
       : view_(view), self_(self), options_(options), began_at_(now) {}
 
+  /// The nodes that an earlier controller has begun to replace stay dead, until somebody hears them.
+  void inherit(const BalanceState& state);
   /// Returns whether a node's health, a leader or the replicas of a group have changed since the last call.
   bool look(SteadyTime now);
   void take_report(NodeId node, pb::NodeUsage usage, SteadyTime now);
@@ -27,7 +30,7 @@ class ClusterWatch {
 
   /// The caller adds the state and the wall time.
   ClusterFacts facts(SteadyTime now);
-  /// Adds the figures of the nodes and the time to go.
+  /// Adds the figures of the nodes, the time to go, and the prospects of nodes that are down.
   void complete(BalanceReport& report, SteadyTime now) const;
   bool sees_moves() const { return !moves_.empty(); }
   /// Whether a member is down, and may come to count as dead.
@@ -46,6 +49,7 @@ class ClusterWatch {
     std::optional<SteadyTime> leaderless_since = {};
   };
   ClusterFacts::Node node_facts(const NodeInfo& row, SteadyTime now);
+  void explain_silence(BalanceReport& report, SteadyTime now) const;
   void add_usage(ClusterFacts& facts);
   void time_move(RaftGroupId id, ClusterFacts::Group& group, SteadyTime now);
   void count_rest(const Progress& last, const ClusterFacts::Group& group);

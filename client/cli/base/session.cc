@@ -59,6 +59,9 @@ std::string_view advice_about_tls(std::string_view message) {
 
 /// Replaces the library's advice, which is for programs, by advice for people.
 std::string advice_for(const Error& error) {
+  if (error.code == ErrorCode::io_error && error.message.find(" stopped serving ") != std::string::npos)
+    return "`sluice status` says whether the partition can be repaired; `sluice topic trim TOPIC --damaged --dry-run` "
+           "lists the lost records";
   switch (error.code) {
     case ErrorCode::unknown_topic: return "`sluice topic list` shows the topics; `sluice topic create NAME` makes one";
     case ErrorCode::topic_exists: return "`sluice topic describe NAME` shows it, `sluice topic alter NAME` changes it";

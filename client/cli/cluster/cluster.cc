@@ -30,12 +30,15 @@ std::string verdict_of_cluster(const ClusterReport& status) {
 /// A move hands leaders over, and a new leader needs a moment to hear all its voters.
 bool may_be_handing_over(const ClusterReport& status) {
   return !status.whole && is_spread(status) && status.faults.empty() &&
-         std::ranges::all_of(status.members, [](const ClusterMember& member) { return member.state == "up"; });
+         std::ranges::all_of(status.members, [](const ClusterMember& member) {
+           return member.state == "up" || member.state == "leaving";
+         });
 }
 
 int show_cluster(Session& session, const ClusterOptions& given) {
   if (given.balanced && !given.wait)
     return session.misused("--balanced needs --wait", "run `sluice cluster status --wait --balanced`");
+  if (given.wait) await_listener(session);
   const auto client = connect_as_operator(session);
   if (!client) return kFailed;
   ClusterReport last;
@@ -52,7 +55,9 @@ int show_cluster(Session& session, const ClusterOptions& given) {
     return session.complain("this broker is too old to move replicas", "upgrade it, or leave out --balanced");
   const int printed =
       session.print(given.output == "json" ? cluster_json(last) : cluster_table(last, session.terminal.colour_out));
-  return printed != kDone || last.whole ? printed : last.groups_without_leader > 0 ? kNotServed : kNotWhole;
+  if (printed != kDone || last.whole) return printed;
+  const bool is_damaged = std::ranges::count(last.faults, "all_replicas_damaged", &ClusterFault::code) > 0;
+  return last.groups_without_leader > 0 || is_damaged ? kNotServed : kNotWhole;
 }
 
 int upgrade_cluster(Session& session, const ClusterOptions& given) {
@@ -101,15 +106,24 @@ int join_cluster(Session& session) {
 }
 
 /// The cluster moves the replicas by itself, so the removal does not depend on this command.
-int await_removal(const Session& session, const Client& client, std::int32_t node) {
-  const auto is_gone = [node](const ClusterReport& status) { return member_of(status, node) == nullptr; };
-  const int outcome = await_status(session, client, is_gone, [node](const ClusterReport& status) {
+/// The leaving node itself may end before it can tell of its removal.
+int await_removal(const Session& session, const Client& client, std::int32_t node, bool asks_leaver) {
+  std::string_view end =
+      "does not answer any more; `sluice cluster status` at another node shows whether it is removed";
+  const auto is_gone = [&](const ClusterReport& status) {
+    const ClusterMember* const member = member_of(status, node);
+    if (member != nullptr && (!asks_leaver || member->votes > 0 || member->replicas > 1)) return false;
+    end = member == nullptr ? "is removed" : "has given its replicas away, and ends in a moment";
+    return true;
+  };
+  const auto progress = [node](const ClusterReport& status) {
     const ClusterMember* const member = member_of(status, node);
     if (member == nullptr || !is_spread(status) || status.groups_without_leader > 0) return verdict_of_cluster(status);
     return fmt::format("Node {} is leaving, and still has {}. {}{}", node, count_of(member->replicas, "replica"),
                        progress_of(status), obstacles_of(status));
-  });
-  session.note(outcome == kDone ? fmt::format("node {} is removed", node)
+  };
+  const int outcome = await_status(session, client, is_gone, progress, asks_leaver);
+  session.note(outcome == kDone ? fmt::format("node {} {}", node, end)
                                 : fmt::format("the removal of node {} goes on; `sluice cluster moves` shows it", node));
   return outcome;
 }
@@ -127,12 +141,10 @@ int change_node(Session& session, const ClusterOptions& given, bool removes) {
           .get();
   if (!changed)
     return session.complain(fmt::format("cannot {} node {}", removes ? "remove" : "drain", node), changed.error());
-  if (const auto asked = admin.cluster(session.timeout()).get(); removes && asked && asked->connected_node == node) {
-    session.note(fmt::format(
-        "node {} is leaving, and then ends; `sluice cluster status --wait` at another node waits for that", node));
-    return kDone;
+  if (removes) {
+    const auto asked = admin.cluster(session.timeout()).get();
+    return await_removal(session, *client, node, asked && asked->connected_node == node);
   }
-  if (removes) return await_removal(session, *client, node);
   const auto is_drained = [&](const ClusterReport& status) {
     const ClusterMember* const member = member_of(status, node);
     return member == nullptr || given.end || (member->leads == 0 && status.groups_without_leader == 0);

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <utility>
 
+#include "client/cli/base/context_members.h"
 #include "client/cli/verbs.h"
 
 namespace sluice::cli {
@@ -13,6 +14,17 @@ std::optional<Client> connect_as_operator(Session& session) {
   return session.connect();
 }
 
+void await_listener(Session& session) {
+  const auto chosen = session.choose_broker();
+  // Session::connect() has other ways for these: the admin socket, and the other members.
+  if (!chosen || chosen->is_default || at_remembered_members(*chosen)) return;
+  const auto until = std::chrono::steady_clock::now() + session.timeout();
+  while (std::chrono::steady_clock::now() < until) {
+    const auto client = session.connect_to(*chosen, {}, {}, true);
+    if (client || client.error().code != ErrorCode::not_connected) return;
+  }
+}
+
 const ClusterMember* member_of(const ClusterReport& status, std::int64_t node) {
   const auto found = std::ranges::find(status.members, node, &ClusterMember::id);
   return found == status.members.end() ? nullptr : &*found;
@@ -20,13 +32,16 @@ const ClusterMember* member_of(const ClusterReport& status, std::int64_t node) {
 
 /// A long wait asks and speaks less often: in the end, it asks each second, and prints at most a line a minute.
 int await_status(const Session& session, const Client& client, const std::function<bool(const ClusterReport&)>& reached,
-                 const std::function<std::string(const ClusterReport&)>& awaited) {
+                 const std::function<std::string(const ClusterReport&)>& awaited, bool may_end) {
   using std::chrono::milliseconds;
   const Interrupt interrupt;
   std::string said;
   milliseconds waited{0}, speaks_at{1'000};
   while (true) {
     const auto status = client.admin().cluster_report(session.timeout()).get();
+    if (!status && may_end &&
+        (status.error().code == ErrorCode::not_connected || status.error().code == ErrorCode::connection_lost))
+      return kDone;
     if (!status) return session.complain("the node does not say how the cluster stands", status.error());
     if (reached(*status)) return kDone;
     if (std::string text = awaited(*status); waited >= speaks_at && text != said) {

@@ -161,6 +161,8 @@ Command topic_list_verb(Session& session) {
   verb.also = {"ls"};
   verb.summary = "list topics with their records, sizes and ages";
   verb.details = {
+      "RECORDS counts offsets. So it includes the markers of transactions, aborted records, and the gaps that "
+      "compaction or `trim --damaged` has left.",
       "NEWEST is the age of a topic's newest record: `5m` is five minutes. SETTINGS shows those that were set by name. "
       "If the table is wider than the terminal, settings lose their ends first, and then long names their middles.",
       "json is a list of {\"name\", \"id\", \"partitions\", \"storage\", \"settings\", \"records\", \"bytes\", "

@@ -164,6 +164,27 @@ TEST_F(SpreadHealth, UnequalZonesAreANotice) {
   EXPECT_EQ(problems(), "zones_unequal? ");
 }
 
+TEST_F(SpreadHealth, ZonesThatDifferOnlyInCaseAreAWarning) {
+  six("abcabC");
+  EXPECT_EQ(problems(), "zones_alike ");
+  EXPECT_TRUE(zones_text(health()).starts_with("Check cluster.zone: the names C and c"));
+}
+
+TEST_F(SpreadHealth, DamageIsAProblemOfTheClusterWhenNoReplicaIsSound) {
+  six();
+  for (const NodeId node : ids("123")) {
+    EXPECT_FALSE(problems().starts_with("all_replicas_damaged"));
+    view_.set_faults(node, {.damaged = {RaftGroupId(1)}});
+  }
+  EXPECT_TRUE(problems().starts_with("all_replicas_damaged"));
+}
+
+TEST_F(SpreadHealth, ARemovalIsNotCalledPaused) {
+  balance_.paused = true;
+  balance_.moves.emplace_back().reason = MoveReason::removal;
+  EXPECT_EQ(balance_text(balance_), "Balancing is paused, but repairs and removals go on: 1 move to go.");
+}
+
 TEST_F(SpreadHealth, AReplacedNodeHidesNoOtherProblem) {
   six();
   down("6");

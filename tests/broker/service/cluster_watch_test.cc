@@ -48,6 +48,30 @@ TEST_F(WatchedCluster, ANodeIsDeadWhenNobodyHasHeardIt) {
   EXPECT_FALSE(patient.facts(39min).nodes[2].dead);
 }
 
+TEST_F(WatchedCluster, AReplacementOutlivesItsControllerUntilTheNodeIsHeard) {
+  const std::vector others{NodeId(1), NodeId(2), NodeId(4)};
+  ASSERT_TRUE(
+      view_.apply_row("group/1", encode_group_row({others, NodeId(1), false, MoveReason::dead_node, NodeId(3)}), 2));
+  view_.set_down(NodeId(3), true, 0s);
+  watch_.inherit({.members = {NodeId(1), NodeId(2), NodeId(3), NodeId(4)}});
+  EXPECT_FALSE(watch_.facts(0s).nodes[2].dead) << "it has been back since that move";
+  watch_.inherit({.members = others});
+  watch_.look(0s);
+  EXPECT_TRUE(watch_.facts(0s).nodes[2].dead);
+  report(2, 1s);
+  EXPECT_FALSE(watch_.facts(1s).nodes[2].dead);
+}
+
+TEST_F(WatchedCluster, ADownNodeWithReplicasHasACountdownAndEndsTheBalance) {
+  view_.set_down(NodeId(2), true, 0s);
+  BalanceReport told;
+  told.balanced = true;
+  watch_.complete(told, 5min);
+  EXPECT_FALSE(told.balanced);
+  ASSERT_EQ(told.notes.size(), 1U);
+  EXPECT_TRUE(told.notes[0].starts_with("Node 2 is replaced in 600 s")) << told.notes[0];
+}
+
 TEST_F(WatchedCluster, AMoveStallsFromItsLastProgressOn) {
   watch_.facts(0s);
   report(4, 1min, 100);

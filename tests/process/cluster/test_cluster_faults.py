@@ -9,7 +9,7 @@ import clients
 from broker import run_to_end, wait_until
 from cli import LIMIT_S
 from confluent_kafka import TopicPartition
-from nodes import NOT_WHOLE, Load, NodesTest, copy_data, probe, return_to
+from nodes import NOT_SERVED, Load, NodesTest, copy_data, probe, return_to
 
 
 class Damage(NodesTest):
@@ -65,8 +65,11 @@ class Damage(NodesTest):
         self.await_repair(nodes[1], feed, b"a sound setting")
         for node in nodes:
             wait_until(lambda node=node: node.log_lines("no replica has some offsets"), "the node has asked the others")
-        wait_until(lambda: [one["code"] for one in self.status(self.node)["faults"]] == ["partitions_stopped"] * 3, "the status names the damage")
-        [shown] = wait_until(lambda: [ran for ran in [self.run_cli("cluster", "status")] if ran.status == NOT_WHOLE], "all groups are led")
+        wait_until(lambda: [one["code"] for one in self.status(self.node)["faults"]] == ["partitions_stopped"] * 3 + ["all_replicas_damaged"],
+                   "the status names the damage")
+        [shown] = wait_until(lambda: [ran for ran in [self.run_cli("cluster", "status")] if b"All replicas" in ran.out and b"no leader" not in ran.out],
+                             "all groups are led")
+        self.assertEqual(shown.status, NOT_SERVED)
         self.assertIn(b"Node 2 has damaged files", shown.out)
 
         trim = ("topic", "trim", "t", "--damaged")

@@ -6,7 +6,9 @@ from console_api import ConsoleSetUp
 from consul import Consul
 from native_client import NativeClient
 from nodes import NOT_SERVED, probe
-from spread import SpreadTest
+from spread import SpreadTest, groups_on_disk
+
+REMOVED = 3
 
 
 class ClusterStatus(ConsoleSetUp, SpreadTest):
@@ -23,6 +25,23 @@ class ClusterStatus(ConsoleSetUp, SpreadTest):
         self.assertEqual(self.moves(self.node), {"moves": [], "notes": [], "paused": False, "balanced": True})
         self.refused("cluster", "status", "--balanced", status=2, says=["--wait"])
         self.refused("cluster", "balance", "--pause", "--resume", status=2, says=["contradict"])
+
+    def test_the_wait_outlasts_a_start(self):
+        self.add().terminate()
+        waiting = self.start("cluster", "status", "--wait", "--timeout", "120", "--broker", f"127.0.0.1:{self.node.native_port}")
+        self.refused("cluster", "status", says=["cannot reach the broker"])
+        self.node.start()
+        self.assertEqual(waiting.wait(120), 0)
+
+    def test_the_first_node_leaves_by_its_own_address(self):
+        first = self.add("a")
+        self.topic("old", "--partitions", "1")
+        second = self.spread("bca")[1]
+        self.assertRegex(self.through(second, "topic", "describe", "old").out, b"replication +3")
+        wait_until(lambda: b"paused balancing" in self.run_cli("changes").out, "the pause is a change")
+        self.assertRegex(self.through(first, "node", "remove", "1", "--yes").err, "node 1 (is removed|has given its replicas away)")
+        self.assertEqual(groups_on_disk(self.nodes[3]), groups_on_disk(second))
+        self.assertEqual(first.end_status(120), REMOVED)
 
     def test_all_views_agree_while_a_fourth_node_comes_and_the_majority_goes(self):
         self.add("a", shards=2)  # it has enough groups for four nodes, so replicas have to move

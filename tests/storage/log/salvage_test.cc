@@ -64,6 +64,14 @@ TEST_F(Salvaging, AValueThatLooksLikeABatchIsNotTakenForOne) {
   EXPECT_EQ(lost(), Offsets{0});
 }
 
+TEST_F(Salvaging, TheCopyOfAFillerLeavesItsSegmentAsOldAsItWas) {
+  m.append_many(1, 10);
+  const std::int64_t before_ms = m.log->segments().back().max_timestamp_ms;
+  const Offset end = m.log->end_offset();
+  m.log->append(SharedBytes::copy_of(encode_filler(end, end.plus(5), LeaderEpoch(0))), before_ms + 1'000);
+  EXPECT_EQ(m.log->segments().back().max_timestamp_ms, before_ms);
+}
+
 TEST_F(Salvaging, AnUnreadableBlockCostsOnlyThatBlock) {
   const std::vector ones(3 * kDiskBlock, std::byte{1});
   m.store.put_file("file", ones);
