@@ -31,6 +31,7 @@ struct ClusterFacts {
     bool shunned = false;          ///< a move to it was given up lately
     std::uint64_t disk_bytes = 0;  ///< 0 = the node has not reported
     std::uint64_t used_bytes = 0, free_bytes = 0;
+    std::uint64_t departing_bytes = 0;  ///< of its replicas whose rows no longer name it
     std::optional<Millis> uptime = {};
 
     bool stays() const { return !joining && !leaving; }
@@ -42,6 +43,7 @@ struct ClusterFacts {
     std::uint64_t bytes = 0, load = 0;
     bool has_topics = false;    ///< of clients
     bool keeps_leader = false;  ///< its memory topics get records
+    bool damaged = false;       ///< on all voters that are up
     /// The names of the partitions that have most of its bytes, and of its writes. Empty: there is no such partition.
     std::string largest, busiest;
     std::uint64_t copied_bytes = 0;  ///< of the move under way

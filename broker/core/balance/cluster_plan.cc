@@ -87,9 +87,9 @@ class ClusterPlanner {
     constexpr int kMostPasses = 8;
     if (draft_.member_count() == 0 || (!is_small() && facts_.awaits_reports)) return;
     // The spare copies would go now, and that node's share would have to be copied later.
-    for (const Node* const node : draft_.sharing())
-      if (node->down && !is_small())
-        return draft_.note(fmt::format("The groups spread when node {} is back or removed.", node->id.value));
+    for (const Node& node : draft_.nodes)
+      if (node.down && node.stays() && !node.replaced && !is_small())
+        return draft_.note(fmt::format("The groups spread when node {} is back or removed.", node.id.value));
     choose_members(draft_.controller);
     for (Group& group : draft_.groups) choose_members(group);
     if (!is_small()) {
@@ -126,6 +126,7 @@ class ClusterPlanner {
     BalanceState& state = plan_.state;
     const auto is_repair = [](const Draft::Move& move) { return move.to != nullptr && move.from->replaced; };
     if (is_blind_ || std::ranges::any_of(draft_.moves, is_repair)) return;
+    if (!is_small() && relieve_disks(draft_)) return;
     const bool all_led = std::ranges::count(facts_.groups, NodeId(), &ClusterFacts::Group::leader) == 0;
     if (state.reshaping) {
       even_bytes(draft_, Measure::data, kEvenWithin);

@@ -24,4 +24,8 @@ ClusterPlan plan_cluster(const ClusterFacts& facts);
 /// Checks that the replicas of a member have a place on the others. Errors: invalid_argument.
 Result<void> check_removal(ClusterFacts facts, NodeId node);
 
+/// Checks that each group of a node keeps a voter that is not drained. Errors: invalid_argument.
+Result<void> check_drain(const std::map<NodeId, NodeInfo>& nodes, const std::map<RaftGroupId, GroupRow>& groups,
+                         NodeId node);
+
 }  // namespace sluice::broker

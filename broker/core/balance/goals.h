@@ -29,6 +29,8 @@ bool add_groups(Draft& draft);
 
 // ---- even_bytes.cc and even_leaders.cc. They return whether they have changed something ----
 
+/// Moves replicas away from disks that are fuller than kFullForBalance, whoever owns the files.
+bool relieve_disks(Draft& draft);
 /// A pass changes nothing unless a node is `begins_at` from the mean. It ends at kEvenWithin, or when no group helps.
 /// Groups rest only in Measure::weight.
 bool even_bytes(Draft& draft, Measure measure, double begins_at);

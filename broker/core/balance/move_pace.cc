@@ -30,6 +30,11 @@ class MovePace {
       }
       if (to == nullptr && outgoing.size() == 1) move.to = facts.row->to;  // it has its vote already
       move.blocked_by = fault_of(group, to);
+      if (facts.damaged && to != nullptr && move.blocked_by.empty())
+        move.blocked_by = fmt::format(
+            "All live replicas of group {} have damaged files. If this lasts, "
+            "`sluice topic trim TOPIC --damaged --dry-run` says why.",
+            group.id.value);
       if (move.stuck && move.blocked_by.empty())
         move.blocked_by = fmt::format("The move has made no progress for {} seconds. The log of node {} may say why.",
                                       facts.stalled_for.count() / 1000, (to != nullptr ? to->id : facts.leader).value);

@@ -1,5 +1,6 @@
-// Tells operators why a node can't be removed, and why a cluster stays uneven.
-#include <fmt/core.h>
+// Tells operators why a node can't be removed or drained, and why a cluster stays uneven.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 
@@ -27,6 +28,20 @@ Result<void> check_removal(ClusterFacts facts, NodeId node) {
     if (move.to == nullptr && move.from->id == node)
       return fail(Errc::invalid_argument, fmt::format("the replicas of node {} have no place. {}", node.value,
                                                       move.blocked_by.substr(0, move.blocked_by.size() - 1)));
+  return {};
+}
+
+Result<void> check_drain(const std::map<NodeId, NodeInfo>& nodes, const std::map<RaftGroupId, GroupRow>& groups,
+                         NodeId node) {
+  for (const auto& [group, row] : groups) {
+    std::vector<std::int32_t> drained;
+    for (const NodeId other : row.members)
+      if (other != node && nodes.contains(other) && nodes.at(other).drained) drained.push_back(other.value);
+    if (row.names(node) && !drained.empty() && drained.size() + 1 == row.members.size())
+      return fail(Errc::invalid_argument, fmt::format("no other node could lead Raft group {}, because nodes {} are "
+                                                      "drained; `sluice node drain {} --end` ends one drain",
+                                                      group.value, fmt::join(drained, " and "), drained.front()));
+  }
   return {};
 }
 

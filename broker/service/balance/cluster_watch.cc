@@ -83,6 +83,9 @@ ClusterFacts ClusterWatch::facts(SteadyTime now) {
     if (const GroupRow* const row = view_.group_row(id)) group.row = *row;
     group.replicas = view_.replicas(id, self_);
     if (leadership.ready) group.leader = leadership.leader;
+    group.damaged = std::ranges::all_of(group.replicas.voters, [this, of = id](NodeId voter) {
+      return view_.is_down(voter) || view_.faults(voter).damaged.contains(of);
+    });
   }
   add_usage(facts);
   if (moves_.empty() && now - copied_at_ > kGapBetweenMoves)
@@ -104,6 +107,10 @@ ClusterFacts::Node ClusterWatch::node_facts(const NodeInfo& row, SteadyTime now)
   node.disk_bytes = watched.usage->disk_bytes();
   node.used_bytes = watched.usage->used_bytes();
   node.free_bytes = watched.usage->free_bytes();
+  for (const pb::NodeUsage::Group& told : watched.usage->groups())
+    if (const GroupRow* const wanted = view_.group_row(RaftGroupId(told.id()));
+        wanted != nullptr && !wanted->names(row.id))
+      node.departing_bytes += told.bytes();
   node.uptime = Millis(watched.usage->uptime_ms()) + std::chrono::duration_cast<Millis>(now - watched.reported_at);
   return node;
 }
@@ -206,6 +213,8 @@ void ClusterWatch::complete(BalanceReport& report, SteadyTime now) const {
       node.replica_bytes += std::max(group.bytes(), group.copied_bytes());
     report.nodes.emplace(id, node);
   }
+  if (std::ranges::any_of(report.moves, [](const auto& move) { return move.begun && !move.blocked_by.empty(); }))
+    return;
   // The first bytes say little about the rate.
   if (moves_.empty() || report.bytes_to_go == 0 ||
       copied_bytes_ <= std::min(report.bytes_to_go / 10, options_.least_bytes))

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/core/balance/cluster_plan.h"
 #include "broker/core/levels.h"
 #include "broker/core/table_feed.h"
 #include "broker/service/cluster/own_replicas.h"
@@ -339,7 +340,13 @@ void Members::change_rows(UniqueFunction<Result<std::vector<NodeInfo>>(const Nod
 }
 
 void Members::drain(NodeId node, bool drained, Done done) {
-  change_rows([=](const NodeRows& rows) { return drain_node(rows, node, drained); }, std::move(done));
+  change_rows(
+      [this, node, drained](const NodeRows& rows) {
+        auto changed = drain_node(rows, node, drained);
+        if (!changed || !drained) return changed;
+        return check_drain(rows, context_.view.group_rows(), node).map([&] { return std::move(*changed); });
+      },
+      std::move(done));
 }
 
 void Members::remove(NodeId node, Done done) {

@@ -205,6 +205,34 @@ TEST_F(CalmCluster, LoadMovesOnlyLeadersAndSparesMemoryTopics) {
   EXPECT_EQ(moves, 0U);
 }
 
+TEST_F(CalmCluster, AFillingDiskShedsWhatItMustAndTakesNothingBack) {
+  for (Group& group : facts.groups) group.bytes = group.row->members.size() == kMostVoters ? 20 * kGB : 0;
+  foreign_bytes[2] = 890 * kGB - bytes(2);
+  ASSERT_TRUE(settles()) << said();
+  EXPECT_EQ(node(2).used_bytes, 790 * kGB);
+  for (int swings = 0; swings < 3; ++swings) {
+    foreign_bytes[2] -= 80 * kGB;
+    run(5, 1h);
+    foreign_bytes[2] += 80 * kGB;
+    run(5, 1h);
+  }
+  EXPECT_EQ(moves, 5U);
+  foreign_bytes[2] = 0;
+  EXPECT_TRUE(settles(50, 1h));
+  EXPECT_GE(replicas(2), 7U);
+}
+
+TEST_F(CalmCluster, FullDisksThatNoMoveHelpsAreNamed) {
+  foreign_bytes[2] = 900 * kGB;
+  EXPECT_TRUE(settles());
+  EXPECT_TRUE(says("No move can bring the disk of node 2 below 80 %")) << "its groups are tiny";
+  for (Group& group : facts.groups) group.bytes = 5 * kGB;
+  for (int id = 1; id <= 6; ++id) foreign_bytes[id] = 800 * kGB;
+  run(3, 1h);
+  EXPECT_TRUE(says("disks of nodes 1, 2, 3, 4, 5, 6"));
+  EXPECT_EQ(moves, 0U);
+}
+
 TEST_F(CalmCluster, AHugePartitionIsNamed) {
   facts.groups[3].bytes = 300 * kGB;
   facts.groups[3].largest = "partition 2 of topic 'orders'";

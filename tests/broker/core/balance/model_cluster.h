@@ -115,11 +115,15 @@ class ModelCluster {
     for (Node& one : facts.nodes) {
       *one.uptime += time;
       one.used_bytes = foreign_bytes[one.id.value];
+      one.departing_bytes = 0;
     }
     for (std::size_t id = 0; id < facts.groups.size(); ++id) {
       Group& group = facts.groups[id];
       if (group.row) follow_row(id, group, time);
-      for (const NodeId holder : group.replicas.all) node(holder.value).used_bytes += group.bytes;
+      for (const NodeId holder : group.replicas.all) {
+        node(holder.value).used_bytes += group.bytes;
+        if (group.row && !group.row->names(holder)) node(holder.value).departing_bytes += group.bytes;
+      }
     }
     for (Node& one : facts.nodes) one.free_bytes = one.disk_bytes - std::min(one.disk_bytes, one.used_bytes);
     plan = plan_cluster(facts);

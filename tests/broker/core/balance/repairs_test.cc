@@ -80,6 +80,29 @@ TEST_F(ClusterRepairs, MissingSpaceIsNamed) {
   EXPECT_EQ(replicas(2), 0U);
 }
 
+TEST_F(ClusterRepairs, AMoveWithoutASoundSourceSaysSoAtOnce) {
+  grow("abcabc");
+  hanging.insert(NodeId(5));
+  node(2).leaving = true;
+  run(2);
+  EXPECT_FALSE(says("damaged"));
+  for (Group& group : facts.groups) group.damaged = true;
+  run(1);
+  EXPECT_TRUE(says("have damaged files"));
+}
+
+TEST(ClusterDrains, EachGroupKeepsAVoterThatMayLead) {
+  std::map<NodeId, NodeInfo> nodes;
+  std::map<RaftGroupId, GroupRow> groups;
+  groups[RaftGroupId(7)].members = {NodeId(1), NodeId(2), NodeId(3)};
+  nodes[NodeId(1)].drained = true;
+  EXPECT_TRUE(check_drain(nodes, groups, NodeId(2)));
+  nodes[NodeId(2)].drained = true;
+  EXPECT_TRUE(check_drain(nodes, groups, NodeId(2)));
+  EXPECT_TRUE(check_drain(nodes, groups, NodeId(4)));
+  EXPECT_FALSE(check_drain(nodes, groups, NodeId(3)));
+}
+
 TEST_F(ClusterRepairs, ALeaverWaitsForItsJoiningSuccessor) {
   grow("---");
   node(1).leaving = node(1).down = true;

@@ -1,0 +1,1 @@
+sluice_test(balance_test COVERS broker/core DEPENDS sluice_core)
