@@ -42,7 +42,7 @@ struct LinkOptions {
   /// A link holds at most so many bytes of entries before they are in the journal. All links share four times as much.
   std::uint64_t window_bytes = 16U << 20;
   Millis beat{50};
-  Millis silence{1'000};              ///< a connection is closed after so long without bytes, or without a HELLO
+  Millis silence{1'000};              ///< a connection is closed after so long without bytes
   Millis answer_within{30'000};       ///< for a question
   Millis idle{60'000};                ///< a link is closed when it was not needed for so long
   std::vector<HostPort> listed = {};  ///< further addresses at which members may be

@@ -139,27 +139,48 @@ void ClusterWatch::add_usage(ClusterFacts& facts) {
   }
 }
 
+const pb::NodeUsage::Group* ClusterWatch::reported(NodeId node, RaftGroupId id) const {
+  const auto watched = nodes_.find(node);
+  if (watched == nodes_.end() || !watched->second.usage) return nullptr;
+  for (const pb::NodeUsage::Group& told : watched->second.usage->groups())
+    if (told.id() == id.value) return &told;
+  return nullptr;
+}
+
+MoveProgress::Sample ClusterWatch::sample(NodeId node, const pb::NodeUsage::Group& told,
+                                          const GroupReplicas& replicas) const {
+  MoveProgress::Sample found{.steps = told.copy_steps(),
+                             .applied = told.applied(),
+                             .in_sync = std::ranges::binary_search(replicas.in_sync, node)};
+  const std::uint32_t shards = std::max(1U, view_.node_rows().at(node).shards);
+  for (const pb::NodeUsage::Group& other : nodes_.at(node).usage->groups())
+    if (other.id() % shards == told.id() % shards) found.steps_of_shard += other.copy_steps();
+  for (const NodeId voter : replicas.voters)
+    if (const pb::NodeUsage::Group* const ahead = reported(voter, RaftGroupId(told.id())))
+      found.applied_by_voters = std::max(found.applied_by_voters, ahead->applied());
+  return found;
+}
+
 void ClusterWatch::time_move(RaftGroupId id, ClusterFacts::Group& group, SteadyTime now) {
   if (!group.is_moving()) {
     if (const auto ended = moves_.extract(id)) count_rest(ended.mapped(), group);
     return;
   }
-  Progress present{group.incoming(), 0, 0, now};
-  for (const NodeId node : present.incoming) {
-    if (!nodes_.contains(node) || !nodes_.at(node).usage) continue;
-    const std::uint32_t shards = std::max(1U, view_.node_rows().at(node).shards);
-    for (const pb::NodeUsage::Group& told : nodes_.at(node).usage->groups()) {
-      // A shard makes one copy at a time, so a move also advances while it waits behind another one.
-      if (told.id() % shards == id.value % shards) present.mark += told.copy_steps();
-      if (told.id() != id.value) continue;
-      if (!std::ranges::binary_search(group.replicas.in_sync, node)) present.mark += told.applied();
-      present.copied_bytes += std::max(told.copied_bytes(), told.bytes()) / present.incoming.size();
-    }
+  Progress present{group.incoming(), 0, now};
+  const auto [entry, is_new] = moves_.try_emplace(id, present);
+  Progress& known = entry->second;
+  if (present.incoming == known.incoming) {
+    present.at = known.at;
+    present.replicas.swap(known.replicas);
   }
-  Progress& known = moves_.try_emplace(id, present).first->second;
-  if (present.copied_bytes > known.copied_bytes)
+  for (const NodeId node : present.incoming) {
+    const pb::NodeUsage::Group* const told = reported(node, id);
+    if (told == nullptr) continue;
+    if (present.replicas[node].advances(sample(node, *told, group.replicas))) present.at = now;
+    present.copied_bytes += std::max(told->copied_bytes(), told->bytes()) / present.incoming.size();
+  }
+  if (!is_new && present.copied_bytes > known.copied_bytes)
     copied_bytes_ += (present.copied_bytes - known.copied_bytes) * present.incoming.size();
-  if (present.incoming == known.incoming && present.mark == known.mark) present.at = known.at;
   if (present.incoming.empty()) count_rest(known, group);
   // The target is not to blame for a long time without a leader.
   if (group.leader == NodeId())

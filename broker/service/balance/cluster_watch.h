@@ -12,6 +12,7 @@
 #include "broker/core/balance/balance_report.h"
 #include "broker/core/balance/cluster_facts.h"
 #include "broker/service/balance/balance.pb.h"
+#include "broker/service/balance/move_progress.h"
 
 namespace sluice::broker {
 
@@ -43,14 +44,16 @@ class ClusterWatch {
   };
   struct Progress {
     std::vector<NodeId> incoming;
-    std::uint64_t mark = 0;  ///< changes with any progress
     std::uint64_t copied_bytes = 0;
     SteadyTime at{0};
     std::optional<SteadyTime> leaderless_since = {};
+    std::map<NodeId, MoveProgress> replicas = {};  ///< the incoming ones
   };
   ClusterFacts::Node node_facts(const NodeInfo& row, SteadyTime now);
   void explain_silence(BalanceReport& report, SteadyTime now) const;
   void add_usage(ClusterFacts& facts);
+  const pb::NodeUsage::Group* reported(NodeId node, RaftGroupId id) const;
+  MoveProgress::Sample sample(NodeId node, const pb::NodeUsage::Group& told, const GroupReplicas& replicas) const;
   void time_move(RaftGroupId id, ClusterFacts::Group& group, SteadyTime now);
   void count_rest(const Progress& last, const ClusterFacts::Group& group);
 

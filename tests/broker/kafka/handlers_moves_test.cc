@@ -1,4 +1,4 @@
-// What Kafka's clients see of zones, and of a group that moves from node 3 to node 4.
+// Kafka's clients see zones, and a group that moves from node 3 to node 4.
 #include <gtest/gtest.h>
 
 #include "protocol/kafka/messages.h"

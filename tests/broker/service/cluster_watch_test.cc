@@ -19,12 +19,13 @@ class WatchedCluster : public ::testing::Test {
     view_.set_replicas(RaftGroupId(1), {voters, voters, voters});
     watch_.look(0s);
   }
-  void report(int node, SteadyTime now, std::uint64_t copied_bytes = 0) {
+  void report(int node, SteadyTime now, std::uint64_t copied_bytes = 0, std::uint64_t applied = 0) {
     pb::NodeUsage usage;
     usage.add_hears(3);
     pb::NodeUsage::Group& group = *usage.add_groups();
     group.set_id(1);
     group.set_load(10);
+    group.set_applied(applied);
     group.set_copy_steps(copied_bytes);
     group.set_copied_bytes(copied_bytes);
     watch_.take_report(NodeId(node), usage, now);
@@ -82,6 +83,31 @@ TEST_F(WatchedCluster, AMoveStallsFromItsLastProgressOn) {
   EXPECT_EQ(told.time_to_go, 3min);
   report(4, 4min, 100);
   EXPECT_EQ(watch_.facts(4min).groups[1].stalled_for, 3min);
+}
+
+TEST_F(WatchedCluster, ACopyThatBeginsAgainAndAgainStallsUntilItComesFurther) {
+  SteadyTime now = 0s;
+  const auto stalled_at = [&](std::uint64_t steps) {
+    report(4, now += 1min, steps);
+    return watch_.facts(now).groups[1].stalled_for;
+  };
+  for (const unsigned steps : {1, 90, 1, 50, 1, 50}) EXPECT_EQ(stalled_at(steps), 0s);
+  for (const unsigned steps : {1, 50, 1, 50}) stalled_at(steps);
+  EXPECT_EQ(stalled_at(90), 5min);
+  EXPECT_EQ(stalled_at(91), 0s);
+}
+
+TEST_F(WatchedCluster, AReplicaThatFallsEverFurtherBehindStalls) {
+  const auto stalled_at = [this](SteadyTime now, std::uint64_t applied, std::uint64_t by_leader) {
+    report(1, now, 0, by_leader);
+    report(4, now, 0, applied);
+    return watch_.facts(now).groups[1].stalled_for;
+  };
+  stalled_at(0s, 0, 10);
+  EXPECT_EQ(stalled_at(1min, 10, 100), 0s);
+  EXPECT_EQ(stalled_at(3min, 50, 200), 2min);
+  EXPECT_EQ(stalled_at(6min, 90, 300), 5min);
+  EXPECT_EQ(stalled_at(7min, 350, 400), 0s);
 }
 
 TEST_F(WatchedCluster, AMoveGetsItsTimeAgainAfterAnOutageButNotAfterAnElection) {

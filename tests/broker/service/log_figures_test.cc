@@ -1,4 +1,4 @@
-// Who is asked for the figures of partitions, and what becomes of missing answers. Node 1 has a real shard.
+// A node asks the leaders for the figures of partitions, and marks the missing answers. Node 1 has a real shard.
 #include "broker/service/records/log_figures.h"
 
 #include <gtest/gtest.h>
