@@ -68,9 +68,13 @@ std::string advice_for(const Error& error) {
     case ErrorCode::not_connected:
       return "check that the broker runs there, and that this is its native address (port 4150, unless --native-listen "
              "says otherwise; Kafka's is another one)";
-    case ErrorCode::timed_out: return "try again, with a longer --timeout if the broker is busy";
+    case ErrorCode::timed_out:
+      return "in a cluster, the call may have waited for a missing leader, which `sluice cluster status` shows; "
+             "otherwise try again with a longer --timeout";
     case ErrorCode::not_leader:
-      return "try again a little later; if it lasts, `sluice status` shows whether nodes are down";
+    case ErrorCode::leadership_lost:
+    case ErrorCode::not_ready:
+      return "`sluice cluster status` shows whether nodes are down; if none is, try again a little later";
     case ErrorCode::too_large:
       return "send less at once, or raise the limit: `sluice topic alter NAME --set max.message.bytes=BYTES` for one "
              "message, the broker's kafka.max_request_bytes for a request";

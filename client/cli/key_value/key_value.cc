@@ -48,13 +48,9 @@ int with_view(Session& session, const KeyOptions& given, bool create, const std:
                     given.topic));
   if (view) return use(*view);
   const std::string attempt = fmt::format("cannot load the keys of '{}'", visible(given.topic));
-  const std::string problem = fmt::format("{}: {}", attempt, visible(view.error().message));
-  switch (view.error().code) {
-    case ErrorCode::unknown_topic:
-      return session.complain(problem, "`sluice topic list` shows the topics, and `sluice kv put` creates one");
-    case ErrorCode::timed_out: return session.complain(problem, "a large topic needs a longer --timeout");
-    default: return session.complain(attempt, view.error());
-  }
+  if (view.error().code != ErrorCode::unknown_topic) return session.complain(attempt, view.error());
+  return session.complain(fmt::format("{}: {}", attempt, visible(view.error().message)),
+                          "`sluice topic list` shows the topics, and `sluice kv put` creates one");
 }
 
 Command key_value_verbs(Session& session) {
