@@ -27,7 +27,8 @@ void add_webhook_problems(const GatewaySet& set, const std::string& name, const 
     add("webhook_paused", false, "is paused, by an operator or by a 410 of its receiver",
         fmt::format("`sluice queue resume {}` ends the pause", queue->name));
   if (queue->jobs.dead != 0)
-    add("webhook_dead_jobs", false, "has " + count_of(queue->jobs.dead, "dead job"),
+    add("webhook_dead_jobs", false,
+        (queue->complete ? "has " : "has at least ") + count_of(queue->jobs.dead, "dead job"),
         fmt::format(
             "`sluice queue peek {0} --dead` shows the reasons, and `sluice queue redrive {0}` posts the records again",
             queue->name));

@@ -74,7 +74,7 @@ std::string webhooks_table(const Session& session, const StoredWebhooks& webhook
     const gateway::Webhook webhook = stored.value.value_or(gateway::Webhook());
     const QueueInfo* const queue = queue_of_webhook(name, queues);
     const auto jobs = [queue](std::uint64_t JobCounts::* count) {
-      return queue ? count_text(queue->jobs.*count) : "-";
+      return queue ? (queue->complete ? "" : "at least ") + count_text(queue->jobs.*count) : "-";
     };
     rows.push_back({visible(name), text_or_dash(webhook.topic), text_or_dash(webhook.key),
                     webhook_state(name, stored, queues), jobs(&JobCounts::ready), jobs(&JobCounts::waiting),
@@ -109,7 +109,8 @@ nlohmann::ordered_json webhook_json(const GatewaySet& set, const std::string& na
                  {"running", queue->jobs.running},
                  {"waiting", queue->jobs.waiting},
                  {"dead", queue->jobs.dead},
-                 {"lost", queue->jobs.lost}});
+                 {"lost", queue->jobs.lost},
+                 {"complete", queue->complete}});
   json.update(last_change_json(webhook.entry));
   return json;
 }

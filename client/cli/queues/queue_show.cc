@@ -122,10 +122,10 @@ ordered_json queue_description_json(const QueueDescription& told) {
 std::string queue_facts_text(const QueueDescription& told) {
   constexpr std::size_t kValues = 10;  ///< the column where the values begin
   std::string text = fmt::format(
-      "queue     {}{}\njobs      {}\nso far    {} done, {} retried, {} purged, {} expired, {} lost\nworkers   {}\n",
-      visible(told.queue.name), told.queue.paused ? " (paused)" : "", jobs_text(told.queue), count_text(told.done),
-      count_text(told.retried), count_text(told.purged), count_text(told.expired), count_text(told.queue.jobs.lost),
-      count_text(told.queue.workers));
+      "queue     {}{}\njobs      {}\nso far    {}{} done, {} retried, {} purged, {} expired, {} lost\nworkers   {}\n",
+      visible(told.queue.name), told.queue.paused ? " (paused)" : "", jobs_text(told.queue),
+      told.queue.complete ? "" : "at least ", count_text(told.done), count_text(told.retried), count_text(told.purged),
+      count_text(told.expired), count_text(told.queue.jobs.lost), count_text(told.queue.workers));
   std::string settings;
   for (const SettingInfo& one : told.settings)
     settings += fmt::format("{}{}={}", settings.empty() ? "" : " ", one.name, visible(one.value));

@@ -214,8 +214,7 @@ int remove(Session& session, const TopicOptions& given) {
     auto told = admin.describe_topic(name, session.timeout()).get();
     if (!told) return session.complain(fmt::format("cannot delete the topic '{}'", name), told.error());
     warn_of_unfinished_jobs(session, admin, name, "they are deleted with the topic");
-    question += fmt::format("{}'{}' with {}", question.empty() ? "Delete " : ", ", name,
-                            bound_of_records(*told) + count_of(records_of(*told), "record"));
+    question += fmt::format("{}'{}' with {}", question.empty() ? "Delete " : ", ", name, records_phrase(*told));
   }
   if (!session.may_destroy(given.yes, question + "?")) return kFailed;
   for (const std::string& name : given.names) {

@@ -107,7 +107,7 @@ std::string describe_table(const TopicDescription& told, const std::vector<Queue
       told.topic.name, told.topic.id,
       told.topic.memory ? "memory: the records are not on disk, and end with the process" : "log", retention_text(told),
       wrapped(retention_meaning(told), kValues), told.replication,
-      bound_of_records(told) + count_text(records_of(told)),
+      record_count_text(records_of(told), retention_of(told).compacts, first_unknown(told) != nullptr),
       (first_unknown(told) != nullptr ? "at least " : "") + size_text(bytes));
   for (const QueueInfo& queue : queues)
     text += fmt::format("queue        {}: {}\n", visible(queue.name), jobs_text(queue));

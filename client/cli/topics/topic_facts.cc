@@ -106,8 +106,16 @@ const Error* first_unknown(const TopicDescription& told) {
   return nullptr;
 }
 
-std::string bound_of_records(const TopicDescription& told) {
-  return first_unknown(told) != nullptr ? "at least " : at_most_if(retention_of(told).compacts);
+std::string records_phrase(const TopicDescription& told) {
+  const bool compacts = retention_of(told).compacts;
+  const std::string records = count_of(records_of(told), "record");
+  if (first_unknown(told) == nullptr) return at_most_if(compacts) + records;
+  return compacts ? "an unknown number of records" : "at least " + records;
+}
+
+std::string record_count_text(std::uint64_t offsets, bool compacts, bool is_partial) {
+  if (!is_partial) return at_most_if(compacts) + count_text(offsets);
+  return compacts ? "?" : "at least " + count_text(offsets);
 }
 
 }  // namespace sluice::cli

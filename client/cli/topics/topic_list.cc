@@ -75,6 +75,18 @@ bool compacts_by_default(const Session& session, const Admin& admin, const List&
   return told && retention_of(*told).compacts;
 }
 
+/// A lower bound for a topic with partial figures. The broker reports only the first missing partition, and a damaged
+/// one can have a leader. Describing each topic would add many calls to an outage.
+std::uint64_t missing_partitions(const TopicInfo& topic) {
+  const auto without_leader = std::ranges::count(topic.partitions, 0, &PartitionInfo::leader_node);
+  return std::max<std::uint64_t>(1, static_cast<std::uint64_t>(without_leader));
+}
+
+std::string newest_text(const TopicUsage& usage, std::int64_t now_ms) {
+  if (usage.error) return "?";
+  return usage.newest_ms < 0 ? "-" : age_text(now_ms - usage.newest_ms);
+}
+
 /// Cuts names and settings only on a terminal. Scripts that read the table from a pipe need all of them.
 std::string list_table(const List& list, bool with_usage, bool usually_compacted, const Terminal& terminal) {
   std::vector<Column> columns = {{"TOPIC", false, terminal.out ? Cut::middle : Cut::nothing}, {"PARTITIONS", true}};
@@ -88,8 +100,8 @@ std::string list_table(const List& list, bool with_usage, bool usually_compacted
     row = {topic.name, std::to_string(topic.partitions.size())};
     if (with_usage && usage)
       row.insert(row.end(),
-                 {at_most_if(is_compacted(topic, usually_compacted)) + count_text(usage->records),
-                  size_text(usage->size_bytes), usage->newest_ms < 0 ? "-" : age_text(now_ms - usage->newest_ms)});
+                 {record_count_text(usage->records, is_compacted(topic, usually_compacted), usage->error.has_value()),
+                  (usage->error ? "at least " : "") + size_text(usage->size_bytes), newest_text(*usage, now_ms)});
     else if (with_usage)
       row.insert(row.end(), {"?", "?", "?"});
     if (with_settings) row.push_back(settings_text(topic));
@@ -109,12 +121,14 @@ std::string list_json(const List& list) {
                         {"settings", std::move(settings)},
                         {"records", nullptr},
                         {"bytes", nullptr},
-                        {"newest_ms", nullptr}};
+                        {"newest_ms", nullptr},
+                        {"complete", usage && !usage->error}};
     if (usage) {
       one["records"] = usage->records;
       one["bytes"] = usage->size_bytes;
       if (usage->newest_ms >= 0) one["newest_ms"] = usage->newest_ms;
-      if (usage->error) one["error"] = usage->error->message;
+      if (usage->error)
+        one.update({{"error", usage->error->message}, {"missing_partitions", missing_partitions(topic)}});
     }
     all.push_back(std::move(one));
   }
@@ -141,10 +155,12 @@ int list(Session& session, const ListOptions& given) {
     session.note("records, sizes and ages are missing: the broker is of an earlier release and does not tell them");
   List list = joined(std::move(*topics), with_usage ? *usages : std::vector<TopicUsage>());
   sort(list, given.sort);
-  if (given.output == "json") return session.print(list_json(list));
   for (const auto& [topic, usage] : list)
     if (usage && usage->error)
-      session.note(fmt::format("the figures of '{}' leave out a partition: {}", topic.name, usage->error->message));
+      session.note(fmt::format("the figures of '{}' leave out at least {} of {}: {}", topic.name,
+                               count_text(missing_partitions(topic)), count_of(topic.partitions.size(), "partition"),
+                               usage->error->message));
+  if (given.output == "json") return session.print(list_json(list));
   if (!list.empty())
     return session.print(list_table(list, with_usage, compacts_by_default(session, admin, list), session.terminal));
   session.note(given.names.empty() ? "no topics yet; `sluice topic create NAME` makes one"
@@ -166,10 +182,11 @@ Command topic_list_verb(Session& session) {
       "NEWEST is the age of a topic's newest record: `5m` is five minutes. SETTINGS shows those that were set by name. "
       "If the table is wider than the terminal, settings lose their ends first, and then long names their middles.",
       "json is a list of {\"name\", \"id\", \"partitions\", \"storage\", \"settings\", \"records\", \"bytes\", "
-      "\"newest_ms\"}, "
+      "\"newest_ms\", \"complete\"}, "
       "with nothing cut. \"newest_ms\" is the time of the newest record in milliseconds since 1970, and null if the "
       "topic "
-      "is empty."};
+      "is empty.",
+      "If a partition does not answer, the topic's figures say `at least` or `?`, and \"complete\" is false."};
   verb.arguments = {{"PATTERN",
                      "names or patterns: `orders.*` one token, `orders.>` one or more [all]",
                      &given->names,

@@ -3,6 +3,7 @@ import contextlib
 import itertools
 import json
 import re
+from concurrent.futures import ThreadPoolExecutor
 
 import transactions as tx
 from broker import wait_until
@@ -95,8 +96,13 @@ class Services(SpreadTest, ConsoleSetUp):
 
         def loss(pair):
             self.victims = pair
-            return [sum(self.is_doomed(topic, partition) for partition in PARTITIONS) for topic in ("t", "held")]
-        self.victims = min((pair for pair in itertools.combinations(self.nodes, 2) if all(loss(pair))), key=loss)
+            return [sum(self.is_doomed(topic, partition) for partition in PARTITIONS) for topic in ("t", "held", "prices")]
+
+        def rank(pair):
+            """Without partition 0, the leader of another one has to report the metrics of a queue."""
+            lost = loss(pair)
+            return not self.is_doomed("t", 0), lost
+        self.victims = min((pair for pair in itertools.combinations(self.nodes, 2) if all(loss(pair))), key=rank)
         self.group, self.writer_id = self.surviving_name("__consumer_offsets", 0), self.surviving_name("__transaction_state", 1)
 
     def send(self, topic, writer=None):
@@ -169,6 +175,14 @@ class Services(SpreadTest, ConsoleSetUp):
         self.everywhere(self.held_back, [(sum(ENDS), dict(enumerate(ENDS)))] * 2)
         self.everywhere(lambda: [one["held_back"] for one in self.told("transaction", "list")], [sum(ENDS)])
 
+    def marks(self):
+        status = self.api("status")
+        return {status.get("problems_complete")} | {told.get("groups_complete") for told in (status, self.api("topics"), self.api("topic", name="t"))}
+
+    def queue_metrics(self):
+        return [[value for node in self.living() for value in samples(node, rf"queue_{series} (\d+)")]
+                for series in ('jobs{queue="mailer",state="dead"}', 'unknown_partitions{queue="mailer"}')]
+
     def check_queue(self):
         self.ok("queue", "create", "mailer", "--topic", "t")
         self.everywhere(lambda: (self.told("queue", "describe", "mailer")["ready"], [one["ready"] for one in self.api("topic", name="t")["queues"]]),
@@ -183,6 +197,11 @@ class Services(SpreadTest, ConsoleSetUp):
             route = json.dumps({"path": f"/{name}", "public": True} | target)
             self.eventually(lambda name=name, route=route: self.api_of(self.node).ask("PUT", f"/v1/kv/sluice-gateway/route/{name}", route).status, 200)
         self.everywhere(lambda: self.ok("request", "orders.price", "x").lines(), ["7"])
+        # An admin socket leads to one node. The others lack this service, as a node does that has just returned.
+        local = self.start("reply", "orders.tax", "--echo", "--broker", str(self.nodes[0].data))
+        self.everywhere(lambda: self.ok("request", "orders.tax", "x").lines(), ["x"])
+        local.kill()
+        self.eventually(lambda: "nobody serves" in self.run_cli("request", "orders.tax", "x").err, True)
         self.everywhere(lambda: self.ok("lock", "nightly", "--", "echo", "held").lines(), ["held"])
         for nth, self.node in enumerate(self.nodes):
             self.ok("kv", "put", "prices", "apple", str(nth))
@@ -190,7 +209,10 @@ class Services(SpreadTest, ConsoleSetUp):
             flags = ["--broker", self.broker_text(), "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--cache-dir", str(self.scratch / f"cache-{nth}")]
             gateway = Gateway(self, flags, self.scratch / f"gateway-{nth}.log").await_ready()
             self.eventually(lambda one=gateway, body=str(nth).encode(): (one.post("/clicks", body).status < 300, one.post("/price").status), (True, 200))
-            gateway.kill()
+            if self.node is next(node for node in self.nodes if node not in self.victims):
+                self.early_gateway = gateway
+            else:
+                gateway.kill()
         self.eventually(lambda: set(self.ok("consume", "clicks").lines()), set("01234"))
 
     def check_changes(self):
@@ -203,10 +225,43 @@ class Services(SpreadTest, ConsoleSetUp):
         self.eventually(lambda: self.told("backup", str(self.scratch / f"backup-{next(attempts)}"), "t")["records"], sum(ENDS))
         self.everywhere(lambda: self.api_of(self.node).call("POST", "records/send", topic="clicks", partition=0, value="x")[0], 200)
 
+    def check_partial_lists(self, ends, doomed):
+        records, missing = sum(filter(None, ends)), ends.count(None)
+
+        def marked():
+            """The verbs run side by side, because each waits for the leaders."""
+            verbs = ("topic list", "topic list __consumer_offsets t -o json", "topic describe prices", "queue describe mailer", "gateway webhook list", "gateway webhook list -o json")
+            with ThreadPoolExecutor(len(verbs)) as pool:
+                table, listed, compacted, queue, hooks, hooks_listed = pool.map(lambda verb: self.ok(*verb.split()), verbs)
+            self.assertRegex(table.out.decode(), rf"\nt +8 +at least {records} +at least .*B +\?")
+            self.assertRegex(table.out.decode(), r"\nprices +8 +\? +at least ")
+            self.assertIn(f"'t' leave out at least {missing} of 8 partitions", table.err)
+            self.assertIn("records      ?", compacted.lines())
+            self.assertIn(b"so far    at least ", queue.out)
+            self.assertIn(b"at least 0", hooks.out)
+            wide, topic = listed.json()
+            self.assertEqual(wide["missing_partitions"], doomed)
+            return topic["records"], topic["missing_partitions"], "error" in topic, topic["complete"], hooks_listed.json()[0]["complete"]
+        self.eventually(marked, (records, missing, True, False, False))
+
+    def partitions_of_posts(self):
+        """A producer takes the next partition after 16 batches, so these posts make a whole round."""
+        taken = set()
+        for _ in range(16 * len(PARTITIONS)):
+            answer = self.early_gateway.post("/clicks", b"x")
+            self.assertEqual(answer.status, 200)
+            taken.add(json.loads(answer.body)["partition"])
+        return taken
+
     def check_without_a_leader(self):
         def known(topic, figures):
             return [None if self.is_doomed(topic, partition) else figure for partition, figure in enumerate(figures)]
         ends, lags, holds = known("t", ENDS), known("t", LAGS), known("held", ENDS)
+        doomed = known("__consumer_offsets", range(50)).count(None)
+        self.eventually(self.marks, {True})
+        self.eventually(self.queue_metrics, [[sum(ENDS)], []])
+        self.ok("gateway", "webhook", "add", "hook", "--topic", "prices", "--url", "https://127.0.0.1/")
+        served = set(known("clicks", PARTITIONS)) - {None}
         for victim in self.victims:
             victim.kill()
 
@@ -222,11 +277,18 @@ class Services(SpreadTest, ConsoleSetUp):
         self.everywhere(self.group_lags, [(None, lags)] * 2)
         self.everywhere(self.held_back, [(None, dict(enumerate(holds)))] * 2)
         self.eventually(self.group_metrics, [[sum(filter(None, lags))], [lags.count(None)]])
+        self.eventually(self.queue_metrics, [[sum(filter(None, ends))], [ends.count(None)]])
+        self.everywhere(self.marks, {False})
+        for text in f"'mailer': at least {sum(filter(None, ends))} jobs are dead", f"is at least {sum(filter(None, lags))} records behind":
+            self.eventually(lambda text=text: any(text in one["text"] for one in self.api("status")["problems"]), True)
         self.eventually(lambda: f"records      at least {sum(filter(None, ends))}" in self.ok("topic", "describe", "t").lines(), True)
-        self.eventually(lambda: "error" in self.told("topic", "list", "t")[0], True)
+        self.check_partial_lists(ends, doomed)
         self.eventually(lambda: self.api("status")["topics_with_unknown_rate"] > 0, True)
-        self.assertNotEqual(self.run_cli("group", "list").status, 0)
+        for words in ("group", "list"), ("kv", "list", "prices"), ("queue", "peek", "mailer", "--count", "500"):
+            self.eventually(lambda words=words: bool(self.refused(*words, "--timeout", "1", says=["`sluice cluster status`"])), True)
         self.assertNotEqual(self.run_cli("backup", str(self.scratch / "partial"), "t", "--timeout", "1").status, 0)
+        self.eventually(self.partitions_of_posts, served)
 
         self.victims[0].start()
+        self.eventually(self.partitions_of_posts, set(PARTITIONS))
         self.everywhere(self.group_lags, [(sum(LAGS), LAGS)] * 2)
