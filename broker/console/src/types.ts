@@ -82,6 +82,7 @@ export interface TopicSums {
 }
 
 export interface Topics extends List<TopicSums & { partitions: number; groups: number }> {
+  groups_complete: boolean;
   disk?: Disk & { growth_bytes_per_day: number; watched_ms: number; full_ms: number | null };
 }
 
@@ -107,6 +108,7 @@ export interface Topic extends TopicSums {
   partitions: { partition: number; leader: number | null; start: number | null; end: number | null; bytes: number | null; newest_ms: number | null }[];
   may_read: boolean;
   groups: GroupSums[];
+  groups_complete: boolean;
   queues: { name: string; worker_count: number; ready: number | null; dead: number | null }[];
   settings: Record<string, TopicSetting> | null;
 }

@@ -110,11 +110,19 @@ struct GroupFigures {
   bool has_all_ends() const;
 };
 
+/// A topic with damaged files in one replica of a Raft group.
+struct DamagedTopic {
+  std::string name;
+  NodeId node;
+  bool lacks_sound_replica = false;  ///< each voter of that Raft group has some damage
+};
+
 struct Figures {
   std::int64_t time_ms = 0;
   SteadyTime taken{0};
   std::vector<TopicFigures> topics;  ///< by name
   std::vector<PartitionFigures> partitions;
+  std::vector<DamagedTopic> damaged;
   std::vector<GroupFigures> groups;  ///< by id
   bool has_all_groups = true;
   bool has_all_causes = true;        ///< false: transactions are missing, or it is unknown whether a position is stuck

@@ -21,7 +21,8 @@ std::optional<Problem> problem_of_group(const GroupFigures& group, std::int64_t 
   using enum Problem::Severity;
   const auto cause = group.facts.muted ? std::nullopt : cause_of_lag(group, now_ms);
   if (!cause) return std::nullopt;
-  const std::string behind = fmt::format("is {} behind", phrase::count(group.lag(), "record"));
+  const std::string behind =
+      fmt::format("is {}{} behind", group.has_all_ends() ? "" : "at least ", phrase::count(group.lag(), "record"));
   const auto problem = [&](const char* code, Problem::Severity severity, const std::string& text,
                            const std::string& advice) {
     return Problem{code,

@@ -134,8 +134,8 @@ struct Finder {
     if (std::ranges::count(health.faults, "all_replicas_damaged", &ClusterHealth::Fault::code) > 0)
       add(Severity::error, "all_replicas_damaged",
           "all replicas of a Raft group are damaged: some records are not served",
-          "the logs of the damaged nodes name the topic; `sluice topic trim TOPIC --damaged --dry-run` lists the lost "
-          "records");
+          "`sluice topic trim TOPIC --damaged --dry-run` lists the lost records; the logs of the damaged nodes name "
+          "each topic and file");
     if (node.faults.clock_ahead.count() != 0)
       add(Severity::warning, "clock_wrong", "the clock is a minute or more from those of the other nodes",
           "look at the time service (`timedatectl`); `sluice cluster status` shows the difference");

@@ -95,6 +95,7 @@ struct ProblemList {
       if (!known.of_cluster) problem.node = id;
       if (!known.of_cluster && figures.nodes.size() + figures.missing.size() > 1)
         problem.text = fmt::format("node {}: {}", id.value, problem.text);
+      if (problem.code == "all_replicas_damaged" || problem.code == "partitions_stopped") name_damaged_topics(problem);
       found.push_back(std::move(problem));
     }
   }
@@ -118,6 +119,19 @@ struct ProblemList {
                     [](const Problem& one) { return one.code == "replicas_behind" || one.code == "link_broken"; });
     // A node that hangs can't tell whether the others answer.
     if (!is_silent) silent_nodes();
+  }
+
+  void name_damaged_topics(Problem& problem) const {
+    constexpr std::size_t kMostNamed = 5;
+    std::set<std::string_view> names;
+    for (const DamagedTopic& topic : figures.damaged)
+      if ((problem.node ? topic.node == *problem.node : topic.lacks_sound_replica) && may_see_topic(rights, topic.name))
+        names.insert(topic.name);
+    if (names.empty()) return;
+    const auto end = std::next(names.begin(), static_cast<std::ptrdiff_t>(std::min(names.size(), kMostNamed)));
+    problem.text += fmt::format(". The damage is in the {} '{}'", names.size() == 1 ? "topic" : "topics",
+                                fmt::join(names.begin(), end, "', '"));
+    if (end != names.end()) problem.text += fmt::format(" and {} more", names.size() - kMostNamed);
   }
 
   void limit_services() {

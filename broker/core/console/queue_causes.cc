@@ -38,6 +38,10 @@ struct QueueCauseList {
                        rest);
   }
 
+  /// These two mark a sum that lacks a partition. The first one begins a sentence.
+  std::string sum_is(std::uint64_t count) const { return (jobs.is_whole() ? "" : "At least ") + jobs_are(count); }
+  std::string sum_text(const std::string& amount) const { return (jobs.is_whole() ? "" : "at least ") + amount; }
+
   void add(QueueCause cause) {
     const auto place = cause.is_warning ? std::ranges::find(found, false, &QueueCause::is_warning) : found.end();
     found.insert(place, std::move(cause));
@@ -76,7 +80,7 @@ struct QueueCauseList {
          is_new,
          fmt::format(
              "{} lost, because retention or a trim deleted the records first. The latest loss was {} ago, at {}.",
-             jobs_are(jobs.lost_total), phrase::duration(jobs.last_lost->age_ms), jobs.last_lost->id),
+             sum_is(jobs.lost_total), phrase::duration(jobs.last_lost->age_ms), jobs.last_lost->id),
          "Publish these jobs again, unless they were meant to expire. " +
              (queue.rules.keep ? "Raise the topic's retention.bytes or add workers, and trim only finished jobs."
                                : command("set", "keep=true") + " makes retention.ms wait for unread jobs."),
@@ -89,7 +93,7 @@ struct QueueCauseList {
     if (jobs.unattended > 0)
       add({"no_workers",
            true,
-           fmt::format("{} ready, and no worker {}. The oldest has waited for {}.", jobs_are(jobs.unattended),
+           fmt::format("{} ready, and no worker {}. The oldest has waited for {}.", sum_is(jobs.unattended),
                        queue.workers == 0 ? "is there" : "takes those in " + jobs.without_worker,
                        phrase::duration(jobs.oldest_unattended_ms)),
            fmt::format("Start a worker, or look at its log. {} is for a queue that nobody needs.", command("delete")),
@@ -97,8 +101,8 @@ struct QueueCauseList {
            jobs.oldest_unattended_ms >= kLongUnattendedMs});
     else if (jobs.ready > 0 && jobs.oldest_ready_ms >= kNoticeableMs && !has("limit") && !has("unreadable"))
       add({"workers_busy", false,
-           fmt::format("{} ready, and the oldest has waited for {}. {} running at {}.", jobs_are(jobs.ready),
-                       phrase::duration(jobs.oldest_ready_ms), jobs_are(jobs.running),
+           fmt::format("{} ready, and the oldest has waited for {}. {} running at {}.", sum_is(jobs.ready),
+                       phrase::duration(jobs.oldest_ready_ms), sum_is(jobs.running),
                        phrase::count(queue.workers, "worker")),
            jobs.running > 0 ? "Start more workers, or let each run more jobs at once."
                             : "Look at the workers' logs if they take no jobs."});
@@ -155,7 +159,7 @@ struct QueueCauseList {
                        jobs.at_running_limit),
            command("set", "running=NUMBER") + " raises the limit."});
     else if (jobs.blocker)
-      add({"blocked", false, fmt::format("{} blocked by per_key. {}", jobs_are(jobs.blocked), blocker_text()),
+      add({"blocked", false, fmt::format("{} blocked by per_key. {}", sum_is(jobs.blocked), blocker_text()),
            blocker_advice(), jobs.blocker->id});
   }
 
@@ -179,7 +183,7 @@ struct QueueCauseList {
   void deaths() {
     if (jobs.dead == 0) return;
     const auto& job = jobs.last_dead;
-    std::string text = jobs_are(jobs.dead) + " dead.";
+    std::string text = sum_is(jobs.dead) + " dead.";
     if (job)
       text += fmt::format(
           " Job {} died last, {} ago and {}{}.", job->id, phrase::duration(job->age_ms),
@@ -214,11 +218,11 @@ struct QueueCauseList {
     if (jobs.ready > 0) return;
     if (jobs.unstable > 0)
       add({"transaction", false,
-           fmt::format("An open transaction holds back {}.", phrase::count(jobs.unstable, "record")),
+           fmt::format("An open transaction holds back {}.", sum_text(phrase::count(jobs.unstable, "record"))),
            "The queue reads on when it ends. `sluice transaction list` shows the open ones."});
     if (jobs.next_due_in_ms && jobs.running == 0)
       add({"waiting", false,
-           fmt::format("{} waiting for a retry or a due time. The next is due in {}.", jobs_are(jobs.waiting),
+           fmt::format("{} waiting for a retry or a due time. The next is due in {}.", sum_is(jobs.waiting),
                        phrase::duration(rounded_wait(*jobs.next_due_in_ms))),
            fmt::format("They become ready by themselves. {} shows them, and {} runs one now.",
                        command("peek", "--waiting"), command("redrive", "--waiting --job ID"))});
@@ -228,7 +232,7 @@ struct QueueCauseList {
     if (jobs.held_bytes == 0) return;
     add({"retention",
          true,
-         fmt::format("Unfinished jobs keep {} that retention would delete.", size_text(jobs.held_bytes)),
+         fmt::format("Unfinished jobs keep {} that retention would delete.", sum_text(size_text(jobs.held_bytes))),
          fmt::format("Let workers finish them, or drop them with {}. The topic's retention.bytes limits the space.",
                      command("purge")),
          {},

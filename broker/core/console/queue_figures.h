@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "broker/core/access/access.h"
@@ -67,8 +68,10 @@ struct QueueFigures {
   QueueRules rules = {};
   std::vector<Topic> topics = {};  ///< by name
   std::size_t workers = 0;
-  /// This node leads its first partition. So one node reports its metrics, and a failover does not disturb the counters.
+  /// This node leads `first_answered`. So one node reports its metrics, and a failover does not disturb the counters.
+  /// All nodes report a queue of which no partition has answered.
   bool is_reported_here = false;
+  std::optional<std::pair<std::ptrdiff_t, std::int32_t>> first_answered = {};  ///< a place in `topics`, and a partition
 
   static QueueFigures of(const DescribedQueue& described);
   const JobSums* in_topic(std::string_view topic) const;

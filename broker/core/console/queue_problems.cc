@@ -50,9 +50,9 @@ void name_queue_on_disk(const Figures& figures, const Access& rights, Problem& p
     most = std::move(jobs);
   }
   if (largest == nullptr) return;
-  problem.text += fmt::format(". The queue '{}' {} {} for its jobs", phrase::shortened(largest->name),
+  problem.text += fmt::format(". The queue '{}' {} {}{} for its jobs", phrase::shortened(largest->name),
                               most.held_bytes > 0 ? "delays retention, and keeps" : "keeps",
-                              size_text(most.held_bytes + most.spool_bytes));
+                              most.is_whole() ? "" : "at least ", size_text(most.held_bytes + most.spool_bytes));
   problem.advice += ". The queue frees its space when workers finish the jobs, or after `sluice queue purge`";
 }
 

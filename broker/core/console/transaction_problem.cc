@@ -2,6 +2,8 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
+
 #include "broker/core/console/phrases.h"
 
 namespace sluice::broker {
@@ -23,8 +25,10 @@ std::optional<Problem> problem_of_transactions(const Figures& figures, const Acc
     if (oldest == nullptr || one->age_ms > oldest->age_ms) oldest = one.get();
   }
   if (oldest == nullptr) return std::nullopt;
-  std::string text = fmt::format("{}, holds back {}", transaction_text(oldest->seen_by(rights)),
-                                 phrase::count(oldest->held_back, "record"));
+  // The transaction may be open in any partition that has not answered.
+  const bool is_whole = std::ranges::all_of(figures.topics, &TopicFigures::known);
+  std::string text = fmt::format("{}, holds back {}{}", transaction_text(oldest->seen_by(rights)),
+                                 is_whole ? "" : "at least ", phrase::count(oldest->held_back, "record"));
   if (stuck > 1) text += fmt::format(". It is the oldest of {}", phrase::count(stuck, "such transaction"));
   return Problem{"transaction_stuck",
                  Problem::Severity::warning,

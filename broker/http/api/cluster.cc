@@ -37,6 +37,7 @@ void add_totals(const Figures& figures, JsonText& into) {
   into.add({{"topics", totals.topics},
             {"partitions", totals.partitions},
             {"groups", figures.groups.size()},
+            {"groups_complete", figures.has_all_groups},
             {"lag", figures.has_all_groups ? JsonText(lag) : JsonText()},
             {"groups_with_unknown_lag", std::ranges::count(figures.groups, false, &GroupFigures::has_known_lag)},
             {"topics_with_unknown_rate", totals.without_rates},
@@ -154,7 +155,11 @@ void get_status(const ApiCallPtr& call) {
                                       {"node", call->broker.self().value},
                                       {"environment", call->broker.rows().environment()},
                                       {"problems", JsonText::list(problems, problem_json)}});
-    if (complete) add_totals(*figures, json);
+    if (complete) {
+      const ProblemGaps gaps = gaps_of(*figures, problems);
+      json.add("problems_complete", !gaps.is_partial && gaps.nodes.empty());
+      add_totals(*figures, json);
+    }
     call->reply(json);
   });
 }

@@ -23,7 +23,7 @@ JsonText topic_json(const TopicFigures& topic) {
                            {"internal", topic.internal},
                            {"records", sum(topic.records)},
                            {"bytes", sum(topic.bytes)},
-                           {"newest_ms", JsonText::known(topic.newest_ms)},
+                           {"newest_ms", JsonText::known(topic.known ? topic.newest_ms : -1)},
                            {"records_per_second", rate(topic.records_a_second)},
                            {"bytes_per_second", rate(topic.bytes_a_second)},
                            {"growth_bytes_per_day", std::round(topic.growth_a_second * 86'400)}});
@@ -102,6 +102,7 @@ void reply_with_topic(const ApiCallPtr& call, const std::string& name, bool fres
                                        {"compacted", topic->settings.compacts()},
                                        {"may_read", call->rights().allows({Resource::topic, Operation::read}, name)},
                                        {"groups", readers_json(*call, *figures, name)},
+                                       {"groups_complete", figures->has_all_groups},
                                        {"queues", topic_queues_json(*call, *figures, name)},
                                        {"settings", topic_settings_json(*call, *topic)}}));
   });
@@ -135,6 +136,7 @@ void get_topics(const ApiCallPtr& call) {
       return topic_json(sums).add(
           {{"partitions", topic.partitions.size()}, {"groups", sums.groups}, {"compacted", topic.settings.compacts()}});
     });
+    json.add("groups_complete", figures->has_all_groups);
     if (const Totals totals = totals_of(*figures); may_see_cluster(rights) && totals.fullest != nullptr) {
       const auto left = totals.until_full();
       json.add("disk", JsonText::object({{"free_bytes", totals.fullest->disk_free_bytes()},

@@ -1,13 +1,17 @@
-// The metrics of work queues. The leader of a queue's first partition reports the whole queue.
+// The metrics of work queues. The leader of a queue's first served partition reports the whole queue.
 #include "broker/http/families/family.h"
 
 namespace sluice::broker::metrics {
 namespace {
 
+/// Zeros would tell an autoscaler that the queue is empty.
+bool is_unanswered(const ReportedQueue& queue) { return queue.jobs.answered == 0 && !queue.jobs.is_whole(); }
+
 MetricFamily queue_jobs(const FamilySource& source) {
   MetricFamily family{
       "sluice_queue_jobs", "Jobs of the 1,000 largest queues. The ready ones include unread records.", kGauge, {}};
   for (const ReportedQueue& queue : source.node.queues) {
+    if (is_unanswered(queue)) continue;
     const auto state = [&](const char* name, std::uint64_t count) {
       add_sample(family, {{"queue", queue.name}, {"state", name}}, static_cast<double>(count));
     };
@@ -24,6 +28,7 @@ MetricFamily queue_oldest(const FamilySource& source) {
   MetricFamily family{
       "sluice_queue_oldest_seconds", "Longest time that a job has been ready, running or dead.", kGauge, {}};
   for (const ReportedQueue& queue : source.node.queues) {
+    if (is_unanswered(queue)) continue;
     const auto state = [&](const char* name, std::int64_t age_ms) {
       add_sample(family, {{"queue", queue.name}, {"state", name}}, static_cast<double>(age_ms) / 1000);
     };
@@ -37,14 +42,14 @@ MetricFamily queue_oldest(const FamilySource& source) {
 MetricFamily queue_workers(const FamilySource& source) {
   MetricFamily family{"sluice_queue_workers", "Workers of a queue, including Kafka's members.", kGauge, {}};
   for (const ReportedQueue& queue : source.node.queues)
-    add_sample(family, {{"queue", queue.name}}, static_cast<double>(queue.workers));
+    if (!is_unanswered(queue)) add_sample(family, {{"queue", queue.name}}, static_cast<double>(queue.workers));
   return family;
 }
 
 MetricFamily queue_held_bytes(const FamilySource& source) {
   MetricFamily family{"sluice_queue_held_bytes", "Records that retention would delete without the queue.", kGauge, {}};
   for (const ReportedQueue& queue : source.node.queues)
-    add_sample(family, {{"queue", queue.name}}, static_cast<double>(queue.jobs.held_bytes));
+    if (!is_unanswered(queue)) add_sample(family, {{"queue", queue.name}}, static_cast<double>(queue.jobs.held_bytes));
   return family;
 }
 
@@ -67,10 +72,20 @@ MetricFamily queue_outcomes(const FamilySource& source) {
   return family;
 }
 
+MetricFamily queue_unknown_partitions(const FamilySource& source) {
+  MetricFamily family{
+      "sluice_queue_unknown_partitions", "Partitions that the other metrics of a queue leave out.", kGauge, {}};
+  for (const ReportedQueue& queue : source.node.queues)
+    if (!queue.jobs.is_whole())
+      add_sample(family, {{"queue", queue.name}}, static_cast<double>(queue.jobs.partitions - queue.jobs.answered));
+  return family;
+}
+
 }  // namespace
 
 void list_queue_families(Families& all) {
-  all.insert(all.end(), {queue_jobs, queue_oldest, queue_workers, queue_held_bytes, queue_outcomes});
+  all.insert(all.end(),
+             {queue_jobs, queue_oldest, queue_workers, queue_held_bytes, queue_outcomes, queue_unknown_partitions});
 }
 
 }  // namespace sluice::broker::metrics

@@ -102,6 +102,15 @@ pb::ConsoleAnswer history_answer(const GroupDescription& group) {
   return answer;
 }
 
+pb::ConsoleAnswer damaged_topics_answer(const Replica* replica) {
+  pb::ConsoleAnswer answer;
+  if (replica == nullptr) return answer;
+  TopicId topic;
+  for (const PartitionId& id : replica->damaged_partitions())
+    if (std::exchange(topic, id.topic) != id.topic) answer.add_damaged_topics(store_topic_id(topic));
+  return answer;
+}
+
 void describe_access(AccessReport report, pb::NodeFigures& into) {
   report.denials.resize(std::min(report.denials.size(), kMostOfAList));
   report.clients.resize(std::min(report.clients.size(), kMostOfAList));
@@ -137,6 +146,11 @@ void ask_leader_of(ServiceContext& context, RaftGroupId group, pb::ConsoleQuesti
 
 void ask_node(ServiceContext& context, NodeId node, pb::ConsoleQuestion question, Millis limit, ConsoleAnswered done) {
   ask_from(context, kControllerGroup, node, std::move(question), limit, std::move(done));
+}
+
+void ask_replica(ServiceContext& context, NodeId node, RaftGroupId group, pb::ConsoleQuestion question, Millis limit,
+                 ConsoleAnswered done) {
+  ask_from(context, group, node, std::move(question), limit, std::move(done));
 }
 
 Result<void> outcome_of(const pb::ConsoleAnswer& answer) {
@@ -189,6 +203,8 @@ void ConsoleAnswers::answer(const pb::ConsoleQuestion& question, ConsoleAnswered
   if (const auto topic = load_topic_id(question.clients_of())) return list_clients(*topic, std::move(done));
   if (question.has_memory_of()) return done(memory_figures(RaftGroupId(question.memory_of())));
   if (question.has_queues_of()) return done(led_queues_answer(context_, RaftGroupId(question.queues_of())));
+  if (question.has_damage_of())
+    return done(damaged_topics_answer(context_.shard->replica(RaftGroupId(question.damage_of()))));
   if (question.has_history_of())
     return context_.service<GroupService>().describe(
         nullptr, {question.history_of()},

@@ -16,6 +16,9 @@ using AskListeners = UniqueFunction<void(const pb::ConsoleQuestion&, ConsoleAnsw
 void ask_leader_of(ServiceContext& context, RaftGroupId group, pb::ConsoleQuestion question, Millis limit,
                    ConsoleAnswered done);
 void ask_node(ServiceContext& context, NodeId node, pb::ConsoleQuestion question, Millis limit, ConsoleAnswered done);
+/// The shard of the group answers on that node.
+void ask_replica(ServiceContext& context, NodeId node, RaftGroupId group, pb::ConsoleQuestion question, Millis limit,
+                 ConsoleAnswered done);
 Result<void> outcome_of(const pb::ConsoleAnswer& answer);
 
 class ConsoleAnswers {

@@ -19,6 +19,7 @@ std::set<RaftGroupId> list_queues(const ServiceContext& context, Figures& into) 
       queue.topics.push_back({topic->name, {.partitions = static_cast<std::uint32_t>(topic->partitions.size())}});
       for (const PartitionPlacement& partition : topic->partitions) groups.insert(partition.group);
     }
+    queue.is_reported_here = !queue.topics.empty();
   }
   return groups;
 }
@@ -51,8 +52,11 @@ void add_led_queues(const ServiceContext& context, const pb::ConsoleAnswer& answ
     if (topic == queue->topics.end() || topic->name != named->name) continue;
     if (static_cast<std::uint32_t>(one.partition()) >= topic->jobs.partitions) continue;
     topic->jobs.add(JobSums::of_partition(topic->name, one, runners[one.longest_running().worker()]));
-    if (topic == queue->topics.begin() && one.partition() == 0)
+    const std::pair place(topic - queue->topics.begin(), one.partition());
+    if (place <= queue->first_answered.value_or(place)) {
+      queue->first_answered = place;
       queue->is_reported_here = NodeId(answer.leader()) == context.options.node;
+    }
     by_id[one.id()] = &*queue;
   }
   for (const pb::LedWorker& worker : led.workers())

@@ -134,6 +134,7 @@ void Survey::begin_round() {
   ask_logs(round);
   ask_leaders(round);
   ask_nodes(round);
+  ask_damage(round);
   ask_transactions(round);
   ask_queues(round);
 }
@@ -214,6 +215,30 @@ void Survey::ask_nodes(const RoundPtr& round) {
     if (!told.error) into.balance = told.report;
   };
   context_.service<ShardServices>().nodes().describe_balance(nullptr, part_of(round, take));
+}
+
+/// The view knows only the damaged Raft groups. A sound cluster sends no message for this.
+void Survey::ask_damage(const RoundPtr& round) {
+  const ClusterView& view = context_.view;
+  for (const auto& [node, row] : view.node_rows()) {
+    if (row.state == NodeState::removed) continue;
+    std::set<RaftGroupId> groups = view.faults(node).damaged;
+    // The view of a single node has no faults.
+    if (view.member_count() <= 1)
+      for (const auto& [group, leadership] : view.groups()) groups.insert(group);
+    for (const RaftGroupId group : groups) {
+      const auto has_damage = [&](NodeId voter) { return view.faults(voter).damaged.contains(group); };
+      const bool everywhere = std::ranges::all_of(view.replicas(group, context_.options.node).voters, has_damage);
+      const auto take = [this, node, everywhere](Figures& into, const pb::ConsoleAnswer& answer) {
+        for (const auto& id : answer.damaged_topics())
+          if (const TopicInfo* const topic = context_.view.find(load_topic_id(id).value_or(TopicId())))
+            into.damaged.push_back({topic->name, node, everywhere});
+      };
+      pb::ConsoleQuestion question;
+      question.set_damage_of(group.value);
+      ask_replica(context_, node, group, std::move(question), kRoundLimit, part_of(round, take));
+    }
+  }
 }
 
 /// Readers always wait for some young transaction, so these explain nothing.

@@ -47,6 +47,7 @@ class Survey {
   void ask_logs(const RoundPtr& round);
   void ask_leaders(const RoundPtr& round);
   void ask_nodes(const RoundPtr& round);
+  void ask_damage(const RoundPtr& round);
   void ask_transactions(const RoundPtr& round);
   void ask_queues(const RoundPtr& round);
   /// Returns the callback for one more part of the round.

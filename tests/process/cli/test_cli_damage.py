@@ -44,6 +44,7 @@ class Damage(CliTest):
         self.refused(*trim, "--before", "1", status=2, says=["--partition"])
         problem = self.damage()
         self.assertIn("--damaged", problem["advice"])
+        wait_until(lambda: self.problems()["partitions_stopped"]["text"].endswith("the topic 't'"), "the problem names the topic")
         self.assertEqual(self.ok(*trim, "--dry-run").lines()[1].split(), ["0", "1", "1", "1"])
         self.refused(*trim, says=["--yes"])
         self.assertNotIn("transactions", self.needs())

@@ -71,6 +71,9 @@ class Damage(NodesTest):
                              "all groups are led")
         self.assertEqual(shown.status, NOT_SERVED)
         self.assertIn(b"Node 2 has damaged files", shown.out)
+        wait_until(lambda: sorted(one["code"] for one in self.run_cli("status", "--output", "json").json().get("problems", [])
+                                  if one["text"].endswith("the topic 't'")) == ["all_replicas_damaged"] + ["partitions_stopped"] * 3,
+                   "the problems name the topic")
 
         trim = ("topic", "trim", "t", "--damaged")
         for node in nodes:

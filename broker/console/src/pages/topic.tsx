@@ -105,6 +105,7 @@ function Activity({ topic }: { topic: Topic }) {
         { series: "bytes_in", title: "Bytes in, a second", format: size, present: topic.bytes_per_second },
       ]} />
       <Clients topic={topic.name} />
+      {!topic.groups_complete && <Notice kind="warning">Groups may be missing, because a coordinator does not answer.</Notice>}
       {topic.groups.length > 0 && (
         <section>
           <h2>Groups</h2>

@@ -39,6 +39,7 @@ export function TopicsPage() {
   const sort = parameter("sort") ?? "name";
   const { data: topics, error } = usePoll<Topics>("topics", { ...listParameters(), sort });
   const command = "sluice topic list" + (["size", "records", "age"].includes(sort) ? " --sort " + sort : "");
+  const atLeast = topics?.groups_complete ? "" : "at least ";
   const actions = <><Filter label="Filter by name" /><Opens label="Create a topic">{(close) => <CreateTopic onClose={close} />}</Opens></>;
   return (
     <Page title="Topics" command={command} error={error} actions={actions}>
@@ -55,7 +56,7 @@ export function TopicsPage() {
               { name: "Records/s", sort: "rate", figure: true, cell: (topic) => decimal(topic.records_per_second) },
               { name: "Newest record", sort: "age", figure: true, cell: (topic) => ago(topic.newest_ms) },
               { name: "Partitions", figure: true, cell: (topic) => number(topic.partitions) },
-              { name: "Groups", figure: true, cell: ({ name, groups }) => <a href={href("topic", { name, tab: "activity" })} aria-label={`${count(groups, "group")} and the clients of ${name}`}>{number(groups)}</a> },
+              { name: "Groups", figure: true, cell: ({ name, groups }) => <a href={href("topic", { name, tab: "activity" })} aria-label={`${atLeast}${count(groups, "group")} and the clients of ${name}`}>{atLeast}{number(groups)}</a> },
             ]} />
           )}
           <Pager total={topics.total} />
