@@ -401,7 +401,9 @@ void Cluster::take_layout(const native::pb::LayoutReply& reply, std::uint64_t lo
         known->most_batch = std::strtoull(setting.value().c_str(), nullptr, 10);
     if (known->partitions.size() < static_cast<std::size_t>(told.partitions_size()))
       known->partitions.resize(static_cast<std::size_t>(told.partitions_size()));
+    known->unserved.clear();
     for (int i = 0; i < told.partitions_size(); ++i) {
+      if (told.partitions(i).leader_node() == 0) known->unserved.push_back(i);
       auto& partition = known->partitions[static_cast<std::size_t>(i)];
       if (LeaderEpoch(told.partitions(i).leader_epoch()) < partition.epoch) continue;
       partition = {NodeId(told.partitions(i).leader_node()), LeaderEpoch(told.partitions(i).leader_epoch())};

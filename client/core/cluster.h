@@ -3,7 +3,7 @@
 //
 // Invariants: a broker has at most one connection or one attempt. A caller that waits for a connection gets an answer
 // by its deadline. A topic never loses partitions while it has the same id. An answer with an older leader epoch
-// changes nothing. All connections in use have one cluster id.
+// changes no leader. All connections in use have one cluster id.
 // Thread safety: the loop's thread. Owner: Core.
 #pragma once
 
@@ -27,6 +27,8 @@ struct TopicLayout {
     LeaderEpoch epoch{-1};
   };
   std::vector<Partition> partitions;
+  /// The partitions for which the last answer has named no leader, in order. `partitions` keeps their last leaders.
+  std::vector<std::int32_t> unserved;
 };
 
 /// A node's answer that a topic is not there, or cannot be.

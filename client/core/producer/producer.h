@@ -82,16 +82,17 @@ struct Producer::Impl final : ClusterObserver, std::enable_shared_from_this<Prod
     std::size_t most_batch = SIZE_MAX;                   ///< lock: that it takes
     std::int32_t count = 0;                              ///< lock: partitions that it has; 0 while that is not known
     std::deque<std::unique_ptr<Unplaced>> unplaced;      ///< lock; for partitions that are not known
+    std::vector<std::int32_t> unserved;                  ///< lock: as in TopicLayout
     std::int32_t sticky = -1;                            ///< lock: where messages without a key go now
     std::uint32_t begun = 0;                             ///< lock: batches that were begun there since then
     std::uint64_t look = 0;     ///< the first look after the topic was found missing; 0: it is there
     std::optional<Error> gone;  ///< why it is missing, as that look or a later one found
     /// Whether it is known to have the partition that a message names; -1 is any.
     bool has(std::int32_t partition) const { return count != 0 && partition < count; }
-    void move_on() {
-      sticky = (sticky + 1) % count;
-      begun = 0;
-    }
+    /// Whether `sticky` has no leader, while another partition has one.
+    bool is_stuck() const;
+    /// Takes the next partition for messages without a key. Batches stay where they are, so none is appended twice.
+    void move_on();
   };
 
   enum class Then : std::uint8_t { go_on, never_block, wait };  ///< what the caller does next, or must not

@@ -1,6 +1,8 @@
 // The producer's choice of a partition, and the messages that wait until a topic's partitions are known (producer.h).
 #include <fmt/core.h>
 
+#include <algorithm>
+
 #include "client/core/producer/producer.h"
 
 namespace sluice {
@@ -55,6 +57,19 @@ void Producer::Impl::adopt(Topic& topic, const TopicLayout& layout) {
   // processes with few messages do not all use the same one.
   if (partitions != 0 && (topic.sticky < 0 || topic.sticky >= topic.count))
     topic.sticky = static_cast<std::int32_t>(core_->runtime->random().below(partitions));
+  topic.unserved = layout.unserved;
+  if (topic.is_stuck()) topic.move_on();
+}
+
+bool Producer::Impl::Topic::is_stuck() const {
+  return std::ssize(unserved) < count && std::ranges::binary_search(unserved, sticky);
+}
+
+void Producer::Impl::Topic::move_on() {
+  do {
+    sticky = (sticky + 1) % count;
+  } while (is_stuck());
+  begun = 0;
 }
 
 /// Fails messages for a topic that does not exist. Messages that came after the node was asked stay, because the topic
