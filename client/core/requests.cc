@@ -4,6 +4,7 @@
 #include <fmt/core.h>
 
 #include "client/core/no_handle.h"
+#include "client/core/service_call.h"
 #include "protocol/base/utf8.h"
 
 namespace sluice {
@@ -16,7 +17,6 @@ namespace {
 
 constexpr Nanos kOtherNodesWithin = std::chrono::seconds(1);
 constexpr Nanos kOfferAgain = std::chrono::milliseconds(200);
-constexpr Nanos kLeastAskPause = std::chrono::milliseconds(20), kMostAskPause = std::chrono::milliseconds(250);
 constexpr std::int32_t kNotAnswered = 500, kOverloaded = 503;
 /// Nodes send new requests in place of those that timed out. So many of these may wait for a handler that hangs.
 constexpr std::uint64_t kMostLateRequests = 1'024;
@@ -39,32 +39,6 @@ void fill_headers(Message& into, const std::vector<OwnedHeader>& headers) {
 
 }  // namespace
 
-/// Sends the request; again, while nobody serves its subject and those who did may still be on their way back.
-void ask_service(const std::shared_ptr<Core>& core, const std::shared_ptr<pb::Request>& question,
-                 const SharedBytes& body, SteadyTime deadline, Nanos pause, UniqueFunction<void(Result<Frame>)> done) {
-  core->cluster.connect(
-      NodeId(0), deadline,
-      [core, question, body, deadline, pause, done = std::move(done)](Result<ConnectionPtr> connection) mutable {
-        if (!connection) return done(connection.error());
-        if (!question->versions().empty() && ((*connection)->welcome().features() & native::kFeatureDiscovery) == 0)
-          return done(too_old_for(native::kFeatureDiscovery));
-        const auto left = std::chrono::duration_cast<Millis>(deadline - core->runtime->clock().steady());
-        question->set_timeout_ms(static_cast<std::uint32_t>(std::clamp<std::int64_t>(left.count(), 1, 3'600'000)));
-        (*connection)
-            ->ask(FrameKind::request, *question, std::span(&body, 1), deadline,
-                  [core, question, body, deadline, pause, done = std::move(done)](Result<Frame> answer) mutable {
-                    const bool again = !answer && answer.error().code == ErrorCode::no_responders &&
-                                       core->cluster.services_may_return() &&
-                                       core->runtime->clock().steady() + pause < deadline;
-                    if (!again) return done(std::move(answer));
-                    core->runtime->clock().call_after(pause, [core, question, body, deadline, pause,
-                                                              done = std::move(done)]() mutable {
-                      ask_service(core, question, body, deadline, std::min(2 * pause, kMostAskPause), std::move(done));
-                    });
-                  });
-      });
-}
-
 Pending<Reply> send_request(const std::shared_ptr<Core>& core, Request request, std::chrono::milliseconds timeout) {
   auto pending = core->pending<Reply>();
   auto question = std::make_shared<pb::Request>();
@@ -73,23 +47,23 @@ Pending<Reply> send_request(const std::shared_ptr<Core>& core, Request request, 
   question->set_key(std::move(request.key));
   fill_headers(*question, request.headers);
   std::vector<std::byte> bytes(as_bytes(request.body).begin(), as_bytes(request.body).end());
-  core->runtime->queue([core, question, body = SharedBytes::take(std::move(bytes)), timeout,
-                        done = pending.finisher()] {
-    ask_service(core, question, body, core->deadline(timeout), kLeastAskPause, [done, question](Result<Frame> answer) {
-      if (!answer && answer.error().code == ErrorCode::timed_out)
-        return done(make_error(ErrorCode::timed_out,
-                               fmt::format("no answer of who serves '{}' in time", question->subject()), true));
-      if (!answer) return done(answer.error());
-      pb::Response response;
-      if (auto parsed = parse_header(*answer, response); !parsed) return done(to_public(parsed.error()));
-      if (response.has_error()) {
-        Error error = make_error(ErrorCode::service_error, response.error().message());
-        error.service_code = response.error().code();
-        return done(std::move(error));
-      }
-      done(Reply{std::string(as_text(answer->payload)), to_headers(response.headers())});
-    });
-  });
+  core->runtime->queue(
+      [core, question, body = SharedBytes::take(std::move(bytes)), timeout, done = pending.finisher()] {
+        ask_service(core, question, body, core->deadline(timeout), [done, question](Result<Frame> answer) {
+          if (!answer && answer.error().code == ErrorCode::timed_out)
+            return done(make_error(ErrorCode::timed_out,
+                                   fmt::format("no answer of who serves '{}' in time", question->subject()), true));
+          if (!answer) return done(answer.error());
+          pb::Response response;
+          if (auto parsed = parse_header(*answer, response); !parsed) return done(to_public(parsed.error()));
+          if (response.has_error()) {
+            Error error = make_error(ErrorCode::service_error, response.error().message());
+            error.service_code = response.error().code();
+            return done(std::move(error));
+          }
+          done(Reply{std::string(as_text(answer->payload)), to_headers(response.headers())});
+        });
+      });
   const auto runtime = core->runtime;  // a callback may let go of all else
   runtime->work_off();
   return pending;
