@@ -35,6 +35,18 @@ bool may_be_handing_over(const ClusterReport& status) {
          });
 }
 
+/// The others hang up on a removed node a moment before it learns why, and ends. Until then it sees an outage.
+bool may_be_of_removed_node(const ClusterReport& status) {
+  return status.groups_without_leader > 0 && std::ranges::any_of(status.members, [](const ClusterMember& member) {
+           return member.state == "leaving" && member.replicas <= 1;
+         });
+}
+
+/// How long such a status is asked for again before it is believed. The client leaves a node without a controller.
+std::chrono::milliseconds patience_with(const ClusterReport& status) {
+  return std::chrono::milliseconds(may_be_of_removed_node(status) ? 5'000 : may_be_handing_over(status) ? 800 : 0);
+}
+
 int show_cluster(Session& session, const ClusterOptions& given) {
   if (given.balanced && !given.wait)
     return session.misused("--balanced needs --wait", "run `sluice cluster status --wait --balanced`");
@@ -42,15 +54,19 @@ int show_cluster(Session& session, const ClusterOptions& given) {
   const auto client = connect_as_operator(session);
   if (!client) return kFailed;
   ClusterReport last;
-  const auto patient_until = std::chrono::steady_clock::now() + std::chrono::milliseconds(800);
+  const auto began = std::chrono::steady_clock::now();
   const auto is_too_old = [&] { return given.balanced && !last.balance && last.balance_error.empty(); };
   const auto reached = [&](const ClusterReport& status) {
     last = status;
-    if (!given.wait) return !may_be_handing_over(status) || std::chrono::steady_clock::now() >= patient_until;
+    if (!given.wait) return std::chrono::steady_clock::now() - began >= patience_with(status);
     const bool is_balanced = status.balance && status.balance->balanced;
     return is_too_old() || (status.whole && (is_balanced || !given.balanced));
   };
-  if (const int outcome = await_status(session, *client, reached, verdict_of_cluster); outcome != kDone) return outcome;
+  const auto awaited = [&](const ClusterReport& status) -> std::string {
+    if (given.wait || !may_be_of_removed_node(status)) return verdict_of_cluster(status);
+    return "the node that answers may just have been removed; asking again";
+  };
+  if (const int outcome = await_status(session, *client, reached, awaited); outcome != kDone) return outcome;
   if (is_too_old())
     return session.complain("this broker is too old to move replicas", "upgrade it, or leave out --balanced");
   const int printed =

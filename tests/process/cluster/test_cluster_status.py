@@ -40,6 +40,15 @@ class ClusterStatus(ConsoleSetUp, SpreadTest):
         self.assertRegex(self.through(second, "topic", "describe", "old").out, b"replication +3")
         wait_until(lambda: b"paused balancing" in self.run_cli("changes").out, "the pause is a change")
         self.assertRegex(self.through(first, "node", "remove", "1", "--yes").err, "node 1 (is removed|has given its replicas away)")
+
+        def has_left():
+            both = f"127.0.0.1:{first.native_port},127.0.0.1:{second.native_port}"
+            told = self.run_cli("cluster", "status", "--output", "json", "--broker", both).json()
+            if told["nodes"][0]["id"] != 1:
+                return True
+            self.assertLess(told["groups_without_leader"], told["groups"], "the removed node tells of an outage")
+            return False
+        wait_until(has_left, "the status lacks node 1")
         self.assertEqual(groups_on_disk(self.nodes[3]), groups_on_disk(second))
         self.assertEqual(first.end_status(120), REMOVED)
 
