@@ -139,6 +139,8 @@ def scrub(options: argparse.Namespace) -> Pairs:
             bench_nodes.leads(node)
         await_leaders(nodes)
         os.sync()
+        if days:
+            servers.process.wait_until(lambda: all(load.metric(node, "sluice_scrub_bytes_total") for node in nodes), "all scrubbers read", LIMIT_S)
         probe, before = Probe(nodes[0]), scrubbed()
         p99 = steady_p99_us(probe, options.seconds)
         if days and (rate := (scrubbed() - before) / (3 * options.seconds)) < SCRUB_BYTES_PER_S / 2:

@@ -17,7 +17,7 @@ ScaleWorld::ScaleWorld(std::uint64_t seed) : ScaleCluster(seed) {
   acts_ = {any_act(), any_act()};
   if (seed % 10 == 3 || seed % 10 == 6) add_shared_workload(seed % 10 == 6, 1'000ms);
   if (seed % 10 == 9) settings_.level = 1;
-  if (std::ranges::count(acts_, &ScaleWorld::damage_segments, &Act::play) > 0)
+  if (std::ranges::count(acts_, "damaged partitions", &Act::event) > 0)
     settings_.tune_shard = [tune = settings_.tune_shard](ShardOptions& options) {
       if (tune) tune(options);
       options.scrub_period = 2s;
