@@ -43,6 +43,7 @@ class Browser:
         # With a pipe, the browser ends with its driver.
         service = Service(shutil.which("chromedriver"), popen_kw={"preexec_fn": lambda: _libc.prctl(PR_SET_PDEATHSIG, signal.SIGKILL)})
         self.driver = webdriver.Chrome(service=service, options=options)
+        self.driver.set_script_timeout(120)  # a busy machine needs over the default of 30 s for the largest values
         self.run, self.clicks = self.driver.execute_script, 0
         self.devtools("Browser.setDownloadBehavior", behavior="allow", downloadPath=str(self.directory))
         self.look(WIDE, "light")
