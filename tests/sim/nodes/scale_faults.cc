@@ -195,7 +195,10 @@ void ScaleWorld::damage_segments() {
   const std::vector<std::string> files = victim.store().files();
   const auto segment = std::ranges::find_if(
       files, [&](const std::string& path) { return path.starts_with(directory) && path.ends_with(".log"); });
-  if (!ok() || segment == files.end()) return;  // the replica is still on its way
+  const std::string checkpoint = fmt::format("/data/group-{}/checkpoint-", group.value);
+  const auto is_checkpoint = [&](const std::string& path) { return path.starts_with(checkpoint); };
+  // The replica is still on its way. Its next copy replaces these files, so nothing would be repaired.
+  if (!ok() || segment == files.end() || std::ranges::none_of(files, is_checkpoint)) return;
   const std::vector<std::byte> sound = victim.store().read_view(*segment).value();
   if (sound.size() <= kBatchHeaderSize) return;
   const std::uint64_t kind = random_.below(4), place = random_.below(parse_batch_header(sound)->size_bytes);
