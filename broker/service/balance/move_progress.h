@@ -1,5 +1,6 @@
 // Decides whether a new replica comes closer to its leader. Mere activity is not enough: a copy can begin again and
 // again, and a replica can fall ever further behind.
+// Invariant: it follows one replica of one move. Owner: ClusterWatch. Thread safety: the shard's thread.
 #pragma once
 
 #include <cstdint>
