@@ -245,7 +245,11 @@ int Session::print(std::string_view text) const {
                   "look at where it goes");
 }
 
-void Session::note(std::string_view text) const { say(fmt::format("sluice: {}\n", text)); }
+void Session::note(std::string_view text) const {
+  std::string line = fmt::format("sluice: {}\n", text);
+  if (take_note) return take_note(std::move(line));
+  say(line);
+}
 
 void ConnectionNotes::look(Progress& progress) {
   constexpr auto kEvery = std::chrono::milliseconds(200);

@@ -4,6 +4,7 @@
 #include <sluice/client.h>
 
 #include <atomic>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -31,6 +32,8 @@ class Session {
   GlobalOptions options;
   bool administers = false;  ///< connect() uses the admin socket if no broker is named, and waits for a socket
   bool warns = false;        ///< the library's warnings go to stderr
+  /// If it is set, it gets the lines of note() in the place of stderr, on any thread. Set it before connect().
+  std::function<void(std::string)> take_note;
   const Terminal terminal = Terminal::look();
 
   /// Whether the timeout is a valid number of seconds. The other functions require that.
