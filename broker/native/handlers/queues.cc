@@ -160,6 +160,7 @@ void handle_edit_queue(NativeCallPtr call) {
                                                : TopicSettingChange{change.name(), remove, {}});
   for (const std::string& topic : asked->attach()) edit.attach.push_back(topic);
   for (const std::string& topic : asked->detach()) edit.detach.push_back(topic);
+  edit.validate_only = asked->validate_only();
   if (call->offloaded(edit.settings.size() + edit.attach.size() + edit.detach.size())) return;
   const auto convert = [](const EditedQueue& edited) {
     native::pb::QueueEdited answer;

@@ -146,6 +146,7 @@ std::shared_ptr<told::EditQueue> edit_of(std::string queue, const QueueChange& c
   }
   for (const std::string& topic : change.add_topics) question->add_attach(topic);
   for (const std::string& topic : change.remove_topics) question->add_detach(topic);
+  question->set_validate_only(change.validate_only);
   return question;
 }
 
@@ -153,7 +154,7 @@ std::shared_ptr<told::EditQueue> edit_of(std::string queue, const QueueChange& c
 }  // namespace
 
 Pending<std::string> Admin::create_queue(const QueueSpec& spec, Timeout timeout) const {
-  QueueChange change{.add_topics = spec.topics};
+  QueueChange change{.add_topics = spec.topics, .validate_only = spec.validate_only};
   for (const Setting& setting : spec.settings) change.settings.push_back({setting.name, setting.value});
   const auto question = queue_admin::edit_of(spec.name, change);
   question->set_create(true);

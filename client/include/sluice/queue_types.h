@@ -19,12 +19,14 @@ struct QueueSpec {
   std::string name = {};
   std::vector<std::string> topics = {};        ///< names of existing topics; workers can add others
   std::vector<sluice::Setting> settings = {};  ///< such as {"per_key", "1"} and {"backoff", "5s,1m,1h"}
+  bool validate_only = false;                  ///< it does not check whether a consumer group has the name
 };
 /// The changes of a queue.
 struct QueueChange {
   std::vector<sluice::SettingChange> settings = {};
   std::vector<std::string> add_topics = {};
   std::vector<std::string> remove_topics = {};  ///< the queue drops their jobs
+  bool validate_only = false;
 };
 
 /// The jobs of a queue, or of one of its partitions.
