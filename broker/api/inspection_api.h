@@ -1,4 +1,4 @@
-// The calls that the console and the command line share: the figures of requests, connections, schemas and
+// The calls that the console and the command line share: the figures of requests, connections, schemas, backlogs and
 // transactions. All calls cover the whole cluster, and check the caller's rights. The messages are those of the native protocol.
 // Thread safety: the listener's thread. A callback may come inside its call.
 #pragma once
@@ -36,6 +36,9 @@ class InspectionApi {
   /// Errors: unknown_transaction, not_ready.
   virtual void transaction(const CallerPtr& caller, const std::string& id,
                            UniqueFunction<void(Result<native::pb::TransactionDescription>)> done) = 0;
+  /// The backlog of a queue or a consumer group, in all its topics. Errors: unknown_group, invalid_group, not_ready.
+  virtual void backlog(const CallerPtr& caller, const std::string& name,
+                       UniqueFunction<void(Result<native::pb::Backlog>)> done) = 0;
 
  protected:
   ~InspectionApi() = default;

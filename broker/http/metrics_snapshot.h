@@ -63,6 +63,7 @@ struct NodeSnapshot {
   GroupLags groups = {};  ///< consumer groups
   HttpStats http = {};    ///< of `http.listen`
   std::vector<ReportedQueue> queues = {};
+  std::vector<ReportedBacklog> backlogs = {};
   RegistryStats registry = {};
   LockStats locks = {};
   std::vector<Problem> problems = {};

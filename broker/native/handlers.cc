@@ -107,6 +107,7 @@ constexpr auto kRules = std::to_array<NativeRule>({
      .may_be_long = true, .large_answer = true},
     {.kind = FrameKind::describe_group, .right = on_group(Operation::describe), .handler = handle_describe_group,
      .may_be_long = true, .large_answer = true},
+    {.kind = FrameKind::read_backlog, .right = on_group(Operation::describe), .handler = handle_read_backlog},
     {.kind = FrameKind::delete_group, .right = on_group(Operation::remove), .handler = handle_delete_group},
     {.kind = FrameKind::change_group, .right = on_group(Operation::read), .handler = handle_change_group,
      .may_be_long = true},

@@ -85,6 +85,7 @@ void handle_change_cluster(NativeCallPtr call);
 void handle_list_subjects(NativeCallPtr call);
 void handle_list_connections(NativeCallPtr call);
 void handle_close_connection(NativeCallPtr call);
+void handle_read_backlog(NativeCallPtr call);
 void handle_list_transactions(NativeCallPtr call);
 void handle_describe_transaction(NativeCallPtr call);
 void handle_abort_transaction(NativeCallPtr call);

@@ -84,6 +84,8 @@ bool visit_header(FrameKind kind, Visit&& visit) {
     case FrameKind::status_reply: return visit(pb::StatusReply()), true;
     case FrameKind::list_problems: return visit(pb::ListProblems()), true;
     case FrameKind::problem_list: return visit(pb::ProblemList()), true;
+    case FrameKind::read_backlog: return visit(pb::ReadBacklog()), true;
+    case FrameKind::backlog: return visit(pb::Backlog()), true;
     case FrameKind::group_beat: return visit(pb::GroupBeat()), true;
     case FrameKind::group_beaten: return visit(pb::GroupBeaten()), true;
     case FrameKind::group_commit: return visit(pb::GroupCommit()), true;

@@ -34,6 +34,7 @@ inline constexpr std::uint64_t kFeatureIssuers = 65536;           ///< the node 
 inline constexpr std::uint64_t kFeatureProblems = 131072;         ///< the node serves LIST_PROBLEMS
 inline constexpr std::uint64_t kFeatureBalance = 262144;          ///< the node tells and pauses the moves of replicas
 inline constexpr std::uint64_t kFeatureGroupWatch = 524288;       ///< SUBSCRIBE takes `watches_groups`
+inline constexpr std::uint64_t kFeatureBacklog = 1048576;         ///< the node serves READ_BACKLOG
 
 enum class FrameKind : std::uint16_t {
   hello = 1,
@@ -163,6 +164,8 @@ enum class FrameKind : std::uint16_t {
   set_schema = 175,
   list_problems = 176,
   problem_list = 177,
+  read_backlog = 178,
+  backlog = 179,
 
   standing = 184,
   init_transactions = 185,
@@ -355,6 +358,8 @@ inline constexpr std::array kKinds = {
     KindInfo{FrameKind::set_schema, "SET_SCHEMA", Sender::client, IdOf::request},
     KindInfo{FrameKind::list_problems, "LIST_PROBLEMS", Sender::client, IdOf::request},
     KindInfo{FrameKind::problem_list, "PROBLEM_LIST", Sender::node, IdOf::request},
+    KindInfo{FrameKind::read_backlog, "READ_BACKLOG", Sender::client, IdOf::request},
+    KindInfo{FrameKind::backlog, "BACKLOG", Sender::node, IdOf::request},
 
     KindInfo{FrameKind::standing, "STANDING", Sender::client, IdOf::request},
     KindInfo{FrameKind::init_transactions, "INIT_TRANSACTIONS", Sender::client, IdOf::request},

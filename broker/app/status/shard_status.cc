@@ -10,6 +10,7 @@
 #include "broker/app/process/log_writer.h"
 #include "broker/app/settings/memory_plan.h"
 #include "broker/app/shard_unit.h"
+#include "broker/core/console/backlog.h"
 #include "broker/core/console/node_problems.h"
 #include "broker/core/console/problems.h"
 #include "broker/core/partition_limit.h"
@@ -154,6 +155,7 @@ void ShardUnit::ask_cluster(Asker asker, const Access& rights, ProblemScope scop
   const auto answer_if_whole = [this, call, asker, scope] {
     if (!call->node || !call->figures) return;
     if (asker == Asker::metrics) call->node->queues = reported_queues(call->figures->queues);
+    if (asker == Asker::metrics) call->node->backlogs = reported_backlogs(*call->figures);
     if (asker == Asker::metrics) call->node->balance = call->figures->balance;
     NodeStatus whole = status_of(*call->node);
     const FiguresPtr figures = std::exchange(call->figures, nullptr);

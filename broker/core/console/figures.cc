@@ -55,6 +55,7 @@ GroupFigures GroupFigures::seen_by(const Access& rights) const {
   GroupFigures seen = *this;
   seen.hidden_positions =
       std::erase_if(seen.positions, [&](const PositionFigures& one) { return !may_see_topic(rights, one.topic); });
+  std::erase_if(seen.subscribed, [&](const std::string& name) { return !may_see_topic(rights, name); });
   std::erase_if(seen.facts.missing_topics, [&](const std::string& name) { return !may_see_topic(rights, name); });
   for (PositionFigures& one : seen.positions)
     if (one.transaction) one.transaction = std::make_shared<TransactionFigures>(one.transaction->seen_by(rights));

@@ -79,6 +79,7 @@ struct PositionFigures {
   bool beyond_end = false;
   std::int64_t uncommitted_tail = 0, stable = -1;              ///< as in PartitionFigures
   std::shared_ptr<const TransactionFigures> transaction = {};  ///< that begins at `stable`
+  bool at_last_gap = false;                                    ///< compaction has removed all records from here on
 
   /// Records that were deleted unread are no lag. Otherwise an empty topic would have one.
   std::int64_t next() const { return std::max(position, start); }
@@ -98,8 +99,10 @@ struct GroupFigures {
   std::vector<PositionFigures> positions = {};  ///< by topic and partition
   std::uint32_t growing_minutes = 0;            ///< for which its lag has been growing
 
-  std::size_t hidden_positions = 0;  ///< that seen_by() has left out
-  GroupFacts facts = {};             ///< only ConsoleApi::group() adds the history
+  std::size_t hidden_positions = 0;          ///< that seen_by() has left out
+  GroupFacts facts = {};                     ///< only ConsoleApi::group() adds the history
+  std::vector<std::string> subscribed = {};  ///< the topics that members ask for
+  bool is_reported_here = false;             ///< this node is its coordinator
 
   /// The same group without the topics that the reader may not describe.
   GroupFigures seen_by(const Access& rights) const;

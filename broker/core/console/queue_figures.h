@@ -79,6 +79,13 @@ struct QueueFigures {
   JobSums seen_by(const Access& rights) const;
 };
 
+/// The backlog of a queue or a consumer group in the metrics.
+struct ReportedBacklog {
+  std::string name;
+  bool is_queue = false;
+  std::uint64_t backlog = 0;
+};
+
 /// One queue in the metrics.
 struct ReportedQueue {
   std::string name;

@@ -114,6 +114,8 @@ void post_group_delete(const ApiCallPtr& call);
 void get_queues(const ApiCallPtr& call);
 void get_queue(const ApiCallPtr& call);
 void post_queue_pause(const ApiCallPtr& call);
+// backlog.cc
+void get_backlog(const ApiCallPtr& call);
 // queue_jobs.cc
 void get_jobs(const ApiCallPtr& call);
 void get_job(const ApiCallPtr& call);

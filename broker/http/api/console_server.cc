@@ -31,6 +31,7 @@ constexpr std::array kApiRoutes = {
     ApiRoute{"GET", "group", get_group},
     ApiRoute{"GET", "queues", get_queues, true},
     ApiRoute{"GET", "queue", get_queue},
+    ApiRoute{"GET", "backlog", get_backlog},
     ApiRoute{"GET", "jobs", get_jobs},
     ApiRoute{"GET", "job", get_job},
     ApiRoute{"GET", "transactions", get_transactions},

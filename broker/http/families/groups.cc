@@ -1,4 +1,4 @@
-// The metrics of consumer groups.
+// The metrics of consumer groups, and the backlog of groups and queues.
 #include "broker/http/families/family.h"
 
 namespace sluice::broker::metrics {
@@ -50,10 +50,21 @@ MetricFamily group_unmoved(const FamilySource& source) {
   return family;
 }
 
+MetricFamily backlogs(const FamilySource& source) {
+  MetricFamily family{"sluice_backlog",
+                      "Jobs of a queue or records of a group that need a worker. An unknown backlog is absent.",
+                      kGauge,
+                      {}};
+  for (const ReportedBacklog& one : source.node.backlogs)
+    add_sample(family, {{"kind", one.is_queue ? "queue" : "group"}, {"name", one.name}},
+               static_cast<double>(one.backlog));
+  return family;
+}
+
 }  // namespace
 
 void list_group_families(Families& all) {
-  all.insert(all.end(), {group_lag, group_muted, group_restarts, group_unknown_lags, group_unmoved});
+  all.insert(all.end(), {group_lag, group_muted, group_restarts, group_unknown_lags, group_unmoved, backlogs});
 }
 
 }  // namespace sluice::broker::metrics

@@ -1,4 +1,4 @@
-// The frames of protocol/native/inspection.proto: subjects, connections, schemas and transactions.
+// The frames of protocol/native/inspection.proto: subjects, connections, schemas, backlogs and transactions.
 #include <type_traits>
 #include <utility>
 
@@ -93,6 +93,14 @@ void handle_set_schema(NativeCallPtr call) {
                                        [](InspectionApi& api, const CallerPtr& caller, const auto& asked, auto done) {
                                          api.set_schema(caller, asked.schema(), std::move(done));
                                        });
+}
+
+void handle_read_backlog(NativeCallPtr call) {
+  inspect<native::pb::ReadBacklog, native::pb::Backlog>(
+      std::move(call), native::FrameKind::backlog,
+      [](InspectionApi& api, const CallerPtr& caller, const auto& asked, auto done) {
+        api.backlog(caller, asked.name(), std::move(done));
+      });
 }
 
 void handle_list_transactions(NativeCallPtr call) {

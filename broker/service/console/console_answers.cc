@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <set>
 
 #include "broker/core/groups/consumer_protocol.h"
 #include "broker/core/stored_values.h"
@@ -46,6 +47,15 @@ void ask_from(ServiceContext& context, RaftGroupId group, std::optional<NodeId> 
   });
 }
 
+std::set<std::string> subscribed_topics(const GroupStanding& standing) {
+  std::set<std::string> names;
+  if (standing.group.protocol_type != kConsumers) return names;
+  for (const GroupDescription::Member& member : standing.members)
+    if (const auto subscription = parse_subscription(member.metadata))
+      names.insert(subscription->topics.begin(), subscription->topics.end());
+  return names;
+}
+
 /// A partition that a member reads is listed, even if nothing was committed there.
 void describe_group(GroupStanding standing, pb::CoordinatedGroup& into) {
   into.set_id(standing.group.id);
@@ -57,6 +67,7 @@ void describe_group(GroupStanding standing, pb::CoordinatedGroup& into) {
   into.set_leaves(facts.turnover.leaves);
   into.set_failures(facts.turnover.failures);
   for (const std::int64_t time_ms : facts.turnover.restarts_ms) into.add_restarts_ms(time_ms);
+  for (const std::string& name : subscribed_topics(standing)) into.add_subscribed(name);
   struct Place {
     const CommittedOffset* committed = nullptr;
     std::uint32_t member = 0;
@@ -212,7 +223,7 @@ void ConsoleAnswers::answer(const pb::ConsoleQuestion& question, ConsoleAnswered
           done(history_answer(groups.front()));
         });
   if (!question.has_groups_of()) return change(question, std::move(done));
-  context_.service<GroupService>().standings(PartitionIndex(question.groups_of()),
+  context_.service<GroupService>().standings(PartitionIndex(question.groups_of()), question.only_group(),
                                              [done = std::move(done)](GroupStandings standings) mutable {
                                                pb::ConsoleAnswer told = answer_with(standings.error);
                                                for (GroupStanding& standing : standings.groups)

@@ -29,6 +29,9 @@ class Inspection final : public InspectionApi {
                     UniqueFunction<void(native::pb::TransactionList)> done) override;
   void transaction(const CallerPtr& caller, const std::string& id,
                    UniqueFunction<void(Result<native::pb::TransactionDescription>)> done) override;
+  /// This one is in inspection_backlog.cc.
+  void backlog(const CallerPtr& caller, const std::string& name,
+               UniqueFunction<void(Result<native::pb::Backlog>)> done) override;
 
  private:
   using Answers = std::map<NodeId, pb::ConsoleAnswer>;

@@ -22,6 +22,21 @@ constexpr Millis kGoodFor{1'800}, kGoodDespiteNewTopics{250}, kRoundLimit{1'000}
 constexpr Millis kWatchedFor = std::chrono::minutes(15);
 constexpr std::size_t kMostTimesARound = 32, kMostRecordTimes = 20'000;
 
+void set_shares_of_fullest(const ClusterView& view, Figures& figures) {
+  const pb::NodeFigures* const fullest = has_spread_groups(view) ? totals_of(figures).fullest : nullptr;
+  if (fullest == nullptr) return;
+  const auto is_there = [&](const PartitionPlacement& placed) {
+    const GroupRow* const row = view.group_row(placed.group);
+    return row == nullptr || row->names(NodeId(fullest->id()));
+  };
+  for (TopicFigures& sums : figures.topics)
+    if (const TopicInfo* const topic = view.find(sums.id); topic != nullptr && !topic->partitions.empty())
+      sums.share_of_fullest = static_cast<double>(std::ranges::count_if(topic->partitions, is_there)) /
+                              static_cast<double>(topic->partitions.size());
+}
+
+}  // namespace
+
 PartitionFigures surveyed_partition(const LogFigures& log) {
   // A leader that has started again has another term.
   const auto node = static_cast<std::uint32_t>(log.told_by.value);
@@ -37,20 +52,7 @@ PartitionFigures surveyed_partition(const LogFigures& log) {
           .counter = node == 0 ? 0 : (node << 20) + static_cast<std::uint32_t>(log.term.value)};
 }
 
-void set_shares_of_fullest(const ClusterView& view, Figures& figures) {
-  const pb::NodeFigures* const fullest = has_spread_groups(view) ? totals_of(figures).fullest : nullptr;
-  if (fullest == nullptr) return;
-  const auto is_there = [&](const PartitionPlacement& placed) {
-    const GroupRow* const row = view.group_row(placed.group);
-    return row == nullptr || row->names(NodeId(fullest->id()));
-  };
-  for (TopicFigures& sums : figures.topics)
-    if (const TopicInfo* const topic = view.find(sums.id); topic != nullptr && !topic->partitions.empty())
-      sums.share_of_fullest = static_cast<double>(std::ranges::count_if(topic->partitions, is_there)) /
-                              static_cast<double>(topic->partitions.size());
-}
-
-GroupFigures group_of(const pb::CoordinatedGroup& told) {
+GroupFigures surveyed_group(const pb::CoordinatedGroup& told) {
   GroupFigures group{told.id(), told.state()};
   for (const auto& member : told.members())
     group.members.push_back({member.id(), member.instance(), member.client(), member.host(), member.awaited(),
@@ -58,6 +60,7 @@ GroupFigures group_of(const pb::CoordinatedGroup& told) {
   group.facts = {.muted = told.muted(), .turnover = {told.joins(), told.leaves(), told.failures()}};
   for (const std::string& name : told.missing_topics()) group.facts.missing_topics.push_back(name);
   for (const std::int64_t time_ms : told.restarts_ms()) group.facts.turnover.restarts_ms.push_back(time_ms);
+  for (const std::string& name : told.subscribed()) group.subscribed.push_back(name);
   group.positions.reserve(static_cast<std::size_t>(told.positions_size()));
   std::string_view topic;
   for (const auto& one : told.positions()) {
@@ -71,8 +74,6 @@ GroupFigures group_of(const pb::CoordinatedGroup& told) {
   }
   return group;
 }
-
-}  // namespace
 
 struct Survey::Round {
   Figures figures;
@@ -189,10 +190,13 @@ void Survey::ask_leaders(const RoundPtr& round) {
   for (std::size_t index = 0; index < coordinators->partitions.size(); ++index) {
     pb::ConsoleQuestion question;
     question.set_groups_of(static_cast<std::int32_t>(index));
-    ask_leader_of(context_, coordinators->partitions[index].group, std::move(question), kRoundLimit,
-                  part_of(round, [](Figures& into, const pb::ConsoleAnswer& answer) {
+    const RaftGroupId raft_group = coordinators->partitions[index].group;
+    const bool is_here = context_.view.leadership(raft_group).leader == context_.options.node;
+    ask_leader_of(context_, raft_group, std::move(question), kRoundLimit,
+                  part_of(round, [is_here](Figures& into, const pb::ConsoleAnswer& answer) {
                     into.has_all_groups &= answer.error().empty();
-                    for (const pb::CoordinatedGroup& group : answer.groups()) into.groups.push_back(group_of(group));
+                    for (const pb::CoordinatedGroup& group : answer.groups())
+                      into.groups.emplace_back(surveyed_group(group)).is_reported_here = is_here;
                   }));
   }
 }

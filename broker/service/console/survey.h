@@ -17,6 +17,10 @@
 
 namespace sluice::broker {
 
+struct LogFigures;
+PartitionFigures surveyed_partition(const LogFigures& log);
+GroupFigures surveyed_group(const pb::CoordinatedGroup& told);
+
 class Survey {
  public:
   using Done = UniqueFunction<void(FiguresPtr)>;

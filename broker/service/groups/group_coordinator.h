@@ -72,7 +72,7 @@ class GroupCoordinator final : private GroupHost {
   /// The topics for which lags() needs the ranges.
   TopicsRead topics_read() const;
   GroupLags lags(const LogRanges& ranges);
-  std::vector<GroupStanding> standings();
+  std::vector<GroupStanding> standings(std::string_view only);  ///< empty: of all groups
   GroupDescription describe(const std::string& group);
   ConsumerGroupDescription describe_consumers(const std::string& group);
   void change(const GroupChange& change, UniqueFunction<void(Result<void>)> done);

@@ -156,9 +156,10 @@ GroupLags GroupCoordinator::lags(const LogRanges& ranges) {
   return all;
 }
 
-std::vector<GroupStanding> GroupCoordinator::standings() {
+std::vector<GroupStanding> GroupCoordinator::standings(std::string_view only) {
   std::vector<GroupStanding> all;
   for (ListedGroup& listed : list()) {
+    if (!only.empty() && listed.id != only) continue;
     const auto there = groups_.find(listed.id);
     const bool has_members = there != groups_.end() && there->second.member_count() > 0;
     GroupStanding& standing = all.emplace_back();

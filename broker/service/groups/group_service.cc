@@ -354,11 +354,11 @@ void GroupService::lags(UniqueFunction<void(GroupLags)> done) {
         [topics, index](TopicsRead part) { topics->take(static_cast<std::size_t>(index), std::move(part)); });
 }
 
-void GroupService::standings(PartitionIndex partition, UniqueFunction<void(GroupStandings)> done) {
+void GroupService::standings(PartitionIndex partition, std::string only, UniqueFunction<void(GroupStandings)> done) {
   ask_partition<GroupStandings>(
       partition,
-      [](GroupCoordinator& there, UniqueFunction<void(GroupStandings)> answer) {
-        answer({std::nullopt, there.standings()});
+      [only = std::move(only)](GroupCoordinator& there, UniqueFunction<void(GroupStandings)> answer) {
+        answer({std::nullopt, there.standings(only)});
       },
       std::move(done));
 }

@@ -38,7 +38,7 @@ class GroupService final : public GroupApi {
   /// How far all groups are behind, for operators.
   void lags(UniqueFunction<void(GroupLags)> done);
   /// The groups of one partition of `__consumer_offsets`, which this node leads.
-  void standings(PartitionIndex partition, UniqueFunction<void(GroupStandings)> done);
+  void standings(PartitionIndex partition, std::string only, UniqueFunction<void(GroupStandings)> done);
   /// The coordinator of a partition that is led here. Errors: not_leader, not_ready.
   Result<GroupCoordinator*> coordinator(PartitionIndex partition);
 

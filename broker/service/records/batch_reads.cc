@@ -75,6 +75,12 @@ void read_batches(ServiceContext& context, std::vector<BatchRead> reads, Millis 
   ask_leaders<BatchRead, BatchesRead>(context, std::move(reads), limit, read_at_leader, std::move(done));
 }
 
+bool has_record_below(const BatchesRead& read, Offset end) {
+  if (read.batches.empty()) return false;
+  const auto header = parse_batch_header(read.batches.front());
+  return !header || header->base_offset < end;
+}
+
 std::optional<std::int64_t> time_of_record(const std::vector<SharedBytes>& batches, std::int64_t offset) {
   constexpr std::size_t kMostUnpacked = 1U << 20;
   const auto header = parse_batch_header(batches.empty() ? ByteSpan() : batches.front().span());

@@ -23,6 +23,9 @@ struct BatchesRead {
 void read_batches(ServiceContext& context, std::vector<BatchRead> reads, Millis limit,
                   UniqueFunction<void(std::vector<BatchesRead>)> done);
 
+/// Whether the read has found a record in front of `end`, which is the end of a batch.
+bool has_record_below(const BatchesRead& read, Offset end);
+
 /// The time of the record at `offset` in the first batch.
 /// The newest time of the batch stands in for a record that is damaged, or far inside it.
 std::optional<std::int64_t> time_of_record(const std::vector<SharedBytes>& batches, std::int64_t offset);

@@ -191,7 +191,8 @@ void answer_about_logs(ServiceContext& context, const pb::Question& question, Qu
 void ask_log_figures(ServiceContext& context, std::vector<WantedLog> logs, LogFigureOptions options,
                      TakeLogFigures done) {
   std::make_shared<LogCensus>(context, AskedLogs{std::move(logs), options}, std::move(done))
-      ->begin(has_spread_groups(context.view) ? LogCensus::Source::all_leaders : LogCensus::Source::own_replicas);
+      ->begin(options.only_leaders || has_spread_groups(context.view) ? LogCensus::Source::all_leaders
+                                                                      : LogCensus::Source::own_replicas);
 }
 
 void ask_routed_figures(ServiceContext& context, const std::vector<Result<WantedLog>>& routed, LogFigureOptions options,

@@ -3,7 +3,8 @@
 // With up to three nodes, the own replica answers while it is in sync, and otherwise the leader does. With more nodes only
 // leaders answer, so all nodes tell the same. Each leading node gets one question for up to 4,096 partitions.
 // Invariants: a replica that is empty, takes a copy or has left its group gives no figure. A partition without an answer
-// has an error. Below level 2 no other node is asked. Thread safety: any thread with a ServiceContext.
+// has an error. Below level 2 only `only_leaders` asks another node.
+// Thread safety: any thread with a ServiceContext.
 #pragma once
 
 #include <cstdint>
@@ -39,6 +40,8 @@ struct LogFigureOptions {
   bool with_newest = false;
   /// Damaged partitions have figures, too. So have those without a leader, as long as every node has every group.
   bool also_unserved = false;
+  /// A follower learns of a commit after the producer. A leader of an earlier release gives an error.
+  bool only_leaders = false;
 };
 
 using TakeLogFigures = UniqueFunction<void(std::vector<LogFigures>)>;

@@ -137,6 +137,34 @@ Pending<TransactionInfo> Admin::describe_transaction(std::string id, Timeout tim
                                                                          native::kFeatureTransactionTools);
 }
 
+Pending<Backlog> Admin::backlog(std::string name, Timeout timeout) const {
+  if (!impl_) return kNoInspectingAdmin;
+  auto question = std::make_shared<native::pb::ReadBacklog>();
+  question->set_name(std::move(name));
+  const auto convert = [](const native::pb::Backlog& told) -> Result<Backlog> {
+    return Backlog{.is_queue = told.is_queue(),
+                   .backlog = told.backlog(),
+                   .partitions = told.partitions(),
+                   .members = told.members(),
+                   .uncommitted = told.uncommitted(),
+                   .finished = told.finished(),
+                   .lag = told.lag(),
+                   .stuck_partitions = told.stuck_partitions(),
+                   .partitions_without_position = told.partitions_without_position(),
+                   .rebalancing = told.rebalancing(),
+                   .paused = told.paused(),
+                   .ready = told.ready(),
+                   .running = told.running(),
+                   .waiting = told.waiting(),
+                   .blocked = told.blocked(),
+                   .dead = told.dead(),
+                   .done = told.done(),
+                   .next_due_in_ms = told.next_due_in_ms()};
+  };
+  return impl_->ask<Backlog, native::pb::Backlog>(native::FrameKind::read_backlog, question, true, timeout, convert,
+                                                  native::kFeatureBacklog);
+}
+
 Pending<void> Admin::abort_transaction(std::string id, Timeout timeout) const {
   if (!impl_) return kNoInspectingAdmin;
   auto question = std::make_shared<native::pb::AbortTransaction>();

@@ -456,6 +456,10 @@ class Admin {
   /// Returns the problems of the whole cluster (sluice/inspection.h). A node answers also without a majority, and with a
   /// full disk. It needs Describe or ClusterAction on the cluster. Errors: unauthorized, unsupported (an earlier release).
   Pending<sluice_inspection::ProblemReport> problems(Timeout timeout = {}) const;
+  /// Returns the backlog of a queue or a consumer group (sluice/inspection.h). It has each record that was acknowledged
+  /// before the call. It needs only Describe on the group. Errors: unknown_group (no group or queue has this name),
+  /// not_ready or timed_out (a figure is unknown), unsupported (an earlier release).
+  Pending<sluice_inspection::Backlog> backlog(std::string name, Timeout timeout = {}) const;
   /// Measures the time that a node takes to answer.
   Pending<std::chrono::nanoseconds> ping(Timeout timeout = {}) const;
 

@@ -1,4 +1,4 @@
-// The answers of Admin::subjects(), connections(), schemas(), list_transactions() and problems().
+// The answers of Admin::subjects(), connections(), schemas(), list_transactions(), problems() and backlog().
 // Only tools for operators need them.
 #pragma once
 
@@ -6,6 +6,7 @@
 #include <sluice/inspection_types.h>
 
 namespace sluice {
+using sluice_inspection::Backlog;
 using sluice_inspection::ClientConnection, sluice_inspection::ConnectionPage;
 using sluice_inspection::ClusterProblem, sluice_inspection::ProblemReport;
 using sluice_inspection::SubjectFigures, sluice_inspection::SubjectReport;

@@ -101,4 +101,26 @@ struct ProblemReport {
   std::int32_t node = 0;                         ///< the node that has answered
 };
 
+/// The answer of Admin::backlog(). docs/operate/backlog.md has the rules.
+struct Backlog {
+  bool is_queue = false;          ///< false = it is a consumer group
+  std::uint64_t backlog = 0;      ///< the jobs or records that need a worker now
+  std::uint32_t partitions = 0;   ///< of all its topics; 0 = it has no topic yet
+  std::uint32_t members = 0;      ///< or workers
+  std::uint64_t uncommitted = 0;  ///< unread offsets from the start of an open transaction on
+  bool finished = false;          ///< it has a topic, and no work remains for now or for later. Dead jobs may remain
+
+  // Of a consumer group.
+  std::uint64_t lag = 0;  ///< with all records of the stuck partitions
+  std::uint32_t stuck_partitions = 0;
+  std::uint32_t partitions_without_position = 0;  ///< that have records
+  bool rebalancing = false;
+
+  // Of a queue.
+  bool paused = false;
+  std::uint64_t ready = 0, running = 0, waiting = 0, blocked = 0, dead = 0;
+  std::uint64_t done = 0;            ///< since the queue got its topics
+  std::uint64_t next_due_in_ms = 0;  ///< of the waiting jobs
+};
+
 }  // namespace sluice_inspection

@@ -937,6 +937,14 @@ void add_inspection(Samples& out) {
     problem.set_advice("make room");
     problem.set_node(2);
   });
+  out.add<pb::ReadBacklog>(FrameKind::read_backlog, 67, [](pb::ReadBacklog& m) { m.set_name("mailer"); });
+  out.add<pb::Backlog>(FrameKind::backlog, 67, [](pb::Backlog& m) {
+    m.set_is_queue(true);
+    m.set_backlog(12);
+    m.set_partitions(3);
+    m.set_ready(10);
+    m.set_running(2);
+  });
   out.add<pb::Standing>(FrameKind::standing, 65, [](pb::Standing& m) {
     m.set_service("orders");
     m.set_available(true);

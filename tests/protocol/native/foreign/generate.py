@@ -65,7 +65,7 @@ KINDS = {
     "OFFSETS": 80, "OFFSETS_REPLY": 81, "CREATE_TOPIC": 82, "TOPIC_CREATED": 83, "DELETE_TOPIC": 84, "ALTER_TOPIC": 85,
     "GROW_TOPIC": 86, "DESCRIBE_TOPIC": 87, "TOPIC_DESCRIPTION": 88, "DELETE_RECORDS": 89, "RECORDS_DELETED": 90,
     "TOPIC_USAGE": 91, "TOPIC_USAGE_REPLY": 92,
-    "STATUS": 93, "STATUS_REPLY": 94, "LIST_PROBLEMS": 176, "PROBLEM_LIST": 177,
+    "STATUS": 93, "STATUS_REPLY": 94, "LIST_PROBLEMS": 176, "PROBLEM_LIST": 177, "READ_BACKLOG": 178, "BACKLOG": 179,
     "GROUP_BEAT": 96, "GROUP_BEATEN": 97, "GROUP_COMMIT": 98, "GROUP_COMMITTED": 99, "LIST_GROUPS": 100, "GROUP_LIST": 101,
     "DESCRIBE_GROUP": 102, "GROUP_DESCRIPTION": 103, "DELETE_GROUP": 104, "CHANGE_GROUP": 160,
     "READ_ROWS": 112, "ROWS": 113, "WRITE_ROWS": 114, "ROWS_WRITTEN": 115, "READ_CONFIG": 116, "CONFIG": 117, "UNFOLLOW": 118,
@@ -354,6 +354,8 @@ def vectors():
         (p, "LIST_PROBLEMS", 66, ListProblems()),
         (n, "PROBLEM_LIST", 66, ProblemList(complete=True, missing_nodes=[3], node=1, problems=[ProblemList.Problem(
             code="disk_full", subject=b"2", severity="error", text=b"it is full", advice=b"make room", node=2)])),
+        (p, "READ_BACKLOG", 67, ReadBacklog(name=b"mailer")),
+        (n, "BACKLOG", 67, Backlog(is_queue=True, backlog=12, partitions=3, ready=10, running=2)),
         (p, "STANDING", 65, Standing(service="orders", available=True, version="1.5.0")),
         (p, "INIT_TRANSACTIONS", 80, InitTransactions(
             writer=WriterIdentity(id="import", producer_id=7, producer_epoch=2), timeout_ms=30000, continues=True)),
