@@ -105,7 +105,8 @@ Result<std::unique_ptr<Listener>> listen_unix(EventLoop& loop, const std::string
     ucred peer{};
     socklen_t size = sizeof peer;
     if (::getsockopt(socket.native_handle(), SOL_SOCKET, SO_PEERCRED, &peer, &size) != 0) return nullptr;
-    if (peer.uid != 0 && peer.uid != owner) return nullptr;
+    // A volume of Kubernetes belongs to root, and the broker writes to it through its group.
+    if (peer.uid != 0 && peer.uid != owner && peer.uid != ::geteuid()) return nullptr;
     return std::make_unique<TcpStream>(loop, std::move(socket), fmt::format("unix:{}", peer.pid), true);
   };
   return std::make_unique<SocketListener>(
