@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "broker/core/registry/instance.h"
+#include "broker/core/registry/rollout.h"
 
 namespace sluice::broker {
 
@@ -23,7 +24,8 @@ struct RegistryStats {
   std::size_t refusing_count = 0;
   std::array<std::size_t, kCheckKindNames.size()> leases = {};
   std::uint64_t became_suspect = 0, became_down = 0, forgotten = 0, taken_over = 0;
-  bool holds = false;  ///< as LeaseBook::holds()
+  bool holds = false;                      ///< as LeaseBook::holds()
+  std::vector<SeenRollout> rollouts = {};  ///< up to kMostServices; those that have stood still longest come first
 };
 
 }  // namespace sluice::broker

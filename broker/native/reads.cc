@@ -39,12 +39,22 @@ std::unique_ptr<Message> message_for(const RowPage& page) {
   return message;
 }
 
+void fill_split_part(const SplitPart& part, native::pb::Route::Part& into) {
+  into.set_versions(part.versions);
+  into.set_weight(part.weight);
+}
+
 void fill_route(const Row& row, native::pb::Row& into) {
-  for (const SplitPart& one : decode_split(row.value).value_or(Split())) {
-    auto& part = *into.mutable_route()->add_split();
-    part.set_versions(one.versions);
-    part.set_weight(one.weight);
-  }
+  for (const SplitPart& one : decode_split(row.value).value_or(Split()))
+    fill_split_part(one, *into.mutable_route()->add_split());
+  const auto rollout = decode_rollout(row.value).value_or(std::nullopt);
+  if (!rollout) return;
+  native::pb::Route::Rollout& told = *into.mutable_route()->mutable_rollout();
+  told.set_version(rollout->version);
+  told.set_percent(rollout->percent);
+  told.set_run(rollout->run);
+  told.set_beat(rollout->beat);
+  for (const SplitPart& one : rollout->before) fill_split_part(one, *told.add_before());
 }
 
 std::unique_ptr<ProtoMessage> rows_message(const RowPage& page) {

@@ -20,9 +20,10 @@ inline Error make_error(ErrorCode code, std::string message, bool retriable = fa
 
 /// The error for a node that lacks the bit of the configuration, of discovery or of access in its features.
 inline Error too_old_for(std::uint64_t feature) {
-  const std::string what = feature == native::kFeatureConfig ? "configuration"
-                           : feature == native::kFeatureAuth ? "users"
-                                                             : "instances";
+  const std::string what = feature == native::kFeatureConfig     ? "configuration"
+                           : feature == native::kFeatureAuth     ? "users"
+                           : feature == native::kFeatureRollouts ? "rollouts"
+                                                                 : "instances";
   return make_error(ErrorCode::unsupported, "this broker is too old to keep " + what + "; upgrade the broker");
 }
 

@@ -78,6 +78,12 @@ base::Result<void> check_versions(std::string_view range) {
   return fail(Errc::invalid_argument, "a range of versions looks like 1.4.2, 1.5.*, * or '>=1.4 <2'");
 }
 
+base::Result<void> check_one_version(std::string_view version) {
+  if (!version.empty() && version.find_first_of(" *<>=") == std::string_view::npos && check_versions(version))
+    return {};
+  return fail(Errc::invalid_argument, "a version has 1 to 128 letters, digits, '.', '_', '+' and '-', as in 1.5.0");
+}
+
 base::Result<void> check_split(const Split& split) {
   if (split.size() > kMostSplitParts)
     return fail(Errc::invalid_argument, fmt::format("a split has at most {} parts", kMostSplitParts));

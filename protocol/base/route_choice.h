@@ -28,6 +28,8 @@ using SplitParts = std::bitset<kMostSplitParts>;
 
 /// Errors: invalid_argument.
 base::Result<void> check_versions(std::string_view range);
+/// Whether the text, taken as a range, holds only for itself. Errors: invalid_argument.
+base::Result<void> check_one_version(std::string_view version);
 /// Errors: invalid_argument.
 base::Result<void> check_split(const Split& split);
 bool has_version(std::string_view range, std::string_view version);

@@ -35,6 +35,7 @@ inline constexpr std::uint64_t kFeatureProblems = 131072;         ///< the node 
 inline constexpr std::uint64_t kFeatureBalance = 262144;          ///< the node tells and pauses the moves of replicas
 inline constexpr std::uint64_t kFeatureGroupWatch = 524288;       ///< SUBSCRIBE takes `watches_groups`
 inline constexpr std::uint64_t kFeatureBacklog = 1048576;         ///< the node serves READ_BACKLOG
+inline constexpr std::uint64_t kFeatureRollouts = 2097152;        ///< a Route has its `rollout`
 
 enum class FrameKind : std::uint16_t {
   hello = 1,

@@ -220,6 +220,7 @@ export interface ServiceSums {
   first_up: string[];
   versions: Record<string, number>;
   split: { versions: string; weight: number }[];
+  rollout?: { version: string; percent: number };
   /** Only a service with subjects has these four. */
   subjects?: number;
   requests?: number;

@@ -99,6 +99,15 @@ std::optional<Change> cluster_change(const FeedRecord& record) {
   return change;
 }
 
+/// The text lacks the counter of a rollout, so its signs of life are no changes.
+Change route_change(const FeedRecord& record) {
+  Change change{
+      "route", std::string(record.key.substr(kRouteKeys.size())), {}, std::optional<std::string>(record.value)};
+  if (const auto rollout = decode_rollout(record.value.value_or("")).value_or(std::nullopt))
+    change.after = fmt::format("rollout of {} at {} %", rollout->version, rollout->percent);
+  return change;
+}
+
 std::string rule_text(const Rule& rule) {
   return fmt::format("{} {} to {} {} {}{}", rule.deny ? "deny" : "allow", rule.principal,
                      operation_name(rule.operation), resource_name(rule.resource), rule.name, rule.prefixed ? ">" : "");
@@ -215,7 +224,7 @@ std::optional<Change> ChangeReader::take(const FeedRecord& record) {
   else if (table_ == kConfigTable)
     change = Change{"setting", std::string(record.key), {}, value};
   else if (table_ == kDiscoveryTable && record.key.starts_with(kRouteKeys))
-    change = Change{"route", std::string(record.key.substr(kRouteKeys.size())), {}, value};
+    change = route_change(record);
   if (change && !compare(record, *change)) return std::nullopt;
   if (table_ == kDiscoveryTable && !change) change = new_version(record);
   if (!change) return std::nullopt;

@@ -224,6 +224,15 @@ struct Finder {
           fmt::format("instances of '{}' refuse a value of their configuration", name),
           fmt::format("`sluice config explain --service {}` shows the value; correct it, or roll it back", name),
           lower_cased(name));
+    constexpr std::chrono::minutes kAbandonedAfter(3);  // a rollout writes its row each minute
+    for (const SeenRollout& rollout : registry.rollouts)
+      if (rollout.still_for >= kAbandonedAfter)
+        add(Severity::warning, "rollout_abandoned",
+            fmt::format("the rollout of '{}' has stopped: {} gets {} % of the calls, and nothing judges them",
+                        rollout.service, rollout.version, rollout.percent),
+            fmt::format("run the same command again to continue, or go back with `sluice rollout {} {} --abort`",
+                        rollout.service, rollout.version),
+            rollout.service);
     if (registry.unavailable_count > registry.unavailable.size() || registry.refusing_count > registry.refusing.size())
       found.push_back(more_services());
     if (registry.are_silent)

@@ -37,6 +37,7 @@ constexpr std::array kKnownProblems = {
     KnownProblem{"zones_alike", "nodes", false, true},
     KnownProblem{"zones_unequal", "nodes", false, true},
     KnownProblem{"service_without_instances", "services", true, true},
+    KnownProblem{"rollout_abandoned", "services", false, true},
     KnownProblem{"more_services", "services", false, true},
     KnownProblem{"instances_silent", "services", false, true},
     KnownProblem{"settings_refused", "services", false, true},

@@ -65,6 +65,16 @@ struct RowFields {
   }
 };
 
+Split decode_parts(RowFields& read, RowJson& json, const char* name) {
+  Split split;
+  read.each(json, name, [&](RowJson& one) {
+    SplitPart& part = split.emplace_back();
+    read.text(one, "versions", part.versions);
+    read.number(one, "weight", part.weight, 0, UINT32_MAX);
+  });
+  return split;
+}
+
 const char* period_name(CheckKind kind) { return is_probe(kind) ? "interval_ms" : "ttl_ms"; }
 
 void encode_probe(const InstanceCheck& check, RowJson& json) {
@@ -227,16 +237,27 @@ std::string with_state_of(std::string_view json, const Instance& instance) {
 Result<Split> decode_split(std::string_view json) {
   RowJson row = parse_row(json);
   RowFields read;
-  Split split;
-  read.each(row, "split", [&](RowJson& one) {
-    SplitPart& part = split.emplace_back();
-    read.text(one, "versions", part.versions);
-    read.number(one, "weight", part.weight, 0, UINT32_MAX);
-  });
+  Split split = decode_parts(read, row, "split");
   if (!read.sound)
     return fail(Errc::invalid_argument, R"(a route is JSON such as {"split":[{"versions":"1.5.*","weight":10}]})");
   if (auto sound = check_split(split); !sound) return fail(sound.error());
   return split;
+}
+
+Result<std::optional<RolloutRow>> decode_rollout(std::string_view json) {
+  RowJson row = parse_row(json);
+  if (!row.contains("rollout")) return std::nullopt;
+  RowJson& state = row["rollout"];
+  RowFields read;
+  RolloutRow rollout;
+  read.text(state, "version", rollout.version);
+  read.number(state, "percent", rollout.percent, 0, 100);
+  read.number(state, "run", rollout.run, 0, UINT64_MAX);
+  read.number(state, "beat", rollout.beat, 0, UINT64_MAX);
+  rollout.before = decode_parts(read, state, "before");
+  if (!read.sound || !check_one_version(rollout.version) || (!rollout.before.empty() && !check_split(rollout.before)))
+    return fail(Errc::invalid_argument, R"(the rollout of a route is JSON such as {"version":"1.5.0","percent":25})");
+  return rollout;
 }
 
 }  // namespace sluice::broker

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "broker/core/registry/instance.h"
+#include "broker/core/registry/rollout.h"
 #include "protocol/base/route_choice.h"
 
 namespace sluice::broker {
@@ -19,5 +20,7 @@ std::string with_state_of(std::string_view json, const Instance& instance);
 
 /// Errors: invalid_argument.
 Result<Split> decode_split(std::string_view json);
+/// Reads the same row. nullopt: no rollout is under way. Errors: invalid_argument.
+Result<std::optional<RolloutRow>> decode_rollout(std::string_view json);
 
 }  // namespace sluice::broker

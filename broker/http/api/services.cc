@@ -33,6 +33,8 @@ JsonText service_json(const ApiCall& call, const ServiceSummary& service) {
   for (const auto& [version, count] : up) versions.add(version, count);
   const Row* const route = registry.table().find(route_key(service.name));
   const Split split = route ? decode_split(route->value).value_or(Split()) : Split();
+  if (const auto rollout = route ? decode_rollout(route->value).value_or(std::nullopt) : std::nullopt)
+    json.add("rollout", JsonText::object({{"version", rollout->version}, {"percent", rollout->percent}}));
   return json.add({{"first_up", JsonText::list(first_up)},
                    {"versions", versions},
                    {"split", JsonText::list(split, [](const SplitPart& part) {

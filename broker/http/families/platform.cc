@@ -35,6 +35,13 @@ MetricFamily service_instances(const FamilySource& source) {
       add_sample(family, {{"service", service.name}, {"state", std::string(kStateNames[nth])}}, service.by_state[nth]);
   return family;
 }
+MetricFamily rollout_share(const FamilySource& source) {
+  MetricFamily family{
+      "sluice_rollout_share", "The share of the calls that a rollout gives its version, from 0 to 1.", kGauge, {}};
+  for (const SeenRollout& rollout : source.node.registry.rollouts)
+    add_sample(family, {{"service", rollout.service}, {"version", rollout.version}}, rollout.percent / 100.0);
+  return family;
+}
 MetricFamily service_leases(const FamilySource& source) {
   MetricFamily family{"sluice_service_leases", "Checks of instances.", kGauge, {}};
   for (std::size_t nth = 0; nth < kCheckKindNames.size(); ++nth)
@@ -62,7 +69,7 @@ MetricFamily dns_queries(const FamilySource& source) {
 
 void list_platform_families(Families& all) {
   all.insert(all.end(), {http_requests, http_times, http_connections, http_evictions, service_instances, service_leases,
-                         service_expiries, dns_queries});
+                         service_expiries, rollout_share, dns_queries});
 }
 
 }  // namespace sluice::broker::metrics

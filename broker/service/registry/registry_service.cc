@@ -350,6 +350,10 @@ void RegistryService::take_routes(const TableChanges& changes) {
     auto split = decode_split(row->value);
     routes.emplace_back(row->key.substr(kRouteKeys.size()),
                         split ? std::make_shared<const Split>(std::move(*split)) : nullptr);
+    if (const auto rollout = decode_rollout(row->value).value_or(std::nullopt))
+      rollouts_[routes.back().first] = {rollout->version, rollout->percent, now()};
+    else
+      rollouts_.erase(routes.back().first);
   }
   for (std::uint32_t shard = 0; shard < context_.shard_count && !routes.empty(); ++shard)
     context_.post_to<RequestService>(ShardId(shard), [routes](RequestService& requests) {
@@ -468,6 +472,10 @@ RegistryStats RegistryService::stats() const {
   }
   for (std::size_t kind = 0; kind < stats.leases.size(); ++kind)
     stats.leases[kind] = view_.check_count(static_cast<CheckKind>(kind));
+  for (const auto& [service, written] : rollouts_)
+    stats.rollouts.push_back({service, written.version, written.percent, now() - written.at});
+  std::ranges::sort(stats.rollouts, std::greater(), &SeenRollout::still_for);
+  stats.rollouts.resize(std::min(stats.rollouts.size(), RegistryStats::kMostServices));
   return stats;
 }
 

@@ -74,6 +74,11 @@ class RegistryService final : public InstanceKeeper {
     HeldInstance held;
     std::string key;
   };
+  struct WrittenRollout {
+    std::string version;
+    std::uint32_t percent = 0;
+    SteadyTime at{0};
+  };
   SteadyTime now() const { return context_.clock.steady(); }
   InstancePtr stored(const std::string& key) const;
   std::string advertised_host() const;
@@ -107,8 +112,9 @@ class RegistryService final : public InstanceKeeper {
   InstanceHolders holders_;
   InstanceHosts hosts_{context_.clock};
   bool unique_ids_ = false;
-  std::map<std::string, std::uint64_t> claims_;  ///< the tokens of the registrations in the current write, by key
-  std::set<std::string> unfollowed_;             ///< the instances that may lack the facts of their nodes
+  std::map<std::string, std::uint64_t> claims_;     ///< the tokens of the registrations in the current write, by key
+  std::set<std::string> unfollowed_;                ///< the instances that may lack the facts of their nodes
+  std::map<std::string, WrittenRollout> rollouts_;  ///< by service
   LastTokens tokens_;
   LeaseBook leases_;
   LeaseSigns signs_{context_};

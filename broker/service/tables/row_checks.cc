@@ -27,6 +27,7 @@ Result<void> check_route(const RowChange& row) {
     return fail(Errc::invalid_argument,
                 fmt::format("clients write only the keys route/SERVICE of {}, in lower case", kDiscoveryTable));
   if (auto legal = check_service_name(service); !legal || !row.value) return legal;
+  if (auto rollout = decode_rollout(*row.value); !rollout) return fail(rollout.error());
   return decode_split(*row.value).map([](const Split&) {});
 }
 

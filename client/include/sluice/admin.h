@@ -321,6 +321,10 @@ class Admin {
   /// other versions get the rest. An empty split ends that. Errors: invalid_argument.
   Pending<void> set_route(const std::string& service, const std::vector<sluice_discovery::RoutePart>& split,
                           std::string comment = {}, Timeout timeout = {}) const;
+  /// As set_route(), with a condition and the state of a rollout. Returns the revision of the catalog. After
+  /// `timed_out` or `connection_lost` the write may have happened. Errors: conflict, invalid_argument, connection_lost.
+  Pending<std::uint64_t> write_route(const std::string& service, const sluice_discovery::RouteWrite& write,
+                                     Timeout timeout = {}) const;
   /// Returns up to 1,000 connections that answer requests for a service, or for any.
   Pending<std::vector<sluice_discovery::SubjectServer>> servers(std::string service = {}, Timeout timeout = {}) const;
 

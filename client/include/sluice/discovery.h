@@ -14,6 +14,6 @@ namespace sluice {
 using sluice_discovery::Catalog, sluice_discovery::Choice, sluice_discovery::Endpoint, sluice_discovery::Instance,
     sluice_discovery::InstanceChange, sluice_discovery::InstanceCheck, sluice_discovery::InstanceState,
     sluice_discovery::PickOptions, sluice_discovery::RegisterOptions, sluice_discovery::Registration,
-    sluice_discovery::RoutePart, sluice_discovery::Service, sluice_discovery::SubjectServer,
-    sluice_discovery::state_name;
+    sluice_discovery::RolloutState, sluice_discovery::RoutePart, sluice_discovery::RouteWrite,
+    sluice_discovery::Service, sluice_discovery::SubjectServer, sluice_discovery::state_name;
 }

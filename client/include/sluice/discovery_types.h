@@ -66,11 +66,31 @@ struct RoutePart {
   std::uint32_t weight = 0;
 };
 
+/// The state that `sluice rollout` keeps beside a split. The broker reports `rollout_abandoned` if nobody writes it for
+/// three minutes.
+struct RolloutState {
+  std::string version = {};            ///< one version, and no range
+  std::uint32_t percent = 0;           ///< of the calls that the version gets; 0 = before the first step
+  std::uint64_t run = 0;               ///< random; it names the process that does the work
+  std::uint64_t beat = 0;              ///< grows with each write
+  std::vector<RoutePart> before = {};  ///< the split at the start; empty = there was none
+};
+
+/// A change of a service's split, for Admin::write_route().
+struct RouteWrite {
+  std::vector<RoutePart> split = {};                    ///< as in Admin::set_route()
+  std::optional<RolloutState> rollout = {};             ///< needs a split; nothing = a rollout ends
+  std::optional<std::uint64_t> expected_revision = {};  ///< 0 = the service must have no split; nothing = any
+  std::string comment = {};
+};
+
 /// The instances and routes of services at one revision.
 struct Catalog {
   std::uint64_t revision = 0;
   std::vector<Instance> instances = {};                       ///< ordered by service, node and id
   std::map<std::string, std::vector<RoutePart>> routes = {};  ///< by the service's name in lower case
+  std::map<std::string, std::uint64_t> route_revisions = {};  ///< of each route's last change
+  std::map<std::string, RolloutState> rollouts = {};          ///< of the routes that have one under way
 };
 
 /// A connection that answers the requests of a subject.

@@ -37,7 +37,7 @@ export function ServicesPage() {
               { name: "Instances that are up", cell: (service) => (isUnregistered(service) ? <span class="quiet">serves, but has not registered</span> : upOf(service)) },
               { name: "Their versions", cell: versionsOf },
               { name: "Not up", cell: notUpOf },
-              { name: "Split", cell: splitOf },
+              { name: "Split", cell: (service) => <>{splitOf(service)}{service.rollout && <span class="quiet"> (rollout)</span>}</> },
             ]} />
           )}
           <Pager total={services.total} />
@@ -79,6 +79,7 @@ export function ServicePage() {
             {!isUnregistered(service) && <Tile label="Up" note={NOT_UP.some((state) => service[state]) ? notUpOf(service) : undefined}>{number(service.up)}</Tile>}
             {!isUnregistered(service) && <Tile label="Versions that are up">{versionsOf(service)}</Tile>}
             {service.split.length > 0 && <Tile label="Split">{splitOf(service)}</Tile>}
+            {service.rollout && <Tile label="Rollout">{visible(service.rollout.version)} at {number(service.rollout.percent)} %</Tile>}
           </div>
           {service.up === 0 && !isUnregistered(service) && <Notice kind="problem">No instance is up, so calls to this service fail.</Notice>}
           <Requests service={name} />

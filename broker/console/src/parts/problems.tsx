@@ -25,6 +25,7 @@ const TITLES: Record<string, string> = {
   queue_no_workers: "queues have jobs and no workers",
   queue_retention: "queues delay retention",
   service_without_instances: "services have no instance that is up",
+  rollout_abandoned: "rollouts have stopped",
   settings_refused: "services refuse a setting",
 };
 
