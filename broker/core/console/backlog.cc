@@ -30,7 +30,7 @@ std::set<std::string> topics_read_by(const GroupFigures& group) {
 }
 
 GroupFigures with_all_partitions(const GroupFigures& group, const Figures& figures) {
-  GroupFigures whole{group.id, group.state, group.members};
+  GroupFigures whole{.id = group.id, .state = group.state, .members = group.members, .facts = group.facts};
   auto known = group.positions.begin();
   for (const std::string& name : topics_read_by(group)) {
     const TopicFigures* const topic = figures.topic(name);

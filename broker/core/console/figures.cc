@@ -44,7 +44,8 @@ std::optional<std::uint64_t> PositionFigures::lag() const {
 }
 
 bool PositionFigures::waits_for_transaction() const {
-  return transaction && is_held_back(next(), stable, end - uncommitted_tail, stuck && transaction->stuck);
+  return transaction &&
+         is_held_back(next(), stable, end - uncommitted_tail, stuck && position >= 0 && transaction->stuck);
 }
 
 TransactionFigures TransactionFigures::seen_by(const Access& rights) const {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "broker/core/console/backlog.h"
 #include "broker/core/console/phrases.h"
 #include "broker/core/console/transaction_problem.h"
 
@@ -54,6 +55,11 @@ const PositionFigures* worst_by(const GroupFigures& group, Measure measure) {
   return found == group.positions.end() || measure(*found) == 0 ? nullptr : &*found;
 }
 
+std::ptrdiff_t restarts_at(const GroupFigures& group, const PositionFigures& at) {
+  return std::ranges::count_if(group.facts.turnover.restarts_ms,
+                               [&](std::int64_t ms) { return ms > std::max(at.since_ms, at.next_ms); });
+}
+
 /// Members end and start again while a record waits. This holds also in the moments without a member.
 std::optional<LagCause> crash_loop_of(const GroupFigures& group) {
   if (!restarts_often(group)) return std::nullopt;
@@ -65,8 +71,7 @@ std::optional<LagCause> crash_loop_of(const GroupFigures& group) {
   const PositionFigures* const at = worst_by(group, [&](const PositionFigures& one) -> std::ptrdiff_t {
     if (one.position < 0) return fails && one.end > one.start ? 1 : 0;
     if (one.lag().value_or(0) == 0 || one.next_ms < 0) return 0;
-    const auto restarts = std::ranges::count_if(
-        turnover.restarts_ms, [&](std::int64_t ms) { return ms > std::max(one.since_ms, one.next_ms); });
+    const auto restarts = restarts_at(group, one);
     return restarts >= kRestartsOfALoop ? restarts : 0;
   });
   if (at == nullptr && !(fails && group.positions.empty() && group.hidden_positions == 0)) return std::nullopt;
@@ -152,7 +157,9 @@ std::optional<LagCause> cause_among_members(const GroupFigures& group, const Pos
 }  // namespace
 
 bool is_stuck(const GroupFigures& group, const PositionFigures& position, std::int64_t now_ms, Millis limit) {
-  return !group.members.empty() && position.lag().value_or(0) > 0 && position.since_ms >= 0 && position.next_ms >= 0 &&
+  // A bad record may end each member that meets it, so the group has none for most of the time.
+  const bool is_tried = !group.members.empty() || restarts_at(group, position) >= kRestartsOfALoop;
+  return is_tried && records_to_read(position) > 0 && position.since_ms >= 0 && position.next_ms >= 0 &&
          std::max(position.since_ms, position.next_ms) <= now_ms - limit.count();
 }
 

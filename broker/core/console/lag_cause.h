@@ -16,7 +16,7 @@ struct LagCause {
   const PositionFigures* position = nullptr;  ///< the one of the group that the text is about, if any
 };
 
-/// Whether neither the position nor its next record has moved for `limit`, although the partition has a member.
+/// Whether neither the position nor its next record has moved for `limit`, although the group has or restarts members.
 /// Consumers commit the same position again and again, so the time of a commit shows no progress.
 bool is_stuck(const GroupFigures& group, const PositionFigures& position, std::int64_t now_ms, Millis limit);
 /// Whether members have restarted often enough for a crash loop. The times of its next records then decide.

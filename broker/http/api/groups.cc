@@ -36,10 +36,10 @@ JsonText position_json(const GroupFigures& group, const PositionFigures& one, st
                            {"lag", one.lag()},
                            {"behind_ms", JsonText::known(behind_ms)},
                            {"committed_ms", JsonText::known(one.committed_ms)},
-                           {"unmoved_since_ms", JsonText::known(one.since_ms)},
+                           {"unmoved_since_ms", JsonText::known(one.position < 0 ? -1 : one.since_ms)},
                            {"member", one.member ? JsonText(group.members[*one.member].id) : JsonText()},
                            {"beyond_end", one.beyond_end},
-                           {"stuck", one.stuck}});
+                           {"stuck", one.stuck && one.position >= 0}});
 }
 
 JsonText member_event_json(const MemberEvent& event) {

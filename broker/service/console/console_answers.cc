@@ -89,6 +89,9 @@ void describe_group(GroupStanding standing, pb::CoordinatedGroup& into) {
       for (const PartitionIndex partition : topic.partitions)
         places[{topic.topic, partition}].member = static_cast<std::uint32_t>(into.members_size());
   }
+  // A partition has lacked its position since the members came. Members without a history are older than the coordinator.
+  const std::int64_t read_since_ms =
+      facts.history.empty() ? 0 : std::ranges::min_element(facts.history, {}, &MemberEvent::time_ms)->time_ms;
   std::string_view topic;
   for (const auto& [name, place] : places) {
     pb::CoordinatedGroup::Position& told = *into.add_positions();
@@ -97,7 +100,7 @@ void describe_group(GroupStanding standing, pb::CoordinatedGroup& into) {
     told.set_member(place.member);
     told.set_offset(place.committed ? place.committed->offset.value : -1);
     told.set_committed_ms(place.committed ? place.committed->committed_ms : -1);
-    told.set_since_ms(place.committed ? place.committed->since_ms : -1);
+    told.set_since_ms(place.committed ? place.committed->since_ms : read_since_ms);
   }
 }
 

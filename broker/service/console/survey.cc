@@ -5,6 +5,7 @@
 
 #include "broker/api/node_api.h"
 #include "broker/api/open_transactions.h"
+#include "broker/core/console/backlog.h"
 #include "broker/core/console/lag_cause.h"
 #include "broker/core/coordinator_topics.h"
 #include "broker/core/spread.h"
@@ -299,7 +300,7 @@ void Survey::add_up(const RoundPtr& round) {
     for (PositionFigures& position : group.positions)
       if (((!group.members.empty() && position.since_ms <= unmoved_since_ms) ||
            (restarts_often(group) && position.since_ms < group.facts.turnover.restarts_ms.back())) &&
-          position.lag().value_or(0) > 0)
+          records_to_read(position) > 0)
         unmoved.emplace_back(&group, &position);
   }
   time_positions(unmoved, [this, round, unmoved, known_before = record_times_.size()] {

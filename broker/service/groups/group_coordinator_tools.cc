@@ -164,7 +164,7 @@ std::vector<GroupStanding> GroupCoordinator::standings(std::string_view only) {
     const bool has_members = there != groups_.end() && there->second.member_count() > 0;
     GroupStanding& standing = all.emplace_back();
     if (has_members) standing.members = there->second.describe().members;
-    standing.facts = facts(listed.id, false);
+    standing.facts = facts(listed.id, has_members);
     std::string topic;
     bool is_read = false;
     records_->for_each(offset_prefix(listed.id), "", [&](std::string_view key, const LatestRecord& record) {

@@ -19,7 +19,7 @@ struct GroupStanding {
   ListedGroup group;
   std::vector<GroupDescription::Member> members;
   std::vector<OffsetsReply::Part> positions;
-  GroupFacts facts;  ///< without the history
+  GroupFacts facts;  ///< only a group with members has its history
 };
 struct GroupStandings {
   std::optional<Error> error;
