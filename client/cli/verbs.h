@@ -21,6 +21,7 @@ Command group_verbs(Session& session);
 Command transaction_verbs(Session& session);
 Command group_list_verb(Session& session);
 Command group_describe_verb(Session& session);
+Command group_wait_verb(Session& session);
 Command group_reset_verb(Session& session);
 Command group_remove_member_verb(Session& session);
 Command group_mute_verb(Session& session, bool mutes);

@@ -73,7 +73,7 @@ Command group_verbs(Session& session) {
   Command family;
   family.name = "group";
   family.also = {"groups"};
-  family.summary = "list, describe, reset, mute and delete consumer groups";
+  family.summary = "list, describe, wait for, reset, mute and delete consumer groups";
   family.details = {
       "The members of a consumer group share the partitions of topics, and the broker keeps the group's position in "
       "each "
@@ -85,9 +85,9 @@ Command group_verbs(Session& session) {
                     {"--reset-offsets", "group reset --dry-run"},
                     {"--delete-offsets", "group delete"}};
   family.foreign = {{"create", "a group is made by its first member: `sluice consume TOPIC --group NAME`"}};
-  family.commands = {group_list_verb(session),          group_describe_verb(session),   group_reset_verb(session),
-                     group_remove_member_verb(session), group_mute_verb(session, true), group_mute_verb(session, false),
-                     group_delete_verb(session)};
+  family.commands = {group_list_verb(session),        group_describe_verb(session),      group_wait_verb(session),
+                     group_reset_verb(session),       group_remove_member_verb(session), group_mute_verb(session, true),
+                     group_mute_verb(session, false), group_delete_verb(session)};
   return family;
 }
 

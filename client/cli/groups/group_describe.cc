@@ -7,6 +7,7 @@
 
 #include "client/cli/base/moment.h"
 #include "client/cli/base/output.h"
+#include "client/cli/groups/backlog_view.h"
 #include "client/cli/groups/group_view.h"
 #include "client/cli/verbs.h"
 
@@ -80,6 +81,8 @@ int show_group(Session& session, const GroupDescribeOptions& given) {
     if (!told) return session.complain(fmt::format("cannot describe the group '{}'", given.name), told.error());
     GroupView view{given.name, std::move(*told), {}, wall_ms()};
     view.progress.resize(view.told.partitions.size());
+    if (std::ranges::count(view.told.partitions, -1, &GroupPartition::end_offset) == 0)
+      if (const auto sum = client->admin().backlog(given.name, kBacklogPatience).get()) view.backlog = sum->backlog;
     find_times(*client, view);
     if (before) find_rates(*before, view);
     std::string text =
@@ -106,11 +109,12 @@ Command group_describe_verb(Session& session) {
   verb.details = {
       "LAG is the number of records that the group has not processed. BEHIND is the age of the first of them. UNMOVED "
       "is the time since the position changed; if it grows while there is lag, the partition is stuck. A position "
-      "is `-` if nothing was committed. `?` is not known.",
+      "is `-` if nothing was committed. `?` is not known. Scalers follow the backlog, which has a line if it differs "
+      "from the lag.",
       "The state is Stable while all members read, Empty without members, and another word while partitions move.",
       "CONNECTION is open, silent (heartbeats are overdue), ended, closed (an instance that keeps its place) or "
       "unknown. The last table has the latest joins and leaves.",
-      "json is {\"group\", \"state\", \"lag\", \"members\": [{\"id\", \"instance\", \"client\", \"host\", "
+      "json is {\"group\", \"state\", \"lag\", \"backlog\", \"members\": [{\"id\", \"instance\", \"client\", \"host\", "
       "\"connection\"}], "
       "\"partitions\": [{\"topic\", \"partition\", \"position\", \"start\", \"end\", \"lag\", \"behind_ms\", "
       "\"committed_ms\", \"unmoved_since_ms\", \"member\"}], \"muted\", \"missing_topics\", \"joins\", \"leaves\", "

@@ -167,6 +167,8 @@ std::string group_table(const GroupView& view, bool colour) {
   std::string text = fmt::format("group    {}\nstate    {}\nmembers  {}\nlag      {}\n", visible(view.name),
                                  visible(view.told.state), count_text(view.told.members.size()),
                                  lag ? count_of(*lag, "record") : std::string("not known: ") + why);
+  if (view.backlog && *view.backlog != lag.value_or(0))
+    text += fmt::format("backlog  {}\n", count_of(*view.backlog, "record"));
   for (const GroupNote& note : notes_of(view.told, 0)) text += fmt::format("{:<8} {}\n", note.word, note.text);
   if (!view.told.partitions.empty()) text += "\n" + partitions_table(view, colour);
   if (!view.told.members.empty()) text += "\n" + members_table(view, colour);
@@ -213,6 +215,7 @@ std::string group_json(const GroupView& view, int indent) {
   ordered_json all = {{"group", view.name},
                       {"state", view.told.state},
                       {"lag", total ? ordered_json(*total) : ordered_json(nullptr)},
+                      {"backlog", view.backlog ? ordered_json(*view.backlog) : ordered_json(nullptr)},
                       {"members", std::move(members)},
                       {"partitions", std::move(partitions)},
                       {"muted", view.told.muted},

@@ -20,6 +20,7 @@ struct GroupView {
   GroupDescription told;
   std::vector<GroupProgress> progress;  ///< of each of told.partitions
   std::int64_t now_ms = 0;
+  std::optional<std::uint64_t> backlog = {};
 };
 
 /// The records behind a position; none if the group has no position, or the end is unknown.

@@ -60,8 +60,11 @@ Command queue_verbs(Session& session) {
   family.details = {
       "A queue hands the records of its topics to workers as jobs, and remembers each outcome. `sluice produce` adds "
       "jobs, and `sluice work` does them. Kafka's share groups are the same queues."};
-  family.aliases = {
-      {"work", "work"}, {"--list", "queue list"}, {"--describe", "queue describe"}, {"--delete", "queue delete"}};
+  family.aliases = {{"work", "work"},
+                    {"wait", "group wait"},
+                    {"--list", "queue list"},
+                    {"--describe", "queue describe"},
+                    {"--delete", "queue delete"}};
   family.foreign = {{"publish", "jobs are records: `sluice produce TOPIC`"},
                     {"consume", "`sluice work TOPIC --queue NAME -- PROGRAM` does the jobs"},
                     {"bind", "`sluice queue set QUEUE --topic TOPIC` adds a topic"}};

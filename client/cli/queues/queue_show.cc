@@ -9,6 +9,7 @@
 #include "client/cli/base/figures.h"
 #include "client/cli/base/help.h"
 #include "client/cli/base/output.h"
+#include "client/cli/groups/backlog_view.h"
 #include "client/cli/queues/queue.h"
 #include "client/cli/topics/topic_facts.h"
 #include "client/cli/verbs.h"
@@ -168,7 +169,13 @@ int describe_queue(Session& session, const QueueShowOptions& given) {
   if (!client) return kFailed;
   const auto told = client->admin().describe_queue(given.name, session.timeout()).get();
   if (!told) return complain_of_queue(session, "describe", given.name, told.error());
-  if (given.output == "json") return session.print(queue_json_text(queue_description_json(*told)));
+  if (given.output == "json") {
+    ordered_json json = queue_description_json(*told);
+    json["backlog"] = nullptr;
+    if (told->queue.complete)
+      if (const auto sum = client->admin().backlog(given.name, kBacklogPatience).get()) json["backlog"] = sum->backlog;
+    return session.print(queue_json_text(json));
+  }
   const bool colour = session.terminal.colour_out;
   std::string text = queue_facts_text(*told);
   if (!told->partitions.empty()) text += "\n" + queue_partitions_table(*told, colour);
@@ -210,7 +217,8 @@ Command queue_describe_verb(Session& session) {
   verb.summary = "show a queue's settings, partitions and workers, and why nothing moves";
   verb.details = {
       "BLOCKED jobs wait for an earlier job of their key. SPOOL is the disk space for copies of waiting and dead jobs.",
-      "json is as in the list, with \"done\", \"retried\", \"purged\", \"expired\", \"settings\", and the arrays "
+      "json is as in the list, with \"backlog\", \"done\", \"retried\", \"purged\", \"expired\", \"settings\", and the "
+      "arrays "
       "\"causes\", \"partitions\" and \"workers\"."};
   verb.arguments = {queue_argument(given->name)};
   verb.flags = {{"--settings", "", "explain each setting, and show its default", &given->settings},
