@@ -11,7 +11,7 @@ import bench_servers as servers
 from bench_diagnostics_stores import children_cpu, require
 
 PARTS = {"gateway": r"client/gateway/(alerts/|exports/|otlp/|program/alert_)",
-         "command line": r"client/(telemetry/|cli/(capture/|logs/|telemetry/|traces/|services/program_telemetry))",
+         "command line": r"client/(telemetry/|cli/(capture/|logs/|telemetry/|traces/|run/program_telemetry))",
          "broker": r"broker/.*/(telemetry_share|share_keeper)"}
 
 

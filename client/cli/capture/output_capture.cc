@@ -18,6 +18,8 @@ namespace {
 
 /// At the end, a reader of our streams that takes nothing for this time loses the rest.
 constexpr int kLastReaderPatienceMs = 5'000;
+/// Each run of a crash loop leaves a full pipe behind while that reader hangs.
+constexpr std::size_t kMostUnsentBytes = 2U << 20;
 
 std::int64_t wall_ns() { return std::chrono::nanoseconds(std::chrono::system_clock::now().time_since_epoch()).count(); }
 
@@ -50,6 +52,7 @@ OutputCapture::~OutputCapture() {
 }
 
 Result<void> OutputCapture::start() {
+  if (thread_.joinable()) return {};
   wake_.reset(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
   for (Stream& stream : streams_)
     if (wake_.fd() < 0 || !stream.pipe.open()) return cannot_run(errno);
@@ -66,6 +69,7 @@ void OutputCapture::add_last_line(const std::string& text, bool is_error) {
   for (Stream& stream : streams_) {
     read_pipe(stream);
     stream.cutter.finish();
+    if (stream.unsent.size() > kMostUnsentBytes) stream.unsent.resize(kMostUnsentBytes);
   }
   publisher_.add({"sluice: " + text, wall_ns(), "", is_error ? telemetry::kError : telemetry::kInfo});
   eventfd_write(wake_.fd(), 1);

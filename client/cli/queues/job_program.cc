@@ -62,24 +62,13 @@ JobProgram::JobProgram(std::vector<std::string> command, bool takes_json)
   for (char** one = environ; *one != nullptr; ++one)
     if (const std::string_view text = *one; !text.starts_with(kJobVariable) && !text.starts_with(kAttemptVariable))
       environment_.emplace_back(text);
-  getrlimit(RLIMIT_NOFILE, &open_files_);
-  const rlimit raised{open_files_.rlim_max, open_files_.rlim_max};
-  setrlimit(RLIMIT_NOFILE, &raised);
+  open_files_ = raise_open_files();
 }
 
 void JobProgram::prepare_process(int input, int errors) const {
-  setsid();
   dup2(input, STDIN_FILENO);
   dup2(errors, STDERR_FILENO);
-  setrlimit(RLIMIT_NOFILE, &open_files_);
-  // Ignoring drops a signal that has come for our process group before setsid().
-  for (const int number : {SIGINT, SIGTERM}) {
-    std::signal(number, SIG_IGN);
-    std::signal(number, SIG_DFL);
-  }
-  sigset_t none;
-  sigemptyset(&none);
-  sigprocmask(SIG_SETMASK, &none, nullptr);
+  enter_own_session(open_files_);
 }
 
 Result<JobProgram::Ending> JobProgram::run(const Job& job, ProgramLease& lease) const {

@@ -42,15 +42,7 @@ bool is_from_terminal(const siginfo_t& info) {
 Result<void> ChildProcess::start(std::vector<std::string> command, const std::map<std::string, std::string>& variables,
                                  std::chrono::milliseconds kill_after, ProgramLease* lease,
                                  const Additions& additions) {
-  std::vector<std::string> environment;
-  for (char** one = environ; *one != nullptr; ++one) environment.emplace_back(*one);
-  for (const auto& [name, value] : variables)
-    if (std::getenv(name.c_str()) == nullptr) environment.emplace_back(name).append("=").append(value);
-  for (const auto& [name, value] : additions.variables) {
-    const std::string prefix = name + "=";
-    std::erase_if(environment, [&](const std::string& variable) { return variable.starts_with(prefix); });
-    environment.push_back(prefix + value);
-  }
+  std::vector<std::string> environment = program_environment(variables, additions.variables);
   sigfillset(&awaited_);
   sigdelset(&awaited_, SIGPIPE);
   sigset_t before;

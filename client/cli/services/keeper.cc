@@ -64,8 +64,10 @@ siginfo_t await_signal(const timespec* limit) {
   return number > 0 && number != SIGCHLD ? info : siginfo_t{};
 }
 
+bool asks_to_kill_all(const siginfo_t& got) { return got.si_code == SI_QUEUE && got.si_signo == SIGRTMAX; }
+
 /// Returns the program's status, or nothing if the owner or the lease has ended first.
-std::optional<int> await_program(pid_t owner, pid_t program, ProgramLease* lease) {
+std::optional<int> await_program(pid_t owner, pid_t program, ProgramLease* lease, bool& kills_all) {
   int stopped_by = 0;
   while (getppid() == owner) {
     int status = 0;
@@ -88,6 +90,7 @@ std::optional<int> await_program(pid_t owner, pid_t program, ProgramLease* lease
     // Other senders, such as pkill, reach the owner too. It drains the instance first.
     const siginfo_t got = await_signal(lease == nullptr ? nullptr : &kLeaseTurn);
     if (got.si_pid == owner) kill(program, got.si_code == SI_QUEUE ? SIGKILL : got.si_signo);
+    kills_all |= got.si_pid == owner && asks_to_kill_all(got);
     // The report is lost if the same signal was pending at the owner.
     if (got.si_pid == owner && got.si_signo == stopped_by) sigqueue(owner, stopped_by, {});
     if (got.si_pid == program) kill(owner, got.si_signo);
@@ -103,6 +106,8 @@ bool has_living_children() {
 }  // namespace
 
 bool is_job_stop(int signal) { return signal == SIGTSTP || signal == SIGTTIN || signal == SIGTTOU; }
+
+void kill_kept_processes(pid_t keeper) { sigqueue(keeper, SIGRTMAX, {}); }
 
 void become_keeper() {
   sigset_t all;
@@ -120,20 +125,23 @@ void keep_program(pid_t owner, pid_t program, int status_pipe, std::chrono::mill
   // The owner's connections have to end with the owner.
   const int report = dup2(status_pipe, 0);
   closefrom(1);
-  if (const std::optional<int> status = await_program(owner, program, lease)) {
+  bool kills_all = false;
+  if (const std::optional<int> status = await_program(owner, program, lease, kills_all)) {
     (void)!write(report, &*status, sizeof *status);
     kill(owner, SIGCHLD);
   }
   const auto may_end_in_order = [&] {
     if (lease != nullptr && lease->kills_at_once && (lease->ended || now() >= lease->until.load())) return false;
-    return getppid() == owner && has_living_children();
+    return !kills_all && getppid() == owner && has_living_children();
   };
   if (may_end_in_order()) {
     const auto end = (lease == nullptr ? now() : std::min(now(), lease->until.load())) + kill_after;
     for (const int number : {SIGTERM, SIGCONT}) signal_descendants(program, number);
     while (may_end_in_order() && now() < end)
-      if (const siginfo_t got = await_signal(&kKeeperTurn); got.si_pid == owner)
-        signal_descendants(program, got.si_signo);
+      if (const siginfo_t got = await_signal(&kKeeperTurn); got.si_pid == owner) {
+        kills_all = asks_to_kill_all(got);
+        signal_descendants(program, kills_all ? SIGKILL : got.si_signo);
+      }
   }
   for (const auto end = now() + kKillPatience; has_living_children() && now() < end; await_signal(&kKeeperTurn))
     signal_descendants(program, SIGKILL);

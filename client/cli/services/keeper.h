@@ -19,6 +19,8 @@ namespace sluice::cli {
 
 /// Whether the signal is SIGTSTP, SIGTTIN or SIGTTOU.
 bool is_job_stop(int signal);
+/// Lets a keeper of this process send SIGKILL to its program, and to all processes of the program.
+void kill_kept_processes(pid_t keeper);
 /// Makes the calling process a keeper. Call it in the child of a fork(), before the program starts.
 void become_keeper();
 /// Returns when no process of the program is left. `owner` is the parent. It gets the program's status from waitpid() in

@@ -7,6 +7,7 @@
 
 #include <cerrno>
 #include <csignal>
+#include <cstdlib>
 #include <cstring>
 
 #include "client/cli/base/descriptor.h"
@@ -35,6 +36,41 @@ std::string ending_text(int status) {
   if (!WIFSIGNALED(status)) return fmt::format("exit status {}", WEXITSTATUS(status));
   const char* const name = sigabbrev_np(WTERMSIG(status));
   return name != nullptr ? fmt::format("killed by SIG{}", name) : fmt::format("killed by signal {}", WTERMSIG(status));
+}
+
+std::vector<std::string> program_environment(const std::map<std::string, std::string>& variables,
+                                             const std::map<std::string, std::string>& replacing) {
+  std::vector<std::string> environment;
+  for (char** one = environ; *one != nullptr; ++one) environment.emplace_back(*one);
+  for (const auto& [name, value] : variables)
+    if (std::getenv(name.c_str()) == nullptr) environment.emplace_back(name).append("=").append(value);
+  for (const auto& [name, value] : replacing) {
+    const std::string prefix = name + "=";
+    std::erase_if(environment, [&](const std::string& variable) { return variable.starts_with(prefix); });
+    environment.push_back(prefix + value);
+  }
+  return environment;
+}
+
+rlimit raise_open_files() {
+  rlimit before{};
+  getrlimit(RLIMIT_NOFILE, &before);
+  const rlimit raised{before.rlim_max, before.rlim_max};
+  setrlimit(RLIMIT_NOFILE, &raised);
+  return before;
+}
+
+void enter_own_session(const rlimit& open_files) {
+  setsid();
+  setrlimit(RLIMIT_NOFILE, &open_files);
+  // Ignoring drops a signal that has come for our process group before setsid().
+  for (const int number : {SIGINT, SIGTERM}) {
+    std::signal(number, SIG_IGN);
+    std::signal(number, SIG_DFL);
+  }
+  sigset_t none;
+  sigemptyset(&none);
+  sigprocmask(SIG_SETMASK, &none, nullptr);
 }
 
 Result<KeptProgram> start_kept_program(std::vector<std::string> command, std::vector<std::string> environment,

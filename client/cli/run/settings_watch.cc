@@ -1,4 +1,4 @@
-#include "client/cli/services/settings_watch.h"
+#include "client/cli/run/settings_watch.h"
 
 #include <algorithm>
 #include <csignal>
@@ -37,9 +37,12 @@ bool SettingsWatch::is_due() {
   if (!due_at_ || now < *due_at_) return false;
   due_at_.reset();
   const std::vector<ConfigEntry> before = std::exchange(taken_, {});
-  return !std::ranges::equal(before, take(), [](const ConfigEntry& a, const ConfigEntry& b) {
-    return a.name == b.name && a.value == b.value;
-  });
+  return !have_same_values(before, take());
+}
+
+bool have_same_values(const std::vector<ConfigEntry>& one, const std::vector<ConfigEntry>& other) {
+  return std::ranges::equal(
+      one, other, [](const ConfigEntry& a, const ConfigEntry& b) { return a.name == b.name && a.value == b.value; });
 }
 
 }  // namespace sluice::cli

@@ -16,6 +16,8 @@ namespace sluice::cli {
 /// Reads HUP or SIGHUP, in any letter case. nullopt: programs do not reload on such a signal.
 std::optional<int> reload_signal(std::string_view name);
 
+bool have_same_values(const std::vector<ConfigEntry>& one, const std::vector<ConfigEntry>& other);
+
 class SettingsWatch {
  public:
   /// Changes within this time count as one. It is also the interval for calls of is_due().
@@ -28,6 +30,8 @@ class SettingsWatch {
   std::vector<ConfigEntry> take();
   /// Returns true once when the values differ from the taken ones, and the wait is over.
   bool is_due();
+  /// Whether is_due() has seen a change whose wait is not over.
+  bool is_waiting() const { return due_at_.has_value(); }
 
  private:
   const Config config_;

@@ -1,4 +1,4 @@
-#include "client/cli/services/program_telemetry.h"
+#include "client/cli/run/program_telemetry.h"
 
 #include <fmt/core.h>
 #include <sys/wait.h>

@@ -25,7 +25,7 @@ class ProgramTelemetry {
   ProgramTelemetry(const ProgramTelemetry&) = delete;
   ProgramTelemetry& operator=(const ProgramTelemetry&) = delete;
 
-  /// Errors: those of cannot_run().
+  /// After a success, further calls do nothing. Errors: those of cannot_run().
   Result<void> start();
   /// Returns the additions for a program that gets these settings as variables. Values that are set already win.
   ChildProcess::Additions additions(const std::map<std::string, std::string>& settings) const;
