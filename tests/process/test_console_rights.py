@@ -32,6 +32,7 @@ ROWS = [
     row("records", ["read topic"], topic=TOPIC, whole="true"),
     row("record", ["read topic"], topic=TOPIC, offset=0), row("groups", ["describe group"], GROUP),
     row("groups", ["describe group", "describe topic"], TOPIC), row("group", [Need("describe", "group", FORBIDDEN), "describe topic"], TOPIC, id=GROUP),
+    row("backlog", ["describe group"], name=GROUP),
     row("services", [to_look_up(LEFT_OUT)], SERVICE), row("service", [to_look_up(FORBIDDEN)], name=SERVICE),
     row("subjects", [to_look_up(LEFT_OUT, or_monitor=True)], SERVICE),
     row("connections", ["describe cluster"]), row("connection/close", ["alter cluster"], id="1-0"),
@@ -77,6 +78,14 @@ class ConsoleRights(RightsTest):
         self.owner.ask("GROUP_BEAT", group=GROUP, member="m", max_hold_ms=60_000, topics=[TOPIC])
         self.users(viewer=[allow("describe", "group", GROUP)], reader=[allow("read", "group", GROUP)])
         self.assertEqual([self.api(user).call("POST", "group/remove-member", id=GROUP, member="m")[0] for user in ("viewer", "reader", "reader")], [403, 200, 404])
+
+    def test_the_secret_of_a_scaler_gets_the_whole_backlog_and_no_name_of_a_topic(self):
+        self.users(keda=[allow("describe", "group", GROUP)])
+        told = self.api("keda").read("backlog", name=GROUP)
+        self.assertGreater(told["partitions"], 0)
+        self.assertEqual(told["backlog"], self.owner.ask("READ_BACKLOG", name=GROUP.encode())[0].backlog)
+        self.assertNotIn(TOPIC, json.dumps(told))
+        self.assertEqual(self.api("keda").call("GET", "backlog", name="unknown")[0], 403)
 
     def test_no_call_answers_without_a_login_and_none_offers_basic(self):
         for path, (method,) in OPENAPI["paths"].items():

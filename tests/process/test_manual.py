@@ -65,6 +65,11 @@ class Commands(CliTest):
         self.type_line("PATH=build/release:$PATH")
         self.assertRegex(self.type_block(blocks("docs/develop/key-value.md", "sh")[0]), r"apple +1 +4")
 
+    def test_waiting_for_a_backlog(self):
+        self.type_line("PATH=build/release:$PATH")
+        self.type_block(blocks("docs/operate/backlog.md", "sh")[0])
+        self.assertEqual(self.ok("queue", "describe", "mailer", "--output", "json").json()["done"], 1)
+
     def test_work_queues(self):
         self.type_line("PATH=build/release:$PATH")
         self.assertRegex("".join(map(self.type_block, blocks("docs/develop/queues.md", "sh"))), r"mailer +0 +0 +1 +0 ")

@@ -108,6 +108,7 @@ NodeSnapshot sample_node(std::uint32_t shards) {
   node.dropped_log_lines = 3;
   node.groups.topics = {{"billing", "orders", 17, 1'500}, {"a \"b\"", "orders", 4}};
   node.groups.other_records = 5;
+  node.backlogs = {{"billing", false, 17}, {"mailer", true, 0}};
   node.tls = {.connections = 21,
               .handshakes = 22,
               .failed_handshakes = 23,
@@ -139,7 +140,6 @@ TEST(MetricsText, EveryFamilyIsThereOnceWithHelpAndTypeAndUnitsLast) {
   node.dns[{"A", "NOERROR"}] = 1;
   node.access = {{{"PLAIN", 1}}, {{"read", 1}}, {{"corp"}}};
   node.queues = {{"mailer"}, {"printer", 0, {.partitions = 2, .answered = 1}}};
-  node.backlogs = {{"mailer", true, 12}};
   node.problems.resize(1);
   node.groups.signs = {{"billing", 1, 1, 1}};
   node.shards[0].requests = {{"stock.reserve", "1.0", {1}, {1}}};

@@ -149,6 +149,11 @@ class Services(SpreadTest, ConsoleSetUp):
     def group_lags(self):
         return [(told["lag"], column(told, "lag")) for told in (self.told("group", "describe", self.group), self.api("group", id=self.group))]
 
+    def backlogs(self):
+        with contextlib.closing(self.api_of(self.node)) as api:
+            answers = [api.call("GET", "backlog", name=name) for name in (self.group, "mailer")]
+        return [(status, told.get("backlog")) for status, told in answers]
+
     def check_group(self):
         positions = [("t", [(partition, 1, "") for partition in PARTITIONS])]
         self.eventually(lambda: any(not any(part["error"] for part in tx.parts(kafka(node, "OffsetCommit", self.group, -1, "", positions))) for node in self.nodes), True)
@@ -187,6 +192,7 @@ class Services(SpreadTest, ConsoleSetUp):
         self.ok("queue", "create", "mailer", "--topic", "t")
         self.everywhere(lambda: (self.told("queue", "describe", "mailer")["ready"], [one["ready"] for one in self.api("topic", name="t")["queues"]]),
                         (sum(ENDS), [sum(ENDS)]))
+        self.everywhere(self.backlogs, [(200, sum(LAGS)), (200, sum(ENDS))])
         self.node = self.lacking("t", 0)
         self.eventually(lambda: self.work_off("t", "mailer", status=65) or self.told("queue", "describe", "mailer")["dead"], sum(ENDS))
         self.everywhere(lambda: len(self.told("queue", "peek", "mailer", "--dead", "--count", "100")), sum(ENDS))
@@ -279,6 +285,7 @@ class Services(SpreadTest, ConsoleSetUp):
         self.eventually(self.group_metrics, [[sum(filter(None, lags))], [lags.count(None)]])
         self.eventually(self.queue_metrics, [[sum(filter(None, ends))], [ends.count(None)]])
         self.everywhere(self.marks, {False})
+        self.eventually(self.backlogs, [(503, None)] * 2)
         for text in f"'mailer': at least {sum(filter(None, ends))} jobs are dead", f"is at least {sum(filter(None, lags))} records behind":
             self.eventually(lambda text=text: any(text in one["text"] for one in self.api("status")["problems"]), True)
         self.eventually(lambda: f"records      at least {sum(filter(None, ends))}" in self.ok("topic", "describe", "t").lines(), True)

@@ -100,6 +100,7 @@ GROUP_ROWS = [
            more={"also": ("cluster",)}),
     single("DESCRIBE_GROUP", [need("describe", "group"), need("describe", "topic", LEFT_OUT)], shows(TOPIC), name=GROUP),
     single("DESCRIBE_GROUP, with members", [need("describe", "group"), need("describe", "topic")], name=LIVE_GROUP),
+    single("READ_BACKLOG", [need("describe", "group")], name=GROUP.encode()),
     single("DELETE_GROUP", [need("delete", "group")], more={"restore": lambda test: test.commit(OLD_GROUP)}, name=OLD_GROUP),
     row("DELETE_GROUP, of some topics",
         [need("delete", "group"), need("read", "topic"), need("describe", "group"), need("describe", "topic")],

@@ -65,12 +65,15 @@ function Details({ group }: { group: Group }) {
   const changes = useChanges({ limit: 5 }).data?.items ?? [];
   const related = { topics: group.partitions.map(({ topic }) => topic), clients: [group.group, ...group.members.map(({ client }) => client)] };
   const isKnown = group.hidden_partitions === 0 && group.lag !== null;
+  // Only these causes part the backlog from the lag.
+  const differs = ["stuck", "crash_loop", "no_position"].includes(cause?.code ?? "");
+  const scaled = usePoll<{ backlog: number }>("backlog", { name: group.group }, { when: differs }).data;
   const oldestMs = group.partitions.reduce((most, position) => Math.max(most, position.behind_ms ?? 0), 0);
   return (
     <>
       <div class="tiles">
         <Tile label="State" note={count(group.members.length, "member")}>{group.state}</Tile>
-        <Tile label="Lag">{lagText(group, (lag) => count(lag, "record"))}</Tile>
+        <Tile label="Lag" note={differs && scaled ? "scalers see a backlog of " + number(scaled.backlog) : ""}>{lagText(group, (lag) => count(lag, "record"))}</Tile>
         <Tile label="The oldest record waits for">{group.known_lag ? duration(oldestMs) : "-"}</Tile>
       </div>
       {cause && !isNormal(cause) ? (
