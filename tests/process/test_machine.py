@@ -61,3 +61,23 @@ class Overlay(OwnMounts):
                 self.assertEqual(clients.values(broker, "events"), [value.encode() for value in values])
                 self.assertEqual(broker.terminate()[0], 0)
                 os.unlink(broker.log_path)
+
+
+class VolumeOfRoot(BrokerTest):
+    def test_the_admin_socket_admits_the_brokers_own_user_and_no_other(self):
+        """A volume of Kubernetes belongs to root. The users here ignore the modes of files, so only the broker can refuse them."""
+        def as_user(number, *command):
+            return ["setpriv", f"--reuid={number}", "--securebits=+no_setuid_fixup", "--inh-caps=+dac_override", "--ambient-caps=+dac_override", *command]
+
+        def is_admitted(number):
+            sluice = os.path.join(os.path.dirname(broker.program), "sluice")
+            return subprocess.run(as_user(number, sluice, "--broker", broker.data, "topic", "list"), capture_output=True).returncode == 0
+
+        if subprocess.run(as_user(4150, "true"), capture_output=True).returncode != 0:
+            self.skipTest("changing the user takes root")
+        broker = self.broker(start=False, shards=1, io_engine="threads")
+        (broker.data / "lost+found").mkdir(parents=True)
+        command = as_user(4150, *broker.command())
+        broker.command = lambda: command
+        broker.start()
+        self.assertEqual([is_admitted(number) for number in (0, 4150, 4151)], [True, True, False])

@@ -1,0 +1,97 @@
+"""The chart's output and its refusals, without Kubernetes."""
+import re
+
+import yaml
+
+from helm.chart import CHART, EVERYTHING, HERE, IMAGE, ROOT, ChartTest, expand, helm_3, image_says, programs
+
+NODES, GATEWAYS = ("StatefulSet", "sluice"), ("Deployment", "sluice-gateway")
+REFUSALS = {
+    "image.repository=": "no image is published",
+    "image.repository=registry.example:5000/sluice:1": "belongs in image.tag",
+    "replicas=0": "Use 1, or 3 to 64",
+    "replicas=2": "Use 1, or 3 to 64",
+    "replicas=65": "Use 1, or 3 to 64",
+    "replicaCount=3": "replicaCount.* not allowed",
+    "gateway.enable=true": "enable.* not allowed",
+    "storage.size=100GB": "storage.size",
+    "auth.guarded=null": "guarded",
+    "gateway.enabled=true": "sluice auth user add front",
+    "auth.guarded=false,gateway.enabled=true,gateway.ingress.enabled=true": "hosts is empty",
+    "settings.cluster.join=a": "use the value replicas",
+    "settings.kafka.listen=:1": "sets kafka.listen itself",
+    "settings.logLevel=info": "is no setting",
+    r"settings.topics.auto_create=true,settings.topics\.auto_create=false": "given twice",
+    r"podLabels.app\.kubernetes\.io/name=other": "Choose another label",
+}
+
+
+def pod_of(workload):
+    return workload["spec"]["template"]["spec"]
+
+
+class Rendering(ChartTest):
+    def test_lint(self):
+        self.ok("helm", "lint", "--strict", CHART, IMAGE, EVERYTHING)
+
+    def test_the_chart_fits_the_image(self):
+        version = re.search(r"project\(sluice VERSION (\S+)", (ROOT / "CMakeLists.txt").read_text())[1]
+        self.assertEqual(yaml.safe_load((CHART / "Chart.yaml").read_text())["version"], version)
+        pod = pod_of(self.render()[NODES])
+        self.assertEqual(pod["containers"][0]["image"], f"registry.example/sluice:{version}")
+        self.assertEqual("{runAsUser}:{fsGroup}".format(**pod["securityContext"]), image_says("USER"))
+        self.assertIn({"name": "data", "mountPath": image_says("VOLUME")}, pod["containers"][0]["volumeMounts"])
+        self.assertRegex(image_says("COPY"), "sluice-broker_.*sluice-cli_.*sluice-gateway_")
+
+    def test_each_rendering_is_the_same_and_has_no_secret(self):
+        first, second = (self.ok("helm", "template", "sluice", CHART, IMAGE, EVERYTHING, *flags) for flags in ([], ["--is-upgrade"]))
+        self.assertEqual(first, second)
+        self.assertNotIn("kind: Secret", first)
+
+    def test_wrong_values_are_refused(self):
+        for values, pattern in REFUSALS.items():
+            with self.subTest(values):
+                self.refused(pattern, "helm", "template", CHART, IMAGE, "--set", values)
+        self.refused("image.tag", "helm", "template", CHART, IMAGE, "--values=-", given="image: {tag: 1.10}")
+
+    def test_settings_reach_the_node_as_they_were_written(self):
+        values = """settings: {groups.offsets_retention_ms: 1209600000, topics: {auto_create: false}, log_level: off, shards: 0, dns.listen: "",
+                               discovery.check_networks: [192.0.2.0/25, 192.0.2.128/25], auth.issuer: "https://id.example/$(POD)$$"}"""
+        words = [expand(word, {"POD": "sluice-0", "ZONE": ""}) for word in pod_of(self.render(values=values)[NODES])["containers"][0]["args"]]
+        for setting in ("groups.offsets_retention_ms=1209600000", "topics.auto_create=false", "log_level=off", "shards=0", "dns.listen=",
+                        "discovery.check_networks=192.0.2.0/25,192.0.2.128/25", "auth.issuer=https://id.example/$(POD)$$",
+                        "auth.new_directory=guarded"):
+            self.assertIn(f"--set={setting}", words)
+        (self.scratch / "key").write_text("k" * 32)
+        self.ok(programs() / "sluiced", *words, "--set=cluster.key_file=key", "--set=data_dir=data", "--check-config")
+
+    def test_growth_beyond_three_restarts_no_pod(self):
+        self.assertEqual(*(self.render(f"--set=replicas={count}")[NODES]["spec"]["template"] for count in (3, 64)))
+
+    def test_values_reach_the_pods_of_both_kinds(self):
+        objects, given = self.render(EVERYTHING, "--set=metrics.podMonitor.enabled=true"), yaml.safe_load((HERE / "everything.yaml").read_text())
+        for kind, name in (NODES, GATEWAYS):
+            pod, spec = pod_of(objects[kind, name]), objects[kind, name]["spec"]
+            for field in ("nodeSelector", "tolerations", "priorityClassName"):
+                self.assertEqual(pod[field], given[field])
+            self.assertEqual(set(pod["affinity"]), {"nodeAffinity", "podAntiAffinity"})
+            self.assertEqual(pod["imagePullSecrets"], [{"name": "first"}, {"name": "second"}])
+            self.assertEqual(pod["containers"][0]["image"], "registry.example/sluice:20261230")
+            self.assertIs(pod["enableServiceLinks"], False)
+            self.assertEqual(spec["template"]["metadata"]["labels"], spec["selector"]["matchLabels"] | {"team": "42", "tier": "data"})
+            self.assertEqual(objects[kind, name]["metadata"]["annotations"]["note"], given["commonAnnotations"]["note"])
+            self.assertEqual(objects["PodDisruptionBudget", name]["spec"], {"maxUnavailable": 1, "selector": spec["selector"]})
+            self.assertEqual(objects["PodMonitor", name]["spec"]["selector"], spec["selector"])
+
+    def test_null_leaves_ids_and_numbers_to_the_platform(self):
+        objects = self.render(EVERYTHING, values="{podSecurityContext: {runAsUser: null, runAsGroup: null, fsGroup: null}, gateway: {replicas: null}}")
+        self.assertEqual(set(pod_of(objects[NODES])["securityContext"]), {"runAsNonRoot", "fsGroupChangePolicy", "seccompProfile"})
+        self.assertNotIn("replicas", objects[GATEWAYS]["spec"])
+
+    def test_similar_releases_share_no_name(self):
+        for first, second in (("x" * 52 + "a", "x" * 52 + "b"), ("a.b", "a-b")):
+            self.assertFalse(self.render(release=first).keys() & self.render(release=second).keys())
+
+
+class RenderingByHelm3(Rendering):
+    needs = (helm_3,)
