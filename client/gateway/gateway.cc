@@ -44,6 +44,7 @@ class WiredGateway final : public Gateway {
     all.routes = routes_.figures();
     all.webhooks = webhooks_.figures();
     all.without_route = desk_.without_route.figures(context_.clock.steady());
+    all.unanswered = unanswered_calls(visits_);
     all.otlp_listen = context_.options.otlp_listen;
     if (otlp_) all.otlp = otlp_->figures();
     return all;

@@ -10,9 +10,10 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(RouteFigures, calls, failed, ref
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(WebhookFigures, delivered, failed, last_error)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(OtlpFigures, requests, bytes, stored, rejected, refusals, last_error,
                                                 last_error_ms)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(UnansweredCalls, service, version, waited_ms, calls)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Figures, gateway, version, state, listen, time_ms, started_ms,
                                                 connections, dropped_log_records, routes, shed_connections,
-                                                without_route, webhooks, otlp_listen, otlp, problems)
+                                                without_route, webhooks, otlp_listen, otlp, problems, unanswered)
 
 std::string encode_figures(const Figures& figures) {
   return nlohmann::json(figures).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);

@@ -12,7 +12,7 @@
 
 namespace sluice::gateway {
 
-inline constexpr std::int64_t kFiguresEveryMs = 5'000;
+inline constexpr std::int64_t kFiguresEveryMs = 5'000, kUnansweredAfterMs = 5'000;
 
 struct Problem {
   std::string code = {};
@@ -48,6 +48,14 @@ struct OtlpFigures {
   std::int64_t last_error_ms = 0;
 };
 
+/// Calls of the same age in seconds, to which an instance has not begun to answer for kUnansweredAfterMs or longer. The
+/// access log has them only at their end, which is too late for `sluice rollout`.
+struct UnansweredCalls {
+  std::string service = {}, version = {};
+  std::int64_t waited_ms = 0;  ///< of the oldest
+  std::uint64_t calls = 0;
+};
+
 struct Figures {
   std::string gateway = {}, version = {};
   std::string state = {};                ///< starting, up, draining or stopped
@@ -60,6 +68,7 @@ struct Figures {
   std::vector<std::string> otlp_listen = {};     ///< URLs
   std::map<std::string, OtlpFigures> otlp = {};  ///< by signal; `unknown` has the requests with another path
   std::vector<Problem> problems = {};            ///< a record has up to 100, errors first
+  std::vector<UnansweredCalls> unanswered = {};  ///< a record has the 300 youngest
 };
 
 std::string encode_figures(const Figures& figures);

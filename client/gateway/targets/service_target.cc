@@ -153,7 +153,7 @@ class Forwarding final : public web::Task, web::Call::Events {
            "Register the instance with another address"});
     const bool is_late = stage != Stage::connecting && error.code == Errc::timed_out;
     if ((stage == Stage::connecting || (stage == Stage::waiting && !is_late && is_repeatable(visit_.request()))) &&
-        retry(stage))
+        retry(stage, error.message))
       return;
     give_up(is_late                     ? refusals::kTimedOut
             : visit_.has_reached_target ? refusals::kBadAnswer
@@ -161,7 +161,7 @@ class Forwarding final : public web::Task, web::Call::Events {
             error.message);
   }
 
-  bool retry(Stage stage) {
+  bool retry(Stage stage, const std::string& why) {
     if (wishes_.except.size() == kMostRetries || !backend_.is_ready()) return false;
     wishes_.except.push_back({.host = choice_.host, .port = choice_.port});
     Result<Choice> other = backend_.service().pick(wishes_);
@@ -169,6 +169,7 @@ class Forwarding final : public web::Task, web::Call::Events {
     if (!other && stage == Stage::waiting && wishes_.except.size() == 1)
       other = backend_.service().pick({.key = wishes_.key});
     if (!other || !budget_.take_retry(visit_.desk.context.clock.steady())) return false;
+    visit_.retried_from.push_back({choice_.version, choice_.id, why});
     connect(std::move(*other));
     return true;
   }

@@ -53,7 +53,14 @@ void AccessLog::write(const AccessEntry& entry) {
   text(R"(,"instance":)", entry.instance);
   text(R"(,"trace_id":)", entry.trace_id);
   text(R"(,"detail":)", entry.detail);
-  record_ += '}';
+  for (const FailedAttempt& attempt : entry.retried_from) {
+    record_ += &attempt == entry.retried_from.data() ? R"(,"retried_from":[)" : ",";
+    text(R"({"version":)", attempt.version);
+    text(R"(,"instance":)", attempt.instance);
+    text(R"(,"detail":)", attempt.detail);
+    record_ += '}';
+  }
+  record_ += entry.retried_from.empty() ? "}" : "]}";
   topic_.send({}, record_);
 }
 

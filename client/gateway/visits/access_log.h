@@ -3,12 +3,18 @@
 // Invariants: no record has a query, a header or a credential. Thread safety: the loop's thread. Owner: Gateway.
 #pragma once
 
+#include <span>
 #include <string>
 #include <string_view>
 
 #include "client/gateway/base/own_topic.h"
 
 namespace sluice::gateway {
+
+/// An instance has failed a call, and the gateway has tried again.
+struct FailedAttempt {
+  std::string version, instance, detail;
+};
 
 /// An empty text becomes null.
 struct AccessEntry {
@@ -18,6 +24,7 @@ struct AccessEntry {
   Nanos took{0};
   std::uint64_t bytes_in = 0, bytes_out = 0;
   std::string_view principal, address, service, version, instance, trace_id;
+  std::span<const FailedAttempt> retried_from = {};
 };
 
 class AccessLog {

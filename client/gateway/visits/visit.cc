@@ -1,5 +1,8 @@
 #include "client/gateway/visits/visit.h"
 
+#include <map>
+#include <tuple>
+
 #include "client/gateway/visits/cors.h"
 
 namespace sluice::gateway {
@@ -27,7 +30,7 @@ Visit::~Visit() {
                   .status = status_,
                   .reason = reason_,
                   .detail = detail_,
-                  .took = desk.context.clock.steady() - began_,
+                  .took = age(),
                   .bytes_in = bytes_in_,
                   .bytes_out = bytes_out_,
                   .principal = principal(),
@@ -37,7 +40,8 @@ Visit::~Visit() {
                                                             : route->given.request,
                   .version = version,
                   .instance = instance,
-                  .trace_id = trace.id()});
+                  .trace_id = trace.id(),
+                  .retried_from = retried_from});
 }
 
 void Visit::count(int status) {
@@ -112,6 +116,24 @@ void Visit::plan_end() {
   const Clock& clock = desk.context.clock;
   const Nanos login_left = caller ? std::min(WallTime(caller->expires_ms) - clock.wall(), kNever) : kNever;
   if (ending_ || login_left < kNever) end_->set(std::min(login_left, ending_at_ - clock.steady()));
+}
+
+std::vector<UnansweredCalls> unanswered_calls(const Roster<Visit>& visits) {
+  constexpr std::size_t kMostListed = 300;
+  std::map<std::tuple<std::int64_t, std::string_view, std::string_view>, UnansweredCalls> by_age;
+  for (const Visit& visit : visits) {
+    if (visit.is_answered() || visit.instance.empty()) continue;
+    const std::int64_t waited_ms = visit.age() / Millis(1);
+    if (waited_ms < kUnansweredAfterMs) continue;
+    UnansweredCalls& some = by_age[{waited_ms / 1'000, visit.route->given.service, visit.version}];
+    if (some.calls == 0) some = {visit.route->given.service, visit.version};
+    some.waited_ms = std::max(some.waited_ms, waited_ms);
+    ++some.calls;
+  }
+  std::vector<UnansweredCalls> youngest;
+  for (auto& [key, some] : by_age)
+    if (youngest.size() < kMostListed) youngest.push_back(std::move(some));
+  return youngest;
 }
 
 }  // namespace sluice::gateway

@@ -10,6 +10,7 @@
 #include <string>
 
 #include "client/gateway/base/roster.h"
+#include "client/gateway/definitions/figures.h"
 #include "client/gateway/logins/logins.h"
 #include "client/gateway/metering/meter.h"
 #include "client/gateway/visits/access_log.h"
@@ -60,6 +61,7 @@ class Visit final : public web::Task, public RosterEntry {
   void write(std::string_view piece, bool last);
   void reply(WholeAnswer whole);
   bool is_answered() const { return status_ != 0; }
+  Nanos age() const { return desk.context.clock.steady() - began_; }
   /// Only the access log gets `detail`. An answer that has begun is cut off.
   void refuse(const Refusal& refusal, std::string detail = {}, web::Fields fields = {});
   /// The target has got these bytes of the body.
@@ -86,6 +88,7 @@ class Visit final : public web::Task, public RosterEntry {
   // The target sets these.
   bool has_reached_target = false;  ///< the call counts, even if the caller leaves
   std::string instance, version;
+  std::vector<FailedAttempt> retried_from;
 
  private:
   void count(int status);
@@ -102,5 +105,7 @@ class Visit final : public web::Task, public RosterEntry {
   std::unique_ptr<web::Deadline> end_;  ///< only of an answer that lasts
   std::unique_ptr<web::Task> work_;
 };
+
+std::vector<UnansweredCalls> unanswered_calls(const Roster<Visit>& visits);
 
 }  // namespace sluice::gateway
