@@ -8,7 +8,7 @@ sluice_library(sluice_cli LEVEL plain PCH cli EXCLUDE main.cc
         backup/backup_copy.cc backup/backup_partition.cc backup/batch_packer.cc backup/restore_topic.cc"
        "capture/entry_*.cc capture/log_*.cc capture/text_marks.cc"
        "logs/line_*.cc telemetry/otlp_reader.cc telemetry/range_reader.cc telemetry/trace_context.cc traces/span.cc
-        traces/trace_search.cc")
+        traces/trace_search.cc rollout/call_counter.cc")
 sluice_program(sluice PCH cli FILES main.cc DEPENDS sluice_cli)
 # It uses few of the libraries that sluice_core and sluice_sasl name.
 target_link_options(sluice PRIVATE LINKER:--as-needed)

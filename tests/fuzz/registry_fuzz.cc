@@ -24,6 +24,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (Probe probe{.address = "a", .port = 80}; follow_redirect(probe, 301, "\nLocation:" + std::string(text)))
     CHECK(probe.path.starts_with('/') && probe.path.find_first_of(" \r\n") == std::string::npos,
           "a redirect gives a path");
+  (void)decode_rollout(text);
   if (const auto split = decode_split(text))
     CHECK(choose_part(*split, size), "a sound split has a part for every call");
   if (auto instance = decode_instance(text)) {

@@ -28,6 +28,8 @@ int complain_of_service(const Session& session, std::string_view attempt, const 
 std::string address_text(const std::string& host, int port);
 std::string split_text(const std::vector<RoutePart>& split);
 nlohmann::ordered_json split_json(const std::vector<RoutePart>& split);
+/// Adds `rollout` to the JSON of a service that has one under way. Returns `1.5.0 at 25 %`, or an empty text.
+std::string add_rollout(const Catalog& catalog, const std::string& service, nlohmann::ordered_json& json);
 
 Command service_list_verb(Session& session);
 Command service_show_verb(Session& session);

@@ -116,8 +116,10 @@ int route_service(Session& session, const ServiceChangeOptions& given) {
         }))
       session.note(fmt::format("no instance has a version in '{}' at the moment; a range looks like 1.5.0 or 1.5.*",
                                visible(part.versions)));
-  if (given.output == "json")
-    return session.print(config_json({{"service", given.name}, {"split", split_json(split)}}));
+  nlohmann::ordered_json json = {{"service", given.name}, {"split", split_json(split)}};
+  if (const std::string step = add_rollout(*catalog, given.name, json); !step.empty())
+    session.note(fmt::format("a rollout has {}; a change of the split ends it", step));
+  if (given.output == "json") return session.print(config_json(json));
   if (split.empty()) session.note("there is no split: all versions get calls");
   return split.empty() ? kDone : session.print(split_text(split) + "\n");
 }

@@ -118,7 +118,8 @@ int list_services(Session& session, const ServiceReadOptions& given) {
     if (!summary.subjects.empty()) json["subjects"] = summary.subjects;
     std::string versions;
     for (const std::string& version : summary.versions) versions += (versions.empty() ? "" : " ") + visible(version);
-    row.insert(row.end(), {versions, split_text(split_of(*catalog, name)), subjects_text(summary.subjects)});
+    const char* const mark = add_rollout(*catalog, name, json).empty() ? "" : " (rollout)";
+    row.insert(row.end(), {versions, split_text(split_of(*catalog, name)) + mark, subjects_text(summary.subjects)});
   }
   if (given.output == "json") return session.print(config_json(all));
   if (rows.empty()) session.note("no service has an instance; `sluice service run` starts one");
@@ -175,6 +176,8 @@ int show_service(Session& session, const ServiceReadOptions& given) {
       text += fmt::format("{} refuses {}: see `sluice config explain --service {}`\n", visible(one.id),
                           count_of(count, "setting"), visible(one.service));
   if (!split.empty()) text += fmt::format("split: {}\n", split_text(split));
+  if (const std::string step = add_rollout(*catalog, given.name, json); !step.empty())
+    text += fmt::format("rollout: {}\n", step);
   for (const SubjectServer& one : *servers) {
     json["servers"].push_back({{"subject", one.subject},
                                {"client", one.client_name},
@@ -259,6 +262,13 @@ Command service_read_verb(Session& session, const std::shared_ptr<ServiceReadOpt
 }
 
 }  // namespace
+
+std::string add_rollout(const Catalog& catalog, const std::string& service, ordered_json& json) {
+  const auto found = catalog.rollouts.find(lower_cased(service));
+  if (found == catalog.rollouts.end()) return "";
+  json["rollout"] = {{"version", found->second.version}, {"percent", found->second.percent}};
+  return fmt::format("{} at {} %", visible(found->second.version), found->second.percent);
+}
 
 Command service_list_verb(Session& session) {
   Command verb = service_read_verb(session, std::make_shared<ServiceReadOptions>(), "list",

@@ -26,6 +26,7 @@ inline constexpr Field kTime = 1, kSeverity = 2, kSeverityText = 3, kBody = 5, k
                        kObservedTime = 11, kEvent = 12;
 }
 namespace span {
+inline constexpr std::uint64_t kServerKind = 2, kErrorStatus = 2;  ///< values of kKind and kStatusCode
 inline constexpr Field kTrace = 1, kId = 2, kParent = 4, kName = 5, kKind = 6, kStart = 7, kEnd = 8, kAttributes = 9,
                        kEvents = 11, kLinks = 13, kStatus = 15;
 inline constexpr Field kEventTime = 1, kEventName = 2, kEventAttributes = 3, kStatusMessage = 2, kStatusCode = 3;

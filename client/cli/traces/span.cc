@@ -9,7 +9,6 @@
 namespace sluice::cli {
 namespace {
 
-constexpr std::uint64_t kStatusError = 2;
 /// Many spans share one resource, so each takes only this much of its texts.
 constexpr std::size_t kMostOriginBytes = 256;
 
@@ -55,7 +54,7 @@ Span span_of(const otlp::Origin& origin, std::string_view item) {
   span.start_ns = time_in(item, span::kStart);
   span.end_ns = time_in(item, span::kEnd);
   const std::string_view status = bytes_in(item, span::kStatus);
-  span.failed = number_in(status, span::kStatusCode) == kStatusError;
+  span.failed = number_in(status, span::kStatusCode) == span::kErrorStatus;
   if (span.failed) span.failure = bytes_in(status, span::kStatusMessage);
   for (const std::string_view link : all_in(item, span::kLinks)) {
     TraceParent to{id_in(link, span::kTrace, kTraceIdDigits), id_in(link, span::kId, kSpanIdDigits)};

@@ -102,6 +102,24 @@ TEST_F(DiscoveryTest, AnInstanceIsPickedOnlyWhileItIsUp) {
   EXPECT_TRUE(states_.become({})) << "the last handle deregisters";
 }
 
+TEST_F(DiscoveryTest, ARolloutIsWrittenOnlyAtTheExpectedRevision) {
+  const sluice::Admin admin = client_.admin();
+  sluice::RouteWrite write{{{"2", 25}}, sluice::RolloutState{"2", 25, UINT64_MAX, 1, {{"1.*", 3}}}, 0};
+  const auto revision = admin.write_route("Orders", write).get();
+  ASSERT_TRUE(revision);
+  sluice::Catalog catalog = *admin.catalog("orders").get();
+  EXPECT_EQ(catalog.route_revisions["orders"], *revision);
+  EXPECT_EQ(catalog.rollouts["orders"].run, UINT64_MAX);
+  EXPECT_EQ(catalog.rollouts["orders"].before.at(0).versions, "1.*");
+  EXPECT_EQ(admin.write_route("orders", write).get().error().code, ErrorCode::conflict);
+  for (const sluice::RolloutState& bad : {sluice::RolloutState{"2.*"}, sluice::RolloutState{"2", 101}})
+    EXPECT_EQ(admin.write_route("orders", {write.split, bad}).get().error().code, ErrorCode::invalid_argument);
+  ASSERT_TRUE(admin.set_route("orders", write.split).get());
+  write.expected_revision = *revision;
+  EXPECT_EQ(admin.write_route("orders", write).get().error().code, ErrorCode::conflict);
+  EXPECT_TRUE(admin.catalog("orders").get()->rollouts.empty());
+}
+
 TEST_F(DiscoveryTest, RequestsFollowStatesVersionsAndTheSplit) {
   const Program old = program("1.4.2"), young = program("1.5.0", true);
   ASSERT_TRUE(client_.admin().set_route("orders", {{"1.5.*", 10}}).get());

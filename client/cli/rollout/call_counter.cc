@@ -1,0 +1,135 @@
+#include "client/cli/rollout/call_counter.h"
+
+#include <fmt/core.h>
+#include <simdjson.h>
+
+#include <utility>
+
+#include "client/cli/telemetry/otlp_reader.h"
+#include "client/gateway/definitions/figures.h"
+#include "client/telemetry/topics.h"
+#include "protocol/base/words.h"
+
+namespace sluice::cli::rollout {
+namespace {
+
+template <class Value>
+Value value_in(simdjson::simdjson_result<simdjson::dom::element> json) {
+  Value value{};
+  return json.get(value) == simdjson::SUCCESS ? value : Value{};
+}
+
+}  // namespace
+
+struct CallCounter::Parser : simdjson::dom::parser {};
+
+CallCounter::CallCounter(std::string service, std::string version)
+    : service_(std::move(service)),
+      version_(std::move(version)),
+      label_(telemetry::service_label(service_)),
+      parser_(std::make_unique<Parser>()) {}
+CallCounter::~CallCounter() = default;
+
+void CallCounter::add(const std::string& source, std::string_view version, const Tally& more) {
+  if (version == version_ && !begun_) return;
+  Tally& tally = version == version_ ? findings_[source].fresh : findings_[source].old;
+  tally.calls += more.calls;
+  tally.failed += more.failed;
+  tally.slow += more.slow;
+}
+
+/// A call that hung in an earlier rollout may end in this one.
+bool CallCounter::began_too_early(double age_ms, SteadyTime now) const {
+  return !begun_ || std::chrono::duration<double, std::milli>(age_ms) > now - *begun_;
+}
+
+void CallCounter::take_access(const std::string& topic, std::int64_t offset, std::string_view json, SteadyTime now) {
+  const auto call = parser_->parse(json.data(), json.size());
+  const auto text = [&](const char* name) { return value_in<std::string_view>(call[name]); };
+  // The gateway's own refusals have reached no instance.
+  if (!same_word(text("service"), service_) || (text("instance").empty() && text("version").empty())) return;
+  const auto took_ms = value_in<double>(call["ms"]);
+  const auto count = [&](std::string_view version, bool failed, const auto& condition) {
+    if (version == version_ && began_too_early(took_ms, now)) return;
+    add(topic, version, {1, failed ? 1U : 0U, took_ms >= gateway::kUnansweredAfterMs ? 1U : 0U});
+    if (failed && version == version_ && !commands_.contains(topic))
+      commands_[topic] = fmt::format(R"(sluice consume {} --from {} --where 'value.service = "{}" and {}')", topic,
+                                     offset, text("service"), condition());
+  };
+  if (simdjson::dom::array attempts; call["retried_from"].get(attempts) == simdjson::SUCCESS) {
+    std::size_t nth = 0;
+    for (const simdjson::dom::element attempt : attempts) {
+      count(value_in<std::string_view>(attempt["version"]), true,
+            [&] { return fmt::format(R"(value.retried_from[{}].version = "{}")", nth, version_); });
+      ++nth;
+    }
+  }
+  // A version that hangs loses its callers before the gateway's deadline. An answer that is cut off keeps its status.
+  const std::string_view reason = text("reason");
+  const bool is_error = value_in<std::int64_t>(call["status"]) >= 500;
+  count(text("version"), is_error || reason == "caller_left" || reason == "bad_answer" || reason == "timed_out", [&] {
+    return fmt::format(R"(value.version = "{}" and value.{})", version_,
+                       is_error ? "status >= 500" : fmt::format("reason = {}", reason));
+  });
+}
+
+void CallCounter::take_figures(const std::string& access_topic, std::string_view json, SteadyTime now) {
+  const auto figures = gateway::decode_figures(json);
+  if (!figures) return;
+  Waits& waits = waits_[{access_topic, figures->gateway}] = {now};
+  for (const gateway::UnansweredCalls& some : figures->unanswered) {
+    if (!same_word(some.service, service_)) continue;
+    if (some.version != version_)
+      waits.old += some.calls;
+    else if (!began_too_early(static_cast<double>(some.waited_ms), now))
+      waits.fresh += some.calls;
+  }
+}
+
+void CallCounter::take_spans(std::string_view request) {
+  using namespace otlp;
+  const std::string source(telemetry::kSpanTopic);
+  read_items(request, [&](const Origin& origin, std::string_view item) {
+    if (number_in(item, span::kKind) != span::kServerKind || telemetry::service_label(origin.service) != label_) return;
+    const bool failed = number_in(bytes_in(item, span::kStatus), span::kStatusCode) == span::kErrorStatus;
+    add(source, origin.version, {1, failed ? 1U : 0U});
+  });
+}
+
+void CallCounter::take_requests(const SubjectReport& report) {
+  // The totals jump when a node leaves or returns, and fall when it restarts.
+  const bool has_same_nodes = std::exchange(missing_nodes_, report.missing_nodes) == report.missing_nodes;
+  std::map<TwoNames, Tally> before = std::exchange(totals_, {});
+  for (const SubjectFigures& one : report.subjects) {
+    const Tally& last = before[{one.subject, one.version}];
+    const Tally& total = totals_[{one.subject, one.version}] = {one.total_requests, one.total_errors};
+    if (!has_same_nodes || total.calls <= last.calls || total.failed < last.failed ||
+        (one.version.empty() && one.servers == 0))
+      continue;
+    // A subject that was quiet returns to the report with its earlier totals. So the last minute is the limit.
+    const std::uint64_t calls = std::min(total.calls - last.calls, one.requests);
+    add(kRequestSource, one.version, {calls, std::min({total.failed - last.failed, one.errors, calls})});
+  }
+}
+
+Findings CallCounter::findings(SteadyTime now) {
+  std::erase_if(waits_,
+                [&](const auto& one) { return now - one.second.told_at > Millis(2 * gateway::kFiguresEveryMs); });
+  Findings all = findings_;
+  for (const auto& [names, waits] : waits_) {
+    all[names.first].fresh.unanswered += waits.fresh;
+    all[names.first].old.unanswered += waits.old;
+  }
+  return all;
+}
+
+std::string CallCounter::command_for(const std::string& source) const {
+  // A trace tells more than the other sources.
+  if (const auto spans = findings_.find(std::string(telemetry::kSpanTopic));
+      spans != findings_.end() && spans->second.fresh.failed != 0)
+    return fmt::format("sluice trace --service {} --version {} --errors", service_, version_);
+  const auto found = commands_.find(source);
+  return found != commands_.end() ? found->second : "sluice service requests " + service_;
+}
+
+}  // namespace sluice::cli::rollout

@@ -1,0 +1,45 @@
+#include "client/cli/rollout/health.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace sluice::cli::rollout {
+namespace {
+
+/// Other checks may fail while a program starts.
+bool has_lost_connection(const Instance& instance) {
+  return std::ranges::any_of(instance.checks, [](const InstanceCheck& check) {
+    return check.by == "connection" && check.status == "critical";
+  });
+}
+
+}  // namespace
+
+Health::Health(std::string version, const std::vector<Instance>& instances) : version_(std::move(version)) {
+  for (const Instance& one : instances)
+    if (one.version == version_) known_[one.key] = {one.id, one.state, true};
+}
+
+std::string Health::look(const std::vector<Instance>& instances, bool has_calls) {
+  using enum InstanceState;
+  std::map<std::string, Known> before = std::exchange(known_, {});
+  std::string fault;
+  const auto blame = [&](const std::string& id, std::string_view what) {
+    fault = fmt::format("the instance {} {}", id, what);
+  };
+  for (const Instance& one : instances) {
+    if (one.version != version_) continue;
+    const Known& last = before[one.key];
+    known_[one.key] = {one.id, one.state, last.is_earlier};
+    if ((last.is_earlier && !has_calls) || (one.state != down && one.state != suspect)) continue;
+    if (last.state == up || (last.state == starting && has_lost_connection(one)))
+      blame(one.id, one.state == down ? "is down" : "has fallen silent");
+  }
+  for (const auto& [key, last] : before)
+    if (last.state == up && (has_calls || !last.is_earlier) && !known_.contains(key)) blame(last.id, "has ended");
+  return fault;
+}
+
+}  // namespace sluice::cli::rollout

@@ -1,0 +1,26 @@
+// Notices that an instance of the new version has failed.
+// Invariant: the remains of an earlier deployment don't count, and neither does a drained instance. Pure. Owner: Course.
+#pragma once
+
+#include <sluice/discovery.h>
+
+namespace sluice::cli::rollout {
+
+class Health {
+ public:
+  /// `instances` are those before the deployment.
+  Health(std::string version, const std::vector<Instance>& instances);
+  /// Returns what has happened since the last look; empty: nothing bad.
+  std::string look(const std::vector<Instance>& instances, bool has_calls);
+
+ private:
+  struct Known {
+    std::string id;
+    InstanceState state = InstanceState::starting;
+    bool is_earlier = false;  ///< the deployment may replace it
+  };
+  std::string version_;
+  std::map<std::string, Known> known_;  ///< by key
+};
+
+}  // namespace sluice::cli::rollout

@@ -1,0 +1,33 @@
+// One run of the command that deploys, or of a check. Its output goes to our standard error.
+//
+// Invariant: the processes that a finished command leaves behind live on, because they may be the new instances. So it has
+// no keeper (services/keeper.h). Owner: `sluice rollout`.
+#pragma once
+
+#include <sys/types.h>
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace sluice::cli::rollout {
+
+class Hook {
+ public:
+  /// `variables` are NAME=VALUE. The command gets its own process group, unless it may have to ask at our terminal.
+  Hook(std::vector<std::string> command, std::vector<std::string> variables, bool takes_input);
+  /// Ends a command that still runs: by SIGTERM, and after two seconds by SIGKILL.
+  ~Hook();
+  Hook(const Hook&) = delete;
+  Hook& operator=(const Hook&) = delete;
+
+  /// nullopt: it runs. Empty: it has succeeded. Otherwise a text such as `ended with status 1`.
+  const std::optional<std::string>& outcome();
+
+ private:
+  const bool has_group_;
+  pid_t child_ = 0;
+  std::optional<std::string> outcome_;
+};
+
+}  // namespace sluice::cli::rollout

@@ -1,0 +1,47 @@
+#include "client/cli/rollout/report.h"
+
+#include <fmt/core.h>
+
+#include <nlohmann/json.hpp>
+
+#include "client/cli/config/config.h"
+#include "client/cli/rollout/call_counter.h"
+
+namespace sluice::cli::rollout {
+namespace {
+
+std::string event_text(const Event& event) {
+  std::string text;
+  if (!event.heading.empty())
+    text = fmt::format("{:>2} %  {}: {}\n", event.percent, event.heading, visible(event.reason));
+  if (!event.result.empty())
+    text += fmt::format("      {}{}{}\n", event.result, event.next.empty() ? "" : "  next: ", event.next);
+  return text;
+}
+
+std::string event_json(const Report& report, const Event& event) {
+  using nlohmann::ordered_json;
+  const auto or_null = [](const std::string& text) { return text.empty() ? ordered_json() : ordered_json(text); };
+  ordered_json evidence = ordered_json::array();
+  for (const auto& [source, seen] : event.findings)
+    evidence.push_back({{"source", source == kRequestSource ? "requests" : source},
+                        {"calls", seen.fresh.calls},
+                        {"failed", seen.fresh.failed},
+                        {"unanswered", seen.fresh.unanswered},
+                        {"old_calls", seen.old.calls},
+                        {"old_failed", seen.old.failed}});
+  return config_json({{"event", event.name},
+                      {"service", report.service},
+                      {"version", report.version},
+                      {"percent", event.percent},
+                      {"reason", or_null(event.reason)},
+                      {"evidence", evidence},
+                      {"next", or_null(event.next)}},
+                     -1);
+}
+
+}  // namespace
+
+void Report::print(const Event& event) const { session.print(is_json ? event_json(*this, event) : event_text(event)); }
+
+}  // namespace sluice::cli::rollout
