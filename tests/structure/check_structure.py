@@ -62,6 +62,8 @@ CLI = "client/cli"
 CLI_SEES = (CLI + "/", "client/gateway/definitions/", "client/telemetry/", "protocol/sasl/", "protocol/native/connection_line.h", "broker/core/access/rows.h",
             "broker/core/console/changes.h", "broker/core/topic_defaults.h", "broker/core/console/record_filter.h", "broker/core/console/phrases.h",
             "broker/core/access/issuer_rows.h", "broker/core/request_figures.h", "broker/core/schema_rows.h",
+            "broker/core/cluster_view.h", "broker/core/tables.h", "broker/core/telemetry_share.h", "broker/core/topic_settings.h",
+            "broker/core/queues/queue_plan.h", "broker/core/queues/queue_rows.h", "broker/core/queues/queue_settings.h",
             "protocol/base/base64.h", "protocol/base/crc32c.h", "protocol/base/histogram.h", "protocol/base/record_batch.h",
             "protocol/base/partitioner.h", "protocol/base/route_choice.h", "protocol/base/shell_word.h", "protocol/base/size_text.h",
             "protocol/base/setting_lists.h", "protocol/base/job_id.h", "protocol/base/reserved_topics.h", "protocol/base/rounded_wait.h",

@@ -14,7 +14,7 @@ struct ApplyFiles;
 
 struct ApplyOptions {
   bool dry_run = false;  ///< it only reads, and prints the plan
-  bool quiet = false;    ///< it prints only failures
+  bool quiet = false;    ///< it prints only failures, and leaves signals to its caller
   bool take_over = false;
   std::vector<std::string> allow = {}, deletes = {};  ///< NAME or KIND/NAME; KIND/NAME
   std::string comment = {}, output = "table";

@@ -53,6 +53,9 @@ Rules rules_applying_to(const AuthRows& rows, const std::string& principal);
 /// The issuers with the failures of their fetches, as a table and as JSON.
 std::string issuers_table(const Session& session, const AuthRows& rows);
 nlohmann::ordered_json issuers_json(const AuthRows& rows);
+inline constexpr double kMostRate = 0x1p50;
+/// Reads `500`, `10MiB`, `1.5GB/s` or `none` into `rate`. Returns whether the text is one of these.
+bool parse_rate(std::string_view text, std::optional<double>& rate);
 /// `10.0 MiB/s`, or `none`.
 std::string rate_text(std::optional<double> bytes_a_second);
 nlohmann::ordered_json limits_json(const broker::RateLimits& limits);

@@ -20,25 +20,6 @@ struct LimitOptions {
   bool remove = false, dry_run = false;
 };
 
-constexpr double kMostRate = 0x1p50;
-
-/// Reads `500`, `10MiB`, `1.5GB/s` or `none` into `rate`. Returns whether the text is one of these.
-bool parse_rate(std::string_view text, std::optional<double>& rate) {
-  constexpr std::pair<std::string_view, double> kUnits[] = {
-      {"", 1}, {"b", 1}, {"kib", 0x1p10}, {"mib", 0x1p20}, {"gib", 0x1p30}, {"kb", 1e3}, {"mb", 1e6}, {"gb", 1e9}};
-  rate.reset();
-  if (same_word(text, "none")) return true;
-  if (text.ends_with("/s")) text.remove_suffix(2);
-  double number = 0;
-  const auto read = std::from_chars(text.data(), text.data() + text.size(), number, std::chars_format::fixed);
-  std::string_view unit = text.substr(static_cast<std::size_t>(read.ptr - text.data()));
-  if (unit.starts_with(' ')) unit.remove_prefix(1);
-  const auto* const found = std::ranges::find_if(kUnits, [&](const auto& one) { return same_word(one.first, unit); });
-  if (read.ec != std::errc() || found == std::end(kUnits)) return false;
-  rate = std::round(number * found->second);
-  return *rate >= 1 && *rate <= kMostRate;
-}
-
 int list_limits(Session& session, const LimitOptions& given, const std::optional<std::string>& only) {
   const auto auth = open_auth(session);
   if (!auth) return kFailed;
@@ -98,6 +79,22 @@ int limit_rates(Session& session, const LimitOptions& given) {
 }
 
 }  // namespace
+
+bool parse_rate(std::string_view text, std::optional<double>& rate) {
+  constexpr std::pair<std::string_view, double> kUnits[] = {
+      {"", 1}, {"b", 1}, {"kib", 0x1p10}, {"mib", 0x1p20}, {"gib", 0x1p30}, {"kb", 1e3}, {"mb", 1e6}, {"gb", 1e9}};
+  rate.reset();
+  if (same_word(text, "none")) return true;
+  if (text.ends_with("/s")) text.remove_suffix(2);
+  double number = 0;
+  const auto read = std::from_chars(text.data(), text.data() + text.size(), number, std::chars_format::fixed);
+  std::string_view unit = text.substr(static_cast<std::size_t>(read.ptr - text.data()));
+  if (unit.starts_with(' ')) unit.remove_prefix(1);
+  const auto* const found = std::ranges::find_if(kUnits, [&](const auto& one) { return same_word(one.first, unit); });
+  if (read.ec != std::errc() || found == std::end(kUnits)) return false;
+  rate = std::round(number * found->second);
+  return *rate >= 1 && *rate <= kMostRate;
+}
 
 std::string rate_text(std::optional<double> bytes_a_second) {
   return bytes_a_second ? size_text(static_cast<std::uint64_t>(std::clamp(*bytes_a_second, 0.0, kMostRate))) + "/s"

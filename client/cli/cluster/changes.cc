@@ -1,5 +1,5 @@
 // `sluice changes`: the changes of topics, nodes, settings, rights and services, from the feeds of the cluster's tables.
-#include "broker/core/console/changes.h"
+#include "client/cli/cluster/changes.h"
 
 #include <fmt/core.h>
 
@@ -21,20 +21,6 @@ struct ChangesOptions {
 
 Result<std::int64_t> limit_in_time(std::string_view text) {
   return text == "start" ? 0 : parse_moment(text.substr(text.starts_with('@') ? 1 : 0), wall_ms());
-}
-
-/// The earlier value of a row may be of any age, so a feed is read from its start.
-Result<void> read_changes(const Session& session, const Client& client, std::string_view table,
-                          std::pair<std::int64_t, std::int64_t> times, std::vector<broker::Change>& into) {
-  broker::ChangeReader reader(table);
-  return read_feed(session, client, std::string(table), [&](const Record& record, bool) {
-    broker::FeedRecord row{record.offset, record.timestamp_ms, record.key.value_or(""), record.value, {}};
-    for (const Header& header : record.headers())
-      row.headers.push_back({std::string(header.key), std::string(header.value.value_or(""))});
-    if (auto change = reader.take(row); change && change->time_ms >= times.first && change->time_ms <= times.second)
-      into.push_back(std::move(*change));
-    return true;
-  });
 }
 
 std::string changes_json(const std::vector<broker::Change>& changes) {
@@ -67,7 +53,9 @@ int list_changes(Session& session, const ChangesOptions& given) {
   std::vector<broker::Change> changes;
   std::size_t denied = 0;
   for (const std::string_view table : broker::kChangeFeeds) {
-    const auto read = read_changes(session, *client, table, {*from, *to}, changes);
+    const auto read = read_changes(session, *client, table, [&](broker::Change change) {
+      if (change.time_ms >= *from && change.time_ms <= *to) changes.push_back(std::move(change));
+    });
     if (!read && read.error().code != ErrorCode::unauthorized)
       return session.complain("cannot read the changes", read.error());
     denied += read ? 0 : 1;
@@ -92,6 +80,18 @@ int list_changes(Session& session, const ChangesOptions& given) {
 }
 
 }  // namespace
+
+Result<void> read_changes(const Session& session, const Client& client, std::string_view table,
+                          const std::function<void(broker::Change)>& take) {
+  broker::ChangeReader reader(table);
+  return read_feed(session, client, std::string(table), [&](const Record& record, bool) {
+    broker::FeedRecord row{record.offset, record.timestamp_ms, record.key.value_or(""), record.value, {}};
+    for (const Header& header : record.headers())
+      row.headers.push_back({std::string(header.key), std::string(header.value.value_or(""))});
+    if (auto change = reader.take(row)) take(std::move(*change));
+    return true;
+  });
+}
 
 Command changes_verb(Session& session) {
   auto given = std::make_shared<ChangesOptions>();

@@ -30,12 +30,11 @@ void blank_trailing_commas(std::string& text) {
 
 class NestedJsonReader final : public nlohmann::json::json_sax_t {
  public:
-  explicit NestedJsonReader(const std::string& text) : text_(text), input_(text) {}
+  NestedJsonReader(const std::string& text, ConfigTree& tree) : text_(text), input_(text), tree_(tree) {}
 
-  Result<ConfigFile> read() {
+  Result<void> read() {
     nlohmann::json::sax_parse(input_, this, nlohmann::json::input_format_t::json, true, true);
-    if (!outcome_) return outcome_.error();
-    return tree_.flatten();
+    return outcome_;
   }
 
   bool null() override { return add(Kind::text); }
@@ -79,15 +78,21 @@ class NestedJsonReader final : public nlohmann::json::json_sax_t {
   const std::string_view text_;
   std::istringstream input_;
   std::size_t counted_ = 0, line_ = 1;
-  ConfigTree tree_;
+  ConfigTree& tree_;
   Result<void> outcome_;
 };
 
 }  // namespace
 
-Result<ConfigFile> parse_json_settings(std::string text) {
+Result<void> read_nested_json(std::string text, ConfigTree& into) {
   blank_trailing_commas(text);
-  return NestedJsonReader(text).read();
+  return NestedJsonReader(text, into).read();
+}
+
+Result<ConfigFile> parse_json_settings(std::string text) {
+  ConfigTree tree;
+  if (const auto read = read_nested_json(std::move(text), tree); !read) return read.error();
+  return tree.flatten();
 }
 
 }  // namespace sluice::cli

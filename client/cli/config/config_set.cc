@@ -61,24 +61,6 @@ void drop_same(ConfigWrites& writes, const ConfigKeys& present) {
   });
 }
 
-/// Cuts the writes into parts that the broker takes.
-std::vector<ConfigWrites> in_parts(ConfigWrites writes, std::size_t comment_bytes) {
-  constexpr std::size_t kOtherBytes = 400;  // the author, the address and the framing of a key
-  std::vector<ConfigWrites> parts;
-  std::size_t bytes = 0, keys_bytes = 0;
-  for (ConfigWrite& write : writes) {
-    const std::size_t size = write.key.size() + (write.value ? write.value->size() : 0) + comment_bytes + kOtherBytes;
-    if (parts.empty() || parts.back().size() == kMostKeys || bytes + size > kMostBytes || keys_bytes > kMostKeysBytes) {
-      parts.emplace_back();
-      bytes = keys_bytes = 0;
-    }
-    bytes += size;
-    keys_bytes += write.key.size();
-    parts.back().push_back(std::move(write));
-  }
-  return parts;
-}
-
 int report_written(const Session& session, const ConfigSetOptions& given, const std::vector<ConfigWrites>& parts,
                    std::uint64_t revision) {
   std::vector<std::string> keys;
@@ -169,6 +151,23 @@ int export_keys(Session& session, const ConfigSetOptions& given) {
 }
 
 }  // namespace
+
+std::vector<ConfigWrites> in_parts(ConfigWrites writes, std::size_t comment_bytes) {
+  constexpr std::size_t kOtherBytes = 400;  // the author, the address and the framing of a key
+  std::vector<ConfigWrites> parts;
+  std::size_t bytes = 0, keys_bytes = 0;
+  for (ConfigWrite& write : writes) {
+    const std::size_t size = write.key.size() + (write.value ? write.value->size() : 0) + comment_bytes + kOtherBytes;
+    if (parts.empty() || parts.back().size() == kMostKeys || bytes + size > kMostBytes || keys_bytes > kMostKeysBytes) {
+      parts.emplace_back();
+      bytes = keys_bytes = 0;
+    }
+    bytes += size;
+    keys_bytes += write.key.size();
+    parts.back().push_back(std::move(write));
+  }
+  return parts;
+}
 
 int write_keys(Session& session, const ConfigSetOptions& given, std::map<std::string, ConfigWrites> by_layer,
                bool atomic) {

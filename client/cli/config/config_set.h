@@ -19,6 +19,8 @@ struct ConfigSetOptions {
   bool replaces_lists = false;  ///< stored elements beyond those of a written list are removed
 };
 
+/// Cuts the writes into parts that the broker takes.
+std::vector<ConfigWrites> in_parts(ConfigWrites writes, std::size_t comment_bytes);
 /// A verb with the common flags.
 Command write_verb(std::string name, std::string summary, ConfigSetOptions& given);
 /// Writes the settings of each layer. The empty layer has whole keys. `atomic` refuses what does not fit into one write.

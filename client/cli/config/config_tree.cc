@@ -59,13 +59,10 @@ class Flattening {
   }
 
   std::string joined(const std::string& name, const ConfigNode& key) {
-    std::string member = member_name(key);
+    const std::string member = member_name(key);
     if (!key.written.empty()) converted_.add(key.line, fmt::format("the key {} is {}", key.written, member));
-    if (member.find('/') < member.find('[')) {
-      member = "[" + member + "]";
-      slashes_.add(key.line, name + member);
-    }
-    return name + (name.empty() || member.starts_with('[') ? "" : ".") + member;
+    if (needs_brackets(member)) slashes_.add(key.line, flat_name(name, member));
+    return flat_name(name, member);
   }
 
   Result<void> add_value(const std::string& name, const ConfigNode& node) {
@@ -89,6 +86,11 @@ class Flattening {
 };
 
 }  // namespace
+
+std::string flat_name(const std::string& name, const std::string& key) {
+  if (needs_brackets(key)) return name + "[" + key + "]";
+  return name + (name.empty() || key.starts_with('[') ? "" : ".") + key;
+}
 
 Result<const ConfigNode*> ConfigTree::add(ConfigNode node) {
   if (open_.size() > kMostDepth) return too_deep(node.line);

@@ -34,6 +34,7 @@ class ConfigTree {
   /// Checks the keys of a map, and resolves its `<<`.
   Result<void> close();
   Result<ConfigFile> flatten() const;
+  const std::vector<const ConfigNode*>& documents() const { return documents_; }
 
  private:
   Result<void> merge_into(ConfigNode& map, const ConfigNode& source, std::set<std::string>& names);
@@ -44,9 +45,17 @@ class ConfigTree {
   std::size_t steps_ = 0;
 };
 
+/// A key with `/` gets brackets, because a `/` is read as a dot elsewhere.
+inline bool needs_brackets(std::string_view key) { return key.find('/') < key.find('['); }
+/// The flat name of a key in the map `name`.
+std::string flat_name(const std::string& name, const std::string& key);
+
 // config_yaml.cc
+/// Scalars stay as they are typed, except `!!binary`. Only the spellings of null are `other_scalar`. Errors quote no value.
+Result<void> read_literal_yaml(std::string_view text, ConfigTree& into);
 Result<ConfigFile> parse_yaml_settings(std::string_view text);
 // config_nested_json.cc. The text may have comments and trailing commas, as in .NET's appsettings.json.
+Result<void> read_nested_json(std::string text, ConfigTree& into);
 Result<ConfigFile> parse_json_settings(std::string text);
 
 }  // namespace sluice::cli

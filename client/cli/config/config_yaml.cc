@@ -9,6 +9,7 @@
 #include "client/cli/config/config_doubt.h"
 #include "client/cli/config/config_tree.h"
 #include "client/cli/config/yaml_scalar.h"
+#include "protocol/base/base64.h"
 #include "protocol/base/words.h"
 
 namespace sluice::cli {
@@ -36,7 +37,7 @@ std::optional<std::string> tagged_value(const std::string& tag, std::string text
 
 class YamlReader {
  public:
-  explicit YamlReader(std::string_view text) : text_(text) {}
+  YamlReader(std::string_view text, ConfigTree& tree, bool literal) : text_(text), literal_(literal), tree_(tree) {}
   ~YamlReader() {
     yaml_event_delete(&event_);
     yaml_parser_delete(&parser_);
@@ -44,7 +45,7 @@ class YamlReader {
   YamlReader(const YamlReader&) = delete;
   YamlReader& operator=(const YamlReader&) = delete;
 
-  Result<ConfigFile> read() {
+  Result<void> read() {
     if (yaml_parser_initialize(&parser_) == 0) return syntax_error();
     yaml_parser_set_input_string(&parser_, reinterpret_cast<const unsigned char*>(text_.data()), text_.size());
     while (event_.type != YAML_STREAM_END_EVENT) {
@@ -52,7 +53,7 @@ class YamlReader {
       if (yaml_parser_parse(&parser_, &event_) == 0) return syntax_error();
       if (const auto taken = take_event(); !taken) return taken.error();
     }
-    return tree_.flatten();
+    return {};
   }
 
  private:
@@ -74,8 +75,9 @@ class YamlReader {
                                   parser_.problem_mark.column + 1, parser_.problem, context));
   }
   Error tag_error(const std::string& tag) const {
-    return line_error(
-        line(), fmt::format("has the tag {}, which Sluice can't apply there; remove it, or quote the value", tag));
+    return line_error(line(),
+                      fmt::format("has the tag {}, which Sluice can't apply there; remove it, or quote the value",
+                                  literal_ ? "!..." : tag));
   }
 
   Result<void> take_event() {
@@ -97,9 +99,9 @@ class YamlReader {
   Result<void> take_alias(const std::string& name) {
     const auto found = anchors_.find(name);
     if (found != anchors_.end()) return tree_.add_alias(*found->second, line());
-    return line_error(
-        line(),
-        fmt::format("has the alias *{0}, but its document has no &{0} before it; quote it if it is text", name));
+    return line_error(line(),
+                      fmt::format("has the alias *{0}, but its document has no &{0} before it; quote it if it is text",
+                                  literal_ ? "NAME" : name));
   }
 
   Result<void> begin(Kind kind, const std::string& tag, const yaml_char_t* anchor) {
@@ -115,6 +117,11 @@ class YamlReader {
     if ((plain && text == "<<") || tag == "!!merge") return add({Kind::merge_key, line(), text}, scalar.anchor);
     const auto value = plain ? yaml_typed(text) : tagged ? tagged_value(tag, text) : std::nullopt;
     if (tagged && !value) return tag_error(tag);
+    if (literal_) {
+      auto bytes = value && tag == "!!binary" ? from_base64(*value) : std::move(text);
+      if (!bytes) return line_error(line(), "has !!binary without base64; encode the value, or remove the tag");
+      return add({value == "" ? Kind::other_scalar : Kind::text, line(), std::move(*bytes)}, scalar.anchor);
+    }
     if (!value) return add({Kind::text, line(), std::move(text)}, scalar.anchor);
     const bool surprises = plain && !value->empty() && !same_word(*value, text);
     return add({Kind::other_scalar, line(), *value, surprises ? text : ""}, scalar.anchor);
@@ -128,14 +135,21 @@ class YamlReader {
   }
 
   const std::string_view text_;
+  const bool literal_;
   yaml_parser_t parser_{};
   yaml_event_t event_{};
-  ConfigTree tree_;
+  ConfigTree& tree_;
   std::map<std::string, const ConfigNode*> anchors_;
 };
 
 }  // namespace
 
-Result<ConfigFile> parse_yaml_settings(std::string_view text) { return YamlReader(text).read(); }
+Result<void> read_literal_yaml(std::string_view text, ConfigTree& into) { return YamlReader(text, into, true).read(); }
+
+Result<ConfigFile> parse_yaml_settings(std::string_view text) {
+  ConfigTree tree;
+  if (const auto read = YamlReader(text, tree, false).read(); !read) return read.error();
+  return tree.flatten();
+}
 
 }  // namespace sluice::cli

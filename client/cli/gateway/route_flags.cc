@@ -5,6 +5,7 @@
 #include "client/cli/auth/auth.h"
 #include "client/cli/base/errors.h"
 #include "client/cli/base/moment.h"
+#include "client/cli/topics/set_flag.h"
 #include "client/cli/topics/topic_facts.h"
 #include "protocol/base/setting_units.h"
 
@@ -142,6 +143,21 @@ std::vector<std::pair<std::string, std::string>> flags_of_route(gateway::Route r
     if (const auto* const amount = std::get_if<std::int64_t*>(&field.member); amount && **amount != 0)
       text = field.value == "SIZE" ? size_text(static_cast<std::uint64_t>(**amount)) : duration_text(**amount);
     if (!text.empty()) all.emplace_back(field.name, std::move(text));
+  }
+  return all;
+}
+
+std::vector<std::pair<std::string, RouteFlags::Typed>> typed_flags_of(gateway::Route route) {
+  std::vector<std::pair<std::string, RouteFlags::Typed>> all;
+  for (const RouteField& field : fields_of(route)) {
+    RouteFlags::Typed typed;
+    if (const auto* const on = std::get_if<bool*>(&field.member)) typed.on = **on;
+    if (const auto* const word = std::get_if<std::string*>(&field.member); word && !(*word)->empty())
+      typed.word = **word;
+    if (const auto* const words = std::get_if<std::vector<std::string>*>(&field.member)) typed.words = **words;
+    if (const auto* const amount = std::get_if<std::int64_t*>(&field.member); amount && **amount != 0)
+      typed.word = with_units(field.value == "SIZE" ? ".bytes" : ".ms", std::to_string(**amount));
+    if (typed.is_given()) all.emplace_back(field.name, std::move(typed));
   }
   return all;
 }

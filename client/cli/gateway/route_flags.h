@@ -35,5 +35,7 @@ class RouteFlags {
 
 /// The flags that a route has, without their dashes, and their values for people.
 std::vector<std::pair<std::string, std::string>> flags_of_route(gateway::Route route);
+/// The same with exact values, which give the route again.
+std::vector<std::pair<std::string, RouteFlags::Typed>> typed_flags_of(gateway::Route route);
 
 }  // namespace sluice::cli

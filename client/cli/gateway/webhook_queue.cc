@@ -8,16 +8,19 @@ namespace sluice::cli {
 namespace {
 
 Result<void> create_webhook_queue(const GatewaySet& set, const std::string& name, const std::string& topic) {
-  // With `keep` or `per_key`, a receiver that is down could fill the disk.
-  const QueueSpec spec{
-      set.names.queue_of(name),
-      {topic},
-      {{"from", "end"}, {"backoff", "5s,5m,30m,2h,5h,10h"}, {"attempts", "8"}, {"keep", "false"}, {"per_key", "off"}}};
-  const auto made = set.admin().create_queue(spec, set.timeout).get();
+  const auto made = set.admin().create_queue(webhook_queue_spec(set.names, name, topic), set.timeout).get();
   return made ? Result<void>() : made.error();
 }
 
 }  // namespace
+
+QueueSpec webhook_queue_spec(const gateway::Names& names, const std::string& name, const std::string& topic) {
+  // With `keep` or `per_key`, a receiver that is down could fill the disk.
+  return {
+      names.queue_of(name),
+      {topic},
+      {{"from", "end"}, {"backoff", "5s,5m,30m,2h,5h,10h"}, {"attempts", "8"}, {"keep", "false"}, {"per_key", "off"}}};
+}
 
 Result<void> begin_webhook_queue(const GatewaySet& set, const std::string& name, const std::string& topic) {
   if (auto made = create_webhook_queue(set, name, topic); made || made.error().code != ErrorCode::queue_exists)

@@ -10,6 +10,7 @@
 
 namespace sluice::cli {
 
+QueueSpec webhook_queue_spec(const gateway::Names& names, const std::string& name, const std::string& topic);
 /// Creates the queue of a webhook that has no key yet. Errors: conflict (it has got a key meanwhile), and the broker's.
 Result<void> begin_webhook_queue(const GatewaySet& set, const std::string& name, const std::string& topic);
 /// Gives a stored webhook a queue that has its topic. Returns whether it had none.

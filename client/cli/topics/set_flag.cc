@@ -2,6 +2,8 @@
 
 #include <fmt/core.h>
 
+#include <cstdlib>
+
 #include "protocol/base/setting_units.h"
 
 namespace sluice::cli {
@@ -17,6 +19,17 @@ std::optional<Setting> topic_setting_of(const Session& session, const std::strin
   if (const auto value = without_units(name, typed)) return Setting{name, *value};
   session.misused(visible(wrong_units_text(name, typed)), kExample);
   return std::nullopt;
+}
+
+std::string with_units(std::string_view name, const std::string& value) {
+  constexpr std::pair<std::int64_t, std::string_view> kUnits[] = {{86'400'000, "d"}, {3'600'000, "h"}, {60'000, "m"},
+                                                                  {1'000, "s"},      {1, "ms"},        {1 << 30, "GiB"},
+                                                                  {1 << 20, "MiB"},  {1 << 10, "KiB"}};
+  const std::int64_t number = std::strtoll(value.c_str(), nullptr, 10);
+  for (const auto& [size, unit] : kUnits)
+    if (std::string text = fmt::format("{}{}", number / size, unit); number > 0 && without_units(name, text) == value)
+      return text;
+  return value;
 }
 
 }  // namespace sluice::cli

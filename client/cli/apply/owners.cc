@@ -1,0 +1,91 @@
+#include "client/cli/apply/owners.h"
+
+#include <fmt/core.h>
+
+#include <sstream>
+
+#include "client/cli/base/errors.h"
+#include "client/gateway/definitions/names.h"
+
+namespace sluice::cli::applying {
+
+Result<void> check_owner(const std::string& name) {
+  if (gateway::check_item_name("owner", name)) return {};
+  return invalid_argument("write up to 63 letters, digits, '-', '_' and '.', and begin with a letter or a digit");
+}
+
+Owners::Owners(const ConfigKeys& keys) {
+  for (const ConfigEntry& entry : keys.entries) {
+    const std::string path = entry.key.substr(entry.key.find('/') + 1), owner = path.substr(0, path.find('/'));
+    if (owner.empty() || !(path + ".").starts_with(owner + "/list.")) continue;
+    Part& part = lists_[owner][entry.key];
+    part.revision = entry.revision;
+    std::istringstream lines(entry.value);
+    for (std::string line; std::getline(lines, line);) {
+      const std::string id = line.substr(0, line.find('\t'));
+      Claim claim;
+      if (id != line) std::istringstream(line.substr(id.size())) >> claim.take_overs >> claim.since;
+      if (claim.since == 0) claim.since = entry.revision;
+      part.claims[id] = claim;
+      auto& [winner, best] = winners_[id];
+      if (!winner.empty() && std::pair(claim.take_overs, best.since) <= std::pair(best.take_overs, claim.since))
+        continue;
+      winner = owner;
+      best = claim;
+    }
+  }
+}
+
+ConfigWrite Owners::Part::write(const std::string& key) const {
+  std::string text;
+  for (const auto& [id, claim] : claims)
+    text += claim.take_overs == 0 && claim.since == 0 ? id + "\n"
+                                                      : fmt::format("{}\t{}\t{}\n", id, claim.take_overs, claim.since);
+  return {key, claims.empty() ? std::nullopt : std::optional(text), revision};
+}
+
+Owners::List Owners::list_of(const std::string& owner) const {
+  return lists_.contains(owner) ? lists_.at(owner) : List();
+}
+
+std::string Owners::owner_of(const std::string& id) const {
+  const auto found = winners_.find(id);
+  return found == winners_.end() ? "" : found->second.first;
+}
+
+Names Owners::listed_by(const std::string& owner) const {
+  Names ids;
+  for (const auto& [key, part] : list_of(owner))
+    for (const auto& [id, claim] : part.claims) ids.insert(id);
+  return ids;
+}
+
+std::vector<ConfigWrite> Owners::claim(const std::string& owner, const Names& ids) const {
+  constexpr std::size_t kPartBytes = 480U << 10, kNumbersBytes = 44;
+  List list = list_of(owner);
+  std::vector<ConfigWrite> writes;
+  auto next = ids.begin();
+  for (int nth = 1; next != ids.end(); ++nth) {
+    const std::string key = fmt::format("{}{}/list{}", kApplyKeys, owner, nth == 1 ? "" : fmt::format(".{}", nth));
+    Part& part = list[key];
+    std::size_t bytes = 0;
+    for (const auto& [id, claim] : part.claims) bytes += id.size() + kNumbersBytes;
+    if (bytes >= kPartBytes) continue;
+    for (; next != ids.end() && bytes < kPartBytes; ++next) {
+      part.claims[*next] = {winners_.contains(*next) ? winners_.at(*next).second.take_overs + 1 : 0};
+      bytes += next->size() + kNumbersBytes;
+    }
+    writes.push_back(part.write(key));
+  }
+  return writes;
+}
+
+std::vector<ConfigWrite> Owners::give_up(const std::string& owner, const Names& ids) const {
+  std::vector<ConfigWrite> writes;
+  for (auto& [key, part] : list_of(owner))
+    if (std::erase_if(part.claims, [&](const auto& claim) { return ids.contains(claim.first); }) != 0)
+      writes.push_back(part.write(key));
+  return writes;
+}
+
+}  // namespace sluice::cli::applying
