@@ -71,8 +71,11 @@ class SpanTree {
         continue;
       }
       if (span.trace != trace_) marks.emplace_back("linked");
-      if (!span.parent.empty())
-        marks.emplace_back(places_.contains(span.trace + span.parent) ? "parent_loop" : "parent_missing");
+      if (span.parent.empty()) continue;
+      if (places_.contains(span.trace + span.parent))
+        marks.emplace_back("parent_loop");
+      else if (!span.trace.starts_with(span.parent))  // a gateway begins a trace with such a parent
+        marks.emplace_back("parent_missing");
     }
   }
 

@@ -27,10 +27,12 @@ Trace::Trace(const web::Fields& request, Random& random) {
   (is_callers_ ? given : kEmptyParent).copy(text_.data(), text_.size());
   text_[0] = text_[1] = '0';
   if (is_callers_) return;
-  for (const std::size_t start : {3U, 19U, 36U}) {
+  for (const std::size_t start : {3U, 19U}) {
     std::uint64_t bits = random.next() | 1;
     for (std::size_t nth = 0; nth < 16; ++nth, bits >>= 4) text_[start + nth] = kHexDigits[bits & 15];
   }
+  // No span has this id. It repeats the first half of the trace's id, so readers know that none is missing.
+  std::copy_n(text_.begin() + 3, 16, text_.begin() + 36);
 }
 
 }  // namespace sluice::gateway

@@ -41,7 +41,7 @@ class Requests(ForwardingTest):
         seen = self.front.get("/orders", headers=dict.fromkeys(names, "forged"), Connection="upgrade, hop, Sluice-Principal, X-Forwarded-For").json()
         self.assertNotIn("forged", json.dumps(seen))
         self.assertEqual((seen["headers"]["sluice-principal"], seen["headers"]["x-forwarded-for"]), ("User:ANONYMOUS", "127.0.0.1"))
-        self.assertRegex(seen["headers"]["traceparent"], "^00-[0-9a-f]{32}-[0-9a-f]{16}-01$")
+        self.assertRegex(seen["headers"]["traceparent"], r"^00-([0-9a-f]{16})[0-9a-f]{16}-\1-01$")
 
     def test_any_method_passes(self):
         self.assertEqual(self.front.ask("QUERY", "/orders", b"a").json()["method"], "QUERY")

@@ -55,7 +55,10 @@ function mark(trace: string, rows: Map<string, Row>): void {
   for (const { span, parent, marks } of rows.values()) {
     if (parent && span.startNs + ROUNDING_NS <= parent.span.startNs) marks.push("before_parent");
     if (!parent && span.trace !== trace) marks.push("linked");
-    if (!parent && span.parent) marks.push(rows.has(span.trace + span.parent) ? "parent_loop" : "parent_missing");
+    if (!parent && span.parent) {
+      if (rows.has(span.trace + span.parent)) marks.push("parent_loop");
+      else if (!span.trace.startsWith(span.parent)) marks.push("parent_missing"); // a gateway begins a trace with such a parent
+    }
   }
 }
 
