@@ -56,6 +56,7 @@ Command backup_verb(Session& session);
 Command restore_verb(Session& session);
 Command context_verbs(Session& session);
 Command auth_verbs(Session& session);
+Command sandbox_verb(Session& session);
 Command login_verb(Session& session);
 Command completion_verb(Session& session);
 

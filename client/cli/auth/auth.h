@@ -32,6 +32,8 @@ int complain_of_auth(const Session& session, std::string_view attempt, const Err
 /// Reads NAME or User:NAME. If that is no user's name, it reports the reason and returns nothing.
 std::optional<std::string> user_named(const Session& session, std::string_view typed);
 Error no_such_user(const std::string& name);
+/// Gives the user the salts that it lacks, and returns the row of a secret with these salts.
+std::string secret_row(broker::User& user, const std::string& secret, bool is_password);
 /// If that is no issuer's name, it reports the reason.
 bool is_issuer_name(const Session& session, const std::string& typed);
 Error no_such_issuer(const std::string& name);

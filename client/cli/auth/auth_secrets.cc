@@ -93,21 +93,6 @@ std::optional<std::string> secret_for(const Session& session, const SecretOption
   return std::nullopt;
 }
 
-/// Gives the user the salts that it lacks, and returns the row of a secret with these salts.
-std::string secret_row(broker::User& user, const std::string& secret, bool is_password) {
-  sasl::SecureRandom random;
-  // A password could be guessed from a fast hash.
-  broker::Secret row{.sha256 = is_password ? "" : sasl::digest(sasl::Hash::sha256, secret)};
-  for (const auto& [nth, hash] :
-       {std::pair(broker::kScram256, sasl::Hash::sha256), {broker::kScram512, sasl::Hash::sha512}}) {
-    broker::ScramSalt& salt = user.scram[nth];
-    if (salt.salt.empty()) salt = {sasl::random_bytes(random, kSaltBytes)};
-    sasl::ScramKeys keys = sasl::scram_keys(hash, secret, salt.salt, salt.iterations);
-    row.scram[nth] = {std::move(keys.stored_key), std::move(keys.server_key)};
-  }
-  return broker::encode_row(row);
-}
-
 /// Never replaces a file: the settings of other clients may name it. Returns the absolute path.
 Result<std::string> write_ca_file(const std::string& path, const std::string& pem) {
   std::error_code ignored;
@@ -330,6 +315,20 @@ int rotate_secret(Session& session, const SecretOptions& given) {
 }
 
 }  // namespace
+
+std::string secret_row(broker::User& user, const std::string& secret, bool is_password) {
+  sasl::SecureRandom random;
+  // A password could be guessed from a fast hash.
+  broker::Secret row{.sha256 = is_password ? "" : sasl::digest(sasl::Hash::sha256, secret)};
+  for (const auto& [nth, hash] :
+       {std::pair(broker::kScram256, sasl::Hash::sha256), {broker::kScram512, sasl::Hash::sha512}}) {
+    broker::ScramSalt& salt = user.scram[nth];
+    if (salt.salt.empty()) salt = {sasl::random_bytes(random, kSaltBytes)};
+    sasl::ScramKeys keys = sasl::scram_keys(hash, secret, salt.salt, salt.iterations);
+    row.scram[nth] = {std::move(keys.stored_key), std::move(keys.server_key)};
+  }
+  return broker::encode_row(row);
+}
 
 Command auth_user_add_verb(Session& session) {
   auto given = std::make_shared<SecretOptions>();

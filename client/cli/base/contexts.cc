@@ -17,6 +17,7 @@
 
 #include "client/cli/base/errors.h"
 #include "client/cli/base/output.h"
+#include "client/cli/base/sandbox_path.h"
 
 namespace sluice::cli {
 namespace {
@@ -77,6 +78,7 @@ bool is_context_name(const std::string& name) {
 }
 
 std::string contexts_path() {
+  if (const auto path = path_in_sandbox("contexts.json")) return *path;
   const char* config = std::getenv("XDG_CONFIG_HOME");
   const char* home = std::getenv("HOME");
   if (!home || !*home) {  // services may have no HOME

@@ -85,6 +85,7 @@ ManualPage whole(const Command& root, const std::string& version) {
       ".SH ENVIRONMENT\n" +
       entry(bold("SLUICE_BROKER"), "the broker or a connection line, where neither --broker nor --context names one") +
       entry(bold("XDG_CONFIG_HOME"), "where contexts are kept: in sluice/contexts.json below it, or below ~/.config") +
+      entry(bold("SLUICE_SANDBOX"), "the directory of a sandbox; contexts and caches are then kept there") +
       entry(bold("NO_COLOR"), "set to something: no colour, on terminals either");
   text += ".SH EXIT STATUS\n" +
           entry("0", "all that was asked for is done; also when the reader of standard output went away") +

@@ -16,6 +16,7 @@
 #include "client/cli/base/contexts.h"
 #include "client/cli/base/errors.h"
 #include "client/cli/base/output.h"
+#include "client/cli/base/sandbox_path.h"
 #include "protocol/base/utf8.h"
 #include "protocol/native/connection_line.h"
 
@@ -132,6 +133,8 @@ Result<BrokerChoice> Session::choose_broker() const {
   if (!contexts) return contexts.error();
   if (!contexts->current.empty())
     return from_context(contexts->current, fmt::format("context '{}'", contexts->current));
+  if (path_in_sandbox())
+    return invalid_argument("a sandbox has no default broker; pass SLUICE_BROKER on, or unset SLUICE_SANDBOX");
   BrokerChoice usual = broker_choice(kDefaultBroker, "the default");
   usual.is_default = true;
   return usual;

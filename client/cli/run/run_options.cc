@@ -4,6 +4,7 @@
 
 #include <cstdlib>
 
+#include "client/cli/base/sandbox_path.h"
 #include "client/cli/config/config.h"
 #include "client/cli/config/config_text.h"
 #include "client/cli/run/settings_watch.h"
@@ -12,6 +13,7 @@ namespace sluice::cli {
 
 std::string ServiceRunOptions::chosen_cache_dir() const {
   if (cache_dir) return *cache_dir;
+  if (const auto path = path_in_sandbox("cache")) return *path;
   if (const char* const cache = std::getenv("XDG_CACHE_HOME"); cache != nullptr && *cache == '/')
     return std::string(cache) + "/sluice";
   const char* const home = std::getenv("HOME");

@@ -164,8 +164,10 @@ std::string from_environment(const char* name) {
 }
 
 std::string usual_cache_dir() {
-  for (const auto& [variable, below] :
-       {std::pair{"CACHE_DIRECTORY", ""}, {"XDG_CACHE_HOME", "/sluice/gateway"}, {"HOME", "/.cache/sluice/gateway"}})
+  for (const auto& [variable, below] : {std::pair{"SLUICE_SANDBOX", "/cache/gateway"},
+                                        {"CACHE_DIRECTORY", ""},
+                                        {"XDG_CACHE_HOME", "/sluice/gateway"},
+                                        {"HOME", "/.cache/sluice/gateway"}})
     if (const std::string place = from_environment(variable); place.starts_with('/')) return place + below;
   return {};
 }

@@ -1,0 +1,49 @@
+// The broker of a sandbox. It runs below a warden, in a session that the terminal's signals do not reach.
+//
+//   sluice <-- a socket --> warden --- SIGKILL ---> sluiced
+//
+// Invariant: when `sluice` closes the socket or dies, the warden kills the broker and removes the directory.
+// If the broker ends first, the warden sends its status through the socket.
+// Owner: the main thread of `sluice sandbox`.
+#pragma once
+
+#include <sys/types.h>
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "client/cli/base/descriptor.h"
+#include "client/cli/base/session.h"
+
+namespace sluice::cli {
+
+/// The directory of the running `sluice`. Empty: it is unknown.
+std::string own_program_directory();
+
+class SandboxBroker {
+ public:
+  /// Returns when the broker and the directory are gone.
+  ~SandboxBroker();
+
+  /// Waits until the broker is ready, and reports a failure. Call it before there are other threads.
+  /// `settings` are NAME=VALUE, and replace those of the sandbox.
+  bool start(const Session& session, const std::vector<std::string>& settings);
+  const std::string& directory() const { return directory_; }
+  std::string data_directory() const { return directory_ + "/data"; }
+  /// HOST:PORT of `kafka`, `native`, `http` or `dns`. Empty: it is turned off.
+  std::string address(std::string_view listener) const;
+  /// How the broker has ended, with the end of its log. nullopt: it still runs after `wait`.
+  std::optional<std::string> ending(std::chrono::milliseconds wait = {}) const;
+
+ private:
+  bool await_ready_line(std::chrono::milliseconds limit);
+  std::string end_of_log() const;
+
+  std::string directory_, ready_line_;
+  Descriptor lock_, socket_;
+  Pipe output_;
+  pid_t warden_ = -1;
+};
+
+}  // namespace sluice::cli
