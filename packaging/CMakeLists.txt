@@ -45,7 +45,7 @@ install(FILES ${PROJECT_SOURCE_DIR}/README.md DESTINATION ${CMAKE_INSTALL_DATADI
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/libsluice-dev COMPONENT dev
   PATTERN Doxyfile EXCLUDE)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/client/examples DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/libsluice-dev COMPONENT dev
-  FILES_MATCHING PATTERN *.cc)
+  FILES_MATCHING REGEX "\\.(cc|h|py|yaml)$" PATTERN __pycache__ EXCLUDE PATTERN .pytest_cache EXCLUDE)
 # The manual links to the examples by their path in the sources.
 file(CREATE_LINK ../examples ${CMAKE_CURRENT_BINARY_DIR}/examples SYMBOLIC)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/examples DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/libsluice-dev/client COMPONENT dev)

@@ -8,7 +8,7 @@ foreach(file ${examples})
   add_dependencies(process_test_programs example_${name})
 endforeach()
 
-# Only `./dev interop telemetry` builds this one. The SDK's own files for CMake would also demand gRPC's headers,
+# Only `./dev interop telemetry` and `./dev shop` build these. The SDK's own files for CMake would also demand gRPC's headers,
 # and Debian's file for pkg-config names folders that don't exist.
 pkg_check_modules(OPENTELEMETRY QUIET opentelemetry_trace)
 if(OPENTELEMETRY_FOUND)
@@ -16,4 +16,8 @@ if(OPENTELEMETRY_FOUND)
     opentelemetry_exporter_otlp_http opentelemetry_exporter_otlp_grpc opentelemetry_otlp_recordable)
   target_compile_options(example_traced_billing PRIVATE ${OPENTELEMETRY_CFLAGS_OTHER})
   set_target_properties(example_traced_billing PROPERTIES OUTPUT_NAME examples/traced_billing EXCLUDE_FROM_ALL ON)
+  sluice_program(shop-billing FILES shop/billing.cc PCH none DEPENDS sluice_client nlohmann_json::nlohmann_json
+    ${OPENTELEMETRY_LIBRARIES} opentelemetry_exporter_otlp_http opentelemetry_otlp_recordable)
+  target_compile_options(shop-billing PRIVATE ${OPENTELEMETRY_CFLAGS_OTHER})
+  set_target_properties(shop-billing PROPERTIES EXCLUDE_FROM_ALL ON)
 endif()

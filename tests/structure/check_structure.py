@@ -58,6 +58,7 @@ ALONE = {"raft.h": "broker/raft", "asio.hpp": "broker/net", "asio/": "broker/net
 BEHIND_THE_API = ("broker/raft", "broker/group", "broker/shard", "broker/service")
 LISTENERS = ("broker/connection", "broker/dns", "broker/kafka", "broker/native")
 PUBLIC = "client/include/"
+EXAMPLES = "client/examples/"
 CLI = "client/cli"
 CLI_SEES = (CLI + "/", "client/gateway/definitions/", "client/telemetry/", "protocol/sasl/", "protocol/native/connection_line.h", "broker/core/access/rows.h",
             "broker/core/console/changes.h", "broker/core/topic_defaults.h", "broker/core/console/record_filter.h", "broker/core/console/phrases.h",
@@ -111,7 +112,8 @@ def check_includes(path):
                 problems.append(f"{path}:{number}: {part} may not include {used}: it does not stand above it")
             if theirs in BEHIND_THE_API and mine in LISTENERS:
                 problems.append(f"{path}:{number}: {mine} sees the broker through broker/api, not {theirs}")
-            if quoted and not theirs and not os.path.exists(os.path.join(ROOT, name)):
+            base = os.path.dirname(path) if path.startswith(EXAMPLES) else ""  # users copy an example's folder
+            if quoted and not theirs and not os.path.exists(os.path.join(ROOT, base, name)):
                 problems.append(f"{path}:{number}: \"{name}\" is not a full path from the root")
             if path.startswith(PUBLIC) and (quoted or re.search(r"[/.]", name.removeprefix("sluice/").removesuffix(".h"))):
                 if path != PUBLIC_WITH_ASIO or not name.startswith("asio"):
@@ -122,7 +124,7 @@ def check_includes(path):
                 problems.append(f"{path}:{number}: {GATEWAY} may see the library's public headers, not {name}")
             if path.startswith(LIBRARY) and theirs and not name.startswith(LIBRARY_SEES):
                 problems.append(f"{path}:{number}: libsluice may see the native protocol and broker/net, not {name}")
-            for start, only in ALONE.items():
+            for start, only in () if path.startswith(EXAMPLES) else ALONE.items():
                 if not quoted and name.startswith(start) and mine not in (only if isinstance(only, tuple) else (only,)) and path != PUBLIC_WITH_ASIO:
                     problems.append(f"{path}:{number}: <{name}> is for {only} alone")
     return problems

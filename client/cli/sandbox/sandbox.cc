@@ -128,7 +128,7 @@ Command sandbox_verb(Session& session) {
       "A test's fixtures are administrators with --broker \"$SLUICE_ADMIN_BROKER\"."};
   verb.arguments = {{"COMMAND", "the program and its arguments, behind -- [your shell]", &given->command, false}};
   verb.flags = {{"--file,-f",
-                 "FILE",
+                 "PATH",
                  "apply this file or directory first, or the input with -; as often as needed",
                  &given->files,
                  {},
