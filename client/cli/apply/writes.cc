@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 
+#include "broker/core/access/rows.h"
 #include "client/cli/apply/kinds.h"
 #include "client/cli/config/config_set.h"
 
@@ -9,6 +10,10 @@ namespace sluice::cli::applying {
 namespace {
 
 using Wave = std::vector<Step>;
+
+constexpr char kNeedsLogin[] =
+    "users and roles need an administrator, also on an open broker; log in as one, or add --broker DATA_DIRECTORY on "
+    "the broker's machine";
 
 void add_row_waves(const Plan& plan, Stage stage, std::vector<Wave>& waves) {
   const Rows& rows = plan.rows.at(stage);
@@ -88,8 +93,9 @@ Result<void> validate(Plan& plan, OwnerLock& lock) {
       if (error.code == timed_out || error.code == not_connected || error.code == connection_lost ||
           error.code == unauthenticated)
         return error;
-      if (error.code == unauthorized) plan.denial = error;
-      plan.refuse(culprit_of(plan, id, error), error.message);
+      const bool needs_login = error.code == unauthorized && plan.caller.principal == broker::kAnonymous;
+      if (error.code == unauthorized) plan.denial = Error{unauthorized, "a right is missing"};
+      plan.refuse(culprit_of(plan, id, error), needs_login ? kNeedsLogin : error.message);
     }
   }
   return {};
