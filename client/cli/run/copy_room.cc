@@ -1,6 +1,6 @@
 #include "client/cli/run/copy_room.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 
