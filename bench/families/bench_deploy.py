@@ -22,6 +22,13 @@ SCALER_LOOKS_S = 2
 
 
 @contextlib.contextmanager
+def started(guarded: bool = False) -> Iterator[Site]:
+    with Site() as site:
+        site.start(guarded)
+        yield site
+
+
+@contextlib.contextmanager
 def running(site: Site, *words: str) -> Iterator[subprocess.Popen[str]]:
     with subprocess.Popen([site.build / "sluice", *words], env=os.environ | {"SLUICE_BROKER": site.line, "XDG_CACHE_HOME": str(site.scratch)},
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as process:
@@ -44,8 +51,7 @@ def diff_seconds(rounds: int) -> tuple[list[float], list[float]]:
     lines = ["owner: shop", "topics:", *(f"  {name}: {{partitions: 1, retention.ms: 30d}}" for name in topics), "users:"]
     for first in range(0, THINGS, RULES_A_USER):
         lines += [f"  u{first}:", "    rules:", *(f"      - {{operation: read, resource: topic, name: {name}}}" for name in topics[first:first + RULES_A_USER])]
-    with Site() as site:
-        site.start(guarded=True)
+    with started(guarded=True) as site:
         site.line = site.cli("auth", "user", "add", "ci", "--admin").split()[0]
         file = site.scratch / "shop.yaml"
         file.write_text("\n".join(lines) + "\n")
@@ -62,8 +68,7 @@ def diff_seconds(rounds: int) -> tuple[list[float], list[float]]:
 
 def first_copy_seconds(phase: float) -> float:
     """`phase` is the part of the scaler's interval that passes before the job comes."""
-    with Site() as site:
-        site.start()
+    with started() as site:
         site.cli("queue", "create", "mailer", "--topic", "events")
         copy, job = site.scratch / "copy", site.scratch / "job"
         worker = ["sh", "-c", 'touch "$0"; exec "$@"', str(copy), str(site.build / "sluice"), "work", "events", "--queue", "mailer", "--", "touch", str(job)]
@@ -99,8 +104,7 @@ def steady_calls(gateway: Server) -> Iterator[list[tuple[float, int]]]:
 
 def going_back() -> tuple[float, int]:
     """Returns the seconds of the whole command, and the number of calls that failed."""
-    with Site() as site:
-        site.start()
+    with started() as site:
 
         def deployment(version: str, answer: str) -> list[str]:
             server = site.server()
