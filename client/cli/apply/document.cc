@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <charconv>
 
 #include "client/cli/config/yaml_scalar.h"
@@ -37,6 +38,15 @@ void add_syntax_error(const std::string& file, const std::string& message, Findi
   if (!message.starts_with(kStart)) return findings.add({file, line}, message);
   const char* const rest = std::from_chars(&message[kStart.size()], message.data() + message.size(), line).ptr;
   findings.add({file, line}, std::string("the line") + rest);
+}
+
+/// The parser's error for a text from a web page does not name its cause.
+void add_marks_of_pasting(const std::string& file, std::string_view text, Findings& findings) {
+  for (const auto& [mark, cure] : {std::pair("\u00a0", "the line has a no-break space; type a plain one"),
+                                   std::pair("```", "the line has the ``` of Markdown; remove it")})
+    if (const std::size_t at = text.find(mark); at != std::string_view::npos)
+      findings.warnings.push_back(
+          {{file, static_cast<std::size_t>(std::ranges::count(text.substr(0, at), '\n')) + 1}, cure});
 }
 
 }  // namespace
@@ -119,6 +129,7 @@ std::vector<Entry> read_documents(const std::string& file, const std::string& te
                                   Findings& findings) {
   if (const auto read = read_tree(file, text, tree); !read) {
     add_syntax_error(file, read.error().message, findings);
+    add_marks_of_pasting(file, text, findings);
     return {};
   }
   std::vector<Entry> documents;

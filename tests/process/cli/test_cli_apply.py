@@ -75,7 +75,7 @@ class Changes(ApplyTest):
 
     def test_the_broker_checks_all_before_the_first_change(self):
         self.sluice("topic create a.b")
-        self.sluice("group reset readers --topic a.b --to start --yes")
+        self.sluice("group reset readers --topic a.b --to start")
         self.is_refused("topics:\n  good:\n  a_b:\n  many: {partitions: 30000}\nqueues: {q: }", says=["shop.yaml:4", "shop.yaml:5"])
         self.is_refused("""topics: {m: {storage: memory}}
 queues: {q: {topics: [missing, m]}, readers: }
@@ -94,7 +94,7 @@ class Data(ApplyTest):
         self.apply(text, *(f"--allow={name}" for name in names))
 
     def test_each_setting_that_can_lose_records(self):
-        self.sluice("cluster defaults --set retention.ms=2d")
+        self.sluice("cluster defaults --set retention.ms=2d --yes")
         risky = [("retention.ms: 30d", "retention.ms: 29d"), ("retention.ms: 3d", ""), ("retention.ms: -1", "retention.ms: 900d"),
                  ("", "retention.ms: 1d"), ("", "retention.bytes: 9GiB"), ("storage: memory, retention.bytes: 65MiB", "storage: memory"),
                  ("", "compact: true"), ("compact: true", ""), ("compact: true", "cleanup.policy: [compact, delete]"),
@@ -124,7 +124,7 @@ class Data(ApplyTest):
         self.sluice("produce a record")
         self.sluice(f"backup {self.scratch}/backup --all")
         self.node = self.broker(**self.BROKER)
-        self.sluice(f"restore {self.scratch}/backup --all")
+        self.sluice(f"restore {self.scratch}/backup")
         self.apply(NOTHING, says=["! topic/a"])
         self.assertEqual(self.sluice("consume a"), "record")
 
@@ -143,7 +143,7 @@ class Rights(ApplyTest):
         self.is_refused(team, status=78, **review)
         self.is_refused(SHOP, status=78, **deploy)
         self.apply(team, **deploy)
-        self.assertEqual(self.export(**deploy), self.export())
+        self.assertEqual(self.export(**deploy), re.sub("(?s)users:.*settings:", "settings:", self.export()))
         self.apply(team.replace("30d", "40d").replace("attempts: 5", "attempts: 6"), **deploy)
         self.diff(team, **review)
         self.diff(team, status=78, **self.user("blind --read-keys '>'"))

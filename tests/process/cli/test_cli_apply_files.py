@@ -60,6 +60,7 @@ webhooks: [w]                                   # no dash
         bomb = "x-0: &0 [a]\n" + "".join(f"x-{nth + 1}: &{nth + 1} [*{nth}, *{nth}]\n" for nth in range(40))
         for text, says in (("", "empty"), ("# gone\n---\n", "empty"), ("owner: shop", "empty"), ("topics: {}", "owner is missing"),
                            ("topics:\n  a:\n  a:", "input:3: the line repeats"), ("topics:\n\ta:", "input:2"), (bomb, "500,000"),
+                           ("owner:\xa0shop\ntopics: {}", "input:1: the line has a no-break"), ("webhooks: {w: }", "needs topic and url"),
                            ("#" * (17 << 20), "16.0 MiB"), ("settings: {s: {a: [%s]}}" % ("1," * 5001), "5,000 things")):
             self.refused("apply", "-f", "-", given=text.encode(), says=[says])
 

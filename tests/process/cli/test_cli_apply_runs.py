@@ -98,12 +98,15 @@ class Meetings(ApplyTest):
 
 class Cluster(NodesTest):
     def test_each_node_takes_an_apply(self):
+        self.node = self.machine()
         nodes = self.grow()
 
         def succeeds(node, text, *words):
-            return self.run_cli(*words, "-f", "-", "--broker", str(node.data), given=b"owner: shop\n" + text.encode()).status == 0
+            done = self.run_cli(*words, "-f", "-", "--broker", str(node.data), given=b"owner: shop\n" + text.encode())
+            print(done.err, end="")
+            return done.status == 0
 
         # Leaders still move in a new cluster, which can end a run.
-        wait_until(lambda: succeeds(nodes[1], BEFORE, "apply"), "the first file is applied", 120)
-        wait_until(lambda: succeeds(nodes[2], AFTER, "apply", *FLAGS.split()), "the second file is applied", 120)
+        wait_until(lambda: succeeds(nodes[1], BEFORE, "apply"), "the first file is applied", 60)
+        wait_until(lambda: succeeds(nodes[2], AFTER, "apply", *FLAGS.split()), "the second file is applied", 60)
         wait_until(lambda: succeeds(nodes[0], AFTER, "diff"), "no difference is left")

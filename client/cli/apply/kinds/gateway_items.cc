@@ -35,6 +35,14 @@ std::optional<std::string> define_item(const Entry& entry, std::string_view kind
   return std::nullopt;
 }
 
+void refuse_item(const Entry& entry, std::string why) {
+  for (std::size_t at = 0; (at = why.find(" --", at)) != std::string::npos;) why.erase(++at, 2);
+  for (const Entry& member : entry.members())
+    if (why.substr(0, why.find_first_of(" :")) == "--" + member.key)
+      return member.findings->add(member.place(), why.substr(2));
+  entry.wrong(why);
+}
+
 Result<StoredItems> read_sets(const Admin& admin, std::string_view kind, const Names& names) {
   Names prefixes;
   for (const std::string& name : names) prefixes.insert(fmt::format("{}/{}/", GatewayItem(name).names.set, kind));

@@ -21,6 +21,8 @@ using StoredItems = std::map<std::string, ConfigEntry>;
 
 /// Returns the name that the entry defines, or nothing after a mistake.
 std::optional<std::string> define_item(const Entry& entry, std::string_view kind);
+/// Reports an error that speaks of flags in the file's words. It goes to the line of the flag that it begins with.
+void refuse_item(const Entry& entry, std::string why);
 /// Reads the whole sets to which the names belong.
 Result<StoredItems> read_sets(const Admin& admin, std::string_view kind, const Names& names);
 Result<StoredItems> read_all_sets(const Admin& admin, std::string_view kind);

@@ -154,9 +154,8 @@ class QueueSection final : public Section {
       plan.steps[Stage::deleted_queues].push_back(queue_deletion(change, name));
     }
     if (added.empty()) return {};
-    const auto groups = plan.admin.list_groups().get();
-    if (!groups) return groups.error();
-    for (const GroupInfo& group : *groups)
+    // The admin socket of a cluster can't list the groups. The broker then refuses the name later.
+    for (const GroupInfo& group : plan.admin.list_groups().get().value_or(std::vector<GroupInfo>()))
       if (added.contains(group.name))
         plan.refuse(id_of(kQueue, group.name), "a consumer group has this name; choose another one");
     return {};

@@ -25,14 +25,6 @@ void read_route_flag(const Entry& entry, const std::vector<Flag>& flags) {
     for (const Entry& element : entry.elements()) (*words)->push_back(element.word());
 }
 
-/// The checks of a route speak of flags. The mistake goes to the line of the flag that they begin with.
-void refuse_route(const Entry& entry, const std::string& why) {
-  for (const Entry& member : entry.members())
-    if (why.substr(0, why.find_first_of(" :")) == "--" + member.key)
-      return member.findings->add(member.place(), why.substr(2));
-  entry.wrong(why);
-}
-
 Fields route_fields(const gateway::Route& route) {
   Fields fields;
   for (const auto& [key, typed] : typed_flags_of(route))
@@ -88,7 +80,7 @@ class RouteSection final : public Section {
     for (const Entry& member : entry.members()) read_route_flag(member, flags);
     if (entry.findings->mistake_count != mistakes) return;
     const auto route = typed.applied_to({});
-    if (!route) return refuse_route(entry, route.error().message);
+    if (!route) return refuse_item(entry, route.error().message);
     wanted_[*name] = *route;
   }
 

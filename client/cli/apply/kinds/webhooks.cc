@@ -95,8 +95,10 @@ class WebhookSection final : public Section {
       else
         member.unknown("topic, url, key");
     }
-    if (entry.findings->mistake_count == mistakes && entry.passes(gateway::check_webhook(webhook)))
-      wanted_[*name] = webhook;
+    if (entry.findings->mistake_count != mistakes) return;
+    if (const auto checked = gateway::check_webhook(webhook); !checked)
+      return refuse_item(entry, checked.error().message);
+    wanted_[*name] = webhook;
   }
 
   Result<void> plan(Plan& plan) const override {
