@@ -1,4 +1,4 @@
-// What the copies need of this machine: their program, open files, and their ids. All of it is checked at the start,
+// The copies need their program, open files, and their ids on this machine. All of it is checked at the start,
 // because a copy may first be needed days later. Owner: the verb.
 #pragma once
 

@@ -15,7 +15,7 @@
 
 namespace sluice::cli {
 
-/// What all copies share. It outlives them.
+/// All copies share these objects, which outlive them.
 struct CopyContext {
   const Session& session;
   const ServiceRunOptions& given;
