@@ -64,8 +64,12 @@ std::string remedy_in_file(const std::string& command) {
 
 std::string denial_report(const sluice_auth::DeniedOperation& denial) {
   const std::string name = denial.name.empty() || denial.resource == "cluster" ? "" : " '" + visible(denial.name) + "'";
-  return fmt::format("denied: {} may not {} the {}{} ({})\n  next:   {}", visible(denial.principal), denial.operation,
-                     denial.resource, name, count_of(denial.count, "time"), visible(remedy_in_file(denial.command)));
+  // An idempotent producer is refused before it has named its topic.
+  const std::string deed = denial.operation == "idempotent_write"
+                               ? "write any topic"
+                               : fmt::format("{} the {}{}", denial.operation, denial.resource, name);
+  return fmt::format("denied: {} may not {} ({})\n  next:   {}", visible(denial.principal), deed,
+                     count_of(denial.count, "time"), visible(remedy_in_file(denial.command)));
 }
 
 }  // namespace sluice::cli

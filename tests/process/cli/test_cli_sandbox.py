@@ -14,7 +14,7 @@ topics:
   shop.orders: {partitions: 6}
   shop.secrets: {}
 users:
-  billing: {consume: ['shop.>'], serve: [billing], deny: {produce: ['shop.s>']}}
+  billing: {consume: ['shop.>'], produce: [invoices], serve: [billing], deny: {produce: ['shop.s>']}}
 settings:
   billing: {db.pool: 8}
   billing,prod: {db.pool: 64}
