@@ -132,7 +132,7 @@ class Queues(Backlogs, QueueTest):
     NAME = "mailer"
 
     def test_new_and_due_jobs_count_without_a_worker(self):
-        self.queue("backoff=1s")
+        self.queue("backoff=1s", "attempts=100")
         self.has(kind="queue", backlog=0, finished=True)
         self.ok("produce", "mail", "later", "--delay", "1d")
         self.gets(backlog=0, waiting=1)
