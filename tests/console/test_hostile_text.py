@@ -68,7 +68,8 @@ class HostileText(PageTest):
         self.shows("settings?" + urllib.parse.urlencode({"service": TAG}), "\\u202etxt.exe")
         self.shows("changes", *HOSTILE.values())
         self.shows("services", TAG, "<b>1</b>")
-        self.shows("service?name=orders", TAG, "nul␀line␊feed")
+        self.start("rollout", "orders", "1.5.0", "--min-calls", "0")
+        self.shows("service?name=orders", TAG, "nul␀line␊feed", "1.5.0 at 0 %")
         self.shows("access?who=billing", "group <b x=1", "billing - " + TAG)
         for page in ("topic?name=", "records?topic=", "service?name=", "group?id=", "access?who=", "topics?sort=", ""):
             self.shows(page + urllib.parse.quote(ALL), "In a terminal")
