@@ -98,7 +98,7 @@ Result<void> ProgramCopy::step(Time now) {
     was_up_ = true;
     registration_->up();
   } else if (phase_ == Phase::draining && now >= next_at_) {
-    send(SIGTERM);
+    stop_kept_processes(keeper_);
     phase_ = Phase::stopping;
     next_at_ = now + context_.plan.grace;
   } else if (phase_ == Phase::stopping && now >= next_at_) {

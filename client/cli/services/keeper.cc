@@ -10,6 +10,7 @@
 #include <fstream>
 #include <map>
 #include <optional>
+#include <set>
 #include <sstream>
 #include <string>
 #include <utility>
@@ -64,10 +65,32 @@ siginfo_t await_signal(const timespec* limit) {
   return number > 0 && number != SIGCHLD ? info : siginfo_t{};
 }
 
-bool asks_to_kill_all(const siginfo_t& got) { return got.si_code == SI_QUEUE && got.si_signo == SIGRTMAX; }
+/// The owner's requests for the end of the program.
+struct KeeperRequests {
+  bool stops_from_top = false, kills_all = false;
+
+  static int stop_signal() { return SIGRTMAX - 1; }
+  static int kill_signal() { return SIGRTMAX; }
+  /// Takes a signal of the owner, and returns that for the program.
+  int take(const siginfo_t& got) {
+    if (got.si_code != SI_QUEUE) return got.si_signo;
+    stops_from_top |= got.si_signo == stop_signal();
+    kills_all |= got.si_signo == kill_signal();
+    return got.si_signo == stop_signal() ? SIGTERM : SIGKILL;
+  }
+};
+
+/// Sends one SIGTERM to each child of the keeper. `told` has those that have got it. When one ends, its children follow.
+void stop_orphans(std::set<pid_t>& told) {
+  if (std::erase_if(told, [](pid_t orphan) { return getpgid(orphan) < 0; }) == 0 && !told.empty()) return;
+  const std::multimap<pid_t, pid_t> children = children_by_parent();
+  for (auto [at, end] = children.equal_range(getpid()); at != end; ++at)
+    if (told.insert(at->second).second)
+      for (const int number : {SIGTERM, SIGCONT}) kill(at->second, number);
+}
 
 /// Returns the program's status, or nothing if the owner or the lease has ended first.
-std::optional<int> await_program(pid_t owner, pid_t program, ProgramLease* lease, bool& kills_all) {
+std::optional<int> await_program(pid_t owner, pid_t program, ProgramLease* lease, KeeperRequests& requests) {
   int stopped_by = 0;
   while (getppid() == owner) {
     int status = 0;
@@ -89,8 +112,7 @@ std::optional<int> await_program(pid_t owner, pid_t program, ProgramLease* lease
     }
     // Other senders, such as pkill, reach the owner too. It drains the instance first.
     const siginfo_t got = await_signal(lease == nullptr ? nullptr : &kLeaseTurn);
-    if (got.si_pid == owner) kill(program, got.si_code == SI_QUEUE ? SIGKILL : got.si_signo);
-    kills_all |= got.si_pid == owner && asks_to_kill_all(got);
+    if (got.si_pid == owner) kill(program, requests.take(got));
     // The report is lost if the same signal was pending at the owner.
     if (got.si_pid == owner && got.si_signo == stopped_by) sigqueue(owner, stopped_by, {});
     if (got.si_pid == program) kill(owner, got.si_signo);
@@ -107,7 +129,9 @@ bool has_living_children() {
 
 bool is_job_stop(int signal) { return signal == SIGTSTP || signal == SIGTTIN || signal == SIGTTOU; }
 
-void kill_kept_processes(pid_t keeper) { sigqueue(keeper, SIGRTMAX, {}); }
+void stop_kept_processes(pid_t keeper) { sigqueue(keeper, KeeperRequests::stop_signal(), {}); }
+
+void kill_kept_processes(pid_t keeper) { sigqueue(keeper, KeeperRequests::kill_signal(), {}); }
 
 void become_keeper() {
   sigset_t all;
@@ -125,23 +149,25 @@ void keep_program(pid_t owner, pid_t program, int status_pipe, std::chrono::mill
   // The owner's connections have to end with the owner.
   const int report = dup2(status_pipe, 0);
   closefrom(1);
-  bool kills_all = false;
-  if (const std::optional<int> status = await_program(owner, program, lease, kills_all)) {
+  KeeperRequests requests;
+  if (const std::optional<int> status = await_program(owner, program, lease, requests)) {
     (void)!write(report, &*status, sizeof *status);
     kill(owner, SIGCHLD);
   }
   const auto may_end_in_order = [&] {
     if (lease != nullptr && lease->kills_at_once && (lease->ended || now() >= lease->until.load())) return false;
-    return !kills_all && getppid() == owner && has_living_children();
+    return !requests.kills_all && getppid() == owner && has_living_children();
   };
   if (may_end_in_order()) {
     const auto end = (lease == nullptr ? now() : std::min(now(), lease->until.load())) + kill_after;
-    for (const int number : {SIGTERM, SIGCONT}) signal_descendants(program, number);
-    while (may_end_in_order() && now() < end)
-      if (const siginfo_t got = await_signal(&kKeeperTurn); got.si_pid == owner) {
-        kills_all = asks_to_kill_all(got);
-        signal_descendants(program, kills_all ? SIGKILL : got.si_signo);
-      }
+    const bool from_top = requests.stops_from_top;
+    if (!from_top)
+      for (const int number : {SIGTERM, SIGCONT}) signal_descendants(program, number);
+    for (std::set<pid_t> told; may_end_in_order() && now() < end;) {
+      if (from_top) stop_orphans(told);
+      if (const siginfo_t got = await_signal(&kKeeperTurn); got.si_pid == owner)
+        signal_descendants(program, requests.take(got));
+    }
   }
   for (const auto end = now() + kKillPatience; has_living_children() && now() < end; await_signal(&kKeeperTurn))
     signal_descendants(program, SIGKILL);

@@ -6,7 +6,7 @@
 //
 // If job control stops the program, the keeper reports that signal to `sluice` with sigqueue(), and later SIGCONT.
 // `sluice` stops for that time, because a shell watches only its own child.
-// A signal that `sluice` sends with sigqueue() reaches the program as SIGKILL.
+// A signal that `sluice` sends with sigqueue() is a request. The functions below make two, and any other kills the program.
 #pragma once
 
 #include <sys/types.h>
@@ -19,6 +19,9 @@ namespace sluice::cli {
 
 /// Whether the signal is SIGTSTP, SIGTTIN or SIGTTOU.
 bool is_job_stop(int signal);
+/// Lets a keeper of this process send SIGTERM to its program. Each further process gets it only when its parent has ended.
+/// So a worker below a script can let the processes of its jobs finish.
+void stop_kept_processes(pid_t keeper);
 /// Lets a keeper of this process send SIGKILL to its program, and to all processes of the program.
 void kill_kept_processes(pid_t keeper);
 /// Makes the calling process a keeper. Call it in the child of a fork(), before the program starts.

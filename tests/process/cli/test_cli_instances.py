@@ -64,7 +64,7 @@ class Copies(CopiesTest):
 class Restarts(CopiesTest):
     def test_a_crash_loop_is_a_problem_until_new_settings_cure_it(self):
         process = self.supervise("--instances 1", 'test -z "$POOL" || exec sleep 600')
-        for pause in ("1s", "2s"):
+        for pause in ("1 second", "2 seconds"):
             await_note(process, f"copy 0 has ended: exit status 0; it starts again in {pause}")
         self.await_copies("starting")
         self.await_problem(True)

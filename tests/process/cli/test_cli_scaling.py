@@ -82,7 +82,7 @@ class Scaling(QueueTest):
             wait_until(lambda: any("->" in lock and f":{self.sent.stat().st_ino} " in lock for lock in pathlib.Path("/proc/locks").read_text().splitlines()),
                        "the job waits for the lock")
             process.terminate()
-            await_note(process, "waiting up to 1h for 1 job")
+            await_note(process, "waiting up to 1 hour for 1 job")
         self.await_each_job_once(1)
         self.assertEqual(process.wait(60), 0)
 
