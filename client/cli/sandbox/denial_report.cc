@@ -68,8 +68,16 @@ std::string denial_report(const sluice_auth::DeniedOperation& denial) {
   const std::string deed = denial.operation == "idempotent_write"
                                ? "write any topic"
                                : fmt::format("{} the {}{}", denial.operation, denial.resource, name);
-  return fmt::format("denied: {} may not {} ({})\n  next:   {}", visible(denial.principal), deed,
-                     count_of(denial.count, "time"), visible(remedy_in_file(denial.command)));
+  std::string text = fmt::format("denied: {} may not {} ({})\n  next:   {}", visible(denial.principal), deed,
+                                 count_of(denial.count, "time"), visible(remedy_in_file(denial.command)));
+  // Readers and writers both describe their topic first, so the broker can't tell which right is meant.
+  constexpr std::string_view kConsume = " --consume";
+  std::string command = denial.command;
+  const std::size_t at = command.find(kConsume);
+  if (denial.operation == "describe" && command.starts_with("sluice auth allow ") && at != std::string::npos)
+    text += "\n          if it writes, instead " +
+            visible(remedy_in_file(command.replace(at, kConsume.size(), " --produce")));
+  return text;
 }
 
 }  // namespace sluice::cli

@@ -8,7 +8,7 @@
 
 namespace sluice::cli {
 
-/// Two lines, without a final line break.
+/// The text has no final line break.
 std::string denial_report(const sluice_auth::DeniedOperation& denial);
 
 }  // namespace sluice::cli

@@ -103,9 +103,10 @@ class Sandbox(CliTest):
 
     def test_the_printed_line_cures_a_denial(self):
         reading = """sluice --broker "$SLUICE_ADMIN_BROKER" produce shop.orders x && sluice group describe "it's: #1" """
-        done = self.script("sluice produce shop.secrets x; " + reading, "-f", self.file, "--as", "billing")
+        done = self.script("sluice produce shop.secrets x; sluice produce unseen x; " + reading, "-f", self.file, "--as", "billing")
         self.assertEqual(done.status, 78, done.err)
         self.assertIn("remove from the file:  users: {billing: {deny: {produce: ['shop.s>']}}}", done.err)
+        self.assertIn("users: {billing: {produce: [unseen]}}", done.err)
         line = re.search(r"add to the file:  (.*group.*)", done.err)[1]
         self.file.write_text("owner: shop\ntopics: {shop.orders: {}}\n" + line)
         self.assertNotRegex(self.script(reading, "-f", self.file, "--as", "billing").err, "denied.*group")
