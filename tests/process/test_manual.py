@@ -70,6 +70,11 @@ class Commands(CliTest):
         self.type_block(blocks("docs/operate/backlog.md", "sh")[0])
         self.assertEqual(self.ok("queue", "describe", "mailer", "--output", "json").json()["done"], 1)
 
+    def test_the_user_for_keda(self):
+        admin = {"SLUICE_BROKER": str(self.node.data)}
+        self.ok("apply", "-f", "-", given=blocks("docs/operate/backlog.md", "yaml")[0].encode(), **admin)
+        self.assertIn("sluice://keda:", self.ok("auth", "user", "rotate", "keda", **admin).out.decode())
+
     def test_work_queues(self):
         self.type_line("PATH=build/release:$PATH")
         self.assertRegex("".join(map(self.type_block, blocks("docs/develop/queues.md", "sh"))), r"mailer +0 +0 +1 +0 ")
