@@ -137,7 +137,7 @@ std::string Course::try_to_raise(const Sight& sight, SteadyTime now, Orders& ord
   if (up < needed)
     return fmt::format("{} % needs {} of {}, but {} {} up", *next, count_of(needed, "instance"), rollout_.version, up,
                        up == 1 ? "is" : "are");
-  if (rollout_.percent == 0 && now - since_ < rules_.settle) return "calls of the last rollout may still be reported";
+  if (rollout_.percent == 0 && now - since_ < rules_.settle) return "late reports of earlier calls may still arrive";
   orders.raise_to = *next;
   return "the broker has not stored the next step";
 }

@@ -32,7 +32,11 @@ std::string Health::look(const std::vector<Instance>& instances, bool has_calls)
   for (const Instance& one : instances) {
     if (one.version != version_) continue;
     const Known& last = before[one.key];
-    known_[one.key] = {one.id, one.state, last.is_earlier};
+    // A copy under `service run --instances` drains when it crashes. Only its return tells that from an orderly end.
+    const bool pauses =
+        has_calls && last.state == up && (one.state == starting || (one.state == draining && one.drain_reason.empty()));
+    known_[one.key] = {one.id, one.state, last.is_earlier, last.has_paused || pauses};
+    if (last.has_paused && one.state == up) blame(one.id, "has restarted");
     if ((last.is_earlier && !has_calls) || (one.state != down && one.state != suspect)) continue;
     if (last.state == up || (last.state == starting && has_lost_connection(one)))
       blame(one.id, one.state == down ? "is down" : "has fallen silent");

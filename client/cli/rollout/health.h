@@ -1,5 +1,5 @@
 // Notices that an instance of the new version has failed.
-// Invariant: the remains of an earlier deployment don't count, and neither does a drained instance. Pure. Owner: Course.
+// Invariant: the remains of an earlier deployment don't count, and neither does an orderly end. Pure. Owner: Course.
 #pragma once
 
 #include <sluice/discovery.h>
@@ -18,6 +18,7 @@ class Health {
     std::string id;
     InstanceState state = InstanceState::starting;
     bool is_earlier = false;  ///< the deployment may replace it
+    bool has_paused = false;  ///< it had calls, and has drained itself
   };
   std::string version_;
   std::map<std::string, Known> known_;  ///< by key

@@ -172,6 +172,19 @@ TEST_F(RolloutCourse, OnlyAFailedInstanceLeadsBack) {
   EXPECT_EQ(orders.ending->reason, "the instance 14 has fallen silent");
 }
 
+TEST_F(RolloutCourse, ARestartLeadsBackButTheDrainOfAnOperatorDoesNot) {
+  const auto drain_and_return = [this](const char* reason) {
+    sight.instances.back().drain_reason = reason;
+    sight.instances.back().state = InstanceState::draining;
+    run(2s);
+    sight.instances.back().state = InstanceState::up;
+    return run(1s);
+  };
+  run(5s);
+  EXPECT_EQ(drain_and_return("maintenance"), "5");
+  EXPECT_EQ(drain_and_return(""), "5 back");
+}
+
 TEST_F(RolloutCourse, TheOldInstancesMustStay) {
   run(5s);
   sight.instances.erase(sight.instances.begin(), sight.instances.begin() + 8);
