@@ -24,11 +24,29 @@ constexpr timespec kLeaseTurn{0, 100'000'000};
 /// A process of another user, or one that hangs in the kernel, survives SIGKILL.
 constexpr std::chrono::seconds kKillPatience{5};
 
+/// Reads only our own descendants, because hundreds of keepers may end at once. Empty: the kernel has no such lists.
+std::multimap<pid_t, pid_t> listed_descendants() {
+  std::multimap<pid_t, pid_t> children;
+  for (std::vector<pid_t> parents{getpid()}; !parents.empty();) {
+    const pid_t parent = parents.back();
+    parents.pop_back();
+    std::error_code error;
+    for (std::filesystem::directory_iterator at("/proc/" + std::to_string(parent) + "/task", error), end;
+         !error && at != end; at.increment(error)) {
+      std::ifstream list(at->path() / "children");
+      for (pid_t child = 0; list >> child; parents.push_back(child)) children.emplace(parent, child);
+    }
+  }
+  return children;
+}
+
 std::multimap<pid_t, pid_t> children_by_parent() {
   std::multimap<pid_t, pid_t> children;
   std::error_code error;
   // The /proc of another namespace has other numbers.
   if (std::filesystem::read_symlink("/proc/self", error) != std::to_string(getpid())) return children;
+  children = listed_descendants();
+  if (!children.empty()) return children;
   for (std::filesystem::directory_iterator at("/proc", error), end; !error && at != end; at.increment(error)) {
     const std::string name = at->path().filename();
     if (name.find_first_not_of("0123456789") != std::string::npos) continue;
