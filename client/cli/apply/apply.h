@@ -21,7 +21,9 @@ struct ApplyOptions {
 };
 
 /// Reads files, directories and `-`. It needs no broker. Returns null if they have mistakes.
-std::shared_ptr<const ApplyFiles> read_apply_files(const Session& session, const std::vector<std::string>& paths);
+/// `for_sandbox` gives the things of all owners to the first one, and ignores `replication`.
+std::shared_ptr<const ApplyFiles> read_apply_files(const Session& session, const std::vector<std::string>& paths,
+                                                   bool for_sandbox = false);
 /// Returns the exit status. New users get no secret.
 int apply_files(const Session& session, const Client& client, const ApplyFiles& files, const ApplyOptions& options);
 

@@ -29,6 +29,7 @@ struct Findings {
   std::size_t mistake_count = 0;
   std::map<std::string, Place> things;  ///< by KIND/NAME
   std::size_t nodes = 0, bytes = 0;     ///< with aliases expanded
+  bool for_sandbox = false;             ///< as in read_apply_files()
 
   void add(Place place, std::string text);
 };

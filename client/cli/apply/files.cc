@@ -76,7 +76,7 @@ class FileReader {
 
   void read_owner(const Entry& entry) {
     const std::string& owner = entry.node->text;
-    if (entry.passes(check_owner(owner)) && !files_.owner.empty() && owner != files_.owner)
+    if (entry.passes(check_owner(owner)) && !files_.owner.empty() && owner != files_.owner && !findings_.for_sandbox)
       entry.wrong(fmt::format("an earlier file has the owner '{}'; run one command for each owner", files_.owner));
     if (files_.owner.empty()) files_.owner = owner;
   }
@@ -103,9 +103,11 @@ class FileReader {
 
 namespace sluice::cli {
 
-std::shared_ptr<const ApplyFiles> read_apply_files(const Session& session, const std::vector<std::string>& paths) {
+std::shared_ptr<const ApplyFiles> read_apply_files(const Session& session, const std::vector<std::string>& paths,
+                                                   bool for_sandbox) {
   auto files = std::make_shared<ApplyFiles>();
   applying::Findings findings;
+  findings.for_sandbox = for_sandbox;
   applying::FileReader reader(*files, findings);
   for (const std::string& path : paths) reader.read_path(path);
   reader.finish();

@@ -60,6 +60,17 @@ std::string remedy_in_file(const std::string& command) {
   return command;
 }
 
+/// Readers and writers both describe their topic first, so the broker can't tell which right is meant.
+std::string remedies_for(const sluice_auth::DeniedOperation& denial) {
+  constexpr std::string_view kConsume = " --consume";
+  std::string command = denial.command, remedy = visible(remedy_in_file(command));
+  const std::size_t at = command.find(kConsume);
+  if (denial.operation != "describe" || !command.starts_with("sluice auth allow ") || at == std::string::npos)
+    return remedy;
+  command.replace(at, kConsume.size(), " --produce");
+  return fmt::format("if it writes, {}\n          if it reads, {}", visible(remedy_in_file(command)), remedy);
+}
+
 }  // namespace
 
 std::string denial_report(const sluice_auth::DeniedOperation& denial) {
@@ -68,16 +79,8 @@ std::string denial_report(const sluice_auth::DeniedOperation& denial) {
   const std::string deed = denial.operation == "idempotent_write"
                                ? "write any topic"
                                : fmt::format("{} the {}{}", denial.operation, denial.resource, name);
-  std::string text = fmt::format("denied: {} may not {} ({})\n  next:   {}", visible(denial.principal), deed,
-                                 count_of(denial.count, "time"), visible(remedy_in_file(denial.command)));
-  // Readers and writers both describe their topic first, so the broker can't tell which right is meant.
-  constexpr std::string_view kConsume = " --consume";
-  std::string command = denial.command;
-  const std::size_t at = command.find(kConsume);
-  if (denial.operation == "describe" && command.starts_with("sluice auth allow ") && at != std::string::npos)
-    text += "\n          if it writes, instead " +
-            visible(remedy_in_file(command.replace(at, kConsume.size(), " --produce")));
-  return text;
+  return fmt::format("denied: {} may not {} ({})\n  next:   {}", visible(denial.principal), deed,
+                     count_of(denial.count, "time"), remedies_for(denial));
 }
 
 }  // namespace sluice::cli

@@ -89,7 +89,7 @@ int run_sandbox(Session& session, const SandboxOptions& given) {
   if (const int status = check_sandbox_flags(session, given); status != kDone) return status;
   const auto user = given.user ? user_named(session, *given.user) : std::nullopt;
   if (given.user && !user) return kUsage;
-  const auto files = given.files.empty() ? nullptr : read_apply_files(session, given.files);
+  const auto files = given.files.empty() ? nullptr : read_apply_files(session, given.files, /*for_sandbox=*/true);
   if (!given.files.empty() && !files) return kFailed;
 
   forget_other_brokers();

@@ -24,14 +24,15 @@ namespace sluice::cli {
 namespace {
 
 constexpr char kSandboxLog[] = "/broker.log";
-/// The kernel picks the ports, so sandboxes can't race for them. The sizes suit a small tmpfs.
+/// The kernel picks the ports, so sandboxes can't race for them. The journal grows in small steps.
+/// Half of its capacity must hold the largest batch.
 constexpr std::array kSandboxSettings = {"shards=1",
                                          "kafka.listen=127.0.0.1:0",
                                          "native.listen=127.0.0.1:0",
                                          "http.listen=127.0.0.1:0",
                                          "dns.listen=127.0.0.1:0",
                                          "journal.file_bytes=4MiB",
-                                         "journal.capacity_bytes=32MiB",
+                                         "journal.capacity_bytes=160MiB",
                                          "disk.reserve_bytes=1MiB",
                                          "disk.min_free_bytes=8MiB",
                                          "loop.spin_us=0"};

@@ -111,6 +111,16 @@ class Sandbox(CliTest):
         self.file.write_text("owner: shop\ntopics: {shop.orders: {}}\n" + line)
         self.assertNotRegex(self.script(reading, "-f", self.file, "--as", "billing").err, "denied.*group")
 
+    def test_the_files_of_several_owners_and_of_a_cluster(self):
+        other = "owner: stats\nqueues: {counter: {topics: [shop.orders]}}\ntopics: {sums: {replication: 3}}"
+        done = self.script('export SLUICE_BROKER="$SLUICE_ADMIN_BROKER"; sluice queue describe counter && sluice topic describe sums',
+                           "-f", "-", "-f", self.file, "--as", "billing", given=other.encode())
+        self.assertEqual(done.status, 0, done.err)
+
+    def test_its_small_journal_takes_large_records(self):
+        done = self.script("sluice topic create big --set max.message.bytes=20MiB && sluice produce big --whole", given=os.urandom(17 << 20))
+        self.assertEqual(done.status, 0, done.err)
+
     def test_sandboxes_run_side_by_side_and_are_small(self):
         script = 'sluice produce mine $0 --create >&2; du -sm "$SLUICE_SANDBOX"; read line; sluice consume mine'
         sandboxes = [self.start("sandbox", "--", "sh", "-c", script, str(n), stdin=subprocess.PIPE) for n in range(6)]
