@@ -13,6 +13,7 @@ namespace sluice::cli::applying {
 namespace {
 
 constexpr int kDiffers = 3;
+constexpr std::size_t kMostHints = 20;  // each one reads all rules
 
 class Run {
  public:
@@ -50,7 +51,10 @@ class Run {
     const auto done = carry_out(*plan, lock_);
     const int status = show_json(*plan, done.ok());
     if (!done) return fail("the apply has stopped, and the same command completes it", done.error());
-    if (session_.terminal.err && !options_.quiet) session_.note("the plan is applied");
+    if (options_.quiet) return status;
+    for (std::size_t nth = 0; nth < std::min(plan->hints.size(), kMostHints); ++nth)
+      plan->hints[nth](session_, client_);
+    session_.note("the plan is applied");
     return status;
   }
 
@@ -92,7 +96,7 @@ class Run {
   int end_without_writes(Plan& plan) const {
     const bool is_sound = plan.findings.mistakes.empty();
     if (show(plan) != kDone || show_json(plan, is_sound && !options_.dry_run) != kDone) return kFailed;
-    return is_sound ? kDone : report_mistakes(session_, plan.findings, plan.denial);
+    return is_sound ? kDone : report_mistakes(session_, plan.findings, plan.lacks_right);
   }
 
   int fail(std::string_view attempt, const Error& error) const {

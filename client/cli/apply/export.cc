@@ -4,6 +4,7 @@
 #include "broker/core/telemetry_share.h"
 #include "client/cli/apply/kinds.h"
 #include "client/cli/auth/auth.h"
+#include "client/cli/gateway/gateway_set.h"
 #include "client/cli/verbs.h"
 #include "client/gateway/definitions/names.h"
 #include "protocol/base/topic_pattern.h"
@@ -14,7 +15,7 @@ namespace {
 struct ExportFlags {
   std::string owner;
   std::vector<std::string> topics, only;
-  bool all_owners = false;
+  bool all_owners = false, owned = false;
 };
 
 /// Chooses the things of an export.
@@ -22,7 +23,7 @@ struct Choice {
   const ExportFlags& given;
   const Owners& owners;
   const std::vector<TopicPattern>& patterns;
-  Names other_owners = {};
+  Names other_owners = {}, seen = {};
   std::size_t count = 0;
 
   bool takes_topic(const std::string& name) const {
@@ -34,6 +35,8 @@ struct Choice {
 
   bool takes(const std::string& id, const std::vector<std::string>& topics) {
     const std::string owner = owners.owner_of(id);
+    seen.insert(id);
+    if (given.owned && owner.empty()) return false;
     const bool is_certain = owner == given.owner && patterns.empty();
     if (!is_certain && !std::ranges::all_of(topics, [&](const std::string& name) { return takes_topic(name); }))
       return false;
@@ -45,6 +48,19 @@ struct Choice {
     return true;
   }
 };
+
+/// The broker leaves unreadable things out without an error.
+void warn_of_unseen(const Session& session, const Choice& choice, const Kind& kind) {
+  std::vector<std::string> unseen;
+  for (const std::string& id : choice.owners.listed_by(choice.given.owner))
+    if (kind_of(id) == &kind && !choice.seen.contains(id) && choice.owners.owner_of(id) == choice.given.owner)
+      unseen.push_back(id);
+  if (!unseen.empty())
+    session.note(
+        fmt::format("warning: the file lacks {} of the owner, such as {}. It is gone, or you may not read it. An apply "
+                    "takes it as removed",
+                    count_of(unseen.size(), kind.word), visible(unseen.front())));
+}
 
 int print_export(const Session& session, const Admin& admin, Choice choice) {
   const std::vector<std::string>& only = choice.given.only;
@@ -60,8 +76,10 @@ int print_export(const Session& session, const Admin& admin, Choice choice) {
         return session.complain(fmt::format("cannot export the {}", kind.section), error);
       session.note(fmt::format("warning: the {} are left out: {}", kind.section, visible(error.message)));
     }
+    warn_of_unseen(session, choice, kind);
     if (!out.things.empty()) text += section_text(kind.section, out.things);
   }
+  if (!may_read_everything(admin, session.timeout())) session.note("the file has only the things that you may read");
   if (!choice.other_owners.empty())
     session.note(fmt::format("the things of other owners are left out ({}); --all-owners takes them, too",
                              listed({choice.other_owners.begin(), choice.other_owners.end()})));
@@ -109,6 +127,7 @@ Command export_verb(Session& session) {
                      {},
                      Completes::topics},
                     {"--only", "SECTION", "leave out other sections; as often as needed", &given->only, sections},
+                    {"--owned", "", "leave out the things of nobody", &given->owned},
                     {"--all-owners", "", "also take the things of other owners", &given->all_owners}},
           .examples = {{"sluice export --topics 'shop.>' --owner shop > shop.yaml", "the first file of a team"},
                        {"sluice export --only users --only roles --owner access", "a file for other reviewers"}},

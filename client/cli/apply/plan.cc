@@ -22,6 +22,20 @@ void check_deletes(Plan& plan) {
   }
 }
 
+void warn_of_lost_sections(Plan& plan) {
+  Names named;
+  for (const auto& [id, place] : plan.files.things) named.insert(id.substr(0, id.find('/')));
+  for (const Change& change : plan.changes)
+    if (change.changes_broker() && !named.contains(change.kind) &&
+        std::ranges::count(plan.options.deletes, change.id()) == 0) {
+      named.insert(change.kind);
+      plan.findings.warnings.push_back(
+          {{},
+           fmt::format("every {} has left the files; if you forgot a file, apply all files of the owner together",
+                       change.kind)});
+    }
+}
+
 }  // namespace
 
 void Change::compare(std::string_view key, std::string_view before, std::string_view after, std::string_view absent) {
@@ -95,7 +109,7 @@ TopicState Plan::need_topic(const Change& change, const std::string& name, bool 
     if (findings.mistake_count >= Findings::kMostMistakes) return {};
     const auto told = admin.describe_topic(name).get();
     if (!told && told.error().code != ErrorCode::unknown_topic) {
-      if (told.error().code == ErrorCode::unauthorized) denial = told.error();
+      if (told.error().code == ErrorCode::unauthorized) lacks_right = true;
       refuse(change.id(), told.error().message);
       return {};
     }
@@ -142,6 +156,7 @@ Result<Plan> make_plan(const Admin& admin, const ApplyFiles& files, const ApplyO
       change.action = Change::Action::change;
   }
   std::erase_if(plan.changes, [](const Change& change) { return change.action == Change::Action::none; });
+  warn_of_lost_sections(plan);
   return plan;
 }
 

@@ -60,6 +60,7 @@ using Rows = std::multimap<int, Row>;
 struct TopicState {
   bool exists = false, changes = false, memory = false, has_size = false;
   std::size_t partitions = 0;
+  bool is_new = false;
 };
 
 class Plan {
@@ -92,11 +93,13 @@ class Plan {
 
   std::deque<Change> changes;
   Findings findings;
-  std::optional<Error> denial;  ///< one of the mistakes is this missing right
+  bool lacks_right = false;  ///< that is one of the mistakes
   std::map<Stage, std::vector<Step>> steps;
   std::map<Stage, Rows> rows;
   Names claims, given_up;  ///< the list gains them first, and loses them last
   std::map<std::string, TopicState> topics;
+  /// They warn of things that can't work yet. They run after the last write, and only the first ones.
+  std::vector<std::function<void(const Session&, const Client&)>> hints;
 
  private:
   Names allowed_, deleted_;

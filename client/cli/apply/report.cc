@@ -99,9 +99,9 @@ void report_warnings(const Session& session, const Findings& findings) {
   for (const Mistake& warning : findings.warnings) session.note("warning: " + mistake_text(warning));
 }
 
-int report_mistakes(const Session& session, const Findings& findings, const std::optional<Error>& denial) {
+int report_mistakes(const Session& session, const Findings& findings, bool lacks_right) {
   for (const Mistake& mistake : findings.mistakes) say(mistake_text(mistake) + "\n");
-  if (denial) return session.complain("nothing was changed", Error{denial->code, visible(denial->message)});
+  if (lacks_right) return session.complain("nothing was changed", Error{ErrorCode::unauthorized, "a right is missing"});
   const bool has_more = findings.mistake_count > findings.mistakes.size();
   return session.complain(fmt::format("nothing was changed, because of {}{}", has_more ? "more than " : "",
                                       count_of(findings.mistakes.size(), "problem")),

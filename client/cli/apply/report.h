@@ -12,6 +12,6 @@ void credit_from_history(const Session& session, const Client& client, Plan& pla
 
 void report_warnings(const Session& session, const Findings& findings);
 /// Returns kFailed.
-int report_mistakes(const Session& session, const Findings& findings, const std::optional<Error>& denial = {});
+int report_mistakes(const Session& session, const Findings& findings, bool lacks_right = false);
 
 }  // namespace sluice::cli::applying

@@ -94,7 +94,7 @@ Result<void> validate(Plan& plan, OwnerLock& lock) {
           error.code == unauthenticated)
         return error;
       const bool needs_login = error.code == unauthorized && plan.caller.principal == broker::kAnonymous;
-      if (error.code == unauthorized) plan.denial = Error{unauthorized, "a right is missing"};
+      if (error.code == unauthorized) plan.lacks_right = true;
       plan.refuse(culprit_of(plan, id, error), needs_login ? kNeedsLogin : error.message);
     }
   }

@@ -4,6 +4,7 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
+#include "client/cli/apply/hand_changes.h"
 #include "client/cli/auth/auth.h"
 #include "client/cli/base/output.h"
 #include "client/cli/config/config.h"
@@ -60,6 +61,9 @@ int change_role(Session& session, const RoleOptions& given, bool adds) {
   if (!strangers.empty()) session.note(fmt::format("warning: not in the role '{}': {}", role, listed(strangers)));
   if (adds) warn_if_without_rules(session, role, rules);
   if (*written == 0) return kDone;
+  std::vector<std::string> principals;
+  for (const std::string& name : names) principals.push_back(std::string(broker::kUserPrefix) + name);
+  warn_if_applied(session, auth->client().admin(), principals);
   return (resigns ? confirm_change : report_change)(
       session, given.dry_run,
       fmt::format("the role '{}' {} {}", role, adds ? "has" : "no longer has", listed({names.begin(), names.end()})));

@@ -4,6 +4,7 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
+#include "client/cli/apply/hand_changes.h"
 #include "client/cli/auth/auth.h"
 #include "client/cli/base/output.h"
 #include "client/cli/config/config.h"
@@ -125,6 +126,7 @@ int change_rules(Session& session, const RuleOptions& given, RuleChange change) 
                              *principal));
     return kDone;
   }
+  warn_if_applied(session, auth->client().admin(), {*principal});
   std::vector<std::string> parts;
   for (const auto& [whose, rules] : by_principal(changed))
     parts.push_back(fmt::format("{} is {}{} {}", whose.first, change == RuleChange::forget ? "no longer " : "",

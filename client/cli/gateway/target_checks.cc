@@ -137,12 +137,12 @@ void note_unknown_caller(const Session& session, const AuthRows& rows, const std
 }
 
 void note_all_obstacles(const GatewaySet& set, const std::optional<TargetRight>& right,
-                        const std::set<std::string>& callers) {
+                        const std::set<std::string>& callers, bool of_instances) {
   if (!may_read_everything(set.admin(), set.timeout)) return;
   const auto catalog = set.admin().catalog(set.names.set, set.timeout).get();
-  if (catalog && std::ranges::count(catalog->instances, InstanceState::up, &Instance::state) == 0)
+  if (of_instances && catalog && std::ranges::count(catalog->instances, InstanceState::up, &Instance::state) == 0)
     set.session.note(fmt::format("no gateway runs now; `sluice-gateway{}` starts one", set.names.flag()));
-  if (right && right->grant.kind == Grant::Kind::call && !right->is_subject)
+  if (of_instances && right && right->grant.kind == Grant::Kind::call && !right->is_subject)
     if (const auto target = set.admin().catalog(right->grant.name, set.timeout).get();
         target && target->instances.empty())
       set.session.note(fmt::format("the service '{}' has no instance now; `sluice service list` shows those that have",
@@ -189,18 +189,18 @@ int prepare_topic(const GatewaySet& set, const gateway::Webhook& webhook) {
   return set.session.complain(fmt::format("cannot check or create the topic '{}'", webhook.topic), told.error());
 }
 
-void note_obstacles(const GatewaySet& set, const gateway::Route& route) {
+void note_obstacles(const GatewaySet& set, const gateway::Route& route, bool of_instances) {
   std::set<std::string> callers(route.allow.begin(), route.allow.end());
   for (const auto* const allowances : {&route.limits, &route.quotas})
     for (const std::string& text : *allowances)
       if (text.find(':') != std::string::npos) callers.insert(text.substr(0, text.rfind('=')));
-  note_all_obstacles(set, right_for(route), callers);
+  note_all_obstacles(set, right_for(route), callers, of_instances);
 }
 
-void note_obstacles(const GatewaySet& set, const gateway::Webhook& webhook) {
+void note_obstacles(const GatewaySet& set, const gateway::Webhook& webhook, bool of_instances) {
   if (lower_cased(webhook.url).starts_with("http:"))
     set.session.note("a gateway posts by plain http only to the addresses of its flag --webhook-allow");
-  note_all_obstacles(set, TargetRight{{Grant::Kind::consume, webhook.topic}}, {});
+  note_all_obstacles(set, TargetRight{{Grant::Kind::consume, webhook.topic}}, {}, of_instances);
 }
 
 }  // namespace sluice::cli

@@ -10,7 +10,8 @@ namespace sluice::cli {
 int prepare_topic(const GatewaySet& set, const gateway::Route& route);
 int prepare_topic(const GatewaySet& set, const gateway::Webhook& webhook);
 
-void note_obstacles(const GatewaySet& set, const gateway::Route& route);
-void note_obstacles(const GatewaySet& set, const gateway::Webhook& webhook);
+// Without `of_instances`, they do not look whether gateways and services run.
+void note_obstacles(const GatewaySet& set, const gateway::Route& route, bool of_instances = true);
+void note_obstacles(const GatewaySet& set, const gateway::Webhook& webhook, bool of_instances = true);
 
 }  // namespace sluice::cli

@@ -82,6 +82,14 @@ queues: {q: {topics: [missing, m]}, readers: }
 routes: {a: {path: /a, publish: a.b, public: true}, b: {path: /b, check: true, allow: u}, c: {path: /b, check: true, allow: u}}
 """, says=["'missing'", "memory topic", "consumer group", "fill the disk", "same calls"])
 
+    def test_warnings(self):
+        text = "topics: {a: {replication: 3}}\nusers: {u: {call: s}}\nroutes: {r: {path: /r, stream: a, allow: nobody}}"
+        self.apply(text, says=["has 1 replica", "no user 'nobody'", "is applied"])
+        self.diff("topics: {a: {replication: 3}}", says=["has 1 replica", "every user has left", "every route has left"])
+        for words in ("allow u --call t", "role add admin u"):
+            self.assertIn("the owner 'shop'", self.ok("auth", *words.split()).err)
+        self.assertIn("administrators (u)", self.ok("export", "--owner", "shop").err)
+
     def test_an_old_broker(self):
         self.is_refused(SHOP, says=["upgrade the broker"], SLUICE_BROKER=f"127.0.0.1:{old_broker(self, self.node.native_port)}")
 
@@ -119,6 +127,13 @@ class Data(ApplyTest):
         self.is_refused("topics: {a: {partitions: 1}, b: {storage: memory}}\nqueues: {q: {per_key: 1}}", "--allow=a", "--allow=b", "--allow=q",
                         says=["write `partitions: 2`", "write `storage: log`", "write `per_key: off`"])
 
+    def test_a_deletion_names_the_jobs_of_other_owners(self):
+        self.apply("topics: {a: }")
+        self.sluice("produce a job")
+        self.apply("queues: {q: {topics: a}}", owner="stats", says=["old records become jobs"])
+        self.is_refused(NOTHING, "--delete", "topic/a", says=["queue/q of the owner 'stats' loses the topic"])
+        self.apply(NOTHING, "--delete", "topic/a", "--allow", "a")
+
     def test_a_restored_topic_stays(self):
         self.apply("topics: {a: }")
         self.sluice("produce a record")
@@ -143,11 +158,17 @@ class Rights(ApplyTest):
         self.is_refused(team, status=78, **review)
         self.is_refused(SHOP, status=78, **deploy)
         self.apply(team, **deploy)
-        self.assertEqual(self.export(**deploy), re.sub("(?s)users:.*settings:", "settings:", self.export()))
+        self.assertEqual(self.export(**deploy), self.export())
         self.apply(team.replace("30d", "40d").replace("attempts: 5", "attempts: 6"), **deploy)
         self.diff(team, **review)
+        self.apply(team.replace("30d", "40d").replace("application:", "hidden:"))
+        self.assertNotIn("--serve", self.diff(team, status=78, says=["allow review --read-keys 'config/hidden/>'`"], **review).err)
+        self.assertIn("such as setting/hidden/log.level", self.ok("export", "--owner", "shop", **review).err)
+        self.assertNotIn("users:", self.export("--owned"))
+        self.is_refused("queues: {q: {topics: shop.orders}}", owner="q", status=78, says=["on by default"],
+                        **self.user("q --consume shop.orders --write-keys 'apply/>'"))
         self.diff(team, status=78, **self.user("blind --read-keys '>'"))
-        self.is_refused(team.replace("application:", "other:"), status=78, says=["other/log.level"], **self.user(
+        self.is_refused(team.replace("application:", "other:"), status=78, says=["shop.yaml:8: setting/other/log.level"], **self.user(
             "narrow --read-keys '>' --own '>' --write-keys 'apply/>' --configure application"))
 
     def test_the_caller_stays_an_administrator(self):

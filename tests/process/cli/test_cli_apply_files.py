@@ -4,6 +4,8 @@ import json
 import re
 
 from applying import ApplyTest
+from kafka_shapes import KafkaClient
+from share_member import ShareMember
 
 
 class Files(ApplyTest):
@@ -40,6 +42,7 @@ users:
   v: {deny: }                                   # indent
   w: {rules: {operation: eat}}                  # describe
   x: {password: p}                              # rotate
+  User:y: {}                                    # without `User:`
 roles:                                          # write {}
 settings:
   s, prod: {a: 1}                               # without spaces
@@ -94,7 +97,11 @@ class Export(ApplyTest):
                       "gateway route add no /b --service s --public --deadline 1500ms --method get --strip",
                       "gateway webhook add 1.10 --topic 1.10 --key '~' --url 'https://a.example/?a=b'"):
             self.sluice(words)
+        client = KafkaClient(self.node)
+        self.addCleanup(client.close)
+        ShareMember(client, "kafkas", "no")
         text, facts = self.export(), self.facts()
+        self.assertIn("isolation: read_uncommitted", text)
         self.assertIn("may be passwords", self.ok("export", "--owner", "shop").err)
         self.assertEqual(re.findall(r"(?m)^\w+", self.export("--topics '1.>' --only topics --only queues --only webhooks")),
                          ["owner", "topics", "webhooks"])

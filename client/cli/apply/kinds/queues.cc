@@ -7,7 +7,6 @@
 #include "broker/core/queues/queue_settings.h"
 #include "client/cli/apply/kinds.h"
 #include "client/cli/apply/kinds/queue_steps.h"
-#include "client/cli/base/errors.h"
 #include "client/cli/gateway/webhook_queue.h"
 #include "client/cli/queues/queue.h"
 
@@ -41,6 +40,13 @@ void read_queue_member(const Entry& entry, WantedQueue& queue) {
     queue.definition = *changed;
   else
     entry.findings->add(entry.place(), changed.error().message);
+}
+
+/// A queue that Kafka's clients have made has other defaults.
+bool is_kafkas(const QueueDescription& told) {
+  return std::ranges::any_of(told.settings, [](const SettingInfo& setting) {
+    return setting.name == "from" && setting.default_value == "end";
+  });
 }
 
 /// Takes as many topics as one call may name.
@@ -87,8 +93,11 @@ void plan_wanted_queue(Plan& plan, Change& change, const WantedQueue& wanted, co
       plan.need_topic(change, topic, true);
   }
   for (const std::string& topic : added) {
-    plan.need_topic(change, topic, true);
-    change.details.push_back("+ topic " + topic);
+    const TopicState state = plan.need_topic(change, topic, true);
+    const bool takes_old =
+        state.exists && !state.is_new && !wanted.definition.given.contains("from") && !is_kafkas(told);
+    change.details.push_back("+ topic " + topic +
+                             (takes_old ? ": all its old records become jobs, too; `from: end` skips them" : ""));
   }
   for (const std::string& topic : removed) {
     change.details.push_back("- topic " + topic);
@@ -115,12 +124,8 @@ void plan_wanted_queue(Plan& plan, Change& change, const WantedQueue& wanted, co
 Fields queue_fields(const QueueDescription& told) {
   Fields fields;
   if (!told.queue.topics.empty()) fields.emplace_back("topics", list_text(told.queue.topics));
-  // A queue that Kafka's clients have made has other defaults than its copy would get.
-  const bool is_kafkas = std::ranges::any_of(told.settings, [](const SettingInfo& setting) {
-    return setting.name == "from" && setting.default_value == "end";
-  });
   for (const SettingInfo& setting : told.settings)
-    if (!setting.is_default || (is_kafkas && setting.name != "paused"))
+    if (!setting.is_default || (is_kafkas(told) && setting.name != "paused"))
       fields.emplace_back(setting.name, scalar_text(setting.value));
   return fields;
 }
@@ -195,8 +200,9 @@ Step queue_creation(const Change& change, QueueSpec spec) {
               const auto advice = call.get();
               if (!advice) return advice.error().code == ErrorCode::unknown_topic ? Result<void>() : advice.error();
               if (advice->empty()) return {};
-              return invalid_argument(
-                  "keep needs the right to write to the queue's topics; ask for --produce, or write `keep: false`");
+              return Error{ErrorCode::unauthorized,
+                           "`keep` is on by default, and needs the right to write to the queue's topics. Ask for "
+                           "--produce, or write `keep: false`, so that retention may delete unread jobs"};
             };
           }};
 }

@@ -6,6 +6,7 @@
 #include "client/cli/gateway/gateway_set.h"
 #include "client/cli/gateway/route_doubts.h"
 #include "client/cli/gateway/route_flags.h"
+#include "client/cli/gateway/target_checks.h"
 
 namespace sluice::cli::applying {
 namespace {
@@ -107,6 +108,9 @@ class RouteSection final : public Section {
       compare_routes(change, old.value.value_or(gateway::Route()), route);
       change.credit(old.entry);
       plan.write_key(Stage::gateways, change, item.key(kRoute), &old.entry, gateway::encode_route(route));
+      plan.hints.emplace_back([names = item.names, added = &route](const Session& session, const Client& client) {
+        note_obstacles({session, client, names}, *added, false);
+      });
       old.value = route;
       changed.insert(name);
     }

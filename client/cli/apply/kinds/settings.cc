@@ -30,6 +30,15 @@ void add_stored(const ConfigKeys& keys, StoredSettings& into) {
   }
 }
 
+/// The broker advises --serve, which would let a reviewer act as the service.
+Error with_advice_to_read(Error error, const Names& layers) {
+  const std::size_t advice = error.message.find(" --serve");
+  for (const std::string& layer : layers)
+    if (advice != std::string::npos && error.message.find(fmt::format("'{}{}/'", kLayerKeys, layer)) < advice)
+      return {error.code, fmt::format("{} --read-keys '{}{}/>'`", error.message.substr(0, advice), kLayerKeys, layer)};
+  return error;
+}
+
 class SettingSection final : public Section {
  public:
   void read(const Entry& entry) override {
@@ -48,7 +57,7 @@ class SettingSection final : public Section {
     for (const std::string& name : names_in(wanted_, left)) layers.insert(layer_in(name));
     const auto read = ask_each<ConfigKeys>(
         layers, {}, [&](const std::string& layer) { return plan.admin.read_config({kLayerKeys + layer + "/"}); });
-    if (!read) return read.error();
+    if (!read) return with_advice_to_read(read.error(), layers);
     StoredSettings stored;
     for (const auto& [layer, keys] : *read) add_stored(keys, stored);
     for (const auto& [name, value] : wanted_) {

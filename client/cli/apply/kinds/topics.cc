@@ -5,7 +5,10 @@
 #include "broker/core/telemetry_share.h"
 #include "broker/core/topic_settings.h"
 #include "client/cli/apply/kinds.h"
+#include "client/cli/apply/kinds/gateway_items.h"
 #include "client/cli/apply/kinds/topic_changes.h"
+#include "client/cli/gateway/webhook_queue.h"
+#include "client/cli/queues/queue.h"
 #include "client/cli/topics/set_flag.h"
 #include "client/cli/topics/topic_facts.h"
 #include "protocol/base/setting_units.h"
@@ -67,13 +70,13 @@ WantedTopic read_topic(const Entry& entry) {
 }
 
 void plan_new_topic(Plan& plan, Change& change, const WantedTopic& wanted) {
-  TopicSpec spec{change.name, wanted.partitions, wanted.replication};
+  TopicSpec spec{change.name, wanted.partitions};
   if (wanted.partitions != 0) change.compare("partitions", "", std::to_string(wanted.partitions));
   if (wanted.memory) spec.settings.push_back({"storage", "memory"});
   for (const auto& [name, value] : wanted.values) spec.settings.push_back({name, value});
   for (const Setting& setting : spec.settings)
     change.compare(setting.name, "", with_units(setting.name, setting.value));
-  plan.topics[change.name] = {true, true, wanted.memory, wanted.has_size, wanted.partitions};
+  plan.topics[change.name] = {true, true, wanted.memory, wanted.has_size, wanted.partitions, true};
   plan.steps[Stage::topics].push_back({change.id(), [spec](const Admin& admin, bool validate_only) mutable {
                                          spec.validate_only = validate_only;
                                          return answer_of(admin.create_topic(spec));
@@ -113,10 +116,52 @@ void plan_present_topic(Plan& plan, Change& change, const WantedTopic& wanted, T
        }});
 }
 
+/// The thing that a queue belongs to.
+std::string id_behind_queue(const std::string& queue) {
+  if (!is_webhook_queue(queue)) return id_of("queue", queue);
+  const gateway::Names names{queue.substr(0, queue.find('.'))};
+  return id_of("webhook", GatewayItem(id_of(names.set, queue.substr(names.queue_of("").size()))).name());
+}
+
+/// --delete speaks only for the owner. So the queue of anybody else needs --allow.
+void explain_queues(Plan& plan, Change& change) {
+  const auto queues = plan.admin.list_queues(change.name).get();
+  if (!queues) {
+    if (queues.error().code != ErrorCode::unsupported) plan.refuse(change.id(), queues.error().text());
+    return;
+  }
+  for (const QueueInfo& queue : *queues) {
+    const std::string id = id_behind_queue(queue.name), owner = plan.owners.owner_of(id);
+    (owner == plan.files.owner ? change.details : change.risks)
+        .push_back(fmt::format("{}{} loses the topic ({})", id, owner.empty() ? "" : " of the owner '" + owner + "'",
+                               jobs_text(queue)));
+  }
+  if (!plan.caller.complete)
+    change.details.emplace_back("queues that you may not see lose their jobs in it; the right --monitor shows them");
+}
+
+/// The size of the cluster decides the replicas of all topics. A file for production must still fit a single node.
+void warn_of_replication(Plan& plan, const std::map<std::string, WantedTopic>& topics) {
+  std::size_t replicas = 0;
+  for (const auto& [name, wanted] : topics) {
+    if (wanted.replication == 0) continue;
+    if (replicas == 0)
+      replicas =
+          std::min<std::size_t>(plan.admin.cluster().get().value_or(ClusterInfo()).nodes.size(), broker::kMostVoters);
+    if (replicas == 0) return;
+    if (wanted.replication != replicas)
+      return plan.findings.warnings.push_back(
+          {plan.files.things.at(id_of(kTopic, name)),
+           fmt::format("replication is {}, but each topic of this broker has {}; the number of nodes decides that",
+                       wanted.replication, count_of(replicas, "replica"))});
+  }
+}
+
 void plan_left_topic(Plan& plan, const TopicDescription& told) {
   Change& change = plan.leave(kTopic, told.topic.name, true);
   if (change.action != Change::Action::remove) return;
   change.details.push_back("it is deleted with " + records_phrase(told));
+  explain_queues(plan, change);
   plan.topics[change.name] = {.changes = true};
   plan.steps[Stage::deleted_topics].push_back({change.id(),
                                                [name = change.name](const Admin& admin, bool) {
@@ -156,6 +201,7 @@ class TopicSection final : public Section {
     }
     for (const std::string& name : left)
       if (const TopicDescription* const told = find_in(*described, name)) plan_left_topic(plan, *told);
+    warn_of_replication(plan, wanted_);
     return {};
   }
 

@@ -79,8 +79,11 @@ WantedUser read_user(const Entry& entry) {
     }
   }
   const std::string principal = user_principal(entry.key);
-  entry.passes(user.account ? broker::check_user_name(entry.key)
-                            : broker::check_rule({principal, Resource::topic, "any", false, Operation::read}));
+  if (user.account && entry.key.starts_with(broker::kUserPrefix))
+    entry.wrong("write the name without `User:`");
+  else
+    entry.passes(user.account ? broker::check_user_name(entry.key)
+                              : broker::check_rule({principal, Resource::topic, "any", false, Operation::read}));
   if (!user.account && (user.enabled || !user.comment.empty() || !user.roles.empty()))
     entry.wrong("it has no account; remove `role`, `admin`, `comment` and `enabled`");
   user.rules = read_rights(principal, rights, ", role, admin, comment, enabled, account, limit");
@@ -196,6 +199,12 @@ class UserSection final : public Section {
     if (!access) return access.error();
     for (const std::string& name : present_users(*access))
       if (out.takes(name, {})) out.things[name] = user_fields(*access, name);
+    std::vector<std::string> administrators;
+    for (const auto& [name, fields] : out.things)
+      if (access->rows.has(broker::role_key(broker::kAdminRole, name))) administrators.push_back(name);
+    if (!administrators.empty())
+      out.session.note(fmt::format("warning: the file has administrators ({}); keep them out of a team's file",
+                                   listed(administrators)));
     return {};
   }
 

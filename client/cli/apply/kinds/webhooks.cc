@@ -6,6 +6,7 @@
 #include "client/cli/apply/kinds/gateway_items.h"
 #include "client/cli/apply/kinds/queue_steps.h"
 #include "client/cli/gateway/gateway.h"
+#include "client/cli/gateway/target_checks.h"
 #include "client/cli/gateway/webhook_queue.h"
 #include "client/cli/queues/queue.h"
 
@@ -65,6 +66,9 @@ void plan_webhook_key(Plan& plan, Change& change, const gateway::Webhook& wanted
         fmt::format("url: {}/...", wanted.url.substr(0, wanted.url.find_first_of("/?#", wanted.url.find("//") + 2))));
   if (old && *old == webhook) return;
   if (entry != nullptr) change.credit(*entry);
+  plan.hints.emplace_back([names = item.names, webhook](const Session& session, const Client& client) {
+    note_obstacles({session, client, names}, webhook, false);
+  });
   plan.write_key(Stage::gateways, change, item.key(kWebhook), entry, gateway::encode_webhook(webhook));
 }
 

@@ -1,0 +1,11 @@
+// Tells people that an apply will undo their change. Owner: the verbs that change rights.
+#pragma once
+
+#include "client/cli/base/session.h"
+
+namespace sluice::cli {
+
+/// Takes `User:NAME` and `Role:NAME`. Only an administrator gets the warning, because a mere hint must not cause a denial.
+void warn_if_applied(const Session& session, const Admin& admin, const std::vector<std::string>& principals);
+
+}  // namespace sluice::cli
