@@ -16,7 +16,6 @@
 #include "client/cli/rollout/shares.h"
 #include "protocol/base/base64.h"
 #include "protocol/base/crc32c.h"
-#include "protocol/base/words.h"
 
 namespace sluice::cli {
 namespace {
@@ -103,12 +102,7 @@ Outcome ask_platform(const Session& session, const Admin& admin, bool with_verif
   if (!catalog) return unread("the routes", catalog.error());
   into.routes = catalog->routes;
   // Nothing would judge the calls after a restore, so the copy of a rollout has gone back.
-  std::map<std::string, std::vector<Instance>> instances;
-  for (const Instance& one : catalog->instances)
-    if (const std::string name = lower_cased(one.service); catalog->rollouts.contains(name))
-      instances[name].push_back(one);
-  for (const auto& [service, state] : catalog->rollouts)
-    into.routes[service] = rollout::split_at(0, state, instances[service]);
+  for (const auto& [service, state] : catalog->rollouts) into.routes[service] = rollout::split_at(0, state, {});
   // Without this part, set_route() would take the weights for percentages.
   for (auto& [service, split] : into.routes)
     if (std::ranges::find(split, "*", &RoutePart::versions) == split.end()) split.push_back({"*", 0});

@@ -211,6 +211,15 @@ std::vector<std::string> reversed_words(const Command& root, int argc, const cha
   return words;
 }
 
+/// An empty variable in a script must not turn the first word of a program into the optional argument before it.
+std::string missing_before_program(const Command& command, int argc, const char* const* argv) {
+  const std::vector<Argument>& all = command.arguments;
+  if (all.size() < 2 || all.back().name != "COMMAND" || all[all.size() - 2].required) return "";
+  const auto* const program = std::get_if<std::vector<std::string>*>(&all.back().into);
+  const auto behind = argv + argc - std::find(argv, argv + argc, std::string_view("--")) - 1;
+  return program != nullptr && behind > std::ssize(**program) ? all[all.size() - 2].name + " is missing before --" : "";
+}
+
 Parsed parse_ours(const Command& root, int argc, const char* const* argv) {
   if (asks_for_help(root, argc, argv)) return explain(root, argc, argv);
   CLI::App app;
@@ -226,6 +235,7 @@ Parsed parse_ours(const Command& root, int argc, const char* const* argv) {
     error = in_our_words(told);
   }
   const Level& level = named(levels);
+  if (error.empty()) error = missing_before_program(*level.command, argc, argv);
   Parsed parsed{level.command, level.path, false, error, ""};
   // A flag of ours may mean something else in other tools. An error about its value begins with its name.
   if (error.starts_with("--"))

@@ -31,7 +31,7 @@ CallCounter::CallCounter(std::string service, std::string version)
 CallCounter::~CallCounter() = default;
 
 void CallCounter::add(const std::string& source, std::string_view version, const Tally& more) {
-  if (version == version_ && !begun_) return;
+  if (version == version_ ? !begun_ : left_out_.contains(version)) return;
   Tally& tally = version == version_ ? findings_[source].fresh : findings_[source].old;
   tally.calls += more.calls;
   tally.failed += more.failed;

@@ -7,6 +7,7 @@
 #include <sluice/inspection.h>
 
 #include <memory>
+#include <set>
 
 #include "client/cli/rollout/verdict.h"
 #include "protocol/base/clock.h"
@@ -23,6 +24,8 @@ class CallCounter {
 
   /// The new version is about to get calls. Only the first call has an effect.
   void begin(SteadyTime now) { begun_ = begun_.value_or(now); }
+  /// The failures of a version that was taken back must not raise the old rate.
+  void leave_out(std::string version) { left_out_.insert(std::move(version)); }
   void take_access(const std::string& topic, std::int64_t offset, std::string_view json, SteadyTime now);
   /// `access_topic` is that of the same set of gateways.
   void take_figures(const std::string& access_topic, std::string_view json, SteadyTime now);
@@ -47,6 +50,7 @@ class CallCounter {
   const std::string service_, version_, label_;
   const std::unique_ptr<Parser> parser_;
   std::optional<SteadyTime> begun_;
+  std::set<std::string, std::less<>> left_out_;
   Findings findings_;
   std::map<std::string, std::string> commands_;  ///< by access topic
   std::map<TwoNames, Waits> waits_;              ///< by access topic and gateway; of the last seconds

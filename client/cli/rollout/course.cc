@@ -28,7 +28,10 @@ Course::Course(Rules rules, RolloutState rollout, const std::vector<Instance>& i
       since_(now),
       over_at_(now + rules_.each),
       looked_at_(now),
-      told_at_(now - kTellEvery) {}
+      told_at_(now - kTellEvery) {
+  for (const Instance& one : instances) first_versions_.insert(one.version);
+  for (const RoutePart& part : rollout_.before) first_versions_.insert(part.versions);
+}
 
 Orders Course::look(const Sight& sight, SteadyTime now) {
   if (now - looked_at_ > kLongestGap) miss(now);
@@ -75,6 +78,15 @@ std::optional<Ending> Course::judge_instances(const Sight& sight) {
     return Ending{Ending::Kind::back, std::move(fault)};
   if (sight.percent != 0 && count_fresh(rollout_.version, sight.instances) == 0)
     return Ending{Ending::Kind::back, fmt::format("no instance of {} is up", rollout_.version)};
+  // A misspelled version would get its full share, and nothing would judge it.
+  if (std::ranges::count(sight.instances, rollout_.version, &Instance::version) == 0)
+    for (const Instance& one : sight.instances)
+      if (!first_versions_.contains(one.version))
+        return Ending{
+            .kind = Ending::Kind::back,
+            .reason = fmt::format("the new instance {} has {} instead of {}", one.id,
+                                  one.version.empty() ? "no version" : "the version " + one.version, rollout_.version),
+            .stray = one.version};
   if (count_old(rollout_, sight.instances) == 0)
     return Ending{Ending::Kind::no_old_instances, "the old instances must stay until the end, but none is up"};
   return std::nullopt;

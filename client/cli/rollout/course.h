@@ -39,6 +39,7 @@ struct Ending {
   Kind kind = Kind::done;
   std::string reason = {};
   std::string source = {};  ///< the evidence whose failed calls are the reason
+  std::string stray = {};   ///< the version that was deployed in the place of the expected one
 };
 
 struct Orders {
@@ -72,6 +73,7 @@ class Course {
   RolloutState rollout_;
   const std::size_t old_count_;
   const std::string old_name_;
+  std::set<std::string> first_versions_;
   Health health_;
   bool has_passed_;     ///< the present step; the step of 0 % needs no verdict
   SteadyTime since_;    ///< the start of the step, or of the wait for the next one

@@ -38,8 +38,7 @@ class Driver {
   }
 
   int run() {
-    if (const auto read = row_.read(); !read)
-      return complain_of_service(session_, "cannot read the instances", read.error());
+    if (const auto read = row_.read(); !read) return complain("cannot read the instances", read.error());
     if (task_.aborts) return abort();
     if (!row_.rollout() && has_all_calls(task_.version, row_.split(), row_.instances())) {
       report_.print({"unchanged", 100, "nothing to do", task_.version + " gets all calls already"});
@@ -73,16 +72,20 @@ class Driver {
     report_.version = found->version;
     if (const auto ended = row_.end(0, "aborted", session_.timeout()); !ended)
       return complain("cannot go back", ended.error());
-    report_.print({"aborted", found->percent, "going back", "the rollout was aborted", result_of_going_back()});
+    report_.print({"aborted", found->percent, "going back", "the rollout was aborted",
+                   result_of_going_back(report_.version, row_)});
     return kDone;
   }
 
   int start() {
     const bool continues = row_.rollout().has_value();
-    if (!continues && count_old({task_.version}, row_.instances()) == 0)
+    const RolloutState state = row_.rollout().value_or(first_state(task_.version, row_.split(), row_.instances()));
+    if (!continues && count_old(state, row_.instances()) == 0)
       return session_.complain(
-          fmt::format("'{}' has no instance of another version that is up", task_.service),
-          "check the name with `sluice service list`; the first version of a service needs no rollout");
+          fmt::format("'{}' has no instance of another version that is up and has a weight", task_.service),
+          "check the name and the split with `sluice service list`; the first version of a service needs no rollout");
+    for (const RoutePart& part : state.before)
+      if (part.weight == 0) evidence_.leave_out(part.versions);
     if (const int status = open_evidence(); status != kDone) return status;
     if (continues && row_.rollout()->version == task_.version)
       session_.note("this rollout has begun already; it continues here unless its process answers within 10 seconds");
@@ -166,26 +169,25 @@ class Driver {
         "back", percent, "going back", ending.reason, "", "sluice service show " + task_.service, evidence_.findings()};
     is_ending_ = true;
     const bool hurries = ending.kind == interrupted || ending.kind == undecided;
-    const auto ended = row_.end(ending.kind == done ? percent : 0,
-                                ending.kind == done ? "the rollout has passed" : "going back: " + ending.reason,
-                                hurries ? session_.timeout() : std::max(session_.timeout(), task_.rules.patience));
+    const auto ended =
+        row_.end(ending.kind == done ? percent : 0,
+                 ending.kind == done ? "the rollout has passed" : "going back: " + ending.reason,
+                 hurries ? session_.timeout() : std::max(session_.timeout(), task_.rules.patience), ending.stray);
     if (!ended && !ending.reason.empty()) session_.note(visible(ending.reason));
     if (!ended) return row_.is_ours() ? leave_unfinished(ended.error()) : give_way();
     if (ending.kind == done) {
       event.name = "done";
       event.heading = {};
-      event.result = percent == 100 ? fmt::format(
-                                          "{} gets all calls. Clear the split when the old instances are gone, or a "
-                                          "later version gets no calls.",
-                                          task_.version)
-                                    : fmt::format("{} keeps {} % of the calls.", task_.version, percent);
+      event.result = result_of_passing(task_.version, percent, row_);
       event.next = fmt::format("sluice service route {}{}", task_.service, percent == 100 ? " --clear" : "");
     } else {
       event.name = ending.kind == back          ? "back"
                    : ending.kind == undecided   ? "undecided"
                    : ending.kind == interrupted ? "interrupted"
                                                 : "error";
-      event.result = result_of_going_back();
+      event.result = result_of_going_back(report_.version, row_);
+      if (!ending.stray.empty() && is_shut_out(ending.stray, row_.split()))
+        event.result += fmt::format(" {} has the weight 0, too.", visible(ending.stray));
       if (!ending.source.empty()) event.next = evidence_.command_for(ending.source);
     }
     report_.print(event);
@@ -194,11 +196,14 @@ class Driver {
   }
 
   int give_way() const {
-    const std::string reason =
-        row_.rollout() ? "another process has taken the rollout over" : "somebody else has changed the split";
+    const std::string reason = row_.rollout() ? "another process has taken the rollout over"
+                               : is_shut_out(task_.version, row_.split())
+                                   ? fmt::format("somebody has aborted it: {} has the weight 0", task_.version)
+                                   : "somebody else has changed the split";
     report_.print({"error", told_percent_, "", reason});
-    return session_.complain("the rollout ends, because " + reason,
-                             fmt::format("`sluice service route {}` shows the split", task_.service));
+    return session_.complain(
+        "the rollout ends, because " + reason,
+        fmt::format("`sluice service route {}` shows the split, and `sluice changes` its author", task_.service));
   }
 
   int leave_unfinished(const Error& why) const {
@@ -209,19 +214,20 @@ class Driver {
   }
 
   int complain(std::string_view attempt, const Error& why) const {
+    if (why.code == ErrorCode::unauthorized)
+      session_.note(fmt::format(
+          "a rollout needs --serve {0} --call {0}, and --consume for its evidence; see docs/operate/rollout.md",
+          task_.service));
     if (why.code != ErrorCode::in_use && why.code != ErrorCode::conflict)
       return complain_of_service(session_, attempt, why);
-    return session_.complain(fmt::format("{}: {}", attempt, why.message), why.code == ErrorCode::in_use
-                                                                              ? "wait for its end; " + abort_advice()
-                                                                              : "run the command again");
+    const std::string problem = fmt::format("{}: {}", attempt, why.message);
+    if (!row_.rollout()) return session_.complain(problem, "run the command again");
+    return session_.complain(
+        problem, fmt::format("wait for its end. If its process has died, `sluice rollout {} {}` continues it, and {}",
+                             task_.service, row_.rollout()->version, abort_advice()));
   }
 
   std::string abort_advice() const { return fmt::format("`sluice rollout {} --abort` goes back", task_.service); }
-  std::string result_of_going_back() const {
-    return report_.version + (count_old({report_.version}, row_.instances()) != 0
-                                  ? " gets no calls any more."
-                                  : " has the weight 0, but gets the calls until another version is up.");
-  }
   std::vector<std::string> variables() const {
     return {"SLUICE_ROLLOUT_SERVICE=" + task_.service, "SLUICE_ROLLOUT_VERSION=" + task_.version,
             fmt::format("SLUICE_ROLLOUT_PERCENT={}", row_.rollout()->percent)};

@@ -111,6 +111,11 @@ void Evidence::begin() {
   shared_->counter.begin(steady_now());
 }
 
+void Evidence::leave_out(std::string version) {
+  const std::lock_guard lock(shared_->mutex);
+  shared_->counter.leave_out(std::move(version));
+}
+
 Findings Evidence::findings() const {
   const std::lock_guard lock(shared_->mutex);
   return shared_->counter.findings(steady_now());

@@ -26,6 +26,7 @@ class Evidence {
 
   // As those of CallCounter.
   void begin();
+  void leave_out(std::string version);
   Findings findings() const;
   std::string command_for(const std::string& source) const;
 

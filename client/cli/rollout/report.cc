@@ -6,6 +6,8 @@
 
 #include "client/cli/config/config.h"
 #include "client/cli/rollout/call_counter.h"
+#include "client/cli/rollout/shares.h"
+#include "client/cli/rollout/split_row.h"
 
 namespace sluice::cli::rollout {
 namespace {
@@ -41,6 +43,20 @@ std::string event_json(const Report& report, const Event& event) {
 }
 
 }  // namespace
+
+std::string result_of_passing(const std::string& version, std::uint32_t percent, const SplitRow& row) {
+  if (percent != 100) return fmt::format("{} keeps {} % of the calls.", version, percent);
+  const std::string idle = visible(idle_versions(row.split(), row.instances()));
+  return fmt::format(
+      "{} gets all calls. Stop the instances of {}. Then clear the split, or a later version gets no calls.", version,
+      idle.empty() ? "other versions" : idle);
+}
+
+std::string result_of_going_back(const std::string& version, const SplitRow& row) {
+  if (count_old({.version = version, .before = row.split()}, row.instances()) != 0)
+    return version + " gets no calls any more.";
+  return version + " has the weight 0. No instance with a weight is up, so all that are up get calls meanwhile.";
+}
 
 void Report::print(const Event& event) const { session.print(is_json ? event_json(*this, event) : event_text(event)); }
 

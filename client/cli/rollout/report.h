@@ -16,6 +16,11 @@ struct Event {
   Findings findings = {};
 };
 
+class SplitRow;
+// These say where the calls go after the end.
+std::string result_of_passing(const std::string& version, std::uint32_t percent, const SplitRow& row);
+std::string result_of_going_back(const std::string& version, const SplitRow& row);
+
 struct Report {
   const Session& session;
   std::string service, version;

@@ -1,6 +1,7 @@
 #include "client/cli/rollout/shares.h"
 
 #include <algorithm>
+#include <set>
 
 #include "protocol/base/route_choice.h"
 
@@ -17,33 +18,54 @@ bool gets_calls(const Instance& instance, const std::vector<RoutePart>& split) {
   return instance.state == InstanceState::up && !is_shut_out(instance.version, split);
 }
 
-/// With `only_up`, a part loses its weight while none of its instances is up. The new version would get some of its calls.
-std::vector<RoutePart> old_parts(const RolloutState& rollout, const std::vector<Instance>& instances, bool only_up) {
-  const std::vector<RoutePart>& before = rollout.before;
-  std::vector<std::size_t> registered(before.size() + 1), up(before.size() + 1);
+struct PartCount {
+  std::size_t registered = 0, up = 0;
+};
+
+/// Counts the instances of the other versions. The last count is for those without a part.
+std::vector<PartCount> count_by_part(const std::string& version, const std::vector<RoutePart>& split,
+                                     const std::vector<Instance>& instances) {
+  std::vector<PartCount> counts(split.size() + 1);
   for (const Instance& one : instances) {
-    if (one.version == rollout.version) continue;
-    const std::size_t nth = place_in(before, one.version);
-    ++registered[nth];
-    up[nth] += one.state == InstanceState::up ? 1 : 0;
+    if (one.version == version) continue;
+    PartCount& count = counts[place_in(split, one.version)];
+    ++count.registered;
+    count.up += one.state == InstanceState::up ? 1 : 0;
   }
-  std::vector<RoutePart> parts;
-  bool is_served = false;
-  for (std::size_t nth = 0; nth < before.size(); ++nth) {
-    if (registered[nth] != 0) parts.push_back({before[nth].versions, only_up && up[nth] == 0 ? 0 : before[nth].weight});
-    is_served |= up[nth] != 0 && before[nth].weight != 0;
-  }
-  // Callers ignore a split whose weights lead to no instance.
-  if (!is_served) return {{"*", 100}};
-  if (parts.back().versions != "*") parts.push_back({"*", 0});
-  return parts;
+  return counts;
+}
+
+/// A part loses its weight while none of its instances is up, or the new version would get some of its calls.
+void drop_idle_weights(const std::string& version, std::vector<RoutePart>& parts,
+                       const std::vector<Instance>& instances) {
+  const std::vector<PartCount> counts = count_by_part(version, parts, instances);
+  std::vector<RoutePart> served = parts;
+  for (std::size_t nth = 0; nth < parts.size(); ++nth)
+    if (counts[nth].up == 0) served[nth].weight = 0;
+  if (std::ranges::any_of(served, [](const RoutePart& part) { return part.weight != 0; })) parts = std::move(served);
 }
 
 }  // namespace
 
+RolloutState first_state(const std::string& version, const std::vector<RoutePart>& split,
+                         const std::vector<Instance>& instances) {
+  RolloutState state{version};
+  if (split.empty()) return state;
+  std::vector<RoutePart>& parts = state.before;
+  const std::vector<PartCount> counts = count_by_part(version, split, instances);
+  for (std::size_t nth = 0; nth < split.size(); ++nth)
+    if (counts[nth].registered != 0) parts.push_back(split[nth]);
+  if (parts.empty() || parts.back().versions != "*") parts.push_back({"*", 0});
+  // A plain deployment has replaced the versions of a split that nobody cleared.
+  if (std::ranges::all_of(parts, [](const RoutePart& part) { return part.weight == 0; })) parts.back().weight = 100;
+  return state;
+}
+
 std::vector<RoutePart> split_at(std::uint32_t percent, const RolloutState& rollout,
                                 const std::vector<Instance>& instances) {
-  std::vector<RoutePart> parts = old_parts(rollout, instances, percent != 0);
+  std::vector<RoutePart> parts = rollout.before;
+  if (parts.empty()) parts.push_back({"*", 100});
+  if (percent != 0) drop_idle_weights(rollout.version, parts, instances);
   std::uint64_t sum = 0;
   for (const RoutePart& part : parts) sum += part.weight;
   std::uint32_t scale = 1;  // the weights are percentages if these are whole numbers
@@ -75,6 +97,18 @@ std::string name_of_old(const RolloutState& rollout, const std::vector<Instance>
     if (gets_calls(one, split))
       name = !one.version.empty() && (name.empty() || name == one.version) ? one.version : "others";
   return name.empty() ? "others" : name;
+}
+
+std::string idle_versions(const std::vector<RoutePart>& split, const std::vector<Instance>& instances) {
+  constexpr std::size_t kMostNamed = 10;
+  std::set<std::string> idle;
+  for (const Instance& one : instances)
+    if (one.state == InstanceState::up && is_shut_out(one.version, split))
+      idle.insert(one.version.empty() ? "(no version)" : one.version);
+  std::string text;
+  for (std::size_t nth = 0; nth < kMostNamed && !idle.empty(); ++nth)
+    text.append(nth == 0 ? "" : ", ").append(idle.extract(idle.begin()).value());
+  return idle.empty() ? text : text + " and more";
 }
 
 bool is_shut_out(const std::string& version, const std::vector<RoutePart>& split) {

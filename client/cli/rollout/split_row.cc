@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "client/cli/rollout/shares.h"
+#include "protocol/base/route_choice.h"
 #include "protocol/base/words.h"
 
 namespace sluice::cli::rollout {
@@ -95,7 +96,7 @@ Result<void> SplitRow::claim(const std::string& version, Millis limit) {
   return persist(limit, [&, expected = revision_]() -> Result<void> {
     if (is_ours()) return {};
     if (revision_ != expected) return rollout_ ? under_way(*rollout_) : changed_by_others();
-    RolloutState state = rollout_.value_or(RolloutState{.version = version, .before = split_});
+    RolloutState state = rollout_.value_or(first_state(version, split_, instances_));
     state.run = run_;
     return write(split_at(state.percent, state, instances_), state, "");
   });
@@ -114,12 +115,13 @@ Result<void> SplitRow::keep_alive() {
   return raise(rollout_->percent);
 }
 
-Result<void> SplitRow::end(std::uint32_t percent, const std::string& why, Millis limit) {
+Result<void> SplitRow::end(std::uint32_t percent, const std::string& why, Millis limit, const std::string& stray) {
   std::vector<RoutePart> sent;
   return persist(limit, [&, run = rollout_->run]() -> Result<void> {
     if (!rollout_ && !sent.empty() && std::ranges::equal(split_, sent, is_same_part)) return {};
     if (!rollout_ || rollout_->run != run) return changed_by_others();
     sent = split_at(percent, *rollout_, instances_);
+    if (check_one_version(stray) && sent.size() < kMostSplitParts) sent.insert(sent.begin() + 1, {stray, 0});
     return write(sent, std::nullopt, why);
   });
 }

@@ -45,7 +45,8 @@ class SplitRow {
   /// Writes the row if a minute is over, if another process has asked, or if an old part has come or gone.
   Result<void> keep_alive();
   /// Ends the rollout of the last read, and leaves its version at `percent`. Errors: conflict (somebody else has ended it).
-  Result<void> end(std::uint32_t percent, const std::string& why, Millis limit);
+  /// The version `stray` gets the weight 0, if a split can name it.
+  Result<void> end(std::uint32_t percent, const std::string& why, Millis limit, const std::string& stray = {});
 
  private:
   Result<void> write(std::vector<RoutePart> split, std::optional<RolloutState> rollout, const std::string& why);

@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "client/cli/config/config.h"
+#include "client/cli/rollout/shares.h"
 #include "client/cli/services/service.h"
 #include "protocol/base/route_choice.h"
 #include "protocol/base/words.h"
@@ -104,9 +105,15 @@ int route_service(Session& session, const ServiceChangeOptions& given) {
   if (!wanted) return kUsage;
   auto client = session.connect();
   if (!client) return kFailed;
+  std::string idle;
+  if (given.clear)
+    if (auto before = client->admin().catalog(given.name, session.timeout()).get())
+      idle = rollout::idle_versions(before->routes[lower_cased(given.name)], before->instances);
   if (given.clear || !wanted->empty())
     if (const auto set = client->admin().set_route(given.name, *wanted, given.comment, session.timeout()).get(); !set)
       return complain_of_service(session, "cannot set the split", set.error());
+  if (!idle.empty())
+    session.note(fmt::format("the instances of {} had the weight 0, and get calls again", visible(idle)));
   auto catalog = client->admin().catalog(given.name, session.timeout()).get();
   if (!catalog) return complain_of_service(session, "cannot read the split", catalog.error());
   const std::vector<RoutePart>& split = catalog->routes[lower_cased(given.name)];
@@ -120,7 +127,8 @@ int route_service(Session& session, const ServiceChangeOptions& given) {
   if (const std::string step = add_rollout(*catalog, given.name, json); !step.empty())
     session.note(fmt::format("a rollout has {}; a change of the split ends it", step));
   if (given.output == "json") return session.print(config_json(json));
-  if (split.empty()) session.note("there is no split: all versions get calls");
+  if (split.empty())
+    session.note(fmt::format("there is no split{}: all versions get calls", given.clear ? " any more" : ""));
   return split.empty() ? kDone : session.print(split_text(split) + "\n");
 }
 

@@ -17,6 +17,7 @@ std::string counts_in(CallCounter& counter, const std::string& source) {
 /// The version has had calls for 10 seconds.
 std::string counts_of_call(const std::string& members) {
   CallCounter counter("orders", "1.5");
+  counter.leave_out("bad");
   counter.begin(10s);
   counter.take_access("log", 0, "{" + members + R"(,"service":"Orders","version":"1.5","instance":"a","status":200})",
                       20s);
@@ -29,8 +30,8 @@ TEST(RolloutCounter, TheFailuresOfAnAccessLog) {
   EXPECT_EQ(counts_of_call(R"("status":404)"), "0/1 0/0");
   EXPECT_EQ(counts_of_call(R"("status":500,"version":"1.50")"), "0/0 1/1");
   EXPECT_EQ(counts_of_call(R"("version":null,"retried_from":[{"version":"1.5"}])"), "1/1 0/1");
-  for (const char* const other :
-       {R"("status":504,"ms":30000.1)", R"("service":"orders2")", R"("version":null,"instance":null)", "]"})
+  for (const char* const other : {R"("status":504,"ms":30000.1)", R"("service":"orders2")",
+                                  R"("version":null,"instance":null)", R"("version":"bad")", "]"})
     EXPECT_EQ(counts_of_call(other), "0/0 0/0") << other;
 }
 

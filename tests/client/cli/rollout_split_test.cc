@@ -11,12 +11,13 @@ namespace {
 using namespace std::chrono_literals;
 
 /// A version that begins with `!` is down.
-std::string shares_of(std::uint32_t percent, std::vector<RoutePart> before, const std::vector<std::string>& versions) {
+std::string shares_of(std::uint32_t percent, const std::vector<RoutePart>& before,
+                      const std::vector<std::string>& versions) {
   std::vector<Instance> instances;
   for (const std::string& one : versions)
     instances.push_back(one.starts_with('!') ? Instance{.version = one.substr(1), .state = InstanceState::down}
                                              : Instance{.version = one, .state = InstanceState::up});
-  return split_text(split_at(percent, {.version = "1.5", .before = std::move(before)}, instances));
+  return split_text(split_at(percent, first_state("1.5", before, instances), instances));
 }
 
 TEST(RolloutShares, TheOtherPartsKeepTheirProportions) {
@@ -31,6 +32,15 @@ TEST(RolloutShares, NoWeightLeadsNowhereAndAFailedVersionStaysOut) {
   EXPECT_EQ(shares_of(5, {{"a", 3}, {"b", 1}, {"c", 1}}, {"a", "!b"}), "1.5=5, a=95, b=0, *=0");
   EXPECT_EQ(shares_of(0, {{"gone", 100}, {"*", 0}}, {"a"}), "1.5=0, *=100");
   EXPECT_EQ(shares_of(5, {{"1.5", 10}, {"bad", 0}, {"*", 90}}, {"1.5", "bad", "a"}), "1.5=5, bad=0, *=95");
+}
+
+TEST(RolloutShares, TheWayBackDoesNotDependOnTheInstancesOfTheMoment) {
+  const RolloutState state{.version = "5", .before = {{"4", 100}, {"bad", 0}, {"*", 0}}};
+  const std::vector<Instance> instances = {{.version = "bad", .state = InstanceState::up}};
+  EXPECT_EQ(split_text(split_at(0, state, instances)), "5=0, 4=100, bad=0, *=0");
+  EXPECT_EQ(split_text(split_at(50, state, instances)), "5=50, 4=50, bad=0, *=0");
+  EXPECT_EQ(count_old(state, instances), 0U);
+  EXPECT_EQ(shares_of(0, state.before, {"bad", "a"}), "1.5=0, bad=0, *=100");
 }
 
 class RolloutRow : public testing::Test {

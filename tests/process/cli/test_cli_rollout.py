@@ -30,7 +30,8 @@ class RolloutEnds(RolloutTest):
         self.assertEqual(self.split(), DONE)
         Rollout(self, f"{QUICK} -- {binary()} service register orders --address 127.0.0.1:1 --version 1.5.0.1", "1.5.0.1").ends(0)
         self.assertEqual(self.split(), "1.5.0.1=100, 1.5.0=0, *=0")
-        self.follow_advice(done)
+        self.assertIn("Stop the instances of 1.4.2.", done.lines()[-1])
+        self.assertIn("1.4.2, 1.5.0 had the weight 0", self.follow_advice(done).err)
         self.assertEqual(self.split(), "")
 
     def test_mistakes_change_nothing(self):
@@ -40,6 +41,7 @@ class RolloutEnds(RolloutTest):
         for version in ("", "1.*", ">=2", "a b"):
             Rollout(self, version=version).ends(2, "name the version")
         self.refused("rollout", "order", "2", says=["no instance of another version"])
+        self.refused("rollout", "orders", "--", "echo", "deploy", status=2, says=["VERSION is missing"])
         Rollout(self).ends(1, "no evidence")
         Rollout(self, QUICK, SLUICE_BROKER=f"127.0.0.1:{old_broker(self, self.node.native_port)}").ends(1, "too old")
         self.assertEqual(self.split(), "")
@@ -73,14 +75,23 @@ class RolloutEnds(RolloutTest):
         rollout.ends(3, "going back: the instance")
         rollout = Rollout(self, STAYS).says("gets 5 %")
         self.ok("service", "remove", "orders", "v1.4.2")
-        rollout.ends(1, "gets the calls until another version is up")
+        rollout.ends(1, "No instance with a weight is up")
+
+    def test_a_misspelled_version_gets_no_calls(self):
+        Rollout(self, f"{STAYS} -- {binary()} service register orders --address 127.0.0.1:1 --version 2", "v2").ends(3, "the version 2 instead of v2")
+        self.assertEqual(self.split(), "v2=0, 2=0, *=100")
+
+    def test_a_running_rollout_tells_of_its_abort(self):
+        rollout = Rollout(self, STAYS).says("gets 5 %")
+        self.ok("rollout", "orders", "--abort")
+        rollout.ends(1, "somebody has aborted it")
 
 
 class RolloutState(ConsoleSetUp, RolloutTest):
     def test_it_is_shown_refuses_a_second_one_and_yields_to_a_person(self):
         rollout = Rollout(self, f"{STAYS} --steps 25").says("gets 25 %")
         Rollout(self, QUICK).ends(1, "under way")
-        Rollout(self, QUICK, "1.6").ends(1, "under way")
+        Rollout(self, QUICK, "1.6").ends(1, "`sluice rollout orders 1.5.0` continues it")
         Rollout(self, "--abort", "1.6").ends(1, "has the version 1.5.0")
         self.assertIn("rollout: 1.5.0 at 25 %", self.ok("service", "show", "orders").lines())
         for shown in (self.ok("service", "list", "--output", "json").json()[0], self.api_of(self.node).read("service", name="orders")):
