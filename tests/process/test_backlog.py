@@ -49,7 +49,7 @@ class Backlogs(ConsoleSetUp):
     def wait_gives_up(self, *texts, flags=()):
         """On a busy machine, the short time may end before the first answer."""
         def says_why():
-            said = self.refused("group", "wait", self.NAME, "--timeout", "0.3", *flags).err
+            said = self.refused("group", "wait", self.NAME, "--timeout", "300ms", *flags).err
             return all(text in said for text in texts)
         wait_until(says_why, f"it says {texts}")
 
@@ -60,7 +60,7 @@ class Groups(Backlogs, CliTest):
         self.topic("t", "--partitions", "3")
         self.send_lines("t", *"abcde")
         waiting = self.start("group", "wait", "g", *PATIENT)
-        self.wait_gives_up("no group or queue has this name")
+        self.wait_gives_up("after 0.3 s: no group or queue has this name")
         self.assertIsNone(waiting.poll())
         with open(self.scratch / "read", "wb") as read:
             self.start("consume", "t", "--group", "g", "--follow", stdout=read)

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "client/cli/base/moment.h"
 #include "client/cli/base/other_tools.h"
 
 namespace sluice::cli {
@@ -59,6 +60,15 @@ CLI::Option* add_option(CLI::App& app, const std::string& name, const std::strin
       into);
 }
 
+/// Turns `1m30s` into a number of seconds. A verb with advice about the flag keeps its error, because the user means something else.
+std::string as_plain_seconds(const std::string& word, const Flag& flag, const std::vector<Level>& levels) {
+  for (const Level& level : levels)
+    if (level.app->parsed() && std::ranges::count(level.command->foreign, flag.name, &Foreign::word) > 0) return word;
+  if (word.find_first_not_of("0123456789.") == std::string::npos) return word;
+  const auto time_ms = parse_duration(word);
+  return time_ms ? std::to_string(*time_ms) + "e-3" : word;
+}
+
 /// A verb gets its flags only if one of `words` names it. The flags of all verbs would take a third of a short run.
 void build(CLI::App& app, const Command& command, const std::string& path, const std::vector<std::string>& words,
            std::vector<Level>& levels) {
@@ -69,6 +79,8 @@ void build(CLI::App& app, const Command& command, const std::string& path, const
     CLI::Option* option = add_option(app, names, flag.help, flag.into);
     if (repeats(flag.into)) option->allow_extra_args(false)->take_all();
     restrict(option, flag.choices);
+    if (flag.value == "SECONDS")
+      option->transform([&flag, &levels](const std::string& word) { return as_plain_seconds(word, flag, levels); });
   }
   for (const Argument& argument : command.arguments) {
     CLI::Option* option = add_option(app, with_sign(argument.name, '=', kEqualsInName), argument.help, argument.into);
