@@ -2,6 +2,7 @@
 #include <fmt/core.h>
 
 #include "client/cli/apply/kinds.h"
+#include "client/cli/apply/own_broker.h"
 #include "client/cli/config/config.h"
 #include "client/cli/verbs.h"
 
@@ -22,7 +23,12 @@ int run_apply_verb(Session& session, const ApplyFlags& given) {
   if (!files) return kFailed;
   session.administers = true;
   const auto client = session.connect();
-  return client ? apply_files(session, *client, *files, given) : kFailed;
+  if (!client) return kFailed;
+  const bool may_change_rights = !given.dry_run && std::ranges::any_of(files->things, [](const auto& thing) {
+    return thing.first.starts_with("user/") || thing.first.starts_with("role/");
+  });
+  return apply_files(session, may_change_rights ? applying::as_local_administrator(session, *client) : *client, *files,
+                     given);
 }
 
 Command with_apply_flags(Session& session, bool dry_run, Command verb) {

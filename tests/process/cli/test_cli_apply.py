@@ -1,4 +1,5 @@
 """`sluice diff` and `apply`: each kind of change, and each way to lose data."""
+import contextlib
 import pathlib
 import re
 
@@ -89,6 +90,17 @@ routes: {a: {path: /a, publish: a.b, public: true}, b: {path: /b, check: true, a
         for words in ("allow u --call t", "role add admin u"):
             self.assertIn("the owner 'shop'", self.ok("auth", *words.split()).err)
         self.assertIn("administrators (u)", self.ok("export", "--owner", "shop").err)
+
+    def test_users_on_a_developers_own_broker(self):
+        (self.scratch / "data").symlink_to(self.node.data)
+        (self.scratch / "below").mkdir()
+        anonymous = {"SLUICE_BROKER": f"127.0.0.1:{self.node.native_port}"}
+        self.is_refused(SHOP, status=78, says=["need an administrator"], **anonymous)
+        with contextlib.chdir(self.scratch / "below"):
+            self.ok("sandbox", "--", "sluice", "apply", "-f", self.file(SHOP))
+            at_another_broker = self.run_cli("sandbox", "--", "env", "SLUICE_SANDBOX=", "sluice", "apply", "-f", self.file(SHOP))
+            self.assertEqual(at_another_broker.status, 78, at_another_broker.err)
+            self.apply(SHOP, says=["this run uses", "+ user/"], **anonymous)
 
     def test_an_old_broker(self):
         self.is_refused(SHOP, says=["upgrade the broker"], SLUICE_BROKER=f"127.0.0.1:{old_broker(self, self.node.native_port)}")
