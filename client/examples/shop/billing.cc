@@ -61,7 +61,7 @@ int fail(const sluice::Error& error) {
 
 }  // namespace
 
-int main() {
+int main() try {
   const auto provider = shop::make_tracer_provider();  // its destructor sends the last spans
   const auto tracer = provider->GetTracer("billing");
 
@@ -83,4 +83,7 @@ int main() {
 
   const auto ended = client->run();  // until SIGTERM
   return ended ? 0 : fail(ended.error());
+} catch (const std::exception& error) {  // the libraries for JSON and for tracing can throw
+  std::cerr << error.what() << '\n';
+  return 1;
 }
