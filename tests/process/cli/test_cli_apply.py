@@ -144,6 +144,8 @@ class Data(ApplyTest):
         self.sluice("produce a job")
         self.apply("queues: {q: {topics: a}}", owner="stats", says=["old records become jobs"])
         self.is_refused(NOTHING, "--delete", "topic/a", says=["queue/q of the owner 'stats' loses the topic"])
+        self.is_refused(NOTHING, "--delete", "topic/a", says=["may not see"],
+                        SLUICE_BROKER=self.sluice("auth user add u --own a --write-keys 'apply/>'"))
         self.apply(NOTHING, "--delete", "topic/a", "--allow", "a")
 
     def test_a_restored_topic_stays(self):

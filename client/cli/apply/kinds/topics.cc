@@ -136,7 +136,7 @@ void explain_queues(Plan& plan, Change& change) {
                                jobs_text(queue)));
   }
   if (!plan.caller.complete)
-    change.details.emplace_back("queues that you may not see lose their jobs in it; the right --monitor shows them");
+    change.risks.emplace_back("queues that you may not see lose their jobs in it; the right --monitor shows them");
 }
 
 /// The size of the cluster decides the replicas of all topics. A file for production must still fit a single node.
@@ -147,7 +147,7 @@ void warn_of_replication(Plan& plan, const std::map<std::string, WantedTopic>& t
     if (replicas == 0)
       replicas =
           std::min<std::size_t>(plan.admin.cluster().get().value_or(ClusterInfo()).nodes.size(), broker::kMostVoters);
-    if (replicas == 0) return;
+    if (replicas == 0 || replicas == 2) return;  // a third node may only be down
     if (wanted.replication != replicas)
       return plan.findings.warnings.push_back(
           {plan.files.things.at(id_of(kTopic, name)),
