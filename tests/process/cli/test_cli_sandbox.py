@@ -112,7 +112,7 @@ class Sandbox(CliTest):
         self.assertNotRegex(self.script(reading, "-f", self.file, "--as", "billing").err, "denied.*group")
 
     def test_the_files_of_several_owners_and_of_a_cluster(self):
-        other = "owner: stats\nqueues: {counter: {topics: [shop.orders]}}\ntopics: {sums: {replication: 3}}"
+        other = "owner: stats\nqueues: {counter: {topics: [shop.orders]}}\ntopics: {sums: {replication: 3, min.insync.replicas: 2}}"
         done = self.script('export SLUICE_BROKER="$SLUICE_ADMIN_BROKER"; sluice queue describe counter && sluice topic describe sums',
                            "-f", "-", "-f", self.file, "--as", "billing", given=other.encode())
         self.assertEqual(done.status, 0, done.err)

@@ -65,6 +65,7 @@ WantedTopic read_topic(const Entry& entry) {
   if (settings.has_share()) topic.values["retention.bytes"] = broker::kShareValue;
   topic.memory = settings.storage == broker::TopicStorage::memory;
   topic.has_size = settings.retention_bytes >= 0 && settings.deletes();
+  if (entry.findings->for_sandbox) topic.values.erase("min.insync.replicas");
   return topic;
 }
 
