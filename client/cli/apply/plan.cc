@@ -134,6 +134,9 @@ bool Plan::allows(const Change& change) const {
 bool Plan::changes_broker() const { return std::ranges::any_of(changes, &Change::changes_broker); }
 
 Result<Owners> read_owners(const Admin& admin) {
+  // Each plan and export begins here. The old rows of a node that is cut off must not pass for "no changes".
+  if (const auto current = admin.catch_up().get(); !current && current.error().code != ErrorCode::unsupported)
+    return current.error();
   const auto keys = admin.read_config({kApplyKeys}).get();
   if (!keys) return keys.error();
   return Owners(*keys);

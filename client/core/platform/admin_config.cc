@@ -91,6 +91,13 @@ void Admin::Impl::write_rows(std::shared_ptr<native::pb::WriteRows> question, Sh
   });
 }
 
+Pending<void> Admin::catch_up(Timeout timeout) const {
+  if (!impl_) return kNoConfigAdmin;
+  return impl_->ask<void, native::pb::Done>(
+      native::FrameKind::catch_up, std::make_shared<native::pb::CatchUp>(), true, timeout,
+      [](const native::pb::Done&) { return Result<void>(); }, native::kFeatureIssuers);
+}
+
 Pending<ConfigKeys> Admin::read_config(std::vector<std::string> prefixes, Timeout timeout) const {
   return read_keys(impl_.get(), kTableOfConfig, std::move(prefixes), timeout);
 }

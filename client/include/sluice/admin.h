@@ -294,6 +294,9 @@ class Admin {
   /// Deletes the positions that a consumer group has in some topics, which no member reads. The group may have members.
   /// Errors: unknown_group (also without such positions), invalid_argument (a member reads the topic).
   Pending<void> delete_group_positions(std::string name, std::vector<std::string> topics, Timeout timeout = {}) const;
+  /// Completes when the connected node has all acknowledged changes of topics, settings and rights. A node without a
+  /// majority serves reads from its own copy, but fails this call. Errors: unsupported (an earlier release).
+  Pending<void> catch_up(Timeout timeout = {}) const;
   /// Reads the keys of the configuration that begin with one of up to 64 prefixes. No prefix means all keys. The calls
   /// for configuration fail with `unsupported` if the node is of an earlier release.
   Pending<sluice_config::ConfigKeys> read_config(std::vector<std::string> prefixes = {}, Timeout timeout = {}) const;

@@ -110,3 +110,16 @@ class Cluster(NodesTest):
         wait_until(lambda: succeeds(nodes[1], BEFORE, "apply"), "the first file is applied", 60)
         wait_until(lambda: succeeds(nodes[2], AFTER, "apply", *FLAGS.split()), "the second file is applied", 60)
         wait_until(lambda: succeeds(nodes[0], AFTER, "diff"), "no difference is left")
+
+    def test_a_node_without_a_majority_does_not_say_that_all_is_applied(self):
+        self.node = self.machine()
+        text = b"owner: shop\nsettings: {billing: {db.pool: 8}}"
+        self.ok("apply", "-f", "-", given=text)
+        nodes = self.grow()
+        for node in nodes[1:]:
+            node.kill()
+        flags = ("--broker", str(nodes[0].data), "--timeout", "2")
+        wait_until(lambda: "majority" in self.run_cli("group", "wait", "g", *flags).err, "the node knows that it is alone", 60)
+        for words in ("diff -f -", "apply -f -", "export --owner shop --only settings"):
+            done = self.run_cli(*words.split(), *flags, given=text)
+            self.assertEqual((done.status, done.out), (1, b""), done.err)
