@@ -2,6 +2,8 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
+
 #include "client/cli/apply/kinds.h"
 #include "client/cli/topics/topic_facts.h"
 
