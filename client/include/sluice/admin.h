@@ -8,6 +8,7 @@
 #include <sluice/discovery_types.h>
 #include <sluice/inspection_types.h>
 #include <sluice/lock_types.h>
+#include <sluice/mesh_types.h>
 #include <sluice/pending.h>
 #include <sluice/queue_types.h>
 #include <sluice/record.h>
@@ -361,6 +362,13 @@ class Admin {
   /// Asks for a fetch of an issuer's keys, which happens once in 10 s at most. The call does not wait for the fetch:
   /// follow_auth() brings new keys. It needs ClusterAction. Errors: unauthorized, not_found.
   Pending<void> refresh_issuer(std::string name, Timeout timeout = {}) const;
+  /// Returns the mesh's CAs (sluice/mesh.h), and the callers of `services`. The callers of a service need Serve on it,
+  /// or Describe on the cluster. Errors: unsupported (by a node of an earlier release).
+  Pending<sluice_mesh::MeshState> mesh(std::vector<std::string> services = {}, Timeout timeout = {}) const;
+  /// Begins to replace the mesh's CA, and returns the CAs. Each of the two waits lasts as long as a certificate, or a few
+  /// seconds with `now`. Without `now`, a successor that is there already stays. It needs Alter on the cluster.
+  /// Errors: unauthorized, unsupported, limit_reached.
+  Pending<sluice_mesh::MeshState> rotate_mesh_ca(bool now = false, Timeout timeout = {}) const;
   /// Returns the secrets of the webhook with the key GATEWAY/webhook/NAME: 32 bytes for `salt` in its value, and then
   /// for `previous_salt`. It needs Alter on the key, or Read with ClusterAction.
   /// Errors: unauthorized, not_found, invalid_argument.

@@ -138,6 +138,12 @@ class Client {
   /// An empty audience means the cluster itself. Call this for each use: the library keeps a token until 80 % of its
   /// lifetime are over. Errors: unauthenticated (the client is no user), unauthorized (it may not call the service).
   Pending<std::string> token(std::string audience = {}, std::chrono::milliseconds timeout = {}) const;
+  /// Makes a key, and gets a certificate of the mesh for it (sluice/mesh.h). The user must be allowed to serve `services`.
+  /// The call completes when certificate, bundle and callers are there, from the broker or from the cache.
+  /// Errors: unauthenticated (the client is no user), unauthorized, invalid_argument, not_connected, timed_out,
+  /// unsupported (as for transactions()).
+  Pending<sluice_mesh::Identity> identity(std::vector<std::string> services = {},
+                                          std::chrono::milliseconds timeout = {}) const;
 
   /// Returns the client's counters. It asks the library's thread, and therefore waits for a callback that is running.
   ClientStatistics statistics() const;
