@@ -1,4 +1,4 @@
 sluice_library(sluice_http PCH json
   DEPENDS sluice_core sluice_connection sluice_kafka sluice_native sluice_dns sluice_sasl PkgConfig::PROMETHEUS
-    PkgConfig::NGHTTP2 PkgConfig::RE2 sluice_web
+    PkgConfig::RE2 sluice_web
   SMALL ". families")

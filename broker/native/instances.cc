@@ -2,12 +2,12 @@
 
 #include <fmt/core.h>
 
-#include <charconv>
 #include <utility>
 
 #include "broker/native/handlers.h"
 #include "broker/native/session.h"
 #include "broker/net/address.h"
+#include "protocol/base/check_text.h"
 #include "protocol/base/utf8.h"
 #include "protocol/native/session.pb.h"
 
@@ -23,22 +23,12 @@ native::pb::InstanceState told_state(InstanceState state) { return static_cast<n
 
 /// Reads `[:PORT]/PATH`, `tcp[:PORT]` or `grpc[:PORT][/SERVICE]`. Older nodes refuse all forms but `/PATH`.
 Result<InstanceCheck> check_of_text(std::string_view text, const InstanceEndpoint& endpoint) {
-  const std::string_view kind = text.substr(0, text.find_first_of(":/"));
-  InstanceCheck check{.by = kind.empty()    ? CheckKind::http
-                            : kind == "tcp" ? CheckKind::tcp
-                                            : CheckKind::grpc,
-                      .probe = {.address = endpoint.host, .port = endpoint.port}};
-  text.remove_prefix(kind.size());
-  if (text.starts_with(':')) {
-    check.probe.port = 0;
-    const auto read = std::from_chars(text.data() + 1, text.data() + text.size(), check.probe.port);
-    text.remove_prefix(static_cast<std::size_t>(read.ptr - text.data()));
-  }
-  if ((!kind.empty() && kind != name_of(check.by)) || check.probe.port == 0 || (!text.empty() && kind == "tcp"))
-    return fail(Errc::invalid_argument,
-                "a check needs a port, and is [:PORT]/PATH, tcp[:PORT] or grpc[:PORT][/SERVICE]");
-  if (!text.empty()) check.probe.path = text;
-  return check;
+  const auto read = CheckText::read(text, endpoint.port);
+  if (!read) return fail(Errc::invalid_argument, fmt::format("a check needs a port, and is {}", CheckText::kForms));
+  return InstanceCheck{.by = read->kind.empty()    ? CheckKind::http
+                             : read->kind == "tcp" ? CheckKind::tcp
+                                                   : CheckKind::grpc,
+                       .probe = {.address = endpoint.host, .port = read->port, .path = read->path}};
 }
 
 Result<HeldInstance> held_instance_of(const native::pb::Register& asked) {

@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "broker/http/platform/check_urls.h"
-#include "broker/http/platform/grpc_health.h"
 #include "broker/net/address.h"
+#include "broker/web/grpc_health.h"
 #include "protocol/base/words.h"
 
 namespace sluice::broker {
@@ -18,9 +18,13 @@ constexpr int kMostRedirects = 10;
 /// A time limit that ends so late means that this thread was stopped. The instance may have answered in time.
 constexpr Nanos kLateTimer = std::chrono::milliseconds(500);
 
+std::string authority_of_probe(const Probe& probe) {
+  return probe.host.empty() ? host_port_text(probe.address, probe.port) : probe.host;
+}
+
 std::string request_of(const Probe& probe) {
   std::string text = fmt::format("{} {} HTTP/1.1\r\nHost: {}\r\nConnection: close\r\n", probe.method, probe.path,
-                                 probe.host.empty() ? host_port_text(probe.address, probe.port) : probe.host);
+                                 authority_of_probe(probe));
   // Programs keep Consul's checks out of their logs by this name.
   std::vector<std::pair<std::string, std::string>> usual = {{"User-Agent", "Consul Health Check"}, {"Accept", "*/*"}};
   for (const auto& [name, value] : probe.headers) {
@@ -72,7 +76,7 @@ struct HealthChecks::Run {
   UniqueFunction<void()> give_up = {};
   std::string response = {};
   std::vector<std::byte> buffer = {};
-  std::unique_ptr<GrpcHealthCall> grpc = {};
+  std::unique_ptr<web::GrpcHealthCall> grpc = {};
   std::unique_ptr<Stream> stream = {};
 };
 
@@ -126,7 +130,8 @@ void HealthChecks::connected(Run& run, Result<std::unique_ptr<Stream>> stream) {
   run.stream = std::move(*stream);
   run.buffer.resize(kProbeBufferBytes);
   if (run.by == CheckKind::grpc) {
-    run.grpc = std::make_unique<GrpcHealthCall>(run.probe);
+    run.grpc = std::make_unique<web::GrpcHealthCall>(authority_of_probe(run.probe), run.probe.path.substr(1),
+                                                     !run.probe.tls_name.empty());
     return exchange_grpc(run);
   }
   run.stream->write({SharedBytes::copy_of(as_bytes(request_of(run.probe)))}, [](const Result<void>&) {});
@@ -165,7 +170,8 @@ void HealthChecks::read(Run& run) {
 
 void HealthChecks::exchange_grpc(Run& run) {
   const std::string output = run.grpc->take_output();
-  if (auto result = run.grpc->result()) return end(run, std::move(*result));
+  if (auto result = run.grpc->result())
+    return end(run, {result->serving ? CheckStatus::passing : CheckStatus::critical, std::move(result->text)});
   // After a failed write, the next read tells the reason.
   if (!output.empty())
     return run.stream->write({SharedBytes::copy_of(as_bytes(output))},

@@ -1,4 +1,4 @@
-#include "broker/http/platform/grpc_health.h"
+#include "broker/web/grpc_health.h"
 
 #include <fmt/core.h>
 #include <nghttp2/nghttp2.h>
@@ -7,10 +7,9 @@
 #include <utility>
 #include <vector>
 
-#include "broker/net/address.h"
 #include "protocol/base/check.h"
 
-namespace sluice::broker {
+namespace sluice::web {
 namespace {
 
 constexpr std::size_t kGrpcPrefixBytes = 5;  ///< a flag for compression, and the length
@@ -26,10 +25,10 @@ std::string health_request(std::string_view service) {
 }
 
 /// The message has the status as its field 1.
-ProbeResult health_in(std::string_view framed) {
+GrpcHealth health_in(std::string_view framed) {
   const std::string_view message = framed.substr(std::min(kGrpcPrefixBytes, framed.size()));
-  if (message.starts_with("\x08\x01")) return {CheckStatus::passing, "gRPC SERVING"};
-  return {CheckStatus::critical, message.starts_with("\x08\x02") ? "gRPC NOT_SERVING" : "gRPC UNKNOWN"};
+  if (message.starts_with("\x08\x01")) return {true, "gRPC SERVING"};
+  return {false, message.starts_with("\x08\x02") ? "gRPC NOT_SERVING" : "gRPC UNKNOWN"};
 }
 
 }  // namespace
@@ -64,7 +63,8 @@ struct GrpcHealthCall::Callbacks {
   }
 };
 
-GrpcHealthCall::GrpcHealthCall(const Probe& probe) : unsent_(health_request(probe.path.substr(1))) {
+GrpcHealthCall::GrpcHealthCall(const std::string& authority, std::string_view service, bool tls)
+    : unsent_(health_request(service)) {
   nghttp2_session_callbacks* callbacks = nullptr;
   CHECK(nghttp2_session_callbacks_new(&callbacks) == 0, "there is memory for nghttp2");
   nghttp2_session_callbacks_set_on_header_callback(callbacks, Callbacks::header);
@@ -72,14 +72,13 @@ GrpcHealthCall::GrpcHealthCall(const Probe& probe) : unsent_(health_request(prob
   nghttp2_session_callbacks_set_on_stream_close_callback(callbacks, Callbacks::closed);
   CHECK(nghttp2_session_client_new(&session_, callbacks, this) == 0, "there is memory for nghttp2");
   nghttp2_session_callbacks_del(callbacks);
-  std::vector<std::pair<std::string, std::string>> fields = {
-      {":method", "POST"},
-      {":scheme", probe.tls_name.empty() ? "http" : "https"},
-      {":path", "/grpc.health.v1.Health/Check"},
-      {":authority", probe.host.empty() ? host_port_text(probe.address, probe.port) : probe.host},
-      {"content-type", "application/grpc"},
-      {"te", "trailers"},
-      {"user-agent", "Consul Health Check"}};
+  std::vector<std::pair<std::string, std::string>> fields = {{":method", "POST"},
+                                                             {":scheme", tls ? "https" : "http"},
+                                                             {":path", "/grpc.health.v1.Health/Check"},
+                                                             {":authority", authority},
+                                                             {"content-type", "application/grpc"},
+                                                             {"te", "trailers"},
+                                                             {"user-agent", "Consul Health Check"}};
   std::vector<nghttp2_nv> headers;
   for (auto& [name, value] : fields)
     headers.push_back({reinterpret_cast<std::uint8_t*>(name.data()), reinterpret_cast<std::uint8_t*>(value.data()),
@@ -109,15 +108,14 @@ void GrpcHealthCall::take_input(ByteSpan bytes) {
     ended_ = true;
 }
 
-std::optional<ProbeResult> GrpcHealthCall::result() const {
+std::optional<GrpcHealth> GrpcHealthCall::result() const {
   if (!ended_) return std::nullopt;
   if (grpc_status_ == "0") return health_in(message_);
-  if (grpc_status_.empty()) return ProbeResult{CheckStatus::critical, "the response is not gRPC"};
-  return ProbeResult{CheckStatus::critical,
-                     fmt::format("gRPC status {}{}", grpc_status_,
-                                 grpc_status_ == "5"    ? ": the server does not know this service"
-                                 : grpc_status_ == "12" ? ": the server lacks grpc.health.v1.Health"
-                                                        : "")};
+  if (grpc_status_.empty()) return GrpcHealth{false, "the response is not gRPC"};
+  return GrpcHealth{false, fmt::format("gRPC status {}{}", grpc_status_,
+                                       grpc_status_ == "5"    ? ": the server does not know this service"
+                                       : grpc_status_ == "12" ? ": the server lacks grpc.health.v1.Health"
+                                                              : "")};
 }
 
-}  // namespace sluice::broker
+}  // namespace sluice::web

@@ -1,20 +1,25 @@
 // One call of `grpc.health.v1.Health/Check`, as bytes in and bytes out. nghttp2 reads and writes the frames. Pure.
-// Owner: HealthChecks, which limits the time and the bytes.
+// Owner: a check of the broker or of the mesh's agent. It limits the time and the bytes.
 #pragma once
 
 #include <optional>
 #include <string>
 
-#include "broker/api/registry_api.h"
 #include "protocol/base/bytes.h"
 
 struct nghttp2_session;
 
-namespace sluice::broker {
+namespace sluice::web {
+
+struct GrpcHealth {
+  bool serving = false;
+  std::string text;
+};
 
 class GrpcHealthCall {
  public:
-  explicit GrpcHealthCall(const Probe& probe);
+  /// An empty `service` asks about the whole server.
+  GrpcHealthCall(const std::string& authority, std::string_view service, bool tls);
   ~GrpcHealthCall();
   GrpcHealthCall(const GrpcHealthCall&) = delete;
   GrpcHealthCall& operator=(const GrpcHealthCall&) = delete;
@@ -23,7 +28,7 @@ class GrpcHealthCall {
   std::string take_output();
   void take_input(ByteSpan bytes);
   /// nullopt: the call goes on.
-  std::optional<ProbeResult> result() const;
+  std::optional<GrpcHealth> result() const;
 
  private:
   struct Callbacks;
@@ -33,4 +38,4 @@ class GrpcHealthCall {
   bool ended_ = false;
 };
 
-}  // namespace sluice::broker
+}  // namespace sluice::web
