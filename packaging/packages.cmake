@@ -81,7 +81,7 @@ foreach(pair broker:sluice-broker gateway:sluice-gateway cli:sluice-cli library:
     install(FILES ${copyright} DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/${package} COMPONENT ${component})
   endif()
   # Their programs contain llhttp where Debian has only its sources. So does the broker for unit tests.
-  if(NOT LLHTTP_LIBRARY AND component MATCHES "^(broker|gateway|dev)$")
+  if(NOT LLHTTP_LIBRARY AND component MATCHES "^(broker|cli|gateway|dev)$")
     file(REAL_PATH ${LLHTTP_SOURCES}/../doc/node-llhttp/copyright notice)
     install(FILES ${notice} RENAME copyright.llhttp DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/${package} COMPONENT ${component})
   endif()

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <vector>
 
 namespace sluice::web {
 namespace {
@@ -72,6 +73,17 @@ bool IpRange::contains(const IpAddress& address) const {
 
 bool is_within(const IpAddress& address, std::span<const IpRange> ranges) {
   return std::ranges::any_of(ranges, [&](const IpRange& range) { return range.contains(address); });
+}
+
+bool may_be_instance(const IpAddress& address) {
+  static const auto kRefused = [] {
+    std::vector<IpRange> ranges;
+    for (const char* text : {"169.254.0.0/16", "fe80::/10", "64:ff9b::169.254.0.0/112", "168.63.129.16",
+                             "100.100.100.200", "fd00:ec2::/32", "fd20:ce::254"})
+      ranges.push_back(IpRange::parse(text).value());
+    return ranges;
+  }();
+  return !is_within(address, kRefused);
 }
 
 }  // namespace sluice::web

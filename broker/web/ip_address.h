@@ -41,5 +41,7 @@ struct IpRange {
 };
 
 bool is_within(const IpAddress& address, std::span<const IpRange> ranges);
+/// Any holder of `serve` chooses the addresses of instances. So none may be link-local, or a cloud's service for metadata.
+bool may_be_instance(const IpAddress& address);
 
 }  // namespace sluice::web

@@ -70,6 +70,9 @@ CLI_SEES = (CLI + "/", "client/gateway/definitions/", "client/telemetry/", "prot
             "protocol/base/setting_lists.h", "protocol/base/job_id.h", "protocol/base/reserved_topics.h", "protocol/base/rounded_wait.h",
             "protocol/base/saved_text.h", "protocol/base/setting_name.h", "protocol/base/topic_pattern.h", "protocol/base/clock.h", "protocol/base/label.h",
             "protocol/base/refusal_mark.h", "protocol/base/setting_units.h", "protocol/base/utf8.h", "protocol/base/words.h")
+# The agent of the mesh is also a server.
+AGENT = CLI + "/mesh/"
+AGENT_SEES = CLI_SEES + ("broker/net/", "broker/web/")
 # libsluice links nothing of the broker but its network code.
 LIBRARY = "client/core/"
 LIBRARY_SEES = (LIBRARY, "protocol/base/", "protocol/native/", "broker/net/")
@@ -118,7 +121,7 @@ def check_includes(path):
             if path.startswith(PUBLIC) and (quoted or re.search(r"[/.]", name.removeprefix("sluice/").removesuffix(".h"))):
                 if path != PUBLIC_WITH_ASIO or not name.startswith("asio"):
                     problems.append(f"{path}:{number}: a public header may not include {name}")
-            if mine == CLI and theirs and not name.startswith(CLI_SEES):
+            if mine == CLI and theirs and not name.startswith(AGENT_SEES if path.startswith(AGENT) else CLI_SEES):
                 problems.append(f"{path}:{number}: {CLI} may see the library's public headers, not {name}")
             if mine == GATEWAY and theirs and not name.startswith(GATEWAY_SEES):
                 problems.append(f"{path}:{number}: {GATEWAY} may see the library's public headers, not {name}")

@@ -19,6 +19,7 @@ class Http2Session final : public Session {
     nghttp2_option* options = nullptr;
     CHECK(nghttp2_option_new(&options) == 0);
     nghttp2_option_set_no_auto_window_update(options, 1);
+    nghttp2_option_set_no_http_messaging(options, connection.is_local_grpc() ? 1 : 0);
     nghttp2_option_set_max_send_header_block_length(options, 1U << 20);
     CHECK(nghttp2_session_server_new2(&link_.session, callbacks().get(), this, options) == 0);
     nghttp2_option_del(options);

@@ -92,7 +92,7 @@ void Http2Stream::pull(Pulled pulled) {
     link_.wake();
   }
   pulled_ = std::move(pulled);
-  if (input_.empty() && !is_received_) return input_stall_.set(kLongestStall);
+  if (input_.empty() && !is_received_ && !link_.connection.is_local_grpc()) return input_stall_.set(kLongestStall);
   deliver();
 }
 

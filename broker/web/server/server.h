@@ -21,6 +21,9 @@ struct ServerOptions {
   std::size_t most_connections = 50'000;
   std::size_t most_of_a_site = 1'000;  ///< see IpAddress::site()
   std::vector<IpRange> trusted_proxies = {};
+  /// For gRPC's streams on a private Unix socket. A request of HTTP/2 may pause for any time, and its head is not
+  /// checked, because Java names the socket's path as the authority. The handler must not forward such requests.
+  bool local_grpc = false;
 };
 
 /// As broker::TlsServer::upgrade().

@@ -70,7 +70,7 @@ void ServerConnection::on_input() {
 }
 
 void ServerConnection::serve(Exchange& exchange) {
-  if (const std::string_view flaw = flaw_of(exchange.request()); !flaw.empty())
+  if (const std::string_view flaw = flaw_of(exchange.request()); !flaw.empty() && !is_local_grpc())
     return handler().refuse(exchange, 400, flaw);
   if (has_too_many_parts(exchange.request().fields))
     return handler().refuse(exchange, 431, "a request has at most 1,000 headers and cookies here");

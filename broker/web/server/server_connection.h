@@ -47,6 +47,7 @@ class ServerConnection final : Wire::Events {
   const Peer& peer() const { return peer_; }
   std::string_view date() { return server_.date(); }
   bool winds_down() const { return server_.winds_down_; }
+  bool is_local_grpc() const { return server_.options_.local_grpc; }
   bool is_closed() const { return is_closed_; }
 
   /// Checks the rules that all versions share, and passes the exchange to the handler.

@@ -5,6 +5,7 @@
 #include <charconv>
 #include <memory>
 
+#include "broker/web/grpc_frame.h"
 #include "client/gateway/exports/mend.h"
 #include "client/gateway/exports/schema.h"
 #include "protocol/base/compression.h"
@@ -40,13 +41,12 @@ base::Result<std::string> unpacked(Packing packing, std::string body) {
 }
 
 base::Result<std::string> message_of_grpc(Packing packing, std::string body) {
-  if (body.size() < kGrpcPrefixBytes ||
-      load_be<std::uint32_t>(as_bytes(body).data() + 1) != body.size() - kGrpcPrefixBytes)
+  if (body.size() < web::kGrpcPrefixBytes || web::grpc_message_bytes(body) != body.size() - web::kGrpcPrefixBytes)
     return fail(Errc::malformed, "a call of Export must have exactly one message");
   const bool is_packed = body[0] != 0;
   if (is_packed && packing == Packing::none)
     return fail(Errc::malformed, "a packed message needs the header grpc-encoding");
-  body.erase(0, kGrpcPrefixBytes);
+  body.erase(0, web::kGrpcPrefixBytes);
   return unpacked(is_packed ? packing : Packing::none, std::move(body));
 }
 

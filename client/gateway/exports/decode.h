@@ -20,9 +20,6 @@ struct Form {
   Packing packing = Packing::none;
 };
 
-/// A message of gRPC follows a flag for its compression, and four bytes with its size.
-inline constexpr std::size_t kGrpcPrefixBytes = 5;
-
 /// Errors: malformed, too_large.
 base::Result<std::string> decode(Form form, std::string body);
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <mutex>
 
+#include "broker/web/grpc_frame.h"
 #include "client/gateway/targets/held_body.h"
 
 namespace sluice::gateway::otlp {
@@ -69,7 +70,7 @@ void ExportCall::begin() {
 }
 
 std::size_t ExportCall::most_body_bytes() const {
-  return kMostRequestBytes + (form_.encoding == Encoding::grpc ? kGrpcPrefixBytes : 0);
+  return kMostRequestBytes + (form_.encoding == Encoding::grpc ? web::kGrpcPrefixBytes : 0);
 }
 
 void ExportCall::read() {

@@ -2,10 +2,10 @@
 
 #include <fmt/core.h>
 
+#include "broker/web/grpc_frame.h"
 #include "broker/web/url.h"
 #include "client/gateway/base/json_text.h"
 #include "client/gateway/exports/wire.h"
-#include "protocol/base/bytes.h"
 #include "protocol/base/utf8.h"
 #include "protocol/base/words.h"
 
@@ -116,10 +116,8 @@ void answer_success(web::Exchange& exchange, Form form, const Rejections& reject
                                names_of(form.signal).rejected, rejections.items, json_of(rejections.reasons)));
   const std::string message = is_whole ? "" : field_of(1, number_and_text(rejections.items, rejections.reasons));
   if (form.encoding == Encoding::protobuf) return exchange.reply(200, fields, message);
-  std::array<std::byte, kGrpcPrefixBytes> prefix{};
-  store_be(prefix.data() + 1, static_cast<std::uint32_t>(message.size()));
   exchange.answer(200, fields, std::nullopt);
-  exchange.write(as_text(prefix), false);
+  exchange.write(web::grpc_prefix(message), false);
   exchange.write_last(message, {{"grpc-status", "0"}});
 }
 

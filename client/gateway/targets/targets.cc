@@ -15,7 +15,7 @@ class CheckTarget final : public Target {
 };
 
 base::Result<void> check_instance(const web::Origin&, const web::IpAddress& address) {
-  if (may_be_instance(address)) return {};
+  if (web::may_be_instance(address)) return {};
   return fail(Errc::unauthorized,
               "an instance has the address " + address.text() + ", which is link-local or serves a cloud's metadata");
 }
@@ -32,17 +32,6 @@ std::unique_ptr<Target> Targets::make(const std::string& name, const Route& rout
   if (!route.request.empty()) return make_request_target(*this, name, route);
   if (!route.publish.empty()) return make_publish_target(*this, name);
   return std::make_unique<CheckTarget>();
-}
-
-bool may_be_instance(const web::IpAddress& address) {
-  static const auto kRefused = [] {
-    std::vector<web::IpRange> ranges;
-    for (const char* text : {"169.254.0.0/16", "fe80::/10", "64:ff9b::169.254.0.0/112", "168.63.129.16",
-                             "100.100.100.200", "fd00:ec2::/32", "fd20:ce::254"})
-      ranges.push_back(web::IpRange::parse(text).value());
-    return ranges;
-  }();
-  return !web::is_within(address, kRefused);
 }
 
 std::string target_of(const Visit& visit) {

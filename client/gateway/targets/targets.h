@@ -31,8 +31,6 @@ std::unique_ptr<Target> make_service_target(Targets& targets, const Route& route
 std::unique_ptr<Target> make_request_target(Targets& targets, const std::string& name, const Route& route);
 std::unique_ptr<Target> make_publish_target(Targets& targets, const std::string& name);
 
-/// Any holder of `serve` chooses the addresses of instances. So none may be link-local, or a cloud's service for metadata.
-bool may_be_instance(const web::IpAddress& address);
 /// The request's path and query for the target. With --strip it lacks the route's own path.
 std::string target_of(const Visit& visit);
 
