@@ -1,0 +1,1 @@
+"""The mesh with Envoy, the libraries of gRPC, curl and the gateway: `./dev interop mesh`."""
