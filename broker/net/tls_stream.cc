@@ -35,6 +35,13 @@ std::vector<std::string> client_chain_of(const SSL* ssl) {
   return chain;
 }
 
+/// In TLS 1.3 a client's handshake ends before the server has checked its certificate. So a read gets the refusal.
+bool is_alert_about_certificate(unsigned long error) {
+  constexpr int kAlerts[] = {SSL_AD_BAD_CERTIFICATE,     SSL_AD_UNSUPPORTED_CERTIFICATE, SSL_AD_CERTIFICATE_REVOKED,
+                             SSL_AD_CERTIFICATE_EXPIRED, SSL_AD_CERTIFICATE_UNKNOWN,     SSL_AD_UNKNOWN_CA};
+  return std::ranges::count(kAlerts, ERR_GET_REASON(error) - SSL_AD_REASON_OFFSET) != 0;
+}
+
 }  // namespace
 
 /// Wraps `work` for a queue. It is left out if the stream is closed by then.
@@ -87,6 +94,9 @@ void TlsStream::close() {
 }
 
 Error TlsStream::State::broken(std::string_view doing) const {
+  if (ssl() != nullptr && SSL_is_server(ssl()) != 1 && is_alert_about_certificate(ERR_peek_error()))
+    return {Errc::unauthenticated,
+            fmt::format("{} does not accept this client's certificate: {}", inner->peer(), openssl::take_error())};
   return {Errc::io_error, fmt::format("{} {} over TLS: {}", doing, inner->peer(), openssl::take_error())};
 }
 

@@ -48,7 +48,8 @@ void Dialler::on_connected(Result<StreamPtr> stream) {
   if (!stream) return try_next(stream.error());
   if (!origin_.tls) return finish(std::move(stream));
   deadline_.set(options_.timeout);
-  give_up_ = network_.secure(*origin_.tls, std::move(*stream), origin_.host,
+  give_up_ = network_.secure(*origin_.tls, std::move(*stream),
+                             origin_.server_name.empty() ? origin_.host : origin_.server_name,
                              attempt_.guard([this](Result<StreamPtr> secured) { finish(std::move(secured)); }));
 }
 

@@ -17,10 +17,12 @@
 
 namespace sluice::web {
 
+/// A Pool shares connections only between calls with equal origins.
 struct Origin {
   std::string host;  ///< a name or an address
   int port = 0;
   std::shared_ptr<const broker::TlsClient> tls = {};  ///< null: plaintext
+  std::string server_name = {};                       ///< the name that its certificate must have; empty: `host`
   friend auto operator<=>(const Origin&, const Origin&) = default;
 };
 
