@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "broker/core/registry/instance.h"
+#include "broker/core/registry/policy_row.h"
 #include "broker/core/registry/rollout.h"
 
 namespace sluice::broker {
@@ -26,6 +27,7 @@ struct RegistryStats {
   std::uint64_t became_suspect = 0, became_down = 0, forgotten = 0, taken_over = 0;
   bool holds = false;                      ///< as LeaseBook::holds()
   std::vector<SeenRollout> rollouts = {};  ///< up to kMostServices; those that have stood still longest come first
+  std::vector<MeshedService> meshed = {};  ///< up to kMostServices; those that their policy cuts off come first
 };
 
 }  // namespace sluice::broker

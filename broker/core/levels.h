@@ -23,7 +23,7 @@ inline constexpr std::uint32_t kLevelOfLiveSettings = 2;
 inline constexpr std::uint32_t kLevelOfLocks = 2;
 /// From this level on, topics may have schemas.
 inline constexpr std::uint32_t kLevelOfSchemas = 2;
-/// From this level on, `_discovery` may have the rows that Instance::needs_catalog() names, and large instances.
+/// From this level on, `_discovery` may have the rows that Instance::needs_catalog() names, large instances and policies.
 inline constexpr std::uint32_t kLevelOfCatalog = 2;
 /// From this level on, logs may be compacted, and may have transactions and conditional appends.
 inline constexpr std::uint32_t kLevelOfTransactions = 2;

@@ -10,8 +10,7 @@ namespace sluice::broker {
 namespace {
 
 /// Other machines may not know the name of the host that has registered. So they get its address.
-DnsTarget target_of(const Instance& instance) {
-  const InstanceEndpoint* const endpoint = instance.endpoint();
+DnsTarget target_of(const Instance& instance, const InstanceEndpoint* endpoint) {
   std::string_view host = instance.node;
   if (endpoint != nullptr && (instance.foreign_name || instance.external || !address_bytes(endpoint->host).empty()))
     host = endpoint->host;
@@ -47,14 +46,23 @@ ServiceTargets::ServiceTargets(const std::vector<Instance>& instances) {
 
 void ServiceTargets::add(const Instance& instance) {
   if (instance.state() != InstanceState::up) return;
-  DnsTarget target = target_of(instance);
+  std::vector<std::string> tags = {""};
+  for (const std::string& tag : instance.tags) tags.push_back(lower_cased(tag));
+  if (const InstanceEndpoint* const mesh = endpoint_to_call(instance.endpoints, true)) {
+    std::erase(tags, kMeshEndpointName);
+    add(target_of(instance, mesh), {std::string(kMeshEndpointName)});
+  }
+  add(target_of(instance, instance.endpoint()), tags);
+}
+
+void ServiceTargets::add(DnsTarget target, const std::vector<std::string>& tags) {
   if (target.address.empty() && !is_dns_name(target.name)) return;
-  const auto add_to = [&, place = static_cast<std::uint32_t>(targets_.size())](Tagged& tagged) {
+  const auto place = static_cast<std::uint32_t>(targets_.size());
+  for (const std::string& tag : tags) {
+    Tagged& tagged = by_tag_[tag];
     if (tagged.all.empty() || tagged.all.back() != place) tagged.all.push_back(place);
     tagged.has_address |= !target.address.empty();
-  };
-  add_to(by_tag_[""]);
-  for (const std::string& tag : instance.tags) add_to(by_tag_[lower_cased(tag)]);
+  }
   targets_.push_back(std::move(target));
 }
 

@@ -1,4 +1,5 @@
 // The instances of one service that are up, as DNS needs them. A query takes time only for the targets that it gets.
+// A target is an instance's first endpoint. The tag `mesh` selects the endpoints of that name.
 // Pure. Owner: Zone, which makes a new object when the service has changed.
 #pragma once
 
@@ -55,6 +56,7 @@ class ServiceTargets {
     std::map<DnsWish::Type, List> by_type;  ///< each is made for its first query
   };
   void add(const Instance& instance);
+  void add(DnsTarget target, const std::vector<std::string>& tags);
   List list_for(const Tagged& tagged, DnsWish wish) const;
 
   std::vector<DnsTarget> targets_;

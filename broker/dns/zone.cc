@@ -71,8 +71,8 @@ ServiceTargets& Zone::targets_of(const std::string& service, std::uint64_t revis
     kept_size_ -= 1 + old->second.targets.size();
     kept_.erase(old);
   }
-  // Beyond this size, most of the lists belong to instances that are gone.
-  if (kept_size_ > 2 * (registry_.instance_count() + registry_.services().size())) {
+  // Beyond this size, most of the lists belong to instances that are gone. An instance has up to two targets.
+  if (kept_size_ > 4 * (registry_.instance_count() + registry_.services().size())) {
     kept_.clear();
     kept_size_ = 0;
   }

@@ -57,6 +57,12 @@ void fill_route(const Row& row, native::pb::Row& into) {
   for (const SplitPart& one : rollout->before) fill_split_part(one, *told.add_before());
 }
 
+void fill_call_policy(const PolicyRow& policy, native::pb::CallPolicy& into) {
+  into.set_mesh(static_cast<std::uint32_t>(policy.mesh));
+  into.set_deadline_ms(policy.deadline_ms);
+  into.set_retry(policy.retry);
+}
+
 std::unique_ptr<ProtoMessage> rows_message(const RowPage& page) {
   auto message = message_for<native::pb::Rows>(page);
   for (std::size_t nth = 0; nth < page.rows.size(); ++nth) {
@@ -67,6 +73,7 @@ std::unique_ptr<ProtoMessage> rows_message(const RowPage& page) {
     into.set_value(without_check_headers(row.value));
     if (page.instances[nth]) fill_instance(*page.instances[nth], *into.mutable_instance());
     if (row.key.starts_with(kRouteKeys)) fill_route(row, into);
+    if (row.key.starts_with(kPolicyKeys)) fill_call_policy(decode_stored_policy(row.value), *into.mutable_policy());
   }
   return message;
 }

@@ -151,7 +151,7 @@ void NativeSession::greet(const native::Frame& frame) {
       native::kFeatureGroupChanges | native::kFeatureInspection | native::kFeatureStandings | native::kFeatureFillers |
       native::kFeatureConditions | native::kFeatureTransactions | native::kFeatureTransactionTools |
       native::kFeatureQueues | native::kFeatureIssuers | native::kFeatureProblems | native::kFeatureBalance |
-      native::kFeatureGroupWatch | native::kFeatureRollouts | native::kFeatureBacklog);
+      native::kFeatureGroupWatch | native::kFeatureRollouts | native::kFeaturePolicies | native::kFeatureBacklog);
   welcome.set_login_lifetime_ms(login_lifetime_ms());
   if (!caller_->login.is_anonymous()) welcome.set_principal(caller_->login.principal());
   welcome.set_idle_timeout_ms(

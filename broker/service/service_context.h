@@ -108,7 +108,7 @@ struct ServiceOptions {
   std::vector<NodeSetting> node_settings;  ///< for descriptions
   GroupOptions consumer_groups = {};
   std::string environment = "default";
-  std::size_t max_followed_prefixes = 100'000;  ///< of the node
+  std::size_t max_followed_prefixes = 150'000;  ///< of the node
   Policy initial_policy = {};                   ///< applies while `_auth` has no row `policy`
   std::shared_ptr<NodeAccess> access = {};      ///< of the node; null: the thread makes its own
   std::size_t max_producers = SIZE_MAX;         ///< of the node

@@ -23,6 +23,7 @@ inline Error too_old_for(std::uint64_t feature) {
   const std::string what = feature == native::kFeatureConfig     ? "configuration"
                            : feature == native::kFeatureAuth     ? "users"
                            : feature == native::kFeatureRollouts ? "rollouts"
+                           : feature == native::kFeaturePolicies ? "policies"
                                                                  : "instances";
   return make_error(ErrorCode::unsupported, "this broker is too old to keep " + what + "; upgrade the broker");
 }

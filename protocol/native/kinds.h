@@ -36,6 +36,7 @@ inline constexpr std::uint64_t kFeatureBalance = 262144;          ///< the node 
 inline constexpr std::uint64_t kFeatureGroupWatch = 524288;       ///< SUBSCRIBE takes `watches_groups`
 inline constexpr std::uint64_t kFeatureBacklog = 1048576;         ///< the node serves READ_BACKLOG
 inline constexpr std::uint64_t kFeatureRollouts = 2097152;        ///< a Route has its `rollout`
+inline constexpr std::uint64_t kFeaturePolicies = 8388608;        ///< `_discovery` takes rows `policy/SERVICE`
 
 enum class FrameKind : std::uint16_t {
   hello = 1,

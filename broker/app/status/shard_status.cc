@@ -78,7 +78,8 @@ NodeFacts ShardUnit::facts_behind(const NodeSnapshot& node, const NodeStatus& st
                .certificate_left = node.tls.certificate_left,
                .faults = certificates_ ? certificates_->faults() : CertificateFaults()};
   facts.services = {node.registry.unavailable, node.registry.unavailable_count, node.registry.holds,
-                    node.registry.refusing,    node.registry.refusing_count,    node.registry.rollouts};
+                    node.registry.refusing,    node.registry.refusing_count,    node.registry.rollouts,
+                    node.registry.meshed};
   facts.issuers = node.access.issuers;
   return facts;
 }

@@ -18,6 +18,6 @@ export function isRelated({ kind, subject }: Change, { cluster = false, topics =
   if (kind === "node" || kind === "default") return cluster;
   if (kind === "topic") return topics.includes(subject);
   if (kind === "queue") return subject === queue;
-  const service = kind === "setting" ? /^config\/([^,/]+)/.exec(subject)?.[1] : kind === "version" || kind === "route" ? subject : undefined;
+  const service = kind === "setting" ? /^config\/([^,/]+)/.exec(subject)?.[1] : kind === "version" || kind === "route" || kind === "service_policy" ? subject : undefined;
   return service !== undefined && (services.includes(service) || clients.some((name) => isNamedAfter(name, service)));
 }

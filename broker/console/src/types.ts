@@ -228,6 +228,12 @@ export interface ServiceSums {
   errors?: number;
 }
 
+/** A service has these two only if it uses them. */
+export interface ServiceMesh {
+  policy?: { mesh: "unset" | "on" | "off"; deadline_ms: number | null; retry: boolean };
+  mesh?: { tls: boolean; cut_off: boolean; outside: { id: string; node: string; state: string }[]; outside_total: number; callers?: string[]; callers_total?: number };
+}
+
 /** A list that all nodes contribute to. */
 export interface ClusterList<T> extends List<T> {
   missing: number[];
@@ -268,7 +274,7 @@ export interface Instance {
   changed_ms: number;
   tags: string[];
   meta: Record<string, string>;
-  endpoints: { host: string; port: number }[];
+  endpoints: { name: string; host: string; port: number }[];
   checks: { id: string; by: string; status: string; output: string }[];
   drain_reason: string | null;
 }

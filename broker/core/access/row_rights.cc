@@ -10,7 +10,7 @@
 namespace sluice::broker {
 namespace {
 
-/// The keys are `instance/SERVICE/...` and `route/SERVICE`. The rows of nodes concern all services.
+/// The keys are `instance/SERVICE/...`, `route/SERVICE` and `policy/SERVICE`. The rows of nodes concern all services.
 std::string_view service_in_key(std::string_view key) {
   if (key.starts_with(kNodeKeys)) return kEveryService;
   if (key.starts_with(kEventKeys)) return event_name(key);

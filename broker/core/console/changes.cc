@@ -108,6 +108,16 @@ Change route_change(const FeedRecord& record) {
   return change;
 }
 
+Change service_policy_change(const FeedRecord& record) {
+  Change change{"service_policy", std::string(record.key.substr(kPolicyKeys.size())), {}, {}};
+  if (!record.value) return change;
+  const PolicyRow policy = decode_stored_policy(*record.value);
+  change.after = fmt::format(
+      "mesh {1}{0}deadline {2}{0}retry {3}", kBetweenFacts, kMeshSwitchNames[static_cast<std::size_t>(policy.mesh)],
+      policy.deadline_ms == 0 ? "none" : fmt::format("{} ms", policy.deadline_ms), policy.retry ? "on" : "off");
+  return change;
+}
+
 std::string rule_text(const Rule& rule) {
   return fmt::format("{} {} to {} {} {}{}", rule.deny ? "deny" : "allow", rule.principal,
                      operation_name(rule.operation), resource_name(rule.resource), rule.name, rule.prefixed ? ">" : "");
@@ -202,8 +212,9 @@ std::string Change::text() const {
   if (kind == "version") return fmt::format("service {} has the new version {}", subject, after.value_or(""));
   if (kind == "secret") return fmt::format("{} a secret of {}", after ? "set" : "removed", subject);
   const std::string what =
-      subject.empty()
-          ? std::string(kind)
+      subject.empty() ? std::string(kind)
+      : kind == "service_policy"
+          ? "policy of " + subject
           : fmt::format(
                 "{} {}{}", kind,
                 kind == "role" || kind == "limit" || kind == "route" || kind == "keys" || kind == "link" ? "of " : "",
@@ -225,6 +236,8 @@ std::optional<Change> ChangeReader::take(const FeedRecord& record) {
     change = Change{"setting", std::string(record.key), {}, value};
   else if (table_ == kDiscoveryTable && record.key.starts_with(kRouteKeys))
     change = route_change(record);
+  else if (table_ == kDiscoveryTable && record.key.starts_with(kPolicyKeys))
+    change = service_policy_change(record);
   if (change && !compare(record, *change)) return std::nullopt;
   if (table_ == kDiscoveryTable && !change) change = new_version(record);
   if (!change) return std::nullopt;

@@ -212,6 +212,24 @@ struct Finder {
     return names;
   }
 
+  void meshed_service(const MeshedService& service) {
+    const auto& [name, mesh, census] = service;
+    if (census.is_cut_off(mesh))
+      add(Severity::warning, "policy_without_instances",
+          fmt::format("agents and gateways can't call '{}': its mesh is {}", name,
+                      mesh == MeshSwitch::on ? "on, and no instance that is up has a `mesh` endpoint"
+                                             : "off, and the instances that are up take only TLS"),
+          mesh == MeshSwitch::on ? fmt::format("start its instances with `sluice service run {} --mesh`", name)
+                                 : fmt::format("run `sluice service policy {} --mesh on`", name),
+          name);
+    else if (mesh != MeshSwitch::off && census.up_outside != 0)
+      add(Severity::notice, "instances_outside_mesh",
+          fmt::format("'{}' has {} outside the mesh, {}", name,
+                      phrase::count(static_cast<std::size_t>(census.up_outside), "instance"),
+                      mesh == MeshSwitch::on ? "which agents and gateways don't call" : "so it is called in plaintext"),
+          "`sluice mesh status` names each one; start it with `sluice service run --mesh`", name);
+  }
+
   void services() {
     const NodeFacts::Services& registry = node.services;
     for (const std::string& name : registry.unavailable)
@@ -233,6 +251,7 @@ struct Finder {
             fmt::format("run the same command again to continue, or go back with `sluice rollout {} {} --abort`",
                         rollout.service, rollout.version),
             rollout.service);
+    for (const MeshedService& service : registry.meshed) meshed_service(service);
     if (registry.unavailable_count > registry.unavailable.size() || registry.refusing_count > registry.refusing.size())
       found.push_back(more_services());
     if (registry.are_silent)

@@ -11,6 +11,7 @@
 #include "broker/core/console/certificate_faults.h"
 #include "broker/core/console/issuer_state.h"
 #include "broker/core/console/problem.h"
+#include "broker/core/registry/policy_row.h"
 #include "broker/core/registry/rollout.h"
 #include "protocol/base/clock.h"
 #include "storage/io/disk.h"
@@ -46,6 +47,7 @@ struct NodeFacts {
     std::vector<std::string> refusing = {};  ///< the first ones with an instance that refuses a setting
     std::size_t refusing_count = 0;
     std::vector<SeenRollout> rollouts = {};
+    std::vector<MeshedService> meshed = {};
   };
 
   Nanos uptime{0};

@@ -37,6 +37,8 @@ constexpr std::array kKnownProblems = {
     KnownProblem{"zones_alike", "nodes", false, true},
     KnownProblem{"zones_unequal", "nodes", false, true},
     KnownProblem{"service_without_instances", "services", true, true},
+    KnownProblem{"policy_without_instances", "services", true, true},
+    KnownProblem{"instances_outside_mesh", "services", false, true},
     KnownProblem{"rollout_abandoned", "services", false, true},
     KnownProblem{"more_services", "services", false, true},
     KnownProblem{"instances_silent", "services", false, true},

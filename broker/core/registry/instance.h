@@ -2,6 +2,7 @@
 //
 //   instance/SERVICE/NODE/ID   an Instance as JSON (instance_json.h). SERVICE is in lower case
 //   route/SERVICE              a Split as JSON
+//   policy/SERVICE             a PolicyRow as JSON
 //   node/NODE                  the address, checks and maintenance of a node, as an Instance of kEveryService
 //   event/NUMBER               one of the latest events of Consul's API (events.h)
 //
@@ -22,7 +23,8 @@
 
 namespace sluice::broker {
 
-inline constexpr std::string_view kInstanceKeys = "instance/", kRouteKeys = "route/", kNodeKeys = "node/";
+inline constexpr std::string_view kInstanceKeys = "instance/", kRouteKeys = "route/", kNodeKeys = "node/",
+                                  kPolicyKeys = "policy/";
 /// A node's row affects all services of its host. Only a rule for all services matches this name.
 inline constexpr std::string_view kEveryService = ">";
 

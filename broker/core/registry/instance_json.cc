@@ -65,6 +65,15 @@ struct RowFields {
   }
 };
 
+std::optional<PolicyRow> policy_in_row(RowJson& row) {
+  RowFields read;
+  PolicyRow policy;
+  if (row.contains("mesh")) read.choice(row, "mesh", kMeshSwitchNames, policy.mesh);
+  read.number(row, "deadline_ms", policy.deadline_ms, 0, kLongestCallDeadlineMs);
+  read.flag(row, "retry", policy.retry);
+  return read.sound ? std::optional(policy) : std::nullopt;
+}
+
 Split decode_parts(RowFields& read, RowJson& json, const char* name) {
   Split split;
   read.each(json, name, [&](RowJson& one) {
@@ -258,6 +267,21 @@ Result<std::optional<RolloutRow>> decode_rollout(std::string_view json) {
   if (!read.sound || !check_one_version(rollout.version) || (!rollout.before.empty() && !check_split(rollout.before)))
     return fail(Errc::invalid_argument, R"(the rollout of a route is JSON such as {"version":"1.5.0","percent":25})");
   return rollout;
+}
+
+Result<PolicyRow> decode_new_policy(std::string_view json) {
+  constexpr std::size_t kMostPolicyBytes = 256;
+  RowJson row = json.size() > kMostPolicyBytes ? RowJson() : parse_row(json);
+  const std::optional<PolicyRow> policy = policy_in_row(row);
+  if (policy && row.size() == row.count("mesh") + row.count("deadline_ms") + row.count("retry")) return *policy;
+  return fail(
+      Errc::invalid_argument,
+      R"(a policy is JSON such as {"mesh":"on","deadline_ms":2000,"retry":true}, with a deadline of up to 24 h)");
+}
+
+PolicyRow decode_stored_policy(std::string_view json) {
+  RowJson row = parse_row(json);
+  return policy_in_row(row).value_or(PolicyRow{MeshSwitch::on});
 }
 
 }  // namespace sluice::broker

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "broker/core/registry/instance.h"
+#include "broker/core/registry/policy_row.h"
 #include "broker/core/registry/rollout.h"
 #include "protocol/base/route_choice.h"
 
@@ -22,5 +23,10 @@ std::string with_state_of(std::string_view json, const Instance& instance);
 Result<Split> decode_split(std::string_view json);
 /// Reads the same row. nullopt: no rollout is under way. Errors: invalid_argument.
 Result<std::optional<RolloutRow>> decode_rollout(std::string_view json);
+
+/// Reads a client's write, and refuses members that this build does not know. Errors: invalid_argument.
+Result<PolicyRow> decode_new_policy(std::string_view json);
+/// Reads a stored row. One that can't be read counts as `on`.
+PolicyRow decode_stored_policy(std::string_view json);
 
 }  // namespace sluice::broker

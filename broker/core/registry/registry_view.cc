@@ -44,6 +44,7 @@ void RegistryView::take(const TableChanges& changes, const Changed& changed) {
   for (const RowPtr& row : changes.rows) {
     const Row* const old = table_.find(row->key);
     if (row->key.starts_with(kRouteKeys)) routes_ = routes_ + (row->removed ? 0 : 1) - (old == nullptr ? 0 : 1);
+    if (row->key.starts_with(kPolicyKeys)) take_policy(*row);
     if (!has_instance_form(*row)) continue;
     const InstancePtr before = old == nullptr ? nullptr : instance(*old);
     std::optional<Instance> after;
@@ -90,6 +91,7 @@ bool RegistryView::add(const Row& row, const Instance& instance) {
   }
   ++service.by_state[static_cast<std::size_t>(instance.state())];
   if (refuses_a_setting(instance)) ++service.refusing;
+  service.census.count(instance.endpoints, instance.state() == InstanceState::up);
   for (const std::string& tag : instance.tags) is_new |= service.tags[tag]++ == 0;
   return is_new;
 }
@@ -107,6 +109,7 @@ bool RegistryView::remove(const Row& row, const Instance& instance) {
   ServiceSummary& service = found->second;
   --service.by_state[static_cast<std::size_t>(instance.state())];
   if (refuses_a_setting(instance)) --service.refusing;
+  service.census.count(instance.endpoints, instance.state() == InstanceState::up, -1);
   bool is_gone = false;
   for (const std::string& tag : instance.tags)
     if (--service.tags[tag] == 0) is_gone = service.tags.erase(tag) != 0;
@@ -114,6 +117,19 @@ bool RegistryView::remove(const Row& row, const Instance& instance) {
   count_endings(service.name, -1);
   services_.erase(found);
   return true;
+}
+
+void RegistryView::take_policy(const Row& row) {
+  const std::string service = row.key.substr(kPolicyKeys.size());
+  if (row.removed)
+    policies_.erase(service);
+  else
+    policies_[service] = decode_stored_policy(row.value);
+}
+
+PolicyRow RegistryView::policy(std::string_view service) const {
+  const auto found = policies_.find(service);
+  return found == policies_.end() ? PolicyRow() : found->second;
 }
 
 void RegistryView::count_endings(std::string_view service, int change) {

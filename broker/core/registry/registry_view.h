@@ -12,6 +12,7 @@
 #include <unordered_map>
 
 #include "broker/core/registry/instance.h"
+#include "broker/core/registry/policy_row.h"
 #include "broker/core/table_view.h"
 
 namespace sluice::broker {
@@ -23,6 +24,7 @@ struct ServiceSummary {
   std::map<std::string, std::uint32_t> tags = {};  ///< the number of instances that have each
   std::uint64_t revision = 0;                      ///< of the last change of an instance
   std::uint32_t refusing = 0;                      ///< the instances that refuse a setting, and are not down
+  MeshCensus census = {};
 };
 
 class RegistryView {
@@ -43,6 +45,9 @@ class RegistryView {
   std::uint64_t names_revision() const { return names_revision_; }
   std::size_t instance_count() const { return by_node_.size(); }
   std::size_t route_count() const { return routes_; }
+  std::size_t policy_count() const { return policies_.size(); }
+  /// Takes the name in lower case. A service without a row has the defaults.
+  PolicyRow policy(std::string_view service) const;
   std::size_t check_count(CheckKind kind) const { return checks_[static_cast<std::size_t>(kind)]; }
 
   /// Whether the name of a service ends with a dot and these words, which are in lower case.
@@ -85,6 +90,7 @@ class RegistryView {
   /// These two return whether a name or a tag has come or gone.
   bool add(const Row& row, const Instance& instance);
   bool remove(const Row& row, const Instance& instance);
+  void take_policy(const Row& row);
   void count_endings(std::string_view service, int change);
 
   const TableView& table_;
@@ -93,6 +99,7 @@ class RegistryView {
   /// Has the bytes of an address, and a key. It is made at its first use.
   mutable std::optional<std::set<std::pair<std::string, std::string_view>>> by_address_;
   Services services_;
+  std::map<std::string, PolicyRow, std::less<>> policies_;  ///< by service
   std::set<const Row*, ByNode> by_node_;
   std::multimap<std::string, const Row*, std::less<>> named_checks_;  ///< by check and node; not the usual ids
   mutable std::optional<std::set<std::pair<std::string_view, std::string_view>>>

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "broker/api/registry_api.h"
+#include "broker/core/access/mesh_callers.h"
 #include "broker/core/console/phrases.h"
 #include "broker/core/registry/instance_json.h"
 #include "broker/core/request_figures.h"
@@ -74,6 +75,39 @@ JsonText instance_json(const ApiCall& call, const Row& row, const Instance& inst
                            {"endpoints", JsonText::list(instance.endpoints, endpoint_json)},
                            {"checks", checks},
                            {"drain_reason", instance.drain}});
+}
+
+/// Adds `policy` and `mesh` to a service that has them.
+void add_policy_and_mesh(ApiCall& call, const std::string& name, JsonText& json) {
+  constexpr std::size_t kMostNamed = 100;
+  const RegistryView& registry = call.views.registry(call.caller);
+  const PolicyRow policy = registry.policy(name);
+  if (policy.mesh != MeshSwitch::unset || policy.deadline_ms != 0 || policy.retry)
+    json.add("policy",
+             JsonText::object({{"mesh", kMeshSwitchNames[static_cast<std::size_t>(policy.mesh)]},
+                               {"deadline_ms", policy.deadline_ms == 0 ? JsonText() : JsonText(policy.deadline_ms)},
+                               {"retry", policy.retry}}));
+  const ServiceSummary* const service = registry.service(name);
+  const MeshCensus census = service == nullptr ? MeshCensus() : service->census;
+  if (!census.concerns_mesh(policy.mesh)) return;
+  JsonText outside = JsonText::list();
+  std::size_t named = 0;
+  registry.for_each(instance_keys(name), [&](const Row&, const Instance& one) {
+    if (is_outside_mesh(one.endpoints) && ++named <= kMostNamed)
+      outside.add(JsonText::object({{"id", one.id}, {"node", one.node}, {"state", name_of(one.state())}}));
+  });
+  JsonText mesh = JsonText::object({{"tls", census.tls(policy.mesh)},
+                                    {"cut_off", census.is_cut_off(policy.mesh)},
+                                    {"outside", outside},
+                                    {"outside_total", census.outside}});
+  if (call.rights().allows({Resource::service, Operation::serve}, name) ||
+      call.rights().allows({Resource::cluster, Operation::describe}, kClusterName)) {
+    std::vector<std::string> callers = mesh_callers(call.broker.access().view(), name);
+    mesh.add("callers_total", callers.size());
+    callers.resize(std::min(callers.size(), kMostNamed));
+    mesh.add("callers", JsonText::list(callers));
+  }
+  json.add("mesh", mesh);
 }
 
 const ServiceSummary* service_for(ApiCall& call, Operation operation, const std::string& name) {
@@ -168,7 +202,9 @@ void get_service(const ApiCallPtr& call) {
     call->views.registry(call->caller).for_each(instance_keys(name), [&](const Row& row, const Instance& instance) {
       if (page.finds(row.key) && page.has(total++)) instances.add(instance_json(*call, row, instance));
     });
-    call->reply(service_json(*call, name, sums).add({{"instances", instances}, {"total", total}}));
+    JsonText json = service_json(*call, name, sums);
+    add_policy_and_mesh(*call, lower_cased(name), json);
+    call->reply(json.add({{"instances", instances}, {"total", total}}));
   });
 }
 

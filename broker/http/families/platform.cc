@@ -42,6 +42,24 @@ MetricFamily rollout_share(const FamilySource& source) {
     add_sample(family, {{"service", rollout.service}, {"version", rollout.version}}, rollout.percent / 100.0);
   return family;
 }
+MetricFamily mesh_instances(const FamilySource& source) {
+  MetricFamily family{"sluice_mesh_instances",
+                      "Instances that are up, inside and outside the mesh, of 1,000 services that use it.",
+                      kGauge,
+                      {}};
+  for (const MeshedService& service : source.node.registry.meshed) {
+    add_sample(family, {{"service", service.name}, {"place", "inside"}}, service.census.up_inside);
+    add_sample(family, {{"service", service.name}, {"place", "outside"}}, service.census.up_outside);
+  }
+  return family;
+}
+MetricFamily mesh_encrypted(const FamilySource& source) {
+  MetricFamily family{
+      "sluice_mesh_encrypted", "1 if agents and gateways call the service with TLS, and 0 for plaintext.", kGauge, {}};
+  for (const MeshedService& service : source.node.registry.meshed)
+    add_sample(family, {{"service", service.name}}, service.census.tls(service.mesh) ? 1 : 0);
+  return family;
+}
 MetricFamily service_leases(const FamilySource& source) {
   MetricFamily family{"sluice_service_leases", "Checks of instances.", kGauge, {}};
   for (std::size_t nth = 0; nth < kCheckKindNames.size(); ++nth)
@@ -69,7 +87,7 @@ MetricFamily dns_queries(const FamilySource& source) {
 
 void list_platform_families(Families& all) {
   all.insert(all.end(), {http_requests, http_times, http_connections, http_evictions, service_instances, service_leases,
-                         service_expiries, rollout_share, dns_queries});
+                         service_expiries, rollout_share, mesh_instances, mesh_encrypted, dns_queries});
 }
 
 }  // namespace sluice::broker::metrics

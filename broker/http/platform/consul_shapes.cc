@@ -29,9 +29,12 @@ std::string meta_json(const Instance& instance) {
   return "{" + json + "}";
 }
 
+/// The endpoint `mesh` is a tagged address, too.
 std::string tagged_json(const Instance& instance) {
+  std::vector<InstanceEndpoint> addresses = instance.tagged_addresses;
+  if (const InstanceEndpoint* const mesh = instance.endpoint(kMeshEndpointName)) addresses.push_back(*mesh);
   std::string json;
-  for (const InstanceEndpoint& one : instance.tagged_addresses)
+  for (const InstanceEndpoint& one : addresses)
     json +=
         fmt::format("{}{}:{}", json.empty() ? "" : ",", json_string(one.name),
                     instance.is_node() ? json_string(one.host)
@@ -40,7 +43,8 @@ std::string tagged_json(const Instance& instance) {
 }
 
 std::string tagged_member(std::string_view name, const Instance& instance) {
-  return instance.tagged_addresses.empty() ? "" : fmt::format(R"("{}":{},)", name, tagged_json(instance));
+  const std::string json = tagged_json(instance);
+  return json == "{}" ? "" : fmt::format(R"("{}":{},)", name, json);
 }
 
 std::string weights_json(const Instance& instance) {

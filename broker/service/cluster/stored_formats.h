@@ -16,6 +16,7 @@ struct StoredFormats {
 };
 /// Compacted logs, fillers, markers and conditional appends.
 inline constexpr StoredFormats kTransactionFormats{StoredKind::transactions, kLevelOfTransactions};
+inline constexpr StoredFormats kPolicyFormats{StoredKind::catalog, kLevelOfCatalog};
 /// Repaired segments have generations, fillers and markers, too.
 inline constexpr StoredFormats kRepairFormats{StoredKind::transactions, kLevelOfRepairs};
 inline constexpr StoredFormats kQueueFormats{StoredKind::queues, kLevelOfQueues};

@@ -465,6 +465,8 @@ RegistryStats RegistryService::stats() const {
   for (const auto& [lower, service] : view_.services()) {
     if (stats.services.size() < RegistryStats::kMostServices)
       stats.services.push_back({service.name, service.by_state});
+    if (const MeshSwitch mesh = view_.policy(lower).mesh; service.census.concerns_mesh(mesh))
+      stats.meshed.push_back({lower, mesh, service.census});
     if (service.refusing != 0 && ++stats.refusing_count <= RegistryStats::kMostServices)
       stats.refusing.push_back(service.name);
     if (service.by_state[static_cast<std::size_t>(InstanceState::up)] != 0) continue;
@@ -476,6 +478,8 @@ RegistryStats RegistryService::stats() const {
     stats.rollouts.push_back({service, written.version, written.percent, now() - written.at});
   std::ranges::sort(stats.rollouts, std::greater(), &SeenRollout::still_for);
   stats.rollouts.resize(std::min(stats.rollouts.size(), RegistryStats::kMostServices));
+  std::ranges::partition(stats.meshed, [](const MeshedService& one) { return one.census.is_cut_off(one.mesh); });
+  stats.meshed.resize(std::min(stats.meshed.size(), RegistryStats::kMostServices));
   return stats;
 }
 

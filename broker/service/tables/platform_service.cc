@@ -20,6 +20,11 @@ bool stores_issuer(const WriteTableCommand& command) {
       command.writes, [](const TableWrite& one) { return one.value && one.key.starts_with(auth_key::kIssuers); });
 }
 
+bool names_policy(const WriteTableCommand& command) {
+  return command.table == kDiscoveryTable &&
+         std::ranges::any_of(command.writes, [](const TableWrite& one) { return one.key.starts_with(kPolicyKeys); });
+}
+
 }  // namespace
 
 // ---- Other nodes ----
@@ -48,15 +53,35 @@ void PlatformService::write(const Caller& caller, WriteRowsRequest request, Writ
   auto command = command_of(caller, std::move(request));
   if (!command) return done(fail(command.error()));
   if (auto room = check_route_count(*command); !room) return done(fail(room.error()));
-  if (command->table != kAuthTable && !validate_only) return submit(std::move(*command), std::move(done));
+  if (command->table != kAuthTable && !validate_only && !names_policy(*command))
+    return submit(std::move(*command), std::move(done));
   // These writes are judged by the view.
   catch_up(
       [this, write = Write{std::move(*command), std::move(done), validate_only}](const Result<void>& newest) mutable {
         if (!newest) return write.done(fail(newest.error()));
+        if (names_policy(write.command)) return write_policies(std::move(write));
         if (write.command.table != kAuthTable) return write.done(validate(write.command));
         waiting_auth_.push_back(std::move(write));
         send_auth_writes();
       });
+}
+
+void PlatformService::write_policies(Write write) {
+  constexpr std::string_view kWhat = "policies of services";
+  const Result<std::uint64_t> revision = validate(write.command);
+  if (!revision) return write.done(revision);
+  Result<void> sound = keep_mesh_on(write.command, registry_.table());
+  if (sound) sound = check_formats(context_, kPolicyFormats, Errc::unsupported, kWhat);
+  if (!sound) return write.done(fail(sound.error()));
+  if (write.validate_only) return write.done(revision);
+  const bool only_removes =
+      std::ranges::none_of(write.command.writes, [](const TableWrite& one) { return one.value.has_value(); });
+  if (only_removes || has_formats(context_, kPolicyFormats))
+    return submit(std::move(write.command), std::move(write.done));
+  allow_formats(context_, kPolicyFormats, Errc::unsupported, kWhat,
+                [this, write = std::move(write)](const Result<void>& allowed) mutable {
+                  allowed ? submit(std::move(write.command), std::move(write.done)) : write.done(fail(allowed.error()));
+                });
 }
 
 void PlatformService::send_auth_writes() {
@@ -103,8 +128,9 @@ Result<void> PlatformService::check_route_count(const WriteTableCommand& command
   const auto added = static_cast<std::size_t>(std::ranges::count_if(command.writes, [this](const TableWrite& write) {
     return write.value && registry_.table().find(write.key) == nullptr;
   }));
-  if (added == 0 || registry_.route_count() + added <= kMostRoutes) return {};
-  return fail(Errc::limit_reached, fmt::format("{} services may have a route: clear some first", kMostRoutes));
+  if (added == 0 || registry_.route_count() + registry_.policy_count() + added <= kMostRoutes) return {};
+  return fail(Errc::limit_reached,
+              fmt::format("services may have {} routes and policies in all: clear some first", kMostRoutes));
 }
 
 Result<std::uint64_t> PlatformService::validate(const WriteTableCommand& command) const {

@@ -93,6 +93,7 @@ class PlatformService final : public TableViews {
   Result<void> check_route_count(const WriteTableCommand& command) const;
   Result<std::uint64_t> validate(const WriteTableCommand& command) const;
   void ask_for_newest();
+  void write_policies(Write write);
   void send_writes();
   void send_auth_writes();
   void submit_auth(WriteTableCommand command, Written done);

@@ -7,6 +7,7 @@
 
 #include "broker/core/registry/instance_json.h"
 #include "protocol/base/utf8.h"
+#include "protocol/base/words.h"
 
 namespace sluice::broker {
 namespace {
@@ -21,12 +22,15 @@ Result<void> check_table(std::string_view table) {
 }
 
 /// Instances change only through their registration.
-Result<void> check_route(const RowChange& row) {
-  const std::string_view service = std::string_view(row.key).substr(std::min(kRouteKeys.size(), row.key.size()));
-  if (row.key != route_key(service))
+Result<void> check_route_or_policy(const RowChange& row) {
+  const bool is_policy = row.key.starts_with(kPolicyKeys);
+  if ((!is_policy && !row.key.starts_with(kRouteKeys)) || row.key != lower_cased(row.key))
     return fail(Errc::invalid_argument,
-                fmt::format("clients write only the keys route/SERVICE of {}, in lower case", kDiscoveryTable));
+                fmt::format("clients write only the keys route/SERVICE and policy/SERVICE of {}, in lower case",
+                            kDiscoveryTable));
+  const std::string_view service = std::string_view(row.key).substr(row.key.find('/') + 1);
   if (auto legal = check_service_name(service); !legal || !row.value) return legal;
+  if (is_policy) return decode_new_policy(*row.value).map([](const PolicyRow&) {});
   if (auto rollout = decode_rollout(*row.value); !rollout) return fail(rollout.error());
   return decode_split(*row.value).map([](const Split&) {});
 }
@@ -69,7 +73,7 @@ Result<WriteTableCommand> command_of(const Caller& caller, WriteRowsRequest requ
   for (const RowChange& row : request.rows) {
     if (auto sound = check_row(row); !sound) return fail(sound.error());
     if (request.table == kDiscoveryTable)
-      if (auto sound = check_route(row); !sound) return fail(sound.error());
+      if (auto sound = check_route_or_policy(row); !sound) return fail(sound.error());
     if (!keys.insert(row.key).second)
       return fail(Errc::invalid_argument, fmt::format("the write names '{}' twice", row.key));
   }
@@ -90,6 +94,21 @@ Result<WriteTableCommand> command_of(const Caller& caller, WriteRowsRequest requ
     command.writes.push_back(std::move(write));
   }
   return command;
+}
+
+Result<void> keep_mesh_on(WriteTableCommand& command, const TableView& discovery) {
+  for (TableWrite& write : command.writes) {
+    if (!write.key.starts_with(kPolicyKeys)) continue;
+    if (write.value && decode_stored_policy(*write.value).mesh != MeshSwitch::unset) continue;
+    const Row* const stored = discovery.find(write.key);
+    if (stored != nullptr && decode_stored_policy(stored->value).mesh == MeshSwitch::on)
+      return fail(Errc::invalid_argument,
+                  fmt::format("the mesh is on for '{0}', and only `off` ends its encryption: keep `on`, or first run "
+                              "`sluice service policy {0} --mesh off`",
+                              write.key.substr(kPolicyKeys.size())));
+    write.expected_revision = stored == nullptr ? 0 : stored->revision;
+  }
+  return {};
 }
 
 Result<void> check_read(const ReadRowsRequest& request) {

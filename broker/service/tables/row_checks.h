@@ -3,6 +3,7 @@
 
 #include "broker/api/table_api.h"
 #include "broker/core/commands.h"
+#include "broker/core/table_view.h"
 
 namespace sluice::broker {
 
@@ -12,6 +13,9 @@ Result<void> check_row(const RowChange& row);
 RowAttributes attributes_of(const Caller& caller);
 /// The rows get the attributes of the caller. Errors: not_found, invalid_argument, too_large.
 Result<WriteTableCommand> command_of(const Caller& caller, WriteRowsRequest request);
+/// Refuses to unset a policy's `on`. Other writes that leave `mesh` unset get the view's revision as their condition,
+/// because an `on` may be under way. Their own conditions must hold in the view. Errors: invalid_argument.
+Result<void> keep_mesh_on(WriteTableCommand& command, const TableView& discovery);
 /// Errors: not_found, invalid_argument.
 Result<void> check_read(const ReadRowsRequest& request);
 

@@ -1,12 +1,14 @@
-// Admin, the instances and routes of services. See sluice/admin.h.
+// Admin, the instances, routes and policies of services. See sluice/admin.h.
 #include <fmt/core.h>
 
 #include "client/core/no_handle.h"
 #include "client/core/platform/admin.h"
 #include "client/core/platform/discovery.h"
 #include "protocol/base/label.h"
+#include "protocol/base/mesh_choice.h"
 #include "protocol/base/route_choice.h"
 #include "protocol/base/utf8.h"
+#include "protocol/base/words.h"
 
 namespace sluice {
 namespace {
@@ -23,8 +25,13 @@ Catalog catalog_of(const ChangedRows& rows, const std::string& service) {
   Catalog catalog{rows.revision};
   for (const auto& [key, told] : rows.by_key) {
     if (told.row().has_instance()) catalog.instances.push_back(instance_of(told.row()));
-    if (!told.row().has_route() || (!service.empty() && key != route_key_of(service))) continue;
     const std::string name = key.substr(key.find('/') + 1);
+    if (told.row().removed() || (!service.empty() && !same_word(name, service))) continue;
+    if (key.starts_with(policy_key_of(""))) {
+      catalog.policies[name] = service_policy_of(told.row());
+      catalog.policy_revisions[name] = told.row().revision();
+    }
+    if (!told.row().has_route()) continue;
     catalog.routes[name] = route_parts_of(told.row().route().split());
     catalog.route_revisions[name] = told.row().revision();
     if (!told.row().route().has_rollout()) continue;
@@ -78,23 +85,52 @@ Result<std::string> route_json(std::vector<RoutePart> parts, const std::optional
   return R"({"split":)" + *split + *state + "}";
 }
 
+/// An empty text removes the row.
+Result<std::string> service_policy_json(const ServicePolicy& policy) {
+  const auto mesh = static_cast<std::size_t>(policy.mesh);
+  if (mesh >= kMeshSwitchNames.size())
+    return make_error(ErrorCode::invalid_argument, "the mesh of a policy is unset, on or off");
+  if (policy.deadline < Millis(0) || policy.deadline > Millis(kLongestCallDeadlineMs))
+    return make_error(ErrorCode::invalid_argument, "the deadline of a policy is 1 ms to 24 hours, or 0 for none");
+  if (policy == ServicePolicy()) return std::string();
+  return fmt::format(R"({{"mesh":"{}","deadline_ms":{},"retry":{}}})", kMeshSwitchNames[mesh], policy.deadline.count(),
+                     policy.retry);
+}
+
+/// A write of a route or of a policy.
+struct ServiceRowWrite {
+  std::string key;
+  Result<std::string> json;
+  std::optional<std::uint64_t> expected_revision;
+  std::string comment;
+  std::uint64_t feature = 0;
+  bool validate_only = false;
+};
+
+ServiceRowWrite route_row_write(const std::string& service, const RouteWrite& write) {
+  return {route_key_of(service), route_json(write.split, write.rollout), write.expected_revision, write.comment,
+          write.rollout ? native::kFeatureRollouts : native::kFeatureDiscovery};
+}
+
+Result<std::uint64_t> revision_itself(std::uint64_t revision) { return revision; }
+
 /// `convert` makes the revision a T.
 template <class T, class Convert>
-Pending<T> send_route(const Admin::Impl& admin, const std::string& service, const RouteWrite& write,
-                      std::chrono::milliseconds timeout, Convert convert) {
+Pending<T> send_service_row(const Admin::Impl& admin, const std::string& service, const ServiceRowWrite& write,
+                            std::chrono::milliseconds timeout, Convert convert) {
   if (const auto legal = check_service_labels(service); !legal) return admin.core->refuse<T>(to_public(legal.error()));
-  const Result<std::string> json = route_json(write.split, write.rollout);
+  const Result<std::string>& json = write.json;
   if (!json) return admin.core->refuse<T>(json.error());
   auto question = std::make_shared<native::pb::WriteRows>();
   question->set_table(kTableOfDiscovery);
+  question->set_validate_only(write.validate_only);
   question->set_comment(is_utf8(write.comment) ? write.comment : to_utf8(write.comment));
   native::pb::WriteRows::Part& part = *question->add_parts();
-  part.set_key(route_key_of(service));
+  part.set_key(write.key);
   if (!json->empty()) part.set_value_bytes(static_cast<std::uint32_t>(json->size()));
   if (write.expected_revision) part.set_expected_revision(*write.expected_revision);
   auto pending = admin.core->pending<T>();
-  admin.write_rows(question, SharedBytes::copy_of(as_bytes(*json)),
-                   write.rollout ? native::kFeatureRollouts : native::kFeatureDiscovery, timeout,
+  admin.write_rows(question, SharedBytes::copy_of(as_bytes(*json)), write.feature, timeout,
                    [convert, done = pending.finisher()](const Result<std::uint64_t>& revision) {
                      done(revision ? convert(*revision) : Result<T>(revision.error()));
                    });
@@ -143,14 +179,24 @@ Pending<void> Admin::remove_instance(std::string key, Timeout timeout) const {
 Pending<void> Admin::set_route(const std::string& service, const std::vector<RoutePart>& split, std::string comment,
                                Timeout timeout) const {
   if (!impl_) return kNoDiscoveryAdmin;
-  return send_route<void>(*impl_, service, {.split = split, .comment = std::move(comment)}, timeout,
-                          [](std::uint64_t) { return Result<void>(); });
+  return send_service_row<void>(*impl_, service,
+                                route_row_write(service, {.split = split, .comment = std::move(comment)}), timeout,
+                                [](std::uint64_t) { return Result<void>(); });
 }
 
 Pending<std::uint64_t> Admin::write_route(const std::string& service, const RouteWrite& write, Timeout timeout) const {
   if (!impl_) return kNoDiscoveryAdmin;
-  return send_route<std::uint64_t>(*impl_, service, write, timeout,
-                                   [](std::uint64_t revision) { return Result<std::uint64_t>(revision); });
+  return send_service_row<std::uint64_t>(*impl_, service, route_row_write(service, write), timeout, revision_itself);
+}
+
+Pending<std::uint64_t> Admin::write_policy(const std::string& service, const PolicyWrite& write,
+                                           Timeout timeout) const {
+  if (!impl_) return kNoDiscoveryAdmin;
+  return send_service_row<std::uint64_t>(
+      *impl_, service,
+      {policy_key_of(service), service_policy_json(write.policy), write.expected_revision, write.comment,
+       native::kFeaturePolicies, write.validate_only},
+      timeout, revision_itself);
 }
 
 Pending<std::vector<SubjectServer>> Admin::servers(std::string service, Timeout timeout) const {

@@ -14,10 +14,18 @@ constexpr std::size_t kMostCandidateLists = 64;
 
 }  // namespace
 
+void Balancer::count(const Instance& instance, int change) {
+  census_.count(instance.endpoints, instance.state == InstanceState::up, change);
+}
+
 std::optional<Instance> Balancer::put(Instance instance) {
   candidates_.clear();
   MemberPtr& member = members_[instance.key];
-  if (member) return std::exchange(member->instance, std::move(instance));
+  count(instance, 1);
+  if (member) {
+    count(member->instance, -1);
+    return std::exchange(member->instance, std::move(instance));
+  }
   member = std::make_shared<Member>(Member{std::move(instance)});
   return std::nullopt;
 }
@@ -25,7 +33,9 @@ std::optional<Instance> Balancer::put(Instance instance) {
 std::optional<Instance> Balancer::remove(const std::string& key) {
   candidates_.clear();
   const auto node = members_.extract(key);
-  return node.empty() ? std::nullopt : std::optional(node.mapped()->instance);
+  if (node.empty()) return std::nullopt;
+  count(node.mapped()->instance, -1);
+  return node.mapped()->instance;
 }
 
 void Balancer::set_split(Split split) {
@@ -33,15 +43,31 @@ void Balancer::set_split(Split split) {
   split_ = check_split(split) ? std::move(split) : Split();
 }
 
-const Endpoint* Balancer::endpoint_of(const Instance& instance, const std::string& name) {
+void Balancer::set_policy(const ServicePolicy& policy) {
+  candidates_.clear();
+  policy_ = policy;
+}
+
+bool Balancer::needs_tls(const PickOptions& options) const {
+  return options.mesh && (options.endpoint == kMeshEndpoint || census_.tls(static_cast<MeshSwitch>(policy_.mesh)));
+}
+
+const Endpoint* Balancer::endpoint_of(const Instance& instance, const PickOptions& options) const {
   const auto& all = instance.endpoints;
+  const std::string& name = options.endpoint;
+  if (all.empty()) return nullptr;
+  if (needs_tls(options)) {
+    const bool is_main = name.empty() || name == kMeshEndpoint || name == "http" || name == all.front().name;
+    return is_main ? endpoint_to_call(all, true) : nullptr;
+  }
+  if (options.mesh && name.empty()) return endpoint_to_call(all, false);
   const auto found = name.empty() ? all.begin() : std::ranges::find(all, name, &Endpoint::name);
   return found == all.end() || found->port == 0 ? nullptr : &*found;
 }
 
 const Balancer::Candidates& Balancer::candidates_for(const PickOptions& options) {
   if (candidates_.size() > kMostCandidateLists) candidates_.clear();
-  const auto [place, is_new] = candidates_.try_emplace({options.endpoint, options.versions});
+  const auto [place, is_new] = candidates_.try_emplace({options.endpoint, options.versions, options.mesh});
   if (is_new) place->second = find_candidates(options);
   return place->second;
 }
@@ -52,7 +78,7 @@ Balancer::Candidates Balancer::find_candidates(const PickOptions& options) const
   found.empty_parts.set();
   for (const auto& [key, member] : members_) {
     const Instance& instance = member->instance;
-    const Endpoint* const endpoint = endpoint_of(instance, options.endpoint);
+    const Endpoint* const endpoint = endpoint_of(instance, options);
     const auto is_it = [&](const Endpoint& one) { return one.port == endpoint->port && one.host == endpoint->host; };
     if (instance.state != InstanceState::up || endpoint == nullptr ||
         !has_version(options.versions, instance.version) || std::ranges::any_of(options.except, is_it))

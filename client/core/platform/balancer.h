@@ -1,7 +1,7 @@
 // Chooses an instance of one service for each call. Pure: the caller passes the time.
 //
 // 1. The candidates are the instances that are up, have the endpoint, and have a version in the range.
-//    The call may exclude some.
+//    The call may exclude some. The service's policy may choose the endpoint (protocol/base/mesh_choice.h).
 // 2. The service's split chooses a part of them (protocol/base/route_choice.h).
 // 3. Two candidates are drawn at random. The cost of each is `latency x (calls under way + 1) / weight`, and its chance
 //    is the other's share of both costs. So a slow instance gets few calls, and these show when it has recovered.
@@ -15,8 +15,10 @@
 
 #include <map>
 #include <memory>
+#include <tuple>
 
 #include "protocol/base/clock.h"
+#include "protocol/base/mesh_choice.h"
 #include "protocol/base/random.h"
 #include "protocol/base/route_choice.h"
 
@@ -39,6 +41,10 @@ class Balancer {
   std::optional<Instance> put(Instance instance);
   std::optional<Instance> remove(const std::string& key);
   void set_split(Split split);
+  const Split& split() const { return split_; }
+  void set_policy(const ServicePolicy& policy);
+  const ServicePolicy& policy() const { return policy_; }
+  const MeshCensus& census() const { return census_; }
   const std::map<std::string, MemberPtr>& members() const { return members_; }
 
   /// Begins a call. nullptr: there is no candidate.
@@ -47,8 +53,9 @@ class Balancer {
   void finish(Member& member, std::optional<bool> succeeded, Nanos took, SteadyTime now);
   std::uint64_t fallbacks() const { return fallbacks_; }
 
-  /// The instance's endpoint with this name, or its first one. nullptr: there is none.
-  static const Endpoint* endpoint_of(const Instance& instance, const std::string& name);
+  bool needs_tls(const PickOptions& options) const;
+  /// The endpoint that such a call goes to. nullptr: the instance has none.
+  const Endpoint* endpoint_of(const Instance& instance, const PickOptions& options) const;
 
  private:
   struct Candidates {
@@ -56,6 +63,7 @@ class Balancer {
     std::vector<std::vector<MemberPtr>> by_part;
     SplitParts empty_parts;
   };
+  void count(const Instance& instance, int change);
   Candidates find_candidates(const PickOptions& options) const;
   const Candidates& candidates_for(const PickOptions& options);
   std::size_t draw(const std::vector<MemberPtr>& from, std::optional<std::size_t> except, SteadyTime now);
@@ -64,7 +72,10 @@ class Balancer {
   SeededRandom random_;
   std::map<std::string, MemberPtr> members_;  ///< by key
   Split split_;
-  std::map<std::pair<std::string, std::string>, Candidates> candidates_;  ///< by endpoint and range, until a change
+  ServicePolicy policy_;
+  MeshCensus census_;  ///< of members_
+  /// By the options `endpoint`, `versions` and `mesh`, until a change.
+  std::map<std::tuple<std::string, std::string, bool>, Candidates> candidates_;
   std::uint64_t fallbacks_ = 0;
 };
 

@@ -5,13 +5,40 @@
 #include <array>
 
 #include "protocol/base/label.h"
+#include "protocol/base/mesh_choice.h"
 #include "protocol/base/utf8.h"
 #include "protocol/base/words.h"
 
-std::string_view sluice_discovery::state_name(InstanceState state) {
+namespace sluice_discovery {
+
+std::string_view state_name(InstanceState state) {
   constexpr std::array<std::string_view, 5> kNames = {"starting", "up", "draining", "suspect", "down"};
   return kNames[std::min(static_cast<std::size_t>(state), kNames.size() - 1)];
 }
+
+bool ServiceSnapshot::tls() const {
+  sluice::MeshCensus census;
+  for (const Instance& one : instances) census.count(one.endpoints, one.state == InstanceState::up);
+  return !known || census.tls(static_cast<sluice::MeshSwitch>(policy.mesh));
+}
+
+const Endpoint* called_endpoint(const Instance& instance, bool tls) {
+  return sluice::endpoint_to_call(instance.endpoints, tls);
+}
+
+std::string mesh_server_name(std::string_view service) { return sluice::lower_cased(service) + ".service.sluice"; }
+
+std::map<std::string, ServiceSnapshot> Catalog::by_service() const {
+  std::map<std::string, ServiceSnapshot> all;
+  for (const Instance& one : instances) all[sluice::lower_cased(one.service)].instances.push_back(one);
+  for (const auto& [name, split] : routes) all[name].split = split;
+  for (const auto& [name, policy] : policies) all[name].policy = policy;
+  for (const auto& [name, changed] : policy_revisions) all[name].policy_revision = changed;
+  for (auto& [name, service] : all) service.known = true;
+  return all;
+}
+
+}  // namespace sluice_discovery
 
 namespace sluice {
 
@@ -56,12 +83,23 @@ Result<native::pb::Register> registration_of(const RegisterOptions& options) {
 
 std::string route_key_of(const std::string& service) { return "route/" + lower_cased(service); }
 
+std::string policy_key_of(const std::string& service) { return "policy/" + lower_cased(service); }
+
+ServicePolicy service_policy_of(const native::pb::Row& row) {
+  if (row.removed()) return {};
+  const native::pb::CallPolicy& told = row.policy();
+  const bool is_known = row.has_policy() && told.mesh() < kMeshSwitchNames.size();
+  return {is_known ? static_cast<MeshPolicy>(told.mesh()) : MeshPolicy::on, Millis(told.deadline_ms()), told.retry()};
+}
+
 Result<std::unique_ptr<native::pb::ReadRows>> read_of_service(const std::string& service) {
   if (const auto legal = check_service_labels(service); !legal && !service.empty()) return to_public(legal.error());
   auto question = std::make_unique<native::pb::ReadRows>();
   question->set_table(kTableOfDiscovery);
   question->add_prefixes(fmt::format("instance/{}{}", lower_cased(service), service.empty() ? "" : "/"));
   question->add_prefixes(route_key_of(service));
+  // One read has all three, so no instance is seen before the policy that governs it.
+  question->add_prefixes(policy_key_of(service));
   return question;
 }
 

@@ -36,7 +36,12 @@ struct Service::Impl : std::enable_shared_from_this<Service::Impl> {
   std::vector<InstanceChange> merge(const ChangedRows& rows);
   void await_list(SteadyTime deadline, Callback<void(Result<void>)> done);
   void tell_waiters(const Result<void>& outcome);
+  void tell_listeners(std::vector<Callback<void()>> some);
   void end(const Error& why);
+
+  // Under the mutex.
+  bool is_known() const { return has_list && !(failure && failure->code == ErrorCode::unauthorized); }
+  Error no_instance(const PickOptions& options) const;
 
   const std::shared_ptr<Core> core;
   const std::string name;
@@ -45,13 +50,15 @@ struct Service::Impl : std::enable_shared_from_this<Service::Impl> {
 
   std::weak_ptr<TableRead> read;  ///< this and the next belong to the loop's thread
   std::vector<Changed> watchers;
+  std::vector<Callback<void()>> listeners;
   std::map<std::uint64_t, Waiter> waiters;
   std::uint64_t last_waiter = 0;
   std::optional<Error> ended;
 
   mutable std::mutex mutex;
-  Balancer balancer{0};          ///< guarded by mutex
-  std::optional<Error> failure;  ///< likewise
+  Balancer balancer{0};               ///< guarded by mutex
+  std::optional<Error> failure;       ///< likewise
+  std::uint64_t policy_revision = 0;  ///< likewise
 };
 
 void Service::Impl::start() {
@@ -80,6 +87,8 @@ std::vector<InstanceChange> Service::Impl::merge(const ChangedRows& rows) {
   const std::lock_guard lock(mutex);
   if (rows.whole) {
     balancer.set_split({});
+    balancer.set_policy({});
+    policy_revision = 0;
     for (const auto& [key, member] : balancer.members())
       if (!rows.by_key.contains(key)) gone.push_back(key);
   }
@@ -88,6 +97,9 @@ std::vector<InstanceChange> Service::Impl::merge(const ChangedRows& rows) {
       Split split;
       for (const auto& part : told.row().route().split()) split.push_back({part.versions(), part.weight()});
       balancer.set_split(std::move(split));
+    } else if (key == policy_key_of(name)) {
+      balancer.set_policy(service_policy_of(told.row()));
+      policy_revision = told.row().removed() ? 0 : told.row().revision();
     } else if (!told.row().has_instance()) {
       gone.push_back(key);
     } else {
@@ -113,7 +125,16 @@ void Service::Impl::take(const ChangedRows& rows, bool cached) {
         for (const InstanceChange& change : changes)
           if (!self->muted) changed(change);
     });
+  tell_listeners(listeners);
   tell_waiters({});
+}
+
+void Service::Impl::tell_listeners(std::vector<Callback<void()>> some) {
+  if (some.empty() || closed) return;
+  call_program("on_change()", [self = shared_from_this(), some = std::move(some)] {
+    for (const Callback<void()>& changed : some)
+      if (!self->muted) changed();
+  });
 }
 
 void Service::Impl::await_list(SteadyTime deadline, Callback<void(Result<void>)> done) {
@@ -150,6 +171,7 @@ void Service::Impl::end(const Error& why) {
     core->cluster.log(LogLevel::error,
                       fmt::format("the instances of '{}' are not followed any more: {}", name, why.message));
   watchers.clear();
+  tell_listeners(std::exchange(listeners, {}));
   tell_waiters(why);
 }
 
@@ -179,6 +201,17 @@ void Choice::done(bool succeeded) const {
   if (impl_) impl_->finish(succeeded);
 }
 
+Error Service::Impl::no_instance(const PickOptions& options) const {
+  std::string text =
+      fmt::format("'{}' has no {}instance that is up{}{}", name, options.except.empty() ? "" : "other ",
+                  options.endpoint.empty() ? " and has a port" : " and has the endpoint '" + options.endpoint + "'",
+                  options.versions.empty() ? "" : ", in the versions " + options.versions);
+  if (options.mesh && balancer.census().concerns_mesh(static_cast<MeshSwitch>(balancer.policy().mesh)))
+    text += fmt::format("; only {} count, as `sluice service policy {}` shows",
+                        balancer.needs_tls(options) ? "`mesh` endpoints" : "endpoints for plaintext", name);
+  return make_error(ErrorCode::not_found, std::move(text), true);
+}
+
 Result<Choice> Service::pick(const PickOptions& options) const {
   if (!impl_) return kNoService;
   if (impl_->core->runtime->inherited()) return inherited_error();
@@ -192,14 +225,10 @@ Result<Choice> Service::pick(const PickOptions& options) const {
   const std::lock_guard lock(impl_->mutex);
   if (impl_->failure && impl_->failure->code == ErrorCode::unauthorized) return *impl_->failure;
   Balancer::MemberPtr member = impl_->balancer.choose(options, now);
-  if (!member)
-    return make_error(
-        ErrorCode::not_found,
-        fmt::format("'{}' has no {}instance that is up{}{}", impl_->name, options.except.empty() ? "" : "other ",
-                    options.endpoint.empty() ? " and has a port" : " and has the endpoint '" + options.endpoint + "'",
-                    options.versions.empty() ? "" : ", in the versions " + options.versions),
-        true);
-  const Endpoint& endpoint = *Balancer::endpoint_of(member->instance, options.endpoint);
+  if (!member) return impl_->no_instance(options);
+  const Endpoint& endpoint = *impl_->balancer.endpoint_of(member->instance, options);
+  if (impl_->balancer.needs_tls(options)) choice.server_name = mesh_server_name(impl_->name);
+  choice.policy = impl_->balancer.policy();
   choice.host = endpoint.host;
   choice.port = endpoint.port;
   choice.id = member->instance.id;
@@ -237,6 +266,31 @@ void Service::watch(Callback<void(const InstanceChange&)> changed) const {
       for (Instance& instance : all)
         if (!self->muted) changed({std::nullopt, std::move(instance)});
     });
+  });
+}
+
+ServiceSnapshot Service::snapshot() const {
+  ServiceSnapshot seen{.policy = {MeshPolicy::on}};
+  if (!impl_ || impl_->core->runtime->inherited()) return seen;
+  const std::lock_guard lock(impl_->mutex);
+  if (!impl_->is_known()) return seen;
+  seen = {.known = true, .policy = impl_->balancer.policy(), .policy_revision = impl_->policy_revision};
+  for (const auto& [key, member] : impl_->balancer.members()) seen.instances.push_back(member->instance);
+  for (const SplitPart& part : impl_->balancer.split()) seen.split.push_back({part.versions, part.weight});
+  return seen;
+}
+
+ServicePolicy Service::policy() const {
+  if (!impl_ || impl_->core->runtime->inherited()) return {MeshPolicy::on};
+  const std::lock_guard lock(impl_->mutex);
+  return impl_->is_known() ? impl_->balancer.policy() : ServicePolicy{MeshPolicy::on};
+}
+
+void Service::on_change(Callback<void()> changed) const {
+  if (!impl_ || impl_->core->runtime->inherited()) return;
+  impl_->core->post([self = impl_->shared_from_this(), changed = std::move(changed)] {
+    if (!self->ended) self->listeners.push_back(changed);
+    if (self->ended || self->has_list) self->tell_listeners({changed});
   });
 }
 

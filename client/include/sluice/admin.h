@@ -310,7 +310,7 @@ class Admin {
   /// Errors: conflict, invalid_argument, too_large, limit_reached, no_space, connection_lost.
   Pending<std::uint64_t> write_config(std::vector<sluice_config::ConfigWrite> writes,
                                       sluice_config::ConfigWriteOptions options = {}, Timeout timeout = {}) const;
-  /// Returns the instances and the route of a service (sluice/discovery.h), or those of all services. The calls for
+  /// Returns the instances, route and policy of a service (sluice/discovery.h), or those of all. The calls for
   /// discovery fail with `unsupported` if the node is of an earlier release.
   Pending<sluice_discovery::Catalog> catalog(std::string service = {}, Timeout timeout = {}) const;
   /// Registers a program that can't do it by itself, such as a database. It needs a host and a port.
@@ -329,6 +329,11 @@ class Admin {
   /// `timed_out` or `connection_lost` the write may have happened. Errors: conflict, invalid_argument, connection_lost.
   Pending<std::uint64_t> write_route(const std::string& service, const sluice_discovery::RouteWrite& write,
                                      Timeout timeout = {}) const;
+  /// Replaces the policy of a service, and returns the revision of the catalog. To change one field, pass the others and
+  /// the revision from catalog(). Only `off` can replace `on`. After `timed_out` or `connection_lost` the write may have
+  /// happened. Errors: conflict, invalid_argument, limit_reached, unsupported, connection_lost.
+  Pending<std::uint64_t> write_policy(const std::string& service, const sluice_discovery::PolicyWrite& write,
+                                      Timeout timeout = {}) const;
   /// Returns up to 1,000 connections that answer requests for a service, or for any.
   Pending<std::vector<sluice_discovery::SubjectServer>> servers(std::string service = {}, Timeout timeout = {}) const;
 

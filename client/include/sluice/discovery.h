@@ -15,5 +15,8 @@ using sluice_discovery::Catalog, sluice_discovery::Choice, sluice_discovery::End
     sluice_discovery::InstanceChange, sluice_discovery::InstanceCheck, sluice_discovery::InstanceState,
     sluice_discovery::PickOptions, sluice_discovery::RegisterOptions, sluice_discovery::Registration,
     sluice_discovery::RolloutState, sluice_discovery::RoutePart, sluice_discovery::RouteWrite,
-    sluice_discovery::Service, sluice_discovery::SubjectServer, sluice_discovery::state_name;
+    sluice_discovery::Service, sluice_discovery::SubjectServer, sluice_discovery::state_name,
+    sluice_discovery::kMeshEndpoint, sluice_discovery::MeshPolicy, sluice_discovery::PolicyWrite,
+    sluice_discovery::ServicePolicy, sluice_discovery::ServiceSnapshot, sluice_discovery::called_endpoint,
+    sluice_discovery::mesh_server_name;
 }

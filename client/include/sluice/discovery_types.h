@@ -84,13 +84,62 @@ struct RouteWrite {
   std::string comment = {};
 };
 
-/// The instances and routes of services at one revision.
+/// The name of the endpoint at which an instance speaks the mesh's mutual TLS.
+inline constexpr char kMeshEndpoint[] = "mesh";
+
+/// Whether the callers of a service must use the mesh.
+enum class MeshPolicy : std::uint8_t {
+  unset,  ///< as `on` while all instances that are up have a `mesh` endpoint, and otherwise as `off`
+  on,     ///< they call only `mesh` endpoints, with TLS
+  off,    ///< they call the other endpoints in plaintext
+};
+
+/// The way in which agents and gateways call a service. A stored policy that can't be read counts as `on`.
+struct ServicePolicy {
+  MeshPolicy mesh = MeshPolicy::unset;
+  std::chrono::milliseconds deadline{0};  ///< of a call, up to 24 hours; 0 = none
+  bool retry = false;                     ///< a call may be repeated after a reset, a 503 or UNAVAILABLE
+  friend bool operator==(const ServicePolicy&, const ServicePolicy&) = default;
+};
+
+/// A change of a service's policy, for Admin::write_policy().
+struct PolicyWrite {
+  ServicePolicy policy = {};                            ///< all fields; the defaults remove the policy
+  std::optional<std::uint64_t> expected_revision = {};  ///< 0 = the service must have no policy; nothing = any
+  std::string comment = {};
+  bool validate_only = false;  ///< the broker makes its checks, and changes nothing
+};
+
+/// The instances, the split and the policy of one service at one revision.
+struct ServiceSnapshot {
+  bool known = false;                    ///< false = the first list is not there, or the right to it has ended
+  std::vector<Instance> instances = {};  ///< in all states
+  std::vector<RoutePart> split = {};
+  ServicePolicy policy = {};
+  std::uint64_t policy_revision = 0;  ///< of its last change; 0 = the service has no policy
+
+  /// Whether callers use the mesh's TLS. It is true while nothing is known, and for `unset` without any endpoint.
+  bool tls() const;
+};
+
+/// Returns the endpoint of `instance` that callers use, given ServiceSnapshot::tls(). That is `mesh` with TLS, and
+/// otherwise the first one, unless it is `mesh`. nullptr = the instance gets no such calls. Its state is not looked at.
+const Endpoint* called_endpoint(const Instance& instance, bool tls);
+/// Returns the name in the certificates of a service's instances: `SERVICE.service.sluice`, in lower case.
+std::string mesh_server_name(std::string_view service);
+
+/// The instances, routes and policies of services at one revision.
 struct Catalog {
   std::uint64_t revision = 0;
-  std::vector<Instance> instances = {};                       ///< ordered by service, node and id
-  std::map<std::string, std::vector<RoutePart>> routes = {};  ///< by the service's name in lower case
-  std::map<std::string, std::uint64_t> route_revisions = {};  ///< of each route's last change
-  std::map<std::string, RolloutState> rollouts = {};          ///< of the routes that have one under way
+  std::vector<Instance> instances = {};                        ///< ordered by service, node and id
+  std::map<std::string, std::vector<RoutePart>> routes = {};   ///< by the service's name in lower case
+  std::map<std::string, std::uint64_t> route_revisions = {};   ///< of each route's last change
+  std::map<std::string, RolloutState> rollouts = {};           ///< of the routes that have one under way
+  std::map<std::string, ServicePolicy> policies = {};          ///< by the service's name in lower case
+  std::map<std::string, std::uint64_t> policy_revisions = {};  ///< of each policy's last change
+
+  /// Returns the services that have an instance, a route or a policy, by their names in lower case.
+  std::map<std::string, ServiceSnapshot> by_service() const;
 };
 
 /// A connection that answers the requests of a subject.
@@ -156,6 +205,9 @@ struct PickOptions {
   std::string key = {};       ///< calls with one key get the same part of the service's split; empty = a random part
   std::string versions = {};  ///< a range, as in RoutePart; empty = all
   std::vector<Endpoint> except = {};  ///< the call must not go to these; only host and port count
+  /// The choice follows the service's policy, and the caller obeys Choice::server_name. With TLS, `mesh` stands for the
+  /// instance's first endpoint and for `http`, and no other endpoint is chosen.
+  bool mesh = false;
 };
 
 /// The instance for one call. The call counts as under way until done(), or until the last copy is destroyed.
@@ -164,6 +216,9 @@ class Choice {
   std::string host = {};
   int port = 0;
   std::string id = {}, version = {};
+  /// Only with PickOptions::mesh: the call needs the mesh's TLS, and the server must have this name. Empty = plaintext.
+  std::string server_name = {};
+  ServicePolicy policy = {};  ///< of the service, at the time of the choice
 
   /// Reports the outcome of the call, and its duration. Five failures in a row keep the instance from this Service's
   /// choices for 10 seconds, and then for longer. That never affects more than a third of the instances, so none of
@@ -195,6 +250,13 @@ class Service {
   /// Calls `changed` on the library's thread for each instance that is there, and then for each change. Changes in
   /// quick succession may be reported as one.
   void watch(Callback<void(const InstanceChange&)> changed) const;
+  /// Returns the instances, the split and the policy of one revision. It never waits.
+  ServiceSnapshot snapshot() const;
+  /// Returns only the policy. It never waits. Its `mesh` is `on` until the first list is there.
+  ServicePolicy policy() const;
+  /// Calls `changed` on the library's thread as soon as there is a list or a failure(). It calls it again whenever
+  /// snapshot() or failure() may have changed.
+  void on_change(Callback<void()> changed) const;
   /// Whether changes may be missing, because the broker is away or the following has ended.
   bool stale() const;
   /// The error that has ended the following, such as `unauthorized`. Nothing while it goes on, or after close().

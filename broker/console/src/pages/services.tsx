@@ -2,12 +2,13 @@
 import { useState } from "preact/hooks";
 import { ago, number, visible, word } from "../format";
 import { ChangeDialog } from "../parts/change";
+import { Mesh } from "../parts/mesh";
 import { Badge, Empty, Healthy, Notice, Page, Tile } from "../parts/page";
 import { Requests, errorShare, rate } from "../parts/requests";
 import { Filter, Pager, Table, listParameters } from "../parts/table";
 import { usePoll } from "../poll";
 import { href, parameter } from "../route";
-import type { Instance, List, ServiceSums } from "../types";
+import type { Instance, List, ServiceMesh, ServiceSums } from "../types";
 
 const NOT_UP = ["starting", "draining", "suspect", "down"] as const;
 
@@ -59,7 +60,7 @@ function Checks({ instance }: { instance: Instance }) {
 
 export function ServicePage() {
   const name = parameter("name") ?? "";
-  const { data: service, error } = usePoll<ServiceSums & { instances: Instance[]; total: number }>("service", { name, ...listParameters() });
+  const { data: service, error } = usePoll<ServiceSums & ServiceMesh & { instances: Instance[]; total: number }>("service", { name, ...listParameters() });
   const [drained, setDrained] = useState<Instance>();
   const verbOf = (instance: Instance) => (instance.drain_reason === null ? "Drain" : "End the drain");
   const drain = (instance: Instance) => <button class="link" aria-label={`${verbOf(instance)} ${visible(instance.id)}`} onClick={() => setDrained(instance)}>{verbOf(instance)}…</button>;
@@ -83,11 +84,12 @@ export function ServicePage() {
           </div>
           {service.up === 0 && !isUnregistered(service) && <Notice kind="problem">No instance is up, so calls to this service fail.</Notice>}
           <Requests service={name} />
+          <Mesh name={name} service={service} />
           <h2>Instances</h2>
           {service.total > 0 && <Table label="Instances" action={drain} rows={service.instances} keyOf={(instance) => `${instance.node} ${instance.id}`} columns={[
             { name: "Instance", cell: (instance) => <>{visible(instance.id)} <span class="quiet">{visible([...instance.tags, ...Object.entries(instance.meta).filter(([key]) => key !== "version" && key !== "sluice-refused").map((pair) => pair.join("="))].join(", "), 200)}</span>{instance.meta["sluice-refused"] && <> <a href={href("settings", { service: name })}>refuses a setting</a></>}</> },
             { name: "State", cell: ({ state }) => (state === "up" ? <Healthy>up</Healthy> : <Badge kind={state === "down" ? "problem" : "warning"}>{state}</Badge>) },
-            { name: "Address", cell: (instance) => visible(instance.endpoints.map(({ host, port }) => `${host}:${port}`).join(", ") || instance.node) },
+            { name: "Address", cell: (instance) => visible(instance.endpoints.map((one) => `${one.host}:${one.port}${one.name === "mesh" ? " (mesh)" : ""}`).join(", ") || instance.node) },
             { name: "Version", cell: (instance) => visible(instance.version || "-") },
             { name: "Checks", cell: (instance) => <Checks instance={instance} /> },
             { name: "Changed", figure: true, cell: (instance) => ago(instance.changed_ms) },

@@ -25,6 +25,8 @@ const TITLES: Record<string, string> = {
   queue_no_workers: "queues have jobs and no workers",
   queue_retention: "queues delay retention",
   service_without_instances: "services have no instance that is up",
+  policy_without_instances: "services have no instance that fits their policy",
+  instances_outside_mesh: "services have instances outside the mesh",
   rollout_abandoned: "rollouts have stopped",
   settings_refused: "services refuse a setting",
 };
