@@ -26,15 +26,15 @@ def compile_seconds(unit: dict[str, str], includes: list[str]) -> float:
     return children_cpu() - before
 
 
-def added_seconds() -> dict[str, float]:
-    """Each unit with such files is compiled with them and without them."""
+def added_seconds(parts: dict[str, str] = PARTS) -> dict[str, float]:
+    """`parts` has patterns of files. Each unit with such files is compiled with them and without them."""
     seconds: dict[str, float] = collections.defaultdict(float)
     for unit in json.loads((servers.BUILD / "compile_commands.json").read_text()):
         file = pathlib.Path(unit["file"])
         includes = re.findall(r'^#include ".*"', file.read_text(), re.MULTILINE) if "Unity" in file.parts else [f'#include "{file}"']
-        for part, pattern in PARTS.items():
+        for part, pattern in parts.items():
             others = [line for line in includes if not re.search(f'"{re.escape(str(servers.ROOT))}/{pattern}', line)]
             if others != includes:
                 seconds[part] += compile_seconds(unit, includes) - compile_seconds(unit, others)
-    require(seconds.keys() == PARTS.keys(), "a pattern of PARTS fits no file of the build")
+    require(seconds.keys() == parts.keys(), "a pattern of PARTS fits no file of the build")
     return seconds

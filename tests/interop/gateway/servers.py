@@ -55,13 +55,16 @@ class Server(contextlib.ExitStack):
         wait_until(self.listens, f"{command} listens", 60)
         return self
 
-    def nginx(self, http, main="", connections=1024):
+    def nginx(self, *config):
+        return self.run(*self.nginx_command(*config), has_workers=True)
+
+    def nginx_command(self, http, main="", connections=1024):
         """`http` is the content of the block of that name."""
         folders = "".join(f"{kind}_temp_path {kind};" for kind in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi"))
         path = self.write("nginx.conf", f"""{main} daemon off; pid pid; worker_processes 1; {'user root;' if os.getuid() == 0 else ''}
             events {{ worker_connections {connections}; }}
             http {{ access_log off; {folders}\n{http}\n}}""")
-        return self.run(nginx_program(), "-p", self.folder, "-c", path, "-e", "stderr", has_workers=True)
+        return [nginx_program(), "-p", self.folder, "-c", path, "-e", "stderr"]
 
     def envoy(self, yaml):
         return self.run(envoy_program(), "-c", self.write("envoy.yaml", yaml), "--concurrency", 1, "--disable-hot-restart", "-l", "error")
