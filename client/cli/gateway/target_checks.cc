@@ -5,6 +5,7 @@
 
 #include "client/cli/auth/auth.h"
 #include "client/cli/topics/topic_facts.h"
+#include "client/gateway/definitions/grpc_only.h"
 #include "protocol/base/shell_word.h"
 #include "protocol/base/words.h"
 
@@ -136,6 +137,16 @@ void note_unknown_caller(const Session& session, const AuthRows& rows, const std
   }
 }
 
+void note_missing_instances(const GatewaySet& set, const std::string& service) {
+  const auto target = set.admin().catalog(service, set.timeout).get();
+  if (!target) return;
+  if (target->instances.empty())
+    set.session.note(
+        fmt::format("the service '{}' has no instance now; `sluice service list` shows those that have", service));
+  else if (std::ranges::all_of(target->instances, gateway::speaks_only_grpc, &Instance::meta))
+    set.session.note(fmt::format("warning: {}. {}", gateway::grpc_only_text(service), gateway::kGrpcOnlyAdvice));
+}
+
 void note_all_obstacles(const GatewaySet& set, const std::optional<TargetRight>& right,
                         const std::set<std::string>& callers, bool of_instances) {
   if (!may_read_everything(set.admin(), set.timeout)) return;
@@ -143,10 +154,7 @@ void note_all_obstacles(const GatewaySet& set, const std::optional<TargetRight>&
   if (of_instances && catalog && std::ranges::count(catalog->instances, InstanceState::up, &Instance::state) == 0)
     set.session.note(fmt::format("no gateway runs now; `sluice-gateway{}` starts one", set.names.flag()));
   if (of_instances && right && right->grant.kind == Grant::Kind::call && !right->is_subject)
-    if (const auto target = set.admin().catalog(right->grant.name, set.timeout).get();
-        target && target->instances.empty())
-      set.session.note(fmt::format("the service '{}' has no instance now; `sluice service list` shows those that have",
-                                   right->grant.name));
+    note_missing_instances(set, right->grant.name);
   using namespace broker::auth_key;
   const auto rows = AuthTable(set.client, set.timeout)
                         .read({std::string(kUsers), std::string(kRoles), std::string(kRules), std::string(kIssuers)});

@@ -241,14 +241,17 @@ int watch_instances(Session& session, const ServiceReadOptions& given) {
 int resolve_service(Session& session, const ServiceReadOptions& given) {
   auto client = session.connect();
   if (!client) return kFailed;
-  const auto chosen = client->service(given.name).pick(given.pick);
+  PickOptions wishes = given.pick;
+  wishes.mesh = wishes.endpoint.empty();
+  const auto chosen = client->service(given.name).pick(wishes);
   if (!chosen) {
     complain_of_service(session, "cannot choose an instance", chosen.error());
     return chosen.error().code == ErrorCode::not_found ? kNoInstance : kFailed;
   }
   if (given.output != "json") return session.print(address_text(chosen->host, chosen->port) + "\n");
-  return session.print(
-      config_json({{"host", chosen->host}, {"port", chosen->port}, {"id", chosen->id}, {"version", chosen->version}}));
+  ordered_json json{{"host", chosen->host}, {"port", chosen->port}, {"id", chosen->id}, {"version", chosen->version}};
+  if (!chosen->server_name.empty()) json["server_name"] = chosen->server_name;
+  return session.print(config_json(json));
 }
 
 Command service_read_verb(Session& session, const std::shared_ptr<ServiceReadOptions>& given, std::string name,
@@ -316,7 +319,8 @@ Command service_resolve_verb(Session& session) {
                      {"--version", "RANGE", "only these versions: 1.4.2, 1.5.* or '>=1.4 <2'", &given->pick.versions},
                      {"--key", "TEXT", "the same key gets the same part of the split", &given->pick.key}});
   verb.details = {
-      R"(It follows the service's split. The exit status is 3 if no instance fits. json is {"host", "port", "id", "version"}.)"};
+      R"(It follows the service's split. The exit status is 3 if no instance fits. json is {"host", "port", "id", "version"}.)",
+      R"(Without --endpoint, a service of the mesh gives its endpoint mesh, which needs mutual TLS. json then also has "server_name".)"};
   verb.examples = {{"curl \"http://$(sluice service resolve orders)/health\"", "call an instance from a script"}};
   return verb;
 }

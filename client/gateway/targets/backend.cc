@@ -1,16 +1,28 @@
 #include "client/gateway/targets/backend.h"
 
+#include "client/gateway/definitions/grpc_only.h"
+
 namespace sluice::gateway {
 
-Backend::Backend(const Context& context, std::string name)
+Backend::Backend(const Context& context, std::weak_ptr<MeshIdentity>& identity, std::string name)
     : context_(context),
       name_(std::move(name)),
-      service_(context.clients.control.service(name_)),
+      shared_identity_(identity),
       following_(context.problems),
       calling_(context.problems),
       next_look_(context.clock, [this] { look(); }),
       calls_work_(context.clock, [this] { calling_.clear(); }) {
+  follow();
   look();
+}
+
+void Backend::follow() {
+  life_.renew();
+  is_ready_ = false;
+  in_mesh_.clear();
+  grpc_only_.clear();
+  service_ = context_.clients.control.service(name_);
+  service_.watch(context_.on_loop(life_, [this](const InstanceChange& change) { take(change); }));
 }
 
 /// A Service that has lost its right never resumes, so this makes it anew.
@@ -18,16 +30,51 @@ void Backend::look() {
   next_look_.set(kAskAgainAfter);
   if (const auto failure = service_.failure()) {
     report(*failure);
-    life_.renew();
-    is_ready_ = false;
-    service_ = context_.clients.control.service(name_);
+    follow();
   }
-  if (is_ready_) return;
+  if (is_ready_) return review_identity();
   service_.ready().then(context_.on_loop(life_, [this](const Result<void>& listed) {
     if (!listed) return report(listed.error());
     is_ready_ = true;
     following_.clear();
   }));
+}
+
+void Backend::take(const InstanceChange& change) {
+  if (change.before) {
+    in_mesh_.erase(change.before->key);
+    grpc_only_.erase(change.before->key);
+  }
+  if (!change.after) return;
+  const Instance& instance = *change.after;
+  const Endpoint* const endpoint = called_endpoint(instance, true);
+  if (endpoint == nullptr) return;
+  in_mesh_.insert(instance.key);
+  if (instance.state == InstanceState::up && speaks_only_grpc(instance.meta)) grpc_only_[instance.key] = *endpoint;
+  review_identity();
+}
+
+/// The certificate comes before the first call, because the broker may be away by then.
+void Backend::review_identity() {
+  const MeshPolicy mesh = service_.policy().mesh;
+  if (mesh == MeshPolicy::on || (mesh == MeshPolicy::unset && !in_mesh_.empty()))
+    identity();
+  else
+    identity_.reset();
+}
+
+const std::shared_ptr<MeshIdentity>& Backend::identity() {
+  if (!identity_) identity_ = shared_identity_.lock();
+  if (!identity_) shared_identity_ = identity_ = std::make_shared<MeshIdentity>(context_);
+  return identity_;
+}
+
+Result<Choice> Backend::pick(const std::string& key, const std::vector<Endpoint>& except) const {
+  PickOptions wishes{.key = key, .except = except, .mesh = true};
+  for (const auto& entry : grpc_only_) wishes.except.push_back(entry.second);
+  Result<Choice> chosen = service_.pick(wishes);
+  if (chosen || chosen.error().code != ErrorCode::not_found || grpc_only_.empty()) return chosen;
+  return Error{.code = ErrorCode::unsupported, .message = grpc_only_text(name_)};
 }
 
 void Backend::report(Problem problem) {

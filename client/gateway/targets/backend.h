@@ -1,34 +1,49 @@
 // The instances of one service, for all routes that lead there.
 //
-// Invariants: service().pick() does not block while is_ready(). Thread safety: the loop's thread. Owner: those routes.
+// Invariants: pick() does not block while is_ready(). Thread safety: the loop's thread. Owner: those routes.
 #pragma once
 
 #include <sluice/discovery.h>
 
+#include <map>
+#include <set>
 #include <string>
 
 #include "client/gateway/base/context.h"
+#include "client/gateway/targets/mesh_identity.h"
 
 namespace sluice::gateway {
 
 class Backend {
  public:
-  Backend(const Context& context, std::string name);
+  /// All backends share `identity`, which exists only while one of them needs it.
+  Backend(const Context& context, std::weak_ptr<MeshIdentity>& identity, std::string name);
 
   const Service& service() const { return service_; }
   bool is_ready() const { return is_ready_; }
-  /// A call has found no instance, or one with a refused address. The problem lasts for some seconds.
+  /// Chooses by the service's policy, and leaves out the instances that speak only gRPC.
+  /// Errors: unsupported (only these are up), and those of Service::pick().
+  Result<Choice> pick(const std::string& key, const std::vector<Endpoint>& except) const;
+  const std::shared_ptr<MeshIdentity>& identity();
+  /// A call has found no instance, or one that the gateway must not call. The problem lasts for some seconds.
   void report(Problem problem);
 
   std::size_t calls_under_way = 0;
 
  private:
+  void follow();
   void look();
+  void take(const InstanceChange& change);
+  void review_identity();
   void report(const Error& failure) { following_.raise("the gateway can't call the service " + name_, failure); }
 
   const Context& context_;
   const std::string name_;
+  std::weak_ptr<MeshIdentity>& shared_identity_;
+  std::shared_ptr<MeshIdentity> identity_;
   Service service_;
+  std::set<std::string> in_mesh_;              ///< the keys of the instances with a `mesh` endpoint
+  std::map<std::string, Endpoint> grpc_only_;  ///< those among them that are up with `--mesh grpc`
   bool is_ready_ = false;
   ProblemSlot following_, calling_;
   web::Deadline next_look_, calls_work_;

@@ -1,11 +1,14 @@
 // --service: forwards a call to an instance by HTTP/1.1. Both bodies stream, and the slower side holds the other back.
 //
-// Invariants: a request is repeated only if no instance can have acted on it, or if it is idempotent and has no body.
+// Invariants: a request is repeated only if no instance can have acted on it, if it is idempotent and has no body, or if
+// the service's policy allows it. Only the policy chooses between TLS and plaintext, and no failure does.
 // Only a WebSocket becomes a tunnel, and only after the instance has agreed.
 #include <fmt/core.h>
 
 #include "broker/web/wire.h"
+#include "client/gateway/definitions/grpc_only.h"
 #include "client/gateway/targets/held_body.h"
+#include "client/gateway/targets/kept_body.h"
 #include "client/gateway/targets/retry_budget.h"
 #include "client/gateway/targets/targets.h"
 #include "client/gateway/visits/cors.h"
@@ -20,33 +23,20 @@ bool is_repeatable(const web::Head& request) {
   return request.length == 0U && std::ranges::count(kIdempotent, request.method) != 0;
 }
 
-void add_upgrade(web::Fields& fields) {
-  fields.add("Connection", "Upgrade");
-  fields.add("Upgrade", "websocket");
+/// One side has turned the other down, so the program has seen nothing of the request.
+bool is_refusal_of_tls(const web::CallFailure& failure) {
+  const Errc code = failure.error.code;
+  if (failure.stage == web::CallFailure::Stage::connecting) return code == Errc::config || code == Errc::unsupported;
+  return failure.stage == web::CallFailure::Stage::waiting && code == Errc::unauthenticated;
 }
 
-web::Fields forwarded_fields(const Visit& visit) {
-  const Route& route = visit.route->given;
-  const std::string_view host = visit.request().fields.get("host").value_or(route.service);
-  web::Fields fields = passed_request_fields(visit);
-  fields.add_checked({"Host", host});
-  fields.add_checked({"X-Forwarded-For", visit.remote.address_text});
-  fields.add_checked({"X-Forwarded-Host", host});
-  fields.add_checked({"X-Forwarded-Proto", visit.remote.https ? "https" : "http"});
-  if (route.strip && route.place.path != "/") fields.add_checked({"X-Forwarded-Prefix", route.place.path});
-  fields.add_checked({"traceparent", visit.trace.parent()});
-  fields.add("Sluice-Principal", visit.principal());
-  if (asks_for_websocket(visit.request())) add_upgrade(fields);
-  return fields;
-}
-
-class Forwarding final : public web::Task, web::Call::Events {
+class Forwarding final : public web::Task, web::Call::Events, MeshIdentity::Waiter {
  public:
-  Forwarding(Visit& visit, web::Pool& pool, Backend& backend, RetryBudget& budget)
-      : visit_(visit), backend_(backend), budget_(budget), call_(pool, *this) {
+  Forwarding(Visit& visit, Targets& targets, Backend& backend, RetryBudget& budget)
+      : visit_(visit), targets_(targets), backend_(backend), budget_(budget), call_(targets.pool, *this) {
     ++backend.calls_under_way;
-    budget.count_call(pool.clock().steady());
-    if (visit.route->given.sticky) wishes_.key = visit.caller_name();
+    budget.count_call(targets.context.clock.steady());
+    if (visit.route->given.sticky) key_ = visit.caller_name();
   }
   ~Forwarding() override { leave_count(); }
 
@@ -55,7 +45,7 @@ class Forwarding final : public web::Task, web::Call::Events {
     backend_.service()
         .ready(std::chrono::seconds(2))
         .then(visit_.desk.context.on_loop(life_, [this](const Result<void>& listed) {
-          backend_.is_ready() ? choose() : give_up(refusals::kUnavailable, listed.error_or({}).message);
+          backend_.is_ready() ? choose() : lack_instance(listed.error_or({}));
         }));
   }
 
@@ -65,30 +55,78 @@ class Forwarding final : public web::Task, web::Call::Events {
   using Stage = web::CallFailure::Stage;
 
   void choose() {
-    Result<Choice> chosen = backend_.service().pick(wishes_);
-    if (chosen) return connect(std::move(*chosen));
-    if (chosen.error().code == ErrorCode::not_found)
-      backend_.report({"no_instance", "the service " + chosen.error().message,
-                       "Start the service. This lists its instances: sluice service list"});
-    give_up(refusals::kUnavailable, chosen.error().message);
+    Result<Choice> chosen = backend_.pick(key_, {});
+    if (!chosen) return lack_instance(chosen.error());
+    const web::Length length = visit_.request().length;
+    if ((chosen->policy.retry || !chosen->server_name.empty()) && length.value_or(0) <= KeptBody::kMostBytes)
+      kept_.begin(targets_.kept_bytes);
+    choice_ = std::move(*chosen);
+    if (length == 0U) end_request();
+    connect();
   }
 
-  void connect(Choice chosen) {
-    choice_ = std::move(chosen);
+  void lack_instance(const Error& why) {
+    if (why.code == ErrorCode::unsupported && backend_.is_ready()) {
+      backend_.report({"grpc_only", why.message, kGrpcOnlyAdvice});
+      return give_up(refusals::kGrpcOnly, why.message);
+    }
+    if (why.code == ErrorCode::not_found)
+      backend_.report({"no_instance", "the service " + why.message,
+                       "Start the service. This lists its instances: sluice service list"});
+    give_up(why.code == ErrorCode::unauthorized ? refusals::kMissingRight : refusals::kUnavailable, why.message);
+  }
+
+  bool is_in_mesh() const { return !choice_.server_name.empty(); }
+
+  void connect() {
+    web::Origin origin{.host = choice_.host, .port = choice_.port, .server_name = choice_.server_name};
+    if (is_in_mesh()) {
+      if (!identity_) identity_ = backend_.identity();
+      if (identity_->is_awaited()) return identity_->await(*this);
+      origin.tls = identity_->tls();
+      if (!origin.tls) return give_up(refusals::kNoCertificate, identity_->why_not());
+    }
     visit_.instance = choice_.id;
     visit_.version = choice_.version;
-    call_.connect({choice_.host, choice_.port}, !wishes_.except.empty());
+    call_.connect(origin, !failed_.empty());
+  }
+  void on_identity() override {
+    if (!visit_.is_answered()) connect();
   }
 
   void on_connected() override {
+    if (ends_by_revocation()) return;
     const web::Head& request = visit_.request();
     const Millis deadline(visit_.route->given.deadline_ms);
-    visit_.has_reached_target = true;
-    call_.send(request.method, target_of(visit_), forwarded_fields(visit_), request.length,
-               deadline == Millis(0) ? kUsualDeadline : deadline);
-    if (request.length == 0U) return call_.write({}, true);
+    visit_.has_reached_target = is_connected_ = true;
+    call_.send(request.method, target_of(visit_), forwarded_fields(visit_, is_in_mesh()), request.length,
+               deadline == Millis(0) ? std::max(kUsualDeadline, choice_.policy.deadline) : deadline);
+    if (is_request_whole_ || is_pulling_ || body_bytes_ != 0) return send_body_so_far();
     pull();
     if (body_bytes_ == 0 && is_pulling_) call_.write({}, false);  // the head does not wait for the body
+  }
+
+  void send_body_so_far() {
+    if (!kept_.bytes().empty()) call_.write(kept_.bytes(), false);
+    send(std::exchange(unsent_, {}), is_request_whole_);
+  }
+
+  void send(std::string_view piece, bool is_last) {
+    kept_.add(piece);
+    call_.write(piece, is_last);
+    awaits_room_ = !is_last && !is_pulling_;
+    if (!call_.is_full()) on_sent();
+  }
+
+  /// The policy's deadline covers all attempts together.
+  void end_request() {
+    is_request_whole_ = true;
+    if (choice_.policy.deadline == Millis(0) || visit_.is_answered()) return;
+    const auto passed = [this] {
+      choice_.done(false);
+      give_up(refusals::kTimedOut, "the deadline of the service's policy has passed");
+    };
+    deadline_.emplace(targets_.context.clock, passed).set(choice_.policy.deadline);
   }
 
   void pull() {
@@ -100,9 +138,9 @@ class Forwarding final : public web::Task, web::Call::Events {
       if (!is_tunnel_ && body_bytes_ > visit_.route->given.most_body_bytes()) return give_up(refusals::kLargeBody, {});
       if (ends_by_revocation()) return;
       visit_.count_input(piece->bytes.size());
-      call_.write(piece->bytes, piece->last);
-      awaits_room_ = !piece->last;
-      if (!call_.is_full()) on_sent();
+      if (piece->last) end_request();
+      if (is_connected_) return send(piece->bytes, piece->last);
+      unsent_ = piece->bytes;
     });
   }
 
@@ -113,6 +151,12 @@ class Forwarding final : public web::Task, web::Call::Events {
   void on_head(const web::Head& answer) override {
     choice_.done(answer.status < 502 || answer.status > 504);  // any caller can provoke a 500
     if (ends_by_revocation()) return;
+    if (answer.status == 503 && is_in_mesh() && answer.fields.get(kUnreachedField))
+      return on_failure(
+          {Stage::connecting, {Errc::io_error, "the instance's program took no connection from its Envoy"}});
+    may_have_acted_ = true;
+    if (answer.status == 503 && choice_.policy.retry && retry(Stage::waiting, "the instance answered with 503")) return;
+    end_attempts();
     is_tunnel_ = answer.status == 101;
     if (is_tunnel_ &&
         !(asks_for_websocket(visit_.request()) && same_word(answer.fields.get("upgrade").value_or(""), "websocket")))
@@ -151,27 +195,43 @@ class Forwarding final : public web::Task, web::Call::Events {
           {"refused_address",
            fmt::format("the gateway does not call the service {}: {}", visit_.route->given.service, error.message),
            "Register the instance with another address"});
-    const bool is_late = stage != Stage::connecting && error.code == Errc::timed_out;
-    if ((stage == Stage::connecting || (stage == Stage::waiting && !is_late && is_repeatable(visit_.request()))) &&
-        retry(stage, error.message))
-      return;
-    give_up(is_late                     ? refusals::kTimedOut
-            : visit_.has_reached_target ? refusals::kBadAnswer
-                                        : refusals::kUnreachable,
+    const bool is_tls = is_in_mesh() && is_refusal_of_tls(failure);
+    if (is_tls)
+      backend_.report({"tls_failed",
+                       fmt::format("the gateway has no mutual TLS with the service {}: {}", visit_.route->given.service,
+                                   error.message),
+                       "Check that the instance runs with --mesh, and reads its renewed files: sluice mesh status"});
+    const bool is_unseen = stage == Stage::connecting || is_tls, is_late = !is_unseen && error.code == Errc::timed_out;
+    may_have_acted_ |= !is_unseen;
+    const bool may_repeat =
+        stage == Stage::waiting && !is_late && (choice_.policy.retry || is_repeatable(visit_.request()));
+    if ((is_unseen || may_repeat) && retry(stage, error.message)) return;
+    give_up(is_late           ? refusals::kTimedOut
+            : may_have_acted_ ? refusals::kBadAnswer
+            : is_tls          ? refusals::kTlsFailed
+                              : refusals::kUnreachable,
             error.message);
   }
 
   bool retry(Stage stage, const std::string& why) {
-    if (wishes_.except.size() == kMostRetries || !backend_.is_ready()) return false;
-    wishes_.except.push_back({.host = choice_.host, .port = choice_.port});
-    Result<Choice> other = backend_.service().pick(wishes_);
+    if (failed_.size() == kMostRetries || !backend_.is_ready() || !kept_.is_whole()) return false;
+    failed_.push_back({.host = choice_.host, .port = choice_.port});
+    Result<Choice> other = backend_.pick(key_, failed_);
     // The only instance may have closed an idle connection.
-    if (!other && stage == Stage::waiting && wishes_.except.size() == 1)
-      other = backend_.service().pick({.key = wishes_.key});
-    if (!other || !budget_.take_retry(visit_.desk.context.clock.steady())) return false;
+    if (!other && stage == Stage::waiting && (failed_.size() == 1 || choice_.policy.retry))
+      other = backend_.pick(key_, {});
+    if (!other || !budget_.take_retry(targets_.context.clock.steady())) return false;
     visit_.retried_from.push_back({choice_.version, choice_.id, why});
-    connect(std::move(*other));
+    call_.cancel();
+    is_connected_ = awaits_room_ = false;
+    choice_ = std::move(*other);
+    connect();
     return true;
+  }
+
+  void end_attempts() {
+    kept_.drop();
+    if (deadline_) deadline_->clear();
   }
 
   bool ends_by_revocation() {
@@ -180,6 +240,7 @@ class Forwarding final : public web::Task, web::Call::Events {
   }
   void give_up(const Refusal& refusal, std::string detail) {
     call_.cancel();
+    end_attempts();
     leave_count();
     visit_.refuse(refusal, std::move(detail));
   }
@@ -192,26 +253,33 @@ class Forwarding final : public web::Task, web::Call::Events {
   }
 
   Visit& visit_;
+  Targets& targets_;
   Backend& backend_;
   RetryBudget& budget_;
-  PickOptions wishes_;
+  std::shared_ptr<MeshIdentity> identity_;
+  std::string key_;
+  std::vector<Endpoint> failed_;
   Choice choice_;
   web::Call call_;
+  KeptBody kept_;
+  std::string unsent_;  ///< a piece of the body that came between two attempts
   std::uint64_t body_bytes_ = 0;
+  bool is_connected_ = false, is_request_whole_ = false, may_have_acted_ = false;
   bool is_counted_ = true, is_pulling_ = false, awaits_room_ = false, is_tunnel_ = false;
-  std::optional<web::Deadline> grace_;
+  std::optional<web::Deadline> deadline_, grace_;
   web::Lifetime life_;
 };
 
 class ServiceTarget final : public Target {
  public:
   ServiceTarget(Targets& targets, const Route& route)
-      : targets_(targets), backend_(targets.backends.get(lower_cased(route.service), targets.context, route.service)) {}
+      : targets_(targets),
+        backend_(targets.backends.get(lower_cased(route.service), targets.context, targets.identity, route.service)) {}
 
   void serve(Visit& visit) override {
     if (backend_->calls_under_way >= targets_.context.options.bounds.calls_of_a_service)
       return visit.refuse(refusals::kOverloaded, "the service has as many calls under way as it may");
-    visit.begin<Forwarding>(targets_.pool, *backend_, budget_).start();
+    visit.begin<Forwarding>(targets_, *backend_, budget_).start();
   }
 
  private:

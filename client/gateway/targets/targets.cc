@@ -25,7 +25,8 @@ base::Result<void> check_instance(const web::Origin&, const web::IpAddress& addr
 Targets::Targets(const Context& of)
     : context(of),
       pool(of.seams.inside, {.check = check_instance, .timeout = std::chrono::milliseconds(3'500)}),
-      held_bytes(of.options.bounds.held_bytes) {}
+      held_bytes(of.options.bounds.held_bytes),
+      kept_bytes(of.options.bounds.kept_bytes) {}
 
 std::unique_ptr<Target> Targets::make(const std::string& name, const Route& route) {
   if (!route.service.empty()) return make_service_target(*this, route);

@@ -13,16 +13,14 @@
 
 namespace sluice::gateway {
 
-/// A publish or a request waits so long for the broker, which covers a failover.
-inline constexpr Millis kBrokerPatience = std::chrono::seconds(10);
-
 struct Targets {
   explicit Targets(const Context& of);
   std::unique_ptr<Target> make(const std::string& name, const Route& route);
 
   const Context& context;
   web::Pool pool;
-  Budget held_bytes;
+  Budget held_bytes, kept_bytes;
+  std::weak_ptr<MeshIdentity> identity;
   SharedByName<Backend> backends;
   SharedByName<Budget> subjects;  ///< the calls under way
 };

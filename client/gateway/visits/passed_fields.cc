@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "client/gateway/visits/cors.h"
 #include "protocol/base/words.h"
 
 namespace sluice::gateway {
@@ -81,7 +82,7 @@ web::Field take_cookie(std::string_view& cookies) {
                                                                                     : value};
 }
 
-web::Fields passed_request_fields(const Visit& visit) {
+web::Fields passed_request_fields(const Visit& visit, bool in_mesh) {
   const HopFields hop(visit.request().fields);
   web::Fields passed;
   std::string spelled;
@@ -89,6 +90,7 @@ web::Fields passed_request_fields(const Visit& visit) {
     spell_plainly(field.name, spelled);
     const std::string_view name = spelled;
     if (is_reserved(name) || hop.contains(field.name) || (name == "tracestate" && !visit.trace.is_callers())) continue;
+    if (in_mesh && name.starts_with("x-envoy-")) continue;
     if (name == "cookie") {
       if (const std::string kept = without_private_cookies(visit, field.value); !kept.empty())
         passed.add_checked({field.name, kept});
@@ -104,12 +106,33 @@ web::Fields passed_request_fields(const Visit& visit) {
   return passed;
 }
 
+void add_upgrade(web::Fields& fields) {
+  fields.add("Connection", "Upgrade");
+  fields.add("Upgrade", "websocket");
+}
+
+web::Fields forwarded_fields(const Visit& visit, bool in_mesh) {
+  const Route& route = visit.route->given;
+  const std::string_view host = visit.request().fields.get("host").value_or(route.service);
+  web::Fields fields = passed_request_fields(visit, in_mesh);
+  fields.add_checked({"Host", host});
+  fields.add_checked({"X-Forwarded-For", visit.remote.address_text});
+  fields.add_checked({"X-Forwarded-Host", host});
+  fields.add_checked({"X-Forwarded-Proto", visit.remote.https ? "https" : "http"});
+  if (route.strip && route.place.path != "/") fields.add_checked({"X-Forwarded-Prefix", route.place.path});
+  fields.add_checked({"traceparent", visit.trace.parent()});
+  fields.add("Sluice-Principal", visit.principal());
+  if (asks_for_websocket(visit.request())) add_upgrade(fields);
+  return fields;
+}
+
 web::Fields passed_answer_fields(const web::Fields& answer, const Route& route) {
   constexpr std::string_view kCors = "access-control-allow-";
   const HopFields hop(answer);
   web::Fields passed;
   for (const web::Field field : answer)
-    if (!hop.contains(field.name) && (route.origins.empty() || !same_word(field.name.substr(0, kCors.size()), kCors)))
+    if (!hop.contains(field.name) && !same_word(field.name, kUnreachedField) &&
+        (route.origins.empty() || !same_word(field.name.substr(0, kCors.size()), kCors)))
       passed.add_checked(field);
   return passed;
 }

@@ -10,8 +10,15 @@
 
 namespace sluice::gateway {
 
+/// An instance's Envoy adds this field to its 503 if the program took no connection.
+inline constexpr std::string_view kUnreachedField = "sluice-unreached";
+
 /// The caller's fields that a target may see.
-web::Fields passed_request_fields(const Visit& visit);
+/// `in_mesh` also drops the fields by which a caller could steer the service's Envoy.
+web::Fields passed_request_fields(const Visit& visit, bool in_mesh = false);
+/// The same for an instance, with the gateway's own fields.
+web::Fields forwarded_fields(const Visit& visit, bool in_mesh);
+void add_upgrade(web::Fields& fields);
 /// A service's fields that the caller may see.
 web::Fields passed_answer_fields(const web::Fields& answer, const Route& route);
 

@@ -100,7 +100,7 @@ class ItsUser(GuardedGatewayTest):
         self.route("in", publish="other")
         self.route("out", stream="other")
         front = self.gateway()
-        self.assertEqual({front.get("/stock").refusal, front.post("/in").refusal}, {(503, "unavailable")})
+        self.assertEqual([front.get("/stock").refusal, front.post("/in").refusal], [(503, "missing_right"), (503, "unavailable")])
         wait_until(lambda: front.log().count("sluice auth allow") == 3, "three commands")
         for command in re.findall(r"sluice (auth allow front --\w+ \w+)", front.log()):
             self.local(command)

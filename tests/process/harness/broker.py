@@ -34,7 +34,7 @@ SMALL = {
 }
 
 
-def wait_until(condition, what, limit_s=30.0):
+def wait_until(condition, what, limit_s=30.0, pause_s=0.02):
     """Polls until `condition()` is true and returns its value.
     After `limit_s` the test fails with `what` in the message."""
     deadline = time.monotonic() + limit_s
@@ -44,7 +44,7 @@ def wait_until(condition, what, limit_s=30.0):
             return value
         if time.monotonic() > deadline:
             raise AssertionError(f"not within {limit_s:.0f} s: {what}")
-        time.sleep(0.02)
+        time.sleep(pause_s)
 
 
 def scratch_directory():

@@ -73,7 +73,7 @@ class Call(http.server.BaseHTTPRequestHandler):
         service = self.server.service
         service.seen.append((self.command, self.path))
         self.close_connection = self.path in service.scripts
-        service.scripts.get(self.path, Call.describe)(self)
+        service.scripts.get(self.path, type(self).describe)(self)
 
     do_HEAD = do_POST = do_PUT = do_DELETE = do_OPTIONS = do_QUERY = do_GET
 
