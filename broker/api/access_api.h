@@ -71,6 +71,9 @@ struct AccessStats {
   std::map<std::string_view, std::uint64_t> failed_logins;  ///< by mechanism
   std::map<std::string_view, std::uint64_t> denials;        ///< by operation
   std::vector<IssuerState> issuers;
+  std::uint64_t mesh_certificates = 0, mesh_certificates_deferred = 0;
+  std::size_t mesh_cas = 0;
+  WallTime mesh_ca_expiry{0};  ///< of the CA that signs
 };
 
 inline constexpr Millis kSessionLife = std::chrono::hours(12);
@@ -78,6 +81,8 @@ struct IssuedToken {
   std::string token;
   Millis lifetime{0};
 };
+
+class MeshApi;
 
 class AccessApi {
  public:
@@ -145,6 +150,7 @@ class AccessApi {
   virtual void published_keys(UniqueFunction<void(Result<std::string>)> done) = 0;
   /// The claim `iss` of the tokens. It is the URL of the node's HTTP address, if there is one.
   virtual std::string token_issuer() const = 0;
+  virtual MeshApi& mesh() = 0;
 
   /// Remembers the client if it is anonymous, or if its connection is not `confidential`.
   virtual void note_client(const Caller& caller, std::string_view protocol, std::string_view software,

@@ -102,6 +102,7 @@ ServiceOptions service_options(const Settings& settings, const NodeIdentity& ide
     options.data_directory = absolute.lexically_normal().string();
   options.environment = settings.environment;
   options.token_lifetime = Millis(settings.auth_token_lifetime_ms);
+  options.mesh_certificate_lifetime = Millis(settings.mesh_certificate_lifetime_ms);
   options.node_settings = describe_node_settings(settings, identity);
   options.consumer_groups.limits.initial_delay = Millis(settings.groups_initial_delay_ms);
   options.consumer_groups.limits.least_session = Millis(settings.groups_min_session_timeout_ms);

@@ -33,6 +33,8 @@ inline constexpr std::uint32_t kLevelOfQueues = 2;
 inline constexpr std::uint32_t kLevelOfRuns = 2;
 /// From this level on, `_auth` may have outside issuers, their keys and links.
 inline constexpr std::uint32_t kLevelOfIssuers = 2;
+/// From this level on, `_auth` may have the CAs of the mesh.
+inline constexpr std::uint32_t kLevelOfMeshCas = 2;
 /// From this level on, groups have rows, a node may lack replicas, and the cluster may get new groups.
 inline constexpr std::uint32_t kLevelOfGroupRows = 2;
 /// From this level on, replicas repair their damaged segments.

@@ -143,6 +143,13 @@ constexpr auto kRules = std::to_array<NativeRule>({
     {.kind = FrameKind::refresh_issuer, .right = kToActAsGateway, .handler = handle_refresh_issuer},
     {.kind = FrameKind::webhook_secrets, .right = on_config(Operation::alter), .handler = handle_webhook_secrets},
 
+    {.kind = FrameKind::certify, .right = kToServeInMesh, .handler = handle_certify},
+    {.kind = FrameKind::follow_mesh, .right = kToServeInMesh,
+     .session_handler = ask<&NativeSession::mesh_follows, &NativeMeshFollows::follow>},
+    {.kind = FrameKind::describe_mesh, .right = kNoRight, .handler = handle_describe_mesh, .may_be_long = true,
+     .large_answer = true},
+    {.kind = FrameKind::rotate_mesh_ca, .right = on_cluster(Operation::alter), .handler = handle_rotate_mesh_ca},
+
     {.kind = FrameKind::cluster_status, .right = on_cluster(Operation::describe), .handler = handle_cluster_status},
     {.kind = FrameKind::change_cluster, .right = on_cluster(Operation::alter), .handler = handle_change_cluster},
 

@@ -148,6 +148,7 @@ void NativeReads::begin(NativeCall& call, ReadRowsRequest request, Read read, bo
 
 Result<void> NativeReads::unfollow(const native::Frame& frame) {
   reads_.erase(frame.id);
+  session_.mesh_follows().unfollow(frame.id);
   return {};
 }
 

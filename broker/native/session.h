@@ -20,6 +20,7 @@
 
 #include "broker/native/call.h"
 #include "broker/native/instances.h"
+#include "broker/native/mesh_follows.h"
 #include "broker/native/reads.h"
 #include "broker/native/requests.h"
 #include "broker/native/subscriptions.h"
@@ -82,6 +83,7 @@ class NativeSession final : public Connection, public NativeSink {
   NativeSubscriptions& subscriptions() { return subscriptions_; }
   NativeServices& services() { return services_; }
   NativeReads& reads() { return reads_; }
+  NativeMeshFollows& mesh_follows() { return mesh_follows_; }
   NativeInstances& instances() { return instances_; }
   NativeWorkers& workers() { return workers_; }
   /// The bytes that subscriptions may add now; 0: room_grew() tells them when to try again.
@@ -128,10 +130,12 @@ class NativeSession final : public Connection, public NativeSink {
     subscriptions_.end();
     services_.end();
     reads_.end();
+    mesh_follows_.end();
     instances_.end();
     workers_.end();
   }
   void room_grew() override {
+    mesh_follows_.room_grew();
     reads_.room_grew();
     subscriptions_.room_grew();
     workers_.room_grew();
@@ -181,6 +185,7 @@ class NativeSession final : public Connection, public NativeSink {
   NativeInstances instances_{*this};
   NativeServices services_{*this};
   NativeReads reads_{*this};
+  NativeMeshFollows mesh_follows_{*this};
   NativeWorkers workers_{*this};
   bool welcomed_ = false;
   bool login_ended_ = false;

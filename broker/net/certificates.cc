@@ -2,13 +2,12 @@
 
 #include <arpa/inet.h>
 #include <fmt/core.h>
-#include <openssl/pem.h>
 
 #include <algorithm>
 #include <array>
 #include <ctime>
 
-#include "broker/net/openssl.h"
+#include "broker/net/certificate_draft.h"
 
 namespace sluice::broker {
 namespace {
@@ -26,60 +25,6 @@ std::string shortest_address(const std::string& host) {
   for (const int family : {AF_INET, AF_INET6})
     if (::inet_pton(family, host.c_str(), &address) == 1) return address_text(family, &address);
   return "";
-}
-
-template <class Write>
-std::string pem_of(Write write) {
-  const Owned<BIO> output(BIO_new(BIO_s_mem()));
-  if (!output || write(output.get()) != 1) return "";
-  char* text = nullptr;
-  const long size = BIO_ctrl(output.get(), BIO_CTRL_INFO, 0, static_cast<void*>(&text));
-  return {text, static_cast<std::size_t>(size)};
-}
-
-struct Extension {
-  int id;
-  std::string value;
-};
-
-/// Makes a key and its certificate. Without an `issuer`, the certificate signs itself.
-Result<TlsIdentity> make_certificate(std::string_view title, Validity valid, const std::vector<Extension>& extensions,
-                                     X509* issuer, EVP_PKEY* issuer_key) {
-  openssl::initialise();
-  const Owned<EVP_PKEY> key(EVP_PKEY_Q_keygen(nullptr, nullptr, "EC", "P-256"));
-  const Owned<X509> owned(X509_new());
-  const Owned<BIGNUM> serial(BN_new());
-  X509* const made = owned.get();
-  if (issuer == nullptr) issuer = made;
-  const auto seconds = [](WallTime time) { return std::chrono::duration_cast<std::chrono::seconds>(time).count(); };
-  bool good = key && owned && serial && BN_rand(serial.get(), 127, BN_RAND_TOP_ONE, BN_RAND_BOTTOM_ANY) == 1;
-  // A trust store finds a CA by its name, so the CAs of two nodes need different names.
-  const std::string name = good ? fmt::format("{} {:08x}", title, BN_mod_word(serial.get(), 0xfffffffbU)) : "";
-  good = good && X509_set_version(made, X509_VERSION_3) == 1 &&
-         BN_to_ASN1_INTEGER(serial.get(), X509_get_serialNumber(made)) != nullptr &&
-         ASN1_TIME_set(X509_getm_notBefore(made), seconds(valid.from)) != nullptr &&
-         ASN1_TIME_set(X509_getm_notAfter(made), seconds(valid.until)) != nullptr &&
-         X509_NAME_add_entry_by_txt(X509_get_subject_name(made), "CN", MBSTRING_UTF8,
-                                    reinterpret_cast<const unsigned char*>(name.c_str()), -1, -1, 0) == 1 &&
-         X509_set_issuer_name(made, X509_get_subject_name(issuer)) == 1 && X509_set_pubkey(made, key.get()) == 1;
-  X509V3_CTX context{};
-  if (good) X509V3_set_ctx(&context, issuer, made, nullptr, nullptr, 0);
-  for (const Extension& wanted : extensions) {
-    if (!good) break;
-    const Owned<X509_EXTENSION> extension(X509V3_EXT_nconf_nid(nullptr, &context, wanted.id, wanted.value.c_str()));
-    good = extension && X509_add_ext(made, extension.get(), -1) == 1;
-  }
-  TlsIdentity identity;
-  if (good && X509_sign(made, issuer_key != nullptr ? issuer_key : key.get(), EVP_sha256()) > 0) {
-    identity.chain_pem = pem_of([&](BIO* to) {
-      return PEM_write_bio_X509(to, made) == 1 && (issuer == made || PEM_write_bio_X509(to, issuer) == 1) ? 1 : 0;
-    });
-    identity.key_pem =
-        pem_of([&](BIO* to) { return PEM_write_bio_PrivateKey(to, key.get(), nullptr, nullptr, 0, nullptr, nullptr); });
-  }
-  if (identity.chain_pem.empty() || identity.key_pem.empty())
-    return fail(Errc::internal, "making a certificate: " + openssl::take_error());
-  return identity;
 }
 
 WallTime wall_time_of(const ASN1_TIME* time) {
@@ -125,12 +70,8 @@ std::string certificate_name(std::string_view host) {
 }
 
 Result<TlsIdentity> make_authority(Validity valid) {
-  return make_certificate("Sluice CA", valid,
-                          {{NID_basic_constraints, "critical,CA:TRUE,pathlen:0"},
-                           {NID_key_usage, "critical,keyCertSign,cRLSign"},
-                           {NID_subject_key_identifier, "hash"},
-                           {NID_authority_key_identifier, "keyid:always"}},
-                          nullptr, nullptr);
+  // A trust store finds a CA by its name, so the CAs of two nodes need different names.
+  return openssl::sign_new_key({"Sluice CA", valid, openssl::authority_extensions(), true}, nullptr, nullptr);
 }
 
 Result<TlsIdentity> issue_certificate(const TlsIdentity& authority, const std::vector<std::string>& names,
@@ -144,14 +85,16 @@ Result<TlsIdentity> issue_certificate(const TlsIdentity& authority, const std::v
     CHECK(!name.empty() && name == certificate_name(name));
     list += fmt::format("{}{}:{}", list.empty() ? "" : ",", shortest_address(name).empty() ? "DNS" : "IP", name);
   }
-  return make_certificate(openssl::kNodeSubject, valid,
-                          {{NID_basic_constraints, "critical,CA:FALSE"},
-                           {NID_key_usage, "critical,digitalSignature"},
-                           {NID_ext_key_usage, "serverAuth"},
-                           {NID_subject_key_identifier, "hash"},
-                           {NID_authority_key_identifier, "keyid,issuer"},
-                           {NID_subject_alt_name, list}},
-                          issuer->front().get(), key->get());
+  return openssl::sign_new_key({std::string(openssl::kNodeSubject),
+                                valid,
+                                {{NID_basic_constraints, "critical,CA:FALSE"},
+                                 {NID_key_usage, "critical,digitalSignature"},
+                                 {NID_ext_key_usage, "serverAuth"},
+                                 {NID_subject_key_identifier, "hash"},
+                                 {NID_authority_key_identifier, "keyid,issuer"},
+                                 {NID_subject_alt_name, list}},
+                                true},
+                               issuer->front().get(), key->get());
 }
 
 Result<CertificateFacts> inspect_identity(const TlsIdentity& identity) {

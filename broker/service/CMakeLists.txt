@@ -1,4 +1,4 @@
-sluice_library(sluice_service PCH service DEPENDS sluice_shard sluice_sasl
+sluice_library(sluice_service PCH service DEPENDS sluice_shard sluice_sasl sluice_net
   FAST "records/produce_service.cc records/fetch_service.cc records/batch_reads.cc records/producer_shares.cc
         records/batch_filters.cc access/gate.cc access/sieve.cc service_context.cc topic_clients.cc records/unverified_batches.cc"
        "work"

@@ -44,6 +44,7 @@ enum class ServiceName : std::uint8_t {
   leaders,
   locks,
   members,
+  mesh,
   offsets,
   platform,
   produce,
@@ -124,6 +125,7 @@ struct ServiceOptions {
   QueueOptions queues = {};
   std::uint64_t telemetry_percent = 20;  ///< of the disk
   BalanceOptions balance = {};
+  Millis mesh_certificate_lifetime = std::chrono::hours(24);
 };
 
 /// The place of a partition.

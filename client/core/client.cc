@@ -5,6 +5,7 @@
 #include "client/core/no_handle.h"
 #include "client/core/platform/admin.h"
 #include "client/core/platform/config.h"
+#include "client/core/platform/identity.h"
 #include "client/core/platform/lock.h"
 #include "client/core/platform/registration.h"
 #include "client/core/platform/table_read.h"
@@ -180,6 +181,17 @@ Service Client::service(std::string name) const {
   return impl_ ? start_service(impl_->core, std::move(name)) : Service();
 }
 
+Pending<sluice_mesh::Identity> Client::identity(std::vector<std::string> services,
+                                                std::chrono::milliseconds timeout) const {
+  return identity_with({.services = std::move(services)}, timeout);
+}
+
+Pending<sluice_mesh::Identity> Client::identity_with(sluice_mesh::IdentityOptions options,
+                                                     std::chrono::milliseconds timeout) const {
+  if (!impl_) return kNoClient;
+  return start_identity(impl_->core, std::move(options), timeout);
+}
+
 Pending<KeyValue> Client::key_value(std::string topic, KeyValueOptions options,
                                     std::chrono::milliseconds timeout) const {
   if (!impl_) return kNoClient;
@@ -349,6 +361,8 @@ CloseReport Client::Impl::close(std::chrono::milliseconds timeout) {
     for (auto& registration : registrations) registration->abandon();
     for (const auto& read : std::vector(core->reads))
       read->fail(make_error(ErrorCode::closed, "the client was closed"));
+    for (const auto& identity : std::vector(core->identities))
+      identity->end(make_error(ErrorCode::closed, "the client was closed"));
     core->cluster.close();
     core->ended = true;
     if (std::exchange(core->signals, nullptr)) core->runtime->unwatch(StopSignals::fd());

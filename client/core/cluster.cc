@@ -127,6 +127,7 @@ void Cluster::connect(NodeId node, SteadyTime deadline, Connected done) {
 
 void Cluster::admit(Connection& connection) {
   ++statistics_.connects;
+  login_refusal_.reset();
   (void)greeted(connection, nullptr);
   end_needless_attempts();
   for (auto& link : links_)
@@ -210,6 +211,11 @@ void Cluster::serve_waiters() {
 
 void Cluster::lost(Connection& connection, Error why) {
   const bool refused = why.code == ErrorCode::unauthenticated && !why.retriable;
+  // A secret may have been replaced while its connections go on. Then only further connections are refused.
+  if (refused && (connection.node() != NodeId() || connections().empty())) {
+    login_refusal_ = why;
+    tell_observers();
+  }
   if (refused && greeted(connection, &why)) return;
   if (why.code != ErrorCode::unsupported_version) why = make_error(ErrorCode::not_connected, why.message, true);
   if (greeted(connection, &why)) return;

@@ -102,6 +102,10 @@ class Cluster final : public Connection::Owner {
   std::optional<TopicRefusal> refusal(const std::string& name, bool create) const;
   /// Why no node was reached, or a connection was lost, the last time that happened.
   const Error& last_error() const { return last_error_; }
+  /// Why a node has ended or refused the login, unless one has accepted it since. Observers hear of it.
+  const std::optional<Error>& login_refusal() const { return login_refusal_; }
+  /// The connection line for the first broker.
+  const native::ConnectionLine& first_line() const { return links_.front()->entry->line(); }
   /// The known layout is wrong. Asks a node again.
   void refresh_layout();
   /// How often all topics were looked at, and the number of the look that begins, or is asked for, next.
@@ -236,6 +240,7 @@ class Cluster final : public Connection::Owner {
   std::map<std::uint64_t, Waiter> waiters_;
   std::uint64_t last_waiter_ = 0;
   Error last_error_ = make_error(ErrorCode::not_connected, "no node was reached");
+  std::optional<Error> login_refusal_;
   std::map<std::string, std::optional<TopicLayout>, std::less<>> topics_;
   std::map<std::string, TopicRefusal, std::less<>> refusals_;
   std::set<std::string> create_;             ///< missing topics that the next question asks the node to create

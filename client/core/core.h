@@ -94,6 +94,8 @@ struct Core : std::enable_shared_from_this<Core> {
   std::map<const void*, std::vector<std::string>> refused_settings;
   /// Those that are not over, oldest first. The loop's thread.
   std::vector<std::shared_ptr<sluice_transactions::Transaction::Impl>> transactions;
+  /// Those that have not ended. The loop's thread.
+  std::vector<std::shared_ptr<sluice_mesh::Identity::Impl>> identities;
   std::atomic<bool> ended{false};  ///< close() has ended the connections
 
   std::mutex mutex;

@@ -11,6 +11,7 @@
 #include "protocol/native/layout.pb.h"
 #include "protocol/native/live_settings.pb.h"
 #include "protocol/native/locks.pb.h"
+#include "protocol/native/mesh.pb.h"
 #include "protocol/native/publish.pb.h"
 #include "protocol/native/queues.pb.h"
 #include "protocol/native/request.pb.h"
@@ -176,6 +177,13 @@ bool visit_header(FrameKind kind, Visit&& visit) {
     case FrameKind::keep_transactions: return visit(pb::KeepTransactions()), true;
     case FrameKind::end_transaction: return visit(pb::EndTransaction()), true;
     case FrameKind::standing: return visit(pb::Standing()), true;
+    case FrameKind::certify: return visit(pb::Certify()), true;
+    case FrameKind::certified: return visit(pb::Certified()), true;
+    case FrameKind::follow_mesh: return visit(pb::FollowMesh()), true;
+    case FrameKind::mesh_news: return visit(pb::MeshNews()), true;
+    case FrameKind::describe_mesh: return visit(pb::DescribeMesh()), true;
+    case FrameKind::mesh_description: return visit(pb::MeshDescription()), true;
+    case FrameKind::rotate_mesh_ca: return visit(pb::RotateMeshCa()), true;
   }
   return false;
 }

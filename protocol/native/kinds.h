@@ -36,6 +36,7 @@ inline constexpr std::uint64_t kFeatureBalance = 262144;          ///< the node 
 inline constexpr std::uint64_t kFeatureGroupWatch = 524288;       ///< SUBSCRIBE takes `watches_groups`
 inline constexpr std::uint64_t kFeatureBacklog = 1048576;         ///< the node serves READ_BACKLOG
 inline constexpr std::uint64_t kFeatureRollouts = 2097152;        ///< a Route has its `rollout`
+inline constexpr std::uint64_t kFeatureMesh = 4194304;            ///< the node has the mesh's CA, and tells callers
 inline constexpr std::uint64_t kFeaturePolicies = 8388608;        ///< `_discovery` takes rows `policy/SERVICE`
 
 enum class FrameKind : std::uint16_t {
@@ -204,6 +205,14 @@ enum class FrameKind : std::uint16_t {
   redrive_jobs = 240,
   purge_jobs = 241,
   jobs_changed = 242,
+
+  certify = 243,
+  certified = 244,
+  follow_mesh = 245,
+  mesh_news = 246,
+  describe_mesh = 247,
+  mesh_description = 248,
+  rotate_mesh_ca = 249,
 };
 
 enum class Sender : std::uint8_t { client, node, both };
@@ -214,7 +223,7 @@ enum class IdOf : std::uint8_t {
   request,       ///< the side that asks chooses it, and the answer repeats it
   subscription,  ///< chosen with SUBSCRIBE
   service,       ///< chosen with SERVE
-  read,          ///< chosen with READ_ROWS or READ_CONFIG
+  read,          ///< chosen with READ_ROWS, READ_CONFIG or FOLLOW_MESH
   instance,      ///< chosen with REGISTER
   worker,        ///< chosen with WORK
   any,           ///< that of the frame it answers; only ERROR
@@ -398,6 +407,14 @@ inline constexpr std::array kKinds = {
     KindInfo{FrameKind::redrive_jobs, "REDRIVE_JOBS", Sender::client, IdOf::request},
     KindInfo{FrameKind::purge_jobs, "PURGE_JOBS", Sender::client, IdOf::request},
     KindInfo{FrameKind::jobs_changed, "JOBS_CHANGED", Sender::node, IdOf::request},
+
+    KindInfo{FrameKind::certify, "CERTIFY", Sender::client, IdOf::request},
+    KindInfo{FrameKind::certified, "CERTIFIED", Sender::node, IdOf::request},
+    KindInfo{FrameKind::follow_mesh, "FOLLOW_MESH", Sender::client, IdOf::read},
+    KindInfo{FrameKind::mesh_news, "MESH_NEWS", Sender::node, IdOf::read},
+    KindInfo{FrameKind::describe_mesh, "DESCRIBE_MESH", Sender::client, IdOf::request},
+    KindInfo{FrameKind::mesh_description, "MESH_DESCRIPTION", Sender::node, IdOf::request},
+    KindInfo{FrameKind::rotate_mesh_ca, "ROTATE_MESH_CA", Sender::client, IdOf::request},
 };
 
 namespace detail {

@@ -66,6 +66,7 @@ struct Settings {
   std::string auth_first_admin;  ///< a path
   std::string auth_issuer;       ///< empty: see token_issuer()
   std::int64_t auth_token_lifetime_ms = 900'000;
+  std::int64_t mesh_certificate_lifetime_ms = 86'400'000;
 
   bool topics_auto_create = true;
   std::int64_t topics_default_partitions = 1;

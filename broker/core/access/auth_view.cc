@@ -58,7 +58,12 @@ void AuthView::apply(std::string_view key, const std::optional<std::string>& val
     case Kind::role: set_membership(roles_, parts->name, parts->role, value.has_value()); break;
     case Kind::rule: apply_rule(key, value); break;
     case Kind::limit: store_row(limits_, parts->name, value, decode_limits); break;
-    case Kind::signing_key: store_row(signing_keys_, parts->name, value, decode_signing_key); break;
+    case Kind::signing_key:
+      if (key == kMeshCaKey)
+        mesh_ = decode_mesh_cas(value.value_or("")).value_or(MeshCas());
+      else
+        store_row(signing_keys_, parts->name, value, decode_signing_key);
+      break;
     case Kind::sealed_key: store_row(sealed_keys_, parts->name, value, decode_sealed_key); break;
     case Kind::issuer: store_row(issuers_, parts->name, value, decode_issuer); break;
     case Kind::issuer_keys: store_row(issuer_keys_, parts->name, value, decode_issuer_keys); break;

@@ -14,6 +14,7 @@
 #include "broker/core/access/access.h"
 #include "broker/core/access/issuer_rows.h"
 #include "broker/core/access/login.h"
+#include "broker/core/access/mesh_ca.h"
 
 namespace sluice::broker {
 
@@ -63,6 +64,8 @@ class AuthView {
   /// By their ids.
   const ByName<SigningKey>& signing_keys() const { return signing_keys_; }
   const ByName<SealedKey>& sealed_keys() const { return sealed_keys_; }
+  /// It has no CA before the first certificate of the mesh.
+  const MeshCas& mesh() const { return mesh_; }
 
   const ByName<Issuer>& issuers() const { return issuers_; }
   const Issuer* issuer(std::string_view name) const;
@@ -121,6 +124,7 @@ class AuthView {
   ByName<RateLimits> limits_;
   ByName<SigningKey> signing_keys_;
   ByName<SealedKey> sealed_keys_;
+  MeshCas mesh_;
   ByName<Issuer> issuers_;
   ByName<IssuerKeys> issuer_keys_;
   ByName<SubjectLink> links_;

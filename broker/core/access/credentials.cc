@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "protocol/base/mesh_names.h"
 #include "protocol/sasl/client_certificate.h"
 #include "protocol/sasl/outside_token.h"
 
@@ -135,6 +136,8 @@ std::string issuer_lacking_key(const AuthView& view, std::string_view token, Wal
   return !selected && selected.error().kind == RefusalKind::unknown_key ? selected.error().issuer : std::string();
 }
 
+bool is_of_mesh(const sasl::ClaimSet& claims) { return claims.text("cn") == kMeshUserSubject; }
+
 CheckedIdentity check_client_certificate(const AuthView& view, std::span<const std::string> chain, WallTime now,
                                          Entrance entrance) {
   const auto shown = sasl::ClientChain::read(chain);
@@ -152,10 +155,13 @@ CheckedIdentity check_client_certificate(const AuthView& view, std::span<const s
     return refused_by({}, "no issuer has the certificate's CA, or an intermediate certificate is missing",
                       RefusalKind::no_issuer);
   if (entrance == Entrance::broker && !chosen->second.logins) return refused_by(chosen->first, kOnlyGateways);
+  sasl::ClaimSet claims = shown->claims();
+  if (entrance == Entrance::broker && is_of_mesh(claims))
+    return refused_by(chosen->first, "a certificate of the mesh does not log in, because it could then renew itself");
   if (nearest.fault.empty() && nearest.expires_ms <= now.count()) nearest.fault = "it has just expired";
   if (!nearest.fault.empty())
     return refused_by(chosen->first, "the certificate is not valid for a client: " + nearest.fault);
-  return identity_of(view, *chosen, shown->claims(), nearest.expires_ms, now);
+  return identity_of(view, *chosen, std::move(claims), nearest.expires_ms, now);
 }
 
 // ---- Sluice's own tokens ----

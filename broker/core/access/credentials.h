@@ -47,6 +47,8 @@ CheckedIdentity check_outside_token(const AuthView& view, std::string_view token
 /// `chain` is as Stream::peer_certificates() has it. The issuer with the nearest CA counts.
 CheckedIdentity check_client_certificate(const AuthView& view, std::span<const std::string> chain, WallTime now,
                                          Entrance entrance);
+/// Whether these are the claims of a certificate that a mesh has issued. It never logs in to the broker.
+bool is_of_mesh(const sasl::ClaimSet& claims);
 /// The issuer for which check_outside_token() would say `unknown_key`; empty: none. It checks no signature.
 std::string issuer_lacking_key(const AuthView& view, std::string_view token, WallTime now, Entrance entrance);
 

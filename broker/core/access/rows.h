@@ -9,7 +9,7 @@
 //   key/KID              SigningKey
 //   secret/key/KID       SealedKey
 //
-// issuer_rows.h has the rows of outside issuers.
+// issuer_rows.h has the rows of outside issuers, and mesh_ca.h those of the mesh.
 // Readers and the table's feed get an empty value for each row below `secret/`.
 #pragma once
 

@@ -6,6 +6,7 @@
 #include <charconv>
 
 #include "broker/core/access/issuer_rows.h"
+#include "broker/core/access/mesh_ca.h"
 #include "broker/core/access/rows.h"
 #include "broker/core/cluster_view.h"
 #include "broker/core/console/phrases.h"
@@ -140,6 +141,13 @@ std::string keys_text(const IssuerKeys& known) {
                      crc32c(as_bytes(sasl::write_key_set(known.keys))));
 }
 
+std::string mesh_cas_text(const MeshCas& cas) {
+  std::string text;
+  for (const MeshCa& ca : cas.all)
+    text += fmt::format("{}{} {}", text.empty() ? "" : kBetweenFacts, ca.id, stage_name(ca.stage));
+  return text;
+}
+
 std::optional<Change> auth_change(const FeedRecord& record) {
   using Kind = AuthKey::Kind;
   const auto key = parse_auth_key(record.key);
@@ -163,6 +171,9 @@ std::optional<Change> auth_change(const FeedRecord& record) {
     case Kind::limit: return change("limit", std::string(value));
     case Kind::issuer: return change("issuer", decode_issuer(value).map(issuer_text).value_or("?"));
     case Kind::issuer_keys: return change("keys", decode_issuer_keys(value).map(keys_text).value_or("?"));
+    case Kind::signing_key:
+      if (record.key != kMeshCaKey) return std::nullopt;
+      return change("keys", decode_mesh_cas(value).map(mesh_cas_text).value_or("?"));
     case Kind::link: {
       Change link = change("link", "user " + decode_link(value).value_or(SubjectLink{"?"}).user);
       link.subject.append(":").append(key->subject);

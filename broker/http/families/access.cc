@@ -59,12 +59,38 @@ MetricFamily issuer_failures(const FamilySource& source) {
     add_sample(family, {{"issuer", issuer.name}}, std::chrono::duration<double>(issuer.failing_for).count());
   return family;
 }
+MetricFamily mesh_certificates(const FamilySource& source) {
+  MetricFamily family{"sluice_mesh_certificates_total",
+                      "Requests for certificates of the mesh: signed, or deferred by a limit.",
+                      kCounter,
+                      {}};
+  const AccessStats& stats = source.node.access;
+  if (stats.mesh_cas == 0) return family;
+  add_sample(family, {{"outcome", "signed"}}, static_cast<double>(stats.mesh_certificates));
+  add_sample(family, {{"outcome", "deferred"}}, static_cast<double>(stats.mesh_certificates_deferred));
+  return family;
+}
+MetricFamily mesh_authorities(const FamilySource& source) {
+  MetricFamily family{"sluice_mesh_authorities", "CAs in the mesh's bundle. A rotation has more than one.", kGauge, {}};
+  if (source.node.access.mesh_cas != 0) add_sample(family, {}, static_cast<double>(source.node.access.mesh_cas));
+  return family;
+}
+MetricFamily mesh_ca_expiry(const FamilySource& source) {
+  MetricFamily family{"sluice_mesh_ca_expiry_timestamp_seconds",
+                      "Time at which the mesh's signing CA expires, since 1970.",
+                      kGauge,
+                      {}};
+  if (source.node.access.mesh_cas != 0)
+    add_sample(family, {}, std::chrono::duration<double>(source.node.access.mesh_ca_expiry).count());
+  return family;
+}
 
 }  // namespace
 
 void list_access_families(Families& all) {
   all.insert(all.end(), {tls_connections, tls_handshakes, tls_certificate, unauthenticated_connections,
-                         unauthenticated_closed, failed_logins, denials, issuer_keys, issuer_failures});
+                         unauthenticated_closed, failed_logins, denials, issuer_keys, issuer_failures,
+                         mesh_certificates, mesh_authorities, mesh_ca_expiry});
 }
 
 }  // namespace sluice::broker::metrics

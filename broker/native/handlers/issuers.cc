@@ -30,7 +30,7 @@ void answer_check(NativeCall& call, std::string_view credential) {
     reply.set_principal(identity->principal);
     for (const std::string& role : identity->roles) reply.add_roles(role);
     reply.set_expiry_time_ms(identity->expires_ms);
-    reply.set_logs_in(access.view().issuer(identity->issuer)->logins);
+    reply.set_logs_in(access.view().issuer(identity->issuer)->logins && !is_of_mesh(identity->claims));
   } else {
     reply.set_issuer(identity.error().issuer);
     reply.set_failure(to_utf8(identity.error().why));

@@ -42,6 +42,7 @@ void AccessService::take(const std::vector<RowPtr>& rows) {
       node_->forget_user(std::string_view(row->key).substr(auth_key::kUsers.size()));
   }
   tokens_.rows_changed();
+  mesh_.rows_changed();
   const auto is_of_issuer = [](const RowPtr& row) {
     return row->key.starts_with(auth_key::kIssuers) || row->key.starts_with(auth_key::kIssuerKeys);
   };
@@ -120,6 +121,8 @@ void AccessService::webhook_secrets(const CallerPtr& caller, std::string key,
 
 AccessStats AccessService::stats() const {
   AccessStats stats = node_->stats();
+  stats.mesh_cas = view().mesh().all.size();
+  if (const MeshCa* const ca = view().mesh().in(MeshCa::Stage::signing)) stats.mesh_ca_expiry = ca->expiry();
   for (const auto& [name, issuer] : view().issuers()) {
     if (!issuer.issues_tokens()) continue;
     const IssuerKeys& known = view().keys_of(name);

@@ -13,6 +13,7 @@
 #include "broker/service/access/key_fetcher.h"
 #include "broker/service/access/key_waits.h"
 #include "broker/service/access/logins.h"
+#include "broker/service/access/mesh_service.h"
 
 namespace sluice::broker {
 
@@ -60,6 +61,7 @@ class AccessService final : public AccessApi {
     tokens_.published_keys(std::move(done));
   }
   std::string token_issuer() const override { return tokens_.issuer(); }
+  MeshApi& mesh() override { return mesh_; }
   void note_client(const Caller& caller, std::string_view protocol, std::string_view software,
                    bool confidential) override;
   void report(const Caller& caller, UniqueFunction<void(AccessReport)> done) override;
@@ -74,6 +76,7 @@ class AccessService final : public AccessApi {
   Logins logins_;
   KeyWaits key_waits_{context_};
   KeyFetcher key_fetcher_{context_};
+  MeshService mesh_{context_, *this, *node_};
   const std::shared_ptr<Watchers> watchers_ = std::make_shared<Watchers>();  ///< a watch may outlive this object
   std::uint64_t last_watcher_ = 0;
   std::optional<std::uint64_t> told_up_to_;  ///< while watchers are being told

@@ -104,6 +104,11 @@ AccessReport NodeAccess::report(std::int64_t now_ms) const {
   return report;
 }
 
+void NodeAccess::note_mesh_certificate(bool is_signed) {
+  const std::lock_guard lock(mutex_);
+  ++(is_signed ? stats_.mesh_certificates : stats_.mesh_certificates_deferred);
+}
+
 AccessStats NodeAccess::stats() const {
   const std::lock_guard lock(mutex_);
   return stats_;

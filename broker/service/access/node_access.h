@@ -46,6 +46,8 @@ class NodeAccess {
   void note_failed_login(std::string_view mechanism, std::string_view address, std::string_view reason, SteadyTime now);
   void note_denial(const Denial& denial, std::string_view address, const Clock& clock);
   void note_client(ExposedClient client, std::weak_ptr<const void> connection);
+  /// Not `is_signed`: a limit has made the client ask again.
+  void note_mesh_certificate(bool is_signed);
 
   AccessReport report(std::int64_t now_ms) const;
   AccessStats stats() const;

@@ -19,6 +19,8 @@ inline constexpr StoredFormats kTransactionFormats{StoredKind::transactions, kLe
 inline constexpr StoredFormats kPolicyFormats{StoredKind::catalog, kLevelOfCatalog};
 /// Repaired segments have generations, fillers and markers, too.
 inline constexpr StoredFormats kRepairFormats{StoredKind::transactions, kLevelOfRepairs};
+/// Only for the check. Older releases ignore the rows of these CAs, but their nodes could not renew a certificate.
+inline constexpr StoredFormats kMeshCaFormats{StoredKind::auth, kLevelOfMeshCas};
 inline constexpr StoredFormats kQueueFormats{StoredKind::queues, kLevelOfQueues};
 inline constexpr StoredFormats kIssuerFormats{StoredKind::issuers, kLevelOfIssuers};
 /// The journal's entries of direct writes.

@@ -78,6 +78,14 @@ std::optional<ChangedRows> RowCache::load() const {
   return rows;
 }
 
+std::optional<ChangedRows> RowCache::load_private() const {
+  struct stat facts{};
+  if (::stat(path_.c_str(), &facts) != 0) return std::nullopt;
+  if (facts.st_uid == ::geteuid() && (facts.st_mode & S_IRWXO) == 0) return load();
+  core_.cluster.log(LogLevel::warn, fmt::format("the cache {} is not private to this user, and is ignored", path_));
+  return std::nullopt;
+}
+
 void RowCache::take(const ChangedRows& changed) {
   if (changed.whole) rows_.by_key.clear();
   for (const auto& [key, entry] : changed.by_key) {

@@ -32,6 +32,8 @@ class RowCache {
   /// Whether the directory has a file for the client's brokers.
   static bool has_files(const ClientOptions& options);
   std::optional<ChangedRows> load() const;
+  /// The same, but it ignores a file that another user owns, or that is open to all.
+  std::optional<ChangedRows> load_private() const;
   void take(const ChangedRows& changed);
   /// Writes the changes that wait for their second.
   void flush();

@@ -46,7 +46,8 @@ struct ClientOptions {
   std::function<void(LogLevel, std::string_view)> log = {};
   /// A directory in which the library keeps the last configuration and instances that it has followed. If it has files
   /// for these brokers, the program starts without a broker: connect() succeeds after a second at most, and config(),
-  /// service() and register_service() complete. The files can be read only by their owner. Empty = nothing is kept.
+  /// service(), register_service() and identity() complete. The files can be read only by their owner. That of an identity
+  /// has its private key. Empty = nothing is kept.
   std::string cache_dir = {};
 };
 
@@ -144,6 +145,9 @@ class Client {
   /// unsupported (as for transactions()).
   Pending<sluice_mesh::Identity> identity(std::vector<std::string> services = {},
                                           std::chrono::milliseconds timeout = {}) const;
+  /// The same, with a key that the program has already.
+  Pending<sluice_mesh::Identity> identity_with(sluice_mesh::IdentityOptions options,
+                                               std::chrono::milliseconds timeout = {}) const;
 
   /// Returns the client's counters. It asks the library's thread, and therefore waits for a callback that is running.
   ClientStatistics statistics() const;

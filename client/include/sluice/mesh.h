@@ -10,6 +10,6 @@
 #include <sluice/mesh_types.h>
 
 namespace sluice {
-using sluice_mesh::Identity, sluice_mesh::MeshAuthority, sluice_mesh::MeshCaller, sluice_mesh::MeshCredentials,
-    sluice_mesh::MeshState;
+using sluice_mesh::Identity, sluice_mesh::IdentityOptions, sluice_mesh::MeshAuthority, sluice_mesh::MeshCaller,
+    sluice_mesh::MeshCredentials, sluice_mesh::MeshState;
 }

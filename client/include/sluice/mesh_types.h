@@ -13,6 +13,13 @@ namespace sluice_mesh {
 
 using sluice::Callback, sluice::Error, sluice::Pending, sluice::Result;
 
+/// The options of Client::identity_with().
+struct IdentityOptions {
+  std::vector<std::string> services = {};  ///< at most 64; none for a program that only calls
+  /// A private key on P-256; empty = a new one. A start from the cache takes the key of the cached certificate instead.
+  std::string key_pem = {};
+};
+
 /// All that a program needs for mutual TLS, as a server and as a client.
 struct MeshCredentials {
   std::string key_pem = {};          ///< PKCS #8. It stays the same for the life of the Identity

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "broker/api/access_api.h"
+#include "broker/api/mesh_api.h"
 
 namespace sluice::broker {
 
@@ -11,8 +12,8 @@ struct FakeAuthView {
   AuthView rows;
 };
 
-struct FakeAccess final : FakeAuthView, AccessApi {
-  FakeAccess() : AccessApi(rows) {}
+struct FakeAccess final : FakeAuthView, AccessApi, MeshApi {
+  FakeAccess() : AccessApi(rows), MeshApi(rows) {}
 
   WallTime now() const override { return WallTime(0); }
   Watch watch(UniqueFunction<void()>) override { return nullptr; }
@@ -47,6 +48,14 @@ struct FakeAccess final : FakeAuthView, AccessApi {
   std::string token_issuer() const override { return "https://issuer.example"; }
   void note_client(const Caller&, std::string_view, std::string_view, bool) override {}
   void report(const Caller&, UniqueFunction<void(AccessReport)> done) override { done({}); }
+
+  MeshApi& mesh() override { return *this; }
+  void certify(const CallerPtr&, CertificateRequest, Certified done) override {
+    done(fail(Errc::unauthenticated, "only users get certificates"));
+  }
+  void rotate(const CallerPtr&, bool, Done done) override { done({}); }
+  void catch_up(Done done) override { done({}); }
+  Millis certificate_lifetime() const override { return std::chrono::hours(24); }
 };
 
 }  // namespace sluice::broker
