@@ -1,0 +1,50 @@
+// A service as its callers see it: numeric addresses in weighted parts, and the policy.
+//
+// Invariants: each part has a weight and a member. No address and port comes twice in one list of parts.
+// Pure. Owner: client/cli/mesh/xds.
+#pragma once
+
+#include <sluice/discovery.h>
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "client/cli/mesh/xds/xds_options.h"
+
+namespace sluice::cli::xds {
+
+struct Member {
+  std::vector<std::string> addresses;  ///< of one host, with IPv4 first
+  std::uint16_t port = 0;
+  std::uint32_t weight = 1;
+};
+
+struct Part {
+  std::size_t index = 0;  ///< in the split
+  std::uint32_t weight = 1;
+  std::vector<Member> members = {};
+};
+
+struct Destination {
+  bool tls = true;
+  ServicePolicy policy = {};
+  /// The list that `tls` does not choose is empty, except just after a change of `tls`.
+  std::vector<Part> mesh = {}, plain = {};
+  std::string refusal = {};  ///< the text for a caller without the right; empty = it has the right
+};
+
+using HostAddresses = std::map<std::string, std::vector<std::string>>;
+
+/// The hosts that parts_of() looks up in its `hosts`.
+std::set<std::string> host_names_of(const ServiceSnapshot& service);
+
+struct Parts {
+  std::vector<Part> parts;
+  std::string left_out;  ///< tells about the first instance whose address is of no use
+};
+/// Divides the instances as the library's pick() does. `own` are the ports at which calls would return to this proxy.
+Parts parts_of(const ServiceSnapshot& service, const HostAddresses& hosts, const std::vector<Upstream>& own);
+
+}  // namespace sluice::cli::xds
