@@ -73,7 +73,7 @@ struct AccessStats {
   std::vector<IssuerState> issuers;
   std::uint64_t mesh_certificates = 0, mesh_certificates_deferred = 0;
   std::size_t mesh_cas = 0;
-  WallTime mesh_ca_expiry{0};  ///< of the CA that signs
+  Millis mesh_ca_left{0};  ///< of the CA that signs
 };
 
 inline constexpr Millis kSessionLife = std::chrono::hours(12);

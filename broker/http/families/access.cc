@@ -76,12 +76,10 @@ MetricFamily mesh_authorities(const FamilySource& source) {
   return family;
 }
 MetricFamily mesh_ca_expiry(const FamilySource& source) {
-  MetricFamily family{"sluice_mesh_ca_expiry_timestamp_seconds",
-                      "Time at which the mesh's signing CA expires, since 1970.",
-                      kGauge,
-                      {}};
+  MetricFamily family{"sluice_mesh_ca_days_left", "Days until the mesh's signing CA expires.", kGauge, {}};
   if (source.node.access.mesh_cas != 0)
-    add_sample(family, {}, std::chrono::duration<double>(source.node.access.mesh_ca_expiry).count());
+    add_sample(family, {},
+               std::chrono::duration<double, std::chrono::days::period>(source.node.access.mesh_ca_left).count());
   return family;
 }
 

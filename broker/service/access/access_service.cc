@@ -122,7 +122,7 @@ void AccessService::webhook_secrets(const CallerPtr& caller, std::string key,
 AccessStats AccessService::stats() const {
   AccessStats stats = node_->stats();
   stats.mesh_cas = view().mesh().all.size();
-  if (const MeshCa* const ca = view().mesh().in(MeshCa::Stage::signing)) stats.mesh_ca_expiry = ca->expiry();
+  if (const MeshCa* const ca = view().mesh().in(MeshCa::Stage::signing)) stats.mesh_ca_left = ca->expiry() - now();
   for (const auto& [name, issuer] : view().issuers()) {
     if (!issuer.issues_tokens()) continue;
     const IssuerKeys& known = view().keys_of(name);

@@ -6,6 +6,7 @@
 
 #include "protocol/base/label.h"
 #include "protocol/base/mesh_choice.h"
+#include "protocol/base/mesh_names.h"
 #include "protocol/base/utf8.h"
 #include "protocol/base/words.h"
 
@@ -26,7 +27,7 @@ const Endpoint* called_endpoint(const Instance& instance, bool tls) {
   return sluice::endpoint_to_call(instance.endpoints, tls);
 }
 
-std::string mesh_server_name(std::string_view service) { return sluice::lower_cased(service) + ".service.sluice"; }
+std::string mesh_server_name(std::string_view service) { return sluice::mesh_host_of(service); }
 
 std::map<std::string, ServiceSnapshot> Catalog::by_service() const {
   std::map<std::string, ServiceSnapshot> all;
