@@ -1,5 +1,5 @@
 // The numbers of the fields of xDS v3 that the agent reads or writes. Each namespace stands for one message. Constants of
-// the type EnumValue are values of its enumerations. test_mesh_xds.py compares all of them with the published descriptors.
+// the type EnumValue are values of its enumerations. tests/interop/mesh compares them with the published descriptors.
 // Owner: client/cli/mesh/xds.
 #pragma once
 
@@ -79,7 +79,8 @@ namespace http {  // HttpProtocolOptions
 inline constexpr Field kIdleTimeout = 1, kMaxHeadersCount = 2, kMaxResponseHeadersKb = 7;
 }
 namespace http1 {  // Http1ProtocolOptions
-inline constexpr Field kAcceptHttp10 = 2, kDefaultHostForHttp10 = 3, kEnableTrailers = 5, kIgnoreHttp11Upgrade = 11;
+inline constexpr Field kAcceptHttp10 = 2, kDefaultHostForHttp10 = 3, kEnableTrailers = 5, kAllowCustomMethods = 10,
+                       kIgnoreHttp11Upgrade = 11;
 }
 namespace http2 {  // Http2ProtocolOptions
 inline constexpr Field kMaxConcurrentStreams = 2, kInitialStreamWindowSize = 3, kInitialConnectionWindowSize = 4;

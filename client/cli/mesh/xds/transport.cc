@@ -107,7 +107,7 @@ Proto http_options(std::chrono::milliseconds longest_idle) {
   return Proto().duration(http::kIdleTimeout, longest_idle).wrapped(http::kMaxHeadersCount, kMostHeaders);
 }
 
-Proto http1_options() { return Proto().number(http1::kEnableTrailers, true); }
+Proto http1_options() { return Proto().number(http1::kEnableTrailers, true).number(http1::kAllowCustomMethods, true); }
 
 Proto http2_options() {
   constexpr std::uint32_t kMostStreams = 100'000, kStreamWindowBytes = 1U << 20, kConnectionWindowBytes = 1U << 30;
