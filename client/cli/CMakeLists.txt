@@ -1,6 +1,6 @@
 # The command line. It uses libsluice through its public headers; sluice_cli is all of it but main(), for the tests.
 # `sluice auth` shares the rows of `_auth` and the hashing of secrets with the broker.
-sluice_library(sluice_cli LEVEL plain PCH cli FILES *.cc */*.cc apply/kinds mesh/xds EXCLUDE main.cc
+sluice_library(sluice_cli LEVEL plain PCH cli FILES *.cc */*.cc apply/kinds mesh/agent mesh/xds EXCLUDE main.cc
   DEPENDS sluice_client sluice_figures PRIVATE sluice_native sluice_sasl CLI11::CLI11 nlohmann_json::nlohmann_json
   PkgConfig::YAML sluice_gateway_definitions sluice_telemetry sluice_web simdjson::simdjson
   FAST "records/consume.cc records/consume_group.cc records/reading.cc records/record_*.cc base/output.cc"

@@ -72,7 +72,7 @@ CLI_SEES = (CLI + "/", "client/gateway/definitions/", "client/telemetry/", "prot
             "protocol/base/refusal_mark.h", "protocol/base/setting_units.h", "protocol/base/utf8.h", "protocol/base/words.h")
 # The agent of the mesh is also a server.
 AGENT = CLI + "/mesh/"
-AGENT_SEES = CLI_SEES + ("broker/net/", "broker/web/")
+AGENT_SEES = CLI_SEES + ("protocol/base/check_text.h", "broker/net/", "broker/web/")
 # libsluice links nothing of the broker but its network code.
 LIBRARY = "client/core/"
 LIBRARY_SEES = (LIBRARY, "protocol/base/", "protocol/native/", "broker/net/")

@@ -31,7 +31,10 @@ class KeptRegistration {
   void begin_again();
   /// Removes the instance. No step may follow.
   void close() const { registration_.close().forget(); }
+  /// After a failed first step: the program runs without an instance.
+  void forgo() { needs_new_ = false; }
 
+  std::string key() const { return registration_.key(); }
   std::string id() const { return registration_.id(); }
   bool is_asking() const { return making_ || listing_; }
   bool was_made() const { return fate_ != nullptr; }

@@ -22,6 +22,9 @@ struct ServiceRunOptions {
   // For copies:
   std::optional<std::string> instances, backlog, grace, scale_up_every, scale_down_every;
   std::optional<std::int64_t> per;
+  // For the mesh:
+  std::optional<std::string> mesh, mesh_port, mesh_metrics, mesh_dir;
+  std::vector<std::string> upstreams;
 
   bool follows() const { return !same_word(on_change, "nothing"); }
   bool restarts() const { return same_word(on_change, "restart"); }

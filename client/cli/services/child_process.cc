@@ -39,15 +39,19 @@ bool is_from_terminal(const siginfo_t& info) {
 
 }  // namespace
 
-Result<void> ChildProcess::start(std::vector<std::string> command, const std::map<std::string, std::string>& variables,
-                                 std::chrono::milliseconds kill_after, ProgramLease* lease,
-                                 const Additions& additions) {
-  std::vector<std::string> environment = program_environment(variables, additions.variables);
+void ChildProcess::take_signals() {
   sigfillset(&awaited_);
   sigdelset(&awaited_, SIGPIPE);
   sigset_t before;
   pthread_sigmask(SIG_BLOCK, &awaited_, &before);
   if (!first_mask_) first_mask_ = before;
+}
+
+Result<void> ChildProcess::start(std::vector<std::string> command, const std::map<std::string, std::string>& variables,
+                                 std::chrono::milliseconds kill_after, ProgramLease* lease,
+                                 const Additions& additions) {
+  std::vector<std::string> environment = program_environment(variables, additions.variables);
+  take_signals();
   status_.reset();
   const auto kept = start_kept_program(std::move(command), std::move(environment), kill_after, lease, [&] {
     if (additions.prepare) additions.prepare();
@@ -97,7 +101,7 @@ bool ChildProcess::finish() {
   while (keeper_ > 0) {
     const auto signal = next_signal(std::chrono::seconds(1));
     if (signal && !signal->from_terminal) send(signal->number);
-    told_to_end |= signal && (signal->number == SIGTERM || signal->number == SIGINT);
+    told_to_end |= signal && signal->asks_to_end();
   }
   if (status_pipe_ >= 0) close(std::exchange(status_pipe_, -1));
   return told_to_end;

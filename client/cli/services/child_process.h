@@ -21,6 +21,7 @@ class ChildProcess {
   struct Signal {
     int number = 0;
     bool from_terminal = false;  ///< the program has got it, too
+    bool asks_to_end() const { return number == SIGTERM || number == SIGINT; }
   };
 
   struct Additions {
@@ -28,7 +29,9 @@ class ChildProcess {
     std::function<void()> prepare;                 ///< it runs in the program's process
   };
 
-  /// From now on, signals for this process wait for next_signal(). A variable that is set already keeps its value. The
+  /// From now on, signals for this process wait for next_signal().
+  void take_signals();
+  /// It takes the signals. A variable that is set already keeps its value. The
   /// `service_code` of an error is a shell's exit status for it: 127 if there is no such program, else 126.
   Result<void> start(std::vector<std::string> command, const std::map<std::string, std::string>& variables,
                      std::chrono::milliseconds kill_after, ProgramLease* lease = nullptr,

@@ -1,0 +1,181 @@
+#include "client/cli/mesh/agent/agent.h"
+
+#include <fmt/core.h>
+#include <sys/stat.h>
+
+#include <filesystem>
+#include <fstream>
+
+namespace sluice::cli::agent {
+namespace {
+
+constexpr char kDirectoryAdvice[] = "give each agent a --mesh-dir of its own, in which it can write";
+constexpr char kEnvoyDownloads[] = "https://www.envoyproxy.io/docs/envoy/latest/start/install";
+constexpr int kNoEnvoy = 127, kEndedBySignal = 128;
+
+}  // namespace
+
+Agent::Agent(const Session& session, const ServiceRunOptions& given, MeshPlan plan)
+    : session_(session), given_(given), plan_(std::move(plan)), directory_(plan_.service, plan_.is_sidecar) {}
+
+// ---- The start ----
+
+std::string Agent::memory(std::string_view kind) const {
+  const std::string cache = given_.chosen_cache_dir();
+  if (cache.empty()) return {};
+  if (std::error_code error; std::filesystem::create_directories(cache, error)) chmod(cache.c_str(), S_IRWXU);
+  return fmt::format("{}/mesh-{}-{}.{}", cache, plan_.service, plan_.port, kind);
+}
+
+int Agent::open_directory() {
+  if (const auto opened = directory_.open(plan_.directory); !opened)
+    return session_.complain(opened.error().message, kDirectoryAdvice);
+  if (directory_.is_open_to_all())
+    session_.note(
+        fmt::format("warning: all users can write in {}, but only this one can read key.pem; a directory with the mode "
+                    "2750, or a pod's fsGroup, shares the files with one group",
+                    visible(directory_.path())));
+  return kDone;
+}
+
+int Agent::prepare(RegisterOptions& instance) {
+  if (plan_.mode == Mode::envoy && !has_envoy()) {
+    session_.complain("--mesh envoy needs the program `envoy`, and the PATH has none",
+                      fmt::format("its makers publish it at https://github.com/envoyproxy/envoy/releases, and {} lists "
+                                  "their packages; --mesh grpc and --mesh files need no Envoy",
+                                  kEnvoyDownloads));
+    return kNoEnvoy;
+  }
+  if (!plan_.directory.empty() && open_directory() != kDone) return kFailed;
+  if (const auto claimed = ports_.claim(plan_, memory("port")); !claimed)
+    return session_.complain(claimed.error().message,
+                             "choose another port, or end the process that `ss -ltnp` shows there");
+  instance.check_path.clear();
+  instance.meta[kMeshEndpoint] = given_.mesh.value_or("");
+  if (!only_calls()) instance.endpoints.insert(instance.endpoints.begin(), {kMeshEndpoint, {}, plan_.mesh_port});
+  if (plan_.mode != Mode::envoy) instance.port = 0;
+  return kDone;
+}
+
+int Agent::identify(const Client& client) {
+  const std::vector<std::string> services(only_calls() ? 0 : 1, plan_.service);
+  // The program of a sidecar may read the key before our restart, and the certificate after it.
+  const std::string key = plan_.is_sidecar ? directory_.earlier_key() : "";
+  auto identity = client.identity_with({.services = services, .key_pem = key}, session_.timeout()).get();
+  if (!identity && identity.error().code == ErrorCode::invalid_argument && !key.empty())
+    identity = client.identity(services, session_.timeout()).get();
+  if (!identity) {
+    Error why = identity.error();
+    why.message = visible(why.message);
+    if (why.code != ErrorCode::unauthenticated) return complain_of_service(session_, "cannot join the mesh", why);
+    session_.complain("cannot join the mesh: " + why.message,
+                      fmt::format("the mesh knows a program by its user: `sluice auth user add {0} --serve {0}` prints "
+                                  "a connection line for SLUICE_BROKER",
+                                  plan_.service));
+    return kUnauthenticated;
+  }
+  identity_ = std::move(*identity);
+  return kDone;
+}
+
+Result<Config> Agent::config(const Client& client) const {
+  if (plan_.is_sidecar) return Config();
+  // The cache has no configuration that the broker has refused, so a file stands for the refusal.
+  const std::string refusal = only_calls() ? memory("unconfigured") : "";
+  std::error_code ignored;
+  if (identity_.stale() && std::filesystem::exists(refusal, ignored)) return Config();
+  auto read = client.config(given_.name, {given_.profile}, session_.timeout()).get();
+  if (read) std::filesystem::remove(refusal, ignored);
+  if (read || !only_calls() || read.error().code != ErrorCode::unauthorized) return read;
+  std::ofstream(refusal).flush();
+  session_.note(fmt::format("the program gets no settings, because its user may not read those of {}", plan_.service));
+  return Config();
+}
+
+int Agent::start(const Client& client, ChildProcess& child) {
+  child.take_signals();
+  if (plan_.directory.empty() && open_directory() != kDone) return kFailed;
+  if (!only_calls()) service_.emplace(session_, plan_, client);
+  plane_ = std::make_unique<DataPlane>(session_, plan_, client, identity_, directory_);
+  while (true) {
+    plane_->step();
+    if (const std::string failure = plane_->start_failure(); !failure.empty())
+      return session_.complain(
+          failure,
+          !directory_.has(MeshDirectory::kXdsSocket)
+              ? kDirectoryAdvice
+              : fmt::format("--verbose shows Envoy's whole log, and {} has its current release", kEnvoyDownloads));
+    if (plane_->is_ready()) return kDone;
+    if (const auto signal = child.next_signal(patience()); signal && signal->asks_to_end())
+      return kEndedBySignal + signal->number;
+  }
+}
+
+void Agent::add_variables(std::map<std::string, std::string>& variables) const {
+  variables["SLUICE_MESH_DIR"] = directory_.path();
+  if (plan_.mode != Mode::grpc) return;
+  variables["GRPC_XDS_EXPERIMENTAL_RBAC"] = "true";  // older releases of gRPC ignore the callers without it
+  variables[kBootstrapVariable] = directory_.path_of(MeshDirectory::kBootstrap);
+}
+
+// ---- A run of the program ----
+
+void Agent::program_started() {
+  is_up_ = was_up_ = owes_reload_ = false;
+  health_.emplace(session_, plan_, identity_, *plane_);
+  wake_main_thread();
+}
+
+bool Agent::step(KeptRegistration& registration) {
+  owes_reload_ |= plane_->step() && plan_.mode == Mode::files;
+  if (service_) service_->step(registration.key());
+  if (!health_) return false;
+  const bool is_up = health_->step(service_ ? service_->host() : "") && (!service_ || service_->settle_policy());
+  if (std::exchange(is_up_, is_up) != is_up) is_up ? registration.up() : registration.drain().forget();
+  was_up_ |= is_up;
+  // A signal would end a program that is still starting.
+  return was_up_ && std::exchange(owes_reload_, false);
+}
+
+std::chrono::milliseconds Agent::patience() const {
+  const auto now = Steady::now(), never = Steady::time_point::max();
+  const auto due =
+      std::min({plane_->due_at(), health_ ? health_->due_at() : never, service_ ? service_->due_at() : never});
+  return std::chrono::ceil<std::chrono::milliseconds>(std::max(due, now) - now);
+}
+
+// ---- The end ----
+
+bool Agent::has_finished(Calls calls) {
+  plane_->admit(false);
+  if (!finish_by_) finish_by_ = Steady::now() + given_.kill_after();
+  if (plane_->has_finished(calls)) return true;
+  if (Steady::now() < *finish_by_) return false;
+  plane_->stop_counting();
+  return true;
+}
+
+void Agent::close_port() {
+  drain();
+  plane_->admit(false);
+  plane_->stop_counting();
+  finish_by_.reset();
+}
+
+void Agent::finish(ChildProcess& child) {
+  close_port();
+  while (child.has_processes() || !has_finished(Calls::all)) {
+    if (const auto signal = child.next_signal(patience())) {
+      if (!signal->from_terminal) child.send(signal->number);
+      if (signal->asks_to_end()) return;
+    }
+    plane_->step();
+  }
+}
+
+void Agent::stop() {
+  health_.reset();
+  plane_.reset();
+}
+
+}  // namespace sluice::cli::agent
