@@ -80,7 +80,8 @@ Result<std::unique_ptr<Stream>> connect_now(EventLoop& loop, const std::string& 
 
 }  // namespace
 
-Result<std::unique_ptr<Listener>> listen_unix(EventLoop& loop, const std::string& directory, const std::string& name) {
+Result<std::unique_ptr<Listener>> listen_unix(EventLoop& loop, const std::string& directory, const std::string& name,
+                                              UnixPeers peers) {
   const std::string path = directory + "/" + name;
   const auto failed = [&] {
     return fail(Errc::io_error, fmt::format("listening on {}: {}", path, std::generic_category().message(errno)));
@@ -101,13 +102,14 @@ Result<std::unique_ptr<Listener>> listen_unix(EventLoop& loop, const std::string
       ::listen(fd.get(), kUnixBacklog) != 0 || !fd.hand_to(acceptor))
     return failed();
   const uid_t owner = of_folder.st_uid;
-  auto adopt = [&loop, owner](TcpStream::Socket socket) -> std::unique_ptr<Stream> {
+  auto adopt = [&loop, owner, peers](TcpStream::Socket socket) -> std::unique_ptr<Stream> {
     ucred peer{};
     socklen_t size = sizeof peer;
     if (::getsockopt(socket.native_handle(), SOL_SOCKET, SO_PEERCRED, &peer, &size) != 0) return nullptr;
     // A volume of Kubernetes belongs to root, and the broker writes to it through its group.
-    if (peer.uid != 0 && peer.uid != owner && peer.uid != ::geteuid()) return nullptr;
-    return std::make_unique<TcpStream>(loop, std::move(socket), fmt::format("unix:{}", peer.pid), true);
+    const bool is_owner = peer.uid == 0 || peer.uid == owner || peer.uid == ::geteuid();
+    if (!is_owner && peers == UnixPeers::owners) return nullptr;
+    return std::make_unique<TcpStream>(loop, std::move(socket), fmt::format("unix:{}", peer.pid), is_owner);
   };
   return std::make_unique<SocketListener>(
       loop, std::move(acceptor),

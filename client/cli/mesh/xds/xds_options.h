@@ -1,4 +1,4 @@
-// What the agent tells its xDS server about the program. These values never change while the server runs.
+// These options describe the program to its xDS server. They never change while the server runs.
 // Owner: the agent.
 #pragma once
 

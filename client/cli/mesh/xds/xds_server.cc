@@ -49,7 +49,8 @@ class RunningServer final : public XdsServer {
   Result<void> listen() {
     const std::string& path = configuration_.options.paths.socket;
     const std::size_t slash = path.rfind('/');
-    auto listener = broker::listen_unix(*loop_, path.substr(0, slash), path.substr(slash + 1));
+    auto listener =
+        broker::listen_unix(*loop_, path.substr(0, slash), path.substr(slash + 1), broker::UnixPeers::by_mode);
     if (!listener) return invalid_argument(listener.error().message);
     server_.listen(std::move(*listener));
     take_own_state();
