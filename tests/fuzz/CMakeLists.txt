@@ -54,3 +54,7 @@ set(documents apply/document.cc apply/yaml_text.cc config/config_nested_json.cc 
 list(TRANSFORM documents PREPEND ${PROJECT_SOURCE_DIR}/client/cli/)
 sluice_library(sluice_cli_documents FILES ${documents} DEPENDS sluice_client sluice_base nlohmann_json::nlohmann_json PkgConfig::YAML)
 sluice_fuzz(apply_file_fuzz sluice_cli_documents)
+set(xds ads_messages.cc ads_stream.cc clusters.cc configuration.cc listeners.cc routes.cc transport.cc)
+list(TRANSFORM xds PREPEND ${PROJECT_SOURCE_DIR}/client/cli/mesh/xds/)
+sluice_library(sluice_cli_xds FILES ${xds} DEPENDS sluice_client sluice_base)
+sluice_fuzz(xds_request_fuzz sluice_cli_xds)

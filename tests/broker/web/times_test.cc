@@ -44,7 +44,9 @@ class WebWorld : public testing::Test {
 
 class ServerTimes : public WebWorld, Handler {
  protected:
-  ServerTimes() { server_.listen(network_.listen(clock_.owner(), "10.0.0.1", 80)); }
+  explicit ServerTimes(ServerOptions options = {}) : server_(clock_, std::move(options), *this) {
+    server_.listen(network_.listen(clock_.owner(), "10.0.0.1", 80));
+  }
   RawEnd& client(std::string_view sent, bool listens = true) {
     network_.connect(0, "10.0.0.1", 80, [this](Result<StreamPtr> stream) { ends_.push_back({std::move(*stream)}); });
     pass();
@@ -62,7 +64,7 @@ class ServerTimes : public WebWorld, Handler {
   }
   void refuse(Exchange& exchange, int status, std::string_view) override { exchange.reply(status, {}, {}); }
 
-  Server server_{clock_, {}, *this};
+  Server server_;
 };
 
 /// The preface, empty settings, and the head of `GET /large`.
@@ -136,6 +138,25 @@ TEST_F(ServerTimes, WindingDownAnswersARequestThatIsOnItsWay) {
   late.say(kRequest);
   pass(2s);
   EXPECT_TRUE(late.heard.ends_with("Connection: close\r\n\r\n") && late.is_closed && idle.is_closed);
+}
+
+class LocalGrpcTimes : public ServerTimes {
+ protected:
+  LocalGrpcTimes() : ServerTimes({.local_grpc = true}) {}
+};
+
+/// The head of `POST /` with the authority `/x.sock`, as grpc-java sends it.
+constexpr std::string_view kPostToAPath(
+    "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0\0\0\14\1\4\0\0\0\1\x83\x86\x84\1\7/x.sock", 54);
+
+TEST_F(LocalGrpcTimes, AStreamMayNameAPathAndPauseForADay) {
+  RawEnd& java = client(kPostToAPath);
+  pass(24h);
+  java.heard.clear();
+  java.say({"\0\0\0\0\1\0\0\0\1", 9});
+  pass();
+  const std::string_view status_200("\1\5\0\0\0\1\x88", 7);
+  EXPECT_NE(java.heard.find(status_200), std::string::npos);
 }
 
 class ClientTimes : public WebWorld, Network, broker::HostResolver, Call::Events {
