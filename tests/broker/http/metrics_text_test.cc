@@ -139,6 +139,7 @@ TEST(MetricsText, EveryFamilyIsThereOnceWithHelpAndTypeAndUnitsLast) {
   node.registry.rollouts = {{"orders", "1.5.0", 25}};
   node.dns[{"A", "NOERROR"}] = 1;
   node.access = {{{"PLAIN", 1}}, {{"read", 1}}, {{"corp"}}};
+  node.access.mesh_cas = 1;
   node.queues = {{"mailer"}, {"printer", 0, {.partitions = 2, .answered = 1}}};
   node.problems.resize(1);
   node.groups.signs = {{"billing", 1, 1, 1}};

@@ -11,7 +11,7 @@ import sys
 import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
-FAMILIES = ("session", "layout", "publish", "subscribe", "request", "topics", "status", "rows", "instances", "groups", "auth",
+FAMILIES = ("session", "layout", "publish", "subscribe", "request", "topics", "status", "rows", "instances", "groups", "auth", "mesh",
             "cluster", "transaction_writer", "work", "queues", "live_settings", "locks", "inspection")
 KINDS = {
     "HELLO": 1, "WELCOME": 2, "ERROR": 3, "NOTICE": 4, "FLOW": 5, "PING": 6, "PONG": 7, "GOAWAY": 8, "DONE": 9,
@@ -32,6 +32,7 @@ KINDS = {
     "AUTH_STATUS": 128, "AUTH_STATUS_REPLY": 129, "TOKEN": 130, "TOKEN_ISSUED": 131,
     "CATCH_UP": 119, "RENEW_LOGIN": 132, "LOGIN_RENEWED": 133, "CHECK_CREDENTIAL": 134, "CREDENTIAL_CHECKED": 135,
     "REFRESH_ISSUER": 140, "WEBHOOK_SECRETS": 141, "WEBHOOK_SECRETS_REPLY": 142,
+    "CERTIFY": 243, "CERTIFIED": 244, "FOLLOW_MESH": 245, "MESH_NEWS": 246, "DESCRIBE_MESH": 247, "MESH_DESCRIPTION": 248, "ROTATE_MESH_CA": 249,
     "CLUSTER_STATUS": 136, "CLUSTER_STATUS_REPLY": 137, "CHANGE_CLUSTER": 138, "CLUSTER_CHANGED": 139,
     "LOCK": 152, "LOCKED": 153, "UNLOCK": 154, "LIST_SESSIONS": 155, "SESSIONS": 156, "END_SESSION": 157,
     "LIVE_SETTINGS": 144, "LIVE_SETTINGS_REPLY": 145, "ALTER_DEFAULTS": 146, "SET_LOG_LEVEL": 147,

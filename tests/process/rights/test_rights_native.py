@@ -214,6 +214,7 @@ OTHER_KINDS |= {"ENLIST", "WORK", "TAKE", "SETTLE", "END_WORK"}  # see test_a_wo
 OTHER_KINDS |= {"INIT_TRANSACTIONS", "KEEP_TRANSACTIONS", "END_TRANSACTION"}  # see test_a_writer_needs_its_transactional_id
 OTHER_KINDS |= {"LIST_SESSIONS", "END_SESSION"}  # test_rights_sessions.py has these
 OTHER_KINDS |= {"WEBHOOK_SECRETS"}  # test_rights_gateway.py has it
+OTHER_KINDS |= {"CERTIFY", "FOLLOW_MESH", "DESCRIBE_MESH", "ROTATE_MESH_CA"}  # test_mesh_certificates.py has them
 
 
 class NativeRights(RightsTest):

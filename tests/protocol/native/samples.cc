@@ -775,6 +775,42 @@ void add_issuers(Samples& out) {
   out.add<pb::CatchUp>(FrameKind::catch_up, 34, [](pb::CatchUp&) {});
 }
 
+void add_mesh(Samples& out) {
+  out.add<pb::Certify>(FrameKind::certify, 130, [](pb::Certify& m) {
+    m.set_public_key("\x30\xff");
+    m.add_services("payments");
+  });
+  out.add<pb::Certified>(FrameKind::certified, 130, [](pb::Certified& m) {
+    m.set_certificate_pem("leaf");
+    m.set_authority_id("1f");
+    m.set_user("payments");
+    m.set_lifetime_ms(6000);
+    m.set_expiry_time_ms(kNoon);
+  });
+  out.add<pb::FollowMesh>(FrameKind::follow_mesh, 131, [](pb::FollowMesh& m) { m.add_services("payments"); });
+  out.add<pb::MeshNews>(FrameKind::mesh_news, 131, [](pb::MeshNews& m) {
+    auto& callers = *m.mutable_mesh()->add_callers();
+    callers.set_service("payments");
+    callers.set_refusal("no right");
+  });
+  out.add<pb::DescribeMesh>(FrameKind::describe_mesh, 132, [](pb::DescribeMesh& m) { m.add_services("payments"); });
+  out.add<pb::MeshDescription>(FrameKind::mesh_description, 132, [](pb::MeshDescription& m) {
+    m.set_domain("c0ffee");
+    m.set_certificate_lifetime_ms(6000);
+    auto& callers = *m.add_callers();
+    callers.set_service("payments");
+    callers.add_users("shop");
+    auto& ca = *m.add_authorities();
+    ca.set_id("1f");
+    ca.set_stage(1);
+    ca.set_certificate_pem("ca");
+    ca.set_created_time_ms(1);
+    ca.set_expiry_time_ms(3);
+    ca.set_until_time_ms(2);
+  });
+  out.add<pb::RotateMeshCa>(FrameKind::rotate_mesh_ca, 133, [](pb::RotateMeshCa& m) { m.set_now(true); });
+}
+
 void add_cluster(Samples& out) {
   out.add<pb::ClusterStatus>(FrameKind::cluster_status, 35, [](pb::ClusterStatus& m) { m.set_with_balance(true); });
   out.add<pb::ClusterStatusReply>(FrameKind::cluster_status_reply, 35, [](pb::ClusterStatusReply& m) {
@@ -1143,6 +1179,7 @@ std::vector<Sample> samples() {
   add_work(out);
   add_queues(out);
   add_locks(out);
+  add_mesh(out);
   return out.take();
 }
 

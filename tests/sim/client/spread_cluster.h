@@ -50,8 +50,7 @@ class SpreadCluster : public ::testing::Test {
     return std::move(outcomes->front());
   }
 
-  /// Adds nodes, waits until they are balanced, and pauses the balancer.
-  void grow_to(std::size_t nodes) {
+  void add_nodes(std::size_t nodes) {
     while (machines_.size() < nodes) {
       std::vector<broker::HostPort> invitation;
       if (!machines_.empty()) invitation.push_back({"machine-1", broker::sim::kSimPeerPort});
@@ -63,6 +62,10 @@ class SpreadCluster : public ::testing::Test {
       machines_.front().invite();
       CHECK(runs_until([&] { return added.serves() && added.accepts_nodes(); }));
     }
+  }
+  /// Adds nodes, waits until they are balanced, and pauses the balancer.
+  void grow_to(std::size_t nodes) {
+    add_nodes(nodes);
     CHECK(runs_until([this] { return outcome_of(admin().pause_balance(false)).has_value(); }));
     const auto is_balanced = [this] {
       run_for(Millis(500));

@@ -24,6 +24,7 @@ class SimStream final : public broker::Stream {
     connection_->write(side_, std::move(pieces), std::move(done));
   }
   bool has_unread() const override { return !connection_->ends[side_].arrived.empty(); }
+  bool local() const override { return connection_->network().is_local() || Stream::local(); }
   std::size_t unsent_bytes() const override {
     std::size_t bytes = 0;
     for (const SharedBytes& piece : connection_->ends[side_].unsent) bytes += piece.size();

@@ -44,6 +44,9 @@ class SimNetwork {
   void block_one_way(OwnerId from, OwnerId to) { blocked_.emplace(from, to); }
   bool blocked(OwnerId from, OwnerId to) const { return blocked_.contains({from, to}); }
   std::size_t connection_count();
+  /// All connections count as those within one machine, so clients log in without TLS.
+  void make_local() { is_local_ = true; }
+  bool is_local() const { return is_local_; }
 
   // For connections and listeners.
   SimScheduler& scheduler() { return scheduler_; }
@@ -66,6 +69,7 @@ class SimNetwork {
   std::set<std::pair<OwnerId, OwnerId>> blocked_;
   int last_port_ = 20'000;
   int last_client_port_ = 40'000;
+  bool is_local_ = false;
 };
 
 /// Made by SimNetwork::listen.

@@ -43,6 +43,7 @@ from protocol.native.instances_pb2 import *  # noqa: E402,F403
 from protocol.native.layout_pb2 import *  # noqa: E402,F403
 from protocol.native.live_settings_pb2 import *  # noqa: E402,F403
 from protocol.native.locks_pb2 import *  # noqa: E402,F403
+from protocol.native.mesh_pb2 import *  # noqa: E402,F403
 from protocol.native.publish_pb2 import *  # noqa: E402,F403
 from protocol.native.queues_pb2 import *  # noqa: E402,F403
 from protocol.native.request_pb2 import *  # noqa: E402,F403
@@ -73,6 +74,7 @@ KINDS = {
     "AUTH_STATUS": 128, "AUTH_STATUS_REPLY": 129, "TOKEN": 130, "TOKEN_ISSUED": 131,
     "CATCH_UP": 119, "RENEW_LOGIN": 132, "LOGIN_RENEWED": 133, "CHECK_CREDENTIAL": 134, "CREDENTIAL_CHECKED": 135,
     "REFRESH_ISSUER": 140, "WEBHOOK_SECRETS": 141, "WEBHOOK_SECRETS_REPLY": 142,
+    "CERTIFY": 243, "CERTIFIED": 244, "FOLLOW_MESH": 245, "MESH_NEWS": 246, "DESCRIBE_MESH": 247, "MESH_DESCRIPTION": 248, "ROTATE_MESH_CA": 249,
     "CLUSTER_STATUS": 136, "CLUSTER_STATUS_REPLY": 137, "CHANGE_CLUSTER": 138, "CLUSTER_CHANGED": 139,
     "LOCK": 152, "LOCKED": 153, "UNLOCK": 154, "LIST_SESSIONS": 155, "SESSIONS": 156, "END_SESSION": 157,
     "LIVE_SETTINGS": 144, "LIVE_SETTINGS_REPLY": 145, "ALTER_DEFAULTS": 146, "SET_LOG_LEVEL": 147,
@@ -393,6 +395,15 @@ def vectors():
             id="id", name="billing", node="10.0.0.7", user="User:billing", ttl_ms=10000, delay_ms=1000, created_ms=1700000000000,
             checks=["alive"], locks=[Sessions.Held(key="jobs/.lock", fence=7)], lock_count=1)])),
         (p, "END_SESSION", 43, EndSession(id="id")),
+        (p, "CERTIFY", 130, Certify(public_key=b"\x30\xff", services=["payments"])),
+        (n, "CERTIFIED", 130, Certified(certificate_pem="leaf", authority_id="1f", user="payments", lifetime_ms=6000, expiry_time_ms=NOON)),
+        (p, "FOLLOW_MESH", 131, FollowMesh(services=["payments"])),
+        (n, "MESH_NEWS", 131, MeshNews(mesh=MeshDescription(callers=[MeshDescription.Callers(service="payments", refusal="no right")]))),
+        (p, "DESCRIBE_MESH", 132, DescribeMesh(services=["payments"])),
+        (n, "MESH_DESCRIPTION", 132, MeshDescription(
+            domain="c0ffee", certificate_lifetime_ms=6000, callers=[MeshDescription.Callers(service="payments", users=["shop"])],
+            authorities=[MeshDescription.Authority(id="1f", stage=1, certificate_pem="ca", created_time_ms=1, expiry_time_ms=3, until_time_ms=2)])),
+        (p, "ROTATE_MESH_CA", 133, RotateMeshCa(now=True)),
     ]
 
 
