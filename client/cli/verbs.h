@@ -30,6 +30,7 @@ Command queue_verbs(Session& session);
 Command config_verbs(Session& session);
 Command key_value_verbs(Session& session);
 Command service_verbs(Session& session);
+Command mesh_verbs(Session& session);
 Command rollout_verb(Session& session);
 Command logs_verb(Session& session);
 Command trace_verb(Session& session);

@@ -25,6 +25,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     CHECK(probe.path.starts_with('/') && probe.path.find_first_of(" \r\n") == std::string::npos,
           "a redirect gives a path");
   (void)decode_rollout(text);
+  const PolicyRow stored = decode_stored_policy(text);
+  CHECK(decode_new_policy(text).value_or(stored).mesh == stored.mesh, "a policy is read as it was checked");
   if (const auto split = decode_split(text))
     CHECK(choose_part(*split, size), "a sound split has a part for every call");
   if (auto instance = decode_instance(text)) {

@@ -19,6 +19,17 @@ class Dns(ConfigTest):
         self.assertEqual(self.short("blue.orders.service.consul", "SRV"), ["1 3 8080 0a000007.addr.consul."])
         self.assertRegex(self.dig("orders.service.consul", "SRV"), r"0a000007.addr.consul.\s+0\s+IN\s+A\s+10.0.0.7")
 
+    def test_the_tag_mesh_has_the_mesh_endpoints_and_other_answers_stay(self):
+        self.ok(*"service register pay --address 10.0.0.7:80 --endpoint mesh=8443 --tag mesh --tag blue".split())
+        self.consul().register("pay", "plain", Address="10.0.0.8", Port=81)
+        self.consul().register("old", Address="10.0.0.9", Port=82, Tags=["mesh"])
+        self.ok("service", "policy", "pay", "--mesh", "on")
+        for name, ports in (("mesh.pay", [8443]), ("_pay._mesh", [8443]), ("pay", [80, 81]), ("blue.pay", [80]), ("mesh.old", [82])):
+            self.assertEqual(sorted(int(line.split()[2]) for line in self.short(f"{name}.service.sluice", "SRV")), ports, name)
+        self.assertEqual(self.short("mesh.pay.service.sluice"), ["10.0.0.7"])
+        found = {one["Service"]["Port"]: one["Service"].get("TaggedAddresses") for one in self.consul().get("/v1/health/service/pay").json()}
+        self.assertEqual(found, {80: {"mesh": {"Address": "10.0.0.7", "Port": 8443}}, 81: None})
+
     def test_a_host_in_the_own_domains_comes_with_its_addresses(self):
         for name, host in (("a", "10.0.0.7"), ("b", "A.service.consul."), ("c", "b.service.sluice"), ("loop", "loop.service.consul")):
             self.consul().register(name, Address=host, Port=80)

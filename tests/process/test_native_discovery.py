@@ -26,6 +26,22 @@ class Frames(ConfigTest):
             with self.assertRaisesRegex(NativeError, "^103"):
                 self.client().ask("WRITE_ROWS", payload=value, table="_discovery", parts=[{"key": key, "value_bytes": len(value)}])
 
+    def test_clients_write_only_sound_policies_and_only_off_ends_on(self):
+        def write(value, key="policy/a"):
+            self.client().ask("WRITE_ROWS", payload=value or b"", table="_discovery", parts=[{"key": key} | ({"value_bytes": len(value)} if value else {})])
+
+        for value in (b"{", b"[]", b'{"mesh":true}', b'{"mesh":"ON"}', b'{"mseh":"on"}', b'{"deadline_ms":-1}', b'{"deadline_ms":86400001}', b'{"retry":1}'):
+            self.assertRaisesRegex(NativeError, "^103.*a policy is JSON", write, value)
+        for key in ("policy/", "policy/A", "policy/a/b"):
+            self.assertRaisesRegex(NativeError, "^103", write, b"{}", key)
+        self.assertNotIn("catalog", (self.node.data / "node.json").read_text())
+        write(b'{"mesh":"on"}')
+        self.assertIn("catalog", (self.node.data / "node.json").read_text(), "an earlier release would ignore the policy")
+        for value in (None, b"{}", b'{"retry":true}', b'{"mesh":"unset"}'):
+            self.assertRaisesRegex(NativeError, "^103.*--mesh off", write, value)
+        write(b'{"mesh":"off"}')
+        write(None)
+
     def test_the_limits_of_routes_and_endpoints(self):
         client, value = self.client(), b'{"split":[{"versions":"*","weight":1}]}'
 
@@ -37,6 +53,7 @@ class Frames(ConfigTest):
         with self.assertRaisesRegex(NativeError, "^502"):
             write([10_000])
         write([1])
+        self.refused("service", "policy", "s1", "--retry", says=["10000 routes and policies"])
         with self.assertRaisesRegex(NativeError, "8 endpoints"):
             client.ask("REGISTER", instance={"service": "a", "endpoints": [{"name": f"e{nth}", "port": 1} for nth in range(9)]})
 

@@ -72,11 +72,12 @@ Command apply_verb(Session& session) {
       session, false,
       {.name = "apply",
        .summary = "make the broker match a file of topics, queues, rights, settings and routes",
-       .details = {"The file has an `owner`, and the sections topics, queues, roles, users, settings, routes and "
-                   "webhooks. Its words are those of the other verbs' flags. `sluice export` writes such a file.",
-                   "Apply touches only what the file names, or what its owner has applied before. So give it all files "
-                   "of the owner. It destroys no data without --allow or --delete. After a failure, the same command "
-                   "completes the work."},
+       .details =
+           {"The file has an `owner`, and the sections topics, queues, roles, users, settings, routes, "
+            "webhooks and policies. Its words are those of the other verbs' flags. `sluice export` writes such a file.",
+            "Apply touches only what the file names, or what its owner has applied before. So give it all files "
+            "of the owner. It destroys no data without --allow or --delete. After a failure, the same command "
+            "completes the work."},
        .examples = {{"sluice apply -f shop.yaml --comment 4f2a91c", "after the merge, with the commit's id"},
                     {"sluice apply -f shop.yaml --allow shop.orders", "the topic may get a shorter retention"}}});
 }

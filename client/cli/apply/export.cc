@@ -56,10 +56,10 @@ void warn_of_unseen(const Session& session, const Choice& choice, const Kind& ki
     if (kind_of(id) == &kind && !choice.seen.contains(id) && choice.owners.owner_of(id) == choice.given.owner)
       unseen.push_back(id);
   if (!unseen.empty())
-    session.note(
-        fmt::format("warning: the file lacks {} of the owner, such as {}. It is gone, or you may not read it. An apply "
-                    "takes it as removed",
-                    count_of(unseen.size(), kind.word), visible(unseen.front())));
+    session.note(fmt::format(
+        "warning: the file lacks {} of the owner, such as {}. It is gone, or you may not read it. An apply "
+        "takes it as removed",
+        count_text(unseen.size()) + " " + (unseen.size() == 1 ? kind.word : kind.section), visible(unseen.front())));
 }
 
 int print_export(const Session& session, const Admin& admin, Choice choice) {

@@ -28,7 +28,8 @@ class Section {
 };
 
 using MakeSection = std::unique_ptr<Section>();
-MakeSection topic_section, queue_section, role_section, user_section, setting_section, route_section, webhook_section;
+MakeSection topic_section, queue_section, role_section, user_section, setting_section, policy_section, route_section,
+    webhook_section;
 
 struct Kind {
   const char *word, *section;
@@ -39,7 +40,7 @@ inline constexpr Kind kKinds[] = {
     {"topic", "topics", topic_section},       {"queue", "queues", queue_section},
     {"role", "roles", role_section},          {"user", "users", user_section},
     {"setting", "settings", setting_section}, {"route", "routes", route_section},
-    {"webhook", "webhooks", webhook_section},
+    {"webhook", "webhooks", webhook_section}, {"policy", "policies", policy_section},
 };
 
 /// Takes KIND/NAME. Returns null for other text.

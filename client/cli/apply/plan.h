@@ -37,6 +37,7 @@ enum class Stage : std::uint8_t {
   queue_topics,
   access,
   settings,
+  policies,
   gateways,
   deleted_queues,
   deleted_topics

@@ -382,7 +382,7 @@ Command backup_verb(Session& session) {
                     {"TOPIC", "names or patterns: `orders.*` one token, `orders.>` one or more [all]", &given->names,
                      false, Completes::topics}};
   verb.flags = {
-      {"--all", "", "also the configuration, routes, users and rules", &given->all},
+      {"--all", "", "also the configuration, routes, policies, users and rules", &given->all},
       {"--verify", "", "check the backup that is in DIR, and list its topics; needs no broker", &given->verify},
       output_flag(given->output)};
   verb.examples = {{"sluice backup /backup/monday", "all topics"},

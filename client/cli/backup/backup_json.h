@@ -32,6 +32,7 @@ inline nlohmann::ordered_json backup_json(const std::string& directory, const Ba
     const PlatformCounts counts = counts_of(*backup.platform);
     told["platform"] = {
         {"keys", counts.keys}, {"users", counts.users}, {"rules", counts.rules}, {"routes", counts.routes}};
+    if (counts.policies != 0) told["platform"]["policies"] = counts.policies;
   }
   return told;
 }
@@ -51,6 +52,7 @@ inline std::string other_parts_text(const Backup& backup) {
   std::string text = backup.groups.empty() ? "" : ", with the positions of " + count_of(backup.groups.size(), "group");
   if (!backup.platform) return text;
   const PlatformCounts counts = counts_of(*backup.platform);
+  if (counts.policies != 0) text += ", with the policies of " + count_of(counts.policies, "service");
   return fmt::format("{}, and with {} of the configuration, {}, {} and {}", text, count_of(counts.keys, "key"),
                      count_of(counts.users, "user"), count_of(counts.rules, "rule"), count_of(counts.routes, "route"));
 }

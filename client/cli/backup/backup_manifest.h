@@ -73,6 +73,7 @@ struct BackupGroup {
 struct BackupPlatform {
   std::vector<ConfigWrite> config, auth;  ///< each has a value
   std::map<std::string, std::vector<RoutePart>> routes;
+  std::map<std::string, ServicePolicy> policies;
   bool requires_login = false, requires_tls = false;
   std::string crc;  ///< of its file, in hexadecimal digits
 };

@@ -14,6 +14,7 @@
 #include "broker/core/access/rows.h"
 #include "client/cli/base/output.h"
 #include "client/cli/rollout/shares.h"
+#include "client/cli/services/policy.h"
 #include "protocol/base/base64.h"
 #include "protocol/base/crc32c.h"
 
@@ -101,6 +102,7 @@ Outcome ask_platform(const Session& session, const Admin& admin, bool with_verif
   const auto catalog = admin.catalog({}, session.timeout()).get();
   if (!catalog) return unread("the routes", catalog.error());
   into.routes = catalog->routes;
+  into.policies = catalog->policies;
   // Nothing would judge the calls after a restore, so the copy of a rollout has gone back.
   for (const auto& [service, state] : catalog->rollouts) into.routes[service] = rollout::split_at(0, state, {});
   // Without this part, set_route() would take the weights for percentages.
@@ -114,11 +116,14 @@ Outcome write_platform(const std::filesystem::path& directory, BackupPlatform& p
   for (const auto& [service, split] : platform.routes)
     for (const RoutePart& part : split)
       routes[service].push_back({{"versions", part.versions}, {"weight", part.weight}});
-  const json all = {{"config", stored_rows(platform.config)},
-                    {"auth", stored_rows(platform.auth)},
-                    {"routes", std::move(routes)},
-                    {"requires_login", platform.requires_login},
-                    {"requires_tls", platform.requires_tls}};
+  json all = {{"config", stored_rows(platform.config)},
+              {"auth", stored_rows(platform.auth)},
+              {"routes", std::move(routes)},
+              {"requires_login", platform.requires_login},
+              {"requires_tls", platform.requires_tls}};
+  for (const auto& [service, policy] : platform.policies)
+    all["policies"][service] = {
+        {"mesh", mesh_policy_word(policy.mesh)}, {"deadline_ms", policy.deadline.count()}, {"retry", policy.retry}};
   const std::string text = all.dump(1, ' ', false, json::error_handler_t::replace) + "\n";
   const std::filesystem::path path = directory / kPlatformFile;
   const int fd = open(path.c_str(), O_CREAT | O_EXCL | O_WRONLY | O_CLOEXEC, 0600);
@@ -154,6 +159,13 @@ Outcome read_platform(const std::filesystem::path& directory, BackupPlatform& in
       for (const json& part : split)
         into.routes[service].push_back(
             {part.at("versions").get<std::string>(), part.at("weight").get<std::uint32_t>()});
+    const json policies = all.value("policies", json::object());
+    for (const auto& [service, policy] : policies.items()) {
+      const auto mesh = mesh_policy_named(policy.at("mesh").get<std::string>());
+      if (!mesh) return damaged("a policy has an unknown `mesh`");
+      into.policies[service] = {*mesh, std::chrono::milliseconds(policy.at("deadline_ms").get<std::int64_t>()),
+                                policy.at("retry").get<bool>()};
+    }
     into.requires_login = all.at("requires_login").get<bool>();
     into.requires_tls = all.at("requires_tls").get<bool>();
   } catch (const json::exception& wrong) {
@@ -163,7 +175,8 @@ Outcome read_platform(const std::filesystem::path& directory, BackupPlatform& in
 }
 
 PlatformCounts counts_of(const BackupPlatform& platform) {
-  PlatformCounts counts{.keys = platform.config.size(), .routes = platform.routes.size()};
+  PlatformCounts counts{
+      .keys = platform.config.size(), .routes = platform.routes.size(), .policies = platform.policies.size()};
   for (const ConfigWrite& row : platform.auth) {
     if (row.key.starts_with(broker::auth_key::kUsers)) ++counts.users;
     if (row.key.starts_with(broker::auth_key::kRules)) ++counts.rules;

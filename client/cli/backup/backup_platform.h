@@ -3,6 +3,7 @@
 //   {"config": [{"key": "config/orders/db.pool", "value": "BASE64", "flags": 0}], "auth": [the same for `_auth`],
 //    "routes": {"orders": [{"versions": "*", "weight": 100}]}, "requires_login": true, "requires_tls": false}
 //
+// If services have policies, it also has "policies": {"orders": {"mesh": "on", "deadline_ms": 2000, "retry": false}}.
 // The keys that sign tokens are left out, because they belong to one cluster.
 #pragma once
 
@@ -21,7 +22,7 @@ Outcome write_platform(const std::filesystem::path& directory, BackupPlatform& p
 Outcome read_platform(const std::filesystem::path& directory, BackupPlatform& into);
 
 struct PlatformCounts {
-  std::size_t keys = 0, users = 0, rules = 0, routes = 0;
+  std::size_t keys = 0, users = 0, rules = 0, routes = 0, policies = 0;
 };
 PlatformCounts counts_of(const BackupPlatform& platform);
 

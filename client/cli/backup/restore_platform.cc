@@ -10,6 +10,7 @@
 #include "broker/core/access/rows.h"
 #include "client/cli/backup/backup_json.h"
 #include "client/cli/backup/backup_platform.h"
+#include "client/cli/services/policy.h"
 
 namespace sluice::cli {
 namespace {
@@ -83,6 +84,25 @@ void drop_existing_routes(const BackupPlatform& there, BackupPlatform& platform,
       differing.push_back("route/" + service);
 }
 
+/// A restore sets only the fields that have their defaults. So it never ends an `on`, which agents may have stored already.
+ServicePolicy filled_policy(ServicePolicy policy, const ServicePolicy& from) {
+  if (policy.mesh == MeshPolicy::unset) policy.mesh = from.mesh;
+  if (policy.deadline.count() == 0) policy.deadline = from.deadline;
+  policy.retry |= from.retry;
+  return policy;
+}
+
+void drop_existing_policies(const BackupPlatform& there, BackupPlatform& platform,
+                            std::vector<std::string>& differing) {
+  for (const auto& [service, present] : there.policies) {
+    const auto saved = platform.policies.find(service);
+    if (saved == platform.policies.end()) continue;
+    const ServicePolicy filled = filled_policy(present, saved->second);
+    if (filled != filled_policy(saved->second, {present.mesh})) differing.push_back("policy/" + service);
+    if (filled == present) platform.policies.erase(saved);
+  }
+}
+
 // ---- Writes ----
 
 /// Divides rows into writes that the broker takes.
@@ -138,8 +158,28 @@ Problem not_restored(std::string_view what, const Error& error) {
   return {fmt::format("cannot restore {}: {}", what, error.message), std::string(error.advice())};
 }
 
+Outcome write_policies(const Session& session, const Admin& admin, const BackupPlatform& platform, bool validate_only) {
+  for (const auto& saved : platform.policies) {
+    const std::string what = fmt::format("the policy of '{}'", visible(saved.first));
+    const PolicyEdit fill = [&](ServicePolicy present) { return filled_policy(present, saved.second); };
+    if (validate_only) {
+      // `on` may replace every stored value.
+      const PolicyWrite trial{.policy = fill({MeshPolicy::on}), .validate_only = true};
+      if (const auto sound = admin.write_policy(saved.first, trial, session.timeout()).get(); !sound)
+        return not_restored(what, sound.error());
+      continue;
+    }
+    const auto before = edit_policy(admin, saved.first, fill, kRestoreComment, session.timeout());
+    if (!before) return not_restored(what, before.error());
+    for (const std::string& warning : policy_warnings(saved.first, *before, fill(before->policy)))
+      session.note("warning: " + warning);
+  }
+  return {};
+}
+
 Outcome write_tables(const Session& session, const Admin& admin, const BackupPlatform& platform, bool validate_only) {
   const ConfigWriteOptions options{kRestoreComment, validate_only};
+  if (auto problem = write_policies(session, admin, platform, validate_only)) return problem;
   RestoreWrites config, auth = auth_writes_of(platform.auth, validate_only);
   for (const ConfigWrite& row : platform.config) config.add({row});
   for (RestoredRows& rows : config.all)
@@ -162,6 +202,7 @@ Outcome check_platform(const Session& session, const Admin& admin, bool skip_exi
   drop_rows_of_other_issuers(differing, platform.auth);
   drop_existing_rows(there.config, platform.config, differing);
   drop_existing_routes(there, platform, differing);
+  drop_existing_policies(there, platform, differing);
   if (!differing.empty() && !skip_existing)
     return Problem{fmt::format("the broker has another value than the backup for {}", names_text(differing)),
                    "remove what is to be replaced, or leave what exists as it is with --skip-existing"};

@@ -10,6 +10,7 @@
 #include "client/cli/base/problem_report.h"
 #include "client/cli/cluster/cluster_text.h"
 #include "client/cli/gateway/registered_sets.h"
+#include "client/cli/mesh/mesh_status.h"
 #include "client/cli/topics/topic_facts.h"
 #include "client/cli/verbs.h"
 
@@ -33,6 +34,7 @@ struct ToldStatus {
   std::vector<RegisteredSet> gateways = {};
   std::uint64_t telemetry_bytes = 0, telemetry_budget_bytes = 0;
   ClusterReport nodes = {};
+  std::optional<MeshSummary> mesh = {};
 };
 
 /// `sluiced/0.2.0` is version 0.2.0.
@@ -150,6 +152,7 @@ std::string as_text(const ToldStatus& told) {
   for (const RegisteredSet& set : told.gateways)
     text += fmt::format("gateways     {} of {} up{}; see {}\n", set.up, set.registered,
                         set.alerting == 0 ? "" : fmt::format(", {} with alerts", set.alerting), set.command);
+  if (told.mesh) text += fmt::format("mesh         {}\n", told.mesh->text());
   text += "\n";
   if (exit_status(told) == kDone) text += "All is well.\n";
   return text + status_problems_text(told.report);
@@ -206,6 +209,9 @@ ordered_json as_json(const ToldStatus& told) {
     json["gateways"].push_back({{"name", set.name}, {"up", set.up}, {"registered", set.registered}});
     if (set.alerting != 0) json["gateways"].back()["with_alerts"] = set.alerting;
   }
+  if (told.mesh)
+    json["mesh"] = {
+        {"encrypted", told.mesh->encrypted}, {"plaintext", told.mesh->plaintext}, {"outside", told.mesh->outside}};
   json["problems"] = ordered_json::array();
   for (const ClusterProblem& one : told.report.problems)
     json["problems"].push_back({{"code", one.code},
@@ -246,6 +252,7 @@ int status(Session& session, const StatusOptions& given) {
     told.telemetry_budget_bytes = answer->telemetry_budget_bytes;
     if (told.cluster.nodes.size() > 1)
       if (auto nodes = client->admin().cluster_report(session.timeout()).get()) told.nodes = std::move(*nodes);
+    told.mesh = summarize_mesh(session, client->admin());
     told.gateways = registered_sets(session, *client);
     add_notices(notices_of_sets(session, *client, told.gateways), told.report);
   }

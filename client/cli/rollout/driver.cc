@@ -7,6 +7,7 @@
 #include <thread>
 
 #include "client/cli/rollout/evidence.h"
+#include "client/cli/rollout/health.h"
 #include "client/cli/rollout/hook.h"
 #include "client/cli/rollout/report.h"
 #include "client/cli/rollout/shares.h"
@@ -119,6 +120,9 @@ class Driver {
   std::optional<int> take_turn(Course& course) {
     Result<void> done = row_.read();
     if (done && !row_.is_ours()) return give_way();
+    // Health alone would pass such a version, and the calls would fail when the old instances stop.
+    const std::string fault = fault_of_policy(task_.version, {true, row_.instances(), {}, row_.policy()});
+    if (done && !fault.empty() && row_.rollout()->percent != 0) return finish({Ending::Kind::back, fault});
     if (done) done = row_.keep_alive();
     if (done) done = evidence_.refresh();
     const std::uint32_t percent = row_.rollout()->percent;

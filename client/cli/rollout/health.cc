@@ -46,4 +46,21 @@ std::string Health::look(const std::vector<Instance>& instances, bool has_calls)
   return fault;
 }
 
+std::string fault_of_policy(const std::string& version, const ServiceSnapshot& service) {
+  const bool tls = service.tls();
+  const Instance* shunned = nullptr;
+  bool has_others = false;
+  for (const Instance& one : service.instances) {
+    if (one.state != InstanceState::up) continue;
+    const bool is_called = called_endpoint(one, tls) != nullptr;
+    if (is_called && one.version == version) return "";
+    has_others |= is_called;
+    if (one.version == version && called_endpoint(one, !tls) != nullptr) shunned = &one;
+  }
+  if (shunned == nullptr || !has_others) return "";
+  return fmt::format("the instance {} can get no calls: {}", shunned->id,
+                     tls ? "the mesh is on, so it needs `sluice service run --mesh`"
+                         : "it takes only TLS, and the service is called in plaintext");
+}
+
 }  // namespace sluice::cli::rollout

@@ -24,4 +24,7 @@ class Health {
   std::map<std::string, Known> known_;  ///< by key
 };
 
+/// Says why the policy keeps agents and gateways from the version, although they call others. Empty: it does not.
+std::string fault_of_policy(const std::string& version, const ServiceSnapshot& service);
+
 }  // namespace sluice::cli::rollout

@@ -40,6 +40,7 @@ Result<void> SplitRow::read() {
     return Error{ErrorCode::not_ready, "the node lacks the latest changes", true, 0};
   catalog_revision_ = catalog->revision;
   instances_ = std::move(catalog->instances);
+  policy_ = catalog->policies[name_];
   // A node of an earlier release tells the same row without its rollout.
   if (catalog->route_revisions[name_] == revision_) return {};
   revision_ = catalog->route_revisions[name_];

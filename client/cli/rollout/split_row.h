@@ -35,6 +35,7 @@ class SplitRow {
   // These are of the last read or write.
   const std::vector<Instance>& instances() const { return instances_; }
   const std::vector<RoutePart>& split() const { return split_; }
+  const ServicePolicy& policy() const { return policy_; }
   const std::optional<RolloutState>& rollout() const { return rollout_; }
   bool is_ours() const { return rollout_ && rollout_->run == run_; }
 
@@ -59,6 +60,7 @@ class SplitRow {
   const std::uint64_t run_;
   std::vector<Instance> instances_;
   std::vector<RoutePart> split_;
+  ServicePolicy policy_;
   std::optional<RolloutState> rollout_;
   std::uint64_t revision_ = 0, catalog_revision_ = 0, written_beat_ = 0;
   SteadyTime written_at_{0};

@@ -5,6 +5,7 @@
 #include <charconv>
 #include <nlohmann/json.hpp>
 
+#include "client/cli/services/policy.h"
 #include "client/cli/services/subjects.h"
 
 namespace sluice::cli {
@@ -91,10 +92,10 @@ Command service_verbs(Session& session) {
       {"sluice service run orders --port 8080 -- ./orders", "start a program, configured and registered"},
       {"sluice service list", "all services, and how their instances are"},
       {"sluice service route orders --split '1.5.*=10'", "send 10 % of the calls to a new version"}};
-  family.commands = {service_list_verb(session),    service_show_verb(session),   service_watch_verb(session),
-                     service_resolve_verb(session), service_run_verb(session),    service_register_verb(session),
-                     service_drain_verb(session),   service_remove_verb(session), service_route_verb(session),
-                     service_requests_verb(session)};
+  family.commands = {service_list_verb(session),    service_show_verb(session),    service_watch_verb(session),
+                     service_resolve_verb(session), service_run_verb(session),     service_register_verb(session),
+                     service_drain_verb(session),   service_remove_verb(session),  service_route_verb(session),
+                     service_policy_verb(session),  service_requests_verb(session)};
   return family;
 }
 

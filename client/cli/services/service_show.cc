@@ -11,6 +11,7 @@
 #include "client/cli/base/moment.h"
 #include "client/cli/base/output.h"
 #include "client/cli/config/config.h"
+#include "client/cli/services/policy.h"
 #include "client/cli/services/service.h"
 #include "client/cli/services/subjects.h"
 #include "protocol/base/refusal_mark.h"
@@ -70,6 +71,14 @@ std::vector<RoutePart> split_of(const Catalog& catalog, const std::string& servi
   return found == catalog.routes.end() ? std::vector<RoutePart>() : found->second;
 }
 
+/// Adds `policy` to the JSON of a service that has one. Returns its text, or an empty one.
+std::string add_service_policy(const Catalog& catalog, const std::string& service, ordered_json& json) {
+  const auto found = catalog.policies.find(lower_cased(service));
+  if (found == catalog.policies.end()) return "";
+  json["policy"] = service_policy_json(found->second);
+  return service_policy_text(found->second);
+}
+
 std::string subjects_text(const std::set<std::string>& subjects) {
   constexpr std::size_t kMostNamed = 3;
   if (subjects.size() > kMostNamed) return count_of(subjects.size(), "subject");
@@ -92,6 +101,7 @@ int list_services(Session& session, const ServiceReadOptions& given) {
   const auto subjects = served_subjects(session, client->admin(), {});
   if (!subjects) return complain_of_service(session, "cannot list the subjects", subjects.error());
   for (const auto& [name, split] : catalog->routes) services[name].name = name;
+  for (const auto& [name, policy] : catalog->policies) services[name].name = name;
   for (const Instance& instance : catalog->instances) {
     Summary& summary = services[lower_cased(instance.service)];
     summary.name = instance.service;
@@ -120,20 +130,15 @@ int list_services(Session& session, const ServiceReadOptions& given) {
     for (const std::string& version : summary.versions) versions += (versions.empty() ? "" : " ") + visible(version);
     const char* const mark = add_rollout(*catalog, name, json).empty() ? "" : " (rollout)";
     row.insert(row.end(), {versions, split_text(split_of(*catalog, name)) + mark, subjects_text(summary.subjects)});
+    if (!catalog->policies.empty()) row.push_back(add_service_policy(*catalog, name, json));
   }
   if (given.output == "json") return session.print(config_json(all));
   if (rows.empty()) session.note("no service has an instance; `sluice service run` starts one");
-  return rows.empty() ? kDone
-                      : session.print(table({{"SERVICE"},
-                                             {"UP", true},
-                                             {"STARTING", true},
-                                             {"DRAINING", true},
-                                             {"SUSPECT", true},
-                                             {"DOWN", true},
-                                             {"VERSIONS"},
-                                             {"SPLIT"},
-                                             {"SUBJECTS"}},
-                                            std::move(rows), session.terminal.colour_out));
+  std::vector<Column> columns = {{"SERVICE"},        {"UP", true},      {"STARTING", true},
+                                 {"DRAINING", true}, {"SUSPECT", true}, {"DOWN", true},
+                                 {"VERSIONS"},       {"SPLIT"},         {"SUBJECTS"}};
+  if (!catalog->policies.empty()) columns.push_back({"POLICY"});
+  return rows.empty() ? kDone : session.print(table(std::move(columns), std::move(rows), session.terminal.colour_out));
 }
 
 std::string instances_table(const Session& session, const std::vector<Instance>& instances) {
@@ -158,7 +163,7 @@ int show_service(Session& session, const ServiceReadOptions& given) {
   const auto subjects = served_subjects(session, client->admin(), given.name);
   if (!subjects) return complain_of_service(session, "cannot list the subjects", subjects.error());
   const std::vector<RoutePart> split = split_of(*catalog, given.name);
-  if (catalog->instances.empty() && servers->empty() && subjects->empty() && split.empty())
+  if (catalog->instances.empty() && servers->empty() && subjects->empty() && split.empty() && catalog->policies.empty())
     return session.complain(fmt::format("the service '{}' has no instances", visible(given.name)),
                             "`sluice service list` shows the services");
   ordered_json json = {{"name", given.name},
@@ -178,6 +183,10 @@ int show_service(Session& session, const ServiceReadOptions& given) {
   if (!split.empty()) text += fmt::format("split: {}\n", split_text(split));
   if (const std::string step = add_rollout(*catalog, given.name, json); !step.empty())
     text += fmt::format("rollout: {}\n", step);
+  if (const std::string policy = add_service_policy(*catalog, given.name, json); !policy.empty())
+    text += fmt::format("policy: {}\n", policy);
+  if (const std::string why = uncalled_text(given.name, service_in(*catalog, given.name)); !why.empty())
+    text += why + "\n";
   for (const SubjectServer& one : *servers) {
     json["servers"].push_back({{"subject", one.subject},
                                {"client", one.client_name},

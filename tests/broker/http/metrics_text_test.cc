@@ -136,6 +136,7 @@ TEST(MetricsText, EveryFamilyIsThereOnceWithHelpAndTypeAndUnitsLast) {
   NodeSnapshot node = sample_node(3);
   node.http.apis["kv"].requests[200] = 1;
   node.registry.services = {{"orders"}};
+  node.registry.meshed = {{"orders"}};
   node.registry.rollouts = {{"orders", "1.5.0", 25}};
   node.dns[{"A", "NOERROR"}] = 1;
   node.access = {{{"PLAIN", 1}}, {{"read", 1}}, {{"corp"}}};

@@ -163,6 +163,7 @@ def platform_rows(key):
         single("READ_ROWS, of one service", [to_look_up(UNAUTHORIZED)], shows(key), table="_discovery", prefixes=[f"instance/{SERVICE}/"]),
         single("READ_ROWS, of all services", [listed], shows(SERVICE), table="_discovery", prefixes=[""]),
         writing("of routes", serve, "_discovery", f"route/{SERVICE}", ROUTE),
+        writing("of policies", serve, "_discovery", f"policy/{SERVICE}", b'{"retry":true}'),
         single("REGISTER, of another program", [serve], instance=OTHER_INSTANCE, external=True),
         single("UPDATE_INSTANCE", [serve], key=key),
         single("DEREGISTER", [serve], key=key,

@@ -1,0 +1,17 @@
+"""The policy, the callers and the instances outside the mesh, on the page of a service."""
+from browser import PageTest
+
+
+class MeshPage(PageTest):
+    def test_the_page_follows_the_policy_and_shows_callers_only_with_the_right(self):
+        self.guard()
+        self.ok("service", "register", "pay", "--address", "127.0.0.1:1", "--id", "<b>old")
+        self.open("service?name=pay")
+        self.page.log_in(self.add_user("shop", "--call", "pay"))
+        self.page.sees("Service pay", "<b>old", without=["Policy"])
+        self.ok("service", "policy", "pay", "--mesh", "on", "--deadline", "2s", "--retry")
+        self.page.sees("Mesh on calls use mutual TLS", "Deadline 2,000 ms", "Retry on", "Outside the mesh: <b>old on 127.0.0.1 (up)",
+                       "No instance that is up takes TLS", without=["Callers"])
+        self.ok("service", "register", "pay", "--address", "127.0.0.1:2", "--endpoint", "mesh=3")
+        self.ok("auth", "allow", "shop", "--serve", "pay")
+        self.page.sees("Callers: anna, shop.", "127.0.0.1:3 (mesh)", without=["takes TLS", "pay-2 on"])
