@@ -66,7 +66,7 @@ CLI_SEES = (CLI + "/", "client/gateway/definitions/", "client/telemetry/", "prot
             "broker/core/cluster_view.h", "broker/core/tables.h", "broker/core/telemetry_share.h", "broker/core/topic_settings.h",
             "broker/core/queues/queue_plan.h", "broker/core/queues/queue_rows.h", "broker/core/queues/queue_settings.h",
             "protocol/base/base64.h", "protocol/base/crc32c.h", "protocol/base/histogram.h", "protocol/base/record_batch.h",
-            "protocol/base/partitioner.h", "protocol/base/route_choice.h", "protocol/base/shell_word.h", "protocol/base/size_text.h",
+            "protocol/base/partitioner.h", "protocol/base/mesh_choice.h", "protocol/base/route_choice.h", "protocol/base/shell_word.h", "protocol/base/size_text.h",
             "protocol/base/setting_lists.h", "protocol/base/job_id.h", "protocol/base/reserved_topics.h", "protocol/base/rounded_wait.h",
             "protocol/base/saved_text.h", "protocol/base/setting_name.h", "protocol/base/topic_pattern.h", "protocol/base/clock.h", "protocol/base/label.h",
             "protocol/base/refusal_mark.h", "protocol/base/setting_units.h", "protocol/base/utf8.h", "protocol/base/words.h")
