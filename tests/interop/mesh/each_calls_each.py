@@ -1,0 +1,62 @@
+"""Each caller calls each server without a break, through the events of steps.py."""
+import itertools
+
+from mesh.parties import AllParties
+from mesh.steps import Steps
+from meshes import with_lifetime
+from nodes import NodesTest
+
+
+class QuickRouting(Steps):
+    flags = "--drain 3"  # the machine of CI is overloaded
+
+    def test_split_drain_kill_and_restart(self):
+        self.go_through(self.split, self.no_split, self.drain, self.kill, self.rolling_restart)
+
+
+class QuickTrust(Steps):
+    def test_revocation_new_ca_and_absence(self):
+        self.go_through(self.revocation, self.new_ca_now, self.absence)
+
+
+class OneNode(Steps, AllParties):
+    def test_routing(self):
+        self.go_through(self.drain, self.kill, self.crash, self.rolling_restart, self.revocation)
+
+    def test_a_split_with_one_instance_in_each_part(self):
+        self.go_through(self.split, self.drain, self.kill, self.rolling_restart, self.no_split)
+
+    def test_emergencies(self):
+        """Envoy and the gateway keep their connections. The restart makes them present their new certificates."""
+        self.go_through(self.new_ca_now, self.new_auth_key, self.rolling_restart, self.absence)
+
+
+class ShortLives(Steps, AllParties):
+    BROKER = with_lifetime(15)
+
+    def test_renewals_and_a_new_ca(self):
+        self.go_through(self.renewals, self.new_ca, self.rolling_restart)
+
+
+class ThreeNodes(Steps, AllParties, NodesTest):
+    SETTINGS = {"auth.new_directory": "guarded", "mesh.certificate_lifetime_ms": 30_000}
+
+    def setUp(self):
+        NodesTest.setUp(self)
+        self.agents, self.gateways, self.lines, self.numbers = [], [], {}, itertools.count()
+        self.machine()
+        self.nodes = self.grow()
+        self.admin_secret = self.user("boss --role admin")
+
+    def loss_of_each_node(self):
+        for nth, lost in enumerate(self.nodes):
+            self.node = self.nodes[nth - 1]
+            lost.kill()
+            self.await_leaders(self.node, without=nth + 1)
+            self.drain()
+            if nth == 0:
+                self.new_ca_now()
+            self.await_whole(lost.start())
+
+    def test_the_loss_of_each_node(self):
+        self.go_through(self.loss_of_each_node, self.renewals)
