@@ -5,6 +5,7 @@ import os
 import pathlib
 import ssl
 import subprocess
+from typing import Any
 
 import bench_servers as servers
 from bench_gateway_site import BODY, KEEP, Server, Site, envoy_program, require
@@ -12,7 +13,7 @@ from broker import spawn, wait_until
 from certificates import trusting
 
 TYPES = "type.googleapis.com/envoy.extensions"
-Json = dict[str, object]
+Json = dict[str, Any]
 
 
 class Agent(Server):
@@ -62,7 +63,7 @@ class MeshSite(Site):
         words = ["env", f"PATH={self.path}", f"SLUICE_BROKER={self.lines[service]}", "setpriv", "--pdeathsig", "TERM",
                  self.build / "sluice", "service", "run", service, "--id", agent.folder.name, "--cache-dir", agent.folder / "cache"]
         words += ["--mesh", mode, "--mesh-dir", agent.files] if mode else []
-        words += ["--port", port] if port else []
+        words += ["--host", "127.0.0.1", "--port", port] if port else []
         words += ["--mesh-port", agent.mesh_port] if port and mode == "envoy" else []
         words += ["--upstream", f"{calls}={agent.port}"] if calls else []
         with open(agent.folder / "log", "wb") as log:

@@ -109,10 +109,13 @@ void Process::connect(Client& into, const std::string& job) {
                         .reconnect_most = Millis(1'000),
                         .wait_for_broker = no_broker_.is_raised(),
                         .cache_dir = flags_.cache_dir};
-  // The gateway reports most failures as its problems. But only the library knows why it turns a broker down.
+  // The gateway reports most failures as its problems. But only the library knows why it turns a broker down,
+  // and that a renewal is late.
   options.log = [job](LogLevel level, std::string_view line) {
     if (level == LogLevel::error && line.find("cluster id") != std::string_view::npos)
       return log_error("{}: {}. If it is a new installation, restart the gateway", job, line);
+    if (level != LogLevel::debug && line.find("certificate of the mesh") != std::string_view::npos)
+      return log_warn("{}", line);
     log_debug("{}: {}", job, line);
   };
   Client::connect(std::move(options)).then([loop = loop_, on_outcome](Result<Client> made) {

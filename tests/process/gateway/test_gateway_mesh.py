@@ -134,6 +134,7 @@ class ShortCertificates(MeshGatewayTest):
         self.node.kill()
         front.await_problem("no_certificate")
         self.assertEqual(front.get("/orders").refusal, (503, "no_certificate"))
+        wait_until(lambda: "was not renewed" in front.log(), "the log tells of the late renewal")
         self.node.start()
         wait_until(lambda: front.get("/orders").status == 200 and not front.metric('problems{code="no_certificate"}'), "it has a new one", 60)
 
