@@ -57,11 +57,11 @@ class Frames(ConfigTest):
         with self.assertRaisesRegex(NativeError, "8 endpoints"):
             client.ask("REGISTER", instance={"service": "a", "endpoints": [{"name": f"e{nth}", "port": 1} for nth in range(9)]})
 
-    def test_a_node_follows_100_000_prefixes(self):
-        clients, prefixes = [self.client() for _ in range(3)], [f"{nth:02}" for nth in range(50)]
-        for client, table in zip(clients, ("_config", "_discovery")):
+    def test_a_node_follows_150_000_prefixes(self):
+        clients, prefixes = [self.client() for _ in range(4)], [f"{nth:02}" for nth in range(50)]
+        for client, table in zip(clients, ("_config", "_discovery", "_config")):
             for _ in range(1_000):
                 client.ask("READ_ROWS", table=table, prefixes=prefixes, follow=True)
-        with self.assertRaisesRegex(NativeError, "100000 prefixes"):
-            clients[2].ask("READ_ROWS", table="_config", prefixes=["a"], follow=True)
-        self.assertTrue(clients[2].ask("READ_ROWS", table="_config", prefixes=["a"])[0].synced)
+        with self.assertRaisesRegex(NativeError, "150000 prefixes"):
+            clients[3].ask("READ_ROWS", table="_config", prefixes=["a"], follow=True)
+        self.assertTrue(clients[3].ask("READ_ROWS", table="_config", prefixes=["a"])[0].synced)

@@ -40,7 +40,7 @@ class ServicePolicy(PolicyTest):
     def test_wrong_flags_change_nothing(self):
         for flags in (["--mesh", "envoy"], ["--mesh", ""], ["--deadline", "2"], ["--deadline", ""], ["--deadline", "25h"], ["--deadline=-1s"], ["--no-retry"]):
             self.assertEqual(self.run_cli("service", "policy", "payments", "--retry", *flags).status, 2, flags)
-        self.refused("service", "policy", "a/b", "--retry", says=["a/b"])
+        self.refused("service", "policy", "a/b", "--retry", says=["the name of a service"])
         self.assertEqual(self.sluice("service list"), "")
 
     def test_a_restore_fills_in_fields_and_never_ends_on(self):
