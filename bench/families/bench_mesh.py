@@ -12,14 +12,15 @@ from collections.abc import Callable, Iterator
 import bench_servers as servers
 from bench_diagnostics_build import added_seconds
 from bench_figures import Figure, Table
-from bench_gateway_site import CONNECTIONS, KEEP, await_forwarding, require, wrk
+from bench_gateway_site import CONNECTIONS, await_forwarding, require, wrk
 from bench_mesh_calls import Answer, Caller, Load
 from bench_mesh_site import Agent, MeshSite, envoy_version
 
 ROWS = ["failures", "changes", "rate", "memory", "build"]
 EVERY_S = 0.05
-PARTS = {"command line": r"client/cli/.*(mesh|policy)", "library": r"client/core/.*(mesh|identity|policy)",
-         "gateway": r"client/gateway/.*mesh", "broker": r"(broker|protocol)/.*mesh"}
+WATCHERS_AN_ENVOY = 4
+PARTS = {"command line": r"client/cli/.*(mesh|polic)", "library": r"client/core/.*(mesh|/identity)",
+         "gateway": r"client/gateway/.*mesh", "broker": r"(broker|protocol|build/.*/protocol)/.*(mesh|tls_inspection|certificate_draft)"}
 
 
 def memory_mib(agent: Agent, kind: str) -> float:
@@ -46,16 +47,12 @@ class Rows:
         self.notes.append(f"{len(load.answers()):,} calls ran through {event}." + (f" The first failure: {failed[0][1:]}." if failed else ""))
 
     def failures(self, site: MeshSite) -> None:
-        def instance(version: str) -> Agent:
-            program = site.server()
-            command = program.nginx_command(f"{KEEP} server {{ listen 127.0.0.1:{program.port}; return 200 {version}; }}")
-            return site.await_up(site.agent("orders", "--version", version, "--", *command, port=program.port))
-        instances, shop = [instance("1") for _ in range(3)], site.agent("shop", calls="orders")
+        instances, shop = [site.instance("orders", "1") for _ in range(3)], site.agent("shop", calls="orders")
         with self.counting("a rolling restart", shop) as load:
             for nth, version in enumerate("223"):
                 instances[nth].process.terminate()
                 instances[nth].process.wait()
-                instances[nth] = instance(version)
+                instances[nth] = site.instance("orders", version)
         require({answer.body for answer in load.answers()} >= set("123"), "a version got no call")
         with self.counting("changes of the split", shop) as load:
             for version in "23" * self.rounds:
@@ -89,6 +86,8 @@ class Rows:
 
     def changes(self, site: MeshSite) -> None:
         """The split gives all calls to the instance that is drained. So each call shows whether its agent knows of the drain."""
+        limit, needed = int(pathlib.Path("/proc/sys/fs/inotify/max_user_instances").read_text()), WATCHERS_AN_ENVOY * (self.agent_count + 2)
+        require(limit > needed, f"the Envoys need {needed} instances of inotify. Raise fs.inotify.max_user_instances, or lower --agents")
         ports = {version: site.program_port(version) for version in "12"}
         first, _ = (site.await_up(site.agent("orders", "--version", version, port=port)) for version, port in ports.items())
         site.cli("service", "route", "orders", "--split", "1=100")
@@ -122,10 +121,8 @@ class Rows:
         self.notes.append(f"wrk gets 1 KiB over {CONNECTIONS} connections, for {self.seconds:g} s a round and pair. Both Envoys share one core.")
 
     def memory(self, site: MeshSite) -> None:
-        port, command = site.program_port(), ("--", "sleep", "3600")
-        site.await_up(site.agent("orders", port=port))
-        plain = site.await_up(site.agent("shop", *command, mode="", port=port))
-        agent = site.await_up(site.agent("fleet", *command, port=port, calls="orders"))
+        site.await_up(site.agent("orders", port=site.program_port()))
+        plain, agent = site.instance("shop", "1", mode=""), site.instance("fleet", "1", calls="orders")
         with wrk(agent, "/"):
             time.sleep(self.seconds / 2)
         for kind, name, bound in (("Rss", "resident", 5), ("Anonymous", "unshared", None)):

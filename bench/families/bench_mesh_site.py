@@ -72,6 +72,12 @@ class MeshSite(Site):
         wait_until(lambda: not mode or agent.is_ready(), "an agent is ready", 60)
         return agent
 
+    def instance(self, service: str, version: str, mode: str = "envoy", calls: str = "") -> Agent:
+        """The agent runs a program of its own, which answers with its version."""
+        program = self.server()
+        command = program.nginx_command(f"{KEEP} server {{ listen 127.0.0.1:{program.port}; return 200 {version}; }}")
+        return self.await_up(self.agent(service, "--version", version, "--", *command, mode=mode, port=program.port, calls=calls))
+
     def await_up(self, agent: Agent) -> Agent:
         with self.platform() as platform:
             wait_until(lambda: agent.folder.name in platform.passing(agent.service), f"an instance of {agent.service} is up")

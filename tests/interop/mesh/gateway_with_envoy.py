@@ -17,8 +17,8 @@ class GatewayBetweenEnvoys(EnvoyTest):
         secret, self.lines["edge"] = self.user("shop --call edge"), self.line
         self.local("auth allow front --serve edge")
         self.route("orders", service="orders", allow=["shop"])
-        self.agent("orders", "envoy", f"--port {orders.port}", port=orders.port).await_up()
-        self.agent("edge", "envoy", f"--port {port}", [gateway_binary(), "--broker", self.line, "--listen", f"127.0.0.1:{port}"], port=port).await_up()
+        self.agent("orders", "envoy", f"--host 127.0.0.1 --port {orders.port}", port=orders.port).await_up()
+        self.agent("edge", "envoy", f"--host 127.0.0.1 --port {port}", [gateway_binary(), "--broker", self.line, "--listen", f"127.0.0.1:{port}"], port=port).await_up()
         self.agent("shop", "envoy", f"--upstream edge={upstream}").await_ready()
 
         def get(headers):
