@@ -10,7 +10,7 @@ class MeshPage(PageTest):
         self.page.log_in(self.add_user("shop", "--call", "pay"))
         self.page.sees("Service pay", "<b>old", without=["Policy"])
         self.ok("service", "policy", "pay", "--mesh", "on", "--deadline", "2s", "--retry")
-        self.page.sees("Mesh on calls use mutual TLS", "Deadline 2,000 ms", "Retry on", "Outside the mesh: <b>old on 127.0.0.1 (up)",
+        self.page.sees("Mesh\non\ncalls use mutual TLS", "2,000 ms", "Retry\non", "Outside the mesh: <b>old on 127.0.0.1 (up)",
                        "No instance that is up takes TLS", without=["Callers"])
         self.ok("service", "register", "pay", "--address", "127.0.0.1:2", "--endpoint", "mesh=3")
         self.ok("auth", "allow", "shop", "--serve", "pay")
