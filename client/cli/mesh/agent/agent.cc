@@ -113,9 +113,7 @@ int Agent::start(const Client& client, ChildProcess& child) {
 
 void Agent::add_variables(std::map<std::string, std::string>& variables) const {
   variables["SLUICE_MESH_DIR"] = directory_.path();
-  if (plan_.mode != Mode::grpc) return;
-  variables["GRPC_XDS_EXPERIMENTAL_RBAC"] = "true";  // older releases of gRPC ignore the callers without it
-  variables[kBootstrapVariable] = directory_.path_of(MeshDirectory::kBootstrap);
+  if (plan_.mode == Mode::grpc) variables[kBootstrapVariable] = directory_.path_of(MeshDirectory::kBootstrap);
 }
 
 // ---- A run of the program ----

@@ -105,7 +105,12 @@ Result<void> DataPlane::keep_callers(bool& has_changed) {
 Result<void> DataPlane::keep_xds() {
   if (plan_.mode == Mode::files) return {};
   if (const auto kept = directory_.keep(bootstrap_); !kept) return kept.error();
-  if (xds_ && directory_.has(MeshDirectory::kXdsSocket)) return {};
+  if (xds_ && directory_.has(MeshDirectory::kXdsSocket)) {
+    // Envoy does not try a port again that was in use. So its listener leaves for one turn when the port is free.
+    if (envoy_ && admits_)
+      xds_->admit(xds_->rejection().empty() || bind_error(options_.listen_host, plan_.mesh_port) != 0);
+    return {};
+  }
   xds_.reset();
   auto started =
       xds::XdsServer::start(client_, identity_, options_,

@@ -1,0 +1,72 @@
+"""The agent's starts and stops with the real Envoy."""
+import os
+import shlex
+import shutil
+import signal
+import socket
+from concurrent.futures import ThreadPoolExecutor
+
+import mesh_peer
+from mesh import site
+from mesh_agents import AgentTest, recipes, says
+from meshes import curl, listens
+
+LOCAL = "--host 127.0.0.1"
+
+
+class AgentWithEnvoy(site.EnvoyTest, AgentTest):
+    def caller(self):
+        port = self.free_port()
+        self.agent("shop", "envoy", f"--upstream pay={port}").await_ready()
+        return lambda request="- 0": curl(f"http://127.0.0.1:{port}", request=request)
+
+    def abrupt_server(self, flags=""):
+        """Its program needs a second to start, and drops its calls at SIGTERM."""
+        script = """trap 'kill -9 $!' TERM; sleep 1; "$@" & echo runs $COLOR; wait"""
+        return self.program("pay", "http", f"{LOCAL} {flags}", peer=["sh", "-c", script, "-", self.python, mesh_peer.__file__]).await_up()
+
+    def test_the_first_call_of_the_manual(self):
+        port = self.free_port()
+        ports = {"8080": str(port), "payments=9001": f"pay={(upstream := self.free_port())}", "http://127.0.0.1:9001/": f"http://127.0.0.1:{upstream}/"}
+        serves, calls = ([ports.get(word, word) for word in shlex.split(line.rstrip("&"))[5:]] for line in recipes("sh")[1].splitlines())
+        self.agent("pay", None, f"{LOCAL} {shlex.join(serves)}", port=port).await_up()
+        self.assertIn(b"Directory listing", self.ok("service", "run", "shop", *calls, SLUICE_BROKER=self.lines["shop"]).out)
+
+    def test_a_restart_and_a_stop_wait_for_the_call_under_way(self):
+        server, call, pool = self.abrupt_server("--drain 0 --on-change restart"), self.caller(), self.enterContext(ThreadPoolExecutor())
+        slow = pool.submit(call, "first 3000")
+        says(server, "got first")
+        self.local("config set color=red --service pay")
+        self.assertEqual(slow.result(), f"ok {server.id} shop")
+        says(server, "runs red").until(lambda: call().startswith("ok"), "answers again")
+        slow = pool.submit(call, "second 3000")
+        says(server, "got second").stop()
+        self.assertEqual(slow.result(), f"ok {server.id} shop")
+
+    def test_a_rolling_restart_without_the_broker_fails_no_call(self):
+        servers, call, pool = [self.abrupt_server(), self.abrupt_server()], self.caller(), self.enterContext(ThreadPoolExecutor())
+        self.node.kill()
+
+        def answerer():
+            self.assertRegex(answer := call("- 50"), "^ok")
+            return answer.split()[1]
+        for server in servers:
+            stopping = pool.submit(server.stop)
+            while not stopping.done():
+                answerer()
+            server.start().until(lambda server=server: answerer() == server.id, "gets calls again")
+
+    def test_it_recovers_from_the_loss_of_envoy_and_of_its_directory(self):
+        server, call = self.abrupt_server(), self.caller()
+        os.kill(next(pid for pid, name in server.processes().items() if name == "envoy"), signal.SIGKILL)
+        says(server, "starts again in 1 s").until(lambda: listens(server.mesh_port) and call().startswith("ok"), "answers again")
+        shutil.rmtree(server.folder.rename(self.scratch / "removed"), ignore_errors=True)
+        says(server, "starts again in 2 s").until(lambda: call().startswith("ok"), "answers again")
+
+    def test_a_port_that_was_taken_for_a_while(self):
+        port, outer = self.free_port(), self.free_port()
+        agent = self.agent("pay", "envoy", f"{LOCAL} --port {port} --mesh-port {outer}", port=port).await_ready()
+        with socket.create_server(("127.0.0.1", outer)):
+            self.enterContext(socket.create_server(("127.0.0.1", port)))
+            says(agent, "Address already in use")
+        agent.await_up()
