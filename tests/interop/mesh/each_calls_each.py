@@ -2,7 +2,7 @@
 import itertools
 
 from mesh.parties import AllParties
-from mesh.steps import Steps
+from mesh.steps import Steps, bundle
 from meshes import with_lifetime
 from nodes import NodesTest
 
@@ -45,8 +45,15 @@ class ThreeNodes(Steps, AllParties, NodesTest):
         NodesTest.setUp(self)
         self.agents, self.gateways, self.lines, self.numbers = [], [], {}, itertools.count()
         self.machine()
-        self.nodes = self.grow()
         self.admin_secret = self.user("boss --role admin")
+
+    def growth(self):
+        before = bundle(self.witness)
+        self.nodes = self.grow()
+        self.renewals()
+        self.assertEqual(bundle(self.witness), before)
+        addresses = ",".join(f"127.0.0.1:{node.native_port}" for node in self.nodes)
+        self.witness.line = self.witness.line.replace(self.broker_text(), addresses)  # for `service resolve`; agents learn of the nodes
 
     def loss_of_each_node(self):
         for nth, lost in enumerate(self.nodes):
@@ -58,5 +65,5 @@ class ThreeNodes(Steps, AllParties, NodesTest):
                 self.new_ca_now()
             self.await_whole(lost.start())
 
-    def test_the_loss_of_each_node(self):
-        self.go_through(self.loss_of_each_node, self.renewals)
+    def test_growth_and_the_loss_of_each_node(self):
+        self.go_through(self.growth, self.loss_of_each_node)

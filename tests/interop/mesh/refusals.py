@@ -8,6 +8,9 @@ from mesh.parties import GRPC, HTTP, SERVERS, AllParties, FewParties, arrived_at
 from mesh.programs import go_peer
 from meshes import curl, listens
 
+# gRPC resets the stream behind an early answer, and curl 7.88 may then drop that answer.
+NO_RIGHT = r"^failed .*( 403|grpc-status: 7|curl: \(92\))"
+
 
 def spiffe_id(agent):
     return agent.certificate().extensions.get_extension_for_class(x509.SubjectAlternativeName).value.get_values_for_type(x509.UniformResourceIdentifier)[0]
@@ -28,7 +31,7 @@ class QuickServers(FewParties):
             with self.subTest(server.service):
                 where, how = (server.service, server.mesh_port), {"grpc": HTTP not in SERVERS[server.service].speaks}
                 for other in others:
-                    self.assertRegex(other.curl(*where, *claims, request="no-right 0", **how), "^failed .*( 403|grpc-status: 7)")
+                    self.assertRegex(other.curl(*where, *claims, request="no-right 0", **how), NO_RIGHT)
                 self.assertRegex(shop.curl(*where, "--cert", forged, "--key", forged_key, request="foreign-ca 0", **how), "^failed")
                 self.assertRegex(curl(f"https://127.0.0.1:{server.mesh_port}", "-k", *claims, request="no-certificate 0", **how), "^failed")
                 self.assertRegex(curl(f"http://127.0.0.1:{server.mesh_port}", *claims, request="plaintext 0", **how), "^failed")

@@ -119,7 +119,9 @@ class Steps(FewParties):
         """A call may fail if the victim has read it. One more call of each caller may have been on its way there."""
         deaths = {}
         for agent in self.old:
-            victims, began = victims_of(agent), time.monotonic()
+            victims, before = victims_of(agent), arrived_at(agent)
+            agent.until(lambda: arrived_at(agent) - before, "has a call")
+            began = time.monotonic()
             end_together(victims)
             deaths[agent.service] = began, time.monotonic()
         self.traffic.settles(lambda call: call.instance in ids(self.new), "calls go to the survivors", 4)
