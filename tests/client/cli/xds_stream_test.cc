@@ -34,7 +34,7 @@ class AdsTalk : public testing::Test, ResourceSource {
 
  private:
   Names all(Kind) const override { return {"a", "b"}; }
-  std::optional<Proto> find(Kind kind, const std::string& name) const override {
+  std::optional<Proto> find(Kind kind, const std::string& name, Library) const override {
     const auto found = stored_.find({kind, name});
     return found == stored_.end() ? std::nullopt : std::optional(found->second);
   }

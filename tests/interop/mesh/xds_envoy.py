@@ -55,7 +55,8 @@ class TwoEnvoys(EnvoyTest):
 
     def test_a_request_arrives_as_it_was_sent_but_with_its_true_caller(self):
         forged = dict.fromkeys(["Sluice-Peer", "Sluice_Peer", "sluice.peer", "X-Forwarded-Client-Cert"], "boss")
-        seen = self.arrival("//a/../b%2F?c=|", "QUERY", headers=forged | {"Connection": "Sluice-Peer", "X-Forwarded-For": "10.0.0.1", "a_b": "c"})
+        usual = {"Connection": "Sluice-Peer", "Content-Type": "text/plain", "X-Forwarded-For": "10.0.0.1", "a_b": "c"}
+        seen = self.arrival("//a/../b%2F?c=|", "QUERY", headers=forged | usual)
         self.assertEqual([seen["target"], *map(seen["headers"].get, ["sluice-peer", "x-forwarded-for", "a_b"])], ["//a/../b%2F?c=|", "shop", "10.0.0.1", "c"])
         self.assertRegex(seen["headers"]["x-forwarded-client-cert"], r";URI=spiffe://\w+/user/shop$")
         self.assertNotIn("boss", str(seen))

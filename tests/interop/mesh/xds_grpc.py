@@ -39,7 +39,9 @@ class GrpcLibraries(AllParties):
         self.local("service policy grpcio --deadline 1s --retry")
         for (caller, _), channel in self.start_callers().items():
             wait_until(lambda: channel().startswith("ok"), f"{caller} is connected")
+            began = time.monotonic()
             self.assertRegex(channel(f"{caller} 20000"), "(?i)failed.*deadline_?exceeded")
+            self.assertGreater(time.monotonic() - began, 0.99, caller)
             self.assertEqual(server.log().count(f"got {caller}\n"), 1)
 
     def test_a_third_instance_comes_and_goes(self):

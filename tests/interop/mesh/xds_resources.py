@@ -126,7 +126,7 @@ class QuickResources(GrpcTest):
         self.assertEqual(each(peer.get(LISTENERS, "metrics"), "path"), ["/metrics", "/stats/prometheus"])
         self.has(peer.get(CLUSTERS, "mesh/pay"), locality_weighted_lb_config={}, exact="pay.service.sluice", max_session_keys=0, budget_percent={"value": 20})
         self.has(peer.get(CLUSTERS, "program"), idle_timeout="1s")
-        self.has(peer.get(ROUTES, "inbound"), timeout="0s", key="sluice-peer")
+        self.assertEqual(each(peer.get(ROUTES, "inbound"), "route"), [{"cluster": name, "timeout": "0s"} for name in ("program/grpc", "program")])
         self.has(peer.get(ROUTES, "outbound/pay", lambda routes: each(routes, "direct_response")), status=403)
         self.local("auth allow shop --call pay")
         routes = peer.get(ROUTES, "outbound/pay", lambda routes: each(routes, "cluster"))
@@ -163,6 +163,12 @@ class QuickResources(GrpcTest):
         self.local("service policy pay --deadline 2s --retry")
         self.has(peer.get(ROUTES, "outbound/pay", lambda routes: each(routes, "retry_on")), max_stream_duration={"max_stream_duration": "2s"})
         self.assertEqual({kind for kind, _ in peer.history}, {ENDPOINTS, ROUTES})
+        for library, ejects, deadline in ("gRPC Java", False, "2s"), ("gRPC C-core linux", True, "4s"):
+            other = Peer(self, self.agents[0])
+            other.want(CLUSTERS, "mesh/pay", node={"user_agent_name": library})
+            other.want(ROUTES, "outbound/pay")
+            self.assertEqual("outlier_detection" in other.get(CLUSTERS, "mesh/pay"), ejects)
+            self.has(other.get(ROUTES, "outbound/pay"), max_stream_duration={"max_stream_duration": deadline})
         self.local("service drain pay v2")
         peer.get(CLUSTERS, "mesh/pay", lambda found: "outlier_detection" not in found)
 

@@ -32,10 +32,17 @@ std::string reason_in(protozero::pbf_reader status) {
   return text.empty() ? "it gives no reason" : text;
 }
 
+Library library_of(protozero::pbf_reader peer) {
+  const std::string name = peer.next(node::kUserAgentName, kDelimited) ? peer.get_string() : "";
+  if (name.starts_with("gRPC C-core")) return Library::grpc_core;
+  return name.starts_with("gRPC Java") ? Library::grpc_java : Library::other;
+}
+
 Result<AdsRequest> request_of(std::string_view message) try {
   AdsRequest request;
   for (protozero::pbf_reader fields(message.data(), message.size()); fields.next();) {
     switch (fields.wire_type() == kDelimited ? fields.tag() : 0) {
+      case discovery_request::kNode: request.library = library_of(fields.get_message()); break;
       case discovery_request::kTypeUrl: request.kind = kind_of(fields.get_string()); break;
       case discovery_request::kResponseNonce: request.nonce = fields.get_string(); break;
       case discovery_request::kErrorDetail: request.rejection = reason_in(fields.get_message()); break;

@@ -20,6 +20,9 @@ enum class Kind : std::uint8_t { clusters, endpoints, listeners, routes };
 inline constexpr std::array kKinds = {Kind::clusters, Kind::endpoints, Kind::listeners, Kind::routes};
 std::string_view kind_name(Kind kind);
 
+/// The peers whose bugs the resources avoid. gRPC's core serves Python, C++, Ruby and PHP.
+enum class Library : std::uint8_t { other, grpc_core, grpc_java };
+
 using Names = std::set<std::string>;
 using Resources = std::map<std::string, Proto>;
 
@@ -30,6 +33,7 @@ struct AdsRequest {
   Names names = {};
   std::string nonce = {};                     ///< of the last response that the peer has read
   std::optional<std::string> rejection = {};  ///< why it refuses that response
+  Library library = Library::other;           ///< only the first request of a stream must tell it
 };
 
 struct AdsResponse {

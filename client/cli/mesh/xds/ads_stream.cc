@@ -14,6 +14,7 @@ bool is_root(Kind kind) { return kind == Kind::clusters || kind == Kind::listene
 }  // namespace
 
 std::optional<std::string> AdsStream::take(AdsRequest request) {
+  if (library_ == Library::other) library_ = request.library;
   if (!request.kind) return std::nullopt;
   const Kind kind = *request.kind;
   subscribe(kind, std::move(request.names));
@@ -63,7 +64,7 @@ std::optional<AdsResponse> AdsStream::respond(Kind kind, const ResourceSource& s
   if (own.wants_all) names.merge(source.all(kind));
   Resources resources;
   for (const std::string& name : names)
-    if (auto found = source.find(kind, name)) resources.emplace(name, std::move(*found));
+    if (auto found = source.find(kind, name, library_)) resources.emplace(name, std::move(*found));
   const bool repeat = std::exchange(own.repeat, false);
   if ((own.sent == resources && !repeat) || (resources.empty() && !is_root(kind))) return std::nullopt;
 

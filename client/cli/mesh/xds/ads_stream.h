@@ -16,7 +16,7 @@ class ResourceSource {
   /// The names for a peer that asks for all resources.
   virtual Names all(Kind kind) const = 0;
   /// Nothing = there is no such resource, or its content is not known yet.
-  virtual std::optional<Proto> find(Kind kind, const std::string& name) const = 0;
+  virtual std::optional<Proto> find(Kind kind, const std::string& name, Library library) const = 0;
 
  protected:
   ~ResourceSource() = default;
@@ -60,6 +60,7 @@ class AdsStream {
   std::optional<AdsResponse> respond(Kind kind, const ResourceSource& source);
 
   std::array<Subscription, kKinds.size()> subscriptions_;
+  Library library_ = Library::other;
   std::uint64_t responses_ = 0;
 };
 

@@ -46,15 +46,21 @@ Proto discovered_cluster(const Options& options, std::string_view service, bool 
   return made;
 }
 
-/// The cluster passes on the caller's version of HTTP.
-Proto with_http(Proto made, std::chrono::seconds longest_idle) {
-  const Proto versions = Proto()
-                             .message(same_http::kHttpProtocolOptions, http1_options())
-                             .message(same_http::kHttp2ProtocolOptions, http2_options());
-  const Proto protocol = Proto()
-                             .message(upstream_http::kCommonHttpProtocolOptions,
-                                      http_options(longest_idle).wrapped(http::kMaxResponseHeadersKb, kMostHeadKiB))
-                             .message(upstream_http::kUseDownstreamProtocolConfig, versions);
+Proto callers_version() {
+  const Proto both = Proto()
+                         .message(same_http::kHttpProtocolOptions, http1_options())
+                         .message(same_http::kHttp2ProtocolOptions, http2_options());
+  return Proto().message(upstream_http::kUseDownstreamProtocolConfig, both);
+}
+
+Proto only_http2() {
+  return Proto().message(upstream_http::kExplicitHttpConfig,
+                         Proto().message(fixed_http::kHttp2ProtocolOptions, http2_options()));
+}
+
+Proto with_http(Proto made, Proto protocol, std::chrono::seconds longest_idle) {
+  protocol.message(upstream_http::kCommonHttpProtocolOptions,
+                   http_options(longest_idle).wrapped(http::kMaxResponseHeadersKb, kMostHeadKiB));
   return made.duration(cluster::kConnectTimeout, kLongestConnect)
       .message(cluster::kCircuitBreakers, envoy_limits())
       .any_entry(cluster::kTypedExtensionProtocolOptions, upstream_http::kMessage, upstream_http::kMessage, protocol);
@@ -88,23 +94,21 @@ Proto envoy_cluster(const Options& options, std::string_view service, bool tls) 
                            .wrapped(tcp_keepalive::kKeepaliveTime, kProbeAfterSeconds)
                            .wrapped(tcp_keepalive::kKeepaliveInterval, kProbeEverySeconds)
                            .wrapped(tcp_keepalive::kKeepaliveProbes, kMostProbes);
-  return with_http(discovered_cluster(options, service, tls), tls ? kIdleInMesh : kIdleToProgram)
+  return with_http(discovered_cluster(options, service, tls), callers_version(), tls ? kIdleInMesh : kIdleToProgram)
       .number(cluster::kLbPolicy, cluster::kLeastRequest)
       .message(cluster::kCommonLbConfig, balancing)
       .message(cluster::kOutlierDetection, outliers)
       .message(cluster::kUpstreamConnectionOptions, Proto().message(connection_options::kTcpKeepalive, probes));
 }
 
-Proto grpc_cluster(const Options& options, std::string_view service, bool tls, const std::vector<Part>& parts) {
+Proto grpc_cluster(const Options& options, std::string_view service, bool tls, std::size_t ejectable) {
   constexpr std::uint32_t kFewestInstances = 3, kFewestCalls = 10;
   const Proto limits = Proto().wrapped(thresholds::kMaxRequests, kMostCalls);
   Proto made = discovered_cluster(options, service, tls)
                    .number(cluster::kLbPolicy, cluster::kRoundRobin)
                    .message(cluster::kCircuitBreakers, Proto().message(circuit_breakers::kThresholds, limits));
-  std::size_t instances = 0;
-  for (const Part& part : parts) instances += part.members.size();
   // gRPC has no panic, so the ejections must end before an ejected instance is the last one.
-  if (instances < kFewestInstances) return made;
+  if (ejectable < kFewestInstances) return made;
   // gRPC checks the share before the ejection, so 34 % would permit two of three.
   return made.message(cluster::kOutlierDetection,
                       ejection(33)
@@ -113,10 +117,11 @@ Proto grpc_cluster(const Options& options, std::string_view service, bool tls, c
                           .wrapped(outlier_detection::kFailurePercentageRequestVolume, kFewestCalls));
 }
 
-Proto program_cluster(const Options& options) {
+Proto program_cluster(const Options& options, std::string_view name) {
   const Part only{.members = {{{options.program_host}, options.program_port}}};
-  return with_http(Proto().text(cluster::kName, kProgramCluster), kIdleToProgram)
-      .message(cluster::kLoadAssignment, endpoints_of(kProgramCluster, {only}));
+  return with_http(Proto().text(cluster::kName, name), name == kGrpcProgramCluster ? only_http2() : callers_version(),
+                   kIdleToProgram)
+      .message(cluster::kLoadAssignment, endpoints_of(name, {only}));
 }
 
 Proto endpoints_of(std::string_view cluster, const std::vector<Part>& parts) {

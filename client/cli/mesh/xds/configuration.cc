@@ -54,7 +54,7 @@ Names Configuration::all(Kind kind) const {
     else
       names.insert({cluster_name(service, true), cluster_name(service, false)});
   }
-  if (kind == Kind::clusters && options.mesh_port != 0) names.insert(kProgramCluster);
+  if (kind == Kind::clusters && options.mesh_port != 0) names.insert({kProgramCluster, kGrpcProgramCluster});
   if (kind == Kind::listeners && options.mesh_port != 0 && admits) names.insert(kInbound);
   if (kind == Kind::listeners && options.metrics_port != 0) names.insert(kMetricsListener);
   return names;
@@ -71,9 +71,9 @@ bool Configuration::is_complete_at(const AdsStream& stream) const {
   return true;
 }
 
-std::optional<Proto> Configuration::find(Kind kind, const std::string& name) const {
-  if (kind == Kind::clusters) return find_cluster(name);
-  if (kind == Kind::routes) return find_routes(name);
+std::optional<Proto> Configuration::find(Kind kind, const std::string& name, Library library) const {
+  if (kind == Kind::clusters) return find_cluster(name, library);
+  if (kind == Kind::routes) return find_routes(name, library);
   if (kind == Kind::listeners) return options.mode == Mode::grpc ? find_grpc_listener(name) : find_envoy_listener(name);
   const std::vector<Part>* const parts = find_parts(name);
   return parts != nullptr ? std::optional(endpoints_of(name, *parts)) : std::nullopt;
@@ -86,14 +86,18 @@ const std::vector<Part>* Configuration::find_parts(const std::string& cluster) c
   return cluster.starts_with(kPlainClusterPrefix) ? &found->second.plain : &found->second.mesh;
 }
 
-std::optional<Proto> Configuration::find_cluster(const std::string& name) const {
-  if (name == kProgramCluster && options.mesh_port != 0) return program_cluster(options);
+std::optional<Proto> Configuration::find_cluster(const std::string& name, Library library) const {
+  if ((name == kProgramCluster || name == kGrpcProgramCluster) && options.mesh_port != 0)
+    return program_cluster(options, name);
   const auto service = service_in(Kind::clusters, name);
   if (!service) return std::nullopt;
   const bool tls = !name.starts_with(kPlainClusterPrefix);
   if (options.mode == Mode::envoy) return envoy_cluster(options, *service, tls);
-  const std::vector<Part> none, *const parts = find_parts(name);
-  return grpc_cluster(options, *service, tls, parts != nullptr ? *parts : none);
+  // With ejections, Java throws an exception if a call meets the removal of its endpoint. That call never ends.
+  std::size_t ejectable = 0;
+  if (const std::vector<Part>* parts = find_parts(name); parts != nullptr && library != Library::grpc_java)
+    for (const Part& part : *parts) ejectable += part.members.size();
+  return grpc_cluster(options, *service, tls, ejectable);
 }
 
 std::optional<Proto> Configuration::find_envoy_listener(const std::string& name) const {
@@ -118,12 +122,16 @@ std::optional<Proto> Configuration::find_grpc_listener(std::string_view name) co
   return grpc_server_listener(options, name, host, port);
 }
 
-std::optional<Proto> Configuration::find_routes(const std::string& name) const {
+std::optional<Proto> Configuration::find_routes(const std::string& name, Library library) const {
   if (name == kInbound) return inbound_routes(options.mode, callers);
   const auto service = service_in(Kind::routes, name);
   const auto found = service ? destinations.find(*service) : destinations.end();
   if (found == destinations.end()) return std::nullopt;
-  return outbound_routes(options.mode, found->first, found->second);
+  if (options.mode == Mode::envoy) return envoy_routes(found->first, found->second);
+  // gRPC's core counts a route's deadline from 1 to 2 s before the call (github.com/grpc/grpc/issues/40633).
+  ServicePolicy policy = found->second.policy;
+  if (library == Library::grpc_core && policy.deadline.count() != 0) policy.deadline += std::chrono::seconds(2);
+  return grpc_routes(found->first, found->second.tls, policy);
 }
 
 }  // namespace sluice::cli::xds

@@ -16,7 +16,7 @@ class Configuration final : public ResourceSource {
   explicit Configuration(Options given);
 
   Names all(Kind kind) const override;
-  std::optional<Proto> find(Kind kind, const std::string& name) const override;
+  std::optional<Proto> find(Kind kind, const std::string& name, Library library) const override;
 
   /// The services of the upstreams, and those whose routes or endpoints a stream wants.
   Names upstream_services() const;
@@ -30,10 +30,10 @@ class Configuration final : public ResourceSource {
   bool admits = false;  ///< Envoy has the inbound listener
 
  private:
-  std::optional<Proto> find_cluster(const std::string& name) const;
+  std::optional<Proto> find_cluster(const std::string& name, Library library) const;
   std::optional<Proto> find_envoy_listener(const std::string& name) const;
   std::optional<Proto> find_grpc_listener(std::string_view name) const;
-  std::optional<Proto> find_routes(const std::string& name) const;
+  std::optional<Proto> find_routes(const std::string& name, Library library) const;
   const std::vector<Part>* find_parts(const std::string& cluster) const;
 };
 

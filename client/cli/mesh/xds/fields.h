@@ -23,7 +23,7 @@ inline constexpr Field kValue = 1;
 
 // package envoy.service.discovery.v3
 namespace discovery_request {  // DiscoveryRequest
-inline constexpr Field kResourceNames = 3, kTypeUrl = 4, kResponseNonce = 5, kErrorDetail = 6;
+inline constexpr Field kNode = 2, kResourceNames = 3, kTypeUrl = 4, kResponseNonce = 5, kErrorDetail = 6;
 }
 namespace discovery_response {  // DiscoveryResponse
 inline constexpr Field kVersionInfo = 1, kResources = 2, kTypeUrl = 4, kNonce = 5;
@@ -40,6 +40,9 @@ inline constexpr Field kExact = 1, kPrefix = 2;
 }
 
 // package envoy.config.core.v3
+namespace node {  // Node
+inline constexpr Field kUserAgentName = 6;
+}
 namespace address {  // Address
 inline constexpr Field kSocketAddress = 1;
 }
@@ -303,10 +306,13 @@ inline constexpr Field kInstanceName = 1;
 // package envoy.extensions.upstreams.http.v3
 namespace upstream_http {  // HttpProtocolOptions
 inline constexpr char kMessage[] = "envoy.extensions.upstreams.http.v3.HttpProtocolOptions";
-inline constexpr Field kCommonHttpProtocolOptions = 1, kUseDownstreamProtocolConfig = 4;
+inline constexpr Field kCommonHttpProtocolOptions = 1, kExplicitHttpConfig = 3, kUseDownstreamProtocolConfig = 4;
 }  // namespace upstream_http
 namespace same_http {  // HttpProtocolOptions.UseDownstreamHttpConfig
 inline constexpr Field kHttpProtocolOptions = 1, kHttp2ProtocolOptions = 2;
+}
+namespace fixed_http {  // HttpProtocolOptions.ExplicitHttpConfig
+inline constexpr Field kHttp2ProtocolOptions = 2;
 }
 
 }  // namespace sluice::cli::xds

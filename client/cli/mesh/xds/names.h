@@ -12,7 +12,8 @@ inline constexpr std::string_view kMeshClusterPrefix = "mesh/", kPlainClusterPre
 inline constexpr std::string_view kGrpcServerPrefix = "grpc/server?xds.resource.listening_address=";
 
 inline constexpr char kInbound[] = "inbound", kMetricsListener[] = "metrics";
-inline constexpr char kProgramCluster[] = "program", kAdminCluster[] = "admin", kAgentCluster[] = "agent";
+inline constexpr char kProgramCluster[] = "program", kGrpcProgramCluster[] = "program/grpc";
+inline constexpr char kAdminCluster[] = "admin", kAgentCluster[] = "agent";
 inline constexpr char kCertificateSecret[] = "certificate", kBundleSecret[] = "bundle", kCertificateProvider[] = "mesh";
 inline constexpr char kRbacFilter[] = "envoy.filters.http.rbac";
 

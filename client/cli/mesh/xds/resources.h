@@ -13,8 +13,8 @@ namespace sluice::cli::xds {
 
 std::string cluster_name(std::string_view service, bool tls);
 Proto envoy_cluster(const Options& options, std::string_view service, bool tls);
-Proto grpc_cluster(const Options& options, std::string_view service, bool tls, const std::vector<Part>& parts);
-Proto program_cluster(const Options& options);
+Proto grpc_cluster(const Options& options, std::string_view service, bool tls, std::size_t ejectable);
+Proto program_cluster(const Options& options, std::string_view name);
 Proto endpoints_of(std::string_view cluster, const std::vector<Part>& parts);
 
 std::string listener_name(const Upstream& upstream);
@@ -25,7 +25,8 @@ Proto grpc_client_listener(std::string_view name, std::string_view service);
 Proto grpc_server_listener(const Options& options, std::string_view name, std::string_view host, std::uint16_t port);
 
 std::string routes_name(std::string_view service);
-Proto outbound_routes(Mode mode, std::string_view service, const Destination& destination);
+Proto grpc_routes(std::string_view service, bool tls, const ServicePolicy& policy);
+Proto envoy_routes(std::string_view service, const Destination& destination);
 Proto inbound_routes(Mode mode, const std::vector<MeshCaller>& callers);
 Proto metrics_routes();
 /// The configuration of the RBAC filter. An empty list admits nobody.

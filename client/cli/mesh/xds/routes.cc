@@ -13,6 +13,7 @@ constexpr std::uint32_t kRepeats = 2;
 
 Proto any_host() { return Proto().text(virtual_host::kName, "all").text(virtual_host::kDomains, "*"); }
 Proto any_path() { return Proto().text(route_match::kPrefix, ""); }
+Proto any_grpc_call() { return any_path().message(route_match::kGrpc, {}); }
 
 Proto routes_of(std::string_view name, const Proto& host) {
   return Proto().text(route_configuration::kName, name).message(route_configuration::kVirtualHosts, host);
@@ -60,8 +61,8 @@ Proto envoy_host(std::string_view cluster, const ServicePolicy& policy) {
                    .message(virtual_host::kRetryPolicy, envoy_retries(policy.retry))
                    .text(virtual_host::kResponseHeadersToRemove, kUnreachedHeader);
   if (policy.deadline != kNoTimeLimit)
-    host.message(virtual_host::kRoutes, route_of(any_path().message(route_match::kGrpc, {}), route::kRoute,
-                                                 forward_grpc_to(cluster, policy.deadline)));
+    host.message(virtual_host::kRoutes,
+                 route_of(any_grpc_call(), route::kRoute, forward_grpc_to(cluster, policy.deadline)));
   return host.message(virtual_host::kRoutes, route_of(any_path(), route::kRoute, forward_to(cluster, policy.deadline)));
 }
 
@@ -85,11 +86,13 @@ Proto grpc_host(std::string_view cluster, const ServicePolicy& policy) {
 
 std::string routes_name(std::string_view service) { return std::string(kOutboundPrefix) + lower_cased(service); }
 
-Proto outbound_routes(Mode mode, std::string_view service, const Destination& destination) {
-  const std::string name = routes_name(service), cluster = cluster_name(service, destination.tls);
-  if (mode == Mode::grpc) return routes_of(name, grpc_host(cluster, destination.policy));
-  return routes_of(
-      name, destination.refusal.empty() ? envoy_host(cluster, destination.policy) : refusing_host(destination.refusal));
+Proto grpc_routes(std::string_view service, bool tls, const ServicePolicy& policy) {
+  return routes_of(routes_name(service), grpc_host(cluster_name(service, tls), policy));
+}
+
+Proto envoy_routes(std::string_view service, const Destination& destination) {
+  if (!destination.refusal.empty()) return routes_of(routes_name(service), refusing_host(destination.refusal));
+  return routes_of(routes_name(service), envoy_host(cluster_name(service, destination.tls), destination.policy));
 }
 
 Proto admit_only(const std::vector<MeshCaller>& callers) {
@@ -117,6 +120,7 @@ Proto inbound_routes(Mode mode, const std::vector<MeshCaller>& callers) {
   const std::string peer = fmt::format("%DYNAMIC_METADATA({}:enforced_effective_policy_id)%", kRbacFilter);
   host.message(virtual_host::kRequestHeadersToAdd, set_header("sluice-peer", peer))
       .text(virtual_host::kResponseHeadersToRemove, kUnreachedHeader)
+      .message(virtual_host::kRoutes, route_of(any_grpc_call(), route::kRoute, forward_to(kGrpcProgramCluster)))
       .message(virtual_host::kRoutes, route_of(any_path(), route::kRoute, forward_to(kProgramCluster)));
   return routes_of(kInbound, host);
 }
