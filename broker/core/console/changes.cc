@@ -144,7 +144,7 @@ std::string keys_text(const IssuerKeys& known) {
 std::string mesh_cas_text(const MeshCas& cas) {
   std::string text;
   for (const MeshCa& ca : cas.all)
-    text += fmt::format("{}{} {}", text.empty() ? "" : kBetweenFacts, ca.id, stage_name(ca.stage));
+    text += fmt::format("{}{} {}", text.empty() ? "" : ", ", ca.id, stage_name(ca.stage));
   return text;
 }
 

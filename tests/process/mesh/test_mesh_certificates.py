@@ -133,6 +133,7 @@ class Certificates(CaTest):
         old, new = self.cas("rotate")
         self.assertEqual((old["stage"], new["stage"], new["until_ms"] - new["created_ms"]), ("signing", "next", 86_400_000))
         self.assertEqual(self.cas("rotate"), [old, new])
+        self.assertIn(f"{first} signing -> {first} signing, {new['id']} next", self.local("changes").out.decode())
         self.assertEqual(certify(self.pay).authority_id, first)
         self.assertRegex(self.local("mesh ca show").out.decode(), f"{first} +signing .*\n{new['id']} +next ")
 
