@@ -51,6 +51,8 @@ class MeshIdentities : public SpreadCluster {
   Process& log_in(const std::string& user, std::size_t node = 1) {
     ClientOptions options{.brokers = {fmt::format("sluice://{0}:{0}@machine-{1}:4150", user, node)},
                           .cache_dir = cache_dir_};
+    if (!line_file_.empty())
+      broker::write_text(line_file_, std::exchange(options.brokers.front(), "file:" + line_file_));
     options.log = [this](LogLevel, std::string_view line) { lines_.emplace_back(line); };
     return processes_.emplace_back(scheduler_, network_, processes_.size() + 1, std::move(options));
   }
@@ -100,7 +102,7 @@ class MeshIdentities : public SpreadCluster {
   static SimClock& clock_of(Process& process) { return static_cast<SimClock&>(process.runtime->clock()); }
 
   const broker::Scratch scratch_;
-  std::string cache_dir_;
+  std::string cache_dir_, line_file_;
   std::vector<std::string> lines_;
   std::vector<Identity> all_;
   std::set<std::pair<std::string, std::string>> checked_;
@@ -214,7 +216,8 @@ TEST_F(MeshIdentities, ALostRightOrLoginEmptiesTheListAndTheCacheUntilItReturns)
 }
 
 TEST_F(MeshIdentities, OnlyASoundCacheOfTheSameLoginAndServicesStartsAProgram) {
-  cache_dir_ = scratch_.path();
+  cache_dir_ = scratch_ / "cache";
+  line_file_ = scratch_ / "line";  // all users then have the same options
   start(1, 1min);
   const MeshCredentials before = identity_of().value().credentials();
   machines_.front().die(false);
