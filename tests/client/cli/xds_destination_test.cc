@@ -18,7 +18,7 @@ class XdsParts : public testing::Test {
   }
   /// Each part is its weight and its members.
   std::string parts() {
-    const Parts found = parts_of(service_, hosts_, own_);
+    const Parts found = parts_of(service_, service_.tls(), hosts_, own_);
     left_out_ = found.left_out;
     std::string text;
     for (const Part& part : found.parts) {

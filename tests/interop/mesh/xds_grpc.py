@@ -1,6 +1,7 @@
 """gRPC's libraries with the agent's resources: any listening address, changing callers, deadlines and ejections."""
 import sys
 import time
+from unittest import mock
 
 import mesh_peer
 from broker import wait_until
@@ -57,4 +58,20 @@ class GrpcLibraries(AllParties):
             traffic.settles(lambda call: call.instance != third.id, "it gets none")
             self.local(f"service drain grpcio {third.id} --undo")
         traffic.check("a third instance", began)
+        traffic.stop()
+
+    @mock.patch("mesh.traffic.HOLD_MS", 0)
+    def test_calls_without_a_pause_go_through_changes_of_the_transport(self):
+        self.services = ["envoy-grpc"]
+        self.add_users()
+        self.start_servers()
+        traffic, began = Traffic(self), time.monotonic()
+        traffic.accepts = lambda call: call.instance
+        for pair, channel in self.start_callers().items():
+            traffic.start(*pair, channel)
+        traffic.goes_on()
+        for mesh in 3 * ["off", "on"]:
+            self.local(f"service policy envoy-grpc --mesh {mesh}")
+            traffic.settles(lambda call: call.is_right == (mesh == "on"), f"the mesh is {mesh}")
+        traffic.check("off and on", began)
         traffic.stop()

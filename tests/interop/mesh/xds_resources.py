@@ -182,11 +182,12 @@ class QuickResources(GrpcTest):
         self.register(1)
         peer.get(ENDPOINTS, "mesh/pay", parts)
         self.local("service policy pay --mesh off")
-        peer.get(ROUTES, "outbound/pay", lambda routes: each(routes, "cluster") == ["plain/pay"])
+        peer.get(ROUTES, "outbound/pay", lambda routes: each(routes, "cluster") == ["plain/pay", "mesh/pay"])
         self.assertEqual([parts(peer.get(ENDPOINTS, name)) for name in ("mesh/pay", "plain/pay")], [[(1, [201])], [(1, [101])]])
         agent.until(lambda: "calls to pay go in plaintext" in agent.log(), "tells of the plaintext")
         self.local("service policy pay --mesh on")
         peer.get(ENDPOINTS, "plain/pay", lambda found: not parts(found))
+        peer.get(ROUTES, "outbound/pay", lambda routes: each(routes, "cluster") == ["mesh/pay"])
         peer.rejection = {"message": "too \x1b[1mfew"}
         self.local("auth forget shop --call pay")
         peer.get(ENDPOINTS, "mesh/pay", lambda found: not parts(found))

@@ -131,7 +131,7 @@ std::optional<Proto> Configuration::find_routes(const std::string& name, Library
   // gRPC's core counts a route's deadline from 1 to 2 s before the call (github.com/grpc/grpc/issues/40633).
   ServicePolicy policy = found->second.policy;
   if (library == Library::grpc_core && policy.deadline.count() != 0) policy.deadline += std::chrono::seconds(2);
-  return grpc_routes(found->first, found->second.tls, policy);
+  return grpc_routes(found->first, found->second, policy);
 }
 
 }  // namespace sluice::cli::xds

@@ -53,14 +53,14 @@ std::vector<Part> usable(std::vector<Part> parts) {
 
 std::set<std::string> host_names_of(const ServiceSnapshot& service) {
   std::set<std::string> names;
-  const bool tls = service.tls();
-  for (const Instance& instance : service.instances)
-    if (const Endpoint* at = endpoint_in_use(instance, tls); at != nullptr && !numeric_host(at->host))
-      names.insert(at->host);
+  for (const bool tls : {true, service.tls()})
+    for (const Instance& instance : service.instances)
+      if (const Endpoint* at = endpoint_in_use(instance, tls); at != nullptr && !numeric_host(at->host))
+        names.insert(at->host);
   return names;
 }
 
-Parts parts_of(const ServiceSnapshot& service, const HostAddresses& hosts, const std::vector<Upstream>& own) {
+Parts parts_of(const ServiceSnapshot& service, bool tls, const HostAddresses& hosts, const std::vector<Upstream>& own) {
   Split split;
   Parts found;
   for (const RoutePart& part : service.split) {
@@ -68,7 +68,6 @@ Parts parts_of(const ServiceSnapshot& service, const HostAddresses& hosts, const
     split.push_back({part.versions, part.weight});
   }
   Part all;
-  const bool tls = service.tls();
   for (const Instance& instance : service.instances) {
     const Endpoint* const at = endpoint_in_use(instance, tls);
     if (at == nullptr || (!numeric_host(at->host) && !hosts.contains(at->host))) continue;

@@ -30,7 +30,8 @@ struct Part {
 struct Destination {
   bool tls = true;
   ServicePolicy policy = {};
-  /// The list that `tls` does not choose is empty, except just after a change of `tls`.
+  bool leaves_mesh = false;  ///< `tls` has just ended
+  /// `mesh` is always fresh. With `tls`, `plain` is empty, except just after the change.
   std::vector<Part> mesh = {}, plain = {};
   std::string refusal = {};  ///< the text for a caller without the right; empty = it has the right
 };
@@ -45,6 +46,6 @@ struct Parts {
   std::string left_out;  ///< tells about the first instance whose address is of no use
 };
 /// Divides the instances as the library's pick() does. `own` are the ports at which calls would return to this proxy.
-Parts parts_of(const ServiceSnapshot& service, const HostAddresses& hosts, const std::vector<Upstream>& own);
+Parts parts_of(const ServiceSnapshot& service, bool tls, const HostAddresses& hosts, const std::vector<Upstream>& own);
 
 }  // namespace sluice::cli::xds

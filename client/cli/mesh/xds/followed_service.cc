@@ -10,8 +10,8 @@ namespace {
 
 /// gRPC takes a resource for missing after 15 s.
 constexpr std::chrono::seconds kLongestFirstList{10};
-/// The endpoints of the old transport stay so long, while the peer moves to the new route.
-constexpr std::chrono::seconds kHandover{5};
+/// The plain endpoints are there before the route leads to them, and they stay while the peer moves away.
+constexpr std::chrono::seconds kBeforePlaintext{2}, kAfterPlaintext{5};
 constexpr std::chrono::seconds kLookUpEvery{5};
 
 /// A right often follows soon after its refusal. Later attempts are rarer, because the broker counts each one.
@@ -30,7 +30,8 @@ FollowedService::FollowedService(const Context& context, std::string name)
       next_attempt_(*context.loop, [this] { follow(); }),
       next_look_up_(*context.loop, [this] { look_up(); }),
       handover_(*context.loop, [this] {
-        (destination_.tls ? destination_.plain : destination_.mesh).clear();
+        if (destination_.tls) destination_.plain.clear();
+        destination_.leaves_mesh = false;
         publish();
       }) {
   first_list_.set(kLongestFirstList);
@@ -83,8 +84,8 @@ void FollowedService::take_list() {
   }
   if (first_list_.is_set() && !host_names_.empty() && hosts_.empty()) return;
 
-  Parts found = parts_of(now, hosts_, context_.upstreams);
   const bool tls = now.tls();
+  Parts found = parts_of(now, tls, hosts_, context_.upstreams);
   tell(told_address_, std::move(found.left_out));
   if (found.parts.empty())
     tell(told_state_, fmt::format("{} has no instance that takes calls. See: sluice mesh status", name_));
@@ -96,7 +97,11 @@ void FollowedService::take_list() {
     tell(told_state_, fmt::format("calls to {} now go through the mesh", name_));
 
   failures_ = 0;
-  if (std::exchange(destination_.tls, tls) != tls) handover_.set(kHandover);
+  if (std::exchange(destination_.tls, tls) != tls) {
+    destination_.leaves_mesh = !tls && !destination_.mesh.empty();
+    handover_.set(tls ? kAfterPlaintext : kBeforePlaintext);
+  }
+  if (!tls) destination_.mesh = parts_of(now, true, hosts_, context_.upstreams).parts;
   (tls ? destination_.mesh : destination_.plain) = std::move(found.parts);
   destination_.policy = now.policy;
   destination_.refusal.clear();

@@ -25,7 +25,7 @@ Proto grpc_client_listener(std::string_view name, std::string_view service);
 Proto grpc_server_listener(const Options& options, std::string_view name, std::string_view host, std::uint16_t port);
 
 std::string routes_name(std::string_view service);
-Proto grpc_routes(std::string_view service, bool tls, const ServicePolicy& policy);
+Proto grpc_routes(std::string_view service, const Destination& destination, const ServicePolicy& policy);
 Proto envoy_routes(std::string_view service, const Destination& destination);
 Proto inbound_routes(Mode mode, const std::vector<MeshCaller>& callers);
 Proto metrics_routes();

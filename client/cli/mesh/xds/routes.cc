@@ -86,8 +86,14 @@ Proto grpc_host(std::string_view cluster, const ServicePolicy& policy) {
 
 std::string routes_name(std::string_view service) { return std::string(kOutboundPrefix) + lower_cased(service); }
 
-Proto grpc_routes(std::string_view service, bool tls, const ServicePolicy& policy) {
-  return routes_of(routes_name(service), grpc_host(cluster_name(service, tls), policy));
+Proto grpc_routes(std::string_view service, const Destination& destination, const ServicePolicy& policy) {
+  // Go fails calls for a moment if a route leads to a cluster that is new to it. So a second route, which no call
+  // reaches, names the other cluster ahead of the change.
+  const bool tls = destination.tls || (destination.leaves_mesh && !destination.mesh.empty());
+  Proto host = grpc_host(cluster_name(service, tls), policy);
+  if (!destination.tls && !(tls ? destination.plain : destination.mesh).empty())
+    host.message(virtual_host::kRoutes, route_of(any_path(), route::kRoute, forward_to(cluster_name(service, !tls))));
+  return routes_of(routes_name(service), host);
 }
 
 Proto envoy_routes(std::string_view service, const Destination& destination) {
