@@ -76,8 +76,13 @@ Result<bool> DataPlane::keep_identity() {
   auto kept = directory_.keep({{MeshDirectory::kBundle, now.bundle_pem},
                                {MeshDirectory::kKey, now.key_pem},
                                {MeshDirectory::kCertificate, now.certificate_pem}});
-  // Older releases of grpc-java read the pair again only when both files have a new time.
-  if (kept.value_or(false)) directory_.touch(MeshDirectory::kKey);
+  // grpc-java uses a new file only when all three have a new time. If it looks between two of them, it stays one change
+  // behind. So the times change in several turns.
+  constexpr std::chrono::seconds kTouchFor{4};
+  if (kept.value_or(false) && plan_.mode == Mode::grpc) touch_until_ = Steady::now() + kTouchFor;
+  if (kept.value_or(false) || Steady::now() < touch_until_)
+    for (const char* const name : {MeshDirectory::kKey, MeshDirectory::kCertificate, MeshDirectory::kBundle})
+      directory_.touch(name);
   return kept;
 }
 
