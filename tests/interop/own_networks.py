@@ -30,4 +30,5 @@ def run(modules, is_quick, sluiced, *names):
     for name in [name for name in os.environ if not surroundings.KEPT.fullmatch(name)]:
         del os.environ[name]
     os.environ.update(surroundings.FIXED, SLUICED=os.path.realpath(sluiced))
-    return runner.run(runner.long_classes_first(tests), [], WORKERS)
+    shared, alone = (runner.long_classes_first(test for test in tests if runner.runs_alone(test) == wanted) for wanted in (False, True))
+    return runner.run(shared, alone, WORKERS)

@@ -2,6 +2,7 @@
 import itertools
 
 from mesh.parties import AllParties
+from mesh.site import GrpcTest
 from mesh.steps import Steps, bundle
 from meshes import with_lifetime
 from nodes import NodesTest
@@ -19,9 +20,25 @@ class QuickTrust(Steps):
         self.go_through(self.revocation, self.new_ca_now, self.absence)
 
 
+class QuickRenewal(GrpcTest):
+    BROKER = with_lifetime(12)
+
+    def test_all_files_get_a_new_time(self):
+        """grpc-java ignores a new certificate otherwise. ShortLives shows that, but it is too slow for CI."""
+        self.user("shop --call stock")
+        agent = self.agent("shop", "grpc").await_ready()
+        first, files = agent.certificate(), [agent.folder / name for name in ("key.pem", "cert.pem", "ca.pem")]
+        agent.until(lambda: agent.certificate() != first, "renews")
+        renewed = files[1].stat().st_mtime_ns
+        agent.until(lambda: all(file.stat().st_mtime_ns >= renewed for file in files), "touches all files")
+
+
 class OneNode(Steps, AllParties):
-    def test_routing(self):
-        self.go_through(self.drain, self.kill, self.crash, self.rolling_restart, self.revocation)
+    def test_drain_and_deaths(self):
+        self.go_through(self.drain, self.kill, self.crash)
+
+    def test_restart_and_revocation(self):
+        self.go_through(self.rolling_restart, self.revocation)
 
     def test_a_split_with_one_instance_in_each_part(self):
         self.go_through(self.split, self.drain, self.kill, self.rolling_restart, self.no_split)

@@ -147,6 +147,9 @@ class FewParties(GrpcTest):
 
 
 class AllParties(FewParties, EnvoyTest):
+    """They fill two cores."""
+
+    runs_alone = True
     needs = [*EnvoyTest.needs, java_peer, go_peer]
     services, callers = list(SERVERS), list(CALLERS)
 

@@ -79,9 +79,14 @@ class Steps(FewParties):
         self.traffic.settles(lambda call: call.instance in ids(agents), f"calls go only to {ids(agents)}")
         self.assertEqual([call for call in self.traffic.goes_on() if call.instance not in ids(agents)], [])
 
+    def start_calls(self):
+        with self.traffic.slowly():
+            for pair, channel in self.channels.items():
+                self.traffic.start(*pair, channel)
+            self.traffic.goes_on(1)
+
     def first_calls(self):
-        for pair, channel in self.channels.items():
-            self.traffic.start(*pair, channel)
+        self.start_calls()
         self.reach(self.old + self.new)
 
     def route_all(self, flags):
@@ -133,7 +138,8 @@ class Steps(FewParties):
             call.excused = call.id in read or (call.caller, call.service) not in on_the_way
             if call.id not in read:
                 on_the_way.add((call.caller, call.service))
-        self.old = self.start_version("1.4.0")
+        with self.traffic.slowly():
+            self.old = self.start_version("1.4.0")
         self.reach(self.old)
 
     def stop_all(self, agents):
@@ -146,8 +152,9 @@ class Steps(FewParties):
         """Each instance returns at its port. The second one stops as soon as the first one is up."""
         for agents in (self.old, self.new):
             self.stop_all(agents)
-            for agent in [agent.start() for agent in agents]:
-                agent.await_up()
+            with self.traffic.slowly():
+                for agent in [agent.start() for agent in agents]:
+                    agent.await_up()
         self.reach(self.old + self.new)
 
     def revocation(self):
@@ -213,8 +220,7 @@ class Steps(FewParties):
             agent.start()
         for caller, service in self.channels:
             self.openers[caller](service)  # it waits for the caller
-        for pair, channel in self.channels.items():
-            self.traffic.start(*pair, channel)
+        self.start_calls()
         self.traffic.until(lambda calls: calls[0].caller == "by-curl" or calls[-1].instance in ids(self.old), "the restarted instances answer")
         self.node.start()
         for agent in self.old + self.new:

@@ -1,7 +1,9 @@
 """Calls without a break, and the account of them. Each failed call fails the test, unless a step excuses that very call."""
 import collections
+import contextlib
 import dataclasses
 import itertools
+import math
 import threading
 import time
 
@@ -10,6 +12,12 @@ from cli import LIMIT_S
 
 HOLD_MS = 150  # A server holds each call so long. So every event meets calls that are under way.
 CALLS_A_CONNECTION = 4
+LONG_HOLD_MS = 1500
+
+
+def weight(caller):
+    """A call of curl costs two processes. So it is held longer, and counts as several."""
+    return 3 if caller == "by-curl" else 1
 
 
 @dataclasses.dataclass
@@ -38,7 +46,7 @@ class Traffic:
 
     def __init__(self, test):
         self.calls, self.threads, self.numbers = {}, {}, itertools.count()
-        self.reconnects, self.accepts = False, lambda call: call.is_right
+        self.reconnects, self.is_slow, self.accepts = False, False, lambda call: call.is_right
         test.addCleanup(self.stop)
 
     def start(self, caller, service, channel):
@@ -54,16 +62,24 @@ class Traffic:
         calls = self.calls[pair]
         while pair in self.threads:
             name, began = f"c{next(self.numbers)}", time.monotonic()
+            hold_ms = LONG_HOLD_MS if self.is_slow else HOLD_MS * weight(pair[0])
             try:
-                result = channel(f"{name} {HOLD_MS}")
+                result = channel(f"{name} {hold_ms}")
             except Exception as error:
                 result = f"failed in the test: {error!r}"
             calls.append(Call(name, *pair, began, time.monotonic(), result))
             if self.reconnects and len(calls) % CALLS_A_CONNECTION == 0:
                 channel.close()
             if not calls[-1].instance:
-                time.sleep(HOLD_MS / 1000)
+                time.sleep(hold_ms / 1000)
         channel.close()
+
+    @contextlib.contextmanager
+    def slowly(self):
+        """Long calls leave the CPU to the programs that start in the block."""
+        self.is_slow = True
+        yield
+        self.is_slow = False
 
     def until(self, holds, what):
         """Waits until each pair's calls from now on satisfy `holds`. Returns all these calls."""
@@ -80,11 +96,14 @@ class Traffic:
         return [call for pair, first in firsts.items() for call in self.calls[pair][first:]]
 
     def goes_on(self, count=3):
-        return self.until(lambda calls: len(calls) >= count, f"each pair makes {count} calls")
+        return self.until(lambda calls: len(calls) * weight(calls[0].caller) >= count, f"each pair makes {count} calls")
 
     def settles(self, holds, what, count=8):
         """Waits until `count` calls in a row satisfy `holds`, for each pair."""
-        self.until(lambda calls: len(calls) >= count and all(map(holds, calls[-count:])), what)
+        def has_settled(calls):
+            needed = math.ceil(count / weight(calls[0].caller))
+            return len(calls) >= needed and all(map(holds, calls[-needed:]))
+        self.until(has_settled, what)
 
     def failures(self):
         return [call for calls in self.calls.values() for call in list(calls) if not call.excused and not self.accepts(call)]
