@@ -65,6 +65,7 @@ ordered_json mesh_survey_json(const MeshSurvey& survey) {
     one.update({{"tls", service.tls()},
                 {"cut_off", census.is_cut_off(static_cast<MeshSwitch>(service.policy.mesh))},
                 {"up", census.up_inside + census.up_outside},
+                {"not_up", census.inside + census.outside - census.up_inside - census.up_outside},
                 {"up_inside", census.up_inside},
                 {"callers", nullptr},
                 {"outside", ordered_json::array()}});
@@ -90,22 +91,27 @@ std::string mesh_callers_text(const std::vector<std::string>* callers, bool name
   return end == callers->end() ? text : fmt::format("{} and {} more", text, callers->end() - end);
 }
 
+std::string mesh_instances_text(const MeshCensus& census) {
+  const int up = census.up_inside + census.up_outside, not_up = census.inside + census.outside - up;
+  return fmt::format("{} up{}{}", up, census.up_outside == 0 ? "" : fmt::format(", {} outside", census.up_outside),
+                     not_up == 0 ? "" : fmt::format("; {} not up", not_up));
+}
+
 std::string mesh_survey_text(const Session& session, const MeshSurvey& survey, bool names_all) {
   std::vector<std::vector<std::string>> rows;
   std::string findings;
   for (const auto& [name, service] : survey.services) {
-    const MeshCensus census = mesh_census(service);
     const bool tls = service.tls();
     const char* const effect = !tls ? " (plaintext)" : service.policy.mesh == MeshPolicy::unset ? " (TLS)" : "";
     rows.push_back({visible(name), mesh_policy_word(service.policy.mesh) + effect,
-                    fmt::format("{} up{}", census.up_inside + census.up_outside,
-                                census.up_outside == 0 ? "" : fmt::format(", {} outside", census.up_outside)),
+                    mesh_instances_text(mesh_census(service)),
                     tls ? mesh_callers_text(survey.callers_of(name), names_all) : "(not checked)"});
     for (const Instance& one : service.instances)
       if (is_outside_mesh(one.endpoints))
         findings +=
             fmt::format("{} of '{}' is outside the mesh: it is {} at {}\n", visible(one.id), visible(name),
                         state_name(one.state), address_text(one.endpoints.front().host, one.endpoints.front().port));
+    findings += starting_in_mesh_text(service.instances);
     if (const std::string why = uncalled_text(visible(name), service); !why.empty()) findings += why + "\n";
   }
   if (rows.empty()) return mesh_ca_text(session, survey.state);

@@ -129,6 +129,17 @@ std::string uncalled_text(const std::string& name, const ServiceSnapshot& servic
                          : "they use plaintext, and an instance with only a `mesh` endpoint takes none");
 }
 
+std::string starting_in_mesh_text(const std::vector<Instance>& instances) {
+  std::string text;
+  for (const Instance& one : instances)
+    if (one.state == InstanceState::starting && called_endpoint(one, true) != nullptr)
+      text += fmt::format("{} of '{}' is starting until its program {} at port {}; its agent logs the reason\n",
+                          visible(one.id), visible(one.service),
+                          called_endpoint(one, false) != nullptr ? "is ready" : "speaks the mesh's TLS",
+                          one.endpoints.front().port);
+  return text;
+}
+
 std::vector<std::string> policy_warnings(const std::string& name, ServiceSnapshot service, const ServicePolicy& after) {
   std::vector<std::string> warnings;
   if (after.mesh == MeshPolicy::off && concerns_mesh(service) && service.tls())

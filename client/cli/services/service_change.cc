@@ -90,7 +90,8 @@ std::optional<std::vector<RoutePart>> split_in(const Session& session, const std
     if (equals == 0 || equals == std::string_view::npos || read.ec != std::errc() ||
         read.ptr != word.data() + word.size()) {
       session.misused(fmt::format("--split is VERSIONS=WEIGHT, not '{}'", visible(word)),
-                      "for example --split '1.5.*=10'");
+                      "a weight is a whole number, as in --split '1.5.*=10'; for finer shares add a part for *, as in "
+                      "--split '1.5.*=5' --split '*=995'");
       return std::nullopt;
     }
   }

@@ -36,6 +36,13 @@ class MeshStatus(MeshTest):
         self.assertEqual(self.run_cli("service", "policy", "payments", "--mesh", "off", SLUICE_BROKER=self.lines["shop"]).status, 78)
         self.await_status("instances_outside_mesh", mesh={"encrypted": 1, "plaintext": 0, "outside": 1})
 
+    def test_it_says_what_a_starting_instance_waits_for(self):
+        port = self.free_port()
+        self.agent("payments", "files", f"--port {port}").until(lambda: self.states("payments"), "has registered")
+        self.assertIn(b"0 up; 1 not up", self.local("mesh status").out)
+        for words in ("mesh status", "service show payments"):
+            self.assertIn(f"is starting until its program speaks the mesh's TLS at port {port}", self.local(words).out.decode())
+
     def test_a_policy_that_leaves_no_instance_is_a_problem(self):
         self.local("service register payments --address 127.0.0.1:1")
         self.await_status()

@@ -181,6 +181,8 @@ class Others(ConfigTest):
         self.assertIn(share["1.5.0"], range(1, 9))
         self.assertEqual(answers(), share)
         self.assertEqual(answers("--version", "1.5.*"), {"1.5.0": 30})
+        self.assertIn("whole number", self.run_cli("service", "route", "orders", "--split", "1.5.*=0.5").err)
+        self.ok("service", "route", "orders", "--split", "1.5.*=5", "--split", "*=995")
         self.refused("service", "route", "orders", "--split", "1.*=70", "--split", "2.*=40", says=["100 %"])
         self.assertEqual(self.ok("service", "route", "orders", "--clear", "-o", "json").json()["split"], [])
         self.assertEqual([one["registered"] for one in self.ok("service", "show", "orders", "-o", "json").json()["servers"]], [True, True])
