@@ -71,6 +71,8 @@ class TwoEnvoys(EnvoyTest):
         self.pay.says("/trailers", OK + head + b"Transfer-Encoding: chunked\r\n" + body)
         answer = read_until(self.send(b"GET /trailers HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n"))
         self.assertTrue(head in answer and answer.endswith(body), answer[-200:])
+        self.pay.says("/garbage", b"no HTTP\r\n\r\n")
+        self.assertIn(b"must speak the caller's version", self.ask("/garbage")[1])
         wait_until(lambda: not self.pay.connections, "Envoy closes its idle connections")
 
     def test_the_port_of_the_metrics_serves_nothing_else(self):
@@ -98,15 +100,16 @@ class TwoEnvoys(EnvoyTest):
         tunnel.sendall(b"still\n")
         self.assertEqual(read_until(tunnel, b"\n"), b"still\n")
 
-    def test_only_the_policy_repeats_a_call_that_has_arrived(self):
+    def test_only_the_policy_repeats_a_write_that_has_arrived(self):
         self.pay.says("/busy", b"HTTP/1.1 503 -\r\nConnection: close\r\nSluice-Unreached: 1\r\n\r\n")
         self.pay.says("/reset", b"")
 
-        def arrivals(path):
+        def arrivals(path, method="POST"):
             self.pay.seen.clear()
-            self.assertEqual(self.ask(path, headers={"x-envoy-retry-on": "5xx"})[0], 503)
+            self.assertEqual(self.ask(path, method, headers={"x-envoy-retry-on": "5xx"})[0], 503)
             return len(self.pay.seen)
         self.assertEqual([arrivals("/busy"), arrivals("/reset")], [1, 1])
+        self.assertEqual([arrivals("/busy", "GET"), arrivals("/reset", "GET")], [1, 2])
         self.local("service policy pay --retry --deadline 3s")
         wait_until(lambda: [arrivals("/busy"), arrivals("/reset")] == [3, 3], "calls are repeated twice")
         self.pay.hangs("/hang")

@@ -9,8 +9,8 @@ namespace {
 /// Envoy and gRPC would fail all calls beyond 1,024 at a time.
 constexpr std::uint32_t kMostCalls = 1'000'000;
 constexpr std::chrono::milliseconds kLongestConnect{3'500};
-/// The caller must close an idle connection first, or a call can meet the close. Many programs wait for only 2 s.
-constexpr std::chrono::seconds kIdleToProgram{1}, kIdleInMesh{50};
+/// The caller must close an idle connection first, or a call can meet the close. Some programs wait for only 1 s.
+constexpr std::chrono::milliseconds kIdleToProgram{750}, kIdleInMesh{50'000};
 
 Proto percent_of(double value) { return Proto().real(percent::kValue, value); }
 
@@ -58,7 +58,7 @@ Proto only_http2() {
                          Proto().message(fixed_http::kHttp2ProtocolOptions, http2_options()));
 }
 
-Proto with_http(Proto made, Proto protocol, std::chrono::seconds longest_idle) {
+Proto with_http(Proto made, Proto protocol, std::chrono::milliseconds longest_idle) {
   protocol.message(upstream_http::kCommonHttpProtocolOptions,
                    http_options(longest_idle).wrapped(http::kMaxResponseHeadersKb, kMostHeadKiB));
   return made.duration(cluster::kConnectTimeout, kLongestConnect)

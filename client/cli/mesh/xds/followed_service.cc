@@ -56,9 +56,10 @@ void FollowedService::take_failure(const Error& failure) {
   host_names_.clear();
   destination_ = {};
   if (failure.code == ErrorCode::unauthorized)
-    destination_.refusal =
-        fmt::format("the user {} may not call {}. An administrator permits it with: sluice auth allow {} --call {}",
-                    context_.user, name_, shell_word(context_.user), shell_word(name_));
+    destination_.refusal = fmt::format(
+        "the user {} may not call {}. If that name is right, an administrator permits it with: sluice auth allow {} "
+        "--call {}",
+        context_.user, name_, shell_word(context_.user), shell_word(name_));
   tell(told_state_, destination_.refusal.empty() ? fmt::format("calls to {} fail: {}", name_, failure.message)
                                                  : destination_.refusal);
   publish();

@@ -96,12 +96,17 @@ Proto inbound_listener(const Options& options) {
       own_answer("UF", fmt::format("The program of {} does not accept connections at its port {}.\n", options.service,
                                    options.program_port))
           .message(response_mapper::kHeadersToAdd, set_header(kUnreachedHeader, "1"));
+  const Proto unreadable = own_answer("UPE", fmt::format("The answer of {} breaks the rules of HTTP. The program must "
+                                                         "speak the caller's version of HTTP, without TLS.\n",
+                                                         options.service));
   const Proto manager =
       transparent(guarded_manager(), options.service, std::chrono::hours(1))
           .text(http_manager::kStatPrefix, kInbound)
           .number(http_manager::kForwardClientCertDetails, http_manager::kSanitizeSet)
           .message(http_manager::kSetCurrentClientCertDetails, Proto().number(cert_details::kUri, true))
-          .message(http_manager::kLocalReplyConfig, Proto().message(local_reply_config::kMappers, unreached));
+          .message(http_manager::kLocalReplyConfig, Proto()
+                                                        .message(local_reply_config::kMappers, unreached)
+                                                        .message(local_reply_config::kMappers, unreadable));
   const Proto chain = chain_of(manager)
                           .message(filter_chain::kTransportSocket, server_tls(options))
                           .duration(filter_chain::kTransportSocketConnectTimeout, std::chrono::seconds(10));

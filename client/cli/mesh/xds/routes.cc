@@ -15,6 +15,10 @@ Proto any_host() { return Proto().text(virtual_host::kName, "all").text(virtual_
 Proto any_path() { return Proto().text(route_match::kPrefix, ""); }
 Proto any_grpc_call() { return any_path().message(route_match::kGrpc, {}); }
 
+Proto has_method(std::string_view method) {
+  return Proto().text(header_matcher::kName, ":method").message(header_matcher::kStringMatch, exact_text(method));
+}
+
 Proto routes_of(std::string_view name, const Proto& host) {
   return Proto().text(route_configuration::kName, name).message(route_configuration::kVirtualHosts, host);
 }
@@ -64,6 +68,16 @@ Proto envoy_host(std::string_view cluster, const ServicePolicy& policy) {
     host.message(virtual_host::kRoutes,
                  route_of(any_grpc_call(), route::kRoute, forward_grpc_to(cluster, policy.deadline)));
   return host.message(virtual_host::kRoutes, route_of(any_path(), route::kRoute, forward_to(cluster, policy.deadline)));
+}
+
+/// A program may close an idle connection just when a call arrives. Without a proxy, the caller would repeat a read.
+Proto forward_to_program() {
+  const Proto reads = Proto()
+                          .text(retry_policy::kRetryOn, "reset")
+                          .wrapped(retry_policy::kNumRetries, 1)
+                          .message(retry_policy::kRetriableRequestHeaders, has_method("GET"))
+                          .message(retry_policy::kRetriableRequestHeaders, has_method("HEAD"));
+  return forward_to(kProgramCluster).message(route_action::kRetryPolicy, reads);
 }
 
 Proto refusing_host(const std::string& why) {
@@ -127,21 +141,19 @@ Proto inbound_routes(Mode mode, const std::vector<MeshCaller>& callers) {
   host.message(virtual_host::kRequestHeadersToAdd, set_header("sluice-peer", peer))
       .text(virtual_host::kResponseHeadersToRemove, kUnreachedHeader)
       .message(virtual_host::kRoutes, route_of(any_grpc_call(), route::kRoute, forward_to(kGrpcProgramCluster)))
-      .message(virtual_host::kRoutes, route_of(any_path(), route::kRoute, forward_to(kProgramCluster)));
+      .message(virtual_host::kRoutes, route_of(any_path(), route::kRoute, forward_to_program()));
   return routes_of(kInbound, host);
 }
 
 Proto metrics_routes() {
   constexpr const char* kAdminPath = "/stats/prometheus";
-  const Proto is_get =
-      Proto().text(header_matcher::kName, ":method").message(header_matcher::kStringMatch, exact_text("GET"));
   const Proto action =
       forward_to(kAdminCluster, std::chrono::seconds(30)).text(route_action::kPrefixRewrite, kAdminPath);
   Proto host = any_host();
   for (const char* path : {"/metrics", kAdminPath})
-    host.message(
-        virtual_host::kRoutes,
-        route_of(Proto().text(route_match::kPath, path).message(route_match::kHeaders, is_get), route::kRoute, action));
+    host.message(virtual_host::kRoutes,
+                 route_of(Proto().text(route_match::kPath, path).message(route_match::kHeaders, has_method("GET")),
+                          route::kRoute, action));
   return routes_of(kMetricsListener, host);
 }
 
