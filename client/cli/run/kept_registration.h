@@ -31,7 +31,7 @@ class KeptRegistration {
   void begin_again();
   /// Removes the instance. No step may follow.
   void close() const { registration_.close().forget(); }
-  /// After a failed first step: the program runs without an instance.
+  /// The program runs without an instance. No step may have made one.
   void forgo() { needs_new_ = false; }
 
   std::string key() const { return registration_.key(); }

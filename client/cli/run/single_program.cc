@@ -145,6 +145,7 @@ int run_single_program(Session& session, const ServiceRunOptions& given, Registe
       mesh != nullptr ? mesh->config(*client) : client->config(given.name, {given.profile}, session.timeout()).get();
   if (!config) return complain_of_service(session, "cannot read the configuration", config.error());
   KeptRegistration registration(session, *client, std::move(options), "the program");
+  if (mesh != nullptr && !mesh->may_serve()) registration.forgo();
   if (const auto made = registration.step(session.timeout(), KeptRegistration::Waits::yes); !made) {
     if (mesh == nullptr || !mesh->only_calls() || made.error().code != ErrorCode::unauthorized)
       return complain_of_service(session, "cannot register the program", made.error());

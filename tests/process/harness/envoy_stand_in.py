@@ -1,6 +1,6 @@
 """Takes the place of Envoy in the tests of its supervision. It speaks no xDS, and passes on no call.
 
-It answers at the admin socket, and with the mesh's TLS at the port $STAND_IN_PORT. Files in its working directory steer it:
+It answers at the admin socket, and with the mesh's TLS at $STAND_IN_HOST:$STAND_IN_PORT. Files in its working directory steer it:
 
 | unready  | /ready fails                            |
 | broken   | it ends at once, with an error          |
@@ -35,7 +35,7 @@ def main():
     folder = os.environ["SLUICE_MESH_DIR"] = os.path.dirname(sys.argv[sys.argv.index("-c") + 1])
     pathlib.Path("pid").write_text(str(os.getpid()))
     if port := os.environ.get("STAND_IN_PORT"):
-        threading.Thread(target=mesh_peer.Server(("127.0.0.1", int(port)), mesh_peer.Https).serve_forever).start()
+        threading.Thread(target=mesh_peer.Server((os.environ.get("STAND_IN_HOST", "127.0.0.1"), int(port)), mesh_peer.Https).serve_forever).start()
     socketserver.UnixStreamServer(f"{folder}/admin.sock", Admin).serve_forever()
 
 

@@ -53,9 +53,10 @@ class StandInTest(AgentTest):
     def environment(self, **more):
         return super().environment(**{"PATH": f"{self.scratch}/envoy:{os.environ['PATH']}"} | more)
 
-    def behind_envoy(self, port, flags="", command=()):
+    def behind_envoy(self, port, flags="", command=(), host="127.0.0.1"):
         outer = self.free_port()
-        return self.agent("pay", "envoy", f"--port {port} --mesh-port {outer} {OFTEN} {flags}", command, port=port, STAND_IN_PORT=str(outer))
+        return self.agent("pay", "envoy", f"--host {host} --port {port} --mesh-port {outer} {OFTEN} {flags}", command, port=port,
+                          STAND_IN_HOST=host, STAND_IN_PORT=str(outer))
 
     def envoy_pid(self):
         return int((self.envoy / "pid").read_text())

@@ -105,7 +105,12 @@ class Checks(ListenerTest):
     def test_a_program_at_the_hosts_address_gets_a_warning(self):
         port = self.listen(0).getsockname()[1]
         self.listen(port, "127.0.0.78")
-        self.assertIn(f"also listens at 127.0.0.78:{port}", says(self.behind_envoy(port, "--host 127.0.0.78"), "forge Sluice-Peer").log())
+        self.assertIn(f"also listens at 127.0.0.78:{port}", says(self.behind_envoy(port, host="127.0.0.78"), "forge Sluice-Peer").log())
+
+    def test_a_program_that_plaintext_callers_miss_gets_a_warning(self):
+        agent = self.behind_envoy(self.listen(0).getsockname()[1], host="127.0.0.78").await_up()
+        self.local("service policy pay --mesh off")
+        says(agent, f"cannot reach this instance, because nothing listens at 127.0.0.78:{agent.port}")
 
     def test_a_path_with_a_redirect(self):
         server = self.enterContext(http.server.ThreadingHTTPServer(("127.0.0.1", 0), functools.partial(QuietFiles, directory=self.scratch)))

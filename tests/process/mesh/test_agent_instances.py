@@ -49,11 +49,19 @@ class Admission(RecipeTest):
         self.assertEqual(list(self.states("pay").values()), ["starting"] * len(wrong))
         self.assertNotEqual(self.policy()["mesh"], "on")
 
+    def test_a_caller_needs_no_right_to_serve_and_causes_no_denial(self):
+        self.local("config set color=red")
+        for user, printed in (("shop", ""), ("pay", "red")):
+            done = self.ok("service", "run", user, "--mesh", "files", "--cache-dir", "", "--", "sh", "-c", "echo $COLOR", SLUICE_BROKER=self.lines[user])
+            self.assertEqual(done.lines(), [printed])
+        self.assertNotIn(b"User:shop", self.local("auth status").out)
+        self.refuses("shop --mesh files --profile test -- true", "configuration", status=78, user="shop")
+
     def test_the_policy_turns_on_after_the_last_plain_instance(self):
         self.local("service policy pay --retry")
         port = self.free_port()
         plain = self.agent("pay", None, f"--port {port} --drain 0", SLEEP, port=port).await_up()
-        meshed = self.recipe(LEDGER).await_up()
+        meshed = says(self.recipe(LEDGER).await_up(), "use plaintext, and this instance gets no calls")
         self.assertNotEqual(self.policy()["mesh"], "on")
         plain.stop()
         says(meshed, "is now --mesh on")

@@ -11,6 +11,7 @@ namespace {
 
 constexpr char kDirectoryAdvice[] = "give each agent a --mesh-dir of its own, in which it can write";
 constexpr char kEnvoyDownloads[] = "https://www.envoyproxy.io/docs/envoy/latest/start/install";
+constexpr char kCallerMark[] = "caller";
 constexpr int kNoEnvoy = 127, kEndedBySignal = 128;
 
 }  // namespace
@@ -75,20 +76,33 @@ int Agent::identify(const Client& client) {
     return kUnauthenticated;
   }
   identity_ = std::move(*identity);
+  if (only_calls()) ask_for_right_to_serve(client);
   return kDone;
 }
 
-Result<Config> Agent::config(const Client& client) const {
-  if (plan_.is_sidecar) return Config();
-  // The cache has no configuration that the broker has refused, so a file stands for the refusal.
-  const std::string refusal = only_calls() ? memory("unconfigured") : "";
+/// The broker counts no denial for this question. The cache keeps the answer for a start without the broker.
+void Agent::ask_for_right_to_serve(const Client& client) {
   std::error_code ignored;
-  if (identity_.stale() && std::filesystem::exists(refusal, ignored)) return Config();
+  may_serve_ = !std::filesystem::exists(memory(kCallerMark), ignored);
+  if (identity_.stale()) return;
+  if (const auto told = client.admin().mesh({plan_.service}, session_.timeout()).get())
+    take_right_to_serve(!told->callers.empty());
+}
+
+void Agent::take_right_to_serve(bool may_serve) {
+  may_serve_ = may_serve;
+  if (may_serve)
+    unlink(memory(kCallerMark).c_str());
+  else
+    std::ofstream(memory(kCallerMark)).flush();
+}
+
+Result<Config> Agent::config(const Client& client) {
+  const bool is_needed = !only_calls() || given_.follows() || !given_.profile.empty();
+  if (plan_.is_sidecar || (!is_needed && !may_serve_)) return Config();
   auto read = client.config(given_.name, {given_.profile}, session_.timeout()).get();
-  if (read) std::filesystem::remove(refusal, ignored);
-  if (read || !only_calls() || read.error().code != ErrorCode::unauthorized) return read;
-  std::ofstream(refusal).flush();
-  session_.note(fmt::format("the program gets no settings, because its user may not read those of {}", plan_.service));
+  if (read || is_needed || read.error().code != ErrorCode::unauthorized) return read;
+  take_right_to_serve(false);
   return Config();
 }
 
@@ -130,6 +144,7 @@ bool Agent::step(KeptRegistration& registration) {
   if (!health_) return false;
   const bool is_up = health_->step(service_ ? service_->host() : "") && (!service_ || service_->settle_policy());
   if (std::exchange(is_up_, is_up) != is_up) is_up ? registration.up() : registration.drain().forget();
+  if (is_up && service_) service_->warn_of_plaintext();
   was_up_ |= is_up;
   // A signal would end a program that is still starting.
   return was_up_ && std::exchange(owes_reload_, false);

@@ -26,8 +26,10 @@ class Agent {
   int start(const Client& client, ChildProcess& child);
 
   bool only_calls() const { return plan_.port == 0; }
-  /// The program's configuration. It is empty for a sidecar, and for a caller that may read none.
-  Result<Config> config(const Client& client) const;
+  /// False: the program only calls, and its user is known to lack the right for an instance.
+  bool may_serve() const { return may_serve_; }
+  /// The program's configuration. It is empty for a sidecar, and for a caller that may not serve.
+  Result<Config> config(const Client& client);
   void add_variables(std::map<std::string, std::string>& variables) const;
 
   void program_started();
@@ -48,6 +50,8 @@ class Agent {
 
  private:
   bool has_finished(Calls calls);
+  void ask_for_right_to_serve(const Client& client);
+  void take_right_to_serve(bool may_serve);
   int open_directory();
   /// The path of a file in the cache that is about this instance, or an empty text.
   std::string memory(std::string_view kind) const;
@@ -62,7 +66,7 @@ class Agent {
   std::optional<OwnService> service_;
   std::optional<InstanceHealth> health_;
   std::optional<Steady::time_point> finish_by_;
-  bool is_up_ = false, was_up_ = false, owes_reload_ = false;
+  bool may_serve_ = true, is_up_ = false, was_up_ = false, owes_reload_ = false;
 };
 
 }  // namespace sluice::cli::agent

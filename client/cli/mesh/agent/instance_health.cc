@@ -11,6 +11,7 @@ constexpr std::chrono::milliseconds kLookAtProgramEvery{500}, kHandshakeAtLeastE
 constexpr std::chrono::seconds kHandshakeLimit{3}, kCheckLimit{10};
 /// An ordinary start is not worth a line.
 constexpr std::chrono::seconds kQuietStart{3};
+constexpr int kMissesOfOpeningEnvoy = 15;
 
 /// Callers use the registered host. A name or an address of a NAT may lead to any interface.
 std::vector<std::string> hosts_to_probe(const std::string& registered) {
@@ -85,6 +86,9 @@ std::optional<std::string> InstanceHealth::step_tls(const std::string& host) {
         fmt::format("warning: the port {} still presents an old certificate, which ends in {} s; the program must read "
                     "cert.pem and ca.pem again when they change",
                     plan_.mesh_port, last.old_certificate.value_or(std::chrono::seconds(0)).count()));
+  // Envoy opens its port a moment after the program.
+  if (plan_.mode == Mode::envoy && last.kind == Finding::Kind::absent)
+    return tls_.record().misses() < kMissesOfOpeningEnvoy ? "" : "Envoy is not ready: " + last.problem;
   if (!tls_.record().passes()) return last.problem + std::string(tls_advice(plan_.mode, last));
   has_followed_ |= plan_.mode != Mode::grpc || plane_.is_followed();
   if (has_followed_) return std::nullopt;

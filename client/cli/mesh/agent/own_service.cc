@@ -36,11 +36,9 @@ void OwnService::step(const std::string& key) {
   const Endpoint* const endpoint = own == now.instances.end() ? nullptr : called_endpoint(*own, true);
   is_listed_ = endpoint != nullptr;
   if (endpoint != nullptr) host_ = endpoint->host;
-  if (const bool was_off = std::exchange(is_off_, now.policy.mesh == MeshPolicy::off); is_off_ && !was_off)
-    session_.note(
-        fmt::format("warning: the policy of {0} is --mesh off, so its callers don't use this instance's TLS; `sluice "
-                    "service policy {0} --mesh on` changes that",
-                    plan_.service));
+  is_off_ = now.policy.mesh == MeshPolicy::off;
+  is_plaintext_ = is_listed_ && !now.tls();
+  has_warned_ &= is_plaintext_;
   wanted_.reset();
   if (!is_listed_ || now.policy.mesh != MeshPolicy::unset || std::ranges::any_of(now.instances, is_plain_instance))
     return;
@@ -65,6 +63,24 @@ bool OwnService::settle_policy() {
     writing_ = client_.admin().write_policy(plan_.service, *wanted_);
   if (is_listed_ && !wanted_) wait_until_ = Steady::time_point();
   return Steady::now() >= *wait_until_;
+}
+
+void OwnService::warn_of_plaintext() {
+  if (!is_plaintext_ || std::exchange(has_warned_, true)) return;
+  std::string harm;
+  if (plan_.mode != Mode::envoy)
+    harm = ", and this instance gets no calls";
+  else if (bind_error(host_, plan_.port) == 0)
+    harm =
+        fmt::format(", and cannot reach this instance, because nothing listens at {}", address_text(host_, plan_.port));
+  if (is_off_ || !harm.empty())
+    session_.note(
+        fmt::format("warning: {1}, so its callers use plaintext{2}; `sluice service policy {0} --mesh on` sends all "
+                    "calls to the instances in the mesh",
+                    plan_.service,
+                    is_off_ ? "the policy of " + plan_.service + " is --mesh off"
+                            : plan_.service + " has instances outside the mesh",
+                    harm));
 }
 
 Steady::time_point OwnService::due_at() const {

@@ -18,6 +18,8 @@ class OwnService {
   void step(const std::string& key);
   /// Call it while the instance works. Returns false while the instance should wait for the write, for 2 s at most.
   bool settle_policy();
+  /// Call it while the instance is up. It says once what callers without TLS mean for the instance.
+  void warn_of_plaintext();
   /// The host that callers use. It is empty until the registry has the instance.
   const std::string& host() const { return host_; }
   Steady::time_point due_at() const;
@@ -35,7 +37,7 @@ class OwnService {
   std::optional<Pending<std::uint64_t>> writing_;
   std::optional<Steady::time_point> wait_until_;
   Steady::time_point write_at_;
-  bool is_listed_ = false, is_off_ = false, has_complained_ = false;
+  bool is_listed_ = false, is_off_ = false, is_plaintext_ = false, has_warned_ = false, has_complained_ = false;
 };
 
 }  // namespace sluice::cli::agent
