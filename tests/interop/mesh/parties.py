@@ -40,22 +40,25 @@ class HttpChannel:
 
 
 class CurlChannel:
-    """Asks `service resolve` before each call, and keeps the last port if that fails. Only a refused connect is repeated."""
+    """Asks `service resolve` before each call. Without an answer, the known ports take turns. Only a refused connect is repeated."""
 
     CONNECTS = 20
 
     def __init__(self, agent, service):
-        self.agent, self.service, self.port = agent, service, None
+        self.agent, self.service, self.ports = agent, service, []
+
+    def resolve(self):
+        if not self.agent.test.node.running:
+            return None
+        found = self.agent.test.run_cli("service", "resolve", self.service, "--output", "json", SLUICE_BROKER=self.agent.line)
+        return found.json()["port"] if found.status == 0 else None
 
     def __call__(self, request="- 0"):
         for _ in range(self.CONNECTS):
-            found = self.agent.test.run_cli("service", "resolve", self.service, "--output", "json", "--timeout", "1" if self.port else "30",
-                                            SLUICE_BROKER=self.agent.line)
-            if found.status == 0:
-                self.port = found.json()["port"]
-            elif not self.port:
-                return f"failed to resolve: {found.err}"
-            result = self.agent.curl(self.service, self.port, request=request, grpc=HTTP not in SERVERS[self.service].speaks)
+            if not (port := self.resolve() or next(iter(self.ports), None)):
+                return "failed to find an instance"
+            self.ports = [*(known for known in self.ports if known != port), port]
+            result = self.agent.curl(self.service, port, request=request, grpc=HTTP not in SERVERS[self.service].speaks)
             if "curl: (7)" not in result:
                 break
         return result

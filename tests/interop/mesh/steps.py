@@ -8,11 +8,10 @@ import signal
 import ssl
 import time
 
-from broker import wait_until
 from cli import LIMIT_S
 from cryptography import x509
 from mesh.parties import FewParties, arrived_at
-from mesh.traffic import Traffic
+from mesh.traffic import CALLS_A_CONNECTION, Traffic
 
 NOTICE_S = 0.25  # A caller may need so long to see that a connection has ended.
 
@@ -179,22 +178,24 @@ class Steps(FewParties):
 
     def renewals(self):
         """It lasts until all certificates of its start have expired."""
-        self.traffic.reconnects = True
         first = self.presented()
         end = max(one.not_valid_after for one in first + [agent.certificate() for agent in self.agents])
-        self.traffic.until(lambda _: datetime.datetime.utcnow() > end + datetime.timedelta(seconds=1), "the first certificates expire")
+        with self.traffic.slowly(reconnects=True):
+            self.traffic.until(lambda _: datetime.datetime.utcnow() > end, "the first certificates expire")
+            self.traffic.goes_on(CALLS_A_CONNECTION)
         for before, after in zip(first, self.presented()):
             self.assertGreater(after.not_valid_after, end)
             self.assertEqual(after.public_key().public_numbers(), before.public_key().public_numbers())
 
     def change_ca(self, cause):
-        self.traffic.reconnects = True
         before = bundle(self.witness)
-        cause()
         running = [agent for agent in self.agents if agent.process.poll() is None]
-        wait_until(lambda: not any(before & bundle(agent) for agent in running), "the old CA leaves all bundles", 2 * LIMIT_S)
-        self.assertEqual(set(map(signer, self.presented())), bundle(self.witness))
-        self.traffic.goes_on(10)
+        with self.traffic.slowly(reconnects=True):
+            cause()
+            for agent in running:
+                agent.until(lambda: not before & bundle(agent), "drops the old CA")
+            self.assertEqual(set(map(signer, self.presented())), bundle(self.witness))
+            self.traffic.goes_on(CALLS_A_CONNECTION)
 
     def new_ca(self):
         self.change_ca(lambda: self.local("mesh ca rotate"))
@@ -221,8 +222,9 @@ class Steps(FewParties):
         for caller, service in self.channels:
             self.openers[caller](service)  # it waits for the caller
         self.start_calls()
-        self.traffic.until(lambda calls: calls[0].caller == "by-curl" or calls[-1].instance in ids(self.old), "the restarted instances answer")
-        self.node.start()
-        for agent in self.old + self.new:
-            agent.await_up()
+        with self.traffic.slowly():
+            self.reach(self.old)
+            self.node.start()
+            for agent in self.old + self.new:
+                agent.await_up()
         self.reach(self.old + self.new)

@@ -11,8 +11,8 @@ from broker import wait_until
 from cli import LIMIT_S
 
 HOLD_MS = 150  # A server holds each call so long. So every event meets calls that are under way.
-CALLS_A_CONNECTION = 4
 LONG_HOLD_MS = 1500
+CALLS_A_CONNECTION = 3
 
 
 def weight(caller):
@@ -42,7 +42,7 @@ class Call:
 
 
 class Traffic:
-    """Each pair of a caller and a service has a thread. While `reconnects` is set, callers often make new channels."""
+    """Each pair of a caller and a service has a thread."""
 
     def __init__(self, test):
         self.calls, self.threads, self.numbers = {}, {}, itertools.count()
@@ -59,7 +59,7 @@ class Traffic:
             thread.join()
 
     def _call(self, pair, channel):
-        calls = self.calls[pair]
+        calls, turn = self.calls[pair], list(self.calls).index(pair)
         while pair in self.threads:
             name, began = f"c{next(self.numbers)}", time.monotonic()
             hold_ms = LONG_HOLD_MS if self.is_slow else HOLD_MS * weight(pair[0])
@@ -68,18 +68,18 @@ class Traffic:
             except Exception as error:
                 result = f"failed in the test: {error!r}"
             calls.append(Call(name, *pair, began, time.monotonic(), result))
-            if self.reconnects and len(calls) % CALLS_A_CONNECTION == 0:
+            if self.reconnects and (len(calls) + turn) % CALLS_A_CONNECTION == 0:
                 channel.close()
             if not calls[-1].instance:
                 time.sleep(hold_ms / 1000)
         channel.close()
 
     @contextlib.contextmanager
-    def slowly(self):
-        """Long calls leave the CPU to the programs that start in the block."""
-        self.is_slow = True
+    def slowly(self, reconnects=False):
+        """Long calls leave the CPU to starts and handshakes. With `reconnects`, the pairs take turns to make new channels."""
+        self.is_slow, self.reconnects = True, reconnects
         yield
-        self.is_slow = False
+        self.is_slow = self.reconnects = False
 
     def until(self, holds, what):
         """Waits until each pair's calls from now on satisfy `holds`. Returns all these calls."""

@@ -1,6 +1,7 @@
 """A test case with a guarded broker, and with the programs of mesh_peer.py under `sluice service run --mesh`."""
 import contextlib
 import os
+import re
 import shlex
 import signal
 import socket
@@ -36,7 +37,8 @@ def curl(url, *flags, request="- 0", grpc=False):
         flags += ("--http2" if url.startswith("https") else "--http2-prior-knowledge", "-H", "Content-Type: application/grpc", "-H", "TE: trailers")
     done = subprocess.run(["curl", "-qsS", "--noproxy", "*", "--fail-with-body", "-m", str(mesh_peer.LIMIT_S), "-D", "/dev/stderr", "--data-binary", "@-",
                            *flags, url + mesh_peer.METHOD], input=(FRAME.pack(len(request)) if grpc else b"") + request.encode(), capture_output=True)
-    if done.returncode or grpc and b"grpc-status: 0" not in done.stderr:
+    # curl 7.88 drops the trailers that come with the end of a connection, so a message counts without them.
+    if done.returncode or grpc and (not done.stdout or re.search(rb"grpc-status: [1-9]", done.stderr)):
         return f"failed {done.stderr + done.stdout!r}"
     return "ok " + done.stdout[FRAME.size if grpc else 0:].decode()
 
