@@ -47,7 +47,7 @@ class Driver {
       return kDone;
     }
     if (const int status = start(); status != kDone) return status;
-    Course course(task_.rules, *row_.rollout(), row_.instances(), steady_now());
+    Course course(task_.rules, *row_.rollout(), counted(), steady_now());
     for (;; interrupt_.sleep(std::clamp(task_.rules.each / 4, kQuickestLook, kLookEvery))) {
       if (interrupt_.raised()) return finish({Ending::Kind::interrupted, "the rollout was interrupted"});
       if (const std::string fault = look_at_hooks(); !fault.empty()) return finish({Ending::Kind::back, fault});
@@ -56,6 +56,9 @@ class Driver {
   }
 
  private:
+  ServiceSnapshot service() const { return {true, row_.instances(), row_.split(), row_.policy()}; }
+  std::vector<Instance> counted() const { return instances_that_count(task_.version, service()); }
+
   int abort() {
     const std::optional<RolloutState> found = row_.rollout();
     if (!found && !task_.version.empty() && is_shut_out(task_.version, row_.split())) {
@@ -121,15 +124,14 @@ class Driver {
     Result<void> done = row_.read();
     if (done && !row_.is_ours()) return give_way();
     // Health alone would pass such a version, and the calls would fail when the old instances stop.
-    const std::string fault = fault_of_policy(task_.version, {true, row_.instances(), {}, row_.policy()});
+    const std::string fault = fault_of_policy(task_.version, service());
     if (done && !fault.empty() && row_.rollout()->percent != 0) return finish({Ending::Kind::back, fault});
     if (done) done = row_.keep_alive();
     if (done) done = evidence_.refresh();
     const std::uint32_t percent = row_.rollout()->percent;
     const Findings findings = evidence_.findings();
-    const Orders orders =
-        done ? course.look({percent, row_.instances(), findings, !deployment_, checked_at_}, steady_now())
-             : course.miss(steady_now());
+    const Orders orders = done ? course.look({percent, counted(), findings, !deployment_, checked_at_}, steady_now())
+                               : course.miss(steady_now());
     if (std::exchange(told_percent_, percent) != percent) {
       report_.print({"step", percent});
       session_.note(fmt::format("{} gets {} % of the calls", task_.version, percent));

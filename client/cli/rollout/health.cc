@@ -15,6 +15,11 @@ bool has_lost_connection(const Instance& instance) {
   });
 }
 
+/// It takes calls, but not of the kind that agents and gateways make.
+bool is_shunned(const Instance& instance, bool tls) {
+  return called_endpoint(instance, tls) == nullptr && called_endpoint(instance, !tls) != nullptr;
+}
+
 }  // namespace
 
 Health::Health(std::string version, const std::vector<Instance>& instances) : version_(std::move(version)) {
@@ -46,6 +51,16 @@ std::string Health::look(const std::vector<Instance>& instances, bool has_calls)
   return fault;
 }
 
+std::vector<Instance> instances_that_count(const std::string& version, ServiceSnapshot service) {
+  const bool tls = service.tls();
+  if (std::ranges::any_of(service.instances, [&](const Instance& one) {
+        return one.version != version && one.state == InstanceState::up && !is_shunned(one, tls);
+      }))
+    std::erase_if(service.instances,
+                  [&](const Instance& one) { return one.version != version && is_shunned(one, tls); });
+  return std::move(service.instances);
+}
+
 std::string fault_of_policy(const std::string& version, const ServiceSnapshot& service) {
   const bool tls = service.tls();
   const Instance* shunned = nullptr;
@@ -55,7 +70,7 @@ std::string fault_of_policy(const std::string& version, const ServiceSnapshot& s
     const bool is_called = called_endpoint(one, tls) != nullptr;
     if (is_called && one.version == version) return "";
     has_others |= is_called;
-    if (one.version == version && called_endpoint(one, !tls) != nullptr) shunned = &one;
+    if (one.version == version && is_shunned(one, tls)) shunned = &one;
   }
   if (shunned == nullptr || !has_others) return "";
   return fmt::format("the instance {} can get no calls: {}", shunned->id,

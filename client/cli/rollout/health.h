@@ -24,6 +24,9 @@ class Health {
   std::map<std::string, Known> known_;  ///< by key
 };
 
+/// Leaves out the instances of other versions that the policy keeps calls from, because the version need not replace them.
+/// If that would leave no such instance up, all stay.
+std::vector<Instance> instances_that_count(const std::string& version, ServiceSnapshot service);
 /// Says why the policy keeps agents and gateways from the version, although they call others. Empty: it does not.
 std::string fault_of_policy(const std::string& version, const ServiceSnapshot& service);
 

@@ -61,6 +61,7 @@ class ServicePolicy(PolicyTest):
     def test_a_rollout_keeps_the_policy_and_rejects_a_version_outside_the_mesh(self):
         for port, flags in enumerate(("1.4.2 --endpoint mesh=11", "1.5.0 --endpoint mesh=12", "1.6.0"), 1):
             self.sluice(f"service register orders --address 127.0.0.1:{port} --version {flags}")
+        self.sluice("service register orders --address 127.0.0.1:4 --version 1.4.2")  # it gets no calls, so it needs no successor
         self.sluice("service route orders --split 1.4.2=100")
         self.policy("--mesh on --retry", "orders")
         Rollout(self, QUICK).ends(0)
