@@ -10,8 +10,11 @@ Backend::Backend(const Context& context, std::weak_ptr<MeshIdentity>& identity, 
       shared_identity_(identity),
       following_(context.problems),
       calling_(context.problems),
+      lacking_(context.problems),
+      speaking_(context.problems),
       next_look_(context.clock, [this] { look(); }),
-      calls_work_(context.clock, [this] { calling_.clear(); }) {
+      calls_work_(context.clock, [this] { calling_.clear(); }),
+      nobody_asks_(context.clock, [this] { lacking_.clear(); }) {
   follow();
   look();
 }
@@ -23,6 +26,7 @@ void Backend::follow() {
   grpc_only_.clear();
   service_ = context_.clients.control.service(name_);
   service_.watch(context_.on_loop(life_, [this](const InstanceChange& change) { take(change); }));
+  service_.on_change(context_.on_loop(life_, [this] { review(); }));
 }
 
 /// A Service that has lost its right never resumes, so this makes it anew.
@@ -32,11 +36,12 @@ void Backend::look() {
     report(*failure);
     follow();
   }
-  if (is_ready_) return review_identity();
+  if (is_ready_) return review();
   service_.ready().then(context_.on_loop(life_, [this](const Result<void>& listed) {
     if (!listed) return report(listed.error());
     is_ready_ = true;
     following_.clear();
+    review();
   }));
 }
 
@@ -51,7 +56,17 @@ void Backend::take(const InstanceChange& change) {
   if (endpoint == nullptr) return;
   in_mesh_.insert(instance.key);
   if (instance.state == InstanceState::up && speaks_only_grpc(instance.meta)) grpc_only_[instance.key] = *endpoint;
+}
+
+void Backend::review() {
+  if (const auto failure = service_.failure()) return report(*failure);
+  if (!is_ready_) return;
   review_identity();
+  if (grpc_only_.empty() && !lacking_.is_raised()) return speaking_.clear();
+  const Result<Choice> any = pick({}, {});
+  if (any) lacking_.clear();
+  if (any || any.error().code != ErrorCode::unsupported) return speaking_.clear();
+  speaking_.raise({"grpc_only", any.error().message, kGrpcOnlyAdvice});
 }
 
 /// The certificate comes before the first call, because the broker may be away by then.
@@ -75,6 +90,15 @@ Result<Choice> Backend::pick(const std::string& key, const std::vector<Endpoint>
   Result<Choice> chosen = service_.pick(wishes);
   if (chosen || chosen.error().code != ErrorCode::not_found || grpc_only_.empty()) return chosen;
   return Error{.code = ErrorCode::unsupported, .message = grpc_only_text(name_)};
+}
+
+void Backend::report_no_instance(const Error& why) {
+  lacking_.raise(
+      {"no_instance", "the service " + why.message,
+       in_mesh_.empty() && !identity_
+           ? "Start the service. This lists its instances: sluice service list"
+           : "Start the service, or make its instances fit its policy. This shows both: sluice mesh status"});
+  nobody_asks_.set(3 * kAskAgainAfter);
 }
 
 void Backend::report(Problem problem) {

@@ -25,8 +25,10 @@ class Backend {
   /// Errors: unsupported (only these are up), and those of Service::pick().
   Result<Choice> pick(const std::string& key, const std::vector<Endpoint>& except) const;
   const std::shared_ptr<MeshIdentity>& identity();
-  /// A call has found no instance, or one that the gateway must not call. The problem lasts for some seconds.
+  /// A call has found an instance that the gateway must not call. The problem lasts for some seconds.
   void report(Problem problem);
+  /// The same for a call that has found none. That problem also ends as soon as there is one.
+  void report_no_instance(const Error& why);
 
   std::size_t calls_under_way = 0;
 
@@ -34,6 +36,7 @@ class Backend {
   void follow();
   void look();
   void take(const InstanceChange& change);
+  void review();
   void review_identity();
   void report(const Error& failure) { following_.raise("the gateway can't call the service " + name_, failure); }
 
@@ -45,8 +48,8 @@ class Backend {
   std::set<std::string> in_mesh_;              ///< the keys of the instances with a `mesh` endpoint
   std::map<std::string, Endpoint> grpc_only_;  ///< those among them that are up with `--mesh grpc`
   bool is_ready_ = false;
-  ProblemSlot following_, calling_;
-  web::Deadline next_look_, calls_work_;
+  ProblemSlot following_, calling_, lacking_, speaking_;
+  web::Deadline next_look_, calls_work_, nobody_asks_;
   web::Lifetime life_;
 };
 

@@ -6,7 +6,6 @@
 #include <fmt/core.h>
 
 #include "broker/web/wire.h"
-#include "client/gateway/definitions/grpc_only.h"
 #include "client/gateway/targets/held_body.h"
 #include "client/gateway/targets/kept_body.h"
 #include "client/gateway/targets/retry_budget.h"
@@ -66,13 +65,8 @@ class Forwarding final : public web::Task, web::Call::Events, MeshIdentity::Wait
   }
 
   void lack_instance(const Error& why) {
-    if (why.code == ErrorCode::unsupported && backend_.is_ready()) {
-      backend_.report({"grpc_only", why.message, kGrpcOnlyAdvice});
-      return give_up(refusals::kGrpcOnly, why.message);
-    }
-    if (why.code == ErrorCode::not_found)
-      backend_.report({"no_instance", "the service " + why.message,
-                       "Start the service. This lists its instances: sluice service list"});
+    if (why.code == ErrorCode::unsupported && backend_.is_ready()) return give_up(refusals::kGrpcOnly, why.message);
+    if (why.code == ErrorCode::not_found) backend_.report_no_instance(why);
     give_up(why.code == ErrorCode::unauthorized ? refusals::kMissingRight : refusals::kUnavailable, why.message);
   }
 
@@ -151,9 +145,7 @@ class Forwarding final : public web::Task, web::Call::Events, MeshIdentity::Wait
   void on_head(const web::Head& answer) override {
     choice_.done(answer.status < 502 || answer.status > 504);  // any caller can provoke a 500
     if (ends_by_revocation()) return;
-    if (answer.status == 503 && is_in_mesh() && answer.fields.get(kUnreachedField))
-      return on_failure(
-          {Stage::connecting, {Errc::io_error, "the instance's program took no connection from its Envoy"}});
+    if (is_in_mesh() && (answer.status == 403 || answer.status >= 500) && takes_error_of_envoy(answer)) return;
     may_have_acted_ = true;
     if (answer.status == 503 && choice_.policy.retry && retry(Stage::waiting, "the instance answered with 503")) return;
     end_attempts();
@@ -167,6 +159,20 @@ class Forwarding final : public web::Task, web::Call::Events, MeshIdentity::Wait
     if (is_tunnel_ || !answer.length)
       last(is_tunnel_ || answer.fields.get("content-type").value_or("").starts_with("text/event-stream"));
     if (is_tunnel_) pull();
+  }
+
+  /// A caller gets the same errors as without the instance's Envoy.
+  bool takes_error_of_envoy(const web::Head& answer) {
+    const auto cause = answer.fields.get(kProxyErrorField);
+    if (answer.fields.get(kUnreachedField))
+      on_failure({Stage::connecting, {Errc::io_error, "the instance's program took no connection from its Envoy"}});
+    else if (cause && answer.status >= 500)
+      on_failure({Stage::waiting, {Errc::io_error, fmt::format("the instance's Envoy reports {}", *cause)}});
+    else if (cause && cause->starts_with("rbac"))
+      give_up(refusals::kMissingRight, "the instance does not admit the gateway's user; see: sluice mesh status");
+    else
+      return false;
+    return true;
   }
 
   /// The clients of tunnels and event streams connect again. Another answer may be a download, so it gets time to finish.

@@ -132,6 +132,7 @@ web::Fields passed_answer_fields(const web::Fields& answer, const Route& route) 
   web::Fields passed;
   for (const web::Field field : answer)
     if (!hop.contains(field.name) && !same_word(field.name, kUnreachedField) &&
+        !same_word(field.name, kProxyErrorField) &&
         (route.origins.empty() || !same_word(field.name.substr(0, kCors.size()), kCors)))
       passed.add_checked(field);
   return passed;

@@ -12,6 +12,8 @@ namespace sluice::gateway {
 
 /// An instance's Envoy adds this field to its 503 if the program took no connection.
 inline constexpr std::string_view kUnreachedField = "sluice-unreached";
+/// Its other errors have their cause in this field.
+inline constexpr std::string_view kProxyErrorField = "sluice-proxy-error";
 
 /// The caller's fields that a target may see.
 /// `in_mesh` also drops the fields by which a caller could steer the service's Envoy.

@@ -17,7 +17,7 @@ class GatewayBetweenEnvoys(EnvoyTest):
         secret, self.lines["edge"] = self.user("shop --call edge"), self.line
         self.local("auth allow front --serve edge")
         self.route("orders", service="orders", allow=["shop"])
-        self.agent("orders", "envoy", f"--host 127.0.0.1 --port {orders.port}", port=orders.port).await_up()
+        sidecar = self.agent("orders", "envoy", f"--host 127.0.0.1 --port {orders.port}", port=orders.port).await_up()
         self.agent("edge", "envoy", f"--host 127.0.0.1 --port {port}", [gateway_binary(), "--broker", self.line, "--listen", f"127.0.0.1:{port}"], port=port).await_up()
         self.agent("shop", "envoy", f"--upstream edge={upstream}").await_ready()
 
@@ -37,3 +37,9 @@ class GatewayBetweenEnvoys(EnvoyTest):
             self.assertIn(b" 101 ", read_until(caller, b"\r\n\r\n"))
             caller.sendall(b"hello\n")
             self.assertEqual(read_until(caller, b"\n"), b"hello\n")
+
+        for answer, refusal in ((b"no HTTP\r\n\r\n", (502, "bad_answer")), (b"", (502, "bad_answer")),
+                                (b"HTTP/1.1 403 -\r\nSluice-Proxy-Error: rbac\r\n\r\n", (403, None))):
+            orders.says("/orders", answer)
+            self.assertEqual(get({"X-Api-Key": secret}).refusal, refusal)
+        self.assertIn("sluice-proxy-error: rbac", sidecar.curl("orders", sidecar.mesh_port).lower())

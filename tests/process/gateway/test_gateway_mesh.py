@@ -63,6 +63,8 @@ class Calls(MeshGatewayTest):
         self.assertEqual(plain.seen, [])
         self.local("service policy orders --mesh off")
         wait_until(lambda: front.get("/orders").status == 200, "the plain instance gets calls")
+        wait_until(lambda: not front.metric('problems{code="no_instance"}'), "the problem ends")
+        self.assertIn("fit its policy", front.log())
 
     def test_a_post_goes_elsewhere_if_a_proxy_has_not_reached_its_program(self):
         def unreached(call):
@@ -77,11 +79,15 @@ class Calls(MeshGatewayTest):
         self.assertEqual((front.post("/orders", b"once").json()["body"], len(proxy.seen)), ("once", 1))
         self.orders.scripts["/orders"] = unreached
         self.assertEqual(front.post("/orders", b"never").refusal, (502, "unreachable"))
+        for status, cause, refusal in ((403, b"rbac_access_denied", (503, "missing_right")), (503, b"upstream_reset", (502, "bad_answer"))):
+            proxy.says("/orders", b"HTTP/1.1 %d -\r\nSluice-Proxy-Error: %s\r\n\r\n" % (status, cause))
+            self.assertEqual(front.post("/orders").refusal, refusal)
 
     def test_a_service_of_grpc_has_its_own_error(self):
         self.pretend("stock", self.orders.port, "--meta mesh=grpc")
         self.assertIn("runs with --mesh grpc", self.local("gateway route add more /more --service stock --public").err)
         front = self.gateway()
+        front.await_problem("grpc_only")
         self.assertEqual(front.get("/stock").refusal, (502, "grpc_only"))
         self.assertIn("only by HTTP/1.1", front.log())
 

@@ -194,7 +194,7 @@ inline constexpr Field kName = 1, kTypedConfig = 3;
 
 // package envoy.config.accesslog.v3
 namespace access_log_filter {  // AccessLogFilter
-inline constexpr Field kResponseFlagFilter = 9;
+inline constexpr Field kNotHealthCheckFilter = 3, kResponseFlagFilter = 9;
 }
 namespace response_flag_filter {  // ResponseFlagFilter
 inline constexpr Field kFlags = 1;

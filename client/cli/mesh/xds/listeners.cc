@@ -54,6 +54,15 @@ Proto own_answer(std::string_view flag, std::string_view text) {
       .message(response_mapper::kBody, Proto().text(data_source::kInlineString, text));
 }
 
+/// Envoy has no filter that always holds. This one does here, because no listener has health checks.
+Proto any_own_answer() {
+  return Proto().message(response_mapper::kFilter, Proto().message(access_log_filter::kNotHealthCheckFilter, {}));
+}
+
+Proto marked_as_own(Proto mapper) {
+  return mapper.message(response_mapper::kHeadersToAdd, set_header(kProxyErrorHeader, "%RESPONSE_CODE_DETAILS%"));
+}
+
 Proto chain_of(const Proto& manager) {
   const Proto only = Proto()
                          .text(filter::kName, "envoy.filters.network.http_connection_manager")
@@ -104,9 +113,11 @@ Proto inbound_listener(const Options& options) {
           .text(http_manager::kStatPrefix, kInbound)
           .number(http_manager::kForwardClientCertDetails, http_manager::kSanitizeSet)
           .message(http_manager::kSetCurrentClientCertDetails, Proto().number(cert_details::kUri, true))
-          .message(http_manager::kLocalReplyConfig, Proto()
-                                                        .message(local_reply_config::kMappers, unreached)
-                                                        .message(local_reply_config::kMappers, unreadable));
+          .message(http_manager::kLocalReplyConfig,
+                   Proto()
+                       .message(local_reply_config::kMappers, unreached)
+                       .message(local_reply_config::kMappers, marked_as_own(unreadable))
+                       .message(local_reply_config::kMappers, marked_as_own(any_own_answer())));
   const Proto chain = chain_of(manager)
                           .message(filter_chain::kTransportSocket, server_tls(options))
                           .duration(filter_chain::kTransportSocketConnectTimeout, std::chrono::seconds(10));

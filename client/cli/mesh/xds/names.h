@@ -19,5 +19,7 @@ inline constexpr char kRbacFilter[] = "envoy.filters.http.rbac";
 
 /// Marks the answer to a call that has not reached the program. So the caller may repeat any such call.
 inline constexpr char kUnreachedHeader[] = "sluice-unreached";
+/// Marks the other errors of an inbound Envoy, so that the gateway can tell them from those of the program.
+inline constexpr char kProxyErrorHeader[] = "sluice-proxy-error";
 
 }  // namespace sluice::cli::xds

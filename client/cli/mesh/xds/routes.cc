@@ -140,6 +140,7 @@ Proto inbound_routes(Mode mode, const std::vector<MeshCaller>& callers) {
   const std::string peer = fmt::format("%DYNAMIC_METADATA({}:enforced_effective_policy_id)%", kRbacFilter);
   host.message(virtual_host::kRequestHeadersToAdd, set_header("sluice-peer", peer))
       .text(virtual_host::kResponseHeadersToRemove, kUnreachedHeader)
+      .text(virtual_host::kResponseHeadersToRemove, kProxyErrorHeader)
       .message(virtual_host::kRoutes, route_of(any_grpc_call(), route::kRoute, forward_to(kGrpcProgramCluster)))
       .message(virtual_host::kRoutes, route_of(any_path(), route::kRoute, forward_to_program()));
   return routes_of(kInbound, host);
