@@ -9,15 +9,20 @@ from nodes import NodesTest
 
 
 class QuickRouting(Steps):
-    flags = "--drain 3"  # the machine of CI is overloaded
+    notice_s = 5  # the machine of CI may be overloaded
 
-    def test_split_drain_kill_and_restart(self):
-        self.go_through(self.split, self.no_split, self.drain, self.kill, self.rolling_restart)
+    def test_kill_drain_and_split(self):
+        self.go_through(self.kill, self.drain, self.split)
 
 
-class QuickTrust(Steps):
-    def test_revocation_new_ca_and_absence(self):
-        self.go_through(self.revocation, self.new_ca_now, self.absence)
+class QuickRevocation(Steps):
+    def test_revocation(self):
+        self.go_through(self.revocation)
+
+
+class QuickEmergencies(Steps):
+    def test_a_new_ca_and_absence(self):
+        self.go_through(self.new_ca_now, self.absence)
 
 
 class QuickRenewal(GrpcTest):

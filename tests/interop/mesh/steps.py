@@ -13,8 +13,6 @@ from cryptography import x509
 from mesh.parties import FewParties, arrived_at
 from mesh.traffic import CALLS_A_CONNECTION, Traffic
 
-NOTICE_S = 0.25  # A caller may need so long to see that a connection has ended.
-
 
 def ids(agents):
     return {agent.id for agent in agents}
@@ -43,7 +41,7 @@ def end_together(pids):
 
 
 class Steps(FewParties):
-    flags = ""
+    notice_s = 0.25  # A caller may need so long to see that a connection has ended.
 
     def go_through(self, *steps):
         self.add_users()
@@ -68,7 +66,7 @@ class Steps(FewParties):
         self.assertEqual([line for line in lines if "plaintext" in line or "rejected" in line], [])
 
     def start_version(self, version):
-        return self.start_servers(f"--version {version} {self.flags}")
+        return self.start_servers(f"--version {version}")
 
     def reach(self, agents):
         self.traffic.until(lambda calls: ids(one for one in agents if one.service == calls[0].service) <= {call.instance for call in calls},
@@ -132,7 +130,7 @@ class Steps(FewParties):
         read, elsewhere, on_the_way = arrived_at(*self.old), arrived_at(*self.new), set()
         for call in self.traffic.failures():
             began, ended = deaths[call.service]
-            if call.instance or call.id in elsewhere or call.ended < began or call.began > ended + NOTICE_S:
+            if call.instance or call.id in elsewhere or call.ended < began or call.began > ended + self.notice_s:
                 continue
             call.excused = call.id in read or (call.caller, call.service) not in on_the_way
             if call.id not in read:

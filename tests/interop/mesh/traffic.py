@@ -11,7 +11,7 @@ from broker import wait_until
 from cli import LIMIT_S
 
 HOLD_MS = 150  # A server holds each call so long. So every event meets calls that are under way.
-LONG_HOLD_MS = 1500
+SLOW_CALLS_A_SECOND = 20  # of all pairs together
 CALLS_A_CONNECTION = 3
 
 
@@ -62,7 +62,7 @@ class Traffic:
         calls, turn = self.calls[pair], list(self.calls).index(pair)
         while pair in self.threads:
             name, began = f"c{next(self.numbers)}", time.monotonic()
-            hold_ms = LONG_HOLD_MS if self.is_slow else HOLD_MS * weight(pair[0])
+            hold_ms = max(HOLD_MS * weight(pair[0]), 1000 * len(self.calls) // SLOW_CALLS_A_SECOND if self.is_slow else 0)
             try:
                 result = channel(f"{name} {hold_ms}")
             except Exception as error:
