@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterator
 import bench_servers as servers
 from bench_diagnostics_build import added_seconds
 from bench_figures import Figure, Table
-from bench_gateway_site import CONNECTIONS, await_forwarding, require, wrk
+from bench_gateway_site import CONNECTIONS, Server, await_forwarding, require, wrk
 from bench_mesh_calls import Answer, Caller, Load
 from bench_mesh_site import Agent, MeshSite, envoy_version
 
@@ -101,23 +101,25 @@ class Rows:
         self.notes.append(f"The changes reach {self.agent_count} agents. Each has its own Envoy, which gets a call every {EVERY_S * 1000:g} ms.")
 
     def rate(self, site: MeshSite) -> None:
-        """A round has the order A B B A, so a machine that gets slower favours neither pair."""
+        """A round has the order A B C C B A, so a machine that gets slower favours no pair."""
         port, cpus = site.program_port(), {servers.SERVER_CORE}
         orders = site.await_up(site.agent("orders", port=port, cpus=cpus))
         shop = site.agent("shop", calls="orders", cpus=cpus)
-        pairs = [site.pair_by_hand(shop, orders, port), shop]
+        peers = {"TLS alone": site.pair_by_hand(shop, orders, port, False), "TLS and RBAC": site.pair_by_hand(shop, orders, port, True)}
+        pairs = [peers["TLS alone"], shop, peers["TLS and RBAC"]]
 
-        def rates(turns: int) -> tuple[float, ...]:
-            sums = [0.0, 0.0]
-            for turn in range(turns):
-                for nth in (turn % 2, 1 - turn % 2):
-                    await_forwarding(pairs[nth], "/")
-                    with wrk(pairs[nth], "/") as load:
-                        time.sleep(self.seconds / 2)
-                    sums[nth] += load["requests"] / load["seconds"] / turns
-            return tuple(sums)
-        rates(1)  # it only warms up
-        self.figures.append(Figure("mesh", "through two Envoys", "calls/s", "by hand", 0.95, True, 0, [rates(2) for _ in range(self.rounds)]))
+        def rates(order: list[Server]) -> dict[Server, float]:
+            means = dict.fromkeys(order, 0.0)
+            for pair in order:
+                await_forwarding(pair, "/")
+                with wrk(pair, "/") as load:
+                    time.sleep(self.seconds / 2)
+                means[pair] += load["requests"] / load["seconds"] / order.count(pair)
+            return means
+        rates(pairs)  # it only warms up
+        rounds = [rates(pairs + pairs[::-1]) for _ in range(self.rounds)]
+        for name, peer in peers.items():
+            self.figures.append(Figure("mesh", f"two Envoys, against {name}", "calls/s", name, 0.95, True, 0, [(one[peer], one[shop]) for one in rounds]))
         self.notes.append(f"wrk gets 1 KiB over {CONNECTIONS} connections, for {self.seconds:g} s a round and pair. Both Envoys share one core.")
 
     def memory(self, site: MeshSite) -> None:

@@ -83,12 +83,12 @@ class MeshSite(Site):
             wait_until(lambda: agent.folder.name in platform.passing(agent.service), f"an instance of {agent.service} is up")
         return agent
 
-    def pair_by_hand(self, caller: Agent, callee: Agent, program_port: int) -> Server:
+    def pair_by_hand(self, caller: Agent, callee: Agent, program_port: int, checks_calls: bool) -> Server:
         """Returns the calling Envoy. The pair has the agents' certificates, and each side checks the other's name."""
         outbound, inbound = self.server(), self.server()
         as_server = tls_socket("Downstream", callee, {"san_type": "URI", "matcher": {"suffix": "/user/shop"}}, require_client_certificate=True)
         as_client = tls_socket("Upstream", caller, {"san_type": "DNS", "matcher": {"exact": "orders.service.sluice"}}, sni="orders.service.sluice")
-        inbound.envoy(proxy_config(inbound.port, as_server, program_port, {}))
+        inbound.envoy(proxy_config(inbound.port, as_server, program_port, {}, checks_calls))
         return outbound.envoy(proxy_config(outbound.port, {}, inbound.port, as_client))
 
 
@@ -100,12 +100,23 @@ def tls_socket(side: str, agent: Agent, peer: Json, **more: object) -> Json:
         "@type": f"{TYPES}.transport_sockets.tls.v3.{side}TlsContext", "common_tls_context": common, **more}}}
 
 
-def proxy_config(port: int, listener_tls: Json, next_port: int, cluster_tls: Json) -> str:
+def add_check_of_calls(http: Json) -> None:
+    """Envoy then checks the caller of each call, and names it to the program."""
+    shop = {"permissions": [{"any": True}], "principals": [{"authenticated": {"principal_name": {"suffix": "/user/shop"}}}]}
+    http["http_filters"].insert(0, {"name": "rbac", "typed_config": {"@type": f"{TYPES}.filters.http.rbac.v3.RBAC", "rules": {"policies": {"shop": shop}}}})
+    http["route_config"]["request_headers_to_add"] = [{"header": {"key": "sluice-peer", "value": "shop"}, "append_action": "OVERWRITE_IF_EXISTS_OR_ADD"}]
+    http.update(forward_client_cert_details="SANITIZE_SET", set_current_client_cert_details={"uri": True})
+
+
+def proxy_config(port: int, listener_tls: Json, next_port: int, cluster_tls: Json, checks_calls: bool = False) -> str:
     own, following = ({"address": {"socket_address": {"address": "127.0.0.1", "port_value": one}}} for one in (port, next_port))
     route = {"match": {"prefix": "/"}, "route": {"cluster": "next", "timeout": "0s"}}
-    http = {"@type": f"{TYPES}.filters.network.http_connection_manager.v3.HttpConnectionManager", "stat_prefix": "bench", "generate_request_id": False,
-            "route_config": {"virtual_hosts": [{"name": "all", "domains": ["*"], "routes": [route]}]},
-            "http_filters": [{"name": "router", "typed_config": {"@type": f"{TYPES}.filters.http.router.v3.Router"}}]}
+    http: Json = {
+        "@type": f"{TYPES}.filters.network.http_connection_manager.v3.HttpConnectionManager", "stat_prefix": "bench", "generate_request_id": False,
+        "route_config": {"virtual_hosts": [{"name": "all", "domains": ["*"], "routes": [route]}]},
+        "http_filters": [{"name": "router", "typed_config": {"@type": f"{TYPES}.filters.http.router.v3.Router"}}]}
+    if checks_calls:
+        add_check_of_calls(http)
     return json.dumps({"static_resources": {
         "listeners": [{**own, "filter_chains": [{"filters": [{"name": "http", "typed_config": http}], **listener_tls}]}],
         "clusters": [{"name": "next", "load_assignment": {"cluster_name": "next", "endpoints": [{"lb_endpoints": [{"endpoint": following}]}]}, **cluster_tls}]}})

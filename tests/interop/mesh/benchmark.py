@@ -14,4 +14,4 @@ class Benchmark(unittest.TestCase):
         sys.path.append(str(HERE.parents[1] / "bench" / "families"))
         import bench_mesh
         table = bench_mesh.run(argparse.Namespace(tests=[row for row in bench_mesh.ROWS if row != "build"], rounds=1, seconds=1, agents=3))
-        self.assertEqual((len(table.figures), [figure.value for figure in table.figures if figure.unit == "calls"]), (12, [0, 0, 0]), table.plain())
+        self.assertEqual((len(table.figures), [figure.value for figure in table.figures if figure.unit == "calls"]), (13, [0, 0, 0]), table.plain())
