@@ -46,6 +46,25 @@ std::optional<RegisterOptions> ServiceRunOptions::registration(const Session& se
   return options;
 }
 
+void ServiceRunOptions::warn_if_outside_mesh(const Session& session, const Client& client) const {
+  const auto is_mesh = [](const std::string& endpoint) {
+    return endpoint.starts_with(std::string(kMeshEndpoint) + "=");
+  };
+  if (mesh || !port || std::ranges::any_of(instance.endpoints, is_mesh) || client.statistics().connections == 0) return;
+  // The first question is small, and needs no right. So a cluster without a mesh sends no catalog, and counts no denial.
+  client.admin().mesh().then(
+      [&session, admin = client.admin(), service = lower_cased(name)](const Result<sluice_mesh::MeshState>& state) {
+        if (!state || state->authorities.empty()) return;
+        admin.catalog(service).then([&session, service](const Result<Catalog>& catalog) {
+          if (catalog && catalog->policies.contains(service) && catalog->policies.at(service).mesh == MeshPolicy::on)
+            session.note(
+                fmt::format("warning: the policy of {} is --mesh on, so agents and gateways don't call this program; "
+                            "start it with --mesh",
+                            service));
+        });
+      });
+}
+
 std::string ServiceRunOptions::start_problem(const Error& why) const {
   return fmt::format("cannot start '{}': {}", visible(command.front()), why.message);
 }

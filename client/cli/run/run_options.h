@@ -36,6 +36,8 @@ struct ServiceRunOptions {
   std::string chosen_cache_dir() const;
   /// If the flags are wrong, it reports the reason and returns nothing.
   std::optional<RegisterOptions> registration(const Session& session) const;
+  /// Warns later if the service takes calls only in the mesh, and this program is outside. It does not wait.
+  void warn_if_outside_mesh(const Session& session, const Client& client) const;
   /// Puts an error of start_kept_program() into words.
   std::string start_problem(const Error& why) const;
   /// Reports that error, and returns the exit status for it.

@@ -151,6 +151,7 @@ int run_single_program(Session& session, const ServiceRunOptions& given, Registe
       return complain_of_service(session, "cannot register the program", made.error());
     registration.forgo();
   }
+  given.warn_if_outside_mesh(session, *client);
   ChildProcess child;
   ProgramTelemetry telemetry(*client,
                              {given.logs, given.traces, given.name, given.instance.version, registration.id()});

@@ -210,6 +210,7 @@ int connect_and_supervise(Session& session, const ServiceRunOptions& given, cons
   if (!client) return kFailed;
   const auto config = client->config(given.name, {given.profile}, session.timeout()).get();
   if (!config) return complain_of_service(session, "cannot read the configuration", config.error());
+  given.warn_if_outside_mesh(session, *client);
   const CopyContext context{session, given, plan, room, *client};
   CopySupervisor supervisor(context, *config);
   const int status = supervisor.run();

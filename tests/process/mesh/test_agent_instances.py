@@ -66,6 +66,8 @@ class Admission(RecipeTest):
         plain.stop()
         says(meshed, "is now --mesh on")
         self.assertEqual((self.policy()["mesh"], self.policy()["retry"]), ("on", True))
+        self.assertNotIn("warning", plain.log())
+        says(plain.start(), "start it with --mesh")
         self.local("service policy pay --mesh off")
         says(self.recipe(LEDGER).await_up(), "is --mesh off")
         self.assertEqual(self.policy()["mesh"], "off")
