@@ -22,7 +22,7 @@ class XdsParts : public testing::Test {
     left_out_ = found.left_out;
     std::string text;
     for (const Part& part : found.parts) {
-      text += std::to_string(part.weight);
+      text += part.is_reserve ? "reserve" : std::to_string(part.weight);
       for (const Member& member : part.members)
         text += fmt::format(" {}/{}", fmt::join(member.addresses, ","), member.port);
       text += ';';
@@ -36,7 +36,7 @@ class XdsParts : public testing::Test {
   std::string left_out_;
 };
 
-TEST_F(XdsParts, APartWithoutInstancesOrWithoutAWeightIsLeftOut) {
+TEST_F(XdsParts, APartWithoutInstancesOrWithoutAWeightHasNoShare) {
   EXPECT_EQ(parts(), "");
   add("::1", "1");
   add("::2", "2");
@@ -44,9 +44,9 @@ TEST_F(XdsParts, APartWithoutInstancesOrWithoutAWeightIsLeftOut) {
   service_.split = {{"3", 50}, {"2", 10}, {"*", 40}};
   EXPECT_EQ(parts(), "10 ::2/443;40 ::1/443;");
   service_.split = {{"2", 0}, {"*", 40}};
-  EXPECT_EQ(parts(), "40 ::1/443;");
+  EXPECT_EQ(parts(), "40 ::1/443;reserve ::2/443;");
   service_.split = {{"2", 5}};
-  EXPECT_EQ(parts(), "5 ::2/443;");
+  EXPECT_EQ(parts(), "5 ::2/443;reserve ::1/443;");
   service_.split = {{"3", 100}, {"2", 0}};
   EXPECT_EQ(parts(), "1 ::1/443 ::2/443;");
 }

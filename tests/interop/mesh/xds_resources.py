@@ -134,6 +134,11 @@ class QuickResources(GrpcTest):
         self.has(each(routes, "retry_host_predicate"), name="envoy.retry_host_predicates.previous_hosts")
         self.local("service policy pay --deadline 1500ms --retry")
         self.has(peer.get(ROUTES, "outbound/pay", lambda routes: "1.500s" in each(routes, "timeout")), num_retries=2, retriable_status_codes=[503])
+        self.register(1)
+        self.register(2)
+        self.local("service route pay --split 2=100")
+        self.has(peer.get(ROUTES, "outbound/pay", lambda routes: each(routes, "retry_priority")), update_frequency=1)
+        self.has(peer.get(ENDPOINTS, "mesh/pay")["endpoints"][-1], priority=1, port_value=201)
 
     def test_grpc(self):
         self.user("shop --serve shop --call pay")

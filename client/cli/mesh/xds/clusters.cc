@@ -125,12 +125,18 @@ Proto program_cluster(const Options& options, std::string_view name) {
 }
 
 Proto endpoints_of(std::string_view cluster, const std::vector<Part>& parts) {
-  Proto made = Proto().text(load_assignment::kClusterName, cluster);
+  // With this factor, a part keeps its whole share until Envoy has ejected its last member.
+  constexpr std::uint32_t kCapacityPercent = 100'000;
+  Proto made =
+      Proto()
+          .text(load_assignment::kClusterName, cluster)
+          .message(load_assignment::kPolicy, Proto().wrapped(load_policy::kOverprovisioningFactor, kCapacityPercent));
   for (const Part& part : parts) {
+    const std::string name = part.is_reserve ? "reserve" : "part-" + std::to_string(part.index);
     Proto group = Proto()
-                      .message(locality_endpoints::kLocality,
-                               Proto().text(locality::kSubZone, "part-" + std::to_string(part.index)))
-                      .wrapped(locality_endpoints::kLoadBalancingWeight, part.weight);
+                      .message(locality_endpoints::kLocality, Proto().text(locality::kSubZone, name))
+                      .wrapped(locality_endpoints::kLoadBalancingWeight, part.weight)
+                      .number(locality_endpoints::kPriority, part.is_reserve ? 1 : 0);
     for (const Member& member : part.members) group.message(locality_endpoints::kLbEndpoints, endpoint_of(member));
     made.message(load_assignment::kEndpoints, group);
   }

@@ -94,10 +94,8 @@ std::optional<Proto> Configuration::find_cluster(const std::string& name, Librar
   const bool tls = !name.starts_with(kPlainClusterPrefix);
   if (options.mode == Mode::envoy) return envoy_cluster(options, *service, tls);
   // With ejections, Java throws an exception if a call meets the removal of its endpoint. That call never ends.
-  std::size_t ejectable = 0;
-  if (const std::vector<Part>* parts = find_parts(name); parts != nullptr && library != Library::grpc_java)
-    for (const Part& part : *parts) ejectable += part.members.size();
-  return grpc_cluster(options, *service, tls, ejectable);
+  const std::vector<Part>* const parts = library == Library::grpc_java ? nullptr : find_parts(name);
+  return grpc_cluster(options, *service, tls, parts != nullptr ? members_with_a_share(*parts) : 0);
 }
 
 std::optional<Proto> Configuration::find_envoy_listener(const std::string& name) const {

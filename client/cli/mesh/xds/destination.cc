@@ -51,6 +51,12 @@ std::vector<Part> usable(std::vector<Part> parts) {
 
 }  // namespace
 
+std::size_t members_with_a_share(const std::vector<Part>& parts) {
+  std::size_t count = 0;
+  for (const Part& part : parts) count += part.is_reserve ? 0 : part.members.size();
+  return count;
+}
+
 std::set<std::string> host_names_of(const ServiceSnapshot& service) {
   std::set<std::string> names;
   for (const bool tls : {true, service.tls()})
@@ -67,7 +73,7 @@ Parts parts_of(const ServiceSnapshot& service, bool tls, const HostAddresses& ho
     found.parts.push_back({split.size(), part.weight});
     split.push_back({part.versions, part.weight});
   }
-  Part all;
+  Part all{.index = split.size(), .is_reserve = true};
   for (const Instance& instance : service.instances) {
     const Endpoint* const at = endpoint_in_use(instance, tls);
     if (at == nullptr || (!numeric_host(at->host) && !hosts.contains(at->host))) continue;
@@ -83,8 +89,9 @@ Parts parts_of(const ServiceSnapshot& service, bool tls, const HostAddresses& ho
     if (const auto part = part_of(split, instance.version)) found.parts[*part].members.push_back(member);
     all.members.push_back(std::move(member));
   }
+  found.parts.push_back(std::move(all));
   found.parts = usable(std::move(found.parts));
-  if (found.parts.empty()) found.parts = usable({std::move(all)});
+  if (found.parts.size() == 1) found.parts.front().is_reserve = false;
   return found;
 }
 
