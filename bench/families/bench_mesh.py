@@ -12,19 +12,23 @@ from collections.abc import Callable, Iterator
 import bench_servers as servers
 from bench_diagnostics_build import added_seconds
 from bench_figures import Figure, Table
-from bench_gateway_site import CONNECTIONS, Server, await_forwarding, require, wrk
+from bench_gateway_site import CONNECTIONS, Server, await_forwarding, pids_of, require, wrk
 from bench_mesh_calls import Answer, Caller, Load
 from bench_mesh_site import Agent, MeshSite, envoy_version
 
 ROWS = ["failures", "changes", "rate", "memory", "build"]
-EVERY_S = 0.05
+EVERY_S = 0.1
 WATCHERS_AN_ENVOY = 4
 PARTS = {"command line": r"client/cli/.*(mesh|polic)", "library": r"client/core/.*(mesh|/identity)",
          "gateway": r"client/gateway/.*mesh", "broker": r"(broker|protocol|build/.*/protocol)/.*(mesh|tls_inspection|certificate_draft)"}
 
 
 def memory_mib(agent: Agent, kind: str) -> float:
-    return int(re.findall(rf"{kind}:\s+(\d+)", pathlib.Path(f"/proc/{agent.process.pid}/smaps_rollup").read_text())[0]) / 1024
+    """Its children keep the program and Envoy. They are forks, so only their private pages count."""
+    def kib(pid: int, lines: str) -> int:
+        return sum(map(int, re.findall(rf"^{lines}:\s+(\d+)", pathlib.Path(f"/proc/{pid}/smaps_rollup").read_text(), re.MULTILINE)))
+    own, *keepers = pids_of(agent)
+    return (kib(own, kind) + sum(kib(pid, r"Private_\w+") for pid in keepers)) / 1024
 
 
 class Rows:
@@ -127,7 +131,7 @@ class Rows:
         plain, agent = site.instance("shop", "1", mode=""), site.instance("fleet", "1", calls="orders")
         with wrk(agent, "/"):
             time.sleep(self.seconds / 2)
-        for kind, name, bound in (("Rss", "resident", 5), ("Anonymous", "unshared", None)):
+        for kind, name, bound in (("Rss", "resident", 5), ("Anonymous", "anonymous", None)):
             self.add(f"added to the {name} memory of `service run`", "MiB", bound, memory_mib(agent, kind) - memory_mib(plain, kind))
         self.notes.append(f"`service run` has {memory_mib(plain, 'Rss'):.1f} MiB without --mesh. The agent's figures leave out its Envoy.")
 

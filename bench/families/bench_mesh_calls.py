@@ -81,7 +81,13 @@ class Load:
     def settle(self, holds: Callable[[Answer], bool], what: str, calls: int = 10) -> None:
         """Waits until the latest `calls` answers of each caller are new, and satisfy `holds`."""
         counts = [(one.answers, len(one.answers) + calls) for one in self.callers]
-        wait_until(lambda: all(len(answers) >= count and all(map(holds, answers[-calls:])) for answers, count in counts), what, 60)
+
+        def unsettled() -> list[list[Answer]]:
+            return [answers[-calls:] for answers, count in counts if len(answers) < count or not all(map(holds, answers[-calls:]))]
+        try:
+            wait_until(lambda: not unsettled(), what, pause_s=0.2)
+        except AssertionError as error:
+            raise RuntimeError(f"bench: the run is void: {error}. {len(unsettled())} callers have answers such as {unsettled()[:1]}") from None
 
     def answers(self) -> list[Answer]:
         return [answer for caller in self.callers for answer in caller.answers]

@@ -60,7 +60,8 @@ class MeshSite(Site):
         """Returns when the agent has its files and its Envoy. Its instance has the name of its folder."""
         agent = Agent(self.scratch)
         agent.service, agent.mesh_port = service, agent.enter_context(Server(self.scratch)).port
-        words = ["env", f"PATH={self.path}", f"SLUICE_BROKER={self.lines[service]}", "setpriv", "--pdeathsig", "TERM",
+        # Linux may divide the CPU by sessions, and each Envoy has one.
+        words = ["setsid", "env", f"PATH={self.path}", f"SLUICE_BROKER={self.lines[service]}", "setpriv", "--pdeathsig", "TERM",
                  self.build / "sluice", "service", "run", service, "--id", agent.folder.name, "--cache-dir", agent.folder / "cache"]
         words += ["--mesh", mode, "--mesh-dir", agent.files] if mode else []
         words += ["--host", "127.0.0.1", "--port", port] if port else []
