@@ -222,6 +222,12 @@ struct Finder {
           mesh == MeshSwitch::on ? fmt::format("start its instances with `sluice service run {} --mesh`", name)
                                  : fmt::format("run `sluice service policy {} --mesh on`", name),
           name);
+    else if (mesh == MeshSwitch::off && census.up_inside != 0)
+      add(Severity::notice, "mesh_off",
+          fmt::format("the mesh of '{}' is off, so calls go past its proxies in plaintext. They fail if its programs "
+                      "listen only on loopback",
+                      name),
+          fmt::format("`sluice service policy {} --mesh on` brings the encryption back", name), name);
     else if (mesh != MeshSwitch::off && census.up_outside != 0)
       add(Severity::notice, "instances_outside_mesh",
           fmt::format("'{}' has {} outside the mesh, {}", name,

@@ -39,6 +39,7 @@ constexpr std::array kKnownProblems = {
     KnownProblem{"service_without_instances", "services", true, true},
     KnownProblem{"policy_without_instances", "services", true, true},
     KnownProblem{"instances_outside_mesh", "services", false, true},
+    KnownProblem{"mesh_off", "services", false, true},
     KnownProblem{"rollout_abandoned", "services", false, true},
     KnownProblem{"more_services", "services", false, true},
     KnownProblem{"instances_silent", "services", false, true},

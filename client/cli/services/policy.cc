@@ -129,14 +129,19 @@ std::string uncalled_text(const std::string& name, const ServiceSnapshot& servic
                          : "they use plaintext, and an instance with only a `mesh` endpoint takes none");
 }
 
-std::string starting_in_mesh_text(const std::vector<Instance>& instances) {
+std::string idle_in_mesh_text(const std::vector<Instance>& instances) {
   std::string text;
-  for (const Instance& one : instances)
-    if (one.state == InstanceState::starting && called_endpoint(one, true) != nullptr)
+  for (const Instance& one : instances) {
+    if (called_endpoint(one, true) == nullptr) continue;
+    if (one.state == InstanceState::draining && one.drain_reason.empty())
+      text += fmt::format("{} of '{}' has drained itself: its program stops, or fails a check; its agent logs which\n",
+                          visible(one.id), visible(one.service));
+    if (one.state == InstanceState::starting)
       text += fmt::format("{} of '{}' is starting until its program {} at port {}; its agent logs the reason\n",
                           visible(one.id), visible(one.service),
                           called_endpoint(one, false) != nullptr ? "is ready" : "speaks the mesh's TLS",
                           one.endpoints.front().port);
+  }
   return text;
 }
 

@@ -2,6 +2,7 @@
 from broker import wait_until
 from cli import CliTest
 from meshes import MeshTest
+from native_client import NativeClient
 from nodes import probe
 
 
@@ -52,6 +53,8 @@ class MeshStatus(MeshTest):
             wait_until(lambda: sample in probe(self.node.metrics_address, "/metrics")[1], sample)
         self.local("service register payments --address 127.0.0.1:1 --endpoint mesh=2")
         self.await_status()
+        self.local("service policy payments --mesh off")
+        self.await_status("mesh_off")
 
 
 class MeshStatusOfAnOpenBroker(CliTest):
@@ -63,3 +66,10 @@ class MeshStatusOfAnOpenBroker(CliTest):
         self.assertIn("auth require login", done.err)
         self.assertEqual([(one["tls"], one["callers"]) for one in done.json()["services"]], [(False, [])] * 17)
         self.refused("mesh", "status", "other", says=["no instance"])
+
+    def test_it_tells_of_an_instance_that_has_drained_itself(self):
+        with NativeClient(self.node.native_port) as agent:
+            def is_named():
+                agent.ask("REGISTER", instance={"service": "pay", "state": "DRAINING", "endpoints": [{"name": "mesh", "port": 1}]}, token=1)
+                return b"pay of 'pay' has drained itself" in self.ok("mesh", "status").out
+            wait_until(is_named, "the status names it")

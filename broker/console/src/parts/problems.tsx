@@ -27,6 +27,7 @@ const TITLES: Record<string, string> = {
   service_without_instances: "services have no instance that is up",
   policy_without_instances: "services have no instance that fits their policy",
   instances_outside_mesh: "services have instances outside the mesh",
+  mesh_off: "services have turned their mesh off",
   rollout_abandoned: "rollouts have stopped",
   settings_refused: "services refuse a setting",
 };
