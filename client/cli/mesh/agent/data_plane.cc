@@ -77,12 +77,14 @@ Result<bool> DataPlane::keep_identity() {
                                {MeshDirectory::kKey, now.key_pem},
                                {MeshDirectory::kCertificate, now.certificate_pem}});
   // grpc-java uses a new file only when all three have a new time. If it looks between two of them, it stays one change
-  // behind. So the times change in several turns.
-  constexpr std::chrono::seconds kTouchFor{4};
-  if (kept.value_or(false) && plan_.mode == Mode::grpc) touch_until_ = Steady::now() + kTouchFor;
-  if (kept.value_or(false) || Steady::now() < touch_until_)
-    for (const char* const name : {MeshDirectory::kKey, MeshDirectory::kCertificate, MeshDirectory::kBundle})
-      directory_.touch(name);
+  // behind. So the times change once more. Each change costs Java a new TLS context for each service.
+  constexpr std::chrono::seconds kTouchAgainAfter{2};
+  const bool has_written = kept.value_or(false);
+  if (!has_written && Steady::now() < touch_at_) return kept;
+  touch_at_ = has_written && was_ready_ && plan_.mode == Mode::grpc ? Steady::now() + kTouchAgainAfter
+                                                                    : Steady::time_point::max();
+  for (const char* const name : {MeshDirectory::kKey, MeshDirectory::kCertificate, MeshDirectory::kBundle})
+    directory_.touch(name);
   return kept;
 }
 

@@ -50,7 +50,7 @@ class DataPlane {
   const std::shared_ptr<std::atomic<bool>> is_due_ = std::make_shared<std::atomic<bool>>(true);
   std::string failure_;
   std::set<std::string> written_callers_;
-  Steady::time_point keep_at_, remind_at_, touch_until_;
+  Steady::time_point keep_at_, remind_at_, touch_at_ = Steady::time_point::max();
   bool admits_ = false, was_ready_ = false, lacks_callers_ = false;
   std::unique_ptr<xds::XdsServer> xds_;
   std::optional<EnvoyProcess> envoy_;
