@@ -71,7 +71,8 @@ class ThreeNodes(Steps, AllParties, NodesTest):
 
     def growth(self):
         before = bundle(self.witness)
-        self.nodes = self.grow()
+        with self.traffic.slowly():
+            self.nodes = self.grow()
         self.renewals()
         self.assertEqual(bundle(self.witness), before)
         addresses = ",".join(f"127.0.0.1:{node.native_port}" for node in self.nodes)
@@ -81,7 +82,8 @@ class ThreeNodes(Steps, AllParties, NodesTest):
         for nth, lost in enumerate(self.nodes):
             self.node = self.nodes[nth - 1]
             lost.kill()
-            self.await_leaders(self.node, without=nth + 1)
+            with self.traffic.slowly():
+                self.await_leaders(self.node, without=nth + 1)
             self.drain()
             if nth == 0:
                 self.new_ca_now()

@@ -2,6 +2,8 @@
 from builds import BUILD, HERE, LIGHT_JVM, go_program, interpreter, maven_folder, once, prepare, tool
 
 GRPC_JAVA = "1.85.1"
+# Each TLS context puts its key into a store in memory, with 10,000 rounds of a hash. These tests make hundreds of contexts.
+CHEAP_KEY_STORE = "-Dkeystore.pkcs12.keyPbeIterationCount=1"
 
 
 def python_program():
@@ -18,4 +20,4 @@ def java_peer():
     libraries = maven_folder(f"grpc-xds-{GRPC_JAVA}", HERE / "mesh/java", f"-Dgrpc.version={GRPC_JAVA}")
     classes = BUILD / "mesh/java"
     prepare([tool("javac", "a JDK 17"), *(f"-J{flag}" for flag in LIGHT_JVM), "-d", classes, "-cp", f"{libraries}/*", HERE / "mesh/java/Peer.java"])
-    return ["java", *LIGHT_JVM, "-cp", f"{classes}:{libraries}/*", "Peer"]
+    return ["java", *LIGHT_JVM, CHEAP_KEY_STORE, "-cp", f"{classes}:{libraries}/*", "Peer"]
