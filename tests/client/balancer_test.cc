@@ -58,6 +58,17 @@ TEST_F(BalancerTest, FiveFailuresEjectForADoublingTimeButNeverMoreThanAThird) {
   EXPECT_GT(share_of("a"), 100);
 }
 
+TEST_F(BalancerTest, AnEjectionEndsWhenTheInstanceIsUpAnew) {
+  for (const char* id : {"a", "b", "c"}) add(id);
+  balancer_.set_split({{"a", 100}, {"*", 0}});
+  EXPECT_EQ(share_of("a", false), 5);
+  add("a", 2);
+  EXPECT_EQ(share_of("a"), 0) << "another change does not end it";
+  balancer_.put({.key = "a", .state = InstanceState::starting});
+  add("a");
+  EXPECT_EQ(share_of("a"), 1'000);
+}
+
 TEST_F(BalancerTest, AFailingNewVersionLosesItsShare) {
   for (const char* id : {"a", "b", "c"}) add(id);
   balancer_.set_split({{"a", 50}, {"*", 50}});

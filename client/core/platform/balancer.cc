@@ -24,6 +24,11 @@ std::optional<Instance> Balancer::put(Instance instance) {
   count(instance, 1);
   if (member) {
     count(member->instance, -1);
+    // Its program may be a new one. An instance that flaps gains only five calls by this.
+    if (member->instance.state != InstanceState::up && instance.state == InstanceState::up) {
+      member->ejected_until = SteadyTime(0);
+      member->failures = 0;
+    }
     return std::exchange(member->instance, std::move(instance));
   }
   member = std::make_shared<Member>(Member{std::move(instance)});
