@@ -100,7 +100,7 @@ class TwoEnvoys(EnvoyTest):
         tunnel.sendall(b"still\n")
         self.assertEqual(read_until(tunnel, b"\n"), b"still\n")
 
-    def test_only_the_policy_repeats_a_write_that_has_arrived(self):
+    def test_only_the_policy_repeats_a_call_that_has_arrived(self):
         self.pay.says("/busy", b"HTTP/1.1 503 -\r\nConnection: close\r\nSluice-Unreached: 1\r\n\r\n")
         self.pay.says("/reset", b"")
 
@@ -109,9 +109,10 @@ class TwoEnvoys(EnvoyTest):
             self.assertEqual(self.ask(path, method, headers={"x-envoy-retry-on": "5xx"})[0], 503)
             return len(self.pay.seen)
         self.assertEqual([arrivals("/busy"), arrivals("/reset")], [1, 1])
-        self.assertEqual([arrivals("/busy", "GET"), arrivals("/reset", "GET")], [1, 2])
+        self.assertEqual([arrivals("/busy", "GET"), arrivals("/reset", "GET")], [1, 1])
         self.local("service policy pay --retry --deadline 3s")
         wait_until(lambda: [arrivals("/busy"), arrivals("/reset")] == [3, 3], "calls are repeated twice")
+        self.assertEqual(arrivals("/reset", "GET"), 3)
         self.pay.hangs("/hang")
         self.assertEqual(self.ask("/hang")[0], 504)
 

@@ -189,8 +189,7 @@ inline constexpr Field kStatus = 1, kBody = 2;
 }
 namespace retry_policy {  // RetryPolicy
 inline constexpr Field kRetryOn = 1, kNumRetries = 2, kRetryPriority = 4, kRetryHostPredicate = 5,
-                       kHostSelectionRetryMaxAttempts = 6, kRetriableStatusCodes = 7, kRetriableHeaders = 9,
-                       kRetriableRequestHeaders = 10;
+                       kHostSelectionRetryMaxAttempts = 6, kRetriableStatusCodes = 7, kRetriableHeaders = 9;
 }
 namespace retry_host_predicate {  // RetryPolicy.RetryHostPredicate
 inline constexpr Field kName = 1, kTypedConfig = 3;

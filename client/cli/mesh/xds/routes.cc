@@ -79,14 +79,11 @@ Proto envoy_host(std::string_view cluster, const ServicePolicy& policy, const st
   return host.message(virtual_host::kRoutes, route_of(any_path(), route::kRoute, forward_to(cluster, policy.deadline)));
 }
 
-/// A program may close an idle connection just when a call arrives. Without a proxy, the caller would repeat a read.
+/// A program may close an idle connection just when a call arrives. Only the policy may repeat a call that was sent.
 Proto forward_to_program() {
-  const Proto reads = Proto()
-                          .text(retry_policy::kRetryOn, "reset")
-                          .wrapped(retry_policy::kNumRetries, 1)
-                          .message(retry_policy::kRetriableRequestHeaders, has_method("GET"))
-                          .message(retry_policy::kRetriableRequestHeaders, has_method("HEAD"));
-  return forward_to(kProgramCluster).message(route_action::kRetryPolicy, reads);
+  const Proto unsent =
+      Proto().text(retry_policy::kRetryOn, "reset-before-request").wrapped(retry_policy::kNumRetries, 1);
+  return forward_to(kProgramCluster).message(route_action::kRetryPolicy, unsent);
 }
 
 Proto refusing_host(const std::string& why) {
