@@ -42,6 +42,7 @@ struct Service::Impl : std::enable_shared_from_this<Service::Impl> {
   // Under the mutex.
   bool is_known() const { return has_list && !(failure && failure->code == ErrorCode::unauthorized); }
   Error no_instance(const PickOptions& options) const;
+  void take_policy(ServicePolicy policy, bool is_whole);
 
   const std::shared_ptr<Core> core;
   const std::string name;
@@ -54,6 +55,8 @@ struct Service::Impl : std::enable_shared_from_this<Service::Impl> {
   std::map<std::uint64_t, Waiter> waiters;
   std::uint64_t last_waiter = 0;
   std::optional<Error> ended;
+  ServicePolicy stored_policy;
+  bool has_lost_on = false;  ///< the broker had `on`, and has come back without it
 
   mutable std::mutex mutex;
   Balancer balancer{0};               ///< guarded by mutex
@@ -84,10 +87,10 @@ void Service::Impl::start() {
 std::vector<InstanceChange> Service::Impl::merge(const ChangedRows& rows) {
   std::vector<InstanceChange> changes;
   std::vector<std::string> gone;
+  ServicePolicy policy = rows.whole ? ServicePolicy() : stored_policy;
   const std::lock_guard lock(mutex);
   if (rows.whole) {
     balancer.set_split({});
-    balancer.set_policy({});
     policy_revision = 0;
     for (const auto& [key, member] : balancer.members())
       if (!rows.by_key.contains(key)) gone.push_back(key);
@@ -98,7 +101,7 @@ std::vector<InstanceChange> Service::Impl::merge(const ChangedRows& rows) {
       for (const auto& part : told.row().route().split()) split.push_back({part.versions(), part.weight()});
       balancer.set_split(std::move(split));
     } else if (key == policy_key_of(name)) {
-      balancer.set_policy(service_policy_of(told.row()));
+      policy = service_policy_of(told.row());
       policy_revision = told.row().removed() ? 0 : told.row().revision();
     } else if (!told.row().has_instance()) {
       gone.push_back(key);
@@ -112,11 +115,28 @@ std::vector<InstanceChange> Service::Impl::merge(const ChangedRows& rows) {
   }
   for (const std::string& key : gone)
     if (auto before = balancer.remove(key)) changes.push_back({std::move(before), std::nullopt});
+  take_policy(policy, rows.whole);
   return changes;
 }
 
+/// A node that lags or has older data must cause no downgrade. So a lost `on` still counts where `unset` would mean
+/// plaintext. Otherwise the policy shows as it is stored, and the service's agents store `on` again.
+void Service::Impl::take_policy(ServicePolicy policy, bool is_whole) {
+  has_lost_on = policy.mesh == MeshPolicy::unset && (has_lost_on || (is_whole && stored_policy.mesh == MeshPolicy::on));
+  stored_policy = policy;
+  if (has_lost_on && !balancer.census().tls(MeshSwitch::unset)) policy.mesh = MeshPolicy::on;
+  if (policy != balancer.policy()) balancer.set_policy(policy);
+}
+
 void Service::Impl::take(const ChangedRows& rows, bool cached) {
+  const bool had_lost_on = has_lost_on;
   std::vector<InstanceChange> changes = merge(rows);
+  if (has_lost_on && !had_lost_on)
+    core->cluster.log(
+        LogLevel::warn,
+        fmt::format("the policy of '{0}' no longer has --mesh on, but this client keeps to the TLS of the mesh; run "
+                    "`sluice service policy {0}` with --mesh on or --mesh off",
+                    name));
   stale = cached;
   has_list = true;
   if (!watchers.empty())

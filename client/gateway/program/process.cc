@@ -114,8 +114,7 @@ void Process::connect(Client& into, const std::string& job) {
   options.log = [job](LogLevel level, std::string_view line) {
     if (level == LogLevel::error && line.find("cluster id") != std::string_view::npos)
       return log_error("{}: {}. If it is a new installation, restart the gateway", job, line);
-    if (level != LogLevel::debug && line.find("certificate of the mesh") != std::string_view::npos)
-      return log_warn("{}", line);
+    if (level != LogLevel::debug && line.find(" of the mesh") != std::string_view::npos) return log_warn("{}", line);
     log_debug("{}: {}", job, line);
   };
   Client::connect(std::move(options)).then([loop = loop_, on_outcome](Result<Client> made) {

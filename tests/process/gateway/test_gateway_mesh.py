@@ -1,5 +1,6 @@
 """The gateway calls services of the mesh by mutual TLS, and never in plaintext."""
 import json
+import shutil
 
 from broker import wait_until
 from certificates import make_pair
@@ -99,6 +100,28 @@ class Calls(MeshGatewayTest):
         first.stop()
         self.assertEqual(self.gateway().get("/orders").status, 200)
         self.node.start()
+
+
+class OlderData(GatewayTest):
+    def test_a_broker_that_has_lost_the_policy_causes_no_plaintext(self):
+        plain, older = self.service(), self.scratch / "older"
+        self.route("orders", service="orders")
+        front = self.gateway()
+        self.node.terminate()
+        shutil.copytree(self.node.data, older)
+        self.node.start()
+        wait_until(lambda: front.get("/orders").status == 200, "the gateway knows the instance")
+        self.local("service policy orders --mesh on")
+        wait_until(lambda: front.get("/orders").status == 503, "the plain instance gets no calls")
+        self.node.terminate()
+        shutil.rmtree(self.node.data)
+        older.rename(self.node.data)
+        plain.seen.clear()
+        self.node.start()
+        wait_until(lambda: front.get("/orders").status == 200 or "no longer has --mesh on" in front.log(), "the gateway has the older rows")
+        self.assertEqual((front.get("/orders").status, plain.seen), (503, []))
+        self.local("service policy orders --mesh off")
+        wait_until(lambda: front.get("/orders").status == 200, "the plain instance gets calls")
 
 
 class Rotation(MeshGatewayTest):
