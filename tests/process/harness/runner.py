@@ -27,7 +27,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[3]
 WORKERS_PER_CORE = 2
 # The classes whose ids begin so take longest. They start first, so that no worker is left alone with one at the end.
 LONG = ("test_cluster_", "test_cli_backup.", "test_cli_records.", "test_cli_bench.", "test_crash.", "test_tls.", "test_groups.",
-        "test_lossy_network.", "test_full_disk.", "test_discovery_http.", "test_each_other.", "mesh.each_calls_each.")
+        "test_lossy_network.", "test_full_disk.", "test_discovery_http.", "test_each_other.")
 
 
 class Found(NamedTuple):
