@@ -250,6 +250,8 @@ void release_locks(Core& core, std::chrono::milliseconds timeout, bool waits) {
     const std::lock_guard lock(core.mutex);
     locks = core.locks;
   }
+  // Waits end first. Otherwise one could get a lock that this client has just released.
+  std::ranges::partition(locks, [](const auto& lock) { return !lock->held(); });
   std::vector<Pending<void>> releases;
   for (const auto& lock : locks) releases.push_back(lock->release(std::clamp(timeout, Millis(1), kMostWait)));
   for (const auto& release : releases) waits ? void(release.get()) : release.forget();
