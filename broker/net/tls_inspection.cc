@@ -42,7 +42,8 @@ TlsInspection::TlsInspection(const Options& options) : session_(std::make_unique
   constexpr unsigned char kProtocols[] = "\x08http/1.1\x02h2";
   SSL_set_alpn_protos(ssl, kProtocols, sizeof kProtocols - 1);
   SSL_set_bio(ssl, BIO_new(BIO_s_mem()), BIO_new(BIO_s_mem()));
-  SSL_set_tlsext_host_name(ssl, options.server_name.c_str());
+  std::string name = options.server_name;
+  SSL_ctrl(ssl, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name, name.data());
   SSL_set1_host(ssl, options.server_name.c_str());
   SSL_set_verify(ssl, SSL_VERIFY_NONE, nullptr);  // OpenSSL still verifies, and keeps the result
   SSL_set_cert_cb(ssl, note_certificate_request, &facts_);
