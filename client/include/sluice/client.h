@@ -21,6 +21,12 @@
 
 #include <functional>
 
+namespace sluice_objects {
+class Bucket;
+class Buckets;
+struct BucketOptions;
+}  // namespace sluice_objects
+
 namespace sluice {
 
 enum class LogLevel : std::uint8_t { debug, info, warn, error };
@@ -126,6 +132,12 @@ class Client {
   /// caught up. Errors: unknown_topic (without `create`), invalid_argument (a memory topic), limit_reached, unauthorized.
   Pending<sluice_key_value::KeyValue> key_value(std::string topic, sluice_key_value::KeyValueOptions options = {},
                                                 std::chrono::milliseconds timeout = {}) const;
+  /// Returns a bucket of files (sluice/objects.h). Make one and keep it, because its first call loads the bucket's index.
+  sluice_objects::Bucket objects(std::string bucket) const;
+  /// The same, with options.
+  sluice_objects::Bucket objects(std::string bucket, const sluice_objects::BucketOptions& options) const;
+  /// Returns the interface that creates, changes, lists and deletes buckets (sluice/objects.h).
+  sluice_objects::Buckets buckets() const;
   /// Takes a lock (sluice/lock.h). Keep the Lock: its end releases it. Without a `timeout`, this call waits for as long as
   /// another program has the lock, also through outages. Pending::cancel() ends the wait. Errors: timed_out, in_use (only
   /// without `wait`), conflict (the key is no lock), invalid_argument, limit_reached, unauthorized, unsupported.
