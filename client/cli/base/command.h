@@ -17,7 +17,22 @@
 namespace sluice::cli {
 
 /// The possible completions of a word.
-enum class Completes : std::uint8_t { nothing, topics, groups, files, contexts, users, queues, routes, webhooks, logs };
+enum class Completes : std::uint8_t {
+  nothing,
+  topics,
+  groups,
+  files,
+  contexts,
+  users,
+  queues,
+  routes,
+  webhooks,
+  logs,
+  buckets,
+  objects,
+  repositories,
+  images
+};
 
 /// The variable that gets the value of a flag or argument. A vector
 /// gets one word each time its flag is given, or all remaining words.
