@@ -124,7 +124,10 @@ void PartitionLog::Impl::read_locate(const std::shared_ptr<Read>& op) {
 }
 
 void PartitionLog::Impl::read_chunk(const std::shared_ptr<Read>& op, std::uint64_t at_least) {
-  const std::uint64_t wanted = std::max<std::uint64_t>(op->max_bytes, kLeastRead) + options_.index_interval_bytes;
+  // The index has an entry behind each large batch, so a head usually needs no allowance for the way to it.
+  const bool at_head = op->extent == Extent::heads && op->at.expected == op->offset;
+  const std::uint64_t wanted =
+      std::max<std::uint64_t>(op->max_bytes, kLeastRead) + (at_head ? 0 : options_.index_interval_bytes);
   const std::uint64_t size = std::min(std::max(at_least, std::min(wanted + kBatchHeaderSize, kMostRead)),
                                       op->segment.size_bytes - std::min(op->at.position, op->segment.size_bytes));
   if (size == 0) {

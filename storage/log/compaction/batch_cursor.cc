@@ -7,8 +7,9 @@ namespace sluice::storage {
 
 namespace {
 
-/// A batch of this size with one record is probably followed by another one.
+/// A batch of this size with one record is probably followed by another one, perhaps behind a few other batches.
 constexpr std::size_t kLargeRecordBytes = 64U << 10;
+constexpr std::uint64_t kFewSmallBatches = 8;
 
 std::pair<ProducerId, Offset> producer_and_marker(const AbortedTransaction& abort) {
   return {abort.producer, abort.marker_offset};
@@ -19,7 +20,7 @@ std::pair<ProducerId, Offset> producer_and_marker(const AbortedTransaction& abor
 Result<Progress> BatchCursor::read() {
   if (position_ >= limit_) return Progress::done;
   if (!awaited_.begun()) {
-    const bool large = header_.record_count == 1 && header_.size_bytes >= kLargeRecordBytes;
+    const bool large = small_in_a_row_ < kFewSmallBatches;
     if (std::exchange(wants_whole_, false))
       context_.log.read_committed(position_, 1, limit_, awaited_.begin(context_));
     else
@@ -57,6 +58,7 @@ void BatchCursor::ask_for_whole() {
 void BatchCursor::next() {
   position_ = header_.next_offset();
   ++nth_;
+  small_in_a_row_ = header_.record_count == 1 && header_.size_bytes >= kLargeRecordBytes ? 0 : small_in_a_row_ + 1;
   if (has_batch()) header_ = *parse_batch_header(bytes());
 }
 

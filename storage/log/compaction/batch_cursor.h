@@ -35,6 +35,7 @@ class BatchCursor {
   LogRead read_;  ///< its aborts are ordered by producer and marker
   std::size_t nth_ = 0;
   BatchHeader header_;
+  std::uint64_t small_in_a_row_ = 0;  ///< batches that the cursor has passed since the last large record
   bool wants_whole_ = false;
 };
 
