@@ -7,6 +7,7 @@
 #include "broker/core/coordinator_topics.h"
 #include "broker/group/group_log.h"
 #include "broker/group/share_keeper.h"
+#include "protocol/base/compaction_request.h"
 
 namespace sluice::broker {
 
@@ -30,6 +31,8 @@ Result<void> PartitionMachine::apply_append(const AppendCommand& append, const S
     if (auto kept = partition->latest->apply(append.batch); !kept) return kept;
   partition->log->append(payload.slice(append.batch_offset, append.batch.size()), time_ms);
   partition->appended_bytes += append.batch.size();
+  if (!group_.compacted.empty() && requests_compaction(as_text(append.batch)))
+    partition->compact_below = header->next_offset();
   spill_.count(*partition);
   group_.context.observer.partition_changed(append.partition, false);
   if (pending) {

@@ -5,6 +5,12 @@
 
 namespace sluice::broker {
 
+/// Only a topic with a limit for its lag takes requests. Its owner has accepted passes that free little.
+bool CompactionSchedule::follows_request(const CompactionFacts& facts) const {
+  return facts.requested_below > last_.scanned_to && facts.now >= next_request_ &&
+         facts.settings.compaction.max_lag_ms != kNoTimeLimit;
+}
+
 bool CompactionSchedule::take_roll(const CompactionFacts& facts) {
   if (!facts.unsealed_since_ms) return false;
   std::uint64_t sealed_bytes = 0;
@@ -14,7 +20,9 @@ bool CompactionSchedule::take_roll(const CompactionFacts& facts) {
   if (active_bytes >= options_.roll_bytes && active_bytes > sealed_bytes) return true;
   const CompactionSettings& settings = facts.settings.compaction;
   const std::int64_t age_ms = facts.wall_ms - *facts.unsealed_since_ms;
-  if (facts.now < next_timed_roll_ || age_ms < std::min(settings.max_lag_ms, settings.roll_ms)) return false;
+  const bool requested = follows_request(facts) && facts.requested_below > facts.sealed_end;
+  const bool old = age_ms >= std::min(settings.max_lag_ms, settings.roll_ms);
+  if (facts.now < next_timed_roll_ || (!old && !requested)) return false;
   next_timed_roll_ = facts.now + options_.pause;
   return true;
 }
@@ -60,14 +68,16 @@ std::optional<CompactionSchedule::Due> CompactionSchedule::due(const CompactionF
   const Dirt dirt = dirt_of(facts, plan.young_after_ms.value_or(kNoTimeLimit));
   const bool unfinished = last_.table_full || failures_ > 0;
   const bool dirty = dirt.ratio > 0 && dirt.ratio * 1e6 >= settings.dirty_ppm;
-  const bool late = dirt.since_ms && facts.wall_ms - *dirt.since_ms >= settings.max_lag_ms;
+  const bool late = dirt.since_ms && (facts.wall_ms - *dirt.since_ms >= settings.max_lag_ms || follows_request(facts));
   const bool timed = facts.now >= next_timed_pass_ && (late || plan.purge_below > Offset(0));
   if (!unfinished && !dirty && !timed) return std::nullopt;
   return Due{dirt.ratio, plan};
 }
 
-void CompactionSchedule::passed(const storage::ScanOutcome& outcome, SteadyTime now) {
+void CompactionSchedule::passed(const storage::ScanOutcome& outcome, SteadyTime now, Nanos took) {
+  constexpr int kRestsAPass = 3;  // so requests keep a partition busy for a quarter of the time at most
   last_ = outcome;
+  next_request_ = now + kRestsAPass * took;
   next_timed_pass_ = now + options_.pause;
   failures_ = 0;
   failure_.clear();

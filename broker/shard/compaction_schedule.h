@@ -21,6 +21,7 @@ struct CompactionFacts {
   std::int64_t wall_ms = 0;
   SteadyTime now{0};
   bool may_purge = false;
+  Offset requested_below{0};  ///< see protocol/base/compaction_request.h
 };
 
 class CompactionSchedule {
@@ -35,7 +36,7 @@ class CompactionSchedule {
     storage::PassPlan plan;
   };
   std::optional<Due> due(const CompactionFacts& facts) const;
-  void passed(const storage::ScanOutcome& outcome, SteadyTime now);
+  void passed(const storage::ScanOutcome& outcome, SteadyTime now, Nanos took = Nanos(0));
   void failed(std::string why, SteadyTime now);
   /// Why the last pass has failed; empty if it has not.
   const std::string& failure() const { return failure_; }
@@ -47,10 +48,11 @@ class CompactionSchedule {
     std::optional<std::int64_t> since_ms;  ///< nullopt: there is nothing to scan
   };
   Dirt dirt_of(const CompactionFacts& facts, std::int64_t young_after_ms) const;
+  bool follows_request(const CompactionFacts& facts) const;
 
   const storage::CompactionOptions& options_;
   storage::ScanOutcome last_{Offset(0), Offset(0)};
-  SteadyTime next_timed_roll_{0}, next_timed_pass_{0}, next_try_{0};
+  SteadyTime next_timed_roll_{0}, next_timed_pass_{0}, next_request_{0}, next_try_{0};
   unsigned failures_ = 0;  ///< in a row
   std::string failure_;
 };

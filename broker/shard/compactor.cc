@@ -41,7 +41,8 @@ CompactionFacts Compactor::facts_of(const Target& target) const {
           .unsealed_since_ms = log.unsealed_since_ms(),
           .wall_ms = context_.time.now(context_.clock).count(),
           .now = context_.clock.steady(),
-          .may_purge = may_purge(target.replica->group())};
+          .may_purge = may_purge(target.replica->group()),
+          .requested_below = target.partition->compact_below};
 }
 
 bool Compactor::may_purge(RaftGroupId group) const {
@@ -107,7 +108,8 @@ bool Compactor::step() {
   if (progress == Progress::waits) return context_.disk.in_flight() > in_flight;  // the next turn submits it
   if (progress) {
     ++context_.counters.compaction_passes;
-    schedules_.at(passing_).passed(pass_->outcome(), context_.clock.steady());
+    const SteadyTime now = context_.clock.steady();
+    schedules_.at(passing_).passed(pass_->outcome(), now, now - pass_began_);
     target.replica->log_compacted(*target.partition);
   } else if (progress.error().code != Errc::offset_out_of_range) {
     pass_failed(target, progress.error());
@@ -131,6 +133,7 @@ void Compactor::begin_pass(const Key& key) {
   const auto due = schedule->second.due(facts_of(target));
   if (!due) return;
   passing_ = key;
+  pass_began_ = context_.clock.steady();
   pass_ = std::make_unique<storage::CompactionPass>(
       storage::PassContext{*target.partition->log, context_.disk, options_, [this] { context_.wake(); },
                            [this](std::uint64_t bytes) { return space_.has_room_to_compact(bytes); }},

@@ -66,7 +66,7 @@ class Compactor {
   std::map<RaftGroupId, PartitionId> looks_from_;
   std::unique_ptr<storage::CompactionPass> pass_;
   Key passing_;
-  SteadyTime last_slice_{0};
+  SteadyTime pass_began_{0}, last_slice_{0};
   std::map<RaftGroupId, SteadyTime> purges_again_at_;
   bool clock_trusted_ = false;
 };
