@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "broker/core/access/image_rights.h"
 #include "broker/core/access/issuer_rows.h"
 #include "broker/core/registry/instance.h"
 #include "protocol/base/shell_word.h"
@@ -40,7 +41,11 @@ std::string_view option_for(Right right) {
 }
 
 std::string rights_text(Right right, std::string_view name) {
-  const std::string_view option = option_for(right);
+  std::string_view option = option_for(right);
+  if (const auto repository = repository_in(right.resource, name); repository && right.operation != Operation::all) {
+    option = option == "--consume" ? "--pull" : option == "--produce" ? "--push" : "--own-images";
+    name = *repository;
+  }
   if (right.resource == Resource::cluster) return std::string(option);
   return fmt::format("{}{}{}", option, name.starts_with('-') ? '=' : ' ', shell_word(name));
 }
@@ -115,8 +120,11 @@ Denial Denial::of(const Login& login, const Access& access, Right right, std::st
 }
 
 Error Denial::error() const {
-  const std::string what =
-      right.resource == Resource::cluster ? "the cluster" : fmt::format("{} '{}'", resource_name(right.resource), name);
+  const auto repository = repository_in(right.resource, name);
+  const std::string what = repository ? fmt::format("repository '{}'", *repository)
+                           : right.resource == Resource::cluster
+                               ? "the cluster"
+                               : fmt::format("{} '{}'", resource_name(right.resource), name);
   // Clients describe a topic before they do anything else, so the node cannot tell what this one wants.
   const bool is_unclear = right.resource == Resource::topic && right.operation == Operation::describe;
   std::string otherwise = is_unclear ? ", or with --produce for a producer" : "";

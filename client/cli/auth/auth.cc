@@ -33,6 +33,9 @@ std::vector<Flag> RightsFlags::flags() {
                "read and change the service's settings; 'application' means those of all services"),
           flag(Kind::read_keys, "KEY", "read this key of the configuration"),
           flag(Kind::write_keys, "KEY", "read and change this key of the configuration"),
+          flag(Kind::pull, "REPOSITORY", "pull the repository's images from the registry"),
+          flag(Kind::push, "REPOSITORY", "pull and push its images"),
+          flag(Kind::own_images, "REPOSITORY", "pull, push and delete its images"),
           flag(Kind::gateway, "NAME",
                "run the gateways of this name: read their routes, own their topics and queues, and check their "
                "callers' logins"),

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "broker/core/access/image_rights.h"
 #include "broker/core/access/issuer_rows.h"
 #include "client/cli/base/errors.h"
 #include "client/cli/base/terminal.h"
@@ -17,7 +18,7 @@ namespace {
 
 using GrantKind = Grant::Kind;
 
-constexpr std::size_t kMostGrantBytes = 1'000;
+constexpr std::size_t kMostGrantBytes = 1'000, kMostRepositoryGrantBytes = 255;
 constexpr std::string_view kSettingKeys = "config/";
 
 struct RuleName {
@@ -44,6 +45,22 @@ std::vector<RuleName> setting_keys_of(const std::string& service) {
 struct Expansion {
   Rules core, implied;
 };
+
+bool is_for_images(GrantKind kind) {
+  return kind == GrantKind::own_images || kind == GrantKind::push || kind == GrantKind::pull;
+}
+
+/// Each option for images adds one operation to the weaker ones. A deny takes only that operation.
+Rules image_rules(const std::string& principal, const Grant& grant, bool deny) {
+  const RuleName name = rule_name_of(broker::repository_rule_name(grant.name));
+  Rules rules;
+  for (const auto& [kind, right] :
+       {std::pair(GrantKind::own_images, broker::kToDeleteImages), std::pair(GrantKind::push, broker::kToPush),
+        std::pair(GrantKind::pull, broker::kToPull)})
+    if (kind == grant.kind || (!deny && !rules.empty()))
+      rules.insert({principal, right.resource, name.text, name.prefixed, right.operation, deny});
+  return rules;
+}
 
 Expansion expand(const std::string& principal, const Grant& grant, bool deny, bool with_own_group = true) {
   Expansion made;
@@ -103,6 +120,9 @@ Expansion expand(const std::string& principal, const Grant& grant, bool deny, bo
       add(made.core, Resource::transactional_id, name, {Operation::write});
       add(made.implied, Resource::transactional_id, name, {Operation::describe});
       break;
+    case GrantKind::own_images:
+    case GrantKind::push:
+    case GrantKind::pull: made.core = image_rules(principal, grant, deny); break;
   }
   if (deny) made.implied.clear();
   return made;
@@ -121,6 +141,8 @@ bool names_kind(const Grants& grants, GrantKind kind) {
 /// The grant of this kind that could have made the rule.
 Grant grant_behind(GrantKind kind, const Rule& rule) {
   if (kind == GrantKind::monitor) return {kind};
+  if (is_for_images(kind))
+    return {kind, std::string(broker::repository_in(rule.resource, typed_name_of(rule)).value_or(""))};
   if (kind != GrantKind::configure || !rule.name.starts_with(kSettingKeys)) return {kind, typed_name_of(rule)};
   std::string service = rule.name.substr(kSettingKeys.size());
   if (service.ends_with('/'))
@@ -141,8 +163,8 @@ bool obstructs(const Rule& deny, const Rule& core) {
 
 std::string_view option_of(Grant::Kind kind) {
   constexpr std::array<std::string_view, kGrantKinds> kOptions = {
-      "--monitor", "--gateway",   "--own",        "--produce",   "--consume", "--serve",
-      "--call",    "--configure", "--write-keys", "--read-keys", "--group",   "--transactions"};
+      "--monitor",    "--gateway",   "--own",   "--produce",      "--consume",    "--serve", "--call", "--configure",
+      "--write-keys", "--read-keys", "--group", "--transactions", "--own-images", "--push",  "--pull"};
   return kOptions[static_cast<std::size_t>(kind)];
 }
 
@@ -176,6 +198,12 @@ Result<void> check_grant(const Grant& grant) {
       !has_only("_-.:#"))
     return wrong(
         "a service's name has letters, digits, '_', '-', '.', ':' and '#'; repeat the option for several services");
+  if (is_for_images(grant.kind) && (!has_only("._-/") || lower_cased(stem) != stem || stem.starts_with('/') ||
+                                    grant.name.ends_with('/') || stem.size() > kMostRepositoryGrantBytes))
+    return wrong(fmt::format(
+        "a repository's name has up to {} small letters, digits, '.', '_', '-' and '/', and neither a host nor a tag: "
+        "write shop/orders, or 'shop/>' for all below shop",
+        kMostRepositoryGrantBytes));
   return {};
 }
 

@@ -29,12 +29,15 @@ struct Grant {
     read_keys,
     group,
     transactions,
+    own_images,
+    push,
+    pull,
   };
   Kind kind{};
   std::string name = {};
   friend auto operator<=>(const Grant&, const Grant&) = default;
 };
-inline constexpr std::size_t kGrantKinds = 12;
+inline constexpr std::size_t kGrantKinds = 15;
 using Grants = std::vector<Grant>;
 
 /// `--consume`

@@ -240,7 +240,8 @@ std::vector<Command> auth_rule_verbs(Session& session) {
   Command deny{.name = "deny",
                .summary = "forbid something, whatever other rules allow",
                .details = {"A deny applies only to what its option names. It leaves out the group of --consume, the "
-                           "user's group of --own, and the settings of --serve."},
+                           "user's group of --own, and the settings of --serve. A deny of --push still permits pulls, "
+                           "and one of --own-images forbids only deletions."},
                .examples = {{"sluice auth deny web --consume shop.payments", "an exception from 'shop.>'"}}};
   Command forget{
       .name = "forget",
