@@ -60,7 +60,7 @@ std::string_view Error::advice() const {
     case ErrorCode::invalid_setting: return "choose a setting and a value that the topic takes";
     case ErrorCode::too_large:
       return "send less at once; for records, you can raise the topic's max.message.bytes or the broker's "
-             "kafka.max_request_bytes";
+             "kafka.max_request_bytes; `sluice object put` and Client::objects() store files of any size";
     case ErrorCode::unsupported_version: return "use a client and a broker of versions that know each other";
     case ErrorCode::invalid_producer_epoch: return "stop: another producer took this one's place";
     case ErrorCode::invalid_timestamp: return "mend the clock";

@@ -78,7 +78,8 @@ std::string advice_for(const Error& error) {
       return "`sluice cluster status` shows whether nodes are down; if none is, try again a little later";
     case ErrorCode::too_large:
       return "send less at once, or raise the limit: `sluice topic alter NAME --set max.message.bytes=BYTES` for one "
-             "message, the broker's kafka.max_request_bytes for a request";
+             "message, the broker's kafka.max_request_bytes for a request; `sluice object put` stores a file of any "
+             "size, and a message can carry its name";
     case ErrorCode::outcome_unknown:
       return "they may or may not be there: look with `sluice consume`, or send them again if twice is harmless";
     case ErrorCode::no_responders:

@@ -230,7 +230,9 @@ Producing::Step Producing::publish(const Message& message, std::uint64_t number)
     return broken(
         number,
         fmt::format("it has {}, and '{}' takes {} at once", size_text(size), given_.topic, size_text(most_message_)),
-        fmt::format("split it, or `sluice topic alter {} --set max.message.bytes=BYTES`", given_.topic));
+        fmt::format("split it, or `sluice topic alter {} --set max.message.bytes=BYTES`; `sluice object put` stores a "
+                    "file of any size",
+                    given_.topic));
   for (const Header& header : message.headers) look_at_due_time(header);
   if (transaction_) transaction_->send(given_.topic, message);
   while (!transaction_) {
