@@ -35,7 +35,7 @@ ORDER = [
     ["broker/http"],
     ["broker/app"],
     ["client"],
-    ["client/telemetry"],
+    ["client/images", "client/telemetry"],
     ["client/gateway"],
     ["client/cli"],
 ]
@@ -51,7 +51,8 @@ PART_LEVEL = {f"{folder}/{part}": level for folder, order in PARTS.items() for l
 ALONE = {"raft.h": "broker/raft", "asio.hpp": "broker/net", "asio/": "broker/net", "liburing.h": "storage/io",
          "openssl/ssl.h": "broker/net",
          "CLI/": ("broker/app", "client/gateway", "client/cli"), "cjose/": "protocol/sasl",
-         "nlohmann/": ("protocol/sasl", "broker/core", "broker/app", "broker/http", "client/gateway", "client/cli"), "toml++/": "broker/app",
+         "nlohmann/": ("protocol/sasl", "broker/core", "broker/app", "broker/http", "client/images", "client/gateway", "client/cli"),
+         "toml++/": "broker/app",
          "prometheus/": ("broker/http", "client/gateway"), "re2/": ("broker/core", "broker/service", "broker/http"),
          "simdjson.h": ("broker/core", "client/cli"), "llhttp.h": "broker/web", "uriparser/": "broker/web", "nghttp2/": ("broker/web", "broker/http"),
          "ldns/": "broker/dns", "yaml.h": "client/cli", "protozero/": ("client/gateway", "client/cli"), "google/protobuf/": "client/gateway"}
@@ -60,7 +61,7 @@ LISTENERS = ("broker/connection", "broker/dns", "broker/kafka", "broker/native")
 PUBLIC = "client/include/"
 EXAMPLES = "client/examples/"
 CLI = "client/cli"
-CLI_SEES = (CLI + "/", "client/gateway/definitions/", "client/telemetry/", "protocol/sasl/", "protocol/native/connection_line.h", "broker/core/access/rows.h",
+CLI_SEES = (CLI + "/", "client/gateway/definitions/", "client/images/", "client/telemetry/", "protocol/sasl/", "protocol/native/connection_line.h", "broker/core/access/rows.h",
             "broker/core/console/changes.h", "broker/core/topic_defaults.h", "broker/core/console/record_filter.h", "broker/core/console/phrases.h",
             "broker/core/access/issuer_rows.h", "broker/core/request_figures.h", "broker/core/schema_rows.h",
             "broker/core/cluster_view.h", "broker/core/tables.h", "broker/core/telemetry_share.h", "broker/core/topic_settings.h",
@@ -69,7 +70,7 @@ CLI_SEES = (CLI + "/", "client/gateway/definitions/", "client/telemetry/", "prot
             "protocol/base/partitioner.h", "protocol/base/mesh_choice.h", "protocol/base/route_choice.h", "protocol/base/shell_word.h", "protocol/base/size_text.h",
             "protocol/base/setting_lists.h", "protocol/base/job_id.h", "protocol/base/reserved_topics.h", "protocol/base/rounded_wait.h",
             "protocol/base/saved_text.h", "protocol/base/setting_name.h", "protocol/base/topic_pattern.h", "protocol/base/clock.h", "protocol/base/label.h",
-            "protocol/base/bucket_names.h", "protocol/base/object_row.h",
+            "protocol/base/bucket_names.h", "protocol/base/image_rows.h", "protocol/base/object_row.h",
             "protocol/base/refusal_mark.h", "protocol/base/setting_units.h", "protocol/base/utf8.h", "protocol/base/words.h")
 # The agent of the mesh is also a server.
 AGENT = CLI + "/mesh/"
@@ -79,7 +80,7 @@ LIBRARY = "client/core/"
 LIBRARY_SEES = (LIBRARY, "protocol/base/", "protocol/native/", "broker/net/")
 # The gateway reaches the broker only through the library's public headers.
 GATEWAY = "client/gateway"
-GATEWAY_SEES = (GATEWAY + "/", "client/telemetry/", "protocol/base/", "protocol/sasl/", "broker/net/", "broker/web/",
+GATEWAY_SEES = (GATEWAY + "/", "client/images/", "client/telemetry/", "protocol/base/", "protocol/sasl/", "broker/net/", "broker/web/",
                 "broker/core/access/", "broker/app/process/")
 PUBLIC_WITH_ASIO = PUBLIC + "sluice/awaitable.h"
 
