@@ -30,4 +30,14 @@ class ViewedIndex final : public Index {
   KeyValue view_;
 };
 
+/// Catches up with the bucket's index. A missing bucket has no rows.
+void catch_up(const sluice_objects::Bucket& bucket, Done<ViewedIndex> done);
+
+/// The failures of one call.
+struct Attempts {
+  int conflicts = 0, outages = 0;
+};
+/// Counts the error, and returns whether the call should plan its write again.
+bool may_try_again(const Error& error, Attempts& attempts);
+
 }  // namespace sluice::images

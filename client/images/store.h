@@ -9,32 +9,10 @@
 #include <sluice/objects.h>
 
 #include "client/images/fault.h"
+#include "client/images/references.h"
 #include "client/images/removal.h"
 
 namespace sluice::images {
-
-inline constexpr std::size_t kMostTagsOfAPush = 100;
-
-struct ManifestPush {
-  std::string repository = {};
-  std::string reference = {};               ///< a tag, or the digest that the bytes must have
-  std::vector<std::string> more_tags = {};  ///< from `?tag=`
-  std::string content_type = {}, bytes = {};
-  std::vector<std::string> movable_tags = {};  ///< patterns
-  Pushed pushed = {};
-};
-
-/// Its bytes are the object with the name `digest`.
-struct StoredManifest {
-  std::string digest = {};
-  ManifestRow row = {};
-};
-
-/// Its bytes are the object with the name of its digest.
-struct LinkedBlob {
-  std::uint64_t size_bytes = 0;
-  bool marked = false;  ///< it may go soon, so HEAD answers 404
-};
 
 struct ReferrersQuery {
   std::string repository = {}, subject = {};
