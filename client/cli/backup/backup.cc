@@ -9,8 +9,8 @@
 #include <nlohmann/json.hpp>
 
 #include "broker/core/access/rows.h"
+#include "client/cli/backup/backup_buckets.h"
 #include "client/cli/backup/backup_check.h"
-#include "client/cli/backup/backup_copy.h"
 #include "client/cli/backup/backup_groups.h"
 #include "client/cli/backup/backup_json.h"
 #include "client/cli/backup/backup_platform.h"
@@ -184,6 +184,9 @@ Outcome drop_gone(const Session& session, const Admin& admin, const std::vector<
     const auto found = std::ranges::lower_bound(*now, topic.name, {}, &TopicInfo::name);
     if (found != now->end() && found->name == topic.name && found->id != topic.id) gone.insert(topic.name);
   }
+  Backup lost = backup;
+  choose_topics(lost, [&](const std::string& name) { return gone.contains(name); });
+  for (const BackupTopic& topic : lost.topics) gone.insert(topic.name);
   std::erase_if(backup.topics, [&](const BackupTopic& topic) {
     if (!gone.contains(topic.name)) return false;
     target.remove(topic);
@@ -286,7 +289,7 @@ int back_up(Session& session, const BackupOptions& given) {
   const Admin admin = client->admin();
   const auto cluster = admin.cluster(session.timeout()).get();
   if (!cluster) return session.complain("cannot ask the broker", cluster.error());
-  const auto topics = admin.list_topics(given.names, session.timeout()).get();
+  auto topics = admin.list_topics(given.names, session.timeout()).get();
   if (!topics) return session.complain("cannot list the topics", topics.error());
   if (topics->empty() && !given.names.empty())
     return session.complain("no topic is named so", "`sluice topic list` shows all");
@@ -298,13 +301,8 @@ int back_up(Session& session, const BackupOptions& given) {
   if (std::ranges::count(given.names, "__transaction_state") != 0)
     return session.complain("a backup can't hold '__transaction_state'", "leave it out; a backup has no transactions");
   Backup backup{cluster->cluster_id, wall_ms(), {}, {}};
-  for (const TopicInfo& topic : *topics) {
-    BackupTopic& into = backup.topics.emplace_back();
-    into.name = topic.name;
-    into.memory = topic.memory;
-    into.settings = topic.settings;
-    into.partitions.resize(topic.partitions.size());
-  }
+  if (auto problem = enter_topics(session, admin, *topics, backup))
+    return session.complain(problem->what, problem->next);
   Destination target(given.directory);
   Progress progress(session.terminal.err, "backed up");
   Crew crew(interrupt, progress);
@@ -323,13 +321,16 @@ int back_up(Session& session, const BackupOptions& given) {
   if (auto problem = target.make(backup)) return failed(*problem);
   if (given.all)
     if (auto problem = write_platform(given.directory, *backup.platform)) return failed(*problem);
-  if (auto problem = copy.copy()) return failed(*problem);
+  if (auto problem = copy_topics_and_buckets(copy, given.directory, backup, crew)) return failed(*problem);
   progress.clear();
+  if (!interrupt.raised()) {
+    if (auto problem = drop_gone(session, admin, *topics, copy.gone(), target, backup)) return failed(*problem);
+    if (auto problem = check_buckets(session, interrupt, given.directory, backup)) return failed(*problem);
+  }
   if (interrupt.raised()) {
     session.note("interrupted; there is no backup");
     return kInterrupted;
   }
-  if (auto problem = drop_gone(session, admin, *topics, copy.gone(), target, backup)) return failed(*problem);
   if (given.names.empty()) note_what_is_left_out(session, *client, given.all);
   note_queues_left_out(session, admin, backup);
   for (const auto& [name, records] : copy.deleted())
@@ -353,6 +354,7 @@ int verify(Session& session, const BackupOptions& given) {
   if (interrupt.raised()) return kInterrupted;
   for (const Problem& problem : found.problems) (void)session.complain(problem.what, problem.next);
   if (!found.problems.empty()) return kFailed;
+  for (const std::string& warning : found.warnings) session.note(warning);
   if (given.output == "json") return session.print(json_text(backup_json(given.directory, backup)));
   if (session.terminal.err)
     session.note(fmt::format("the backup of {} is whole{}", moment_text(backup.time_ms), other_parts_text(backup)));
@@ -374,6 +376,8 @@ Command backup_verb(Session& session) {
       "and read back to check them. A backup that fails leaves nothing behind.",
       "Of transactions only the committed records are copied, up to the oldest open one. A compacted partition is read "
       "until the backup has caught up with its writers.",
+      "The topics 'objects.BUCKET.>' are a bucket, and 'objects.oci.>' has the images. They are copied together, with "
+      "whole objects.",
       "Of memory topics only the settings are copied. The positions that consumer groups have in the copied topics "
       "are part of the backup. Queues are not.",
       "With --all, an administrator also copies the configuration, the routes, and the users with their rules. Such a "

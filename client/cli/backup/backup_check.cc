@@ -5,10 +5,30 @@
 #include <mutex>
 #include <utility>
 
+#include "client/cli/backup/backup_json.h"
 #include "client/cli/backup/backup_partition.h"
+#include "client/cli/backup/bucket_contents.h"
 #include "client/cli/base/output.h"
+#include "protocol/base/bucket_names.h"
 
 namespace sluice::cli {
+namespace {
+
+void check_objects(const std::filesystem::path& directory, const Backup& backup, const BackupBucket& bucket,
+                   const ChunkCensus& census, BackupCheck& found) {
+  BucketContents contents;
+  if (auto problem = contents.load(directory, backup.topics[bucket.index]))
+    return found.problems.push_back(std::move(*problem));
+  std::vector<std::string> names;
+  for (const auto& [upload, key] : contents.broken_rows(census))
+    if (key.starts_with(kObjectRows)) names.push_back(visible(key.substr(kObjectRows.size())));
+  if (!names.empty())
+    found.warnings.push_back(
+        fmt::format("warning: the broker had lost chunks of {} in the bucket '{}', so the backup lacks them too: {}",
+                    count_of(names.size(), "object"), bucket.name, names_text(names)));
+}
+
+}  // namespace
 
 BackupCheck check_backup(const std::filesystem::path& directory, const Backup& backup, std::int64_t now_ms,
                          Crew& crew) {
@@ -18,6 +38,9 @@ BackupCheck check_backup(const std::filesystem::path& directory, const Backup& b
   for (std::size_t topic = 0; topic < backup.topics.size(); ++topic)
     for (std::size_t index = 0; index < backup.topics[topic].partitions.size(); ++index)
       if (backup.topics[topic].partitions[index].records() != 0) partitions.emplace_back(topic, index);
+  const std::vector<BackupBucket> buckets = buckets_of(backup);
+  std::map<std::size_t, ChunkCensus> censuses;
+  for (const BackupBucket& bucket : buckets) censuses.try_emplace(bucket.data);
   std::mutex mutex;
   crew.run(partitions.size(), [&](std::size_t nth) {
     const BackupTopic& topic = backup.topics[partitions[nth].first];
@@ -25,17 +48,26 @@ BackupCheck check_backup(const std::filesystem::path& directory, const Backup& b
     const std::int64_t oldest_ms =
         topic.retention_ms < 0 || !topic.has_policy("delete") ? 0 : now_ms - topic.retention_ms;
     std::uint64_t too_old = 0, seen = 0;
+    const auto census = censuses.find(partitions[nth].first);
     ReadMemory memory;
     auto problem =
         read_partition(directory, topic.name, partitions[nth].second, partition, memory, [&](const RecordView& record) {
           too_old += record.timestamp_ms >= 0 && record.timestamp_ms < oldest_ms ? 1U : 0U;
-          return (++seen & 0xfff) != 0 || !crew.stopped();
+          if (census == censuses.end()) return (++seen & 0xfff) != 0 || !crew.stopped();
+          const std::lock_guard lock(mutex);
+          if (record.key && record.value)
+            census->second.add(static_cast<std::int32_t>(partitions[nth].second), record.offset.value,
+                               as_text(*record.key));
+          return !crew.stopped();
         });
     crew.did(partition.records(), partition.bytes);
     const std::lock_guard lock(mutex);
     if (problem) found.problems.push_back(std::move(*problem));
     found.too_old[partitions[nth].first] += too_old;
   });
+  for (const BackupBucket& bucket : buckets)
+    if (found.problems.empty() && !crew.stopped())
+      check_objects(directory, backup, bucket, censuses[bucket.data], found);
   return found;
 }
 

@@ -13,6 +13,7 @@ namespace sluice::cli {
 struct BackupCheck {
   std::vector<Problem> problems;       ///< one for each damaged partition
   std::vector<std::uint64_t> too_old;  ///< for each topic: the number of records that are older than its retention
+  std::vector<std::string> warnings;   ///< about objects that lack chunks, although the files are sound
 };
 /// `now_ms` is the time from which the age of records counts.
 BackupCheck check_backup(const std::filesystem::path& directory, const Backup& backup, std::int64_t now_ms, Crew& crew);

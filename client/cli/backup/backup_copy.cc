@@ -35,19 +35,30 @@ Problem damage_at_broker(const TopicPartition& name, std::int64_t from, std::int
 
 }  // namespace
 
+/// The partitions that one subscription has to read, as indexes into the backup.
+struct BackupCopy::Share {
+  std::vector<std::pair<std::size_t, std::size_t>> partitions;
+  std::uint64_t records = 0;
+  // Only copy_on() sets these. Its shares have one partition.
+  ChunkCensus* census = nullptr;
+  std::int64_t end = 0;
+};
+
 struct BackupCopy::Part {
-  Part(const BackupCopy& of, std::size_t topic_at, std::size_t index)
+  Part(const BackupCopy& of, const Share& share, std::size_t topic_at, std::size_t index, const BackupPartition& known)
       : topic(topic_at),
         name{of.backup_.topics[topic_at].name, static_cast<std::int32_t>(index)},
-        compacted(of.backup_.topics[topic_at].has_policy("compact")),
-        next(of.backup_.topics[topic_at].partitions[index].start),
-        end(of.backup_.topics[topic_at].partitions[index].end),
-        file(of.directory_, name.topic, index, next) {}
+        census(share.census),
+        compacted(census == nullptr && of.backup_.topics[topic_at].has_policy("compact")),
+        next(known.bytes == 0 ? known.start : known.end),
+        end(census == nullptr ? known.end : share.end),
+        file(of.directory_, name.topic, index, known.bytes == 0 ? BackupPartition{next, next} : known) {}
   const std::size_t topic;
   const TopicPartition name;
-  const bool compacted;
-  std::int64_t next;  ///< all offsets below it have been read
-  std::int64_t end;   ///< that of a compacted partition moves on until the reading catches up
+  ChunkCensus* const census;
+  const bool compacted;  ///< not the data of a bucket, where no key is replaced, and tombstones don't matter
+  std::int64_t next;     ///< all offsets below it have been read
+  std::int64_t end;      ///< that of a compacted partition moves on until the reading catches up
   int rounds = 1;
   PartitionWriter file;
   bool done = false;
@@ -69,15 +80,9 @@ struct BackupCopy::Parts {
   std::shared_ptr<Gone> gone = std::make_shared<Gone>();
 };
 
-/// The partitions that one subscription has to read, as indexes into the backup.
-struct BackupCopy::Share {
-  std::vector<std::pair<std::size_t, std::size_t>> partitions;
-  std::uint64_t records = 0;
-};
-
-std::vector<BackupCopy::Share> BackupCopy::shares() const {
+std::vector<BackupCopy::Share> BackupCopy::shares(const std::set<std::size_t>& topics) const {
   std::vector<Share> all;
-  for (std::size_t topic = 0; topic < backup_.topics.size(); ++topic)
+  for (const std::size_t topic : topics)
     for (std::size_t index = 0; index < backup_.topics[topic].partitions.size(); ++index) {
       const std::uint64_t records = backup_.topics[topic].partitions[index].records();
       if (records == 0) continue;
@@ -97,8 +102,52 @@ void BackupCopy::fail(Problem problem) {
   crew_.stop();
 }
 
-Outcome BackupCopy::copy() {
-  const std::vector<Share> all = shares();
+Outcome BackupCopy::copy(const std::set<std::size_t>& topics) { return copy_shares(shares(topics)); }
+
+Outcome BackupCopy::ask_ends(const BackupTopic& topic, std::vector<std::int64_t>& into) {
+  std::vector<OffsetQuery> queries;
+  for (std::int32_t index = 0; index < std::ssize(topic.partitions); ++index)
+    queries.push_back({{topic.name, index}, Position::end()});
+  const auto refused = [&](const Error& why) -> Outcome {
+    if (!is_gone(why)) return broker_problem(fmt::format("cannot ask for the offsets of '{}'", topic.name), why);
+    gone_.insert(topic.name);
+    into.clear();
+    return {};
+  };
+  const auto answers = client_.admin().offsets(std::move(queries), timeout_).get();
+  if (!answers) return refused(answers.error());
+  for (const OffsetAnswer& answer : *answers) {
+    if (answer.error) return refused(*answer.error);
+    into.push_back(answer.offset);
+  }
+  return {};
+}
+
+Outcome BackupCopy::copy_anew(std::size_t topic) {
+  BackupTopic& known = backup_.topics[topic];
+  std::vector<std::int64_t> ends;
+  if (auto problem = ask_ends(known, ends); problem || ends.empty()) return problem;
+  for (std::size_t index = 0; index < ends.size(); ++index) {
+    BackupPartition& old = known.partitions[index];
+    if (auto problem = PartitionWriter(directory_, known.name, index, old).begin_anew(old.start)) return problem;
+    old = {old.start, std::max(old.start, ends[index])};
+  }
+  return copy({topic});
+}
+
+Outcome BackupCopy::copy_on(std::size_t topic, ChunkCensus& census) {
+  std::vector<std::int64_t> ends;
+  if (auto problem = ask_ends(backup_.topics[topic], ends)) return problem;
+  std::vector<Share> all;
+  for (std::size_t index = 0; index < ends.size(); ++index) {
+    BackupPartition& known = backup_.topics[topic].partitions[index];
+    if (known.bytes == 0) known.end = known.start;
+    if (ends[index] > known.end) all.push_back({{{topic, index}}, 0, &census, ends[index]});
+  }
+  return copy_shares(all);
+}
+
+Outcome BackupCopy::copy_shares(const std::vector<Share>& all) {
   crew_.run(all.size(), [&](std::size_t nth) {
     if (auto problem = copy_share(all[nth])) fail(std::move(*problem));
   });
@@ -108,7 +157,7 @@ Outcome BackupCopy::copy() {
 Outcome BackupCopy::copy_share(const Share& share) {
   Parts parts;
   for (const auto& [topic, index] : share.partitions) {
-    auto part = std::make_unique<Part>(*this, topic, index);
+    auto part = std::make_unique<Part>(*this, share, topic, index, backup_.topics[topic].partitions[index]);
     parts.all.emplace(std::pair(part->name.topic, part->name.partition), std::move(part));
   }
   parts.left = parts.all.size();
@@ -129,8 +178,8 @@ Outcome BackupCopy::copy_share(const Share& share) {
     }
     Part* const part = parts.find({std::string(extent->topic), extent->partition});
     if (part == nullptr) continue;
-    if (auto problem = extent->missed_deletes ? begin_again(*part, subscriber) : take(*part, *batch, *extent))
-      return problem;
+    const bool is_stale = extent->missed_deletes && part->census == nullptr;
+    if (auto problem = is_stale ? begin_again(*part, subscriber) : take(*part, *batch, *extent)) return problem;
     if (part->next >= part->end) {
       if (auto problem = end_of(parts, *part)) return problem;
       if (parts.left != 0) (void)subscriber.pause({part->name}).get();  // others may keep writing to this partition
@@ -197,7 +246,7 @@ Outcome BackupCopy::look_at_silent(Parts& parts, const Subscriber& subscriber) {
   return {};
 }
 
-Outcome BackupCopy::take(Part& part, const Batch& batch, const Batch::Extent& extent) const {
+Outcome BackupCopy::take(Part& part, const Batch& batch, const Batch::Extent& extent) {
   // Compaction may have replaced a record by one behind the end that the partition had at first.
   if (part.compacted) part.end = batch.high_watermark();
   if (extent.damaged) return damage_at_broker(part.name, extent.from, extent.to);
@@ -208,6 +257,9 @@ Outcome BackupCopy::take(Part& part, const Batch& batch, const Batch::Extent& ex
     if (record.offset < part.next || record.offset >= part.end) continue;
     if (auto problem = part.file.add(record)) return problem;
     ++records;
+    if (part.census == nullptr || !record.value) continue;
+    const std::lock_guard lock(mutex_);
+    part.census->add(part.name.partition, record.offset, record.key.value_or(""));
   }
   part.next = std::max(part.next, extent.to);
   crew_.did(records, part.file.written().bytes - std::min(before, part.file.written().bytes));
@@ -246,7 +298,7 @@ void BackupCopy::end_gone(Parts& parts, Part& part) {
 Outcome BackupCopy::end_of(Parts& parts, Part& part) {
   part.done = true;
   --parts.left;
-  if (auto problem = part.file.finish()) return problem;
+  if (auto problem = part.census == nullptr ? part.file.finish() : part.file.sync()) return problem;
   BackupPartition& known = backup_.topics[part.topic].partitions[static_cast<std::size_t>(part.name.partition)];
   if (part.file.written().start != known.start) {
     const std::lock_guard lock(mutex_);

@@ -12,20 +12,25 @@
 #include <vector>
 
 #include "client/cli/backup/backup_manifest.h"
+#include "client/cli/backup/bucket_contents.h"
 #include "client/cli/base/crew.h"
 
 namespace sluice::cli {
 
 /// Invariant: the partitions of `backup` have the start and end from the time when the backup began.
-/// copy() replaces them by the values of the written files. Thread safety: copy() runs alone.
+/// copy() replaces them by the values of the written files. Thread safety: one call runs at a time.
 class BackupCopy {
  public:
   BackupCopy(Client client, std::filesystem::path directory, Backup& backup, std::chrono::milliseconds timeout,
              Crew& crew)
       : client_(std::move(client)), directory_(std::move(directory)), backup_(backup), timeout_(timeout), crew_(crew) {}
 
-  /// Copies all partitions that have records. After a failure or a signal the files are unusable.
-  Outcome copy();
+  /// Copies the topics at these places. After a failure or a signal the files are unusable.
+  Outcome copy(const std::set<std::size_t>& topics);
+  /// Drops the files of a topic, and copies it as it is now.
+  Outcome copy_anew(std::size_t topic);
+  /// Extends the files of a bucket's data up to the present ends, and enters the new chunks. It reads nothing back.
+  Outcome copy_on(std::size_t topic, ChunkCensus& census);
   /// The topics that were deleted meanwhile. They are not in the backup.
   const std::set<std::string>& gone() const { return gone_; }
   /// The number of records that were deleted meanwhile, by topic. They are not in the backup either.
@@ -35,11 +40,14 @@ class BackupCopy {
   struct Part;
   struct Share;
   struct Parts;
-  std::vector<Share> shares() const;
+  std::vector<Share> shares(const std::set<std::size_t>& topics) const;
+  /// `into` stays empty if the topic is gone.
+  Outcome ask_ends(const BackupTopic& topic, std::vector<std::int64_t>& into);
+  Outcome copy_shares(const std::vector<Share>& all);
   Outcome copy_share(const Share& share);
   Outcome subscribe(Parts& parts, Subscriber& into);
   Outcome look_at_silent(Parts& parts, const Subscriber& subscriber);
-  Outcome take(Part& part, const Batch& batch, const Batch::Extent& extent) const;
+  Outcome take(Part& part, const Batch& batch, const Batch::Extent& extent);
   Outcome begin_again(Part& part, const Subscriber& subscriber) const;
   Outcome skip_to(Part& part, std::int64_t offset) const;
   Outcome end_of(Parts& parts, Part& part);

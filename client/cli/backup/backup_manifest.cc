@@ -13,6 +13,7 @@
 #include <numeric>
 
 #include "client/cli/backup/backup_platform.h"
+#include "client/cli/backup/bucket_contents.h"
 #include "client/cli/base/output.h"
 #include "client/cli/base/terminal.h"
 #include "protocol/base/topic_pattern.h"
@@ -152,8 +153,8 @@ Outcome choose(const std::vector<std::string>& names_and_patterns, Backup& from)
     patterns.push_back(std::move(*pattern));
   }
   if (patterns.empty()) return {};
-  std::erase_if(from.topics, [&](const BackupTopic& topic) {
-    return std::ranges::none_of(patterns, [&](const TopicPattern& pattern) { return pattern.matches(topic.name); });
+  choose_topics(from, [&](const std::string& name) {
+    return std::ranges::any_of(patterns, [&](const TopicPattern& pattern) { return pattern.matches(name); });
   });
   return {};
 }

@@ -44,11 +44,11 @@ class File {
 }  // namespace
 
 PartitionWriter::PartitionWriter(std::filesystem::path directory, std::string topic, std::size_t partition,
-                                 std::int64_t start)
+                                 const BackupPartition& written)
     : directory_(std::move(directory)),
       topic_(std::move(topic)),
       partition_(partition),
-      written_{.start = start, .end = start},
+      written_(written),
       packer_(new_packer()) {}
 
 PartitionWriter::~PartitionWriter() { close_file(); }
@@ -62,7 +62,7 @@ void PartitionWriter::close_file() {
 }
 
 BatchPacker PartitionWriter::new_packer() {
-  return {written_.start, Codec::zstd, kBackupBatchBytes, [this](ByteSpan batch) { return write_batch(batch); }};
+  return {written_.end, Codec::zstd, kBackupBatchBytes, [this](ByteSpan batch) { return write_batch(batch); }};
 }
 
 Outcome PartitionWriter::add(const Record& record) {
@@ -75,7 +75,7 @@ Outcome PartitionWriter::write_batch(ByteSpan batch) {
     std::error_code error;
     std::filesystem::create_directory(path().parent_path(), error);
     if (error) return file_problem("make", path().parent_path(), error.value());
-    fd_ = open(path().c_str(), O_CREAT | O_EXCL | O_WRONLY | O_CLOEXEC, 0666);
+    fd_ = open(path().c_str(), (written_.bytes == 0 ? O_CREAT | O_EXCL : O_APPEND) | O_WRONLY | O_CLOEXEC, 0666);
     if (fd_ < 0) return file_problem("make", path(), errno);
   }
   if (const int reason = write_whole(fd_, as_text(batch)); reason != 0) return file_problem("write", path(), reason);
@@ -85,20 +85,24 @@ Outcome PartitionWriter::write_batch(ByteSpan batch) {
 }
 
 Outcome PartitionWriter::begin_anew(std::int64_t start) {
-  if (fd_ >= 0 && unlink(path().c_str()) != 0) return file_problem("remove", path(), errno);
+  if (written_.bytes != 0 && unlink(path().c_str()) != 0) return file_problem("remove", path(), errno);
   close_file();
   written_ = {.start = start, .end = start};
   packer_ = new_packer();
   return {};
 }
 
-Outcome PartitionWriter::finish() {
+Outcome PartitionWriter::sync() {
   if (auto problem = packer_.flush()) return problem;
   if (fd_ < 0) return {};
   if (fsync(fd_) != 0) return file_problem("sync", path(), errno);
-  (void)posix_fadvise(fd_, 0, 0, POSIX_FADV_DONTNEED);  // so that the check below reads from the disk
+  (void)posix_fadvise(fd_, 0, 0, POSIX_FADV_DONTNEED);  // so that the check reads from the disk
   close_file();
-  if (auto problem = sync_directory(path().parent_path())) return problem;
+  return sync_directory(path().parent_path());
+}
+
+Outcome PartitionWriter::finish() {
+  if (auto problem = sync()) return problem;
   ReadMemory scratch;
   return read_partition(directory_, topic_, partition_, written_, scratch, [](const RecordView&) { return true; });
 }

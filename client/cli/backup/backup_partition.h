@@ -19,7 +19,11 @@ namespace sluice::cli {
 class PartitionWriter {
  public:
   /// `start` is the partition's first offset.
-  PartitionWriter(std::filesystem::path directory, std::string topic, std::size_t partition, std::int64_t start);
+  PartitionWriter(std::filesystem::path directory, std::string topic, std::size_t partition, std::int64_t start)
+      : PartitionWriter(std::move(directory), std::move(topic), partition, BackupPartition{start, start}) {}
+  /// Continues the file of an earlier writer.
+  PartitionWriter(std::filesystem::path directory, std::string topic, std::size_t partition,
+                  const BackupPartition& written);
   ~PartitionWriter();
   PartitionWriter(const PartitionWriter&) = delete;
   PartitionWriter& operator=(const PartitionWriter&) = delete;
@@ -28,6 +32,8 @@ class PartitionWriter {
   Outcome add(const Record& record);
   /// Drops all records so far. `start` is the new start.
   Outcome begin_anew(std::int64_t start);
+  /// Makes the file durable.
+  Outcome sync();
   /// Makes the file durable, and reads it back to check it.
   Outcome finish();
   const BackupPartition& written() const { return written_; }

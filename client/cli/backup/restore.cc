@@ -38,6 +38,10 @@ std::string delete_command(const std::vector<std::string>& names) {
 // ---- Checks ----
 
 Outcome change_settings(const RestoreOptions& given, Backup& backup) {
+  // The retention of a bucket's topics has another meaning, and another policy would delete its files.
+  std::set<const BackupTopic*> of_buckets;
+  for (const BackupBucket& bucket : buckets_of(backup))
+    of_buckets.insert({&backup.topics[bucket.index], &backup.topics[bucket.data]});
   for (const std::string& text : given.set) {
     const std::size_t equals = text.find('=');
     if (equals == std::string::npos || equals == 0)
@@ -49,6 +53,7 @@ Outcome change_settings(const RestoreOptions& given, Backup& backup) {
     if (setting.name == "storage")
       return Problem{"a restore does not change where records are kept", "leave --set storage out"};
     for (BackupTopic& topic : backup.topics) {
+      if (of_buckets.contains(&topic)) continue;
       std::erase_if(topic.settings, [&](const Setting& old) { return old.name == setting.name; });
       topic.settings.push_back(setting);
       if (setting.name == "retention.ms") topic.retention_ms = std::strtoll(setting.value.c_str(), nullptr, 10);
@@ -66,6 +71,16 @@ Outcome meet_existing(const Session& session, const Admin& admin, const RestoreO
     const auto found = std::ranges::lower_bound(*there, topic.name, {}, &TopicInfo::name);
     if (found == there->end() || found->name != topic.name) continue;
     (is_unfinished(*found) ? unfinished : existing).push_back(topic.name);
+  }
+  // One topic of a bucket does not fit the other one from a backup.
+  for (const BackupBucket& bucket : buckets_of(backup)) {
+    const std::string &index = backup.topics[bucket.index].name, &data = backup.topics[bucket.data].name;
+    const bool has_index = std::ranges::binary_search(existing, index);
+    if (has_index == std::ranges::binary_search(existing, data)) continue;
+    if (unfinished.empty())
+      return Problem{fmt::format("the broker has only one of the two topics of the bucket '{}'", bucket.name),
+                     delete_command({has_index ? index : data}) + ", then restore again"};
+    unfinished.push_back(has_index ? index : data);
   }
   if (!unfinished.empty())
     return Problem{fmt::format("{} {} left by a restore that did not end", names_text(unfinished),
@@ -195,9 +210,14 @@ std::vector<State> restore_all(Session& session, const RestoreOptions& given, co
   constexpr std::size_t kTopicsOfClient = 32, kLeastClients = 8;
   std::vector<std::size_t> order(backup.topics.size());  // the longest first, so that no long one is left at the end
   std::iota(order.begin(), order.end(), std::size_t{0});
+  std::map<std::size_t, BackupBucket> buckets;  // by the place of the data, which stands for both topics
+  for (const BackupBucket& bucket : buckets_of(backup)) {
+    buckets.emplace(bucket.data, bucket);
+    order.erase(std::ranges::lower_bound(order, bucket.index));
+  }
   std::ranges::sort(order, std::greater(), [&](std::size_t at) { return backup.topics[at].records(); });
   const std::size_t clients = std::min(order.size(), std::max(kLeastClients, order.size() / kTopicsOfClient));
-  std::vector<State> states(order.size());
+  std::vector<State> states(backup.topics.size());
   std::mutex mutex;
   crew.run(clients, [&](std::size_t first) {
     std::unique_lock lock(mutex);
@@ -206,7 +226,9 @@ std::vector<State> restore_all(Session& session, const RestoreOptions& given, co
     if (!client) return crew.begin_no_more();
     const RestoreContext context{*client, given.directory, session.timeout(), crew};
     for (std::size_t nth = first; nth < order.size() && crew.goes_on(); nth += clients) {
-      if (auto problem = restore_topic(context, backup.topics[order[nth]], states[order[nth]])) {
+      const std::size_t at = order[nth];
+      if (auto problem = buckets.contains(at) ? restore_bucket(context, backup, buckets.at(at), states)
+                                              : restore_topic(context, backup.topics[at], states[at])) {
         crew.begin_no_more();
         lock.lock();
         problems.push_back(std::move(*problem));
@@ -276,6 +298,7 @@ int restore(Session& session, const RestoreOptions& given) {
   }
   if (!found.problems.empty()) return refused(found.problems.front());
   warn_of_old(session, found);
+  for (const std::string& warning : found.warnings) session.note(warning);
   if (given.dry_run) {
     if (given.output == "json") return session.print(json_text(backup_json(given.directory, backup)));
     session.note(fmt::format("this would be restored{}:", other_parts_text(backup)));
@@ -326,8 +349,8 @@ Command restore_verb(Session& session) {
                     {"TOPIC", "names or patterns: `orders.*` one token, `orders.>` one or more [all]", &given->names,
                      false, Completes::topics}};
   verb.flags = {
-      known_as("-c,--config",
-               {"--set", "NAME=VALUE", "another setting for all topics, as often as needed", &given->set}),
+      known_as("-c,--config", {"--set", "NAME=VALUE",
+                               "another setting for all topics but those of buckets, as often as needed", &given->set}),
       {"--skip-existing", "", "leave the topics, keys and routes that exist as they are", &given->skip_existing},
       {"--without-groups", "", "leave out the positions of consumer groups", &given->without_groups},
       {"--dry-run", "", "check everything, and change nothing", &given->dry_run},

@@ -11,6 +11,8 @@ namespace sluice::cli {
 namespace {
 
 constexpr std::size_t kRestoredBatchBytes = std::size_t{512} << 10;
+/// A larger chunk is an uncompressed batch of its own, so that compaction reads only its head.
+constexpr std::size_t kSmallChunksBytes = std::size_t{64} << 10;
 constexpr auto kSendAgainAfter = std::chrono::milliseconds(100);
 
 bool ends_at(const RestoreContext& context, const TopicPartition& name, Offset end) {
@@ -54,15 +56,16 @@ Record record_of(const RecordView& view) {
 
 }  // namespace
 
-Outcome send_records_with_gaps(const RestoreContext& context, const BackupTopic& topic) {
+Outcome send_records_with_gaps(const RestoreContext& context, const BackupTopic& topic, const BucketContents* bucket) {
   ReadMemory memory;
   Outcome refused;
   for (std::size_t index = 0; index < topic.partitions.size() && !refused && !context.crew.stopped(); ++index) {
     const TopicPartition name{topic.name, static_cast<std::int32_t>(index)};
-    BatchPacker packer(topic.partitions[index].start, Codec::lz4, kRestoredBatchBytes,
+    BatchPacker packer(topic.partitions[index].start, bucket ? Codec::none : Codec::lz4,
+                       bucket ? kSmallChunksBytes : kRestoredBatchBytes,
                        [&](ByteSpan batch) { return send_at_its_offset(context, name, batch); });
     const auto pack = [&](const RecordView& record) {
-      refused = packer.add(record_of(record));
+      if (bucket == nullptr || bucket->keeps(name.partition, record)) refused = packer.add(record_of(record));
       return !refused && !context.crew.stopped();
     };
     if (auto damaged = read_partition(context.directory, topic.name, index, topic.partitions[index], memory, pack))

@@ -163,7 +163,8 @@ bool is_unfinished(const TopicInfo& topic) {
   });
 }
 
-Outcome restore_topic(const RestoreContext& context, const BackupTopic& topic, RestoreState& state) {
+Outcome restore_topic(const RestoreContext& context, const BackupTopic& topic, RestoreState& state,
+                      const BucketContents* bucket) {
   const Admin admin = context.client.admin();
   auto made = admin.create_topic(spec_of(topic, true), context.timeout).get();
   if (!made) {
@@ -175,7 +176,8 @@ Outcome restore_topic(const RestoreContext& context, const BackupTopic& topic, R
   state = topic.memory ? RestoreState::restored : RestoreState::unfinished;
   if (topic.memory) return {};
   if (topic.records() != 0)
-    if (auto problem = topic.has_gaps() ? send_records_with_gaps(context, topic) : send_records(context, topic))
+    if (auto problem =
+            topic.has_gaps() || bucket ? send_records_with_gaps(context, topic, bucket) : send_records(context, topic))
       return problem;
   if (context.crew.stopped()) return {};
   std::vector<SettingChange> changes;
@@ -196,6 +198,17 @@ Outcome restore_topic(const RestoreContext& context, const BackupTopic& topic, R
   if (!changed) return failed(topic.name, changed.error());
   state = RestoreState::restored;
   return {};
+}
+
+Outcome restore_bucket(const RestoreContext& context, const Backup& backup, const BackupBucket& bucket,
+                       std::vector<RestoreState>& states) {
+  BucketContents contents;
+  Outcome problem = contents.load(context.directory, backup.topics[bucket.index]);
+  if (!problem) problem = restore_topic(context, backup.topics[bucket.index], states[bucket.index]);
+  if (states[bucket.index] != RestoreState::restored) return problem;
+  problem = restore_topic(context, backup.topics[bucket.data], states[bucket.data], &contents);
+  if (states[bucket.data] != RestoreState::restored) states[bucket.index] = RestoreState::unfinished;
+  return problem;
 }
 
 }  // namespace sluice::cli

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "client/cli/backup/backup_manifest.h"
+#include "client/cli/backup/bucket_contents.h"
 #include "client/cli/base/crew.h"
 
 namespace sluice::cli {
@@ -28,7 +29,11 @@ struct RestoreContext {
   Crew& crew;
 };
 enum class RestoreState : std::uint8_t { not_begun, unfinished, restored };
-/// After a problem or a signal, `state` tells whether the topic exists.
-Outcome restore_topic(const RestoreContext& context, const BackupTopic& topic, RestoreState& state);
+/// After a problem or a signal, `state` tells whether the topic exists. Only the data of a bucket has `bucket`.
+Outcome restore_topic(const RestoreContext& context, const BackupTopic& topic, RestoreState& state,
+                      const BucketContents* bucket = nullptr);
+/// Restores the index first, because a collector removes chunks without a row. It counts as unfinished without the data.
+Outcome restore_bucket(const RestoreContext& context, const Backup& backup, const BackupBucket& bucket,
+                       std::vector<RestoreState>& states);
 
 }  // namespace sluice::cli
