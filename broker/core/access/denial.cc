@@ -7,6 +7,7 @@
 #include "broker/core/access/image_rights.h"
 #include "broker/core/access/issuer_rows.h"
 #include "broker/core/registry/instance.h"
+#include "protocol/base/bucket_names.h"
 #include "protocol/base/shell_word.h"
 #include "protocol/base/utf8.h"
 
@@ -86,6 +87,12 @@ std::string ids_of_application(std::string_view id) {
   return pattern;
 }
 
+/// A bucket is of use only with both its topics. But a list of images needs only the index, and their data is kept from users.
+std::string topics_of_bucket(const std::string& topic) {
+  const auto part = bucket_of_topic(topic);
+  return part && part->bucket != kImageBucket ? fmt::format("{}{}.>", kBucketTopicPrefix, part->bucket) : topic;
+}
+
 std::string command_for(const Denial& denial, const Access& access, std::string_view name, bool is_prefix) {
   const std::string who = who_text(denial.principal);
   if (denial.right.operation == Operation::idempotent_write)
@@ -106,6 +113,7 @@ std::string command_for(const Denial& denial, const Access& access, std::string_
   const bool is_pattern = denial.name.ends_with('>') || denial.name == kEveryName;
   std::string names = is_pattern ? "NAME" : is_prefix ? denial.name + ">" : denial.name;
   if (denial.right.resource == Resource::transactional_id) names = ids_of_application(names);
+  if (denial.right.resource == Resource::topic) names = topics_of_bucket(names);
   return fmt::format("sluice auth allow {} {}", who, rights_text(denial.right, names));
 }
 
