@@ -9,6 +9,7 @@
 #include "broker/api/broker_api.h"
 #include "broker/api/group_api.h"
 #include "broker/api/inspection_api.h"
+#include "broker/core/console/bucket_listing.h"
 #include "broker/core/console/changes.h"
 #include "broker/core/console/figures.h"
 #include "broker/core/console/found_record.h"
@@ -85,6 +86,8 @@ class ConsoleApi {
                       UniqueFunction<void(Result<SearchStep>)> done) = 0;
   /// Errors: busy.
   virtual void changes(const CallerPtr& caller, ChangeQuery query, UniqueFunction<void(Result<ChangePage>)> done) = 0;
+  /// Lists the objects or images of a bucket. Errors: busy, unknown_topic, and those of a partition without a leader.
+  virtual void listing(const CallerPtr& caller, ListingQuery query, UniqueFunction<void(Result<ListingPage>)> done) = 0;
 
   // These have the errors of produce(), GroupApi::change(), GroupApi::remove() and Members::drain().
   virtual void send(const CallerPtr& caller, ProducePart part, UniqueFunction<void(Result<Offset>)> done) = 0;

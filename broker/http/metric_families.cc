@@ -13,6 +13,7 @@ const metrics::Families& all_families() {
     metrics::list_group_families(all);
     metrics::list_transaction_families(all);
     metrics::list_queue_families(all);
+    metrics::list_bucket_families(all);
     metrics::list_platform_families(all);
     metrics::list_request_families(all);
     metrics::list_access_families(all);

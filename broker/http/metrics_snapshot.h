@@ -12,6 +12,7 @@
 #include "broker/api/registry_stats.h"
 #include "broker/core/balance/balance_report.h"
 #include "broker/core/cluster_health.h"
+#include "broker/core/console/bucket_figures.h"
 #include "broker/core/console/problem.h"
 #include "broker/core/console/queue_figures.h"
 #include "broker/core/locks/lock_index.h"
@@ -64,6 +65,7 @@ struct NodeSnapshot {
   HttpStats http = {};    ///< of `http.listen`
   std::vector<ReportedQueue> queues = {};
   std::vector<ReportedBacklog> backlogs = {};
+  std::vector<BucketFigures> buckets = {};
   RegistryStats registry = {};
   LockStats locks = {};
   std::vector<Problem> problems = {};

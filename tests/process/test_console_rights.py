@@ -52,6 +52,7 @@ ROWS = [
     row("settings/write", [Need("alter", "config", FORBIDDEN), "read config"], "large", key=KEY, value="small"),
 ]
 OWN_TESTS = {"login", "changes", "settings/rollback", "group/remove-member"}
+OWN_TESTS |= {"buckets", "objects", "images"}  # in test_console_buckets.py
 OWN_TESTS |= {"sessions", "session/end"}  # in test_rights_sessions.py
 OWN_TESTS |= {"queues", "queue", "jobs", "job", "queue/pause", "queue/redrive", "queue/purge"}  # in test_console_queues.py
 

@@ -157,6 +157,7 @@ void ShardUnit::ask_cluster(Asker asker, const Access& rights, ProblemScope scop
     if (!call->node || !call->figures) return;
     if (asker == Asker::metrics) call->node->queues = reported_queues(call->figures->queues);
     if (asker == Asker::metrics) call->node->backlogs = reported_backlogs(*call->figures);
+    if (asker == Asker::metrics) call->node->buckets = call->figures->buckets;
     if (asker == Asker::metrics) call->node->balance = call->figures->balance;
     NodeStatus whole = status_of(*call->node);
     const FiguresPtr figures = std::exchange(call->figures, nullptr);

@@ -30,8 +30,10 @@ export const SECTIONS: Section[] = [
   { area: "Messaging", name: "Groups", icon: "groups", key: "3", pages: { groups: [GroupsPage], group: [GroupPage, "id"] } },
   { area: "Messaging", name: "Queues", icon: "queues", pages: { queues: [QueuesPage], queue: [QueuePage, "name"] } },
   { area: "Messaging", name: "Transactions", icon: "transactions", pages: { transactions: [TransactionsPage], transaction: [TransactionPage, "id"] } },
+  { area: "Messaging", name: "Buckets", icon: "buckets", pages: { buckets: [deferred("BucketsPage")], bucket: [deferred("BucketPage"), "name"] } },
 
   { area: "Platform", name: "Services", icon: "services", key: "4", pages: { services: [ServicesPage], service: [ServicePage, "name"] } },
+  { area: "Platform", name: "Images", icon: "images", pages: { images: [deferred("ImagesPage"), "repository"] } },
   { area: "Platform", name: "Logs", icon: "logs", pages: { logs: [deferred("LogsPage")] } },
   { area: "Platform", name: "Traces", icon: "traces", pages: { traces: [deferred("TracesPage")], trace: [deferred("TracePage"), "id"] } },
   { area: "Platform", name: "Configuration", icon: "configuration", key: "5", pages: { config: [SettingsPage], settings: [SettingsPage] } },

@@ -437,3 +437,39 @@ export interface Job {
   shortened: boolean;
   record?: StoredRecord;
 }
+
+/** The size and the limits are null without the right to describe the bucket's data. */
+export interface Bucket {
+  name: string;
+  used_bytes: number | null;
+  max_bytes: number | null;
+  ttl_ms: number | null;
+  changed_ms: number | null;
+}
+
+export interface Objects extends List<{ name: string; digest: string; bytes: number; stored_ms: number; expires_ms: number | null }> {
+  complete: boolean;
+  bucket: Bucket;
+  objects: number;
+  object_bytes: number;
+  uploads: number;
+  upload_bytes: number;
+}
+
+export interface Image {
+  repository: string;
+  tag: string;
+  digest: string;
+  bytes: number;
+  pushed_ms: number;
+  by: string;
+  instances: number;
+}
+
+export interface Images extends List<Image> {
+  complete: boolean;
+  repositories: number;
+  tags: number;
+  running: number;
+  instances_complete: boolean;
+}

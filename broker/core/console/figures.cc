@@ -104,6 +104,7 @@ void Figures::add_up() {
       if (const auto open = transactions.find(one.open_producer); open != transactions.end())
         open->second->held_back += static_cast<std::uint64_t>(sum.internal ? 0 : one.end - one.stable);
     }
+  for (BucketFigures& bucket : buckets) bucket.bytes = bytes_of_bucket(*this, bucket.name);
   for (GroupFigures& reader : groups) {
     const TopicFigures* read = nullptr;
     for (PositionFigures& one : reader.positions) {

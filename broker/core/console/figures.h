@@ -11,6 +11,7 @@
 
 #include "broker/core/access/access.h"
 #include "broker/core/balance/balance_report.h"
+#include "broker/core/console/bucket_figures.h"
 #include "broker/core/console/figures.pb.h"
 #include "broker/core/console/queue_figures.h"
 #include "broker/core/groups/group_facts.h"
@@ -130,6 +131,7 @@ struct Figures {
   bool has_all_groups = true;
   bool has_all_causes = true;        ///< false: transactions are missing, or it is unknown whether a position is stuck
   std::vector<QueueFigures> queues;  ///< by name
+  std::vector<BucketFigures> buckets;
   std::map<ProducerId, std::shared_ptr<TransactionFigures>> transactions;
   NodeId self = {};                    ///< the node that has collected them
   std::vector<pb::NodeFigures> nodes;  ///< by id

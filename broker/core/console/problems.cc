@@ -296,6 +296,8 @@ std::vector<Problem> problems_of(const Figures& figures, const Access& rights, c
   if (auto problem = problem_of_transactions(figures, rights)) list.found.push_back(std::move(*problem));
   list.groups();
   list.queues();
+  for (Problem& problem : problems_of_buckets(figures.buckets, rights, list.most_of_a_kind))
+    list.found.push_back(std::move(problem));
   const auto gravity = [](const Problem& one) { return std::tuple(one.severity, one.is_error_there, one.is_urgent); };
   std::vector<Problem> sorted;
   for (Problem& problem : list.found) {
@@ -320,6 +322,7 @@ ProblemGaps gaps_of(const Figures& figures, const std::vector<Problem>& problems
   ProblemGaps gaps{!figures.has_all_groups || !figures.has_all_causes, figures.missing};
   for (const QueueFigures& queue : figures.queues)
     for (const auto& [topic, jobs] : queue.topics) gaps.is_partial |= !jobs.is_whole();
+  for (const BucketFigures& bucket : figures.buckets) gaps.is_partial |= !bucket.bytes;
   for (const Problem& problem : problems) {
     gaps.is_partial |= problem.code.starts_with("more_") || problem.code == "groups_without_leader";
     // A node with a stuck shard knows neither its disk nor the services.

@@ -114,6 +114,10 @@ void post_group_delete(const ApiCallPtr& call);
 void get_queues(const ApiCallPtr& call);
 void get_queue(const ApiCallPtr& call);
 void post_queue_pause(const ApiCallPtr& call);
+// buckets.cc
+void get_buckets(const ApiCallPtr& call);
+void get_objects(const ApiCallPtr& call);
+void get_images(const ApiCallPtr& call);
 // backlog.cc
 void get_backlog(const ApiCallPtr& call);
 // queue_jobs.cc

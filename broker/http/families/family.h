@@ -35,6 +35,7 @@ void list_shard_families(Families& all);
 void list_group_families(Families& all);
 void list_transaction_families(Families& all);
 void list_queue_families(Families& all);
+void list_bucket_families(Families& all);
 void list_platform_families(Families& all);
 void list_request_families(Families& all);
 void list_access_families(Families& all);

@@ -10,6 +10,7 @@
 #include "broker/service/balance/balancer.h"
 #include "broker/service/cluster/members.h"
 #include "broker/service/search/search_service.h"
+#include "protocol/base/bucket_names.h"
 
 namespace sluice::broker {
 namespace {
@@ -106,20 +107,33 @@ void ConsoleService::clients(const CallerPtr& caller, std::string_view topic,
   }
 }
 
+template <class Value, class Work>
+void ConsoleService::read_topic(const CallerPtr& caller, const std::string& topic, Work work,
+                                UniqueFunction<void(Result<Value>)> done) {
+  if (auto allowed = access_.require(*caller, kToReadTopic, topic); !allowed) return done(fail(allowed.error()));
+  // The caller may have lost its right meanwhile.
+  on_thread<Result<Value>>(
+      search_thread_, std::move(work), [this, caller, topic, done = std::move(done)](Result<Value> read) mutable {
+        done(access_.require(*caller, kToReadTopic, topic).and_then([&] { return std::move(read); }));
+      });
+}
+
 void ConsoleService::search(const CallerPtr& caller, SearchRequest request,
                             UniqueFunction<void(Result<SearchStep>)> done) {
-  if (auto allowed = access_.require(*caller, kToReadTopic, request.topic); !allowed)
-    return done(fail(allowed.error()));
   const std::string topic = request.topic;
-  on_thread<Result<SearchStep>>(
-      search_thread_,
-      [request = std::move(request)](ServiceContext& there, auto answer) mutable {
-        there.service<SearchService>().search(std::move(request), std::move(answer));
-      },
-      // The caller may have lost its right meanwhile.
-      [this, caller, topic, done = std::move(done)](Result<SearchStep> step) mutable {
-        done(access_.require(*caller, kToReadTopic, topic).and_then([&] { return std::move(step); }));
-      });
+  auto work = [request = std::move(request)](ServiceContext& there, auto answer) mutable {
+    there.service<SearchService>().search(std::move(request), std::move(answer));
+  };
+  read_topic<SearchStep>(caller, topic, std::move(work), std::move(done));
+}
+
+void ConsoleService::listing(const CallerPtr& caller, ListingQuery query,
+                             UniqueFunction<void(Result<ListingPage>)> done) {
+  const std::string index = bucket_index_topic(query.bucket);
+  auto work = [query = std::move(query)](ServiceContext& there, auto answer) mutable {
+    there.service<SearchService>().listings().ask(std::move(query), std::move(answer));
+  };
+  read_topic<ListingPage>(caller, index, std::move(work), std::move(done));
 }
 
 void ConsoleService::changes(const CallerPtr& caller, ChangeQuery query,

@@ -25,6 +25,7 @@ class ConsoleService final : public ConsoleApi {
                UniqueFunction<void(Result<TopicClientList>)> done) override;
   void search(const CallerPtr& caller, SearchRequest request, UniqueFunction<void(Result<SearchStep>)> done) override;
   void changes(const CallerPtr& caller, ChangeQuery query, UniqueFunction<void(Result<ChangePage>)> done) override;
+  void listing(const CallerPtr& caller, ListingQuery query, UniqueFunction<void(Result<ListingPage>)> done) override;
   void send(const CallerPtr& caller, ProducePart part, UniqueFunction<void(Result<Offset>)> done) override;
   void change_group(const CallerPtr& caller, GroupChange request, UniqueFunction<void(Result<void>)> done) override;
   void remove_group(const CallerPtr& caller, std::string group, UniqueFunction<void(Result<void>)> done) override;
@@ -35,6 +36,10 @@ class ConsoleService final : public ConsoleApi {
   /// Calls `work(context, answer)` on another thread, and `done` with the answer here.
   template <class Outcome, class Work>
   void on_thread(ShardId thread, Work work, UniqueFunction<void(Outcome)> done);
+  /// The same on the thread of searches, for a caller who may read the topic.
+  template <class Value, class Work>
+  void read_topic(const CallerPtr& caller, const std::string& topic, Work work,
+                  UniqueFunction<void(Result<Value>)> done);
   void add_history(GroupFigures group, UniqueFunction<void(Result<GroupFigures>)> done);
   void ask_coordinator(const Caller& caller, std::string_view group, pb::ConsoleQuestion question,
                        UniqueFunction<void(Result<void>)> done);

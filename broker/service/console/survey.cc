@@ -144,6 +144,7 @@ void Survey::begin_round() {
 void Survey::ask_logs(const RoundPtr& round) {
   Figures& figures = round->figures;
   std::vector<WantedLog> logs;
+  figures.buckets = buckets_in(context_.view);
   figures.topics.reserve(context_.view.topics().size());
   for (const auto& [name, topic] : context_.view.topics()) {
     if (topic.phase != TopicPhase::live) continue;

@@ -1,4 +1,4 @@
-// Searches records, and reads the history of changes. It runs on the thread of long requests, whose priority is low, and
+// Searches records, and lists changes and objects. It runs on the thread of long requests, whose priority is low, and
 // gets the batches from the leaders on any node. Its callers have checked the rights.
 //
 // Invariants: one job reads at a time, and at most kMostWaiting wait for that. Nothing is kept between two steps of a
@@ -7,6 +7,7 @@
 
 #include <deque>
 
+#include "broker/service/search/bucket_listings.h"
 #include "broker/service/search/change_log.h"
 #include "broker/service/search/search_job.h"
 
@@ -23,6 +24,7 @@ class SearchService {
   /// As in ConsoleApi.
   void search(SearchRequest request, UniqueFunction<void(Result<SearchStep>)> done);
   ChangeLog& changes() { return changes_; }
+  BucketListings& listings() { return listings_; }
 
  private:
   using Turn = std::shared_ptr<const void>;
@@ -38,6 +40,7 @@ class SearchService {
   const std::shared_ptr<int> alive_ = std::make_shared<int>(0);
   const SearchThread thread_{context_, alive_};
   ChangeLog changes_{thread_};
+  BucketListings listings_{thread_};
 };
 
 }  // namespace sluice::broker

@@ -6,7 +6,9 @@ import { usePoll } from "../poll";
 import { href, parameter } from "../route";
 import type { Access, Issuer, Rule } from "../types";
 
-const resourceOf = ({ resource, name }: { resource: string; name: string }): string => (resource === "cluster" ? "the cluster" : `${resource} ${visible(name, 300)}`);
+/** The rules for images name topics that can't exist. */
+const resourceOf = ({ resource, name }: { resource: string; name: string }): string =>
+  resource === "cluster" ? "the cluster" : `${resource} ${visible(name, 300)}`.replace(/^topic objects\.oci\.repo\//, "repository ");
 
 /** Commands name the subject of an issuer by its whole principal. */
 const nameInCommand = (who: string): string => word(who.includes(":") ? "User:" + who : who);

@@ -1,4 +1,4 @@
-// Finds a topic, group, queue, service or key of the configuration by a part of its name, and a trace by its id.
+// Finds a topic, group, queue, bucket, service or key of the configuration by a part of its name, and a trace by its id.
 import { useEffect, useRef, useState } from "preact/hooks";
 import { get } from "../api";
 import { visible } from "../format";
@@ -16,12 +16,13 @@ interface Found {
 async function findAll(find: string): Promise<Found[]> {
   const names = async (call: string, field: string): Promise<string[]> =>
     get<List<Record<string, string>>>(call, { find, limit: 6 }).then((list) => list.items.map((item) => item[field]), () => []);
-  const [topics, groups, queues, services, settings] = await Promise.all([names("topics", "name"), names("groups", "group"), names("queues", "name"), names("services", "name"), names("settings", "key")]);
+  const [topics, groups, queues, buckets, services, settings] = await Promise.all([names("topics", "name"), names("groups", "group"), names("queues", "name"), names("buckets", "name"), names("services", "name"), names("settings", "key")]);
   const trace = find.length >= TRACE_DIGITS / 2 && typedTraceId(find);
   const all = [
     ...topics.map((name) => ({ kind: "topic", name, link: href("topic", { name }) })),
     ...groups.map((name) => ({ kind: "group", name, link: href("group", { id: name }) })),
     ...queues.map((name) => ({ kind: "queue", name, link: href("queue", { name }) })),
+    ...buckets.map((name) => ({ kind: "bucket", name, link: href("bucket", { name }) })),
     ...services.map((name) => ({ kind: "service", name, link: href("service", { name }) })),
     ...settings.map((name) => ({ kind: "configuration", name, link: href("config", { find: name }) })),
     ...(trace ? [{ kind: "trace", name: trace, link: href("trace", { id: trace }) }] : []),
@@ -58,7 +59,7 @@ export function Finder({ onClose }: { onClose: () => void }) {
   return (
     <Dialog title="Find" onClose={onClose}>
       <form ref={form} onSubmit={openFirst} onKeyDown={onKeyDown}>
-        <Field label="A part of a name" hint="of a topic, group, queue, service or key" value={text} onChange={setText} />
+        <Field label="A part of a name" hint="of a topic, group, queue, bucket, service or key" value={text} onChange={setText} />
         {found?.length === 0 && <p>Nothing has such a name.</p>}
         <ul class="found">
           {found?.map(({ kind, name, link }) => <li key={link}><a href={link} onClick={onClose}><span class="quiet">{kind}</span> {visible(name, 200)}</a></li>)}

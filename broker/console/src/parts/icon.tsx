@@ -1,6 +1,7 @@
 // Line drawings on a grid of 16 by 16. An icon only decorates: a text or a label beside it says the same.
 const PATHS = {
   access: "M8 1.5 13.5 3.5V8c0 3-2.5 5.5-5.5 6.5C5 13.5 2.5 11 2.5 8V3.5zM6 8l1.5 1.5L10.5 6",
+  buckets: "M2 4c0-2.5 12-2.5 12 0S2 6.5 2 4l1.5 8.5c.5 2 8.5 2 9 0L14 4",
   changes: "M8 2a6 6 0 1 0 0 12A6 6 0 0 0 8 2M8 5v3l2 2",
   check: "M3 8.5 6.5 12 13 4.5",
   clients: "M2 3h12v8H2zM5 14h6M8 11v3",
@@ -9,6 +10,7 @@ const PATHS = {
   find: "M7 2.5a4.5 4.5 0 1 0 0 9 4.5 4.5 0 0 0 0-9M10.5 10.5 14 14",
   gateways: "M7 4.5V2h7v12H7v-2.5M1.5 8h9M8.5 6l2 2-2 2",
   groups: "M1.5 8H11M11 3H6v10h5M11 1.75h3v2.5h-3zM11 6.75h3v2.5h-3zM11 11.75h3v2.5h-3z",
+  images: "M8 2l6 3-6 3-6-3zM2 8l6 3 6-3M2 11l6 3 6-3",
   locks: "M3 7h10v7H3zM5 7V5a3 3 0 0 1 6 0v2M8 10v1",
   logs: "M3 1.5h10v13H3zM5.5 5h5M5.5 8h5M5.5 11h3",
   menu: "M2 4h12M2 8h12M2 12h12",

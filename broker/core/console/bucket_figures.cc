@@ -1,0 +1,83 @@
+#include "broker/core/console/bucket_figures.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <map>
+
+#include "broker/core/cluster_view.h"
+#include "broker/core/console/figures.h"
+#include "protocol/base/bucket_names.h"
+#include "protocol/base/size_text.h"
+
+namespace sluice::broker {
+namespace {
+
+constexpr double kNearlyFullBucket = 0.9;
+
+bool may_be_of_bucket(const TopicInfo* topic) {
+  return topic != nullptr && topic->phase == TopicPhase::live && !topic->settings.deletes();
+}
+
+Problem nearly_full_bucket(const BucketFigures& bucket) {
+  const std::string removal = bucket.name == kImageBucket
+                                  ? "run `sluice image prune REPOSITORY --keep 20` and `sluice image collect --now`"
+                                  : fmt::format("remove objects and run `sluice object collect {} --now`", bucket.name);
+  return {"bucket_nearly_full",
+          Problem::Severity::warning,
+          fmt::format("bucket {} uses {} of its {}, and refuses uploads beyond that", bucket.name,
+                      size_text(*bucket.bytes), size_text(bucket.max_bytes)),
+          fmt::format("raise its size with `sluice bucket set {} --max-size SIZE`, or {}", bucket.name, removal),
+          false,
+          "buckets",
+          bucket.name};
+}
+
+}  // namespace
+
+std::optional<BucketFigures> bucket_in(const ClusterView& view, std::string_view name) {
+  const TopicInfo* const index = view.find(bucket_index_topic(name));
+  const TopicInfo* const data = view.find(bucket_data_topic(name));
+  if (!is_bucket_name(name) || !may_be_of_bucket(index) || !may_be_of_bucket(data) || index->partitions.size() != 1)
+    return std::nullopt;
+  const std::int64_t size = data->settings.retention_bytes;
+  return BucketFigures{std::string(name), size > 0 ? static_cast<std::uint64_t>(size) : kDefaultBucketBytes,
+                       data->settings.retention_ms};
+}
+
+std::vector<BucketFigures> buckets_in(const ClusterView& view) {
+  std::vector<BucketFigures> buckets;
+  for (auto topic = view.topics().lower_bound(kBucketTopicPrefix);
+       topic != view.topics().end() && topic->first.starts_with(kBucketTopicPrefix); ++topic) {
+    const auto part = bucket_of_topic(topic->first);
+    if (!part || part->is_index) continue;
+    if (auto bucket = bucket_in(view, part->bucket)) buckets.push_back(std::move(*bucket));
+  }
+  return buckets;
+}
+
+std::optional<std::uint64_t> bytes_of_bucket(const Figures& figures, std::string_view name) {
+  const TopicFigures* const data = figures.topic(bucket_data_topic(name));
+  if (data == nullptr) return 0;
+  return data->known ? std::optional(data->bytes) : std::nullopt;
+}
+
+std::vector<Problem> problems_of_buckets(const std::vector<BucketFigures>& buckets, const Access& rights,
+                                         std::size_t most) {
+  std::multimap<double, const BucketFigures*, std::greater<>> by_share;
+  for (const BucketFigures& bucket : buckets) {
+    const double share = static_cast<double>(bucket.bytes.value_or(0)) / static_cast<double>(bucket.max_bytes);
+    if (share >= kNearlyFullBucket && may_see_topic(rights, bucket_data_topic(bucket.name)))
+      by_share.emplace(share, &bucket);
+  }
+  std::vector<Problem> problems;
+  for (const auto& [share, bucket] : by_share)
+    if (problems.size() < most) problems.push_back(nearly_full_bucket(*bucket));
+  if (by_share.size() > most)
+    problems.push_back({"more_buckets", Problem::Severity::notice,
+                        fmt::format("more than {} buckets are nearly full, and the others are left out", most),
+                        "`sluice bucket list` shows the sizes of all", false, "buckets"});
+  return problems;
+}
+
+}  // namespace sluice::broker
